@@ -126,6 +126,15 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 	return a
 }
 
+// UpdateKnown is NotBehind for a person of whom this process has kept something, so that the copy
+// does not stay green. It remembers nobody else: a wave has more findings than memory has room for.
+func (s *Source) UpdateKnown(ctx context.Context, person pb.PersonID, a Answer) Answer {
+	if s.HasFinding(person) || s.lastKnown(person).Kind != None {
+		return s.NotBehind(ctx, person, a)
+	}
+	return s.hide(person, a)
+}
+
 // note takes in the findings of a store's answer that is not behind t, or that they are corrected.
 func (s *Source) note(person pb.PersonID, t told, a *Answer) {
 	switch has := findingsOf(a.Person); {

@@ -128,3 +128,24 @@ func TestARestartForgetsNoFinding(t *testing.T) {
 		})
 	}
 }
+
+func TestAWaveUpdatesOnlyPeopleWhoAreInTheCopy(t *testing.T) {
+	cp, people := openCopy(t, vfs.NewMem(), 0), []pb.PersonID{person(1), person(2)}
+	cp.Put(people[0], new(pb.Person), new(pb.LookupResponse))
+	eventually(t, "the copy has the first person", func() bool { _, ok := cp.Get(people[0]); return ok })
+	src, _ := open(t, standing(), cp, positive(5), dead, dead)
+	resp, kind, err := src.ManyInTurn(t.Context(), people, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, p := range people {
+		src.UpdateKnown(t.Context(), p, source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
+	}
+	if !src.HasFinding(people[0]) || src.HasFinding(people[1]) {
+		t.Error("only the first person should be remembered")
+	}
+	eventually(t, "the copy has the positive", func() bool {
+		kept, ok := cp.Get(people[0])
+		return ok && len(kept.Persons[0].Tubes) > 0
+	})
+}

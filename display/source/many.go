@@ -26,6 +26,12 @@ func (s *Source) ManyPatiently(ctx context.Context, persons []pb.PersonID, since
 	}
 	ctx, cancel := context.WithTimeout(ctx, peopleLimit)
 	defer cancel()
+	return s.ManyInTurn(ctx, persons, since)
+}
+
+// ManyInTurn is Many for background work, with up to pb.MaxPersons people. It waits for a slow
+// store, because asking a second store would double the work when there is too much of it.
+func (s *Source) ManyInTurn(ctx context.Context, persons []pb.PersonID, since int64) (resp *pb.LookupResponse, kind Kind, err error) {
 	raw := s.question(persons, since).Append(nil)
 	kind, err = s.inTurn(ctx, "people", pb.MethodLookup, raw, func(answer []byte) error {
 		resp = new(pb.LookupResponse)

@@ -33,6 +33,8 @@ type Job struct {
 	Aligned bool
 	// Share is the part of one processor's time that a pass may take. 0: DefaultShare.
 	Share float64
+	// Urgent lets a pass take MaxShare, except while the process is overloaded.
+	Urgent bool
 	// Within is the time in which a pass is to end, if it tells its Progress. One that would take
 	// longer at its Share takes more, up to MaxShare, except while the process is overloaded.
 	Within time.Duration
@@ -208,7 +210,10 @@ func (j *Job) progress() float64 {
 // rest is the pause after a step that did a part of its pass.
 func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	at := func(share float64) time.Duration { return time.Duration(float64(took) * (1/share - 1)) }
-	if part <= 0 || r.overloaded() {
+	switch overloaded := r.overloaded(); {
+	case j.Urgent && !overloaded:
+		return at(MaxShare)
+	case part <= 0 || overloaded:
 		return at(j.Share)
 	}
 	return min(max(time.Duration(part*float64(j.Within))-took, at(MaxShare)), at(j.Share))

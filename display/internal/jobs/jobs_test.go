@@ -61,17 +61,20 @@ func TestALongPassEndsWithinItsTime(t *testing.T) {
 	for name, c := range map[string]struct {
 		steps      int // of a second each
 		overloaded bool
+		urgent     bool
 		want       time.Duration
 	}{
 		"short, at its share": {steps: 10, want: 1000 * time.Second},
 		"long, in its time":   {steps: 900, want: time.Hour},
 		"at the most":         {steps: 3600, want: 2 * time.Hour},
+		"urgent":              {steps: 10, urgent: true, want: 20 * time.Second},
+		"urgent, overloaded":  {steps: 10, urgent: true, overloaded: true, want: 1000 * time.Second},
 		"overloaded":          {steps: 900, overloaded: true, want: 25 * time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := NewRunner(clock.Real, slog.New(slog.DiscardHandler), func() bool { return c.overloaded })
 			done, began := 0, time.Now()
-			r.Run(t.Context(), Job{Name: "scan", Within: time.Hour, Progress: func() float64 { return float64(done) / float64(c.steps) }, Begin: func() Step {
+			r.Run(t.Context(), Job{Name: "scan", Urgent: c.urgent, Within: time.Hour, Progress: func() float64 { return float64(done) / float64(c.steps) }, Begin: func() Step {
 				return func(context.Context) (bool, error) {
 					if done == c.steps {
 						return true, nil

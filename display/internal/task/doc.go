@@ -48,7 +48,8 @@
 // `positive` and `pool` tasks appear within seconds, in the person's county (package office), and end when
 // the tube stops colouring the code. A person is called again if a pooled or conflicting swab turns out to
 // be their own positive, but not if a withdrawn positive is restored. These tasks are stored on disk. After
-// an outage, missed changes are found at 20 tubes a second, or 200 while an office page is open. New tasks
+// an outage, missed changes are found at 20 tubes a second, or 200 while an office page is open; with over
+// 1,000 positive tubes, that search takes at most 2% of a processor. New tasks
 // need both a middle store and nucleic. While either is unreachable, responses have `positives_unknown`.
 //
 // A background scan finds the other kinds. It takes about a minute, or about twenty with a million people

@@ -93,6 +93,11 @@ func TestTasksOfAWaveFollowChanges(t *testing.T) {
 	want("after one step", pb.MaxSwabTubes, true)
 	g.MustPass("positives")
 	want("after a pass", positives, false)
+	middle.tubesRead = 0
+	g.Later(time.Minute)
+	if g.MustPass("positives"); middle.tubesRead > 50 {
+		t.Errorf("%d tubes were read again without a change, more than one batch of the walk", middle.tubesRead)
+	}
 
 	if err := g.API.Close(); err != nil {
 		t.Fatal(err)

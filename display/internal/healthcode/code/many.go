@@ -28,34 +28,46 @@ func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Eval
 // fn, which judges them. Tests are known back to reach at least. Nothing of it is kept,
 // so that it drives out nothing of what phones ask for.
 func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
-	return evaluateMany(ctx, h, h.Source.Many, people, now, fn)
+	return evaluateMany(ctx, h, lookup{source.Batch, h.Source.Many, h.Source.NotBehind}, people, now, fn)
+}
+
+// waveBatch is large enough for a middle store to treat the lookup as a scan, which yields to codes.
+const waveBatch = 2 * source.Batch
+
+// EvaluateWave is EvaluateMany for a background job that may find millions of people positive.
+func (h *Handler) EvaluateWave(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
+	return evaluateMany(ctx, h, lookup{waveBatch, h.Source.ManyInTurn, h.Source.UpdateKnown}, people, now, fn)
 }
 
 // errNoStore is also what an overload comes to, so it says when to ask again.
 var errNoStore error = problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be evaluated", "try again in a moment").After(time.Second)
 
-// lookup asks the middle stores about people.
-type lookup func(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, source.Kind, error)
+// lookup is a way to get many people's tests from the middle stores.
+type lookup struct {
+	batch  int // people in one call
+	ask    func(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, source.Kind, error)
+	accept func(context.Context, pb.PersonID, source.Answer) source.Answer
+}
 
-func evaluateMany(ctx context.Context, h *Handler, ask lookup, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
+func evaluateMany(ctx context.Context, h *Handler, tests lookup, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
 	h.Await(ctx, rules.RuleSetShard)
 	rs, on := h.RuleSets.Current(now)
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
 	at := 0
-	for part := range slices.Chunk(people, source.Batch) {
+	for part := range slices.Chunk(people, tests.batch) {
 		ids := make([]pb.PersonID, len(part))
 		for i := range part {
 			ids[i] = pb.PersonID(part[i])
 		}
-		resp, kind, err := ask(ctx, ids, now-rs.Reach().Milliseconds())
+		resp, kind, err := tests.ask(ctx, ids, now-rs.Reach().Milliseconds())
 		if err != nil {
 			return cmp.Or(ctx.Err(), errNoStore)
 		}
 		for i := range part {
 			q := query{person: part[i]}
 			c.Rules, c.basis = rs, on
-			c.source = h.Source.NotBehind(ctx, ids[i], source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
+			c.source = tests.accept(ctx, ids[i], source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
 			h.findHeld(ctx, c, &q, now)
 			fn(at+i, c)
 		}

@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/rules"
+	"qianma/display/source"
 )
 
 // Preview judges people twice: as they are, and with each of their documents' states as reread
@@ -17,7 +18,7 @@ func (h *Handler) Preview(ctx context.Context, people []identity.Person, reread 
 		c.Judge(now, h.Division, "")
 		return colour.Verdict{Level: c.Verdict.Level, Colour: c.Verdict.Colour, Blind: c.Verdict.Blind, Reasons: slices.Clone(c.Verdict.Reasons)}
 	}
-	return evaluateMany(ctx, h, h.Source.ManyPatiently, people, now, func(i int, c *Evaluation) {
+	return evaluateMany(ctx, h, lookup{source.Batch, h.Source.ManyPatiently, h.Source.NotBehind}, people, now, func(i int, c *Evaluation) {
 		before := judge(c)
 		reread(people[i], &c.state)
 		c.reread = reread

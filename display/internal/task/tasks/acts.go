@@ -132,7 +132,8 @@ func mayTakeOver(v *access.Visit, division string, due int64, t *rules.Task, now
 	}
 	last := t.Acts[len(t.Acts)-1].At
 	above := v.Covers(division) && !access.Above(core.County(division), v.Home()) // a township's tasks are also the county's own
-	return above || now > due && now-last >= overdueClaimLasts.Milliseconds() || v.RevokedSince(t.Operator, time.UnixMilli(last))
+	neglected := now > due && now-last >= overdueClaimLasts.Milliseconds()
+	return above || neglected || v.RevokedSince(t.Operator, time.UnixMilli(last))
 }
 
 // record writes an act into the audit log, for the person concerned if there is one.

@@ -53,12 +53,12 @@ func queuedTask(q taskstore.Queue, at taskstore.Position) Task {
 }
 
 // detailed returns a stored task with its details, or nil if its person is erased.
-func (c calls) detailed(tube *taskstore.Tube, stored *taskstore.Task) *Task {
+func (c calls) detailed(tube string, stored *taskstore.Task) *Task {
 	if stored.Since <= c.office.Erased(stored.Position.Person) {
 		return nil
 	}
 	task := queuedTask(stored.Queue, stored.Position)
-	task.Details = &Details{Tube: tube.Name, SampledAt: rest.FormatTime(stored.SampledAt), ResultsConflict: stored.Conflict, Retested: stored.Retested}
+	task.Details = &Details{Tube: tube, SampledAt: rest.FormatTime(stored.SampledAt), ResultsConflict: stored.Conflict, Retested: stored.Retested}
 	if pool := stored.Pool; task.Kind == KindPool {
 		task.Details.Pool = &Pool{People: pool.People, Called: pool.Called, Retested: pool.Retested}
 	}
@@ -68,29 +68,29 @@ func (c calls) detailed(tube *taskstore.Tube, stored *taskstore.Task) *Task {
 	return &task
 }
 
-func (c calls) tubeOf(t *rules.Task) (*taskstore.Tube, error) {
+func (c calls) locate(t *rules.Task) (*taskstore.Located, error) {
 	if !c.store.Available() {
 		return nil, nil
 	}
-	return c.store.TubeOf(t.About, t.Person)
+	return c.store.Locate(t.About, t.Person)
 }
 
 // find is as Source.Find.
 func (c calls) find(t *rules.Task) (*Task, error) {
-	tube, err := c.tubeOf(t)
-	if tube == nil {
+	found, err := c.locate(t)
+	if found == nil {
 		return nil, err
 	}
-	return c.detailed(tube, tube.Find(t.About, t.Person)), nil
+	return c.detailed(found.Tube, &found.Task), nil
 }
 
 // noteActs moves a task at once, so that an officer sees their own act. The follower reads its tube later.
 func (c calls) noteActs(t *rules.Task) error {
-	tube, err := c.tubeOf(t)
-	if tube == nil {
+	found, err := c.locate(t)
+	if found == nil {
 		return err
 	}
-	return c.store.Update([]string{tube.Name}, func(_ string, tube *taskstore.Tube) *taskstore.Tube {
+	return c.store.Update([]string{found.Tube}, func(_ string, tube *taskstore.Tube) *taskstore.Tube {
 		if tube == nil {
 			return nil
 		}
@@ -111,7 +111,7 @@ func (c calls) ofTube(name, division string, now int64) (listed []Task, err erro
 		return nil, err
 	}
 	for i := range tube.Tasks {
-		if task := c.detailed(tube, &tube.Tasks[i]); task != nil && task.Since <= now && task.in(division) {
+		if task := c.detailed(name, &tube.Tasks[i]); task != nil && task.Since <= now && task.in(division) {
 			listed = append(listed, *task)
 		}
 	}

@@ -1,16 +1,24 @@
 package tasks
 
 import (
+	"maps"
+
 	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
+	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
 )
 
 // AboutTest lists what the tasks of a person's swab may be about, also from before its result was corrected. Some may repeat.
 func AboutTest(snap *office.Snapshot, p identity.Person, t *pb.Tube) (all []displaypb.ID) {
-	for _, name := range []string{t.Tube, t.Tube + liftedIn(snap, p, t)} {
+	states := map[identity.Person]*rules.State{}
+	for _, document := range snap.Documents(p) {
+		states[document] = new(snap.Office.NewState())
+		states[document].Read(snap.Tx.Reader(displaypb.Person(document)), displaypb.Person(document))
+	}
+	for _, name := range []string{t.Tube, t.Tube + liftedIn(maps.All(states), t)} {
 		for _, o := range []colour.Outcome{colour.OutcomePositive, colour.OutcomeInconclusive, colour.OutcomeConflict} {
 			for _, single := range []bool{true, false} {
 				all = append(all, aboutOf(name, &colour.Test{Sampled: t.SampledAt, Outcome: o, Single: single}))

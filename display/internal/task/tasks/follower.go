@@ -25,14 +25,13 @@ type follower struct {
 	declared *outbreaks.Board
 	activity *Activity
 
-	current  atomic.Bool  // the store has every report, and the last step has not failed
-	caughtUp atomic.Bool  // no tube was unread at some moment since current was last false
-	askedAt  atomic.Int64 // when tasks were last listed
+	current  atomic.Bool // the store has every report, and the last step has not failed
+	caughtUp atomic.Bool // no tube was unread at some moment since current was last false
 
-	mu       sync.Mutex // held during a step, also of a sweep
-	listing  *listingOfAll
-	requeue  *requeueOfAll
-	walkDebt int // how many tubes the walk has yet to read at its higher pace
+	mu      sync.Mutex // held during a step, also of a sweep
+	listing *listingOfAll
+	requeue *requeueOfAll
+	walker  walker
 }
 
 // listingOfAll is a listing of all reports that has more pages. It is needed where a store cannot resume the cursor.
@@ -47,18 +46,15 @@ type requeueOfAll struct{ basis, after string }
 const (
 	positivesPause = time.Second
 
-	// How many tubes the walk reads in a pass: more where somebody has asked for tasks within
-	// watchedFor, and more again for one round after changes were missed.
-	idleWalk, watchedWalk = 5, 50
-	watchedFor            = 5 * time.Minute
-	debtFactor            = 4
+	// waveTubes is how many positive tubes make a wave, in which the follower spares repeated reads.
+	waveTubes = 1000
 
 	// rewriteTubes is how many tubes a step marks as unread, or sweeps.
 	rewriteTubes = 2000
 )
 
 func (f *follower) job() jobs.Job {
-	return jobs.Job{Name: "positives", Every: positivesPause, Share: 0.2, Begin: func() jobs.Step { return f.step }}
+	return jobs.Job{Name: "positives", Every: positivesPause, Share: 0.1, Urgent: true, Begin: func() jobs.Step { return f.step }}
 }
 
 // complete reports whether the store has a task for everybody who needs one.
@@ -97,7 +93,7 @@ func (f *follower) ensureOpen() error {
 
 func (f *follower) missedChanges() {
 	tubes, unread := f.store.Size()
-	f.walkDebt = tubes - unread
+	f.walker.debt = tubes - unread
 }
 
 func (f *follower) step(ctx context.Context) (done bool, err error) {
@@ -273,50 +269,39 @@ func (f *follower) markChanged(subjects []uint32) error {
 	})
 }
 
-// readNext reads one batch of tubes. If that has room to spare, the walk fills it and the pass is done.
+// readNext reads one batch of tubes. If the batch has room to spare, the walk may fill it, and the pass is done.
 func (f *follower) readNext(ctx context.Context) (done bool, err error) {
-	names, err := f.store.ToRead(f.reader.Now(), pb.MaxSwabTubes)
+	now := f.reader.Now()
+	names, err := f.store.ToRead(now, pb.MaxSwabTubes)
 	if err != nil {
 		return false, err
 	}
-	if done = len(names) < pb.MaxSwabTubes; done {
-		walked, err := f.walk(pb.MaxSwabTubes - len(names))
+	stored, _ := f.store.Size()
+	wave, room := stored > waveTubes, pb.MaxSwabTubes-len(names)
+	if n := min(room, f.walker.due(now, wave)); n > 0 {
+		walked, err := f.walker.advance(f.store, n)
 		if err != nil {
 			return false, err
 		}
 		names = append(names, walked...)
+		began := f.reader.Clock.Elapsed()
+		defer func() { f.walker.walkedAt, f.walker.took = now, f.reader.Clock.Elapsed()-began }()
 	}
+	return room > 0, f.read(ctx, names, wave)
+}
+
+// read brings the stored tasks of some tubes up to date.
+func (f *follower) read(ctx context.Context, names []string, wave bool) (err error) {
 	tubes := map[string]*taskstore.Tube{}
 	for _, name := range names {
 		if tubes[name], err = f.store.Tube(name); err != nil {
-			return false, err
+			return err
 		}
 	}
-	if err := f.reader.read(ctx, tubes, !done); err != nil {
-		return false, err
+	if err := f.reader.read(ctx, tubes, wave); err != nil {
+		return err
 	}
-	return done, f.store.Update(names, func(name string, _ *taskstore.Tube) *taskstore.Tube { return tubes[name] })
-}
-
-// walk names the next tubes of the round-robin walk.
-func (f *follower) walk(room int) ([]string, error) {
-	limit := idleWalk
-	if f.reader.Now()-f.askedAt.Load() < watchedFor.Milliseconds() {
-		limit = watchedWalk
-	}
-	if f.walkDebt > 0 {
-		limit *= debtFactor
-	}
-	limit = min(limit, room)
-	progress := f.store.Progress()
-	names, err := f.store.After(progress.Walked, limit)
-	progress.Walked = ""
-	if len(names) == limit {
-		progress.Walked = names[limit-1]
-	}
-	f.store.SetProgress(progress)
-	f.walkDebt = max(0, f.walkDebt-len(names))
-	return names, err
+	return f.store.Update(names, func(name string, _ *taskstore.Tube) *taskstore.Tube { return tubes[name] })
 }
 
 // sweep returns the steps of a pass that removes the tasks of erased people and expired tests, first

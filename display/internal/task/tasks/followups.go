@@ -67,6 +67,9 @@ func (followUps) Tasks(*office.Snapshot, string) (iter.Seq[*Task], error) {
 	return func(func(*Task) bool) {}, nil
 }
 
+// followsRestriction reports whether followUps.Find has returned the task.
+func (c *Task) followsRestriction() bool { return c.Kind == "" }
+
 // Find leaves kind and times open: a restriction may give rise to several, and the survey has them.
 func (followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 	v, err := snap.ViewOf(identity.Person(t.Person))

@@ -99,7 +99,7 @@ func (h *Handler) Count(ctx context.Context, now int64, add func(kind, division 
 
 // eachInMemory calls fn with the tasks of a division that are not in the store.
 func (h *Handler) eachInMemory(snap *office.Snapshot, division string, fn func(*Task)) error {
-	h.positives.askedAt.Store(snap.At)
+	h.positives.walker.askedAt.Store(snap.At)
 	for _, s := range h.sources {
 		tasks, err := s.Tasks(snap, division)
 		if err != nil {

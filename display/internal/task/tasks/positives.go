@@ -2,13 +2,10 @@ package tasks
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/machine"
 	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -17,6 +14,7 @@ import (
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
@@ -29,78 +27,107 @@ const (
 	resultWithin = 24 * time.Hour // of a retest's swab; then it is taken for lost
 )
 
-// taskOf is the task that a swab calls for; nil: none. It counts the person in their pool.
-func (p *tubeReader) taskOf(snap *office.Snapshot, held *core.Tx, s *pb.Swab, e *code.Evaluation, r *reading) (*taskstore.Task, error) {
-	if s.Person == (pb.PersonID{}) {
-		if e.Input.Outbreaks.NoCovid { // it has no home, so any outbreak would cover it
+// taskOf returns the task that a swab calls for, or nil. It also counts the person in their pool.
+// It runs for every person of a wave, so it takes their records from the evaluation.
+func (p *tubeReader) taskOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evaluation, r *reading) (*taskstore.Task, error) {
+	if swab.Person == (pb.PersonID{}) {
+		if e.Input.Outbreaks.NoCovid { // a stray has no home, so any outbreak would cover it
 			return nil, nil
 		}
-		return p.strayTask(snap, s, r.ReportedAt)
+		return p.strayTask(snap, swab, r.ReportedAt)
 	}
-	tests, at := e.Input.Tests, -1
-	for i := range tests {
-		if e.Person.Tubes[i].Tube == s.Tube && tests[i].Sampled == s.SampledAt && (tests[i].Outcome == colour.OutcomePositive || tests[i].Outcome == colour.OutcomeConflict) {
-			if at = i; decides(e, at) { // one person can be in a tube under two documents
-				break
-			}
-		}
-	}
+	at := findingOf(swab, e)
 	if at < 0 {
 		return nil, nil
 	}
-	person, test := displaypb.Person(s.Person), &tests[at]
-	lifted, reported := liftedIn(snap, identity.Person(person), &e.Person.Tubes[at]), test.Reported
+	person, test, tube := displaypb.Person(swab.Person), &e.Input.Tests[at], &e.Person.Tubes[at]
+	lifted := liftedIn(e.States(), tube)
+	reported := max(test.Reported, tube.Outlives+1) // a swab that came after an erasure is not hidden with it
 	if lifted != "" {
 		reported = max(reported, r.ReportedAt)
 	}
-	reported = max(reported, e.Person.Tubes[at].Outlives+1) // a swab that came after an erasure is not hidden with it
-	c := &taskstore.Task{
-		Queue: taskstore.Queue{Kind: KindPositive}, Position: taskstore.Position{About: aboutOf(s.Tube+lifted, test), Person: person},
-		Since: min(reported, snap.At), SampledAt: s.SampledAt, Conflict: test.Outcome == colour.OutcomeConflict,
+	task := &taskstore.Task{
+		Queue: taskstore.Queue{Kind: KindPositive}, Position: taskstore.Position{About: aboutOf(swab.Tube+lifted, test), Person: person},
+		Since: min(reported, snap.At), SampledAt: swab.SampledAt, Conflict: test.Outcome == colour.OutcomeConflict,
 	}
-	v, err := snap.ViewOf(identity.Person(person))
+	acts, err := taskOf(snap, taskKey{task.Position.About, person})
 	if err != nil {
 		return nil, err
 	}
-	t := rules.TaskOf(v, c.Position.About, person)
+	called := acts.DoneAt != 0
 	if !test.Single {
-		c.Queue.Kind = KindPool
-		c.Retested, c.RetestFailedAt = retested(tests[:at], snap.At)
-		r.countInPool(core.TestedAt(&e.Person.Tubes[at]), c, t.DoneAt != 0)
+		task.Queue.Kind = KindPool
+		task.Retested, task.RetestFailedAt = retested(e.Input.Tests[:at], snap.At)
+		r.countInPool(core.TestedAt(tube), task, called)
 	}
 	if !decides(e, at) {
 		return nil, nil
 	}
-	since := min(citizens.ColouredSince(held, identity.Person(person), e), max(test.Sampled, test.Reported))
-	if c.Home, err = p.homeOf(snap, v, s, since); err != nil {
+	colouredAt := min(citizens.ColouredSince(snap.Tx, e.Who, e), max(test.Sampled, test.Reported))
+	if task.Home, task.Lives, err = p.homesOf(snap, swab, e, colouredAt); err != nil {
 		return nil, err
 	}
-	if c.Lives, err = snap.ResidenceAt(identity.Person(person), math.MaxInt64); err != nil {
-		return nil, err
-	}
-	if test.Single && t.DoneAt == 0 {
-		if c.Earlier, err = calledBefore(snap, identity.Person(person), e, at); err != nil {
+	if test.Single && !called {
+		if task.Earlier, err = calledBefore(snap, e, at); err != nil {
 			return nil, err
 		}
 	}
-	applyActs(c, t)
-	return c, nil
+	applyActs(task, acts)
+	return task, nil
 }
 
-// homeOf is where the person of a swab lived when what colours their code began, else where they were swabbed.
-// Appeals and discharges go by the same moment.
-func (p *tubeReader) homeOf(snap *office.Snapshot, v machine.Reader, s *pb.Swab, since int64) (string, error) {
-	person, home := identity.Person(s.Person), p.placeOf(s)
-	for _, h := range snap.StateOf(person).Held { // an office that restricts them stands in for a county that is not known
-		if !p.Knows(home) && core.InForce(&h, snap.At) && core.NamesCounty(h.Fact.Source) && roster.SameProvince(h.Fact.Source, home) {
-			home = h.Fact.Source
+// findingOf returns the index of a swab among its person's tests, or -1 unless the test is positive or
+// in conflict. A person can be in a tube under two documents; the test that decides is preferred.
+func findingOf(swab *pb.Swab, e *code.Evaluation) int {
+	found := -1
+	for i := range e.Input.Tests {
+		test := &e.Input.Tests[i]
+		sameSwab := e.Person.Tubes[i].Tube == swab.Tube && test.Sampled == swab.SampledAt
+		needsCall := test.Outcome == colour.OutcomePositive || test.Outcome == colour.OutcomeConflict
+		if !sameSwab || !needsCall {
+			continue
+		}
+		if decides(e, i) {
+			return i
+		}
+		found = i
+	}
+	return found
+}
+
+// homesOf returns the division that calls a person, and where the person lives today, which may be unknown.
+// The first is where they lived when their code turned, as for appeals and discharges, or else where they were swabbed.
+func (p *tubeReader) homesOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evaluation, colouredAt int64) (home, today string, err error) {
+	var own *rules.State
+	var then string
+	for document, state := range e.States() {
+		own = cmp.Or(own, state)
+		id := displaypb.Person(document)
+		shard := snap.Tx.Reader(id)
+		if lives := p.Residence(shard, state, id); lives != "" {
+			today, then = cmp.Or(today, lives), cmp.Or(then, p.ResidenceAt(shard, state, id, colouredAt))
 		}
 	}
-	lived, err := snap.ResidenceAt(person, since)
-	if err != nil || roster.SameProvince(lived, home) {
-		return lived, err
+	fallback := p.fallbackHome(swab, own, snap.At)
+	if roster.SameProvince(then, fallback) {
+		return then, today, nil
 	}
-	return roster.HomeAt(p.Core, v, snap.StateOf(person), displaypb.Person(person), since, home)
+	person := displaypb.Person(e.Who)
+	home, err = roster.HomeAt(p.Core, snap.Tx.Reader(person), own, person, colouredAt, fallback)
+	return home, today, err
+}
+
+// fallbackHome is where a swab was taken. If that county is unknown, a county that restricts the person stands in.
+func (p *tubeReader) fallbackHome(swab *pb.Swab, state *rules.State, now int64) string {
+	home := p.placeOf(swab)
+	for i := 0; i < len(state.Held) && !p.Knows(home); i++ {
+		held := &state.Held[i]
+		byLocalCounty := core.NamesCounty(held.Fact.Source) && roster.SameProvince(held.Fact.Source, home)
+		if byLocalCounty && core.InForce(held, now) {
+			home = held.Fact.Source
+		}
+	}
+	return home
 }
 
 // placeOf is where a swab was taken; the province, if that is not known to be in it.
@@ -142,9 +169,14 @@ func aboutOf(tube string, t *colour.Test) displaypb.ID {
 
 // liftedIn names the results that appeals have lifted from a test that has others too. It is part of
 // the task's name: who was told that a result was wrong is called again about the next.
-func liftedIn(snap *office.Snapshot, p identity.Person, t *pb.Tube) string {
+func liftedIn(documents residence.Documents, t *pb.Tube) string {
 	names, all := core.Lifted(t, func(tube string, at int64, doubt uint32) bool {
-		return slices.ContainsFunc(snap.Documents(p), func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
+		for _, state := range documents {
+			if state.DischargedOf(tube, at, doubt) {
+				return true
+			}
+		}
+		return false
 	})
 	if all || len(names) == 0 {
 		return ""
@@ -154,23 +186,23 @@ func liftedIn(snap *office.Snapshot, p identity.Person, t *pb.Tube) string {
 
 // calledBefore is the task that was done about an earlier positive of the same case; nil: none was. A
 // positive is of the case of an earlier one that still coloured the code when it was reported.
-func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, at int) (*taskstore.Acts, error) {
+func calledBefore(snap *office.Snapshot, e *code.Evaluation, at int) (*taskstore.Acts, error) {
 	tests, next := e.Input.Tests, &e.Input.Tests[at]
 	for i := at + 1; i < len(tests); i++ {
 		t, tube := &tests[i], e.Person.Tubes[i].Tube
 		reported := max(next.Reported, next.Sampled)
-		if !t.Single || t.Outcome != colour.OutcomePositive || reported-t.Sampled >= positiveLasts(e) {
+		if !isOwnPositive(t) || reported-t.Sampled >= positiveLasts(e) {
 			continue
 		}
 		var done *rules.Task
 		coloured := !t.Discharged
-		for _, document := range snap.Documents(p) {
+		for document := range e.States() {
 			v, err := snap.ViewOf(document)
 			if err != nil {
 				return nil, err
 			}
 			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled, core.TestedAt(&e.Person.Tubes[i])) > reported
-			if task := rules.TaskOf(v, aboutOf(tube+liftedIn(snap, p, &e.Person.Tubes[i]), t), displaypb.Person(document)); task.DoneAt != 0 {
+			if task := rules.TaskOf(v, aboutOf(tube+liftedIn(e.States(), &e.Person.Tubes[i]), t), displaypb.Person(document)); task.DoneAt != 0 {
 				done = task
 			}
 		}
@@ -183,6 +215,8 @@ func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, 
 	}
 	return nil, nil
 }
+
+func isOwnPositive(t *colour.Test) bool { return t.Single && t.Outcome == colour.OutcomePositive }
 
 // positiveLasts is for how many milliseconds after its swab a positive colours.
 func positiveLasts(e *code.Evaluation) int64 {
@@ -200,7 +234,9 @@ func decides(e *code.Evaluation, at int) bool {
 	switch e.Verdict.Status {
 	case colour.StatusPositive:
 		for i := range slices.Backward(e.Input.Tests) {
-			if t := &e.Input.Tests[i]; t.Single && t.Outcome == colour.OutcomePositive && !t.Discharged && e.Input.Now-t.Sampled < positiveLasts(e) {
+			t := &e.Input.Tests[i]
+			stillColours := !t.Discharged && e.Input.Now-t.Sampled < positiveLasts(e)
+			if isOwnPositive(t) && stillColours {
 				return t == test
 			}
 		}

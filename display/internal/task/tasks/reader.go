@@ -27,6 +27,7 @@ type tubeReader struct {
 type reading struct {
 	*taskstore.Tube
 	now      int64
+	first    bool                      // the tube was never read before
 	pools    map[int64]*taskstore.Pool // by the time of the test, which tells the uses of a label apart
 	poolOf   map[taskKey]*taskstore.Pool
 	found    int // swabs whose person has a result from the tube
@@ -37,8 +38,8 @@ type reading struct {
 const freshFor = 20 * time.Second
 
 // read replaces the tasks of some tubes, and deletes from the map those that are too old to colour
-// anybody. busy says that other tubes are waiting.
-func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube, busy bool) error {
+// anybody. wave says that the store has more than waveTubes.
+func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube, wave bool) error {
 	snap := p.Open(ctx)
 	defer snap.Close()
 	reach := snap.RuleSet.Reach().Milliseconds()
@@ -50,8 +51,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 	readings := map[string]*reading{}
 	for name, tube := range tubes {
 		asked = append(asked, pb.Positive{ReportedAt: tube.ReportedAt, Tube: name})
-		tube.Unread, tube.Tasks, tube.Subjects, tube.NextRead = false, nil, []uint32{pb.TubeSubject(name)}, tube.ReportedAt+reach+1
-		readings[name] = &reading{Tube: tube, now: snap.At, pools: map[int64]*taskstore.Pool{}, poolOf: map[taskKey]*taskstore.Pool{}, capacity: 1}
+		readings[name] = beginReading(tube, snap.At, tube.ReportedAt+reach+1)
 	}
 	swabs, err := p.Source.Swabs(ctx, asked)
 	if err != nil {
@@ -63,27 +63,37 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		people[i] = identity.Person(swabs[i].Person)
 	}
 	var failed error
-	held := p.Begin(ctx)
-	err = p.codes.EvaluateMany(ctx, people, snap.At, func(i int, e *code.Evaluation) {
+	evaluate := p.codes.EvaluateMany
+	if wave {
+		evaluate = p.codes.EvaluateWave
+	}
+	err = evaluate(ctx, people, snap.At, func(i int, e *code.Evaluation) {
 		e.Judge(snap.At, p.Division, "")
 		swab, r := &swabs[i], readings[swabs[i].Tube]
 		r.readAgainAt(swab.SampledAt + reach + 1)
 		r.watch(swab, e)
-		task, err := p.taskOf(snap, held, swab, e, r)
+		task, err := p.taskOf(snap, swab, e, r)
 		failed = cmp.Or(failed, err)
 		if task != nil && task.Since > p.Erased(task.Position.Person) { // a middle store may not have the erasure yet
 			r.add(task)
 		}
 	})
 	for _, r := range readings {
-		r.finish(busy)
+		r.finish(wave)
 	}
-	return cmp.Or(err, failed, held.Close(), snap.Err())
+	return cmp.Or(err, failed, snap.Err())
+}
+
+// beginReading empties a tube. Unless something changes, it is next read when it expires.
+func beginReading(tube *taskstore.Tube, now, expires int64) *reading {
+	r := &reading{Tube: tube, now: now, first: len(tube.Subjects) == 0, capacity: 1, pools: map[int64]*taskstore.Pool{}, poolOf: map[taskKey]*taskstore.Pool{}}
+	tube.Unread, tube.Tasks, tube.Subjects, tube.NextRead = false, nil, []uint32{pb.TubeSubject(tube.Name)}, expires
+	return r
 }
 
 func (r *reading) add(task *taskstore.Task) {
 	if r.Find(task.Position.About, task.Position.Person) == nil {
-		r.Tasks = append(r.Tasks, *task)
+		r.Tasks = append(slices.Grow(r.Tasks, max(0, r.capacity-len(r.Tasks))), *task)
 	}
 }
 
@@ -108,7 +118,6 @@ func (r *reading) readAgainAt(at int64) {
 
 // watch notes the subjects and the times that can change the task of a swab.
 func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
-	r.Subjects = append(r.Subjects, pb.PersonSubject(swab.Person))
 	for document := range e.States() {
 		r.Subjects = append(r.Subjects, pb.PersonSubject(pb.PersonID(document)))
 	}
@@ -132,9 +141,10 @@ func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
 	}
 }
 
-// finish completes the tube. A swab that arrives after its result need not change a known subject,
-// so a tube that is not full is read again after growing pauses. While there is time, so is any fresh tube.
-func (r *reading) finish(busy bool) {
+// finish completes the tube, and schedules further reads at growing intervals in two cases. A tube
+// that is not full may get a late swab, which changes no known subject. And a fresh change may not
+// have reached the store that answered; a new tube with all its tasks shows that the report has.
+func (r *reading) finish(wave bool) {
 	for i := range r.Tasks {
 		task := &r.Tasks[i]
 		if pool := r.poolOf[taskKey{task.Position.About, task.Position.Person}]; pool != nil {
@@ -145,11 +155,15 @@ func (r *reading) finish(busy bool) {
 	r.Subjects = slices.Compact(r.Subjects)
 
 	age := r.now - r.ChangedAt
-	fresh := age < freshFor.Milliseconds() && !busy
-	if fresh || r.found < r.capacity {
-		pause := positivesPause.Milliseconds()
+	confirmed := wave && r.first && len(r.Tasks) >= r.capacity
+	mayBeBehind := age < freshFor.Milliseconds() && !confirmed
+	if mayBeBehind || r.found < r.capacity {
+		pause, growth := positivesPause.Milliseconds(), int64(3)
+		if wave {
+			pause, growth = freshFor.Milliseconds(), 10
+		}
 		for pause <= age {
-			pause *= 3
+			pause *= growth
 		}
 		r.readAgainAt(r.ChangedAt + pause)
 	}

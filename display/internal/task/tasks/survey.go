@@ -79,7 +79,7 @@ func followUpTask(f taskstore.FollowUp) Task {
 // deadline is when a task that a source has found is due. For a restriction, that is the
 // earliest deadline of its stored follow-ups.
 func (h *Handler) deadline(c *Task) int64 {
-	if c.Kind != "" {
+	if !c.followsRestriction() {
 		return c.Due
 	}
 	first := int64(math.MaxInt64)

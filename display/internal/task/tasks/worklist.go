@@ -165,29 +165,23 @@ func (h *Handler) queryOf(r *http.Request, most int) (q query, err error) {
 	return q, err
 }
 
-// candidates is how many tasks are read anew for one page at most: some may have ended.
-const candidates = 3 * rest.PageRows
+// A candidate for a page may turn out to have ended. A page is first tried with spareCandidates
+// more than it needs, and then with maxCandidates.
+const (
+	spareCandidates = 20
+	maxCandidates   = 3 * rest.PageRows
+)
 
 // worklist counts the tasks of a division, and reads those that are due first.
 func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	out, first := &worklist{Tasks: []Answer{}, kinds: map[string]*Count{}}, earliest{most: candidates + 1}
-	out.Gaps = h.Gaps()
-	if err := h.gather(snap, q, out, &first); err != nil {
-		return nil, err
+	out, err := h.readPage(snap, q, q.limit+spareCandidates)
+	if err == nil && out.Next != "" && len(out.Tasks) < q.limit {
+		out, err = h.readPage(snap, q, maxCandidates)
 	}
-	some := first.sorted()
-	for read := 0; read < len(some) && out.Next == ""; {
-		part := some[read:min(len(some), candidates, read+q.limit-len(out.Tasks))]
-		answers, err := h.answersOf(snap, part, q)
-		if err != nil {
-			return nil, err
-		}
-		out.Tasks, read = append(out.Tasks, answers...), read+len(part)
-		if last := &some[read-1]; read < len(some) && (read == candidates || len(out.Tasks) == q.limit) {
-			out.Next = strconv.FormatInt(last.Due, 10) + "." + ID(last.About, last.Person)
-		}
+	if err != nil {
+		return nil, err
 	}
 	for i := range out.Tasks {
 		a := &out.Tasks[i]
@@ -195,6 +189,29 @@ func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 	}
 	if q.names {
 		return out, h.name(snap, web.Visit(r), out.Tasks)
+	}
+	return out, nil
+}
+
+// readPage fills a page from at most so many candidates.
+func (h *Handler) readPage(snap *office.Snapshot, q *query, candidates int) (*worklist, error) {
+	out := &worklist{Tasks: []Answer{}, Gaps: h.Gaps(), kinds: map[string]*Count{}}
+	first := earliest{most: candidates + 1} // the extra task shows whether a page follows
+	if err := h.gather(snap, q, out, &first); err != nil {
+		return nil, err
+	}
+	due, read := first.sorted(), 0
+	for end := min(len(due), candidates); read < end && len(out.Tasks) < q.limit; {
+		part := due[read:min(end, read+q.limit-len(out.Tasks))]
+		answers, err := h.answersOf(snap, part, q)
+		if err != nil {
+			return nil, err
+		}
+		out.Tasks, read = append(out.Tasks, answers...), read+len(part)
+	}
+	if read < len(due) {
+		last := &due[read-1]
+		out.Next = strconv.FormatInt(last.Due, 10) + "." + ID(last.About, last.Person)
 	}
 	return out, nil
 }
@@ -271,37 +288,52 @@ func (h *Handler) mayBe(c *Task, state string) bool {
 }
 
 // answersOf reads where tasks stand now, and leaves out those that a query no longer fits.
-func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) (out []Answer, err error) {
-	var restricted []identity.Person
+func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) ([]Answer, error) {
+	out := make([]Answer, 0, len(tasks))
 	for i := range tasks {
-		was := &tasks[i]
-		c, t, err := h.current(snap, taskKey{was.About, was.Person})
+		listed := &tasks[i]
+		task, acts, err := h.current(snap, taskKey{listed.About, listed.Person})
 		if err != nil {
 			return nil, err
 		}
-		if c == nil || t.State == rules.TaskMatched || t.DoneAt >= was.Since || q.state != "" && taskStates[t.State] != q.state {
+		if task == nil {
 			continue
 		}
-		if !rules.IsDivision(c.Division) {
-			c.Division = was.Division
+		if !rules.IsDivision(task.Division) {
+			task.Division = listed.Division
 		}
-		if colour.Within(c.Division, q.division) {
-			if out = append(out, answerOf(was, c, t, snap.At)); c.Kind == "" {
-				restricted = append(restricted, identity.Person(c.Person))
-			}
+		closed := acts.State == rules.TaskMatched || acts.DoneAt >= listed.Since
+		inState := q.state == "" || taskStates[acts.State] == q.state
+		if !closed && inState && colour.Within(task.Division, q.division) {
+			out = append(out, answerOf(listed, task, acts, snap.At))
 		}
 	}
+	return h.withoutFreed(snap, out)
+}
+
+// withoutFreed removes the follow-ups of restrictions that tests have ended since the survey.
+func (h *Handler) withoutFreed(snap *office.Snapshot, answers []Answer) ([]Answer, error) {
+	var restricted []identity.Person
+	for i := range answers {
+		if task := answers[i].task; task.followsRestriction() {
+			restricted = append(restricted, identity.Person(task.Person))
+		}
+	}
+	if len(restricted) == 0 {
+		return answers, nil
+	}
 	tests := map[identity.Person]roster.Tested{}
-	err = h.roster.Each(snap.Context, slices.Values(restricted), func(rec *roster.Record) bool {
+	err := h.roster.Each(snap.Context, slices.Values(restricted), func(rec *roster.Record) bool {
 		tests[rec.Person] = rec.Tested
 		return true
 	})
-	for i := range out {
-		out[i].TestsUnknown = out[i].task.Kind == "" && tests[identity.Person(out[i].task.Person)].TestsUnknown
+	for i := range answers {
+		a := &answers[i]
+		a.TestsUnknown = a.task.followsRestriction() && tests[identity.Person(a.task.Person)].TestsUnknown
 	}
-	return slices.DeleteFunc(out, func(a Answer) bool {
+	return slices.DeleteFunc(answers, func(a Answer) bool {
 		p := identity.Person(a.task.Person)
-		if a.task.Kind != "" || len(tests[p].Tests) == 0 {
+		if !a.task.followsRestriction() || len(tests[p].Tests) == 0 {
 			return false
 		}
 		held := speaking(snap.StateOf(p), a.task.About, snap.At)

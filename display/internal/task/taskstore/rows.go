@@ -140,7 +140,9 @@ func (t *Tube) indexKeys() [][]byte {
 	}
 	for i := range t.Tasks {
 		task := &t.Tasks[i]
-		keys = append(keys, append(subjectPrefix(pb.PersonSubject(pb.PersonID(task.Position.Person))), t.Name...))
+		if own := pb.PersonSubject(pb.PersonID(task.Position.Person)); !slices.Contains(t.Subjects, own) {
+			keys = append(keys, append(subjectPrefix(own), t.Name...))
+		}
 		if !task.Closed {
 			keys = append(keys, task.Queue.key(task.Position))
 		}
@@ -155,8 +157,10 @@ func (t *Tube) indexKeys() [][]byte {
 func tubeKey(name string) []byte { return append([]byte{tagTube}, name...) }
 
 func subjectPrefix(subject uint32) []byte {
-	return binary.BigEndian.AppendUint32([]byte{tagSubject}, subject)
+	return binary.BigEndian.AppendUint32(append(make([]byte, 0, 32), tagSubject), subject)
 }
+
+func parseSubject(key []byte) uint32 { return binary.BigEndian.Uint32(key[1:]) }
 
 func gatePrefix(division string) []byte { return appendText([]byte{tagGate}, division) }
 

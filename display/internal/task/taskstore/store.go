@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"qianma/cluster/clock"
@@ -38,6 +39,8 @@ const (
 	storeFormat   = 1
 	memTableBytes = 8 << 20
 	minCacheBytes = 4 << 20
+	// maxUnflushedBytes bounds how far the writer gets ahead of the flushes that Pebble makes by itself.
+	maxUnflushedBytes = 3 * memTableBytes
 	// flushInterval bounds what a crash loses.
 	flushInterval = time.Minute
 )
@@ -63,6 +66,12 @@ type Store struct {
 	queues    map[Queue]*counters
 	unflushed int // bytes
 	flushedAt time.Duration
+
+	subjects subjectFilter
+	located  map[taskID]*Located
+	// firstToRead is a lower bound of the index of tubes to read. That index is consumed from its
+	// start, so a scan from there would step over the tombstone of every tube that was read.
+	firstToRead []byte
 }
 
 // New returns a store that is not open yet.
@@ -70,6 +79,7 @@ func New(cfg Config) *Store {
 	if cfg.FS == nil {
 		cfg.FS, cfg.Dir = vfs.NewMem(), "tasks"
 	}
+	cfg.CacheBytes = max(cfg.CacheBytes, minCacheBytes)
 	return &Store{cfg: cfg}
 }
 
@@ -133,15 +143,17 @@ func (s *Store) open() (err error) {
 	}
 	healthy, fail := context.WithCancelCause(context.Background())
 	s.healthy, s.failure = healthy, raftlog.NewFailure(s.cfg.Logger.With("store", "tasks"), fail)
-	cache := pebble.NewCache(max(s.cfg.CacheBytes, minCacheBytes) + 2*memTableBytes) // Pebble charges memtables to the cache
+	cache := pebble.NewCache(s.cfg.CacheBytes + 2*memTableBytes) // Pebble charges memtables to the cache
 	defer cache.Unref()
-	s.db, s.pace, err = compaction.Open(s.cfg.Dir, &pebble.Options{
+	options := &pebble.Options{
 		FS: s.cfg.FS, Cache: cache, MemTableSize: memTableBytes, DisableWAL: true, MaxOpenFiles: 256,
 		Logger: s.failure, EventListener: s.failure.Listener(),
 		// A write must not stall with the lock held. The writer waits in FlushIfDue instead.
 		MemTableStopWritesThreshold: math.MaxInt, L0StopWritesThreshold: math.MaxInt,
-	})
-	if err != nil {
+		L0CompactionThreshold: 16, // every flush spans all subjects, so each compaction rewrites much
+	}
+	options.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit it
+	if s.db, s.pace, err = compaction.Open(s.cfg.Dir, options); err != nil {
 		return err
 	}
 	s.opening++
@@ -149,7 +161,8 @@ func (s *Store) open() (err error) {
 	if _, err := get(s.db, []byte{tagHeader}, &s.header); err != nil {
 		return err
 	}
-	return s.findQueues()
+	s.located, s.firstToRead = map[taskID]*Located{}, []byte{tagRead}
+	return cmp.Or(s.findQueues(), s.fillSubjects())
 }
 
 // FlushIfDue waits until all commits are on disk, if they are many or old. The writer calls it
@@ -161,7 +174,7 @@ func (s *Store) FlushIfDue() error {
 	err := s.use(func() error {
 		now := s.cfg.Clock.Elapsed()
 		old := s.unflushed > 0 && now-s.flushedAt >= flushInterval
-		if due = old || s.unflushed >= memTableBytes; due {
+		if due = old || s.unflushed >= maxUnflushedBytes; due {
 			s.unflushed, s.flushedAt = 0, now
 		}
 		return nil

@@ -65,6 +65,7 @@ func TestIndexesAgreeWithAMap(t *testing.T) {
 		id := r.IntN(20)
 		model[id] = randomTube(r, id)
 		check(t, put(s, fmt.Sprint("T", id), model[id]))
+		checkLocated(t, s, id, model[id])
 		if step%100 == 50 {
 			check(t, s.Close(), s.Open())
 		}
@@ -100,6 +101,18 @@ func TestIndexesAgreeWithAMap(t *testing.T) {
 		if got.toRead, got.concerned = len(toRead), len(concerned); got != want {
 			t.Fatalf("step %d: got %+v, want %+v", step, got, want)
 		}
+	}
+}
+
+func checkLocated(t *testing.T, s *Store, id int, tube *Tube) {
+	t.Helper()
+	var want *Located
+	if tube != nil && len(tube.Tasks) > 0 {
+		want = &Located{tube.Name, tube.Tasks[0]}
+	}
+	got, err := s.Locate(displaypb.ID{byte(id)}, displaypb.Person{})
+	if check(t, err); !reflect.DeepEqual(got, want) {
+		t.Fatalf("located %+v, want %+v", got, want)
 	}
 }
 

@@ -3,7 +3,6 @@ package taskstore
 import (
 	"bytes"
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"slices"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"qianma/display/displaypb"
-	pb "qianma/middle-store/middlestorepb"
 )
 
 // Progress returns what SetProgress was last given, or what was committed with the tubes that survived a crash.
@@ -82,6 +80,7 @@ func (s *Store) rewrite(batch *pebble.Batch, name string, change func(string, *T
 		return err
 	}
 	oldKeys := tube.indexKeys()
+	s.dropLocated(tube)
 	s.header.count(tube, -1)
 	tube = change(name, tube)
 	s.header.count(tube, +1)
@@ -119,10 +118,22 @@ func (s *Store) reindex(batch *pebble.Batch, before, after [][]byte) (err error)
 	for _, key := range after {
 		if _, existed := slices.BinarySearchFunc(before, key, bytes.Compare); !existed {
 			err = cmp.Or(err, batch.Set(key, nil, nil))
-			s.countKey(key, +1)
+			s.noteAdded(key)
 		}
 	}
 	return err
+}
+
+// noteAdded updates what is kept in memory about a new key's index.
+func (s *Store) noteAdded(key []byte) {
+	switch key[0] {
+	case tagRead:
+		s.noteToRead(key)
+	case tagSubject:
+		s.subjects.add(parseSubject(key))
+	default:
+		s.countKey(key, +1)
+	}
 }
 
 // Tube returns a tube, or nil.
@@ -134,65 +145,36 @@ func (s *Store) Tube(name string) (tube *Tube, err error) {
 	return tube, err
 }
 
-// TubeOf returns the tube that has a task, or nil.
-func (s *Store) TubeOf(about displaypb.ID, person displaypb.Person) (*Tube, error) {
-	names, err := s.Concerned([]uint32{pb.PersonSubject(pb.PersonID(person))})
-	for _, name := range names {
-		tube, err := s.Tube(name)
-		if err != nil {
-			return nil, err
-		}
-		if tube != nil && tube.Find(about, person) != nil {
-			return tube, nil
-		}
-	}
-	return nil, err
-}
-
 // ToRead names up to limit tubes that are unread or whose NextRead has come. Unread tubes are first.
-func (s *Store) ToRead(now int64, limit int) ([]string, error) {
-	return s.names([]byte{tagRead}, appendTime([]byte{tagRead}, now+1), 1+timeSize, limit)
-}
-
-// After names up to limit tubes that follow a name, in order.
-func (s *Store) After(name string, limit int) ([]string, error) {
-	return s.names(append(tubeKey(name), 0), []byte{tagTube + 1}, 1, limit)
-}
-
-func (s *Store) names(first, end []byte, offset, limit int) (names []string, err error) {
+func (s *Store) ToRead(now int64, limit int) (names []string, err error) {
+	end := appendTime([]byte{tagRead}, now+1)
 	err = s.use(func() error {
+		first := s.firstToRead
+		s.firstToRead = end
 		return scan(s.db, first, end, func(key []byte) bool {
-			names = append(names, string(key[offset:]))
+			s.noteToRead(key)
+			names = append(names, string(key[1+timeSize:]))
 			return len(names) < limit
 		})
 	})
 	return names, err
 }
 
-// lookupSubjects bounds how long Concerned keeps readers waiting.
-const lookupSubjects = 2048
-
-// Concerned names the tubes that rest on any of some subjects, which it sorts. A name may repeat.
-// It seeks once for each subject or each row of the index, whichever are fewer.
-func (s *Store) Concerned(subjects []uint32) (names []string, err error) {
-	slices.Sort(subjects)
-	for wanted := range slices.Chunk(subjects, lookupSubjects) {
-		join := func(it *pebble.Iterator) {
-			for ok := it.SeekGE(subjectPrefix(wanted[0])); ok; {
-				next, found := slices.BinarySearch(wanted, binary.BigEndian.Uint32(it.Key()[1:]))
-				if found {
-					names = append(names, string(it.Key()[1+4:]))
-					ok = it.Next()
-				} else {
-					ok = next < len(wanted) && it.SeekGE(subjectPrefix(wanted[next]))
-				}
-			}
-		}
-		if err := s.use(func() error { return iterate(s.db, tagSubject, join) }); err != nil {
-			return nil, err
-		}
+func (s *Store) noteToRead(key []byte) {
+	if bytes.Compare(key, s.firstToRead) < 0 {
+		s.firstToRead = bytes.Clone(key)
 	}
-	return names, nil
+}
+
+// After names up to limit tubes that follow a name, in order.
+func (s *Store) After(name string, limit int) (names []string, err error) {
+	err = s.use(func() error {
+		return scan(s.db, append(tubeKey(name), 0), []byte{tagTube + 1}, func(key []byte) bool {
+			names = append(names, string(key[1:]))
+			return len(names) < limit
+		})
+	})
+	return names, err
 }
 
 // Listed calls add with the people on the gates' lists of the divisions that are wanted. A person may repeat.

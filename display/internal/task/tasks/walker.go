@@ -1,0 +1,61 @@
+package tasks
+
+import (
+	"sync/atomic"
+	"time"
+
+	"qianma/display/internal/task/taskstore"
+)
+
+// walker paces a round-robin walk over all tubes, which finds the changes that the follower was not
+// told of. Any goroutine may set askedAt; the rest belongs to the follower. Times are Unix milliseconds.
+type walker struct {
+	askedAt atomic.Int64 // when tasks were last listed
+
+	debt     int // how many tubes have not been walked since changes were missed
+	walkedAt int64
+	took     time.Duration // to read the last batch
+}
+
+const (
+	// Tubes in a batch: more within watchedFor of a request for tasks, and more again after missed changes.
+	idleBatch, watchedBatch = 5, 50
+	watchedFor              = 5 * time.Minute
+	debtFactor              = 4
+
+	// idlePause separates batches while nobody asks for tasks and no change was missed.
+	idlePause = 10 * time.Second
+	// waveRest times the duration of a batch separates batches in a wave, so the walk takes 2% of a processor.
+	waveRest = 50
+)
+
+// due returns how many tubes the walk should read now.
+func (w *walker) due(now int64, wave bool) int {
+	batch, pause := idleBatch, idlePause
+	if now-w.askedAt.Load() < watchedFor.Milliseconds() {
+		batch, pause = watchedBatch, 0
+	}
+	if w.debt > 0 {
+		batch, pause = batch*debtFactor, 0
+	}
+	if wave {
+		pause = max(pause, waveRest*w.took)
+	}
+	if rested := time.Duration(now-w.walkedAt) * time.Millisecond; rested.Abs() < pause {
+		return 0
+	}
+	return batch
+}
+
+// advance names the next n tubes, or fewer at the end of the store.
+func (w *walker) advance(store *taskstore.Store, n int) ([]string, error) {
+	progress := store.Progress()
+	names, err := store.After(progress.Walked, n)
+	progress.Walked = ""
+	if len(names) == n {
+		progress.Walked = names[n-1]
+	}
+	store.SetProgress(progress)
+	w.debt = max(0, w.debt-len(names))
+	return names, err
+}
