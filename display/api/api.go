@@ -141,7 +141,7 @@ func New(c Config) *API {
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger, path.Overloaded)}
-	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts})
+	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell
 	taskPart.Add(help.Source{})

@@ -257,3 +257,29 @@ func TestALongListIsMadeInTheBackground(t *testing.T) {
 		t.Errorf("%+v", next)
 	}
 }
+
+func TestAnApprovedListReachesGatesWithoutASurvey(t *testing.T) {
+	h := NewDisplay(t, 4)
+	h.MustPass("roster")
+	h.Surveyed(time.Minute)
+	list := h.OpenedList("G1")
+	h.Post("/v1/lists/rows/batch", "", fmt.Sprintf(`{"rows":[{"list":%q,"document":{"kind":"resident","number":%q},"division":"520103"}]}`, list, NumberHere))
+	if pending := h.GateList("520103"); pending.People != 0 {
+		t.Fatalf("before the approval: %+v", pending)
+	}
+	elsewhere := h.GateList("520302")
+	h.MustPass("roster")
+	h.Accept("/v1/lists/"+list+"/approval", `{"approver":"n18","rows":1}`)
+	h.Later(20 * time.Second)
+	approved := h.GateList("520103")
+	if approved.People != 1 || !approved.Has("resident:"+NumberHere) {
+		t.Errorf("after the approval: %+v", approved)
+	}
+	h.Later(20 * time.Second)
+	if h.GateList("520103") != approved || h.GateList("520302") != elsewhere {
+		t.Error("a list was made again without a change in its division")
+	}
+	if other := h.GateList("520102"); other.People != 0 {
+		t.Errorf("another county: %+v", other)
+	}
+}

@@ -213,12 +213,24 @@ func StandsOn(s *rules.State, h *rules.Held, list displaypb.ID) bool {
 	})
 }
 
-// candidates yields the people who may match the filter, starting after the given person.
-// It scans all records if the index cannot answer.
-func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Person, failed *error) iter.Seq[identity.Person] {
+// Candidates yields the people whom a division may restrict or follow up, as of the newest facts. It
+// reads no records, and yields nobody while the index is being built.
+func (r *Roster) Candidates(division string) iter.Seq[identity.Person] {
+	concerns := func(t traits) bool {
+		imposedThere := core.NamesCounty(t.source) && colour.Meet(t.source, division)
+		return imposedThere || t.home == anywhere || colour.Meet(t.home, division)
+	}
+	if indexed := r.indexedInForce(identity.Person{}, concerns); indexed != nil {
+		return indexed
+	}
+	return func(func(identity.Person) bool) {}
+}
+
+// indexedInForce is indexed without the rows of lists that are pending or withdrawn.
+func (r *Roster) indexedInForce(after identity.Person, fits func(traits) bool) iter.Seq[identity.Person] {
 	inForce := map[displaypb.ID]bool{{}: true}
-	indexed := r.indexed(after, func(t traits) bool {
-		if !f.fits(t) {
+	return r.indexed(after, func(t traits) bool {
+		if !fits(t) {
 			return false
 		}
 		if _, known := inForce[t.list]; !known {
@@ -227,7 +239,12 @@ func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Perso
 		}
 		return inForce[t.list]
 	})
-	if indexed != nil {
+}
+
+// candidates yields the people who may match the filter, starting after the given person.
+// It scans all records if the index cannot answer.
+func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Person, failed *error) iter.Seq[identity.Person] {
+	if indexed := r.indexedInForce(after, f.fits); indexed != nil {
 		return indexed
 	}
 	return func(yield func(identity.Person) bool) {

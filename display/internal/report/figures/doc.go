@@ -15,7 +15,9 @@
 //     a million people, and holds up to two million.
 //   - Privacy: each list has its own hash key. Anyone with a list can test numbers against it, so only
 //     officers and the division's gates receive it.
-//   - Freshness: it is rebuilt at most every five minutes, and never from a replica that is behind. The
+//   - Freshness: it is rebuilt after five minutes, or after 15 seconds if an office in or above the division
+//     has approved a list. It then has everybody whom the division restricts or follows up. Releases
+//     and other changes wait for the next survey, whose start is `as_of`. The
 //     first request after a start can get 503. Above 100,000 people a background job builds it, and gates
 //     get the day's previous list meanwhile.
 //   - `people`: the number of documents: those from applications and lists, and documents linked to them.

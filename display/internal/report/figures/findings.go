@@ -136,15 +136,22 @@ func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.
 	}
 }
 
-// listRestricted puts a person on the gates' list of their home, then and now, and of the county that restricts them or in
-// which that holds. A city's or the province's restriction does not put them on the list of each county.
 func (s *findings) listRestricted(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string) {
-	s.list(p, home)
+	for _, division := range gateDivisions(snap, p, h, home) {
+		s.list(p, division)
+	}
+}
+
+// gateDivisions are the divisions whose gates list a restricted person: their home, then and now, and the county that
+// restricts them or in which the restriction holds. A city's restriction does not list them in each of its counties.
+func gateDivisions(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string) []string {
+	all := []string{home}
 	for _, division := range []string{h.Fact.Source, h.Fact.Scope, appliedIn(snap, p)} {
 		if rules.IsDivision(division) && core.NamesCounty(division) && !colour.Meet(division, home) {
-			s.list(p, division)
+			all = append(all, division)
 		}
 	}
+	return all
 }
 
 // appliedIn is the division of a person's newest application; "": there is none.

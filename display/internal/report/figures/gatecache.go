@@ -18,29 +18,30 @@ type gateLists struct {
 }
 
 type gateList struct {
-	at    int64 // Unix ms
-	day   int   // of the survey that it was made from: a gate discards it after that day
-	whole bool  // the positives were known
-	raw   []byte
+	begunAt int64 // Unix ms
+	at      int64 // when it was finished
+	day     int   // of the survey that it was made from: a gate discards it after that day
+	whole   bool  // the positives were known
+	raw     []byte
 }
 
 const (
-	GateListPace   = 5 * time.Minute // a list serves as long as this
+	GateListPace   = 5 * time.Minute // a list serves as long as this, unless an approval outdates it
 	gateListsKept  = 2048
 	gateListsBytes = 48 << 20 // a million people take 2 MB
 	gateListsQueue = 256
 )
 
-// get returns a division's list of a day, or nil. current says that it need not be made again yet.
-func (l *gateLists) get(division string, now int64, day int, whole bool) (raw []byte, current bool) {
+// get returns a division's list of a day, or the zero list. current says that it need not be made again yet.
+func (l *gateLists) get(division string, now int64, day int, whole bool) (_ gateList, current bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	made, ok := l.made[division]
 	if !ok || made.day != day {
-		return nil, false
+		return gateList{}, false
 	}
 	improvable := whole && !made.whole
-	return made.raw, now-made.at < GateListPace.Milliseconds() && !improvable
+	return made, now-made.at < GateListPace.Milliseconds() && !improvable
 }
 
 // put keeps a list, and drops the oldest ones to make room.

@@ -1,7 +1,6 @@
 package figures
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -57,8 +56,9 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, error) {
 	cached := func() (raw []byte, final bool) {
 		queued := h.gateLists.isQueued(division)
-		raw, current := h.gateLists.get(division, h.Now(), h.surveyDay(), h.Tasks.KnowsPositives())
-		return raw, current || queued
+		made, current := h.gateLists.get(division, h.Now(), h.surveyDay(), h.Tasks.KnowsPositives())
+		current = current && !h.missesApproval(division, made)
+		return made.raw, current || queued
 	}
 	if raw, final := cached(); final {
 		return raw, nil
@@ -77,7 +77,7 @@ func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	if len(draft.people) > h.GateListInline {
+	if len(draft.people)+len(draft.candidates) > h.GateListInline {
 		h.gateLists.enqueue(division)
 		return previous, nil
 	}
@@ -94,7 +94,7 @@ func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, erro
 
 // gateListJob makes the long lists that gates have asked for, one a pass. It holds no bulk slot.
 func (h *Handler) gateListJob() jobs.Job {
-	return jobs.Job{Name: "gate-lists", Every: 2 * time.Second, Share: 1.0 / (1 + gateListShare), Begin: func() jobs.Step {
+	return jobs.Job{Name: "gate-lists", Every: 2 * time.Second, Share: 1.0 / (1 + gateListShare), Urgent: true, Begin: func() jobs.Step {
 		var draft *gateListDraft
 		return func(ctx context.Context) (done bool, err error) {
 			division := h.gateLists.firstQueued()
@@ -126,15 +126,18 @@ func (h *Handler) surveyDay() int {
 
 // gateListDraft is a list that is being made.
 type gateListDraft struct {
-	division string
-	asOf     time.Time
-	whole    bool               // the positives were known
-	people   []displaypb.Person // whose documents are yet to be looked up
-	missing  int
-	builder  *token.GateListBuilder
+	division   string
+	asOf       time.Time // of the survey
+	begunAt    int64
+	whole      bool               // the positives were known
+	people     []displaypb.Person // whose documents are yet to be looked up
+	candidates []identity.Person  // who may have been restricted since the survey, and are yet to be checked
+	missing    int
+	builder    *token.GateListBuilder
 }
 
-// beginGateList gathers the people whom the survey has found restricted, and those who are positive.
+// beginGateList gathers the people whom the survey has found restricted, those who are positive,
+// and those who may have been restricted since.
 func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
 	whole := h.Tasks.KnowsPositives()
 	found := h.survey.held.Load()
@@ -150,12 +153,17 @@ func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
 			people = append(people, restricted...)
 		}
 	}
-	slices.SortFunc(people, func(a, b displaypb.Person) int { return bytes.Compare(a[:], b[:]) })
-	if people = slices.Compact(people); len(people) > gateListMost {
+	slices.SortFunc(people, comparePeople)
+	people = slices.Compact(people)
+	if len(people) > gateListMost {
 		return nil, problem.New(problem.TooLarge, "more than "+rest.People(gateListMost)+" are restricted there", "ask for the list of a smaller division")
 	}
+	candidates := h.unlisted(division, people)
+	checked := min(len(candidates), gateListMost-len(people))
+	missing := found.skipped + unread + len(candidates) - checked
 	return &gateListDraft{
-		division: division, asOf: time.UnixMilli(found.asOf), whole: whole, people: people, missing: found.skipped + unread, builder: token.NewGateListBuilder(),
+		division: division, asOf: time.UnixMilli(found.asOf), whole: whole, people: people, missing: missing, builder: token.NewGateListBuilder(),
+		begunAt: h.Now(), candidates: candidates[:checked],
 	}, nil
 }
 
@@ -164,6 +172,9 @@ func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
 func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byte, error) {
 	snap := h.Open(ctx)
 	defer snap.Close()
+	if err := h.checkCandidates(snap, d); err != nil {
+		return nil, err
+	}
 	for range min(len(d.people), gateListPart) {
 		documents, err := documentsOf(snap, identity.Person(d.people[0]))
 		if err = cmp.Or(err, snap.Err()); err != nil {
@@ -177,7 +188,7 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 			d.missing++
 		}
 	}
-	if len(d.people) > 0 {
+	if len(d.people)+len(d.candidates) > 0 {
 		return nil, nil
 	}
 	made, err := d.builder.Sign(h.Codes.Keys.At(h.Now()/1000).Signer, d.division, d.asOf, d.missing)
@@ -187,7 +198,7 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 	made.PositivesUnknown = !d.whole
 	raw, err := json.Marshal(made)
 	if err == nil {
-		h.gateLists.put(d.division, gateList{at: h.Now(), day: d.asOf.In(moment.Zone).YearDay(), whole: d.whole, raw: raw})
+		h.gateLists.put(d.division, gateList{begunAt: d.begunAt, at: h.Now(), day: d.asOf.In(moment.Zone).YearDay(), whole: d.whole, raw: raw})
 	}
 	return raw, err
 }

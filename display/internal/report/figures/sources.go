@@ -9,6 +9,7 @@ import (
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/visitortask"
 	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/minutes"
 	"qianma/display/rules"
@@ -19,6 +20,7 @@ type Config struct {
 	Visitors visitortask.Source // has the tasks of what other provinces have found
 	Codes    *code.Handler
 	Tasks    *tasks.Handler
+	Roster   *roster.Roster
 	// CovidCovers reports whether an outbreak of COVID-19 covers the person of a state.
 	CovidCovers func(identity.Person, *rules.State) bool
 	Minutes     *minutes.Log // nil: no figures are kept by the minute

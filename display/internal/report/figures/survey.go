@@ -101,9 +101,12 @@ type untested struct {
 
 func (s *survey) begin() jobs.Step {
 	found := &findings{asOf: s.Now(), tasks: s.Tasks.BeginSurvey(), people: map[[2]string]int{}, listed: map[string][]displaypb.Person{}, groups: map[uint64]*[displaypb.Purple + 1]uint32{}, seed: maphash.MakeSeed()}
-	y, m, d := time.UnixMilli(found.asOf).In(calendar.Zone).Date()
-	midnight := time.Date(y, m, d+1, 0, 0, 0, 0, calendar.Zone).UnixMilli()
-	return (&surveyPass{survey: s, found: found, midnight: midnight}).step
+	return (&surveyPass{survey: s, found: found, midnight: midnightAfter(found.asOf)}).step
+}
+
+func midnightAfter(at int64) int64 {
+	y, m, d := time.UnixMilli(at).In(calendar.Zone).Date()
+	return time.Date(y, m, d+1, 0, 0, 0, 0, calendar.Zone).UnixMilli()
 }
 
 func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
