@@ -1,6 +1,7 @@
 package fold
 
 import (
+	"encoding/hex"
 	"hash/maphash"
 	"sync"
 	"sync/atomic"
@@ -10,8 +11,8 @@ import (
 )
 
 // TubeCache keeps what the rows of recent tubes come to, so that a person's tubes cost a
-// memory access each and not a seek. It holds only tubes with one use, no finding, no void registration
-// and at most one box, which nearly all are. An answer is the same with and without it.
+// memory access each and not a seek. It holds only tubes with one use, no void registration, and at most
+// one finding and one box, which nearly all are. An answer is the same with and without it.
 //
 // It is safe for concurrent use by readers and one writer of rows.
 type TubeCache struct {
@@ -37,8 +38,26 @@ type cached struct {
 	opened  uint32 // the span
 	shared  byte   // see sharedAs
 	verdict nucleicpb.Verdict
+	finding packedFinding
 	subject uint32
 	box     uint32 // the subject of the tube's box; its own where it rests on none
+}
+
+// packedFinding is the Findings of a use with at most one, in a form without a pointer for the
+// garbage collector to follow. The zero value is no finding.
+type packedFinding [8]byte
+
+func packFinding(findings string) (packed packedFinding, ok bool) {
+	raw, _ := hex.DecodeString(findings) // several findings fail the comparison
+	copy(packed[:], raw)
+	return packed, packed.String() == findings
+}
+
+func (f packedFinding) String() string {
+	if f == (packedFinding{}) {
+		return ""
+	}
+	return hex.EncodeToString(f[:])
 }
 
 // boxCheck is the check of every box: a change to any box of that subject ends the entry.
@@ -49,7 +68,7 @@ func checkOf(prefix []byte) uint64 { return maphash.Bytes(seed, prefix) | 1 }
 // bucketsMin is about where a cache begins.
 const bucketsMin = 1024
 
-// NewTubeCache returns a cache that grows to about so many bytes, 65 for each tube.
+// NewTubeCache returns a cache that grows to about so many bytes, 73 for each tube.
 func NewTubeCache(bytes int) *TubeCache {
 	limit := max(1, bytes/int(unsafe.Sizeof(bucket{})))
 	first := limit

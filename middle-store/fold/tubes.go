@@ -15,8 +15,9 @@ type tube struct {
 	// unbound: a registration in it is void, so its uses are not the same for
 	// everybody.
 	unbound bool
-	cut     bool // it has more rows than are looked at
-	shared  byte // of a cached tube, in the place of its occupants
+	cut     bool          // it has more rows than are looked at
+	shared  byte          // of a cached tube, in the place of its occupants
+	finding packedFinding // of a cached tube, whose use has none
 }
 
 // part is a range of a list.
@@ -90,7 +91,7 @@ func (r *Reader) fromCache(s *swab) bool {
 	if !ok {
 		return false
 	}
-	t := tube{shared: e.shared, uses: from(len(r.held.uses)), rests: from(len(r.rests))}
+	t := tube{shared: e.shared, finding: e.finding, uses: from(len(r.held.uses)), rests: from(len(r.rests))}
 	r.held.uses = append(r.held.uses, nucleicpb.Use{Opened: int64(e.opened) * span, Verdict: e.verdict})
 	if r.rests = append(r.rests, e.subject); e.box != e.subject {
 		r.rests = append(r.rests, e.box)
@@ -104,11 +105,15 @@ func (r *Reader) fromCache(s *swab) bool {
 // toCache keeps a tube that was read, if one use and one box say all about it.
 func (r *Reader) toCache(text []byte, t *tube) {
 	uses, rests := of(r.held.uses, t.uses), of(r.rests, t.rests)
-	if t.unbound || t.cut || len(uses) != 1 || len(rests) > 2 || uses[0].Findings() != "" {
+	if t.unbound || t.cut || len(uses) != 1 || len(rests) > 2 {
+		return
+	}
+	finding, ok := packFinding(uses[0].Findings())
+	if !ok {
 		return
 	}
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
-	e := cached{check: checkOf(r.prefix), opened: spanOf(uses[0].Opened), verdict: uses[0].Verdict, subject: rests[0], box: rests[len(rests)-1]}
+	e := cached{check: checkOf(r.prefix), opened: spanOf(uses[0].Opened), verdict: uses[0].Verdict, finding: finding, subject: rests[0], box: rests[len(rests)-1]}
 	e.shared = sharedAs(of(r.held.occupants, t.occupants), uses, 0)
 	if e.verdict.ReceivedAt == 0 {
 		e.verdict.ReceivedAt = firstWithin(of(r.held.receptions, t.receptions), uses[0].Opened, math.MaxInt64)
@@ -312,7 +317,7 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 		v = new(nucleicpb.Verdict) // it proves nothing yet
 	}
 	out.ReceivedAt, out.TestedAt, out.ReportedAt, out.Outcome, s.result = v.ReceivedAt, v.TestedAt, v.ReportedAt, v.Outcome, v.Revision
-	s.findings, out.Pool = uses[k].Findings(), r.held.poolOf(s, t, uses, k, out.Counts())
+	s.findings, out.Pool = cmp.Or(uses[k].Findings(), t.finding.String()), r.held.poolOf(s, t, uses, k, out.Counts())
 	if out.ReceivedAt == 0 {
 		until := int64(math.MaxInt64)
 		if k+1 < len(uses) {

@@ -50,7 +50,7 @@ type Server struct {
 	store atomic.Pointer[store.Store]
 	// replica counts the failed calls to nucleic, and so says which replica is asked.
 	replica atomic.Uint32
-	scans   scanSlots
+	scans   *scanSlots
 
 	asking sync.Mutex
 	fresh  atomic.Pointer[account]
@@ -80,7 +80,7 @@ func New(cfg Config) *Server {
 	if cfg.NucleicNow == nil {
 		cfg.NucleicNow = func() []Peer { return cfg.Nucleic }
 	}
-	s := &Server{cfg: cfg, scans: newScanSlots(runtime.GOMAXPROCS(0))}
+	s := &Server{cfg: cfg, scans: newScanSlots(cfg.Clock, runtime.GOMAXPROCS(0))}
 	s.work.New = func() any { return &work{size: 1 << 10} }
 	return s
 }
@@ -124,11 +124,20 @@ func (s *Server) Pin(int) (checksum.Snapshot, error) {
 }
 
 // lookup is MethodLookup.
-func (s *Server) lookup(_ context.Context, raw []byte) ([]byte, error) {
+func (s *Server) lookup(ctx context.Context, raw []byte) ([]byte, error) {
 	w := s.work.Get().(*work)
 	defer s.work.Put(w)
 	if w.req.Decode(raw) != nil {
 		return nil, problem.New(problem.Malformed, "not a lookup of middlestore.proto", "check that both processes run versions that belong together")
+	}
+	if forCodes := w.req.Subjects; forCodes {
+		s.scans.servedCode.Store(true)
+	} else if len(w.req.Persons) > maxCodeBatch {
+		release, err := s.scans.acquire(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer release()
 	}
 	out, err := s.Answer(&w.req, make([]byte, 0, w.size))
 	if err == nil {

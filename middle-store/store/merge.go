@@ -26,7 +26,7 @@ func (s *Store) mergeWhenQuiet(ctx context.Context) {
 			return
 		case <-s.cfg.Clock.After(s.cfg.FlushInterval / 4):
 		}
-		folded := s.folded.Load()
+		folded := s.Facts() // of earlier runs too: a restart may have interrupted their merge
 		if folded-before <= quietFacts && folded-merged >= uint64(s.cfg.MemTableBytes/rowBytes) {
 			merged = folded
 			if err := s.merge(ctx); err != nil && !errors.Is(err, context.Canceled) {
