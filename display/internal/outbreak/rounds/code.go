@@ -45,7 +45,8 @@ func newBoard(c *core.Core, declared Outbreaks) *board {
 
 func (b *board) current(now int64) *reading {
 	last, changes := b.last.Load(), b.Changes.Shared.Load()
-	if last.changes == changes && max(now-last.at, last.at-now) < readingLife || !b.mu.TryLock() {
+	fresh := last.changes == changes && max(now-last.at, last.at-now) < readingLife
+	if fresh || !b.mu.TryLock() {
 		return last
 	}
 	defer b.mu.Unlock()
@@ -103,13 +104,16 @@ func (b *board) notices(s *reading, e *code.Evaluation, lives residence.Home, re
 	var unsure []notice // those of other townships must not push the county's own out
 	for _, r := range s.meeting(lives.Division, now) {
 		is := r.standingOf(b.Core, b.outbreaks, read, e, lives)
-		if is == tested || is == testedLate || now >= r.Closes && is != due {
+		hasSwab, closed := is == tested || is == testedLate, now >= r.Closes
+		if hasSwab || closed && is != due {
 			continue
 		}
-		one := notice{r, is}
 		if !r.covers(lives.Division) {
-			unsure = append(unsure, one)
-		} else if told = append(told, one); now >= r.Closes || len(told) == onCodeMax {
+			unsure = append(unsure, notice{r, is})
+			continue
+		}
+		told = append(told, notice{r, is})
+		if closed || len(told) == onCodeMax { // only the latest missed round is shown
 			break
 		}
 	}

@@ -78,14 +78,16 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	if err := g.EachPerson(ctx, id, "", func(p displaypb.Person, _ string) bool { people = append(people, identity.Person(p)); return true }); err != nil {
 		return err
 	}
-	now, asOf, held, wronged, unread := g.h.Now(), g.h.heldAsOf(), g.h.Begin(ctx), 0, 0
+	now, asOf, held := g.h.Now(), g.h.heldAsOf(), g.h.Begin(ctx)
+	var wronged, unread int
 	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, g.h.Division, "")
-		cleared := swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States()) || r.isListedBeside(g.h.Core, l.Opened.Source, e) ||
-			r.dosed(e, r.Closes) || r.wasRestricted(g.h.Core, e, r.Closes) || r.hadFinding(e) || r.hadOtherDisease(g.h.outbreaks, e, r.Closes)
-		if asOf = min(asOf, e.RecordsAsOf()); cleared && wouldRestrict(e, id) {
+		asOf = min(asOf, e.RecordsAsOf())
+		cleared := g.h.isCleared(r, held, l.Opened.Source, e)
+		switch restricts := wouldRestrict(e, id); {
+		case restricts && cleared:
 			wronged++
-		} else if isUnread(e) && (e.Unread != nil || wouldRestrict(e, id)) {
+		case restricts && isUnread(e), e.Unread != nil:
 			unread++
 		}
 	})
@@ -104,6 +106,17 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 			"try again later; if it lasts, excuse those whom qianma round missed or the office's page names when the list is updated").With("cause", codeUnread)
 	}
 	return nil
+}
+
+// isCleared reports whether an office must not list a judged person for missing a round.
+func (h handler) isCleared(r *round, held *core.Tx, source string, e *code.Evaluation) bool {
+	tookPart := swabbed(e, r.Opens, r.Closes)
+	exempt := r.excuses(held.Reader, e.States()) || r.dosed(e, r.Closes)
+	if tookPart || exempt || r.isListedBeside(h.Core, source, e) {
+		return true
+	}
+	keptHome := r.wasRestricted(h.Core, e, r.Closes) || r.hadFinding(e) || r.hadOtherDisease(h.outbreaks, e, r.Closes)
+	return keptHome
 }
 
 // isListedBeside reports whether an office other than one has restricted a person for the round, also if they are free again,

@@ -1,6 +1,8 @@
 package rounds
 
 import (
+	"cmp"
+
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
@@ -28,10 +30,13 @@ func (r *round) replacedAt(c *core.Core, e *code.Evaluation, h *rules.Held) (fir
 	own := r.inForceAt(c, h)
 	for _, state := range e.States() {
 		for i := range state.Held {
-			if by := &state.Held[i]; by.Fact.From == h.ReplacedAt && (by.Fact.Reference == h.Fact.Reference || h.Corrected || h.Fact.Reference == "") {
-				if at := r.inForceAt(c, by); at > own && (first == 0 || at < first) {
-					first = at
-				}
+			by := &state.Held[i]
+			mayReplace := by.Fact.Reference == h.Fact.Reference || h.Corrected || h.Fact.Reference == ""
+			if !mayReplace || by.Fact.From != h.ReplacedAt {
+				continue
+			}
+			if at := r.inForceAt(c, by); at > own {
+				first = min(at, cmp.Or(first, at))
 			}
 		}
 	}
@@ -51,7 +56,13 @@ func (r *round) inForceAt(c *core.Core, h *rules.Held) int64 {
 // withdrawnAfter reports whether a list was in force, and withdrawn after a moment. One that cannot be read may have been.
 func (r *round) withdrawnAfter(c *core.Core, list displaypb.ID, at int64) bool {
 	l, ok := r.readList(c, list)
-	return !ok || l.Approved != nil && l.Withdrawn != nil && r.past.tookEffect(decision{kind: displaypb.KindListWithdrawn, list: list, dated: l.Withdrawn.At}) > at
+	if !ok {
+		return true
+	}
+	if l.Approved == nil || l.Withdrawn == nil {
+		return false
+	}
+	return r.past.tookEffect(decision{kind: displaypb.KindListWithdrawn, list: list, dated: l.Withdrawn.At}) > at
 }
 
 // readList has the request fail where the read does: whoever is spared by a guess is taken off the round's list for good.

@@ -60,15 +60,25 @@ func (r *round) standingOf(c *core.Core, declared Outbreaks, read residence.Read
 		return unknown
 	case !r.covers(lives.Division):
 		return unplaced
-	case (lives.Since == 0 || lives.Since > r.Opens) && !r.covers(residence.At(c, read, r.unended(e), r.Opens).Division):
+	case r.movedInSinceOpening(c, read, e, lives):
 		return movedIn
 	}
 	return due
 }
 
+func (r *round) movedInSinceOpening(c *core.Core, read residence.Reader, e *code.Evaluation, lives residence.Home) bool {
+	if appliedBefore := lives.Since != 0 && lives.Since <= r.Opens; appliedBefore {
+		return false
+	}
+	return !r.covers(residence.At(c, read, r.unended(e), r.Opens).Division)
+}
+
+// isUnread reports whether some of a judged person's tests or restrictions may be missing.
 func isUnread(e *code.Evaluation) bool {
 	in := &e.Input
-	return !in.Known || in.LastKnown || in.Cut || in.Behind || in.Reach() == 0 || e.Unread != nil
+	fromStore := in.Known && !in.LastKnown
+	partial := in.Cut || in.Behind || e.Unread != nil
+	return !fromStore || partial || in.Reach() == 0
 }
 
 // unended are a person's documents without the rows that had ended by the opening: a visitor may have left since.
@@ -88,7 +98,12 @@ func (r *round) unended(e *code.Evaluation) residence.Documents {
 
 // isOutlastedBy reports whether neither its term, a release nor tests had ended a restriction by the opening.
 func (r *round) isOutlastedBy(h *rules.Held, e *code.Evaluation) bool {
-	return min(h.End(), cmp.Or(h.ReleasedAt, latest)) > max(h.Fact.From, r.Opens) && !new(core.EndingOf(&h.Fact)).Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
+	end := min(h.End(), cmp.Or(h.ReleasedAt, latest))
+	if end <= max(h.Fact.From, r.Opens) {
+		return false
+	}
+	byTests := core.EndingOf(&h.Fact)
+	return !byTests.Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
 }
 
 // dosed reports whether a person's last dose exempts them, and its day had begun by a moment.
@@ -118,7 +133,8 @@ func (r *round) findsIsolated(c *core.Core, e *code.Evaluation) bool {
 // of its finding since. The middle store does not say what a revised result was, so that counts for them.
 func (r *round) hadFinding(e *code.Evaluation) bool {
 	recent := func(sampled int64) bool { return r.Opens-recoveryTime < sampled && sampled < r.Opens }
-	if e.Person != nil && slices.ContainsFunc(e.Person.Tubes, func(t pb.Tube) bool { return t.Revision > 1 && t.ReportedAt > r.Opens && recent(t.SampledAt) }) {
+	revisedSinceOpening := func(t pb.Tube) bool { return t.Revision > 1 && t.ReportedAt > r.Opens && recent(t.SampledAt) }
+	if e.Person != nil && slices.ContainsFunc(e.Person.Tubes, revisedSinceOpening) {
 		return true
 	}
 	if !slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool { return t.Outcome > colour.OutcomeNegative }) {
@@ -129,7 +145,8 @@ func (r *round) hadFinding(e *code.Evaluation) bool {
 		if t.Single && t.Outcome == colour.OutcomePositive && recent(t.Sampled) {
 			return true
 		}
-		if t.Discharged = false; t.Outcome != colour.OutcomeNegative || t.Reported <= r.Opens {
+		t.Discharged = false
+		if laterNegative := t.Outcome == colour.OutcomeNegative && t.Reported > r.Opens; !laterNegative {
 			then.Tests = append(then.Tests, t)
 		}
 	}
@@ -142,7 +159,9 @@ func (r *round) hadFinding(e *code.Evaluation) bool {
 func (r *round) wasRestricted(c *core.Core, e *code.Evaluation, until int64) bool {
 	held := func(h rules.Held) bool {
 		f := &h.Fact
-		return f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest && f.From <= until && f.Until > r.Opens && r.isOutlastedBy(r.asShown(c, e, h), e)
+		confines := f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest
+		overlaps := f.From <= until && f.Until > r.Opens
+		return confines && overlaps && r.isOutlastedBy(r.asShown(c, e, h), e)
 	}
 	undone := func(h rules.Held) bool {
 		return held(h) && r.withdrawnAfter(c, cmp.Or(h.List, h.Matched), max(h.Fact.From, r.Opens))
@@ -161,6 +180,13 @@ func reportedBy(tests []colour.Test, at int64) []colour.Test {
 
 // keepsHome reports whether a reason of the code is a finding or a restriction of that gravity.
 func (r *round) keepsHome(why colour.Reason) bool {
-	finding := why.Code == colour.Positive || why.Code == colour.PoolPositive || why.Code == colour.ResultsConflict || why.Code == colour.Inconclusive || why.Other != nil
-	return why.Level >= colour.Orange && (finding || why.Source != "" && why.Code != colour.MissedTest) && cmp.Or(why.Until, latest) > r.Opens
+	if why.Level < colour.Orange || cmp.Or(why.Until, latest) <= r.Opens {
+		return false
+	}
+	switch why.Code {
+	case colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive:
+		return true
+	}
+	otherDisease, imposed := why.Other != nil, why.Source != "" && why.Code != colour.MissedTest
+	return otherDisease || imposed
 }

@@ -203,7 +203,9 @@ func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
 	}
 	for _, state := range e.States() {
 		for i := range state.Waiting {
-			if row := &state.Waiting[i]; row.Fact.Person == who.Person && row.Fact.Source == w.division && row.Fact.Reference == w.round.reference() {
+			row := &state.Waiting[i]
+			onOwnList := row.Fact.Source == w.division && row.Fact.Reference == w.round.reference()
+			if onOwnList && row.Fact.Person == who.Person {
 				*to = slices.Compact(append(*to, listed{row.List.String(), e.Who.String()}))
 			}
 		}
