@@ -13,8 +13,9 @@ import (
 // displays that still report.
 const floorLife = time.Minute
 
-// floors merges what displays know of the tests that the province has had. They differ, since each
-// goes by its own host's files, and the highest counts. A restore may lower them all.
+// floors merges the floors of the displays. A floor is how many tests the province is known to have
+// had: a middle store with fewer has lost data, and is not believed. Each display reads its floor from
+// its own host, so floors differ, and the highest counts. A restore may lower them all.
 //
 // One goroutine calls note; any may read.
 type floors struct {

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	pollInterval   = time.Second            // between two rounds of asking for checkpoints
-	surveyInterval = 250 * time.Millisecond // the same until the code server has started
-	askTimeout     = 2 * time.Second
+	pollInterval  = time.Second            // between two rounds of asking for checkpoints
+	startInterval = 250 * time.Millisecond // the same until the code server has started
+	askTimeout    = 2 * time.Second
 	// foldBytes bounds one fold and what waits for it, so that a list of a million people passes
 	// through in pieces.
 	foldBytes = 1 << 20
@@ -155,7 +155,7 @@ func (f *follower) poll(ctx context.Context, retire func(map[uint64]bool)) {
 	for turn := 0; ; turn++ {
 		asked, interval := f.inTurn(turn), pollInterval
 		if !f.freshness.hasStarted() {
-			asked, interval = slices.Concat(f.base.Current().Select("", catalog.Display), f.peers()), surveyInterval
+			asked, interval = slices.Concat(f.base.Current().Select("", catalog.Display), f.peers()), startInterval
 		}
 		round := f.askAll(ctx, asked)
 		if ctx.Err() != nil {

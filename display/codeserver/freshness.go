@@ -44,8 +44,8 @@ const reportLife = 5 * time.Second
 // The mirror inherits the ages of a checkpoint as soon as it holds that checkpoint's facts. While
 // nobody reports, its data only grows older. Codes may not rest on it:
 //
-//   - until it has inherited from somebody, which may be the last run of this process;
-//   - until it holds what those who answer after its start hold;
+//   - until it has inherited an age, from another process or from its own last run;
+//   - after a start, until it has caught up with every process that answers;
 //   - while it is older than core.StallLimit, and a reachable process has newer data.
 //
 // It is safe for concurrent use, and asOf takes no lock.
@@ -55,11 +55,11 @@ type freshness struct {
 
 	mu        sync.Mutex
 	held      counts
-	inherited *basis   // nil: from nobody yet
-	pending   []report // whose facts are not all here yet
-	lastRun   *report  // while its facts are not all here; a crash has lost some
-	started   bool
-	surveys   []counts // the first and the latest, until started
+	inherited *basis   // nil until the mirror has held all facts of some report
+	pending   []report // reports with facts that the mirror still lacks
+	lastRun   *report  // the saved checkpoint, until the mirror is as new again; a crash may have lost facts
+	started   bool     // the mirror has caught up once since the process started
+	targets   []counts // the mirror has caught up when it covers any of these
 }
 
 // newFreshness begins with the facts on disk, and with what the last run saved, which may be nil.
@@ -88,7 +88,7 @@ func (f *freshness) folded(held counts) {
 }
 
 // reported notes the answers of one round of questions, which may be none. Until hasStarted, a round
-// has to be a survey of all displays and code servers.
+// has to ask all displays and code servers.
 func (f *freshness) reported(round []report) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -102,20 +102,26 @@ func (f *freshness) reported(round []report) {
 		}
 	}
 	if !f.started {
-		f.noteSurvey(most)
+		f.noteTarget(most)
 	}
 	f.update()
 }
 
-// noteSurvey keeps two targets, of which the mirror has to reach either. The latest may move
-// for ever in a busy province, and the facts of the first may have died with their holder.
-func (f *freshness) noteSurvey(most counts) {
-	if f.inherited == nil && len(f.pending) == 0 {
-		f.surveys = nil // nobody knows what there is to catch up with
-		return
+// noteTarget keeps the first target and the latest. Neither is enough alone: in a busy province the
+// mirror may never reach the latest, and the facts of the first may have died with their holder.
+func (f *freshness) noteTarget(latest counts) {
+	switch {
+	case !f.factsAreKnown():
+		f.targets = nil
+	case len(f.targets) == 0:
+		f.targets = []counts{latest}
+	default:
+		f.targets = []counts{f.targets[0], latest}
 	}
-	f.surveys = append(f.surveys[:min(len(f.surveys), 1)], most)
 }
+
+// factsAreKnown reports whether any process has vouched for its facts. The caller holds mu.
+func (f *freshness) factsAreKnown() bool { return f.inherited != nil || len(f.pending) > 0 }
 
 func (f *freshness) hasStarted() bool {
 	f.mu.Lock()
@@ -127,7 +133,7 @@ func (f *freshness) hasStarted() bool {
 func (f *freshness) isCatchingUp() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.usable.Load() == nil && (f.inherited != nil || len(f.pending) > 0)
+	return f.usable.Load() == nil && f.factsAreKnown()
 }
 
 // update inherits what can be inherited, and publishes the result. The caller holds mu.
@@ -143,8 +149,8 @@ func (f *freshness) update() {
 		f.inherit(r.basis())
 		return true
 	})
-	if f.inherited != nil && slices.ContainsFunc(f.surveys, f.held.cover) {
-		f.started, f.surveys = true, nil
+	if f.inherited != nil && slices.ContainsFunc(f.targets, f.held.cover) {
+		f.started, f.targets = true, nil
 	}
 	if !f.started || f.isOvertaken(now) {
 		f.usable.Store(nil)

@@ -73,8 +73,9 @@ func turned(names []string, by int) []string {
 }
 
 // CacheBytes sizes the caches of answers and of tokens. With those of the source and the stores,
-// a large process fills about three quarters of its setting; the garbage collector needs the rest.
+// a large process fills about two thirds of its setting; the garbage collector needs the rest.
+// An answer is reused for only a third of a second, so answers need little room.
 func CacheBytes(memoryMiB int) (answers, tokens int64) {
 	memory := int64(memoryMiB) << 20
-	return memory / 10, max(memory/5, 64<<20)
+	return memory / 64, max(memory/5, 64<<20)
 }
