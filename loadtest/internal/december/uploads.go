@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	batchRows  = 1000
-	partPeople = 200 * batchRows
-	uploaders  = 6
+	batchRows     = 1000
+	partPeople    = 200 * batchRows
+	uploaders     = 6
+	listUploaders = 3
 )
 
 // Parts is in how many parts Test and Seal go through the people. A part may be repeated.
@@ -90,10 +91,16 @@ func (c *City) Seal(ctx context.Context, part int) error {
 			rows = append(rows, object{"list": list, "division": sealedCounty, "document": c.document(person)})
 		}
 	}
+	uploads, uploading := errgroup.WithContext(ctx)
+	uploads.SetLimit(listUploaders)
 	for batch := range slices.Chunk(rows, batchRows) {
-		if _, err := c.staff(access.Officer).write(ctx, "/v1/lists/rows/batch", object{"rows": batch}); err != nil {
+		uploads.Go(func() error {
+			_, err := c.staff(access.Officer).write(uploading, "/v1/lists/rows/batch", object{"rows": batch})
 			return err
-		}
+		})
+	}
+	if err := uploads.Wait(); err != nil {
+		return err
 	}
 	_, err = c.staff(access.Approver).write(ctx, "/v1/lists/"+list+"/approval", object{"rows": len(rows)})
 	return err

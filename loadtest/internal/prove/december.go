@@ -60,8 +60,8 @@ func (r *stepRun) uploadWave(ctx context.Context, k *checkpoint, city *december.
 		do    func(part int) error
 	}{
 		{"measuring a calm day", 1, func(int) error { return r.measureCalmDay(ctx, &k.Calm) }},
-		{"testing everybody", city.Parts(), func(part int) error { return city.Test(ctx, part, k.Calm.Ended) }},
 		{"sealing a county", city.Parts(), func(part int) error { return city.Seal(ctx, part) }},
+		{"testing everybody", city.Parts(), func(part int) error { return city.Test(ctx, part, k.Calm.Ended) }},
 		{"calling a round", 1, func(int) error { return city.CallRound(ctx) }},
 	} {
 		if err := k.resume(stage.name, stage.parts, r.say, stage.do); err != nil {
@@ -71,16 +71,23 @@ func (r *stepRun) uploadWave(ctx context.Context, k *checkpoint, city *december.
 	return nil
 }
 
-// saturate asks for as many codes as are served, which also fills the code servers' caches.
+// cachedCodes is about how many people the caches of both code servers hold.
+const cachedCodes = 300_000
+
+// saturate asks for as many codes as are served until the code servers' caches are full, so that
+// their memory can be compared between two days. It returns the last run's rate.
 func (r *stepRun) saturate(ctx context.Context) (capacity float64, err error) {
-	if err := r.rest(ctx); err != nil {
-		return 0, err
+	for r.codesServed < int64(min(r.residents, cachedCodes)) {
+		l, err := r.coldCodes(ctx, r.residents, "--closed", r.inFlight, "--duration", r.length)
+		if err != nil {
+			return 0, err
+		}
+		if l.Acked == 0 {
+			return 0, fmt.Errorf("no code was served: see %s", l.dir)
+		}
+		r.codesServed, capacity = r.codesServed+l.Acked, l.AchievedPerS
 	}
-	l, err := r.coldCodes(ctx, r.residents, "--closed", r.inFlight, "--duration", r.length)
-	if err == nil && l.Acked == 0 {
-		err = fmt.Errorf("no code was served: see %s", l.dir)
-	}
-	return l.AchievedPerS, err
+	return capacity, r.rest(ctx)
 }
 
 // steadyCodes offers a rate, and lists the processes at its end.

@@ -92,7 +92,7 @@ func (r *stepRun) coldCodes(ctx context.Context, people int, args ...any) (load,
 }
 
 func (r *stepRun) measureCosts(ctx context.Context, people int) (c costs, err error) {
-	rate := min(r.rate, r.plain/12)
+	rate := min(r.rate, r.plain/20)                                                           // about half of capacity
 	if _, err = r.coldCodes(ctx, people, "--rate", rate, "--duration", r.probe); err != nil { // opens the stores' files
 		return c, err
 	}
