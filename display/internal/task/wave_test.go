@@ -95,8 +95,9 @@ func TestTasksOfAWaveFollowChanges(t *testing.T) {
 	want("after a pass", positives, false)
 	middle.tubesRead = 0
 	g.Later(time.Minute)
-	if g.MustPass("positives"); middle.tubesRead > 50 {
-		t.Errorf("%d tubes were read again without a change, more than one batch of the walk", middle.tubesRead)
+	const walked = 2 * 50 // a batch of the walk, and the previous batch, which was read while it was fresh
+	if g.MustPass("positives"); middle.tubesRead > walked {
+		t.Errorf("%d tubes were read again without a change", middle.tubesRead)
 	}
 
 	if err := g.API.Close(); err != nil {
