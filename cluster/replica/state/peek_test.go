@@ -2,13 +2,18 @@ package state
 
 import (
 	"encoding/binary"
+	"fmt"
+	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"qianma/cluster/machine"
 )
 
 // Goal: the Bloom filter hides no row from Peek, whether the row was written in this run or
@@ -34,9 +39,67 @@ func TestPeekAsksTheFilterFirst(t *testing.T) {
 	if err := d.gen.db.Set(append([]byte{spaceUser}, "s-unseen"...), []byte{1}, pebble.NoSync); err != nil {
 		t.Fatal(err)
 	}
+	v := openView(t, d.FSM)
+	defer v.Close()
 	for key, want := range map[string]bool{"s-earlier": true, "s-now": true, long: true, "other table": true, "s-unseen": false, "": false} {
 		if _, found, err := d.Peek([]byte(key)); found != want || err != nil {
 			t.Errorf("%q: found %v, want %v: %v", key, found, want, err)
 		}
+		if _, found := v.Get([]byte(key)); found != want {
+			t.Errorf("%q: a view found %v, want %v", key, found, want)
+		}
+	}
+}
+
+func openView(t *testing.T, f *FSM) machine.View {
+	v, err := f.View()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+// Scans share iterators. Random ranges, nested and ended early, must still read the view's own rows.
+func TestScansOfAViewAgreeWithASlice(t *testing.T) {
+	d, r := openOn(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 1))
+	randomKey := func() string { return fmt.Sprintf("%c%03d", 'a'+r.IntN(3), r.IntN(300)) }
+	write := func() string {
+		key := randomKey()
+		err := d.gen.db.Set(append([]byte{spaceUser}, key...), make([]byte, 500), pebble.NoSync)
+		if err == nil && r.IntN(100) == 0 {
+			err = d.gen.flush()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return key
+	}
+	var keys []string
+	for range 400 {
+		keys = append(keys, write())
+	}
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	v := openView(t, d.FSM)
+	defer v.Close()
+	var scan func(nested bool)
+	scan = func(nested bool) {
+		start, end, limit := randomKey(), randomKey(), 1+r.IntN(20)
+		var got []string
+		v.Scan([]byte(start), []byte(end), func(key, _ []byte) bool {
+			if !nested {
+				scan(true)
+			}
+			got = append(got, string(key))
+			return len(got) < limit
+		})
+		want := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return key < start || key >= end })
+		if want = want[:min(len(want), limit)]; !slices.Equal(got, want) {
+			t.Fatalf("from %s to %s: got %v, want %v", start, end, got, want)
+		}
+	}
+	for range 300 {
+		write()
+		scan(false)
 	}
 }

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -17,8 +18,12 @@ func (f *FSM) View() (machine.View, error) {
 	if gen == nil {
 		return nil, ErrClosed
 	}
+	sought := gen.sought.Load()
+	if sought != nil && !sought.known.isFilled() {
+		sought = nil // the filter may never learn of a row that is deleted after the snapshot
+	}
 	snap := gen.db.NewSnapshot()
-	return &view{gen: gen, from: snap, snap: snap}, nil
+	return &view{gen: gen, from: snap, snap: snap, sought: sought}, nil
 }
 
 // Peek reads one key. A read by itself is of one moment without a snapshot, and
@@ -63,12 +68,25 @@ type view struct {
 	snap *pebble.Snapshot
 	key  []byte
 	err  error
+
+	sought *soughtRows // may be nil
+	// idle are the iterators of finished scans. Most scans read a few rows, and opening an iterator
+	// costs more than that. Each table has its own, which keeps the table's files open.
+	idle []tableIterator
+}
+
+type tableIterator struct {
+	*pebble.Iterator
+	table byte
 }
 
 var _ machine.View = (*view)(nil)
 
 // Get implements machine.Reader.
 func (v *view) Get(key []byte) ([]byte, bool) {
+	if v.sought.lacks(key) {
+		return nil, false
+	}
 	v.key = append(append(v.key[:0], spaceUser), key...)
 	value, closer, err := v.from.Get(v.key)
 	if err != nil {
@@ -82,18 +100,40 @@ func (v *view) Get(key []byte) ([]byte, bool) {
 
 // Scan implements machine.Reader.
 func (v *view) Scan(start, end []byte, fn func(key, value []byte) bool) {
-	o := pebble.IterOptions{LowerBound: append([]byte{spaceUser}, start...), UpperBound: []byte{spaceUser + 1}}
-	if end != nil {
-		o.UpperBound = append([]byte{spaceUser}, end...)
+	if end != nil && bytes.Compare(start, end) >= 0 {
+		return
 	}
-	it, err := v.from.NewIter(&o)
+	it, err := v.takeIterator(start, end)
 	if err != nil {
 		v.fail(err)
 		return
 	}
-	defer func() { v.fail(errors.Join(it.Error(), it.Close())) }() // also where fn panics
+	defer func() { // also where fn panics
+		v.fail(it.Error())
+		v.idle = append(v.idle, it)
+	}()
 	for ok := it.First(); ok && fn(it.Key()[1:], it.Value()); ok = it.Next() {
 	}
+}
+
+// takeIterator returns an iterator over a range that no other scan uses: scans can be nested.
+func (v *view) takeIterator(start, end []byte) (it tableIterator, err error) {
+	lower, upper := append([]byte{spaceUser}, start...), []byte{spaceUser + 1}
+	if end != nil {
+		upper = append([]byte{spaceUser}, end...)
+	}
+	if len(start) > 0 {
+		it.table = start[0]
+	}
+	for i, idle := range v.idle {
+		if idle.table == it.table {
+			v.idle = slices.Delete(v.idle, i, i+1)
+			idle.SetBounds(lower, upper)
+			return idle, nil
+		}
+	}
+	it.Iterator, err = v.from.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	return it, err
 }
 
 // AsOf implements machine.View.
@@ -125,7 +165,10 @@ func (v *view) Close() error {
 	if v.snap == nil {
 		return v.err
 	}
+	for _, it := range v.idle {
+		v.fail(it.Close())
+	}
 	err := errors.Join(v.err, v.snap.Close(), v.gen.release())
-	v.snap = nil
+	v.snap, v.idle = nil, nil
 	return err
 }
