@@ -89,7 +89,7 @@ func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq
 	if !whole || !x.built {
 		return nil
 	}
-	buckets := maps.Clone(x.buckets) // a bucket is never changed in place
+	buckets := maps.Clone(x.buckets) // a bucket is appended to or replaced, and never overwritten
 	return func(yield func(identity.Person) bool) {
 		changed, first := r.SortedAfter(changed, after), 0
 		if after != (identity.Person{}) {
@@ -146,10 +146,12 @@ type build struct {
 
 func (b *build) step(ctx context.Context) (done bool, err error) {
 	state, read, last, seen := b.core.NewState(), map[identity.Person][]entry{}, b.after, 0
+	lists := b.core.Lists.Batch()
+	state.Lists = lists
 	err = b.core.EachPerson(ctx, b.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 		fill(&state)
 		if last = identity.Person(p); len(state.Held)+len(state.Waiting)+len(state.Otherwise)+len(state.TakenOff) > 0 {
-			read[last] = b.entriesOf(v, last, &state)
+			read[last] = b.entriesOf(v, lists, last, &state)
 		}
 		seen++
 		return seen < stepRecords
@@ -173,14 +175,17 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	for _, p := range changed {
 		shards[r.core.ShardOf(p)] = append(shards[r.core.ShardOf(p)], p)
 	}
+	lists := r.core.Lists.Batch()
+	state.Lists = lists
 	for shard, people := range shards {
 		v, stale, err := r.core.Intake.View(ctx, shard) // a change is told before it is visible
 		if err != nil {
 			return false, err
 		}
-		for _, p := range people {
+		slices.SortFunc(people, comparePeople)
+		for _, p := range slices.Compact(people) { // a row, its document and its contact each report the person
 			state.Read(v, displaypb.Person(p))
-			read[p] = r.entriesOf(v, p, &state)
+			read[p] = r.entriesOf(v, lists, p, &state)
 		}
 		if err := v.Close(); err != nil || stale {
 			return true, err
@@ -192,7 +197,7 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 }
 
 // entriesOf has an entry for whatever restricts a person, or would after a decision about a list or a join.
-func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) (out []entry) {
+func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.Person, s *rules.State) (out []entry) {
 	now, rows := r.core.Now(), slices.Concat(s.Held, s.Waiting, s.Otherwise)
 	for _, h := range s.TakenOff { // an approval at the other carrier may have kept it
 		h.ReleasedAt = 0
@@ -212,8 +217,8 @@ func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) 
 		}
 		if list := cmp.Or(h.List, h.Matched); list == (displaypb.ID{}) {
 			t.table = ""
-		} else if l := r.core.Lists.Find(list, false); l.Opened != nil {
-			t.table = l.Opened.Reference
+		} else if opened := lists.Opening(list); opened != nil {
+			t.table = opened.Reference
 		}
 		i := slices.IndexFunc(out, func(e entry) bool { other := e.traits.Value(); other.list = t.list; return other == t })
 		if i < 0 {
@@ -242,15 +247,17 @@ func (r *Roster) replace(read map[identity.Person][]entry) {
 	for p, entries := range read {
 		fresh[r.bucketOf(p)] = append(fresh[r.bucketOf(p)], entries...)
 	}
+	outdated := func(e entry) bool {
+		_, replaced := read[e.person]
+		return replaced || e.until <= now
+	}
 	for b, entries := range fresh {
-		entries = slices.Grow(entries, len(x.buckets[b]))
-		for _, e := range x.buckets[b] {
-			if _, replaced := read[e.person]; !replaced && e.until > now {
-				entries = append(entries, e)
-			}
+		kept := x.buckets[b]
+		if slices.ContainsFunc(kept, outdated) { // otherwise a long upload would copy the whole index at every step
+			kept = slices.DeleteFunc(slices.Clone(kept), outdated)
 		}
 		x.mu.Lock()
-		x.buckets[b] = entries
+		x.buckets[b] = append(kept, entries...)
 		x.mu.Unlock()
 	}
 }

@@ -71,7 +71,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 		}
 	}()
 	r.core.RuleSets.Refresh()
-	records := make([]Record, 0, chunk)
+	records, lists := make([]Record, 0, chunk), r.core.Lists.Batch()
 	flush := func() bool {
 		r.readTests(ctx, records)
 		for i := range records {
@@ -79,7 +79,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 				return false
 			}
 		}
-		records = records[:0]
+		records, lists = records[:0], r.core.Lists.Batch()
 		return true
 	}
 	for p := range people {
@@ -92,7 +92,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 		records = records[:len(records)+1] // reuses the buffers of an earlier record
 		rec := &records[len(records)-1]
 		rec.Person, rec.Reader, rec.Tested = p, views[shard], Tested{}
-		rec.Lists, rec.Editions = r.core.Lists, r.core.RuleSets
+		rec.Lists, rec.Editions = lists, r.core.RuleSets
 		rec.Read(rec.Reader, displaypb.Person(p))
 		if len(records) == chunk && !flush() {
 			return ctx.Err()

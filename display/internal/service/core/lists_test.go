@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/display/displaypb"
+	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
 )
 
@@ -69,5 +70,43 @@ func TestListsThatNobodyAsksAboutAreEvicted(t *testing.T) {
 	}
 	if _, ok := l.InForce(displaypb.ID{1}, 0); !ok || held != 8 {
 		t.Errorf("%d lists are remembered; the first is in force: %t", held, ok)
+	}
+}
+
+// viewCounter counts the reads of a replica.
+type viewCounter struct {
+	machine.Proposer
+	views int
+}
+
+func (c *viewCounter) View(ctx context.Context, shard int, newest bool) (machine.View, error) {
+	c.views++
+	return c.Proposer.View(ctx, shard, newest)
+}
+
+func TestABatchReadsAWaitingListOnce(t *testing.T) {
+	replica := machinetest.NewProposer(1, func(int) machine.Machine { return rules.New(nil) })
+	fold := func(f displaypb.Body) displaypb.ID {
+		raw := displaypb.Append(nil, f)
+		if err := replica.Ingest(0, []fact.Block{{First: 1, Count: 1, Body: fact.AppendFact(nil, raw)}}); err != nil {
+			t.Fatal(err)
+		}
+		return displaypb.FactID(raw)
+	}
+	counter := &viewCounter{Proposer: replica}
+	lists := &Lists{config: &Config{Proposer: counter, Changes: new(Changes), Clock: clock.Real}}
+	row := rowset.Row{List: fold(&displaypb.ListOpened{Reference: "G1", At: 1})}
+	batch := lists.Batch()
+	for range 100 {
+		if _, ok := batch.RowInForce(row); ok || batch.Undone(row.List) || batch.Opening(row.List).Reference != "G1" {
+			t.Fatal("the list is not reported as waiting")
+		}
+	}
+	if counter.views != 1 {
+		t.Errorf("the list was read %d times", counter.views)
+	}
+	fold(&displaypb.ListApproved{List: row.List, At: 2})
+	if _, ok := lists.Batch().RowInForce(row); !ok {
+		t.Error("the next batch misses the approval")
 	}
 }

@@ -1,9 +1,11 @@
 package index
 
 import (
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/text/width"
 
@@ -26,6 +28,22 @@ func Identifiers(text string) []string {
 	if text = width.Narrow.String(text); !mayIdentify(text) {
 		return nil
 	}
+	slot := &withoutIdentifiers[byte(crc32.ChecksumIEEE([]byte(text)))]
+	if known := slot.Load(); known != nil && *known == text {
+		return nil
+	}
+	all := findIdentifiers(text)
+	if len(all) == 0 {
+		slot.Store(new(strings.Clone(text)))
+	}
+	return all
+}
+
+// withoutIdentifiers caches recent texts that have none. Every row of a list repeats the list's
+// reference and title, and searching them costs more than storing the row.
+var withoutIdentifiers [256]atomic.Pointer[string]
+
+func findIdentifiers(text string) []string {
 	text = strings.ReplaceAll(strings.ToUpper(text), "×", "X")
 	all := identifier.FindAllString(text+"\n"+digitGap.ReplaceAllString(text, "$1$2"), -1)
 	for _, word := range otherNumber.FindAllString(text, -1) {
