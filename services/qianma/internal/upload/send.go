@@ -108,10 +108,12 @@ func (a *answer) forbidsHeld(old *outcome, rows []sheet.Row) bool {
 // sender sends batches to one node at a time, the preferred carrier first.
 type sender struct {
 	api      *client.Client
-	path     string    // of the endpoint
-	checks   bool      // rows are judged, and not taken
-	carriers []string  // that take turns in being asked first
-	begun    time.Time // from which requests state their age; zero: they state none
+	timeout  *timeoutTransport
+	giveUp   time.Duration // 0: never
+	path     string        // of the endpoint
+	checks   bool          // rows are judged, and not taken
+	carriers []string      // that take turns in being asked first
+	begun    time.Time     // from which requests state their age; zero: they state none
 
 	mu    sync.Mutex
 	short time.Time // when an answer last came back short of `replicated`
@@ -120,13 +122,14 @@ type sender struct {
 }
 
 func newSender(cfg *Config, path string) *sender {
-	s := &sender{path: path}
+	s := &sender{path: path, giveUp: cfg.GiveUp}
+	s.timeout = &timeoutTransport{next: cfg.Passes.Transport(&http.Transport{MaxIdleConnsPerHost: cfg.Workers}, access.UsualRole(path))}
 	if cfg.Kind.Name == sheet.Sites.Name {
 		s.begun = time.Now()
 	}
 	s.api = &client.Client{
-		Endpoints: client.Endpoints{}, Timeout: requestLimit,
-		HTTP: &http.Client{Transport: ageTransport{cfg.Passes.Transport(&http.Transport{MaxIdleConnsPerHost: cfg.Workers}, access.UsualRole(path)), &s.begun}},
+		Endpoints: client.Endpoints{}, Timeout: requestLimitSlow,
+		HTTP: &http.Client{Transport: ageTransport{s.timeout, &s.begun}},
 	}
 	for i, c := range cfg.Carriers {
 		s.api.Endpoints[c.Name] = map[string][]string{cfg.Kind.Subsystem: c.URLs}
@@ -144,10 +147,6 @@ const (
 	wait     = 2 * time.Second
 	hurryFor = 10 * time.Second
 )
-
-// requestLimit bounds one request, so that a paused node holds a batch little
-// longer than a living one that waits for `replicated` may.
-const requestLimit = wait + 2*time.Second
 
 // deliver sends a batch to the endpoints of its rows: its findings go after its results, under a key of their own.
 func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *trouble) {
@@ -214,7 +213,7 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *trouble) {
 	if len(s.carriers) > 0 {
 		r.Prefer = s.carriers[b.number%len(s.carriers)]
 	}
-	res, err := s.api.Try(ctx, r)
+	res, err := s.try(ctx, r)
 	if err != nil {
 		return nil, troubleOf(err)
 	}
@@ -228,6 +227,19 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *trouble) {
 		s.mu.Unlock()
 	}
 	return a, nil
+}
+
+// try sends a request to each node in turn, and adapts the time limit to how long that took.
+func (s *sender) try(ctx context.Context, r client.Request) (*client.Response, error) {
+	if s.giveUp > 0 && s.timeout.limit() == requestLimitSlow { // waiting that long for every node would overrun --give-up
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, s.giveUp+requestLimitSlow)
+		defer cancel()
+	}
+	began := time.Now()
+	res, err := s.api.Try(ctx, r)
+	s.timeout.observe(time.Since(began))
+	return res, err
 }
 
 // wants sets what the pass is for.
