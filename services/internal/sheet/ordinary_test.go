@@ -34,6 +34,9 @@ func TestOrdinaryExportsAreTakenWhole(t *testing.T) {
 		{sheet.Kinds["doses"], doseHead + ",医生姓名" + doseLead + "卡介苗,王" + doseLead + "麻腮风,李\n"},
 		{sheet.Kinds["results"], labTable("结果,工作单位,打印状态,户籍状态", "T1,阴性,抗体药物公司,取消,注销", "T2,阳性,抗体药物公司,取消,注销")},
 		{sheet.Kinds["registrations"], swabHead + ",工作单位,收费状态,检测状态,备注\nT1" + swabTail + ",抗体药物公司,取消,未检,未做抗原\n"},
+		{sheet.Kinds["results"], labTable("结果,预约状态", "T1,阳性,已取消")},
+		{sheet.Kinds["registrations"], swabHead + ",采样状态,转运状态,居住情况,备注\nT1" + swabTail + ",已交接,未到,在外地,手机号无效\nT2" + swabTail + ",已核收,,,学生离校\n"},
+		{sheet.Kinds["doses"], doseHead + ",状态,居住情况,备注" + doseLead + "新冠疫苗,已同步,在外地,手机号无效\n"},
 		{sheet.Pupils, "姓名,身份证件号,成员1身份证件号\n甲,520103199003070010,11010519491231002X\n"},
 		{sheet.RiskAreas, "贵阳市高风险区名单\n市州,区县,风险区域,风险等级,划定时间,解除日期,户数\n贵阳市,云岩区,甲小区,高,2022-09-05,2022-09-12,30\n"},
 	} {

@@ -16,7 +16,8 @@
 //   - A control or an object instead of a person: 样本类型: 环境样本, 姓名: 阳性对照.
 //   - The worksheet's name: 已解除, 作废.
 //
-// Columns about something else, such as 关联病例状态, 打印状态 or 加强针, do not count.
+// Columns about something else, such as 关联病例状态, 打印状态 or 加强针, do not count. The state of something
+// else, such as 预约状态, holds back neither a swab nor a positive.
 //
 // # Rows in doubt
 //
@@ -26,7 +27,7 @@
 //   - Another test next to a registration: 检测项目: 新冠抗原, but not 抗原阳性复核.
 //   - A voiding word under another header, or after a name: 去向: 取消, 张三（已排除）.
 //   - A remark that says more than the voiding word: 经复核已排除, but not 未解除 or 两次阴性后解除.
-//   - A status of a swab or injection that is not known to mean "done": 接种状态: 禁忌.
+//   - A status of a swab or injection that is not known to mean "done": 接种状态: 禁忌, but not 采样状态: 已交接.
 //   - A remark that the person may not have come: 请假, 在外地, 未做.
 //   - A filled column of why or when a row was voided: 排除原因, 实际解除日期.
 //   - A title or heading that voids rows: 解除隔离人员名单, 应急演练数据.

@@ -52,11 +52,11 @@ func newExclusions(chinese, english, question, foreign string) *exclusions {
 }
 
 // anyOthers are things with a state of their own that files of people tell of.
-const anyOthers = `证件|户籍|联系|短信|抗原|缴费|支付|发票|身份证|医保|航班|车次`
+const anyOthers = `证件|户籍|联系|手机|短信|抗原|缴费|支付|发票|身份证|医保|航班|车次`
 
 // exclusionsByKind has none for a group whose codes are asked for: asking changes nothing.
 var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
-	const others = anyOthers + `|转运|车票|行程|诊断|感染|病例|阳性|核酸(?:[^阴]|$)|检测|疫苗|接种|电话|手机|\b(?:case|test|flight|phone)\b`
+	const others = anyOthers + `|转运|车票|行程|诊断|感染|病例|阳性|核酸(?:[^阴]|$)|检测|疫苗|接种|电话|\b(?:case|test|flight|phone)\b`
 	lists := newExclusions(`排除|解除|期满|结束(?:隔离|观察|管控)|(?:隔离|观察|管控)已?(?:结束|完成)|解封|解码|转绿|剔除|误判|误推|演练|无效|非密切?接触?者?|不(?:是|属于)密切?接触?者?|(?:无需|不需要?|不予|不)(?:赋码|管控|纳入)`,
 		`excluded?|ruled out|released|lifted|dropped|invalid|not a contact|no contact`,
 		`仍?需要?(?:赋码|管控)|仍需(?:隔离|观察)|restricted`, others)
@@ -88,12 +88,12 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 // happened is a status that says that a swab was taken or an injection given. The ways to say
 // that it was not are endless, so every other status leaves its row in doubt.
 var happened = regexp.MustCompile(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
-	`|^已(?:接?种|注射|打|采|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|封|装|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
+	`|^已(?:接?种|注射|打|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
 
 // absent is a remark on a roll of people that one of them did not come. It ends its clause: 休假返岗 says why somebody came.
-var absent = regexp.MustCompile(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离[校职]|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
+var absent = regexp.MustCompile(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离职|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
 
 // ExclusionsOf are those of the file. People who have recovered are on a list because they were
 // released.
@@ -172,6 +172,7 @@ type StatusColumn struct {
 	words      map[string]string         // that its digits stand for
 	weigh      func(cell string) Verdict // of a cell that is not empty; nil: it says nothing
 	Screens    bool                      // its header asks whether a row counts
+	otherState bool                      // it holds the state of something else, such as an appointment
 	Cause      string                    // it speaks of rows with this reason alone: 是否密接
 	reason     int                       // the place of that among a row's values
 	ticked     Sense                     // what a yes in it says
@@ -280,7 +281,10 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 		}
 	case ownState.MatchString(h), e.state != nil && e.state.MatchString(h):
 		c.weigh = e.Text
+	case isOtherState(h) && m.Kind.Name == "registrations": // the tube and the time show that the swab was taken
+		c.weigh = func(string) Verdict { return Counts }
 	case AboutRow.MatchString(h):
+		c.otherState = isOtherState(h)
 		c.weigh = func(cell string) Verdict { return min(e.Text(cell), InDoubt) }
 	default:
 		c.weigh = func(cell string) Verdict { return doubtIf(e.IsPhrase(cell)) }
@@ -291,6 +295,9 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	}
 	if e.act != nil && e.act.MatchString(h) {
 		c.weigh = e.actStatus
+		if m.Kind.Name == "registrations" || h == "状态" {
+			c.weigh = e.workflowStatus
+		}
 	} else if other := c.weigh; e.act != nil && mayTellOfAbsence(h) {
 		c.weigh = func(cell string) Verdict { return max(other(cell), doubtIf(e.tellsOfAbsence(cell))) }
 	}
@@ -346,6 +353,15 @@ func (e *exclusions) actStatus(cell string) Verdict {
 		return excluded
 	}
 	return max(e.Text(cell), InDoubt)
+}
+
+// workflowStatus is actStatus for a column that also follows the tube or the record afterwards.
+// A completed step, such as 已交接 or 已同步, counts unless it voids the row.
+func (e *exclusions) workflowStatus(cell string) Verdict {
+	if strings.HasPrefix(cell, "已") && !e.tellsOfAbsence(cell) {
+		return e.Text(cell)
+	}
+	return e.actStatus(cell)
 }
 
 // NameColumn weighs what is written behind a name, or in its place: 阳性对照.
@@ -487,8 +503,9 @@ func isClericalState(header string) bool {
 	return isOtherState(header) && RoutineHeader.MatchString(header)
 }
 
+// mayTellOfAbsence reports whether a column has remarks on the row itself, unlike 居住情况.
 func mayTellOfAbsence(header string) bool {
-	return header == "" || AboutRow.MatchString(header) && !schema.IsDescriptive(header) && !isOtherState(header)
+	return matchesAny(header, ownState, mapping.FreeLabel)
 }
 
 // tellsOfAbsence reports whether a remark says that the person did not come. 未做抗原 is about another test.

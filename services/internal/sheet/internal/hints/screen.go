@@ -26,7 +26,7 @@ func Screen(m *mapping.Meaning, c *StatusColumn, cell string, values []string) *
 		return nil
 	}
 	if bad != nil && !c.Screens && m.IsPositive(values) {
-		if ExclusionsOf(m).isProse(celltext.Clean(cell)) {
+		if c.otherState || ExclusionsOf(m).isProse(celltext.Clean(cell)) {
 			return nil
 		}
 	}
