@@ -61,9 +61,9 @@ var (
 	dyeHeader = regexp.MustCompile(`^(?:(?:vic|hex|joe|rox|cy ?5|通道|c[tq]|值|[0-9]|\PL))+$`)
 )
 
-// IsFoundIn reports whether a remark tells of a finding of this test's pathogen. SpeaksAgainstNegative
+// isFoundIn reports whether a remark tells of a finding of this test's pathogen. SpeaksAgainstNegative
 // takes any but SARS-CoV-2 for another test's, so it gets the text without that name.
-func IsFoundIn(t *lexicon.PublishedTest, text string) bool {
+func isFoundIn(t *lexicon.PublishedTest, text string) bool {
 	text = strings.ToLower(celltext.Plain(text))
 	rest := lexicon.OtherWords.ReplaceAllStringFunc(text, func(word string) string {
 		if t.IsDeniedBy(word) {

@@ -126,6 +126,28 @@ func (a *Asides) Add(to []Aside, name, text string, own bool, place func() strin
 	return append(to, Aside{place(), name, r.Sense})
 }
 
+// AddComment is Add for a comment in an HL7 message. Labs print long notices under every result,
+// broken into lines, so only a short comment is about the row. Without pointOut, no warning names it.
+func (a *Asides) AddComment(to []Aside, text string, pointOut bool, place func() string) []Aside {
+	if a.Meaning.IsIgnored(CommentColumn) || a.Meaning.IsConfirmed(CommentColumn, text) {
+		return to
+	}
+	if summary := a.Summary; !pointOut {
+		a.Summary = new(record.Summary)
+		defer func() { a.Summary = summary }()
+	}
+	before := len(to)
+	if to = a.Add(to, "", text, true, place); len(to) == before {
+		return to
+	}
+	const hanBytes = 3
+	isShortRemark := len(text) <= maxHeading*hanBytes && !celltext.IsASCII(text) && !guidance.MatchString(text)
+	isAboutRow := isShortRemark || ExclusionsOf(a.Meaning).IsPhrase(text)
+	said := &to[before].Sense
+	*said = Sense{Out: said.Out && isAboutRow, Prose: said.Prose, Other: said.Other && isAboutRow}
+	return to
+}
+
 func labelledText(name, text string) string { return strings.TrimPrefix(name+":"+text, ":") }
 
 // InBrackets adds what a header, a name or a test has in brackets: the rest of these is read.

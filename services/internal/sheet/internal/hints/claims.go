@@ -96,9 +96,20 @@ func Negative(columns UnknownColumns, concluded bool) Claim {
 	}}
 }
 
+// NothingFound is Negative for text without a header, such as a comment in HL7. A coded value may
+// answer a question about the patient, so it disputes the claim only if it plainly reports a finding.
+func NothingFound(coded bool) Claim {
+	return Claim{func(_ *mapping.Meaning, _, text string) bool {
+		if coded {
+			return IsContraryRemark(text)
+		}
+		return SpeaksAgainstNegative(text)
+	}}
+}
+
 // NegativeFor claims that a published test found nothing. A remark that its pathogen was found disputes it.
 func NegativeFor(test *lexicon.PublishedTest) Claim {
 	return Claim{func(m *mapping.Meaning, header, cell string) bool {
-		return IsFoundIn(test, cell) && !mapping.LabelOf(header).Foreign && m.Lexicon.Test(header).Class != lexicon.Immunoassay
+		return isFoundIn(test, cell) && !mapping.LabelOf(header).Foreign && m.Lexicon.Test(header).Class != lexicon.Immunoassay
 	}}
 }

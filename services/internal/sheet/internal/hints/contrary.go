@@ -46,8 +46,8 @@ var (
 		`^(?:未审核|初步报告|qns)$|\b(?:specimen|sample|container|qc|control) (?:has |was )?(?:leak(?:ed|ing)|broken|rejected|failed)\b`)
 	// notFailed denies that, says that it was made good, or warns of what it would do.
 	notFailed = regexp.MustCompile(mapping.Earlier + `|(?:无|未见|未发[生现]|没有).{0,3}(?:漏|破损|异常|失控|不合格)|已[重复]|可[能致导]|假阴|[会可不]影响|\b(?:may|can)\b`)
-	// Guidance is what a lab prints under every result, or says of another test.
-	Guidance = regexp.MustCompile(conditionWords + `|[<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
+	// guidance is what a lab prints under every result, or says of another test.
+	guidance = regexp.MustCompile(conditionWords + `|[<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
 )
 
 // maxRemark bounds the bytes of a remark that is read beyond its first clause.
@@ -64,7 +64,7 @@ func IsContraryRemark(text string) bool {
 	}
 	return slices.ContainsFunc(clause.FindAllString(celltext.Spaced(text), clauses), func(c string) bool {
 		c = strings.TrimSpace(c)
-		return (contraryRemark.MatchString(c) && !mapping.ElsewhereHeader.MatchString(c) || failedRemark.MatchString(c) && !notFailed.MatchString(strings.ReplaceAll(c, "原因", ""))) && !Guidance.MatchString(c)
+		return (contraryRemark.MatchString(c) && !mapping.ElsewhereHeader.MatchString(c) || failedRemark.MatchString(c) && !notFailed.MatchString(strings.ReplaceAll(c, "原因", ""))) && !guidance.MatchString(c)
 	})
 }
 

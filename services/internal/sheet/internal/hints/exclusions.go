@@ -459,12 +459,12 @@ func isCorrectedToPositive(m *mapping.Meaning, values []string) bool {
 	return err == nil && s == lexicon.Corrected && outcome == "positive"
 }
 
-// MaxHeading bounds the characters of a line that heads rows.
-const MaxHeading = 30
+// maxHeading bounds the characters of a line that heads rows.
+const maxHeading = 30
 
 // mayHead reports whether a text may speak of the rows below it, and is no legend or sentence.
 func mayHead(m *mapping.Meaning, text string) bool {
-	return !m.IsSilenced(text) && utf8.RuneCountInString(text) <= MaxHeading && !strings.ContainsAny(strings.TrimRight(text, ":："), ":：")
+	return !m.IsSilenced(text) && utf8.RuneCountInString(text) <= maxHeading && !strings.ContainsAny(strings.TrimRight(text, ":："), ":：")
 }
 
 // titleVerdict is what a text that stands by itself says of its rows.

@@ -138,9 +138,9 @@ func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 		}
 	case m.Kind.Tested() && tellsOfTube(text, free):
 		s.contrary, s.Tube = true, true
-	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > MaxHeading/3 && !AllRows.MatchString(celltext.Spaced(text))):
+	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > maxHeading/3 && !AllRows.MatchString(celltext.Spaced(text))):
 		return Sense{}
-	case name == "" && length > MaxHeading && !AllRows.MatchString(celltext.Spaced(text)):
+	case name == "" && length > maxHeading && !AllRows.MatchString(celltext.Spaced(text)):
 		return Sense{level: s.level}
 	case name == "", free, titleLabel.MatchString(h) && !specimenHeader.MatchString(h):
 		s.Out, s.contrary = titleVerdict(m, text) != Counts && !(free && e.isOfOthers(text)), IsContraryRemark(text)

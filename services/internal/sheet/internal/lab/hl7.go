@@ -217,7 +217,7 @@ func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
 			if measurement = cmp.Or(measurement, x); t.Class == lexicon.Unidentified {
 				h.weigh(value, x.Line, true)
 			}
-		case hints.SpeaksAgainstNegative(value) && x.Get(2, 1) != "CWE" && x.Get(2, 1) != "CE", hints.IsContraryRemark(value):
+		case h.disputes(value, hints.NothingFound(x.Get(2, 1) == "CWE" || x.Get(2, 1) == "CE")):
 			comment = value
 		case slices.Contains([]string{"ST", "TX", "FT", ""}, x.Get(2, 1)):
 			h.weigh(value, x.Line, true)
@@ -273,6 +273,7 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 	if specimen := cmp.Or(o.Specimens...); specimen.Get(21, 1)+specimen.Get(21, 2) != "" {
 		return "specimen rejected (SPM-21)"
 	}
+	negative := hints.NothingFound(false)
 	take := func(s *hl7.Segment, field int, pointOut, last bool) {
 		if s.Field(field) == "" {
 			return
@@ -282,7 +283,7 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 			if h.asides.Meaning.IsConfirmed(hints.CommentColumn, cutToComment(part)) {
 				continue
 			}
-			if h.weigh(part, s.Line, pointOut); part != "" && (last || hints.SpeaksAgainstNegative(part)) && !hints.SpeaksAgainstNegative(text) {
+			if h.weigh(part, s.Line, pointOut); part != "" && (last || h.disputes(part, negative)) && !h.disputes(text, negative) {
 				text = part
 			}
 		}
@@ -310,22 +311,15 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 	return text
 }
 
-// weigh takes a text of the order at hand. Labs print long notices under every result, broken into
-// lines, so only a short one speaks of the row. One that the row does not keep is pointed out.
+// weigh adds a comment to the current order. pointOut: no row keeps the comment, so a warning names it.
 func (h *hl7Rows) weigh(text string, line int, pointOut bool) {
-	a, kept := h.asides, len(h.own)
-	if a.Meaning.IsIgnored(hints.CommentColumn) {
-		return
-	}
-	if !pointOut {
-		a.Summary = new(record.Summary)
-	}
-	h.own = a.Add(h.own, "", text, true, func() string { return fmt.Sprintf("the comment in line %d", line) })
-	if h.asides.Known = a.Known; len(h.own) > kept {
-		said := &h.own[kept].Sense
-		short := len(text) <= hints.MaxHeading*len("字") && !celltext.IsASCII(text) && !hints.Guidance.MatchString(text) || hints.ExclusionsOf(a.Meaning).IsPhrase(text)
-		*said = hints.Sense{Out: said.Out && short, Prose: said.Prose, Other: said.Other && short}
-	}
+	h.own = h.asides.AddComment(h.own, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
+}
+
+// disputes reports whether a comment speaks against a claim.
+func (h *hl7Rows) disputes(comment string, claim hints.Claim) bool {
+	cell := record.OtherCell{OtherColumn: mapping.OtherColumn{Name: hints.CommentColumn}, Cell: comment}
+	return hints.Dispute(h.asides.Meaning, []record.OtherCell{cell}, claim) != nil
 }
 
 func (h *hl7Rows) hand(line int, cells []string, bad *reject.Reject) error {

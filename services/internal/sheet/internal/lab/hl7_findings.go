@@ -66,13 +66,14 @@ func (h *hl7Rows) againstFinding(o *hl7.Order, x *hl7.Segment, comment string) s
 	own := cmp.Or(h.lexicon.Test(codedNames(x, 3)).Listed.Test, h.lexicon.Test(codedNames(o.Request, 4)).Listed.Test)
 	next, _ := slices.BinarySearchFunc(o.Observations, x.Line+1, func(s *hl7.Segment, line int) int { return s.Line - line })
 	from, _ := slices.BinarySearchFunc(o.Comments, x.Line, func(s *hl7.Segment, line int) int { return s.Line - line })
+	negative := hints.NothingFound(false)
 	for _, s := range o.Comments[from:] {
 		if next < len(o.Observations) && s.Line > o.Observations[next].Line {
 			break
 		}
-		if text := s.Get(3, 1); s.Name() == "NTE" && hints.SpeaksAgainstNegative(text) {
+		if text := s.Get(3, 1); s.Name() == "NTE" && h.disputes(text, negative) {
 			return cutToComment(text)
-		} else if s.Name() == "NTE" && own.IsKnown() && hints.IsFoundIn(own, text) && !hints.SpeaksAgainstNegative(comment) {
+		} else if s.Name() == "NTE" && own.IsKnown() && h.disputes(text, hints.NegativeFor(own)) && !h.disputes(comment, negative) {
 			comment = cutToComment(text)
 		}
 	}
