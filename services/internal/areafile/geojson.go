@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"qianma/cluster/geo"
 	"qianma/cluster/problem"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet"
 )
 
@@ -65,7 +65,7 @@ func Shape(text []byte, datum geo.Datum) (*geo.Geometry, error) {
 }
 
 // toolProperty matches NAME=JSON of what map tools add by themselves: styles, measures and ids.
-var toolProperty = regexp.MustCompile(`(?i)^(?:` +
+var toolProperty = lazyregexp.New(`(?i)^(?:` +
 	`(?:(?:stroke|fill|marker|icon)(?:-[a-z-]+)?|label-[a-z-]+|style(?:url|hash|maphash)|_(?:umap|storage)_options|tessellate|extrude|visibility|altitudemode|draworder|` +
 	`@id|osm_(?:way_)?id|globalid|landuse|name:en|center|centroid|parent|acroutes|childrennum|subfeatureindex)=[[:ascii:]]*|` +
 	`(?:shape_+)?(?:area|leng|length|perimeter)=[-+.e0-9]+|building="[a-z_]{3,}"|level="(?:district|street)")$`)
@@ -84,7 +84,7 @@ func (o *object) cells(layer any) []byte {
 }
 
 // usualMember matches the names of members that any object may have: GeoJSON's own, and those that map tools add.
-var usualMember = regexp.MustCompile(`(?i)^(?:type|id|bbox|crs|datum|geometry(?:_name)?|coordinates|generator|copyright|timestamp|totalfeatures|number(?:matched|returned)|[a-z]+_coordinate_resolution|_umap_options)$`)
+var usualMember = lazyregexp.New(`(?i)^(?:type|id|bbox|crs|datum|geometry(?:_name)?|coordinates|generator|copyright|timestamp|totalfeatures|number(?:matched|returned)|[a-z]+_coordinate_resolution|_umap_options)$`)
 
 // members are those of one object.
 type members map[string]json.RawMessage

@@ -3,10 +3,10 @@ package sheet
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -61,7 +61,7 @@ func (s *surveyor) propose(i int, header string) string {
 	return role
 }
 
-var longDigits = regexp.MustCompile(`([0-9]{3})[0-9]{5,}([0-9Xx])`)
+var longDigits = lazyregexp.New(`([0-9]{3})[0-9]{5,}([0-9Xx])`)
 
 // masked hides most of a name, and of a number that may be a document's or a telephone's.
 func masked(cell string, isName bool) string {

@@ -2,12 +2,13 @@ package celltext
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"qianma/services/internal/lazyregexp"
 )
 
 // Clean takes away what spreadsheets and keyboards put around a cell: blanks,
@@ -91,7 +92,7 @@ func Solid(s string) string {
 	}, s)
 }
 
-var Brackets = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]|【[^【】]*】|<[^<>]*>`)
+var Brackets = lazyregexp.New(`\([^()]*\)|\[[^\[\]]*\]|【[^【】]*】|<[^<>]*>`)
 
 // HeaderKey is a header without what says nothing of its meaning: units and
 // remarks in brackets, stars, blanks, signs between words and case.
@@ -152,7 +153,7 @@ func IsRemark(cell string) bool {
 }
 
 var (
-	camelCase = regexp.MustCompile(`([a-z])([A-Z])`)
+	camelCase = lazyregexp.New(`([a-z])([A-Z])`)
 	blanks    = strings.NewReplacer("_", " ", "-", " ", "*", "", "?", "", "\n", " ",
 		"廢", "废", "刪", "删", "銷", "销", "誤", "误", "無", "无", "觀", "观", "離", "离", "種", "种", "採", "采", "樣", "样", "狀", "状", "態", "态", "備", "备", "註", "注", "轉", "转", "歸", "归")
 )
@@ -173,17 +174,17 @@ func HasCode(cell string) bool {
 // HoldsNumber reports whether the number of an identity card may be among a cell's words.
 func HoldsNumber(cell string) bool { return len(cell) >= 18 && longNumber.MatchString(cell) }
 
-var longNumber = regexp.MustCompile(`[0-9０-９]{17}`)
+var longNumber = lazyregexp.New(`[0-9０-９]{17}`)
 
 // Vocabulary is a pattern whose longest word counts.
-func Vocabulary(parts ...string) *regexp.Regexp {
-	words := regexp.MustCompile(strings.Join(parts, "|"))
-	words.Longest()
-	return words
+func Vocabulary(parts ...string) *lazyregexp.Regexp {
+	return lazyregexp.Longest(strings.Join(parts, "|"))
 }
 
 // Leaves reports whether a text has more than the words.
-func Leaves(words *regexp.Regexp, text string) bool { return words.ReplaceAllString(text, "") != "" }
+func Leaves(words *lazyregexp.Regexp, text string) bool {
+	return words.ReplaceAllString(text, "") != ""
+}
 
 // IsGarbled reports whether a text lost characters on its way: here, or in the
 // program that wrote the file.

@@ -3,11 +3,11 @@ package doses
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
@@ -21,8 +21,8 @@ import (
 // A child's record also lists what is due, refused or not needed.
 
 var (
-	doseStatusHeader = regexp.MustCompile(`^(?:(?:接种)?(?:状态|情况)|是否已?接种|status)$`)
-	unnumberedDose   = regexp.MustCompile(`^(?:(?:加强|基础)(?:免疫|针)?|(?i:booster))[1-6]?$`)
+	doseStatusHeader = lazyregexp.New(`^(?:(?:接种)?(?:状态|情况)|是否已?接种|status)$`)
+	unnumberedDose   = lazyregexp.New(`^(?:(?:加强|基础)(?:免疫|针)?|(?i:booster))[1-6]?$`)
 )
 
 const amongOthers = "the file has other vaccines, and this name does not say that it is against COVID-19"
@@ -94,7 +94,7 @@ func (d *doseRules) checkDoseCells(values []string, v lexicon.Vaccine) *reject.R
 	return nil
 }
 
-var plannedDay = regexp.MustCompile(`(?i)计划(?:[^免内外]|$)|应接?种|拟|预计|建议|推荐|下次|\b(?:planned|due|recommended)\b`)
+var plannedDay = lazyregexp.New(`(?i)计划(?:[^免内外]|$)|应接?种|拟|预计|建议|推荐|下次|\b(?:planned|due|recommended)\b`)
 
 // hasPlannedDays reports whether the header of a table's days says that they are yet to come.
 func hasPlannedDays(m *mapping.Meaning) bool {

@@ -1,8 +1,9 @@
 package grid
 
 import (
-	"regexp"
 	"strings"
+
+	"qianma/services/internal/lazyregexp"
 )
 
 // declaredLook reads declarations of CSS, such as "display: none; color: red".
@@ -27,9 +28,9 @@ func declaredLook(declarations string) (l look) {
 }
 
 var (
-	cssComment = regexp.MustCompile(`(?s)/\*.*?(\*/|$)|<!--|-->`)
+	cssComment = lazyregexp.New(`(?s)/\*.*?(\*/|$)|<!--|-->`)
 	// classSelector is a class by itself or of an element, or the cells in one.
-	classSelector = regexp.MustCompile(`^\s*(?:table\s+|tbody\s+)?\w*\.([^\s.:\[>+~#]+)(?:[\s>]+t[dh])?\s*$`)
+	classSelector = lazyregexp.New(`^\s*(?:table\s+|tbody\s+)?\w*\.([^\s.:\[>+~#]+)(?:[\s>]+t[dh])?\s*$`)
 )
 
 // readCSS takes the looks of classes from a style sheet. Rules within others are for

@@ -9,8 +9,9 @@ import (
 	"io"
 	"math"
 	"os"
-	"regexp"
 	"strings"
+
+	"qianma/services/internal/lazyregexp"
 )
 
 // Input is the content of a file, wherever it lies. It can be opened again.
@@ -243,9 +244,9 @@ func damaged(err error) error {
 }
 
 // companion are names of what lies beside a table in an archive and is none.
-var companion = regexp.MustCompile(`(?i)(^|/)(__MACOSX/|\.|thumbs\.db$|desktop\.ini$|[^/]*(readme|说明)[^/]*$)|\.(pdf|docx?|png|jpe?g|lnk|url)$`)
+var companion = lazyregexp.New(`(?i)(^|/)(__MACOSX/|\.|thumbs\.db$|desktop\.ini$|[^/]*(readme|说明)[^/]*$)|\.(pdf|docx?|png|jpe?g|lnk|url)$`)
 
-var tableName = regexp.MustCompile(`(?i)(^|/)[^./][^/]*\.(csv|xlsx?|ods|json|hl7)$`)
+var tableName = lazyregexp.New(`(?i)(^|/)[^./][^/]*\.(csv|xlsx?|ods|json|hl7)$`)
 
 // packing is what a zip archive is for.
 type packing int

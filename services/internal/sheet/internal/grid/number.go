@@ -3,10 +3,11 @@ package grid
 import (
 	"cmp"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"qianma/services/internal/lazyregexp"
 )
 
 // numberFormat is what a workbook's format says of a number, as far as it
@@ -84,7 +85,7 @@ func builtinFormat(id int) numberFormat {
 
 // quotedFormat is what stands in a code as it is, or says a colour or a language. Of [h],
 // hours beyond a day, the letter stays.
-var quotedFormat = regexp.MustCompile(`\[([hms])+\]|"[^"]*"|\[[^\]]*\]|\\.|_.|\*.`)
+var quotedFormat = lazyregexp.New(`\[([hms])+\]|"[^"]*"|\[[^\]]*\]|\\.|_.|\*.`)
 
 // formatOf reads the code of a number format, of which spreadsheets keep 255 characters.
 func formatOf(code string) numberFormat {

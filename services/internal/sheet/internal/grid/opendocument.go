@@ -5,12 +5,12 @@ import (
 	"errors"
 	"hash/maphash"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
@@ -302,7 +302,7 @@ func (r *odsRows) readText() (struck bool, err error) {
 	return struck, nil
 }
 
-var shownClock = regexp.MustCompile(`\d\s*[:：时時点]`)
+var shownClock = lazyregexp.New(`\d\s*[:：时時点]`)
 
 // odsValue is what people see, but for days and numbers that are shown in short.
 func odsValue(cell *elements, shown string) string {

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"io"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"qianma/services/internal/lazyregexp"
 )
 
 // xlsxBook is a workbook of Excel 2007 and later. Its worksheets are read as streams, and
@@ -211,7 +212,7 @@ func appendText(text, piece []byte) ([]byte, error) {
 	return append(text, piece...), nil
 }
 
-var escaped = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
+var escaped = lazyregexp.New(`_x[0-9A-Fa-f]{4}_`)
 
 // unescapeText reads the characters that XML cannot hold, such as _x000D_.
 func unescapeText(text []byte) []byte {

@@ -1,10 +1,10 @@
 package hints
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 )
@@ -14,7 +14,7 @@ import (
 
 var (
 	// findingWords mention a finding, or that the result is not the last word.
-	findingWords = regexp.MustCompile(`阳性|陽性|[单弱复转双]阳|可疑|灰区|翘尾|起跳|起峰|有扩增|不确定|存疑|[待需须]要?(?:复[检核测查]|重[采测做检新]|确认|审核)|建议(?:重[采测做检新]|复[检测采])|复[检核测]中|未审核|审核[不未]通过|(?:结果|曲线|扩增)(?:异常|无效|待定|有误)|` +
+	findingWords = lazyregexp.New(`阳性|陽性|[单弱复转双]阳|可疑|灰区|翘尾|起跳|起峰|有扩增|不确定|存疑|[待需须]要?(?:复[检核测查]|重[采测做检新]|确认|审核)|建议(?:重[采测做检新]|复[检测采])|复[检核测]中|未审核|审核[不未]通过|(?:结果|曲线|扩增)(?:异常|无效|待定|有误)|` +
 		`\b(?:positive|pos|inconclusive|indeterminate|equivocal|invalid|presumptive|preliminary|unverified|recollect)\b`)
 	// otherFinding is one of another time, test, person or sample, or one that is denied.
 	otherFinding = celltext.Vocabulary(
@@ -25,9 +25,9 @@ var (
 		`(?:未见|未发现|未检出|没有|排除|[无非未不]).{0,3}(?:阳性|可疑|翘尾|起跳|起峰|异常|复阳)|[无不]需.{2,3}|阴性[/或、]阳性|阳性[/或、]阴性`,
 		`\b(?:previous(?:ly)?|prior|last|history|contact|exposure|exposed|hx|non)\b.*|positive (?:test )?(?:results?|control|case|contact|patient)`)
 	// resolved ends the story of a finding: 单基因阳性，复检阴性.
-	resolved = regexp.MustCompile(`(?:复[检核查测]|重[采测做])后?(?:结果)?均?为?阴性$`)
+	resolved = lazyregexp.New(`(?:复[检核查测]|重[采测做])后?(?:结果)?均?为?阴性$`)
 	// notice is a sentence that a lab prints beside every result.
-	notice = regexp.MustCompile(conditionWords + `|不能排除|不排除|参考|仅对|\b(?:if|not?|false|may|should|reference)\b`)
+	notice = lazyregexp.New(conditionWords + `|不能排除|不排除|参考|仅对|\b(?:if|not?|false|may|should|reference)\b`)
 )
 
 // maxEnglishRemark bounds the bytes of one that is no line of a longer notice.
@@ -51,14 +51,14 @@ func SpeaksAgainstNegative(text string) bool {
 
 var (
 	// assurance heads a yes without which a negative does not hold.
-	assurance = regexp.MustCompile(`^(?:is )?(?:新冠|核酸|检测|结果|报告|[标样]本|质控|内标|是否|为|已经?|通过)*(?:审核|审核通过|签发|合格|在控|阴性|正常|完成|最终结果|verified|validated|approved|reviewed|final|negative)(?:与否|标[志记识]| flag)?$`)
+	assurance = lazyregexp.New(`^(?:is )?(?:新冠|核酸|检测|结果|报告|[标样]本|质控|内标|是否|为|已经?|通过)*(?:审核|审核通过|签发|合格|在控|阴性|正常|完成|最终结果|verified|validated|approved|reviewed|final|negative)(?:与否|标[志记识]| flag)?$`)
 	// alarm heads a yes with which it does not.
-	alarm = regexp.MustCompile(`^(?:is )?(?:新冠|核酸|检测|结果|[标样]本|是否|为)*(?:阳性|可疑|异常|危急值?|无效|拒收|[待需]要?(?:复[检核测查]|重[采测做])|positive|abnormal)(?:与否|标[志记识]| flag)?$`)
+	alarm = lazyregexp.New(`^(?:is )?(?:新冠|核酸|检测|结果|[标样]本|是否|为)*(?:阳性|可疑|异常|危急值?|无效|拒收|[待需]要?(?:复[检核测查]|重[采测做])|positive|abnormal)(?:与否|标[志记识]| flag)?$`)
 	// assessment heads what the lab thinks of the specimen, the run or the report, and fault is a bad word there.
-	assessment = regexp.MustCompile(`^(?:(?:[审复]核|扩增|曲线|[标样]本|结果|异常)+(?:意见|结[果论]|状态|情况|质量|性状|提示|标[志记识])|(?:扩增)?曲线|审核|提示)$`)
-	fault      = regexp.MustCompile(`^(?:异常|[不未](?:通过|合格|同意|符合?)|未审|待审|已?(?:退回|驳回|拒[收绝])|污染|[↑+*h]$)`)
+	assessment = lazyregexp.New(`^(?:(?:[审复]核|扩增|曲线|[标样]本|结果|异常)+(?:意见|结[果论]|状态|情况|质量|性状|提示|标[志记识])|(?:扩增)?曲线|审核|提示)$`)
+	fault      = lazyregexp.New(`^(?:异常|[不未](?:通过|合格|同意|符合?)|未审|待审|已?(?:退回|驳回|拒[收绝])|污染|[↑+*h]$)`)
 	// dyeHeader is a channel that holds a gene in one kit and the internal control in another.
-	dyeHeader = regexp.MustCompile(`^(?:(?:vic|hex|joe|rox|cy ?5|通道|c[tq]|值|[0-9]|\PL))+$`)
+	dyeHeader = lazyregexp.New(`^(?:(?:vic|hex|joe|rox|cy ?5|通道|c[tq]|值|[0-9]|\PL))+$`)
 )
 
 // isFoundIn reports whether a remark tells of a finding of this test's pathogen. SpeaksAgainstNegative

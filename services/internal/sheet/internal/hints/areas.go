@@ -2,10 +2,10 @@ package hints
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -18,10 +18,10 @@ import (
 // both in headings instead, so a row is left in doubt where what stands around it names another.
 
 var (
-	gradeWord = regexp.MustCompile(`(?i)[高中低](?:[、/和及]?[高中低])*风险|\b(?:high|medium|middle|low)[ _-]risk`)
+	gradeWord = lazyregexp.New(`(?i)[高中低](?:[、/和及]?[高中低])*风险|\b(?:high|medium|middle|low)[ _-]risk`)
 	// headingFrame is the number before a heading, and the count behind it.
-	headingFrame = regexp.MustCompile(`^\(?[一二三四五六七八九十0-9]+[、.)]|(?:\(?共?[0-9]+[个处]?\)?)?:?$`)
-	GradeHeading = regexp.MustCompile(`^(?:新增|现有|以下为)?[高中低]风险地?区?域?(?:名单)?$`)
+	headingFrame = lazyregexp.New(`^\(?[一二三四五六七八九十0-9]+[、.)]|(?:\(?共?[0-9]+[个处]?\)?)?:?$`)
+	GradeHeading = lazyregexp.New(`^(?:新增|现有|以下为)?[高中低]风险地?区?域?(?:名单)?$`)
 )
 
 func BareHeading(text string) string {
@@ -59,8 +59,8 @@ func FollowHeading(h *record.HeadedTerms, k *schema.Kind, cells ...string) {
 // until the sender has it ignored.
 
 var (
-	areaFormSigner = regexp.MustCompile(`^(?:制表|填[报表]|审核|联系|负责)(?:人|单位|日期|时间|电话)$`)
-	areaFormWords  = regexp.MustCompile(`风险地?区域?|\b(?:risk|areas?)\b`)
+	areaFormSigner = lazyregexp.New(`^(?:制表|填[报表]|审核|联系|负责)(?:人|单位|日期|时间|电话)$`)
+	areaFormWords  = lazyregexp.New(`风险地?区域?|\b(?:risk|areas?)\b`)
 )
 
 // stopAtAreaText keeps the refusal for the first text outside the rows that is not read.

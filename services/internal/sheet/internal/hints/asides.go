@@ -3,12 +3,12 @@ package hints
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/lexicon"
@@ -36,16 +36,16 @@ type reading struct {
 }
 
 var (
-	routineLabel = regexp.MustCompile(`(?:人|员|者|单位|机构|日期|时间|编号|批次号?|页码?|盖章|签[名字章]|制表|填报|审核|[样种]点|实验室)$|` +
+	routineLabel = lazyregexp.New(`(?:人|员|者|单位|机构|日期|时间|编号|批次号?|页码?|盖章|签[名字章]|制表|填报|审核|[样种]点|实验室)$|` +
 		`(?:^| )(?:id|no|by|at|date|time|timestamp|version|operator|author|hospital|lab|site|url|token|sign|signature)$`)
 	// spanLabel may be the end of a restriction, or the day from which that is counted.
-	spanLabel = regexp.MustCompile(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至|(?:隔离|管控|观察|赋码)(?:天数|时长|起止.*))$|\b(?:end|release|expiry) (?:date|day|time)$`)
+	spanLabel = lazyregexp.New(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至|(?:隔离|管控|观察|赋码)(?:天数|时长|起止.*))$|\b(?:end|release|expiry) (?:date|day|time)$`)
 	// instruction is what a header has in brackets for whoever fills the column in.
-	instruction = regexp.MustCompile(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
+	instruction = lazyregexp.New(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
 	// ofOutcomes tells such a text from the name of a test: 结果(EV71).
-	ofOutcomes = regexp.MustCompile(`(?i)[填请阴阳]|neg|pos`)
+	ofOutcomes = lazyregexp.New(`(?i)[填请阴阳]|neg|pos`)
 	// RowsAbove begins a line that speaks of them.
-	RowsAbove = regexp.MustCompile(`^(?:\p{Han}{1,4}[:：] *)?(?:以上|上述)`)
+	RowsAbove = lazyregexp.New(`^(?:\p{Han}{1,4}[:：] *)?(?:以上|上述)`)
 )
 
 // IsRoutine reports whether a text is known to say nothing of any row.
@@ -292,7 +292,7 @@ func (a *Asides) HoldAbove(list []Aside, values []string, testUnsaid bool) error
 }
 
 // commentFrame is what spreadsheets write before a comment: its author, or that it is a thread.
-var commentFrame = regexp.MustCompile(`(?s)^\[.*?\n\s*(?:Comment|注释|批注)[:：]|^[^\n:：]{1,30}[:：] *\r?\n`)
+var commentFrame = lazyregexp.New(`(?s)^\[.*?\n\s*(?:Comment|注释|批注)[:：]|^[^\n:：]{1,30}[:：] *\r?\n`)
 
 func CommentText(text string) string {
 	return cmp.Or(strings.TrimSpace(commentFrame.ReplaceAllString(text, "")), text)
@@ -308,7 +308,7 @@ type textError struct{ error }
 func (textError) Settle() string { return "texts" }
 
 // SomeNumber is longer than a day: a document's or a telephone's.
-var SomeNumber = regexp.MustCompile(`[0-9]{9}|[A-Za-z][0-9]{7}|(?:[0-9]{3,}[ -]){2}[0-9]{4}`)
+var SomeNumber = lazyregexp.New(`[0-9]{9}|[A-Za-z][0-9]{7}|(?:[0-9]{3,}[ -]){2}[0-9]{4}`)
 
 // maxNameRunes bounds a Chinese name that leaves no room for a remark.
 const maxNameRunes = 3
@@ -406,7 +406,7 @@ func isLongName(name string) bool {
 
 // Headers and values that take nobody out. A word that they lack costs a note, and no more.
 var (
-	RoutineHeader = regexp.MustCompile(`性别|民族|年龄|序号|(?:[住地]址|电话|手机)(?:号码?)?(?:$|\P{Han})|职业|打印|收费|上传|(?:科室|病区|床号|医[生师]|仪器|批号|[检作]单位|区县|街道|社区|企业|厂家|部位|临床诊断|(?:病人|患者|就诊)类[型别])(?:名称)?$|` +
+	RoutineHeader = lazyregexp.New(`性别|民族|年龄|序号|(?:[住地]址|电话|手机)(?:号码?)?(?:$|\P{Han})|职业|打印|收费|上传|(?:科室|病区|床号|医[生师]|仪器|批号|[检作]单位|区县|街道|社区|企业|厂家|部位|临床诊断|(?:病人|患者|就诊)类[型别])(?:名称)?$|` +
 		`^(?:sex|gender|age|address|phone|ward|department|instrument)$`)
-	RoutineValue = regexp.MustCompile(`^(?:合格|正常|有效|通过|一致|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子|(?i:(?:(?:naso|oro)pharyngeal|nasal|throat|anterior nares) swab))$`)
+	RoutineValue = lazyregexp.New(`^(?:合格|正常|有效|通过|一致|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子|(?i:(?:(?:naso|oro)pharyngeal|nasal|throat|anterior nares) swab))$`)
 )

@@ -1,11 +1,11 @@
 package hints
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -37,17 +37,17 @@ type UnknownColumn struct {
 const conditionWords = `[若如]|当(?:[^日天晚时班次地]|$)`
 
 var (
-	ChannelHeader = regexp.MustCompile(`基因|通道|靶|ct值|\b(?:c[tq][0-9]?|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
-	findingHeader = regexp.MustCompile(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
+	ChannelHeader = lazyregexp.New(`基因|通道|靶|ct值|\b(?:c[tq][0-9]?|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
+	findingHeader = lazyregexp.New(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
 	// contraryRemark tells of a finding, where "阳性复查" only tells why somebody was tested.
-	contraryRemark = regexp.MustCompile(`(?:(?:复[检核查测]|基因|靶|orf|结果|[应实改]为|\brepeat|\bretest)[^未不没无非]{0,12}|^)(?:[单弱]阳性?|阳性|\bpositive$)(?:$| )`)
+	contraryRemark = lazyregexp.New(`(?:(?:复[检核查测]|基因|靶|orf|结果|[应实改]为|\brepeat|\bretest)[^未不没无非]{0,12}|^)(?:[单弱]阳性?|阳性|\bpositive$)(?:$| )`)
 	// failedRemark says that the specimen or the run has failed, or that the report is not final.
-	failedRemark = regexp.MustCompile(`漏液|(?:管|[标样]本)(?:[渗泄洒]漏|破损|量?不足)|拒收$|(?:内标|内参|质控|[标样]本)(?:质量)?(?:未出|未起|未检出|[未无]扩增|失[败控]|异常|无效|不合格|[不未]通过)|` +
+	failedRemark = lazyregexp.New(`漏液|(?:管|[标样]本)(?:[渗泄洒]漏|破损|量?不足)|拒收$|(?:内标|内参|质控|[标样]本)(?:质量)?(?:未出|未起|未检出|[未无]扩增|失[败控]|异常|无效|不合格|[不未]通过)|` +
 		`^(?:未审核|初步报告|qns)$|\b(?:specimen|sample|container|qc|control) (?:has |was )?(?:leak(?:ed|ing)|broken|rejected|failed)\b`)
 	// notFailed denies that, says that it was made good, or warns of what it would do.
-	notFailed = regexp.MustCompile(mapping.Earlier + `|(?:无|未见|未发[生现]|没有).{0,3}(?:漏|破损|异常|失控|不合格)|已[重复]|可[能致导]|假阴|[会可不]影响|\b(?:may|can)\b`)
+	notFailed = lazyregexp.New(mapping.Earlier + `|(?:无|未见|未发[生现]|没有).{0,3}(?:漏|破损|异常|失控|不合格)|已[重复]|可[能致导]|假阴|[会可不]影响|\b(?:may|can)\b`)
 	// guidance is what a lab prints under every result, or says of another test.
-	guidance = regexp.MustCompile(conditionWords + `|[<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
+	guidance = lazyregexp.New(conditionWords + `|[<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
 )
 
 // maxRemark bounds the bytes of a remark that is read beyond its first clause.
@@ -100,7 +100,7 @@ func (c UnknownColumn) hasSignal(cell string) bool {
 }
 
 // besideTest speaks of a further test, or of a place.
-var besideTest = regexp.MustCompile(`阴性|[已未加另]|[点室科所]$`)
+var besideTest = lazyregexp.New(`阴性|[已未加另]|[点室科所]$`)
 
 // isOtherTest reports whether a cell names another test. 抗原阳性 does not: it says why somebody came.
 func isOtherTest(l *lexicon.Lexicon, cell string) bool {

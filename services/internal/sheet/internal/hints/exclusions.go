@@ -3,12 +3,12 @@ package hints
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"unicode/utf8"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -28,14 +28,14 @@ const (
 
 // exclusions are the words with which one kind of file takes a row out.
 type exclusions struct {
-	Word     *regexp.Regexp // anywhere in a text
-	phrase   *regexp.Regexp // a text that says nothing else
-	question *regexp.Regexp // a header to which "no" takes the row out
-	foreign  *regexp.Regexp // a header about something else than the row
-	act      *regexp.Regexp // a header about the swab or injection itself; nil: rows tell of none
-	state    *regexp.Regexp // a header that is about the row itself in this kind alone; may be nil
-	beside   *regexp.Regexp // words that call off something else than the row; may be nil
-	initials string         // holds every character that a phrase may begin with: most cells need no closer look
+	Word     *lazyregexp.Regexp // anywhere in a text
+	phrase   *lazyregexp.Regexp // a text that says nothing else
+	question *lazyregexp.Regexp // a header to which "no" takes the row out
+	foreign  *lazyregexp.Regexp // a header about something else than the row
+	act      *lazyregexp.Regexp // a header about the swab or injection itself; nil: rows tell of none
+	state    *lazyregexp.Regexp // a header that is about the row itself in this kind alone; may be nil
+	beside   *lazyregexp.Regexp // words that call off something else than the row; may be nil
+	initials string             // holds every character that a phrase may begin with: most cells need no closer look
 }
 
 // newExclusions adds a kind's own words to those of all kinds.
@@ -43,10 +43,10 @@ func newExclusions(chinese, english, question, foreign string) *exclusions {
 	word := `(?:作废|废弃|删除|失效|撤销|撤回|取消|注销|误报|误录|错录|录入错误|测试数据|无效数据|无效记录|` + chinese +
 		`|\b(?:void(?:ed)?|cancell?ed|deleted?|del|withdrawn|revoked|discarded|entered in error|` + english + `)\b)`
 	return &exclusions{
-		Word:     regexp.MustCompile(word),
-		phrase:   regexp.MustCompile(`^(?:已经?|予以|被)?` + word + `(?:居家|医学|健康|隔离|观察|监测|管控|管理|赋码|密接|次密接?|密切接触者?|[红黄橙]?码|记录|登记|报告|接种|采样|人员|名单|了|[ /])*$`),
-		question: regexp.MustCompile(`^(?:实际)?(?:是否|is |was |has )?(?:实际)?已?(?:有效|valid|active|` + question + `)(?:成功|与否|标志|标记|标识|状态|情况| flag| status)?$`),
-		foreign:  regexp.MustCompile(foreign),
+		Word:     lazyregexp.New(word),
+		phrase:   lazyregexp.New(`^(?:已经?|予以|被)?` + word + `(?:居家|医学|健康|隔离|观察|监测|管控|管理|赋码|密接|次密接?|密切接触者?|[红黄橙]?码|记录|登记|报告|接种|采样|人员|名单|了|[ /])*$`),
+		question: lazyregexp.New(`^(?:实际)?(?:是否|is |was |has )?(?:实际)?已?(?:有效|valid|active|` + question + `)(?:成功|与否|标志|标记|标识|状态|情况| flag| status)?$`),
+		foreign:  lazyregexp.New(foreign),
 		initials: "已予被刪誤無ABCDEFGHIJKLMNOPQRSTUVWXYZ" + word,
 	}
 }
@@ -63,7 +63,7 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 	reliefs := newExclusions(`驳回|不予`, `rejected`, `批准`, anyOthers)
 	trips := newExclusions(`退票|废票|已改签|未(?:乘[车机坐]|登机|成行)|误机|停运|无效`, `refunded|no show|not boarded|invalid`,
 		`乘[车机坐]|登机|成行|boarded`, `证件|身份证|户籍|联系|短信|支付|发票|号码|用户|手机|保险|核酸|健康码|费`)
-	trips.state = regexp.MustCompile(`^(?:[车客机]?票|订单)状态$|^ticket status$`)
+	trips.state = lazyregexp.New(`^(?:[车客机]?票|订单)状态$|^ticket status$`)
 	byKind := map[string]*exclusions{
 		"restrictions": lists, "leads": lists, "stays": trips, "passengers": trips,
 		"measures": lists, "liftings": reliefs, "excuses": reliefs,
@@ -77,23 +77,23 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"doses": newExclusions(`未接?种|没有?接?种|未能接种|[未没]打(?:针|疫苗|$)|未注射|接种失败|漏种|爽约|拒种|拒绝|暂缓|缓种|待接种|已?预约|未到场?|无效`, `not (?:vaccinated|given|administered|done)|unvaccinated|scheduled|booked|refused|declined|deferred|contraindicated|no show|absent|invalid`,
 			`接种|接种疫苗|注射|vaccinated|given|administered`, anyOthers+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
 	}
-	byKind["registrations"].act = regexp.MustCompile(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
-	byKind["doses"].act = regexp.MustCompile(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
+	byKind["registrations"].act = lazyregexp.New(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
+	byKind["doses"].act = lazyregexp.New(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
 	const plans = `(?:手术|[出入住转]院|行程|打印)` // which a positive upsets
-	byKind["results"].beside = regexp.MustCompile(`取消` + plans + `|` + plans + `已?取消|健康码已?失效`)
-	byKind["registrations"].beside = regexp.MustCompile(`未采样?(?:人员|,?今[日天]已?|,?已)补采(?:登记表?)?$`)
+	byKind["results"].beside = lazyregexp.New(`取消` + plans + `|` + plans + `已?取消|健康码已?失效`)
+	byKind["registrations"].beside = lazyregexp.New(`未采样?(?:人员|,?今[日天]已?|,?已)补采(?:登记表?)?$`)
 	return byKind
 })
 
 // happened is a status that says that a swab was taken or an injection given. The ways to say
 // that it was not are endless, so every other status leaves its row in doubt.
-var happened = regexp.MustCompile(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
+var happened = lazyregexp.New(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
 	`|^已(?:接?种|注射|打|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
 
 // absent is a remark on a roll of people that one of them did not come. It ends its clause: 休假返岗 says why somebody came.
-var absent = regexp.MustCompile(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离职|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
+var absent = lazyregexp.New(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离职|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
 
 // ExclusionsOf are those of the file. People who have recovered are on a list because they were
 // released.
@@ -106,27 +106,27 @@ func ExclusionsOf(m *mapping.Meaning) *exclusions {
 
 var (
 	// hedge is a word beside which an exclusion is denied, planned or explained.
-	hedge  = regexp.MustCompile(`[未不没无非待拟可将需后至请勿]|应(?:[^急]|$)|预计|计划|条件|标准|\b(?:not?|never|be|until|after|if|when|will|planned|expected|due)\b`)
-	clause = regexp.MustCompile(`[^,;。、!()\n]+`)
+	hedge  = lazyregexp.New(`[未不没无非待拟可将需后至请勿]|应(?:[^急]|$)|预计|计划|条件|标准|\b(?:not?|never|be|until|after|if|when|will|planned|expected|due)\b`)
+	clause = lazyregexp.New(`[^,;。、!()\n]+`)
 	// Headers: of free text about the row, of a yes or no, and of why or when it happened.
-	AboutRow = regexp.MustCompile(`状态|转归|情况|备注|说明|结果|结论|原因|意见|处[置理]|标[记志识注]|status|state|outcome|remark|note|comment|reason|classification`)
-	ownState = regexp.MustCompile(`^(?:当前|目前|现|最[终新])?(人员|记录|数据|密接|管[控理]|隔离|(?:医学)?观察|赋码|处[置理]|[核排]查|核实|甄别|判定|研判|[复审]核|采[样集]|登记|[样标]本|试管|接种|报告)?(?:状态|情况|结[果论]|意见|转归|备注|说明|标[记志识注])?[0-9]?$` +
+	AboutRow = lazyregexp.New(`状态|转归|情况|备注|说明|结果|结论|原因|意见|处[置理]|标[记志识注]|status|state|outcome|remark|note|comment|reason|classification`)
+	ownState = lazyregexp.New(`^(?:当前|目前|现|最[终新])?(人员|记录|数据|密接|管[控理]|隔离|(?:医学)?观察|赋码|处[置理]|[核排]查|核实|甄别|判定|研判|[复审]核|采[样集]|登记|[样标]本|试管|接种|报告)?(?:状态|情况|结[果论]|意见|转归|备注|说明|标[记志识注])?[0-9]?$` +
 		`|^(?:(?:record|row|contact|follow up|sample|vaccination) )?(?:status|state|outcome|remarks?|notes?|comments?|classification)$`)
-	diagnosis = regexp.MustCompile(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
-	ordered   = regexp.MustCompile(`^是否(?:赋码|纳入(?:管控|管理)?)$`)
-	flagWords = regexp.MustCompile(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
-	asks      = regexp.MustCompile(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
-	explains  = regexp.MustCompile(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消|^[退废]票)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
-	becomes   = regexp.MustCompile(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
-	liesIn    = regexp.MustCompile(`^(?:(?:居住|住|处)?[在于]|[位属]于|来自)`)
-	answers   = map[bool]*regexp.Regexp{
-		true:  regexp.MustCompile(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
-		false: regexp.MustCompile(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
+	diagnosis = lazyregexp.New(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
+	ordered   = lazyregexp.New(`^是否(?:赋码|纳入(?:管控|管理)?)$`)
+	flagWords = lazyregexp.New(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
+	asks      = lazyregexp.New(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
+	explains  = lazyregexp.New(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消|^[退废]票)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
+	becomes   = lazyregexp.New(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
+	liesIn    = lazyregexp.New(`^(?:(?:居住|住|处)?[在于]|[位属]于|来自)`)
+	answers   = map[bool]*lazyregexp.Regexp{
+		true:  lazyregexp.New(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
+		false: lazyregexp.New(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
 	}
 	// partOfCause names only some of the people with a reason: who is no 核心密接 is a close contact still.
-	partOfCause = regexp.MustCompile(`^(?:核心|一般|[高中]风险|重点|发热)`)
+	partOfCause = lazyregexp.New(`^(?:核心|一般|[高中]风险|重点|发热)`)
 	// legend says in a header what its digits stand for: "状态(1在管 2已解除)".
-	legend = regexp.MustCompile(`([0-9])[ =:.-]*([^0-9 =:.,;、/)\]】-]+)`)
+	legend = lazyregexp.New(`([0-9])[ =:.-]*([^0-9 =:.,;、/)\]】-]+)`)
 )
 
 // IsPhrase reports whether a cell says nothing but that its row is out.
@@ -136,7 +136,7 @@ func (e *exclusions) IsPhrase(cell string) bool {
 }
 
 // superseded voids an earlier report in favour of the one at hand.
-var superseded = regexp.MustCompile(`(?:原|[此之先]前|[前上]一?[次份])\p{Han}{0,6}(?:作废|撤[回销]|无效)[ ,;]*请?以[本此][次份条]?(?:报告|结果|表|名单)?为准`)
+var superseded = lazyregexp.New(`(?:原|[此之先]前|[前上]一?[次份])\p{Han}{0,6}(?:作废|撤[回销]|无效)[ ,;]*请?以[本此][次份条]?(?:报告|结果|表|名单)?为准`)
 
 // ownPart is a spaced text without what it takes out that is not its row.
 func (e *exclusions) ownPart(s string) string {
@@ -323,16 +323,16 @@ func doubtIf(doubt bool) Verdict {
 }
 
 var (
-	specimenHeader = regexp.MustCompile(`^(?:样本|标本|样品)(?:类型|种类|类别|性质|名称|来源)$|^(?:sample|specimen) (?:type|name|source)$`)
-	QualitySample  = regexp.MustCompile(`^(?:` + lexicon.Controls + `|qc)(?:[样标]本|样品?|品|[ 0-9])*$`)
+	specimenHeader = lazyregexp.New(`^(?:样本|标本|样品)(?:类型|种类|类别|性质|名称|来源)$|^(?:sample|specimen) (?:type|name|source)$`)
+	QualitySample  = lazyregexp.New(`^(?:` + lexicon.Controls + `|qc)(?:[样标]本|样品?|品|[ 0-9])*$`)
 	// nobodysSpecimen is a control or a swab of a thing, and nothing else.
-	nobodysSpecimen = regexp.MustCompile(`^` + lexicon.Nobodys + `(?:[样标]本|样品?|品|涂抹|拭子| sample| specimen| swab|[ 0-9])*$`)
+	nobodysSpecimen = lazyregexp.New(`^` + lexicon.Nobodys + `(?:[样标]本|样品?|品|涂抹|拭子| sample| specimen| swab|[ 0-9])*$`)
 	// doubtfulSpecimen may be one, or is blood, which is tested for antibodies.
-	doubtfulSpecimen = regexp.MustCompile(`(?:^|[^a-z])` + lexicon.Nobodys + `(?:$|[^a-z])|血[清浆]|全血|(?:静脉|末梢)血|\b(?:serum|plasma|blood)\b`)
+	doubtfulSpecimen = lazyregexp.New(`(?:^|[^a-z])` + lexicon.Nobodys + `(?:$|[^a-z])|血[清浆]|全血|(?:静脉|末梢)血|\b(?:serum|plasma|blood)\b`)
 	// workplace is where a person is from, or what they do: 食品厂, 冷链食品从业者.
-	workplace = regexp.MustCompile(lexicon.Nobodys + `\p{Han}{0,4}(?:[科处厂局站司街城]|中心|学院)|人员|从业`)
+	workplace = lazyregexp.New(lexicon.Nobodys + `\p{Han}{0,4}(?:[科处厂局站司街城]|中心|学院)|人员|从业`)
 	// nobodysTitle heads such specimens alone.
-	nobodysTitle = regexp.MustCompile(`^[^及和与、]*` + lexicon.Nobodys + `(?:[样标]本|样品|核酸|[监检]测|采样|$)[^及和与、]*$`)
+	nobodysTitle = lazyregexp.New(`^[^及和与、]*` + lexicon.Nobodys + `(?:[样标]本|样品|核酸|[监检]测|采样|$)[^及和与、]*$`)
 )
 
 // SpecimenType weighs what a lab says that it has tested.
@@ -449,7 +449,7 @@ func (v Verdict) Reject(where, fix string) *reject.Reject {
 }
 
 // whyCorrected heads what was wrong with the report before.
-var whyCorrected = regexp.MustCompile(`(?:[更修订]正|修[改订]|[变更][更改])的?(?:原因|理由|说明|备注)$|^(?:correction|amendment) reason$`)
+var whyCorrected = lazyregexp.New(`(?:[更修订]正|修[改订]|[变更][更改])的?(?:原因|理由|说明|备注)$|^(?:correction|amendment) reason$`)
 
 // isCorrectedToPositive reports whether a row is a correction that frees nobody.
 func isCorrectedToPositive(m *mapping.Meaning, values []string) bool {
@@ -542,4 +542,4 @@ func IsOver(cell string) bool {
 	return strings.Contains(cell, "已") || exclusionsByKind()["restrictions"].IsPhrase(cell)
 }
 
-var noAmount = regexp.MustCompile(`^[0.]+(?:[^0-9.,]|$)`)
+var noAmount = lazyregexp.New(`^[0.]+(?:[^0-9.,]|$)`)

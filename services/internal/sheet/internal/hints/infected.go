@@ -3,10 +3,10 @@ package hints
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
@@ -26,41 +26,41 @@ const (
 )
 
 var (
-	infected = regexp.MustCompile(infectedWord)
+	infected = lazyregexp.New(infectedWord)
 	// notInfected is a mention with what denies it, or makes it that of the case whom the person met.
-	notInfected = regexp.MustCompile(`(?:[未不没无非]|排除)[有是见]?(?:发现|检出|转为?)?` + aCase + `|(?:接触过?|关联|与|(?:^|曾)和)` + aCase +
+	notInfected = lazyregexp.New(`(?:[未不没无非]|排除)[有是见]?(?:发现|检出|转为?)?` + aCase + `|(?:接触过?|关联|与|(?:^|曾)和)` + aCase +
 		`|` + aCase + `(?:已?排除|的?次?密[接切](?:接?触者?)?)|\b(?:not?|never|contact (?:of|with)(?: an?)?) ` + aCase)
 	// endedMeasure is a measure or a second test together with its end. Neither is harmless alone.
-	endedMeasure = regexp.MustCompile(anEnd + `了?` + aMeasure + `|` + aMeasure + `(?:[0-9]+天)?[已期]*(?:满|到期|` + anEnd + `)|[复审]核(?:结果)?为?(?:阴性?|正常|合格)|\b(?:quarantine|observation) completed\b`)
+	endedMeasure = lazyregexp.New(anEnd + `了?` + aMeasure + `|` + aMeasure + `(?:[0-9]+天)?[已期]*(?:满|到期|` + anEnd + `)|[复审]核(?:结果)?为?(?:阴性?|正常|合格)|\b(?:quarantine|observation) completed\b`)
 	// harmless are the words of an observation that ended well. A negation counts only with what it denies.
-	harmless = regexp.MustCompile(`(?:[未不没无]有?[见发]?[现生]?|排除)(?:异常|不适|发热|发病|特殊|检出|新冠(?:肺炎)?)|阴性?|正常|健康|良好|合格` +
+	harmless = lazyregexp.New(`(?:[未不没无]有?[见发]?[现生]?|排除)(?:异常|不适|发热|发病|特殊|检出|新冠(?:肺炎)?)|阴性?|正常|健康|良好|合格` +
 		`|检测|核酸|抗原|结果|结束|完成|到期|自动|人工|[返回][回家乡校岗]|家中|社区|复[工学]|转?为?绿码|核实|判定|记录|人员|名单` +
 		`|次?密切?接触?者?|同[住事学车乘行餐班楼]人?|家[人属]|亲[属戚]|朋友|邻居|[0-9一二两三]+ ?[年月日号天次]|[0-9]{4}[ ./][0-9]+[ ./][0-9]+|[0-9]+:[0-9:]+|[已经于后均为的第满且并了]|予以|连续` +
 		`|\b(?:negative|neg|not detected|normal|healthy|well|completed)\b|[_ ,;:.。、/()]`)
 	// undone has words that take a row out, and ends nothing.
-	undone = regexp.MustCompile(`无效|\binvalid\b|(?:取消|撤[销回]|作废)[解排]除|[解排]除已?(?:取消|撤[销回]|作废|失效)`)
+	undone = lazyregexp.New(`无效|\binvalid\b|(?:取消|撤[销回]|作废)[解排]除|[解排]除已?(?:取消|撤[销回]|作废|失效)`)
 	// ills are what a question may be about for a no to be good news.
 	ills = celltext.Vocabulary(infectedWord, aMeasure, `异常|症状|不适|发[热病]|[住入转]院|就[医诊]|死亡|继续|在管|仍然?|需要?|曾经?|出现|[转成]为?|升级|病例|患者|者|有|或|和|核心|一般|标[记志识]|\b(?:is|was|has|flag|symptomatic|hospitali[sz]ed)\b`)
 	// goodNews is what a question may be about for a no to be bad news.
-	goodNews = regexp.MustCompile(anEnd + `|[期已]满|到期|解[封码]|绿|阴|正常|健康|良好|合格|[未不没无返回]|复[工学]|\b(?:released|lifted|completed|neg(?:ative)?|normal|healthy|well|not?)\b`)
+	goodNews = lazyregexp.New(anEnd + `|[期已]满|到期|解[封码]|绿|阴|正常|健康|良好|合格|[未不没无返回]|复[工学]|\b(?:released|lifted|completed|neg(?:ative)?|normal|healthy|well|not?)\b`)
 	// othersContact are mentions of a contact that deny it, or are of somebody else.
-	othersContact    = regexp.MustCompile(`(?:非|不是|不属于|[排解]除|与|接触过?)次?密切?接触?者?|次?密切?接触?者?(?:已?[排解]除|的|同|家[人属]|亲[属戚]|朋友|邻居)`)
-	secondaryContact = regexp.MustCompile(`(?:次|密切?接触?者?的)密切?接?触?者?`)
-	closeContact     = regexp.MustCompile(`密切?接`)
-	bareAnswer       = regexp.MustCompile(`^(?:[是否对有已不未非√✓✔☑●×✗✘]|不是|没有|[01](?:\.0)?|yes|no|true|false|[yntf])(?:$|[ (,-])`)
+	othersContact    = lazyregexp.New(`(?:非|不是|不属于|[排解]除|与|接触过?)次?密切?接触?者?|次?密切?接触?者?(?:已?[排解]除|的|同|家[人属]|亲[属戚]|朋友|邻居)`)
+	secondaryContact = lazyregexp.New(`(?:次|密切?接触?者?的)密切?接?触?者?`)
+	closeContact     = lazyregexp.New(`密切?接`)
+	bareAnswer       = lazyregexp.New(`^(?:[是否对有已不未非√✓✔☑●×✗✘]|不是|没有|[01](?:\.0)?|yes|no|true|false|[yntf])(?:$|[ (,-])`)
 
 	// Headers: about another person or the past; about who the person is and how they were exposed; about a test,
 	// and its circumstances; about what became of the person; about their care; about how a case began.
-	othersHeader    = regexp.MustCompile(`关联|指示|[染来]源|源头|同[住乘行]|家属|既往|\b(?:index|source|related)\b`)
-	unrelatedHeader = regexp.MustCompile(`(?:[序编单证卡]号|号码|姓名|电话|性别|年龄|国籍|民族|籍贯|住址|职业|学校|班级|关系|[查报录入表写核作责办系]人员?)$` +
+	othersHeader    = lazyregexp.New(`关联|指示|[染来]源|源头|同[住乘行]|家属|既往|\b(?:index|source|related)\b`)
+	unrelatedHeader = lazyregexp.New(`(?:[序编单证卡]号|号码|姓名|电话|性别|年龄|国籍|民族|籍贯|住址|职业|学校|班级|关系|[查报录入表写核作责办系]人员?)$` +
 		`|^(?:出生|户籍|证件|身份证|工作|疫苗|接种|航班|车次|座位)|^(?:[现常]?居?住|家庭|详细)?地址?$|^(?:所[属在]|现住|管辖|责任|填报|报告)?(?:省份?|地?市州?|[区县]+|街道?|[乡镇]|[社小]区|村|单位|部门|[/、])+$` +
 		`|^(?:最[后早近初]|[首末]次|与病例)*(?:接触|暴露)|^(?:登记|录入|[填上]报|创建|更新|推送|(?:实际)?[解排]除(?:` + aMeasure + `)?)(?:日期|时间)$|^` + aMeasure + `(?:地?点|场所|酒店|方式|开始(?:日期|时间))$` +
 		`|^(?:id|no|row|sex|gender|age|address|nationality|occupation|employer|relationship|county|district)$`)
-	testHeader         = regexp.MustCompile(`核酸|抗原|检测|采样|ct ?值|orf|rdrp|基因|靶标|^第.{1,2}[次天]$|\b(?:result|test|pcr|antigen|ct)\b`)
-	circumstanceHeader = regexp.MustCompile(`(?:次数|频次|日期|时间|机构|单位|医院|点|方[式法]|[编条][号码]|[测样]人员?|\b(?:date|time|count|lab|site|id))$`)
-	courseHeader       = regexp.MustCompile(`转归|结[局果论]|去向|诊断|分型|严重程度|病情|临床表现|现状|备注|说明|类[型别]$|(?:解除|排除|结束)\p{Han}{0,4}(?:原因|理由|方式)|\b(?:outcome|destination|diagnosis|severity)\b`)
-	careHeader         = regexp.MustCompile(`[住入转出]院|收治|救治|送医|发病|\b(?:hospitali[sz]ed|admitted|admission)\b`)
-	onsetHeader        = regexp.MustCompile(`诊断|分型|(?:发病|确诊|阳性|[入出]院)(?:日期|时间)$`)
+	testHeader         = lazyregexp.New(`核酸|抗原|检测|采样|ct ?值|orf|rdrp|基因|靶标|^第.{1,2}[次天]$|\b(?:result|test|pcr|antigen|ct)\b`)
+	circumstanceHeader = lazyregexp.New(`(?:次数|频次|日期|时间|机构|单位|医院|点|方[式法]|[编条][号码]|[测样]人员?|\b(?:date|time|count|lab|site|id))$`)
+	courseHeader       = lazyregexp.New(`转归|结[局果论]|去向|诊断|分型|严重程度|病情|临床表现|现状|备注|说明|类[型别]$|(?:解除|排除|结束)\p{Han}{0,4}(?:原因|理由|方式)|\b(?:outcome|destination|diagnosis|severity)\b`)
+	careHeader         = lazyregexp.New(`[住入转出]院|收治|救治|送医|发病|\b(?:hospitali[sz]ed|admitted|admission)\b`)
+	onsetHeader        = lazyregexp.New(`诊断|分型|(?:发病|确诊|阳性|[入出]院)(?:日期|时间)$`)
 )
 
 func mentionsInfection(s string) bool {

@@ -2,10 +2,10 @@ package hints
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
@@ -35,47 +35,47 @@ const (
 // mentionWords are tried in this order, and each uses up its words.
 var mentionWords = []struct {
 	reason string
-	words  *regexp.Regexp
+	words  *lazyregexp.Regexp
 }{
-	{"secondary_contact", regexp.MustCompile(`(?:次|二[级代])密切?接?触?者?|密接\(次\)|\bsecond(?:ary)? contact`)},
-	{"close_contact", regexp.MustCompile(`密切?接|密切_|^密$|\bclose contact`)},
-	{notRestricted, regexp.MustCompile(`(?:一般|普通)接触|\b(?:general|casual) contact`)},
-	{"confirmed", regexp.MustCompile(`确诊|\bconfirmed\b`)},
-	{"asymptomatic", regexp.MustCompile(`无症状感染|[转为]无症状`)},
+	{"secondary_contact", lazyregexp.New(`(?:次|二[级代])密切?接?触?者?|密接\(次\)|\bsecond(?:ary)? contact`)},
+	{"close_contact", lazyregexp.New(`密切?接|密切_|^密$|\bclose contact`)},
+	{notRestricted, lazyregexp.New(`(?:一般|普通)接触|\b(?:general|casual) contact`)},
+	{"confirmed", lazyregexp.New(`确诊|\bconfirmed\b`)},
+	{"asymptomatic", lazyregexp.New(`无症状感染|[转为]无症状`)},
 	{someInfection, infected},
-	{"entrant", regexp.MustCompile(`入境|境外|[回归]国|\bentrant`)},
-	{"spacetime", regexp.MustCompile(`时空(?:伴随|交集|重合)`)},
-	{"sealed_zone", regexp.MustCompile(`封控`)},
-	{"control_zone", regexp.MustCompile(`管控区`)},
-	{unzoned, regexp.MustCompile(`防范区`)},
-	{"risk_area", regexp.MustCompile(`[中高]风险地?区`)},
+	{"entrant", lazyregexp.New(`入境|境外|[回归]国|\bentrant`)},
+	{"spacetime", lazyregexp.New(`时空(?:伴随|交集|重合)`)},
+	{"sealed_zone", lazyregexp.New(`封控`)},
+	{"control_zone", lazyregexp.New(`管控区`)},
+	{unzoned, lazyregexp.New(`防范区`)},
+	{"risk_area", lazyregexp.New(`[中高]风险地?区`)},
 }
 
 var (
 	simplified      = strings.NewReplacer("確", "确", "診", "诊", "陽", "阳", "觸", "触", "區", "区", "隨", "随", "不排除", "?", "未排除", "?", "不能排除", "?", "待排除", "?")
-	contactsContact = regexp.MustCompile(aContact + whoseOf + aContact)
+	contactsContact = lazyregexp.New(aContact + whoseOf + aContact)
 	// shortFinding and shortContact are how a hurried hand writes 阳性 and 密接.
-	shortFinding = regexp.MustCompile(`(?:核酸|抗原|[混单]管|复[核检查测]|初筛|拭子|pcr)(?:检测)?(?:结果)?[ :为呈]*(?:阳性?|检出|异常|可疑|\++(?:$|[,;。)]))|[两二双2][道条]杠`)
-	shortContact = regexp.MustCompile(`([转升]级?[为成]?密)($|[^切接云码])`)
+	shortFinding = lazyregexp.New(`(?:核酸|抗原|[混单]管|复[核检查测]|初筛|拭子|pcr)(?:检测)?(?:结果)?[ :为呈]*(?:阳性?|检出|异常|可疑|\++(?:$|[,;。)]))|[两二双2][道条]杠`)
+	shortContact = lazyregexp.New(`([转升]级?[为成]?密)($|[^切接云码])`)
 	// notOwn is a mention that is denied, plainly of another person, or of no kind of person.
-	notOwn = regexp.MustCompile(`(?:[未不没无非]|[排解]除)(?:[有是见]|属于)?(?:发现|检出|转为?)?` + aKind + `|` + aKind + `已?[排解]除` +
+	notOwn = lazyregexp.New(`(?:[未不没无非]|[排解]除)(?:[有是见]|属于)?(?:发现|检出|转为?)?` + aKind + `|` + aKind + `已?[排解]除` +
 		`|(?:接触过?|关联|与|(?:^|曾)和)` + aPerson + `|` + aPerson + `(?:` + whoseOf + kin + `|(?:\p{Han}{2,3}之|之)(?:[夫妻子女父母]|` + relative + `)|` + relative + `)|(?:(?:^|[ ,;。、(其])` + relative + `|其[夫妻子女兄弟姐妹])[为是系]` + aPerson + `|(?:其` + kin + `|家[人属])已?` + aCase +
 		`|\b(?:not?|never|contact (?:of|with)(?: an?)?) ` + aCase + `|感染科|呼吸道感染|出入境`)
 	// ofCase is the case before what the row's person is to them; changed is what they were before what they are.
-	ofCase  = regexp.MustCompile(`(?:确诊|阳性|(?:无症状)?感染)+(?:病例|患者|病人|人员|者)(?:` + whoseOf + `|[^\P{Han}后的转为]{2,3})??(次?密[切接]|时空伴随|一般接触|同[住事学车乘行餐班楼机])`)
-	changed = regexp.MustCompile(`(?:次密切?接?触?者?|` + aContact + `|时空伴随|一般接触者?)\(?已?(?:转|升级|调整|改判?|→)[为成]?(` + aKind + `)`)
+	ofCase  = lazyregexp.New(`(?:确诊|阳性|(?:无症状)?感染)+(?:病例|患者|病人|人员|者)(?:` + whoseOf + `|[^\P{Han}后的转为]{2,3})??(次?密[切接]|时空伴随|一般接触|同[住事学车乘行餐班楼机])`)
+	changed = lazyregexp.New(`(?:次密切?接?触?者?|` + aContact + `|时空伴随|一般接触者?)\(?已?(?:转|升级|调整|改判?|→)[为成]?(` + aKind + `)`)
 
 	// Headers: certainly of whom the person met or lives with; of who somebody is; of either kind of contact.
-	sourceHeader = regexp.MustCompile(`^(?:(?:关联|指示|源头)的?(?:确诊|阳性|病例|感染者|患者|密接|密切接触者|对象|人员)|(?:接触的?|来源|上一?[级代])(?:确诊|阳性)?病例|对应的?(?:病例|密接)|病例信息|传染源|感染来?源|(?:接触|伴随)对象|同住人|家属|配偶|(?:index|source|related) case)[^及和/]*$`)
-	whoHeader    = regexp.MustCompile(`(?:姓名|电话|性别|年龄|[住地]址|关系|证号|号码)$`)
-	bothContacts = regexp.MustCompile(aContact + `[/、或及和]次密|次密切?接?触?者?[/、或及和]密`)
+	sourceHeader = lazyregexp.New(`^(?:(?:关联|指示|源头)的?(?:确诊|阳性|病例|感染者|患者|密接|密切接触者|对象|人员)|(?:接触的?|来源|上一?[级代])(?:确诊|阳性)?病例|对应的?(?:病例|密接)|病例信息|传染源|感染来?源|(?:接触|伴随)对象|同住人|家属|配偶|(?:index|source|related) case)[^及和/]*$`)
+	whoHeader    = lazyregexp.New(`(?:姓名|电话|性别|年龄|[住地]址|关系|证号|号码)$`)
+	bothContacts = lazyregexp.New(aContact + `[/、或及和]次密|次密切?接?触?者?[/、或及和]密`)
 	// verdictHeader is one under which any word for a reason is meant as one: 无症状, 发热.
-	verdictHeader = regexp.MustCompile(mapping.WhyListed.String() + `|转归|诊断|[判认]定|研判`)
+	verdictHeader = lazyregexp.New(mapping.WhyListed.String() + `|转归|诊断|[判认]定|研判`)
 	// planHeader is about tests, and not about what they found; noFinding are the words of one that found nothing, or nothing yet.
-	planHeader = regexp.MustCompile(`要求|频[率次]|类[型别]|方案|项目|计划|安排|周期|天数|间隔|地址|地点|部位|对象|原因|试剂|姓名|电话|编号|条码`)
-	noFinding  = regexp.MustCompile(`(?:未|没有?|无)(?:检出|见?异常)|(?:复[核检查测])?阴性?|正常|合格|无效|[未待已无]需?(?:出|[采检测做查送]+样?|完成|回报)|[检采][测样]中|暂[无未]|等待|待定|不详|未知|结果|报告|核酸|抗原|[鼻咽口]+拭子|[单混][采检管]|[均为全部第共]|连续|[一二两三四五六七0-9]+ ?(?:[年月日号天次检轮时]|小时|h)|` +
+	planHeader = lazyregexp.New(`要求|频[率次]|类[型别]|方案|项目|计划|安排|周期|天数|间隔|地址|地点|部位|对象|原因|试剂|姓名|电话|编号|条码`)
+	noFinding  = lazyregexp.New(`(?:未|没有?|无)(?:检出|见?异常)|(?:复[核检查测])?阴性?|正常|合格|无效|[未待已无]需?(?:出|[采检测做查送]+样?|完成|回报)|[检采][测样]中|暂[无未]|等待|待定|不详|未知|结果|报告|核酸|抗原|[鼻咽口]+拭子|[单混][采检管]|[均为全部第共]|连续|[一二两三四五六七0-9]+ ?(?:[年月日号天次检轮时]|小时|h)|` +
 		`[0-9]{4}[ ./][0-9]+[ ./][0-9]+|\b(?:1[0-2]|0?[1-9])[ ./][0-9]{1,2}\b|[0-9]+:[0-9:]+|\b(?:neg(?:ative)?|not detected|normal|pending|n/a)\b|[ ,;:.。、/()—]`)
-	denial = regexp.MustCompile(`^(?:阴性?|正常|(?:否|无|没有|不是|不详|不适用|未\p{Han}{0,3}|非\p{Han}{0,5}|[×✗✘]|n|no|f|false|0|0\.0|neg|negative)(?:\(.*\))?)$`)
+	denial = lazyregexp.New(`^(?:阴性?|正常|(?:否|无|没有|不是|不详|不适用|未\p{Han}{0,3}|非\p{Han}{0,5}|[×✗✘]|n|no|f|false|0|0\.0|neg|negative)(?:\(.*\))?)$`)
 )
 
 // mentions are the kinds of people that a text names anywhere, as far as they may be its row's person.

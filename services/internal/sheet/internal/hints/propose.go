@@ -1,9 +1,9 @@
 package hints
 
 import (
-	"regexp"
 	"slices"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -55,8 +55,8 @@ func mayHoldResults(m *mapping.Meaning, header string, cells []string) bool {
 	})
 }
 
-func matchesAny(text string, patterns ...*regexp.Regexp) bool {
-	return slices.ContainsFunc(patterns, func(p *regexp.Regexp) bool { return p.MatchString(text) })
+func matchesAny(text string, patterns ...*lazyregexp.Regexp) bool {
+	return slices.ContainsFunc(patterns, func(p *lazyregexp.Regexp) bool { return p.MatchString(text) })
 }
 
 // ProposeDecision is profile.Take for a cell that would hold no row back without a profile.
@@ -82,12 +82,12 @@ func ProposeDecision(m *mapping.Meaning, header, cell string) string {
 
 // Headers of the columns that only rows of published tests have.
 var (
-	DiseaseHeader = regexp.MustCompile(`^(?:disease|检测病种|检测疾病)$`)
-	ValueHeader   = regexp.MustCompile(`^(?:value|数值|定量结果|结果值|测定值|检测值|滴度|效价|浓度|titre|titer)$`)
-	UnitHeader    = regexp.MustCompile(`^(?:units?|单位|结果单位|计量单位)$`)
+	DiseaseHeader = lazyregexp.New(`^(?:disease|检测病种|检测疾病)$`)
+	ValueHeader   = lazyregexp.New(`^(?:value|数值|定量结果|结果值|测定值|检测值|滴度|效价|浓度|titre|titer)$`)
+	UnitHeader    = lazyregexp.New(`^(?:units?|单位|结果单位|计量单位)$`)
 )
 
 // LaterResult is the header of a second column of results.
-var LaterResult = regexp.MustCompile(`(?i)(?:复[检核查测]|[更修]正后?|最终|确[认证])(?:检测)?结[果论]|\b(?:retest|repeat|corrected|final|confirmatory)[ _]result`)
+var LaterResult = lazyregexp.New(`(?i)(?:复[检核查测]|[更修]正后?|最终|确[认证])(?:检测)?结[果论]|\b(?:retest|repeat|corrected|final|confirmatory)[ _]result`)
 
 const CommentColumn = "hl7_comment"

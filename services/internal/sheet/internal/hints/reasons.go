@@ -1,10 +1,10 @@
 package hints
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
@@ -20,12 +20,12 @@ const UnclearReason = "?"
 var (
 	// category is a word for a class of people. 发热, 无症状 and 中风险区 are none: they are
 	// also what is noted about a contact.
-	category = regexp.MustCompile(`密接的密接|密切接触者的密切接触者|次密切接触者|次密接?|密切接触者?|密接|一般接触者|时空伴随|确诊(?:病例)?|无症状感染者|初筛阳性|入境人员`)
+	category = lazyregexp.New(`密接的密接|密切接触者的密切接触者|次密切接触者|次密接?|密切接触者?|密接|一般接触者|时空伴随|确诊(?:病例)?|无症状感染者|初筛阳性|入境人员`)
 	// gradesPlace is a header under which 中风险区 says where somebody was.
-	gradesPlace = regexp.MustCompile(`等级|级别|[地住区]|level|area`)
+	gradesPlace = lazyregexp.New(`等级|级别|[地住区]|level|area`)
 	// What stands around a reason that heads rows: "二、3月5日新增次密接人员名单(共12人)".
-	Enumerated  = regexp.MustCompile(`^(?:[一二三四五六七八九十0-9]+[、.]|\([一二三四五六七八九十0-9]+\))[^0-9]`)
-	headingRest = regexp.MustCompile(`\([^()]*\)|第.批|^[一二三四五六七八九十]+、|^(?:以下|下列)(?:人员)?[为是]?|新增|名单|名册|信息|登记|汇总|统计|一览|明细|台账|[0-9]+人?|[年月日表共、.:_-]`)
+	Enumerated  = lazyregexp.New(`^(?:[一二三四五六七八九十0-9]+[、.]|\([一二三四五六七八九十0-9]+\))[^0-9]`)
+	headingRest = lazyregexp.New(`\([^()]*\)|第.批|^[一二三四五六七八九十]+、|^(?:以下|下列)(?:人员)?[为是]?|新增|名单|名册|信息|登记|汇总|统计|一览|明细|台账|[0-9]+人?|[年月日表共、.:_-]`)
 )
 
 // gravest are reasons between which a heading leaves no doubt: each keeps a person in isolation.

@@ -2,10 +2,10 @@ package hints
 
 import (
 	"hash/maphash"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
@@ -17,16 +17,16 @@ import (
 
 var (
 	// tubeLabel may be the barcode of a tube; noTube are the other words with digits in a lab's notice.
-	tubeLabel = regexp.MustCompile(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
-	noTube    = regexp.MustCompile(`(?i)^(?:orf ?1.*|.*(?:cov|covid).*|c[tq][0-9-]*|[0-9]{1,2}-[0-9]{1,2}|20[0-9]{2}(?:-[0-9]{1,2}){0,2})$`)
-	lotNumber = regexp.MustCompile(`(?i)(?:[批型]号|\blot(?: no)?)[ :.#为]*[a-z0-9-]+`)
+	tubeLabel = lazyregexp.New(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
+	noTube    = lazyregexp.New(`(?i)^(?:orf ?1.*|.*(?:cov|covid).*|c[tq][0-9-]*|[0-9]{1,2}-[0-9]{1,2}|20[0-9]{2}(?:-[0-9]{1,2}){0,2})$`)
+	lotNumber = lazyregexp.New(`(?i)(?:[批型]号|\blot(?: no)?)[ :.#为]*[a-z0-9-]+`)
 	// tubePlace calls a tube by where it stands: 2号管, A02孔, 第三管.
-	tubePlace = regexp.MustCompile(`(?:^|[^月0-9])[0-9一二三四五六七八九十]+[号#孔]|第[0-9一二三四五六七八九十]+[管行份个支]|[序编管孔][号位] ?[a-h]?[0-9]|\b[a-h][0-9]{1,2}\b`)
+	tubePlace = lazyregexp.New(`(?:^|[^月0-9])[0-9一二三四五六七八九十]+[号#孔]|第[0-9一二三四五六七八九十]+[管行份个支]|[序编管孔][号位] ?[a-h]?[0-9]|\b[a-h][0-9]{1,2}\b`)
 	// definition says what counts as positive; ofPositives counts them, or speaks of them all.
-	definition  = regexp.MustCompile(conditionWords + `|[<>≤≥]|[小大低高]于|[的者时则即].*[为报]|视为|表示|代表|不能?排除|假阳|阴性.?阳性|阳性.?阴性`)
-	ofPositives = regexp.MustCompile(`^(?:其中)?阳性|[0-9一二两三四五六七八九十][人支份条管例个]为?阳性|阳性\p{Han}{0,3}[ :]*[0-9]`)
+	definition  = lazyregexp.New(conditionWords + `|[<>≤≥]|[小大低高]于|[的者时则即].*[为报]|视为|表示|代表|不能?排除|假阳|阴性.?阳性|阳性.?阴性`)
+	ofPositives = lazyregexp.New(`^(?:其中)?阳性|[0-9一二两三四五六七八九十][人支份条管例个]为?阳性|阳性\p{Han}{0,3}[ :]*[0-9]`)
 	// harmlessOfTube are the words of a range of labels, or of a negative.
-	harmlessOfTube = regexp.MustCompile(`(?:复[检核查测]后?(?:结果)?)?均?为?阴性|试?管|[编条][号码]|范围|起止|[至到从和及]|\bnegative\b`)
+	harmlessOfTube = lazyregexp.New(`(?:复[检核查测]后?(?:结果)?)?均?为?阴性|试?管|[编条][号码]|范围|起止|[至到从和及]|\bnegative\b`)
 )
 
 // cutLabels takes the words that may be labels of tubes out of a text.

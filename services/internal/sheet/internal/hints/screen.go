@@ -1,8 +1,7 @@
 package hints
 
 import (
-	"regexp"
-
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -40,4 +39,4 @@ func IsBlood(specimen string) bool {
 	return SpecimenType(specimen) == InDoubt && SpecimenType(bloodSpecimen.ReplaceAllString(celltext.Spaced(specimen), "")) == Counts
 }
 
-var bloodSpecimen = regexp.MustCompile(`血[清浆]|全血|(?:静脉|末梢)血|\b(?:serum|plasma|blood)\b`)
+var bloodSpecimen = lazyregexp.New(`血[清浆]|全血|(?:静脉|末梢)血|\b(?:serum|plasma|blood)\b`)

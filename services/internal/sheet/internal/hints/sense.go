@@ -2,7 +2,6 @@ package hints
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"qianma/cluster/moment"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -37,11 +37,11 @@ type Sense struct {
 
 var (
 	// orderedColour gives a colour to the rows' people; otherwiseColour tells of a change, a condition or other people.
-	orderedColour   = regexp.MustCompile(`赋予?为?([红黄橙紫])色?码|([红黄橙紫])色?码(?:人员|对象|管理|管控)*(?:名单|名册|清单|台账|信息|登记|汇总|统计|表|\(.*\))*$|^(red|yellow|orange|purple) (?:code|list)`)
-	otherwiseColour = regexp.MustCompile(`[转改曾原与如若未不否解]|取消|逾期|同[住行]|家[属人]|配偶|[红黄橙紫绿].*[红黄橙紫绿]`)
+	orderedColour   = lazyregexp.New(`赋予?为?([红黄橙紫])色?码|([红黄橙紫])色?码(?:人员|对象|管理|管控)*(?:名单|名册|清单|台账|信息|登记|汇总|统计|表|\(.*\))*$|^(red|yellow|orange|purple) (?:code|list)`)
+	otherwiseColour = lazyregexp.New(`[转改曾原与如若未不否解]|取消|逾期|同[住行]|家[属人]|配偶|[红黄橙紫绿].*[红黄橙紫绿]`)
 	// besideVaccine speaks of a further injection.
-	besideVaccine = regexp.MustCompile(`[已未曾另后前]|同时|同日|间隔|过敏|上次|预约|[点室科所]$|门诊$`)
-	chinaZone     = regexp.MustCompile(`中国|北京|china|beijing|prc|chongqing|hong kong|taipei|local|本地|^\+?0?8(?::?00)?$|^\+?480$|^28800$`)
+	besideVaccine = lazyregexp.New(`[已未曾另后前]|同时|同日|间隔|过敏|上次|预约|[点室科所]$|门诊$`)
+	chinaZone     = lazyregexp.New(`中国|北京|china|beijing|prc|chongqing|hong kong|taipei|local|本地|^\+?0?8(?::?00)?$|^\+?480$|^28800$`)
 )
 
 // cellSense weighs a text for tests, vaccines, colours and zones. It is fast enough for every cell.
@@ -61,8 +61,8 @@ func cellSense(m *mapping.Meaning, l mapping.Label, text string) (s Sense) {
 }
 
 var (
-	prolonged    = regexp.MustCompile(`延期|延长|顺延|延迟解除|暂[不缓]解除|\b(?:extended|prolonged)\b`)
-	notProlonged = regexp.MustCompile(`[未不无否]需?予?延|[如若则]|视情|延长[路线街县]`)
+	prolonged    = lazyregexp.New(`延期|延长|顺延|延迟解除|暂[不缓]解除|\b(?:extended|prolonged)\b`)
+	notProlonged = lazyregexp.New(`[未不无否]需?予?延|[如若则]|视情|延长[路线街县]`)
 )
 
 func prolongs(text string) bool {
@@ -99,17 +99,17 @@ func ColourIn(l mapping.Label, text string) string {
 }
 
 var (
-	titleLabel = regexp.MustCompile(`标题|名称$|类[型别]$|^(?:title|name|subject|type|kind|category|sheet)$| (?:name|title|type)$`)
+	titleLabel = lazyregexp.New(`标题|名称$|类[型别]$|^(?:title|name|subject|type|kind|category|sheet)$| (?:name|title|type)$`)
 	// AllRows makes a remark one about the table; someRows a legend or an instruction.
-	AllRows  = regexp.MustCompile(`^(?:以[上下]|上述|下列|本[表批页次]|该批|此[表批]|全部|所有)|均[为是已]|^all\b`)
-	someRows = regexp.MustCompile(`[含请需须将/]|应[^急为]|涂改|盖章|[性样测]者|表示|代表|标[红黄记注]|[底红黄灰]色|的[^数]|填`)
+	AllRows  = lazyregexp.New(`^(?:以[上下]|上述|下列|本[表批页次]|该批|此[表批]|全部|所有)|均[为是已]|^all\b`)
+	someRows = lazyregexp.New(`[含请需须将/]|应[^急为]|涂改|盖章|[性样测]者|表示|代表|标[红黄记注]|[底红黄灰]色|的[^数]|填`)
 	// LeftOut tells what the table does not have; counted, how many are so, or what was done about them.
-	leftOut = regexp.MustCompile(`^(?:本表|本次)?已(?:剔除|删除|去除|去掉)\p{Han}|^(?:重复|作废)\p{Han}{0,3}已(?:剔除|删除|销毁)$|不在[此本]表|[未不]列入|不包括|另[行表]?上?报$|^其余人员?未`)
-	counted = regexp.MustCompile(`^[另共]?有?[0-9一二两三四五六七八九十]+[人支份条管例]|[^第0-9][0-9]+[人支份条管例]$|^未\p{Han}{1,3}人员[已另]`)
+	leftOut = lazyregexp.New(`^(?:本表|本次)?已(?:剔除|删除|去除|去掉)\p{Han}|^(?:重复|作废)\p{Han}{0,3}已(?:剔除|删除|销毁)$|不在[此本]表|[未不]列入|不包括|另[行表]?上?报$|^其余人员?未`)
+	counted = lazyregexp.New(`^[另共]?有?[0-9一二两三四五六七八九十]+[人支份条管例]|[^第0-9][0-9]+[人支份条管例]$|^未\p{Han}{1,3}人员[已另]`)
 )
 
 // titleSource is what a title has before its subject: 云岩区, 新冠肺炎病例.
-var titleSource = regexp.MustCompile(`(?:` + lexicon.RoutinePlace.String() + `)?(?:新冠(?:肺炎)?(?:病例)?)?`)
+var titleSource = lazyregexp.New(`(?:` + lexicon.RoutinePlace.String() + `)?(?:新冠(?:肺炎)?(?:病例)?)?`)
 
 // isOfOthers reports whether each clause of a remark that would take rows out is about rows that
 // the table does not have, or counts them: 已删除重复数据, 作废试管2支.

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
@@ -31,7 +31,7 @@ var usualDelimiters = &delimiters{"|", "^", "~", `\`, "&"}
 const UsualHeader = `MSH|^~\&`
 
 // header is how a message, a batch or a file begins.
-var header = regexp.MustCompile(`^(?:MSH|BHS|FHS)(?:\||[[:punct:]]{5})`)
+var header = lazyregexp.New(`^(?:MSH|BHS|FHS)(?:\||[[:punct:]]{5})`)
 
 // Detect looks at the beginning of a text. A log has the time before a message.
 func Detect(begins string) bool {

@@ -2,10 +2,10 @@ package lab
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
@@ -89,7 +89,7 @@ func (o *observation) failed() bool {
 }
 
 // runControl is the name of the controls of a whole run, and not of the one in the tube.
-var runControl = regexp.MustCompile(`(?i)^(?:质控|qc)`)
+var runControl = lazyregexp.New(`(?i)^(?:质控|qc)`)
 
 // IsBlank reports whether this is the negative control of the run, which has to find nothing.
 func (o *observation) isBlank() bool {

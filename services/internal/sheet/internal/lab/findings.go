@@ -2,9 +2,9 @@ package lab
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
@@ -80,7 +80,7 @@ func (r *findingReader) takeColumns() {
 }
 
 // other takes a cell that means no field out of those that are not read.
-func (r *findingReader) other(row *labRow, header *regexp.Regexp) (name, cell string) {
+func (r *findingReader) other(row *labRow, header *lazyregexp.Regexp) (name, cell string) {
 	for i, o := range row.Others {
 		if header.MatchString(celltext.HeaderKey(o.Name)) && !r.meaning.IsSilenced(o.Name) {
 			r.summary.Unignore(o.Name)

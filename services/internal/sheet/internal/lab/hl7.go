@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/hints"
@@ -120,7 +120,7 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 }
 
 var (
-	segmentName = regexp.MustCompile(`^[A-Z][A-Z0-9]{2}$`)
+	segmentName = lazyregexp.New(`^[A-Z][A-Z0-9]{2}$`)
 	// plainSegments are those of the standard that say nothing of a result.
 	plainSegments = strings.Fields("SFT UAC EVN PD1 NK1 PV1 PV2 PRT ARV GT1 IN1 IN2 AL1 DG1 TQ1 TQ2 CTD CTI FT1 TCD SID INV MSA ERR")
 )

@@ -3,7 +3,6 @@ package lab
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"qianma/cluster/moment"
 	"qianma/nucleic/nucleicpb"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/hl7"
@@ -40,7 +40,7 @@ var hl7Sources = map[string][]position{
 // observedAt is when the specimen was taken by the standard, and when it was tested for many labs.
 var observedAt = position{"OBX", 14, 1}
 
-var positionName = regexp.MustCompile(`^(MSH|ORC|OBR|OBX|SPM|SAC)-([1-3]?[0-9])(?:\.([1-9][0-9]?))?$`)
+var positionName = lazyregexp.New(`^(MSH|ORC|OBR|OBX|SPM|SAC)-([1-3]?[0-9])(?:\.([1-9][0-9]?))?$`)
 
 // remap takes an entry of a saved mapping such as "OBR-2": "tube" / "MSH-4": "".
 func (h *hl7Rows) remap(word, field string) error {
@@ -256,7 +256,7 @@ type stamp struct {
 // valid reports whether it has a time of day, and can be read.
 func (s stamp) valid() bool { return !s.at.IsZero() }
 
-var hl7Time = regexp.MustCompile(`^([0-9]{10,14}(?:\.[0-9]+)?)([+-][0-9]{4})?$`)
+var hl7Time = lazyregexp.New(`^([0-9]{10,14}(?:\.[0-9]+)?)([+-][0-9]{4})?$`)
 
 // offset is that of times without one: of MSH-7 or, where that has none, of the result's
 // other times or of the batch.

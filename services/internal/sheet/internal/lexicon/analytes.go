@@ -1,11 +1,11 @@
 package lexicon
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
 	"qianma/nucleic/nucleicpb"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
@@ -78,47 +78,47 @@ const firstCovidCode = 94306
 
 // Words in the names of tests, in lower case.
 var (
-	LoincCode  = regexp.MustCompile(`\b[0-9]{2,6}-[0-9]\b`)
-	VirusWords = regexp.MustCompile(`(?:\bsars|severe acute respiratory syndrome)(?:[- ]?(?:related|like)[- ]?(?:cov|corona ?virus)?[- ]?2?|[- ]*(?:cov|corona ?virus|冠状病毒)?[- ]*(?:2|19))|\bcovid(?:-?19)?|` +
+	LoincCode  = lazyregexp.New(`\b[0-9]{2,6}-[0-9]\b`)
+	VirusWords = lazyregexp.New(`(?:\bsars|severe acute respiratory syndrome)(?:[- ]?(?:related|like)[- ]?(?:cov|corona ?virus)?[- ]?2?|[- ]*(?:cov|corona ?virus|冠状病毒)?[- ]*(?:2|19))|\bcovid(?:-?19)?|` +
 		`(?:2019[- ]?|\b)n-?cov|\bcov-?(?:2|19)\b|(?:novel|2019) corona ?virus|corona ?virus (?:disease )?2019|2019冠[状狀]病毒病?|新型?冠(?:[状狀])?(?:病毒|肺炎)?`)
-	nucleicWords   = regexp.MustCompile(`(?:核糖)?核酸|扩增|pcr|nucleic(?: acid)?|\b(?:rna|naat?|nat|lamp)\b`)
-	ownGeneWords   = regexp.MustCompile(`orf ?1 ?(?:a/?b|a|b)?|\borf\b|rdrp|开放[阅读码]{1,2}框 ?1 ?a/?b`)
-	geneWords      = regexp.MustCompile(`\b[nesm][123]?[- ]?(?:gene\b|基因|靶标?|蛋白基因)|\btarget ?[123]\b|靶标 ?[123]`)
-	geneLetter     = regexp.MustCompile(`(?:^|[^a-z0-9])(?:n[123]?|e)(?:$|[^a-z0-9/])`)
-	thresholdWords = regexp.MustCompile(`\bc[tq]\b值?|cycle threshold|viral load|循环阈值|循环数|载量`)
-	ControlWords   = regexp.MustCompile(`[内內][标標](?:$|[^法])|内参|内控|内源性?(?:对照|基因)|人源|[管看]家基因|内对照|内部对照|内质控|^(?:质控|qc)(?:结果|状态|情况|判定| result| status)$|(?:internal|process(?:ing)?|extraction) (?:control|standard)|rnase ?p|housekeeping|\b(?:gapdh|actin|actb|ic|ipc|spc|rp|rnp|ms2)\b`)
-	OtherWords     = regexp.MustCompile(`流感|[甲乙禽副]流|肺[支衣]|合胞|[甲乙丙丁戊]型?肝|肝炎|艾滋|梅毒|结核|登革|猴痘|手足口|百日咳|麻疹|疟|[支衣脲]原体|[杆球真细团]菌|(?:腺|鼻|肠道|诺如|轮状|博卡|偏肺|疱疹|瘤|细胞|eb)病毒|` +
+	nucleicWords   = lazyregexp.New(`(?:核糖)?核酸|扩增|pcr|nucleic(?: acid)?|\b(?:rna|naat?|nat|lamp)\b`)
+	ownGeneWords   = lazyregexp.New(`orf ?1 ?(?:a/?b|a|b)?|\borf\b|rdrp|开放[阅读码]{1,2}框 ?1 ?a/?b`)
+	geneWords      = lazyregexp.New(`\b[nesm][123]?[- ]?(?:gene\b|基因|靶标?|蛋白基因)|\btarget ?[123]\b|靶标 ?[123]`)
+	geneLetter     = lazyregexp.New(`(?:^|[^a-z0-9])(?:n[123]?|e)(?:$|[^a-z0-9/])`)
+	thresholdWords = lazyregexp.New(`\bc[tq]\b值?|cycle threshold|viral load|循环阈值|循环数|载量`)
+	ControlWords   = lazyregexp.New(`[内內][标標](?:$|[^法])|内参|内控|内源性?(?:对照|基因)|人源|[管看]家基因|内对照|内部对照|内质控|^(?:质控|qc)(?:结果|状态|情况|判定| result| status)$|(?:internal|process(?:ing)?|extraction) (?:control|standard)|rnase ?p|housekeeping|\b(?:gapdh|actin|actb|ic|ipc|spc|rp|rnp|ms2)\b`)
+	OtherWords     = lazyregexp.New(`流感|[甲乙禽副]流|肺[支衣]|合胞|[甲乙丙丁戊]型?肝|肝炎|艾滋|梅毒|结核|登革|猴痘|手足口|百日咳|麻疹|疟|[支衣脲]原体|[杆球真细团]菌|(?:腺|鼻|肠道|诺如|轮状|博卡|偏肺|疱疹|瘤|细胞|eb)病毒|` +
 		`中东呼吸|[尿便]常规|血型|妊娠|` +
 		`influenza|syncytial|hepatitis|syphilis|tubercul|dengue|pox|pertussis|measles|malaria|plasma pneum|mycoplasma|chlamyd|gonorrh|strep|legionella|` +
 		`(?:adeno|rhino|entero|noro|rota|boca|pneumo|herpes|papilloma|megalo)virus|\b(?:flu ?(?:a|b|ab)?|rsv|mers|hiv|h[abcep]v|hbsag|hcg|ebv|cmv|h[0-9]n[0-9]|229e|oc43|nl63|hku1)\b`)
-	measureWords = regexp.MustCompile(`血常规|[肝肾]功|血糖`)
+	measureWords = lazyregexp.New(`血常规|[肝肾]功|血糖`)
 	// deniedVirus names SARS-CoV-2 as what is not looked for: "冠状病毒(非新冠)".
-	deniedVirus = regexp.MustCompile(`(?:非|不含|不包[括含]|\b(?:non|not|excluding|except|other than)\b)[- ]?(?:` + VirusWords.String() + `)|(?:` + VirusWords.String() + `)(?:除外|[以之]外)`)
+	deniedVirus = lazyregexp.New(`(?:非|不含|不包[括含]|\b(?:non|not|excluding|except|other than)\b)[- ]?(?:` + VirusWords.String() + `)|(?:` + VirusWords.String() + `)(?:除外|[以之]外)`)
 	// PanelWords tell of further pathogens without naming them. 三重 may count the genes of one.
-	PanelWords = regexp.MustCompile(`[二两三四五六七八九十多0-9]联|等[二两三四五六七八九十多0-9]+[项种]|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
+	PanelWords = lazyregexp.New(`[二两三四五六七八九十多0-9]联|等[二两三四五六七八九十多0-9]+[项种]|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
 	// bloodWords name a specimen that is tested for antibodies.
-	bloodWords = regexp.MustCompile(`血[清浆液]|[全脉梢]血|\b(?:serum|blood)\b`)
+	bloodWords = lazyregexp.New(`血[清浆液]|[全脉梢]血|\b(?:serum|blood)\b`)
 	// scanWords end in a CT that is no Ct value.
-	scanWords = regexp.MustCompile(`[筛排]查[ (-]?ct\)?$`)
+	scanWords = lazyregexp.New(`[筛排]查[ (-]?ct\)?$`)
 	// bareCT is a scan as well as a Ct value, unless ctValueWords stand beside it.
-	bareCT       = regexp.MustCompile(`\bct\b`)
-	ctValueWords = regexp.MustCompile(`值|循环|载量|\b(?:values?|cq|cycle|load)\b`)
+	bareCT       = lazyregexp.New(`\bct\b`)
+	ctValueWords = lazyregexp.New(`值|循环|载量|\b(?:values?|cq|cycle|load)\b`)
 	// dyeWords are the channel in which a gene is measured.
-	dyeWords = regexp.MustCompile(`\b(?:fam|vic|hex|joe|rox|cy ?5)\b|通道`)
+	dyeWords = lazyregexp.New(`\b(?:fam|vic|hex|joe|rox|cy ?5)\b|通道`)
 	// purposeWords make another test of one that names SARS-CoV-2.
-	purposeWords = regexp.MustCompile(`测序|分型|变异|突变|培养|干扰素|影像|肺炎 ?ct(?:$|[^值])|[阴阳]性(?:对照|质控)|质控[品物样]|质评|genome|lineage|variant|mutation|culture|interferon|(?:posi|nega)tive control`)
+	purposeWords = lazyregexp.New(`测序|分型|变异|突变|培养|干扰素|影像|肺炎 ?ct(?:$|[^值])|[阴阳]性(?:对照|质控)|质控[品物样]|质评|genome|lineage|variant|mutation|culture|interferon|(?:posi|nega)tive control`)
 	// ReasonWords say why somebody was tested, and not for what: "抗原阳性", "流感样病例监测".
-	ReasonWords = regexp.MustCompile(`病例|人员|患者|门诊|接触|阳性(?:$|[^对质])|异常`)
+	ReasonWords = lazyregexp.New(`病例|人员|患者|门诊|接触|阳性(?:$|[^对质])|异常`)
 	// RapidWords fit a test for antigen as well as one for nucleic acid.
-	RapidWords = regexp.MustCompile(`(?i)快[检测筛速]|试纸|检测卡|\brapid\b`)
+	RapidWords = lazyregexp.New(`(?i)快[检测筛速]|试纸|检测卡|\brapid\b`)
 	// addition is what a name has in brackets or after an "and".
-	addition = regexp.MustCompile(celltext.Brackets.String() + `|[及和与+、].*`)
+	addition = lazyregexp.New(celltext.Brackets.String() + `|[及和与+、].*`)
 	// proteinWords name antigen or antibodies without these words.
-	proteinWords = regexp.MustCompile(`总抗|中和|[ns] ?蛋白(?:$|[^基])`)
-	remarkWords  = regexp.MustCompile(`是否|症状|接种|疫苗|备注|建议|年龄|试剂|仪器|[标样]本(?:类型|种类|来源|性状)|` +
+	proteinWords = lazyregexp.New(`总抗|中和|[ns] ?蛋白(?:$|[^基])`)
+	remarkWords  = lazyregexp.New(`是否|症状|接种|疫苗|备注|建议|年龄|试剂|仪器|[标样]本(?:类型|种类|来源|性状)|` +
 		`\b(?:symptom|whether|hospitali[sz]ed|pregnan|vaccin|exposure|employed|onset|comment|remark|reagent|instrument|specimen (?:source|type))|\b(?:age|notes?|source)\b`)
 	// Fillers say nothing of what was looked for.
-	Fillers = regexp.MustCompile(`检[测验查]|檢測|测定|筛查|定性|结[果论]|判[定读]|最终|项目|[单混][检采管样人]|[口鼻咽]+拭子|快速|加急|[急门]诊|住院|常规|全员|[应愿]检尽检|[自免]费|实时|荧光|病毒|[标样]本|` +
+	Fillers = lazyregexp.New(`检[测验查]|檢測|测定|筛查|定性|结[果论]|判[定读]|最终|项目|[单混][检采管样人]|[口鼻咽]+拭子|快速|加急|[急门]诊|住院|常规|全员|[应愿]检尽检|[自免]费|实时|荧光|病毒|[标样]本|` +
 		`[初复]筛|复[核检查测]|采[样集]|重点|人[群员]|社区|入[境院]|隔离|发热|陪[护同]|孕产?妇|术前|[职员]工|学生|[红黄]码|费|大规模|常态化|区域|社会面|便民|普通|体检|出[国境行]|返[乡校黔]|绿色通道|冷链|从业|密接|` +
 		`\b(?:tests?|testing|results?|interpretation|conclusion|overall|final|qual|qualitative|value|real|time|rt|q|pool|pooled|single|swab|viral|screening)\b|[混合人管法值第轮一二三五十]|[^\pL]`)
 )
@@ -169,7 +169,7 @@ func isLOINC(code string) bool {
 // no known word explains is a doubt.
 func identifyWords(name string) (t Test) {
 	rest := name
-	has := func(words *regexp.Regexp) bool {
+	has := func(words *lazyregexp.Regexp) bool {
 		before := rest
 		rest = words.ReplaceAllString(rest, " ")
 		return rest != before

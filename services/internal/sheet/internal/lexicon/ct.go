@@ -2,11 +2,11 @@ package lexicon
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/parse"
 )
@@ -25,9 +25,9 @@ func SoundsPositive(value string) bool {
 }
 
 // besideCt is what a cell has around its Ct values: names of genes, signs, and the control with its own value.
-var besideCt = regexp.MustCompile(`(?i)(?:内[标参]|\bic\b)[^0-9;/]*[0-9.]*|orf ?1 ?a/?b|orf|rdrp|\b(?:[nes][12]?|fam|vic|hex|rox)\b|\bct|基因|值|[:=/,;、|()]`)
+var besideCt = lazyregexp.New(`(?i)(?:内[标参]|\bic\b)[^0-9;/]*[0-9.]*|orf ?1 ?a/?b|orf|rdrp|\b(?:[nes][12]?|fam|vic|hex|rox)\b|\bct|基因|值|[:=/,;、|()]`)
 
-var signGap = regexp.MustCompile(`([<>≤≥]) +`)
+var signGap = lazyregexp.New(`([<>≤≥]) +`)
 
 // LowestCt reads a cell of Ct values: "28.1/29.4", "ORF1ab:32.1 N:31", "<30". It is CtControl
 // where no gene came up. ok is false where the cell has anything else.

@@ -1,9 +1,9 @@
 package lexicon
 
 import (
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
@@ -37,11 +37,11 @@ const (
 var (
 	testWords = celltext.Vocabulary(Fillers.String(), methodWords, specimenWords, kitWords, settingWords)
 	// annotation is what follows a name in brackets or behind a dash.
-	annotation = regexp.MustCompile(celltext.Brackets.String() + `|(?:-+|[:,] ?)\p{Han}.*| - .*`)
+	annotation = lazyregexp.New(celltext.Brackets.String() + `|(?:-+|[:,] ?)\p{Han}.*| - .*`)
 	// otherSubject makes a name one of another pathogen, of no person's specimen, or of no result.
-	otherSubject = regexp.MustCompile(`\p{Han}(?:病毒|病原)|菌|[a-z]virus|(?:^|[^a-z])` + Nobodys + `(?:$|[^a-z])|[动宠]物|作废|取消|撤[回销]|演练|测试|模拟|[未待][检做出]`)
+	otherSubject = lazyregexp.New(`\p{Han}(?:病毒|病原)|菌|[a-z]virus|(?:^|[^a-z])` + Nobodys + `(?:$|[^a-z])|[动宠]物|作废|取消|撤[回销]|演练|测试|模拟|[未待][检做出]`)
 	// conjunction joins another pathogen to the virus.
-	conjunction = regexp.MustCompile(`[+/&、及和与]|联[检合]|\band\b`)
+	conjunction = lazyregexp.New(`[+/&、及和与]|联[检合]|\band\b`)
 )
 
 // doubtOf weighs what is left of a name once its virus, method and gene are taken out. clear: these
@@ -65,7 +65,7 @@ func joinsUnknown(rest string) bool {
 // IsCode reports whether a name has no word that could be explained: "5601", "K7".
 func IsCode(name string) bool { return celltext.IsASCII(name) && !letterRun.MatchString(name) }
 
-var letterRun = regexp.MustCompile(`[A-Za-z]{3}`)
+var letterRun = lazyregexp.New(`[A-Za-z]{3}`)
 
 // MethodDoubt weighs the method of a row whose test does not say that it is for nucleic acid.
 func MethodDoubt(method string) Doubt {

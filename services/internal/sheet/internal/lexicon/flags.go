@@ -1,9 +1,9 @@
 package lexicon
 
 import (
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
@@ -20,11 +20,11 @@ const (
 
 // The codes of HL7's table 0078, and what labs write in their place.
 var (
-	normalFlag   = regexp.MustCompile(`^(?:n|neg|nd|nr|normal|正常)$`)
-	abnormalFlag = regexp.MustCompile(`^(?:aa?|h[hu]?|abn(?:ormal)?|high|critical|[↑*!]+|异常|偏?高|危急值?)$`)
-	findingFlag  = regexp.MustCompile(`^(?:p|pos|det|r|[rw]r|i|ind|e|eqv?|[+±?]+|[阳陽])$`)
+	normalFlag   = lazyregexp.New(`^(?:n|neg|nd|nr|normal|正常)$`)
+	abnormalFlag = lazyregexp.New(`^(?:aa?|h[hu]?|abn(?:ormal)?|high|critical|[↑*!]+|异常|偏?高|危急值?)$`)
+	findingFlag  = lazyregexp.New(`^(?:p|pos|det|r|[rw]r|i|ind|e|eqv?|[+±?]+|[阳陽])$`)
 	// FlagHeader heads such marks in a table.
-	FlagHeader = regexp.MustCompile(`^(?:(?:结果|异常|阴阳性?|高低)?(?:标[志记识]|提示)|flag|(?:abnormal|result) flags?)$`)
+	FlagHeader = lazyregexp.New(`^(?:(?:结果|异常|阴阳性?|高低)?(?:标[志记识]|提示)|flag|(?:abnormal|result) flags?)$`)
 )
 
 func (l *Lexicon) Flag(word string) Flag {

@@ -3,11 +3,11 @@ package lexicon
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/schema"
@@ -34,7 +34,7 @@ var statusWord = parse.Choice(parse.ValueWords["status"], map[string]string{"无
 
 // finished are statuses made of steps that a final result has behind it, and of what became
 // of its report afterwards: "审核完毕", "报告已发布", "已审核/未打印".
-var finished = regexp.MustCompile(`^(?:(?:报告|结果)?(?:` +
+var finished = lazyregexp.New(`^(?:(?:报告|结果)?(?:` +
 	`已?(?:审核?|[二终]审|复核|批准|确认|签发|发布|出具|报告|完成|归档)(?:完[成毕]|通过|成功)?|已(?:检|出|发|报|结束|处理)(?:检测)?|检[测验]完[成毕]|` +
 	`[已未待]?(?:(?:自助)?打印|阅读|查看|上传|上报|推送|同步|发送|回传|反馈|领取|导[入出])(?:成功|失败|完成)?` +
 	`)(?:报告|结果)?[/、+-]?)+$`)
@@ -156,7 +156,7 @@ func (l *Lexicon) Test(names string) Test {
 }
 
 // AboutTest are words of a header whose column says something about a test, and not what it found.
-var AboutTest = regexp.MustCompile(`(?i)时间|日期|方法|方式|类型|项目|试剂|机构|单位|编号|条码|次数|人|员|是否|参考|time|date|method|type|kit|\b(?:id|lot|by|at)\b|_at$`)
+var AboutTest = lazyregexp.New(`(?i)时间|日期|方法|方式|类型|项目|试剂|机构|单位|编号|条码|次数|人|员|是否|参考|time|date|method|type|kit|\b(?:id|lot|by|at)\b|_at$`)
 
 // Column says which test a column holds the findings of, where its header names one that is
 // more than "the result": a gene, the control, antibodies, influenza.

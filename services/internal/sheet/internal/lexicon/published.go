@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"qianma/nucleic/nucleicpb"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/reject"
 )
@@ -55,7 +55,7 @@ type PublishedTest struct {
 	Pathogens []string // that its names and those of its disease speak of
 }
 
-var influenzaWords = regexp.MustCompile(`流|flu|^h[0-9]n`)
+var influenzaWords = lazyregexp.New(`流|flu|^h[0-9]n`)
 
 // PathogensIn lists those that some names speak of, beside SARS-CoV-2.
 func PathogensIn(names string) []string {
@@ -163,10 +163,10 @@ func codeKey(code string) string { return strings.ToLower(celltext.Solid(celltex
 
 var (
 	// sayNothing are words that a lab may add to the name of a test, or leave out.
-	sayNothing = regexp.MustCompile(`检[测验查]|测定|定性|结[果论]|病毒|\[presence\].*|\b(?:tests?|results?|virus|qualitative)\b`)
+	sayNothing = lazyregexp.New(`检[测验查]|测定|定性|结[果论]|病毒|\[presence\].*|\b(?:tests?|results?|virus|qualitative)\b`)
 	// numberWords make a name that of the test's number.
-	numberWords = regexp.MustCompile(`\bc[tq]\b(?:值| values?)?|cycle threshold|循环阈值|滴度|效价|定量|数值|浓度|\btit(?:re|er)s?\b`)
-	HeadedUnit  = regexp.MustCompile(`\(([^()]+/[^()]+)\)$`)
+	numberWords = lazyregexp.New(`\bc[tq]\b(?:值| values?)?|cycle threshold|循环阈值|滴度|效价|定量|数值|浓度|\btit(?:re|er)s?\b`)
+	HeadedUnit  = lazyregexp.New(`\(([^()]+/[^()]+)\)$`)
 )
 
 func bareKey(name string) string {
@@ -288,7 +288,7 @@ var UnlistedTest = new(PublishedTest)
 func (t *PublishedTest) IsKnown() bool { return t != nil && t != AnyTest && t != UnlistedTest }
 
 // Namesakes have the name of a disease in theirs, and are something else.
-var Namesakes = regexp.MustCompile(`副流感?|流感嗜血|荨麻疹|parainfluenza|influenzae`)
+var Namesakes = lazyregexp.New(`副流感?|流感嗜血|荨麻疹|parainfluenza|influenzae`)
 
 // resembles reports whether some names speak of a published disease, by a method that one of its tests may have.
 func (p *Published) resembles(names string) bool {
@@ -303,7 +303,7 @@ func (p *Published) resembles(names string) bool {
 	})
 }
 
-var betweenLatinWords = regexp.MustCompile(`[^a-z0-9]+`)
+var betweenLatinWords = lazyregexp.New(`[^a-z0-9]+`)
 
 // SpeaksOfName looks for a name in a text in lower case; for one in Latin letters, as whole words.
 func SpeaksOfName(text, name string) bool {

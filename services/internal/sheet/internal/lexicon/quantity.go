@@ -3,12 +3,12 @@ package lexicon
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/reject"
@@ -34,8 +34,8 @@ func (r Statement) String() string {
 }
 
 var (
-	quantity = regexp.MustCompile(`(?i)(\bc[tq](?:值| value)?[ :=]*)?([<>]=?|[≤≥]|=)? *(-?[0-9]+(?:\.[0-9]+)?(?:e[+-]?[0-9]{1,2})?)(?: *: *([0-9]+))?`)
-	unitWord = regexp.MustCompile(`^ *([^ (),;]+)`)
+	quantity = lazyregexp.New(`(?i)(\bc[tq](?:值| value)?[ :=]*)?([<>]=?|[≤≥]|=)? *(-?[0-9]+(?:\.[0-9]+)?(?:e[+-]?[0-9]{1,2})?)(?: *: *([0-9]+))?`)
+	unitWord = lazyregexp.New(`^ *([^ (),;]+)`)
 	// OfSerum are outcomes of tests for antibodies, with their codes in SNOMED CT.
 	OfSerum     = map[string]string{"reactive": "positive", "有反应": "positive", "11214006": "positive", "无反应": "negative", "131194007": "negative"}
 	comparators = strings.NewReplacer("≤", "<=", "≥", ">=")

@@ -3,9 +3,9 @@ package lexicon
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/vaccine/schedule"
 )
@@ -98,10 +98,10 @@ func (l *Lexicon) isCovidCode(code string) bool {
 
 var (
 	CovidVaccine = schedule.CovidName
-	otherVaccine = regexp.MustCompile(`流感|流行性|[甲乙戊]肝|肝炎|卡介|脊灰|脊髓灰|百白破|白破|破伤风|百日咳|麻疹|麻腮|麻风|风疹|腮腺|[乙流]脑|脑炎|脑膜炎|水痘|疱疹|狂犬|狂苗|球菌|[0-9]价肺炎|乳头瘤|宫颈癌|轮状|手足口|肠道病毒|[四五]联|出血热|伤寒|霍乱|黄热|\ba\+c\b|\bacyw|\b[ac]群` +
+	otherVaccine = lazyregexp.New(`流感|流行性|[甲乙戊]肝|肝炎|卡介|脊灰|脊髓灰|百白破|白破|破伤风|百日咳|麻疹|麻腮|麻风|风疹|腮腺|[乙流]脑|脑炎|脑膜炎|水痘|疱疹|狂犬|狂苗|球菌|[0-9]价肺炎|乳头瘤|宫颈癌|轮状|手足口|肠道病毒|[四五]联|出血热|伤寒|霍乱|黄热|\ba\+c\b|\bacyw|\b[ac]群` +
 		`|\b(?:flu|influenza|hep(?:atitis)? ?[abe]|bcg|[io]pv|polio|dtap?|tdap|tetanus|mmr|measles|varicella|zoster|rabies|pneumococcal|meningococcal|pcv[0-9]*|ppsv?23|hib|hpv[0-9]*|rotavirus|ev71)\b`)
-	vaccineWords = schedule.CovidWords
-	vaccineWord  = regexp.MustCompile(`苗|vac`)
+	vaccineWords = celltext.Vocabulary(schedule.CovidWords.String())
+	vaccineWord  = lazyregexp.New(`苗|vac`)
 )
 
 // IsOtherVaccine lets COVID-19 count first, as some of its vaccines name the virus that carries them.

@@ -2,9 +2,9 @@ package lists
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/mapping"
@@ -14,7 +14,7 @@ import (
 )
 
 // exampleArea is how a template shows what to write: 例：甲小区, XX街道XX小区.
-var exampleArea = regexp.MustCompile(`(?i)[示样范举]例|例如|(?:^|[(\[【])(?:例子?|比?如)[0-9]*[:)\]】 、]|[x×*某]{2}|某(?:小区|村|街道|社区)|\bexample\b`)
+var exampleArea = lazyregexp.New(`(?i)[示样范举]例|例如|(?:^|[(\[【])(?:例子?|比?如)[0-9]*[:)\]】 、]|[x×*某]{2}|某(?:小区|村|街道|社区)|\bexample\b`)
 
 // doubtArea rejects the example of a template, and a row with an unread cell that lifts the area or names another grade.
 func doubtArea(m *mapping.Meaning, row *record.Row) {

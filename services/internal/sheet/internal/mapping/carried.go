@@ -2,10 +2,10 @@ package mapping
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/reject"
 )
 
@@ -17,7 +17,7 @@ type Carried struct {
 	List    map[string]string `json:"list,omitempty"`    // what describes the rows' list: reason, title, sender
 }
 
-var carriedText = regexp.MustCompile(`\(read with (\{.*\})\)`)
+var carriedText = lazyregexp.New(`\(read with (\{.*\})\)`)
 
 // maxCarried keeps a file of rejected rows within the limits of a table. A longer mapping has to be named again.
 const maxCarried = 4 << 10

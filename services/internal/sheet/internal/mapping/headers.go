@@ -1,11 +1,11 @@
 package mapping
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/lexicon"
@@ -103,7 +103,7 @@ func (m *Meaning) bothRows(l *Layout, below []string) []string {
 }
 
 // casesGroup heads the columns of a list that are about the case whom its people met.
-var casesGroup = regexp.MustCompile(`^(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:基本)?(?:信息|情况)?$`)
+var casesGroup = lazyregexp.New(`^(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:基本)?(?:信息|情况)?$`)
 
 // inGroups is a header whose columns bear the name of their group in the row above, where that
 // makes them another test's or another person's: 甲型流感 over 结果, 病例信息 over 身份证号.

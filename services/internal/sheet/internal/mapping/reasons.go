@@ -1,10 +1,10 @@
 package mapping
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/schema"
@@ -13,11 +13,11 @@ import (
 var (
 	// Headers: of a column that classifies people or says why they are listed; of one that may tell of the
 	// case whom they met; of what they were; and of what is noted about a contact too.
-	Classifies = regexp.MustCompile(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
-	WhyListed  = regexp.MustCompile(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
-	ofSource   = regexp.MustCompile(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
-	OfPast     = regexp.MustCompile(`^(?:原[^因始]|曾|既往|former|previous)`)
-	OfState    = regexp.MustCompile(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
+	Classifies = lazyregexp.New(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
+	WhyListed  = lazyregexp.New(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
+	ofSource   = lazyregexp.New(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
+	OfPast     = lazyregexp.New(`^(?:原[^因始]|曾|既往|former|previous)`)
+	OfState    = lazyregexp.New(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
 )
 
 // holdsReasons reports whether a column says why each person is listed. Under a header that may be about
@@ -63,11 +63,11 @@ func (m *Meaning) findReason(l *Layout, s *sample) {
 
 var (
 	// unclosed is a remark at the end of a header whose bracket was left open.
-	unclosed = regexp.MustCompile(`[(\[【][^()\[\]【】]*$`)
+	unclosed = lazyregexp.New(`[(\[【][^()\[\]【】]*$`)
 	// ownForm begins a header with the part of a form that is about the row's person.
-	ownForm = regexp.MustCompile(`^(?:本人|密接|密切接触者?|判定|流调|调查|登记|管控|隔离|(?:医学)?观察)(?:信息|情况)?表?`)
+	ownForm = lazyregexp.New(`^(?:本人|密接|密切接触者?|判定|流调|调查|登记|管控|隔离|(?:医学)?观察)(?:信息|情况)?表?`)
 	// metCase begins it with the case whom they met: the last contact is one of both.
-	metCase = regexp.MustCompile(`^与?(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:信息)?的?`)
+	metCase = lazyregexp.New(`^与?(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:信息)?的?`)
 )
 
 // dayColumn is the column for the end or the last contact that a header means in other words
@@ -111,4 +111,4 @@ func (m *Meaning) headsList(cells []string, phone int) bool {
 }
 
 // laterEnd heads the day to which an end was put off.
-var laterEnd = regexp.MustCompile(`(?:延期|延长|顺延).*(?:[至到]|(?:解除|截止|结束).*(?:日期|时间))$|^extended(?:to|until)$`)
+var laterEnd = lazyregexp.New(`(?:延期|延长|顺延).*(?:[至到]|(?:解除|截止|结束).*(?:日期|时间))$|^extended(?:to|until)$`)

@@ -2,10 +2,10 @@ package mapping
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/reject"
@@ -63,10 +63,10 @@ func (s *sample) count(l *Layout, column int, fits func(record int, cell string)
 // Keys of headers: of a document's number, and of whose it is where that is not the row's
 // person. On a list that may be the case whom they met.
 var (
-	numberHeader = regexp.MustCompile(`(?:身份证件?|护照|(?:身份证?|证件|护照)(?:号码?|编号)|sfzh?|zjhm|idcard(?:no|number)?|(?:id|passport|document)(?:no|number))[0-9]?$`)
-	bystander    = regexp.MustCompile(`监护|家长|父|母|户主|紧急联系人|陪同|代办|医[生师]|护士|(?:采样|采集|接种|操作|录入|登记|填报|负责|经办|审核|工作|网格|流调)[人员]|其[他它]|曾用|原|旧|guardian|parent|operator|collector|nurse|doctor|other|former`)
-	ContactName  = regexp.MustCompile(`^(?:密接|密切接触|接触)(?:者|人员?)?姓名$|^contactname$`)
-	indexCase    = regexp.MustCompile(`病例|患者|病人|感染者|阳性|确诊|case|patient|index`)
+	numberHeader = lazyregexp.New(`(?:身份证件?|护照|(?:身份证?|证件|护照)(?:号码?|编号)|sfzh?|zjhm|idcard(?:no|number)?|(?:id|passport|document)(?:no|number))[0-9]?$`)
+	bystander    = lazyregexp.New(`监护|家长|父|母|户主|紧急联系人|陪同|代办|医[生师]|护士|(?:采样|采集|接种|操作|录入|登记|填报|负责|经办|审核|工作|网格|流调)[人员]|其[他它]|曾用|原|旧|guardian|parent|operator|collector|nurse|doctor|other|former`)
+	ContactName  = lazyregexp.New(`^(?:密接|密切接触|接触)(?:者|人员?)?姓名$|^contactname$`)
+	indexCase    = lazyregexp.New(`病例|患者|病人|感染者|阳性|确诊|case|patient|index`)
 )
 
 // isOthers reports whether a header says that its numbers are not those of the rows' people.

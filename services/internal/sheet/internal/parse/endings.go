@@ -1,23 +1,23 @@
 package parse
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"qianma/cluster/moment"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/reject"
 )
 
 var (
 	endingWords   = strings.NewReplacer("one", "1", "two", "2", "twice", "2", "three", "3", "four", "4", "five", "5", "间隔1天", "间隔24h", "间隔2天", "间隔48h", "双阴", "2次阴", "3天2检阴性", "2次阴间隔24h", "3天2检", "2次阴间隔24h")
-	apart         = regexp.MustCompile(`(?:且|每次|采样|时间)*间隔(?:至少|不少于|≥)?([0-9]{1,3})(?:小时|h)(?:以上)?|(?:atleast)?([0-9]{1,3})(?:hours|h)apart`)
-	endingFillers = regexp.MustCompile(`直[至到]|[至均为后的]|当[日天]|连续|新冠|核酸|检测|结果|完成|即?可|(?:解除(?:隔离|管控)?|解码|转绿?码|转绿)+$|until|after|consecutive|pcr|tests?|results?`)
-	noDemand      = regexp.MustCompile(`^(?:阴性?|negatives?|暂无|没有|无要求|不适用)$`)
-	SomeDay       = regexp.MustCompile(`^(?:[0-9]+[-/.年月][-/.:年月日号时点分 0-9]+|待定|未定|不详|未知)$`)
-	negatives     = regexp.MustCompile(`^(?:([1-9]|10)次?(?:阴性?|negatives?)|阴性([1-9]|10)次)$`)
+	apart         = lazyregexp.New(`(?:且|每次|采样|时间)*间隔(?:至少|不少于|≥)?([0-9]{1,3})(?:小时|h)(?:以上)?|(?:atleast)?([0-9]{1,3})(?:hours|h)apart`)
+	endingFillers = lazyregexp.New(`直[至到]|[至均为后的]|当[日天]|连续|新冠|核酸|检测|结果|完成|即?可|(?:解除(?:隔离|管控)?|解码|转绿?码|转绿)+$|until|after|consecutive|pcr|tests?|results?`)
+	noDemand      = lazyregexp.New(`^(?:阴性?|negatives?|暂无|没有|无要求|不适用)$`)
+	SomeDay       = lazyregexp.New(`^(?:[0-9]+[-/.年月][-/.:年月日号时点分 0-9]+|待定|未定|不详|未知)$`)
+	negatives     = lazyregexp.New(`^(?:([1-9]|10)次?(?:阴性?|negatives?)|阴性([1-9]|10)次)$`)
 )
 
 // ParseEnding reads "两次核酸阴性(间隔24小时)", "三天两检" and "until two negatives". Words that

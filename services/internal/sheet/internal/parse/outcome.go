@@ -1,11 +1,11 @@
 package parse
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/reject"
 )
@@ -33,9 +33,9 @@ func Outcome(s string, zone *time.Location) (string, error) {
 }
 
 // ctValue is one beside a result: "Ct 31.4", "N:30", "Ct>40", or a bare "31.4".
-var ctValue = regexp.MustCompile(`(?i)(?:(?:orf1ab|rdrp|\b[nes]|\bct值?)(?:基因)?[ :=]*)+([<>≤≥]?)=? *([0-9]{1,2}(?:\.[0-9]+)?)|()\b([1-4][0-9]\.[0-9]+)`)
+var ctValue = lazyregexp.New(`(?i)(?:(?:orf1ab|rdrp|\b[nes]|\bct值?)(?:基因)?[ :=]*)+([<>≤≥]?)=? *([0-9]{1,2}(?:\.[0-9]+)?)|()\b([1-4][0-9]\.[0-9]+)`)
 
-var hugeCt = regexp.MustCompile(`(?i)\bct值?[ :=]*[1-9][0-9]{2}`)
+var hugeCt = lazyregexp.New(`(?i)\bct值?[ :=]*[1-9][0-9]{2}`)
 
 // measured reads an outcome that had Ct values beside it.
 func measured(s string, measures [][]string) (string, error) {

@@ -2,12 +2,12 @@ package parse
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"qianma/cluster/moment"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
@@ -77,7 +77,7 @@ func lastDay(s string, zone *time.Location) (string, error) {
 }
 
 // noTimeOfDay is how a column for times exports a day. Midnight with a zone, 0时 and 24:00 are meant as they stand.
-var noTimeOfDay = regexp.MustCompile(`(?i)(?:[ T]+0?0:00(?::00(?:\.0+)?)?| 12:00(?::00)? ?AM|^([0-9]{8})000000)$`)
+var noTimeOfDay = lazyregexp.New(`(?i)(?:[ T]+0?0:00(?::00(?:\.0+)?)?| 12:00(?::00)? ?AM|^([0-9]{8})000000)$`)
 
 // latest reads the times of several columns. The latest restricts longest.
 func latest(read func(string, *time.Location) (string, error)) func(string, *time.Location) (string, error) {

@@ -1,12 +1,12 @@
 package parse
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
 	"qianma/cluster/geo"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/reject"
 )
@@ -23,9 +23,9 @@ func seats(s string, zone *time.Location) (string, error) {
 }
 
 var (
-	decimalDegrees = regexp.MustCompile(`^(?:东经|北纬|[NE+])?(\d{1,3})(?:[.,](\d+))?[°度]?[NE]?$`)
-	sexagesimal    = regexp.MustCompile(`^(?:东经|北纬|[NE])?(\d{1,3})[°度]([0-5]?\d)['′分]([0-5]?\d(?:\.\d+)?)["″秒][NE]?$`)
-	TwoNumbers     = regexp.MustCompile(`^[(\[]?(\d+\.\d+)[\s,;、]+(\d+\.\d+)[)\]]?$`)
+	decimalDegrees = lazyregexp.New(`^(?:东经|北纬|[NE+])?(\d{1,3})(?:[.,](\d+))?[°度]?[NE]?$`)
+	sexagesimal    = lazyregexp.New(`^(?:东经|北纬|[NE])?(\d{1,3})[°度]([0-5]?\d)['′分]([0-5]?\d(?:\.\d+)?)["″秒][NE]?$`)
+	TwoNumbers     = lazyregexp.New(`^[(\[]?(\d+\.\d+)[\s,;、]+(\d+\.\d+)[)\]]?$`)
 )
 
 // MatchedFloat reads what a pattern has matched as a number.

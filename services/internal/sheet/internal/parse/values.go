@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/reject"
 )
@@ -32,7 +32,7 @@ func text(s string, _ *time.Location) (string, error) {
 }
 
 // grouped is a number with a separator for each thousand.
-var grouped = regexp.MustCompile(`^[0-9]{1,3}(,[0-9]{3}|\.[0-9]{3}\.[0-9]{3})(,[0-9]{3}|\.[0-9]{3})*$`)
+var grouped = lazyregexp.New(`^[0-9]{1,3}(,[0-9]{3}|\.[0-9]{3}\.[0-9]{3})(,[0-9]{3}|\.[0-9]{3})*$`)
 
 // Code is a number that people type in groups, and that spreadsheets take for
 // one to calculate with.
@@ -55,7 +55,7 @@ func Code(s string, _ *time.Location) (string, error) {
 	return whole(s)
 }
 
-var powerOfTen = regexp.MustCompile(`^([0-9])(?:\.([0-9]+))?[eE]\+([0-9]{1,3})$`)
+var powerOfTen = lazyregexp.New(`^([0-9])(?:\.([0-9]+))?[eE]\+([0-9]{1,3})$`)
 
 // whole brings a power of ten back to its digits. In 5.2E+17 most of them are
 // lost: it is refused.
@@ -90,7 +90,7 @@ func date(s string, zone *time.Location) (string, error) {
 }
 
 // numerals are the Chinese ones up to 99.
-var numerals = regexp.MustCompile(`[一二两三四五六七八九]?十[一二三四五六七八九]?|[一二两三四五六七八九]`)
+var numerals = lazyregexp.New(`[一二两三四五六七八九]?十[一二三四五六七八九]?|[一二两三四五六七八九]`)
 
 // digitsOf turns Chinese numerals into digits.
 func digitsOf(s string) string {
@@ -114,8 +114,8 @@ func numeral(s string) int {
 
 var (
 	// poolWords may stand around the numbers of a pool, and change nothing.
-	poolWords = regexp.MustCompile(`混采|混检|混样|混合|混|合|人份|人|份|样|采|检|管|比|为|:|/|-`)
-	numbers   = regexp.MustCompile(`[0-9]+`)
+	poolWords = lazyregexp.New(`混采|混检|混样|混合|混|合|人份|人|份|样|采|检|管|比|为|:|/|-`)
+	numbers   = lazyregexp.New(`[0-9]+`)
 )
 
 // Pool reads how many people one tube holds: "10", "10混1", "10:1", "十人混采",
@@ -167,8 +167,8 @@ func unknownPool() error {
 }
 
 var (
-	nth      = regexp.MustCompile(`^第?([0-9]{1,4})(剂次|剂|针次|针|次|版|st|nd|rd|th)?(接种)?$`)
-	nthOfAll = regexp.MustCompile(`^([0-9])/([0-9])$`)
+	nth      = lazyregexp.New(`^第?([0-9]{1,4})(剂次|剂|针次|针|次|版|st|nd|rd|th)?(接种)?$`)
+	nthOfAll = lazyregexp.New(`^([0-9])/([0-9])$`)
 )
 
 // Ordinal reads which dose or which revision: "1", "1.0", "第一剂", "1/3".
@@ -191,7 +191,7 @@ func Ordinal(s string, _ *time.Location) (string, error) {
 	return "", reject.Invalid("this is not a whole number", "write the number alone, such as 1")
 }
 
-var uuidForm = regexp.MustCompile(`^[[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+var uuidForm = lazyregexp.New(`^[[:xdigit:]]{8}(?:-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
 
 // TubeCode reads a specimen's number. A UUID becomes its 32 digits in lower case, which is as long as a tube's code may be.
 func TubeCode(s string, zone *time.Location) (string, error) {

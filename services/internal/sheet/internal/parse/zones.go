@@ -1,20 +1,20 @@
 package parse
 
 import (
-	"regexp"
 	"strings"
 	"time"
 
 	"qianma/cluster/moment"
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
 // ZoneWords is a zone as headers and cells name it: China's, or UTC or an offset from it.
-var ZoneWords = regexp.MustCompile(`(?i)(北京时间|中国标准时间|东八区|\bbeijing time\b|asia/shanghai|\bcst\b)|` +
+var ZoneWords = lazyregexp.New(`(?i)(北京时间|中国标准时间|东八区|\bbeijing time\b|asia/shanghai|\bcst\b)|` +
 	`(?:\b(?:utc|gmt)\b|协调世界时|世界时间?|格林[尼威]治(?:标准)?时间?)(?:时间)?\s*([+-][0-9]{1,2}(?::?[0-9]{2})?)?|\B([+-][01][0-9]:?[0-9]{2})\b`)
 
 // ZonedTime is a time with a zone of its own, such as that of an export.
-var ZonedTime = regexp.MustCompile(`(?i)[0-9]:[0-9]{2} ?(?:utc|gmt)`)
+var ZonedTime = lazyregexp.New(`(?i)[0-9]:[0-9]{2} ?(?:utc|gmt)`)
 
 // CutZone takes the name of a zone out of a header: "检测时间(UTC+8)", "tested_at_utc".
 func CutZone(header string) (rest string, zone *time.Location) {

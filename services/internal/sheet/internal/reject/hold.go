@@ -2,8 +2,9 @@ package reject
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+
+	"qianma/services/internal/lazyregexp"
 )
 
 // A file of rejected rows has the cells of a row, and nothing that stood around it. So whatever holds a row
@@ -83,7 +84,7 @@ const (
 	EmptyCode = "once that is checked, empty the row's cell in the column code"
 )
 
-var heldCodes = regexp.MustCompile(`\(held: ([a-z_ ]{1,400})\)`)
+var heldCodes = lazyregexp.New(`\(held: ([a-z_ ]{1,400})\)`)
 
 // FormatHolds is what a fix ends with.
 func FormatHolds(all []Objection) string {

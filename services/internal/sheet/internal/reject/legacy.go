@@ -2,15 +2,15 @@ package reject
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 )
 
 // Releases up to 0.3 stored holds in these words of the message. They must not follow today's messages.
 var (
-	legacyHold  = regexp.MustCompile(`, which is no cell of the row, ([^,;]{1,80})`)
+	legacyHold  = lazyregexp.New(`, which is no cell of the row, ([^,;]{1,80})`)
 	legacyWords = map[string]Objection{
 		"has the row hidden or struck through": SaysHidden,
 		"may have cut the row short":           SaysCut,

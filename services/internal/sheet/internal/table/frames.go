@@ -1,10 +1,10 @@
 package table
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/parse"
@@ -17,11 +17,11 @@ import (
 const writtenDay = `[0-9]{4}[-/.年][0-9]{1,2}[-/.月][0-9]{1,2}日?`
 
 var (
-	signatures = regexp.MustCompile(`^(?:(?:制表|填表|填报|审核|复核|负责|经办)人?(?:签[字名])?(?:[: ]+[\p{Han}·]{2,4}|:)? )+(?:\p{Han}{0,2}日期[: ]+)?(?:` + writtenDay + ` )?$`)
-	dayAlone   = regexp.MustCompile(`^` + writtenDay + ` $`)
+	signatures = lazyregexp.New(`^(?:(?:制表|填表|填报|审核|复核|负责|经办)人?(?:签[字名])?(?:[: ]+[\p{Han}·]{2,4}|:)? )+(?:\p{Han}{0,2}日期[: ]+)?(?:` + writtenDay + ` )?$`)
+	dayAlone   = lazyregexp.New(`^` + writtenDay + ` $`)
 	// recordTitle is what the title of a child's record says beside its number and name.
-	recordTitle = regexp.MustCompile(`儿童|受种者|姓名|(?:身份证|证件)(?:号码?)?|性别[: ]*[男女]|出生日期[: ]*` + writtenDay + `|的?(?:预防|疫苗)?接种(?:记录表?|证明?)|[ :,;()]`)
-	classHeader = regexp.MustCompile(`^(?:[班年]级|学校|class|school)$`)
+	recordTitle = lazyregexp.New(`儿童|受种者|姓名|(?:身份证|证件)(?:号码?)?|性别[: ]*[男女]|出生日期[: ]*` + writtenDay + `|的?(?:预防|疫苗)?接种(?:记录表?|证明?)|[ :,;()]`)
+	classHeader = lazyregexp.New(`^(?:[班年]级|学校|class|school)$`)
 )
 
 // wordsOfLine has a blank behind each word.

@@ -8,10 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/hints"
@@ -231,7 +231,7 @@ func (o *objects) single(d *jsontext.Decoder, c *lineCounter, fn func(record.Row
 	return err
 }
 
-var totalName = regexp.MustCompile(`^(?:total(?: count| rows| records| elements| size| num)?|(?:records? )?count|总数|总条数|总记录数|总人数)$`)
+var totalName = lazyregexp.New(`^(?:total(?: count| rows| records| elements| size| num)?|(?:records? )?count|总数|总条数|总记录数|总人数)$`)
 
 // weighEnvelope takes the fields that stand beside a list of rows. raw may end anywhere.
 func (o *objects) weighEnvelope(raw []byte) {

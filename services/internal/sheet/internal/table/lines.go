@@ -1,9 +1,9 @@
 package table
 
 import (
-	"regexp"
 	"slices"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/hints"
@@ -39,7 +39,7 @@ var tellingFields = map[string][]string{
 }
 
 // classHeading stands between the classes of a list, or signs for one.
-var classHeading = regexp.MustCompile(`(?:班|年级|名[单册])\)?:?$|^(?:班级|班主任|学校|校医|日期):|(?:签[字名章]|[盖公]章)\)?(?::|$)`)
+var classHeading = lazyregexp.New(`(?:班|年级|名[单册])\)?:?$|^(?:班级|班主任|学校|校医|日期):|(?:签[字名章]|[盖公]章)\)?(?::|$)`)
 
 // saysMore reports whether a line that would be no row has something that no row above has.
 func (t *tableRows) saysMore(r *grid.Record) bool {
@@ -129,7 +129,7 @@ func (t *tableRows) refuseAboveHeader(r *grid.Record) error {
 }
 
 // formRemark is what a form says of itself.
-var formRemark = regexp.MustCompile(`^\(?(?:备?注|说明|\p{Han}{0,4}(?:人员?|单位|日期|时间|电话|来源))(?:\(.*\))?:|^\(?[必选]填`)
+var formRemark = lazyregexp.New(`^\(?(?:备?注|说明|\p{Han}{0,4}(?:人员?|单位|日期|时间|电话|来源))(?:\(.*\))?:|^\(?[必选]填`)
 
 // mayBeArea reports whether a record has nothing but words, which look like a remark: 花果园：M区.
 func (t *tableRows) mayBeArea(cells []string) bool {

@@ -2,10 +2,10 @@ package table
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/parse"
@@ -71,7 +71,7 @@ func (t *tableRows) mayGuess(r *grid.Record, cell int) bool {
 }
 
 // runningNumber is the key of a header over the numbers that count rows, or the people of a tube.
-var runningNumber = regexp.MustCompile(`序号?$|^(?:编号|号|位次|no|seq|sn)$`)
+var runningNumber = lazyregexp.New(`序号?$|^(?:编号|号|位次|no|seq|sn)$`)
 
 // beginsGroup reports whether a row is the first of a tube's people: it counts from 1 again, or says
 // the pool or the time that the row above left out. It is asked once for each row.

@@ -3,11 +3,11 @@ package table
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/hints"
@@ -308,7 +308,7 @@ func isTotal(cell string) bool {
 }
 
 // totalCount is 共30人 or 共采样人数, and no place such as 共和村人民路1号.
-var totalCount = regexp.MustCompile(`[共0-9一二三四五六七八九十百千两余多_)][名个位支]?[人条份管行]|[人条份管行][数次员]?(?:\P{Han}|$)`)
+var totalCount = lazyregexp.New(`[共0-9一二三四五六七八九十百千两余多_)][名个位支]?[人条份管行]|[人条份管行][数次员]?(?:\P{Han}|$)`)
 
 // read judges one record.
 func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {

@@ -1,20 +1,20 @@
 package table
 
 import (
-	"regexp"
 	"strings"
 
+	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/reject"
 )
 
 // mateNames heads the names of those who ride along.
-var mateNames = regexp.MustCompile(`^(?:[随跟同]车|[同随]行|押运|副驾驶?)人?员?[0-9]?(?:姓名)?[0-9]?$`)
+var mateNames = lazyregexp.New(`^(?:[随跟同]车|[同随]行|押运|副驾驶?)人?员?[0-9]?(?:姓名)?[0-9]?$`)
 
 var (
-	driverNames = regexp.MustCompile(`^(?:驾驶员|司机)(?:姓名)?$`)
-	crewName    = regexp.MustCompile(`(?:^|[、,，;；/／\s\p{Zs}])\p{Han}{2}`) // where one begins
+	driverNames = lazyregexp.New(`^(?:驾驶员|司机)(?:姓名)?$`)
+	crewName    = lazyregexp.New(`(?:^|[、,，;；/／\s\p{Zs}])\p{Han}{2}`) // where one begins
 )
 
 // matesIn counts the people whom a filled cell names, other than the first driver.
