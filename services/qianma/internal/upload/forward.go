@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/term"
 )
 
 // forwarder sends the parcels of an inbox. They are committed one after the other, so a correction
@@ -172,7 +173,7 @@ func (f *forwarder) send(ctx context.Context, s senders, at *progress, level str
 		if err := copyFile(filepath.Join(f.inbox.dir, at.name), kept); err != nil {
 			return false, err
 		}
-		f.log.say(fmt.Sprintf("a part of %s cannot be read: a message that a crash cut off before its answer, or a fault of the disk; have the lab's system send again what it sent from %s on", kept, at.begun().Format(time.DateTime)))
+		f.log.say(fmt.Sprintf("a part of %s cannot be read: a message that a crash cut off before its answer, or a fault of the disk; have the lab's system send again what it sent from %s on", kept, term.Time(at.begun())))
 	}
 	err = f.inbox.remove(at.parcel)
 	return err == nil, err

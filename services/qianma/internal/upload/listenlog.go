@@ -45,7 +45,7 @@ func (l *listenLog) say(line string) {
 }
 
 func (l *listenLog) print(line string) {
-	fmt.Fprintln(l.out, time.Now().Format(time.DateTime), term.Line(line))
+	fmt.Fprintln(l.out, term.Time(time.Now()), term.Line(line))
 }
 
 func (l *listenLog) count(change func(*listened)) {

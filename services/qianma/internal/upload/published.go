@@ -13,6 +13,7 @@ import (
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/services/qianma/internal/cli/term"
 )
 
 // testsFile is the name, in a spool, of the last answer of GET /v1/tests.
@@ -127,7 +128,7 @@ func (p *published) doubt() string {
 	if !p.silent || p.tests == sheet.NotKnown {
 		return ""
 	}
-	return "the province did not say which tests are published, so those of " + p.said.Format(time.DateTime) + " were taken; send again what is omitted and may have been published since"
+	return "the province did not say which tests are published, so those of " + term.Time(p.said) + " were taken; send again what is omitted and may have been published since"
 }
 
 // read has files read with the tests.
