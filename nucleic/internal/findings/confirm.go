@@ -43,7 +43,8 @@ func (x *Rules) confirm(q Request, l *pb.Label, c *pb.Corrected) (_ machine.Deci
 	return accepted("", m.AppendFact(nil)), true
 }
 
-// needsConfirmation reports whether the use of a swab has a pause, or lacks a counted swab.
+// needsConfirmation reports whether it is unclear who shares a swab's tube: either two people's swabs are
+// so far apart that a test may lie between them, or a counted swab has not been resent.
 func (x *Rules) needsConfirmation(r machine.Reader, l *pb.Label, tube []byte, sampledAt int64) bool {
 	whole, covid := useAt(l, sampledAt), useAt(covidOnly(l), sampledAt)
 	if whole.paused || covid.paused {

@@ -14,6 +14,8 @@ import (
 // The uses of a label are computed from stored rows, so a row that was only counted leaves a gap.
 // This file rejects a report if filling such a gap could assign the report to other people.
 
+// A label is a barcode, and can be reused for several tubes. Each such tube is a "use" of the label.
+
 // use is the time span of the swabs that a test applies to. It is zero if there are no such swabs.
 type use struct {
 	first, last int64

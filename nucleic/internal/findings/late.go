@@ -27,7 +27,7 @@ func (x *Rules) Outlives(r machine.Reader, head *retention.Head, s *pb.Registere
 	grave := func(res pb.Resulted) bool { return res.Outcome != pb.OutcomeNegative && res.ReportedAt >= s.SampledAt }
 	found := slices.ContainsFunc(l.Results, grave) || slices.ContainsFunc(l.Found, func(m pb.Found) bool { return grave(m.Result) })
 	if s.SampledAt <= retention.TracelessUntil(r, retention.Person(s.Person)) && !found {
-		// This erasure left no trace, so the swab may be resent. A swab with a non-negative
+		// This erasure left no trace, so this may be an erased swab that was resent. A swab with a non-negative
 		// result must be new, because such a result would have prevented the erasure.
 		return 0
 	}

@@ -51,7 +51,7 @@ func (x *Rules) WasCountedForCovid(r machine.Reader, s *pb.Registered) bool {
 }
 
 // countedReports returns the counted reports with m's lab, tube and test on the day that contains at. Counts have
-// no testing time, so the reports get at. Amendments that the label stores with their true times are omitted.
+// no testing time, so TestedAt is set to at. Amendments that the label stores with their true times are omitted.
 func (x *Rules) countedReports(r machine.Reader, l *pb.Label, m *pb.Found, at int64) (out []pb.Resulted) {
 	last, ok := r.Get(countKey(pb.DayOf(at), x.reportDigest(m, at)))
 	if !ok {

@@ -249,7 +249,8 @@ type Lists interface {
 	Renews(ctx context.Context, list displaypb.ID) (bool, error)
 	// Shown notes that the caller is shown the rows of a list.
 	Shown(ctx context.Context, v *access.Visit, list displaypb.ID) error
-	// EachPerson calls fn for each person on a list, until fn returns false. To resume, pass a place as after.
+	// EachPerson calls fn for each person on a list, until fn returns false.
+	// To resume, set after to the last place that fn received.
 	EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(p displaypb.Person, place string) bool) error
 	Revisions(ctx context.Context, list displaypb.ID) (preview.Revisions, error)
 	// Approval is the fact that puts exactly the rows that were seen in force. It fails if the list has others, or allow refuses their senders.

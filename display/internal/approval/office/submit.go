@@ -137,7 +137,7 @@ func (req *Request) Submit(rows []Row) error {
 	return web.WriteRows(req.Writer, receipts, p.Outcomes, req.Office.Explain)
 }
 
-// SendAll is Send, but also sends each row's More. If one of a row's More fails, the row reports that failure.
+// SendAll is Send, but also sends the extra rows in Row.More. If an extra row fails, its parent row reports the failure.
 func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, error) {
 	n := len(rows)
 	var places []int // places[i] is the index of the row whose More contains rows[n+i]

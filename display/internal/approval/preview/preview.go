@@ -27,14 +27,14 @@ import (
 // Previewer computes the effects of proposed facts. It is safe for concurrent use.
 type Previewer struct {
 	Codes *code.Handler
-	Kinds *kinds.Table // all of display
-	// Undo finds how some people's rows of later editions read once a list and its twins are withdrawn.
+	Kinds *kinds.Table // all of display's kinds of fact
+	// Undo returns the revisions that withdrawing the lists would make to the people's rows on later editions.
 	Undo func(ctx context.Context, lists []displaypb.ID, people []displaypb.Person) ([]*displaypb.RowsRevised, error)
-	// Detail amends the full row of a fact whose effect is no colour.
+	// Detail adds to a full row the effects of a fact other than a change of colour.
 	Detail func(held kinds.Lookup, f displaypb.Body, row *Row)
-	// Receipt is what the approver of such a fact is told once it is committed; nil: nothing.
+	// Receipt returns the message for the approver after such a fact is committed, or nil.
 	Receipt func(context.Context, displaypb.Body) *problem.Problem
-	// Retell is that receipt again, from the proposed facts and its code; nil: the code's own words will do.
+	// Retell rebuilds that message from the proposed facts and the code. It returns nil to use the code's default message.
 	Retell func(proposed []displaypb.Body, approvedAt int64, code string) *problem.Problem
 }
 
@@ -44,7 +44,8 @@ type Row struct {
 	Ending
 	Marks []string `json:"marks,omitempty"` // core.MarkGraver, core.MarkLonger
 
-	// Of a full row. The colours are absent where they are not known, or nothing waits.
+	// Brief leaves the fields below empty. A row that has them is a "full row".
+	// The colours are absent if they are unknown, or if the proposal no longer awaits approval.
 	Name           string            `json:"name,omitempty"`
 	Number         string            `json:"number,omitempty"`
 	OtherName      string            `json:"other_name,omitempty"`
@@ -73,11 +74,11 @@ type Row struct {
 	// ReplacesOther says that one of Lifts has another reason or case, and that no row continues it.
 	ReplacesOther bool `json:"replaces_other,omitzero"`
 
-	// Also are, of a join or a parting that waits, the further documents of its two.
+	// Also lists, for a pending link or unlinking of two documents, the other documents linked to either.
 	Also []Row `json:"also,omitempty"`
-	// Shared is what restricts any of them before or after it, now or later.
+	// Shared lists what restricts any of these documents, now or later, with or without the approval.
 	Shared []kinds.Summary `json:"shared,omitempty"`
-	turns  []string        // the reasons that its two gain or lose
+	turns  []string        // the reasons that the two documents gain or lose
 
 	// Follows is, of a later edition's row, the person on the list whose decision changes it.
 	Follows string `json:"-"`
@@ -131,7 +132,8 @@ func (p *Previewer) shortened(f *displaypb.Restricted) *displaypb.Restricted {
 	return &left
 }
 
-// Facts returns full rows for page, which is a subset of a proposal's facts all. waits means that the proposal awaits approval.
+// Facts returns full rows for the facts in page. all holds every fact of the proposal, including those in page.
+// waits means that the proposal awaits approval.
 func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits bool) (rows []Row, err error) {
 	s := p.open(ctx)
 	defer func() { err = errors.Join(err, s.held.Close()) }()
@@ -228,7 +230,7 @@ func Listed(held *core.Tx, list displaypb.ID, p displaypb.Person, revisions Revi
 }
 
 // Concerns reports whether facts, or a list, are about one of a caller's Interests, or answer an appeal
-// that the caller filed. With core.ErrFilerUnknown, it is neither as far as can be told.
+// that the caller filed. It returns core.ErrFilerUnknown only if it has found no other conflict of interest.
 func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []displaypb.Body, list displaypb.ID) (concerns bool, err error) {
 	held := p.Codes.Begin(ctx)
 	defer func() {

@@ -44,7 +44,8 @@ func (d *Desk) runs() bool {
 	return d.Runs != nil && d.Runs() && !d.Declared.Period(now).IsOver(now)
 }
 
-// riskOf is the gravest among some origins. A whole province with an area somewhere says too little.
+// riskOf returns the highest risk among the origins. An origin that names only a province has an unknown risk,
+// unless all of the province's cities are known to have no risk area.
 func riskOf(risks placespb.Risks, from []string) string {
 	order, worst := []string{placespb.None, placespb.Unknown, placespb.Medium, placespb.High}, 0
 	for _, division := range from {
@@ -88,7 +89,7 @@ func tasksOf(r machine.Reader, p displaypb.Person, risks placespb.Risks, now int
 	return all
 }
 
-// isOpen brings a task up to what offices have done about it.
+// isOpen updates c's state and division from the officers' actions, and reports whether the task is still open.
 func isOpen(r machine.Reader, c *tasks.Task) bool {
 	t := rules.TaskOf(r, c.About, c.Person)
 	c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
@@ -115,7 +116,7 @@ func isRepeat(r machine.Reader, c *tasks.Task, current []tasks.Task, now int64) 
 		}
 		t := rules.TaskOf(r, a.Arrival, c.Person)
 		open := t.DoneAt == 0 && slices.ContainsFunc(current, func(other tasks.Task) bool { return other.About == a.Arrival })
-		olderAndUnhandled := i > own && a.At >= done
+		olderAndUnhandled := i > own && a.At >= done // all is sorted newest first
 		if open && (olderAndUnhandled || len(t.Acts) > 0) {
 			return true
 		}
@@ -130,7 +131,7 @@ func (d *Desk) jobs() []jobs.Job {
 	return []jobs.Job{{Name: "arrivals", Every: 5 * time.Second, Begin: d.pass}}
 }
 
-// pass reads the travellers of the last weeks.
+// pass returns the steps of a scan over all travellers, which rebuilds d.open.
 func (d *Desk) pass() jobs.Step {
 	var open []tasks.Task
 	var after displaypb.Person

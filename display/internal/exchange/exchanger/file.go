@@ -69,7 +69,7 @@ func (s *Service) export(req *office.Request, in *exportInput) error {
 			return err
 		}
 		out.Lines = append(out.Lines, line)
-		out.Rows = out.Rows + len(m.Rows)
+		out.Rows += len(m.Rows)
 	}
 	return web.WriteJSON(req.Writer, http.StatusOK, out)
 }

@@ -21,8 +21,8 @@ import (
 const (
 	// stepTouched is how many changed records one step reads.
 	stepTouched = 2000
-	// settle is how long after a list or a rule set has changed their people are read once more: both are cached.
-	settle = 3 * time.Second
+	// rereadDelay is how long after a list or a rule set has changed their people are read once more: both are cached.
+	rereadDelay = 3 * time.Second
 )
 
 // sender finds the rows to send to peers. It exists only while its process is the leader.
@@ -37,7 +37,7 @@ type sender struct {
 	changed  map[displaypb.Person]bool // whose statements are to be made again
 	shared   int64                     // the count of changes to lists and rule sets
 	rules    string                    // in force
-	settleAt time.Duration             // 0: nothing waits for that
+	rereadAt time.Duration             // 0: nothing waits for that
 	stopped  bool                      // at the last step
 	pass     pass
 }
@@ -138,14 +138,14 @@ func (x *sender) mayNeedStatement(held *core.Tx, trusted peers.List, p displaypb
 	return trusted.Hub() != nil && x.mayBeNational(held.State(p), x.Now())
 }
 
-// sharedSubjects returns subjectShared when a list or the rule set has changed, and again after the delay settle.
+// sharedSubjects returns subjectShared when a list or the rule set has changed, and again after rereadDelay.
 func (x *sender) sharedSubjects() []uint32 {
 	now := x.Clock.Elapsed()
 	switch shared, rules := x.Changes.Shared.Load(), x.RuleSets.Active(x.Now()).Ref(); {
 	case shared != x.shared || rules != x.rules:
-		x.shared, x.rules, x.settleAt = shared, rules, now+settle
-	case x.settleAt != 0 && now >= x.settleAt:
-		x.settleAt = 0
+		x.shared, x.rules, x.rereadAt = shared, rules, now+rereadDelay
+	case x.rereadAt != 0 && now >= x.rereadAt:
+		x.rereadAt = 0
 	default:
 		return nil
 	}

@@ -37,8 +37,9 @@ type Following struct {
 	counted int64 // until when a received negative counts towards ending a local restriction
 }
 
-// Followings returns a Following for each origin that has a trusted peer, except the province of own. Each Following
-// depends only on its own statements, so it stays correct when documents are unlinked or other arrivals expire.
+// Followings returns a Following for each origin that has a trusted peer, except the local province, which contains
+// the division own. Each Following depends only on its own statements, so it stays correct when documents are
+// unlinked or other arrivals expire.
 func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colour.RuleSet, own string, now int64) (all []Following) {
 	for i, from := range a.From {
 		f := Following{Arrival: a, Province: protocol.ProvinceOf(from.Division), Handle: from.Handle}

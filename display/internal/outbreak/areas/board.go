@@ -139,7 +139,7 @@ func (s *Reading) readEdition(held machine.Reader, now int64) []displaypb.Editio
 	if f.Published == 0 {
 		return nil
 	}
-	s.Edition = (&Edition{kinds.Time(f.Published), "fresh", areasIn(f)})
+	s.Edition = &Edition{kinds.Time(f.Published), "fresh", areasIn(f)}
 	switch {
 	case s.passed(f.Published+editionLife, now):
 		s.Edition.State = "lapsed"

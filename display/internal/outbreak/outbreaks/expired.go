@@ -7,7 +7,7 @@ import (
 	"qianma/display/internal/disease"
 )
 
-// grace is how long nucleic keeps findings after an outbreak. Outbreaks with no longer gap between them form a series.
+// grace is how long nucleic keeps findings after an outbreak. Outbreaks that are at most this far apart form a series.
 const grace = 30 * retention.Day
 
 // Expired is, by disease, the time before which nucleic has deleted its findings at a horizon of retention.Brief.

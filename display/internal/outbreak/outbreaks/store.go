@@ -191,7 +191,8 @@ func (o *Outbreak) id(declaredAt int64) string {
 	return fmt.Sprint(o.Disease, "-", cmp.Or(o.Division, "province"), "-", declaredAt)
 }
 
-// sortDecisions orders decisions by time. Regardless of clocks, a decision comes after at least Follows others.
+// sortDecisions orders decisions by time. A decision's Follows counts the decisions that its carrier knew,
+// and at least that many come before it, regardless of clocks.
 func sortDecisions(decisions []*displaypb.OutbreakDecided) {
 	rank := map[string]int{declared: 0, renewed: 1, ended: 2}
 	slices.SortStableFunc(decisions, func(a, b *displaypb.OutbreakDecided) int {

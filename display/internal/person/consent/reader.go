@@ -32,8 +32,8 @@ func (Reader) Mandate(shared *core.Core, c *access.Caller, p identity.Person) (c
 	return m, nil
 }
 
-// Wards returns the people for whom somebody acts, either as the community worker name or as the guardian with a document
-// in own. It ignores roles, because one person may have several access tokens.
+// Wards returns the people for whom somebody acts, either as a community worker with the given name, or as a guardian
+// whose documents are in own. It ignores roles, because one person may have several access tokens.
 func (Reader) Wards(shared *core.Core, held *core.Tx, name string, own []identity.Person) (wards []identity.Person) {
 	all := []holder{named(community, name)}
 	for _, p := range own {

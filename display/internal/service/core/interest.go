@@ -41,8 +41,8 @@ func Filer(v *access.Visit, p identity.Person) string {
 	if c == nil {
 		return ""
 	}
-	onOwnDevice := !v.Enforced() || strings.HasPrefix(c.Principal, p.String()+".")
-	if Owns(v, p) && onOwnDevice {
+	countsAsOwnDevice := !v.Enforced() || strings.HasPrefix(c.Principal, p.String()+".")
+	if Owns(v, p) && countsAsOwnDevice {
 		return ""
 	}
 	if c.Grant != "" && c.Roles.Has(access.Citizen) && !ByOfficer(v, p) {
@@ -52,7 +52,8 @@ func Filer(v *access.Visit, p identity.Person) string {
 	return c.Principal
 }
 
-// GuardianIn returns the owner of the device that filed an appeal. It returns zero unless that is another person than the appellant.
+// GuardianIn returns the owner of the device that filed an appeal. It returns zero if the filer names no device,
+// or names the appellant's own device.
 func GuardianIn(filer string, appellant identity.Person) displaypb.Person {
 	owner, _, _ := strings.Cut(filer, ".")
 	if p, err := identity.ParsePerson(owner); err == nil && p != appellant {

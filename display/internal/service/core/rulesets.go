@@ -278,7 +278,7 @@ func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 	return marks
 }
 
-// exceeded applies exceeds to the rule set of the given time. If that rule set was retracted, exceeds must also hold
+// exceeded reports whether the predicate holds for the rule set of the given time. If that was retracted, it must also hold
 // for every valid rule set since, because a list that waited for approval takes its terms from those.
 func (s *RuleSets) exceeded(at int64, exceeds func(*colour.RuleSet) bool) bool {
 	sets := s.last.Load().sets

@@ -9,7 +9,8 @@ import (
 	"qianma/display/rules"
 )
 
-// ReadSeen rereads a person's state linearizably, for a client that has already seen *facts facts about the person.
+// ReadSeen rereads a person's state linearizably, for a client that has seen newer data.
+// *facts is the number of facts about the person that the client has seen.
 // It returns false if the read fails. If facts are still missing after a sync with the other carrier,
 // they were deleted, and ReadSeen lowers *facts.
 func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, facts *int) bool {
@@ -27,8 +28,8 @@ func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, 
 	if !read() {
 		return false
 	}
-	mayBeDeleted := forgets && s.Facts < *facts
-	if mayBeDeleted && c.Sync(ctx, c.ShardOf(p)) {
+	mayHaveBeenDeleted := forgets && s.Facts < *facts
+	if mayHaveBeenDeleted && c.Sync(ctx, c.ShardOf(p)) {
 		if !read() {
 			return false
 		}

@@ -55,7 +55,8 @@ func Shown[R any](e Erased, rows []R, facts []displaypb.Body, waits bool) []R {
 // IsErasedLead reports whether a task is a lead that was matched with an erased person. The task must have been read through Hide.
 func IsErasedLead(t *rules.Task) bool { return t.Match == erasedMatch }
 
-// MayHaveListed reports whether the person's shard has their row of a list, even a hidden row, or any row of the list whose person was deleted.
+// MayHaveListed reports whether the person may have been on a list. That is so if they have a row on the list, even
+// a hidden row, or if the list has a row in their shard whose person was deleted.
 func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may bool) {
 	r = unhidden(r)
 	for e := range stored.RecordOf(r, p).All() {

@@ -13,8 +13,8 @@ import (
 // Builtin is the rule set before all publications. It is compared by identity.
 var Builtin = colour.Builtin()
 
-// Carries reports whether rs would bring back a value or a shortening that the retraction back removes.
-// sets need not include rs or back.
+// Carries reports whether rs would reintroduce a value or a shortening that a retraction removes.
+// back is the retraction. sets need not include rs or back.
 func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
 	return len(carried(sets, rs, back)) > 0
 }
@@ -84,7 +84,8 @@ func SoundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.Rule
 // Same reports whether two rule sets are the same publication.
 func Same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() == b.Begins() }
 
-// WithUndone returns shorten plus the shortenings that the retraction next undoes. Retracting a copy also retracts its original.
+// WithUndone returns shorten plus the shortenings that next, a retraction, undoes.
+// Retracting a copy also retracts its original.
 func WithUndone(shorten map[string]int, sets []*colour.RuleSet, next *colour.RuleSet) map[string]int {
 	out, kept := map[string]int{}, colour.Shortening(append(slices.Clone(sets), next))
 	for _, rs := range colour.Shortening(sets) {

@@ -86,7 +86,7 @@ func After(prefix []byte) []byte {
 	return nil
 }
 
-// Ascending reports whether named is strictly ascending, and has between 1 and most ids.
+// Ascending reports whether the ids are strictly ascending, and their number is in [1, most].
 func Ascending(named []displaypb.ID, most int) bool {
 	for i := 1; i < len(named); i++ {
 		if bytes.Compare(named[i-1][:], named[i][:]) >= 0 {
