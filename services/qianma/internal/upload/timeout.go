@@ -12,7 +12,8 @@ const (
 	// requestLimit bounds one request. A paused node thus holds a batch little longer than a
 	// healthy node that waits for `replicated`.
 	requestLimit = wait + 2*time.Second
-	// requestLimitSlow replaces requestLimit for slowFor after a batch has taken slowBatch.
+	// Once a batch has taken slowBatch or longer, requests get requestLimitSlow instead.
+	// The short limit returns when no batch has been slow for the period slowFor.
 	requestLimitSlow = 16 * time.Second
 	slowBatch        = requestLimit * 3 / 4
 	slowFor          = 30 * time.Second
@@ -21,7 +22,7 @@ const (
 // timeoutTransport limits the time of each request, and allows more while the province is slow.
 //
 // With a fixed limit, an upload to a busy province stalls: every batch is abandoned half done and
-// sent to the next node, and the repeats use the CPU that was missing.
+// sent to the next node, and the repeated work makes the province busier still.
 type timeoutTransport struct {
 	next     http.RoundTripper
 	lastSlow atomic.Pointer[time.Time]

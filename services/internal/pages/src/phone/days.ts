@@ -19,7 +19,10 @@ export const hourOf = (moment: string) => clock(Date.parse(moment), "second").sl
 /** Returns a moment such as "tomorrow 18:00". */
 export const momentName = (moment: string) => `${dayName(dayOf(moment))} ${hourOf(moment)}`;
 
-/** Rewords a moment in a text of the server. The server writes dates, because a saved answer is also read on later days. */
+/**
+ * Replaces "09-06 18:00" in a text from the server with "tomorrow 18:00".
+ * The server cannot write "tomorrow" itself, because a saved answer is also read on later days.
+ */
 export function withMomentName(text: string, moment?: string): string {
   return moment ? text.replace(`${withoutYear(dayOf(moment))} ${hourOf(moment)}`, momentName(moment)) : text;
 }

@@ -59,7 +59,10 @@ export async function fetchCode(person: Person): Promise<Answer> {
   return response.json();
 }
 
-/** Retry-After is a few seconds, for those who need a code now. A phone that can wait doubles its wait at each refusal. */
+/**
+ * Backs off exponentially. That delays only a phone with a usable offline code (see holdBackFor).
+ * Other phones follow Retry-After, which is a few seconds.
+ */
 function noteRefusal(retryAfter: number) {
   const earlierRefusals = Number(store.get("refusalsInARow") ?? 0);
   store.set("refusalsInARow", String(earlierRefusals + 1));

@@ -127,7 +127,8 @@ func (a *Asides) Add(to []Aside, name, text string, own bool, place func() strin
 }
 
 // AddComment is Add for a comment in an HL7 message. Labs print long notices under every result,
-// broken into lines, so only a short comment is about the row. Without pointOut, no warning names it.
+// broken into lines, so only a short comment is about the row.
+// If pointOut is set, the upload's summary reports the comment as unread text.
 func (a *Asides) AddComment(to []Aside, text string, pointOut bool, place func() string) []Aside {
 	if a.Meaning.IsIgnored(CommentColumn) || a.Meaning.IsConfirmed(CommentColumn, text) {
 		return to

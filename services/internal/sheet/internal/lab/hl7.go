@@ -311,7 +311,8 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 	return text
 }
 
-// weigh adds a comment to the current order. pointOut: no row keeps the comment, so a warning names it.
+// weigh adds a comment to the current order. Set pointOut if no row stores the comment, so that
+// the sender is warned of it.
 func (h *hl7Rows) weigh(text string, line int, pointOut bool) {
 	h.own = h.asides.AddComment(h.own, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
 }

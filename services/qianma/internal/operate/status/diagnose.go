@@ -68,7 +68,7 @@ func (o *Overview) diagnose() {
 	for _, s := range up {
 		o.diagnoseCodes(s)
 	}
-	o.reportQuorums(votersAlive) // after overload, which keeps live voters from answering and electing
+	o.reportQuorums(votersAlive) // listed after overload, which is the likely cause when the voters still run
 	for _, s := range up {
 		o.diagnoseProcesses(s.Carrier)
 	}

@@ -24,7 +24,8 @@ const cityLabel = (city: City) => spoken(city.name ?? "") + markOf(city) + (city
 const explain = (error: Trouble) => placesFault(error) || signInForm.why(error);
 
 export function Trips({ person }: PersonProps) {
-  const period = Math.floor(time.now() / RELOAD_EVERY); // the clock must not move above an old card
+  // The moving clock tells a guard that the card is current, so an open card is reloaded periodically.
+  const period = Math.floor(time.now() / RELOAD_EVERY);
   const request = useRequest(async () => {
     const { card, fault } = await readTrips(person);
     if (fault && fault.kind !== "refused") throw fault;
