@@ -21,6 +21,8 @@
 //     `proposal_outdated`.
 //   - A draft's `takes_back` is ignored if an earlier version has the same value, because the draft was
 //     copied from that version.
+//   - If a draft lacks `measures.spacetime.hours_apart`, `qianma rules publish` and the office's page set
+//     it to 24, and default the instruction to "monitor your health". The API adds neither.
 //   - A township with no entry in `offices` uses its county's.
 //
 // # Test days and shortening
