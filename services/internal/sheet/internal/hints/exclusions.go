@@ -88,8 +88,7 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 // happened is a status that says that a swab was taken or an injection given. The ways to say
 // that it was not are endless, so every other status leaves its row in doubt.
 var happened = lazyregexp.New(`^(?:接种|注射|采样|采集|留观)?已?(?:完[成毕]|成功|正常|有效|结束|合格|良好)` +
-	`|^已(?:接?种|注射|打|采|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
-	`|^已(?:封|装|交接|[移提]交|核收|入库|上机|报告|同步|归档)` + // later steps of the tube or the record
+	`|^已(?:接?种|注射|打|登记|录入|上[传报]|审|确认|留观|离|[接签]?收|出|全程)|^[已待未]?(?:送检?|转运|运[送输]|检[测验]|上[传报])|^待(?:[接签]收|检|出)` +
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
 
@@ -296,6 +295,9 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	}
 	if e.act != nil && e.act.MatchString(h) {
 		c.weigh = e.actStatus
+		if m.Kind.Name == "registrations" || h == "状态" {
+			c.weigh = e.workflowStatus
+		}
 	} else if other := c.weigh; e.act != nil && mayTellOfAbsence(h) {
 		c.weigh = func(cell string) Verdict { return max(other(cell), doubtIf(e.tellsOfAbsence(cell))) }
 	}
@@ -351,6 +353,16 @@ func (e *exclusions) actStatus(cell string) Verdict {
 		return excluded
 	}
 	return max(e.Text(cell), InDoubt)
+}
+
+// workflowStatus is actStatus for a column that also follows the tube or the record afterwards.
+// A completed step, such as 已交接 or 已同步, counts unless it voids the row.
+func (e *exclusions) workflowStatus(cell string) Verdict {
+	refusedOrBooked := func() bool { return exclusionsByKind()["doses"].Text(cell) != Counts } // 已拒绝, 已预约
+	if strings.HasPrefix(cell, "已") && !e.tellsOfAbsence(cell) && !refusedOrBooked() {
+		return e.Text(cell)
+	}
+	return e.actStatus(cell)
 }
 
 // NameColumn weighs what is written behind a name, or in its place: 阳性对照.
@@ -492,11 +504,9 @@ func isClericalState(header string) bool {
 	return isOtherState(header) && RoutineHeader.MatchString(header)
 }
 
-var attendanceHeader = lazyregexp.New(`^(?:[出考]勤|到[校岗场])情况$`)
-
-// mayTellOfAbsence reports whether a column records attendance or has remarks on the row itself, unlike 居住情况.
+// mayTellOfAbsence reports whether a column has remarks on the row itself, unlike 居住情况.
 func mayTellOfAbsence(header string) bool {
-	return matchesAny(header, attendanceHeader, ownState, mapping.FreeLabel)
+	return matchesAny(header, ownState, mapping.FreeLabel)
 }
 
 // tellsOfAbsence reports whether a remark says that the person did not come. 未做抗原 is about another test.
