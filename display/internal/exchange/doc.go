@@ -11,6 +11,18 @@
 // The "receiver" is the province where a person arrives. The "sender" answers its queries with
 // "statements".
 //
+// Package travel defines the other terms.
+//
+// # Example
+//
+// A traveller comes from Hunan (the sender) to Guizhou (the receiver):
+//
+//	day 0   The traveller declares the arrival. Guizhou queries Hunan, which replies with a statement.
+//	day 3   Hunan restricts the traveller as a close contact until day 17, and sends a new statement.
+//	        Guizhou's own rule set gives the restriction its level.
+//	day 14  The query expires. The restriction is still in force, so Guizhou sends a daily "check".
+//	day 15  Hunan releases the traveller. Its next statement ends the restriction, and the checks stop.
+//
 // # Limits
 //
 //   - For a restriction under a linked document, a received result reliably restarts the count for only 28

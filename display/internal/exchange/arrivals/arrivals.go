@@ -31,7 +31,7 @@ type handler struct {
 	covidCovers func(identity.Person, *rules.State) bool
 }
 
-// Part is the routes.
+// Part returns the routes for arrivals and set-asides, and the job that finds arrivals' tasks.
 func Part(o *office.Office, book *peers.Book, desk *Desk, declared *outbreaks.Board, covidCovers func(identity.Person, *rules.State) bool) core.Part {
 	h := handler{o, book, desk, declared, covidCovers}
 	return core.Part{Jobs: desk.jobs(), Routes: []web.Route{
@@ -108,7 +108,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if h.declared.Period(req.At).IsOver(req.At) {
 		return errStopped
 	}
-	if err := h.destination(req, person, in); err != nil {
+	if err := h.checkDestination(req, person, in); err != nil {
 		return err
 	}
 	trusted, err := h.book.All()
@@ -119,11 +119,11 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if len(trusted) == 0 && !createsTask {
 		return errNoPeer
 	}
-	held, err := req.ViewOf(person)
+	reader, err := req.ViewOf(person)
 	if err != nil {
 		return err
 	}
-	doc, err := h.documentOf(held, person, in.Document, req.At)
+	doc, err := h.documentOf(reader, person, in.Document, req.At)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 		return err
 	}
 	f := h.factOf(person, doc, in, at)
-	earlier := travel.Arrivals(travel.Entries(held, f.Person), req.At)
+	earlier := travel.Arrivals(travel.Entries(reader, f.Person), req.At)
 	repeats := slices.ContainsFunc(earlier, func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) })
 	if repeats && (in.Phone == "" || h.holdsPhone(earlier, in)) {
 		return req.SubmitHeld(h.RowOf(f))
@@ -141,7 +141,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 		return err
 	}
 	if createsTask {
-		risk, text := h.desk.asks(in.From)
+		risk, text := h.desk.instructionsFor(in.From)
 		req.Waits = problem.New("arrival_asks", "the arrival is declared; "+text.EN, "GET /v1/arrivals says it as rules and areas change").With("risk", risk).With("zh", text.ZH)
 	}
 	row := h.RowOf(f)
@@ -149,8 +149,8 @@ func (h handler) declare(req *office.Request, in *input) error {
 	return req.SubmitOne(row)
 }
 
-// destination validates in.To. An officer may declare arrivals only in their own territory.
-func (h handler) destination(req *office.Request, p identity.Person, in *input) error {
+// checkDestination validates in.To. An officer may declare arrivals only in their own territory.
+func (h handler) checkDestination(req *office.Request, p identity.Person, in *input) error {
 	if core.ByOfficer(req.Visit, p) {
 		if bad := req.Source(&in.To); bad != nil {
 			return bad
@@ -172,8 +172,8 @@ func (h handler) destination(req *office.Request, p identity.Person, in *input) 
 }
 
 // documentOf returns the normalized document for p: the document in the request, or else a stored document.
-func (h handler) documentOf(held machine.Reader, p identity.Person, sent *identity.Document, now int64) (identity.Document, error) {
-	all := travel.Documents(held, h.Vault, displaypb.Person(p), now)
+func (h handler) documentOf(reader machine.Reader, p identity.Person, sent *identity.Document, now int64) (identity.Document, error) {
+	all := travel.Documents(reader, h.Vault, displaypb.Person(p), now)
 	if sent != nil {
 		all = []identity.Document{*sent}
 	}
@@ -206,7 +206,7 @@ func (h handler) holdsPhone(earlier []travel.Arrival, in *input) bool {
 	return phone == h.newestPhone(earlier) && phone == h.newestPhone(there)
 }
 
-// newestPhone is the digits of the telephone that was given last.
+// newestPhone returns the digits of the most recently declared telephone number, or "".
 func (h handler) newestPhone(newestFirst []travel.Arrival) string {
 	for _, a := range newestFirst {
 		if said, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil && said.Phone != "" {
@@ -239,7 +239,7 @@ func (h handler) end(req *office.Request, in *endInput) error {
 			continue
 		}
 		if core.ByOfficer(req.Visit, person) {
-			if err := h.concerns(req, person, a.To); err != nil {
+			if err := h.addResponsibleOffice(req, person, a.To); err != nil {
 				return err
 			}
 		}

@@ -14,7 +14,7 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// entriesOf are those of all of a person's documents. The snapshot says whether they could be read.
+// entriesOf returns the travel entries of all of a person's linked documents. A failed read is recorded in s.
 func entriesOf(s *office.Snapshot, p identity.Person) (all []stored.Entry) {
 	for _, state := range s.Tx.Person(p) {
 		all = travel.AppendEntries(all, state)
@@ -22,8 +22,9 @@ func entriesOf(s *office.Snapshot, p identity.Person) (all []stored.Entry) {
 	return all
 }
 
-// concerns makes a request the matter of the county that somebody has gone to, else of their own, else of the province.
-func (h handler) concerns(req *office.Request, p identity.Person, to string) (err error) {
+// addResponsibleOffice appends to req.Offices the office that decides about a traveller: the county of the
+// destination, or else the person's home county, or else the province.
+func (h handler) addResponsibleOffice(req *office.Request, p identity.Person, to string) (err error) {
 	if !core.NamesCounty(to) {
 		to, err = req.CountyOf(p, nil)
 	}
@@ -55,17 +56,19 @@ func (h handler) setAside(req *office.Request, in *asideInput) error {
 	if err != nil || f == nil {
 		return cmp.Or[error](err, errUnknown)
 	}
-	// One hand declares an arrival, so it moves nobody out of their county.
+	// The home county comes before the destination. An arrival needs no approver, so it must not be able to move
+	// the decision to another county.
 	county, err := req.CountyOf(person, nil)
 	county = cmp.Or(county, travel.Destination(entries, f.Province, h.Division, req.At))
-	if err = cmp.Or(err, h.concerns(req, person, county)); err != nil {
+	if err = cmp.Or(err, h.addResponsibleOffice(req, person, county)); err != nil {
 		return err
 	}
 	f.Evidence, f.Operator, f.Approver, f.Source, f.At = in.Evidence, in.Operator, in.Approver, cmp.Or(in.Source, h.Division), req.At
 	return req.SubmitOne(h.RowOf(f))
 }
 
-// asideOf says what an id names, as the approver is shown it; nil: nothing.
+// asideOf returns an unsigned SetAside that describes the received measure or test with the given id, for the
+// approver to see. It returns nil if k has no such record.
 func asideOf(k travel.Known, id string) *displaypb.SetAside {
 	for _, m := range k.Measures {
 		if m.Ref.String() == id {
@@ -73,7 +76,7 @@ func asideOf(k travel.Known, id string) *displaypb.SetAside {
 		}
 	}
 	for _, t := range k.Tests {
-		if t.Ref.String() == id { // until no arrival can hear of it
+		if t.Ref.String() == id { // set aside until the test is too old for any arrival's statements
 			return &displaypb.SetAside{Person: t.Person, Item: t.Ref, Province: t.Province, What: protocol.Outcomes[t.Outcome], From: t.SampledAt, Until: t.SampledAt + 2*protocol.Term}
 		}
 	}

@@ -1,5 +1,12 @@
-// Package arrivals takes a traveller's declaration and its end, shows what came of it, and lets two
-// people set aside what another province has stated. Package exchanger does the asking.
+// Package arrivals serves the routes that declare, show and end a traveller's arrival. It also lets an officer
+// and an approver set aside another province's record, which then no longer colours the code. Package exchanger
+// sends the queries, and package travel defines the terms.
+//
+// For example, an arrival goes through these states:
+//
+//	day 0  following  The traveller declares the arrival, and the province of origin is queried.
+//	day 1  checking   The traveller ends the arrival, but a swab taken there still has no result.
+//	day 2  ended      A statement brings the negative result, so nothing is open.
 //
 // # Arrivals and checks
 //

@@ -30,7 +30,7 @@ type Answer struct {
 	Stopped    bool       `json:"stopped,omitempty"` // no outbreak is in force
 }
 
-// IsZero reports whether it says nothing.
+// IsZero reports whether the answer has no records.
 func (a Answer) IsZero() bool {
 	return len(a.Arrivals)+len(a.Tests)+len(a.Doses)+len(a.Measures)+len(a.FollowedBy) == 0
 }
@@ -42,13 +42,13 @@ type Arrival struct {
 	To        string     `json:"to,omitempty"`
 	Day       string     `json:"day"`
 	Means     string     `json:"means,omitempty"`
-	Phone     string     `json:"phone,omitempty"` // in a person's copy alone
+	Phone     string     `json:"phone,omitempty"` // only in the person's data export
 	At        kinds.Time `json:"at"`
 	Until     kinds.Time `json:"until"`
 	State     string     `json:"state"` // following, checking, ended
 	Provinces []Asked    `json:"provinces"`
 
-	// Where the province has the trip card.
+	// Risk and Asks (the instructions for the traveller) are set only if the province has the trip card.
 	Risk string      `json:"risk,omitempty"`
 	Asks colour.Text `json:"asks,omitzero"`
 }
@@ -61,7 +61,7 @@ type Asked struct {
 	AsOf     kinds.Time  `json:"as_of,omitzero"`
 }
 
-// Test is one that was heard.
+// Test is a test received from another province.
 type Test struct {
 	ID         string     `json:"id"`
 	Province   string     `json:"province"`
@@ -72,13 +72,13 @@ type Test struct {
 	SetAside   bool       `json:"set_aside"`
 }
 
-// Dose is one that was heard.
+// Dose is a dose received from another province.
 type Dose struct {
 	Province string `json:"province"`
 	protocol.Dose
 }
 
-// Measure is one that was heard.
+// Measure is a restriction received from another province.
 type Measure struct {
 	ID         string      `json:"id"`
 	Province   string      `json:"province"`
@@ -92,7 +92,7 @@ type Measure struct {
 	SetAside   bool        `json:"set_aside"`
 }
 
-// Follower is a peer that is or was told about the person.
+// Follower is a peer that receives, or has received, the person's records.
 type Follower struct {
 	Province string     `json:"province"`
 	Asker    string     `json:"asker,omitempty"`
@@ -111,14 +111,14 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if bad := h.ActFor(web.Visit(r), person); bad != nil {
 		return bad
 	}
-	held := h.Begin(r.Context())
-	out := Of(h.Core, h.book, held, false, held.Documents(person)...)
-	if len(out.Measures) > 0 && !h.covidCovers(person, held.State(displaypb.Person(person))) {
+	tx := h.Begin(r.Context())
+	out := Of(h.Core, h.book, tx, false, tx.Documents(person)...)
+	if len(out.Measures) > 0 && !h.covidCovers(person, tx.State(displaypb.Person(person))) {
 		for i := range out.Measures {
 			out.Measures[i].Level = ""
 		}
 	}
-	if err := held.Close(); err != nil {
+	if err := tx.Close(); err != nil {
 		return err
 	}
 	if core.ByOfficer(web.Visit(r), person) && web.Visit(r).Enforced() {
@@ -126,39 +126,41 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	}
 	for i, a := range out.Arrivals {
 		if h.desk.runs() && h.Now() < int64(a.At)+protocol.Term {
-			out.Arrivals[i].Risk, out.Arrivals[i].Asks = h.desk.asks(a.From)
+			out.Arrivals[i].Risk, out.Arrivals[i].Asks = h.desk.instructionsFor(a.From)
 		}
 	}
 	out.Stopped = h.declared.Period(h.Now()).IsOver(h.Now())
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// Of is what is held about the travels of some documents. It counts if the lookup closes without an error.
-func Of(c *core.Core, book *peers.Book, held *core.Tx, phones bool, documents ...identity.Person) Answer {
-	out, now, first := Answer{[]Arrival{}, []Test{}, []Dose{}, []Measure{}, []Follower{}, false}, c.Now(), held.Shard(peers.Shard)
+// Of returns the travel records of the documents, with telephone numbers if withPhones is set. Failed reads are
+// recorded in tx, so the answer is valid only if tx.Close returns nil.
+func Of(c *core.Core, book *peers.Book, tx *core.Tx, withPhones bool, documents ...identity.Person) Answer {
+	out, now, peersShard := Answer{[]Arrival{}, []Test{}, []Dose{}, []Measure{}, []Follower{}, false}, c.Now(), tx.Shard(peers.Shard)
 	var entries []stored.Entry
 	for _, document := range documents {
 		p := displaypb.Person(document)
-		entries = append(entries, travel.Entries(held.Reader(p), p)...)
-		out.FollowedBy = append(out.FollowedBy, followers(travel.Follows(held.Reader(p), p), first, now)...)
+		entries = append(entries, travel.Entries(tx.Reader(p), p)...)
+		out.FollowedBy = append(out.FollowedBy, followers(travel.Follows(tx.Reader(p), p), peersShard, now)...)
 	}
 	for _, a := range travel.Arrivals(entries, now) {
-		one := arrivalOf(a, a.Followings(entries, book.In(first), c.RuleSets.Active(now), c.Division, now), now)
-		if phones {
+		one := arrivalOf(a, a.Followings(entries, book.In(peersShard), c.RuleSets.Active(now), c.Division, now), now)
+		if withPhones {
 			said, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
-			held.Fail(err)
+			tx.Fail(err)
 			one.Phone = said.Phone
 		}
 		out.Arrivals = append(out.Arrivals, one)
 	}
 	known, err := travel.Read(book, entries, now)
-	held.Fail(err)
+	tx.Fail(err)
 	out.add(known, c.RuleSets.Active(now))
 	return out
 }
 
-// followers has one for each arrival elsewhere, with its checks. first reads peers.Shard.
-func followers(follows []*displaypb.Followed, first machine.Reader, now int64) (all []Follower) {
+// followers returns one Follower for each of the person's arrivals in another province, merging the arrival's
+// question with its daily checks. It modifies follows.
+func followers(follows []*displaypb.Followed, peersShard machine.Reader, now int64) (all []Follower) {
 	compare := func(a, b *displaypb.Followed) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Peer, b.Peer), cmp.Compare(a.Asker, b.Asker))
 	}
@@ -168,7 +170,7 @@ func followers(follows []*displaypb.Followed, first machine.Reader, now int64) (
 		if i == 0 || compare(f, follows[i-1]) != 0 || f.Unasked != follows[i-1].Unasked {
 			all = append(all, Follower{Province: f.Peer, Asker: f.Asker, At: kinds.Time(f.TakenAt), Unasked: f.Unasked, Ended: true})
 		}
-		one, ended := &all[len(all)-1], now >= f.Until || !f.Unasked && travel.IsEnded(first, f.Peer, f.Handle)
+		one, ended := &all[len(all)-1], now >= f.Until || !f.Unasked && travel.IsEnded(peersShard, f.Peer, f.Handle)
 		one.At = min(one.At, kinds.Time(f.TakenAt))
 		if one.Ended || !ended {
 			one.Until, one.Ended = kinds.Time(f.Until), ended

@@ -29,12 +29,13 @@ import (
 
 const stepPeople = 500
 
-// Desk says what the rules ask of arrivals, and makes tasks of them, in a province that has the trip card and an outbreak.
+// Desk gives arriving travellers their instructions, and gives offices a task for each arrival. It works only
+// while the province has the trip card and an outbreak.
 type Desk struct {
 	Core     *core.Core
 	Board    *areas.Board
 	Declared *outbreaks.Board
-	Runs     func() bool // nil: never
+	Runs     func() bool // reports whether the province has the trip card; nil means no
 
 	open atomic.Pointer[[]tasks.Task] // as of the last pass
 }
@@ -52,13 +53,15 @@ func riskOf(risks placespb.Risks, from []string) string {
 		if city, ok := divisions.CityOf(division); ok {
 			worst = max(worst, slices.Index(order, risks.Of(city.Code)))
 		} else if all := divisions.In(protocol.ProvinceOf(division)); len(all) == 0 || slices.ContainsFunc(all, func(c divisions.Division) bool { return risks.Of(c.Code) != placespb.None }) {
-			worst = max(worst, 1)
+			worst = max(worst, 1) // at least Unknown
 		}
 	}
 	return order[worst]
 }
 
-func (d *Desk) asks(from []string) (risk string, text colour.Text) {
+// instructionsFor returns the risk of the origins, and what the current rule set asks of a traveller with that
+// risk.
+func (d *Desk) instructionsFor(from []string) (risk string, text colour.Text) {
 	risk = riskOf(d.Board.Risks(), from)
 	return risk, d.Core.RuleSets.Active(d.Core.Now()).Trips.Asks(risk)
 }
@@ -89,8 +92,8 @@ func tasksOf(r machine.Reader, p displaypb.Person, risks placespb.Risks, now int
 	return all
 }
 
-// isOpen updates c's state and division from the officers' actions, and reports whether the task is still open.
-func isOpen(r machine.Reader, c *tasks.Task) bool {
+// refreshTask updates c's state and division from the officers' actions, and reports whether the task is still open.
+func refreshTask(r machine.Reader, c *tasks.Task) bool {
 	t := rules.TaskOf(r, c.About, c.Person)
 	c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
 	return t.DoneAt == 0
@@ -149,7 +152,7 @@ func (d *Desk) pass() jobs.Step {
 				now := d.Core.Now()
 				all := tasksOf(r, p, risks, now)
 				for _, c := range all {
-					if isOpen(r, &c) && !isRepeat(r, &c, all, now) {
+					if refreshTask(r, &c) && !isRepeat(r, &c, all, now) {
 						more = append(more, c)
 					}
 				}
@@ -182,7 +185,7 @@ func (d *Desk) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Ta
 		if err != nil {
 			return nil, err
 		}
-		if isOpen(v, &c) {
+		if refreshTask(v, &c) {
 			open = append(open, &c)
 		}
 	}

@@ -15,14 +15,14 @@ import (
 )
 
 // followings returns the followings of all of a document's arrivals.
-func (s *Service) followings(held *core.Tx, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
-	entries := travel.Entries(held.Reader(p), p)
+func (s *Service) followings(tx *core.Tx, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
+	entries := travel.Entries(tx.Reader(p), p)
 	arrivals := travel.Arrivals(entries, now)
 	stopped := slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagArrivalEnded })
 	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) || stopped {
 		// A linked document may have set a record aside, or may have a restriction that keeps the arrival open.
-		for _, joined := range held.Documents(identity.Person(p))[1:] {
-			entries = append(entries, travel.Entries(held.Reader(displaypb.Person(joined)), displaypb.Person(joined))...)
+		for _, joined := range tx.Documents(identity.Person(p))[1:] {
+			entries = append(entries, travel.Entries(tx.Reader(displaypb.Person(joined)), displaypb.Person(joined))...)
 		}
 		arrivals = slices.DeleteFunc(travel.Arrivals(entries, now), func(a travel.Arrival) bool { return a.Person != p })
 	}
@@ -32,10 +32,10 @@ func (s *Service) followings(held *core.Tx, trusted peers.List, p displaypb.Pers
 	return all
 }
 
-// asks returns the questions and cancellations that are due for a person.
-func (s *Service) asks(held *core.Tx, trusted peers.List, p displaypb.Person) (rows []row) {
+// questionRows returns the questions and cancellations that are due for a person.
+func (s *Service) questionRows(tx *core.Tx, trusted peers.List, p displaypb.Person) (rows []row) {
 	now := s.Now()
-	for _, f := range s.followings(held, trusted, p, now) {
+	for _, f := range s.followings(tx, trusted, p, now) {
 		q := protocol.Question{Handle: f.Handle.String(), Province: f.Province, At: f.At, Until: f.Until}
 		if f.Follows(now) {
 			rows = s.appendQuestion(rows, f, q, now)

@@ -1,9 +1,23 @@
-// Package exchanger talks to other provinces: it takes their messages, sends ours, and writes and
-// reads the file of a day.
+// Package exchanger sends and receives the messages between provinces, over HTTPS or in a daily file.
 //
-// It promises that no request but a peer's own waits for a peer, that only this province's own
-// tests, doses and national measures leave, and that all it keeps in memory follows from facts: a
-// new leader offers everything again. See docs/features/exchange.md.
+// Requests from citizens and offices never wait for a peer. Only this province's own tests, doses and
+// nationally recognised restrictions are sent. Everything in memory can be rebuilt from facts, so a new leader
+// simply offers everything again. See docs/features/exchange.md.
+//
+// # Terms
+//
+// Package travel defines questions, statements, checks and marks. In addition:
+//
+//   - A row is one question, cancellation ("end"), statement or notice. A message carries rows of one type.
+//   - A notice tells the national hub of a restriction without being asked.
+//   - A receipt has a result for each row. It is durable if both of the peer's carriers have the rows.
+//   - A lane is the queue of rows for one peer, and a line is the lane's HTTP client.
+//   - A pass is a background scan that offers every row again, to repair losses.
+//   - A hello is a heartbeat that also carries the province's current QR keys.
+//
+// For example, a lab reports a result for a person whom a peer follows. sender.step learns of the change from
+// the middle store. Service.gather reads the person's records, and sender.queueStatementsOf puts a new
+// statement in the peer's lane. The lane sends the statement, and removes it when a durable receipt arrives.
 //
 // # Without an outbreak
 //

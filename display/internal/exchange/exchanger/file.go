@@ -17,7 +17,8 @@ import (
 	"qianma/display/internal/exchange/travel"
 )
 
-// The file of a day is too large for a request, so the command moves it line by line.
+// A daily file is too large for one request, so `qianma exchange` transfers it in parts. Each line is a signed
+// envelope. The last line is the manifest, which has the digest of all earlier lines.
 
 var (
 	errFile    = problem.New("file_incomplete", "the file's lines are not those that its last one signs; nothing was taken", "have it copied or exported again")
@@ -27,7 +28,7 @@ var (
 type exportInput struct {
 	Peer   string          `json:"peer"`
 	After  identity.Person `json:"after"`
-	Digest string          `json:"digest"` // of all lines: it asks for the manifest
+	Digest string          `json:"digest"` // the digest of all exported lines; if set, the response is the manifest
 }
 
 type exportAnswer struct {
@@ -39,11 +40,11 @@ type exportAnswer struct {
 
 // export is POST /v1/exchange/exports.
 func (s *Service) export(req *office.Request, in *exportInput) error {
-	first, err := req.ViewOf(identity.Person{})
+	peersShard, err := req.ViewOf(identity.Person{})
 	if err != nil {
 		return err
 	}
-	trusted := s.book.In(first)
+	trusted := s.book.In(peersShard)
 	peer := trusted.Find(in.Peer)
 	if peer == nil {
 		return peers.ErrUnknown
@@ -58,7 +59,7 @@ func (s *Service) export(req *office.Request, in *exportInput) error {
 		messages = []protocol.Message{{Type: protocol.Manifest, Digest: in.Digest, TokenKeys: own.TokenKeys, Authorities: own.Authorities}}
 		req.Visit.Wrote("exported the file of " + out.Day + " for " + peer.Province)
 	}
-	self, keyErr := s.book.Self(first)
+	self, keyErr := s.book.Self(peersShard)
 	if err = cmp.Or(err, keyErr, req.Err()); err != nil {
 		return err
 	}
@@ -74,7 +75,8 @@ func (s *Service) export(req *office.Request, in *exportInput) error {
 	return web.WriteJSON(req.Writer, http.StatusOK, out)
 }
 
-// page is what a peer is told of the next travellers; next is zero after the last.
+// page returns the messages for a peer about the next batch of travellers. next is the cursor for the following
+// batch, or zero after the last batch.
 func (s *Service) page(ctx context.Context, trusted peers.List, peer *peers.Peer, after identity.Person) (messages []protocol.Message, next identity.Person, err error) {
 	people, err := s.travellersAfter(ctx, displaypb.Person(after))
 	if err != nil {
@@ -93,13 +95,13 @@ func (s *Service) page(ctx context.Context, trusted peers.List, peer *peers.Peer
 	}
 	var rows []row
 	for _, f := range all {
-		for _, by := range f.follows { // none is a repeat: a later file has to replace one that comes after it
+		for _, by := range f.follows { // never marked as a repeat: the peer must store it, to override an older file that arrives later
 			rows = append(rows, s.statement(f, by, s.content(f, by), false))
 		}
 	}
-	held := s.Begin(ctx)
+	tx := s.Begin(ctx)
 	for _, p := range people {
-		rows = append(rows, slices.DeleteFunc(s.asks(held, trusted, p), func(r row) bool { return r.peer != peer.Province })...)
+		rows = append(rows, slices.DeleteFunc(s.questionRows(tx, trusted, p), func(r row) bool { return r.peer != peer.Province })...)
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.kind, b.kind) })
 	for len(rows) > 0 {
@@ -107,12 +109,12 @@ func (s *Service) page(ctx context.Context, trusted peers.List, peer *peers.Peer
 		messages = append(messages, m)
 		rows = rows[len(m.Rows):]
 	}
-	return messages, next, held.Close()
+	return messages, next, tx.Close()
 }
 
 type importInput struct {
 	Line   []byte `json:"line"`
-	Digest string `json:"digest"` // with the last line: of those before it
+	Digest string `json:"digest"` // sent with the manifest: the digest of all earlier lines
 	Check  bool   `json:"check"`
 }
 
@@ -156,13 +158,14 @@ func (s *Service) importLine(req *office.Request, line *importInput) error {
 	return web.WriteJSON(req.Writer, http.StatusOK, out)
 }
 
-// finish says how a file stands to the peer's others, and records it.
-func (in *inbound) finish(req *office.Request, out *importAnswer, check bool) error {
-	first, err := req.ViewOf(identity.Person{})
+// finish handles a file's manifest. It classifies the file against the peer's earlier files in out.File, and
+// lists the missing days. Unless checkOnly is set, it records that the file was imported.
+func (in *inbound) finish(req *office.Request, out *importAnswer, checkOnly bool) error {
+	peersShard, err := req.ViewOf(identity.Person{})
 	if err != nil {
 		return err
 	}
-	files, this := peers.Files(first, out.Peer), displaypb.PeerReached{Province: out.Peer, At: in.message.SentAt, Day: out.Day}
+	files, this := peers.Files(peersShard, out.Peer), displaypb.PeerReached{Province: out.Peer, At: in.message.SentAt, Day: out.Day}
 	switch {
 	case slices.Contains(files, this):
 		out.File = "duplicate"
@@ -174,7 +177,7 @@ func (in *inbound) finish(req *office.Request, out *importAnswer, check bool) er
 		out.File = "new"
 	}
 	_, out.Missing = days(append(files, this), in.now)
-	if check {
+	if checkOnly {
 		return nil
 	}
 	req.Visit.Wrote("imported the file of " + out.Day + " from " + out.Peer)

@@ -60,16 +60,16 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 			marks[markName(pb.OriginKey(origin.String()))] = mark.Seq
 		}
 	}
-	held := s.Begin(ctx)
+	tx := s.Begin(ctx)
 	var all []*followed
 	for _, p := range people {
-		if f := s.readHeld(held, trusted, p); f != nil {
+		if f := s.readDisplayRecords(tx, trusted, p); f != nil {
 			f.marks = marks
 			f.complete = complete
 			all = append(all, f)
 		}
 	}
-	if err := held.Close(); err != nil || len(all) == 0 {
+	if err := tx.Close(); err != nil || len(all) == 0 {
 		return nil, err
 	}
 	return all, s.readRecords(ctx, store, all, marks)
@@ -78,7 +78,7 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 func markName(origin uint64) string { return strconv.FormatUint(origin, 36) }
 
 // isActive reports whether the peer of a stored question must still get statements.
-func isActive(held *core.Tx, trusted peers.List, f *displaypb.Followed, now int64) bool {
+func isActive(tx *core.Tx, trusted peers.List, f *displaypb.Followed, now int64) bool {
 	peer := trusted.Find(f.Peer)
 	if peer == nil || now >= f.Until {
 		return false
@@ -86,32 +86,32 @@ func isActive(held *core.Tx, trusted peers.List, f *displaypb.Followed, now int6
 	if f.Unasked {
 		return peer == trusted.Hub()
 	}
-	return !travel.IsEnded(held.Shard(peers.Shard), f.Peer, f.Handle)
+	return !travel.IsEnded(tx.Shard(peers.Shard), f.Peer, f.Handle)
 }
 
-// readHeld reads display's records about a person. It returns nil if no peer needs them.
-func (s *Service) readHeld(held *core.Tx, trusted peers.List, p displaypb.Person) *followed {
+// readDisplayRecords reads display's records about a person. It returns nil if no peer needs them.
+func (s *Service) readDisplayRecords(tx *core.Tx, trusted peers.List, p displaypb.Person) *followed {
 	now, hub := s.Now(), trusted.Hub()
 	f := &followed{person: p}
-	for _, by := range travel.Follows(held.Reader(p), p) {
-		if isActive(held, trusted, by, now) {
+	for _, by := range travel.Follows(tx.Reader(p), p) {
+		if isActive(tx, trusted, by, now) {
 			f.follows = append(f.follows, by)
 		}
 	}
-	if len(f.follows) == 0 && (hub == nil || !s.mayBeNational(held.State(p), now)) {
+	if len(f.follows) == 0 && (hub == nil || !s.mayBeNational(tx.State(p), now)) {
 		return nil
 	}
 	var lists core.ListReader
 	lists.Reset(s.Lists, true)
 	own := rules.State{Lists: &lists, Editions: s.RuleSets}
-	own.Read(held.Reader(p), p)
+	own.Read(tx.Reader(p), p)
 	joined := s.Joined(identity.Person(p), &own, core.Basis{})
-	held.Fail(joined.Err)
+	tx.Fail(joined.Err)
 	f.documents = append([]identity.Person{identity.Person(p)}, joined.Persons...)
 	f.states = append([]rules.State{own}, joined.States...)
 	f.unknown = slices.ContainsFunc(f.states, func(state rules.State) bool { return lists.MayRestrict(&state, now) })
 	if hub != nil {
-		if known := travel.Documents(held.Reader(p), s.Vault, p, now); len(known) > 0 {
+		if known := travel.Documents(tx.Reader(p), s.Vault, p, now); len(known) > 0 {
 			f.document = &known[0]
 			if normal, _, err := known[0].Normalize(); err == nil {
 				f.document = &normal
@@ -127,6 +127,7 @@ func (s *Service) isSharedWithProvinces(f *displaypb.Restricted) bool {
 	return protocol.IsNational(f.Cause.String()) && !rules.IsDivision(f.Scope) && protocol.ProvinceOf(f.Source) == protocol.ProvinceOf(s.Division)
 }
 
+// rowsOf returns all restrictions of a document, including the rows of lists that are not in force.
 func rowsOf(s *rules.State) []rules.Held {
 	return slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff)
 }
@@ -136,7 +137,8 @@ func (s *Service) mayBeNational(state *rules.State, now int64) bool {
 	return slices.ContainsFunc(rowsOf(state), func(h rules.Held) bool { return h.Fact.Until > now && s.isSharedWithProvinces(&h.Fact) })
 }
 
-// readRecords adds tests and doses, and the marks of the store.
+// readRecords fills in each person's tests and doses from the middle store, and adds the store's watermarks to
+// marks.
 func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*followed, marks map[string]uint64) error {
 	now := s.Now()
 	since := now - 2*protocol.Term

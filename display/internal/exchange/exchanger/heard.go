@@ -40,15 +40,15 @@ func (in *inbound) changesNothing(asked travel.Following, f *displaypb.Heard) bo
 	if !asked.IsAnswered(f.MadeAt) || asked.IsClosedBy(f, in.RuleSets.Active(in.now), in.now) {
 		return false
 	}
-	return travel.Repeats(in.held.Reader(f.Person), f)
+	return travel.Repeats(in.tx.Reader(f.Person), f)
 }
 
 // followingOf finds the following with the statement's handle and province.
 func (in *inbound) followingOf(s *protocol.Statement) (travel.Following, bool) {
 	handle := handleIn(s.Handle)
 	for shard := range in.Proposer.Shards() {
-		if p, ok := travel.PersonOf(in.held.Shard(shard), handle); ok {
-			for _, f := range in.followings(in.held, in.trusted, p, in.now) {
+		if p, ok := travel.PersonOf(in.tx.Shard(shard), handle); ok {
+			for _, f := range in.followings(in.tx, in.trusted, p, in.now) {
 				if f.Handle == handle && f.Province == s.Province {
 					return f, true
 				}

@@ -37,11 +37,12 @@ type lane struct {
 	rows     map[string]*waiting
 	busy     bool
 	dropped  bool // a row did not fit
-	failures int  // in a row
+	failures int  // consecutive failed deliveries
 	resumeAt time.Duration
 	helloAt  time.Duration
 }
 
+// waiting is a queued row. due is the Clock.Elapsed from which it may be sent.
 type waiting struct {
 	row
 	tries int
@@ -106,8 +107,9 @@ func (l *lane) backlogged() bool {
 	return l.failures == 0 && l.countDue(backlogRows) == backlogRows
 }
 
-// recovered reports, once, that rows were dropped for which there is room now.
-func (l *lane) recovered() bool {
+// takeRecovered reports whether the lane has dropped rows and now has room again. If so, it clears l.dropped,
+// so that the caller starts only one pass to find those rows.
+func (l *lane) takeRecovered() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	hasRoom := l.failures == 0 && len(l.rows) < backlogRows

@@ -51,6 +51,7 @@ func newLine(ctx context.Context, c clock.Clock, urls []string) *line {
 	return l
 }
 
+// trust rebuilds the transport if the peer's root certificates have changed.
 func (l *line) trust(authorities string) {
 	if l.transport != nil && l.authorities == authorities {
 		return

@@ -23,13 +23,13 @@ const (
 
 // pass offers every question and statement again, which repairs whatever either side has lost.
 type pass struct {
-	missed  bool // changes may have gone unseen, so the next pass begins at once, and hurries
-	hurries bool
-	due     time.Duration    // of the next batch
-	after   displaypb.Person // among the travellers
+	missed  bool             // changes may have gone unseen, so the next pass begins at once, and hurries
+	hurries bool             // batches follow each other without waiting for passPace
+	due     time.Duration    // when the next batch is due, by Clock.Elapsed
+	after   displaypb.Person // the last traveller offered
 
-	searches bool            // all records, for what the hub has to be told
-	searched identity.Person // up to here
+	searches bool            // the pass also scans all records, for restrictions to send to the hub
+	searched identity.Person // the cursor of that scan
 }
 
 // travellersAfter returns the next batch of people who have arrived or are followed, ordered by shard and pseudonym.
@@ -48,7 +48,7 @@ func (s *Service) travellersAfter(ctx context.Context, after displaypb.Person) (
 func (x *sender) advance(ctx context.Context, trusted peers.List, storeReadable bool) (hurries bool, err error) {
 	p, backlogged := &x.pass, false
 	for _, l := range x.lanes {
-		if l.recovered() {
+		if l.takeRecovered() {
 			p.missed = true
 		}
 		backlogged = backlogged || l.backlogged()
@@ -72,17 +72,17 @@ func (x *sender) offer(ctx context.Context, trusted peers.List, storeReadable bo
 	if err != nil {
 		return err
 	}
-	held := x.Begin(ctx)
+	tx := x.Begin(ctx)
 	var rows []row
 	for _, person := range people {
-		rows, x.changed[person] = append(rows, x.asks(held, trusted, person)...), true
+		rows, x.changed[person] = append(rows, x.questionRows(tx, trusted, person)...), true
 	}
-	if err := held.Close(); err != nil {
+	if err := tx.Close(); err != nil {
 		return err
 	}
 	x.queue(rows...)
 	if storeReadable {
-		_ = x.queueStatements(ctx, trusted, people, true) // they stay among the changed
+		_ = x.queueStatements(ctx, trusted, people, true) // after an error the people stay in x.changed, and are retried
 	}
 	switch now := x.Clock.Elapsed(); {
 	case len(people) < batchPeople:

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// maxFollows is how many questions of a peer about one document hold at a time.
+	// maxFollows limits a peer's unexpired questions about one document.
 	maxFollows = 128
 	// maxChecks is how many checks of one arrival are outside the quota: one for each day.
 	maxChecks = 28
@@ -44,20 +44,20 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	person := in.Hasher.Person(doc)
 	f := &displaypb.Followed{Person: displaypb.Person(person), Peer: in.peer.Province, Handle: q.Handle, At: q.At, Until: q.Until, TakenAt: in.now, Asker: q.Asker}
 	f.At = max(f.At, in.Erased(f.Person)+1) // a question that an erasure has overtaken is a later record
-	holding, ofArrival := in.followsBeside(f)
+	unexpired, ofArrival := in.countQuestions(f)
 	f.Exempt = q.IsCheck && ofArrival > 0 && ofArrival <= maxChecks
 	repeats := func(o *displaypb.Followed) bool {
 		return o.Person == f.Person && o.Handle == f.Handle && o.Until >= f.Until
 	}
 	switch {
-	case travel.IsEnded(in.held.Shard(peers.Shard), f.Peer, f.Handle):
+	case travel.IsEnded(in.tx.Shard(peers.Shard), f.Peer, f.Handle):
 		return nil, protocol.Ended
-	case travel.IsFollowed(in.held.Reader(f.Person), f) || slices.ContainsFunc(in.asked, repeats):
+	case travel.IsFollowed(in.tx.Reader(f.Person), f) || slices.ContainsFunc(in.asked, repeats):
 		return f, protocol.Taken // the commit of a duplicate tells whether the other carrier has it
 	case f.Exempt: // needs neither an outbreak nor quota
 	case in.isStopped():
 		return nil, protocol.NoOutbreak
-	case in.left <= 0 || holding >= maxFollows:
+	case in.left <= 0 || unexpired >= maxFollows:
 		return nil, protocol.OverQuota
 	default:
 		in.left--
@@ -67,20 +67,20 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	return f, protocol.Taken
 }
 
-// followsBeside counts the peer's questions about f's document: the unexpired questions, and the questions of f's arrival.
-func (in *inbound) followsBeside(f *displaypb.Followed) (holding, ofArrival int) {
-	for _, o := range append(travel.Follows(in.held.Reader(f.Person), f.Person), in.asked...) {
+// countQuestions counts the peer's questions about f's document: the unexpired questions, and the questions of f's arrival.
+func (in *inbound) countQuestions(f *displaypb.Followed) (unexpired, ofArrival int) {
+	for _, o := range append(travel.Follows(in.tx.Reader(f.Person), f.Person), in.asked...) {
 		if o.Person != f.Person || o.Peer != f.Peer || o.Unasked {
 			continue
 		}
 		if o.Until > in.now {
-			holding++
+			unexpired++
 		}
 		if o.At == f.At {
 			ofArrival++
 		}
 	}
-	return holding, ofArrival
+	return unexpired, ofArrival
 }
 
 func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {
@@ -103,10 +103,12 @@ func (s *Service) quotaOf(p *peers.Peer) *quota {
 	return q.(*quota)
 }
 
-func (q *quota) used(s *Service, held *core.Tx, p *peers.Peer, now int64) int {
+// used returns how many questions the peer has asked today. It refreshes q.before, the cached count up to
+// q.until.
+func (q *quota) used(s *Service, tx *core.Tx, p *peers.Peer, now int64) int {
 	count := func(from, until int64) (n int) {
 		for shard := range s.Proposer.Shards() {
-			n += travel.Questions(held.Shard(shard), p.Province, from, until)
+			n += travel.Questions(tx.Shard(shard), p.Province, from, until)
 		}
 		return n
 	}

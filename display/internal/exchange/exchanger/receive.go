@@ -39,9 +39,9 @@ type inbound struct {
 	self    protocol.Self
 	visit   access.Visit // with the peer as its caller
 	now     int64
-	held    *core.Tx
-	left    int                   // of the quota
-	asked   []*displaypb.Followed // by the rows so far
+	tx      *core.Tx
+	left    int                   // how many more questions the peer may ask today
+	asked   []*displaypb.Followed // the questions accepted from earlier rows of this message
 }
 
 // open decrypts an envelope, and verifies its signature and time.
@@ -106,7 +106,7 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 	if slices.Equal(slices.Compact(slices.Clone(receipt.Results)), []protocol.Result{protocol.OverQuota}) {
 		return errQuota.After(time.Minute)
 	}
-	receipt.Durable = s.share(r.Context(), commits)
+	receipt.Durable = s.awaitReplication(r.Context(), commits)
 	if envelope, err = in.self.Seal(receipt, &in.peer.Card); err != nil {
 		return err
 	}
@@ -115,8 +115,8 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// share waits up to shareWait for the commits to reach the other carrier, and reports whether they did.
-func (s *Service) share(ctx context.Context, commits []machine.Receipt) bool {
+// awaitReplication waits up to shareWait for the commits to reach the other carrier, and reports whether they did.
+func (s *Service) awaitReplication(ctx context.Context, commits []machine.Receipt) bool {
 	ctx, cancel := context.WithTimeout(ctx, shareWait)
 	defer cancel()
 	behind := func(r machine.Receipt) bool { return s.Proposer.Await(ctx, r, machine.Replicated) < machine.Replicated }
@@ -187,16 +187,16 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 	if read == nil {
 		return nil, nil, errType
 	}
-	in.held = in.Begin(ctx)
+	in.tx = in.Begin(ctx)
 	if in.message.Type == protocol.Questions {
 		q := in.quotaOf(in.peer)
 		q.Lock()
 		defer q.Unlock()
-		in.left = in.peer.Quota - q.used(in.Service, in.held, in.peer, in.now)
+		in.left = in.peer.Quota - q.used(in.Service, in.tx, in.peer, in.now)
 	}
 	results := make([]protocol.Result, len(in.message.Rows))
 	var rows []intake.Row
-	var places []int
+	var resultIndexes []int
 	for i, raw := range in.message.Rows {
 		var f displaypb.Body
 		f, results[i] = read(raw)
@@ -208,13 +208,13 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 			row.Shard = peers.Shard
 		}
 		rows = append(rows, row)
-		places = append(places, i)
+		resultIndexes = append(resultIndexes, i)
 	}
-	if err := in.held.Close(); err != nil {
+	if err := in.tx.Close(); err != nil {
 		return nil, nil, err
 	}
 	if in.message.Type == protocol.Questions {
-		in.visit.Flush() // nothing is told of a question that is not in the audit log
+		in.visit.Flush() // a question must be in the audit log before any statement answers it
 	}
 	commits, outcomes, err := in.commit(ctx, rows)
 	if err != nil {
@@ -222,9 +222,9 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 	}
 	for i, out := range outcomes {
 		if out.Code == retention.CodeErased || out.Code == retention.CodeExpired {
-			results[places[i]] = protocol.Ended
+			results[resultIndexes[i]] = protocol.Ended
 		} else if out.Status == machine.Rejected {
-			results[places[i]] = protocol.Later
+			results[resultIndexes[i]] = protocol.Later
 		}
 	}
 	for _, r := range results {

@@ -82,9 +82,11 @@ func (f *followed) tests() []colour.Test {
 	return all
 }
 
+// addTests adds the tests from protocol.Term before the arrival onwards. A discharged test is listed as ended.
+// Findings, such as positives, come first, so that the limit on tests drops the other results first.
 func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Followed) {
 	latest, until := s.Now()+protocol.Skew/2, s.statedUntil()
-	stated := func(at int64) int64 { // a lab's wrong clock must not have the whole statement refused
+	plausibleOrZero := func(at int64) int64 { // a lab's wrong clock must not have the whole statement refused
 		if at > latest || at < protocol.Earliest {
 			return 0
 		}
@@ -96,15 +98,15 @@ func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Follo
 			t, id := f.test(i, j), travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt)).String()
 			one := protocol.Test{
 				ID: id, Outcome: protocol.Outcomes[t.Outcome], Pool: t.Pool, Revision: tube.Revision,
-				SampledAt: t.Sampled, ReceivedAt: stated(t.Received), ReportedAt: stated(t.Reported),
+				SampledAt: t.Sampled, ReceivedAt: plausibleOrZero(t.Received), ReportedAt: plausibleOrZero(t.Reported),
 			}
 			switch _, found := core.Finding(t.Outcome); {
-			case stated(t.Sampled) < by.At-protocol.Term || t.Sampled > until:
+			case plausibleOrZero(t.Sampled) < by.At-protocol.Term || t.Sampled > until:
 			case t.Discharged:
 				c.Ended = append(c.Ended, id)
 			case found:
 				findings = append(findings, one)
-			case !record.Cut: // else a negative is no ground for green here either
+			case !record.Cut: // in a truncated record, a negative does not give green in this province either
 				others = append(others, one)
 			}
 		}
@@ -134,6 +136,8 @@ func text(s string) string {
 	return s
 }
 
+// addMeasures adds the restrictions that are shared with provinces, the latest end first. A restriction that
+// was released or ended by tests is listed as ended.
 func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Followed) {
 	now, tests, until := s.Now(), f.tests(), s.statedUntil()
 	rs := s.RuleSets.Active(now)
@@ -160,9 +164,9 @@ func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Fo
 	c.Measures = c.Measures[:min(len(c.Measures), protocol.MaxMeasures)]
 }
 
-// notify returns a fact that subscribes the hub to a person's restrictions.
+// hubSubscription returns a fact that subscribes the hub to a person's restrictions.
 // It returns nil if there is nothing to send, or if the hub is already subscribed.
-func (s *Service) notify(f *followed, hub *peers.Peer) *displaypb.Followed {
+func (s *Service) hubSubscription(f *followed, hub *peers.Peer) *displaypb.Followed {
 	if hub == nil || s.isStopped() {
 		return nil
 	}

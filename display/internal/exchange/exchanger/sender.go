@@ -36,14 +36,14 @@ type sender struct {
 	watched  watched
 	changed  map[displaypb.Person]bool // whose statements are to be made again
 	shared   int64                     // the count of changes to lists and rule sets
-	rules    string                    // in force
-	rereadAt time.Duration             // 0: nothing waits for that
-	stopped  bool                      // at the last step
+	rules    string                    // the reference of the rule set in force at the last step
+	rereadAt time.Duration             // when rereadDelay ends, or 0
+	stopped  bool                      // no outbreak was in force at the last step
 	pass     pass
 }
 
 func newSender(s *Service) *sender {
-	x := &sender{Service: s, lanes: map[string]*lane{}, store: s.Source.Watch(), changed: map[displaypb.Person]bool{}, watched: watched{place: map[displaypb.Person]int32{}}}
+	x := &sender{Service: s, lanes: map[string]*lane{}, store: s.Source.Watch(), changed: map[displaypb.Person]bool{}, watched: watched{indexOf: map[displaypb.Person]int32{}}}
 	x.life, x.stop = context.WithCancel(context.Background())
 	return x
 }
@@ -109,17 +109,17 @@ func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects 
 	if len(touched) == 0 {
 		return nil, false, nil
 	}
-	held := x.Begin(ctx)
+	tx := x.Begin(ctx)
 	var rows []row
 	for _, person := range touched {
 		p := displaypb.Person(person)
 		subjects = append(subjects, subjectOf(person))
-		rows = append(rows, x.asks(held, trusted, p)...)
-		if x.mayNeedStatement(held, trusted, p) {
+		rows = append(rows, x.questionRows(tx, trusted, p)...)
+		if x.mayNeedStatement(tx, trusted, p) {
 			x.changed[p] = true
 		}
 	}
-	if err := held.Close(); err != nil {
+	if err := tx.Close(); err != nil {
 		return nil, false, err
 	}
 	x.queue(slices.DeleteFunc(rows, func(r row) bool { return r.repeat })...)
@@ -128,14 +128,14 @@ func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects 
 }
 
 // mayNeedStatement reports whether a peer follows the person, or the hub may have to be notified of them.
-func (x *sender) mayNeedStatement(held *core.Tx, trusted peers.List, p displaypb.Person) bool {
+func (x *sender) mayNeedStatement(tx *core.Tx, trusted peers.List, p displaypb.Person) bool {
 	if _, watched := x.watched.get(p); watched {
 		return true
 	}
-	if len(travel.Follows(held.Reader(p), p)) > 0 {
+	if len(travel.Follows(tx.Reader(p), p)) > 0 {
 		return true
 	}
-	return trusted.Hub() != nil && x.mayBeNational(held.State(p), x.Now())
+	return trusted.Hub() != nil && x.mayBeNational(tx.State(p), x.Now())
 }
 
 // sharedSubjects returns subjectShared when a list or the rule set has changed, and again after rereadDelay.
@@ -193,7 +193,7 @@ func (x *sender) queueStatements(ctx context.Context, trusted peers.List, people
 func (x *sender) notifyHub(ctx context.Context, all []*followed, hub *peers.Peer) error {
 	var rows []intake.Row
 	for _, f := range all {
-		if by := x.notify(f, hub); by != nil {
+		if by := x.hubSubscription(f, hub); by != nil {
 			rows = append(rows, x.RowOf(by).Row)
 		}
 	}

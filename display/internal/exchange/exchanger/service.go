@@ -24,15 +24,15 @@ import (
 type Config struct {
 	// Leads reports whether this process sends for its carrier.
 	Leads func() bool
-	// Marks say how far the replica holds a shard. What is read after the call holds at least that.
+	// Marks returns the replica's watermarks for a shard. Any later read includes at least those facts.
 	Marks func(shard int) map[fact.Origin]fact.Mark
 	// URLs are where peers reach the province now, unless a card says otherwise. It may be nil.
 	URLs func() []string
-	// Authorities reads the certificates, in PEM, by which those are trusted. It may be nil.
+	// Authorities returns the root certificates for URLs, in PEM. It may be nil.
 	Authorities func() ([]byte, error)
 }
 
-// Service is the exchange of one process. It is safe for concurrent use, but for Step.
+// Service runs the exchange in one process. All methods except Step are safe for concurrent use.
 type Service struct {
 	*office.Office
 	config   Config
@@ -48,7 +48,7 @@ type Service struct {
 	deliveries sync.WaitGroup
 }
 
-// New returns the service. Somebody has to add the people whose records change to touched.
+// New returns the service. The caller must add to touched every person whose records change.
 func New(o *office.Office, codes *code.Handler, book *peers.Book, declared *outbreaks.Board, touched *core.Backlog[identity.Person], c Config) *Service {
 	if c.Marks == nil {
 		c.Marks = func(int) map[fact.Origin]fact.Mark { return nil }
@@ -91,7 +91,7 @@ func (s *Service) Own() (card protocol.Card, err error) {
 	return card, nil
 }
 
-// Step finds what is to be sent, and starts its delivery. It is not done while more is to be read.
+// Step queues the rows that are due, and starts their delivery. It returns false if it has more work at once.
 func (s *Service) Step(ctx context.Context) (done bool, err error) {
 	var trusted peers.List
 	if s.config.Leads() {
@@ -115,7 +115,7 @@ func (s *Service) Step(ctx context.Context) (done bool, err error) {
 // Wait waits for the deliveries that are under way.
 func (s *Service) Wait() { s.deliveries.Wait() }
 
-// Close ends them, and forgets what waits. A later Step begins anew.
+// Close cancels the deliveries in progress, and discards the queued rows. A later Step starts a new sender.
 func (s *Service) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

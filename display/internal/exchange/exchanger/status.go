@@ -27,24 +27,24 @@ type peerStatus struct {
 
 // status is GET /v1/exchange.
 func (s *Service) status(w http.ResponseWriter, r *http.Request) error {
-	held, now, all := s.Begin(r.Context()), s.Now(), []peerStatus{}
+	tx, now, all := s.Begin(r.Context()), s.Now(), []peerStatus{}
 	period := s.declared.Period(now)
-	owed := func(p *peers.Peer) bool { return !period.IsOver(now) && now-period.From > p.Due().Milliseconds() }
-	for _, p := range s.book.In(held.Shard(peers.Shard)) {
+	expectsContact := func(p *peers.Peer) bool { return !period.IsOver(now) && now-period.From > p.Due().Milliseconds() }
+	for _, p := range s.book.In(tx.Shard(peers.Shard)) {
 		one := peerStatus{
 			Public: p.Public(), URLs: append([]string{}, p.URLs...), Fingerprint: p.Fingerprint, Quota: p.Quota,
-			AskedToday: new(quota).used(s, held, p, now), Reached: kinds.Time(p.Reached), Silent: p.Silent(now) && owed(p),
+			AskedToday: new(quota).used(s, tx, p, now), Reached: kinds.Time(p.Reached), Silent: p.Silent(now) && expectsContact(p),
 		}
-		one.Days, one.MissingDays = days(peers.Files(held.Shard(peers.Shard), p.Province), now)
+		one.Days, one.MissingDays = days(peers.Files(tx.Shard(peers.Shard), p.Province), now)
 		all = append(all, one)
 	}
-	if err := held.Close(); err != nil {
+	if err := tx.Close(); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, map[string][]peerStatus{"peers": all})
 }
 
-// days has the day of each file, and the days without one from the first until yesterday.
+// days returns the day of each imported file, and the days without a file between the first file and yesterday.
 func days(files []displaypb.PeerReached, now int64) (taken, missing []string) {
 	taken, missing = []string{}, []string{}
 	for _, f := range files {

@@ -6,8 +6,9 @@ import (
 	"qianma/display/internal/store/legacyproposal"
 )
 
-// Without an outbreak nobody is asked about, and nobody new is followed. Statements under older questions
-// still go both ways, so that no red outlasts its cause, and hellos do, so that no peer takes the stop for a fault.
+// While no outbreak is in force, the province neither sends questions nor accepts new questions. Statements for
+// existing questions still go both ways, so that a release reaches the peer. Hellos continue too, so that peers
+// do not report this province as unreachable.
 
 // isStopped reports whether no outbreak is in force.
 func (s *Service) isStopped() bool {
@@ -15,8 +16,10 @@ func (s *Service) isStopped() bool {
 	return s.declared.Period(now).IsOver(now)
 }
 
-// statedUntil is the last time of which tests and measures are stated. The other carrier may learn of an ending late, and
-// what it has stated meanwhile has to stay: a peer takes what is left out for void.
+// statedUntil returns the latest date of the tests and restrictions that statements include. During an outbreak
+// there is no limit. Afterwards the limit lies some days past the ending, because the other carrier may learn
+// of the ending late and send more records meanwhile. Those records must stay in later statements, since a peer
+// treats an omitted record as void.
 func (s *Service) statedUntil() int64 {
 	if p := s.declared.Period(s.Now()); p.IsOver(s.Now()) {
 		return p.Until + legacyproposal.Lifetime.Milliseconds()

@@ -2,10 +2,11 @@ package exchanger
 
 import "qianma/display/displaypb"
 
-// watched are the people whose statements can change, in a slice: it is read whole for each change.
+// watched is the set of people whose statements can change. It is a slice with an index, because mark scans the
+// whole set for each batch of changes.
 type watched struct {
-	all   []watch
-	place map[displaypb.Person]int32
+	all     []watch
+	indexOf map[displaypb.Person]int32
 }
 
 type watch struct {
@@ -15,30 +16,30 @@ type watch struct {
 }
 
 func (w *watched) get(p displaypb.Person) (digest uint64, known bool) {
-	if i, ok := w.place[p]; ok {
+	if i, ok := w.indexOf[p]; ok {
 		return w.all[i].digest, true
 	}
 	return 0, false
 }
 
 func (w *watched) put(one watch) {
-	if i, ok := w.place[one.person]; ok {
+	if i, ok := w.indexOf[one.person]; ok {
 		w.all[i] = one
 		return
 	}
-	w.place[one.person], w.all = int32(len(w.all)), append(w.all, one)
+	w.indexOf[one.person], w.all = int32(len(w.all)), append(w.all, one)
 }
 
 func (w *watched) drop(p displaypb.Person) {
-	if i, ok := w.place[p]; ok {
+	if i, ok := w.indexOf[p]; ok {
 		last := w.all[len(w.all)-1]
-		w.all[i], w.place[last.person] = last, i
+		w.all[i], w.indexOf[last.person] = last, i
 		w.all = w.all[:len(w.all)-1]
-		delete(w.place, p)
+		delete(w.indexOf, p)
 	}
 }
 
-// mark adds those whom some changed subjects concern to a set.
+// mark adds to into every watched person whose statements depend on a changed subject (see subjectShared).
 func (w *watched) mark(changed []uint32, into map[displaypb.Person]bool) {
 	if len(changed) == 0 || len(w.all) == 0 {
 		return

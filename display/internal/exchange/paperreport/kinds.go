@@ -1,7 +1,8 @@
-// Package paperreport takes tests of other provinces that two people enter from a report.
+// Package paperreport stores other provinces' tests that an officer enters from a paper report, with an
+// approver.
 //
-// They count in a code like any test, marked as entered. They never reach a middle store, so
-// no peer is told of them. One that is voided stays so, in whatever order the facts arrive.
+// An entered test counts in a code like any other test, and is marked as entered. It never reaches a middle
+// store, so it is not sent to peers. A voided test stays void, in whatever order the facts arrive.
 package paperreport
 
 import (
@@ -100,7 +101,7 @@ func judgeEntry(c *kinds.Command, f *displaypb.TestEntered) (machine.Status, str
 	case t.SampledAt < f.At-maxAge || t.ReportedAt < t.SampledAt || t.ReportedAt > f.At+rules.Skew.Milliseconds():
 		return machine.Rejected, codeTimes
 	}
-	all := heldIn(c, f.Person)
+	all := storedEntries(c, f.Person)
 	switch same := slices.IndexFunc(all, func(e Entry) bool { return e.Test == t }); {
 	case same >= 0 && all[same].Voided:
 		return machine.Rejected, codeVoided
@@ -118,7 +119,7 @@ func judgeVoid(c *kinds.Command, f *displaypb.EnteredTestVoided) (machine.Status
 	if code := checkSigned(f.Evidence, f.Source, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	if slices.ContainsFunc(heldIn(c, f.Person), func(e Entry) bool { return e.Test == f.Test && e.Voided }) {
+	if slices.ContainsFunc(storedEntries(c, f.Person), func(e Entry) bool { return e.Test == f.Test && e.Voided }) {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""

@@ -44,7 +44,7 @@ func HasPositive(record []stored.Entry) bool {
 	return slices.ContainsFunc(Entries(record), func(e Entry) bool { return e.Test.Positive && !e.Voided })
 }
 
-func heldIn(r machine.Reader, p displaypb.Person) []Entry {
+func storedEntries(r machine.Reader, p displaypb.Person) []Entry {
 	return Entries(slices.Collect(stored.RecordOf(r, p).All()))
 }
 
@@ -61,9 +61,9 @@ func TubeOf(t displaypb.ReportedTest) pb.Tube {
 	return tube
 }
 
-// find adds a person's entered tests to their code. A swab never counts as two negatives, even if it was
+// addEnteredTests adds a person's entered tests to their code. A swab never counts as two negatives, even if it was
 // entered at both carriers or under two documents, or was later received from its province.
-func find(c *code.Evaluation, _ int64) {
+func addEnteredTests(c *code.Evaluation, _ int64) {
 	if c.Person == nil {
 		return
 	}

@@ -25,10 +25,10 @@ type handler struct {
 	book *peers.Book
 }
 
-// Contributor has codes count entered tests. It comes after the tests that other provinces have sent.
-func Contributor() code.Contributor { return code.Contributor{Find: find} }
+// Contributor adds entered tests to codes. It must run after the contributor that adds other provinces' tests.
+func Contributor() code.Contributor { return code.Contributor{Find: addEnteredTests} }
 
-// Part is the routes.
+// Part returns the routes.
 func Part(o *office.Office, book *peers.Book) core.Part {
 	h, officers := &handler{o, book}, access.Only(access.Officer).Within(access.ScopeDivision)
 	return core.Part{Routes: []web.Route{
@@ -45,7 +45,7 @@ type decisionInput struct {
 	Source   string `json:"source"`
 }
 
-// sign fills in who decides, and returns about whom.
+// sign fills in the operator, approver and office of a request, and returns the person whom it is about.
 func (h *handler) sign(req *office.Request, in *decisionInput) (person identity.Person, err error) {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return person, err
@@ -104,7 +104,9 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	return req.SubmitOne(row)
 }
 
-// hostsOf are the offices that could set aside or void the findings which a visitor's negative may settle.
+// hostsOf returns the offices that could void or set aside a visitor's entered positives and received findings.
+// An entered negative may settle those findings, so it needs the authority of the same offices. hostsOf returns
+// nil if f is positive, or if the person has a home county.
 func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) (hosts []string, err error) {
 	p := identity.Person(f.Person)
 	if county, err := snap.CountyOf(p, nil); f.Test.Positive || county != "" || err != nil {
@@ -133,7 +135,8 @@ func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) 
 	return hosts, err
 }
 
-// countingOffices are those whose restrictions a negative may end.
+// countingOffices returns the offices whose restrictions on the person end by negative tests, and so may be
+// ended by f. It returns nil if f is positive.
 func countingOffices(snap *office.Snapshot, f *displaypb.TestEntered) (offices []string) {
 	for _, s := range snap.Tx.Person(identity.Person(f.Person)) {
 		for i := range s.Held {
@@ -145,7 +148,8 @@ func countingOffices(snap *office.Snapshot, f *displaypb.TestEntered) (offices [
 	return offices
 }
 
-// Recheck refuses the approval of a negative that may end a restriction or a finding of another office than those it was proposed to.
+// Recheck refuses the approval of a negative if it may now end a restriction or finding of an office that is
+// outside the offices in proposedTo.
 func Recheck(book *peers.Book, proposedTo []string) office.Check {
 	outside := func(source string) bool {
 		return !slices.ContainsFunc(proposedTo, func(o string) bool { return o == kinds.Province || access.Above(o, source) })
@@ -174,7 +178,9 @@ type voidInput struct {
 	Tube string `json:"tube"`
 }
 
-// void is for the offices that entered the test. It is kept under each document that has the test, so it outlasts a parting.
+// void is POST /v1/entered-tests/voids. It needs the authority of the offices that entered the test. The void
+// is stored under every linked document that has the test, so it still applies after the documents are
+// unlinked.
 func (h *handler) void(req *office.Request, in *voidInput) error {
 	person, err := h.sign(req, &in.decisionInput)
 	if err != nil {

@@ -22,11 +22,12 @@ type Peer struct {
 	Hub         bool
 	Quota       int
 	Since       int64 // from when it has been trusted without a break, Unix ms
-	TrustedAt   int64 // likewise, by this card
+	TrustedAt   int64 // from when its current card has been trusted, Unix ms
 	Reached     int64 // its newest hello or file, Unix ms; 0: none of the last 14 days
 }
 
-// Due is how long a peer may say nothing.
+// Due returns how long the peer may be silent before it is overdue. A peer without URLs sends only a daily
+// file.
 func (p *Peer) Due() time.Duration {
 	if len(p.URLs) == 0 {
 		return 36 * time.Hour
@@ -34,12 +35,13 @@ func (p *Peer) Due() time.Duration {
 	return 15 * time.Minute
 }
 
-// Silent reports whether it has said nothing for longer.
+// Silent reports whether the peer has sent no hello or file for longer than Due.
 func (p *Peer) Silent(now int64) bool {
 	return now-max(p.Reached, p.Since) > p.Due().Milliseconds()
 }
 
-// IsLive reports whether it was heard lately, and not by a file. r reads Shard.
+// IsLive reports whether the peer is not overdue, and its last contact was a hello and not a file. r must read
+// Shard.
 func (p *Peer) IsLive(r machine.Reader, now int64) bool {
 	return len(p.URLs) > 0 && !p.Silent(now) && !slices.ContainsFunc(Files(r, p.Province), func(f displaypb.PeerReached) bool { return f.At == p.Reached })
 }
@@ -47,7 +49,7 @@ func (p *Peer) IsLive(r machine.Reader, now int64) bool {
 // List is the peers, by province.
 type List []*Peer
 
-// Find is the peer of a code, or nil.
+// Find returns the peer with the given province code, or nil.
 func (l List) Find(province string) *Peer {
 	return l.first(func(p *Peer) bool { return p.Province == province })
 }
@@ -55,7 +57,7 @@ func (l List) Find(province string) *Peer {
 // Hub is the hub, or nil.
 func (l List) Hub() *Peer { return l.first(func(p *Peer) bool { return p.Hub }) }
 
-// For is who is asked about a province: itself, else the hub, else nil.
+// For returns the peer to query about a province: the province itself, or else the hub, or else nil.
 func (l List) For(province string) *Peer { return cmp.Or(l.Find(province), l.Hub()) }
 
 func (l List) first(fits func(*Peer) bool) *Peer {
@@ -71,7 +73,7 @@ type Book struct {
 	parsed sync.Map // province -> parsed
 }
 
-// parsed spares a code the reading of a card.
+// parsed caches the Peer for a stored row, so that showing a health code does not parse a card each time.
 type parsed struct {
 	row  []byte
 	peer *Peer
@@ -80,7 +82,8 @@ type parsed struct {
 // NewBook returns a book.
 func NewBook(c *core.Core) *Book { return &Book{core: c} }
 
-// Trusted is a peer as it was trusted, without what it has sent since; nil: it is not. It reads one key.
+// Trusted returns a peer as its card describes it, without Reached or renewed keys, or nil if the province is
+// not trusted. It reads only one key.
 func (b *Book) Trusted(province string) (*Peer, error) {
 	row, _, err := b.core.Proposer.Peek(Shard, key(tableDecisions, province))
 	return b.parse(province, row), core.Unread(err)
@@ -105,7 +108,7 @@ func (b *Book) All() (all List, err error) {
 	return all, core.Unread(err)
 }
 
-// In is All by a reader of Shard.
+// In returns the trusted peers, with their last contact and renewed keys. r must read Shard.
 func (b *Book) In(r machine.Reader) (all List) {
 	scan(r, key(tableDecisions, ""), func(province, row []byte) {
 		if p := b.parse(string(province), row); p != nil {
@@ -134,7 +137,7 @@ func Ever(r machine.Reader) (had bool) {
 	return had
 }
 
-// Files are those of a peer that were taken in lately, the oldest first.
+// Files returns the recently imported daily files of a peer, oldest first.
 func Files(r machine.Reader, province string) (all []displaypb.PeerReached) {
 	scan(r, key(tableDays, province), func(at, day []byte) {
 		all = append(all, displaypb.PeerReached{Province: province, At: stored.DateOf(at), Day: string(day)})
@@ -148,7 +151,8 @@ const sealedAs = "exchange key"
 // ErrNoCard refuses what needs the province's own keys.
 var ErrNoCard = problem.New("no_card", "this province has made no card yet, so it has no key for its peers", "run qianma exchange card")
 
-// keysIn are those that are not retired, the oldest first.
+// keysIn returns the province's keys that are not retired, oldest first. A fact without a secret is a
+// retirement: it removes the keys that are older than the fact.
 func keysIn(r machine.Reader) (all []*displaypb.ExchangeKeyMade) {
 	scan(r, key(tableKeys, ""), func(_, row []byte) {
 		if f, ok := stored.DatedFact[*displaypb.ExchangeKeyMade](row); ok && len(f.Sealed) > 0 {
@@ -160,7 +164,7 @@ func keysIn(r machine.Reader) (all []*displaypb.ExchangeKeyMade) {
 	return all
 }
 
-// Self is this province with its keys, by a reader of Shard.
+// Self returns this province's code and decrypted keys. r must read Shard.
 func (b *Book) Self(r machine.Reader) (protocol.Self, error) {
 	self := protocol.Self{Province: protocol.ProvinceOf(b.core.Division)}
 	for _, f := range keysIn(r) {

@@ -1,5 +1,14 @@
-// Package peers knows which other provinces are trusted, and this province's own keys for them.
-// It sends nothing, and knows no person. See docs/features/exchange.md.
+// Package peers stores which other provinces are trusted, and this province's own exchange keys. It sends no
+// messages, and holds no personal data. See docs/features/exchange.md.
+//
+// A peer is a trusted province. A card is the public file with a province's addresses and keys. The hub is a
+// peer that relays the records of other provinces. A peer's quota is how many questions it may ask in a day.
+//
+// For example, a province replaces key A with key B without interrupting the exchange:
+//
+//	first card     lists A        signs with A
+//	--keys rotate  lists A and B  signs with A, while the peers trust the new card
+//	--keys retire  lists B        signs with B
 //
 // # Peers
 //

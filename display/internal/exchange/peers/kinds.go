@@ -18,13 +18,19 @@ import (
 )
 
 const (
-	// Shard holds what is about no person.
+	// Shard stores the exchange's facts that are not about a person.
 	Shard = 0
 	// Since is the version of the rules that has the exchange.
 	Since = 7
 )
 
-// Tables of stored.SpaceExchange.
+// The tables of stored.SpaceExchange that this package writes:
+//
+//	'k' time, fact id        -> ExchangeKeyMade
+//	'p' province             -> the latest PeerDecided, by rank
+//	'n' province, trusted at -> the latest PeerRenewed for that card
+//	'r' province             -> the time of the latest hello or file
+//	'd' province, time       -> the day of an imported file
 const (
 	tableKeys      = 'k'
 	tableDecisions = 'p'
@@ -100,19 +106,21 @@ func dayKey(f *displaypb.PeerReached) []byte {
 }
 
 func judgeGreater(r machine.Reader, key, value []byte) (machine.Status, string) {
-	if held, _ := r.Get(key); bytes.Compare(value, held) <= 0 {
+	if current, _ := r.Get(key); bytes.Compare(value, current) <= 0 {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
 }
 
+// keepGreater stores value if it sorts after the current value, so the result does not depend on the order of
+// facts.
 func keepGreater(tx machine.Tx, key, value []byte) {
-	if held, _ := tx.Get(key); bytes.Compare(value, held) > 0 {
+	if current, _ := tx.Get(key); bytes.Compare(value, current) > 0 {
 		tx.Set(key, value)
 	}
 }
 
-// rank orders decisions by time. Of two at one moment, the end of trust counts.
+// rank orders decisions by time. At equal times, a distrust (a decision without a card) wins.
 func rank(f *displaypb.PeerDecided) int64 {
 	if len(f.Card) == 0 {
 		return 2*f.At + 1
@@ -130,16 +138,16 @@ func sameDecision(a, b *displaypb.PeerDecided) bool {
 }
 
 func judgeDecision(c *kinds.Command, f *displaypb.PeerDecided) (machine.Status, string) {
-	switch held, ok := decisionOf(c, f.Province); {
+	switch current, ok := decisionOf(c, f.Province); {
 	case !protocol.IsProvince(f.Province):
 		return machine.Rejected, rules.CodeDivision
 	case len(f.Card) > protocol.MaxCard || len(f.Reason) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText
 	case len(f.Card) == 0 && f.Reason == "": // ending trust needs a reason
 		return machine.Rejected, rules.CodeText
-	case ok && sameDecision(held, f):
+	case ok && sameDecision(current, f):
 		return machine.Duplicate, ""
-	case ok && rank(held) >= rank(f):
+	case ok && rank(current) >= rank(f):
 		return machine.Rejected, codeOutdated
 	}
 	return machine.Accepted, ""

@@ -26,7 +26,8 @@ const (
 	quotaMax     = 1_000_000
 )
 
-// Own returns what the province's card says without being told: URLs, token keys and authorities.
+// Own returns the parts of the province's card that the process knows itself: URLs, QR keys and root
+// certificates.
 type Own func() (protocol.Card, error)
 
 // OfOperators is a route for the operators of the whole province.
@@ -48,7 +49,7 @@ type handler struct {
 	own  Own
 }
 
-// Part is the routes.
+// Part returns the routes.
 func Part(o *office.Office, book *Book, own Own) core.Part {
 	h := handler{o, book, own}
 	return core.Part{
@@ -95,7 +96,7 @@ type cardInput struct {
 	Keys      string      `json:"keys"`
 }
 
-// card is POST /v1/exchange/card. The first makes the province's key.
+// card is POST /v1/exchange/card. The first request also generates the province's key.
 func (h handler) card(req *office.Request, in *cardInput) error {
 	card, err := h.own()
 	if err != nil {
@@ -135,7 +136,8 @@ func (h handler) card(req *office.Request, in *cardInput) error {
 	return nil
 }
 
-// keysAfter are the province's keys after a step of their rotation, with the fact that takes it; nil: it was taken before.
+// keysAfter returns the province's keys after a rotation step ("", "rotate" or "retire"), and the fact to
+// commit for that step. The fact is nil if nothing changes, as when a step is repeated.
 func (h handler) keysAfter(req *office.Request, step string) ([]protocol.Key, *displaypb.ExchangeKeyMade, error) {
 	if step != "" && step != "rotate" && step != "retire" {
 		return nil, nil, rest.Invalid("keys is neither rotate nor retire", "send one of them, or leave it out")
@@ -147,18 +149,18 @@ func (h handler) keysAfter(req *office.Request, step string) ([]protocol.Key, *d
 	if err != nil {
 		return nil, nil, err
 	}
-	held, newest := keysIn(v), int64(0)
+	current, newest := keysIn(v), int64(0)
 	self, err := h.book.Self(v)
-	if len(held) > 0 {
-		newest = held[len(held)-1].At
+	if len(current) > 0 {
+		newest = current[len(current)-1].At
 		if err != nil {
 			return nil, nil, err
 		}
 	}
 	switch {
-	case step == "retire" && len(held) > 1:
-		return self.Keys[len(held)-1:], &displaypb.ExchangeKeyMade{At: newest}, req.Err()
-	case len(held) > 1, len(held) == 1 && step != "rotate":
+	case step == "retire" && len(current) > 1:
+		return self.Keys[len(current)-1:], &displaypb.ExchangeKeyMade{At: newest}, req.Err()
+	case len(current) > 1, len(current) == 1 && step != "rotate":
 		return self.Keys, nil, req.Err()
 	}
 	secret, err := protocol.NewSecret()
@@ -210,7 +212,7 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 	return h.decide(req, v, f)
 }
 
-// admits refuses a card that cannot be trusted beside these peers.
+// admits returns an error if a card conflicts with the peers that are already trusted.
 func (l List) admits(card *protocol.Card, hub bool) error {
 	was := l.Find(card.Province)
 	others := slices.DeleteFunc(slices.Clone(l), func(p *Peer) bool { return p == was })
@@ -272,8 +274,8 @@ func (h handler) decide(req *office.Request, r machine.Reader, f *displaypb.Peer
 		return err
 	}
 	f.At = req.At
-	if held, ok := decisionOf(r, f.Province); ok {
-		f.At = max(f.At, held.At+1) // whatever this clock says
+	if current, ok := decisionOf(r, f.Province); ok {
+		f.At = max(f.At, current.At+1) // whatever this clock says
 	}
 	return req.SubmitOne(h.RowIn(Shard, f))
 }

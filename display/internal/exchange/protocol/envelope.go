@@ -23,13 +23,13 @@ var (
 	ErrReceiver  = problem.New("wrong_receiver", "the message is for another province, or for a key that is retired; nothing was taken", "have the sender trust the receiver's newest card, and address it to that")
 )
 
-// Key is a province's own.
+// Key is a province's private keys for signing and decrypting.
 type Key struct {
 	sign    ed25519.PrivateKey
 	decrypt *age.X25519Identity
 }
 
-// NewSecret makes what ParseKey reads.
+// NewSecret generates a Key, in the encoding that ParseKey reads.
 func NewSecret() ([]byte, error) {
 	decrypt, err := age.GenerateX25519Identity()
 	if err != nil {
@@ -39,7 +39,7 @@ func NewSecret() ([]byte, error) {
 	return append(sign.Seed(), decrypt.String()...), err
 }
 
-// ParseKey reads a seed of Ed25519 with an identity of age after it.
+// ParseKey decodes an Ed25519 seed followed by an age X25519 identity.
 func ParseKey(secret []byte) (Key, error) {
 	decrypt, err := age.ParseX25519Identity(string(secret[min(len(secret), ed25519.SeedSize):]))
 	if err != nil {
@@ -48,12 +48,13 @@ func ParseKey(secret []byte) (Key, error) {
 	return Key{ed25519.NewKeyFromSeed(secret[:ed25519.SeedSize]), decrypt}, nil
 }
 
-// Public is the half for the card.
+// Public returns the public keys, for the province's card.
 func (k Key) Public() PublicKey {
 	return PublicKey{k.sign.Public().(ed25519.PublicKey), k.decrypt.Recipient().String()}
 }
 
-// Self is the province that seals and opens. Its oldest key comes first, and signs: all peers know that one.
+// Self is the local province with its keys, oldest first. The oldest key signs, because during a rotation some
+// peers do not know the newer key yet.
 type Self struct {
 	Province string
 	Keys     []Key
@@ -86,7 +87,7 @@ func (s Self) Seal(m Message, to *Card) ([]byte, error) {
 	return cose.Sign1(rand.Reader, signer, cose.Headers{Protected: header}, payload.Bytes(), nil)
 }
 
-// Open checks and decrypts an envelope of one of some senders.
+// Open verifies that one of the senders signed the envelope, and returns the decrypted message.
 func (s Self) Open(envelope []byte, senders ...*Card) (*Message, error) {
 	if len(envelope) > MaxEnvelope {
 		return nil, ErrTooLarge

@@ -39,7 +39,7 @@ const (
 	CheckTerm = int64(4 * 24 * time.Hour / time.Millisecond)
 	// Skew is how far the clocks of two provinces may differ.
 	Skew = int64(10 * time.Minute / time.Millisecond)
-	// Earliest is the first time of a row, in 1973. One before it was written in seconds, and would pass for long ago.
+	// Earliest is the lowest valid time, in 1973. It catches times sent in seconds, which would look long expired.
 	Earliest = int64(100_000_000_000)
 	// MaxMeasure is the longest that a measure lasts.
 	MaxMeasure = int64(366 * 24 * time.Hour / time.Millisecond)
@@ -70,12 +70,12 @@ type Message struct {
 	Day     string            `json:"day,omitempty"` // of the file that it is in
 	Rows    []json.RawMessage `json:"rows,omitempty"`
 
-	// Of a hello or a manifest.
+	// TokenKeys and Authorities renew those parts of the sender's card. They are set in a hello or a manifest.
 	TokenKeys   json.RawMessage `json:"token_keys,omitempty"`
 	Authorities string          `json:"authorities,omitempty"`
-	// Of a manifest.
+	// Digest is set in a manifest, and covers the earlier lines of the file.
 	Digest string `json:"digest,omitempty"`
-	// Of a receipt.
+	// In a receipt, Results has a result for each row, and Durable says that all carriers have the rows.
 	Results []Result `json:"results,omitempty"`
 	Durable bool     `json:"durable,omitempty"`
 }
@@ -136,7 +136,8 @@ type Content struct {
 	Doses    []Dose    `json:"doses,omitempty"`
 	Measures []Measure `json:"measures,omitempty"`
 	Ended    []string  `json:"ended,omitempty"`
-	// Documents are ids of those whose records these are: the one asked about, then those joined to it.
+	// Documents has an id for each document whose records are included: first the queried document, then the
+	// documents linked to it.
 	Documents []string `json:"documents,omitempty"`
 }
 

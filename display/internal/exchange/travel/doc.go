@@ -1,9 +1,9 @@
-// Package travel keeps what is held about travellers: their arrivals, what other provinces have
-// stated about them, and who follows them from here. It adds what was heard to every colour.
+// Package travel stores travellers' arrivals, the records that other provinces have sent about them, and other
+// provinces' queries about local people. It adds the received records to every code.
 //
-// It promises that statements come to the same in any order, that a level is always this province's
-// own, and that nothing counts 14 days after its following has ended, but for tests that a measure here still counts.
-// Package exchanger does the sending and receiving.
+// The result does not depend on the order in which statements arrive. Risk levels always come from the local
+// rule set. Received records stop counting 14 days after their subscription ends, except for tests that a local
+// restriction still depends on. Package exchanger does the sending and receiving.
 //
 // # Terms
 //
@@ -13,6 +13,17 @@
 //   - A statement is the reply: a snapshot of tests, doses and restrictions ("measures"). It is stored as a Heard fact.
 //   - A statement's marks are the sender's version vector. They order statements without a clock.
 //   - A check is a daily question after the arrival has ended.
+//   - A record is "set aside" when a local office has decided that it does not count.
+//
+// # Example
+//
+// The sender's carriers, a and b, are partitioned after statement 1, and reconnect before statement 4:
+//
+//	statement  marks    stored afterwards
+//	1          a:5 b:5  1
+//	2          a:7 b:5  2, whose marks cover those of 1
+//	3          a:5 b:6  2 and 3: neither covers the other, so readers merge their records
+//	4          a:7 b:6  4
 //
 // # Received records
 //

@@ -17,7 +17,9 @@ import (
 var followedKind = kinds.Declare(kinds.Of[*displaypb.Followed]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.Followed) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
-	Judge:    func(c *kinds.Command, f *displaypb.Followed) (machine.Status, string) { return once(IsFollowed(c, f)) },
+	Judge: func(c *kinds.Command, f *displaypb.Followed) (machine.Status, string) {
+		return duplicateIf(IsFollowed(c, f))
+	},
 	Fold: func(c kinds.Change, f *displaypb.Followed) {
 		c.Tx.Set(travellerKey(f.Person, c.ID[:]), stored.Dated(f.At, c.Fact))
 		if !f.Unasked && !f.Exempt {
@@ -32,7 +34,7 @@ var followEndedKind = kinds.Declare(kinds.Of[*displaypb.FollowEnded]{
 		return kinds.From(f.At) // its period outlasts the question's term
 	},
 	Judge: func(c *kinds.Command, f *displaypb.FollowEnded) (machine.Status, string) {
-		return once(IsEnded(c, f.Peer, f.Handle))
+		return duplicateIf(IsEnded(c, f.Peer, f.Handle))
 	},
 	Fold: func(c kinds.Change, f *displaypb.FollowEnded) {
 		c.Tx.Set(binary.BigEndian.AppendUint64(endKey(f.Peer, f.Handle), uint64(f.At)), []byte{1})
@@ -48,10 +50,10 @@ func endKey(peer, handle string) []byte {
 	return append([]byte{stored.SpaceExchange, 'e'}, id[:]...)
 }
 
-// IsEnded reports whether a peer has cancelled a question. first must read peers.Shard.
-func IsEnded(first machine.Reader, peer, handle string) (ended bool) {
+// IsEnded reports whether a peer has cancelled a question. peersShard must read peers.Shard.
+func IsEnded(peersShard machine.Reader, peer, handle string) (ended bool) {
 	prefix := endKey(peer, handle)
-	first.Scan(prefix, stored.After(prefix), func(_, _ []byte) bool { ended = true; return false })
+	peersShard.Scan(prefix, stored.After(prefix), func(_, _ []byte) bool { ended = true; return false })
 	return ended
 }
 
@@ -84,7 +86,7 @@ func Follows(r machine.Reader, p displaypb.Person) (all []*displaypb.Followed) {
 
 // MayBeAskedUntil returns the latest time at which a peer may still query a person, or 0.
 // A check follows an expired question, so the question counts until the peer has had a day to send the check.
-func MayBeAskedUntil(follows []*displaypb.Followed, first machine.Reader, trusted peers.List, now int64) (until int64) {
+func MayBeAskedUntil(follows []*displaypb.Followed, peersShard machine.Reader, trusted peers.List, now int64) (until int64) {
 	for _, f := range follows {
 		peer := trusted.Find(f.Peer)
 		latest := f.At + 2*protocol.Term
@@ -92,7 +94,7 @@ func MayBeAskedUntil(follows []*displaypb.Followed, first machine.Reader, truste
 			continue
 		}
 		checkMayCome := peer.Reached < f.Until+retention.Day
-		if checkMayCome && !IsEnded(first, f.Peer, f.Handle) {
+		if checkMayCome && !IsEnded(peersShard, f.Peer, f.Handle) {
 			until = max(until, latest)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"qianma/display/rules"
 )
 
-// What one document may have at a time.
+// Limits for one document.
 const (
 	maxArrivals = 16 // of one term
 	maxSetAside = 64
@@ -47,7 +47,7 @@ var Kinds = []*kinds.Kind{
 		Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 		Lifetime: func(f *displaypb.ArrivalEnded) kinds.Lifetime { return kinds.From(f.ArrivedAt).NeededUntil(f.Until) },
 		Judge: func(c *kinds.Command, f *displaypb.ArrivalEnded) (machine.Status, string) {
-			return once(f.At >= f.Until || stored.RecordOf(c, f.Person).Has(stored.TagArrivalEnded, f.Arrival[:]))
+			return duplicateIf(f.At >= f.Until || stored.RecordOf(c, f.Person).Has(stored.TagArrivalEnded, f.Arrival[:]))
 		},
 		Fold: func(c kinds.Change, f *displaypb.ArrivalEnded) {
 			stored.Add(c.Tx, f.Person, stored.TagArrivalEnded, f.Arrival[:], stored.Dated(f.ArrivedAt, stored.Dated(f.At, nil)))
@@ -76,8 +76,8 @@ var Kinds = []*kinds.Kind{
 	followedKind, followEndedKind,
 }
 
-func once(held bool) (machine.Status, string) {
-	if held {
+func duplicateIf(exists bool) (machine.Status, string) {
+	if exists {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -91,15 +91,17 @@ func handleKey(handle displaypb.ID) []byte {
 	return append([]byte{stored.SpaceExchange, stored.TableHandles}, handle[:]...)
 }
 
-// PersonOf is whose arrival has a handle, if that lies in the reader's shard.
+// PersonOf returns the person whose arrival has the handle. found is false if the arrival is not in r's shard.
 func PersonOf(r machine.Reader, handle displaypb.ID) (p displaypb.Person, found bool) {
+	const dateSize = 8 // the prefix that stored.Dated adds
 	if row, ok := r.Get(handleKey(handle)); ok {
-		return displaypb.Person(row[8:]), true
+		return displaypb.Person(row[dateSize:]), true
 	}
 	return p, false
 }
 
-// After lists up to limit people of a shard who have arrived or are followed, from after one.
+// After returns up to limit people of a shard who have arrived or are followed, in order of pseudonym, starting
+// after the given person.
 func After(r machine.Reader, after displaypb.Person, limit int) (people []displaypb.Person) {
 	r.Scan(stored.After(travellerKey(after, nil)), []byte{stored.SpaceTraveller + 1}, func(key, _ []byte) bool {
 		if !bytes.HasPrefix(key[1:], after[:]) {
@@ -111,7 +113,7 @@ func After(r machine.Reader, after displaypb.Person, limit int) (people []displa
 	return people
 }
 
-// Entries are those of a person's record.
+// Entries returns all entries of a person's record.
 func Entries(r machine.Reader, p displaypb.Person) []stored.Entry {
 	return slices.Collect(stored.RecordOf(r, p).All())
 }
@@ -154,6 +156,7 @@ func judgeSetAside(c *kinds.Command, f *displaypb.SetAside) (machine.Status, str
 	return machine.Accepted, ""
 }
 
+// asideUntil returns the time until which a received record is set aside, or 0.
 func asideUntil(all []*displaypb.SetAside, item displaypb.ID) (until int64) {
 	for _, f := range all {
 		if f.Item == item {

@@ -165,9 +165,11 @@ func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.S
 	}
 }
 
-// gravity orders the outcomes that two statements have for one test.
+// gravity lists the outcomes from the lowest risk to the highest.
 var gravity = []colour.Outcome{colour.OutcomeNone, colour.OutcomeNegative, colour.OutcomeInvalid, colour.OutcomeInconclusive, colour.OutcomeConflict, colour.OutcomePositive}
 
+// outweighs reports whether t wins over o, another version of the same test. The higher revision wins if both
+// have a revision. Otherwise, or with equal revisions, the higher risk wins.
 func (t Test) outweighs(o Test) bool {
 	if t.Revision != o.Revision && min(t.Revision, o.Revision) > 0 {
 		return t.Revision > o.Revision

@@ -27,22 +27,22 @@ var heardKind = kinds.Declare(kinds.Of[*displaypb.Heard]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.Heard) kinds.Lifetime { return kinds.From(f.ArrivedAt).AsDependent() },
 	Judge: func(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
-		s, held := statementOf(c.ID, f), storedForHandle(c, f)
-		if slices.ContainsFunc(held, s.yieldsTo) {
+		s, existing := statementOf(c.ID, f), storedForHandle(c, f)
+		if slices.ContainsFunc(existing, s.yieldsTo) {
 			return machine.Duplicate, ""
 		}
-		if len(slices.DeleteFunc(held, s.replaces)) >= maxStanding {
+		if len(slices.DeleteFunc(existing, s.replaces)) >= maxStanding {
 			return machine.Rejected, codeUnordered
 		}
 		return machine.Accepted, ""
 	},
 	Fold: func(c kinds.Change, f *displaypb.Heard) {
-		s, held := statementOf(c.ID, f), storedForHandle(c.Tx, f)
-		if slices.ContainsFunc(held, s.yieldsTo) {
+		s, existing := statementOf(c.ID, f), storedForHandle(c.Tx, f)
+		if slices.ContainsFunc(existing, s.yieldsTo) {
 			return
 		}
 		rec, _ := stored.RecordOf(c.Tx, f.Person).Without(func(e stored.Entry) bool {
-			return e.Tag == stored.TagHeard && slices.ContainsFunc(held, func(o statement) bool { return o.id == displaypb.ID(e.Key) && s.replaces(o) })
+			return e.Tag == stored.TagHeard && slices.ContainsFunc(existing, func(o statement) bool { return o.id == displaypb.ID(e.Key) && s.replaces(o) })
 		}).With(stored.Entry{Tag: stored.TagHeard, Key: c.ID[:], Value: stored.Dated(f.ArrivedAt, c.Fact)})
 		c.Tx.Set(stored.PersonKey(f.Person), rec)
 	},
@@ -152,11 +152,11 @@ func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replace
 // Repeats reports whether storing f would change no record: a stored statement has the same content,
 // f covers no statement with other content, and f outdates no statement.
 func Repeats(r machine.Reader, f *displaypb.Heard) bool {
-	s, held := statementOf(displaypb.ID{}, f), storedForHandle(r, f)
-	if !slices.ContainsFunc(held, s.hasContentOf) {
+	s, existing := statementOf(displaypb.ID{}, f), storedForHandle(r, f)
+	if !slices.ContainsFunc(existing, s.hasContentOf) {
 		return false
 	}
-	for _, o := range held {
+	for _, o := range existing {
 		if !s.hasContentOf(o) && s.marks.Covers(o.marks) {
 			return false
 		}

@@ -1,5 +1,6 @@
-// Package visitortask makes a task of each measure and positive of another province that colours somebody
-// here, heard or entered. It keeps nothing: the survey of package figures lists them.
+// Package visitortask creates a task for each restriction or positive from another province that colours a code
+// here, whether a peer sent it or an officer entered it. The package stores nothing: the survey, package
+// figures' background scan of codes, collects the tasks.
 package visitortask
 
 import (
@@ -24,28 +25,30 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
+// callWithin is how many milliseconds an office has to contact the visitor.
 const callWithin = int64(2 * time.Hour / time.Millisecond)
 
 // Source implements tasks.Source.
 type Source struct{ Book *peers.Book }
 
-// Tasks yields none: they are among the survey's.
+// Tasks yields nothing, because the survey already lists these tasks.
 func (Source) Tasks(*office.Snapshot, string) (iter.Seq[*tasks.Task], error) {
 	return func(func(*tasks.Task) bool) {}, nil
 }
 
-// Find needs no middle store, so a retest or a discharge here ends a task only with the next survey.
+// Find returns the task that t is about, or nil. It does not read the middle store, so a local retest or
+// discharge ends the task only at the next survey.
 func (s Source) Find(snap *office.Snapshot, t *rules.Task) (*tasks.Task, error) {
-	all, err := s.held(snap, t.Person)
+	all, err := s.candidates(snap, t.Person)
 	if i := slices.IndexFunc(all, func(c tasks.Task) bool { return c.About == t.About }); i >= 0 {
 		return &all[i], err
 	}
 	return nil, err
 }
 
-// Of are the tasks of a document whose code was judged.
+// Of returns a document's tasks, without the tasks for positives that no longer colour the evaluated code.
 func (s Source) Of(snap *office.Snapshot, p displaypb.Person, e *code.Evaluation) ([]tasks.Task, error) {
-	all, err := s.held(snap, p)
+	all, err := s.candidates(snap, p)
 	return slices.DeleteFunc(all, func(c tasks.Task) bool {
 		for i := range e.Input.Tests {
 			if e.Person.Tubes[i].Tube == c.Details.Tube {
@@ -56,8 +59,9 @@ func (s Source) Of(snap *office.Snapshot, p displaypb.Person, e *code.Evaluation
 	}), err
 }
 
-// held are the tasks that a document's record may call for. What several joined documents have heard is the first one's.
-func (s Source) held(snap *office.Snapshot, p displaypb.Person) (all []tasks.Task, err error) {
+// candidates returns a document's tasks without regard to local tests. If several linked documents have
+// received the same record, its task belongs to the document with the lowest pseudonym.
+func (s Source) candidates(snap *office.Snapshot, p displaypb.Person) (all []tasks.Task, err error) {
 	var entries []stored.Entry
 	for _, document := range slices.SortedFunc(slices.Values(snap.Documents(identity.Person(p))), func(a, b identity.Person) int { return slices.Compare(a[:], b[:]) }) {
 		v, err := snap.ViewOf(document)
@@ -86,6 +90,7 @@ func (s Source) held(snap *office.Snapshot, p displaypb.Person) (all []tasks.Tas
 	return all, err
 }
 
+// heard returns a task for each national restriction and each positive that peers have sent.
 func (s Source) heard(snap *office.Snapshot, entries []stored.Entry) (all []tasks.Task, err error) {
 	add := func(i travel.Item, since, known int64, d *tasks.Details) {
 		to := travel.Destination(entries, i.Province, snap.Office.Division, snap.At)
