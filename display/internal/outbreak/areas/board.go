@@ -18,23 +18,24 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// Board keeps the areas beside the replica. It is safe for concurrent use.
+// Board caches the replica's areas in memory. It is safe for concurrent use.
 type Board struct {
 	core *core.Core
 	mu   sync.Mutex // held while they are read
 	last atomic.Pointer[Reading]
 
-	checked, changes atomic.Int64 // when a code last had the digest read, and core.Changes.Shared then
+	checked, changes atomic.Int64 // the time and core.Changes.Shared at recent's last check
 }
 
-// NewBoard reads nothing yet.
+// NewBoard returns a board that loads the areas on first use.
 func NewBoard(c *core.Core) *Board {
 	b := &Board{core: c}
 	b.last.Store(&Reading{})
 	return b
 }
 
-// Reading is the areas during a span in which none begins or ends. Nobody may change it.
+// Reading is an immutable snapshot of the areas. It is valid in [from, until), during which no area begins or
+// ends.
 type Reading struct {
 	Edition *Edition // nil: there has been none
 	Cities  []City   // of the nation, that have an area in force
@@ -63,7 +64,8 @@ type City struct {
 	Medium   uint32 `json:"medium"`
 }
 
-// Read is the areas as this replica holds them now. It fails rather than take unknown for none.
+// Read returns the replica's current areas. It fails while the replica is catching up, because an empty reading
+// would wrongly say that there are no areas.
 func (b *Board) Read() (*Reading, error) {
 	if b.core.IsUnknown(shard) {
 		return nil, errCatchingUp
@@ -73,25 +75,35 @@ func (b *Board) Read() (*Reading, error) {
 	return b.renew(b.core.Now())
 }
 
+// The lengths of the prefixes of a division's code: 520103 lies in province 52 and city 5201.
+const (
+	provinceDigits = 2
+	cityDigits     = 4
+	countyDigits   = 6
+)
+
 const checkEvery = 1000 // milliseconds
 
-// recent is Read for a code, which neither fails nor waits for another's reading.
+// recent is like Read, but never fails or waits for another goroutine's read: it then returns the last reading.
+// Requests for health codes use it.
 func (b *Board) recent(now int64) *Reading {
 	checked, changes := b.checked.Load(), b.core.Changes.Shared.Load()
 	if (changes != b.changes.Load() || max(now-checked, checked-now) >= checkEvery) && b.mu.TryLock() {
 		defer b.mu.Unlock()
 		b.checked.Store(now)
 		b.changes.Store(changes)
-		_, _ = b.renew(now) // the last one serves
+		_, _ = b.renew(now) // after an error, the last reading stays in use
 	}
 	return b.last.Load()
 }
 
+// renew reloads the reading if the stored facts have changed or the reading's time span is over. The caller
+// holds mu.
 func (b *Board) renew(now int64) (*Reading, error) {
 	s := b.last.Load()
-	err := b.core.ReadLocal(shard, func(held machine.Reader) {
-		if digestOf(held) != s.digest || now < s.from || now >= s.until {
-			s = read(held, now)
+	err := b.core.ReadLocal(shard, func(r machine.Reader) {
+		if digestOf(r) != s.digest || now < s.from || now >= s.until {
+			s = read(r, now)
 		}
 	})
 	if err == nil {
@@ -100,8 +112,9 @@ func (b *Board) renew(now int64) (*Reading, error) {
 	return s, err
 }
 
-// passed reports whether a moment has come, and narrows the reading's span to that answer.
-func (s *Reading) passed(moment, now int64) bool {
+// splitAt reports whether now has reached moment. It also narrows [s.from, s.until) to the side of moment that
+// contains now, so that the reading is reloaded when the answer changes.
+func (s *Reading) splitAt(moment, now int64) bool {
 	if now >= moment {
 		s.from = max(s.from, moment)
 	} else {
@@ -110,45 +123,46 @@ func (s *Reading) passed(moment, now int64) bool {
 	return now >= moment
 }
 
-func read(held machine.Reader, now int64) *Reading {
-	s := &Reading{digest: digestOf(held), until: math.MaxInt64, near: map[string]bool{}}
+func read(r machine.Reader, now int64) *Reading {
+	s := &Reading{digest: digestOf(r), until: math.MaxInt64, near: map[string]bool{}}
 	var own []displaypb.EditionPlace
-	for _, a := range scan(held, slices.Concat(areaPrefix, stamp(now-lengthMax-shownTime)), stored.After(areaPrefix)) {
-		if s.passed(a.end()+shownTime, now) {
+	for _, a := range scan(r, slices.Concat(areaPrefix, stamp(now-lengthMax-shownTime)), stored.After(areaPrefix)) {
+		if s.splitAt(a.end()+shownTime, now) {
 			continue
 		}
 		s.areas = append(s.areas, a)
-		inForce := a.lifted == 0 && s.passed(a.From, now) && !s.passed(a.until, now)
+		inForce := a.lifted == 0 && s.splitAt(a.From, now) && !s.splitAt(a.until, now)
 		if !inForce {
 			continue
 		}
-		s.near[a.Division[:6]], s.near[townshipOf(a.Division)] = true, true
+		s.near[a.Division[:countyDigits]], s.near[townshipOf(a.Division)] = true, true
 		if synthetic.IsDivision(a.Division) {
 			continue // Risks would take a drill's area for a zone that may lie in any real city
 		}
-		city := cmp.Or(divisionNames()[a.Division[:4]], a.Division[:4]+"00")
-		own = append(own, displaypb.EditionPlace{Province: a.Division[:2] + "0000", City: city, Division: a.Division, Grade: a.grade, Count: 1})
+		city := cmp.Or(divisionNames()[a.Division[:cityDigits]], a.Division[:cityDigits]+"00")
+		own = append(own, displaypb.EditionPlace{Province: a.Division[:provinceDigits] + "0000", City: city, Division: a.Division, Grade: a.grade, Count: 1})
 	}
-	s.inForce, s.Cities = len(own), citiesOf(s.readEdition(held, now), own)
+	s.inForce, s.Cities = len(own), citiesOf(s.readEdition(r, now), own)
 	return s
 }
 
-// readEdition returns the places that count.
-func (s *Reading) readEdition(held machine.Reader, now int64) []displaypb.EditionPlace {
-	f, _ := editionOf(held)
+// readEdition adds the national list to s, and returns its places. It returns nil if the list is absent or has
+// lapsed.
+func (s *Reading) readEdition(r machine.Reader, now int64) []displaypb.EditionPlace {
+	f, _ := editionOf(r)
 	if f.Published == 0 {
 		return nil
 	}
 	s.Edition = &Edition{kinds.Time(f.Published), "fresh", areasIn(f)}
 	switch {
-	case s.passed(f.Published+editionLife, now):
+	case s.splitAt(f.Published+editionLife, now):
 		s.Edition.State = "lapsed"
 		return nil
-	case s.passed(f.Published+editionFresh, now):
+	case s.splitAt(f.Published+editionFresh, now):
 		s.Edition.State = "old"
 	}
 	for _, p := range f.Places {
-		s.Places = append(s.Places, Place{p.Province, p.City, p.County, p.Grade, p.Count, p.Division, strings.FieldsFunc(p.Words, func(r rune) bool { return r == '\n' })})
+		s.Places = append(s.Places, Place{p.Province, p.City, p.County, p.Grade, p.Count, p.Division, strings.FieldsFunc(p.Words, func(c rune) bool { return c == '\n' })})
 		if p.Division != "" {
 			s.near[p.Division] = true
 		}
@@ -162,7 +176,8 @@ func townshipOf(division string) string {
 	return code
 }
 
-// citiesOf adds places up. An edition repeats the province's own areas, so of a city in both the greater counts are taken.
+// citiesOf counts the areas of each city. The national list repeats the province's own areas, so a city that is
+// in both inputs gets the greater counts, not their sum.
 func citiesOf(national, own []displaypb.EditionPlace) []City {
 	all := map[string]City{}
 	for _, places := range [][]displaypb.EditionPlace{national, own} {
@@ -171,8 +186,8 @@ func citiesOf(national, own []displaypb.EditionPlace) []City {
 			key := p.Province + p.City
 			c := sums[key]
 			c.Province, c.Name = p.Province, p.City
-			if len(p.Division) >= 4 {
-				c.Division = p.Division[:4] + "00"
+			if len(p.Division) >= cityDigits {
+				c.Division = p.Division[:cityDigits] + "00"
 			}
 			if p.Grade == high {
 				c.High += p.Count
@@ -193,5 +208,5 @@ func citiesOf(national, own []displaypb.EditionPlace) []City {
 
 // Has reports whether a county or township of the province has an area in force that names it.
 func (s *Reading) Has(division string) bool {
-	return len(division) >= 6 && s.near[townshipOf(division)]
+	return len(division) >= countyDigits && s.near[townshipOf(division)]
 }

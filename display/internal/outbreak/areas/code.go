@@ -7,7 +7,8 @@ import (
 	"qianma/display/internal/service/residence"
 )
 
-// nearHome is the township of a judged person's home if that has an area, else the county if that has; else "".
+// nearHome returns the person's home township if it has an area, or else their county if it has an area, or
+// else "".
 func (b *Board) nearHome(e *code.Evaluation) string {
 	if s := b.recent(e.Input.Now); len(s.near) > 0 {
 		return b.nearIn(s, e)
@@ -19,8 +20,8 @@ func (b *Board) nearIn(s *Reading, e *code.Evaluation) (division string) {
 	residence.Local(b.core, e.States(), func(home residence.Home, _ residence.Reader) {
 		if s.Has(home.Division) {
 			division = townshipOf(home.Division)
-		} else if home.Division != "" && s.Has(home.Division[:6]) {
-			division = home.Division[:6]
+		} else if home.Division != "" && s.Has(home.Division[:countyDigits]) {
+			division = home.Division[:countyDigits]
 		}
 	})
 	return division
@@ -32,12 +33,12 @@ func (b *Board) appendAnswer(out []byte, e *code.Evaluation, _ colour.Lang) []by
 	if near == "" {
 		return out
 	}
-	if after := e.Rules.AreaRefresh.Filled(); len(near) > 6 {
+	if after := e.Rules.AreaRefresh.Filled(); len(near) > countyDigits {
 		e.RefreshWithin(after.Township)
 	} else {
 		e.RefreshWithin(after.County)
 	}
-	return jsonout.String(append(out, `,"areas_in":`...), near[:6])
+	return jsonout.String(append(out, `,"areas_in":`...), near[:countyDigits])
 }
 
 // plain implements code.Contributor.Plain.

@@ -30,10 +30,10 @@ func (h handler) rowOf(req *office.Request, in *declaration) office.Row {
 		return office.Refused(problem.From(err))
 	}
 	in.Division, in.Words = cmp.Or(in.Division, in.Source), oneLine(in.Words)
-	if !rules.IsDivision(in.Division) || h.Division != "" && in.Division[:2] != h.Division[:2] {
+	if !rules.IsDivision(in.Division) || h.Division != "" && in.Division[:provinceDigits] != h.Division[:provinceDigits] {
 		return office.Refused(h.Explain(codeDivision))
 	}
-	shape, bad := h.measure(in)
+	shape, bad := h.checkExtent(in)
 	if in.Division != synthetic.County {
 		bad = cmp.Or(req.Recipient(in.Division), bad)
 	}
@@ -73,7 +73,8 @@ func (h handler) submitOne(req *office.Request, row office.Row) error {
 	return h.submit(req, []office.Row{row}, func(rows []office.Row) error { return req.SubmitOne(rows[0]) })
 }
 
-// submit answers a preview, or sends the rows. What is held already troubles no approver.
+// submit validates the rows, and either answers a preview or passes them to send. Rows that are already stored
+// are answered as duplicates, and not proposed to an approver.
 func (h handler) submit(req *office.Request, rows []office.Row, send func([]office.Row) error) error {
 	outcomes, err := req.Try(rows)
 	if err != nil {
@@ -94,11 +95,12 @@ func (h handler) submit(req *office.Request, rows []office.Row, send func([]offi
 type Change struct {
 	office.Signers
 	Reason   string `json:"reason"`
-	Revision uint32 `json:"revision"` // that was looked at; 0: the present one
+	Revision uint32 `json:"revision"` // the revision that the officer saw; 0 means the current revision
 }
 
-// changed signs a change, and finds its area with everything that was acknowledged before.
-func (h handler) changed(req *office.Request, in *Change) (a *area, err error) {
+// signAndFind fills in the signers of a change, and returns the area in the request's path, including all
+// acknowledged writes.
+func (h handler) signAndFind(req *office.Request, in *Change) (a *area, err error) {
 	if err := in.Sign(req); err != nil {
 		return nil, err
 	}
@@ -123,7 +125,7 @@ type regrading struct {
 
 // regrade is POST /v1/areas/{area}/regrade.
 func (h handler) regrade(req *office.Request, in *regrading) error {
-	a, err := h.changed(req, &in.Change)
+	a, err := h.signAndFind(req, &in.Change)
 	if err != nil {
 		return err
 	}
@@ -133,9 +135,10 @@ func (h handler) regrade(req *office.Request, in *regrading) error {
 	}))
 }
 
-// lift is POST /v1/areas/{area}/lift. It also lifts what was declared of the same place and time across a cut.
+// lift is POST /v1/areas/{area}/lift. During a partition, the carriers may have declared overlapping areas for
+// the same place. lift also lifts those areas, if the caller has authority over them.
 func (h handler) lift(req *office.Request, in *Change) error {
-	a, err := h.changed(req, in)
+	a, err := h.signAndFind(req, in)
 	if err != nil {
 		return err
 	}
@@ -151,7 +154,7 @@ func (h handler) lift(req *office.Request, in *Change) error {
 		return h.submitOne(req, rows[0])
 	}
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
-		for _, twin := range namesakes(v, a.id, a.From, a.until) {
+		for _, twin := range othersAtPlace(v, a.id, a.From, a.until) {
 			if !twin.isOver(req.At) && req.Visit.Covers(twin.Source) {
 				rows = append(rows, rowOf(twin, twin.revision))
 			}

@@ -1,7 +1,17 @@
-// Package areas keeps risk areas: those that the province's offices declare, and the newest national edition.
+// Package areas stores risk areas: the areas that the province's offices declare, and the newest national list,
+// which the code calls an edition.
 //
-// It promises that an area colours nobody, that each change takes two people, and that one which is
-// lifted stays lifted. It holds nothing about people, and is sent nobody's position. See docs/features/areas.md.
+// An area changes nobody's colour. Every change needs an approver, and a lifted area stays lifted. The package
+// holds no personal data, and receives nobody's position. See docs/features/areas.md.
+//
+// An area's grade is high or medium. A regrade changes the grade or the end, and a lifting ends the area early.
+// The revision counts the area's decisions, and each regrade names the revision that it follows:
+//
+//	decision                              follows  result
+//	declare medium until day 7            0        revision 1: medium until day 7
+//	carrier A: regrade high until day 7   1        (the carriers are partitioned)
+//	carrier B: regrade medium until 10    1        revision 3 after the partition: high until day 10
+//	regrade medium until day 8            3        revision 4: medium until day 8
 //
 // The same division, description and start are one area. Its office, or a higher office, regrades and lifts
 // it.

@@ -23,7 +23,7 @@ const (
 	fewAreas  = 10      // a list of at most this many areas may shrink without confirmation
 
 	editionFresh = 2 * day
-	editionLife  = 7 * day // so that no city keeps its star because nobody uploads any more
+	editionLife  = 7 * day // then the list lapses, so that trip cards stop marking its cities if uploads cease
 
 	codeEdition  = "edition_invalid"
 	codeOutdated = "edition_outdated"
@@ -48,8 +48,8 @@ var editionKind = kinds.Declare(kinds.Of[*displaypb.AreaEdition]{
 })
 
 // editionOf returns the newest national list of risk areas and its id. If there is no list, it returns an empty edition.
-func editionOf(held machine.Reader) (*displaypb.AreaEdition, displaypb.ID) {
-	raw, ok := held.Get(editionKey)
+func editionOf(r machine.Reader) (*displaypb.AreaEdition, displaypb.ID) {
+	raw, ok := r.Get(editionKey)
 	if !ok {
 		return new(displaypb.AreaEdition), displaypb.ID{}
 	}
@@ -63,12 +63,12 @@ func compareEditions(a, b *displaypb.AreaEdition) int {
 }
 
 func foldEdition(c kinds.Change, f *displaypb.AreaEdition) {
-	held, old := editionOf(c.Tx)
+	current, old := editionOf(c.Tx)
 	id := displaypb.IDOf(c.Fact)
-	if cmp.Or(compareEditions(f, held), bytes.Compare(id[:], old[:])) > 0 {
+	if cmp.Or(compareEditions(f, current), bytes.Compare(id[:], old[:])) > 0 {
 		c.Tx.Set(editionKey, c.Fact)
-		toggle(c.Tx, old)
-		toggle(c.Tx, id)
+		toggleInDigest(c.Tx, old)
+		toggleInDigest(c.Tx, id)
 	}
 }
 
@@ -81,7 +81,7 @@ func areasIn(f *displaypb.AreaEdition) (n uint32) {
 
 func isFaulty(p displaypb.EditionPlace) bool {
 	switch {
-	case !rules.IsDivision(p.Province) || p.Province[2:] != "0000":
+	case !rules.IsDivision(p.Province) || p.Province[provinceDigits:] != "0000":
 		return true
 	case !isText(p.City, rules.MaxSentence) || len(p.County) > rules.MaxSentence:
 		return true
@@ -91,22 +91,22 @@ func isFaulty(p displaypb.EditionPlace) bool {
 		return false
 	}
 	isCityOrCounty := len(p.Division) == 6 && rules.IsDivision(p.Division)
-	return !isCityOrCounty || p.Division[:2] != p.Province[:2]
+	return !isCityOrCounty || p.Division[:provinceDigits] != p.Province[:provinceDigits]
 }
 
 func judgeEdition(c *kinds.Command, f *displaypb.AreaEdition) (machine.Status, string) {
-	switch held, _ := editionOf(c); {
+	switch current, _ := editionOf(c); {
 	case !areNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case f.Published <= 0 || f.Published > c.Now+hour:
 		return machine.Rejected, codeEdition
 	case len(f.Places) > placesMax || slices.ContainsFunc(f.Places, isFaulty):
 		return machine.Rejected, codeEdition
-	case f.Published == held.Published && slices.Equal(f.Places, held.Places):
+	case f.Published == current.Published && slices.Equal(f.Places, current.Places):
 		return machine.Duplicate, ""
-	case compareEditions(f, held) <= 0:
+	case compareEditions(f, current) <= 0:
 		return machine.Rejected, codeOutdated
-	case !f.Confirmed && areasIn(held) > max(fewAreas, 2*areasIn(f)):
+	case !f.Confirmed && areasIn(current) > max(fewAreas, 2*areasIn(f)):
 		return machine.Rejected, codeShrinks
 	}
 	return machine.Accepted, ""
@@ -165,7 +165,7 @@ func (h handler) publish(req *office.Request, in *editionInput) error {
 			Province: p.Province, City: oneLine(p.City), County: oneLine(p.County), Grade: p.Grade, Count: p.Count, Division: p.Division, Words: strings.Join(p.Words, "\n"),
 		})
 	}
-	if err := h.ReadNewest(req.Context, shard, func(v machine.View) { held, _ := editionOf(v); f.Before = areasIn(held) }); err != nil {
+	if err := h.ReadNewest(req.Context, shard, func(v machine.View) { current, _ := editionOf(v); f.Before = areasIn(current) }); err != nil {
 		return err
 	}
 	return h.submitOne(req, h.RowIn(shard, f))

@@ -16,8 +16,8 @@ import (
 	"qianma/display/internal/service/listfile"
 )
 
-// FileReader turns a file into the JSON that POST /v1/areas/file answers. set has values for fields that the file leaves empty,
-// and under "columns" that part of a form.
+// FileReader converts an uploaded file to the JSON response of POST /v1/areas/file. set has defaults for the
+// fields that the file leaves empty, and set["columns"] has the "columns" part of the upload form.
 type FileReader func(file []byte, set map[string]string) ([]byte, error)
 
 type handler struct {
@@ -27,12 +27,12 @@ type handler struct {
 	turn   chan struct{} // a file takes much memory: one at a time
 }
 
-// Contributor has codes near an area asked for sooner.
+// Contributor tells people whose home is near an area, and makes their phones refresh the code sooner.
 func (b *Board) Contributor() code.Contributor {
 	return code.Contributor{Answer: b.appendAnswer, Plain: b.plain}
 }
 
-// Part is the routes. The reader may be nil.
+// Part returns the routes. The reader may be nil.
 func Part(o *office.Office, b *Board, reader FileReader) core.Part {
 	h := handler{o, b, reader, make(chan struct{}, 1)}
 	officer := access.Only(access.Officer).Within(access.ScopeDivision)

@@ -31,7 +31,7 @@ const (
 	shownTime = 14 * day // after its end
 )
 
-// The grades. What was published as low is the rest of a county, and no area.
+// The grades. Official notices call the rest of a county "low risk", which is not stored as an area.
 const (
 	high   = "high"
 	medium = "medium"
@@ -137,7 +137,7 @@ func extentOf(f *displaypb.AreaDeclared) string {
 	return fmt.Sprintf("%.0f m², %.4f°N %.4f°E (WGS-84)", s.SquareMetres, middle.Lat, middle.Lon)
 }
 
-func isText(s string, most int) bool { return strings.TrimSpace(s) != "" && len(s) <= most }
+func isText(s string, maxBytes int) bool { return strings.TrimSpace(s) != "" && len(s) <= maxBytes }
 
 func areNames(operator, approver string) bool {
 	return isText(operator, rules.MaxText) && len(approver) <= rules.MaxText
@@ -151,7 +151,7 @@ func isTerm(from, until, now int64) bool {
 
 func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Status, string) {
 	id := idOf(f)
-	switch held := find(c, id); {
+	switch existing := find(c, id); {
 	case !areNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case !rules.IsDivision(f.Source):
@@ -162,13 +162,13 @@ func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Stat
 		return machine.Rejected, codeDivision
 	case !isGrade(f.Grade):
 		return machine.Rejected, codeGrade
-	case held != nil && held.isOver(c.Now):
+	case existing != nil && existing.isOver(c.Now):
 		return machine.Rejected, codeEnded
-	case held != nil && held.says(f):
+	case existing != nil && existing.isRepeatedBy(f):
 		return machine.Duplicate, ""
 	case !isTerm(f.From, f.Until, c.Now):
 		return machine.Rejected, codeTimes
-	case held != nil || overlaps(c, id, f.From, f.Until):
+	case existing != nil || overlaps(c, id, f.From, f.Until):
 		return machine.Rejected, codeExists
 	case revives(c, f):
 		return machine.Rejected, codeEnded
@@ -177,36 +177,36 @@ func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Stat
 }
 
 func judgeRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Status, string) {
-	switch held := find(c, f.Area); {
+	switch existing := find(c, f.Area); {
 	case !areNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
 		return machine.Rejected, rules.CodeText
-	case held == nil:
+	case existing == nil:
 		return machine.Rejected, codeUnknown
-	case held.isOver(c.Now):
+	case existing.isOver(c.Now):
 		return machine.Rejected, codeEnded
 	case !isGrade(f.Grade):
 		return machine.Rejected, codeGrade
-	case held.grade == f.Grade && held.until == f.Until:
+	case existing.grade == f.Grade && existing.until == f.Until:
 		return machine.Duplicate, ""
-	case held.revision != f.Follows || held.Source != f.Source:
+	case existing.revision != f.Follows || existing.Source != f.Source:
 		return machine.Rejected, codeChanged
-	case !isTerm(held.From, f.Until, c.Now):
+	case !isTerm(existing.From, f.Until, c.Now):
 		return machine.Rejected, codeTimes
-	case f.Until > held.until && overlaps(c, f.Area, held.until, f.Until):
+	case f.Until > existing.until && overlaps(c, f.Area, existing.until, f.Until):
 		return machine.Rejected, codeExists
 	}
 	return machine.Accepted, ""
 }
 
 func judgeLift(c *kinds.Command, f *displaypb.AreaLifted) (machine.Status, string) {
-	switch held := find(c, f.Area); {
+	switch existing := find(c, f.Area); {
 	case !areNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
 		return machine.Rejected, rules.CodeText
-	case held == nil:
+	case existing == nil:
 		return machine.Rejected, codeUnknown
-	case held.lifted != 0:
+	case existing.lifted != 0:
 		return machine.Duplicate, ""
-	case held.revision != f.Follows || held.Source != f.Source:
+	case existing.revision != f.Follows || existing.Source != f.Source:
 		return machine.Rejected, codeChanged
 	}
 	return machine.Accepted, ""

@@ -46,14 +46,15 @@ func (a *area) shownAt(now int64) shown {
 	return shown{a.id.String(), a.Division, a.Words, shapeOf(a.AreaDeclared), a.grade, kinds.Time(a.From), kinds.Time(a.end()), state, a.Source, a.revision}
 }
 
-// Head is what both answers begin with.
+// Head has the fields that GET /v1/areas and GET /v1/areas/cities share.
 type Head struct {
 	Edition *Edition `json:"edition,omitempty"`
 	Stale   bool     `json:"stale"` // decisions of some carrier may be missing
 	Refresh int64    `json:"refresh_near_s"`
 }
 
-// answer makes a body only if the caller lacks it. Displays that hold the same facts give the same ETag.
+// answer writes the result of body as JSON, or 304 if the caller's ETag is current. Displays that have the same
+// facts compute the same ETag.
 func (h handler) answer(w http.ResponseWriter, r *http.Request, body func(*Reading, Head) any) error {
 	now, basis := h.Now(), h.BasisOf(shard)
 	s, err := h.board.Read()

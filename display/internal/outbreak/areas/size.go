@@ -12,14 +12,15 @@ import (
 	"qianma/cluster/problem"
 )
 
-// These checks are not the judge's: floating point and the table of names may differ between replicas.
+// These checks run in the handler, not in the state machine, because floating point results and the table of
+// names may differ between replicas.
 
 const (
 	squareMetresMax = 25e6 // Guizhou's smallest county has 92 km²
 	radiusMax       = 10_000
 )
 
-// divisionNames are those of the prefectures and counties, by codes of four and six digits.
+// divisionNames maps the codes of prefectures (four digits) and counties (six digits) to their names.
 var divisionNames = sync.OnceValue(func() map[string]string {
 	names := map[string]string{}
 	for _, m := range regexp.MustCompile(`(\d+)(\S+)`).FindAllStringSubmatch(access.Divisions, -1) {
@@ -28,7 +29,8 @@ var divisionNames = sync.OnceValue(func() map[string]string {
 	return names
 })
 
-// wholeCounty matches words that name nothing smaller than a county, except to leave it out.
+// wholeCounty matches a description of a whole county or more, or of a county with exceptions, such as
+// "全县其他区域".
 var wholeCounty = sync.OnceValue(func() *regexp.Regexp {
 	parts := strings.Fields(`贵州 [省市州县区全本我各的内及和等域境] 全部 全体 整个 所有 其他 其它 其余 剩余 行政 辖 范围 地区 自治 [高中低]风险 除.+外 [(（](?:除|不含|不包括).+[)）] [(（].+除外[)）]
 		(?:各|全部|全体|所有|其[他它余]|剩余)的?(?:[乡镇村及和\pP]|街道|社区|小区|居民)+ 实[行施] 临时 静[态默] 管[理控] 封控 (?:新蒲|义龙|贵安)新区
@@ -40,16 +42,17 @@ var wholeCounty = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?i)^(?:` + strings.Join(parts, "|") + `)+$`)
 })
 
-// noArea is how a county without areas fills in a form.
+// noArea matches what a county writes in a form to say that it has no areas, such as "暂无".
 var noArea = regexp.MustCompile(`^(?:今日|目前)?暂?(?:无|没有)(?:新增|变化|[高中]*风险地?区域?|\pP)*$`)
 
-// oneLine has single spaces in the place of all that is not seen.
+// oneLine trims s, and replaces each run of white space or invisible characters with one space.
 func oneLine(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) }), " ")
 }
 
-// measure refuses what is too large, and returns the shape, which is empty where none was sent.
-func (h handler) measure(in *declaration) (s geo.Shape, bad *problem.Problem) {
+// checkExtent refuses a declaration whose description or shape is invalid or too large. It returns the parsed
+// shape, which is empty if the request has none.
+func (h handler) checkExtent(in *declaration) (s geo.Shape, bad *problem.Problem) {
 	if len(in.Words) <= wordsMax && wholeCounty().MatchString(strings.ReplaceAll(in.Words, " ", "")) {
 		return s, h.Explain(codeTooLarge)
 	}

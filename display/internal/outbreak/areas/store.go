@@ -33,7 +33,8 @@ const stampSize = 6
 
 func stamp(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(at))[8-stampSize:] }
 
-// idOf names an area by its beginning and its place, so a repeat is the same area, and old ones are never read.
+// idOf returns an area's id: the start time in the first stampSize bytes, then a hash of the place (division
+// and description). A repeated declaration therefore gets the same id, and a scan by id can skip old areas.
 func idOf(f *displaypb.AreaDeclared) displaypb.ID {
 	county := divisions.Code(f.Division).County()
 	id := displaypb.IDOf([]byte(county + strings.TrimRight(f.Division[len(county):], "0") + " " + strings.Join(strings.Fields(width.Fold.String(f.Words)), "")))
@@ -45,14 +46,14 @@ func placePrefix(area displaypb.ID) []byte {
 	return slices.Concat([]byte{stored.SpaceArea, 'p'}, area[stampSize:])
 }
 
-func digestOf(held machine.Reader) (digest displaypb.ID) {
-	raw, _ := held.Get(digestKey)
+func digestOf(r machine.Reader) (digest displaypb.ID) {
+	raw, _ := r.Get(digestKey)
 	copy(digest[:], raw)
 	return digest
 }
 
-// toggle puts a fact into the digest, or takes it out.
-func toggle(tx machine.Tx, id displaypb.ID) {
+// toggleInDigest adds a fact's id to the stored digest by XOR. A second call removes the id again.
+func toggleInDigest(tx machine.Tx, id displaypb.ID) {
 	digest := digestOf(tx)
 	subtle.XORBytes(digest[:], digest[:], id[:])
 	tx.Set(digestKey, digest[:])
@@ -60,9 +61,9 @@ func toggle(tx machine.Tx, id displaypb.ID) {
 
 func fold(c kinds.Change, area displaypb.ID, f displaypb.Body) {
 	key := slices.Concat(areaPrefix, area[:], []byte{byte(f.Kind())}, c.ID[:])
-	if _, held := c.Tx.Get(key); !held {
+	if _, exists := c.Tx.Get(key); !exists {
 		c.Tx.Set(key, c.Fact)
-		toggle(c.Tx, c.ID)
+		toggleInDigest(c.Tx, c.ID)
 	}
 }
 
@@ -85,8 +86,9 @@ type decision struct {
 	until   int64
 }
 
-// settle lets a decision replace the earlier ones only if it knew them all. Of those that met across
-// a cut, the graver grade and the later end count.
+// settle computes the area's grade, end and revision from its decisions. A decision replaces the earlier
+// decisions only if it knew them all. Concurrent decisions are merged: the higher grade and the later end win.
+// The package comment has an example.
 func (a *area) settle() {
 	slices.SortFunc(a.decisions, func(x, y decision) int {
 		return cmp.Or(cmp.Compare(x.follows, y.follows), cmp.Compare(x.grade, y.grade), cmp.Compare(x.until, y.until))
@@ -106,16 +108,17 @@ func (a *area) end() int64 { return min(a.until, cmp.Or(a.lifted, a.until)) }
 
 func (a *area) isOver(now int64) bool { return a.lifted != 0 || now >= a.until }
 
-// says reports whether a declaration repeats the area as it is now.
-func (a *area) says(f *displaypb.AreaDeclared) bool {
+// isRepeatedBy reports whether a declaration repeats the area as it is now.
+func (a *area) isRepeatedBy(f *displaypb.AreaDeclared) bool {
 	sameShape := f.Shape == "" || f.Shape == a.Shape
 	return sameShape && f.Grade == a.grade && f.Until == a.until
 }
 
-// scan reads areas in the order of their ids. What has arrived before its declaration waits for it.
-func scan(held machine.Reader, start, end []byte) (all []*area) {
+// scan returns the areas in a key range, ordered by id. It ignores regrades and liftings whose declaration has
+// not arrived yet.
+func scan(r machine.Reader, start, end []byte) (all []*area) {
 	a := new(area)
-	held.Scan(start, end, func(key, value []byte) bool {
+	r.Scan(start, end, func(key, value []byte) bool {
 		if id := displaypb.ID(key[len(areaPrefix):]); id != a.id {
 			a = &area{id: id}
 		}
@@ -142,39 +145,40 @@ func scan(held machine.Reader, start, end []byte) (all []*area) {
 	return all
 }
 
-// find is an area; nil: it is not held.
-func find(held machine.Reader, id displaypb.ID) *area {
+// find returns the area with the given id, or nil.
+func find(r machine.Reader, id displaypb.ID) *area {
 	prefix := slices.Concat(areaPrefix, id[:])
-	if all := scan(held, prefix, stored.After(prefix)); len(all) > 0 {
+	if all := scan(r, prefix, stored.After(prefix)); len(all) > 0 {
 		return all[0]
 	}
 	return nil
 }
 
-// namesakes are the other areas of the same place that were to hold at some time of a span, lifted or not.
-func namesakes(held machine.Reader, id displaypb.ID, from, until int64) (all []*area) {
+// othersAtPlace returns the other areas, lifted or not, that have the same place as id and whose terms overlap
+// [from, until).
+func othersAtPlace(r machine.Reader, id displaypb.ID, from, until int64) (all []*area) {
 	var others []displaypb.ID
-	held.Scan(append(placePrefix(id), stamp(from-lengthMax)...), append(placePrefix(id), stamp(until)...), func(_, other []byte) bool {
+	r.Scan(append(placePrefix(id), stamp(from-lengthMax)...), append(placePrefix(id), stamp(until)...), func(_, other []byte) bool {
 		others = append(others, displaypb.ID(other))
 		return true
 	})
 	for _, other := range others {
-		if a := find(held, other); other != id && a.until > from {
+		if a := find(r, other); other != id && a.until > from {
 			all = append(all, a)
 		}
 	}
 	return all
 }
 
-// overlaps reports whether one of them is not lifted.
-func overlaps(held machine.Reader, id displaypb.ID, from, until int64) bool {
-	return slices.ContainsFunc(namesakes(held, id, from, until), func(a *area) bool { return a.lifted == 0 })
+// overlaps reports whether the place has another area in [from, until) that is not lifted.
+func overlaps(r machine.Reader, id displaypb.ID, from, until int64) bool {
+	return slices.ContainsFunc(othersAtPlace(r, id, from, until), func(a *area) bool { return a.lifted == 0 })
 }
 
-// revives reports whether a declaration is older than a lifting of its place: it was proposed before
-// that, or begins before an area that was lifted while in force.
-func revives(held machine.Reader, f *displaypb.AreaDeclared) bool {
-	return slices.ContainsFunc(namesakes(held, idOf(f), f.From, f.Until), func(a *area) bool {
+// revives reports whether a declaration would undo a lifting at the same place: it was proposed before the
+// lifting, or it begins before an area that was lifted while in force.
+func revives(r machine.Reader, f *displaypb.AreaDeclared) bool {
+	return slices.ContainsFunc(othersAtPlace(r, idOf(f), f.From, f.Until), func(a *area) bool {
 		return f.At < a.lifted || f.From < a.From && a.From <= a.lifted
 	})
 }

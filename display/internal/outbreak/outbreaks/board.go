@@ -12,7 +12,7 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Reading is the diseases and all outbreaks that there have been. Nobody may change it.
+// Reading is an immutable snapshot of the diseases, and of all past and current outbreaks.
 type Reading struct {
 	Diseases  Diseases
 	Outbreaks []*Outbreak
@@ -22,48 +22,51 @@ type Reading struct {
 	digest displaypb.ID
 }
 
-// Board keeps them beside the replica. It is safe for concurrent use.
+// Board caches the replica's Reading in memory. It is safe for concurrent use.
 type Board struct {
 	core   *core.Core
 	recent *core.Recent[*Reading]
 	last   atomic.Pointer[Reading]
 }
 
-// NewBoard reads nothing yet.
+// NewBoard returns a board that loads its reading on first use.
 func NewBoard(c *core.Core) *Board {
 	b := &Board{core: c}
 	b.recent = core.NewRecent(c, b.In)
 	return b
 }
 
-// In is what a reader of shard 0 holds.
-func (b *Board) In(held machine.Reader) *Reading {
-	digest := digestOf(held)
+// In returns the reading in a reader of shard 0. It reuses the cached reading if the stored digest is
+// unchanged.
+func (b *Board) In(reader machine.Reader) *Reading {
+	digest := digestOf(reader)
 	if last := b.last.Load(); last != nil && last.digest == digest {
 		return last
 	}
-	r := &Reading{Diseases: readDiseases(held), Outbreaks: readOutbreaks(held), digest: digest}
+	r := &Reading{Diseases: readDiseases(reader), Outbreaks: readOutbreaks(reader), digest: digest}
 	r.Period = periodOf(r.Outbreaks)
 	r.open = slices.DeleteFunc(slices.Clone(r.Outbreaks), func(o *Outbreak) bool { return o.Ended })
-	if failed, ok := held.(interface{ Err() error }); !ok || failed.Err() == nil {
+	if failed, ok := reader.(interface{ Err() error }); !ok || failed.Err() == nil {
 		b.last.Store(r)
 	}
 	return r
 }
 
-// Recent is the reading for a code: it takes no lock, and is at most a second old. Nil: none was possible yet.
+// Recent returns a reading that is at most a second old, without taking a lock. Requests for health codes use
+// it. It returns nil if no read has succeeded yet.
 func (b *Board) Recent(now int64) *Reading {
 	r := b.recent.Get(now)
-	if r == nil && b.core.ReadLocal(shard, func(held machine.Reader) { r = b.In(held) }) != nil {
+	if r == nil && b.core.ReadLocal(shard, func(reader machine.Reader) { r = b.In(reader) }) != nil {
 		return nil
 	}
 	return r
 }
 
-// Known is what the replica holds now, or nil, and whether that can be taken for all.
+// Known returns the replica's current reading, or nil if the read fails. known is false if the reading may be
+// incomplete because the replica is catching up.
 func (b *Board) Known() (r *Reading, known bool) {
 	known = !b.core.IsUnknown(shard)
-	if b.core.ReadLocal(shard, func(held machine.Reader) { r = b.In(held) }) != nil {
+	if b.core.ReadLocal(shard, func(reader machine.Reader) { r = b.In(reader) }) != nil {
 		return nil, false
 	}
 	return r, known
@@ -71,7 +74,8 @@ func (b *Board) Known() (r *Reading, known bool) {
 
 var errCatchingUp = problem.New(problem.Unavailable, "this display is catching up, and may not hold all diseases and outbreaks; nothing was done", "try again, or ask another display")
 
-// Newest has every acknowledged write, where a majority can vouch for that. It fails rather than take unknown for none.
+// Newest returns a reading with every acknowledged write, if a quorum is available to confirm that. It fails
+// while the replica is catching up, because the reading might lack outbreaks.
 func (b *Board) Newest(ctx context.Context) (r *Reading, err error) {
 	if b.core.IsUnknown(shard) {
 		return nil, errCatchingUp
@@ -80,7 +84,7 @@ func (b *Board) Newest(ctx context.Context) (r *Reading, err error) {
 	return r, err
 }
 
-// Any reports whether an outbreak in force fits.
+// Any reports whether fits returns true for any outbreak in force.
 func (r *Reading) Any(now int64, fits func(*Outbreak) bool) bool {
 	for _, o := range r.open {
 		if o.InForce(now) && fits(o) {
@@ -90,7 +94,7 @@ func (r *Reading) Any(now int64, fits func(*Outbreak) bool) bool {
 	return false
 }
 
-// InForce are the outbreaks that are.
+// InForce returns the outbreaks that are in force.
 func (r *Reading) InForce(now int64) []*Outbreak {
 	return slices.DeleteFunc(slices.Clone(r.open), func(o *Outbreak) bool { return !o.InForce(now) })
 }
@@ -100,18 +104,18 @@ func (r *Reading) CovidEverywhere(now int64) bool {
 	return r.Any(now, func(o *Outbreak) bool { return o.Disease == disease.Covid && o.Division == "" })
 }
 
-// HasOther reports whether another disease is declared anywhere.
+// HasOther reports whether a disease other than COVID-19 has an outbreak anywhere.
 func (r *Reading) HasOther(now int64) bool {
 	return r.Any(now, func(o *Outbreak) bool { return o.Disease != disease.Covid })
 }
 
-// HasOther is that of the recent reading. Without one, another disease may be declared.
+// HasOther calls Reading.HasOther on a recent reading. Without a reading it returns true, the safe assumption.
 func (b *Board) HasOther(now int64) bool {
 	r := b.Recent(now)
 	return r == nil || r.HasOther(now)
 }
 
-// Reach is for how many milliseconds a swab can decide a colour by another disease that is declared.
+// Reach returns the longest disease.File.Reach, in milliseconds, among the diseases with an outbreak in force.
 func (b *Board) Reach(now int64) (term int64) {
 	r := b.Recent(now)
 	for i := 0; r != nil && i < len(r.open); i++ {

@@ -27,7 +27,7 @@ type handler struct {
 	drafts Drafts
 }
 
-// Part is the routes.
+// Part returns the routes.
 func Part(o *office.Office, drafts Drafts) core.Part {
 	b := drafts.Board
 	h, officer := handler{o, b, drafts}, access.Only(access.Officer).Within(access.ScopeDivision)
@@ -74,34 +74,35 @@ func (d Drafts) Read(req *office.Request, in *Draft) (*disease.File, *Reading, e
 	if bad := req.Visit.Over(kinds.Province); bad != nil {
 		return nil, nil, problem.New(bad.Code, "diseases are the province's, and this access token is for a part of it; nothing was done", "give the file to an operator of the whole province")
 	}
-	held, err := d.Board.Newest(req.Context)
+	published, err := d.Board.Newest(req.Context)
 	if err != nil {
 		return nil, nil, err
 	}
 	in.Disease = in.Disease.Clone()
 	_ = in.Disease.Canonicalize() // Parse refuses what is no JSON
-	file, faults := disease.Parse(in.Disease, held.Diseases.Files())
+	file, faults := disease.Parse(in.Disease, published.Diseases.Files())
 	if file != nil {
 		faults = append(faults, file.StrainFaults()...)
 	}
 	if len(faults) > 0 {
 		return nil, nil, problem.New(codeInvalid, "the disease's file has faults: "+strings.Join(faults, "; "), "correct them; qianma disease example prints a file that has none")
 	}
-	return file, held, d.Check(req.Snapshot, file)
+	return file, published, d.Check(req.Snapshot, file)
 }
 
 // publish is POST /v1/diseases.
 func (h handler) publish(req *office.Request, in *Draft) error {
-	file, held, err := h.drafts.Read(req, in)
+	file, published, err := h.drafts.Read(req, in)
 	if err = cmp.Or(err, req.Sign(&in.Operator, &in.Approver)); err != nil {
 		return err
 	}
 	return h.submit(req, &displaypb.DiseasePublished{
-		Disease: file.ID, Edition: held.Diseases.NextEdition(file.ID), Document: in.Disease, Operator: in.Operator, Approver: in.Approver, At: req.At,
+		Disease: file.ID, Edition: published.Diseases.NextEdition(file.ID), Document: in.Disease, Operator: in.Operator, Approver: in.Approver, At: req.At,
 	})
 }
 
-// submit troubles no approver with what is held already.
+// submit commits or proposes a fact. A fact that is already stored is answered as a duplicate, and not
+// proposed.
 func (h handler) submit(req *office.Request, f displaypb.Body) error {
 	rows := []office.Row{h.RowIn(shard, f)}
 	switch outcomes, err := req.Try(rows); {
@@ -126,7 +127,7 @@ type decision struct {
 var errOtherDivision = problem.New(CodeNone, "the outbreak of this division has ended before, and one of a larger or smaller division is still in force there; nothing was done",
 	"qianma outbreak list shows its division; name that one to end it")
 
-// decide is the three routes that change an outbreak.
+// decide returns the handler that declares, renews or ends an outbreak, according to act.
 func (h handler) decide(act string) func(*office.Request, *decision) error {
 	return func(req *office.Request, in *decision) error {
 		if err := in.Sign(req); err != nil {

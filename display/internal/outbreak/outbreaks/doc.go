@@ -1,8 +1,17 @@
-// Package outbreaks keeps the published diseases, and where and until when each is declared.
+// Package outbreaks stores the published diseases, and where and until when each disease has an outbreak.
 //
-// It promises that each edition and each decision takes two people, that no outbreak is decided for more than
-// 90 days at a time, that anybody can read all of them, and that an ending outweighs what the other carrier
-// decided without knowing it. It holds nothing about people. See docs/features/outbreaks.md.
+// An edition is a published version of a disease's file. A decision declares, renews or ends the outbreak of
+// one disease in one division. Editions and decisions need an approver, and are public. A decision reaches at
+// most 90 days ahead. COVID-19 starts with a province-wide outbreak that lasts until it is ended. The package
+// holds no personal data. See docs/features/outbreaks.md.
+//
+// Outbreaks are not stored, but computed by replaying the decisions. For example:
+//
+//	day 1   declare until day 30
+//	day 20  during a partition, carrier A ends the outbreak
+//	day 21  carrier B, which does not know that, renews it until day 60
+//	day 22  the partition heals: the ending wins, so the outbreak ended on day 20
+//	day 40  declare again: a new outbreak, in one "series" with the first, as the gap is at most 30 days
 //
 // # Outbreaks
 //

@@ -10,7 +10,8 @@ import (
 // grace is how long nucleic keeps findings after an outbreak. Outbreaks that are at most this far apart form a series.
 const grace = 30 * retention.Day
 
-// Expired is, by disease, the time before which nucleic has deleted its findings at a horizon of retention.Brief.
+// Expired returns, for each disease, the time before which nucleic deletes its findings: the end of the latest
+// series that ended at least grace before midnight. midnight is a horizon of retention.Brief.
 func (r *Reading) Expired(midnight int64) map[string]int64 {
 	before := map[string]int64{}
 	for _, o := range r.Outbreaks {

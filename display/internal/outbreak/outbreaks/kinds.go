@@ -86,8 +86,8 @@ var Kinds = []*kinds.Kind{
 
 // officesOf returns the offices responsible for a decision. A renewal or an end also needs the office of the
 // previous decision, so that no office overrides a higher office.
-func officesOf(held kinds.Lookup, f *displaypb.OutbreakDecided) []string {
-	if last, _ := lastOf(held.Reader(displaypb.Person{}), f.Disease, f.Division); last != nil && f.Act != declared && last.Source != "" {
+func officesOf(lookup kinds.Lookup, f *displaypb.OutbreakDecided) []string {
+	if last, _ := lastOf(lookup.Reader(displaypb.Person{}), f.Disease, f.Division); last != nil && f.Act != declared && last.Source != "" {
 		return []string{f.Source, last.Source}
 	}
 	return []string{f.Source}
@@ -98,19 +98,19 @@ func areNames(operator, approver string) bool {
 }
 
 func judgeEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.Status, string) {
-	held := readDiseases(c)
-	file, faults := disease.Parse(f.Document, held.Files())
-	old := held.Find(f.Disease)
+	published := readDiseases(c)
+	file, faults := disease.Parse(f.Document, published.Files())
+	old := published.Find(f.Disease)
 	switch {
 	case !areNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case len(faults) > 0 || file.ID != f.Disease:
 		return machine.Rejected, codeInvalid
-	case old == nil && len(held) >= diseasesMax:
+	case old == nil && len(published) >= diseasesMax:
 		return machine.Rejected, codeInvalid
 	case old != nil && !old.Contested && string(old.Document) == string(f.Document):
 		return machine.Duplicate, ""
-	case f.Edition != held.NextEdition(f.Disease):
+	case f.Edition != published.NextEdition(f.Disease):
 		return machine.Rejected, codeEditionChanged
 	}
 	return machine.Accepted, ""

@@ -22,17 +22,18 @@ import (
 	"qianma/display/internal/store/kinds"
 )
 
-// held is what this replica holds, for whoever asks without a pass. stale: decisions of some carrier may be missing.
-func (b *Board) held() (r *Reading, stale bool, err error) {
+// readLocal returns the local replica's reading, and is cheap enough for public routes. stale means that a
+// carrier's recent decisions may be missing.
+func (b *Board) readLocal() (r *Reading, stale bool, err error) {
 	now, basis := b.core.Now(), b.core.BasisOf(shard)
 	if !basis.Known() {
 		return nil, true, errCatchingUp
 	}
-	err = b.core.ReadLocal(shard, func(held machine.Reader) { r = b.In(held) })
+	err = b.core.ReadLocal(shard, func(reader machine.Reader) { r = b.In(reader) })
 	return r, !b.core.RuleSets.Active(now).Fresh(now, min(basis.AsOf, cmp.Or(basis.OthersAsOf, now))), err
 }
 
-// NameOf is a disease's name; its id where that cannot be read.
+// NameOf returns a disease's name, or its id if the disease is unknown or its file cannot be parsed.
 func (r *Reading) NameOf(id string) colour.Text {
 	if d := r.Diseases.Find(id); d != nil && d.File != nil {
 		return d.File.Name
@@ -55,15 +56,15 @@ func (h handler) showDiseases(w http.ResponseWriter, _ *http.Request) error {
 		Ambiguous   []string       `json:"ambiguous,omitempty"`
 		File        jsontext.Value `json:"file"`
 	}
-	held, stale, err := h.board.held()
+	reading, stale, err := h.board.readLocal()
 	if err != nil {
 		return err
 	}
 	all := []shown{}
-	for _, d := range held.Diseases {
-		one := shown{d.Disease, held.NameOf(d.Disease), d.Edition, kinds.Time(d.At), held.Any(h.Now(), func(o *Outbreak) bool { return o.Disease == d.Disease }), d.Contested, nil, d.Document}
+	for _, d := range reading.Diseases {
+		one := shown{d.Disease, reading.NameOf(d.Disease), d.Edition, kinds.Time(d.At), reading.Any(h.Now(), func(o *Outbreak) bool { return o.Disease == d.Disease }), d.Contested, nil, d.Document}
 		if d.File != nil {
-			_, one.Ambiguous = d.File.Unambiguous(held.Diseases.Files())
+			_, one.Ambiguous = d.File.Unambiguous(reading.Diseases.Files())
 		}
 		all = append(all, one)
 	}
@@ -95,15 +96,15 @@ type shownOutbreaks struct {
 	Stale     bool            `json:"stale"`
 }
 
-// outbreaks are those in force and then the others, each the newest first.
+// outbreaks lists the outbreaks in force, followed by past outbreaks. Each group is sorted newest first.
 func (h handler) outbreaks() (out shownOutbreaks, err error) {
-	held, stale, err := h.board.held()
+	reading, stale, err := h.board.readLocal()
 	out.Stale = stale
 	if err != nil {
 		return out, err
 	}
-	for _, o := range held.Outbreaks {
-		one := shownOutbreak{o.Disease, held.NameOf(o.Disease), cmp.Or(o.Division, h.Division), placeName(o.Division), "in_force", kinds.Time(o.From), kinds.Time(o.Until), []shownDecision{}}
+	for _, o := range reading.Outbreaks {
+		one := shownOutbreak{o.Disease, reading.NameOf(o.Disease), cmp.Or(o.Division, h.Division), placeName(o.Division), "in_force", kinds.Time(o.From), kinds.Time(o.Until), []shownDecision{}}
 		switch {
 		case o.Ended:
 			one.State = "ended"
@@ -170,9 +171,11 @@ type span struct {
 	DecidedAt int64  `json:"decided_at"`
 }
 
-// spansOf are by disease.
+// spansOf converts outbreaks for nucleic, grouped by disease.
 func spansOf(all []*Outbreak) map[string][]span {
-	// A decision from behind a cut may be older than all others, and still change any outbreak of its disease and division.
+	// Nucleic keeps the span with the latest DecidedAt. A decision that arrives after a partition may be older than
+	// all others, and still change any outbreak of its disease and division. So DecidedAt is the Revision of all
+	// those outbreaks, which grows with every decision.
 	spans, series := map[string][]span{}, map[[2]string][]*Outbreak{}
 	for _, o := range all {
 		key := [2]string{o.Disease, o.Division}
@@ -181,7 +184,7 @@ func spansOf(all []*Outbreak) map[string][]span {
 	for _, o := range all {
 		one := span{o.id(o.From), o.From, o.Until, periodOf(series[[2]string{o.Disease, o.Division}]).Revision}
 		spans[o.Disease] = append(spans[o.Disease], one)
-		for _, f := range o.decisions { // nucleic may know the twin of a cut under its own name
+		for _, f := range o.decisions { // if both carriers declared it during a partition, nucleic may know either id
 			if f.Act == declared && f.At != o.From {
 				one.ID, one.From = o.id(f.At), min(f.At, o.Until)
 				spans[o.Disease] = append(spans[o.Disease], one)
@@ -191,7 +194,8 @@ func spansOf(all []*Outbreak) map[string][]span {
 	return spans
 }
 
-// Tell answers nucleic, which takes results of the published tests, and keeps them during outbreaks.
+// Tell serves the RPC by which nucleic learns which tests are published, and during which outbreaks it must
+// store their results.
 func (b *Board) Tell(context.Context, []byte) ([]byte, error) {
 	type told struct {
 		ID          string         `json:"id"`
@@ -200,28 +204,29 @@ func (b *Board) Tell(context.Context, []byte) ([]byte, error) {
 		Tests       []disease.Test `json:"tests,omitempty"`
 		Outbreaks   []span         `json:"outbreaks"`
 	}
-	held, _, err := b.held()
+	reading, _, err := b.readLocal()
 	if now := b.core.Now(); err != nil || !b.core.RuleSets.Active(now).Fresh(now, b.core.BasisOf(shard).AsOf) {
 		return nil, cmp.Or[error](err, errCatchingUp)
 	}
-	spans := spansOf(held.Outbreaks)
+	spans := spansOf(reading.Outbreaks)
 	var all []told
 	if !slices.ContainsFunc(spans[disease.Covid], func(s span) bool { return s.Until == unending }) {
 		all = append(all, told{ID: disease.Covid, Name: disease.CovidName, Outbreaks: spans[disease.Covid]})
 	}
-	files := held.Diseases.Files()
-	for _, d := range held.Diseases {
+	files := reading.Diseases.Files()
+	for _, d := range reading.Diseases {
 		if d.File == nil {
 			return nil, errCatchingUp
 		}
 		tests, _ := d.File.Unambiguous(files)
-		all = append(all, told{d.Disease, d.File.Name, held.changedAt(), tests, spans[d.Disease]})
+		all = append(all, told{d.Disease, d.File.Name, reading.changedAt(), tests, spans[d.Disease]})
 	}
 	return json.Marshal(map[string][]told{"diseases": all})
 }
 
-// changedAt is when any disease was last published, and never the same twice: a reader who goes by the later
-// time gets the edition in force and each change of what is ambiguous, whatever the carriers' clocks said.
+// changedAt returns the time of the latest publication, plus a millisecond for each other edition. The value
+// grows with every edition, whatever the carriers' clocks said. Nucleic keeps the version with the highest
+// value, so it gets the edition in force, and every change in which words are ambiguous.
 func (r *Reading) changedAt() (at int64) {
 	var editions int64
 	for _, d := range r.Diseases {

@@ -43,15 +43,15 @@ func placeOf(division string) string {
 	return division
 }
 
-func digestOf(held machine.Reader) (digest displaypb.ID) {
-	raw, _ := held.Get(digestKey)
+func digestOf(r machine.Reader) (digest displaypb.ID) {
+	raw, _ := r.Get(digestKey)
 	copy(digest[:], raw)
 	return digest
 }
 
 func fold(c kinds.Change, prefix []byte) {
 	key := append(prefix, c.ID[:]...)
-	if _, held := c.Tx.Get(key); !held {
+	if _, exists := c.Tx.Get(key); !exists {
 		digest := digestOf(c.Tx)
 		subtle.XORBytes(digest[:], digest[:], c.ID[:])
 		c.Tx.Set(key, c.Fact)
@@ -60,8 +60,8 @@ func fold(c kinds.Change, prefix []byte) {
 }
 
 // factsUnder returns the facts under a key prefix, in key order.
-func factsUnder[F displaypb.Body](held machine.Reader, prefix []byte) (all []F) {
-	held.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
+func factsUnder[F displaypb.Body](r machine.Reader, prefix []byte) (all []F) {
+	r.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
 		f, _ := displaypb.Decode(value) // it was decoded before it was stored
 		all = append(all, f.(F))
 		return true
@@ -86,14 +86,14 @@ type Disease struct {
 	File      *disease.File // nil: this build cannot read it
 	Contested bool          // the other carrier has published something else, which this edition did not know
 
-	editions []*displaypb.DiseasePublished // in that order
+	editions []*displaypb.DiseasePublished // all editions, by number and then time
 }
 
 // Diseases are in the order of their ids.
 type Diseases []*Disease
 
-func readDiseases(held machine.Reader) (all Diseases) {
-	for _, editions := range runs(factsUnder[*displaypb.DiseasePublished](held, editionsPrefix), func(f *displaypb.DiseasePublished) string { return f.Disease }) {
+func readDiseases(r machine.Reader) (all Diseases) {
+	for _, editions := range runs(factsUnder[*displaypb.DiseasePublished](r, editionsPrefix), func(f *displaypb.DiseasePublished) string { return f.Disease }) {
 		slices.SortStableFunc(editions, func(a, b *displaypb.DiseasePublished) int {
 			return cmp.Or(cmp.Compare(a.Edition, b.Edition), cmp.Compare(a.At, b.At))
 		})
@@ -126,7 +126,7 @@ func isContested(sorted []*displaypb.DiseasePublished) bool {
 	return contested
 }
 
-// Find is nil for a disease that is not published.
+// Find returns the disease with the given id, or nil if it is not published.
 func (all Diseases) Find(id string) *Disease {
 	if i := slices.IndexFunc(all, func(d *Disease) bool { return d.Disease == id }); i >= 0 {
 		return all[i]
@@ -152,7 +152,7 @@ func (all Diseases) NextEdition(id string) uint32 {
 	return 1
 }
 
-// Before is the document of the last edition below a number; nil: there is none.
+// Before returns the file of the last edition whose number is below edition, or nil.
 func (all Diseases) Before(id string, edition uint32) (document []byte) {
 	if d := all.Find(id); d != nil {
 		for _, f := range d.editions {
@@ -169,14 +169,14 @@ type Outbreak struct {
 	Disease     string
 	Division    string // "": the province
 	From, Until int64
-	FirstFrom   int64  // From of the first in this division that counts as one with it
+	FirstFrom   int64  // the start of its series in this division: see grace
 	Ended       bool   // by a decision
 	Source      string // the highest office that has declared or renewed it; "": none has
 
 	decisions []*displaypb.OutbreakDecided
 }
 
-// unending is the end of the outbreak of COVID-19 that nobody has declared.
+// unending is the Until of the initial COVID-19 outbreak, which exists without a declaration.
 const unending = math.MaxInt64
 
 // InForce reports whether the outbreak has not ended. It ignores From: an outbreak applies as soon as its declaration is known.
@@ -211,7 +211,9 @@ func sortDecisions(decisions []*displaypb.OutbreakDecided) {
 	}
 }
 
-// declaredAt is how a renewal or an ending names the outbreak.
+// declaredAt returns the time of the outbreak's latest declaration, by which a renewal or an ending identifies
+// the outbreak. It returns 1 for the undeclared COVID-19 outbreak, because a DeclaredAt of 0 means "not
+// stated".
 func (o *Outbreak) declaredAt() int64 {
 	for _, f := range slices.Backward(o.decisions) {
 		if f.Act == declared {
@@ -221,7 +223,9 @@ func (o *Outbreak) declaredAt() int64 {
 	return 1
 }
 
-// meantBy is the outbreak that a renewal or an ending names, or else the newest that it can have known.
+// meantBy returns the outbreak that a renewal or an ending applies to: the newest outbreak with a declaration
+// that f can have known and that matches f.DeclaredAt, if set. If no declaration matches, it returns the oldest
+// outbreak.
 func meantBy(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
 	knew := func(d *displaypb.OutbreakDecided) bool {
 		named := f.DeclaredAt == 0 || f.DeclaredAt == d.At
@@ -280,27 +284,27 @@ func (o *Outbreak) apply(f *displaypb.OutbreakDecided, concurrent bool) {
 }
 
 // lastOf returns the newest outbreak of a disease in a division, or nil, and the number of decisions about that disease and division.
-func lastOf(held machine.Reader, id, division string) (last *Outbreak, decisions uint32) {
-	facts := factsUnder[*displaypb.OutbreakDecided](held, decisionPrefix(id, division))
+func lastOf(r machine.Reader, id, division string) (last *Outbreak, decisions uint32) {
+	facts := factsUnder[*displaypb.OutbreakDecided](r, decisionPrefix(id, division))
 	if all := settle(id, division, facts); len(all) > 0 {
 		last = all[len(all)-1]
 	}
 	return last, uint32(len(facts))
 }
 
-func readOutbreaks(held machine.Reader) (all []*Outbreak) {
-	if len(factsUnder[*displaypb.OutbreakDecided](held, decisionPrefix(disease.Covid, ""))) == 0 {
+func readOutbreaks(r machine.Reader) (all []*Outbreak) {
+	if len(factsUnder[*displaypb.OutbreakDecided](r, decisionPrefix(disease.Covid, ""))) == 0 {
 		all = settle(disease.Covid, "", nil)
 	}
-	for _, facts := range runs(factsUnder[*displaypb.OutbreakDecided](held, decisionsPrefix), func(f *displaypb.OutbreakDecided) string { return f.Disease + " " + placeOf(f.Division) }) {
+	for _, facts := range runs(factsUnder[*displaypb.OutbreakDecided](r, decisionsPrefix), func(f *displaypb.OutbreakDecided) string { return f.Disease + " " + placeOf(f.Division) }) {
 		all = append(all, settle(facts[0].Disease, facts[0].Division, facts)...)
 	}
 	return all
 }
 
 // Touches reports whether an outbreak of a disease is in force in any part of a division.
-func Touches(held machine.Reader, id, division string, now int64) bool {
-	return slices.ContainsFunc(readOutbreaks(held), func(o *Outbreak) bool {
+func Touches(r machine.Reader, id, division string, now int64) bool {
+	return slices.ContainsFunc(readOutbreaks(r), func(o *Outbreak) bool {
 		if o.Disease != id || !o.InForce(now) {
 			return false
 		}

@@ -16,8 +16,8 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// board keeps the rounds that codes tell of beside the replica. It reads them again when they may
-// have changed, and once a second of use. No code waits for another's reading.
+// board caches the rounds that codes show. It reloads them when they may have changed, or when the cache is a
+// second old. A request never waits for another request's reload, but uses the previous reading.
 type board struct {
 	*core.Core
 	outbreaks Outbreaks
@@ -51,8 +51,8 @@ func (b *board) current(now int64) *reading {
 	}
 	defer b.mu.Unlock()
 	next := &reading{byPlace: map[string][]*round{}, at: now, changes: changes}
-	if b.ReadLocal(shard, func(held machine.Reader) {
-		all := endLapsed(b.outbreaks.Board.In(held), now, closingFrom(held, now-followTime)...)
+	if b.ReadLocal(shard, func(reader machine.Reader) {
+		all := markLapsed(b.outbreaks.Board.In(reader), now, closingFrom(reader, now-followTime)...)
 		next.all = slices.DeleteFunc(all, func(r *round) bool { return r.ended != nil })
 	}) != nil {
 		next.all = last.all
@@ -67,11 +67,13 @@ func (b *board) current(now int64) *reading {
 	return next
 }
 
-// meeting are the rounds that meet a home: those that have not closed, the soonest first, and then the others, the last first.
+// meeting returns the rounds whose area overlaps a home division. Rounds that have not closed come first, by
+// earliest closing. Closed rounds follow, by latest closing. Ids sort by closing: see idOf.
 func (s *reading) meeting(home string, now int64) []*round {
 	if home == "" {
 		return nil
 	}
+	// Look up the home's county, city and province.
 	near := slices.Concat(s.byPlace[home[:6]], s.byPlace[home[:4]+"00"], s.byPlace[home[:2]+"0000"])
 	slices.SortFunc(near, func(a, b *round) int {
 		if min(a.Closes, b.Closes) <= now {
@@ -85,50 +87,51 @@ func (s *reading) meeting(home string, now int64) []*round {
 // notice is a round on somebody's code.
 type notice struct {
 	*round
-	is standing
+	status standing
 }
 
-// onCode are the rounds for which a judged person has no swab. Whoever has one for all costs no read.
-func (b *board) onCode(e *code.Evaluation) (told []notice) {
+// onCode returns the rounds to show on an evaluated code: those for which the person has no swab. If the person
+// was swabbed after the latest opening, it reads nothing.
+func (b *board) onCode(e *code.Evaluation) (shown []notice) {
 	now := e.Input.Now
 	s := b.current(now)
 	if len(s.all) == 0 || swabbed(e, s.opensLast, latest) {
 		return nil
 	}
-	residence.Local(b.Core, e.States(), func(lives residence.Home, read residence.Reader) { told = b.notices(s, e, lives, read) })
-	return told // none where a shard cannot be read: the code says that it lacks data
+	residence.Local(b.Core, e.States(), func(home residence.Home, read residence.Reader) { shown = b.notices(s, e, home, read) })
+	return shown // none where a shard cannot be read: the code says that it lacks data
 }
 
-func (b *board) notices(s *reading, e *code.Evaluation, lives residence.Home, read residence.Reader) (told []notice) {
+func (b *board) notices(s *reading, e *code.Evaluation, home residence.Home, read residence.Reader) (shown []notice) {
 	now := e.Input.Now
-	var unsure []notice // those of other townships must not push the county's own out
-	for _, r := range s.meeting(lives.Division, now) {
-		is := r.standingOf(b.Core, b.outbreaks, read, e, lives)
-		hasSwab, closed := is == tested || is == testedLate, now >= r.Closes
-		if hasSwab || closed && is != due {
+	var unsure []notice // rounds that may be for another township; they come last, so the limit drops them first
+	for _, r := range s.meeting(home.Division, now) {
+		status := r.standingOf(b.Core, b.outbreaks, read, e, home)
+		hasSwab, closed := status == tested || status == testedLate, now >= r.Closes
+		if hasSwab || closed && status != due {
 			continue
 		}
-		if !r.covers(lives.Division) {
-			unsure = append(unsure, notice{r, is})
+		if !r.covers(home.Division) {
+			unsure = append(unsure, notice{r, status})
 			continue
 		}
-		told = append(told, notice{r, is})
-		if closed || len(told) == onCodeMax { // only the latest missed round is shown
+		shown = append(shown, notice{r, status})
+		if closed || len(shown) == onCodeMax { // only the latest missed round is shown
 			break
 		}
 	}
-	told = append(told, unsure...)
-	return told[:min(len(told), onCodeMax)]
+	shown = append(shown, unsure...)
+	return shown[:min(len(shown), onCodeMax)]
 }
 
 // appendAnswer implements code.Contributor.Answer.
 func (b *board) appendAnswer(out []byte, e *code.Evaluation, _ colour.Lang) []byte {
-	var told []code.AnswerRound
+	var shown []code.AnswerRound
 	for _, n := range b.onCode(e) {
-		told = append(told, code.AnswerRound{Round: n.id.String(), Title: n.Title, Opens: rest.FormatTime(n.Opens), Closes: rest.FormatTime(n.Closes), Standing: string(n.is)})
+		shown = append(shown, code.AnswerRound{Round: n.id.String(), Title: n.Title, Opens: rest.FormatTime(n.Opens), Closes: rest.FormatTime(n.Closes), Standing: string(n.status)})
 	}
-	if len(told) > 0 {
-		if raw, err := json.Marshal(told); err == nil {
+	if len(shown) > 0 {
+		if raw, err := json.Marshal(shown); err == nil {
 			return append(append(out, `,"rounds":`...), raw...)
 		}
 	}
@@ -142,17 +145,17 @@ func (b *board) plain(e *code.Evaluation) (lines []string) {
 		switch when := "请在 " + civil(n.Opens) + " 至 " + civil(n.Closes) + " 检测"; {
 		case e.Input.Now >= n.Closes:
 			lines = append(lines, n.Title+"：已截止，没有查到您的采样，请尽快检测")
-		case n.is == due || n.is == movedIn:
+		case n.status == due || n.status == movedIn:
 			lines = append(lines, n.Title+"："+when)
-		case n.is == unplaced || n.is == unknown:
+		case n.status == unplaced || n.status == unknown:
 			lines = append(lines, n.Title+"：住在范围内且未采样的，"+when)
 		}
 	}
 	return lines
 }
 
-// open counts the rounds that are.
-func (b *board) open() (n float64) {
+// countOpen returns the number of open rounds.
+func (b *board) countOpen() (n float64) {
 	now := b.Now()
 	for _, r := range b.current(now).all {
 		if r.stateAt(now) == stateOpen {

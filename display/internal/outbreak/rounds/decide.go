@@ -51,7 +51,7 @@ func (h handler) call(req *office.Request, in *callInput) error {
 		Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At,
 	}
 	row, id := h.RowIn(shard, f), idOf(f).String()
-	if held, err := h.named(req.Context, id); err == nil && held.ended == nil {
+	if existing, err := h.findRound(req.Context, id); err == nil && existing.ended == nil {
 		return req.SubmitHeld(row)
 	} else if err == nil {
 		return h.Explain(codeEnded)
@@ -77,7 +77,7 @@ func (h handler) end(req *office.Request, in *endInput) error {
 	if err := in.Sign(req); err != nil {
 		return err
 	}
-	r, err := h.named(req.Context, req.HTTP.PathValue("round"))
+	r, err := h.findRound(req.Context, req.HTTP.PathValue("round"))
 	if err != nil {
 		return err
 	}
@@ -98,19 +98,19 @@ type excuseInput struct {
 
 // excuses is POST /v1/rounds/{round}/excuses.
 func (h handler) excuses(w http.ResponseWriter, hr *http.Request) error {
-	var unread error
-	running := sync.OnceValues(func() (*round, error) { return h.running(hr.Context(), hr.PathValue("round")) })
+	var roundErr error
+	loadRound := sync.OnceValues(func() (*round, error) { return h.findActive(hr.Context(), hr.PathValue("round")) })
 	req, rows, err := office.ReadBatch(h.Office, w, hr, office.Bulk, func(req *office.Request, in *excuseInput) office.Row {
 		if err := in.Sign(req); err != nil {
 			return office.Refused(problem.From(err))
 		}
-		r, err := running()
-		if unread = err; err != nil {
+		r, err := loadRound()
+		if roundErr = err; err != nil {
 			return office.Row{}
 		}
 		return h.excuse(req, r, in)
 	})
-	if err := cmp.Or(err, unread); err != nil {
+	if err := cmp.Or(err, roundErr); err != nil {
 		return err
 	}
 	return req.Submit(rows)
@@ -125,7 +125,7 @@ func (h handler) excuse(req *office.Request, r *round, in *excuseInput) office.R
 		Person: displaypb.Person(p), Round: r.id, Title: r.Title, Until: r.Closes + followTime, Reason: in.Reason,
 		Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At,
 	}
-	if code := r.against(req.Snapshot, f); code != "" {
+	if code := r.checkExcuse(req.Snapshot, f); code != "" {
 		return office.Refused(h.Explain(code))
 	}
 	if v, err := req.ViewOf(p); err == nil && isExcused(v, f.Person, r.id) {
@@ -134,8 +134,9 @@ func (h handler) excuse(req *office.Request, r *round, in *excuseInput) office.R
 	return h.RowOf(f)
 }
 
-// against is the code for what stands against an excuse; "": nothing does. The snapshot has any failed read.
-func (r *round) against(snap *office.Snapshot, f *displaypb.RoundExcused) string {
+// checkExcuse returns the error code for an excuse that is not allowed, or "". A failed read is recorded in
+// snap.
+func (r *round) checkExcuse(snap *office.Snapshot, f *displaypb.RoundExcused) string {
 	states, views := map[identity.Person]*rules.State{}, map[displaypb.Person]machine.Reader{}
 	listed := false
 	for _, document := range snap.Documents(identity.Person(f.Person)) {
@@ -146,9 +147,9 @@ func (r *round) against(snap *office.Snapshot, f *displaypb.RoundExcused) string
 			listed = listed || slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == r.reference() && core.InForce(&h, snap.At) })
 		}
 	}
-	lives := residence.At(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
+	home := residence.At(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
 	switch {
-	case !r.meets(lives.Division) || !access.Above(f.Source, lives.Division):
+	case !r.meets(home.Division) || !access.Above(f.Source, home.Division):
 		return codeNotOwed
 	case listed:
 		return codeListed
@@ -175,12 +176,12 @@ func recheck(o Outbreaks, snap *office.Snapshot, facts []displaypb.Body) (err er
 				return office.Outdated("the outbreak of COVID-19 for which the round was proposed has ended")
 			}
 		case *displaypb.RoundExcused:
-			if r == nil { // those of one proposal are of one round
-				if r, err = (handler{Office: snap.Office, outbreaks: o}).named(snap.Context, f.Round.String()); err != nil {
+			if r == nil { // all excuses in a proposal are for the same round
+				if r, err = (handler{Office: snap.Office, outbreaks: o}).findRound(snap.Context, f.Round.String()); err != nil {
 					return err
 				}
 			}
-			if r.against(snap, f) != "" {
+			if r.checkExcuse(snap, f) != "" {
 				return office.Outdated("somebody on it has moved away, or has been listed for the round and needs a release")
 			}
 		}

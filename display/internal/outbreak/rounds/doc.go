@@ -1,7 +1,17 @@
-// Package rounds has everybody who lives in some divisions tested within a time, and finds who was not.
+// Package rounds calls the residents of some divisions to be tested by a deadline, and finds who was not
+// tested.
 //
-// It promises that a round changes no colour: those who missed it go on an ordinary list, which a second
-// person approves. Nobody is said to have missed one while anything about them is in doubt. See docs/features/rounds.md.
+// A round itself changes no colour. The people who missed it go on an ordinary list of restrictions, which
+// needs an approver. Nobody is listed while any of their data is in doubt. See docs/features/rounds.md.
+//
+// A round's "opening" and "closing" bound the time for taking swabs. A person's "standing" is their status in
+// the round, such as tested or due. An "excuse" exempts one person from one round. For example:
+//
+//	Mon 18:00  announced  The round is approved, and residents' codes show it.
+//	Tue 08:00  open       Swabs count from now.
+//	Tue 20:00  uploading  The round closes. Offline booths have two hours to upload their swabs.
+//	Tue 22:00  closed     Offices can list the people who are still due.
+//	Fri 20:00  past       Nobody can be listed any more, and codes stop showing the round.
 //
 // # Calling a round
 //

@@ -26,13 +26,13 @@ type handler struct {
 	outbreaks Outbreaks
 }
 
-// Contributor has codes tell of rounds.
+// Contributor adds notices of rounds to codes.
 func Contributor(c *core.Core, declared Outbreaks) code.Contributor {
 	b := newBoard(c, declared)
 	return code.Contributor{Answer: b.appendAnswer, Plain: b.plain}
 }
 
-// Part is the routes.
+// Part returns the routes.
 func Part(o *office.Office, codes *code.Handler, declared Outbreaks) core.Part {
 	h, b := handler{o, codes, declared}, newBoard(o.Core, declared)
 	officer, desk := access.Only(access.Officer).Within(access.ScopeDivision), access.Only(access.Officer, access.Approver)
@@ -45,19 +45,19 @@ func Part(o *office.Office, codes *code.Handler, declared Outbreaks) core.Part {
 			{Pattern: "GET /v1/rounds/{round}/progress", Class: web.Normal, Access: desk.Within(access.ScopeDivision), Handler: h.Bulk(h.showProgress)},
 			{Pattern: "GET /v1/rounds/{round}/missed", Class: web.Normal, Access: officer, Handler: h.Bulk(h.showMissed)},
 		},
-		Metrics: []prometheus.Collector{prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "qianma_display_rounds_open", Help: "Rounds of testing that are open now."}, b.open)},
+		Metrics: []prometheus.Collector{prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "qianma_display_rounds_open", Help: "Rounds of testing that are open now."}, b.countOpen)},
 	}
 }
 
 var errCatchingUp = problem.New(problem.Unavailable, "this display is catching up, and may not hold all rounds; nothing was done", "try again, or ask another display")
 
-// named is a round, with everything that was acknowledged before.
-func (h handler) named(ctx context.Context, name string) (r *round, err error) {
+// findRound returns the round whose id is name, including all acknowledged writes.
+func (h handler) findRound(ctx context.Context, name string) (r *round, err error) {
 	id, err := displaypb.ParseID(name)
 	if err != nil {
 		return nil, h.Explain(codeUnknown)
 	}
-	switch err := h.ReadNewest(ctx, shard, func(v machine.View) { r = endLapsed(h.outbreaks.Board.In(v), h.Now(), find(v, id))[0] }); {
+	switch err := h.ReadNewest(ctx, shard, func(v machine.View) { r = markLapsed(h.outbreaks.Board.In(v), h.Now(), find(v, id))[0] }); {
 	case err != nil || r != nil:
 		return r, err
 	case h.IsUnknown(shard):
@@ -92,9 +92,10 @@ func (r *round) stateAt(now int64) string {
 	return statePast
 }
 
-// running is named for a round that still asks something of people.
-func (h handler) running(ctx context.Context, name string) (*round, error) {
-	r, err := h.named(ctx, name)
+// findActive is like findRound, but refuses a round that is ended or past. It also attaches the request's
+// history.
+func (h handler) findActive(ctx context.Context, name string) (*round, error) {
+	r, err := h.findRound(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +128,7 @@ func (r *round) answerAt(now int64) answer {
 	return answer{r.id.String(), r.Title, r.divisions, rest.FormatTime(r.Opens), rest.FormatTime(r.Closes), r.stateAt(now), r.Source, r.Operator, r.Approver, ended.Reason}
 }
 
-// show is GET /v1/rounds: those that meet the caller's territory, the last to close first.
+// show is GET /v1/rounds. It lists the rounds that overlap the caller's territory, latest closing first.
 func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if h.IsUnknown(shard) {
 		return errCatchingUp
@@ -135,7 +136,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	own, _ := web.Visit(r).Office("") // nothing is claimed
 	now, all := h.Now(), []answer{}
 	err := h.ReadNewest(r.Context(), shard, func(v machine.View) {
-		for _, one := range slices.Backward(endLapsed(h.outbreaks.Board.In(v), now, closingFrom(v, now-shownTime)...)) {
+		for _, one := range slices.Backward(markLapsed(h.outbreaks.Board.In(v), now, closingFrom(v, now-shownTime)...)) {
 			if !rules.IsDivision(own) || one.meets(own) {
 				all = append(all, one.answerAt(now))
 			}

@@ -116,9 +116,9 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-func isText(s string, most int) bool { return strings.TrimSpace(s) != "" && len(s) <= most }
+func isText(s string, maxBytes int) bool { return strings.TrimSpace(s) != "" && len(s) <= maxBytes }
 
-// faultOf is the code for what all three kinds have; "": nothing is wrong.
+// faultOf validates the fields that all three kinds of fact share. It returns an error code, or "".
 func faultOf(sentence, operator, approver, source string) string {
 	switch {
 	case !isText(sentence, rules.MaxSentence) || !isText(operator, rules.MaxText) || len(approver) > rules.MaxText:
@@ -135,10 +135,10 @@ func judgeCall(c *kinds.Command, f *displaypb.RoundCalled) (machine.Status, stri
 	}
 	divisions := strings.Split(f.Divisions, " ")
 	outside := func(d string) bool { return !rules.IsDivision(d) || !access.Above(f.Source, d) }
-	switch held := find(c, idOf(f)); {
-	case held != nil && held.ended != nil:
+	switch existing := find(c, idOf(f)); {
+	case existing != nil && existing.ended != nil:
 		return machine.Rejected, codeEnded
-	case held != nil:
+	case existing != nil:
 		return machine.Duplicate, ""
 	case len(divisions) > divisionsMax || slices.ContainsFunc(divisions, outside):
 		return machine.Rejected, codeDivisions
@@ -152,12 +152,12 @@ func judgeCall(c *kinds.Command, f *displaypb.RoundCalled) (machine.Status, stri
 }
 
 func judgeEnd(c *kinds.Command, f *displaypb.RoundEnded) (machine.Status, string) {
-	switch held, code := find(c, f.Round), faultOf(f.Reason, f.Operator, f.Approver, f.Source); {
+	switch existing, code := find(c, f.Round), faultOf(f.Reason, f.Operator, f.Approver, f.Source); {
 	case code != "":
 		return machine.Rejected, code
-	case held == nil || held.Source != f.Source:
+	case existing == nil || existing.Source != f.Source:
 		return machine.Rejected, codeUnknown
-	case held.ended != nil:
+	case existing.ended != nil:
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""

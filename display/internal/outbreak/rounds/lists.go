@@ -39,12 +39,14 @@ type ending struct {
 	Pools     bool   `json:"pools"`
 }
 
-// listOf has negatives count from the opening, so a swab that is uploaded after the approval frees its person too.
+// listOf returns the header and the row template for an office's list of people who missed the round. Negatives
+// count from the round's opening, so a swab that is uploaded after the approval also ends its person's
+// restriction.
 func (r *round) listOf(source string) (*listOpening, *listRow) {
 	return &listOpening{source, r.reference(), displaypb.MissedTest.String(), r.Title, r.reference()}, &listRow{ending{1, rest.FormatTime(r.Opens - 1), true}}
 }
 
-// Guard has the list of a round checked again when it is approved.
+// Guard wraps lists so that a round's list is checked again at its approval.
 func Guard(lists approvals.Lists, o *office.Office, codes *code.Handler, declared Outbreaks) approvals.Lists {
 	return guarded{lists, handler{o, codes, declared}}
 }
@@ -63,14 +65,15 @@ func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.S
 	})
 }
 
-// check refuses a list with somebody who has turned out not to have missed its round. What people
-// have done since the closing refuses none: a county's list would never be approved.
+// check refuses a round's list if it would restrict somebody who turns out not to have missed the round. What
+// people have done since the closing does not block the list. In a whole county somebody is always being
+// tested, so the list could never be approved.
 func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	l, err := g.h.NewestList(ctx, id)
 	if err != nil || l.Opened == nil || !strings.HasPrefix(l.Opened.Reference, referencePrefix+"f_") {
 		return err
 	}
-	r, err := g.h.running(ctx, strings.TrimPrefix(l.Opened.Reference, referencePrefix))
+	r, err := g.h.findActive(ctx, strings.TrimPrefix(l.Opened.Reference, referencePrefix))
 	if err != nil {
 		return err
 	}
@@ -78,12 +81,12 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	if err := g.EachPerson(ctx, id, "", func(p displaypb.Person, _ string) bool { people = append(people, identity.Person(p)); return true }); err != nil {
 		return err
 	}
-	now, asOf, held := g.h.Now(), g.h.heldAsOf(), g.h.Begin(ctx)
+	now, asOf, tx := g.h.Now(), g.h.decisionsAsOf(), g.h.Begin(ctx)
 	var wronged, unread int
 	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, g.h.Division, "")
 		asOf = min(asOf, e.RecordsAsOf())
-		cleared := g.h.isCleared(r, held, l.Opened.Source, e)
+		cleared := g.h.isCleared(r, tx, l.Opened.Source, e)
 		switch restricts := wouldRestrict(e, id); {
 		case restricts && cleared:
 			wronged++
@@ -91,7 +94,7 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 			unread++
 		}
 	})
-	switch err := cmp.Or(err, held.Close(), r.past.err); {
+	switch err := cmp.Or(err, tx.Close(), r.past.err); {
 	case err != nil:
 		return err
 	case now < r.Closes+uploadTime:
@@ -108,49 +111,52 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	return nil
 }
 
-// isCleared reports whether an office must not list a judged person for missing a round.
-func (h handler) isCleared(r *round, held *core.Tx, source string, e *code.Evaluation) bool {
+// isCleared reports whether the office source must not list the evaluated person for missing the round.
+func (h handler) isCleared(r *round, tx *core.Tx, source string, e *code.Evaluation) bool {
 	tookPart := swabbed(e, r.Opens, r.Closes)
-	exempt := r.excuses(held.Reader, e.States()) || r.dosed(e, r.Closes)
-	if tookPart || exempt || r.isListedBeside(h.Core, source, e) {
+	exempt := r.excuses(tx.Reader, e.States()) || r.dosed(e, r.Closes)
+	if tookPart || exempt || r.isListedByOtherOffice(h.Core, source, e) {
 		return true
 	}
 	keptHome := r.wasRestricted(h.Core, e, r.Closes) || r.hadFinding(e) || r.hadOtherDisease(h.outbreaks, e, r.Closes)
 	return keptHome
 }
 
-// isListedBeside reports whether an office other than one has restricted a person for the round, also if they are free again,
-// or has chosen to take them off its list.
-func (r *round) isListedBeside(c *core.Core, source string, e *code.Evaluation) bool {
-	beside := func(h rules.Held) bool { return r.isRowBeside(source, &h) }
-	spared := func(h rules.Held) bool { return beside(h) && !r.gaveWay(c, e, &h) }
+// isListedByOtherOffice reports whether an office other than source has already decided about the person for
+// this round. Either it restricted the person, even if that has ended, or it chose to remove them from its
+// list.
+func (r *round) isListedByOtherOffice(c *core.Core, source string, e *code.Evaluation) bool {
+	byOtherOffice := func(h rules.Held) bool { return r.isOtherOfficesRow(source, &h) }
+	spared := func(h rules.Held) bool { return byOtherOffice(h) && !r.gaveWay(c, e, &h) }
 	for _, state := range e.States() {
-		if slices.ContainsFunc(state.Held, beside) || slices.ContainsFunc(state.TakenOff, spared) {
+		if slices.ContainsFunc(state.Held, byOtherOffice) || slices.ContainsFunc(state.TakenOff, spared) {
 			return true
 		}
 	}
 	return false
 }
 
-func (r *round) isRowBeside(source string, h *rules.Held) bool {
+func (r *round) isOtherOfficesRow(source string, h *rules.Held) bool {
 	return h.Fact.Source != source && h.Fact.Reference == r.reference()
 }
 
-// gaveWay reports whether a row was taken off while another office's list had its person in force, which leaves no choice.
-func (r *round) gaveWay(c *core.Core, e *code.Evaluation, off *rules.Held) bool {
-	held := func(h rules.Held) bool {
-		return r.isRowBeside(off.Fact.Source, &h) && r.inForceAt(c, &h) <= off.ReleasedAt
+// gaveWay reports whether a row was removed from its list while another office's list restricted the person for
+// the round. Such a removal was forced, so it is not a decision to spare the person.
+func (r *round) gaveWay(c *core.Core, e *code.Evaluation, removed *rules.Held) bool {
+	inForceElsewhere := func(h rules.Held) bool {
+		return r.isOtherOfficesRow(removed.Fact.Source, &h) && r.inForceAt(c, &h) <= removed.ReleasedAt
 	}
-	undone := func(h rules.Held) bool { return held(h) && r.withdrawnAfter(c, h.List, off.ReleasedAt) }
+	withdrawnLater := func(h rules.Held) bool { return inForceElsewhere(h) && r.withdrawnAfter(c, h.List, removed.ReleasedAt) }
 	for _, state := range e.States() {
-		if slices.ContainsFunc(state.Held, held) || slices.ContainsFunc(state.Waiting, undone) {
+		if slices.ContainsFunc(state.Held, inForceElsewhere) || slices.ContainsFunc(state.Waiting, withdrawnLater) {
 			return true
 		}
 	}
 	return false
 }
 
-// wouldRestrict reports whether a list has a row of a judged person that their tests do not end.
+// wouldRestrict reports whether the list has a row for the evaluated person that their tests have not already
+// ended.
 func wouldRestrict(e *code.Evaluation, list displaypb.ID) bool {
 	for _, state := range e.States() {
 		if slices.ContainsFunc(references.RowsOn(state, list), func(h *rules.Held) bool { return !new(core.EndingOf(&h.Fact)).Reached(e.Input.Tests, e.Input.Now) }) {

@@ -9,15 +9,15 @@ import (
 	"qianma/display/internal/outbreak/outbreaks"
 )
 
-// Outbreaks is what rounds need to know of them.
+// Outbreaks gives rounds access to the declared outbreaks and to other diseases' measures.
 type Outbreaks struct {
 	Board *outbreaks.Board
 	// KeptHome reports whether another disease than COVID-19 kept a person at home at any time of a span.
 	KeptHome func(e *code.Evaluation, from, until int64, liftedAt func(*displaypb.MeasureLifted) int64) bool
 }
 
-// hasOutbreak reports whether each division lies in an outbreak of COVID-19 that has lasted since the round
-// was proposed. A later one revives no round: codes did not ask for it in between.
+// hasOutbreak reports whether each of the round's divisions lies in a COVID-19 outbreak that has lasted since
+// the round was proposed. A later outbreak does not revive the round, because codes did not show it in between.
 func (r *round) hasOutbreak(declared *outbreaks.Reading, now int64) bool {
 	for _, d := range r.divisions {
 		if !slices.ContainsFunc(declared.Outbreaks, func(o *outbreaks.Outbreak) bool {
@@ -31,8 +31,9 @@ func (r *round) hasOutbreak(declared *outbreaks.Reading, now int64) bool {
 
 var outbreakOver = &displaypb.RoundEnded{Reason: "新冠疫情已结束 (the outbreak of COVID-19 has ended)"}
 
-// endLapsed ends those of some rounds, which were just read, whose outbreak is over.
-func endLapsed(declared *outbreaks.Reading, now int64, all ...*round) []*round {
+// markLapsed sets ended on each round whose outbreak is over, and returns all. It modifies the rounds, so they
+// must be freshly read and not shared.
+func markLapsed(declared *outbreaks.Reading, now int64, all ...*round) []*round {
 	for _, r := range all {
 		if r != nil && r.ended == nil && !r.hasOutbreak(declared, now) {
 			r.ended = outbreakOver

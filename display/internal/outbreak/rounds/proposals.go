@@ -12,7 +12,10 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// decision names a fact that bears the time of its proposal, and changed no code until its approval.
+// decision identifies a fact that is dated at its proposal, but took effect only at its approval.
+//
+// The difference matters to rounds. Suppose that a release is proposed at 07:00, a round opens at 08:00, and
+// the release is approved at 15:00. The fact says 07:00, but the person was isolated during the round.
 type decision struct {
 	kind   displaypb.Kind
 	person displaypb.Person
@@ -20,14 +23,15 @@ type decision struct {
 	dated  int64
 }
 
-// history is what one request reads of past decisions. It is nil on codes, which read no proposals and never fail.
+// history has the approval times that one request needs. It is nil when a code is shown, because showing a code
+// must neither read proposals nor fail.
 type history struct {
-	approved func() map[decision]int64 // when, of those approved since the opening
-	erased   map[int64]int64           // the same of proposals whose rows are erased, by when they were made; approved fills it
+	approved func() map[decision]int64 // the approval time of each decision approved since the opening
+	erased   map[int64]int64           // proposal time -> approval time, where the rows are erased; filled by approved
 	err      error                     // the first read that failed: the request has to fail with it
 }
 
-// historySince reads nothing until somebody's standing depends on it.
+// historySince returns the history of approvals since opens. The proposals are read on first use.
 func (h handler) historySince(ctx context.Context, opens int64) *history {
 	past := &history{erased: map[int64]int64{}}
 	past.approved = sync.OnceValue(func() map[decision]int64 {
@@ -66,13 +70,13 @@ func (p *history) fail(err error) {
 // proposingTime bounds the milliseconds between the date of a decision and the making of its proposal.
 const proposingTime = 60_000
 
-// tookEffect is when a decision was approved, if that was after the opening; else its own time.
+// tookEffect returns when a decision was approved, if that was after the round's opening, or else d.dated.
 func (p *history) tookEffect(d decision) int64 {
 	if p == nil {
 		return d.dated
 	}
 	at, known := p.approved()[d]
-	for made, approved := range p.erased { // one person's erasure takes the rows of all
+	for made, approved := range p.erased { // erasing one person deletes all rows of a proposal, so match by time
 		if !known && d.dated <= made && made-d.dated < proposingTime {
 			at = max(at, approved)
 		}
@@ -80,7 +84,7 @@ func (p *history) tookEffect(d decision) int64 {
 	return max(d.dated, at)
 }
 
-// tookEffectFor is tookEffect for a decision about any document of a judged person.
+// tookEffectFor returns the latest tookEffect among all of the evaluated person's documents.
 func (p *history) tookEffectFor(e *code.Evaluation, kind displaypb.Kind, dated int64) int64 {
 	at := dated
 	for document := range e.States() {

@@ -10,8 +10,9 @@ import (
 	"qianma/display/rules"
 )
 
-// asShown is a restriction with the ends that its person's code had. An edition, a release or a rule set
-// ends it as of a moment before its own approval, but until that approval it kept them at home.
+// asShown returns a copy of a restriction with the end times that the person's code actually showed. A new
+// version of a list, a release or a rule set can end a restriction retroactively, but the person had to stay at
+// home until that decision was approved.
 func (r *round) asShown(c *core.Core, e *code.Evaluation, h rules.Held) *rules.Held {
 	if h.ShortenedTo != 0 {
 		h.ShortenedTo = c.RuleSets.EndBy(&h.Fact, max(r.Opens, h.Fact.From))
@@ -25,7 +26,8 @@ func (r *round) asShown(c *core.Core, e *code.Evaluation, h rules.Held) *rules.H
 	return &h
 }
 
-// replacedAt is when the first later restriction came into force that begins where one was replaced; 0: none did.
+// replacedAt returns when the first restriction that replaces h came into force, or 0. A replacement begins at
+// h.ReplacedAt, and came into force after h.
 func (r *round) replacedAt(c *core.Core, e *code.Evaluation, h *rules.Held) (first int64) {
 	own := r.inForceAt(c, h)
 	for _, state := range e.States() {
@@ -43,6 +45,8 @@ func (r *round) replacedAt(c *core.Core, e *code.Evaluation, h *rules.Held) (fir
 	return first
 }
 
+// inForceAt returns when a restriction or its list was approved. If the list's approval is not found, it
+// assumes a time after the round's opening.
 func (r *round) inForceAt(c *core.Core, h *rules.Held) int64 {
 	if h.List == (displaypb.ID{}) {
 		return r.past.tookEffect(decision{kind: displaypb.KindRestricted, person: h.Fact.Person, dated: h.Fact.At})
@@ -53,7 +57,8 @@ func (r *round) inForceAt(c *core.Core, h *rules.Held) int64 {
 	return max(h.Fact.At, r.Opens+1)
 }
 
-// withdrawnAfter reports whether a list was in force, and withdrawn after a moment. One that cannot be read may have been.
+// withdrawnAfter reports whether a list was approved, and then withdrawn after the given time. It returns true
+// if the list cannot be read.
 func (r *round) withdrawnAfter(c *core.Core, list displaypb.ID, at int64) bool {
 	l, ok := r.readList(c, list)
 	if !ok {
@@ -65,14 +70,16 @@ func (r *round) withdrawnAfter(c *core.Core, list displaypb.ID, at int64) bool {
 	return r.past.tookEffect(decision{kind: displaypb.KindListWithdrawn, list: list, dated: l.Withdrawn.At}) > at
 }
 
-// readList has the request fail where the read does: whoever is spared by a guess is taken off the round's list for good.
+// readList reads a list. A failure is recorded in r.past and fails the request, because a person who is removed
+// from the round's list by a guess cannot be put back.
 func (r *round) readList(c *core.Core, id displaypb.ID) (l rules.List, ok bool) {
-	err := c.ReadLocal(rules.ListShard, func(held machine.Reader) { l = rules.ListOf(held, id) })
+	err := c.ReadLocal(rules.ListShard, func(reader machine.Reader) { l = rules.ListOf(reader, id) })
 	r.past.fail(err)
 	return l, err == nil
 }
 
-// hadOtherDisease reports whether one kept a person at home at any time from the opening until a moment.
+// hadOtherDisease reports whether a disease other than COVID-19 kept the person at home at any time between the
+// round's opening and until.
 func (r *round) hadOtherDisease(declared Outbreaks, e *code.Evaluation, until int64) bool {
 	return declared.KeptHome(e, r.Opens, until, func(f *displaypb.MeasureLifted) int64 {
 		return r.past.tookEffect(decision{kind: f.Kind(), person: f.Person, dated: f.At})

@@ -14,7 +14,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// standing is where a round leaves somebody who lives in it. The first that fits counts.
+// standing is a resident's status in a round. The first value that applies is used.
 type standing string
 
 const (
@@ -23,7 +23,7 @@ const (
 	excused    standing = "excused"
 	isolated   standing = "isolated"
 	vaccinated standing = "vaccinated"
-	unknown    standing = "unknown"  // not all about them can be read
+	unknown    standing = "unknown"  // some of their records cannot be read
 	unplaced   standing = "unplaced" // the round has a part of their county, and their home says no more than the county
 	movedIn    standing = "moved_in" // after the opening
 	due        standing = "due"
@@ -34,7 +34,7 @@ const (
 const (
 	doseDays     = 2        // before the opening: a swab may then find the vaccine
 	recoveryTime = 14 * day // after a positive, in which a pool may find its remains
-	zone         = 8 * hour // of the days of doses
+	zone         = 8 * hour // China's offset from UTC, by which doses are dated
 )
 
 const latest = residence.Latest
@@ -43,8 +43,8 @@ func swabbed(e *code.Evaluation, from, until int64) bool {
 	return slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool { return from <= t.Sampled && t.Sampled <= until })
 }
 
-// standingOf is that of a judged person whose home meets the round.
-func (r *round) standingOf(c *core.Core, declared Outbreaks, read residence.Reader, e *code.Evaluation, lives residence.Home) standing {
+// standingOf returns the standing of an evaluated person whose home overlaps the round's area.
+func (r *round) standingOf(c *core.Core, declared Outbreaks, read residence.Reader, e *code.Evaluation, home residence.Home) standing {
 	switch {
 	case swabbed(e, r.Opens, r.Closes):
 		return tested
@@ -58,22 +58,22 @@ func (r *round) standingOf(c *core.Core, declared Outbreaks, read residence.Read
 		return vaccinated
 	case isUnread(e):
 		return unknown
-	case !r.covers(lives.Division):
+	case !r.covers(home.Division):
 		return unplaced
-	case r.movedInSinceOpening(c, read, e, lives):
+	case r.movedInSinceOpening(c, read, e, home):
 		return movedIn
 	}
 	return due
 }
 
-func (r *round) movedInSinceOpening(c *core.Core, read residence.Reader, e *code.Evaluation, lives residence.Home) bool {
-	if appliedBefore := lives.Since != 0 && lives.Since <= r.Opens; appliedBefore {
+func (r *round) movedInSinceOpening(c *core.Core, read residence.Reader, e *code.Evaluation, home residence.Home) bool {
+	if appliedBefore := home.Since != 0 && home.Since <= r.Opens; appliedBefore {
 		return false
 	}
 	return !r.covers(residence.At(c, read, r.unended(e), r.Opens).Division)
 }
 
-// isUnread reports whether some of a judged person's tests or restrictions may be missing.
+// isUnread reports whether some of the evaluated person's tests or restrictions may be missing.
 func isUnread(e *code.Evaluation) bool {
 	in := &e.Input
 	fromStore := in.Known && !in.LastKnown
@@ -81,7 +81,8 @@ func isUnread(e *code.Evaluation) bool {
 	return !fromStore || partial || in.Reach() == 0
 }
 
-// unended are a person's documents without the rows that had ended by the opening: a visitor may have left since.
+// unended returns the person's documents without the restrictions that had ended by the round's opening. Such a
+// restriction no longer shows where the person lives, because a visitor may have left since.
 func (r *round) unended(e *code.Evaluation) residence.Documents {
 	return func(yield func(identity.Person, *rules.State) bool) {
 		for document, state := range e.States() {
@@ -96,7 +97,8 @@ func (r *round) unended(e *code.Evaluation) residence.Documents {
 	}
 }
 
-// isOutlastedBy reports whether neither its term, a release nor tests had ended a restriction by the opening.
+// isOutlastedBy reports whether a restriction lasted beyond the round's opening: neither its term, a release
+// nor tests had ended it by then.
 func (r *round) isOutlastedBy(h *rules.Held, e *code.Evaluation) bool {
 	end := min(h.End(), cmp.Or(h.ReleasedAt, latest))
 	if end <= max(h.Fact.From, r.Opens) {
@@ -106,7 +108,8 @@ func (r *round) isOutlastedBy(h *rules.Held, e *code.Evaluation) bool {
 	return !byTests.Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
 }
 
-// dosed reports whether a person's last dose exempts them, and its day had begun by a moment.
+// dosed reports whether the person's last dose exempts them: its day is at most doseDays before the day of the
+// opening, and began no later than until.
 func (r *round) dosed(e *code.Evaluation, until int64) bool {
 	if e.Person == nil {
 		return false
@@ -124,13 +127,15 @@ func (r *round) excuses(read residence.Reader, all residence.Documents) bool {
 	return false
 }
 
-// findsIsolated reports whether a person has had to keep out of queues at any time since the opening.
+// findsIsolated reports whether a restriction or a test has kept the person at home at any time since the
+// opening.
 func (r *round) findsIsolated(c *core.Core, e *code.Evaluation) bool {
 	return r.wasRestricted(c, e, max(e.Input.Now, r.Opens)) || slices.ContainsFunc(e.Verdict.Reasons, r.keepsHome) || r.hadFinding(e)
 }
 
-// hadFinding reports whether a swab from before the opening may have kept a person at home, whatever has become
-// of its finding since. The middle store does not say what a revised result was, so that counts for them.
+// hadFinding reports whether a swab from before the opening may have kept the person at home, even if its
+// result was later discharged or corrected. The middle store does not keep a revised result's earlier outcome,
+// so any revision since the opening counts in the person's favour.
 func (r *round) hadFinding(e *code.Evaluation) bool {
 	recent := func(sampled int64) bool { return r.Opens-recoveryTime < sampled && sampled < r.Opens }
 	revisedSinceOpening := func(t pb.Tube) bool { return t.Revision > 1 && t.ReportedAt > r.Opens && recent(t.SampledAt) }
@@ -140,6 +145,7 @@ func (r *round) hadFinding(e *code.Evaluation) bool {
 	if !slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool { return t.Outcome > colour.OutcomeNegative }) {
 		return false
 	}
+	// Evaluate the code as it was at the opening, without discharges or later negatives.
 	then := colour.Input{Now: r.Opens, Known: true}
 	for _, t := range e.Input.Tests {
 		if t.Single && t.Outcome == colour.OutcomePositive && recent(t.Sampled) {
@@ -157,17 +163,17 @@ func (r *round) hadFinding(e *code.Evaluation) bool {
 
 // wasRestricted reports whether a restriction kept a person at home at any time from the opening until a moment.
 func (r *round) wasRestricted(c *core.Core, e *code.Evaluation, until int64) bool {
-	held := func(h rules.Held) bool {
+	keptHome := func(h rules.Held) bool {
 		f := &h.Fact
 		confines := f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest
 		overlaps := f.From <= until && f.Until > r.Opens
 		return confines && overlaps && r.isOutlastedBy(r.asShown(c, e, h), e)
 	}
-	undone := func(h rules.Held) bool {
-		return held(h) && r.withdrawnAfter(c, cmp.Or(h.List, h.Matched), max(h.Fact.From, r.Opens))
+	withdrawnLater := func(h rules.Held) bool {
+		return keptHome(h) && r.withdrawnAfter(c, cmp.Or(h.List, h.Matched), max(h.Fact.From, r.Opens))
 	}
 	for _, state := range e.States() {
-		if slices.ContainsFunc(state.Held, held) || slices.ContainsFunc(state.Waiting, undone) {
+		if slices.ContainsFunc(state.Held, keptHome) || slices.ContainsFunc(state.Waiting, withdrawnLater) {
 			return true
 		}
 	}
@@ -178,7 +184,8 @@ func reportedBy(tests []colour.Test, at int64) []colour.Test {
 	return slices.DeleteFunc(slices.Clone(tests), func(t colour.Test) bool { return t.Reported > at })
 }
 
-// keepsHome reports whether a reason of the code is a finding or a restriction of that gravity.
+// keepsHome reports whether a reason on a code requires isolation after the opening: it is a test result or a
+// restriction, at orange or higher. A restriction for a missed test does not count.
 func (r *round) keepsHome(why colour.Reason) bool {
 	if why.Level < colour.Orange || cmp.Or(why.Until, latest) <= r.Opens {
 		return false

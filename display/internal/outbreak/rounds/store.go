@@ -25,8 +25,8 @@ func excusePrefix(p displaypb.Person) []byte {
 	return slices.Concat([]byte{stored.SpaceRound, 'e'}, p[:])
 }
 
-// idOf names a round by what it says, so a repeat is the same round, whoever sends it and wherever.
-// It begins with the closing, so past rounds are never read.
+// idOf returns a round's id: its closing time, then a hash of its content. A repeated request therefore gets
+// the same id from any officer at either carrier, and a scan by id can skip past rounds.
 func idOf(f *displaypb.RoundCalled) displaypb.ID {
 	id := displaypb.IDOf(displaypb.Append(nil, &displaypb.RoundCalled{Title: f.Title, Divisions: f.Divisions, Opens: f.Opens, Closes: f.Closes, Source: f.Source}))
 	copy(id[:], stamp(f.Closes))
@@ -36,9 +36,10 @@ func idOf(f *displaypb.RoundCalled) displaypb.ID {
 // stamp is a time in six bytes.
 func stamp(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(at))[2:] }
 
+// closingOf returns the closing time in the first six bytes of a round's id.
 func closingOf(round displaypb.ID) int64 { return int64(binary.BigEndian.Uint64(round[:]) >> 16) }
 
-// round is one that was called. Nothing changes one that codes share.
+// round is an approved round. The rounds that a board caches are shared, and must not be modified.
 type round struct {
 	*displaypb.RoundCalled
 	id        displaypb.ID
@@ -65,9 +66,9 @@ func (r *round) meets(division string) bool {
 	return division != "" && slices.ContainsFunc(r.divisions, func(d string) bool { return colour.Meet(division, d) })
 }
 
-func scan(held machine.Reader, start, end []byte) (all []*round) {
+func scan(reader machine.Reader, start, end []byte) (all []*round) {
 	var last round
-	held.Scan(start, end, func(key, value []byte) bool {
+	reader.Scan(start, end, func(key, value []byte) bool {
 		id := displaypb.ID(key[len(roundPrefix):])
 		body, _ := displaypb.Decode(slices.Clone(value)) // it was decoded before it was stored
 		switch f := body.(type) {
@@ -86,30 +87,30 @@ func scan(held machine.Reader, start, end []byte) (all []*round) {
 	return all
 }
 
-// closingFrom are the rounds that close at a moment or later, in that order.
-func closingFrom(held machine.Reader, at int64) []*round {
-	return scan(held, slices.Concat(roundPrefix, stamp(at)), stored.After(roundPrefix))
+// closingFrom returns the rounds that close at or after the given time, earliest first.
+func closingFrom(reader machine.Reader, at int64) []*round {
+	return scan(reader, slices.Concat(roundPrefix, stamp(at)), stored.After(roundPrefix))
 }
 
-// find is a round; nil: it is not held.
-func find(held machine.Reader, id displaypb.ID) *round {
+// find returns the round with the given id, or nil.
+func find(reader machine.Reader, id displaypb.ID) *round {
 	prefix := slices.Concat(roundPrefix, id[:])
-	if all := scan(held, prefix, stored.After(prefix)); len(all) > 0 {
+	if all := scan(reader, prefix, stored.After(prefix)); len(all) > 0 {
 		return all[0]
 	}
 	return nil
 }
 
-func isExcused(held machine.Reader, p displaypb.Person, round displaypb.ID) (is bool) {
+func isExcused(reader machine.Reader, p displaypb.Person, round displaypb.ID) (found bool) {
 	prefix := append(excusePrefix(p), round[:]...)
-	held.Scan(prefix, stored.After(prefix), func(_, _ []byte) bool { is = true; return false })
-	return is
+	reader.Scan(prefix, stored.After(prefix), func(_, _ []byte) bool { found = true; return false })
+	return found
 }
 
 // EachExcuse calls fn with every excuse that is held under a document.
-func EachExcuse(held machine.Reader, p displaypb.Person, fn func(*displaypb.RoundExcused)) {
+func EachExcuse(reader machine.Reader, p displaypb.Person, fn func(*displaypb.RoundExcused)) {
 	prefix := excusePrefix(p)
-	held.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
+	reader.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
 		if f, err := displaypb.Decode(value); err == nil {
 			fn(f.(*displaypb.RoundExcused))
 		}

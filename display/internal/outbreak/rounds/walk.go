@@ -26,6 +26,8 @@ const (
 	pagePeople = 20_000
 )
 
+const townshipDigits = 9 // the length of a township's code
+
 // page is a part of those who live in a round and in one office's territory.
 type page struct {
 	Round  answer                      `json:"round"`
@@ -34,7 +36,7 @@ type page struct {
 	AsOf   *string                     `json:"as_of"` // how far the data of both carriers reaches
 	Next   string                      `json:"next,omitempty"`
 
-	// Of those who missed it:
+	// The remaining fields are set only by GET /v1/rounds/{round}/missed.
 	List    *listOpening `json:"list,omitempty"`
 	Row     *listRow     `json:"row,omitempty"`
 	Cleared []listed     `json:"cleared,omitempty"`
@@ -54,7 +56,7 @@ type listed struct {
 	Person string `json:"person"`
 }
 
-// walk fills one page.
+// walk is the state of one request that scans residents to fill a page.
 type walk struct {
 	handler
 	page
@@ -65,7 +67,7 @@ type walk struct {
 	after    identity.Person
 	now      int64
 	asOf     int64
-	held     *core.Tx
+	tx       *core.Tx
 	named    []identity.Person
 }
 
@@ -79,7 +81,7 @@ func (h handler) openWalk(r *http.Request, names bool) (w *walk, err error) {
 		return nil, bad
 	}
 	w = &walk{handler: h, division: division, names: names, now: h.Now()}
-	if w.round, err = h.running(r.Context(), r.PathValue("round")); err != nil {
+	if w.round, err = h.findActive(r.Context(), r.PathValue("round")); err != nil {
 		return nil, err
 	}
 	if !rules.IsDivision(division) || colour.Within(w.round.Source, division) { // offices above make the same list as the round's own
@@ -129,8 +131,9 @@ func (w *walk) write(out http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(out, http.StatusOK, &w.page)
 }
 
-// heldAsOf is how far this replica has what both carriers decided; 0: that is not known.
-func (h handler) heldAsOf() int64 {
+// decisionsAsOf returns the time up to which this replica has both carriers' decisions, or 0 if that is
+// unknown.
+func (h handler) decisionsAsOf() int64 {
 	at := h.Now()
 	for s := range h.Proposer.Shards() {
 		b := h.BasisOf(s)
@@ -140,8 +143,8 @@ func (h handler) heldAsOf() int64 {
 }
 
 func (w *walk) run(ctx context.Context) (err error) {
-	w.asOf, w.held = w.heldAsOf(), w.Begin(ctx)
-	defer func() { err = cmp.Or(err, w.held.Close(), w.round.past.err) }()
+	w.asOf, w.tx = w.decisionsAsOf(), w.Begin(ctx)
+	defer func() { err = cmp.Or(err, w.tx.Close(), w.round.past.err) }()
 	read := w.readProvince
 	if rules.IsDivision(w.division) && core.NamesCounty(w.division) {
 		read = w.readCounty
@@ -193,12 +196,14 @@ func (w *walk) mayLiveHere(who *rules.Entry) bool {
 	return who.Division != "" && !appliedElsewhere
 }
 
+// take counts a person. When listing, it also reports a person who is on the office's pending list but is not
+// due: in Unread if their standing is unknown, and otherwise in Cleared.
 func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
-	is, to := w.count(who, e), &w.Cleared
-	if is == due || !w.listing {
+	status, to := w.count(who, e), &w.Cleared
+	if status == due || !w.listing {
 		return
 	}
-	if is == unknown {
+	if status == unknown {
 		to = &w.Unread
 	}
 	for _, state := range e.States() {
@@ -212,33 +217,35 @@ func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
 	}
 }
 
-// count counts a person under the document that says where they live, and under no other.
+// count adds a person to the page, and returns their standing, or "" if it skips them. A person with linked
+// documents is counted once, under the document that gives their home.
 func (w *walk) count(who *rules.Entry, e *code.Evaluation) standing {
 	if !w.mayLiveHere(who) {
 		return ""
 	}
-	lives := residence.At(w.Core, w.held.Reader, e.States(), latest)
-	if lives.Document != e.Who || !w.concerns(lives.Division) {
+	home := residence.At(w.Core, w.tx.Reader, e.States(), latest)
+	if home.Document != e.Who || !w.concerns(home.Division) {
 		return ""
 	}
 	e.Judge(w.now, w.Division, "")
-	is, township := w.round.standingOf(w.Core, w.outbreaks, w.held.Reader, e, lives), lives.Division[:min(len(lives.Division), 9)]
-	if is == due && w.listing && w.round.isListedBeside(w.Core, w.division, e) {
-		is = listedElsewhere
+	status, township := w.round.standingOf(w.Core, w.outbreaks, w.tx.Reader, e, home), home.Division[:min(len(home.Division), townshipDigits)]
+	if status == due && w.listing && w.round.isListedByOtherOffice(w.Core, w.division, e) {
+		status = listedElsewhere
 	}
 	if w.Counts[township] == nil {
 		w.Counts[township] = map[standing]int{}
 	}
-	w.Counts[township][is]++
+	w.Counts[township][status]++
 	w.asOf = min(w.asOf, e.RecordsAsOf())
-	if is == due && w.names {
-		name, number := w.Masked(w.held.Reader(who.Person), who.Person)
-		w.People, w.named = append(w.People, owing{e.Who.String(), office.Masked{Name: name, Number: number}, lives.Division}), append(w.named, e.Who)
+	if status == due && w.names {
+		name, number := w.Masked(w.tx.Reader(who.Person), who.Person)
+		w.People, w.named = append(w.People, owing{e.Who.String(), office.Masked{Name: name, Number: number}, home.Division}), append(w.named, e.Who)
 	}
-	return is
+	return status
 }
 
-// A cursor is sealed, since it names anybody of the province.
+// cursorName is the vault's name for page cursors. A cursor is encrypted, because it may be the pseudonym of a
+// person outside the caller's territory.
 const cursorName = "cursor of a round"
 
 func (h handler) parseCursor(text string) (after identity.Person, err error) {

@@ -1,6 +1,14 @@
-// Package rulesets publishes rule sets, takes them back and lists them.
+// Package rulesets publishes, reverts and lists rule sets. Package core decides which rule set is in force,
+// because codes need that too.
 //
-// Which one is in force is package core's to say, because codes need it.
+// In the code, to "take back" a rule set is to revert it, and to "call off" a rule set is to cancel it before
+// it starts. Both publish a new version, since nothing is ever removed. A version is "contested" if the
+// carriers published different documents under its number. For example:
+//
+//	Mon  Version 1 is in force, and restricts close contacts for 7 days.
+//	Tue  Version 2 says 1 day by mistake, and uses `shorten` to apply that to existing restrictions.
+//	Wed  Version 2 is reverted. Version 3 is a copy of version 1 whose `takes_back` names version 2.
+//	     Monday's restrictions last 7 days again. Those imposed under version 2 must be sent again.
 //
 // These rules describe `enforce` mode.
 //

@@ -22,8 +22,8 @@ import (
 	"qianma/display/rules"
 )
 
-// versionApprovedAt is the version of the rules from which a rule set can say when it was approved, and which
-// of a contested version it takes back.
+// versionApprovedAt is the first version of the state machine in which a publication can record its approval
+// time, and which document of a contested version it reverts.
 const versionApprovedAt = 6
 
 type publishInput struct {
@@ -31,8 +31,7 @@ type publishInput struct {
 	publisher
 }
 
-// publish is POST /v1/rule-sets: rules as data, from a date on. Two people
-// answer for them.
+// publish is POST /v1/rule-sets. A rule set needs an operator and an approver.
 func (h *Handler) publish(req *office.Request, in *publishInput) error {
 	if err := in.sign(req); err != nil {
 		return err
@@ -44,8 +43,8 @@ func (h *Handler) publish(req *office.Request, in *publishInput) error {
 	return h.publishSet(req, document, 0, &in.publisher)
 }
 
-// withoutOldTakingBack is a draft without the takes_back that it has from the copy that it was made of. It
-// would count as such a copy too, and take the restored rules with it if it were taken back.
+// withoutOldTakingBack removes takes_back from a draft that was copied from an earlier revert. Otherwise the
+// draft would count as a restored copy too, and reverting it would also revert the restored rules.
 func (h *Handler) withoutOldTakingBack(draft jsontext.Value) (jsontext.Value, error) {
 	var fields map[string]json.RawMessage
 	rs, err := colour.ParseRuleSet(draft)
@@ -64,7 +63,7 @@ type publisher struct {
 	At       web.Time `json:"at"`
 }
 
-// sign fills in who acts. Rules are the province's.
+// sign checks that the caller has authority over the whole province, and fills in the office and the signers.
 func (by *publisher) sign(req *office.Request) error {
 	if bad := req.Visit.Over(kinds.Province); bad != nil {
 		return problem.New(bad.Code, "rules are the province's, and this access token is for a part of it; nothing was done", "give the draft to an operator of the whole province")
@@ -75,6 +74,8 @@ func (by *publisher) sign(req *office.Request) error {
 	return req.Sign(&by.Operator, &by.Approver)
 }
 
+// publishSet validates a rule set, and commits or proposes it. For a revert, takesBackFrom is the start of the
+// reverted rule set; otherwise it is 0.
 func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takesBackFrom int64, by *publisher) error {
 	document = document.Clone()
 	if err := document.Canonicalize(); err != nil { // one set of rules, one fact, however it was spaced
@@ -128,23 +129,24 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 	return h.RowIn(rules.RuleSetShard, f)
 }
 
-// callOffs are the rows that call off the scheduled rule sets which would bring back a change that back takes back.
-func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, back *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
-	sets := append(slices.Clone(published), back)
-	for _, rs := range published { // by their starts, so that no row is a copy of one that is called off
-		if rs.Begins() <= max(req.At, back.Begins()) || colour.Active(sets, rs.Begins()) != rs || !rulemerge.Carries(published, rs, back) {
+// callOffs returns the rows that cancel each scheduled rule set which would bring back a change that revert
+// removes.
+func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, revert *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
+	sets := append(slices.Clone(published), revert)
+	for _, rs := range published { // in order of start, so that no cancellation restores a cancelled rule set
+		if rs.Begins() <= max(req.At, revert.Begins()) || colour.Active(sets, rs.Begins()) != rs || !rulemerge.Carries(published, rs, revert) {
 			continue
 		}
 		var document jsontext.Value
 		if document, err = json.Marshal(colour.Retraction(sets, rs, req.At)); err != nil {
 			return nil, err
 		}
-		off, err := colour.ParseRuleSet(document)
+		cancellation, err := colour.ParseRuleSet(document)
 		if err = cmp.Or(err, document.Canonicalize()); err != nil {
 			return nil, err
 		}
-		off.TakesBackFrom, off.Digest = rs.Begins(), displaypb.IDOf(document)
-		sets, rows = append(sets, off), append(rows, h.rowOf(req, sets, off, document, by))
+		cancellation.TakesBackFrom, cancellation.Digest = rs.Begins(), displaypb.IDOf(document)
+		sets, rows = append(sets, cancellation), append(rows, h.rowOf(req, sets, cancellation, document, by))
 	}
 	return rows, nil
 }
@@ -155,8 +157,8 @@ type takeBackInput struct {
 	publisher
 }
 
-// takeBack is POST /v1/rule-sets/withdrawal: the rules from before a rule set are published
-// anew, and what it shortened is as long as before. Nothing that was published is ever removed.
+// takeBack is POST /v1/rule-sets/withdrawal. It publishes the previous rules as a new version, which also
+// restores the terms that the reverted rule set shortened. No publication is ever removed.
 func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err := in.sign(req); err != nil {
 		return err
@@ -185,9 +187,9 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 		rs = colour.Retraction(sets, named[0], req.At)
 	}
 	if rs == nil {
-		if way := replacing(sets, in.RuleSet, req.At); way != "" {
+		if current := replacing(sets, in.RuleSet, req.At); current != "" {
 			return rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is reverted",
-				"take back "+way+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is reverted too: that undoes its shorten. Then publish again what is still wanted")
+				"take back "+current+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is reverted too: that undoes its shorten. Then publish again what is still wanted")
 		}
 		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not reverted", "GET /v1/rule-sets lists them with their states")
 	}
@@ -198,7 +200,8 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	return h.publishSet(req, document, rs.TakesBackFrom, &in.publisher)
 }
 
-// replacing names the rule set in force, if the named one was in force before it and still stands; else it is "".
+// replacing returns the reference of the rule set in force, if the rule set ref was in force earlier and has
+// not been reverted. Otherwise it returns "".
 func replacing(sets []*colour.RuleSet, ref string, now int64) string {
 	active := colour.Active(sets, now)
 	if active == nil || !slices.ContainsFunc(sets, func(rs *colour.RuleSet) bool {
@@ -209,18 +212,19 @@ func replacing(sets []*colour.RuleSet, ref string, now int64) string {
 	return active.Ref()
 }
 
-// spreadStarts moves each rule set that was in force until another was published with the same start to just
-// before that start. So it counts as having begun, and can be restored.
+// spreadStarts handles a rule set that was in force until another was published with the same, backdated start.
+// By its start alone, the earlier rule set would seem never to have applied, and a revert could not restore it.
+// spreadStarts replaces it in sets with a copy that begins a few milliseconds sooner.
 func spreadStarts(all []publication, sets []*colour.RuleSet) error {
 	published := slices.Clone(sets)
 	for _, p := range all {
 		f := &p.Fact
 		earlier := slices.DeleteFunc(slices.Clone(published), func(rs *colour.RuleSet) bool { return rs.Version >= f.Version })
-		held := colour.Active(earlier, f.EffectiveFrom)
-		if f.At <= f.EffectiveFrom || held == nil || held.Begins() != f.EffectiveFrom {
+		replaced := colour.Active(earlier, f.EffectiveFrom)
+		if f.At <= f.EffectiveFrom || replaced == nil || replaced.Begins() != f.EffectiveFrom {
 			continue
 		}
-		moved := *held
+		moved := *replaced
 		moved.EffectiveFrom = moved.EffectiveFrom.Add(-time.Duration(len(published)-len(earlier)) * time.Millisecond)
 		document, err := json.Marshal(&moved)
 		if err != nil {
@@ -230,8 +234,8 @@ func spreadStarts(all []publication, sets []*colour.RuleSet) error {
 		if err != nil {
 			return err
 		}
-		rs.EffectiveFrom, rs.Origin = held.EffectiveFrom, held.Origin // only Begins has moved
-		sets[slices.Index(published, held)] = rs
+		rs.EffectiveFrom, rs.Origin = replaced.EffectiveFrom, replaced.Origin // only Begins has moved
+		sets[slices.Index(published, replaced)] = rs
 	}
 	return nil
 }
@@ -251,8 +255,8 @@ type Answer struct {
 	RuleSet       json.RawMessage `json:"rule_set"`
 
 	Revives string            `json:"revives,omitempty"` // a rule set that was taken back, and of which this has a change
-	Without string            `json:"without,omitempty"` // one whose changes this was published with, and has lost
-	With    string            `json:"with,omitempty"`    // one whose changes it has gained
+	Without string            `json:"without,omitempty"` // a rule set whose changes a merge removed from this rule set
+	With    string            `json:"with,omitempty"`    // a rule set whose changes a merge added
 	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
 
 	digest displaypb.ID
@@ -274,23 +278,23 @@ type publication struct {
 	digest        displaypb.ID // of the document that was published
 }
 
-// published is every rule set that this replica holds, and those of them that this build
-// understands, after the built-in one.
+// published returns all publications in the replica. sets has the built-in rule set, followed by the
+// publications that this build can parse, after merging concurrent changes.
 func (h *Handler) published(ctx context.Context) (all []publication, sets []*colour.RuleSet, stale bool, err error) {
 	v, stale, err := h.Intake.View(ctx, rules.RuleSetShard)
 	if err != nil {
 		return nil, nil, false, err
 	}
-	read, places := []*colour.RuleSet{core.Builtin}, []int{-1}
+	read, indexInAll := []*colour.RuleSet{core.Builtin}, []int{-1}
 	for i, p := range rules.RuleSets(v) {
 		all = append(all, publication{Published: p, digest: displaypb.IDOf(p.Fact.Document)})
 		if rs, err := core.RuleSetOf(&p.Fact); err == nil {
-			read, places = append(read, rs), append(places, i)
+			read, indexInAll = append(read, rs), append(indexInAll, i)
 		}
 	}
 	for i, m := range rulemerge.Merge(read) {
 		if sets = append(sets, m.RuleSet); m.RuleSet != read[i] {
-			p := &all[places[i]]
+			p := &all[indexInAll[i]]
 			p.without, p.with = m.Without, m.With
 			p.Fact.Document, _ = json.Marshal(m.RuleSet) // it was read from JSON
 		}

@@ -23,8 +23,8 @@ var (
 	errChanged = problem.New("search_changed", "the list has a row that its search no longer gives; nothing was approved", "refuse the list, and have its maker run qianma search list again")
 )
 
-// Guard has the list of a search approved only while its positive stands, and no withdrawal of consent hides a row of it.
-// basis calls placespb.MethodBasis.
+// Guard wraps lists so that the list from a contact search is approved only if the case's positive still
+// counts, and no row depends on visits whose consent was withdrawn. basis calls placespb.MethodBasis.
 func Guard(o *office.Office, lists approvals.Lists, basis Method) approvals.Lists {
 	if basis == nil {
 		return lists
@@ -79,7 +79,8 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	return checkRows(snap, id, b.Left)
 }
 
-// checkRows holds a list against placespb.Grounds.Left.
+// checkRows refuses a list with a row that its search no longer finds. left is placespb.Grounds.Left: for each
+// person of whom the search has dropped a meeting, the contacts that remain.
 func checkRows(snap *office.Snapshot, list displaypb.ID, left map[string][]string) error {
 	for name, contacts := range left {
 		p, err := identity.ParsePerson(name)

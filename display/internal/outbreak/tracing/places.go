@@ -1,5 +1,6 @@
-// Package tracing answers the subsystem of that name: the terms of trip cards, outbreaks, joined documents, and
-// who is a lab's case. It lets no search's list be approved once its positive is taken back.
+// Package tracing serves the RPCs by which the places subsystem reads display's data: the settings for trip
+// cards, outbreaks, linked documents, and whether a person is a case (has their own positive from a lab). It
+// also blocks the approval of a contact search's list after the case's positive is retracted.
 package tracing
 
 import (
@@ -24,10 +25,11 @@ import (
 )
 
 const (
+	// caseLife is how long after the first positive a search can start.
 	caseLife = 14 * retention.Day
 	// episode is how far back a positive belongs to the same infection.
 	episode = 28 * retention.Day
-	// retestWithin is how long before it a positive pool has given the case away.
+	// retestWithin is how long before a person's own positive a positive pool counts as the first sign of the case.
 	retestWithin = 3 * retention.Day
 )
 
@@ -39,7 +41,7 @@ var errBehind = problem.New(problem.Unavailable, "this display is catching up", 
 // TripsFrom gives placespb.Card.From.
 type TripsFrom = func(context.Context, *access.Caller, identity.Person) (string, error)
 
-// Methods are those of placespb, by name.
+// Methods returns the handlers of placespb's RPC methods, by method name.
 func Methods(o *office.Office, board *areas.Board, declared *outbreaks.Board, tripsFrom TripsFrom) map[string]Method {
 	method := func(answer func(context.Context, identity.Person) (any, error)) Method {
 		return func(ctx context.Context, request []byte) ([]byte, error) {
@@ -119,7 +121,9 @@ func positivesOf(snap *office.Snapshot, p identity.Person) ([]middlestorepb.Tube
 	}), nil
 }
 
-// caseOf goes by the first positive, so that a later one makes no planted visit count.
+// caseOf returns the case from which a contact search starts. Its SampledAt is 0 if the person is not a current
+// case. The times come from the first positive. Otherwise a person who knew of their infection could record
+// false visits, and a later positive would make those visits count.
 func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err error) {
 	positives, err := positivesOf(snap, p)
 	first, own := snap.At, []middlestorepb.Positive{}

@@ -32,7 +32,7 @@ import (
 
 const (
 	maxWords = 100
-	guizhou  = "520000" // the province of a display that is told none
+	guizhou  = "520000" // the default if the display has no configured division
 )
 
 var (
@@ -45,7 +45,7 @@ var (
 	errWords  = rest.Invalid("cargo or via has more than 100 characters, or more than one line", "shorten it")
 )
 
-// Haul is what drives where.
+// Haul is the vehicle, route and cargo of a pass.
 type Haul struct {
 	Plate       string `json:"plate"`
 	Origin      string `json:"origin"`
@@ -72,7 +72,7 @@ type application struct {
 	Until      string             `json:"until"`
 }
 
-// Doubtful has the answer remark on any number that cannot be right.
+// Doubtful reports whether any crew member's document number looks wrong. The response then has a warning.
 func (in *application) Doubtful() bool {
 	return slices.ContainsFunc(in.crew(), func(w rest.Who) bool { return w.Doubtful() })
 }
@@ -97,7 +97,7 @@ func (h handler) apply(req *office.Request, in *application) error {
 	return req.SubmitOne(row)
 }
 
-// uploaded is a row of POST /v1/vehicles/batch. It is nobody's agreement.
+// uploaded converts a row of POST /v1/vehicles/batch. An upload does not count as any crew member's agreement.
 func (h handler) uploaded(req *office.Request, in *application) office.Row {
 	if bad := req.Source(&in.Source); bad != nil {
 		return office.Refused(bad)
@@ -144,10 +144,11 @@ func (h handler) rowOf(req *office.Request, in *application, upload bool) (row o
 	return row, cmp.Or(err, checkErased(req, f.Pass))
 }
 
-// checkErased keeps an old table from storing an erased person again, and from undoing a revocation.
+// checkErased refuses a pass that was erased with a crew member. Otherwise, uploading an old spreadsheet would
+// store the person again, and bring the pass back without its revocation.
 func checkErased(req *office.Request, id displaypb.ID) error {
-	first, err := req.ViewOf(identity.Person{})
-	if err == nil && forget.WasErased(first, key('p', id[:]), id) {
+	passesShard, err := req.ViewOf(identity.Person{})
+	if err == nil && forget.WasErased(passesShard, key(tablePasses, id[:]), id) {
 		return errErased
 	}
 	return err
@@ -175,7 +176,7 @@ func (h handler) factOf(req *office.Request, in *application) (f *displaypb.Vehi
 	return f, err
 }
 
-// dayStart is 0 for what is no day, which the judge refuses.
+// dayStart returns the start of a day in China. For an invalid day it returns 0, which judgeApplied refuses.
 func dayStart(day string) int64 {
 	at, _ := time.ParseInLocation(time.DateOnly, day, moment.Zone)
 	return max(at.UnixMilli(), 0)
@@ -224,7 +225,7 @@ func (h handler) officeOf(req *office.Request, in Haul) (county string, err erro
 // countyless are the cities without counties: Dongguan, Zhongshan, Danzhou and Jiayuguan.
 var countyless = []string{"441900", "442000", "460400", "620200"}
 
-// crewOf has the masked number of each member.
+// crewOf maps each crew member's pseudonym to their masked document number.
 func (h handler) crewOf(req *office.Request, in *application) (map[displaypb.ID]string, error) {
 	crew, numbers := in.crew(), map[displaypb.ID]string{}
 	for _, who := range crew {
@@ -236,15 +237,15 @@ func (h handler) crewOf(req *office.Request, in *application) (map[displaypb.ID]
 			return nil, bad
 		}
 		if who.Document != nil {
-			doc, _, _ := who.Document.Normalize() // Identify has
+			doc, _, _ := who.Document.Normalize() // Identify has validated it
 			numbers[displaypb.ID(p)] = identity.MaskNumber(doc.Number)
 			continue
 		}
-		held, err := req.ViewOf(p)
+		reader, err := req.ViewOf(p)
 		if err != nil {
 			return nil, err
 		}
-		_, numbers[displaypb.ID(p)] = h.Masked(held, displaypb.Person(p))
+		_, numbers[displaypb.ID(p)] = h.Masked(reader, displaypb.Person(p))
 	}
 	if len(numbers) < len(crew) {
 		return nil, h.Explain(codeCrew)

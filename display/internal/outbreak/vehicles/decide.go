@@ -19,12 +19,13 @@ type author struct {
 	Source   string `json:"source"`
 }
 
-// isOffice tells an office's request from the person's. Without a pass, an office names its operator.
+// isOffice reports whether an office, and not the person, sent the request. A request without an access token
+// counts as an office's if it names an operator.
 func (a author) isOffice(req *office.Request, p identity.Person) bool {
 	return core.ByOfficer(req.Visit, p) && (req.Visit.Caller != nil || a.Operator != "")
 }
 
-// sign is the name of an author who is over a county.
+// sign checks that the caller has authority over the county, and returns the operator's name.
 func (a author) sign(req *office.Request, county string) (string, error) {
 	if bad := req.Visit.Over(county); bad != nil {
 		return "", bad
@@ -33,8 +34,8 @@ func (a author) sign(req *office.Request, county string) (string, error) {
 	return a.Operator, err
 }
 
-// open is the pass of a request's path, and the beginning of an act on it.
-func (h handler) open(req *office.Request, act string) (p pass, f *displaypb.VehicleDecided, err error) {
+// beginAct returns the pass in the request's path, and a fact for the act. The caller fills in who acts.
+func (h handler) beginAct(req *office.Request, act string) (p pass, f *displaypb.VehicleDecided, err error) {
 	id, _ := displaypb.ParseID(req.HTTP.PathValue("pass")) // no pass has the zero id
 	if err = h.ReadNewest(req.Context, shard, func(v machine.View) { p = passOf(v, id) }); err != nil || p.VehicleApplied == nil {
 		return p, nil, cmp.Or[error](err, h.Explain(codeUnknown))
@@ -47,7 +48,8 @@ type crewInput struct {
 	author
 }
 
-// byCrew handles a member's agreement or withdrawal. The deciding county enters it for one without a phone.
+// byCrew handles a crew member's agreement or withdrawal. The deciding county enters it for a member without a
+// phone.
 func (h handler) byCrew(act string) web.HandlerFunc {
 	return office.Write(h.Office, func(req *office.Request, in *crewInput) error {
 		person, _, bad := h.Identify(&in.Who)
@@ -57,7 +59,7 @@ func (h handler) byCrew(act string) web.HandlerFunc {
 		if bad != nil {
 			return bad
 		}
-		p, f, err := h.open(req, act)
+		p, f, err := h.beginAct(req, act)
 		if err == nil && in.isOffice(req, person) {
 			f.Operator, err = in.sign(req, p.Office)
 		}
@@ -84,7 +86,7 @@ func (h handler) byOffice(req *office.Request, in *author, act string) (*display
 	if bad := req.Source(&in.Source); bad != nil {
 		return nil, bad
 	}
-	p, f, err := h.open(req, act)
+	p, f, err := h.beginAct(req, act)
 	if err == nil {
 		f.Operator, err = in.sign(req, p.Office)
 	}
@@ -110,26 +112,27 @@ func (h handler) approve(req *office.Request, in *author) error {
 		return err
 	}
 	if caller := req.Visit.Caller; caller != nil {
-		held := h.Begin(req.Context)
-		own := slices.ContainsFunc(h.Interests(held, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
-		own = own || h.signedIn(held, caller.Principal, f)
-		if err := held.Close(); err != nil || own {
+		tx := h.Begin(req.Context)
+		conflicted := slices.ContainsFunc(h.Interests(tx, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
+		conflicted = conflicted || h.signedIn(tx, caller.Principal, f)
+		if err := tx.Close(); err != nil || conflicted {
 			return cmp.Or[error](err, h.Explain(codeOwn))
 		}
 	}
 	return h.submit(req, f)
 }
 
-// signedIn reports whether an agreement may have come from a device that an issuer's slip signed in.
-func (h handler) signedIn(held *core.Tx, issuer string, f *displaypb.VehicleDecided) bool {
-	for _, act := range passOf(held.Shard(shard), f.Pass).acts {
+// signedIn reports whether a crew member may have agreed on a device that was signed in with a code from
+// issuer. The issuer could then have made the agreement, and must not also approve the pass.
+func (h handler) signedIn(tx *core.Tx, issuer string, f *displaypb.VehicleDecided) bool {
+	for _, act := range passOf(tx.Shard(shard), f.Pass).acts {
 		if act.Act != agreed || act.Member == 0 || act.Operator != "" {
 			continue
 		}
-		for _, document := range held.Documents(identity.Person(f.Crew[act.Member-1])) {
-			is, err := h.SignedInBy(held, issuer, document, act.At)
-			held.Fail(err)
-			if is {
+		for _, document := range tx.Documents(identity.Person(f.Crew[act.Member-1])) {
+			issued, err := h.SignedInBy(tx, issuer, document, act.At)
+			tx.Fail(err)
+			if issued {
 				return true
 			}
 		}

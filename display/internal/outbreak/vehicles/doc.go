@@ -1,8 +1,15 @@
 // Package vehicles keeps passes for freight: a vehicle, its crew, a route and dates.
 //
-// It promises that nobody's code is read for a pass before they have agreed to it, that an ended
-// pass stays ended, and that a check writes nothing. It knows nothing of trips or risk areas,
-// and changes no colour.
+// Nobody's code is read for a pass before they have agreed to the pass. An ended pass stays ended, and a
+// checkpoint's verification writes nothing. The package does not use trips or risk areas, and changes no
+// colour.
+//
+// A pass is an application plus the "acts" of its crew and of the deciding county. For example:
+//
+//	the driver applies, naming a mate  awaits_crew
+//	the mate agrees                    awaits_office
+//	the county approves                approved: the pass has a QR code
+//	the mate withdraws                 withdrawn: checkpoints now answer "stop"
 //
 // # Vehicle passes
 //

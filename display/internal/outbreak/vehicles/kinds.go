@@ -49,7 +49,9 @@ var Kinds = []*kinds.Kind{
 			return kinds.From(f.At).ErasedWithAny(f.Crew).NeededUntil(f.Until)
 		},
 		Judge: judgeDecided,
-		Fold:  func(c kinds.Change, f *displaypb.VehicleDecided) { c.Tx.Set(key('p', f.Pass[:], c.ID[:]), c.Fact) },
+		Fold: func(c kinds.Change, f *displaypb.VehicleDecided) {
+			c.Tx.Set(key(tablePasses, f.Pass[:], c.ID[:]), c.Fact)
+		},
 		Refusals: []machine.Refusal{
 			{Code: codeUnknown, Message: "no such pass is held here, or the person is not of its crew", Fix: "check both; if the pass is new, repeat in a moment"},
 			{Code: codeWaits, Message: "not all of the crew have agreed, so nothing is approved", Fix: "have each agree on their phone, or at the office"},
@@ -59,7 +61,7 @@ var Kinds = []*kinds.Kind{
 }
 
 func judgeApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Status, string) {
-	held := passOf(c, f.Pass)
+	existing := passOf(c, f.Pass)
 	switch n := len(f.Crew); {
 	case n == 0 || n > maxCrew || int(f.Member) > n:
 		return machine.Rejected, codeCrew
@@ -69,9 +71,9 @@ func judgeApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Status
 		return machine.Rejected, rules.CodeText
 	case f.Until <= max(f.From, c.Now) || f.Until > f.From+maxTerm || f.From > c.Now+maxTerm:
 		return machine.Rejected, codeDates
-	case held.ending(c.Now) != "":
+	case existing.ending(c.Now) != "":
 		return machine.Rejected, codeEnded
-	case held.VehicleApplied != nil && held.find(agreed, f.Member) != nil:
+	case existing.VehicleApplied != nil && existing.find(agreed, f.Member) != nil:
 		return machine.Duplicate, ""
 	case f.Member != 0 && agreements(c, f.Crew[f.Member-1]) >= maxOwn:
 		return machine.Rejected, codeTooMany
@@ -81,7 +83,7 @@ func judgeApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Status
 
 // agreements counts the unexpired passes that a person has agreed to. Being named by another applicant does not count.
 func agreements(c *kinds.Command, person displaypb.ID) (n int) {
-	for _, p := range naming(c, person) {
+	for _, p := range passesOfMember(c, person) {
 		if p.Until > c.Now && p.find(agreed, p.member(person)) != nil {
 			n++
 		}

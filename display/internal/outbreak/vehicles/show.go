@@ -49,11 +49,12 @@ type page struct {
 
 func dayOf(ms int64) string { return moment.DayOf(ms).String() }
 
-// answer counts if the lookup closes without an error.
-func (p pass) answer(c *core.Core, held *core.Tx, own []identity.Person) Answer {
+// answer decrypts the pass for a response. own has the documents of the person who reads it. Failures are
+// recorded in tx, so the answer is valid only if tx.Close returns nil.
+func (p pass) answer(c *core.Core, tx *core.Tx, own []identity.Person) Answer {
 	var secret sealed
 	plain, err := c.Vault.OpenBytes(sealName(p.Pass), p.KeyID, p.Sealed)
-	held.Fail(cmp.Or(err, json.Unmarshal(plain, &secret)))
+	tx.Fail(cmp.Or(err, json.Unmarshal(plain, &secret)))
 	out := Answer{Pass: p.Pass.String(), Haul: secret.Haul, From: dayOf(p.From), Until: dayOf(p.Until - 1), Office: p.Office, State: p.state(c.Now())}
 	for i, number := range secret.Numbers {
 		m := Member{Number: number, Own: slices.Contains(own, identity.Person(p.Crew[i]))}
@@ -64,24 +65,24 @@ func (p pass) answer(c *core.Core, held *core.Tx, own []identity.Person) Answer 
 	}
 	if f := p.find(revoked, 0); f != nil {
 		reason, err := c.Vault.OpenBytes(sealName(p.Pass), f.KeyID, f.Sealed)
-		held.Fail(err)
+		tx.Fail(err)
 		out.Reason = string(reason)
 	}
 	return out
 }
 
-// Of are the passes of a document for its holder's copy, without the others of their crews.
-func Of(c *core.Core, held *core.Tx, document identity.Person) (all []Answer) {
-	for _, p := range naming(held.Shard(shard), document) {
-		one := p.answer(c, held, []identity.Person{document})
+// Of returns a document's passes for its holder's data export, without the other crew members.
+func Of(c *core.Core, tx *core.Tx, document identity.Person) (all []Answer) {
+	for _, p := range passesOfMember(tx.Shard(shard), document) {
+		one := p.answer(c, tx, []identity.Person{document})
 		one.Crew = slices.DeleteFunc(one.Crew, func(m Member) bool { return !m.Own })
 		all = append(all, one)
 	}
 	return all
 }
 
-// sheetOf signs the code of an approved pass.
-func (h handler) sheetOf(p pass, a Answer) (string, error) {
+// signToken returns the signed QR token of an approved pass.
+func (h handler) signToken(p pass, a Answer) (string, error) {
 	var tails []string
 	for _, m := range a.Crew {
 		tails = append(tails, "*"+m.Number[strings.LastIndex(m.Number, "*")+1:])
@@ -93,18 +94,18 @@ func (h handler) sheetOf(p pass, a Answer) (string, error) {
 	})
 }
 
-// write answers with passes, and closes the lookup.
-func (h handler) write(w http.ResponseWriter, held *core.Tx, all []pass, own []identity.Person, next []byte) (err error) {
+// write closes tx, and responds with the passes.
+func (h handler) write(w http.ResponseWriter, tx *core.Tx, all []pass, own []identity.Person, next []byte) (err error) {
 	out := page{[]Answer{}, hex.EncodeToString(next)}
 	for _, p := range all {
-		one := p.answer(h.Core, held, own)
+		one := p.answer(h.Core, tx, own)
 		if one.State == approved && !h.IsUnknown(shard) { // else a revocation may be missing
-			one.Token, err = h.sheetOf(p, one)
-			held.Fail(err)
+			one.Token, err = h.signToken(p, one)
+			tx.Fail(err)
 		}
 		out.Passes = append(out.Passes, one)
 	}
-	if err := held.Close(); err != nil {
+	if err := tx.Close(); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, out)
@@ -120,14 +121,14 @@ func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 	if bad := h.ActFor(v, person); bad != nil {
 		return bad
 	}
-	held := h.Begin(r.Context())
-	own := held.Documents(person)
+	tx := h.Begin(r.Context())
+	own := tx.Documents(person)
 	var all []pass
 	for _, document := range own {
-		all = slices.DeleteFunc(all, func(p pass) bool { return p.member(document) != 0 }) // they come again
-		all = append(all, naming(held.Shard(shard), document)...)
+		all = slices.DeleteFunc(all, func(p pass) bool { return p.member(document) != 0 }) // avoids duplicates: the next line adds them again
+		all = append(all, passesOfMember(tx.Shard(shard), document)...)
 	}
-	return h.write(w, held, slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) }), own, nil)
+	return h.write(w, tx, slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) }), own, nil)
 }
 
 // showOffice is GET /v1/vehicles/office.
@@ -148,14 +149,14 @@ func (h handler) showOffice(w http.ResponseWriter, r *http.Request) error {
 	if !rules.IsDivision(division) { // the province
 		division = ""
 	}
-	territory, held := divisions.Code(division).Prefix(), h.Begin(r.Context())
+	territory, tx := divisions.Code(division).Prefix(), h.Begin(r.Context())
 	if q.Get("pass") == "" {
-		all, next := indexed(held.Shard(shard), key('o', []byte(territory)), after, limit)
-		return h.write(w, held, all, nil, next)
+		all, next := indexed(tx.Shard(shard), key(tableByOffice, []byte(territory)), after, limit)
+		return h.write(w, tx, all, nil, next)
 	}
 	id, _ := displaypb.ParseID(q.Get("pass")) // no pass has the zero id
-	if p := passOf(held.Shard(shard), id); p.VehicleApplied != nil && strings.HasPrefix(p.Office, territory) {
-		return h.write(w, held, []pass{p}, nil, nil)
+	if p := passOf(tx.Shard(shard), id); p.VehicleApplied != nil && strings.HasPrefix(p.Office, territory) {
+		return h.write(w, tx, []pass{p}, nil, nil)
 	}
-	return h.write(w, held, nil, nil, nil)
+	return h.write(w, tx, nil, nil, nil)
 }

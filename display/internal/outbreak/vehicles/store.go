@@ -12,17 +12,24 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// shard has all passes. It knows every erasure, so a pass goes with any of its crew. Each row
-// holds its fact, by which package forget hides it:
+// shard stores all passes. It also has every erasure, so erasing any crew member deletes the pass. Every row,
+// even in the two indexes, has the whole fact, from which package forget decides whether to hide the row.
+// ^until is the inverted end time, so the latest pass sorts first.
 //
 //	'V' 'p' pass, id                 -> VehicleApplied, VehicleDecided
 //	'V' 'c' person, ^until, pass, id -> VehicleApplied
 //	'V' 'o' office, ^until, pass, id -> VehicleApplied
 const shard = 0
 
+const (
+	tablePasses   = 'p'
+	tableByCrew   = 'c'
+	tableByOffice = 'o'
+)
+
 const idSize = len(displaypb.ID{})
 
-// Acts, which are stored, and the states that no act names.
+// The acts, which are stored in facts, and the states of a pass that are only computed.
 const (
 	agreed    = "agreed"
 	withdrawn = "withdrawn"
@@ -40,21 +47,21 @@ func key(table byte, parts ...[]byte) []byte {
 
 func foldApplied(c kinds.Change, f *displaypb.VehicleApplied) {
 	tail := slices.Concat(binary.BigEndian.AppendUint64(nil, ^uint64(f.Until)), f.Pass[:], c.ID[:])
-	c.Tx.Set(key('p', f.Pass[:], c.ID[:]), c.Fact)
-	c.Tx.Set(key('o', []byte(f.Office), tail), c.Fact)
+	c.Tx.Set(key(tablePasses, f.Pass[:], c.ID[:]), c.Fact)
+	c.Tx.Set(key(tableByOffice, []byte(f.Office), tail), c.Fact)
 	for _, p := range f.Crew {
-		c.Tx.Set(key('c', p[:], tail), c.Fact)
+		c.Tx.Set(key(tableByCrew, p[:], tail), c.Fact)
 	}
 }
 
-// pass is the set of its facts. An application is among the acts too, as its member's agreement.
+// pass is an application with its acts. The application also appears in acts, as the applicant's agreement.
 type pass struct {
 	*displaypb.VehicleApplied // nil: it is not held
 	acts                      []*displaypb.VehicleDecided
 }
 
 func passOf(r machine.Reader, id displaypb.ID) (p pass) {
-	prefix := key('p', id[:])
+	prefix := key(tablePasses, id[:])
 	r.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
 		body, _ := displaypb.Decode(slices.Clone(fact)) // it was decoded before it was stored
 		switch f := body.(type) {
@@ -69,7 +76,7 @@ func passOf(r machine.Reader, id displaypb.ID) (p pass) {
 	return p
 }
 
-// find is an act of a member, or for 0 of anybody; nil: there is none.
+// find returns the given act of a crew member, or nil. Members count from 1, and 0 matches anybody.
 func (p pass) find(act string, member uint32) *displaypb.VehicleDecided {
 	for _, f := range p.acts {
 		if f.Act == act && (member == 0 || f.Member == member) {
@@ -107,18 +114,20 @@ func (p pass) state(now int64) string {
 	return approved
 }
 
-// member is a document's place in the crew, from 1; 0: it has none.
+// member returns a document's position in the crew, counting from 1, or 0 if it is not in the crew.
 func (p pass) member(document [16]byte) uint32 {
 	return uint32(slices.Index(p.Crew, displaypb.ID(document)) + 1)
 }
 
-// indexed are up to most passes of an index from a place on, and the place of the next; nil: there is none.
-func indexed(r machine.Reader, prefix, from []byte, most int) (all []pass, next []byte) {
+// indexed returns up to limit passes from the index under prefix, starting at the cursor from. A limit of -1
+// means all. next is the cursor for the following page, or nil after the last page.
+func indexed(r machine.Reader, prefix, from []byte, limit int) (all []pass, next []byte) {
 	var ids []displaypb.ID
 	r.Scan(slices.Concat(prefix, from), stored.After(prefix), func(k, _ []byte) bool {
+		// An index key ends with the pass's id and the fact's id.
 		switch id := displaypb.ID(k[len(k)-2*idSize:]); {
 		case len(ids) > 0 && ids[len(ids)-1] == id: // applied for twice
-		case len(ids) == most:
+		case len(ids) == limit:
 			next = slices.Clone(k[len(prefix) : len(k)-idSize])
 		default:
 			ids = append(ids, id)
@@ -133,17 +142,18 @@ func indexed(r machine.Reader, prefix, from []byte, most int) (all []pass, next 
 	return all, next
 }
 
-// naming are all passes that have a document in their crew.
-func naming(r machine.Reader, document [16]byte) []pass {
-	all, _ := indexed(r, key('c', document[:]), nil, -1)
+// passesOfMember returns all passes whose crew includes the document.
+func passesOfMember(r machine.Reader, document [16]byte) []pass {
+	all, _ := indexed(r, key(tableByCrew, document[:]), nil, -1)
 	return all
 }
 
-// NeedExpiry reports whether the class of passes is to be voted on: from the first pass on, for good.
+// NeedExpiry reports whether the carriers must vote on a horizon for retention.Travel, so that passes expire.
+// It is true from the first pass onwards, even after all passes are deleted.
 func NeedExpiry(c *core.Core) (need bool, err error) {
 	err = c.ReadLocal(shard, func(r machine.Reader) {
 		need = retention.HeadOf(r).Horizons[retention.Travel] != 0
-		r.Scan(key('p'), key('p'+1), func(_, _ []byte) bool { need = true; return false })
+		r.Scan(key(tablePasses), key(tablePasses+1), func(_, _ []byte) bool { need = true; return false })
 	})
 	return need, err
 }

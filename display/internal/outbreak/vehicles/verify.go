@@ -22,7 +22,7 @@ type question struct {
 	NegativeWithin uint16 `json:"negative_within_h"` // the checkpoint's rule; 0: none
 }
 
-// verdict does not say which member it is about.
+// verdict is the instruction for the guard. It does not disclose which crew member caused it.
 type verdict struct {
 	Instruction string `json:"instruction"`
 	Reason      string `json:"reason,omitempty"`
@@ -47,7 +47,8 @@ type sheet struct {
 	Crew        string `json:"crew"`
 }
 
-// verify is POST /v1/vehicles/verify. It is in neither the audit log nor the gates' looks: they would be a lorry's track.
+// verify is POST /v1/vehicles/verify. It is recorded in neither the audit log nor the log of gate lookups,
+// because those records would track the vehicle's movements.
 func (h handler) verify(w http.ResponseWriter, r *http.Request) error {
 	var in question
 	if err := web.ReadJSON(r, &in); err != nil {
@@ -69,6 +70,7 @@ func (h handler) verify(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
+// judge checks that the pass is valid now, and returns the most severe verdict among the crew's codes.
 func (h handler) judge(ctx context.Context, v token.Vehicle, in question) verdict {
 	var p pass
 	now, behind := h.Now(), h.IsUnknown(shard)
