@@ -1,9 +1,15 @@
-// Package closing keeps the order to close the province, counts its waiting time, and signs the
-// warrant for which hosts destroy their data. It destroys nothing itself.
+// Package closing stores the order to close the province, counts its waiting time, and signs the warrant: the
+// document that authorises hosts to destroy their data. The package destroys nothing itself.
 //
-// A carrier commits either a calling-off or its signature, whichever comes first, and a host
-// needs the signatures of all carriers. So a calling-off that one carrier has taken holds, also
-// behind a cut line. See docs/operate/closing.md.
+// Each carrier commits either a cancellation ("calling off") or its signature, whichever comes first. A host
+// needs the signatures of all carriers, so a cancellation at one carrier is effective even during a partition.
+// See docs/operate/closing.md.
+//
+// With the default wait, a closing produces these facts:
+//
+//	hour 0         ClosingOrdered  One operator has proposed the order, and another approves it.
+//	hours 0 to 72  ClosingWaited   Each carrier commits its elapsed time every ten minutes.
+//	after hour 72  ClosingBegun    On request, each carrier signs the warrant, and can no longer cancel.
 //
 // # The order
 //

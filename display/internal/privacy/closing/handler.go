@@ -32,7 +32,7 @@ const (
 // Config is what the part knows of its province. With the zero value it signs nothing.
 type Config struct {
 	Topology topology.Topology
-	// Current has the processes that have come and gone since; nil: they stay.
+	// Current returns the topology with any processes added or removed since the start. If nil, Topology is used.
 	Current func() *topology.Topology
 	// Rehearsal allows any wait: the province is open to drills.
 	Rehearsal bool
@@ -85,7 +85,7 @@ type orderInput struct {
 	Backups      []string `json:"backups"`
 }
 
-// propose has the order wait for a second pass, also where access is only observed.
+// propose is POST /v1/closing. The order always waits for a second operator's approval, even in observe mode.
 func (h *handler) propose(req *office.Request, in *orderInput) error {
 	operator, err := operatorOf(req)
 	if err != nil {
@@ -101,14 +101,14 @@ func (h *handler) propose(req *office.Request, in *orderInput) error {
 	}))
 }
 
-// callOff takes one person: it destroys nothing.
+// callOff is POST /v1/closing/withdrawal. It needs no approver, because a cancellation destroys nothing.
 func (h *handler) callOff(req *office.Request, _ *struct{}) error {
 	operator, err := operatorOf(req)
 	if err != nil {
 		return err
 	}
 	var all []order
-	if err := h.ReadNewest(req.Context, shard, func(v machine.View) { all = standing(v) }); err != nil {
+	if err := h.ReadNewest(req.Context, shard, func(v machine.View) { all = activeOrders(v) }); err != nil {
 		return err
 	}
 	if len(all) == 0 {
@@ -133,7 +133,7 @@ func (h *handler) commit(ctx context.Context, f displaypb.Body) (machine.Receipt
 	return receipt, err
 }
 
-// status is how the order that counts stands.
+// status is the progress of the order in force.
 type status struct {
 	displaypb.ClosingStatus
 	id        displaypb.ID
@@ -141,7 +141,7 @@ type status struct {
 }
 
 func (h *handler) statusOf(r machine.Reader) (s status) {
-	all := standing(r)
+	all := activeOrders(r)
 	if len(all) == 0 {
 		return s
 	}
@@ -153,6 +153,8 @@ func (h *handler) statusOf(r machine.Reader) (s status) {
 		s.Begun = s.Begun && has(r, tableBegun, o.id, carrier)
 	}
 	now := h.Clock.Now().UnixMilli()
+	// Preservation orders expire here by the counted wait, not by the wall clock, which may be wrong.
+	// Until the longest possible term has been counted, none is treated as expired.
 	counted := o.At + duration(waited(r, o.id, h.Carrier)).Milliseconds()
 	if counted-o.At < datapolicy.MaxTerm { // the clock may have been ahead at the proposal, so it ends no order
 		counted = 0
@@ -161,8 +163,9 @@ func (h *handler) statusOf(r machine.Reader) (s status) {
 	return s
 }
 
-// countProposed counts the preservation orders that await their approver or their commit, if nothing else is in the way.
-func (h *handler) countProposed(ctx context.Context, s *status) error {
+// addProposed adds to s.Preserved the preservation orders that await their approval or commit, after rereading
+// s. It does nothing if the closing is already blocked for another reason.
+func (h *handler) addProposed(ctx context.Context, s *status) error {
 	if s.Order == nil || s.LeftSeconds > 0 || s.Preserved > 0 {
 		return nil
 	}
@@ -185,13 +188,14 @@ func (h *handler) show(w http.ResponseWriter, req *http.Request) error {
 	if err := h.ReadLocal(shard, func(r machine.Reader) { s = h.statusOf(r) }); err != nil {
 		return err
 	}
-	if err := h.countProposed(req.Context(), &s); err != nil {
+	if err := h.addProposed(req.Context(), &s); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, s.ClosingStatus)
 }
 
-// due is the order, if nothing that either carrier holds speaks against carrying it out.
+// due catches up with the other carrier, and returns the order's status. It returns an error unless the order
+// may be carried out now.
 func (h *handler) due(ctx context.Context) (s status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, syncMax)
 	defer cancel()
@@ -201,7 +205,7 @@ func (h *handler) due(ctx context.Context) (s status, err error) {
 	if err := h.ReadNewest(ctx, shard, func(v machine.View) { s = h.statusOf(v) }); err != nil {
 		return s, err
 	}
-	switch err = h.countProposed(ctx, &s); {
+	switch err = h.addProposed(ctx, &s); {
 	case err != nil:
 	case s.Order == nil:
 		err = h.Explain(codeUnordered)
@@ -218,8 +222,8 @@ type warrantInput struct {
 	Hosts []displaypb.ClosingHost `json:"hosts"`
 }
 
-// sign answers with the warrant. It is signed only for the order that the caller names; without
-// one, nothing is changed.
+// sign is POST /v1/closing/warrant. It signs the warrant only if the request names the order in force. A
+// request that names no order gets an unsigned preview, and changes nothing.
 func (h *handler) sign(req *office.Request, in *warrantInput) error {
 	operator, err := operatorOf(req)
 	if err != nil {

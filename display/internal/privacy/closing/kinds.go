@@ -119,7 +119,7 @@ func judgeOrder(c *kinds.Command, f *displaypb.ClosingOrdered) (machine.Status, 
 	local := func(name string) bool {
 		return strings.TrimLeft(name, access.Proven) == access.LocalPrincipal(access.Operator)
 	}
-	switch all := standing(c); {
+	switch all := activeOrders(c); {
 	case local(f.Operator) || local(f.Approver):
 		return machine.Rejected, codeUnnamed
 	case slices.ContainsFunc(all, func(o order) bool { return o.id == idOf(f) }):

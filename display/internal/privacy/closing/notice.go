@@ -22,7 +22,7 @@ func (n *Notice) Job(c *core.Core, otherCarriers []string) jobs.Job {
 	carriers := append([]string{c.Carrier}, otherCarriers...)
 	update := func(r machine.Reader) {
 		var at *string
-		if orders := standing(r); len(orders) > 0 {
+		if orders := activeOrders(r); len(orders) > 0 {
 			left := duration(secondsLeft(r, orders[0], carriers))
 			at = new(c.Clock.Now().Add(left).UTC().Format(http.TimeFormat))
 		}

@@ -15,7 +15,7 @@ import (
 
 var space = keyspace.Declare('Z', "closing orders", keyspace.Nobody)
 
-// Keys are space, a table, the order's id, and what the table says.
+// A key consists of space, a table, the order's id, and the suffix that is noted below.
 const (
 	tableOrders    = 'o' // the fact's id -> ClosingOrdered
 	tableWaited    = 'w' // carrier -> the most seconds that it has counted
@@ -28,8 +28,8 @@ func key(table byte, order displaypb.ID, rest string) []byte {
 }
 
 func has(r machine.Reader, table byte, order displaypb.ID, rest string) bool {
-	_, held := r.Get(key(table, order, rest))
-	return held
+	_, exists := r.Get(key(table, order, rest))
+	return exists
 }
 
 func waited(r machine.Reader, order displaypb.ID, carrier string) uint32 {
@@ -39,7 +39,7 @@ func waited(r machine.Reader, order displaypb.ID, carrier string) uint32 {
 	return 0
 }
 
-// idOf leaves the approver out: a proposal that is approved at both carriers is one order.
+// idOf hashes an order without its approver, so that a proposal approved at both carriers is one order.
 func idOf(f *displaypb.ClosingOrdered) displaypb.ID {
 	proposed := *f
 	proposed.Approver = ""
@@ -51,9 +51,9 @@ type order struct {
 	*displaypb.ClosingOrdered
 }
 
-// standing are the orders that were not called off. Carriers that were cut apart may each have
-// taken one; the first counts.
-func standing(r machine.Reader) (all []order) {
+// activeOrders returns the orders that were not cancelled, sorted by id. During a partition each carrier may
+// have accepted an order. The first order in the result is then in force.
+func activeOrders(r machine.Reader) (all []order) {
 	r.Scan([]byte{space, tableOrders}, []byte{space, tableOrders + 1}, func(_, raw []byte) bool {
 		body, err := displaypb.Decode(slices.Clone(raw))
 		if f, ok := body.(*displaypb.ClosingOrdered); ok && err == nil {
@@ -74,7 +74,7 @@ func (o order) shown() *displaypb.ClosingOrder {
 }
 
 // IsOrdered reports whether an order to close stands in shard 0.
-func IsOrdered(r machine.Reader) bool { return len(standing(r)) > 0 }
+func IsOrdered(r machine.Reader) bool { return len(activeOrders(r)) > 0 }
 
 // secondsLeft is how long an order has yet to wait at the carrier that has waited least.
 func secondsLeft(r machine.Reader, o order, carriers []string) (left uint32) {

@@ -5,8 +5,8 @@ import (
 	"qianma/cluster/retention"
 )
 
-// AuditDays is how long the audit logs of a province that closes at a time stay: the longest period
-// that a policy of shard 0 names, and at least what the law asks.
+// AuditDays returns how many days the audit logs are kept if the province closes at the given time: the longest
+// period among the policies in effect, and at least the legal minimum. r must read shard 0.
 func AuditDays(r machine.Reader, at int64) (days int) {
 	for _, l := range retention.Limits {
 		if l.Class == retention.Audit {

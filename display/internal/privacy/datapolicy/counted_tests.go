@@ -35,29 +35,34 @@ const (
 
 var errCounting = errors.New("the measures that count old tests are still being looked for")
 
-// countedTests finds the tests that measures count, and the lists that they need. The records of all who have such a measure are
-// read before each move of the horizon and each change of what else is preserved, so a recent measure or join is never missed.
+// countedTests finds the records that must not expire because a running restriction depends on them: the tests
+// that count towards ending it, and the list that it is on. The people with such restrictions are read again
+// whenever a horizon moves or the other preservations change, so a recent restriction or link is never missed.
 //
-// The index lacks what release 0.2 stored. So the first pass reads everybody, and each tells the next whom it found.
+// The index of running restrictions lacks what release 0.2 stored. The first pass therefore reads everybody. A
+// later pass reads the people in the index, and the people whom the previous pass found.
 type countedTests struct {
 	mu sync.Mutex
 	pass
 }
 
+// pass is the state of one scan, which may take several calls of List.
 type pass struct {
-	horizon, confirmed int64                 // that it is for: the end of a pause moves the horizon too
-	measures           int64                 // the horizon of those
+	horizon, confirmed int64                 // the horizon of tests, and the newest policy's approval, which can end a pause
+	measures           int64                 // the horizon of measures
 	others             []retention.Preserved // what else was preserved when it began
 	after              identity.Person
 	done               bool
-	everybody          bool // is read; else those who are left
+	everybody          bool // read all people, not only those in left
 	left               []displaypb.Person
 	running            []displaypb.Person // those read so far whose measures keep something, or will
 	found              []retention.Preserved
-	erasures           uint64 // the sum of those that were taken out of found
+	erasures           uint64 // the ErasuresSum at the last dropErased
 }
 
-// List reads some more records, and fails until all are read. others is what else the vote preserves.
+// List returns the records to preserve. Each call reads up to stepRecords people, and returns errCounting until
+// the pass is complete. confirmed is the approval time of the newest policy, and others is what else the vote
+// preserves.
 func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retention.Horizons, confirmed int64, others []retention.Preserved) ([]retention.Preserved, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -91,23 +96,23 @@ func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retentio
 	return t.found, nil
 }
 
-// choose has the pass read some people, and those whom the index has.
+// choose sets t.left to the given people, plus the people in the index of running restrictions.
 func (t *pass) choose(ctx context.Context, c *core.Core, people []displaypb.Person) error {
-	held, chosen := c.Begin(ctx), map[displaypb.Person]bool{}
+	tx, chosen := c.Begin(ctx), map[displaypb.Person]bool{}
 	for _, p := range people {
 		chosen[p] = true
 	}
 	for shard := range c.Proposer.Shards() {
-		index.EachRunning(held.Shard(shard), c.Now()-retention.Margin, func(p displaypb.Person) { chosen[p] = true })
+		index.EachRunning(tx.Shard(shard), c.Now()-retention.Margin, func(p displaypb.Person) { chosen[p] = true })
 	}
 	t.left = slices.Collect(maps.Keys(chosen))
-	return held.Close()
+	return tx.Close()
 }
 
-// step reads some more records. If it fails, the pass is as it was.
+// step reads up to stepRecords people. After an error, the pass is unchanged.
 func (t *pass) step(ctx context.Context, c *core.Core) error {
 	next, read, now := *t, 0, c.Now()
-	var err, unread error
+	var err, readErr error
 	take := func(p displaypb.Person, state *rules.State) {
 		next.after, read = identity.Person(p), read+1
 		from := countsFrom(state, now)
@@ -119,7 +124,7 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 		}
 		if t.horizon > 0 && from < t.horizon+lookAhead {
 			joined := c.Joined(next.after, state, core.Basis{})
-			unread = cmp.Or(unread, joined.Err)
+			readErr = cmp.Or(readErr, joined.Err)
 			for _, document := range append(joined.Persons, next.after) {
 				next.found = append(next.found, retention.Preserved{Person: document, Class: retention.Tests, From: from})
 			}
@@ -133,31 +138,33 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 			return read < stepRecords
 		})
 	} else {
-		held := c.Begin(ctx)
+		tx := c.Begin(ctx)
 		for ; len(next.left) > 0 && read < stepRecords; next.left = next.left[1:] {
-			take(next.left[0], held.State(next.left[0]))
+			take(next.left[0], tx.State(next.left[0]))
 		}
-		err = held.Close()
+		err = tx.Close()
 	}
-	if err = cmp.Or(err, unread); err == nil {
+	if err = cmp.Or(err, readErr); err == nil {
 		next.done = read < stepRecords
 		*t = next
 	}
 	return err
 }
 
-// appendLists keeps the lists of a document's rows of an age that have not ended. A row may be dated before its list.
-func appendLists(kept []retention.Preserved, p identity.Person, s *rules.State, now, age int64) []retention.Preserved {
+// appendLists appends a preservation for each of a document's list rows that is at least minAge old and has not
+// ended. A row may be dated before its list, so the preservation extends past the row's date.
+func appendLists(kept []retention.Preserved, p identity.Person, s *rules.State, now, minAge int64) []retention.Preserved {
 	for _, h := range slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff) {
-		if at := h.Fact.At; h.List != (displaypb.ID{}) && now >= at+age && now < h.Fact.Until+retention.Margin {
+		if at := h.Fact.At; h.List != (displaypb.ID{}) && now >= at+minAge && now < h.Fact.Until+retention.Margin {
 			kept = append(kept, retention.Preserved{Person: p, Class: retention.Measures, From: at, Until: at + rules.MaxPeriod.Milliseconds()})
 		}
 	}
 	return kept
 }
 
-// countsFrom is from when on a document's measures count tests, or math.MaxInt64. A row counts for its whole
-// term: a release, a later edition or shorter rules can all be undone.
+// countsFrom returns the earliest time from which tests count towards ending a document's restrictions, or
+// never. Each restriction is considered for its whole original term, because a release, a later version of its
+// list and a shortening rule set can all be undone.
 func countsFrom(s *rules.State, now int64) int64 {
 	from := int64(never)
 	for _, h := range slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff) {
@@ -170,7 +177,7 @@ func countsFrom(s *rules.State, now int64) int64 {
 	return from
 }
 
-// dropErased leaves of erased people what came later.
+// dropErased trims t.found so that, for an erased person, it preserves only records from after the erasure.
 func (t *pass) dropErased(r machine.Reader) {
 	sum := retention.HeadOf(r).ErasuresSum
 	if sum == t.erasures {

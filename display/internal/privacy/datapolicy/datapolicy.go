@@ -26,7 +26,7 @@ import (
 
 const (
 	shard = rules.RuleSetShard
-	// version is that of the rules which brought the kinds.
+	// version is the first version of the state machine that has this package's kinds of fact.
 	version = 7
 )
 
@@ -81,7 +81,7 @@ func New(o *office.Office, cfg Config) *Handler {
 	}
 }
 
-// Part is the routes.
+// Part returns the routes.
 func (h *Handler) Part() core.Part {
 	officer, operator := access.Only(access.Officer).Within(access.ScopeDivision), access.Only(access.Operator).Within(access.ScopeDivision)
 	return core.Part{Routes: []web.Route{
@@ -122,7 +122,8 @@ func (h *Handler) submit(req *office.Request, f displaypb.Body, document *displa
 	return req.SubmitOne(row)
 }
 
-// answerRepeat answers a request that was approved under its key, and reports whether it is one.
+// answerRepeat reports whether a request with the same idempotency key was already approved. If so, it responds
+// that the request is a duplicate.
 func (h *Handler) answerRepeat(req *office.Request) (bool, error) {
 	if done, err := h.Approvals.Done(req.HTTP, req.Options); !done {
 		return false, err
@@ -130,9 +131,9 @@ func (h *Handler) answerRepeat(req *office.Request) (bool, error) {
 	return true, req.SubmitOne(office.Held())
 }
 
-// concern makes a request a matter of the counties of all of a person's documents, or of the
-// province where none is known. It returns the documents beside the one that is named.
-func concern(req *office.Request, p identity.Person, doc *identity.Document, source string) (others []displaypb.ID, err error) {
+// addResponsibleOffices adds to req.Offices the counties of all of a person's documents, or the province if no
+// county is known. It returns the documents that are linked to p.
+func addResponsibleOffices(req *office.Request, p identity.Person, doc *identity.Document, source string) (others []displaypb.ID, err error) {
 	for _, one := range req.Documents(p) {
 		if one != p {
 			others = append(others, displaypb.ID(one))
@@ -148,7 +149,7 @@ func concern(req *office.Request, p identity.Person, doc *identity.Document, sou
 	return others, nil
 }
 
-// documents are all that a fact names; for everybody, the zero Person.
+// documents returns p followed by its linked documents. In an order about everybody, p is the zero Person.
 func documents(p displaypb.Person, others []displaypb.ID) []identity.Person {
 	all := []identity.Person{identity.Person(p)}
 	for _, other := range others {
@@ -157,7 +158,7 @@ func documents(p displaypb.Person, others []displaypb.ID) []identity.Person {
 	return all
 }
 
-// Recheck asks again, at the approval, what was asked when something was proposed to some offices.
+// Recheck repeats a proposal's checks at its approval. offices are the offices to which it was proposed.
 func (h *Handler) Recheck(offices []string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) (err error) {
 		if len(facts) == 0 {
@@ -166,12 +167,12 @@ func (h *Handler) Recheck(offices []string) office.Check {
 		switch f := facts[0].(type) {
 		case *displaypb.PolicyPublished:
 			err = h.recheckPolicy(snap, f)
-		case *displaypb.RuleSetPublished: // any others call scheduled ones off
-			if rs, unread := core.RuleSetOf(f); unread == nil {
+		case *displaypb.RuleSetPublished: // further rule sets in the proposal only cancel scheduled rule sets
+			if rs, parseErr := core.RuleSetOf(f); parseErr == nil {
 				err = CheckRuleSet(snap, rs)
 			}
 		case *displaypb.DiseasePublished:
-			if file, unread := disease.Decode(f.Document); unread == nil {
+			if file, parseErr := disease.Decode(f.Document); parseErr == nil {
 				err = CheckDisease(snap, file)
 			}
 		case *displaypb.PreservationLifted:
@@ -190,12 +191,12 @@ func (h *Handler) Recheck(offices []string) office.Check {
 	}
 }
 
-// outdating are the refusals that a waiting proposal shows to its approver.
+// outdating lists the error codes that Recheck reports as the cause of proposal_outdated.
 var outdating = []problem.Code{codeReach, codeUnknown, codePreserved, codeRestricted, codeUndecided, codeColoured, codePending, codeGranted}
 
 var errUnknown = problem.New(problem.Unavailable, "this display does not know yet all that was decided; nothing was done", "try again in a moment; qianma status shows what is behind")
 
-// judgeSigned is the code that refuses the names or the time of a fact, or "".
+// judgeSigned validates a fact's signers and time. It returns an error code, or "".
 func judgeSigned(c *kinds.Command, operator, approver string, at int64) string {
 	switch {
 	case operator == "" || max(len(operator), len(approver)) > 2*rules.MaxText:
@@ -206,10 +207,11 @@ func judgeSigned(c *kinds.Command, operator, approver string, at int64) string {
 	return ""
 }
 
-// verdict is that of a fact with a refusal, if any, which may be held already.
-func verdict(refusal string, held bool) (machine.Status, string) {
+// verdict returns the status of a command. A fact that is already stored is a duplicate, even if it would now
+// be refused.
+func verdict(refusal string, alreadyStored bool) (machine.Status, string) {
 	switch {
-	case held:
+	case alreadyStored:
 		return machine.Duplicate, ""
 	case refusal != "":
 		return machine.Rejected, refusal
@@ -222,6 +224,6 @@ func has(r machine.Reader, key []byte) bool {
 	return ok
 }
 
-// day and minute are times as sentences have them, in China.
+// day and minute format a time for messages, in China's time zone.
 func day(at int64) string    { return moment.DayOf(at).String() }
 func minute(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }

@@ -1,8 +1,29 @@
-// Package datapolicy is where people decide what the province keeps: the retention policy,
-// preservation orders and erasures. Orders tells package retention the result.
+// Package datapolicy handles the decisions about what the province keeps: retention policies, preservation
+// orders and erasures. Handler.Orders passes the result to package retention. This package hides and deletes
+// nothing itself.
 //
-// It promises that nothing it allows to be deleted can still decide a colour, and that it allows
-// nothing while that is not known. It hides and deletes nothing itself.
+// It never allows the deletion of a record that can still affect a colour, and allows no deletion while that is
+// uncertain.
+//
+// # Terms
+//
+//   - A class is a category of records: tests, declarations, measures (restrictions) or audit.
+//   - A policy gives classes a period in days. A class without a period is kept for ever.
+//   - A class's horizon is the time before which its records have expired.
+//   - A vote states the horizons that one carrier allows, and the records that it preserves. Deletion needs the
+//     votes of all carriers.
+//   - A preservation order is a legal hold. The original order and each renewal are its "terms".
+//   - The reach of a rule set or disease is how long a record can affect a colour under it.
+//
+// # Example
+//
+// A longer period applies at once. A first or shorter period applies after a notice of 72 hours:
+//
+//	day 0   approve 60 days for tests  nothing expires yet
+//	day 3                              the period is 60 days
+//	day 10  approve 30 days            the period is still 60 days
+//	day 13                             the period is 30 days
+//	day 20  approve 90 days            the period is 90 days, but expired tests do not return
 //
 // # Policies
 //

@@ -15,13 +15,15 @@ import (
 	"qianma/display/rules"
 )
 
-// A sweep takes an erased person out of other people's facts, except where a release or a later edition finds
-// a measure by that text, or it is sealed. An erasure looks for those, and says when they expire.
+// Other people's facts can mention an erased person, for example by a document number in the evidence. A sweep
+// redacts such mentions, with two exceptions: encrypted texts, and references by which a release or a later
+// version of a list finds its restriction. This file finds those mentions, so that the erasure's receipt can
+// say when they expire.
 
-// findNames fills in NamedUntil and Passports. asked is the document of the request, and may be nil.
-func findNames(c *core.Core, held *core.Tx, f *displaypb.PersonErased, asked *identity.Document) error {
+// fillMentions sets f.NamedUntil and f.Passports. asked is the document in the request, and may be nil.
+func fillMentions(c *core.Core, tx *core.Tx, f *displaypb.PersonErased, asked *identity.Document) error {
 	people := documents(f.Person, f.Others)
-	numbered, err := numbers(c, held, people, asked)
+	numbered, err := numbers(c, tx, people, asked)
 	var names []string
 	for _, p := range people {
 		names = append(names, p.String())
@@ -32,49 +34,52 @@ func findNames(c *core.Core, held *core.Tx, f *displaypb.PersonErased, asked *id
 			f.Passports = append(slices.Clip(f.Passports), id)
 		}
 	}
-	until, unread := namedUntil(c, held, people, names, goneWith(c, f))
+	until, readErr := namedUntil(c, tx, people, names, matchesErased(c, f))
 	f.NamedUntil = until
-	return cmp.Or(err, unread)
+	return cmp.Or(err, readErr)
 }
 
-// goneWith tells the identifiers of the person whom an erasure is about.
-func goneWith(c *core.Core, f *displaypb.PersonErased) func(string) bool {
+// matchesErased returns a function that reports whether an identifier found in a text names the person whom f
+// erases.
+func matchesErased(c *core.Core, f *displaypb.PersonErased) func(string) bool {
 	erased := func(p displaypb.Person) bool { return slices.Contains(tombstones(f), identity.Person(p)) }
 	return func(identifier string) bool { return forget.Names(c.Hasher, identifier, erased) }
 }
 
-// tombstones are the pseudonyms that an erasure is kept under.
+// tombstones returns the pseudonyms under which an erasure is recorded.
 func tombstones(f *displaypb.PersonErased) []identity.Person {
 	return documents(f.Person, slices.Concat(f.Others, f.Passports))
 }
 
-// namedUntil is PersonErased.NamedUntil, where sweeps redact the names that are gone.
-func namedUntil(c *core.Core, held *core.Tx, people []identity.Person, names []string, gone func(string) bool) (until int64, err error) {
+// namedUntil finds other people's records that will still contain one of names after the sweep, and returns the
+// latest time from which the retention period of such a record runs, or 0. gone reports whether the sweep
+// redacts an identifier.
+func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []string, gone func(string) bool) (until int64, err error) {
 	found := func(f displaypb.Body) {
 		whose := f.PersonOf()
-		if lead, ok := f.(*displaypb.Lead); ok { // it goes with its match
-			whose = rules.TaskOf(held.Reader(whose), lead.List, whose).Match
+		if lead, ok := f.(*displaypb.Lead); ok { // a lead is erased with the person to whom it was matched
+			whose = rules.TaskOf(tx.Reader(whose), lead.List, whose).Match
 		}
 		if !slices.Contains(people, identity.Person(whose)) {
-			until = max(until, forget.PeriodFrom(held.Reader(f.PersonOf()), f))
+			until = max(until, forget.PeriodFrom(tx.Reader(f.PersonOf()), f))
 		}
 	}
 	for shard := range c.Proposer.Shards() {
 		for _, name := range names {
-			index.EachMention(held.Shard(shard), name, func(f displaypb.Body) {
+			index.EachMention(tx.Shard(shard), name, func(f displaypb.Body) {
 				if index.Outlasts(f, name, gone) {
 					found(f)
 				}
 			})
 		}
 	}
-	for _, ward := range wards(c, held, people) {
-		rules.EachAppeal(held.Reader(displaypb.Person(ward)), displaypb.Person(ward), func(a *rules.Appeal) bool {
+	for _, ward := range wards(c, tx, people) {
+		rules.EachAppeal(tx.Reader(displaypb.Person(ward)), displaypb.Person(ward), func(a *rules.Appeal) bool {
 			if slices.Contains(people, identity.Person(a.Fact.Filer)) {
 				return true
 			}
-			said, unread := c.Unseal(a.Fact.Person, a.Fact.KeyID, a.Fact.Sealed)
-			if err = cmp.Or(err, unread); slices.ContainsFunc(names, func(name string) bool { return strings.Contains(said.By+" "+said.Note, name) }) {
+			said, readErr := c.Unseal(a.Fact.Person, a.Fact.KeyID, a.Fact.Sealed)
+			if err = cmp.Or(err, readErr); slices.ContainsFunc(names, func(name string) bool { return strings.Contains(said.By+" "+said.Note, name) }) {
 				found(a.Fact)
 				for i := range a.Answers {
 					found(&a.Answers[i])
@@ -86,8 +91,9 @@ func namedUntil(c *core.Core, held *core.Tx, people []identity.Person, names []s
 	return until, err
 }
 
-// numbers are those of some documents, as far as they are held or asked for. They have no country.
-func numbers(c *core.Core, held *core.Tx, people []identity.Person, asked *identity.Document) (all []identity.Document, err error) {
+// numbers returns the requested document, if any, and the decrypted stored documents of people. The stored
+// documents have no country.
+func numbers(c *core.Core, tx *core.Tx, people []identity.Person, asked *identity.Document) (all []identity.Document, err error) {
 	if asked != nil {
 		if normal, _, bad := asked.Normalize(); bad == nil {
 			all = append(all, normal)
@@ -95,34 +101,36 @@ func numbers(c *core.Core, held *core.Tx, people []identity.Person, asked *ident
 	}
 	for _, document := range people {
 		p := displaypb.Person(document)
-		if kind, keyID, sealed, ok := rules.DocumentOf(held.Reader(p), p); ok {
-			said, unread := c.Unseal(p, keyID, sealed)
+		if kind, keyID, sealed, ok := rules.DocumentOf(tx.Reader(p), p); ok {
+			said, readErr := c.Unseal(p, keyID, sealed)
 			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: said.Number})
-			err = cmp.Or(err, unread)
+			err = cmp.Or(err, readErr)
 		}
 	}
 	return all, err
 }
 
-// wards are the documents of all whose guardian somebody is or was.
-func wards(c *core.Core, held *core.Tx, people []identity.Person) (all []identity.Person) {
+// wards returns the documents of everybody for whom the person is or was a guardian. people are that person's
+// documents.
+func wards(c *core.Core, tx *core.Tx, people []identity.Person) (all []identity.Person) {
 	add := func(ward displaypb.Person) {
 		if p := identity.Person(ward); !slices.Contains(all, p) && !slices.Contains(people, p) {
-			all = append(all, held.Documents(p)...)
+			all = append(all, tx.Documents(p)...)
 		}
 	}
 	for _, p := range people {
-		for _, f := range consent.Of(held, p) {
+		for _, f := range consent.Of(tx, p) {
 			add(f.Person)
 		}
 		for shard := range c.Proposer.Shards() {
-			index.Each(held.Shard(shard), displaypb.Person(p), func(_ displaypb.ID, _ int64, f displaypb.Body) { add(f.PersonOf()) })
+			index.Each(tx.Shard(shard), displaypb.Person(p), func(_ displaypb.ID, _ int64, f displaypb.Body) { add(f.PersonOf()) })
 		}
 	}
 	return all
 }
 
-// goneBy is when the last copy of an erased person is gone; never, while a record that names them has no period.
+// goneBy returns when the last copy of an erased person's data is deleted. It returns never if another person's
+// record names them and the policy has no period for measures.
 func (all policies) goneBy(f *displaypb.PersonErased) int64 {
 	days, from := all.final(f.ApprovedAt)
 	switch {

@@ -48,22 +48,23 @@ var (
 		"try again when qianma status shows nothing down or behind")
 )
 
-// Elsewhere reports whether a document's copy has any record of display, nucleic or vaccine, and whether all have answered.
-type Elsewhere func(context.Context, identity.Person) (held, sure bool)
+// Elsewhere reports whether a document's data export would have any record from display, nucleic or vaccine.
+// sure is false unless all of them have answered.
+type Elsewhere func(context.Context, identity.Person) (found, sure bool)
 
 // checkErasure refuses to erase a person who has, or may have, an open matter. It fills in NamedUntil,
 // Passports and Measured. Measured is read first, so that the check sees every measure that it covers.
 // The last check before the erasure is committed also waits for the newest tests. asked may be nil.
 func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, asked *identity.Document, last bool) (err error) {
-	if !h.isLevel(ctx) {
+	if !h.syncWithOtherCarrier(ctx) {
 		return errUnconfirmed
 	}
-	held, people := h.Begin(ctx), documents(f.Person, f.Others)
+	tx, people := h.Begin(ctx), documents(f.Person, f.Others)
 	for _, p := range people {
-		f.Measured = max(f.Measured, forget.Measured(held.Reader(displaypb.Person(p)), displaypb.Person(p), f.ApprovedAt))
+		f.Measured = max(f.Measured, forget.Measured(tx.Reader(displaypb.Person(p)), displaypb.Person(p), f.ApprovedAt))
 	}
-	err = findNames(h.Core, held, f, asked)
-	if err = cmp.Or(held.Close(), err); err != nil {
+	err = fillMentions(h.Core, tx, f, asked)
+	if err = cmp.Or(tx.Close(), err); err != nil {
 		return err
 	}
 	if !last {
@@ -85,73 +86,74 @@ func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, a
 
 // recheckErasure repeats checkErasure at the approval, and refuses if the proposal is outdated.
 func (h *Handler) recheckErasure(ctx context.Context, f *displaypb.PersonErased) error {
-	now := *f
-	err := h.checkErasure(ctx, &now, nil, true)
+	rechecked := *f
+	err := h.checkErasure(ctx, &rechecked, nil, true)
 	if at := h.Erased(f.Person); at > 0 && (at >= f.ApprovedAt || problem.Is(err, codeUnknown)) {
 		return problem.New(codeUnknown, "another proposal has erased this person, on "+day(at)+"; the last copy is gone by "+day(at+lastCopy)+unlessLater,
 			"refuse or withdraw this one; it need not be sent again")
 	}
-	if err == nil && f.Measured != 0 && now.Measured > f.Measured {
+	if err == nil && f.Measured != 0 && rechecked.Measured > f.Measured {
 		return office.Outdated("a measure on the person was imposed and has ended")
 	}
-	if err == nil && now.NamedUntil > f.NamedUntil {
+	if err == nil && rechecked.NamedUntil > f.NamedUntil {
 		return office.Outdated("a record of another person has come to name this one for longer")
 	}
 	return err
 }
 
-// checkNothingOpen fails with errEarly unless the tests are known up to a time.
-func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErased, tests int64) (err error) {
+// checkNothingOpen refuses an erasure while anything still depends on the person's records, or if the person
+// has no records. It returns errEarly unless the test data is complete up to testsAsOf.
+func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErased, testsAsOf int64) (err error) {
 	people := documents(f.Person, f.Others)
 	// Proposals are read before records: one that is approved in between is seen twice.
-	if err := h.checkProposals(ctx, people, goneWith(h.Core, f)); err != nil {
+	if err := h.checkProposals(ctx, people, matchesErased(h.Core, f)); err != nil {
 		return err
 	}
-	held := h.Begin(ctx)
-	defer func() { err = cmp.Or(held.Close(), err) }()
-	joined := held.Documents(people[0])
+	tx := h.Begin(ctx)
+	defer func() { err = cmp.Or(tx.Close(), err) }()
+	joined := tx.Documents(people[0])
 	if len(joined) != len(people) || slices.ContainsFunc(joined, func(p identity.Person) bool { return !slices.Contains(people, p) }) {
 		return office.Outdated("documents of the person were joined or parted")
 	}
-	if isPaused(h.Core, held.Shard(shard), h.started) {
+	if isPaused(h.Core, tx.Shard(shard), h.started) {
 		return h.Explain(codePaused)
 	}
-	if isPreserved(held.Shard(shard), people, h.Now()) {
+	if isPreserved(tx.Shard(shard), people, h.Now()) {
 		return h.Explain(codePreserved)
 	}
 	for _, p := range people {
-		if slices.ContainsFunc(held.State(displaypb.Person(p)).Waiting, h.mayBeApproved) {
+		if slices.ContainsFunc(tx.State(displaypb.Person(p)).Waiting, h.mayBeApproved) {
 			return h.Explain(codeUndecided)
 		}
 	}
 	hasGrants, grantsErr := checkGrants(h.grants, people)
-	hasCodeRecords, err := h.checkCode(ctx, people[0], tests)
+	hasCodeRecords, err := h.checkCode(ctx, people[0], testsAsOf)
 	if err != nil {
 		return err
 	}
 	if len(people) > 1 {
-		if err := h.checkEachAlone(ctx, held, people); err != nil {
+		if err := h.checkEachAlone(ctx, tx, people); err != nil {
 			return err
 		}
 	}
-	if mayOweRelease(held, people, h.Now()) {
+	if mayOweRelease(tx, people, h.Now()) {
 		return errFollowed
 	}
-	if isAskedAbout(h.Core, held, people) {
+	if isAskedAbout(h.Core, tx, people) {
 		return h.Explain(codeArrival)
 	}
-	if err := cmp.Or(checkFollowers(h.Core, held, people), grantsErr); err != nil {
+	if err := cmp.Or(checkFollowers(h.Core, tx, people), grantsErr); err != nil {
 		return err
 	}
 	if hasCodeRecords || hasGrants {
 		return nil
 	}
-	return h.checkHasOtherData(ctx, held, people[0])
+	return h.checkHasOtherData(ctx, tx, people[0])
 }
 
 // checkHasOtherData refuses an erasure that would delete nothing, as after a mistyped document number.
-func (h *Handler) checkHasOtherData(ctx context.Context, held *core.Tx, person identity.Person) error {
-	if h.isHeldBesideCode(held, displaypb.Person(person)) {
+func (h *Handler) checkHasOtherData(ctx context.Context, tx *core.Tx, person identity.Person) error {
+	if h.hasNonCodeRecords(tx, displaypb.Person(person)) {
 		return nil
 	}
 	if there, err := isHeldByPlaces(ctx, h.askPlaces, person); there || err != nil {
@@ -162,20 +164,20 @@ func (h *Handler) checkHasOtherData(ctx context.Context, held *core.Tx, person i
 	} else if !sure {
 		return errStale
 	}
-	if at := retention.ErasedUntil(held.Shard(shard), person); at > 0 {
+	if at := retention.ErasedUntil(tx.Shard(shard), person); at > 0 {
 		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")
 	}
 	return h.Explain(codeUnknown)
 }
 
 // checkFollowers refuses while another province bases a colour on this province's data about any of the documents.
-func checkFollowers(c *core.Core, held *core.Tx, people []identity.Person) error {
+func checkFollowers(c *core.Core, tx *core.Tx, people []identity.Person) error {
 	var follows []*displaypb.Followed
 	for _, p := range people {
-		follows = append(follows, travel.Follows(held.Reader(displaypb.Person(p)), displaypb.Person(p))...)
+		follows = append(follows, travel.Follows(tx.Reader(displaypb.Person(p)), displaypb.Person(p))...)
 	}
-	first := held.Shard(peers.Shard)
-	if until := travel.MayBeAskedUntil(follows, first, peers.NewBook(c).In(first), c.Now()); until != 0 {
+	peersShard := tx.Shard(peers.Shard)
+	if until := travel.MayBeAskedUntil(follows, peersShard, peers.NewBook(c).In(peersShard), c.Now()); until != 0 {
 		return problem.New(codeFollowed, "another province still follows or checks this person, until "+day(until)+" at the latest; nothing was erased", fixFollowed).With("followed_until", day(until))
 	}
 	return nil
@@ -183,15 +185,15 @@ func checkFollowers(c *core.Core, held *core.Tx, people []identity.Person) error
 
 // isAskedAbout reports whether another province may still answer a question about the person's arrival.
 // An erasure would delete the handles that end the question, and lose an answer in transit.
-func isAskedAbout(c *core.Core, held *core.Tx, people []identity.Person) bool {
+func isAskedAbout(c *core.Core, tx *core.Tx, people []identity.Person) bool {
 	var entries []stored.Entry
 	for _, p := range people {
-		entries = append(entries, travel.Entries(held.Reader(displaypb.Person(p)), displaypb.Person(p))...)
+		entries = append(entries, travel.Entries(tx.Reader(displaypb.Person(p)), displaypb.Person(p))...)
 	}
-	first, now := held.Shard(peers.Shard), c.Now()
+	peersShard, now := tx.Shard(peers.Shard), c.Now()
 	for _, a := range travel.Arrivals(entries, now) {
-		for _, f := range a.Followings(entries, peers.NewBook(c).In(first), c.RuleSets.Active(now), c.Division, now) {
-			if f.MayBeAnswered(f.Peer.IsLive(first, now), now) {
+		for _, f := range a.Followings(entries, peers.NewBook(c).In(peersShard), c.RuleSets.Active(now), c.Division, now) {
+			if f.MayBeAnswered(f.Peer.IsLive(peersShard, now), now) {
 				return true
 			}
 		}
@@ -200,10 +202,10 @@ func isAskedAbout(c *core.Core, held *core.Tx, people []identity.Person) bool {
 }
 
 // checkEachAlone refuses if unlinking the documents might bring back a colour for any of them.
-func (h *Handler) checkEachAlone(ctx context.Context, held *core.Tx, people []identity.Person) (refusal error) {
+func (h *Handler) checkEachAlone(ctx context.Context, tx *core.Tx, people []identity.Person) (refusal error) {
 	alone := func(p identity.Person, s *rules.State) {
 		s.Alone = true
-		s.Read(held.Reader(displaypb.Person(p)), displaypb.Person(p))
+		s.Read(tx.Reader(displaypb.Person(p)), displaypb.Person(p))
 		s.Alone, s.Joins = false, nil // the state serves other codes afterwards
 		if slices.ContainsFunc(s.Held, func(row rules.Held) bool { return core.InForce(&row, max(h.Now(), row.Fact.From)) }) {
 			refusal = errJoined
@@ -226,36 +228,38 @@ func (h *Handler) checkEachAlone(ctx context.Context, held *core.Tx, people []id
 	return cmp.Or(err, refusal)
 }
 
-// mayOweRelease reports whether the hub is told of somebody whose national measure has ended before its term.
-// Unlike a province it does not ask again, so after an erasure it would never hear of that.
-func mayOweRelease(held *core.Tx, people []identity.Person, now int64) bool {
+// mayOweRelease reports whether the hub follows the person, and a national restriction is still within its
+// original term. The caller has ruled out restrictions in force, so that restriction ended early. Unlike a
+// province, the hub does not ask again, so after an erasure it might never learn of the release.
+func mayOweRelease(tx *core.Tx, people []identity.Person, now int64) bool {
 	follows := func(f *displaypb.Followed) bool { return f.Unasked && now < f.Until }
 	national := func(row rules.Held) bool { return now < row.Fact.Until && protocol.IsNational(row.Fact.Cause.String()) }
 	var followed, ended bool
 	for _, document := range people {
 		p := displaypb.Person(document)
-		followed = followed || slices.ContainsFunc(travel.Follows(held.Reader(p), p), follows)
-		s := held.State(p) // a row that is not in force may have been, as on a list that was withdrawn
+		followed = followed || slices.ContainsFunc(travel.Follows(tx.Reader(p), p), follows)
+		s := tx.State(p) // a row that is not in force may have been, as on a list that was withdrawn
 		ended = ended || slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), national)
 	}
 	return followed && ended
 }
 
-// isHeldBesideCode reports whether anything is held about a document that no code rests on.
-func (h *Handler) isHeldBesideCode(held *core.Tx, p displaypb.Person) bool {
-	r := held.Reader(p)
+// hasNonCodeRecords reports whether display has records of a document that do not affect its code, such as
+// sessions.
+func (h *Handler) hasNonCodeRecords(tx *core.Tx, p displaypb.Person) bool {
+	r := tx.Reader(p)
 	_, _, _, found := rules.DocumentOf(r, p)
 	core.EachContact(r, p, func(*displaypb.ContactListed) { found = true })
 	help.Each(r, p, func(displaypb.ID, *displaypb.HelpRequested) { found = true })
 	sessions.Each(r, p, func(displaypb.Body, bool) { found = true })
 	for shard := range h.Proposer.Shards() {
-		index.Each(held.Shard(shard), p, func(displaypb.ID, int64, displaypb.Body) { found = true })
+		index.Each(tx.Shard(shard), p, func(displaypb.ID, int64, displaypb.Body) { found = true })
 	}
-	return found || len(travel.Follows(r, p)) > 0 || len(consent.Of(held, identity.Person(p))) > 0
+	return found || len(travel.Follows(r, p)) > 0 || len(consent.Of(tx, identity.Person(p))) > 0
 }
 
-// isLevel fetches all that the other carrier's displays hold, and reports whether it could.
-func (h *Handler) isLevel(ctx context.Context) bool {
+// syncWithOtherCarrier fetches all facts from the other carrier's displays, and reports whether it succeeded.
+func (h *Handler) syncWithOtherCarrier(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, syncWait)
 	defer cancel()
 	return !h.AnyShard(func(shard int) bool { return !h.Remote.Sync(ctx, shard) })
@@ -293,7 +297,7 @@ func (h *Handler) mayBeApproved(row rules.Held) bool {
 
 // checkCode refuses if the records behind a person's code show an open matter, or are out of date.
 // known reports whether there are any such records.
-func (h *Handler) checkCode(ctx context.Context, p identity.Person, tests int64) (known bool, refusal error) {
+func (h *Handler) checkCode(ctx context.Context, p identity.Person, testsAsOf int64) (known bool, refusal error) {
 	now := h.Now()
 	sets, sure := h.RuleSets.Coming(now)
 	declared, err := h.board.Newest(ctx)
@@ -312,17 +316,18 @@ func (h *Handler) checkCode(ctx context.Context, p identity.Person, tests int64)
 			refusal = h.Explain(codePending)
 		case !sure || outOfDate:
 			refusal = errStale
-		case c.Verdict.AsOf < tests:
+		case c.Verdict.AsOf < testsAsOf:
 			refusal = errEarly
 		}
 	})
 	return known, cmp.Or(err, refusal)
 }
 
-// findings are the reasons that rest on a test or a declaration. The lack of a test is none.
+// findings are the reasons that come from a test result or a declaration. A missing test is not a finding.
 var findings = []colour.Code{colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive, colour.DeclaredSymptoms, colour.DeclaredContact}
 
-// openMatter is the code of what colours a person, here or elsewhere, or may do so later; else "".
+// openMatter returns the error code for anything that colours the person's code in any place, or may do so
+// under a scheduled rule set or when a result arrives. It returns "" if there is nothing.
 func openMatter(in colour.Input, sets []*colour.RuleSet) string {
 	now := in.Now
 	stands := func(r colour.Restriction) bool { return r.Until > max(now, r.From) && !r.Ends.Reached(in.Tests, now) }

@@ -78,7 +78,7 @@ func judgeErasure(c *kinds.Command, f *displaypb.PersonErased) (machine.Status, 
 	switch {
 	case refusal != "":
 		return machine.Rejected, refusal
-	case f.Person == displaypb.Person{} || !areOthers(f.Others):
+	case f.Person == displaypb.Person{} || !areValidLinks(f.Others):
 		refusal = rules.CodePerson
 	case len(f.Passports) > 1+len(f.Others) || slices.Contains(f.Passports, displaypb.ID{}):
 		refusal = rules.CodePerson
@@ -108,7 +108,7 @@ func (h *Handler) erase(req *office.Request, in *eraseInput) (err error) {
 		return bad
 	}
 	f := &displaypb.PersonErased{Person: displaypb.Person(p), Operator: in.Operator, Approver: in.Approver, Source: in.Source, ApprovedAt: req.At}
-	if f.Others, err = concern(req, p, in.Document, in.Source); err != nil {
+	if f.Others, err = addResponsibleOffices(req, p, in.Document, in.Source); err != nil {
 		return err
 	}
 	if err := req.InCounty(p, in.Document); err != nil {

@@ -9,8 +9,9 @@ import (
 	"qianma/display/internal/outbreak/outbreaks"
 )
 
-// Orders are what people have decided, as it holds now. It fails while that is not known. After
-// the horizon of tests or measures has moved, each call reads a part of the records, and fails until all are read.
+// Orders returns the current retention periods and preservations, from which the carrier casts its vote. It
+// fails while the replica may lack decisions. After the horizon of tests or measures has moved, each call scans
+// a part of the records, and fails until the scan is complete.
 func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	now := h.Now()
 	sets, known := h.RuleSets.Coming(now - retention.Margin) // a clock that is a little ahead ends nothing early
@@ -26,7 +27,7 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	}); err != nil {
 		return o, err
 	}
-	o.Days, o.Confirmed = all.at(h.steady.now(now, h.Clock.Elapsed().Milliseconds(), all.confirmed())).covering(sets, declared.Diseases.Files()), all.confirmed()
+	o.Days, o.Confirmed = all.at(h.steady.now(now, h.Clock.Elapsed().Milliseconds(), all.confirmed())).extendToCover(sets, declared.Diseases.Files()), all.confirmed()
 	if o.Preserved, err = h.preservedBy(orders); err != nil {
 		return o, err
 	}
@@ -40,7 +41,8 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	return o, err
 }
 
-// preservedBy is what some orders keep: under the documents that they name, and those joined since.
+// preservedBy returns what the orders preserve, under the documents that they name and any documents linked
+// since.
 func (h *Handler) preservedBy(orders []*Order) (kept []retention.Preserved, err error) {
 	for _, o := range orders {
 		for _, named := range o.Documents {

@@ -82,7 +82,8 @@ var liftKind = kinds.Declare(kinds.Of[*displaypb.PreservationLifted]{
 	Refusals: []machine.Refusal{{Code: codeNoOrder, Message: "no such preservation order is in force", Fix: "qianma retention show lists those that are"}},
 })
 
-// officesOf says whose an order is: one about everybody is the province's.
+// officesOf returns the office responsible for an order: source, or the province if the order is about
+// everybody.
 func officesOf(p displaypb.Person, source string) []string {
 	if p == (displaypb.Person{}) {
 		return []string{kinds.Province}
@@ -98,7 +99,7 @@ func about(s kinds.Summary, p displaypb.Person, others []displaypb.ID) kinds.Sum
 	return s
 }
 
-func areOthers(others []displaypb.ID) bool {
+func areValidLinks(others []displaypb.ID) bool {
 	return len(others) < core.MaxDocuments && !slices.Contains(others, displaypb.ID{})
 }
 
@@ -118,7 +119,7 @@ func judgeOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Sta
 		refusal = rules.CodeText
 	case !rules.IsDivision(f.Source):
 		refusal = rules.CodeDivision
-	case !areOthers(f.Others):
+	case !areValidLinks(f.Others):
 		refusal = rules.CodePerson
 	case !hasValidSpan(f):
 		refusal = codeSpan
@@ -139,7 +140,7 @@ func orderID(f *displaypb.PreservationOrdered) displaypb.ID {
 	return stored.TermID(displaypb.PreservationOrdered{Person: f.Person, From: f.From, Until: f.Until, Case: f.Case, Source: territory.Office(f.Source)})
 }
 
-// Order is a preservation order, with the term that ends last.
+// Order is a preservation order with its renewals. The embedded fact is the term that ends last.
 type Order struct {
 	*displaypb.PreservationOrdered
 	ID        displaypb.ID
@@ -147,7 +148,7 @@ type Order struct {
 	terms     []displaypb.ID
 }
 
-// OrdersInForce are those of shard 0 that are not lifted, and end after a time.
+// OrdersInForce returns the orders that are not lifted and end after the given time. r must read shard 0.
 func OrdersInForce(r machine.Reader, at int64) (orders []*Order) {
 	var terms []*displaypb.PreservationOrdered
 	r.Scan(termKey(at+1, displaypb.ID{}), []byte{space, 'o' + 1}, func(_, value []byte) bool {
@@ -174,7 +175,7 @@ func OrdersInForce(r machine.Reader, at int64) (orders []*Order) {
 	return orders
 }
 
-// isPreserved reports whether an order may cover a fact that some documents have by now.
+// isPreserved reports whether an order in force may cover any existing record of the documents.
 func isPreserved(r machine.Reader, people []identity.Person, now int64) bool {
 	named := func(p identity.Person) bool { return p == identity.Person{} || slices.Contains(people, p) }
 	return slices.ContainsFunc(OrdersInForce(r, now), func(o *Order) bool { return o.From <= now && slices.ContainsFunc(o.Documents, named) })

@@ -14,13 +14,13 @@ func isHeldByPlaces(ctx context.Context, ask func(context.Context, identity.Pers
 	if ask == nil {
 		return false, nil
 	}
-	var held placespb.Export
+	var export placespb.Export
 	raw, err := ask(ctx, p)
 	if err == nil && len(raw) > 0 {
-		err = json.Unmarshal(raw, &held)
+		err = json.Unmarshal(raw, &export)
 	}
-	if err != nil || held.Partial {
+	if err != nil || export.Partial {
 		return false, problem.New(problem.Unavailable, "places does not say whether it holds anything of this person; nothing was erased", "try again when qianma status shows it ready at both carriers")
 	}
-	return len(held.Trips)+held.Visits+len(held.Agreed)+len(held.Withdrawn)+len(held.Found) > 0, nil
+	return len(export.Trips)+export.Visits+len(export.Agreed)+len(export.Withdrawn)+len(export.Found) > 0, nil
 }

@@ -21,27 +21,28 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Chains are the facts that a replica holds.
+// Chains reads a replica's log of facts, which has one chain of blocks for each origin.
 type Chains interface {
 	Marks(shard int) map[fact.Origin]fact.Mark
 	Blocks(shard int, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)
 }
 
-// What one answer reads.
+// Limits on what one request reads.
 const (
 	planBytes   = 4 << 20
 	planBatches = 16 // of people
 )
 
-// place is how far a plan has counted: display's chains by their names, and then people's tests.
-type place struct {
+// planCursor is the position of a paged plan. A plan first counts display's facts, in order of origin, and then
+// people's tests, in order of pseudonym.
+type planCursor struct {
 	Origin string `json:"origin,omitempty"`
 	Seq    uint64 `json:"seq,omitzero"`
-	Done   bool   `json:"done,omitzero"` // with Origin, whatever has come since
+	Done   bool   `json:"done,omitzero"` // Origin is finished, even if it has grown since
 	Person string `json:"person,omitempty"`
 }
 
-// planned is what a policy does to a part of a class.
+// planned has the counts of one class in one page of a plan.
 type planned struct {
 	Class     string     `json:"class"`
 	Days      int        `json:"days,omitzero"`
@@ -53,10 +54,10 @@ type planned struct {
 	Preserved int        `json:"preserved"`
 }
 
-// census counts a part of the records.
+// census is one page of a plan: how many records a policy would delete.
 type census struct {
-	Classes []*planned `json:"classes"`
-	Next    *place     `json:"next,omitempty"`
+	Classes []*planned  `json:"classes"`
+	Next    *planCursor `json:"next,omitempty"`
 
 	byClass  map[retention.Class]*planned
 	terms    *retention.Terms
@@ -68,7 +69,7 @@ type census struct {
 func (h *Handler) plan(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Days  map[string]int `json:"days"`
-		After place          `json:"after"`
+		After planCursor     `json:"after"`
 	}
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
@@ -91,7 +92,8 @@ func (h *Handler) plan(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, c)
 }
 
-// newCensus is an empty one for a draft, or for what is published if that is nil.
+// newCensus returns a census with zero counts for a draft policy, or for the published policies if draft is
+// nil.
 func (h *Handler) newCensus(snap *office.Snapshot, draft map[string]int) (*census, error) {
 	all, err := readPolicies(snap)
 	if err != nil {
@@ -104,13 +106,13 @@ func (h *Handler) newCensus(snap *office.Snapshot, draft map[string]int) (*censu
 		}
 		all = all.with(f)
 	}
-	held, err := h.board.Newest(snap.Context)
+	reading, err := h.board.Newest(snap.Context)
 	if err != nil {
 		return nil, err
 	}
 	sets, _ := h.RuleSets.Coming(snap.At)
 	final, from := all.final(snap.At)
-	days, c := final.covering(sets, held.Diseases.Files()), &census{byClass: map[retention.Class]*planned{}}
+	days, c := final.extendToCover(sets, reading.Diseases.Files()), &census{byClass: map[retention.Class]*planned{}}
 	for _, l := range retention.Limits {
 		p := &planned{Class: l.Name, Days: days[l.Class], Counted: l.Class != retention.Audit}
 		if p.Days > 0 {
@@ -118,12 +120,13 @@ func (h *Handler) newCensus(snap *office.Snapshot, draft map[string]int) (*censu
 		}
 		c.Classes, c.byClass[l.Class] = append(c.Classes, p), p
 	}
-	c.declared, c.over = held, held.Expired(from)
+	c.declared, c.over = reading, reading.Expired(from)
 	c.terms, err = h.termsWith(snap.Context, days.horizons(from))
 	return c, err
 }
 
-// termsWith are those of the orders in force, if all carriers allowed some horizons.
+// termsWith returns the retention terms that would apply if all carriers voted for the horizons and for the
+// preservation orders in force.
 func (h *Handler) termsWith(ctx context.Context, horizons retention.Horizons) (*retention.Terms, error) {
 	orders, err := h.readOrders(ctx)
 	if err != nil {
@@ -150,15 +153,16 @@ func (c *census) count(class retention.Class, due, preserved bool) {
 	}
 }
 
-// countFacts reads the next blocks, if any are left: a person's record has only the newest declarations.
-func (h *Handler) countFacts(c *census, after place) error {
+// countFacts counts the next blocks of facts, and sets c.Next, unless all origins are done. It reads the log
+// because a person's record keeps only the newest declarations.
+func (h *Handler) countFacts(c *census, after planCursor) error {
 	marks := map[fact.Origin]fact.Mark{}
 	for shard := range h.Proposer.Shards() {
 		maps.Copy(marks, h.chains.Marks(shard))
 	}
 	for _, o := range slices.SortedFunc(maps.Keys(marks), func(a, b fact.Origin) int { return cmp.Compare(a.String(), b.String()) }) {
 		if o.String() > after.Origin {
-			after = place{Origin: o.String()}
+			after = planCursor{Origin: o.String()}
 		}
 		if o.String() < after.Origin || after.Done {
 			continue
@@ -176,7 +180,7 @@ func (h *Handler) countFacts(c *census, after place) error {
 }
 
 func (c *census) addFact(seq uint64, raw []byte) bool {
-	body, _ := displaypb.Decode(raw) // votes are none
+	body, _ := displaypb.Decode(raw) // a vote does not decode as a display fact, and is skipped
 	switch f := body.(type) {
 	case *displaypb.Declared:
 		c.add(retention.Declarations, f.Person, f.At, f.At)
@@ -211,11 +215,12 @@ func (h *Handler) countTests(snap *office.Snapshot, c *census, after string) (er
 			return nil
 		}
 	}
-	c.Next = &place{Person: last.String()}
+	c.Next = &planCursor{Person: last.String()}
 	return nil
 }
 
-// neededFrom is from when on a person's measures keep their tests, or never.
+// neededFrom returns the time from which a person's tests are preserved for their restrictions and measures, or
+// never.
 func (c *census) neededFrom(snap *office.Snapshot, p identity.Person) int64 {
 	from := int64(never)
 	for _, s := range snap.Tx.Person(p) {
@@ -229,7 +234,7 @@ func (c *census) neededFrom(snap *office.Snapshot, p identity.Person) int64 {
 	return from
 }
 
-// addSwabs counts each of a person's once, however many tests were made of it.
+// addSwabs counts each of a person's swabs once, even if it was tested for several diseases.
 func (c *census) addSwabs(p identity.Person, tested *pb.Person, keptFrom int64) {
 	add := func(at, over int64) {
 		c.count(retention.Tests, at < max(over, c.terms.Horizons[retention.Tests]), at >= keptFrom || c.terms.Preserves(retention.Tests, p, at, at))

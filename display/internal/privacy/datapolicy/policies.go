@@ -32,25 +32,26 @@ type policy struct {
 
 const never = math.MaxInt64
 
-// policies are those that were published. The period of a class is the longest of all that count.
-// So a longer one holds at once, a shorter one after the notice, and of two that did not know each
-// other the longer.
+// policies are all published policies. A policy "counts" until the notice of its replacement has run, and a
+// class's period is the longest among the policies that count. So a longer period applies at once, a shorter
+// period applies after the notice, and of two concurrent policies the longer period wins.
 type policies []policy
 
 func policyKey(id displaypb.ID) []byte { return append([]byte{space, 'p'}, id[:]...) }
 
 func policiesOf(r machine.Reader) (all policies) {
+	const prefixSize = 2 // space and 'p'
 	r.Scan([]byte{space, 'p'}, []byte{space, 'p' + 1}, func(key, value []byte) bool {
 		if f, err := displaypb.Decode(value); err == nil {
-			all = append(all, policy{f.(*displaypb.PolicyPublished), displaypb.ID(key[2:]), never})
+			all = append(all, policy{f.(*displaypb.PolicyPublished), displaypb.ID(key[prefixSize:]), never})
 		}
 		return true
 	})
-	return all.settled()
+	return all.fillEnds()
 }
 
-// settled fills in the ends.
-func (all policies) settled() policies {
+// fillEnds sets, in place, when each replaced policy stops counting. It returns all.
+func (all policies) fillEnds() policies {
 	for i := range all {
 		for _, next := range all {
 			if slices.Contains(next.Replaces, all[i].id) {
@@ -65,20 +66,21 @@ func (all policies) without(drop func(policy) bool) policies {
 	return slices.DeleteFunc(slices.Clone(all), drop)
 }
 
-// counting are those that have not ended at a time.
+// counting returns the policies that have not ended at the given time.
 func (all policies) counting(at int64) policies {
 	return all.without(func(p policy) bool { return p.ends <= at })
 }
 
-// newest are those that nothing replaces.
+// newest returns the policies that nothing replaces. There can be several after a partition.
 func (all policies) newest() policies { return all.counting(never - 1) }
 
-// before are those that were approved before a time.
+// before returns the policies that were approved before the given time.
 func (all policies) before(at int64) policies {
 	return all.without(func(p policy) bool { return p.ApprovedAt >= at })
 }
 
-// at are the periods at a time, unless more is published.
+// at returns the periods at the given time, assuming no further publication. A class has a period only if every
+// policy that counts gives it a period, and only after the first policy's notice has run.
 func (all policies) at(at int64) periods {
 	if !slices.ContainsFunc(all, func(p policy) bool { return p.ApprovedAt+notice <= at }) {
 		return periods{}
@@ -99,7 +101,8 @@ func (all policies) at(at int64) periods {
 	return days
 }
 
-// final are the periods once every notice has run, and from when on they hold: now at the earliest.
+// final returns the periods that apply after all notices have run, and the time from which they apply, which is
+// no earlier than now.
 func (all policies) final(now int64) (days periods, from int64) {
 	days, from = all.at(never-1), never
 	if maps.Equal(days, all.at(now)) {
@@ -113,7 +116,8 @@ func (all policies) final(now int64) (days periods, from int64) {
 	return days, from
 }
 
-// confirmed is when people last published one; 0: never.
+// confirmed returns when the newest policy was approved, or 0. An approval also confirms that the clocks were
+// right.
 func (all policies) confirmed() (at int64) {
 	for _, p := range all.newest() {
 		at = max(at, p.ApprovedAt)
@@ -121,7 +125,8 @@ func (all policies) confirmed() (at int64) {
 	return at
 }
 
-// expired are the latest horizons that were ever allowed. A longer period brings nothing back.
+// expired returns the latest horizon that each class has ever had. It can be later than the current period
+// implies, because a longer period does not bring records back.
 func (all policies) expired(now int64) retention.Horizons {
 	horizons := all.at(now).horizons(now)
 	for _, p := range all {

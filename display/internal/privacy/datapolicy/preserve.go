@@ -40,7 +40,7 @@ func (h *Handler) preserve(req *office.Request, in *preserveInput) (err error) {
 		return bad
 	}
 	f.Person = displaypb.Person(p)
-	if f.Others, err = concern(req, p, in.Document, in.Source); err != nil {
+	if f.Others, err = addResponsibleOffices(req, p, in.Document, in.Source); err != nil {
 		return err
 	}
 	return h.submit(req, f, req.DocumentFact(p, in.Document))
@@ -74,7 +74,8 @@ func (h *Handler) lift(req *office.Request, in *liftInput) error {
 	return h.Explain(codeNoOrder)
 }
 
-// readOrders are those that can be lifted. A closing trusts no clock, so then they include those that have run out.
+// readOrders returns the orders that can be lifted. While the province is closing, these include expired
+// orders: a closing does not trust the clock, so they must be lifted too.
 func (h *Handler) readOrders(ctx context.Context) (orders []*Order, err error) {
 	err = h.ReadNewest(ctx, shard, func(v machine.View) {
 		at := h.Now()

@@ -96,7 +96,7 @@ func (h *Handler) publish(req *office.Request, in *publishInput) error {
 	return h.submit(req, f, nil)
 }
 
-// draft is the policy with some periods, as if it were approved now.
+// draft validates the periods, and returns an unsigned policy that is dated as if it were approved now.
 func (h *Handler) draft(snap *office.Snapshot, days map[string]int) (f *displaypb.PolicyPublished, err error) {
 	f = &displaypb.PolicyPublished{At: snap.At, ApprovedAt: snap.At}
 	if f.Periods, err = parsePeriods(days); err != nil {

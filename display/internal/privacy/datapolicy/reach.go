@@ -12,8 +12,8 @@ import (
 
 const codeReach = "rules_reach_further"
 
-// reach is for how many days a fact can decide a colour under a rule set. What lifts a test or a
-// declaration is kept with the measures, and has to last as long.
+// reach returns, for each class, how many days a record can affect a colour under a rule set. Decisions that
+// lift a test or a declaration are in the class of measures, and must last as long as what they lift.
 func reach(rs *colour.RuleSet) periods {
 	tests, declarations := (int(rs.Reach().Hours())+23)/24, (max(rs.Symptoms.Hours, rs.Contact.Hours)+23)/24
 	return periods{retention.Tests: tests, retention.Declarations: declarations, retention.Measures: max(tests, declarations)}
@@ -24,9 +24,10 @@ func diseaseReach(f *disease.File) int {
 	return int((f.Reach() + retention.Day - 1) / retention.Day)
 }
 
-// covering lengthens the periods to what some rule sets and diseases need. Behind a cut, one carrier may have
-// taken the policy and the other the rules.
-func (days periods) covering(sets []*colour.RuleSet, diseases []*disease.File) periods {
+// extendToCover lengthens the periods in place to what the rule sets and diseases need, and returns days. A
+// period can be too short if, during a partition, one carrier accepted the policy and the other accepted the
+// rules.
+func (days periods) extendToCover(sets []*colour.RuleSet, diseases []*disease.File) periods {
 	for _, f := range diseases {
 		if days[retention.Tests] > 0 {
 			days[retention.Tests] = max(days[retention.Tests], diseaseReach(f))
@@ -70,17 +71,18 @@ func CheckDisease(snap *office.Snapshot, f *disease.File) error {
 	return tooShortFor(f, days)
 }
 
-// checkPeriods refuses those that are too short for a disease, or for the rules in force or scheduled.
+// checkPeriods refuses periods that are too short for a published disease, or for a current or scheduled rule
+// set.
 func (h *Handler) checkPeriods(snap *office.Snapshot, days periods) error {
 	sets, known := h.RuleSets.Coming(snap.At)
 	if !known {
 		return errUnknown
 	}
-	held, err := h.board.Newest(snap.Context)
+	reading, err := h.board.Newest(snap.Context)
 	if err != nil {
 		return err
 	}
-	for _, f := range held.Diseases.Files() {
+	for _, f := range reading.Diseases.Files() {
 		if err := tooShortFor(f, days); err != nil {
 			return err
 		}
@@ -111,9 +113,9 @@ func CheckRuleSet(snap *office.Snapshot, rs *colour.RuleSet) error {
 		if err := tooShort(rs, l, days); err != nil {
 			return err
 		}
-		if whole := expired[l.Class] + int64(needed)*retention.Day; whole > max(snap.At, rs.Begins()) {
+		if earliestStart := expired[l.Class] + int64(needed)*retention.Day; earliestStart > max(snap.At, rs.Begins()) {
 			return problem.New(codeReach, fmt.Sprintf("the rules %s need %s for %d days, and those before %s have expired; nothing was done", rs.Ref(), l.Name, needed, day(expired[l.Class])),
-				"have them begin on "+day(whole)+" or later, or reach less far")
+				"have them begin on "+day(earliestStart)+" or later, or reach less far")
 		}
 	}
 	return nil

@@ -20,11 +20,12 @@ import (
 	"qianma/display/internal/store/kinds"
 )
 
-// Detail is preview.Previewer.Detail.
-func (h *Handler) Detail(held kinds.Lookup, fact displaypb.Body, row *preview.Row) {
+// Detail implements preview.Previewer.Detail. It adds to row what the approver of a policy, order or erasure
+// must see.
+func (h *Handler) Detail(lookup kinds.Lookup, fact displaypb.Body, row *preview.Row) {
 	switch f := fact.(type) {
 	case *displaypb.PolicyPublished:
-		was, days := policiesOf(held.Reader(displaypb.Person{})).before(f.At).at(f.At), periodsOf(f)
+		was, days := policiesOf(lookup.Reader(displaypb.Person{})).before(f.At).at(f.At), periodsOf(f)
 		for _, l := range retention.Limits {
 			row.Changes = append(row.Changes, jsondiff.Change{Path: "days." + l.Name, From: was.word(l.Class), To: days.word(l.Class)})
 		}
@@ -33,7 +34,7 @@ func (h *Handler) Detail(held kinds.Lookup, fact displaypb.Body, row *preview.Ro
 	case *displaypb.PersonErased:
 		if f.NamedUntil != 0 {
 			row.Changes = []jsondiff.Change{{Path: "named_until", To: "∞"}}
-			if gone := policiesOf(held.Reader(displaypb.Person{})).goneBy(f); gone != never {
+			if gone := policiesOf(lookup.Reader(displaypb.Person{})).goneBy(f); gone != never {
 				row.Changes[0].To = day(gone)
 			}
 		}
@@ -43,7 +44,7 @@ func (h *Handler) Detail(held kinds.Lookup, fact displaypb.Body, row *preview.Ro
 	}
 	row.ColourFrom, row.ColourTo, row.LevelFrom, row.LevelTo = "", "", "", ""
 	for _, p := range row.Documents {
-		name, number := h.Masked(held.Reader(displaypb.Person(p)), displaypb.Person(p))
+		name, number := h.Masked(lookup.Reader(displaypb.Person(p)), displaypb.Person(p))
 		row.Also = append(row.Also, preview.Row{Summary: kinds.Summary{Kind: "document", Person: p.String()}, Name: name, Number: number})
 	}
 }
@@ -73,7 +74,8 @@ func (h *Handler) Receipt(ctx context.Context, fact displaypb.Body) (said *probl
 	return said
 }
 
-// Retell is preview.Previewer.Retell. Only an erasure's receipt can be told again, by today's policy.
+// Retell implements preview.Previewer.Retell. It rebuilds an approved erasure's receipt under the current
+// policy, and returns nil for any other proposal.
 func (h *Handler) Retell(proposed []displaypb.Body, approvedAt int64, remark string) *problem.Problem {
 	if remark != codeErased || len(proposed) != 1 {
 		return nil
@@ -106,9 +108,9 @@ func (h *Handler) reworded(code problem.Code, message string) *problem.Problem {
 	return problem.New(code, message, h.Explain(string(code)).Fix)
 }
 
-// with adds a policy, which may be among them already.
+// with returns a copy of all that includes f. It does no harm if f is already included.
 func (all policies) with(f *displaypb.PolicyPublished) policies {
-	return append(slices.Clone(all), policy{f, displaypb.IDOf(displaypb.Append(nil, f)), never}).settled()
+	return append(slices.Clone(all), policy{f, displaypb.IDOf(displaypb.Append(nil, f)), never}).fillEnds()
 }
 
 func (h *Handler) policyReceipt(r machine.Reader, f *displaypb.PolicyPublished) *problem.Problem {
@@ -138,13 +140,15 @@ func (h *Handler) orderRemark(ctx context.Context, f *displaypb.PreservationOrde
 	return codeNobody
 }
 
+// orderReceipt says until when an order is in force, and which of the records that it covers have already
+// expired.
 func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdered, remark problem.Code) *problem.Problem {
 	var lost []string
 	id := orderID(f).String()
 	said := h.reworded(remark, "").With("order", id).With("ends", rest.FormatTime(f.Ends))
 	votes := retention.Votes(r)
 	expired := policiesOf(r).expired(deletedUntil(votes, h.Now()))
-	for _, v := range votes { // no order takes back what a vote let go, and the other carrier's may be on its way
+	for _, v := range votes { // an order cannot undo a vote, and the other carrier's vote may be in transit
 		for c, before := range v.Horizons {
 			expired[c] = max(expired[c], before)
 		}

@@ -67,7 +67,7 @@ func (h *Handler) standing(r machine.Reader, now int64) standing {
 	sets, known := h.RuleSets.Coming(now - retention.Margin)
 	final, from := all.final(now)
 	diseases := h.board.In(r).Diseases.Files()
-	days, next := all.at(now).covering(sets, diseases), final.covering(sets, diseases)
+	days, next := all.at(now).extendToCover(sets, diseases), final.extendToCover(sets, diseases)
 	for _, l := range retention.Limits {
 		c := shownClass{Class: l.Name, Days: days[l.Class], Horizon: kinds.Time(head.Horizons[l.Class])}
 		if next[l.Class] != c.Days {

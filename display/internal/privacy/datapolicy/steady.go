@@ -6,25 +6,28 @@ import (
 	"qianma/cluster/retention"
 )
 
-// steadyClock is the time by which a policy's notice runs: the wall clock without the steps that it has
-// made since the approval. Steps beyond retention.Margin need no count, because they pause the votes.
+// steadyClock gives the time by which a policy's notice is measured. It is the wall clock without the forward
+// jumps since the approval, so setting the clock a day ahead does not shorten the notice. It lags the wall
+// clock by at most retention.Margin, because a larger jump pauses the votes anyway.
 type steadyClock struct {
 	mu        sync.Mutex
 	offset    int64 // the least by which the wall clock has been ahead of the monotonic one
 	confirmed int64
-	asked     int64 // when last, by the monotonic clock
-	known     bool  // it was asked before
+	lastCall  int64 // the time of the last call, by the monotonic clock
+	known     bool  // now has been called before
 }
 
-// watching is how far apart two questions are at most while a process leads.
-const watching = 60_000
+// maxCallGap is the most milliseconds between two calls of now while the process is the leader.
+const maxCallGap = 60_000
 
+// now returns the steady time, and updates c. wall and elapsed are the wall and monotonic clocks, and confirmed
+// is the approval time of the newest policy. All are in milliseconds.
 func (c *steadyClock) now(wall, elapsed, confirmed int64) int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if confirmed != c.confirmed && c.known && elapsed-c.asked < watching { // it is new, however old the approver's clock makes it
-		c.offset = confirmed - c.asked
+	if confirmed != c.confirmed && c.known && elapsed-c.lastCall < maxCallGap { // approved since the last call, whatever the approver's clock said
+		c.offset = confirmed - c.lastCall
 	}
-	c.offset, c.confirmed, c.asked, c.known = min(c.offset, wall-elapsed), confirmed, elapsed, true
+	c.offset, c.confirmed, c.lastCall, c.known = min(c.offset, wall-elapsed), confirmed, elapsed, true
 	return max(elapsed+c.offset, wall-retention.Margin)
 }

@@ -15,16 +15,18 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// weighedTests finds the tests that end a measure of another disease or exempt from it, and could expire within
-// its term. It reads the measures before each move of a horizon, before an order lets anything go, and after each erasure.
+// weighedTests is the counterpart of countedTests for diseases other than COVID-19. It finds the tests that can
+// end a measure or exempt a person from it, and that could expire during the measure's term. The result is
+// cached until the day, the policy, the preservation orders or the erasures change.
 type weighedTests struct {
-	mu      sync.Mutex
-	of      [4]int64              // the day, period, policy and erasures that found is for
-	ordered []retention.Preserved // likewise
-	found   []retention.Preserved
+	mu       sync.Mutex
+	cacheKey [4]int64              // the day, period, policy and erasures that found is for
+	ordered  []retention.Preserved // the orders' preservations that found is for
+	found    []retention.Preserved
 }
 
-// List is given the time of the last policy, the period of tests, 0 if they have none, and what orders keep.
+// List returns the tests to preserve. confirmed is the approval time of the newest policy, days is the period
+// of tests or 0, and ordered is what the preservation orders keep.
 func (t *weighedTests) List(ctx context.Context, c *core.Core, declared *outbreaks.Reading, confirmed int64, days int, ordered []retention.Preserved) ([]retention.Preserved, error) {
 	now := c.Now()
 	over := declared.Expired(now + lookAhead)
@@ -33,34 +35,35 @@ func (t *weighedTests) List(ctx context.Context, c *core.Core, declared *outbrea
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	held := c.Begin(ctx)
-	of := [...]int64{retention.HorizonAt(now, 1), int64(days), confirmed, int64(retention.HeadOf(held.Shard(shard)).ErasuresSum)}
-	if of == t.of && slices.Equal(ordered, t.ordered) {
-		return t.found, held.Close()
+	tx := c.Begin(ctx)
+	cacheKey := [...]int64{retention.HorizonAt(now, 1), int64(days), confirmed, int64(retention.HeadOf(tx.Shard(shard)).ErasuresSum)}
+	if cacheKey == t.cacheKey && slices.Equal(ordered, t.ordered) {
+		return t.found, tx.Close()
 	}
 	var found []retention.Preserved
-	heldFrom := testsHeld(held.Shard(shard), declared)
+	heldFrom := testsHeld(tx.Shard(shard), declared)
 	for n := range c.Proposer.Shards() {
-		for _, f := range imposedAfter(held.Shard(n), now-retention.Margin) {
+		for _, f := range imposedAfter(tx.Shard(n), now-retention.Margin) {
 			if !outlivesTests(declared, f, days > 0, over[f.Disease] > 0) {
 				continue
 			}
-			for _, p := range held.Documents(identity.Person(f.Person)) {
+			for _, p := range tx.Documents(identity.Person(f.Person)) {
 				if from := heldFrom(p, f.Disease); outlivesTests(declared, f, days > 0, from < over[f.Disease]) {
 					found = append(found, retention.Preserved{Person: p, Class: retention.Tests, From: from})
 				}
 			}
 		}
 	}
-	if err := held.Close(); err != nil {
+	if err := tx.Close(); err != nil {
 		return nil, err
 	}
-	t.of, t.ordered, t.found = of, slices.Clone(ordered), sortPreserved(found)
+	t.cacheKey, t.ordered, t.found = cacheKey, slices.Clone(ordered), sortPreserved(found)
 	return t.found, nil
 }
 
-// testsHeld returns from when on the votes in shard 0 keep a document's tests of a disease, for whatever reason.
-// A measure that preserves from there is in the next vote, so that time stands still until the last measure ends.
+// testsHeld returns a function that gives the time from which the current votes keep a document's tests of a
+// disease, for any reason. A measure preserves tests from that time, and that preservation enters the next
+// vote. So the time does not advance until the document's last measure ends. r must read shard 0.
 func testsHeld(r machine.Reader, declared *outbreaks.Reading) func(identity.Person, string) int64 {
 	preserved := map[retention.Person][]int64{}
 	for _, v := range retention.Votes(r) {
@@ -83,7 +86,7 @@ func testsHeld(r machine.Reader, declared *outbreaks.Reading) func(identity.Pers
 // enough. A test for immunity may be of any age.
 func outlivesTests(declared *outbreaks.Reading, f *displaypb.MeasureImposed, byPolicy, withOutbreak bool) bool {
 	d := declared.Diseases.Find(f.Disease)
-	if d == nil || d.File == nil { // it may rest on any
+	if d == nil || d.File == nil { // without the file, assume that the measure depends on any test
 		return byPolicy || withOutbreak
 	}
 	file, cause := d.File, f.Cause
@@ -94,11 +97,13 @@ func outlivesTests(declared *outbreaks.Reading, f *displaypb.MeasureImposed, byP
 	return withOutbreak && file.Measures[cause].Ends != nil
 }
 
-// imposedAfter are the measures of a shard whose terms end after a time.
+// imposedAfter returns the measures in a shard that end after the given time.
 func imposedAfter(r machine.Reader, at int64) (all []*displaypb.MeasureImposed) {
+	// A key is the space's byte, the person and the fact's id. Its value is the measure's At and Until.
+	const untilOffset = 8
 	var people []displaypb.Person
 	r.Scan([]byte{stored.SpaceMeasure}, []byte{stored.SpaceMeasure + 1}, func(key, times []byte) bool {
-		if int64(binary.BigEndian.Uint64(times[8:])) > at {
+		if int64(binary.BigEndian.Uint64(times[untilOffset:])) > at {
 			people = append(people, displaypb.Person(key[1:]))
 		}
 		return true
@@ -109,7 +114,7 @@ func imposedAfter(r machine.Reader, at int64) (all []*displaypb.MeasureImposed) 
 	return all
 }
 
-// imposedIn are the measures in a record whose terms end after a time.
+// imposedIn returns the measures in a person's record that end after the given time.
 func imposedIn(record []stored.Entry, at int64) (all []*displaypb.MeasureImposed) {
 	for _, e := range record {
 		if e.Tag != stored.TagImposed {

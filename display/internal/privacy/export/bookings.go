@@ -28,7 +28,7 @@ func (d *document) addBookings(ctx context.Context) {
 	}
 	var all []Booking
 	raw, err := d.h.bookings(ctx, identity.Person(d.id))
-	d.lacks(partBookings, err != nil || len(raw) > 0 && json.Unmarshal(raw, &all) != nil)
+	d.markMissingIf(partBookings, err != nil || len(raw) > 0 && json.Unmarshal(raw, &all) != nil)
 	for _, b := range all {
 		if d.joined {
 			b.Site = ""

@@ -79,7 +79,7 @@ type Document struct {
 
 	Travel   arrivals.Answer   `json:"travel,omitzero"`
 	Vehicles []vehicles.Answer `json:"vehicles,omitempty"`
-	Places   *placespb.Export  `json:"places,omitempty"` // visits are only counted: a file can be demanded of its owner
+	Places   *placespb.Export  `json:"places,omitempty"` // visits are only counted, as the person could be forced to hand over the file
 }
 
 // EnteredTest is another province's test that an office entered from a paper report.
@@ -137,7 +137,7 @@ type Join struct {
 	Parted bool   `json:"parted,omitempty"`
 }
 
-// Guardian is a binding.
+// Guardian records that another person was registered as this person's guardian.
 type Guardian struct {
 	At        string `json:"at"`
 	Guardian  string `json:"guardian"`
@@ -164,7 +164,8 @@ type Decision struct {
 	Proposal string  `json:"waits_in,omitempty"`
 }
 
-// Ward is a binding in which the person is the guardian. It allows nothing, so the ward is not named.
+// Ward records that this person was registered as somebody's guardian. That alone gives no access to the ward's
+// data, so the ward is not named.
 type Ward struct {
 	At string `json:"at"`
 }

@@ -16,11 +16,12 @@ import (
 	"qianma/display/rules"
 )
 
-// addIndexed adds the facts of which the record has only the effect, and returns their ids.
+// addIndexed adds the facts in the index by person, and returns their ids. The person's record has only the
+// effect of these facts, without their details.
 func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 	added := map[displaypb.ID]bool{}
 	for shard := range d.h.Proposer.Shards() {
-		index.Each(d.held.Shard(shard), d.id, func(id displaypb.ID, at int64, body displaypb.Body) {
+		index.Each(d.tx.Shard(shard), d.id, func(id displaypb.ID, at int64, body displaypb.Body) {
 			if added[id] { // a join lies in two shards
 				return
 			}
@@ -56,7 +57,7 @@ func (d *document) addExportedKinds() {
 
 // addOpen adds the preservation orders in force, and the rows of waiting proposals, that name the person.
 func (d *document) addOpen(waiting map[string][]displaypb.Body) {
-	for _, o := range datapolicy.OrdersInForce(d.held.Shard(rules.RuleSetShard), d.snap.At) {
+	for _, o := range datapolicy.OrdersInForce(d.tx.Shard(rules.RuleSetShard), d.snap.At) {
 		d.addDecision(o.PreservationOrdered, o.At, "")
 	}
 	for _, id := range slices.Sorted(maps.Keys(waiting)) {

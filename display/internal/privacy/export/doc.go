@@ -1,8 +1,12 @@
 // Package export gives a person, or their guardian, a copy of what is held about them.
 //
-// It promises that nobody else gets one, in either mode of access; that a copy names nobody who
-// shares a pool or a list, and no gate; and that it is not called whole
-// while a source is away. It keeps nothing.
+// Nobody else can get the export, in either access mode. It names no gate, and nobody who shares a pool or a
+// list with the person. It is not marked as whole if a source is unreachable. The package stores nothing.
+//
+// The code calls the export a Copy. For example, a person whose ID card is linked to a passport asks with the
+// ID card. handler.gather builds a Document for each, masks the passport's name and number, and withholds texts
+// that name other people. If no middle store answers, the person still gets the rest, with `whole` false and
+// `tests_and_doses` in `missing`.
 //
 // # The export
 //

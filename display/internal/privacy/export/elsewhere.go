@@ -9,23 +9,25 @@ import (
 	"qianma/display/internal/privacy/datapolicy"
 )
 
-// HeldElsewhere answers by the parts of a copy that display, nucleic and vaccine give, so whoever has one can be erased.
+// HeldElsewhere returns a function that reports whether display, nucleic or vaccine has records of a person. It
+// builds those parts of an export, so that anybody whose export has records can also be erased.
 func HeldElsewhere(o *office.Office, bookings AskBookings) datapolicy.Elsewhere {
 	h := &handler{Office: o, bookings: bookings}
-	return func(ctx context.Context, p identity.Person) (held, sure bool) {
-		g := &gathering{h: h, snap: h.Open(ctx), held: h.Begin(ctx), out: new(Copy)}
+	return func(ctx context.Context, p identity.Person) (found, sure bool) {
+		g := &gathering{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), out: new(Copy)}
 		defer g.snap.Close()
 		d := g.open(p, true)
 		d.erased = max(d.erased, h.Erased(d.id))
-		d.addHeld()
+		d.addDisplayRecords()
 		d.addTests(ctx)
 		d.addBookings(ctx)
 		d.addTasks()
-		return d.hasRecords(), g.held.Close() == nil && len(g.out.Missing) == 0
+		return d.hasRecords(), g.tx.Close() == nil && len(g.out.Missing) == 0
 	}
 }
 
-// hasRecords looks at every list, so a kind that is added to the copy counts by itself.
+// hasRecords reports whether any slice in d is non-empty. It uses reflection, so new fields are covered
+// automatically.
 func (d *Document) hasRecords() bool {
 	for _, field := range reflect.ValueOf(d).Elem().Fields() {
 		if field.Kind() == reflect.Slice && field.Len() > 0 {

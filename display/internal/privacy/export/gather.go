@@ -27,20 +27,21 @@ import (
 )
 
 const (
-	// awayAfter is the age of its last word at which a source counts as away.
+	// awayAfter is how far a source may lag before the export reports its part as missing.
 	awayAfter = 30 * time.Second
-	// maxPages of tests, and of the audit, are read for a document. With more the copy is not whole.
+	// maxPages limits the pages of tests, and of audit entries, for one document. Beyond it, the export is not
+	// whole.
 	maxPages = 50
 )
 
-// gathering is one copy in the making.
+// gathering is the state of building one export.
 type gathering struct {
 	h      *handler
 	snap   *office.Snapshot
-	held   *core.Tx
+	tx     *core.Tx
 	tested roster.Tested
 	abouts []about
-	cases  []string // whom the person has met
+	cases  []string // texts that may identify a case whom the person met: see noteCase
 	out    *Copy
 }
 
@@ -50,25 +51,27 @@ type about struct {
 	name string
 }
 
+// gather builds a person's export, and also returns the documents that it covers. Names and numbers are shown
+// in full only under the document unmasked.
 func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked identity.Person) (*Copy, []identity.Person, error) {
-	g := &gathering{h: h, snap: h.Open(ctx), held: h.Begin(ctx)}
+	g := &gathering{h: h, snap: h.Open(ctx), tx: h.Begin(ctx)}
 	defer g.snap.Close()
 	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
 	for shard := range h.Proposer.Shards() {
 		b := h.BasisOf(shard)
-		g.lacks(partDisplay, g.away(b.AsOf))
+		g.markMissingIf(partDisplay, g.isStale(b.AsOf))
 		if !h.Alone() {
-			g.lacks(partDisplay, !h.Linked() || g.away(b.OthersAsOf))
+			g.markMissingIf(partDisplay, !h.Linked() || g.isStale(b.OthersAsOf))
 		}
 	}
 	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
 	documents := g.snap.Documents(person)
 	waiting, unread := h.Approvals.WaitingFor(ctx, access.Approver, false)
-	g.lacks(partDisplay, unread != nil)
+	g.markMissingIf(partDisplay, unread != nil)
 	var all []*document
 	for _, p := range documents {
 		d := g.open(p, p != unmasked)
-		d.addHeld()
+		d.addDisplayRecords()
 		d.addOpen(waiting)
 		d.addTests(ctx)
 		d.addBookings(ctx)
@@ -84,19 +87,19 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	own := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
 	made, err := appeals.Of(g.snap, own, person)
 	g.out.Appeals = made
-	g.lacks(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Sealed && a.Text == "" })) // its key has not arrived
+	g.markMissingIf(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Sealed && a.Text == "" })) // its key has not arrived
 	for i := range g.out.Appeals {
 		a := &g.out.Appeals[i]
 		a.Reference, a.Reason = all[0].text(a.Reference), all[0].text(a.Reason)
 	}
 	g.out.Whole = len(g.out.Missing) == 0
-	return g.out, documents, cmp.Or(err, g.held.Close(), g.snap.Err())
+	return g.out, documents, cmp.Or(err, g.tx.Close(), g.snap.Err())
 }
 
-func (g *gathering) away(asOf int64) bool { return g.snap.At-asOf > awayAfter.Milliseconds() }
+func (g *gathering) isStale(asOf int64) bool { return g.snap.At-asOf > awayAfter.Milliseconds() }
 
-func (g *gathering) lacks(part string, does bool) {
-	if does && !slices.Contains(g.out.Missing, part) {
+func (g *gathering) markMissingIf(part string, missing bool) {
+	if missing && !slices.Contains(g.out.Missing, part) {
 		g.out.Missing = append(g.out.Missing, part)
 	}
 }
@@ -114,12 +117,12 @@ func (d *document) addTests(ctx context.Context) {
 			break
 		}
 		p, fresh := &got.Page.Persons[0], got.Page.Freshness
-		d.lacks(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.away(f.AsOf) }))
+		d.markMissingIf(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.isStale(f.AsOf) }))
 		swabs := d.swabsIn(ctx, p.Tubes)
 		for i := range p.Tubes {
 			d.addTest(&p.Tubes[i], swabs, states)
 		}
-		d.lacks(partTests, p.AssaysCut)
+		d.markMissingIf(partTests, p.AssaysCut)
 		for _, a := range p.Assays {
 			add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
 			d.abouts = append(d.abouts, about{measures.AboutResult(&a), a.Tube})
@@ -138,7 +141,7 @@ func (d *document) addTests(ctx context.Context) {
 			return
 		}
 	}
-	d.lacks(partTests, true)
+	d.markMissingIf(partTests, true)
 }
 
 func (d *document) doses(all []pb.Dose) (out []code.Dose) {
@@ -149,14 +152,15 @@ func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 }
 
 func (d *document) immunisations(all *pb.Immunisations) (out []Immunisation) {
-	d.lacks(partTests, all.Cut)
+	d.markMissingIf(partTests, all.Cut)
 	for _, x := range all.Doses {
 		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), Immunisation{schedule.Day(x.Day).String(), x.Vaccine, x.Product, x.Batch, x.Site, x.Withdrawn})
 	}
 	return out
 }
 
-// swabsIn are the person's in some tubes, with their sites. Only nucleic knows those.
+// swabsIn returns the person's swabs in the tubes, with their sites, which only nucleic stores. It returns nil
+// for a linked document.
 func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab) {
 	if d.joined {
 		return nil
@@ -169,7 +173,7 @@ func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab)
 	}
 	for some := range slices.Chunk(labels, pb.MaxSwabTubes) {
 		swabs, err := d.h.Source.Swabs(ctx, some)
-		d.lacks(partTests, err != nil)
+		d.markMissingIf(partTests, err != nil)
 		own = append(own, slices.DeleteFunc(swabs, func(s pb.Swab) bool { return s.Person != pb.PersonID(d.id) })...)
 	}
 	return own
@@ -190,21 +194,21 @@ func (d *document) addTest(t *pb.Tube, swabs []pb.Swab, states []*rules.State) {
 	}
 }
 
-// addLooks adds the audit log, which outlasts an erasure. The looks of gates are a trail, and a file
-// can be demanded of its owner, so they are only counted.
+// addLooks adds the audit entries, which survive an erasure, and the number of gate lookups. The lookups
+// themselves would show the person's movements, and the person could be forced to hand over the file.
 func (d *document) addLooks(ctx context.Context, c *access.Caller) {
 	q := audit.Query{Person: d.Person, Limit: audit.MaxFound}
 	gates, silent := d.h.looks.Entries(ctx, c, q)
-	d.lacks(partGates, len(silent) > 0 || len(gates) >= q.Limit)
+	d.markMissingIf(partGates, len(silent) > 0 || len(gates) >= q.Limit)
 	d.GateLooks = len(slices.DeleteFunc(gates, func(e audit.Entry) bool { return e.At.UnixMilli() <= d.erased }))
 	for page := 0; d.h.search != nil && page < maxPages; page++ {
 		entries, next, whole := d.h.search(ctx, q)
 		d.Audit = append(d.Audit, entries...)
-		d.lacks(partAudit, !whole)
+		d.markMissingIf(partAudit, !whole)
 		q.To = next
 		if next.IsZero() {
 			return
 		}
 	}
-	d.lacks(partAudit, true)
+	d.markMissingIf(partAudit, true)
 }

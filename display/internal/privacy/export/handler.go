@@ -45,7 +45,7 @@ type handler struct {
 	taken map[string]int // in this hour, by principal
 }
 
-// Part is the route. Without a search no copy is whole.
+// Part returns the export's route. If search is nil, every export reports the audit log as missing.
 func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings, places Places, grants datapolicy.Grants) core.Part {
 	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, grants: grants, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
 	return core.Part{Routes: []web.Route{
@@ -70,11 +70,11 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	ctx, v := r.Context(), web.Visit(r)
-	own, did, err := h.admit(ctx, v, person)
+	own, auditText, err := h.admit(ctx, v, person)
 	if err != nil {
 		return err
 	}
-	if pause := h.pause(v.Caller.Principal); pause > 0 {
+	if pause := h.chargeQuota(v.Caller.Principal); pause > 0 {
 		return errRate.After(pause)
 	}
 	select {
@@ -87,22 +87,22 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v.Did(did, documents...)
+	v.Did(auditText, documents...)
 	v.Flush()
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// admit refuses all but the person and a guardian, and returns the document that is surely theirs or their
-// ward's, and the words for the audit log. A pass for every person names none.
-func (h *handler) admit(ctx context.Context, v *access.Visit, p identity.Person) (own identity.Person, did string, err error) {
+// admit refuses every caller except the person and their guardian. An access token for all people is not
+// enough. admit returns the document that may be shown unmasked, and the text for the audit log.
+func (h *handler) admit(ctx context.Context, v *access.Visit, p identity.Person) (own identity.Person, auditText string, err error) {
 	if v.Caller == nil {
 		return own, "", errNotTheirs
 	}
 	if h.AnyShard(h.IsUnknown) {
 		return own, "", errBehind
 	}
-	own, did = p, "took a copy"
+	own, auditText = p, "took a copy"
 	if !slices.Contains(v.Caller.Persons, p.String()) {
 		m, err := h.Delegation(v.Caller, p)
 		if err != nil {
@@ -114,17 +114,18 @@ func (h *handler) admit(ctx context.Context, v *access.Visit, p identity.Person)
 			return own, "", errNotTheirs
 		}
 		own = m.Document
-		did += " as guardian, by a consent that " + cmp.Or(m.Officer, "the person") + " entered"
+		auditText += " as guardian, by a consent that " + cmp.Or(m.Officer, "the person") + " entered"
 	}
 	slip, err := h.SlipOf(ctx, v.Caller, p) // refuses a device that was shut out
 	if slip.Issuer != "" {
-		did += ", on a device that a slip or grant of " + slip.Issuer + " signed in"
+		auditText += ", on a device that a slip or grant of " + slip.Issuer + " signed in"
 	}
-	return own, did, err
+	return own, auditText, err
 }
 
-// pause counts a copy, and is how long the principal has to wait if that was one too many.
-func (h *handler) pause(principal string) time.Duration {
+// chargeQuota counts an export against the principal's hourly limit. It returns 0 if the export is allowed, and
+// otherwise how long the principal must wait.
+func (h *handler) chargeQuota(principal string) time.Duration {
 	now := h.Clock.Elapsed()
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -24,35 +24,37 @@ import (
 	"qianma/display/vault"
 )
 
-// document is a Document in the making.
+// document is the state of building one Document.
 type document struct {
 	*gathering
 	Document
 	id     displaypb.Person
 	shard  machine.Reader
-	joined bool // a join may be wrong, so who the person is stays masked
-	erased int64
+	joined bool     // a join may be wrong, so who the person is stays masked
+	erased int64    // records up to this time are erased
 	acted  []about  // the tasks that the index has, also where what they were about is gone
 	own    []string // the numbers and telephones of the person
 }
 
 func (g *gathering) open(p identity.Person, joined bool) *document {
-	d := &document{gathering: g, id: displaypb.Person(p), shard: g.held.Reader(displaypb.Person(p)), joined: joined}
+	d := &document{gathering: g, id: displaypb.Person(p), shard: g.tx.Reader(displaypb.Person(p)), joined: joined}
 	d.erased = retention.ErasedUntil(d.shard, p)
 	d.Person, d.ErasedUntil = p.String(), rest.OptionalTime(d.erased)
 	return d
 }
 
-// add appends something of a time, unless that is erased.
+// add appends an item that is dated at, unless the person's erasure covers that time.
 func add[T any](d *document, to *[]T, at int64, one T) {
 	if at > d.erased {
 		*to = append(*to, one)
 	}
 }
 
+// unseal decrypts personal details, and masks them under a linked document. It also adds the number and
+// telephone to d.own, so that texts which contain them are not withheld.
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	said, err := d.h.Unseal(p, keyID, sealed)
-	d.lacks(partDisplay, err != nil)
+	d.markMissingIf(partDisplay, err != nil)
 	d.own = append(d.own, said.Number, said.Phone)
 	if d.joined {
 		said.Name, said.Number, said.Phone = said.Masked(), identity.MaskNumber(said.Number), ""
@@ -64,9 +66,9 @@ func contactOf(at int64, said vault.Citizen, division string) Contact {
 	return Contact{At: rest.FormatTime(at), Name: said.Name, Phone: said.Phone, Division: division}
 }
 
-// addHeld adds what display holds, but for tasks and appeals.
-func (d *document) addHeld() {
-	s := d.held.State(d.id)
+// addDisplayRecords adds display's records, except tasks and appeals.
+func (d *document) addDisplayRecords() {
+	s := d.tx.State(d.id)
 	d.addIdentity(s)
 	d.addRestrictions(s.Held, "")
 	d.addRestrictions(s.Waiting, "list_not_in_force")
@@ -83,8 +85,8 @@ func (d *document) addHeld() {
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
 		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source, f.Reason})
 	})
-	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.held, !d.joined, identity.Person(d.id))
-	d.Vehicles = vehicles.Of(d.h.Core, d.held, identity.Person(d.id))
+	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, !d.joined, identity.Person(d.id))
+	d.Vehicles = vehicles.Of(d.h.Core, d.tx, identity.Person(d.id))
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
 		said := d.unseal(d.id, f.KeyID, f.Sealed)
 		add(d, &d.Help, f.At, Help{contactOf(f.At, said, f.Division), id.String(), f.Need, f.Urgent, said.Note})
@@ -127,19 +129,20 @@ func (d *document) addRestrictions(all []rules.Held, state string) {
 
 // addRecord adds the entries that a State leaves out once they are withdrawn.
 func (d *document) addRecord() {
+	const timeSize = 8 // the key of a declaration or guardian is a time, then the fact's id
 	rec, lists := stored.RecordOf(d.shard, d.id), map[displaypb.ID]bool{}
 	indexed := d.addIndexed(rec)
 	for e, left, ok := rec.Next(); ok; e, left, ok = left.Next() {
 		at := int64(binary.BigEndian.Uint64(e.Key))
 		switch e.Tag {
 		case stored.TagIll, stored.TagWell:
-			if !indexed[displaypb.ID(e.Key[8:])] {
+			if !indexed[displaypb.ID(e.Key[timeSize:])] {
 				add(d, &d.Declarations, at, Declaration{
-					At: rest.FormatTime(at), Symptoms: e.Value[0]&stored.FlagSymptoms != 0, Contact: e.Value[0]&stored.FlagContact != 0, Withdrawn: rec.Has(stored.TagWithdrawn, e.Key[8:]),
+					At: rest.FormatTime(at), Symptoms: e.Value[0]&stored.FlagSymptoms != 0, Contact: e.Value[0]&stored.FlagContact != 0, Withdrawn: rec.Has(stored.TagWithdrawn, e.Key[timeSize:]),
 				})
 			}
 		case stored.TagGuardian:
-			add(d, &d.Guardians, at, Guardian{rest.FormatTime(at), identity.Person(e.Value).String(), rec.Has(stored.TagWithdrawn, e.Key[8:])})
+			add(d, &d.Guardians, at, Guardian{rest.FormatTime(at), identity.Person(e.Value).String(), rec.Has(stored.TagWithdrawn, e.Key[timeSize:])})
 		case stored.TagMatched:
 			if list := displaypb.ID(e.Value); !lists[list] {
 				lists[list] = true
@@ -149,11 +152,11 @@ func (d *document) addRecord() {
 	}
 }
 
-// addLeads adds those of a list that were found to be the person. They lie under their telephones,
-// so one that was matched after an erasure may be older than it.
+// addLeads adds the leads of a list that were matched to the person. It does not filter by d.erased: leads are
+// stored by telephone number, so a lead from before an erasure may have been matched afterwards.
 func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
-		rules.EachLead(d.held.Shard(shard), list, func(t *rules.Task) bool {
+		rules.EachLead(d.tx.Shard(shard), list, func(t *rules.Task) bool {
 			if f := t.Lead; t.Match == d.id {
 				said := d.unseal(f.Person, f.KeyID, f.Sealed)
 				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), said.Name, said.Phone, f.Division, said.Note})
@@ -165,8 +168,8 @@ func (d *document) addLeads(list displaypb.ID) {
 }
 
 func (d *document) addAccess() {
-	for _, f := range consent.Of(d.held, identity.Person(d.id)) {
-		if f.At > retention.ErasedUntil(d.held.Reader(f.Person), f.Person) { // a ward may be erased
+	for _, f := range consent.Of(d.tx, identity.Person(d.id)) {
+		if f.At > retention.ErasedUntil(d.tx.Reader(f.Person), f.Person) { // a ward may be erased
 			add(d, &d.Consents, f.At, Consent{rest.FormatTime(f.At), identity.Person(f.Person).String(), f.Role, f.Holder, rest.OptionalTime(f.Until), f.By, f.Evidence, f.Ended})
 		}
 	}
@@ -185,7 +188,7 @@ func (d *document) addGrants() {
 		return
 	}
 	all, settled := d.h.grants.GrantsNaming(func(person string) bool { return person == d.Person })
-	d.lacks(partDisplay, !settled)
+	d.markMissingIf(partDisplay, !settled)
 	for _, g := range all {
 		add(d, &d.Grants, g.At.UnixMilli(), Grant{rest.FormatTime(g.At.UnixMilli()), g.Grant, !g.Live})
 	}

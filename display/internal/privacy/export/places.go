@@ -22,7 +22,8 @@ type Places struct {
 	TripsFrom func(context.Context, *access.Caller, identity.Person) (string, error)
 }
 
-// addPlaces has no trip that the card of the person who was asked about would withhold.
+// addPlaces adds the records of the places subsystem. It omits the trips that the caller could not see on the
+// trip card of the requested document, asked.
 func (d *document) addPlaces(ctx context.Context, c *access.Caller, asked identity.Person) {
 	if d.h.places.Ask == nil {
 		return
@@ -31,13 +32,13 @@ func (d *document) addPlaces(ctx context.Context, c *access.Caller, asked identi
 	if err == nil && len(raw) == 0 {
 		return
 	}
-	var held placespb.Export
+	var records placespb.Export
 	from, unread := d.h.places.TripsFrom(ctx, c, asked)
-	if err != nil || unread != nil || json.Unmarshal(raw, &held) != nil {
-		d.lacks(partPlaces, true)
+	if err != nil || unread != nil || json.Unmarshal(raw, &records) != nil {
+		d.markMissingIf(partPlaces, true)
 		return
 	}
-	held.Trips, held.TripsFrom = slices.DeleteFunc(held.Trips, func(t placespb.Trip) bool { return t.Day < from }), from
-	d.lacks(partPlaces, held.Partial)
-	d.Places = &held
+	records.Trips, records.TripsFrom = slices.DeleteFunc(records.Trips, func(t placespb.Trip) bool { return t.Day < from }), from
+	d.markMissingIf(partPlaces, records.Partial)
+	d.Places = &records
 }

@@ -18,7 +18,8 @@ var (
 	latinName   = regexp.MustCompile(`\p{Lu}\p{Latin}+`)
 )
 
-// namesCase reports whether the evidence of a reason is whom the person has met.
+// namesCase reports whether the evidence for a restriction with this reason identifies the case whom the person
+// met.
 func namesCase(reason string) bool {
 	return slices.ContainsFunc([]displaypb.Cause{displaypb.CloseContact, displaypb.SecondaryContact, displaypb.Spacetime}, func(c displaypb.Cause) bool { return c.String() == reason })
 }
@@ -52,7 +53,8 @@ func (d *document) text(s string) string {
 	return s
 }
 
-// withholdTexts comes last, when the person's own numbers and cases are all known.
+// withholdTexts replaces each official text that may identify another person. It must run last, when d.own and
+// d.cases are complete.
 func (d *document) withholdTexts() {
 	for i := range d.Restrictions {
 		x := &d.Restrictions[i]
