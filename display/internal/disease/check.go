@@ -27,37 +27,39 @@ const (
 
 var idPattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
 
+// checker collects the faults of a file. In its methods, path locates a value in the JSON, as in "tests.0.id".
 type checker struct{ faults []string }
 
-// want notes a fault unless something holds.
-func (c *checker) want(holds bool, at, format string, args ...any) {
-	if !holds {
-		c.faults = append(c.faults, at+": "+fmt.Sprintf(format, args...))
+// want records a fault unless ok is true.
+func (c *checker) want(ok bool, path, format string, args ...any) {
+	if !ok {
+		c.faults = append(c.faults, path+": "+fmt.Sprintf(format, args...))
 	}
 }
 
-// members names all that a file does not have. A decoder would stop at the first.
-func (c *checker) members(document []byte) {
-	var walk func(value any, t reflect.Type, at string)
-	walk = func(value any, t reflect.Type, at string) {
+// unknownMembers records a fault for every JSON member that File does not define. A strict decoder would report
+// only the first.
+func (c *checker) unknownMembers(document []byte) {
+	var walk func(value any, t reflect.Type, path string)
+	walk = func(value any, t reflect.Type, path string) {
 		if t.Kind() == reflect.Pointer {
 			t = t.Elem()
 		}
 		items, _ := value.([]any)
 		for i, item := range items {
-			walk(item, t.Elem(), fmt.Sprint(at, i, "."))
+			walk(item, t.Elem(), fmt.Sprint(path, i, "."))
 		}
 		object, _ := value.(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(object)) {
 			if t.Kind() == reflect.Map {
-				walk(object[name], t.Elem(), at+name+".")
+				walk(object[name], t.Elem(), path+name+".")
 				continue
 			}
 			fields := reflect.VisibleFields(t)
 			i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("json"), ",")[0] == name })
-			c.want(i >= 0, at+name, "there is no such member")
+			c.want(i >= 0, path+name, "there is no such member")
 			if i >= 0 {
-				walk(object[name], fields[i].Type, at+name+".")
+				walk(object[name], fields[i].Type, path+name+".")
 			}
 		}
 	}
@@ -66,23 +68,23 @@ func (c *checker) members(document []byte) {
 	walk(all, reflect.TypeFor[File](), "")
 }
 
-func (c *checker) id(at, id string) {
-	c.want(idPattern.MatchString(id), at, "want up to 32 small letters, digits, - and _, beginning with a letter")
-	c.allowed(at, id)
+func (c *checker) id(path, id string) {
+	c.want(idPattern.MatchString(id), path, "want up to 32 small letters, digits, - and _, beginning with a letter")
+	c.rejectReserved(path, id)
 }
 
-func isLine(s string, most int) bool {
-	return strings.TrimSpace(s) != "" && len(s) <= most && !strings.ContainsFunc(s, func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Cf) })
+func isLine(s string, maxBytes int) bool {
+	return strings.TrimSpace(s) != "" && len(s) <= maxBytes && !strings.ContainsFunc(s, func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Cf) })
 }
 
-func (c *checker) text(at string, t colour.Text, most int) {
-	c.want(isLine(t.ZH, most) && isLine(t.EN, most), at, "want zh and en, each one line of up to %d bytes", most)
+func (c *checker) text(path string, t colour.Text, maxBytes int) {
+	c.want(isLine(t.ZH, maxBytes) && isLine(t.EN, maxBytes), path, "want zh and en, each one line of up to %d bytes", maxBytes)
 }
 
-func (c *checker) name(at string, t colour.Text) {
-	c.text(at, t, maxName)
-	c.allowed(at+".zh", t.ZH)
-	c.allowed(at+".en", t.EN)
+func (c *checker) name(path string, t colour.Text) {
+	c.text(path, t, maxName)
+	c.rejectReserved(path+".zh", t.ZH)
+	c.rejectReserved(path+".en", t.EN)
 }
 
 func (c *checker) file(f *File) {
@@ -91,9 +93,9 @@ func (c *checker) file(f *File) {
 	c.want(len(f.Note) <= maxNoteLen, "note", "want up to %d bytes", maxNoteLen)
 	c.want(len(f.Tests) > 0 && len(f.Tests) <= maxTests, "tests", "want 1 to %d", maxTests)
 	for i := range f.Tests {
-		t, at := &f.Tests[i], fmt.Sprint("tests.", i)
-		c.want(f.Test(t.ID) == t, at+".id", "an earlier test is %q too", t.ID)
-		c.test(at, t)
+		t, path := &f.Tests[i], fmt.Sprint("tests.", i)
+		c.want(f.Test(t.ID) == t, path+".id", "an earlier test is %q too", t.ID)
+		c.test(path, t)
 	}
 	_, has := f.Measures[CausePositive]
 	c.want(has || !slices.ContainsFunc(f.Tests, func(t Test) bool { return t.Positive == Infection }), "measures.positive", "a test finds an infection, so say what its positive asks for")
@@ -106,55 +108,55 @@ func (c *checker) file(f *File) {
 	}
 }
 
-func (c *checker) test(at string, t *Test) {
-	c.id(at+".id", t.ID)
-	c.name(at+".name", t.Name)
+func (c *checker) test(path string, t *Test) {
+	c.id(path+".id", t.ID)
+	c.name(path+".name", t.Name)
 	if t.Strain != "" {
-		c.id(at+".strain", t.Strain)
+		c.id(path+".strain", t.Strain)
 	}
-	c.want(len(t.Codes)+len(t.Words) > 0 && max(len(t.Codes), len(t.Words)) <= maxNames, at, "want codes or words by which labs name it, up to %d of each", maxNames)
-	c.want(slices.Contains([]string{Infection, Immunity, Suspicion}, t.Positive), at+".positive", "want infection, immunity or suspicion")
-	c.want(!t.NegativeProves || t.Positive != Immunity, at+".negative_proves", "a lack of immunity says nothing of an infection")
+	c.want(len(t.Codes)+len(t.Words) > 0 && max(len(t.Codes), len(t.Words)) <= maxNames, path, "want codes or words by which labs name it, up to %d of each", maxNames)
+	c.want(slices.Contains([]string{Infection, Immunity, Suspicion}, t.Positive), path+".positive", "want infection, immunity or suspicion")
+	c.want(!t.NegativeProves || t.Positive != Immunity, path+".negative_proves", "a lack of immunity says nothing of an infection")
 	if n := t.Number; n != nil {
 		faulty := func(unit string) bool { return !isLine(unit, 32) }
-		c.want(!faulty(n.Unit) && len(n.Units) <= maxNames && !slices.ContainsFunc(n.Units, faulty), at+".number.unit", "want a unit, and any other spellings, of up to 32 bytes")
-		c.want(n.Min < n.Max, at+".number", "want min below max")
+		c.want(!faulty(n.Unit) && len(n.Units) <= maxNames && !slices.ContainsFunc(n.Units, faulty), path+".number.unit", "want a unit, and any other spellings, of up to 32 bytes")
+		c.want(n.Min < n.Max, path+".number", "want min below max")
 	}
 }
 
 func (c *checker) measure(f *File, cause string) {
 	m, imposed := f.Imposable(cause)
-	at := "measures." + cause
-	c.id(at, cause)
+	path := "measures." + cause
+	c.id(path, cause)
 	if imposed || m.Name != (colour.Text{}) {
-		c.name(at+".name", m.Name)
+		c.name(path+".name", m.Name)
 	}
 	if m.Order != (colour.Text{}) {
-		c.text(at+".order", m.Order, maxText)
+		c.text(path+".order", m.Order, maxText)
 	}
-	c.want(m.RiskLevel() >= colour.Yellow, at+".level", "want yellow, orange, red or purple")
-	c.want(m.Hours >= 1 && m.Hours <= MaxHours, at+".hours", "want 1 to %d", MaxHours)
-	c.want(!unvaccinated.MatchString(fold(cause+" "+m.Name.ZH+" "+m.Name.EN)), at, "a missing vaccination is no cause; exempt the vaccinated from the measure for contacts")
+	c.want(m.RiskLevel() >= colour.Yellow, path+".level", "want yellow, orange, red or purple")
+	c.want(m.Hours >= 1 && m.Hours <= MaxHours, path+".hours", "want 1 to %d", MaxHours)
+	c.want(!unvaccinated.MatchString(fold(cause+" "+m.Name.ZH+" "+m.Name.EN)), path, "a missing vaccination is no cause; exempt the vaccinated from the measure for contacts")
 	e := m.Ends
-	at += ".ends"
+	path += ".ends"
 	if e == nil {
 		return
 	}
-	c.want(cause != CauseRetest, at, "the retest itself ends this measure")
-	c.want(e.Times >= 1 && e.Times <= maxTimes, at+".times", "want 1 to %d", maxTimes)
-	c.want(e.HoursApart >= 0 && e.HoursApart <= MaxHours, at+".hours_apart", "want 0 to %d", MaxHours)
-	c.want(e.AtLeast == nil || e.AtMost == nil, at, "want at_least or at_most, not both")
-	c.want(len(e.Tests) > 0, at+".tests", "name the tests that count")
+	c.want(cause != CauseRetest, path, "the retest itself ends this measure")
+	c.want(e.Times >= 1 && e.Times <= maxTimes, path+".times", "want 1 to %d", maxTimes)
+	c.want(e.HoursApart >= 0 && e.HoursApart <= MaxHours, path+".hours_apart", "want 0 to %d", MaxHours)
+	c.want(e.AtLeast == nil || e.AtMost == nil, path, "want at_least or at_most, not both")
+	c.want(len(e.Tests) > 0, path+".tests", "name the tests that count")
 	for _, id := range e.Tests {
 		t, bound := f.Test(id), e.bound()
 		switch {
 		case t == nil:
-			c.want(false, at+".tests", "there is no test %q", id)
+			c.want(false, path+".tests", "there is no test %q", id)
 		case bound == nil:
-			c.want(t.NegativeProves, at+".tests", "a negative of %q proves nothing", id)
+			c.want(t.NegativeProves, path+".tests", "a negative of %q proves nothing", id)
 		default:
 			inRange := t.Number != nil && t.Number.Min < *bound && *bound < t.Number.Max
-			c.want(t.Positive != Immunity && inRange, at, "%q is no test for an infection with a number whose range has %v inside", id, *bound)
+			c.want(t.Positive != Immunity && inRange, path, "%q is no test for an infection with a number whose range has %v inside", id, *bound)
 		}
 	}
 }
@@ -172,13 +174,16 @@ func (c *checker) exempt(f *File, e *Exempt) {
 	c.want(e.Doses != 0 || len(e.Tests) > 0, "exempt", "want tests, doses or both")
 }
 
-// StrainFaults names the tests of a draft that leave open whether they speak for one another.
-// It is no part of Parse, by which replicas of different builds have to judge an edition alike.
+// StrainFaults returns a fault for each test that names no strain, if the file has several tests for infection
+// or suspicion. Without strains, it is unclear whether a negative of one test clears a positive of another.
+//
+// The check is not part of Parse, because the state machine calls Parse, and replicas of different builds must
+// accept the same files.
 func (f *File) StrainFaults() []string {
 	var c checker
-	finding := slices.DeleteFunc(slices.Clone(f.Tests), func(t Test) bool { return t.Positive == Immunity })
+	diagnostic := slices.DeleteFunc(slices.Clone(f.Tests), func(t Test) bool { return t.Positive == Immunity })
 	for i, t := range f.Tests {
-		c.want(len(finding) < 2 || t.Positive == Immunity || t.Strain != "", fmt.Sprint("tests.", i, ".strain"),
+		c.want(len(diagnostic) < 2 || t.Positive == Immunity || t.Strain != "", fmt.Sprint("tests.", i, ".strain"),
 			"say which type of the disease this test finds, such as a or b of influenza, or %q if it finds all", anyStrain)
 	}
 	return c.faults

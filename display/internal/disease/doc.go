@@ -1,8 +1,28 @@
-// Package disease reads the file that describes a disease, and says what a person's results and measures
-// come to under it.
+// Package disease parses the JSON file that describes a disease other than COVID-19, and evaluates a person's
+// results and measures under that file.
 //
-// It promises that a file is taken whole or refused with every fault, and that Weigh is a pure function.
-// It knows no outbreak, store or clock. See docs/features/diseases.md.
+// A file is either accepted whole or refused with a list of all its faults. Weigh is a pure function: the
+// package reads no outbreak, store or clock. See docs/features/diseases.md.
+//
+// # Terms
+//
+//   - A measure gives a person a risk level for a limited time, its term.
+//   - A cause is the key of a measure in the file. Lab results bring the causes `positive` and `retest`.
+//     Officers impose all other causes, such as a contact, and can lift a measure.
+//   - An ending (`ends`) says which results end a measure before its term is over.
+//   - A result is a person's own if it comes from a single tube, not from a pool.
+//   - An edition is one published version of a file.
+//
+// # Example
+//
+// A file makes `retest` orange, and makes `positive` red for ten days or until two negatives 24 hours apart:
+//
+//	day 1  positive pool     orange: a retest is needed
+//	day 2  own positive      red until day 12; the pool's result is settled
+//	day 5  own negative      red; the count of negatives is 1
+//	day 6  own inconclusive  red; the count returns to 0
+//	day 7  own negative      red; the count is 1
+//	day 8  own negative      the count is 2, and the measure ends
 //
 // # Disease files
 //

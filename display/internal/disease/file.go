@@ -13,13 +13,13 @@ import (
 // Covid is the id of the disease that rule sets describe. It has no file.
 const Covid = "covid-19"
 
-// CovidName is its name.
+// CovidName is the display name of COVID-19.
 var CovidName = colour.Text{ZH: "新型冠状病毒感染", EN: "COVID-19"}
 
 // MaxFile bounds a file, in bytes.
 const MaxFile = 32 << 10
 
-// File is a disease as data.
+// File describes a disease: the tests that labs may report, and the measures that apply to people.
 type File struct {
 	ID       string             `json:"id"`
 	Name     colour.Text        `json:"name"`
@@ -40,7 +40,7 @@ const (
 type Test struct {
 	ID             string      `json:"id"`
 	Name           colour.Text `json:"name"`
-	Strain         string      `json:"strain,omitempty"` // the one that it looks for, or anyStrain
+	Strain         string      `json:"strain,omitempty"` // the strain that the test detects, or anyStrain
 	Codes          []string    `json:"codes,omitempty"`
 	Words          []string    `json:"words,omitempty"`
 	Positive       string      `json:"positive"`
@@ -58,7 +58,7 @@ func (t *Test) OnlyStrain() string {
 	return t.Strain
 }
 
-// Number is what a test measures.
+// Number gives the unit and the valid range of a test's numeric value.
 type Number struct {
 	Unit  string   `json:"unit"`
 	Units []string `json:"units,omitempty"` // other spellings
@@ -116,7 +116,7 @@ func Parse(document []byte, others []*File) (*File, []string) {
 		}
 		return nil, []string{"it is not a JSON object"}
 	}
-	c.members(document)
+	c.unknownMembers(document)
 	c.file(f)
 	c.meanings(f, others)
 	return f, c.faults
@@ -130,19 +130,20 @@ func (f *File) Test(id string) *Test {
 	return nil
 }
 
-// Imposable is the measure of a cause that officers impose.
+// Imposable returns the measure for a cause. ok is false if the file lacks the cause, or if the cause comes
+// from lab results and so cannot be imposed by an officer.
 func (f *File) Imposable(cause string) (m Measure, ok bool) {
 	m, ok = f.Measures[cause]
 	return m, ok && cause != CausePositive && cause != CauseRetest
 }
 
-// Reach is for how many milliseconds a result can decide a colour.
+// Reach returns how many milliseconds after its swab a result can still affect a colour.
 func (f *File) Reach() (term int64) {
 	for _, m := range f.Measures {
 		term = max(term, m.Term())
 	}
 	if m := f.Measures[CausePositive]; m.Ends != nil && m.Ends.bound() != nil {
-		term = max(term, 3*m.Term()) // a weak positive's own, and the two that isRecovery looks back
+		term = max(term, 3*m.Term()) // a weak positive's term, plus two earlier terms that isRecovery examines
 	}
 	return term
 }
@@ -152,7 +153,7 @@ const hour = 3600_000 // milliseconds
 // Term is how long the measure lasts, in milliseconds.
 func (m Measure) Term() int64 { return int64(m.Hours) * hour }
 
-// RiskLevel is its level.
+// RiskLevel returns the parsed Level.
 func (m Measure) RiskLevel() colour.Level {
 	level, _ := colour.ParseLevel(m.Level)
 	return level

@@ -12,35 +12,42 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// spaced is a text in small letters of one width, with a space between its words and numbers.
+// spaced normalizes case and character width, drops punctuation, and puts one space between runs of Latin
+// letters, digits and other letters. "HIV-1抗体" becomes "hiv 1 抗体".
 func spaced(s string) string {
 	var b strings.Builder
-	last := 0
+	const (
+		separator = iota
+		latin
+		digit
+		otherLetter
+	)
+	last := separator
 	for _, r := range strings.ToLower(norm.NFKC.String(s)) {
-		class := 0
+		class := separator
 		switch {
 		case 'a' <= r && r <= 'z':
-			class = 1
+			class = latin
 		case unicode.IsDigit(r):
-			class = 2
+			class = digit
 		case unicode.IsLetter(r):
-			class = 3
+			class = otherLetter
 		}
-		if class != last && class != 0 && b.Len() > 0 {
+		if class != last && class != separator && b.Len() > 0 {
 			b.WriteByte(' ')
 		}
 		last = class
-		if class != 0 {
+		if class != separator {
 			b.WriteRune(r)
 		}
 	}
 	return b.String()
 }
 
-// fold is a code or word as uploads match it.
+// fold returns the form in which uploads match a test's codes and words. "Flu-A RNA" becomes "fluarna".
 func fold(s string) string { return strings.ReplaceAll(spaced(s), " ", "") }
 
-// subject is what no file may be about.
+// subject recognises a group of diseases that no file may describe.
 type subject struct {
 	why      string
 	anywhere *regexp.Regexp // in a folded text
@@ -66,7 +73,8 @@ func newSubject(why, anywhere, abbreviations, codes string) subject {
 //go:embed barred.txt
 var barredCodes string
 
-// reserved are these subjects. Chlamydia of the lungs and of birds, and herpes zoster, are not among them.
+// reserved returns the subjects that no file may describe. Chlamydia of the lungs and of birds, and herpes
+// zoster, are deliberately not matched.
 var reserved = sync.OnceValue(func() []subject {
 	return []subject{
 		newSubject("tests for HIV, hepatitis B and C and sexually transmitted infections cannot be published",
@@ -98,16 +106,17 @@ var (
 	unvaccinated = regexp.MustCompile(`(?:un|not|non|never|under)(?:vaccinated|immuni[sz]ed)|(?:no|miss(?:ed|ing)|without|overdue|refused)(?:vaccin|dose)|[未没不无拒漏][有绝]?(?:全程)?接?[种種]`)
 )
 
-// allowed notes a text that names a reserved subject.
-func (c *checker) allowed(at, text string) {
+// rejectReserved records a fault if text names a reserved subject.
+func (c *checker) rejectReserved(path, text string) {
 	words, folded := spaced(text), fold(text)
 	for _, s := range reserved() {
 		isCode := slices.Contains(s.codes, strings.TrimSuffix(strings.TrimPrefix(folded, "loinc"), "ln"))
-		c.want(!isCode && !s.anywhere.MatchString(folded) && !s.alone.MatchString(words), at, "%q: %s", text, s.why)
+		c.want(!isCode && !s.anywhere.MatchString(folded) && !s.alone.MatchString(words), path, "%q: %s", text, s.why)
 	}
 }
 
-// meaningsOf is the tests that each folded code and word of some files means, as disease/test.
+// meaningsOf maps each folded code and word in the files to the tests that use it, each written as
+// "disease/test".
 func meaningsOf(files []*File) map[string][]string {
 	all := map[string][]string{}
 	for _, f := range files {
@@ -122,28 +131,30 @@ func meaningsOf(files []*File) map[string][]string {
 	return all
 }
 
+// meanings checks that each code and word of f identifies exactly one test among all published diseases.
 func (c *checker) meanings(f *File, others []*File) {
 	others = slices.DeleteFunc(slices.Clone(others), func(o *File) bool { return o.ID == f.ID })
 	all := meaningsOf(append(others, f))
 	for i, t := range f.Tests {
 		for n, name := range slices.Concat(t.Codes, t.Words) {
-			at := fmt.Sprintf("tests.%d.codes", i)
+			path := fmt.Sprintf("tests.%d.codes", i)
 			if n >= len(t.Codes) {
-				at = fmt.Sprintf("tests.%d.words", i)
+				path = fmt.Sprintf("tests.%d.words", i)
 			}
-			c.allowed(at, name)
-			c.want(isLine(name, maxText), at, "want lines of up to %d bytes", maxText)
-			c.want(!namesNothing.MatchString(fold(name)), at, "%q could be any disease's test; name the disease in it", name)
-			c.want(len(all[fold(name)]) == 1, at, "%q has two meanings: %s", name, strings.Join(all[fold(name)], " and "))
+			c.rejectReserved(path, name)
+			c.want(isLine(name, maxText), path, "want lines of up to %d bytes", maxText)
+			c.want(!namesNothing.MatchString(fold(name)), path, "%q could be any disease's test; name the disease in it", name)
+			c.want(len(all[fold(name)]) == 1, path, "%q has two meanings: %s", name, strings.Join(all[fold(name)], " and "))
 		}
 	}
 }
 
-// Unambiguous are a file's tests without the codes and words that another of all has too, and those.
-// Only files that were published on the two sides of a cut have any.
+// Unambiguous returns f's tests without the codes and words that several tests in all share, and separately the
+// codes and words that it removed. Parse refuses such duplicates, so they arise only when both carriers publish
+// during a partition.
 func (f *File) Unambiguous(all []*File) (tests []Test, ambiguous []string) {
 	meanings := meaningsOf(all)
-	clear := func(names []string) (left []string) {
+	dropAmbiguous := func(names []string) (left []string) {
 		for _, name := range names {
 			if len(meanings[fold(name)]) > 1 {
 				ambiguous = append(ambiguous, name)
@@ -154,7 +165,7 @@ func (f *File) Unambiguous(all []*File) (tests []Test, ambiguous []string) {
 		return left
 	}
 	for _, t := range f.Tests {
-		t.Codes, t.Words = clear(t.Codes), clear(t.Words)
+		t.Codes, t.Words = dropAmbiguous(t.Codes), dropAmbiguous(t.Words)
 		tests = append(tests, t)
 	}
 	return tests, ambiguous

@@ -21,34 +21,36 @@ type Result struct {
 	Sampled, Tested int64
 	Value           string
 	Home            string // the division by which an outbreak covers it; "": none does, and it colours nobody
-	Office          string // that answers for it
+	Office          string // the office that is responsible for the result
 }
 
-// ID names the measure that a result of a disease brings. Another outcome, or a new test of the tube, is another.
+// ID returns the id of the measure that the result brings. A different outcome or a new test of the tube gives
+// a different id, so lifting the earlier measure does not lift the new measure.
 func (r *Result) ID(disease string) displaypb.ID {
 	return displaypb.IDOf(fmt.Appendf(nil, "result %s %s %s %d %d %t", disease, r.Test, r.Tube, r.Tested, r.Outcome, r.Single))
 }
 
-// Person is all about one person and one disease.
+// Person holds one person's records for one disease. It is the input of Weigh.
 type Person struct {
 	Results []Result                    // the oldest swab first
-	Imposed []*displaypb.MeasureImposed // that an outbreak covers
+	Imposed []*displaypb.MeasureImposed // only the measures that an outbreak covers
 	Lifted  []displaypb.ID
-	Doses   []int64 // the days on which they were given, as their beginnings
+	Doses   []int64 // the start of each day on which a dose was given
 }
 
-// Bounds of what no file states, in milliseconds.
+// Terms that are the same for every disease, in milliseconds.
 const (
-	doubtTerm = 72 * hour     // of an inconclusive result, and of the wait for any
-	toldTerm  = 7 * 24 * hour // of a suspicion and of a negative
+	doubtTerm  = 72 * hour     // the longest that an inconclusive or pending result is shown
+	noticeTerm = 7 * 24 * hour // how long a suspicion or a negative is shown
 )
 
-// IDOf names an imposed measure. The same one is sent again, and at the other carrier, under the same name.
+// IDOf returns the id of an imposed measure. The id is derived from the content, so a request that is repeated,
+// even at the other carrier, gives the same id.
 func IDOf(m *displaypb.MeasureImposed) displaypb.ID {
 	return displaypb.IDOf(fmt.Appendf(nil, "measure %x %s %s %s %d", m.Person[:], m.Disease, m.Cause, m.Source, m.From))
 }
 
-// weighing is one call of Weigh.
+// weighing is the state of one call of Weigh.
 type weighing struct {
 	*File
 	Person
@@ -56,25 +58,27 @@ type weighing struct {
 	reasons []colour.Reason
 }
 
-// Weigh returns the reasons that the disease gives a code at a moment.
+// Weigh returns the reasons that the disease adds to the person's code at the given time. It ignores later
+// swabs.
 func (f *File) Weigh(p Person, now int64) []colour.Reason {
 	p.Results = slices.DeleteFunc(slices.Clone(p.Results), func(r Result) bool { return r.Sampled > now })
 	w := weighing{File: f, Person: p, now: now}
 	for _, m := range p.Imposed {
-		w.imposed(m)
+		w.addImposed(m)
 	}
 	for i := range p.Results {
 		if p.Results[i].Home != "" {
-			w.result(&p.Results[i])
+			w.addResult(&p.Results[i])
 		}
 	}
 	if !slices.ContainsFunc(w.reasons, func(r colour.Reason) bool { return r.Other.Tube != "" }) {
-		w.newest()
+		w.addLastSwab()
 	}
 	return w.reasons
 }
 
-// addReason words a reason in both languages. Each format has the disease, a name, and the reason's two times.
+// addReason fills in r's text from the templates zh and en, and adds r to w.reasons. Of two reasons for the
+// same measure, it keeps the reason with the higher level, and then the later end.
 func (w *weighing) addReason(r colour.Reason, name colour.Text, zh, en string) {
 	civil := func(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }
 	in := func(l colour.Lang, text string) string {
@@ -84,8 +88,8 @@ func (w *weighing) addReason(r colour.Reason, name colour.Text, zh, en string) {
 	same := slices.IndexFunc(w.reasons, func(o colour.Reason) bool { return o.Other.Cause != "" && o.Other.ID == r.Other.ID })
 	if same < 0 {
 		w.reasons = append(w.reasons, r)
-	} else if held := &w.reasons[same]; cmp.Or(cmp.Compare(r.Level, held.Level), cmp.Compare(r.Until, held.Until)) > 0 {
-		*held = r
+	} else if existing := &w.reasons[same]; cmp.Or(cmp.Compare(r.Level, existing.Level), cmp.Compare(r.Until, existing.Until)) > 0 {
+		*existing = r
 	}
 }
 
@@ -96,8 +100,9 @@ func orderOf(m Measure) *colour.Measure {
 	return &colour.Measure{Order: m.Order}
 }
 
-// imposed weighs a measure as it was signed, or as this edition has it where that is milder.
-func (w *weighing) imposed(f *displaypb.MeasureImposed) {
+// addImposed adds the reason for a measure that an officer imposed, unless the measure has ended. The level and
+// the term are those that were approved, or those of the current file where it is less strict.
+func (w *weighing) addImposed(f *displaypb.MeasureImposed) {
 	m, stated := w.Imposable(f.Cause)
 	r := colour.Reason{
 		Code: colour.DiseaseMeasure, Level: min(colour.Level(f.Level), m.RiskLevel()), Since: f.From, Until: min(f.Until, f.From+m.Term()), Source: f.Source, Measure: orderOf(m),
@@ -161,8 +166,8 @@ func (w *weighing) mayBeOneStrain(r, x *Result) bool {
 	return a == b || a == "" || b == ""
 }
 
-// clears reports whether the good results of one swab rule out a strain. If the strain is unknown,
-// they must rule out the strain of every test that is asked for.
+// clears reports whether the swab taken at sampled rules out a strain, using only results for which good is
+// true. If strain is "", the swab must rule out the strain of every test for which asked is true.
 func (w *weighing) clears(sampled int64, strain string, good func(*Result) bool, asked func(Test) bool) bool {
 	has := func(strain string) bool {
 		return slices.ContainsFunc(w.Results, func(r Result) bool {
@@ -179,7 +184,7 @@ func (w *weighing) clears(sampled int64, strain string, good func(*Result) bool,
 	return !slices.ContainsFunc(w.Tests, func(t Test) bool { return t.OnlyStrain() != "" && asked(t) && !has(t.OnlyStrain()) })
 }
 
-func isFinding(r *Result) bool {
+func mayShowInfection(r *Result) bool {
 	return r.Outcome == colour.OutcomePositive || r.Outcome == colour.OutcomeConflict || r.Outcome == colour.OutcomeInconclusive
 }
 
@@ -196,9 +201,9 @@ func (w *weighing) isProvenNegative(r *Result) bool {
 	return t != nil && t.NegativeProves
 }
 
-// result adds the reason for a positive or doubtful result. A test for immunity never changes the colour.
-func (w *weighing) result(x *Result) {
-	if !isFinding(x) || w.meaning(x) == Immunity {
+// addResult adds the reason for a positive or doubtful result. A test for immunity never changes the colour.
+func (w *weighing) addResult(x *Result) {
+	if !mayShowInfection(x) || w.meaning(x) == Immunity {
 		return
 	}
 	m, cause := w.Measures[CausePositive], CausePositive
@@ -212,7 +217,7 @@ func (w *weighing) result(x *Result) {
 	case w.isSettled(x):
 		return
 	case w.meaning(x) == Suspicion:
-		m, cause, r.Code = Measure{Hours: toldTerm / hour}, "", colour.DiseaseTestNeeded
+		m, cause, r.Code = Measure{Hours: noticeTerm / hour}, "", colour.DiseaseTestNeeded
 		zh, en = "{name}不能排除感染，请做实验室检测，采样时间{since}", "{name} does not rule out an infection: take a lab test, sampled {since}"
 	default:
 		cause, r.Code = CauseRetest, colour.DiseaseRetest
@@ -226,7 +231,7 @@ func (w *weighing) result(x *Result) {
 	}
 }
 
-// retest is the measure and the words of a result that leaves it open whether the person is infected.
+// retest returns the measure and the text templates for a positive pool, a conflict or an inconclusive result.
 func (w *weighing) retest(x *Result) (m Measure, zh, en string) {
 	m, stated := w.Measures[CauseRetest]
 	if positive := w.Measures[CausePositive]; !stated {
@@ -296,7 +301,7 @@ func (w *weighing) isEndedByTests(e *Ending, after int64, strain string) bool {
 	}
 	good := func(r *Result) bool { return w.counts(e, r) }
 	asked := func(t Test) bool { return slices.Contains(e.Tests, t.ID) }
-	showsInfection := func(r *Result) bool { return isFinding(r) && w.meaning(r) == Infection && !good(r) }
+	showsInfection := func(r *Result) bool { return mayShowInfection(r) && w.meaning(r) == Infection && !good(r) }
 	minGap := max(int64(e.HoursApart)*hour, 1)
 
 	count, lastCounted := 0, int64(0)
@@ -345,8 +350,8 @@ func (e *Ending) passes(value string) bool {
 	return highEnough || lowEnough
 }
 
-// newest adds a reason that describes the last swab. It is for people whose results give no other reason.
-func (w *weighing) newest() {
+// addLastSwab adds a reason that describes the last swab. It is for people whose results give no other reason.
+func (w *weighing) addLastSwab() {
 	for _, x := range slices.Backward(w.Results) {
 		r := colour.Reason{Code: colour.DiseaseNegative, Since: x.Sampled, Other: &colour.OtherDisease{}}
 		switch age := w.now - x.Sampled; {
@@ -355,7 +360,7 @@ func (w *weighing) newest() {
 		case x.Outcome == colour.OutcomeNone && age < doubtTerm:
 			r.Code = colour.DiseasePending
 			w.addReason(r, colour.Text{}, "已采样，等待结果，采样时间{since}", "sampled {since}, waiting for the result")
-		case age >= toldTerm:
+		case age >= noticeTerm:
 		case x.Outcome == colour.OutcomeInvalid:
 			r.Code = colour.DiseaseTestNeeded
 			w.addReason(r, colour.Text{}, "样本无效，需重新采样，采样时间{since}", "the sample could not be tested: test again, sampled {since}")
