@@ -28,10 +28,12 @@ const (
 	shard    = 0
 	maxFiles = 64
 
+	versionSize = 4 // bytes before the file in a stored value
+
 	codeInvalid = "schedule_invalid"
 )
 
-// One key for each id of a file has the newest:
+// Only the highest version of each file is stored:
 //
 //	'I' id -> version(4), the file
 var space = keyspace.Declare('I', "vaccination schedules", keyspace.Nobody)
@@ -48,9 +50,9 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.SchedulePublished]{
 	Since: 7, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
 	Judge: judge,
 	Fold: func(c kinds.Change, f *displaypb.SchedulePublished) {
-		// By the fact's own id and version, so that a build folds a file that it cannot read.
+		// Take the id and version from the fact, so that even a build that cannot parse the file stores it.
 		key, value := append([]byte{space}, f.Name...), append(binary.BigEndian.AppendUint32(nil, f.Version), f.File...)
-		if held, _ := c.Tx.Get(key); bytes.Compare(value, held) > 0 {
+		if current, _ := c.Tx.Get(key); bytes.Compare(value, current) > 0 {
 			c.Tx.Set(key, value)
 		}
 	},
@@ -70,11 +72,11 @@ func judge(c *kinds.Command, f *displaypb.SchedulePublished) (machine.Status, st
 	if err != nil || file.ID != f.Name || file.Version != f.Version {
 		return machine.Rejected, codeInvalid
 	}
-	held, known := c.Get(key)
-	if bytes.Equal(held, value) {
+	current, known := c.Get(key)
+	if bytes.Equal(current, value) {
 		return machine.Duplicate, ""
 	}
-	if all := heldIn(c); !known && len(all) >= maxFiles || catalogueOf(all).Check(file) != nil {
+	if all := storedFiles(c); !known && len(all) >= maxFiles || catalogueOf(all).Check(file) != nil {
 		return machine.Rejected, codeInvalid
 	}
 	return machine.Accepted, ""
@@ -92,20 +94,21 @@ func summarize(f *displaypb.SchedulePublished) kinds.Summary {
 	return s
 }
 
-func heldIn(r interface {
+func storedFiles(r interface {
 	Scan(from, to []byte, fn func(key, value []byte) bool)
 }) (files [][]byte) {
 	r.Scan([]byte{space}, []byte{space + 1}, func(_, value []byte) bool {
-		files = append(files, bytes.Clone(value[4:]))
+		files = append(files, bytes.Clone(value[versionSize:]))
 		return true
 	})
 	return files
 }
 
-// catalogueOf leaves out a file that only a newer build reads.
-func catalogueOf(held [][]byte) *schedule.Catalogue {
+// catalogueOf returns the built-in catalogue extended by the published files. It skips files that only a newer
+// build can parse.
+func catalogueOf(rawFiles [][]byte) *schedule.Catalogue {
 	var files []*schedule.File
-	for _, raw := range held {
+	for _, raw := range rawFiles {
 		if f, err := schedule.Parse(raw); err == nil {
 			files = append(files, f)
 		}
@@ -120,8 +123,9 @@ type Book struct {
 	due  atomic.Int64 // when recent reads again, by the clock's Elapsed
 }
 
+// edition is the parsed form of one set of stored files.
 type edition struct {
-	held      [][]byte
+	rawFiles  [][]byte
 	catalogue *schedule.Catalogue
 	listing   []byte
 	digest    [sha256.Size]byte // of the listing
@@ -130,30 +134,30 @@ type edition struct {
 // NewBook returns the book of a replica.
 func NewBook(c *core.Core) *Book { return &Book{core: c} }
 
-// read is what this replica holds now.
+// read returns the files that the local replica has now.
 func (b *Book) read() (*edition, error) {
-	var held [][]byte
-	if err := b.core.ReadLocal(shard, func(r machine.Reader) { held = heldIn(r) }); err != nil {
+	var rawFiles [][]byte
+	if err := b.core.ReadLocal(shard, func(r machine.Reader) { rawFiles = storedFiles(r) }); err != nil {
 		return nil, core.Unread(err)
 	}
-	return b.editionOf(held)
+	return b.editionOf(rawFiles)
 }
 
-// readNewest is read with every file that was acknowledged.
+// readNewest is like read, but includes every acknowledged publication.
 func (b *Book) readNewest(ctx context.Context) (*edition, error) {
-	var held [][]byte
-	if err := b.core.ReadNewest(ctx, shard, func(v machine.View) { held = heldIn(v) }); err != nil {
+	var rawFiles [][]byte
+	if err := b.core.ReadNewest(ctx, shard, func(v machine.View) { rawFiles = storedFiles(v) }); err != nil {
 		return nil, err
 	}
-	return b.editionOf(held)
+	return b.editionOf(rawFiles)
 }
 
-func (b *Book) editionOf(held [][]byte) (e *edition, err error) {
+func (b *Book) editionOf(rawFiles [][]byte) (e *edition, err error) {
 	e = b.last.Load()
-	if e != nil && slices.EqualFunc(e.held, held, bytes.Equal) {
+	if e != nil && slices.EqualFunc(e.rawFiles, rawFiles, bytes.Equal) {
 		return e, nil
 	}
-	e = &edition{held: held, catalogue: catalogueOf(held)}
+	e = &edition{rawFiles: rawFiles, catalogue: catalogueOf(rawFiles)}
 	if e.listing, err = json.Marshal(schedule.Listing{Files: e.catalogue.Files()}); err != nil {
 		return nil, err
 	}
@@ -162,7 +166,8 @@ func (b *Book) editionOf(held [][]byte) (e *edition, err error) {
 	return e, nil
 }
 
-// Tell answers schedule.MethodFiles: with nothing, to whoever sends the digest of the listing.
+// Tell serves schedule.MethodFiles. It returns the listing of files, or nothing if digest shows that the caller
+// already has that listing.
 func (b *Book) Tell(_ context.Context, digest []byte) ([]byte, error) {
 	e, err := b.read()
 	if err != nil || bytes.Equal(digest, e.digest[:]) {
@@ -171,7 +176,7 @@ func (b *Book) Tell(_ context.Context, digest []byte) ([]byte, error) {
 	return bytes.Clone(e.listing), nil
 }
 
-// recent is the catalogue as it was at most a second ago; nil: the replica cannot be read.
+// recent returns a catalogue that is at most a second old, or nil if the replica cannot be read.
 func (b *Book) recent() *schedule.Catalogue {
 	now := int64(b.core.Clock.Elapsed())
 	if now < b.due.Load() {
@@ -185,12 +190,12 @@ func (b *Book) recent() *schedule.Catalogue {
 	return e.catalogue
 }
 
-// leastApart is how many days lie between two doses that count as two where no schedule judges them.
+// leastApart is the minimum number of days between two doses for both to count, even without a schedule.
 const leastApart = 24
 
-// DosesAgainst returns the days of a person's doses against another disease than COVID-19, ascending and at
-// least 24 days apart, where the lookup asked for immunisations. Doses that came too early by the birth date
-// in one of the documents are left out.
+// DosesAgainst returns the days of a person's doses against a disease other than COVID-19, ascending and at
+// least 24 days apart. p must come from a lookup that asked for immunisations. If a document gives the birth
+// date, doses that were too early are omitted. read is false if the replica could not be read.
 func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease string) (days []int32, read bool) {
 	if p == nil || len(p.Immunisations.Doses) == 0 {
 		return nil, true
@@ -241,16 +246,17 @@ func isDiscounted(dose schedule.Verdict, disease string) bool {
 	})
 }
 
-// birthDateOf is the date in the number of a document that this replica holds; nil: there is none.
+// birthDateOf returns the birth date in a stored document's number, or nil. read is false if the replica could
+// not be read.
 func (b *Book) birthDateOf(documents residence.Documents) (born *schedule.Day, read bool) {
 	var p person
 	residence.Local(b.core, documents, func(_ residence.Home, shardOf residence.Reader) {
 		read = true
 		for d := range documents {
-			p.readHeld(b.core, shardOf(displaypb.Person(d)), d)
+			p.setBirthFromStore(b.core, shardOf(displaypb.Person(d)), d)
 		}
 	})
-	return p.written, read
+	return p.documentBirth, read
 }
 
 // Catalogue is the products and schedules that this replica holds now.

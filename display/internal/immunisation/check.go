@@ -17,7 +17,8 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// adult is the age from which a group learns nothing: the consent is for a child's entry.
+// adult is the age from which a group, such as a school, may not check a person. The consent covers only a
+// child's enrolment.
 var adult = schedule.Years(18)
 
 var (
@@ -44,16 +45,16 @@ func (l *roll) refuse(i int, why error) {
 	l.people[i], l.rows[i].Code, l.rows[i].Message, l.rows[i].Fix = nil, string(bad.Code), bad.Message, bad.Fix
 }
 
-// left are those that are not refused, and their rows.
-func (l *roll) left() (people []*person, ids []identity.Person, at []int) {
+// remaining returns the people who have not been refused, their pseudonyms, and their indexes in l.rows.
+func (l *roll) remaining() (people []*person, ids []identity.Person, rowIndexes []int) {
 	for i, p := range l.people {
 		if p != nil {
 			people = append(people, p)
 			ids = append(ids, p.id)
-			at = append(at, i)
+			rowIndexes = append(rowIndexes, i)
 		}
 	}
-	return people, ids, at
+	return people, ids, rowIndexes
 }
 
 // check is POST /v1/immunisations/check: a school's entry check.
@@ -75,34 +76,34 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 		if t.asOf < h.today() {
 			return errPast
 		}
-		if err := h.keepMembers(r, l); err != nil {
+		if err := h.refuseWithoutConsent(r, l); err != nil {
 			return err
 		}
 	}
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	people, _, at := l.left()
+	people, _, rowIndexes := l.remaining()
 	stale, err := h.gather(r.Context(), snap, people)
 	if err != nil {
 		return err
 	}
 	for i, p := range people {
 		if group && h.isAdult(p) {
-			l.refuse(at[i], errAdult)
+			l.refuse(rowIndexes[i], errAdult)
 		} else if !group && h.isElsewhere(snap, v, p) {
-			l.refuse(at[i], errElsewhere)
+			l.refuse(rowIndexes[i], errElsewhere)
 		}
 	}
 	if err := snap.Err(); err != nil {
 		return err
 	}
-	people, ids, at := l.left()
+	people, ids, rowIndexes := l.remaining()
 	if bad := v.People(ids); bad != nil {
 		return bad
 	}
 	for i, p := range people {
-		if err := t.judge(&l.rows[at[i]], p, stale); err != nil {
-			l.refuse(at[i], err)
+		if err := t.fillRow(&l.rows[rowIndexes[i]], p, stale); err != nil {
+			l.refuse(rowIndexes[i], err)
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &schedule.Check{Schedule: t.ref(), AsOf: t.asOf, Rows: l.rows})
@@ -124,27 +125,29 @@ func (h *handler) rollOf(rows []jsontext.Value) *roll {
 	return l
 }
 
-func (h *handler) keepMembers(r *http.Request, l *roll) error {
-	_, ids, at := l.left()
+func (h *handler) refuseWithoutConsent(r *http.Request, l *roll) error {
+	_, ids, rowIndexes := l.remaining()
 	consented, err := h.members(r, ids)
 	for i, yes := range consented {
 		if !yes {
-			l.refuse(at[i], errNoConsent)
+			l.refuse(rowIndexes[i], errNoConsent)
 		}
 	}
 	return err
 }
 
-// isAdult goes by today, and by a document's number before what the group says.
+// isAdult reports whether the person is an adult today, whatever day the request asks about. The birth date in
+// a document's number overrides the date in the request.
 func (h *handler) isAdult(p *person) bool {
-	born := p.written
+	born := p.documentBirth
 	if born == nil {
-		born = p.said
+		born = p.statedBirth
 	}
 	return born != nil && born.Add(adult) <= h.today()
 }
 
-// isElsewhere reports whether counties of this province are known of a person, and the pass is for none of them.
+// isElsewhere reports whether a person is outside the caller's territory. The person's counties come from their
+// ID number, vaccination sites and home. A person with no county in this province is never outside.
 func (h *handler) isElsewhere(snap *office.Snapshot, v *access.Visit, p *person) bool {
 	if v.Caller == nil || len(v.Caller.Division) <= 2 {
 		return false
@@ -168,10 +171,11 @@ func (h *handler) isElsewhere(snap *office.Snapshot, v *access.Visit, p *person)
 	return len(counties) > 0 && !slices.ContainsFunc(counties, meets) && v.Over(counties[0]) != nil
 }
 
-// judge says of one child what is lacking, and no more: no day, batch or site of a dose.
-func (t *terms) judge(row *schedule.Checked, p *person, stale bool) error {
+// fillRow writes into row which doses a child lacks. It discloses no day, batch or site of a dose. The result
+// stays Unknown if the data is missing, stale or doubtful.
+func (t *terms) fillRow(row *schedule.Checked, p *person, stale bool) error {
 	row.Result, row.Remarks = schedule.Unknown, p.remarks(stale)
-	if len(p.doses) == 0 || p.cut {
+	if len(p.doses) == 0 || p.truncated {
 		return nil
 	}
 	if p.born() == nil || p.birthDiffers() {
@@ -186,9 +190,9 @@ func (t *terms) judge(row *schedule.Checked, p *person, stale bool) error {
 		row.Remarks = append(row.Remarks, remarkNoRecord) // a dose against rabies says nothing of the others
 		return nil
 	}
-	lacks, open := false, false
+	lacks, uncertain := false, false
 	if p.born().Add(adult) <= t.asOf && slices.ContainsFunc(e.Courses, func(s schedule.Standing) bool { return s.Status == schedule.AgedOut }) {
-		row.Remarks, open = append(row.Remarks, remarkAdult), true // a parent's number or a wrong year would lack nothing
+		row.Remarks, uncertain = append(row.Remarks, remarkAdult), true // else a parent's number or a wrong year would appear up to date
 	}
 	for _, s := range e.Courses {
 		c := schedule.CheckedCourse{Course: s.Course, Name: s.Name, Status: s.Status}
@@ -203,13 +207,13 @@ func (t *terms) judge(row *schedule.Checked, p *person, stale bool) error {
 			c.Dose, lacks = s.Next.Dose, true
 		}
 		row.Courses = append(row.Courses, c)
-		open = open || c.Status == schedule.Unknown
+		uncertain = uncertain || c.Status == schedule.Unknown
 	}
 	switch {
 	case stale || p.doubtful:
 	case lacks:
 		row.Result = schedule.Lacking
-	case !open:
+	case !uncertain:
 		row.Result = schedule.UpToDate
 	}
 	return nil

@@ -1,8 +1,15 @@
-// Package immunisation answers what a person's doses against other diseases than COVID-19 come to,
-// and keeps the files of products and schedules that the province has published.
+// Package immunisation evaluates a person's doses against diseases other than COVID-19, and stores the files of
+// products and schedules that the province has published.
 //
-// It promises that a birth date is used for one answer and kept nowhere, that what is not known is
-// never told as missing or as complete, and that a missing dose colours nobody.
+// A birth date is used for one answer and never stored. If data is lacking, the answer is "unknown", never
+// "missing" or "complete". A missing dose changes nobody's colour.
+//
+// A course is a series of doses with the ages at which they are due. A schedule is a file of courses. The
+// catalogue is the built-in files together with the published files. A lookup shows one person's doses, and a
+// check tells a school only which doses each child lacks.
+//
+// For example, a course has one dose, recommended at 8 months and to be given by 12 months. A child without the
+// dose is `not_yet` at 6 months, `due` at 9 and `overdue` at 13. After a valid dose, the course is `complete`.
 //
 // # A person's lookup
 //

@@ -20,7 +20,7 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// terms are what a question says for all of its people.
+// terms are the schedule and the day by which all people in a request are evaluated.
 type terms struct {
 	catalogue *schedule.Catalogue
 	file      *schedule.File
@@ -65,20 +65,20 @@ type subject struct {
 
 // person is what is known of a subject, under all of their documents.
 type person struct {
-	id        identity.Person
-	documents []identity.Person
-	doubtful  bool          // the number cannot be right
-	said      *schedule.Day // the birth date of the question
-	written   *schedule.Day // that in a document's number
-	number    string        // of a resident's card
-	doses     []pb.Immunisation
-	cut       bool
+	id            identity.Person
+	documents     []identity.Person
+	doubtful      bool          // the number cannot be right
+	statedBirth   *schedule.Day // from the request
+	documentBirth *schedule.Day // from a document's number
+	number        string        // of a resident's card
+	doses         []pb.Immunisation
+	truncated     bool
 }
 
-func (p *person) born() *schedule.Day { return cmp.Or(p.said, p.written) }
+func (p *person) born() *schedule.Day { return cmp.Or(p.statedBirth, p.documentBirth) }
 
 func (p *person) birthDiffers() bool {
-	return p.said != nil && p.written != nil && *p.said != *p.written
+	return p.statedBirth != nil && p.documentBirth != nil && *p.statedBirth != *p.documentBirth
 }
 
 func (h *handler) identify(s *subject) (*person, error) {
@@ -88,29 +88,30 @@ func (h *handler) identify(s *subject) (*person, error) {
 	}
 	p := &person{id: id, doubtful: flags.Doubt() != ""}
 	if s.Document != nil {
-		p.read(*s.Document)
+		p.setBirthFrom(*s.Document)
 	}
 	if s.Born == "" {
 		return p, nil
 	}
-	said, err := parseDay("born", s.Born)
-	p.said = &said
+	statedBirth, err := parseDay("born", s.Born)
+	p.statedBirth = &statedBirth
 	return p, err
 }
 
-// read takes the birth date from a number that is not in doubt.
-func (p *person) read(doc identity.Document) {
-	if doc, flags, err := doc.Normalize(); p.written == nil && err == nil && flags.Doubt() == "" {
+// setBirthFrom takes p's birth date and number from a document, unless they are already set or the number is
+// doubtful.
+func (p *person) setBirthFrom(doc identity.Document) {
+	if doc, flags, err := doc.Normalize(); p.documentBirth == nil && err == nil && flags.Doubt() == "" {
 		if born, ok := schedule.BirthDateIn(string(doc.Kind), doc.Number); ok {
-			p.written, p.number = &born, doc.Number
+			p.documentBirth, p.number = &born, doc.Number
 		}
 	}
 }
 
-// readHeld is read for what a replica holds of a document, sealed.
-func (p *person) readHeld(c *core.Core, r machine.Reader, document identity.Person) {
-	if kind, _, _, held := rules.DocumentOf(r, displaypb.Person(document)); held && p.written == nil {
-		p.read(identity.Document{Kind: identity.Kind(kind), Number: c.Holder(r, displaypb.Person(document)).Number})
+// setBirthFromStore calls setBirthFrom with the stored, encrypted copy of a document, if there is one.
+func (p *person) setBirthFromStore(c *core.Core, r machine.Reader, document identity.Person) {
+	if kind, _, _, found := rules.DocumentOf(r, displaypb.Person(document)); found && p.documentBirth == nil {
+		p.setBirthFrom(identity.Document{Kind: identity.Kind(kind), Number: c.Holder(r, displaypb.Person(document)).Number})
 	}
 }
 
@@ -127,7 +128,7 @@ func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*p
 			if err != nil {
 				return false, err
 			}
-			p.readHeld(h.Core, v, d)
+			p.setBirthFromStore(h.Core, v, d)
 			ids = append(ids, pb.PersonID(d))
 			owners = append(owners, p)
 		}
@@ -144,7 +145,7 @@ func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*p
 		for i := range some {
 			p, found := owners[i], &got.Persons[i].Immunisations
 			p.doses = append(p.doses, found.Doses...)
-			p.cut = p.cut || found.Cut
+			p.truncated = p.truncated || found.Cut
 		}
 		owners = owners[len(some):]
 	}
@@ -170,7 +171,7 @@ func (h *handler) isStale(all []pb.Freshness) bool {
 
 var errUnborn = problem.New(problem.Invalid, "the birth date is after the day that is asked about", "check born and as_of")
 
-// evaluate needs a birth date.
+// evaluate applies the schedule to the person's doses. p.born() must not be nil.
 func (t *terms) evaluate(p *person, conditions []string) (schedule.Evaluation, error) {
 	q := schedule.Question{Born: *p.born(), AsOf: t.asOf, Conditions: conditions}
 	if q.Born > q.AsOf {
@@ -199,7 +200,7 @@ func (p *person) remarks(stale bool) []string {
 	for _, r := range []struct {
 		holds bool
 		code  string
-	}{{p.doubtful, remarkDoubtful}, {len(p.doses) == 0, remarkNoRecord}, {p.born() == nil, remarkNoBirthDate}, {p.birthDiffers(), remarkBirthDiffers}, {stale, remarkStale}, {p.cut, remarkCut}} {
+	}{{p.doubtful, remarkDoubtful}, {len(p.doses) == 0, remarkNoRecord}, {p.born() == nil, remarkNoBirthDate}, {p.birthDiffers(), remarkBirthDiffers}, {stale, remarkStale}, {p.truncated, remarkCut}} {
 		if r.holds {
 			out = append(out, r.code)
 		}

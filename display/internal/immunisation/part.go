@@ -16,7 +16,7 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// Members says which of some people let the group of a request check their vaccinations.
+// Members reports, for each person, whether the calling group has consent to check their vaccinations.
 type Members func(r *http.Request, people []identity.Person) ([]bool, error)
 
 type handler struct {
@@ -25,7 +25,7 @@ type handler struct {
 	members Members
 }
 
-// Part is the routes. Questions are posted, since they bring birth dates.
+// Part returns the routes. Lookups and checks use POST to keep birth dates out of URLs.
 func Part(o *office.Office, book *Book, members Members) core.Part {
 	h := &handler{o, book, members}
 	return core.Part{Routes: []web.Route{
