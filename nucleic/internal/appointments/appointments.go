@@ -34,13 +34,13 @@ type Handler struct {
 	Intake   *intake.Intake
 	Clock    clock.Clock
 	Identify func(Who) (identity.Person, error)
-	// ShardOf is the shard that has the opening of a site.
+	// ShardOf returns the shard that stores a site's opening, the fact that registers the site with its county.
 	ShardOf func(site []byte) int
-	// IsGuardian is asked about a person whom the pass does not name. It may be nil.
+	// IsGuardian is called for a person whom the caller's access token does not name. It may be nil.
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
-	// Ready says why nothing can be written yet.
+	// Ready returns an error if the process cannot accept writes yet.
 	Ready func() error
-	// MayServe says why a site is not the calling booth's.
+	// MayServe returns an error unless the calling booth belongs to the site.
 	MayServe func(r *http.Request, site string) error
 	// Outcomes is made by NewOutcomes.
 	Outcomes *prometheus.CounterVec
@@ -74,7 +74,7 @@ func (h *Handler) Routes() []web.Route {
 
 func (h *Handler) now() int64 { return h.Clock.Now().UnixMilli() }
 
-// read reports whether fn may have missed a write.
+// read calls fn with a view of booking.Shard. stale means that the view may lack an acknowledged write.
 func (h *Handler) read(ctx context.Context, fn func(machine.Reader)) (stale bool, err error) {
 	v, stale, err := h.Intake.View(ctx, booking.Shard)
 	if err != nil {
@@ -84,8 +84,8 @@ func (h *Handler) read(ctx context.Context, fn func(machine.Reader)) (stale bool
 	return stale, v.Close()
 }
 
-// write reads what every write begins with.
-func (h *Handler) write(r *http.Request, body any) (web.Options, error) {
+// beginWrite parses a write's options, decodes its JSON into body, and checks that writes are possible.
+func (h *Handler) beginWrite(r *http.Request, body any) (web.Options, error) {
 	o, err := web.WriteOptions(r)
 	if err == nil {
 		err = web.ReadJSON(r, body)

@@ -21,7 +21,7 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// nextSlots is how many free slots a full one names.
+// nextSlots is how many free slots are suggested when the requested slot is full.
 const nextSlots = 3
 
 // person identifies the subject of a request, and checks that the caller is that person or their guardian.
@@ -57,7 +57,7 @@ func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
 		Start    web.Time `json:"start"`
 		Replaces string   `json:"replaces"`
 	}
-	o, err := h.write(r, &in)
+	o, err := h.beginWrite(r, &in)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,8 @@ func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, t)
 }
 
-// advise adds to a refusal what the person can do instead, where that can be read.
+// advise adds details to a refusal: the next free slots if the slot is full, or the person's existing booking
+// on that day. If the read fails, it returns the refusal unchanged.
 func (h *Handler) advise(ctx context.Context, b *pb.Booked, refusal *problem.Problem) *problem.Problem {
 	full, advised := errors.Is(refusal, booking.ErrSlotFull), refusal
 	if !full && !errors.Is(refusal, booking.ErrBooked) {
@@ -119,7 +120,7 @@ func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
 		Who
 		Booking string `json:"booking"`
 	}
-	o, err := h.write(r, &in)
+	o, err := h.beginWrite(r, &in)
 	if err != nil {
 		return err
 	}
@@ -153,10 +154,10 @@ func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
 		Stale    bool           `json:"stale"`
 	}
 	out.Stale, err = h.read(r.Context(), func(r machine.Reader) {
-		held := booking.Of(r, p, booking.DayOf(h.now()))
-		for _, b := range held {
+		bookings := booking.Of(r, p, booking.DayOf(h.now()))
+		for _, b := range bookings {
 			if b.Live() {
-				out.Bookings = append(out.Bookings, sales.TicketOf(r, b, held))
+				out.Bookings = append(out.Bookings, sales.TicketOf(r, b, bookings))
 			}
 		}
 	})

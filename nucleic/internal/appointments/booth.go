@@ -46,7 +46,7 @@ func (h *Handler) listBooked(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return err
 	case !listed:
-		return missing(out.Stale)
+		return siteNotFound(out.Stale)
 	case len(out.Bookings) > 0:
 		web.Visit(r).Wrote(fmt.Sprintf("saw %d bookings of site %s", len(out.Bookings), site))
 	}
@@ -60,7 +60,7 @@ func (h *Handler) reportQueue(w http.ResponseWriter, r *http.Request) error {
 		Minutes *uint32 `json:"minutes"`
 	}
 	site := r.PathValue("site")
-	o, err := h.write(r, &in)
+	o, err := h.beginWrite(r, &in)
 	if err == nil {
 		err = h.MayServe(r, site)
 	}

@@ -22,14 +22,15 @@ import (
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 )
 
-// A directory is kept in proportion to what it costs to read, so a small one is always fresh.
+// The directory is cached for keptPerSite times the number of sites, up to keptMost. A small directory is cheap
+// to read, and so is always fresh.
 const (
 	keptPerSite = time.Millisecond
 	keptMost    = 30 * time.Second
 	loadWait    = 10 * time.Second
 )
 
-// directory is all sites that are ever open. It does not change.
+// directory is an immutable snapshot of all sites that have opening hours.
 type directory struct {
 	sites    map[string][]*pb.Site // by county
 	queues   map[string]*pb.Queue  // by site
@@ -72,7 +73,7 @@ func (h *Handler) loadDirectory(ctx context.Context) error {
 	if stale && len(sites) == 0 {
 		return errBehind
 	}
-	h.followOwners(ctx, sites...)
+	h.applyOwnerDivisions(ctx, sites...)
 	d := newDirectory(sites, queues)
 	d.until = h.Clock.Elapsed() + min(keptMost, keptPerSite*time.Duration(len(sites)))
 	h.directory.last.Store(d)
@@ -108,7 +109,8 @@ func newDirectory(sites []*pb.Site, queues []*pb.Queue) *directory {
 	return d
 }
 
-// page lists the sites of a division by county and id, after a place in that order. A township has its county's.
+// page returns a page of a division's sites, ordered by county and id. The cursors after and next have the form
+// "county.site". For a township, it returns the sites of the whole county.
 func (d *directory) page(division, after string) (sites []*pb.Site, next string) {
 	lastCounty, lastSite, _ := strings.Cut(after, ".")
 	for _, c := range d.counties {

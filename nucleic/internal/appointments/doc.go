@@ -1,7 +1,11 @@
 // Package appointments is the HTTP side of public sites, slots, queues and bookings.
 //
-// It promises that its routes are shed before any swab, that a booking is shown only to its person,
-// their guardian and, on its day, its booth, and that the audit log never has who booked where.
+// Under overload, these routes are shed before any swab is refused. A booking is shown only to its person,
+// their guardian and, on its day, its booth. The audit log never records who booked where.
+//
+// A slot is a half hour at a site, with numbered seats. A booking holds one seat. It is provisional until both
+// carriers have it, and then confirmed. A move is a booking that replaces another booking. Package booking has
+// the state machine, and package sales has the protocol between the carriers, with an example.
 //
 // # Sites
 //

@@ -39,7 +39,8 @@ func unusable(why string) *problem.Problem {
 	return problem.New("position_unusable", why, "check which column is which; name the datum (--datum): gcj02 for Amap and Tencent, bd09 for Baidu, wgs84 for a receiver")
 }
 
-// Fact checks what a site's opening does not.
+// Fact validates the public details of a site, and returns the fact that publishes them. It does not repeat the
+// checks that are made when the site is registered.
 func (in *Listing) Fact() (*pb.Site, *problem.Problem) {
 	week, err := hours.Parse(in.Hours)
 	if in.State == "closed" {

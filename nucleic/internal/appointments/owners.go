@@ -14,9 +14,10 @@ import (
 // ownersWait bounds how long other shards hold up a public answer.
 const ownersWait = 3 * time.Second
 
-// followOwners gives sites the divisions of their openings, which say whose they are.
-// A site keeps the published division where that lies within the owner's, or where the opening cannot be read.
-func (h *Handler) followOwners(ctx context.Context, sites ...*pb.Site) {
+// applyOwnerDivisions sets each site's Division to the division that owns the site, which is stored in the
+// site's opening and may have changed since the publication. A site keeps its published division if that lies
+// within the owner's, or if the opening cannot be read.
+func (h *Handler) applyOwnerDivisions(ctx context.Context, sites ...*pb.Site) {
 	ctx, cancel := context.WithTimeout(ctx, ownersWait)
 	defer cancel()
 	byShard := map[int][]*pb.Site{}
@@ -28,7 +29,7 @@ func (h *Handler) followOwners(ctx context.Context, sites ...*pb.Site) {
 		v, err := h.Intake.Proposer.View(ctx, shard, false)
 		if err == nil {
 			for some := range slices.Chunk(all, pageSize) {
-				readOwners(v, some)
+				setDivisions(v, some)
 			}
 			err = v.Close() // a read that failed has found no opening
 		}
@@ -36,7 +37,8 @@ func (h *Handler) followOwners(ctx context.Context, sites ...*pb.Site) {
 	}
 }
 
-// logUnread writes one line until the shard is read again, since every public request may meet the failure.
+// logUnread logs only the first of a shard's consecutive failures, because every public request may hit the
+// failure.
 func (h *Handler) logUnread(shard int, err error) {
 	if err == nil {
 		h.unreadShards.Delete(shard)
@@ -45,7 +47,7 @@ func (h *Handler) logUnread(shard int, err error) {
 	}
 }
 
-func readOwners(r machine.Reader, sites []*pb.Site) {
+func setDivisions(r machine.Reader, sites []*pb.Site) {
 	machine.Prefetch(r, func(r machine.Reader) {
 		for _, s := range sites {
 			rules.ReadSite(r, []byte(s.Site))

@@ -76,8 +76,8 @@ func levelOf(minutes uint32) string {
 
 var errBehind = problem.New(problem.Unavailable, "this carrier may lack sites at the moment", "ask the other carrier, or again later")
 
-// missing is the answer where a read found no site.
-func missing(stale bool) error {
+// siteNotFound returns the error for a read that found no site. After a stale read, the site may still exist.
+func siteNotFound(stale bool) error {
 	if stale {
 		return errBehind
 	}
@@ -118,9 +118,9 @@ func (h *Handler) listSlots(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if site == nil {
-		return missing(stale)
+		return siteNotFound(stale)
 	}
-	h.followOwners(r.Context(), site)
+	h.applyOwnerDivisions(r.Context(), site)
 	out.Site.Division = site.Division
 	return web.WriteJSON(w, http.StatusOK, out)
 }

@@ -22,7 +22,7 @@ const (
 	SwabOfOtherDisease = "swab_of_other_disease"
 )
 
-// Refusals has their sentences.
+// Refusals has the message and the advice for each code.
 var Refusals = []machine.Refusal{
 	{Code: Counted, Message: "the row is only counted, and nobody's code changes: its disease has no outbreak now, or the row is from over 30 days before it", Fix: "nothing; if an outbreak is declared, send its swabs and results again"},
 	{Code: UnknownDisease, Message: "no such disease is published here; the row was not stored", Fix: "send an id that GET /v1/tests lists, or leave the disease out for COVID-19"},

@@ -23,10 +23,10 @@ func (x *Rules) digest(tube, who, disease, test []byte, at int64) []byte {
 	return sum[:]
 }
 
-// later reports whether m supersedes held, which has the same digest.
-func later(m, held *pb.Counted) bool {
-	return cmp.Or(cmp.Compare(m.ReportedAt, held.ReportedAt), cmp.Compare(m.Status, held.Status),
-		cmp.Compare(m.Outcome.Gravity(), held.Outcome.Gravity()), cmp.Compare(m.Outcome, held.Outcome)) > 0
+// later reports whether m supersedes existing, which has the same digest.
+func later(m, existing *pb.Counted) bool {
+	return cmp.Or(cmp.Compare(m.ReportedAt, existing.ReportedAt), cmp.Compare(m.Status, existing.Status),
+		cmp.Compare(m.Outcome.Gravity(), existing.Outcome.Gravity()), cmp.Compare(m.Outcome, existing.Outcome)) > 0
 }
 
 // isCounted reports whether m was counted before, even if a later report has superseded it.
@@ -38,6 +38,8 @@ func isCounted(r machine.Reader, m *pb.Counted) bool {
 	return ok
 }
 
+// foldCount keeps the latest count for a digest in tableCount. The superseded count goes to tableReplaced, so
+// that it is recognised if it is sent again.
 func foldCount(tx machine.Tx, m *pb.Counted) {
 	if isCounted(tx, m) {
 		return
@@ -84,8 +86,8 @@ func Counts(shards []machine.Reader, first, last uint32, limit int) (out []Count
 		r.Scan(countKey(first, nil), countKey(last+1, nil), func(_, raw []byte) bool {
 			_, _ = f.Decode(raw) // as in decoded
 			m := &f.Counted
-			held, seen := reports[[pb.DigestSize]byte(m.Digest)]
-			if !seen || later(m, &pb.Counted{Outcome: held.outcome, Status: held.status, ReportedAt: held.at}) {
+			existing, seen := reports[[pb.DigestSize]byte(m.Digest)]
+			if !seen || later(m, &pb.Counted{Outcome: existing.outcome, Status: existing.status, ReportedAt: existing.at}) {
 				of := Count{Day: m.Day, Disease: string(m.Disease), Test: string(m.Test), Outcome: m.Outcome}
 				if sums[of] == nil {
 					sums[of] = new(of)

@@ -57,7 +57,7 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 	if lacksTimes(res) {
 		return rejected(withdrawalUnclear)
 	}
-	if code := t.readValue(&m); code != "" {
+	if code := t.normalizeValue(&m); code != "" {
 		return rejected(code)
 	}
 	res.Revision, res.Method, res.Alone, res.Again, res.DoorAt = 0, nil, 0, 0, 0
@@ -95,7 +95,7 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 		return rejected(tubeCrowded)
 	}
 	m.Division = swabbedIn(l, res.TestedAt)
-	return judgeFound(q, l, &pb.Fact{Kind: pb.KindFound, Found: m})
+	return addAndJudge(q, l, &pb.Fact{Kind: pb.KindFound, Found: m})
 }
 
 func lacksTimes(res *pb.Resulted) bool { return res.TestedAt == 0 || res.ReportedAt == 0 }
@@ -161,8 +161,8 @@ func sameReport(a, b *pb.Resulted) bool {
 	return sameContent && sameTimes && bytes.Equal(a.Lab, b.Lab)
 }
 
-// judgeFound adds a new finding to l, and decides by the finding's effect on the label.
-func judgeFound(q Request, l *pb.Label, f *pb.Fact) machine.Decision {
+// addAndJudge adds a new finding to l, and decides by the finding's effect on the label.
+func addAndJudge(q Request, l *pb.Label, f *pb.Fact) machine.Decision {
 	m := &f.Found
 	ofOtherTests := func(_ *pb.Specimen, a *pb.Assay) bool {
 		return !m.SameTest(&pb.Found{Disease: a.Disease, Test: a.Test})
@@ -462,12 +462,12 @@ func (x *Rules) voidSwabAt(q Request, l *pb.Label, c *pb.Corrected, sampledAt in
 	return rejected(registrationUnknown)
 }
 
-// voidSwab voids the stored swab held. If the correction has a Rebind, the same fact registers the replacement.
-func (x *Rules) voidSwab(q Request, l *pb.Label, c *pb.Corrected, held *pb.Specimen) machine.Decision {
-	if code := TooLate(q.Reader, q.Head, &held.Registered); code != "" {
+// voidSwab voids the stored swab target. If the correction has a Rebind, the same fact registers the replacement.
+func (x *Rules) voidSwab(q Request, l *pb.Label, c *pb.Corrected, target *pb.Specimen) machine.Decision {
+	if code := TooLate(q.Reader, q.Head, &target.Registered); code != "" {
 		return rejected(code)
 	}
-	stated, next := c.Rebind.Registered(), held.Registered
+	stated, next := c.Rebind.Registered(), target.Registered
 	next.Person, next.Flags = stated.Person, stated.Flags
 	next.Pool = cmp.Or(stated.Pool, next.Pool)
 	next.SampledAt = cmp.Or(stated.SampledAt, next.SampledAt)
@@ -476,12 +476,12 @@ func (x *Rules) voidSwab(q Request, l *pb.Label, c *pb.Corrected, held *pb.Speci
 		sameSampling := s.SampledAt == next.SampledAt && s.Pool == next.Pool
 		return !s.Void && sameSampling && bytes.Equal(s.Person, next.Person)
 	})
-	namesOldRevision := c.Revision != 0 && c.Revision < held.Rev()
+	namesOldRevision := c.Revision != 0 && c.Revision < target.Rev()
 	samePerson := bytes.Equal(next.Person, c.Person)
 	switch {
-	case c.Revision > held.Rev():
+	case c.Revision > target.Rev():
 		return rejected(registrationUnknown)
-	case held.Void || namesOldRevision:
+	case target.Void || namesOldRevision:
 		if c.Rebind == nil || replacementStored {
 			return duplicate
 		}
@@ -490,11 +490,11 @@ func (x *Rules) voidSwab(q Request, l *pb.Label, c *pb.Corrected, held *pb.Speci
 		return duplicate
 	case len(l.Swabs) >= maxLabelCorrected:
 		return rejected(tubeCrowded)
-	case q.Enforced && slices.ContainsFunc(l.Assays(held), pb.Assay.Grave):
+	case q.Enforced && slices.ContainsFunc(l.Assays(target), pb.Assay.Grave):
 		return rejected(Stands)
 	}
-	void := pb.Registered{Person: held.Person, Pool: held.Pool, SampledAt: held.SampledAt, Revision: held.Rev(), Operator: c.Operator, Outlives: held.Outlives}
-	m := pb.Sampled{Tube: c.Tube, Disease: held.Disease, Void: void.Append(nil)}
+	void := pb.Registered{Person: target.Person, Pool: target.Pool, SampledAt: target.SampledAt, Revision: target.Rev(), Operator: c.Operator, Outlives: target.Outlives}
+	m := pb.Sampled{Tube: c.Tube, Disease: target.Disease, Void: void.Append(nil)}
 	if c.Rebind != nil {
 		next.Outlives = x.Outlives(q.Reader, q.Head, &next)
 		if code := TooLate(q.Reader, q.Head, &next); code != "" {
@@ -502,7 +502,7 @@ func (x *Rules) voidSwab(q Request, l *pb.Label, c *pb.Corrected, held *pb.Speci
 		}
 		next.Revision = l.VoidedAt(next.Person, next.SampledAt) + 1
 		if samePerson {
-			next.Revision = max(next.Revision, held.Rev()+1)
+			next.Revision = max(next.Revision, target.Rev()+1)
 		}
 		m.Swab = next.Append(nil)
 	}

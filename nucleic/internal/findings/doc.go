@@ -1,10 +1,27 @@
 // Package findings is nucleic's rules for other diseases than COVID-19: which tests and outbreaks display
 // has published, the swabs and findings that are kept during an outbreak, and the counts that are kept outside one.
 //
-// It promises that its rows depend on the set of facts alone, and that a row which is only counted leaves no tube
-// or person behind. What findings mean is nucleicpb.Label's. See docs/features/findings.md.
+// The stored state depends only on the set of facts, not on their order. A row that is only counted stores no
+// barcode or person. nucleicpb.Label decides which swabs a finding applies to. See docs/features/findings.md.
 //
-// A "counted" row arrived outside an outbreak, and was not stored.
+// # Terms
+//
+//   - A finding, or report, is a lab's result for one test of a tube (a Found fact). An amendment corrects or
+//     withdraws a report.
+//   - A label is a barcode with all its swabs and reports. Each filling of a tube with that barcode is a use,
+//     or sampling.
+//   - An assay is what the findings of one test mean for one swab. It is "grave" if it may restrict the person.
+//   - A "counted" row arrived outside an outbreak. It adds to the daily counts, and is not stored.
+//   - A nameless swab is what remains in a tube after its person's data is deleted.
+//   - The listing is a shard's copy of the published diseases and outbreaks.
+//
+// # Example
+//
+//	09:00  A's influenza swab is registered in pool T. There is no outbreak, so it is only counted.
+//	09:10  An influenza outbreak is declared.
+//	09:20  B's swab is registered in T, and is stored.
+//	15:00  The lab reports T positive. That would miss A, so it is rejected with `swab_counted`.
+//	15:30  The booth resends A's swab, and the lab resends the finding. It now applies to A and B.
 //
 // # Whose a finding is
 //

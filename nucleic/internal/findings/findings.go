@@ -14,11 +14,11 @@ import (
 
 // The tables, among those of package rules. Each value is a fact.
 //
-//	D len disease outbreak   the Listed that stands
+//	D len disease outbreak   the newest Listed
 //	F len tube sum(fact)     a Found or a Sampled
 //	M day digest reported status outcome
 //	                         a Counted that a later one has replaced
-//	N day digest             the Counted that stands, also of a Found
+//	N day digest             the newest Counted; a Found is counted here too
 //	R day mark sum(fact)     a Counted that has a mark
 const (
 	tableListed   = 'D'
@@ -32,9 +32,12 @@ func nameKey(table byte, name, rest []byte) []byte {
 	return append(append([]byte{table, byte(len(name))}, name...), rest...)
 }
 
+// factSumSize is the length of the fact's hash that ends a key of tableLabel.
+const factSumSize = 16
+
 func labelKey(tube, fact []byte) []byte {
 	sum := sha256.Sum256(fact)
-	return nameKey(tableLabel, tube, sum[:16])
+	return nameKey(tableLabel, tube, sum[:factSumSize])
 }
 
 func countKey(day uint32, digest []byte) []byte {
@@ -82,7 +85,7 @@ func (x *Rules) Listing(r machine.Reader) *Listing {
 }
 
 func scanLabel(r machine.Reader, tube []byte, fn func(key, raw []byte) bool) {
-	r.Scan(nameKey(tableLabel, tube, nil), nameKey(tableLabel, tube, bytes.Repeat([]byte{0xff}, 17)), fn)
+	r.Scan(nameKey(tableLabel, tube, nil), nameKey(tableLabel, tube, bytes.Repeat([]byte{0xff}, factSumSize+1)), fn)
 }
 
 // Holds reports whether a tube has a Found or a Sampled.
@@ -101,6 +104,7 @@ func (x *Rules) Label(r machine.Reader, tube []byte) *pb.Label {
 	return l
 }
 
+// unsettled reads a label's rows without computing its uses.
 func (x *Rules) unsettled(r machine.Reader, tube []byte) *pb.Label {
 	l := x.Plain(r, tube)
 	scanLabel(r, tube, func(_, raw []byte) bool {
@@ -124,7 +128,7 @@ func (x *Rules) Fold(tx machine.Tx, f *pb.Fact, raw []byte) {
 			sum := sha256.Sum256(raw)
 			tx.Set(append(markedPrefix(m.Day, m.Mark), sum[:8]...), raw)
 		}
-		m.Mark = nil // the same report may be kept at the other carrier, and both have one row
+		m.Mark = nil // the other carrier may have stored this report as a Found, and both must give the same row
 		foldCount(tx, &m)
 	case pb.KindFound:
 		foldCount(tx, f.Found.Counted())

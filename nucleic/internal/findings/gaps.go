@@ -126,11 +126,11 @@ const lookBack = 90 * retention.Day
 // must have been used over an hour earlier, and the swab must fit with the swabs taken since.
 // Rejecting such a swab would assign its report to the people of the previous tube.
 //
-// handled is when the label was first opened or sealed, or 0.
-func (x *Rules) MayBeginUse(r machine.Reader, s *pb.Registered, handled int64) bool {
+// firstHandledAt is when the label was first opened or sealed, or 0.
+func (x *Rules) MayBeginUse(r machine.Reader, s *pb.Registered, firstHandledAt int64) bool {
 	l := x.Label(r, s.Tube)
 	isOld := func(o pb.Specimen) bool { return !o.Void && pb.Stale(s.SampledAt, o.SampledAt) }
-	usedBefore := pb.Stale(s.SampledAt, handled) || slices.ContainsFunc(l.Swabs, isOld)
+	usedBefore := pb.Stale(s.SampledAt, firstHandledAt) || slices.ContainsFunc(l.Swabs, isOld)
 	if s.Rev() > 1 || !usedBefore {
 		return false
 	}

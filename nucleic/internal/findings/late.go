@@ -31,10 +31,10 @@ func (x *Rules) Outlives(r machine.Reader, head *retention.Head, s *pb.Registere
 		// result must be new, because such a result would have prevented the erasure.
 		return 0
 	}
-	for _, held := range l.Swabs {
-		hidden := bytes.Equal(held.Person, s.Person) && held.Dated() <= until
-		erased := hidden || pb.IsNameless(held.Person)
-		if erased && s.Near(s.Person, held.SampledAt) {
+	for _, existing := range l.Swabs {
+		hidden := bytes.Equal(existing.Person, s.Person) && existing.Dated() <= until
+		erased := hidden || pb.IsNameless(existing.Person)
+		if erased && s.Near(s.Person, existing.SampledAt) {
 			return 0
 		}
 	}
@@ -59,9 +59,9 @@ func (x *Rules) Restate(r machine.Reader, m *pb.Sampled, missed func(retention.P
 	if s.Dated() > until || s.SampledAt < until-LateMost {
 		return nil
 	}
-	voidOrRestated := func(held pb.Specimen) bool {
-		sameSwab := held.Near(s.Person, s.SampledAt) && held.Rev() == s.Rev()
-		return sameSwab && (held.Void || held.Outlives >= until)
+	voidOrRestated := func(existing pb.Specimen) bool {
+		sameSwab := existing.Near(s.Person, s.SampledAt) && existing.Rev() == s.Rev()
+		return sameSwab && (existing.Void || existing.Outlives >= until)
 	}
 	if slices.ContainsFunc(x.Label(r, m.Tube).Swabs, voidOrRestated) {
 		return nil

@@ -83,8 +83,8 @@ func (l *Listing) otherInForce(now int64) bool {
 }
 
 func isNewer(r machine.Reader, m *pb.Listed) bool {
-	held, ok := r.Get(nameKey(tableListed, m.Disease, m.Outbreak))
-	return !ok || m.Replaces(&decoded(held).Listed)
+	existing, ok := r.Get(nameKey(tableListed, m.Disease, m.Outbreak))
+	return !ok || m.Replaces(&decoded(existing).Listed)
 }
 
 // News returns the commands that bring a shard up to date with a response of MethodDiseases.

@@ -117,5 +117,5 @@ func (x *Rules) wasResent(l *pb.Label, tube []byte, c *pb.Counted) bool {
 // Awaits reports whether a swab was only counted, and some disease has an outbreak that it could be kept for.
 func (x *Rules) Awaits(r machine.Reader, now int64, s *pb.Registered) bool {
 	return x.Listing(r).otherInForce(now) && x.WasCounted(r, s) &&
-		!slices.ContainsFunc(x.Label(r, s.Tube).Swabs, func(held pb.Specimen) bool { return held.Near(s.Person, s.SampledAt) })
+		!slices.ContainsFunc(x.Label(r, s.Tube).Swabs, func(existing pb.Specimen) bool { return existing.Near(s.Person, s.SampledAt) })
 }

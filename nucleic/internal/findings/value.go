@@ -17,14 +17,15 @@ type number struct {
 	Max   *float64 `json:"max"`
 }
 
-// valueForm is a comparator, and a titre or a number. The range of a titre is that of its dilution.
+// valueForm matches an optional comparator, followed by a titre or a number, as in "1:160" or ">40". For a
+// titre, the published range applies to the dilution, here 160.
 var valueForm = regexp.MustCompile(`^(?:[<>]=?)?(?:1:([1-9][0-9]{0,8})|(-?[0-9]{1,15}(?:\.[0-9]{1,15})?(?:[eE][-+]?[0-9]{1,2})?))$`)
 
 var valueSpellings = strings.NewReplacer(" ", "", "≤", "<=", "≥", ">=", "＜", "<", "＞", ">", "：", ":")
 
-// readValue gives a finding's value and unit their published form, or returns the code that refuses them.
-// A value without a unit is taken to be in the test's.
-func (t *test) readValue(m *pb.Found) (code string) {
+// normalizeValue rewrites m.Value and m.Unit in their published form, and returns "" or an error code. A value
+// without a unit is assumed to be in the test's unit.
+func (t *test) normalizeValue(m *pb.Found) (code string) {
 	value, unit := valueSpellings.Replace(string(m.Value)), strings.TrimSpace(string(m.Unit))
 	m.Value, m.Unit = nil, nil
 	if value == "" || m.Result.Status == pb.StatusWithdrawn {

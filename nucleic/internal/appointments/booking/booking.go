@@ -1,9 +1,14 @@
-// Package booking is the rules of appointments: public sites, their slots and queues, and who has
-// which seat. It is a part of nucleic's machine, and reads no clock.
+// Package booking is the state machine for appointments: public sites, their slots and queues, and who has
+// which seat. It is a part of nucleic's state machine, and reads no clock.
 //
-// Carriers sell different seats, so they need not ask each other. A booking is confirmed only
-// while it is alone on its seat; package sales has every carrier say so first. Folding is a union,
-// so order and repetition do not matter. See docs/features/appointments.md.
+// Each carrier "sells" (assigns) only its own share of a slot's seats, so a sale needs no coordination. With
+// two carriers, the first sells seats 1, 3, 5 and so on, and the second sells seats 2, 4, 6. A booking is
+// confirmed only if no other booking has its seat, which package sales first verifies with every carrier. A
+// booking's state is computed from the set of its facts, so their order and repetition do not matter.
+//
+// A "life" is an incarnation of a carrier's raft group. A carrier that loses its disks starts a new life, and
+// has forgotten its sales. A life may therefore sell only after an Opened fact records that it has caught up.
+// See docs/features/appointments.md.
 package booking
 
 import (
@@ -16,8 +21,8 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Shard holds all appointments. They are few beside swabs and last for days, and one group can
-// move a booking and bound what a person holds in one step.
+// Shard stores all appointments. One shard is enough, because bookings are far fewer than swabs and last only
+// days. A single raft group can also move a booking, and enforce a person's limits, atomically.
 const Shard = 0
 
 // Bounds.
@@ -42,7 +47,8 @@ func (d Day) Start() int64 { return moment.Day(d).Start() }
 
 func dayIn(id pb.ID) Day { return Day(binary.BigEndian.Uint16(id[:])) }
 
-// NewID names a request by its content and key, so that a repeat is the same booking at any carrier and any time.
+// NewID derives a booking's id from its content and idempotency key, so a retry gets the same id at either
+// carrier. The first two bytes are the booking's day.
 func NewID(key [16]byte, b *pb.Booked) (id pb.ID) {
 	sum := sha256.Sum256((&pb.Booked{Person: b.Person, Site: b.Site, Start: b.Start, Replaces: b.Replaces}).Append(key[:]))
 	copy(id[:], sum[:])

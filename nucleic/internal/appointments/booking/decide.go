@@ -43,20 +43,22 @@ func Decide(r machine.Reader, now int64, command []byte) machine.Decision {
 	return rejected(errMalformed)
 }
 
-// decideSite keeps the date of a command that has one. It is then no duplicate, so that it outlasts earlier changes which have not arrived.
+// decideSite validates the publication of a site. A command with its own time keeps that time, unless the
+// stored site is as new or newer. It is accepted even if nothing changes, so that it overrides older changes
+// that have not yet arrived from the other carrier.
 func decideSite(r machine.Reader, now int64, f *pb.Site) machine.Decision {
 	if f.Seats > MaxSeats {
 		return rejected(ErrSeats)
 	}
-	held := Site(r, f.Site)
+	current := Site(r, f.Site)
 	if f.At == 0 {
-		if held != nil && SameSite(held, f) {
+		if current != nil && SameSite(current, f) {
 			return duplicate
 		}
 		f.At = now
 	}
-	if held != nil {
-		f.At = max(f.At, held.At+1) // the other carrier's clock may be ahead
+	if current != nil {
+		f.At = max(f.At, current.At+1) // the other carrier's clock may be ahead
 	}
 	return accepted(f)
 }
@@ -76,8 +78,8 @@ func decideQueue(r machine.Reader, now int64, f *pb.Queue) machine.Decision {
 	case Site(r, f.Site) == nil:
 		return rejected(ErrUnlisted)
 	}
-	if held := Queue(r, f.Site, now); held != nil {
-		f.At = max(now, held.At+1)
+	if current := Queue(r, f.Site, now); current != nil {
+		f.At = max(now, current.At+1)
 	}
 	return accepted(f)
 }
@@ -87,13 +89,13 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 	if f.Share >= f.Shares || dayIn(b.ID) != DayOf(b.Start) {
 		return rejected(errMalformed)
 	}
-	held := Of(r, b.Person, DayOf(now))
-	if Answers(held, b) != nil {
+	bookings := Of(r, b.Person, DayOf(now))
+	if Answers(bookings, b) != nil {
 		return duplicate
 	}
 	site := Site(r, b.Site)
 	switch {
-	case has(r, Ref{b.Person, b.ID}.key()): // its end came before it, or it is erased
+	case has(r, Ref{b.Person, b.ID}.key()): // its cancellation or move arrived first, or it is erased
 		return rejected(ErrEnded)
 	case site == nil:
 		return rejected(ErrUnlisted)
@@ -105,7 +107,7 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 		return rejected(ErrPaused)
 	}
 	b.At = max(now, retention.ErasedUntil(r, b.Person)+1)
-	if bad := fits(held, b); bad != nil {
+	if bad := checkAndDate(bookings, b); bad != nil {
 		return rejected(bad)
 	}
 	t := takenIn(r, b)
@@ -119,10 +121,11 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 	return accepted(b)
 }
 
-// Answers finds the booking that a request has made. No other answers it, not even one of the same
-// slot: that may be cancelled at the other carrier, and would not know the request's repeats.
-func Answers(held []*Record, b *pb.Booked) *Record {
-	for _, h := range held {
+// Answers returns the booking that request b has already created, or nil. Only the id is compared. Another
+// booking for the same slot cannot answer the request: it may have been cancelled at the other carrier, and
+// retries of the request would not find it.
+func Answers(bookings []*Record, b *pb.Booked) *Record {
+	for _, h := range bookings {
 		if h.ID == b.ID {
 			return h
 		}
@@ -131,8 +134,8 @@ func Answers(held []*Record, b *pb.Booked) *Record {
 }
 
 // Rival returns another live booking on b's day that b does not replace, or nil.
-func Rival(held []*Record, b *pb.Booked) *Record {
-	for _, h := range held {
+func Rival(bookings []*Record, b *pb.Booked) *Record {
+	for _, h := range bookings {
 		if h.Live() && dayIn(h.ID) == dayIn(b.ID) && h.ID != b.ID && h.ID != b.Replaces {
 			return h
 		}
@@ -140,23 +143,23 @@ func Rival(held []*Record, b *pb.Booked) *Record {
 	return nil
 }
 
-// fits holds a request against its person's bookings. It dates a move no earlier than what it
-// replaces, so that no erasure takes the move alone.
-func fits(held []*Record, b *pb.Booked) *problem.Problem {
+// checkAndDate validates b against the person's other bookings. If b is a move, it raises b.At to the time of
+// the replaced booking, so that an erasure cannot delete the move and leave the replaced booking.
+func checkAndDate(bookings []*Record, b *pb.Booked) *problem.Problem {
 	if b.Replaces != (pb.ID{}) {
-		old := slices.IndexFunc(held, func(h *Record) bool { return h.ID == b.Replaces })
+		old := slices.IndexFunc(bookings, func(h *Record) bool { return h.ID == b.Replaces })
 		if old < 0 {
 			return ErrUnknown
 		}
-		b.At = max(b.At, held[old].At)
-		if !held[old].Live() {
+		b.At = max(b.At, bookings[old].At)
+		if !bookings[old].Live() {
 			return ErrEnded
 		}
 	}
-	if Rival(held, b) != nil {
+	if Rival(bookings, b) != nil {
 		return ErrBooked
 	}
-	if len(slices.DeleteFunc(slices.Clone(held), func(h *Record) bool { return dayIn(h.ID) != dayIn(b.ID) })) >= MaxChanges {
+	if len(slices.DeleteFunc(slices.Clone(bookings), func(h *Record) bool { return dayIn(h.ID) != dayIn(b.ID) })) >= MaxChanges {
 		return ErrChanges
 	}
 	return nil

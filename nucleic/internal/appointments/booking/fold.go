@@ -21,31 +21,32 @@ func Known(raw []byte) bool {
 func Fold(tx machine.Tx, raw []byte) {
 	switch f := pb.Decode(raw).(type) {
 	case *pb.Site:
-		tx.Set(key(tableLife, eight(f.Life)), nil)
+		tx.Set(key(tableLife, bytes64(f.Life)), nil)
 		keepNewest(tx, siteKey(f.Site), raw)
 	case *pb.Queue:
 		keepNewest(tx, queueKey(f.Site, f.At), raw)
 	case *pb.Opened:
-		tx.Set(key(tableLife, eight(f.Life)), nil)
-		tx.Set(key(tableOpened, eight(f.Life)), nil)
+		tx.Set(key(tableLife, bytes64(f.Life)), nil)
+		tx.Set(key(tableOpened, bytes64(f.Life)), nil)
 		for d := Day(0); f.AfterLoss && d < DaysOnSale; d++ {
-			tx.Set(key(tablePaused, two(DayOf(f.At)+d)), nil)
+			tx.Set(key(tablePaused, bytes16(DayOf(f.At)+d)), nil)
 		}
 	default:
 		for _, ref := range refsOf(f) {
-			change(tx, ref, raw, true)
+			updateFacts(tx, ref, raw, true)
 		}
 	}
 }
 
 func keepNewest(tx machine.Tx, key, raw []byte) {
-	held, ok := tx.Get(key)
-	if !ok || cmp.Or(cmp.Compare(timeOf(pb.Decode(raw)), timeOf(pb.Decode(held))), bytes.Compare(raw, held)) > 0 {
+	current, ok := tx.Get(key)
+	if !ok || cmp.Or(cmp.Compare(timeOf(pb.Decode(raw)), timeOf(pb.Decode(current))), bytes.Compare(raw, current)) > 0 {
 		tx.Set(key, raw)
 	}
 }
 
-// timeOf is when a site or queue was told of, or a booking made.
+// timeOf returns when a site was published or a queue reported. For a fact about a booking, it returns when the
+// booking was made.
 func timeOf(f pb.Body) int64 {
 	switch f := f.(type) {
 	case *pb.Site:
@@ -78,15 +79,16 @@ func refsOf(f pb.Body) []Ref {
 	return nil
 }
 
-// change adds a fact to those of a booking, or removes it, and has the other tables follow.
-func change(tx machine.Tx, ref Ref, raw []byte, add bool) {
+// updateFacts adds a fact to a booking's set of facts, or removes it if add is false. It then updates the
+// derived tables of taken seats, holders and provisional bookings.
+func updateFacts(tx machine.Tx, ref Ref, raw []byte, add bool) {
 	old, _ := tx.Get(ref.key())
 	facts := factsOf(old)
-	at, held := slices.BinarySearchFunc(facts, raw, bytes.Compare)
-	if held == add {
+	at, present := slices.BinarySearchFunc(facts, raw, bytes.Compare)
+	if present == add {
 		return
 	}
-	was := recordOf(ref.ID, facts)
+	before := recordOf(ref.ID, facts)
 	if add {
 		facts = slices.Insert(facts, at, raw)
 	} else {
@@ -96,25 +98,26 @@ func change(tx machine.Tx, ref Ref, raw []byte, add bool) {
 	for _, f := range facts {
 		row = protowire.AppendBytes(row, f)
 	}
-	is := recordOf(ref.ID, facts)
+	after := recordOf(ref.ID, facts)
 	store(tx, ref.key(), row)
-	if was.ended != is.ended || !slices.Equal(was.seats, is.seats) { // an id has one slot
-		was.seat(tx, false)
-		is.seat(tx, true)
+	if before.ended != after.ended || !slices.Equal(before.seats, after.seats) { // an id has one slot
+		before.indexSeats(tx, false)
+		after.indexSeats(tx, true)
 	}
-	if waits := is.Live() && !is.confirmed; waits != (was.Live() && !was.confirmed) {
-		mark(tx, key(tableProvisional, ref.ID[:], ref.Person[:]), waits)
+	if waits := after.Live() && !after.confirmed; waits != (before.Live() && !before.confirmed) {
+		setFlag(tx, key(tableProvisional, ref.ID[:], ref.Person[:]), waits)
 	}
 }
 
-// seat enters a live booking in its slot, or takes it out.
-func (b *Record) seat(tx machine.Tx, enter bool) {
+// indexSeats adds a live booking to its slot's tables of holders and taken seats, or removes it if enter is
+// false.
+func (b *Record) indexSeats(tx machine.Tx, enter bool) {
 	if !b.Live() {
 		return
 	}
 	slot, t := slotOf(&b.Booked), takenIn(tx, &b.Booked)
 	for _, seat := range b.seats {
-		mark(tx, key(tableHolder, slot, two(seat), b.Person[:], b.ID[:]), enter)
+		setFlag(tx, key(tableHolder, slot, bytes16(seat), b.Person[:], b.ID[:]), enter)
 		if at, found := slices.BinarySearch(t, seat); enter {
 			t = slices.Insert(t, at, seat)
 		} else if found {

@@ -8,7 +8,8 @@ import (
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 )
 
-// Dated is retention.Forgetter's. A move lasts as long as the booking that it ended, which would else come back.
+// Dated implements retention.Forgetter. A move is kept at least as long as the booking that it replaced,
+// because deleting the move first would revive that booking.
 func Dated(raw []byte) (class retention.Class, at int64) {
 	f := pb.Decode(raw)
 	if q, ok := f.(*pb.Queue); ok {
@@ -21,8 +22,8 @@ func Dated(raw []byte) (class retention.Class, at int64) {
 	return class, at
 }
 
-// Stays reports whether a Known fact outlasts a sweep. No preservation order keeps a booking: it
-// would turn them into a trail.
+// Stays reports whether a Known fact survives a sweep. Preservation orders do not apply, because preserved
+// bookings would become a history of a person's movements.
 func Stays(t *retention.Terms, raw []byte) bool {
 	f := pb.Decode(raw)
 	erased := t.ErasedUntil(f.PersonOf())
@@ -33,11 +34,11 @@ func Stays(t *retention.Terms, raw []byte) bool {
 func Forget(tx machine.Tx, raw []byte) {
 	f := pb.Decode(raw)
 	if q, ok := f.(*pb.Queue); ok {
-		if held, _ := tx.Get(queueKey(q.Site, q.At)); bytes.Equal(held, raw) {
+		if current, _ := tx.Get(queueKey(q.Site, q.At)); bytes.Equal(current, raw) {
 			tx.Delete(queueKey(q.Site, q.At))
 		}
 	}
 	for _, ref := range refsOf(f) {
-		change(tx, ref, raw, false)
+		updateFacts(tx, ref, raw, false)
 	}
 }

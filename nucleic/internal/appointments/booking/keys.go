@@ -10,17 +10,17 @@ import (
 
 // table is the first byte of this package's keys among nucleic's. The second is one of these:
 //
-//	s site                            the Site that stands
-//	q day site                        the Queue that stands
+//	s site                            the newest Site
+//	q day site                        the newest Queue
 //	l life                            a life that has published or sold (no value)
 //	o life                            a life that is Opened (no value)
 //	x day                             a day that is not sold after a loss (no value)
 //	b person id                       the facts of a booking, sorted, each behind its length
-//	t day site start                  the taken seats of a slot, sorted; one that two have stands twice
+//	t day site start                  the taken seats of a slot, sorted; a seat with two bookings appears twice
 //	h day site start seat person id   who has a seat (no value)
 //	p id person                       a provisional booking (no value)
 //
-// The last three follow from b, and have no ended booking.
+// Tables t, h and p are derived from b, and omit ended bookings.
 const table = 'A'
 
 const (
@@ -39,20 +39,22 @@ func key(sub byte, parts ...[]byte) []byte {
 	return append([]byte{table, sub}, slices.Concat(parts...)...)
 }
 
-func two[N Day | uint32 | int](n N) []byte { return binary.BigEndian.AppendUint16(nil, uint16(n)) }
+func bytes16[N Day | uint32 | int](n N) []byte { return binary.BigEndian.AppendUint16(nil, uint16(n)) }
 
-func eight[N int64 | uint64](n N) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
+func bytes64[N int64 | uint64](n N) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 
-func siteDay(site string, d Day) []byte { return slices.Concat(two(d), two(len(site)), []byte(site)) }
+func siteDay(site string, d Day) []byte {
+	return slices.Concat(bytes16(d), bytes16(len(site)), []byte(site))
+}
 
-func slotOf(b *pb.Booked) []byte { return append(siteDay(b.Site, DayOf(b.Start)), eight(b.Start)...) }
+func slotOf(b *pb.Booked) []byte { return append(siteDay(b.Site, DayOf(b.Start)), bytes64(b.Start)...) }
 
 func has(r machine.Reader, key []byte) bool {
 	_, ok := r.Get(key)
 	return ok
 }
 
-// scan calls fn with the rest of each key that has a prefix, from a rest on.
+// scan calls fn for each key with the prefix, starting at prefix+from. fn gets the key without the prefix.
 func scan(r machine.Reader, prefix, from []byte, fn func(rest, value []byte) bool) {
 	end := slices.Clone(prefix)
 	for end[len(end)-1] == 0xff {
@@ -62,7 +64,7 @@ func scan(r machine.Reader, prefix, from []byte, fn func(rest, value []byte) boo
 	r.Scan(slices.Concat(prefix, from), end, func(k, value []byte) bool { return fn(k[len(prefix):], value) })
 }
 
-// store deletes a row that has become empty.
+// store writes a row, or deletes it if value is empty.
 func store(tx machine.Tx, key, value []byte) {
 	if len(value) == 0 {
 		tx.Delete(key)
@@ -71,8 +73,8 @@ func store(tx machine.Tx, key, value []byte) {
 	tx.Set(key, value)
 }
 
-// mark sets or deletes a row without a value.
-func mark(tx machine.Tx, key []byte, set bool) {
+// setFlag sets or deletes a row without a value.
+func setFlag(tx machine.Tx, key []byte, set bool) {
 	if !set {
 		tx.Delete(key)
 		return

@@ -48,6 +48,8 @@ func factsOf(row []byte) (facts [][]byte) {
 	}
 }
 
+// recordOf computes a booking from its facts. A Booked with another id is a move that replaced this booking. A
+// booking has several seats if the same request reached both carriers.
 func recordOf(id pb.ID, facts [][]byte) *Record {
 	b := new(Record)
 	var confirmed []uint32
@@ -110,7 +112,7 @@ func Read(r machine.Reader, ref Ref) *Record {
 // Of lists a person's bookings from a day on, by their days, with the ended ones.
 func Of(r machine.Reader, p pb.Person, from Day) (all []*Record) {
 	erased := retention.ErasedUntil(r, p)
-	scan(r, key(tableBooking, p[:]), two(from), func(id, row []byte) bool {
+	scan(r, key(tableBooking, p[:]), bytes16(from), func(id, row []byte) bool {
 		if b := recordOf(pb.ID(id), factsOf(row)); b.At > erased {
 			all = append(all, b)
 		}
@@ -119,9 +121,10 @@ func Of(r machine.Reader, p pb.Person, from Day) (all []*Record) {
 	return all
 }
 
-// Unconfirmed lists up to limit bookings from a day on, after one of them or the zero Ref.
+// Unconfirmed returns up to limit provisional bookings. The first page, for which after is zero, starts at the
+// day from. A later page starts after the given booking.
 func Unconfirmed(r machine.Reader, from Day, after Ref, limit int) (refs []Ref) {
-	start := two(from)
+	start := bytes16(from)
 	if after != (Ref{}) {
 		start = slices.Concat(after.ID[:], after.Person[:], []byte{0})
 	}
@@ -132,8 +135,12 @@ func Unconfirmed(r machine.Reader, from Day, after Ref, limit int) (refs []Ref) 
 	return refs
 }
 
-// placeSize is that of a start and a seat in a key.
-const placeSize = 8 + 2
+// In a key of tableHolder, a "place" is a slot's start time followed by a seat number.
+const (
+	startSize = 8
+	seatSize  = 2
+	placeSize = startSize + seatSize
+)
 
 // At lists a site's bookings of a day by slot and seat, from a place on. next is where the next
 // page begins; nil after the last. A page has about limit bookings.
@@ -158,7 +165,7 @@ func At(r machine.Reader, site string, d Day, from []byte, limit int) (all []*Re
 		}
 	})
 	for i, ref := range refs {
-		if b := Read(r, ref); b != nil && slices.Equal(places[i][8:], two(b.Seat)) {
+		if b := Read(r, ref); b != nil && slices.Equal(places[i][startSize:], bytes16(b.Seat)) {
 			all = append(all, b)
 		}
 	}

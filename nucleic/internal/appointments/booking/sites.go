@@ -7,7 +7,7 @@ import (
 
 func siteKey(site string) []byte { return key(tableSite, []byte(site)) }
 
-func queueKey(site string, at int64) []byte { return key(tableQueue, two(DayOf(at)), []byte(site)) }
+func queueKey(site string, at int64) []byte { return key(tableQueue, bytes16(DayOf(at)), []byte(site)) }
 
 func readOne[F pb.Body](r machine.Reader, key []byte) F {
 	raw, _ := r.Get(key)
@@ -25,10 +25,10 @@ func readAll[F pb.Body](r machine.Reader, prefix []byte) (all []F) {
 	return all
 }
 
-// Site returns one that was published, or nil.
+// Site returns the published site with the given id, or nil.
 func Site(r machine.Reader, site string) *pb.Site { return readOne[*pb.Site](r, siteKey(site)) }
 
-// Sites lists all that were published, by their ids.
+// Sites returns all published sites, ordered by id.
 func Sites(r machine.Reader) []*pb.Site { return readAll[*pb.Site](r, key(tableSite)) }
 
 // Queue returns a site's last report of today, or nil.

@@ -11,12 +11,12 @@ import (
 	"qianma/nucleic/internal/appointments/hours"
 )
 
-// taken are the seats of a slot, sorted, once for each booking that has one.
+// taken lists the booked seats of a slot, sorted. A seat appears once for each booking that has it.
 type taken []uint32
 
 func takenIn(r machine.Reader, b *pb.Booked) (t taken) {
 	row, _ := r.Get(key(tableTaken, slotOf(b)))
-	for seat := range slices.Chunk(row, 2) {
+	for seat := range slices.Chunk(row, seatSize) {
 		t = append(t, uint32(binary.BigEndian.Uint16(seat)))
 	}
 	return t
@@ -35,8 +35,9 @@ func (t taken) holders(seat uint32) int {
 	return to - from
 }
 
-// free is the lowest free seat of a share; 0 if it is sold. Who has a seat that the site no longer
-// offers counts against the share.
+// free returns the lowest free seat in a carrier's share, or 0 if the share is sold out. The share consists of
+// the seats share+1, share+1+shares, and so on. If the site has reduced its seats, bookings on the removed
+// seats still count against the share.
 func (t taken) free(seats, share, shares uint32) (lowest uint32) {
 	left := 0
 	for seat := share + 1; seat <= seats; seat += shares {
@@ -73,7 +74,7 @@ type Slot struct {
 	Free, Booked int
 }
 
-// Slots lists those of a site, and the days that are left out after a loss.
+// Slots returns a site's slots that are on sale, and the days that it omitted because they are Paused.
 func Slots(r machine.Reader, s *pb.Site, now int64) (slots []Slot, paused []Day) {
 	for d := DayOf(now); d < DayOf(now)+DaysOnSale; d++ {
 		if Paused(r, d) {
@@ -82,7 +83,7 @@ func Slots(r machine.Reader, s *pb.Site, now int64) (slots []Slot, paused []Day)
 		}
 		booked := map[int64]int{}
 		scan(r, key(tableTaken, siteDay(s.Site, d)), nil, func(start, row []byte) bool {
-			booked[int64(binary.BigEndian.Uint64(start))] = len(row) / 2
+			booked[int64(binary.BigEndian.Uint64(start))] = len(row) / seatSize
 			return true
 		})
 		for start := d.Start(); start < (d + 1).Start(); start += slotMillis {
@@ -96,13 +97,14 @@ func Slots(r machine.Reader, s *pb.Site, now int64) (slots []Slot, paused []Day)
 
 // Paused reports whether confirmations of a day may have been lost, or swept by clocks that were ahead.
 func Paused(r machine.Reader, d Day) bool {
-	return has(r, key(tablePaused, two(d))) || retention.HeadOf(r).Horizons.Passed(retention.Brief, d.Start())
+	return has(r, key(tablePaused, bytes16(d))) || retention.HeadOf(r).Horizons.Passed(retention.Brief, d.Start())
 }
 
 // IsOpened reports whether a life may sell and confirm.
-func IsOpened(r machine.Reader, life uint64) bool { return has(r, key(tableOpened, eight(life))) }
+func IsOpened(r machine.Reader, life uint64) bool { return has(r, key(tableOpened, bytes64(life))) }
 
-// Lives lists those that have published a site or were opened; none in a province without appointments.
+// Lives returns the lives that have published a site or were opened. It is empty in a province without
+// appointments.
 func Lives(r machine.Reader) (lives []uint64) {
 	scan(r, key(tableLife), nil, func(life, _ []byte) bool {
 		lives = append(lives, binary.BigEndian.Uint64(life))

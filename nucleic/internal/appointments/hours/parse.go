@@ -21,7 +21,7 @@ const (
 	english  = `(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?`
 )
 
-// What a text is made of. Each matches at the start.
+// The tokens of a text. All patterns except dayName match only at the start.
 var (
 	blank      = regexp.MustCompile(`^[\s:]+`)
 	heading    = regexp.MustCompile(`^\s*(?:` + serving + `时间|open)`)
@@ -45,6 +45,7 @@ var (
 
 // The shape of a text has a letter for each part: T is a span, D days, E "every day", and C "closed".
 // Punctuation is one of marks, with < and > for brackets.
+// For example, "周一至周五 8:00-12:00;周日休息" has the shape "DT;DC".
 const (
 	marks    = ",;&<>"
 	times    = `T(?:[,;&]?T)*`
@@ -53,7 +54,7 @@ const (
 	shutDays = `(?:` + listed + `C|<` + listed + `C>)`
 )
 
-// These are all the shapes that are read.
+// Parse accepts only these shapes.
 var (
 	daysFirst = regexp.MustCompile(`^(?:C|` + times + `(?:[,;]?` + shutDays + `)*|(?:(?:` + openDays + `|` + shutDays + `)[,;&]?)+)[,;]*$`)
 	daysLast  = regexp.MustCompile(`^(?:T` + listed + `|(?:T<` + listed + `>[,;&]?)+` + shutDays + `?)[,;]*$`)
@@ -70,14 +71,14 @@ const (
 	weekend  days = 0b1100000
 )
 
-// rule is some days and what is said of them.
+// rule gives a set of days their opening hours, or marks them as closed.
 type rule struct {
 	days   days // 0: none are named, so all
 	spans  []span
 	closed bool
 }
 
-func (r *rule) said() bool { return r.closed || len(r.spans) > 0 }
+func (r *rule) isComplete() bool { return r.closed || len(r.spans) > 0 }
 
 // Parse reads a text such as "周一至周五：8：30一11:30；下午2点-5点". One that says "不对外" or "closed" is the empty Week.
 func Parse(text string) (Week, error) {
@@ -125,6 +126,7 @@ type parser struct {
 	rules []rule
 }
 
+// take consumes a match of pattern from the start of p.rest, and returns its submatches, or nil.
 func (p *parser) take(pattern *regexp.Regexp) []string {
 	m := pattern.FindStringSubmatch(p.rest)
 	if m != nil {
@@ -136,17 +138,17 @@ func (p *parser) take(pattern *regexp.Regexp) []string {
 // step reads one part, and returns its letter.
 func (p *parser) step() (byte, error) {
 	if m := p.take(mark); m != nil {
-		if m[0] == ")" && !p.rules[len(p.rules)-1].said() { // days in brackets are not about what follows
+		if m[0] == ")" && !p.rules[len(p.rules)-1].isComplete() { // days in brackets are not about what follows
 			p.rules = append(p.rules, rule{})
 		}
 		return marks[slices.Index(m[1:], m[0])], nil
 	}
 	if p.take(everyDay) != nil {
-		p.name(0) // it adds none to "周一至周五每天"
+		p.addDays(0) // it adds none to "周一至周五每天"
 		return 'E', nil
 	}
 	if named := p.days(); named != 0 {
-		p.name(named)
+		p.addDays(named)
 		return 'D', nil
 	}
 	last := &p.rules[len(p.rules)-1]
@@ -160,9 +162,9 @@ func (p *parser) step() (byte, error) {
 	return 'T', err
 }
 
-// name adds days to the rule of which nothing is said yet.
-func (p *parser) name(named days) {
-	if p.rules[len(p.rules)-1].said() {
+// addDays adds days to the last rule. If that rule already has hours or is closed, it starts a new rule.
+func (p *parser) addDays(named days) {
+	if p.rules[len(p.rules)-1].isComplete() {
 		p.rules = append(p.rules, rule{})
 	}
 	p.rules[len(p.rules)-1].days |= named
@@ -210,7 +212,8 @@ func weekday(text string) int {
 	return slices.IndexFunc([]string{"一mon", "二tue", "三wed", "四thu", "五fri", "六sat", "日天sun"}, func(names string) bool { return strings.Contains(names, name) })
 }
 
-// combine refuses a day that two rules give hours: the second may add to the first, or replace it.
+// combine builds a Week from the rules. It refuses a day that gets hours from two rules, because it is unclear
+// whether the second rule adds to the first or replaces it.
 func combine(rules []rule) (Week, error) {
 	var hours [7][]span
 	var given, shut days

@@ -18,8 +18,8 @@ const (
 	week = 7 * day
 )
 
-// Week is the minutes after Monday's midnight in China at which a place opens and closes in turn,
-// rising. The empty Week is never open.
+// Week lists the times at which a place alternately opens and closes, ascending, in minutes since Monday 00:00
+// in China. For example, {480, 720} is open only on Monday from 08:00 to 12:00. The empty Week is never open.
 type Week []uint32
 
 func minuteOf(t time.Time) uint32 {

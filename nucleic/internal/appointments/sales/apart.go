@@ -8,8 +8,8 @@ import (
 
 const apartLife = 5 * time.Second
 
-// Apart reports whether another carrier does not answer, so that it may hold bookings which this one lacks.
-// One caller in apartLife asks; the others take the last answer.
+// Apart reports whether another carrier is unreachable, and so may have bookings that this carrier lacks. The
+// answer is cached for apartLife.
 func (s *Seller) Apart(ctx context.Context) bool {
 	if s == nil { // an API without appointments
 		return false
@@ -20,7 +20,7 @@ func (s *Seller) Apart(ctx context.Context) bool {
 	return s.apart.Load()
 }
 
-// ApartNow is Apart for a write, which takes no earlier answer.
+// ApartNow is Apart without the cache. Writes use it.
 func (s *Seller) ApartNow(ctx context.Context) bool {
 	return slices.ContainsFunc(s.others(), func(carrier string) bool {
 		_, err := s.witness(ctx, carrier, nil)

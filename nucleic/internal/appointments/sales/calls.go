@@ -24,12 +24,12 @@ type claim struct {
 	Seat uint32
 }
 
-// testimony is what a carrier says of itself, and of some claims.
+// testimony is a carrier's response to MethodWitness: its own state, and whether it agrees with each claim.
 type testimony struct {
 	Life   uint64
 	Opened bool
 	Marks  map[string]uint64 // how far it holds each origin
-	Alone  []bool            // for each claim: it holds that, and no other on the seat
+	Alone  []bool            // for each claim: the carrier has the booking, and no other booking on its seat
 
 	process string
 }
@@ -71,7 +71,7 @@ func (s *Seller) call(ctx context.Context, wait time.Duration, process, method s
 
 var errNoHolder = problem.New(problem.Unavailable, "no process that holds the bookings answers", "ask the other carrier, or come without a booking")
 
-// witness asks the first holder at a carrier that answers.
+// witness calls MethodWitness at a carrier. It tries the processes that have booking.Shard until one answers.
 func (s *Seller) witness(ctx context.Context, carrier string, claims []claim) (testimony, error) {
 	holders, first := s.Holders(carrier), int(s.first.Load())
 	for i := range holders {
@@ -85,9 +85,10 @@ func (s *Seller) witness(ctx context.Context, carrier string, claims []claim) (t
 	return testimony{}, errNoHolder
 }
 
+// testify serves MethodWitness.
 func (s *Seller) testify(ctx context.Context, claims []claim) (w testimony, err error) {
-	own, held := s.Replica.Own(booking.Shard)
-	if !held {
+	own, hasShard := s.Replica.Own(booking.Shard)
+	if !hasShard {
 		return w, errNoHolder
 	}
 	w.Life, w.Marks = own.Incarnation, map[string]uint64{}

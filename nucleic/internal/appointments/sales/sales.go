@@ -1,9 +1,16 @@
-// Package sales is what carriers say to each other about seats.
+// Package sales is the protocol by which the carriers ensure that no seat is confirmed twice. Package booking
+// defines seats, shares and lives. A booking at carrier A takes these steps:
 //
-// It promises that no seat is confirmed twice. A booking is confirmed once every carrier has held
-// it as the only one on its seat, so whichever survives will refuse a second. A carrier that comes
-// back empty takes part again only when it holds all that a survivor holds. Where none survived,
-// the days that were on sale are paused. Nothing that matters is kept in memory.
+//  1. A commits a Booked fact for a seat in its own share. The booking is provisional.
+//  2. The fact is replicated to B.
+//  3. A asks B, its "witness", whether B has this booking and no other booking on the seat.
+//  4. B agrees, and A commits a Confirmed fact.
+//
+// If B is unreachable, the booking stays provisional, and Tender repeats steps 3 and 4 later.
+//
+// Every carrier has a confirmed booking, so whichever carrier survives refuses to confirm a second booking for
+// the seat. A carrier that lost its data takes part again only after it has caught up with a survivor. If no
+// carrier survived, the days that were on sale are paused. Correctness depends on no state in memory.
 package sales
 
 import (
@@ -57,9 +64,9 @@ func (s *Seller) others() []string {
 
 func (s *Seller) today() booking.Day { return booking.DayOf(s.Clock.Now().UnixMilli()) }
 
-// Life is that of this carrier.
+// Life returns the incarnation of this carrier's raft group for booking.Shard.
 func (s *Seller) Life(ctx context.Context) (uint64, error) {
-	if own, held := s.Replica.Own(booking.Shard); held {
+	if own, hasShard := s.Replica.Own(booking.Shard); hasShard {
 		return own.Incarnation, nil
 	}
 	w, err := s.witness(ctx, s.Carrier, nil)
@@ -75,7 +82,8 @@ func (s *Seller) read(ctx context.Context, linearizable bool, fn func(machine.Re
 	return v.Close()
 }
 
-// propose uses no idempotency key, whose receipt would outlast the booking: ids make repeats harmless.
+// propose commits commands without an idempotency key, because the key's stored receipt would outlast the
+// booking. Booking ids already make retries harmless.
 func (s *Seller) propose(ctx context.Context, commands ...[]byte) (machine.Receipt, error) {
 	return s.Proposer.Propose(ctx, booking.Shard, machine.Proposal{Commands: commands, Wait: commitWait})
 }
@@ -89,16 +97,19 @@ func (s *Seller) commit(ctx context.Context, f pb.Body) (machine.Receipt, error)
 	return receipt, err
 }
 
-// Book sells a seat, of another carrier if this one has none or lacks the site, and waits a moment
-// to have it confirmed. It calls rest, perhaps twice, before it waits for another carrier.
-func (s *Seller) Book(ctx context.Context, b *pb.Booked, rest func()) (Ticket, error) {
-	t, err := s.sell(ctx, b, rest)
+// Book assigns a seat, and waits up to confirmWait for its confirmation. If this carrier's share is sold out or
+// it does not know the site, Book forwards the request to another carrier.
+//
+// Book calls beforeWait, possibly twice, before it waits for another carrier. The caller can then release the
+// request's place in the concurrency limit.
+func (s *Seller) Book(ctx context.Context, b *pb.Booked, beforeWait func()) (Ticket, error) {
+	t, err := s.sell(ctx, b, beforeWait)
 	for _, carrier := range s.others() {
 		if !errors.Is(err, booking.ErrShareSold) && !errors.Is(err, booking.ErrUnlisted) {
 			break
 		}
-		rest()
-		if w, away := s.witness(ctx, carrier, nil); away == nil && w.Opened {
+		beforeWait()
+		if w, witnessErr := s.witness(ctx, carrier, nil); witnessErr == nil && w.Opened {
 			if err = s.call(ctx, commitWait, w.process, MethodSell, b, &t); err != nil && problem.From(err).Side() == problem.Server {
 				err = unknown(err)
 			}
@@ -116,7 +127,7 @@ func unknown(err error) error {
 	return problem.Wrap(err, problem.Unknown, "it is not known what became of the booking", "send the same request again with the same Idempotency-Key")
 }
 
-func (s *Seller) sell(ctx context.Context, b *pb.Booked, rest func()) (Ticket, error) {
+func (s *Seller) sell(ctx context.Context, b *pb.Booked, beforeWait func()) (Ticket, error) {
 	life, err := s.Life(ctx)
 	if err != nil {
 		return Ticket{}, err
@@ -129,7 +140,7 @@ func (s *Seller) sell(ctx context.Context, b *pb.Booked, rest func()) (Ticket, e
 	if err != nil || t.State != booking.Provisional {
 		return t, err
 	}
-	rest()
+	beforeWait()
 	ctx, cancel := context.WithTimeout(ctx, confirmWait)
 	defer cancel()
 	if len(s.Carriers) == 1 || s.Proposer.Await(ctx, receipt, machine.Replicated) == machine.Replicated {
@@ -142,8 +153,9 @@ func (s *Seller) sell(ctx context.Context, b *pb.Booked, rest func()) (Ticket, e
 	return t, nil
 }
 
-// Cancel ends a booking, and waits a moment for the other carriers to hold that. It calls rest before it waits.
-func (s *Seller) Cancel(ctx context.Context, ref booking.Ref, rest func()) (Ticket, error) {
+// Cancel ends a booking, and waits up to confirmWait for the cancellation to be replicated. beforeWait is as in
+// Book.
+func (s *Seller) Cancel(ctx context.Context, ref booking.Ref, beforeWait func()) (Ticket, error) {
 	receipt, err := s.commit(ctx, &pb.Cancelled{Person: ref.Person, ID: ref.ID})
 	if err != nil {
 		return Ticket{}, err
@@ -152,21 +164,21 @@ func (s *Seller) Cancel(ctx context.Context, ref booking.Ref, rest func()) (Tick
 	if err != nil || len(s.Carriers) == 1 {
 		return t, err
 	}
-	rest()
+	beforeWait()
 	ctx, cancel := context.WithTimeout(ctx, confirmWait)
 	defer cancel()
 	t.OneCarrier = s.Proposer.Await(ctx, receipt, machine.Replicated) != machine.Replicated
 	return t, nil
 }
 
-// ticket reads what a committed request has got.
+// ticket reads the booking that a committed request created or cancelled.
 func (s *Seller) ticket(ctx context.Context, b *pb.Booked) (t Ticket, err error) {
 	ctx, cancel := context.WithTimeout(ctx, commitWait)
 	defer cancel()
 	err = s.read(ctx, true, func(r machine.Reader) {
-		held := booking.Of(r, b.Person, 0)
-		if got := booking.Answers(held, b); got != nil {
-			t = TicketOf(r, got, held)
+		bookings := booking.Of(r, b.Person, 0)
+		if got := booking.Answers(bookings, b); got != nil {
+			t = TicketOf(r, got, bookings)
 		}
 	})
 	if err != nil || t.Booking == "" {

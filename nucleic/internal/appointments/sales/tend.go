@@ -23,23 +23,23 @@ var (
 	errOverdue = errors.New("the other carrier does not confirm bookings")
 )
 
-// Tender does what no request waits for. It is for one goroutine, at the leader of booking.Shard.
+// Tender does the background work of sales. One goroutine uses it, at the leader of booking.Shard.
 type Tender struct {
 	*Seller
-	// heard is what the other carriers said to a life that is not opened yet. It is kept between
-	// steps, since their marks move on while swabs come in.
+	// heard has the other carriers' first responses to the life heardBy, which is not opened yet. Their watermarks
+	// are the target for catching up. Fresh watermarks might never be reached, because swabs keep arriving.
 	heard   []testimony
 	heardBy uint64
 }
 
-// Tend opens this carrier's sales and confirms what is provisional. It reports whether the province
-// has appointments, and why they are stalled.
+// Tend opens this carrier's sales if necessary, and otherwise confirms provisional bookings. used reports
+// whether the province has appointments, and err says why they are stalled.
 func (t *Tender) Tend(ctx context.Context) (used bool, err error) {
-	own, held := t.Replica.Own(booking.Shard)
+	own, hasShard := t.Replica.Own(booking.Shard)
 	opened := false
 	err = t.read(ctx, false, func(r machine.Reader) { used, opened = len(booking.Lives(r)) > 0, booking.IsOpened(r, own.Incarnation) })
 	switch {
-	case err != nil || !used || !held:
+	case err != nil || !used || !hasShard:
 		return used, err
 	case !opened:
 		return true, t.open(ctx, own.Incarnation)
@@ -47,21 +47,23 @@ func (t *Tender) Tend(ctx context.Context) (used bool, err error) {
 	return true, t.confirmAll(ctx, own.Incarnation)
 }
 
+// open commits an Opened fact for life, once this carrier has caught up with the others. If an earlier life is
+// gone and no opened carrier survived, confirmations may be lost, so the fact pauses the days on sale.
 func (t *Tender) open(ctx context.Context, life uint64) error {
-	var now []testimony
+	var latest []testimony
 	for _, carrier := range t.others() {
 		w, err := t.witness(ctx, carrier, nil)
 		if err != nil {
 			return err
 		}
-		now = append(now, w)
+		latest = append(latest, w)
 	}
-	if t.heardBy != life || !slices.EqualFunc(t.heard, now, func(a, b testimony) bool { return a.Life == b.Life && a.Opened == b.Opened }) {
-		t.heard, t.heardBy = now, life
+	if t.heardBy != life || !slices.EqualFunc(t.heard, latest, func(a, b testimony) bool { return a.Life == b.Life && a.Opened == b.Opened }) {
+		t.heard, t.heardBy = latest, life
 	}
 	living, survivor := []uint64{life}, false
 	for _, w := range t.heard {
-		if !t.holds(w.Marks) {
+		if !t.hasCaughtUp(w.Marks) {
 			return errBehind
 		}
 		living = append(living, w.Life)
@@ -77,7 +79,7 @@ func (t *Tender) open(ctx context.Context, life uint64) error {
 	return err
 }
 
-func (s *Seller) holds(marks map[string]uint64) bool {
+func (s *Seller) hasCaughtUp(marks map[string]uint64) bool {
 	here := s.Replica.Marks(booking.Shard)
 	for name, seq := range marks {
 		if o, err := fact.ParseOrigin(name); err != nil || here[o].Seq < seq {
@@ -87,6 +89,7 @@ func (s *Seller) holds(marks map[string]uint64) bool {
 	return true
 }
 
+// confirmAll tries to confirm every provisional booking from today on, except on paused days.
 func (s *Seller) confirmAll(ctx context.Context, life uint64) (stalled error) {
 	for after := (booking.Ref{}); ; {
 		var page []booking.Ref
@@ -117,8 +120,8 @@ func (s *Seller) confirmAll(ctx context.Context, life uint64) (stalled error) {
 	}
 }
 
-// confirm commits the claims that every other carrier bears out, and counts them. The rules check
-// the same of this one.
+// confirm commits a Confirmed fact for each claim with which every other carrier agrees, and returns how many
+// are confirmed. The state machine makes the same check for this carrier.
 func (s *Seller) confirm(ctx context.Context, life uint64, claims []claim) (confirmed int, err error) {
 	if len(claims) == 0 {
 		return 0, nil

@@ -32,17 +32,17 @@ type Ticket struct {
 	claim claim
 }
 
-// Local is a time in Unix milliseconds as answers have it.
+// Local converts Unix milliseconds to a time in China's zone.
 func Local(at int64) time.Time { return time.UnixMilli(at).In(moment.Zone) }
 
-// SeatOf reads how a booking stands.
+// SeatOf returns the booth's view of a booking.
 func SeatOf(r machine.Reader, b *booking.Record) Seat {
 	return Seat{identity.Person(b.Person).String(), Local(b.Start), Local(b.Start).Add(booking.SlotLength), b.Seat, b.State(r)}
 }
 
-// TicketOf reads one of the bookings that a person holds.
-func TicketOf(r machine.Reader, b *booking.Record, held []*booking.Record) Ticket {
-	t := Ticket{Booking: b.ID.String(), Seat: SeatOf(r, b), Site: b.Site, Twice: b.Live() && booking.Rival(held, &b.Booked) != nil, claim: claim{b.Ref(), b.Seat}}
+// TicketOf returns the person's view of booking b. bookings are all of that person's bookings.
+func TicketOf(r machine.Reader, b *booking.Record, bookings []*booking.Record) Ticket {
+	t := Ticket{Booking: b.ID.String(), Seat: SeatOf(r, b), Site: b.Site, Twice: b.Live() && booking.Rival(bookings, &b.Booked) != nil, claim: claim{b.Ref(), b.Seat}}
 	if s := booking.Site(r, b.Site); s != nil {
 		t.Name, t.Address, t.SiteClosed = s.Name, s.Address, !booking.Serves(s, b.Start)
 	}
