@@ -77,7 +77,8 @@ type Service struct {
 
 // source is a store of proposals.
 type source interface {
-	// waiting yields the ids and times of proposals that may still wait, from a time on.
+	// waiting yields the id and creation time of each proposal that may still be waiting, and was made at
+	// or after since.
 	waiting(v view, since int64) iter.Seq2[string, int64]
 	// madeBy yields the proposals of one author, in any state.
 	madeBy(v view, by string, since int64) iter.Seq2[string, int64]
@@ -111,35 +112,35 @@ type proposal struct {
 	at, decidedAt           int64 // Unix ms
 	state                   state
 	approvedBy, withdrawnBy string
-	reason                  string       // of a refusal
-	key                     displaypb.ID // of the request that ended it; zero: not kept
-	refused                 int          // rows, when they were committed
+	reason                  string       // set only for a refusal
+	key                     displaypb.ID // idempotency key of the deciding request; zero if none is stored
+	refused                 int          // number of rows that were rejected at commit
 	source                  source
 
-	role    access.Role // of who may approve it
-	offices []string    // whose decision it is
-	effect  string
-	count   int // of rows
+	role    access.Role // the role that an approver needs
+	offices []string    // the offices that an approver's territory must cover
+	effect  string      // see Premises.Effect
+	count   int         // number of rows; for a list, of people
 
 	rows    []displaypb.ProposedRow  // nil for a list
 	facts   []displaypb.Body         // the rows, decoded
 	version displaypb.ID             // the ProposalMade that the rows are from
 	answer  displaypb.ProposalAnswer // once the rows are committed
-	undone  bool                     // it is contested, and of a kind that does not count then
+	undone  bool                     // contested, and its rows are therefore cancelled
 
-	list    displaypb.ID  // that it puts in force, or whose withdrawal is its fact
-	heading []preview.Row // of a list: what it is
-	seen    Seen          // of the list, by the id that it was asked for with
+	list    displaypb.ID  // the list that the proposal puts in force or withdraws, if any
+	heading []preview.Row // describes the list; nil unless the proposal is itself a list
+	seen    Seen          // the list's content according to the id that the caller sent
 }
 
 // decision is an approval, a refusal or a withdrawal.
 type decision struct {
 	visit   *access.Visit
-	by      string // as facts name the person
+	by      string // the decider's name, as stored in facts
 	approve bool
-	began   int64        // before anything was checked
-	reason  string       // of a refusal
-	key     displaypb.ID // of the request; zero: none
+	began   int64        // when handling began, before any check; Unix ms
+	reason  string       // set only for a refusal
+	key     displaypb.ID // the request's idempotency key, or zero
 }
 
 // result is the outcome of a decision.
@@ -147,7 +148,7 @@ type result struct {
 	decided  bool // the decision holds, whatever became of the rows
 	receipts []machine.Receipt
 	outcomes []web.Outcome
-	applied  machine.Receipt // of the fact that keeps the outcomes; zero: none was written
+	applied  machine.Receipt // receipt of the ProposalApplied; zero if none was committed
 }
 
 // refused counts the rejected rows.
@@ -241,11 +242,13 @@ func howEnded(p *proposal) *problem.Problem {
 
 // Lists gives access to lists of people, for approving them.
 type Lists interface {
-	// Changes counts the facts about whole lists that this replica has folded, or more.
+	// Changes returns a counter that increases whenever this replica applies a fact about a whole list. It
+	// may also increase at other times.
 	Changes() int64
 	// Census returns the current size and digest of a waiting list, and the senders of its rows.
 	Census(ctx context.Context, list displaypb.ID) (now Seen, senders []string, err error)
-	// Renews reports whether a list that waits and changes nothing would become somebody's edition in force.
+	// Renews reports whether a pending list that changes no restriction would still replace the previous
+	// edition as the list that restricts at least one person.
 	Renews(ctx context.Context, list displaypb.ID) (bool, error)
 	// Shown notes that the caller is shown the rows of a list.
 	Shown(ctx context.Context, v *access.Visit, list displaypb.ID) error
@@ -253,7 +256,8 @@ type Lists interface {
 	// To resume, set after to the last place that fn received.
 	EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(p displaypb.Person, place string) bool) error
 	Revisions(ctx context.Context, list displaypb.ID) (preview.Revisions, error)
-	// Approval is the fact that puts exactly the rows that were seen in force. It fails if the list has others, or allow refuses their senders.
+	// Approval returns the fact that approves exactly the rows identified by seen. It fails if the list's
+	// rows have changed, or if allow returns an error for the rows' senders.
 	Approval(ctx context.Context, list displaypb.ID, seen Seen, approver string, enforced bool, allow func(senders []string) error) (*displaypb.ListApproved, error)
 	// Conflicts returns the conflicts that the last scan found among rows and lists.
 	Conflicts() []Conflict
@@ -261,17 +265,17 @@ type Lists interface {
 
 // Seen identifies the content of a waiting list at the time when it was shown.
 type Seen struct {
-	People int   // whom it would restrict
-	Digest int64 // of its rows; 0: not stated
+	People int   // number of people whose restrictions the list would change
+	Digest int64 // digest of the rows; 0 if unspecified
 }
 
-// openLists remembers the lists that wait or were contested lately, until a list changes.
+// openLists caches the lists that are pending or recently contested. Any change to a list invalidates the cache.
 type openLists struct {
 	mu      sync.Mutex
 	lists   []rules.List
-	changes int64         // that they were read at
-	since   time.Duration // when that number was first seen, as elapsed
-	settled bool          // they were read so long after it that the last change was in the view
+	changes int64         // the last observed value of Lists.Changes
+	since   time.Duration // Clock.Elapsed when that value was first observed
+	settled bool          // lists was read at least settleTime later, and can be reused
 }
 
 func rejected(o web.Outcome) bool {

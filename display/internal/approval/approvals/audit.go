@@ -11,19 +11,20 @@ import (
 	"qianma/display/internal/approval/preview"
 )
 
-// AuditLog records acts. It is safe for concurrent use.
+// AuditLog writes proposals and decisions to the audit log. It is safe for concurrent use.
 type AuditLog struct {
 	Preview *preview.Previewer
 	Lists   preview.Lists
 	Logger  *slog.Logger
 }
 
-// outcomeUnknown ends the words of an act that may have been committed.
+// outcomeUnknown is appended to the audit entry of an action that may or may not have been committed.
 const outcomeUnknown = " (outcome unknown)"
 
-// Record records an act once for each person whom the facts concern, and for each on the list and its twins, if there is one.
-// It waits until that is on disk.
-func (l *AuditLog) Record(ctx context.Context, v *access.Visit, did string, facts []displaypb.Body, list displaypb.ID) {
+// Record writes an audit entry for each person whom the facts concern. The entry begins with action, such
+// as "proposed q_…". If list is not zero, Record also writes an entry for each person on that list and on
+// its duplicates. It returns once the entries are on disk.
+func (l *AuditLog) Record(ctx context.Context, v *access.Visit, action string, facts []displaypb.Body, list displaypb.ID) {
 	if v.Caller == nil || len(facts) == 0 && list == (displaypb.ID{}) {
 		return
 	}
@@ -32,8 +33,8 @@ func (l *AuditLog) Record(ctx context.Context, v *access.Visit, did string, fact
 		what   string
 		person identity.Person
 	}
-	written, what := map[entry]bool{}, did+": list"
-	once := func(p identity.Person) {
+	written, what := map[entry]bool{}, action+": list"
+	recordOnce := func(p identity.Person) {
 		if !written[entry{what, p}] {
 			written[entry{what, p}] = true
 			v.Did(what, p)
@@ -41,12 +42,12 @@ func (l *AuditLog) Record(ctx context.Context, v *access.Visit, did string, fact
 	}
 	for _, f := range facts {
 		row := l.Preview.Brief(f)
-		what = strings.TrimSpace(did + ": " + row.Kind + " " + row.Level + row.RuleSet)
+		what = strings.TrimSpace(action + ": " + row.Kind + " " + row.Level + row.RuleSet)
 		if len(row.People()) == 0 && list == (displaypb.ID{}) {
 			v.Did(what)
 		}
 		for _, p := range l.Preview.Reached(context.WithoutCancel(ctx), &row) {
-			once(p)
+			recordOnce(p)
 		}
 	}
 	if list == (displaypb.ID{}) {
@@ -55,9 +56,9 @@ func (l *AuditLog) Record(ctx context.Context, v *access.Visit, did string, fact
 	what += " " + list.String()
 	v.Did(what)
 	for _, list := range preview.ListsOf(list, facts) {
-		// The act stands also if its request has gone.
+		// The action has happened, so record it even if the request was cancelled.
 		err := l.Lists.EachPerson(context.WithoutCancel(ctx), list, "", func(p displaypb.Person, _ string) bool {
-			once(identity.Person(p))
+			recordOnce(identity.Person(p))
 			return true
 		})
 		if err != nil {

@@ -12,26 +12,26 @@ import (
 	"qianma/display/displaypb"
 )
 
-// Two carriers that do not hear each other may take an approval and a withdrawal of one
-// proposal. The approved facts stand, unless their kind has a fact that undoes them
-// (kinds.Approval.Restore), as a release does; and the office that proposed has
-// a task to look at it.
+// During a partition, one carrier may approve a proposal while the other withdraws it. The approved facts
+// then stay in force, unless their kind declares a fact that cancels them (kinds.Approval.Restore), as a
+// release does. Either way, the proposing office gets a task to review the result.
 
 // ConflictsLast is how long a conflict is listed, in milliseconds.
 const ConflictsLast = int64(30 * 24 * time.Hour / time.Millisecond)
 
-// Conflict is a proposal that was both approved and withdrawn, or a list that something has missed.
+// Conflict is a proposal that was both approved and withdrawn, or a list whose outcome its office may not
+// expect, for example because rows arrived after the approval.
 type Conflict struct {
 	Proposal  string
-	List, Why string // of a list that something has missed
-	Office    string // that proposed: a division, or "province"
-	At        int64  // of the later decision, Unix ms
+	List, Why string // the list's id and the cause; empty for a contested proposal
+	Office    string // the proposing office: a division, or "province"
+	At        int64  // time of the later decision, Unix ms
 }
 
-// Task names the conflict among the tasks.
+// Task returns the id of the conflict's task.
 func (c Conflict) Task() displaypb.ID { return displaypb.IDOf([]byte(c.Proposal)) }
 
-// Conflicts lists those of the last 30 days, in no order.
+// Conflicts returns the conflicts of the last 30 days, in no particular order.
 func (s *Service) Conflicts(ctx context.Context) (out []Conflict, err error) {
 	since := s.now() - ConflictsLast
 	out = slices.DeleteFunc(s.cfg.Lists.Conflicts(), func(c Conflict) bool { return c.At < since })
@@ -50,11 +50,12 @@ func (s *Service) Conflicts(ctx context.Context) (out []Conflict, err error) {
 	return out, err
 }
 
-// restore undoes what the rows of a contested proposal lift.
+// restore commits the facts that cancel a contested proposal's rows, for the kinds that declare such
+// facts. For a release, this brings the restriction back.
 func (s *Service) restore(ctx context.Context, p *proposal) error {
 	var rows []intake.Row
 	for i, f := range p.facts {
-		k, _ := s.cfg.Kinds.Lookup(uint8(f.Kind())) // describe has found it
+		k, _ := s.cfg.Kinds.Lookup(uint8(f.Kind())) // cannot fail: decodeInto has looked the kind up
 		for _, undoing := range k.Restore(f) {
 			rows = append(rows, intake.Row{Shard: int(p.rows[i].Shard), Command: displaypb.Append(nil, undoing)})
 		}

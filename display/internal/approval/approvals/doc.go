@@ -1,13 +1,38 @@
-// Package approvals keeps what one person proposed until a second one approves it.
+// Package approvals stores a decision that one person has proposed until a second person approves it.
 //
-// A proposal and its decision are facts of one shard, so the leader takes the first of an
-// approval and a withdrawal, and refuses the second. The approved rows follow; if the process
-// that took the approval dies first, any other commits them (reconcile.go). A list that waits
-// is approved by the same routes and checks (lists.go). Until an upgrade from release 0.2 is
-// finished, proposals are shared as that release shares them (gossip.go).
+// # Terms
 //
-// It knows of the proposed facts only what their kinds declare. Codes read nothing of it. A
-// Service is safe for concurrent use.
+//   - A proposal is a set of rows that wait for approval together. A row is one encoded fact, such as
+//     a restriction, and the shard to which the fact will be committed.
+//   - A decision ends a proposal. It is an approval, a withdrawal, or a refusal, which is stored as a
+//     withdrawal with a reason.
+//   - A proposal is contested if one carrier approved it while the other carrier withdrew it.
+//   - A line is a legacy proposal, or its decision, in the format of release 0.2. Lines are not facts.
+//
+// # Example
+//
+// An officer releases a person whose record is in another shard than [Shard]:
+//
+//	time   event                      fact             stored in        state
+//	09:00  the officer sends it       ProposalMade     Shard            waiting
+//	09:20  an approver approves it    ProposalDecided  Shard            committing
+//	09:20  the row is committed       Released         person's shard   committing
+//	09:20  the outcome is recorded    ProposalApplied  Shard            approved
+//
+// Only the Released fact changes the person's code. Suppose that the carriers were partitioned, and
+// the officer withdrew the proposal at the other carrier at 09:10. When the carriers reconnect, the
+// proposal is contested, and [Service.Reconcile] commits a ReleaseContested that cancels the release.
+//
+// # Design
+//
+// A proposal and its decision are facts in the same shard. If an approval races with a withdrawal, the
+// shard's leader therefore accepts the first and rejects the second. The approved rows are committed
+// afterwards; if the process that accepted the approval dies first, any other process commits them
+// (reconcile.go). A pending list is approved through the same routes and checks (lists.go). Until an
+// upgrade from release 0.2 is finished, proposals are stored as lines (gossip.go).
+//
+// The package knows only as much about the proposed facts as their kinds declare. Evaluating a health
+// code reads none of its data. A Service is safe for concurrent use.
 //
 // These rules describe `enforce` mode.
 //

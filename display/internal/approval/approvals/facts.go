@@ -16,7 +16,7 @@ import (
 	"qianma/display/rules"
 )
 
-// factSource is the proposals that are facts.
+// factSource is the source for proposals that are stored as facts.
 type factSource struct{ *Service }
 
 func (factSource) waiting(v view, since int64) iter.Seq2[string, int64] {
@@ -33,7 +33,7 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 		return nil, nil
 	}
 	p := &proposal{id: id, by: rec.made().By, at: rec.made().At, state: rec.state(s.now()), version: rec.first}
-	if end := s.cfg.Gossip.End(id); end != nil && p.state == waiting { // it had ended when it was carried over
+	if end := s.cfg.Gossip.End(id); end != nil && p.state == waiting { // a migrated proposal whose decision is still only a line
 		return proposalOf(end), nil
 	}
 	if d := rec.withdrawal; d != nil {
@@ -67,10 +67,10 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 	if err != nil {
 		return nil, problem.Wrap(err, problem.Internal, "this process cannot open the proposal "+id, "try again at another process; if it stays, tell operations: the province's secrets differ")
 	}
-	return p, s.describe(p, &content)
+	return p, s.decodeInto(p, &content)
 }
 
-// store commits a proposal. Its rows are sealed: one that is withdrawn stays in the log.
+// store commits a proposal. Its rows are encrypted, because even a withdrawn proposal stays in the log.
 func (s factSource) store(ctx context.Context, made displaypb.ProposalMade, content *displaypb.ProposalContent) (machine.Receipt, error) {
 	made.KeyID, made.Sealed = s.cfg.Vault.SealBytes(made.Proposal, content.Append(nil))
 	receipt, row, err := s.commit(ctx, &made)
@@ -81,13 +81,15 @@ func (s factSource) store(ctx context.Context, made displaypb.ProposalMade, cont
 }
 
 func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
-	if s.cfg.Gossip.Get(p.id) != nil { // a process that has not seen it carried over may be deciding too
+	if s.cfg.Gossip.Get(p.id) != nil { // a process that has not seen the migration may be deciding the line
 		if err := gossipSource(s).claim(ctx, p, d); err != nil {
 			return result{}, lostTo(p, err)
 		}
 	}
 	now := s.now()
-	if len(p.facts) > 0 && p.facts[0].Kind() == displaypb.KindPersonErased { // it takes nothing later than its check, and a repeat has none
+	if len(p.facts) > 0 && p.facts[0].Kind() == displaypb.KindPersonErased {
+		// An erasure must not cover records that are newer than its recheck, so it is dated before the
+		// recheck. A retry is not rechecked, and keeps the time of the first attempt.
 		now = cmp.Or(p.decidedAt, d.began)
 	}
 	receipt, row, err := s.commit(ctx, &displaypb.ProposalDecided{Proposal: p.id, Made: p.version, Approved: d.approve, By: d.by, At: now, Carrier: s.cfg.Carrier, Reason: d.reason, Key: d.key})
@@ -99,7 +101,7 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	case row.Status == machine.Rejected:
 		return result{}, s.refusal(row.Code)
 	case !d.approve:
-		return s.withdrew(ctx, o, p, receipt)
+		return s.confirmWithdrawal(ctx, o, p, receipt)
 	}
 	p.approvedBy, p.decidedAt = d.by, now
 	res, err := s.apply(ctx, o, p)
@@ -108,17 +110,17 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 		return res, problem.Wrap(err, problem.Unknown, "the approval is committed, and its rows are not known to be: they follow by themselves as soon as they can",
 			"nothing needs to be done; send the approval again to see what becomes of each row")
 	}
-	if res.applied.Last > receipt.Last { // a repeat at the other carrier is answered from that
+	if res.applied.Last > receipt.Last { // the other carrier needs the ProposalApplied to answer a retry
 		receipt = res.applied
 	}
 	s.cfg.Remote.Share(ctx, web.Options{}, receipt)
 	return res, nil
 }
 
-// apply commits the rows of an approved proposal, and then that this is done. It may be repeated,
-// by any process: the facts are the same each time.
+// apply commits the rows of an approved proposal, and then a ProposalApplied with their outcomes. Any
+// process may repeat it, because the facts are the same each time.
 func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res result, err error) {
-	if p.state == contested { // first, so that nobody is green in between
+	if p.state == contested { // cancel first, so that the rows never turn a code green
 		if err := s.restore(ctx, p); err != nil {
 			return res, err
 		}
@@ -133,7 +135,8 @@ func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res 
 	return res, nil
 }
 
-// answer is the result as it is kept for a repeat of the approval.
+// answer converts r to the form that is stored for answering a retry. Rows that were accepted without a
+// warning are omitted.
 func (r *result) answer() *displaypb.ProposalAnswer {
 	var a displaypb.ProposalAnswer
 	for i, o := range r.outcomes {
@@ -147,7 +150,8 @@ func (r *result) answer() *displaypb.ProposalAnswer {
 	return &a
 }
 
-// outcomes are what became of the rows of an approved proposal. A list counts as one row.
+// outcomes returns the outcome of each row of an approved proposal, or nil if the proposal is not
+// approved or was undone. A list counts as one row.
 func (p *proposal) outcomes(cfg *Config) []web.Outcome {
 	if p.state != approved && p.state != contested || p.undone {
 		return nil
@@ -161,7 +165,7 @@ func (p *proposal) outcomes(cfg *Config) []web.Outcome {
 	return all
 }
 
-// replay is the answer that the approval of a proposal got.
+// replay rebuilds the response to p's approval, for a retry of that approval.
 func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result {
 	res := result{outcomes: p.outcomes(&s.cfg), receipts: []machine.Receipt{{Level: machine.Committed, Replayed: true}}}
 	if len(p.answer.Receipts) == 0 {
@@ -178,7 +182,7 @@ func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result
 	return res
 }
 
-// refusal is the problem of a code that a judge answered with.
+// refusal returns the error for a code with which the state machine rejected a fact.
 func (s *Service) refusal(code string) *problem.Problem {
 	if p := s.cfg.Explain(code); p != nil {
 		return p
@@ -186,13 +190,14 @@ func (s *Service) refusal(code string) *problem.Problem {
 	return problem.New(problem.Code(code), "the request breaks a rule", "look the code up in /openapi.yaml")
 }
 
-// WaitingFor are the facts of all proposals that a role has yet to decide, by their ids. It opens every one that waits.
-// With due, it adds the approved ones whose rows may not be committed yet.
-func (s *Service) WaitingFor(ctx context.Context, role access.Role, due bool) (facts map[string][]displaypb.Body, err error) {
+// WaitingFor returns the facts of the proposals that wait for an approver with the given role, by
+// proposal id. It has to decrypt every waiting proposal. If includeCommitting is set, it adds the
+// approved proposals whose rows may not be committed yet.
+func (s *Service) WaitingFor(ctx context.Context, role access.Role, includeCommitting bool) (facts map[string][]displaypb.Body, err error) {
 	facts = map[string][]displaypb.Body{}
 	err = s.read(ctx, func(v view) error {
 		ids := maps.Collect(indexWaiting.since(v, s.now()-lifetime+1))
-		if due {
+		if includeCommitting {
 			maps.Insert(ids, indexDue.since(v, s.now()-rules.MaxPeriod.Milliseconds()))
 		}
 		for id := range ids {
@@ -203,7 +208,7 @@ func (s *Service) WaitingFor(ctx context.Context, role access.Role, due bool) (f
 			if p == nil || p.role != role {
 				continue
 			}
-			if p.state == waiting || (due && recordOf(v, id).due()) {
+			if p.state == waiting || (includeCommitting && recordOf(v, id).due()) {
 				facts[id] = p.facts
 			}
 		}
@@ -212,8 +217,9 @@ func (s *Service) WaitingFor(ctx context.Context, role access.Role, due bool) (f
 	return facts, err
 }
 
-// EachApproved calls fn with every fact that was approved after a moment, and with when that was. v is of Shard.
-// For a proposal whose rows are erased, the fact is its ProposalMade.
+// EachApproved calls fn with each fact that was approved later than the given time, and the time of its
+// approval. v must be a view of Shard. If a proposal's rows have been erased, fn gets its ProposalMade
+// instead.
 func EachApproved(ctx context.Context, s *Service, v machine.View, after int64, fn func(f displaypb.Body, at int64)) error {
 	for _, id := range stored.ProposalsSince(v, after-lifetime) {
 		if rec := recordOf(v, id); rec.made() != nil && rec.approval != nil && rec.approval.At > after {

@@ -14,7 +14,7 @@ import (
 	"qianma/display/internal/store/legacyproposal"
 )
 
-// proposalOf is what a line says without its rows.
+// proposalOf converts a legacy line to a proposal, without decoding its rows.
 func proposalOf(l *legacyproposal.Line) *proposal {
 	p := &proposal{id: l.ID, at: l.At.UnixMilli()}
 	switch l.Ended {
@@ -28,7 +28,9 @@ func proposalOf(l *legacyproposal.Line) *proposal {
 	return p
 }
 
-// gossipSource is the proposals that are lines.
+// gossipSource is the source for proposals in the format of release 0.2. That release does not store
+// proposals as facts. Its processes gossip "lines": one line for a proposal, and another for its
+// decision.
 type gossipSource struct{ *Service }
 
 func (s gossipSource) waiting(_ view, since int64) iter.Seq2[string, int64] {
@@ -68,12 +70,12 @@ func (s gossipSource) find(_ context.Context, _ view, id string) (*proposal, err
 	if err := p.answer.Decode(l.Answer); err != nil {
 		return nil, err
 	}
-	return p, s.describe(p, made.Content())
+	return p, s.decodeInto(p, made.Content())
 }
 
 func (s gossipSource) store(ctx context.Context, made displaypb.ProposalMade, content *displaypb.ProposalContent) error {
 	var p proposal
-	if err := s.describe(&p, content); err != nil {
+	if err := s.decodeInto(&p, content); err != nil {
 		return err
 	}
 	l := &legacyproposal.Line{ID: made.Proposal, By: made.By, At: time.UnixMilli(made.At).UTC(), Scopes: p.offices, Rules: p.role == access.Operator}
@@ -84,10 +86,10 @@ func (s gossipSource) store(ctx context.Context, made displaypb.ProposalMade, co
 }
 
 func (s gossipSource) decide(ctx context.Context, o web.Options, p *proposal, d decision) (res result, err error) {
-	end := &legacyproposal.Line{ID: p.id, By: strings.TrimPrefix(d.by, access.Proven), Reason: d.reason, At: time.UnixMilli(p.at + 1).UTC()} // it outlasts the proposal's line
+	end := &legacyproposal.Line{ID: p.id, By: strings.TrimPrefix(d.by, access.Proven), Reason: d.reason, At: time.UnixMilli(p.at + 1).UTC()} // newer than the proposal's line, so that it outlasts that line
 	if d.approve {
 		end.Ended = legacyproposal.Approved
-		res, err = s.commitRows(ctx, decisionKey(o, p, d), p.rows, d.by, 0) // that takes the key
+		res, err = s.commitRows(ctx, decisionKey(o, p, d), p.rows, d.by, 0) // also claims the decision key
 		end.Refused, end.Answer = res.refused(), res.answer().Append(nil)
 	} else {
 		end.Ended, err = legacyproposal.Withdrawn, s.claim(ctx, p, d)
@@ -109,8 +111,9 @@ func decisionKey(o web.Options, p *proposal, d decision) web.Options {
 	return keyed(o, "approval of "+p.id, "withdrawal of "+p.id)
 }
 
-// claim has raft decide between an approval and a withdrawal without a new kind of fact: the
-// second finds the key taken.
+// claim reserves the decision's idempotency key. An approval and a withdrawal share that key, so
+// whichever raft orders second fails with problem.KeyReused. This needs no new kind of fact, which
+// release 0.2 could not apply.
 func (s gossipSource) claim(ctx context.Context, p *proposal, d decision) error {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Intake.Wait)
 	defer cancel()
@@ -118,7 +121,8 @@ func (s gossipSource) claim(ctx context.Context, p *proposal, d decision) error 
 	return s.cfg.Intake.Proposer.Claim(ctx, o.Key, o.Body)
 }
 
-// lostTo explains an error that says that the other decision has the key.
+// lostTo translates problem.KeyReused, which means that another decision on p came first. It returns
+// other errors unchanged.
 func lostTo(p *proposal, err error) error {
 	if problem.Is(err, problem.KeyReused) {
 		return notWaiting(p)

@@ -16,7 +16,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Routes are the endpoints. s may be nil for who only lists them.
+// Routes returns the package's endpoints. s may be nil if the handlers will not be called.
 func (s *Service) Routes() []web.Route {
 	who := access.Only(access.Approver, access.Operator, access.Officer)
 	return []web.Route{
@@ -72,7 +72,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	case p == nil:
 		return notWaiting(p)
 	case d.repeats(p) && !d.approve:
-		res, err := s.withdrewBefore(r.Context(), o, p)
+		res, err := s.replayWithdrawal(r.Context(), o, p)
 		if err != nil {
 			return err
 		}
@@ -95,9 +95,9 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	}
 	res, err := p.source.decide(r.Context(), o, p, d)
 	if res.decided {
-		s.Acts.Record(r.Context(), visit, d.words(p), p.facts, p.list)
+		s.Acts.Record(r.Context(), visit, d.auditText(p), p.facts, p.list)
 	} else if problem.Is(err, problem.Unknown) {
-		s.Acts.Record(r.Context(), visit, d.words(p)+outcomeUnknown, p.facts, p.list)
+		s.Acts.Record(r.Context(), visit, d.auditText(p)+outcomeUnknown, p.facts, p.list)
 	}
 	if err != nil {
 		return err
@@ -105,8 +105,8 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
 }
 
-// repeats reports whether a decision is the one that ended a proposal, sent again under its key.
-// Lists and lines keep no key, so there any key counts.
+// repeats reports whether d is a retry, with the same idempotency key, of the decision that ended p.
+// Lists and legacy proposals store no key, so for them any key matches.
 func (d *decision) repeats(p *proposal) bool {
 	if d.key == (displaypb.ID{}) || p.key != (displaypb.ID{}) && p.key != d.key {
 		return false
@@ -122,8 +122,8 @@ func (p *proposal) announce(ctx context.Context, v *access.Visit, log *AuditLog)
 	log.Record(ctx, v, "approving "+p.id+" of "+p.by, p.facts, p.list)
 }
 
-// words are the decision as the audit log has it. The reason is left out: it may name people.
-func (d *decision) words(p *proposal) string {
+// auditText describes the decision for the audit log. It omits the reason, which may name people.
+func (d *decision) auditText(p *proposal) string {
 	did := "withdrawn "
 	if d.approve {
 		did = "approved "
@@ -133,13 +133,14 @@ func (d *decision) words(p *proposal) string {
 	return did + p.id + " of " + p.by
 }
 
-// samePerson reports whether two names, proved or claimed, are one, however it is spelt.
+// samePerson reports whether two names belong to one person. It ignores differences in spelling, and the
+// prefix that marks a name as authenticated.
 func samePerson(a, b string) bool {
 	return !signer.TwoPeople(strings.TrimLeft(a, access.Proven), strings.TrimLeft(b, access.Proven))
 }
 
-// authorize checks that the caller is a second person, with the role that a proposal calls for,
-// over its offices, and none of those whom it is about.
+// authorize checks that the caller may decide p. The caller must have the required role, cover all of p's
+// offices, be somebody other than the proposer, and have no conflict of interest.
 func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, approver string) error {
 	if bad := v.As(p.role); bad != nil {
 		return bad
@@ -154,7 +155,7 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 		return v.Independent(p.by)
 	}
 	concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list)
-	if errors.Is(err, core.ErrFilerUnknown) && !v.Enforced() { // the filer would be let in
+	if errors.Is(err, core.ErrFilerUnknown) && !v.Enforced() { // observe mode would admit even the appeal's filer
 		return nil
 	}
 	if err != nil || !concerned {
@@ -163,7 +164,8 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 	return refuseOwn(v)
 }
 
-// refuseOwn refuses a decision as that of one's own proposal, where access is enforced.
+// refuseOwn returns the error for a conflict of interest, which has the same code as approving one's own
+// proposal. It returns nil if access is not enforced.
 func refuseOwn(v *access.Visit) error {
 	if bad := v.Approve(v.Caller.Principal, nil); bad != nil {
 		return problem.New(bad.Code, "nobody decides on what they had a part in, or on what is about themselves or somebody for whom they act", bad.Fix)

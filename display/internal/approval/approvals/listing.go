@@ -24,10 +24,10 @@ const (
 
 type page struct {
 	Proposals []shown `json:"proposals"`
-	Next      string  `json:"next,omitempty"` // for ?after=; none: these were the last
+	Next      string  `json:"next,omitempty"` // cursor for ?after=; empty on the last page
 }
 
-// position is a place in the order of proposals.
+// position is a proposal's sort key in a listing, and serves as the paging cursor.
 type position struct {
 	at int64
 	id string
@@ -39,7 +39,7 @@ func (p position) compare(o position) int {
 
 func (p position) String() string { return strconv.FormatInt(p.at, 10) + "." + p.id }
 
-// listQuery is what GET /v1/approvals is asked.
+// listQuery holds the query parameters of GET /v1/approvals.
 type listQuery struct {
 	after       position // zero: from the beginning
 	limit       int
@@ -65,8 +65,8 @@ func parseListQuery(values url.Values) (q listQuery, err error) {
 
 var errAfter = problem.New(problem.Invalid, "after is not a place in this listing", "send next of the answer before, as it is")
 
-// list is GET /v1/approvals: what waits in the caller's territory, the caller's own proposals, or
-// the one that is named.
+// list is GET /v1/approvals. By default it lists the waiting proposals in the caller's territory.
+// ?mine=true lists the caller's own proposals instead, and ?proposal= selects a single proposal.
 func (s viewer) list(w http.ResponseWriter, r *http.Request) error {
 	q, err := parseListQuery(r.URL.Query())
 	if err != nil {
@@ -84,6 +84,7 @@ func (s viewer) list(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
+// named adds the proposal with the given id to out, if it is waiting or contested and the caller may see it.
 func (s viewer) named(r *http.Request, id string, out *page) error {
 	p, err := s.lookUp(r.Context(), id)
 	if err != nil || p == nil {
@@ -156,8 +157,8 @@ func (s viewer) isIdle(ctx context.Context, v *access.Visit, p *proposal) (bool,
 	return !renews, err
 }
 
-// positions are those that a query may list: what may wait, the oldest first, or the caller's own,
-// the newest first.
+// positions returns the sorted candidates for a listing, starting after the query's cursor. They are the
+// proposals that may be waiting, oldest first, or with q.mine the caller's proposals, newest first.
 func (s viewer) positions(v view, q listQuery, caller string) (all []position) {
 	order, seen := position.compare, map[string]bool{}
 	if q.mine {

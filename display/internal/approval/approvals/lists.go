@@ -23,9 +23,11 @@ import (
 	"qianma/display/rules"
 )
 
-// settleTime is how long after it is counted a change is surely in a view.
+// settleTime bounds the delay between an increase of Lists.Changes and the change becoming visible in views.
 const settleTime = time.Second
 
+// openLists returns the pending and recently contested lists. After a change it rereads them on every
+// call until settleTime has passed, and from then on returns the cached result.
 func (s *Service) openLists(v view) []rules.List {
 	o, changes, now := &s.open, s.cfg.Lists.Changes(), s.cfg.Clock.Elapsed()
 	o.mu.Lock()
@@ -46,12 +48,19 @@ func (s *Service) openLists(v view) []rules.List {
 	return o.lists
 }
 
-// listSource is the lists that wait. Their rows are facts already, and ListApproved and
-// ListWithdrawn are their decisions. As a proposal a list is known by its id and what was seen of
-// it, so nobody approves rows that came after they looked.
+// listSource presents lists as proposals. A list's rows are already stored as facts, and its decision is
+// a ListApproved or ListWithdrawn. The proposal's id includes a digest of the rows that were shown, so
+// that nobody approves rows that arrived after they looked.
 type listSource struct{ *Service }
 
-// ListID is the id of a list as a proposal; the zero Seen: whatever its rows are.
+// Sizes of the fields that follow the list's own id in a ListID.
+const (
+	peopleBytes = 4
+	digestBytes = 8 // omitted if the digest is 0
+)
+
+// ListID returns the proposal id of a list with the given content. With the zero Seen, the id
+// names the list regardless of its rows.
 func ListID(list displaypb.ID, seen Seen) string {
 	raw := binary.BigEndian.AppendUint32(list[:], uint32(seen.People))
 	if seen.Digest != 0 {
@@ -63,17 +72,18 @@ func ListID(list displaypb.ID, seen Seen) string {
 // parseListID reads what ListID wrote. The ids of other proposals are shorter.
 func parseListID(id string) (list displaypb.ID, seen Seen, ok bool) {
 	raw, err := idText.DecodeString(strings.TrimPrefix(id, idPrefix))
-	if err != nil || len(raw) < len(list)+4 {
+	if err != nil || len(raw) < len(list)+peopleBytes {
 		return list, seen, false
 	}
 	list, seen.People = displaypb.ID(raw), int(binary.BigEndian.Uint32(raw[len(list):]))
-	if rest := raw[len(list)+4:]; len(rest) == 8 {
+	if rest := raw[len(list)+peopleBytes:]; len(rest) == digestBytes {
 		seen.Digest = int64(binary.BigEndian.Uint64(rest))
 	}
 	return list, seen, id == ListID(list, seen)
 }
 
-// waiting yields ids without a number of rows: find counts those of one page.
+// waiting yields ids with the zero Seen. Counting a list's rows is expensive, so it is left to find,
+// which is called only for the current page.
 func (s listSource) waiting(v view, since int64) iter.Seq2[string, int64] {
 	return func(yield func(string, int64) bool) {
 		for _, l := range s.openLists(v) {
@@ -146,7 +156,7 @@ func isUndecided(l *rules.List) bool {
 	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil
 }
 
-// DeclinedAt is when a list that was never approved was refused, or lapsed; 0: neither.
+// DeclinedAt returns when a list that was never approved was refused or lapsed, or 0 if neither has happened.
 func DeclinedAt(l *rules.List, now int64) int64 {
 	switch {
 	case l.Approved == nil && IsRefused(l):
@@ -166,7 +176,8 @@ func IsRefused(l *rules.List) bool {
 	return decided && l.Withdrawn.Reason != listWithdrawal && l.Withdrawn.Operator != l.Opened.Operator
 }
 
-// listWithdrawal is the reason in the fact of a list that was withdrawn as a proposal, not refused.
+// listWithdrawal is the ListWithdrawn.Reason that distinguishes a plain withdrawal through POST
+// /v1/approvals from a refusal.
 const listWithdrawal = "withdrawn before its approval"
 
 // tookPart reports whether a proposal is about the caller, or they sent rows of the list that it
@@ -184,7 +195,7 @@ func among(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return samePerson(other, name) })
 }
 
-// approval is the fact that puts a list in force.
+// approval returns the fact that puts p's list in force. It refuses an approver who sent any of the list's rows.
 func (s listSource) approval(ctx context.Context, p *proposal, d decision) (*displaypb.ListApproved, error) {
 	return s.cfg.Lists.Approval(ctx, p.list, p.seen, d.by, d.visit.Enforced(), func(senders []string) error {
 		if d.visit.Caller != nil && among(senders, d.by) {
@@ -206,18 +217,18 @@ func (s listSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	switch {
 	case err != nil:
 		return result{}, err
-	case row.Status == machine.Duplicate, row.Code == rules.CodeListWithdrawn, row.Code == rules.CodeTwoPeople: // one person does not withdraw what is approved
+	case row.Status == machine.Duplicate, row.Code == rules.CodeListWithdrawn, row.Code == rules.CodeTwoPeople: // CodeTwoPeople: the list was approved before this withdrawal
 		return result{}, notWaiting(p)
 	case row.Status == machine.Rejected:
 		return result{}, s.refusal(row.Code)
 	case !d.approve:
-		return s.withdrew(ctx, o, p, receipt)
+		return s.confirmWithdrawal(ctx, o, p, receipt)
 	}
 	return result{decided: true, receipts: []machine.Receipt{s.cfg.Remote.Share(ctx, o, receipt)}, outcomes: []web.Outcome{{Status: row.Status}}}, nil
 }
 
-// ApproveList answers an approval that names a list and the number of its rows. Where access is
-// only observed, the approver may be a name without a pass.
+// ApproveList handles an approval that identifies a list by its id and row count, instead of by a
+// proposal id. In observe mode, the approver may be a name without an access token.
 func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Options, l *rules.List, rows int, approver string) (err error) {
 	visit, p := web.Visit(r), listProposal(l, Seen{People: rows})
 	p.seen.People = rows
@@ -233,7 +244,7 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 		return problem.New(rest.CodeListClosed, "nobody approved the list within seven days; nothing was done", "have the file sent again")
 	}
 	d := decision{visit: visit, by: approver, approve: true}
-	f := l.Approved // again, perhaps by somebody else: the rules say so
+	f := l.Approved // if already approved, resubmit that fact: the state machine reports the duplicate
 	if f == nil {
 		p.announce(r.Context(), visit, &s.Acts)
 		if f, err = (listSource{s}).approval(r.Context(), p, d); err != nil {
@@ -242,13 +253,13 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 	}
 	receipt, err := s.cfg.Intake.One(r.Context(), o, intake.Row{Shard: Shard, Command: displaypb.Append(nil, f)})
 	if problem.Is(err, problem.Unknown) {
-		s.Acts.Record(r.Context(), visit, d.words(p)+outcomeUnknown, nil, l.ID)
+		s.Acts.Record(r.Context(), visit, d.auditText(p)+outcomeUnknown, nil, l.ID)
 	}
 	if err != nil {
 		return err
 	}
 	if receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
-		s.Acts.Record(r.Context(), visit, d.words(p), nil, l.ID)
+		s.Acts.Record(r.Context(), visit, d.auditText(p), nil, l.ID)
 	}
 	return web.WriteOne(w, receipt, s.cfg.Explain)
 }

@@ -25,7 +25,7 @@ var errOnePerson = rules.Table().Explain(rules.CodeTwoPeople)
 // Row is a row to be proposed.
 type Row struct {
 	intake.Row
-	Offices []string // whose decision it is
+	Offices []string // the offices that the approver must cover
 }
 
 func intakeRows(rows []Row) []intake.Row {
@@ -38,7 +38,7 @@ func intakeRows(rows []Row) []intake.Row {
 
 // Proposed is the result of proposing rows.
 type Proposed struct {
-	ID       string        // of the proposal; "": no row waits
+	ID       string        // the proposal's id; empty if no row awaits approval
 	Outcomes []web.Outcome // one for each row
 	receipt  machine.Receipt
 }
@@ -87,25 +87,25 @@ func (s *Service) repeated(r *http.Request, o web.Options, rows []intake.Row) ([
 	if !o.HasKey {
 		return nil, nil
 	}
-	outcomes, good := make([]web.Outcome, len(rows)), proposedRows(rows, nil)
+	outcomes, valid := make([]web.Outcome, len(rows)), proposedRows(rows, nil)
 	for i, row := range rows {
 		outcomes[i].Problem = row.Problem
 		if row.Problem == nil {
 			outcomes[i].Status = machine.Duplicate
 		}
 	}
-	_, before, err := s.freeID(r, idOf(o, nil), good, len(rows))
-	if err != nil || before == nil {
+	_, existing, err := s.freeID(r, idOf(o, nil), valid, len(rows))
+	if err != nil || existing == nil {
 		return nil, err
 	}
-	if before.state != approved || before.count < len(good) {
+	if existing.state != approved || existing.count < len(valid) {
 		return nil, nil
 	}
 	return outcomes, nil
 }
 
-// Done reports whether a request repeats, under its key, one whose rows were all approved and taken.
-// It is for a handler that cannot make those rows a second time.
+// Done reports whether a request is a retry, with the same idempotency key, of a request whose rows were
+// all approved and accepted. It is for handlers that cannot build those rows a second time.
 func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
 	if !o.HasKey || !web.Visit(r).Waits() {
 		return false, nil
@@ -135,45 +135,48 @@ func (s *Service) judge(r *http.Request, o web.Options, rows []intake.Row) ([]we
 	return s.judgeNow(r.Context(), rows)
 }
 
+// propose stores the rows whose outcomes are not rejections, unless the request already has a proposal.
+// It overwrites the outcomes of those rows with "awaits approval", or with "duplicate" if that proposal
+// is already approved.
 func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes []web.Outcome) (Proposed, error) {
 	ctx, visit, out := r.Context(), web.Visit(r), Proposed{Outcomes: outcomes}
 	content, err := contentOf(rows, outcomes)
 	if err != nil || len(content.Rows) == 0 {
 		return out, err
 	}
-	id, before, err := s.freeID(r, idOf(o, content), content.Rows, len(rows))
+	id, existing, err := s.freeID(r, idOf(o, content), content.Rows, len(rows))
 	if err != nil {
 		return out, err
 	}
 	var p proposal
-	if err := s.describe(&p, content); err != nil {
+	if err := s.decodeInto(&p, content); err != nil {
 		return out, err
 	}
-	if before == nil {
+	if existing == nil {
 		if err := s.cfg.CheckNew(ctx, p.facts); err != nil {
 			return out, err
 		}
 		if content.Effect, err = s.cfg.Preview.Effect(ctx, p.facts); err != nil {
 			return out, err
 		}
-	} else if why := before.outdated(ctx, visit, s.cfg.Recheck); why != nil {
+	} else if why := existing.outdated(ctx, visit, s.cfg.Recheck); why != nil {
 		return out, problem.New(why.Code, why.Message, "withdraw "+id+", which this request repeats, and send it again").With("proposal", id)
 	}
 	made := displaypb.ProposalMade{Proposal: id, By: access.Proven + visit.Caller.Principal, Office: visit.Home(), At: s.now()}
 	switch {
-	case before != nil:
+	case existing != nil:
 	case s.usesFacts():
 		out.receipt, err = factSource{s}.store(ctx, made, content)
 	default:
 		err = gossipSource{s}.store(ctx, made, content)
 	}
-	if before == nil && err == nil {
+	if existing == nil && err == nil {
 		s.Acts.Record(ctx, visit, "proposed "+id, p.facts, p.list)
 	} else if problem.Is(err, problem.Unknown) {
 		s.Acts.Record(ctx, visit, "proposed "+id+outcomeUnknown, p.facts, p.list)
 	}
 	taken := web.Outcome{Status: machine.Duplicate} // a repeat of what was approved
-	if before == nil || before.state == waiting {
+	if existing == nil || existing.state == waiting {
 		out.ID = id
 		taken = web.Outcome{Status: machine.Accepted, Code: CodeAwaits, Problem: awaits(id, p.role)}
 	}
@@ -195,7 +198,7 @@ func withDoubt(out web.Outcome, doubt string, explain func(string) *problem.Prob
 	return out
 }
 
-// awaits says that a row waits, and who can approve it.
+// awaits returns the notice that a row awaits approval, which says who can approve it.
 func awaits(id string, role access.Role) *problem.Problem {
 	fix := "have somebody with the role " + role.String() + " send POST /v1/approvals, or run: qianma access approve " + id
 	if role == access.Operator {
@@ -204,7 +207,7 @@ func awaits(id string, role access.Role) *problem.Problem {
 	return problem.New(CodeAwaits, "it waits, and is not in force until another person approves "+id, fix).With("proposal", id)
 }
 
-// contentOf is the rows that were not refused, and their offices.
+// contentOf builds a proposal's content from the rows that were not rejected, and their offices.
 func contentOf(rows []Row, outcomes []web.Outcome) (*displaypb.ProposalContent, error) {
 	var offices []string
 	for i := range rows {
@@ -236,8 +239,9 @@ func idOf(o web.Options, content *displaypb.ProposalContent) string {
 }
 
 func hashID(of []byte) string {
+	const idBytes = 15 // shorter than any ListID
 	sum := sha256.Sum256(of)
-	return idPrefix + idText.EncodeToString(sum[:15])
+	return idPrefix + idText.EncodeToString(sum[:idBytes])
 }
 
 // maxRepeats is how often the same request may be proposed anew.
@@ -270,7 +274,7 @@ func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow, sent in
 		return true
 	}
 	if !samePerson(p.by, v.Caller.Principal) && !slices.Contains(p.offices, v.Home()) {
-		return false // the office comes from the pass, so the same bytes are another decision
+		return false // the office comes from the access token, so another office's identical request is a new decision
 	}
 	return decisions.CoversSubjects(p.rows, rows, sent > p.count) && p.count-p.refused >= len(rows)
 }

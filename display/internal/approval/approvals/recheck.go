@@ -13,10 +13,10 @@ import (
 // Recheck refuses the approval of facts that would no longer do what they were proposed for.
 type Recheck func(ctx context.Context, facts []displaypb.Body, made Premises) error
 
-// Premises are what held when a proposal was made.
+// Premises are the circumstances in which a proposal was made. A Recheck compares them with the present.
 type Premises struct {
 	At      int64
-	Offices []string // whose decision it was; none where access is not enforced
+	Offices []string // the responsible offices; nil if access is not enforced
 	Effect  string   // see preview.Previewer.Effect
 }
 
@@ -28,8 +28,9 @@ func (p *proposal) premises(v *access.Visit) Premises {
 	return made
 }
 
-// outdated is why a waiting proposal cannot be approved; nil: nothing is known against it.
-// The withdrawal of a list is left to its approval, since its check commits revisions.
+// outdated returns the reason why a waiting proposal can no longer be approved, or nil if none is known.
+// It skips proposals about lists: rechecking a list's withdrawal commits revisions, so it is done only at
+// approval.
 func (p *proposal) outdated(ctx context.Context, v *access.Visit, recheck Recheck) *problem.Problem {
 	if p.state != waiting || p.list != (displaypb.ID{}) {
 		return nil

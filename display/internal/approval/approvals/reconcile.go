@@ -16,8 +16,9 @@ import (
 	"qianma/display/rules"
 )
 
-// The rows of an approval are left to the process that took it for ownGrace, in milliseconds, and
-// to its carrier for otherGrace: what they rest on may not have reached the other one.
+// Grace periods before Reconcile commits an approval's rows, in milliseconds. For ownGrace, the rows are
+// left to the process that accepted the approval. For otherGrace, they are left to that process's
+// carrier, because facts on which they depend may not have reached the other carrier.
 const (
 	ownGrace   = 2_000
 	otherGrace = 60_000
@@ -28,14 +29,14 @@ func (s *Service) Job() jobs.Job {
 	return jobs.Job{Name: "approvals", Every: time.Second, Begin: jobs.Single(s.Reconcile)}
 }
 
-// Reconcile does what no request is at work on: it commits the rows of approvals whose process
-// died, resolves those that met a withdrawal, and carries over the lines of release 0.2. Every
-// display calls it; with nothing to do it reads one range of keys of its own replica.
+// Reconcile finishes work that no request is handling. It commits the rows of approvals whose process
+// died, resolves contested proposals, and migrates the proposals of release 0.2. Every display calls it.
+// When there is no work, it costs one range scan of the local replica.
 func (s *Service) Reconcile(ctx context.Context) error {
 	if !s.usesFacts() {
 		return nil
 	}
-	// A replica that lags sees work that is done, so what it finds is looked for again.
+	// A lagging replica may show work that is already done, so confirm any work with a linearizable read.
 	steps, err := s.plan(ctx, false)
 	if err == nil && len(steps) > 0 {
 		steps, err = s.plan(ctx, true)
@@ -63,7 +64,7 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 	}
 	defer v.Close()
 	now := s.now()
-	for id, at := range maps.Collect(indexDue.since(v, now-rules.MaxPeriod.Milliseconds())) { // an older one may be half forgotten
+	for id, at := range maps.Collect(indexDue.since(v, now-rules.MaxPeriod.Milliseconds())) { // retention may have deleted part of an older proposal
 		if age := now - at; age >= otherGrace || age >= ownGrace && recordOf(v, id).mayApply(s.cfg.Carrier) {
 			steps = append(steps, step{id, func(ctx context.Context) error { return s.complete(ctx, id) }})
 		}
@@ -71,8 +72,9 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 	return append(steps, gossipSource{s}.planCarryOver(v, now)...), nil
 }
 
-// mayApply reports whether a carrier need not wait for the other: the approval is its own, or
-// somebody may be green who should not be.
+// mayApply reports whether the carrier may apply the proposal before otherGrace has passed. It may if it
+// accepted the approval itself, or if the proposal is contested, because a code may then be wrongly
+// green.
 func (r *record) mayApply(carrier string) bool {
 	return r.approval.Carrier == carrier || r.contested()
 }
@@ -96,7 +98,8 @@ func (s *Service) complete(ctx context.Context, id string) error {
 	return err
 }
 
-// planCarryOver turns lines into facts: proposals that wait, and ends that came after those.
+// planCarryOver returns the steps that migrate legacy lines to facts. It migrates waiting proposals, and
+// decisions that were written as lines after their proposal had been migrated.
 func (s gossipSource) planCarryOver(v machine.Reader, now int64) (steps []step) {
 	if s.cfg.Gossip.Lines == nil || s.cfg.Gossip.Lines.Lines() == 0 {
 		return nil

@@ -19,11 +19,11 @@ import (
 // versionProposals is the version of the rules from which proposals are facts.
 const versionProposals = 6
 
-// Codes that the judges answer with.
+// Error codes with which the state machine rejects this package's facts.
 const (
 	codeUnknown = "proposal_unknown"
 	codeClosed  = "proposal_closed"
-	// codeOtherRow refuses the rows that belong with a refused one.
+	// codeOtherRow rejects a row because another row of the same decision was rejected.
 	codeOtherRow = "other_row_refused"
 )
 
@@ -82,14 +82,14 @@ var Kinds = []*kinds.Kind{
 //	'q' 'm' hash of the maker, time, proposal's id -> 1
 var space = stored.SpaceProposal
 
-// index is a set of proposals, in the order of their times. Which of them hold a proposal
-// follows from its facts alone, so the order of folding does not matter.
+// index is a set of proposals, ordered by time. The indexes that contain a proposal depend only on the
+// set of its facts, not on the order in which the facts were applied.
 type index byte
 
 const (
 	indexWaiting   index = 'w' // undecided, by the time it was made; readers skip what has expired
 	indexDue       index = 'd' // rows are to be committed, by the time of the approval
-	indexContested index = 'x' // approved and withdrawn, by the time of the later
+	indexContested index = 'x' // approved and withdrawn, by the time of the later decision
 )
 
 func (x index) key(at int64, proposal string) []byte {
@@ -100,21 +100,22 @@ func (x index) since(r machine.Reader, at int64) iter.Seq2[string, int64] {
 	return stored.ProposalTimes(r, []byte{space, byte(x)}, at)
 }
 
-// record is all facts about one proposal. One carrier takes one of each; two that are cut
-// apart may take one each.
+// record holds all facts about one proposal. Normally there is one fact of each kind, but during a
+// partition each carrier may accept its own.
 type record struct {
 	id         string
 	versions   map[displaypb.ID]*displaypb.ProposalMade
 	first      displaypb.ID               // the earliest of the versions: the one that is shown
 	approval   *displaypb.ProposalDecided // the earliest; nil: none
 	withdrawal *displaypb.ProposalDecided
-	applied    *displaypb.ProposalApplied // of those that there are, the one with the fewest refused rows
-	restored   bool                       // what a withdrawal beside the approval calls for is committed
+	applied    *displaypb.ProposalApplied // if there are several, the fact with the fewest rejected rows
+	restored   bool                       // the facts that cancel a contested approval are committed
 }
 
 func recordOf(r machine.Reader, proposal string) *record {
 	rec, prefix := &record{id: proposal, versions: map[displaypb.ID]*displaypb.ProposalMade{}}, stored.ProposalPrefix(proposal)
-	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, 17)), func(key, value []byte) bool {
+	afterAllIDs := bytes.Repeat([]byte{0xff}, len(displaypb.ID{})+1)
+	r.Scan(prefix, slices.Concat(prefix, afterAllIDs), func(key, value []byte) bool {
 		if f, err := displaypb.Decode(value); err == nil {
 			rec.add(displaypb.ID(key[len(prefix):]), f)
 		}
@@ -123,7 +124,8 @@ func recordOf(r machine.Reader, proposal string) *record {
 	return rec
 }
 
-// add is called in the order of the facts' ids, which settles equal times.
+// add merges a fact into the record. Facts must be added in the order of their ids, which breaks ties
+// between equal times.
 func (r *record) add(id displaypb.ID, f displaypb.Body) {
 	switch f := f.(type) {
 	case *displaypb.ProposalMade:
@@ -147,7 +149,7 @@ func (r *record) add(id displaypb.ID, f displaypb.Body) {
 	}
 }
 
-// made is the proposal as it is shown; nil: it is not here.
+// made returns the earliest ProposalMade, or nil if this replica has none.
 func (r *record) made() *displaypb.ProposalMade { return r.versions[r.first] }
 
 func (r *record) contested() bool { return r.approval != nil && r.withdrawal != nil }
@@ -163,7 +165,7 @@ func (r *record) due() bool {
 	return r.contested() && !r.restored
 }
 
-// state is where a proposal that is here stands at a time.
+// state returns the proposal's state at the given time. r.made() must not be nil.
 func (r *record) state(now int64) state {
 	switch {
 	case r.contested():
@@ -208,8 +210,8 @@ func fold(c kinds.Change, proposal string, f displaypb.Body) {
 }
 
 const (
-	maxName   = 2 * rules.MaxText // a principal, with its mark
-	sealBytes = 28                // that sealing adds
+	maxName   = 2 * rules.MaxText // a principal with the prefix access.Proven
+	sealBytes = 28                // the overhead of encryption
 )
 
 func isName(s string) bool { return !signer.Blank(s) && len(s) <= maxName }
@@ -226,7 +228,7 @@ func judgeMade(c *kinds.Command, f *displaypb.ProposalMade) (machine.Status, str
 		return machine.Rejected, rules.CodeTime
 	case len(f.Sealed) <= sealBytes || len(f.Sealed) > maxContent+sealBytes:
 		return machine.Rejected, rules.CodeSealed
-	case recordOf(c, f.Proposal).made() != nil: // sealed twice, it has other bytes
+	case recordOf(c, f.Proposal).made() != nil: // a retry is encrypted again, so its bytes differ
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""

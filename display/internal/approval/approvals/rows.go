@@ -30,7 +30,8 @@ func (s *Service) decode(command []byte) (displaypb.Body, *kinds.Kind, error) {
 	return f, k, nil
 }
 
-// signed is a proposed command with its approver's name, and the time where it keeps that; nothing else of it changes.
+// signed returns a proposed command with the approver's name filled in, and the time of approval if the
+// fact has a field for it. Nothing else changes.
 func (s *Service) signed(command []byte, approver string, at int64) ([]byte, error) {
 	f, k, err := s.decode(command)
 	if err != nil {
@@ -45,8 +46,8 @@ func (s *Service) signed(command []byte, approver string, at int64) ([]byte, err
 	return displaypb.Append(nil, f), nil
 }
 
-// describe fills in what follows from a proposal's content.
-func (s *Service) describe(p *proposal, content *displaypb.ProposalContent) error {
+// decodeInto decodes a proposal's content, and sets the fields of p that derive from it.
+func (s *Service) decodeInto(p *proposal, content *displaypb.ProposalContent) error {
 	p.rows, p.count, p.offices, p.role = content.Rows, len(content.Rows), strings.Fields(content.Offices), access.Approver
 	p.effect = content.Effect
 	if len(p.offices) == 0 { // release 0.2 named none for some kinds
@@ -69,16 +70,19 @@ func (s *Service) describe(p *proposal, content *displaypb.ProposalContent) erro
 	return nil
 }
 
-// keyed has rows committed under a key of the proposal's, whichever the request has: whoever
-// repeats an approval gets its first answer.
+// keyed returns o with an idempotency key derived from the proposal, in place of the request's own key.
+// Whoever repeats an approval therefore gets the first response.
 func keyed(o web.Options, key, body string) web.Options {
 	o.HasKey, o.Caller, o.Key, o.Body = true, "", machine.KeyOf(key), displaypb.IDOf([]byte(body))
 	return o
 }
 
-// commitRows signs and commits what was approved. What was right when it was proposed may be
-// refused by now, and then so are the rows that belong with it: all are judged first, and the
-// others are committed only after the first, which a concurrent request may still refuse.
+// commitRows adds the approver's name to the proposed rows, and commits them.
+//
+// A row that was valid when proposed may be rejected now. If the rows form one decision (see
+// belongTogether), the others must then be rejected too. So commitRows first validates all such rows in a
+// dry run. It then commits the first row alone, because a concurrent request may still invalidate that
+// row, and commits the others only if the first succeeded.
 func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []displaypb.ProposedRow, approver string, at int64) (res result, err error) {
 	rows := make([]intake.Row, len(proposed))
 	for i, row := range proposed {
@@ -109,7 +113,7 @@ func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []disp
 		}
 		res.outcomes[0] = first[0]
 		if !rejected(first[0]) {
-			o.Key = machine.KeyOf(string(o.Key[:]) + " and the lead") // as release 0.2 has it
+			o.Key = machine.KeyOf(string(o.Key[:]) + " and the lead") // must equal the key that release 0.2 uses
 			receipts, others, err := s.commitReviewed(ctx, o, rows[1:])
 			return result{receipts: append(res.receipts, receipts...), outcomes: append(first, others...)}, err
 		}
@@ -136,9 +140,9 @@ func belongTogether(rows []intake.Row) bool {
 	return len(kinds) > 1 || severalRuleSets || oneFactInTwoShards
 }
 
-// judgeNow says what would become of signed rows if they were committed now.
+// judgeNow is a dry run: it returns the outcomes that signed rows would have if they were committed now.
 func (s *Service) judgeNow(ctx context.Context, rows []intake.Row) ([]web.Outcome, error) {
-	var version uint32 // of the shard that was opened last: Judge makes a machine for each
+	var version uint32 // rules version of the last opened shard; Judge creates a machine for each shard
 	open := func(ctx context.Context, shard int) (machine.View, error) {
 		v, _, err := s.cfg.Intake.View(ctx, shard)
 		version = s.cfg.Version(shard)
@@ -151,16 +155,17 @@ func (s *Service) judgeNow(ctx context.Context, rows []intake.Row) ([]web.Outcom
 	}, open)
 }
 
-// commitReviewed commits rows, and has their kinds review the answers.
+// commitReviewed commits rows. For each row that is not rejected, the Review function of its kind may
+// then amend the outcome, for example with a warning.
 func (s *Service) commitReviewed(ctx context.Context, o web.Options, rows []intake.Row) ([]machine.Receipt, []web.Outcome, error) {
 	receipts, outcomes, err := s.cfg.Intake.Many(ctx, o, rows)
 	if err != nil {
 		return nil, nil, err
 	}
 	next := 0
-	err = s.eachFact(ctx, proposedRows(rows, nil), func(k *kinds.Kind, held kinds.Lookup, f displaypb.Body) {
+	err = s.eachFact(ctx, proposedRows(rows, nil), func(k *kinds.Kind, tx kinds.Lookup, f displaypb.Body) {
 		if out := &outcomes[next]; !rejected(*out) {
-			answer := k.Review(held, f, machine.Row{Status: out.Status, Code: out.Code})
+			answer := k.Review(tx, f, machine.Row{Status: out.Status, Code: out.Code})
 			out.Status, out.Code = answer.Status, answer.Code
 		}
 		next++
@@ -168,7 +173,7 @@ func (s *Service) commitReviewed(ctx context.Context, o web.Options, rows []inta
 	return receipts, outcomes, err
 }
 
-// proposedRows are the rows that are commands, without those that outcomes, if given, refuse.
+// proposedRows returns the rows that have no Problem. If outcomes is not nil, it also omits the rejected rows.
 func proposedRows(rows []intake.Row, outcomes []web.Outcome) (good []displaypb.ProposedRow) {
 	for i, row := range rows {
 		if row.Problem == nil && (outcomes == nil || !rejected(outcomes[i])) {
@@ -180,14 +185,14 @@ func proposedRows(rows []intake.Row, outcomes []web.Outcome) (good []displaypb.P
 
 // eachFact calls fn with every proposed fact, and with a lookup that opens each shard once.
 func (s *Service) eachFact(ctx context.Context, rows []displaypb.ProposedRow, fn func(*kinds.Kind, kinds.Lookup, displaypb.Body)) (err error) {
-	held := s.cfg.Lookup(ctx)
-	defer func() { err = errors.Join(err, held.Close()) }()
+	tx := s.cfg.Lookup(ctx)
+	defer func() { err = errors.Join(err, tx.Close()) }()
 	for _, row := range rows {
 		f, k, err := s.decode(row.Command)
 		if err != nil {
 			return err
 		}
-		fn(k, held, f)
+		fn(k, tx, f)
 	}
 	return nil
 }

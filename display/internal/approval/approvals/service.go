@@ -1,6 +1,6 @@
 package approvals
 
-// New returns a service. Somebody has to run its Job.
+// New returns a Service. The caller must run its Job.
 func New(c Config) *Service {
 	s := &Service{Acts: AuditLog{Preview: c.Preview, Lists: c.Lists, Logger: c.Logger}, cfg: c}
 	s.sources = []source{listSource{s}, factSource{s}, gossipSource{s}}

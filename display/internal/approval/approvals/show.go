@@ -22,14 +22,14 @@ import (
 )
 
 const (
-	briefRows = 50  // that a listing shows of a proposal
-	pageRows  = 200 // that an answer about one proposal has; of a list, people
+	briefRows = 50  // rows per proposal in a listing
+	pageRows  = 200 // rows per page of a single proposal; for a list, people
 )
 
-// viewer answers the questions about proposals.
+// viewer serves the GET routes.
 type viewer struct{ *Service }
 
-// shown is a proposal as answers have it.
+// shown is the JSON form of a proposal.
 type shown struct {
 	Proposal   string          `json:"proposal"`
 	By         string          `json:"by"`
@@ -38,7 +38,7 @@ type shown struct {
 	Offices    []string        `json:"scopes"`
 	Count      int             `json:"count"`
 	Facts      []preview.Row   `json:"facts"`
-	Next       string          `json:"next,omitempty"` // of the rows
+	Next       string          `json:"next,omitempty"` // cursor for the next page of Facts
 	Totals     []preview.Total `json:"totals"`
 	State      string          `json:"state"`
 	Role       string          `json:"role"`
@@ -51,15 +51,15 @@ type shown struct {
 	RefusedBy   string     `json:"refused_by,omitempty"`
 	Reason      string     `json:"reason,omitempty"` // of the refusal
 	DecidedAt   kinds.Time `json:"decided_at,omitzero"`
-	Rejected    int        `json:"rejected,omitempty"` // rows, after the approval
-	Remarked    int        `json:"remarked,omitempty"` // rows that were taken with a remark
+	Rejected    int        `json:"rejected,omitempty"` // number of rows rejected at approval
+	Remarked    int        `json:"remarked,omitempty"` // number of rows accepted with a warning
 	Undone      bool       `json:"undone,omitempty"`   // it is contested, and does not count
 }
 
 var stateNames = [...]string{waiting: "waiting", committing: "approved", approved: "approved", withdrawn: "withdrawn", expired: "expired", contested: "contested"}
 
-// isOver reports whether the caller is over all offices of a proposal.
-func isOver(v *access.Visit, p *proposal) bool {
+// coversOffices reports whether the caller's territory covers all of a proposal's offices.
+func coversOffices(v *access.Visit, p *proposal) bool {
 	return !slices.ContainsFunc(p.offices, func(o string) bool { return !v.Covers(o) })
 }
 
@@ -70,10 +70,10 @@ func visible(v *access.Visit, p *proposal) bool {
 	}
 	roles := v.Caller.Roles
 	hasRole := roles.Has(p.role) || roles.Has(access.Officer) || roles.Has(access.Approver)
-	return isOver(v, p) && hasRole
+	return coversOffices(v, p) && hasRole
 }
 
-// brief is a proposal with its first rows, and nothing that has to be looked up about people.
+// brief returns a proposal as a listing shows it: the first briefRows rows, without names or colours.
 func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown, error) {
 	out := shown{
 		Proposal: p.id, By: p.by, At: kinds.Time(p.at), Until: kinds.Time(p.at + lifetime), Offices: append([]string{}, p.offices...), Count: p.count,
@@ -96,7 +96,7 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 		return out, nil
 	}
 	out.ByRevoked = v.RevokedSince(p.by, time.UnixMilli(p.at))
-	if !v.Caller.Roles.Has(p.role) || !isOver(v, p) || samePerson(p.by, v.Caller.Principal) {
+	if !v.Caller.Roles.Has(p.role) || !coversOffices(v, p) || samePerson(p.by, v.Caller.Principal) {
 		return out, nil
 	}
 	took, err := listSource(s).tookPart(ctx, p, v.Caller)
@@ -126,7 +126,8 @@ func (s viewer) one(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// full is a proposal with the page of its rows that follows a place. The look is audited.
+// full returns a proposal with one page of rows, including names and colours. after is the paging cursor.
+// The read is audited for each person shown.
 func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err error) {
 	ctx, visit := r.Context(), web.Visit(r)
 	release, err := s.cfg.AcquireBulk(ctx)
@@ -180,7 +181,9 @@ func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *sh
 	return nil
 }
 
-// addOutcomes adds what the approver was told to the rows of a proposal from a place on. It counts the remarks of all rows.
+// addOutcomes annotates rows with the rejections and warnings that the approver received. rows is the
+// page of p's rows that starts at index from. The result counts the rows with a warning in the whole
+// proposal.
 func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked int) {
 	for i, o := range p.outcomes(&s.cfg) {
 		if o.Code == "" {
@@ -200,33 +203,33 @@ func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked
 	return remarked
 }
 
-// listRows adds the rows of the list that is to come into force or to end. The first page begins
-// with the list itself, and has the totals of all.
+// listRows adds to out a page of the list that p approves or withdraws. The first page starts with a row
+// for the list itself. For an approval, it also has the totals of the whole list.
 func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *shown) error {
 	revisions, err := s.cfg.Lists.Revisions(ctx, p.list)
 	if err != nil {
 		return err
 	}
 	var people []displaypb.Person
-	held, totals, withdrawal, last := s.cfg.Lookup(ctx), preview.Totals{}, p.facts != nil, ""
-	counts := after == "" && !withdrawal
-	err = preview.EachPerson(ctx, s.cfg.Lists, held, preview.ListsOf(p.list, p.facts), after, func(person displaypb.Person, place string) bool {
+	tx, totals, withdrawal, last := s.cfg.Lookup(ctx), preview.Totals{}, p.facts != nil, ""
+	needsTotals := after == "" && !withdrawal
+	err = preview.EachPerson(ctx, s.cfg.Lists, tx, preview.ListsOf(p.list, p.facts), after, func(person displaypb.Person, place string) bool {
 		if len(people) < pageRows {
 			people, last = append(people, person), place
 		} else {
 			out.Next = last
 		}
-		if counts {
-			for _, f := range preview.Listed(held, p.list, person, revisions) {
+		if needsTotals {
+			for _, f := range preview.Listed(tx, p.list, person, revisions) {
 				totals.Add(new(s.cfg.Preview.Brief(f)))
 			}
 		}
-		return counts || out.Next == ""
+		return needsTotals || out.Next == ""
 	})
-	if err := errors.Join(err, held.Close()); err != nil {
+	if err := errors.Join(err, tx.Close()); err != nil {
 		return err
 	}
-	if counts {
+	if needsTotals {
 		out.Totals = totals.Sorted()
 	} else if after != "" {
 		out.Facts = out.Facts[:0]

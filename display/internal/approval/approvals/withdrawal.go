@@ -9,17 +9,18 @@ import (
 	"qianma/display/displaypb"
 )
 
-// ConfirmListWithdrawal amends a receipt as the other carrier confirms it, and fails where the
-// list turns out to be approved.
+// ConfirmListWithdrawal asks the other carrier to confirm a list's withdrawal, and updates the receipt r
+// with the result. It fails if the list turns out to have been approved.
 func (s *Service) ConfirmListWithdrawal(ctx context.Context, list displaypb.ID, r *machine.Receipt) error {
 	confirmed := s.cfg.Remote.Confirm(ctx, web.Options{}, *r)
 	r.Rows, r.Level = confirmed.Rows, min(r.Level, confirmed.Level)
 	return s.checkUncontested(ctx, ListID(list, Seen{}))
 }
 
-// withdrew is the answer to a withdrawal or refusal: a receipt for who asks for a level, and no
-// row unless it is unconfirmed.
-func (s *Service) withdrew(ctx context.Context, o web.Options, p *proposal, r machine.Receipt) (result, error) {
+// confirmWithdrawal asks the other carrier to confirm a committed withdrawal or refusal, and returns the
+// response. The response has a receipt only if the request asked for replication, and a row only to warn
+// that the confirmation is missing.
+func (s *Service) confirmWithdrawal(ctx context.Context, o web.Options, p *proposal, r machine.Receipt) (result, error) {
 	r.Rows = nil
 	res := resultOf(s.cfg.Remote.Confirm(ctx, o, r))
 	res.decided = true
@@ -29,8 +30,9 @@ func (s *Service) withdrew(ctx context.Context, o web.Options, p *proposal, r ma
 	return res, s.checkUncontested(ctx, p.id)
 }
 
-// withdrewBefore answers one that is repeated under its key. The other carrier is asked again.
-func (s *Service) withdrewBefore(ctx context.Context, o web.Options, p *proposal) (result, error) {
+// replayWithdrawal returns the response to a retry of a withdrawal or refusal. It asks the other carrier
+// for confirmation again.
+func (s *Service) replayWithdrawal(ctx context.Context, o web.Options, p *proposal) (result, error) {
 	if _, isLine := p.source.(gossipSource); isLine {
 		return resultOf(s.cfg.Remote.Unasked(machine.Receipt{Level: machine.Committed, Replayed: true})), nil
 	}
@@ -46,7 +48,7 @@ func resultOf(r machine.Receipt) result {
 	return res
 }
 
-// checkUncontested fails where a proposal that was withdrawn is approved too.
+// checkUncontested returns an error if a withdrawn proposal was also approved at the other carrier.
 func (s *Service) checkUncontested(ctx context.Context, id string) error {
 	p, err := s.lookUp(ctx, id)
 	if err != nil {

@@ -1,7 +1,16 @@
-// Package office is the write path that the parts of display share: it reads a request, shows
-// its rows beside what is held, and commits them, or proposes those that take two people.
+// Package office is the write path that display's handlers share. It parses a request, lets the handler
+// read the stored state, checks the caller's authority, and commits the resulting rows. Rows that need a
+// second person are proposed instead.
 //
-// It imports no part but approvals. A Request and a Snapshot belong to one goroutine.
+// A [Row] is one fact to commit, or the error that replaces it. A [Snapshot] is the read transaction of a
+// [Request]. A caller "covers" an office if the caller's division is that office or contains it.
+//
+// For example, an officer of county 520103 releases a restriction. [Write] decodes the body and opens a
+// Snapshot. The handler calls [Request.Sign], builds the fact, and passes its row to [Request.SubmitOne].
+// If 520103 imposed the restriction, the row becomes a proposal. If the neighbouring county 520102 did,
+// the request is refused; an officer of their city, 520100, covers both.
+//
+// Of the packages that serve routes, it imports only approvals. A Request and a Snapshot belong to one goroutine.
 //
 // # Offices
 //

@@ -25,7 +25,7 @@ func (s *Snapshot) DocumentFact(p identity.Person, doc *identity.Document) *disp
 	if err != nil {
 		return nil
 	}
-	if _, _, _, held := rules.DocumentOf(v, displaypb.Person(p)); held {
+	if _, _, _, alreadyStored := rules.DocumentOf(v, displaypb.Person(p)); alreadyStored {
 		return nil
 	}
 	key, sealed, err := s.Office.Vault.Seal(p, vault.Citizen{Number: doc.Number})

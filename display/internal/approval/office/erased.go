@@ -16,8 +16,9 @@ import (
 	"qianma/display/rules"
 )
 
-// Rows and leads are dated when they are sent, and an erasure takes away what has ended them. So those
-// that a table repeats are known by its earlier lists.
+// An office may send an old spreadsheet again after one of its people was erased. The rows' times do not
+// reveal this, because rows and leads are dated at upload, and the erasure has deleted whatever ended
+// them. So the checks in this file recognise old rows from the spreadsheet's earlier lists.
 
 var (
 	errRowErased = problem.New(retention.CodeErased, "this person was erased after an earlier list, and the row states no new contact or beginning; it restricts nobody",
@@ -28,9 +29,10 @@ var (
 		"if it is the old row, delete it from your table; if it is a new lead, send it under another reference")
 )
 
-// TooLate refuses the row of a list that has expired or is erased, before its name and number are
-// stored. stated is its last contact or beginning, as its sender says it; 0: neither is said.
-func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, stated int64) *problem.Problem {
+// TooLate refuses a list's row that is past retention, or that repeats a row of an erased person. Call it
+// before storing the person's name and number. statedAt is the last contact or start that the sender
+// gave, or 0 if the row has neither.
+func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, statedAt int64) *problem.Problem {
 	v, err := s.firstShard()
 	if err != nil {
 		return problem.From(err)
@@ -39,15 +41,15 @@ func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, 
 		return s.Office.Explain(code)
 	}
 	erasure := retention.ErasureOf(v, f.Person)
-	until := erasure.Until
-	if until == 0 {
+	erasedUntil := erasure.Until
+	if erasedUntil == 0 {
 		return nil
 	}
-	own, err := s.ViewOf(identity.Person(f.Person))
+	personShard, err := s.ViewOf(identity.Person(f.Person))
 	if err != nil {
 		return problem.From(err)
 	}
-	if forget.RepeatsErased(own, erasure, f, stated) {
+	if forget.RepeatsErased(personShard, erasure, f, statedAt) {
 		return errRowErased
 	}
 	t := tableOf(list)
@@ -56,23 +58,24 @@ func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, 
 	}
 	for _, l := range s.listsOf(v, t) {
 		switch {
-		case l.Opened.At > until:
-		case t.isFileOf(l.Opened) && (l.Withdrawn != nil || l.Approved != nil): // a row of one that waits may have been on its way
+		case l.Opened.At > erasedUntil: // opened after the erasure
+		case t.isFileOf(l.Opened) && (l.Withdrawn != nil || l.Approved != nil): // if the list is still pending, the row may just have been in transit
 			return s.Office.Explain(retention.CodeErased)
-		case stated <= until && forget.MayHaveListed(own, l.ID, f.Person):
+		case statedAt <= erasedUntil && forget.MayHaveListed(personShard, l.ID, f.Person):
 			return errRowErased
 		}
 	}
 	return nil
 }
 
-// ErasedEvent refuses a rule's restriction that repeats an erased one: nobody approves it, and the release
-// that kept it out is gone. dated: its sender states its beginning.
-func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, dated bool) *problem.Problem {
+// ErasedEvent refuses a rule service's restriction that repeats an erased restriction. Nothing else would
+// stop it: it needs no approver, and the release that blocked repeats was erased too. statesStart says
+// whether the request gave a start.
+func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, statesStart bool) *problem.Problem {
 	if !event.ByRule(f) {
 		return nil
 	}
-	if until := s.Office.Erased(f.Person); until == 0 || dated && f.From > until {
+	if until := s.Office.Erased(f.Person); until == 0 || statesStart && f.From > until {
 		return nil
 	}
 	first, err := s.firstShard()
@@ -88,9 +91,13 @@ func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, dated bool) *problem.Pro
 	return nil
 }
 
-// ErasedLead refuses a lead that its table had for somebody who is erased. It has a pseudonym by its
-// telephone, and one by its name too. relative: the first is an erased person's, and it goes by the second.
-func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, phone, named identity.Person) (relative bool, err error) {
+// ErasedLead refuses a lead (a row with only a telephone number) that an earlier list of the same table
+// had for a person who has since been erased.
+//
+// A lead has two possible pseudonyms: byPhone, from the number alone, and byName, from the number and the
+// name. relative reports that byPhone belongs to an erased person, but this lead is somebody else who
+// shares the number and is already known as byName.
+func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, byPhone, byName identity.Person) (relative bool, err error) {
 	v, err := s.firstShard()
 	if err != nil || s.head.Erasures == 0 {
 		return false, err
@@ -102,14 +109,15 @@ func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, phone, named identity.
 			return fits(rules.TaskOf(own, l.ID, displaypb.Person(who)))
 		})
 	}
-	relative = had(phone, forget.IsErasedLead)
-	if had(named, forget.IsErasedLead) || relative && !had(named, func(t *rules.Task) bool { return t.Lead != nil }) {
+	relative = had(byPhone, forget.IsErasedLead)
+	if had(byName, forget.IsErasedLead) || relative && !had(byName, func(t *rules.Task) bool { return t.Lead != nil }) {
 		return false, cmp.Or[error](err, errLeadErased)
 	}
 	return relative, err
 }
 
-// firstShard is where erasures are decided, and lists opened. It reads s.head.
+// firstShard returns a reader of the shard that stores erasures and lists. The first call also
+// initialises s.head and s.tables.
 func (s *Snapshot) firstShard() (machine.Reader, error) {
 	v, err := s.ViewOf(identity.Person{})
 	if err == nil && s.head == nil {
@@ -118,7 +126,8 @@ func (s *Snapshot) firstShard() (machine.Reader, error) {
 	return v, err
 }
 
-// table is what lists have in common that repeat each other's rows: a reference, or a file.
+// table identifies an office's spreadsheet across uploads. Lists belong to one table, and so repeat each
+// other's rows, if they share the office and reference, or the file.
 type table struct {
 	office, reference string
 	file              displaypb.ID
@@ -132,7 +141,7 @@ func (t table) isFileOf(l *displaypb.ListOpened) bool {
 	return t.file != displaypb.ID{} && t.file == tableOf(l).file
 }
 
-// listsOf are those of a table, with those that its rows were handed over to.
+// listsOf returns a table's lists, and the lists to which they handed rows over. It caches the result.
 func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
 	if found, ok := s.tables[t]; ok {
 		return found

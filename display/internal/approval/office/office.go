@@ -29,8 +29,8 @@ type Office struct {
 	// is mutual: parts propose through Approvals, and Approvals calls the parts to preview and recheck a proposal.
 	Approvals *approvals.Service
 
-	// RestrictedSince returns when the oldest of what restricts a person now began, under any of their
-	// documents, in Unix ms; math.MaxInt64: nothing does. It fails if a document cannot be read.
+	// RestrictedSince returns the start, in Unix ms, of the oldest reason that now restricts a person under
+	// any linked document, or math.MaxInt64 if there is none. It fails if a document cannot be read.
 	RestrictedSince func(context.Context, identity.Person) (int64, error)
 	// Outside returns the tests and doses of other provinces that count under one document.
 	Outside func(document identity.Person, s *rules.State, now int64) *pb.Person

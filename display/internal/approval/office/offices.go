@@ -17,8 +17,12 @@ import (
 	"qianma/display/rules"
 )
 
-// Source puts the office that acts into a request's source: that of the pass if it is empty. One
-// outside the territory of the pass is refused, and so is a synthetic office that acts on a real person.
+// provinceDigits is the length of the prefix of a division code that identifies its province.
+const provinceDigits = 2
+
+// Source validates *source, the office in whose name the request acts. If *source is empty, Source sets
+// it to the office of the caller's access token. It refuses an office outside the caller's territory, and
+// a synthetic office that acts on a real person.
 func (req *Request) Source(source *string) *problem.Problem {
 	office, bad := req.Visit.Office(*source)
 	if *source == "" && office == kinds.Province {
@@ -33,8 +37,8 @@ func (req *Request) Source(source *string) *problem.Problem {
 	return req.checkSyntheticSource(office)
 }
 
-// Scope checks where the caller says that a restriction holds: in the province, in a place around
-// the caller's office, or in one inside its territory.
+// Scope validates the area in which a restriction applies. The area must be the province, a division that
+// contains the caller's office, or a division within the caller's territory.
 func (req *Request) Scope(scope string) *problem.Problem {
 	if scope == "" || scope == kinds.Province {
 		return nil
@@ -42,7 +46,7 @@ func (req *Request) Scope(scope string) *problem.Problem {
 	if rules.IsDivision(scope) && access.Above(scope, req.Visit.Home()) {
 		return nil
 	}
-	return cmp.Or(req.Visit.Reach(scope), req.known(scope))
+	return cmp.Or(req.Visit.Reach(scope), req.checkKnown(scope))
 }
 
 // Imposer is Source for a request that restricts, and also refuses an unknown office. An unknown office can still end its restrictions.
@@ -50,12 +54,12 @@ func (req *Request) Imposer(source *string) *problem.Problem {
 	if bad := req.Source(source); bad != nil {
 		return bad
 	}
-	return req.known(*source)
+	return req.checkKnown(*source)
 }
 
-// known refuses a county that the province does not have, unless it is the caller's own or a drill's.
-// CheckSynthetic keeps real people out of a drill's counties.
-func (req *Request) known(division string) *problem.Problem {
+// checkKnown refuses a county that the province does not have, unless it is the caller's own or a
+// drill's. CheckSynthetic keeps real people out of a drill's counties.
+func (req *Request) checkKnown(division string) *problem.Problem {
 	if synthetic.IsDivision(division) {
 		return nil
 	}
@@ -65,7 +69,7 @@ func (req *Request) known(division string) *problem.Problem {
 	return nil
 }
 
-// Recipient checks the division that something is handed to.
+// Recipient checks that a division to which work is handed over is well-formed and known.
 func (req *Request) Recipient(division string) *problem.Problem {
 	switch {
 	case !rules.IsDivision(division):
@@ -79,14 +83,14 @@ func (req *Request) Recipient(division string) *problem.Problem {
 // authorize sets each row's responsible offices, and refuses a row unless the caller's territory covers them all.
 // It fails if any read of the request has failed.
 func (req *Request) authorize(rows []Row) error {
-	held := req.Office.Begin(req.Context)
+	tx := req.Office.Begin(req.Context)
 	for i := range rows {
 		row := &rows[i]
 		if row.Problem != nil || req.Visit.Caller == nil {
 			continue
 		}
 		if row.kind != nil {
-			row.offices = slices.DeleteFunc(row.kind.Offices(held, row.fact), func(o string) bool {
+			row.offices = slices.DeleteFunc(row.kind.Offices(tx, row.fact), func(o string) bool {
 				invalid := o != kinds.Province && !rules.IsDivision(o) // validation of the fact rejects it later
 				return invalid || territory.Office(o) == territory.Office(req.Delegated)
 			})
@@ -95,18 +99,18 @@ func (req *Request) authorize(rows []Row) error {
 		if at := slices.IndexFunc(row.offices, func(o string) bool { return !req.Visit.Covers(o) }); at >= 0 {
 			named := req.Visit.About
 			if row.fact != nil && row.fact.PersonOf() != (displaypb.Person{}) {
-				req.about(&rest.Who{Person: identity.Person(row.fact.PersonOf()).String()})
+				req.setSubject(&rest.Who{Person: identity.Person(row.fact.PersonOf()).String()})
 			}
-			row.Problem = req.matterOf(row.offices[at])
+			row.Problem = req.checkCovers(row.offices[at])
 			req.Visit.About = named
 		}
 	}
-	return cmp.Or(held.Close(), req.Err())
+	return cmp.Or(tx.Close(), req.Err())
 }
 
-// matterOf refuses a caller whose territory does not cover an office. The error names the office only to officers,
+// checkCovers refuses a caller whose territory does not cover an office. The error names the office only to officers,
 // who can see the same in the person's record.
-func (req *Request) matterOf(office string) *problem.Problem {
+func (req *Request) checkCovers(office string) *problem.Problem {
 	bad := req.Visit.Over(office)
 	if bad == nil || !req.Visit.Caller.Roles.Has(access.Officer) {
 		return bad
@@ -121,7 +125,7 @@ func (req *Request) matterOf(office string) *problem.Problem {
 // Concerns adds the person's county to the request's responsible offices, and reports whether that county is known.
 // doc is the document in the request, or nil. The divisions in swabbed count like the person's home.
 func (req *Request) Concerns(p identity.Person, doc *identity.Document, source string, swabbed ...string) (known bool, err error) {
-	counties, err := req.counties(p, doc, source[:min(len(source), 2)], swabbed)
+	counties, err := req.counties(p, doc, source[:min(len(source), provinceDigits)], swabbed)
 	if len(counties) == 0 {
 		return false, err
 	}
@@ -169,14 +173,14 @@ func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 	if v.Covers(kinds.Province) {
 		return nil
 	}
-	counties, err := req.counties(p, doc, v.Home()[:2], nil)
+	counties, err := req.counties(p, doc, v.Home()[:provinceDigits], nil)
 	if err == nil && req.SwabsUnknown && v.Enforced() {
 		return ErrPlaceUnknown
 	}
 	if len(counties) == 0 || slices.ContainsFunc(counties, func(c string) bool { return v.Covers(c) || access.Above(c, v.Home()) }) {
 		return err
 	}
-	bad := req.matterOf(counties[0])
+	bad := req.checkCovers(counties[0])
 	switch {
 	case bad == nil:
 		return nil
@@ -193,10 +197,10 @@ func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) b
 	if slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, kinds.Province) }) {
 		return false
 	}
-	counties, err := s.counties(p, nil, offices[0][:2], nil)
+	counties, err := s.counties(p, nil, offices[0][:provinceDigits], nil)
 	if v, unread := s.ViewOf(p); bySwab && len(counties) == 0 && cmp.Or(err, unread) == nil {
 		if _, _, _, named := rules.DocumentOf(v, displaypb.Person(p)); !named { // a proposal leaves the document that it named
-			counties, err = s.counties(p, nil, offices[0][:2], s.LastSwabbed(p))
+			counties, err = s.counties(p, nil, offices[0][:provinceDigits], s.LastSwabbed(p))
 		}
 	}
 	if s.Tx.Fail(err); s.SwabsUnknown {
@@ -235,26 +239,26 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 	if s.Err() != nil {
 		return nil, s.Err()
 	}
-	for _, one := range s.Documents(p) {
-		v, err := s.ViewOf(one)
+	for _, document := range s.Documents(p) {
+		v, err := s.ViewOf(document)
 		if err != nil {
 			return nil, err
 		}
-		add(&homes, s.Office.ResidenceAt(v, s.StateOf(one), displaypb.Person(one), since))
+		add(&homes, s.Office.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), since))
 		if add(&homes, swabbed...); len(homes) == 0 {
-			add(&homes, s.foundPositive(one)...)
+			add(&homes, s.foundPositive(document)...)
 		}
 		if len(homes) > 0 {
 			return append(homes, unknown...), nil
 		}
-		for _, h := range s.StateOf(one).Held {
+		for _, h := range s.StateOf(document).Held {
 			if core.InForce(&h, s.At) {
 				add(&others, h.Fact.Source)
 			}
 		}
-		kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(one))
-		held := &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(one)).Number}
-		if known, _, err := cmp.Or(doc, held).Normalize(); err == nil && known.Kind == identity.Resident {
+		kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(document))
+		storedDoc := &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(document)).Number}
+		if known, _, err := cmp.Or(doc, storedDoc).Normalize(); err == nil && known.Kind == identity.Resident {
 			add(&others, known.Number)
 		}
 		if len(others) > 0 {
@@ -265,7 +269,8 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 	return unknown, nil
 }
 
-// ListedDivision returns the person's home from the first edition that states a home, or "".
+// ListedDivision returns the person's home from the first edition that states a home, or "". Each
+// argument holds the person's rows in one version of a list.
 func (s *Snapshot) ListedDivision(editions ...[]*rules.Held) (division string) {
 	for _, rows := range editions {
 		if len(rows) == 0 || division != "" {

@@ -53,10 +53,10 @@ func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
 // doc and swabbed are as for Concerns.
 func (s *Snapshot) CountiesOf(p identity.Person, doc *identity.Document, swabbed ...string) ([]string, error) {
 	province := s.Office.Division
-	return s.counties(p, doc, province[:min(len(province), 2)], swabbed)
+	return s.counties(p, doc, province[:min(len(province), provinceDigits)], swabbed)
 }
 
-// CountyOf is the first of CountiesOf; "": none is known.
+// CountyOf returns the first result of CountiesOf, or "" if there is none.
 func (s *Snapshot) CountyOf(p identity.Person, doc *identity.Document, swabbed ...string) (string, error) {
 	counties, err := s.CountiesOf(p, doc, swabbed...)
 	if len(counties) == 0 {

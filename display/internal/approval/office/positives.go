@@ -26,8 +26,9 @@ var ErrTestsUnknown = problem.New(problem.Unavailable, "no middle store answers,
 var ErrPlaceUnknown = problem.New(problem.Unavailable, "it cannot be found out now where this person was swabbed, and so whose decision it is; nothing was done",
 	"try again in a moment")
 
-// findingsOf are the tests under one document that match, as far back as the rules look or to
-// a moment before that. Where no middle store answers they are the last known ones.
+// findingsOf returns one document's tests for which match is true. It looks back to since or as far as
+// the rule set does, whichever is earlier. If no middle store is reachable it uses the last-known copy;
+// known is false if there is no such copy either.
 func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(*pb.Tube) bool) (out []Finding, known bool) {
 	tested, ok := s.Office.Source.Since(s.Context, pb.PersonID(document), min(since, s.At-s.RuleSet.Reach().Milliseconds()))
 	if !ok {
@@ -39,7 +40,7 @@ func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(
 	return matching(document, tested, match), true
 }
 
-// Outside are the tests and doses of other provinces that count under one document.
+// Outside returns the tests and doses from other provinces that count for one document.
 func (s *Snapshot) Outside(document identity.Person) *pb.Person {
 	return s.Office.Outside(document, s.StateAlone(document), s.At)
 }
@@ -53,8 +54,9 @@ func matching(document identity.Person, tested *pb.Person, match func(*pb.Tube) 
 	return out
 }
 
-// FindingsIn are those in a tube under all of a person's documents, the newest first: those
-// sampled at a moment, or for 0 at any. It fails if there is none and some tests are not known.
+// FindingsIn returns a person's tests in the given tube for which match is true, under all linked
+// documents, newest first. A non-zero sampledAt selects one sampling of the barcode. If it finds nothing
+// and some tests could not be read, it returns ErrTestsUnknown.
 func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, match func(*pb.Tube) bool) (found []Finding, err error) {
 	for _, document := range s.Documents(p) {
 		all, known := s.findingsOf(document, cmp.Or(max(sampledAt, 0), s.At), match)
@@ -73,8 +75,12 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 	return found, nil
 }
 
-// Swabbed is where a person was swabbed for some tests; for one without a time, in any use of its label.
-// A decision does not wait for nucleic: while that does not answer, no place is known, and SwabsUnknown is set.
+// Swabbed returns the divisions in which a person was swabbed for the given tests. A test with a
+// SampledAt matches the swab that is nearest in time; a test without it matches every sampling of its
+// barcode.
+//
+// Decisions must not wait for nucleic. If the swabs cannot be read, Swabbed sets s.SwabsUnknown instead
+// of failing.
 func (s *Snapshot) Swabbed(p identity.Person, tests ...Finding) (divisions []string) {
 	tests = slices.DeleteFunc(slices.Clone(tests), func(t Finding) bool { return core.IsOutside(t.Tube) })
 	if len(tests) == 0 {
@@ -101,15 +107,15 @@ func (s *Snapshot) Swabbed(p identity.Person, tests ...Finding) (divisions []str
 	return divisions
 }
 
-// foundPositive is where the positives under one document were swabbed.
+// foundPositive returns the divisions in which a document's positive tests were swabbed.
 func (s *Snapshot) foundPositive(document identity.Person) []string {
 	positives, known := s.findingsOf(document, s.At, func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive })
 	s.SwabsUnknown = s.SwabsUnknown || !known
 	return s.Swabbed(document, positives...)
 }
 
-// LastSwabbed is where the newest swab under a document was taken. A last-known copy may lack that
-// swab, so it leaves the place unknown.
+// LastSwabbed returns the division of a document's newest swab. It sets s.SwabsUnknown if the tests are
+// unavailable or come from a last-known copy, which may lack the newest swab.
 func (s *Snapshot) LastSwabbed(document identity.Person) []string {
 	answer := s.Office.Source.Get(s.Context, pb.PersonID(document), nil)
 	s.SwabsUnknown = s.SwabsUnknown || answer.Kind == source.None || answer.Kind == source.LastKnown

@@ -9,11 +9,12 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// Check looks at the facts of a proposal when it is about to be approved, for what no judge sees:
-// tests, lists and joined documents. If it fails, the proposal goes on waiting.
+// Check validates a proposal's facts just before approval, against data that a single shard's state
+// machine cannot read: tests, lists and linked documents. If it fails, the proposal keeps waiting.
 type Check func(*Snapshot, []displaypb.Body) error
 
-// Recheck makes approvals.Config.Recheck of the parts' checks.
+// Recheck combines checks into one function for approvals.Config.Recheck. The function runs them on one
+// snapshot, and returns the first error.
 func (o *Office) Recheck(checks ...Check) func(context.Context, []displaypb.Body) error {
 	return func(ctx context.Context, facts []displaypb.Body) error {
 		snap := o.Open(ctx)
@@ -27,7 +28,7 @@ func (o *Office) Recheck(checks ...Check) func(context.Context, []displaypb.Body
 	}
 }
 
-// Outdated is what a Check fails with: what has happened since the proposal was made.
-func Outdated(what string) error {
-	return problem.New(rest.CodeOutdated, "since this was proposed, "+what+"; nothing was done", rest.Explain(rest.CodeOutdated).Fix)
+// Outdated returns the error for a failed Check. change describes what has happened since the proposal was made.
+func Outdated(change string) error {
+	return problem.New(rest.CodeOutdated, "since this was proposed, "+change+"; nothing was done", rest.Explain(rest.CodeOutdated).Fix)
 }

@@ -21,22 +21,26 @@ type Request struct {
 	HTTP      *http.Request
 	Visit     *access.Visit
 	Options   web.Options
-	Index     int // of the row that is being read, in a batch
+	Index     int // index of the current row in a batch
 
-	// Offices have a say in the request's rows beside those that the facts name.
+	// Offices lists the responsible offices in addition to those that the facts name. The caller and the
+	// approver must cover them all.
 	Offices []string
-	// Delegated is an office that has handed the matter down to Offices, and has no say.
+	// Delegated is an office that the facts name, but that has delegated the decision. The caller need not cover
+	// it.
 	Delegated string
-	// Doubt is the remark on a request of one row that is taken and has no other; "": none.
+	// Doubt is a warning code for a single-row request, or "". It is reported if the row is accepted with
+	// no other warning.
 	Doubt string
-	// Waits says of a request of one row that it is taken, and does nothing until something else is approved; nil: it is in force.
+	// Waits, if not nil, tells the caller of a single-row request that the accepted row has no effect until
+	// something else, such as its list, is approved.
 	Waits *problem.Problem
 
 	who *rest.Who // the person that the current input names; nil if it names none
 }
 
-// doubtOf is the remark on an input with a number that cannot be right. One that embeds rest.Who has the
-// method; one with a second document has its own.
+// doubtOf returns the warning code for an input whose document number looks mistyped, or "". Inputs get
+// the method Doubtful by embedding rest.Who. An input with a second document defines its own.
 func doubtOf(in any) string {
 	if typed, ok := in.(interface{ Doubtful() bool }); ok && typed.Doubtful() {
 		return rest.CodeDoubtful
@@ -44,7 +48,8 @@ func doubtOf(in any) string {
 	return ""
 }
 
-// subject is whom an input names. It is identified only for a refusal.
+// subject is the person whom an input names. The pseudonym is computed lazily, because only the audit of
+// a refusal needs it.
 type subject struct {
 	office *Office
 	who    *rest.Who
@@ -58,9 +63,9 @@ func (s subject) String() string {
 	return p.String()
 }
 
-// about notes the person that an input names, if any. A refusal of an officer or a rule service is
-// audited with that person.
-func (req *Request) about(in any) {
+// setSubject records the person whom an input names, or clears the record if it names nobody. If an
+// officer or a rule service is refused, the audit entry names that person.
+func (req *Request) setSubject(in any) {
 	req.who = nil
 	if named, ok := in.(interface{ Whom() *rest.Who }); ok {
 		req.who = named.Whom()
@@ -80,9 +85,11 @@ func newRequest(w http.ResponseWriter, r *http.Request) (*Request, error) {
 	return &Request{Writer: w, HTTP: r, Visit: web.Visit(r), Options: options}, err
 }
 
-// Sign puts whom the passes prove into what two people answer for. Under enforce an approver
-// who is only named proves nothing: the fact gets kinds.Awaited and has to be proposed, and
-// that of a rule service is what the rule says, or nothing.
+// Sign sets the operator and approver of a two-person decision from the caller's access token.
+//
+// In enforce mode, an approver's name in the body proves nothing, and is overwritten. For a person's
+// request, *approver becomes kinds.Awaited, so that the fact must be proposed. For a rule service it
+// becomes empty, so that the fact is valid only if it matches a published rule.
 func (req *Request) Sign(operator, approver *string) error {
 	v := req.Visit
 	if v.ByRule() && *operator == "" { // a service may name its staff, and need not
@@ -97,7 +104,7 @@ func (req *Request) Sign(operator, approver *string) error {
 	} else if v.ByRule() {
 		*approver = ""
 	} else if own := strings.TrimLeft(*operator, access.Proven); *approver != "" && own != *operator && !signer.TwoPeople(own, *approver) {
-		return rules.Table().Explain(rules.CodeTwoPeople) // the pass has one name, and the claim is the same
+		return rules.Table().Explain(rules.CodeTwoPeople) // the authenticated operator has named themselves as approver
 	}
 	return nil
 }
@@ -115,26 +122,27 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		}
 		req.Snapshot, req.Doubt = o.Open(r.Context()), doubtOf(&in)
 		defer req.Close()
-		req.about(&in)
-		defer req.about(nil)
+		req.setSubject(&in)
+		defer req.setSubject(nil)
 		if err = handle(req, &in); err == nil || problem.Is(err, problem.Unknown) {
 			return err
 		}
-		return cmp.Or(req.Err(), err) // a refusal may rest on what could not be read
+		return cmp.Or(req.Err(), err) // prefer a read error, which may have caused the refusal
 	}
 }
 
-// Priority says whether the rows of a batch are read at once.
+// Priority says whether a batch is processed immediately, or queues with other bulk work.
 type Priority bool
 
 // The priorities.
 const (
-	Interactive Priority = false // somebody waits for them
-	Bulk        Priority = true  // they are of a file, and wait for a bulk slot
+	Interactive Priority = false // processed immediately, because a person is waiting
+	Bulk        Priority = true  // rows from a file, which wait for a bulk slot
 )
 
-// ReadBatch turns each T of a batch into a row. One that cannot be decoded is refused in its
-// place. The request's snapshot is closed when it returns.
+// ReadBatch decodes each element of a batch as a T, and converts it with rowOf. An element that cannot be
+// decoded becomes a refused row at the same index. The request's snapshot is closed when ReadBatch
+// returns.
 func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Priority, rowOf func(*Request, *T) Row) (req *Request, rows []Row, err error) {
 	if req, err = newRequest(w, r); err != nil {
 		return nil, nil, err
@@ -144,7 +152,7 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 		if err != nil {
 			return nil, nil, err
 		}
-		defer release() // before the commit, which waits for others
+		defer release() // the slot is not kept during the commit, which waits for other nodes
 	}
 	req.Snapshot = o.Open(r.Context())
 	defer req.Close()
@@ -155,9 +163,9 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 			return nil
 		}
 		req.Index = i
-		req.about(&in)
+		req.setSubject(&in)
 		row := rowOf(req, &in)
-		req.about(nil)
+		req.setSubject(nil)
 		if row.Doubt == "" {
 			row.Doubt = doubtOf(&in)
 		}

@@ -10,38 +10,40 @@ import (
 	"qianma/display/internal/store/kinds"
 )
 
-// Row is one thing a request asks for.
+// Row is one fact that a request asks to commit, or the reason why it was refused.
 type Row struct {
 	intake.Row
-	Location string // where what it makes can be looked at
-	AllKnown bool   // all that it names is held
-	Softens  bool   // it would take the place of a graver restriction
-	More     []Row  // that the same row of a batch asks for; Submit answers for them in its place
+	Location string // URL of the result, for the Location header
+	AllKnown bool   // this carrier has every restriction that the row names
+	Softens  bool   // the row would replace a stricter restriction
+	More     []Row  // further rows from the same input; Submit reports one outcome for all
 
-	// Confirm is called by SubmitOne once the row is committed or refused; it may amend the receipt, and its error is the answer. It may be nil.
+	// Confirm, if not nil, is called by SubmitOne after the row is committed or rejected. It may modify the
+	// receipt. If it fails, its error becomes the response.
 	Confirm func(*machine.Receipt) error
 
-	// Of a kind that takes two people; else nil.
+	// fact and kind are set only if the fact needs two people.
 	fact    displaypb.Body
 	kind    *kinds.Kind
-	offices []string // whose decision it is
+	offices []string // the responsible offices, set by authorize
 
-	Document *displaypb.Documented // of whom it restricts; nil: there is nothing new
+	Document *displaypb.Documented // the person's document, to be stored with the row; may be nil
 }
 
 // Awaits reports whether the row has to be proposed.
 func (r Row) Awaits() bool { return r.kind != nil && r.kind.Awaits(r.fact) }
 
-// Refused is a row that cannot become a command.
+// Refused returns a row that reports p, and commits nothing.
 func Refused(p *problem.Problem) Row { return Row{Row: intake.Row{Problem: p}} }
 
-// errHeld never reaches an answer: Send makes a duplicate of it.
+// errHeld marks a row from Held. Clients never see it, because Send reports such a row as a duplicate.
 var errHeld = problem.New(problem.Conflict, "what the row says is held already", "nothing needs to be done")
 
-// Held is a row that says nothing new. It is answered as a duplicate, and nothing is committed.
+// Held returns a row for an input whose content is already stored. The row is reported as a duplicate,
+// and commits nothing.
 func Held() Row { return Refused(errHeld) }
 
-// IsHeld reports whether the row is Held.
+// IsHeld reports whether the row came from Held.
 func (r Row) IsHeld() bool { return r.Problem == errHeld }
 
 // RowOf turns a fact into a row of its person's shard.
@@ -58,13 +60,13 @@ func (o *Office) RowIn(shard int, f displaypb.Body) Row {
 	return row
 }
 
-// Awaits reports whether a fact still has nobody who approved it.
+// Awaits reports whether a fact needs an approver and has none yet.
 func (o *Office) Awaits(f displaypb.Body) bool {
 	k, ok := o.Kinds.Lookup(uint8(f.Kind()))
 	return ok && k.Awaits(f)
 }
 
-// IntakeRows are the rows as package intake takes them.
+// IntakeRows converts rows for package intake.
 func IntakeRows(rows []Row) []intake.Row {
 	out := make([]intake.Row, len(rows))
 	for i := range rows {

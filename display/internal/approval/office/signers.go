@@ -7,7 +7,7 @@ type Signers struct {
 	Source   string `json:"source"`
 }
 
-// Sign fills them in from the request's pass.
+// Sign validates the three fields, and fills them in from the caller's access token.
 func (s *Signers) Sign(req *Request) error {
 	if bad := req.Source(&s.Source); bad != nil {
 		return bad

@@ -83,19 +83,19 @@ func (s *Snapshot) ReadConflicts() error {
 	return nil
 }
 
-// Restriction is a restriction of a person, until the next person is looked at; nil:
-// there is none of that id.
+// Restriction returns a document's restriction with the given id, or nil. The result points into s.State,
+// so it is valid only until the next call of StateOf.
 func (s *Snapshot) Restriction(p identity.Person, id displaypb.ID) *rules.Held {
-	held := s.StateOf(p).Held
-	for i := range held {
-		if held[i].Is(id) {
-			return &held[i]
+	restrictions := s.StateOf(p).Held
+	for i := range restrictions {
+		if restrictions[i].Is(id) {
+			return &restrictions[i]
 		}
 	}
 	return nil
 }
 
-// List is a list as it was when the request first asked for it.
+// List returns a list. It reads each list once, so all rows of a request see the same version.
 func (s *Snapshot) List(id displaypb.ID) (l rules.List, err error) {
 	l, ok := s.lists[id]
 	if !ok {

@@ -30,7 +30,7 @@ func (req *Request) SubmitOne(one Row) error {
 	if err != nil {
 		return err
 	}
-	if one.AllKnown && receipt.Rows[0].Code == rules.CodeNotHereYet { // of a reference that it closes
+	if one.AllKnown && receipt.Rows[0].Code == rules.CodeNotHereYet { // a false warning: the unknown id names a reference, not a restriction
 		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status}}
 	}
 	if receipt.Rows[0].Status != machine.Rejected {
@@ -165,7 +165,7 @@ func (req *Request) Send(rows []Row) (p approvals.Proposed, receipts []machine.R
 	if err := req.authorize(rows); err != nil {
 		return p, nil, err
 	}
-	req.doubt(rows)
+	req.attachDoubt(rows)
 	if slices.ContainsFunc(rows, Row.Awaits) {
 		p, err = req.Office.Approvals.Propose(req.HTTP, req.Options, proposedRows(rows))
 	} else if receipts, p.Outcomes, err = req.Office.Intake.Many(req.Context, req.Options, IntakeRows(rows)); err == nil {
@@ -194,7 +194,7 @@ func (req *Request) Propose(rows []Row, documents ...*displaypb.Documented) erro
 	if err := req.authorize(rows); err != nil {
 		return err
 	}
-	req.doubt(rows)
+	req.attachDoubt(rows)
 	p, err := req.Office.Approvals.ProposeAll(req.HTTP, req.Options, proposedRows(rows))
 	if err != nil {
 		return err
@@ -206,8 +206,8 @@ func (req *Request) Propose(rows []Row, documents ...*displaypb.Documented) erro
 	return req.Office.Approvals.Answer(req.Writer, req.HTTP, req.Options, p)
 }
 
-// doubt gives the request's Doubt to the first of its rows.
-func (req *Request) doubt(rows []Row) {
+// attachDoubt copies the request's warning to the first row, unless that row has its own.
+func (req *Request) attachDoubt(rows []Row) {
 	if len(rows) > 0 && rows[0].Doubt == "" {
 		rows[0].Doubt = req.Doubt
 	}

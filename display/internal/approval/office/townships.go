@@ -11,7 +11,8 @@ import (
 
 var errTownship = problem.New(rest.CodeDivisionUnknown, "the county is not known to have this township; nothing was done", "check the code, or name the county by its six digits")
 
-// Township refuses one that its county is not known to have. The caller's own may be newer than the table.
+// Township refuses a township that its county is not known to have. The caller's own township is always
+// accepted, because it may be newer than the table of divisions.
 func (req *Request) Township(division string) *problem.Problem {
 	if division != req.Visit.Home() && namesUnknownTownship(division) {
 		return errTownship
@@ -19,7 +20,8 @@ func (req *Request) Township(division string) *problem.Problem {
 	return nil
 }
 
-// namesUnknownTownship reports whether the table has the townships of a division's county, and not the one that it names.
+// namesUnknownTownship reports whether division names a township that is missing from the table of
+// divisions. It returns false for a county whose townships the table does not list.
 func namesUnknownTownship(division string) bool {
 	township, named := divisions.Code(division).Township()
 	if !named {

@@ -15,17 +15,19 @@ import (
 	"qianma/display/internal/store/kinds"
 )
 
-// A join or a parting states no colour: it passes on whatever its documents have when it is approved.
-// So its proposal keeps the levels that it led to when it was made.
+// A join links two documents of one person, and a parting unlinks them. Neither fact states a colour: its
+// effect depends on what restricts the documents at the time of approval. So the proposal stores the
+// effect that it had when it was made (Effect), and the approval checks for changes (Departs).
 
-// reached are the people of a row and, of a join or a parting, the documents that are joined to either.
-func reached(held *core.Tx, row *Row) []identity.Person {
+// reached returns the people whom a row names. For a join or a parting, it adds the documents that are
+// linked to either side.
+func reached(tx *core.Tx, row *Row) []identity.Person {
 	all := append(row.People(), row.Documents...)
 	if !row.isPair() {
 		return all
 	}
 	for _, named := range row.People() {
-		for _, p := range held.Documents(named) {
+		for _, p := range tx.Documents(named) {
 			if !slices.Contains(all, p) {
 				all = append(all, p)
 			}
@@ -34,20 +36,21 @@ func reached(held *core.Tx, row *Row) []identity.Person {
 	return all
 }
 
-// Reached are those in whose record a decision on a row belongs.
+// Reached returns the people for whom a decision on the row must be audited.
 func (p *Previewer) Reached(ctx context.Context, row *Row) []identity.Person {
-	held := p.Codes.Begin(ctx)
-	defer held.Close() // what cannot be read joins nobody
-	return reached(held, row)
+	tx := p.Codes.Begin(ctx)
+	defer tx.Close() // a failed read is treated as "no links"
+	return reached(tx, row)
 }
 
 func (r *Row) isPair() bool { return r.Kind == "join" || r.Kind == "parting" }
 
-// addDocuments gives the row of a join or a parting its further documents, and the restrictions of all that stand before or after it.
+// addDocuments fills in row.Also and row.Shared for a join or a parting: the other linked documents, and
+// the restrictions that any of the documents has before or after the approval.
 func (s *scenario) addDocuments(ctx context.Context, row *Row) {
-	for i, p := range reached(s.held, row) {
+	for i, p := range reached(s.tx, row) {
 		shown := map[displaypb.Restricted]bool{}
-		for _, h := range slices.Concat(s.held.State(displaypb.Person(p)).Held, s.heldAfter(p)) {
+		for _, h := range slices.Concat(s.tx.State(displaypb.Person(p)).Held, s.restrictionsAfter(p)) {
 			if core.InForce(&h, max(h.Fact.From, s.Codes.Now())) && !shown[h.Fact] {
 				row.Shared, shown[h.Fact] = append(row.Shared, decisions.SummarizeRestriction(s.shortened(&h.Fact))), true
 			}
@@ -56,14 +59,15 @@ func (s *scenario) addDocuments(ctx context.Context, row *Row) {
 			row.Also = append(row.Also, Row{Summary: kinds.Summary{Kind: "document", Person: p.String()}})
 		}
 	}
-	s.complete(ctx, row.Also, true)
+	s.addNamesAndColours(ctx, row.Also, true)
 }
 
-// addReasons adds the tests and declarations that colour a person before or after a join or a parting, and what it changes of their reasons.
+// addReasons records in the row of a join or a parting which reasons a document gains and loses. It also
+// adds to r.Shared the reasons that are not listed there yet, such as tests and declarations.
 func (r *Row) addReasons(before, after *colour.Verdict) {
 	for _, ended := range lost(before, after) {
 		r.turns = append(r.turns, "-"+word(ended))
-		if r.Kind == "join" { // by the other document's tests or releases
+		if r.Kind == "join" { // the other document's tests or releases end the reason
 			r.Lifts = append(r.Lifts, ended)
 		}
 	}
@@ -77,7 +81,8 @@ func (r *Row) addReasons(before, after *colour.Verdict) {
 	}
 }
 
-// lost are the reasons against green that one verdict has and another lacks.
+// lost returns the non-green reasons of the first verdict that the second verdict lacks, or has only with
+// a lower level or an earlier end.
 func lost(from, to *colour.Verdict) (out []kinds.Summary) {
 	for _, r := range from.Reasons {
 		kept := func(o colour.Reason) bool {
@@ -95,11 +100,12 @@ func lost(from, to *colour.Verdict) (out []kinds.Summary) {
 	return out
 }
 
+// word encodes a reason or restriction as one word of an Effect.
 func word(r kinds.Summary) string {
 	return fmt.Sprintf("%s:%s:%s:%s:%d:%d:%d", r.Level, r.Reason, r.Source, r.Scope, r.From, r.Until, r.Negatives)
 }
 
-// Shown are the people whom a row shows.
+// Shown returns the people who appear in a row, including those in r.Also.
 func (r *Row) Shown() []identity.Person {
 	people := r.People()
 	for _, also := range r.Also {
@@ -108,7 +114,7 @@ func (r *Row) Shown() []identity.Person {
 	return people
 }
 
-// Effect is what a join or a parting does; "": the facts have neither.
+// Effect returns an encoding of what the join or parting among facts would do now, or "" if there is neither.
 func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string, error) {
 	all, _, err := p.effects(ctx, facts)
 	return strings.Join(all, " "), err
@@ -116,21 +122,25 @@ func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string,
 
 var errBlind = problem.New(problem.Unavailable, "no middle store answers, so it is not known which colours this would change; nothing was done", "approve it again in a moment")
 
-// Departs reports whether facts would now change something that their earlier Effect lacks. It fails while levels are not known.
+// Departs reports whether facts would now make a change that is missing from effect, an earlier result of
+// Effect. It fails while the risk levels cannot be computed.
 func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect string) (bool, error) {
 	if effect == "" {
 		return false, nil
 	}
 	all, changed, err := p.effects(ctx, facts)
-	if slices.ContainsFunc(all, func(word string) bool { return strings.HasSuffix(word, "::") }) {
+	if slices.ContainsFunc(all, func(word string) bool { return strings.HasSuffix(word, "::") }) { // both levels are empty
 		err = errBlind
 	}
 	shown := strings.Fields(effect)
 	return slices.ContainsFunc(changed, func(word string) bool { return !slices.Contains(shown, word) }), err
 }
 
-// effects are a word each: pseudonym:before:after of the levels, the terms of all that is shared, gained or lost,
-// the further documents, and the partings. Levels are empty while no middle store answers.
+// effects returns the words of an Effect, and the subset of them that describe a change.
+//
+// Each document has a word with its levels before and after, such as "p_…:green:red". Both levels are
+// empty while no middle store is reachable. Further words name each shared, gained or lost reason, each
+// other linked document, and each parting that a join would undo.
 func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
 	i := slices.IndexFunc(facts, func(f displaypb.Body) bool {
 		return f.Kind() == displaypb.KindJoined || f.Kind() == displaypb.KindParted
@@ -138,7 +148,7 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 	if i < 0 {
 		return nil, nil, nil
 	}
-	rows, err := p.Facts(ctx, facts, facts[i:i+1], true) // a second is its copy for another shard
+	rows, err := p.Facts(ctx, facts, facts[i:i+1], true) // any second such fact is a copy for the other shard
 	if err != nil {
 		return nil, nil, err
 	}
@@ -167,15 +177,16 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 	return append(all, more...), append(changed, more...), err
 }
 
-// partings name the parted joins among some documents: a join that connects them undoes those.
+// partings returns the ids of the former joins between the given documents. A new join that connects the
+// documents would undo those partings.
 func (p *Previewer) partings(ctx context.Context, documents []identity.Person) (ids []string, err error) {
-	held := p.Codes.Begin(ctx)
+	tx := p.Codes.Begin(ctx)
 	for _, document := range documents {
-		for _, j := range held.State(displaypb.Person(document)).Joins {
+		for _, j := range tx.State(displaypb.Person(document)).Joins {
 			if j.Parted && slices.Contains(documents, identity.Person(j.Other)) {
 				ids = append(ids, j.ID.String())
 			}
 		}
 	}
-	return ids, held.Close()
+	return ids, tx.Close()
 }

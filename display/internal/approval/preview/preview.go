@@ -1,5 +1,8 @@
-// Package preview shows what proposed facts would do: to whom, from which colour to which, and
-// how far beyond the rules. It writes nothing, and knows nothing of who may see it.
+// Package preview shows an approver what proposed facts would do: whom they affect, how each colour would
+// change, and whether they are stricter than the rule set. It applies the facts to an in-memory overlay
+// of the stored state, and evaluates each code with and without the overlay.
+//
+// It writes nothing, and leaves access checks to its callers.
 package preview
 
 import (
@@ -31,7 +34,7 @@ type Previewer struct {
 	// Undo returns the revisions that withdrawing the lists would make to the people's rows on later editions.
 	Undo func(ctx context.Context, lists []displaypb.ID, people []displaypb.Person) ([]*displaypb.RowsRevised, error)
 	// Detail adds to a full row the effects of a fact other than a change of colour.
-	Detail func(held kinds.Lookup, f displaypb.Body, row *Row)
+	Detail func(tx kinds.Lookup, f displaypb.Body, row *Row)
 	// Receipt returns the message for the approver after such a fact is committed, or nil.
 	Receipt func(context.Context, displaypb.Body) *problem.Problem
 	// Retell rebuilds that message from the proposed facts and the code. It returns nil to use the code's default message.
@@ -60,16 +63,16 @@ type Row struct {
 	OtherLevelFrom string            `json:"other_level_from,omitempty"`
 	OtherLevelTo   string            `json:"other_level_to,omitempty"`
 	Lifts          []kinds.Summary   `json:"lifts,omitempty"`   // the restrictions or declarations that it ends or replaces
-	Remains        []Remainder       `json:"remains,omitempty"` // of a row that frees: what restricts the person after it
+	Remains        []Remainder       `json:"remains,omitempty"` // for a row meant to free a person: what would still restrict them
 	Changes        []jsondiff.Change `json:"changes,omitempty"`
-	ReplacedBy     string            `json:"replaced_by,omitempty"` // of a rule set: the scheduled one that takes its place at Until
-	CallsOff       string            `json:"calls_off,omitempty"`   // of a rule set: the scheduled one that it keeps from beginning
-	Rejected       string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
-	Remark         string            `json:"remark,omitempty"`      // the code that it was taken with
-	Message        string            `json:"message,omitempty"`     // of either code
+	ReplacedBy     string            `json:"replaced_by,omitempty"` // for a rule set: the scheduled rule set that replaces it at Until
+	CallsOff       string            `json:"calls_off,omitempty"`   // for a rule set: the scheduled rule set that it cancels
+	Rejected       string            `json:"rejected,omitempty"`    // error code, if the row was rejected at approval
+	Remark         string            `json:"remark,omitempty"`      // warning code, if the row was accepted with a warning
+	Message        string            `json:"message,omitempty"`     // explains Rejected or Remark
 	Details        map[string]string `json:"details,omitempty"`
 
-	WhatIf *WhatIf `json:"what_if,omitempty"` // of an edition of a disease
+	WhatIf *WhatIf `json:"what_if,omitempty"` // for a new edition of a disease file
 
 	// ReplacesOther says that one of Lifts has another reason or case, and that no row continues it.
 	ReplacesOther bool `json:"replaces_other,omitzero"`
@@ -80,14 +83,15 @@ type Row struct {
 	Shared []kinds.Summary `json:"shared,omitempty"`
 	turns  []string        // the reasons that the two documents gain or lose
 
-	// Follows is, of a later edition's row, the person on the list whose decision changes it.
+	// Follows is set if the row is on a later edition, and changes as a side effect of the decision on the
+	// previewed list. It is the pseudonym under which the previewed list has the person.
 	Follows string `json:"-"`
 }
 
-// WhatIf is whose level an edition of a disease would change.
+// WhatIf counts the people whose risk level a new edition of a disease file would change.
 type WhatIf struct {
-	Outbreak bool   `json:"outbreak"`         // of the disease is in force; without one it colours nobody
-	Unknown  bool   `json:"unknown,omitzero"` // not everybody could be judged
+	Outbreak bool   `json:"outbreak"`         // an outbreak of the disease is in force; otherwise no colour changes
+	Unknown  bool   `json:"unknown,omitzero"` // some people could not be evaluated
 	Turned   []Turn `json:"turned"`
 }
 
@@ -136,7 +140,7 @@ func (p *Previewer) shortened(f *displaypb.Restricted) *displaypb.Restricted {
 // waits means that the proposal awaits approval.
 func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits bool) (rows []Row, err error) {
 	s := p.open(ctx)
-	defer func() { err = errors.Join(err, s.held.Close()) }()
+	defer func() { err = errors.Join(err, s.tx.Close()) }()
 	if err := s.fold(all); err != nil {
 		return nil, err
 	}
@@ -163,21 +167,22 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		}
 		rows = append(rows, row)
 	}
-	s.complete(ctx, rows, waits)
+	s.addNamesAndColours(ctx, rows, waits)
 	for i, f := range page {
-		p.Detail(s.held, f, &rows[i])
+		p.Detail(s.tx, f, &rows[i])
 	}
 	return rows, nil
 }
 
-// Revisions are the facts that the approval of a list would come with, by the people of its rows.
+// Revisions holds, for each person on a list, the facts that the list's approval would commit to update
+// what rows inherit. See editions.Reviser.
 type Revisions map[displaypb.Person][]*displaypb.RowsRevised
 
 // List returns full rows for some people on a list. facts are the withdrawals of the list and its duplicates.
 // If facts is empty, List previews the list's approval.
 func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displaypb.Person, revisions Revisions, facts []displaypb.Body, waits bool) (rows []Row, err error) {
 	s := p.open(ctx)
-	defer func() { err = errors.Join(err, s.held.Close()) }()
+	defer func() { err = errors.Join(err, s.tx.Close()) }()
 	withdrawal, lists := len(facts) > 0, ListsOf(list, facts)
 	if withdrawal {
 		s.withdrawn = lists
@@ -196,7 +201,7 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 				return nil, err
 			}
 		}
-		for _, f := range Listed(s.held, lists[max(0, firstWith(s.held, lists, person))], person, revisions) {
+		for _, f := range Listed(s.tx, lists[max(0, firstWith(s.tx, lists, person))], person, revisions) {
 			row := p.Brief(f)
 			if withdrawal {
 				row = Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{decisions.SummarizeRestriction(p.shortened(f))}}
@@ -209,13 +214,13 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 			rows = append(rows, s.changed(person)...)
 		}
 	}
-	s.complete(ctx, rows, waits)
+	s.addNamesAndColours(ctx, rows, waits)
 	return rows, nil
 }
 
 // Listed returns a list's restrictions for a person with the revisions applied, whether or not they are in force.
-func Listed(held *core.Tx, list displaypb.ID, p displaypb.Person, revisions Revisions) (rows []*displaypb.Restricted) {
-	s := held.State(p)
+func Listed(tx *core.Tx, list displaypb.ID, p displaypb.Person, revisions Revisions) (rows []*displaypb.Restricted) {
+	s := tx.State(p)
 	for _, f := range revisions[p] {
 		if f.Of == list {
 			s.Revise(f)
@@ -232,22 +237,22 @@ func Listed(held *core.Tx, list displaypb.ID, p displaypb.Person, revisions Revi
 // Concerns reports whether facts, or a list, are about one of a caller's Interests, or answer an appeal
 // that the caller filed. It returns core.ErrFilerUnknown only if it has found no other conflict of interest.
 func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []displaypb.Body, list displaypb.ID) (concerns bool, err error) {
-	held := p.Codes.Begin(ctx)
+	tx := p.Codes.Begin(ctx)
 	defer func() {
-		if failed := held.Close(); failed != nil || concerns {
+		if failed := tx.Close(); failed != nil || concerns {
 			err = failed
 		}
 	}()
 	for _, f := range facts {
 		if answer, ok := f.(*displaypb.AppealAnswered); ok {
-			if a := rules.AppealOf(held.Reader(answer.Person), answer.Person, answer.Appeal); a != nil && !concerns && err == nil {
-				concerns, err = p.Codes.Filed(held, c, a.Fact)
+			if a := rules.AppealOf(tx.Reader(answer.Person), answer.Person, answer.Appeal); a != nil && !concerns && err == nil {
+				concerns, err = p.Codes.Filed(tx, c, a.Fact)
 			}
 		}
 	}
-	own := p.Codes.Interests(held, c)
+	own := p.Codes.Interests(tx, c)
 	listed := func(person identity.Person) bool {
-		return firstWith(held, ListsOf(list, facts), displaypb.Person(person)) >= 0
+		return firstWith(tx, ListsOf(list, facts), displaypb.Person(person)) >= 0
 	}
 	named := func(f displaypb.Body) bool {
 		return slices.ContainsFunc(p.Brief(f).People(), func(person identity.Person) bool { return slices.Contains(own, person) })
@@ -261,29 +266,29 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 // scenario is the state as it would be after an approval.
 type scenario struct {
 	*Previewer
-	held   *core.Tx
+	tx     *core.Tx
 	shards map[int]*overlay
 	freed  map[displaypb.Person]bool        // documents with a release
-	after  map[identity.Person][]rules.Held // since the last fold
+	after  map[identity.Person][]rules.Held // cache for restrictionsAfter; cleared by fold
 
-	approved  displaypb.ID   // a list; zero: none
-	revised   []displaypb.ID // the revisions that come with it
-	withdrawn []displaypb.ID // lists
+	approved  displaypb.ID   // the list being approved, or zero
+	revised   []displaypb.ID // ids of the revisions that the approval commits
+	withdrawn []displaypb.ID // the lists being withdrawn
 }
 
 func (p *Previewer) open(ctx context.Context) *scenario {
-	return &scenario{Previewer: p, held: p.Codes.Begin(ctx), shards: map[int]*overlay{}, freed: map[displaypb.Person]bool{}, after: map[identity.Person][]rules.Held{}}
+	return &scenario{Previewer: p, tx: p.Codes.Begin(ctx), shards: map[int]*overlay{}, freed: map[displaypb.Person]bool{}, after: map[identity.Person][]rules.Held{}}
 }
 
 func (s *scenario) shardOf(p displaypb.Person) *overlay {
 	shard := s.Codes.ShardOf(identity.Person(p))
 	if s.shards[shard] == nil {
-		s.shards[shard] = &overlay{Reader: s.held.Shard(shard), written: map[string][]byte{}}
+		s.shards[shard] = &overlay{Reader: s.tx.Shard(shard), written: map[string][]byte{}}
 	}
 	return s.shards[shard]
 }
 
-// fold takes in facts, each in the shard of everybody whom it concerns.
+// fold applies each fact to the overlay of every shard that has a person whom the fact concerns.
 func (s *scenario) fold(facts []displaypb.Body) error {
 	m := rules.NewWith(s.Kinds, nil)
 	clear(s.after)
@@ -340,6 +345,7 @@ func (s *scenario) read(p identity.Person, into *rules.State) {
 	into.Read(s.shardOf(displaypb.Person(p)), displaypb.Person(p))
 }
 
+// reread is like read, but also takes into account the scenario's approval or withdrawal of lists.
 func (s *scenario) reread(p identity.Person, into *rules.State) {
 	lists := into.Lists
 	into.Lists = s
@@ -347,8 +353,8 @@ func (s *scenario) reread(p identity.Person, into *rules.State) {
 	into.Lists = lists
 }
 
-// heldAfter are a document's restrictions after the approval.
-func (s *scenario) heldAfter(p identity.Person) []rules.Held {
+// restrictionsAfter returns a document's restrictions as they would be after the approval.
+func (s *scenario) restrictionsAfter(p identity.Person) []rules.Held {
 	if _, known := s.after[p]; !known {
 		state := s.Codes.NewState()
 		s.reread(p, &state)
@@ -357,9 +363,10 @@ func (s *scenario) heldAfter(p identity.Person) []rules.Held {
 	return s.after[p]
 }
 
-func (s *scenario) lifted(p displaypb.Person, is func(*rules.Held) bool) (lifts []kinds.Summary) {
-	for _, h := range s.held.State(p).Held {
-		if is(&h) {
+// lifted summarises the document's present restrictions for which match is true.
+func (s *scenario) lifted(p displaypb.Person, match func(*rules.Held) bool) (lifts []kinds.Summary) {
+	for _, h := range s.tx.State(p).Held {
+		if match(&h) {
 			lifts = append(lifts, decisions.SummarizeRestriction(s.shortened(&h.Fact)))
 		}
 	}
@@ -371,7 +378,7 @@ func (s *scenario) ends(h *rules.Held) bool {
 	if h.ReleasedAt != 0 || h.End() <= s.Codes.Now() {
 		return false
 	}
-	return slices.ContainsFunc(s.heldAfter(identity.Person(h.Fact.Person)), func(after rules.Held) bool {
+	return slices.ContainsFunc(s.restrictionsAfter(identity.Person(h.Fact.Person)), func(after rules.Held) bool {
 		return after.ID == h.ID && (after.ReleasedAt != 0 || after.End() < h.End())
 	})
 }
@@ -379,7 +386,7 @@ func (s *scenario) ends(h *rules.Held) bool {
 // released returns the restrictions that a release names. For a waiting release it adds the restrictions that would end
 // with them, including those of linked documents that have no release of their own.
 func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Summary) {
-	for i, p := range s.held.Documents(identity.Person(f.Person)) {
+	for i, p := range s.tx.Documents(identity.Person(f.Person)) {
 		if i == 0 || waits && !s.freed[displaypb.Person(p)] {
 			lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
 				return slices.ContainsFunc(f.Restrictions, h.Is) || waits && s.ends(h)
@@ -391,7 +398,7 @@ func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Su
 
 // declared summarizes the declaration that a correction would withdraw.
 func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
-	state := s.held.State(f.Person)
+	state := s.tx.State(f.Person)
 	i := slices.Index(state.Ill, f.Target)
 	if i < 0 {
 		return nil
@@ -406,15 +413,16 @@ func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
 	return lifts
 }
 
-// complete adds names and, to rows that wait, colours.
-func (s *scenario) complete(ctx context.Context, rows []Row, waits bool) {
+// addNamesAndColours fills in the rows' masked names and numbers. If the proposal still awaits approval,
+// it also fills in the colours before and after.
+func (s *scenario) addNamesAndColours(ctx context.Context, rows []Row, waits bool) {
 	var people []identity.Person
-	var sets []func(before, after colour.Verdict)
+	var setters []func(before, after colour.Verdict)
 	for i := range rows {
 		row := &rows[i]
 		for n, p := range row.People() {
-			name, number := s.Codes.Masked(s.held.Reader(displaypb.Person(p)), displaypb.Person(p))
-			row.Doubtful = row.Doubtful || s.Codes.Doubtful(s.held.Reader(displaypb.Person(p)), displaypb.Person(p))
+			name, number := s.Codes.Masked(s.tx.Reader(displaypb.Person(p)), displaypb.Person(p))
+			row.Doubtful = row.Doubtful || s.Codes.Doubtful(s.tx.Reader(displaypb.Person(p)), displaypb.Person(p))
 			set := row.setColours
 			if n == 0 {
 				row.Name, row.Number = name, number
@@ -422,7 +430,7 @@ func (s *scenario) complete(ctx context.Context, rows []Row, waits bool) {
 				row.OtherName, row.OtherNumber, set = name, number, row.setOtherColours
 			}
 			people = append(people, p)
-			sets = append(sets, set)
+			setters = append(setters, set)
 		}
 	}
 	if !waits || len(people) == 0 {
@@ -431,7 +439,7 @@ func (s *scenario) complete(ctx context.Context, rows []Row, waits bool) {
 	// A decision does not depend on the middle stores: without them the rows have no colours.
 	_ = s.Codes.Preview(ctx, people, s.reread, func(i int, before, after colour.Verdict) {
 		if !before.Blind && !after.Blind {
-			sets[i](before, after)
+			setters[i](before, after)
 		}
 	})
 }
@@ -452,8 +460,8 @@ func (r *Row) setOtherColours(before, after colour.Verdict) {
 	}
 }
 
-// overlay is a shard with writes that are never committed. Scans do not see them: a person's
-// state is one key.
+// overlay is a shard with writes that are never committed. Only Get sees the writes, not Scan. That
+// suffices, because a person's state is stored under one key.
 type overlay struct {
 	machine.Reader
 	written map[string][]byte // nil: deleted

@@ -17,7 +17,7 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// frees reports whether rows of a kind, as summaries name it, are meant to free their person.
+// frees reports whether rows with the given Summary.Kind are meant to free their person.
 func frees(kind string) bool {
 	return slices.Contains([]string{"release", "discharge", "appeal", "correction", "list_withdrawal", "measure_lift"}, kind)
 }
@@ -39,7 +39,7 @@ func remainders(v *colour.Verdict) (out []Remainder) {
 	return out
 }
 
-// describe words a verdict that is not plain green.
+// describe explains in English why a verdict is not plain green.
 func describe(v *colour.Verdict) string {
 	var reasons []string
 	for _, r := range remainders(v) {
@@ -51,11 +51,16 @@ func describe(v *colour.Verdict) string {
 var errEnded = problem.New(rest.CodeOutsidePeriod, "the restriction had ended before it was approved, so it does not restrict the person",
 	"if they are still to be restricted, propose it again with a later end")
 
-// Remark adds to the outcome of each row that is meant to free somebody what still restricts them
-// once all rows that were not refused count. So a committed row without a remark has made its person
-// plain green. The rows may be committed, or wait; an outcome that has words of its own waits.
-// A restriction that has ended while it waited gets a remark too, and so do a parting that parts nobody
-// and a rule set that waits and calls scheduled ones off, or will give way to one.
+// Remark adds warnings to the outcomes of accepted rows. The rows may be committed or only proposed. A
+// proposed row's outcome already has a Problem, the notice that it awaits approval, and Remark extends
+// that notice.
+//
+// For a row that is meant to free a person, the warning says what still restricts the person once all
+// accepted rows apply. If such a row is committed without a warning, the person is plain green.
+//
+// Remark also warns of a restriction that expired while it awaited approval, of a parting that leaves the
+// documents linked, and of a proposed rule set that cancels a scheduled rule set or will be replaced by
+// one.
 func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	var people []identity.Person
@@ -108,8 +113,8 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 	}
 }
 
-// remarkScheduled tells the maker of a rule set, the first of facts, which scheduled ones the others call off,
-// and which will replace it.
+// remarkScheduled adds warnings to the outcome of a proposed rule set, facts[0]. They name the scheduled
+// rule sets that facts[1:] cancel, and the scheduled rule set that will replace the proposed one.
 func (p *Previewer) remarkScheduled(out *web.Outcome, facts []displaypb.Body, now int64) {
 	f, ok := facts[0].(*displaypb.RuleSetPublished)
 	if !ok {
@@ -128,20 +133,21 @@ func (p *Previewer) remarkScheduled(out *web.Outcome, facts []displaypb.Body, no
 		return
 	}
 	advice := "to keep this change, take " + next.Ref() + " back and publish it again with the change"
-	if own := core.RuleSetsOf(facts[:1]); len(own) > 0 && own[0].TakesBack != "" { // one with the mistake is called off
+	if own := core.RuleSetsOf(facts[:1]); len(own) > 0 && own[0].TakesBack != "" { // next would have been cancelled if it contained the reverted change
 		advice = "it has none of the changes that are taken back, and can stay"
 	}
 	out.Problem = out.Problem.With("replaced_by", next.Ref())
 	out.Problem.Message += " (" + next.Ref() + " is scheduled, and replaces all of these rules at " + rest.FormatTime(next.Begins()) + ": " + advice + ")"
 }
 
-// staysJoined reports whether joins that a parting does not name lead from one of its documents to the other.
+// staysJoined reports whether the two documents of a parting would remain linked, directly or indirectly,
+// by joins that the parting does not end.
 func (p *Previewer) staysJoined(ctx context.Context, f *displaypb.Parted) bool {
-	held := p.Codes.Begin(ctx)
-	defer held.Close() // what cannot be read joins nobody
+	tx := p.Codes.Begin(ctx)
+	defer tx.Close() // a failed read is treated as "no links"
 	reached := []displaypb.Person{f.Person}
 	for i := 0; i < min(len(reached), core.MaxDocuments); i++ {
-		for _, j := range held.State(reached[i]).Joins {
+		for _, j := range tx.State(reached[i]).Joins {
 			if !j.Parted && !slices.Contains(f.Joins, j.ID) && !slices.Contains(reached, j.Other) {
 				reached = append(reached, j.Other)
 			}
@@ -152,7 +158,7 @@ func (p *Previewer) staysJoined(ctx context.Context, f *displaypb.Parted) bool {
 
 func remarkJoined(out *web.Outcome) {
 	if out.Problem != nil {
-		said := *out.Problem // the rows of a proposal share theirs
+		said := *out.Problem // copy, because all rows of a proposal share this Problem
 		said.Message += " (it does not part the two: another join connects them)"
 		out.Problem = &said
 	} else if out.Code == "" {
@@ -160,12 +166,12 @@ func remarkJoined(out *web.Outcome) {
 	}
 }
 
-// after has a verdict for each person, as it is once the facts count.
+// after returns the verdict that each person would have once the facts apply.
 func (p *Previewer) after(ctx context.Context, facts []displaypb.Body, people []identity.Person) ([]colour.Verdict, error) {
 	s, verdicts := p.open(ctx), make([]colour.Verdict, len(people))
 	err := s.fold(facts)
 	if err == nil {
 		err = p.Codes.Preview(ctx, people, s.reread, func(i int, _, after colour.Verdict) { verdicts[i] = after })
 	}
-	return verdicts, errors.Join(err, s.held.Close())
+	return verdicts, errors.Join(err, s.tx.Close())
 }

@@ -23,7 +23,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 	}
 	now := s.Codes.Now()
 	row := &rules.Held{Fact: *f, List: s.approved}
-	for i, p := range s.held.Documents(identity.Person(f.Person)) {
+	for i, p := range s.tx.Documents(identity.Person(f.Person)) {
 		sameDocument := i == 0
 		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
 			if event.SameReference(&h.Fact, f) && s.ends(h) && !s.continued(h) {
@@ -53,34 +53,36 @@ func (s *scenario) takesPlaceOf(row, h *rules.Held, sameDocument bool) bool {
 	return sameDocument || references.Replaces(row, h)
 }
 
-// continued reports whether the approval brings a row with the reference, reason and case of a restriction.
-// Between lists, a row that names no case fits any.
-func (s *scenario) continued(was *rules.Held) bool {
-	return s.brings(was, func(h rules.Held) bool {
+// continued reports whether, after the approval, a later row has the reference, cause and case (evidence)
+// of the old restriction. If both come from lists, a row that names no case matches any case.
+func (s *scenario) continued(old *rules.Held) bool {
+	return s.brings(old, func(h rules.Held) bool {
 		switch {
-		case h.Fact.Cause != was.Fact.Cause:
+		case h.Fact.Cause != old.Fact.Cause:
 			return false
-		case displaypb.SameText(h.Fact.Evidence, was.Fact.Evidence):
+		case displaypb.SameText(h.Fact.Evidence, old.Fact.Evidence):
 			return true
-		case !h.IsListRow(), was.IsSingle(), event.OtherEpisode(&h.Fact, &was.Fact):
+		case !h.IsListRow(), old.IsSingle(), event.OtherEpisode(&h.Fact, &old.Fact):
 			return false
 		}
-		return s.onlyTitled(&h) || s.onlyTitled(was)
+		return s.onlyTitled(&h) || s.onlyTitled(old)
 	})
 }
 
-// stays reports whether the list that is approved has a row of a restriction's event that is no milder.
-func (s *scenario) stays(was *rules.Held) bool {
-	return s.approved != displaypb.ID{} && s.brings(was, func(h rules.Held) bool {
-		return h.List == s.approved && event.Same(&h.Fact, true, &was.Fact) && !decisions.Milder(s.shortened(&h.Fact), s.shortened(&was.Fact))
+// stays reports whether the list being approved has a row about the old restriction's event that is at
+// least as strict.
+func (s *scenario) stays(old *rules.Held) bool {
+	return s.approved != displaypb.ID{} && s.brings(old, func(h rules.Held) bool {
+		return h.List == s.approved && event.Same(&h.Fact, true, &old.Fact) && !decisions.Milder(s.shortened(&h.Fact), s.shortened(&old.Fact))
 	})
 }
 
-// brings reports whether a later row of a restriction's reference fits after the approval, under any document.
-func (s *scenario) brings(was *rules.Held, fits func(rules.Held) bool) bool {
-	return slices.ContainsFunc(s.held.Documents(identity.Person(was.Fact.Person)), func(p identity.Person) bool {
-		return slices.ContainsFunc(s.heldAfter(p), func(h rules.Held) bool {
-			return h.Fact.At > was.Fact.At && event.SameReference(&h.Fact, &was.Fact) && fits(h)
+// brings reports whether, after the approval, any linked document has a row that is later than old, has
+// the same reference, and satisfies fits.
+func (s *scenario) brings(old *rules.Held, fits func(rules.Held) bool) bool {
+	return slices.ContainsFunc(s.tx.Documents(identity.Person(old.Fact.Person)), func(p identity.Person) bool {
+		return slices.ContainsFunc(s.restrictionsAfter(p), func(h rules.Held) bool {
+			return h.Fact.At > old.Fact.At && event.SameReference(&h.Fact, &old.Fact) && fits(h)
 		})
 	})
 }

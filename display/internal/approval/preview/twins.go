@@ -12,11 +12,13 @@ import (
 
 // Lists knows who is on a list.
 type Lists interface {
-	// EachPerson calls fn with the people of a list after a place, until fn returns false.
+	// EachPerson calls fn for each person on a list, until fn returns false. place is a cursor: pass it as
+	// after to resume with the next person.
 	EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(p displaypb.Person, place string) bool) error
 }
 
-// ListsOf are the lists that a decision is about: its own, if that is not zero, and then the twins that its facts withdraw.
+// ListsOf returns the lists that a decision concerns: the given list, followed by its twins that the
+// facts withdraw. Twins are duplicate lists from one upload. It returns nil if list is zero.
 func ListsOf(list displaypb.ID, facts []displaypb.Body) []displaypb.ID {
 	if list == (displaypb.ID{}) {
 		return nil
@@ -30,22 +32,22 @@ func ListsOf(list displaypb.ID, facts []displaypb.Body) []displaypb.ID {
 	return lists
 }
 
-// firstWith is the index of the first of some lists that has a restriction for a person; -1: none has.
-func firstWith(held *core.Tx, lists []displaypb.ID, p displaypb.Person) int {
-	return slices.IndexFunc(lists, func(list displaypb.ID) bool { return len(Listed(held, list, p, nil)) > 0 })
+// firstWith returns the index of the first list that has a restriction for the person, or -1.
+func firstWith(tx *core.Tx, lists []displaypb.ID, p displaypb.Person) int {
+	return slices.IndexFunc(lists, func(list displaypb.ID) bool { return len(Listed(tx, list, p, nil)) > 0 })
 }
 
-// EachPerson is that of Lists for a list and its twins, with everybody once. A place begins
-// with a "t" for each list before its own.
-func EachPerson(ctx context.Context, of Lists, held *core.Tx, lists []displaypb.ID, after string, fn func(displaypb.Person, string) bool) (err error) {
+// EachPerson is Lists.EachPerson over a list and its twins. It visits each person once. A cursor has one
+// leading "t" for each preceding list, so "tt" followed by c is the cursor c within lists[2].
+func EachPerson(ctx context.Context, source Lists, tx *core.Tx, lists []displaypb.ID, after string, fn func(displaypb.Person, string) bool) (err error) {
 	from, more := strings.TrimLeft(after, "t"), true
 	first := len(after) - len(from)
 	if first >= len(lists) {
 		return rest.Invalid("after is not a place in this proposal", "send next of the answer before, as it is")
 	}
 	for i := first; i < len(lists) && more && err == nil; i, from = i+1, "" {
-		err = of.EachPerson(ctx, lists[i], from, func(p displaypb.Person, place string) bool {
-			more = firstWith(held, lists[:i], p) >= 0 || fn(p, strings.Repeat("t", i)+place)
+		err = source.EachPerson(ctx, lists[i], from, func(p displaypb.Person, place string) bool {
+			more = firstWith(tx, lists[:i], p) >= 0 || fn(p, strings.Repeat("t", i)+place)
 			return more
 		})
 	}

@@ -10,7 +10,8 @@ import (
 	"qianma/display/internal/store/kinds"
 )
 
-// undo takes in how some people's later editions read after the withdrawal.
+// undo applies to the scenario the revisions that the withdrawal would make to the people's rows on later
+// editions.
 func (s *scenario) undo(ctx context.Context, people []displaypb.Person) error {
 	revisions, err := s.Undo(ctx, s.withdrawn, people)
 	if err != nil {
@@ -23,12 +24,13 @@ func (s *scenario) undo(ctx context.Context, people []displaypb.Person) error {
 	return s.fold(facts)
 }
 
-// changed are the restrictions of a person's newest editions that the decision changes, each with what it was.
+// changed returns a row for each of the person's unreplaced restrictions that the decision on a list
+// would change as a side effect. Row.Lifts has the restriction's present form.
 func (s *scenario) changed(p displaypb.Person) (rows []Row) {
-	for _, document := range s.held.Documents(identity.Person(p)) {
+	for _, document := range s.tx.Documents(identity.Person(p)) {
 		after := s.Codes.NewState()
 		s.reread(document, &after)
-		before := s.held.State(displaypb.Person(document)).Held
+		before := s.tx.State(displaypb.Person(document)).Held
 		for _, h := range after.Held {
 			if h.ReplacedAt != 0 || h.List == s.approved && h.List != (displaypb.ID{}) {
 				continue
