@@ -10,4 +10,19 @@
 //   - appeals takes citizens' appeals and officers' answers.
 //
 // A release by negative tests is not stored. colour.Ending computes it whenever a code is evaluated.
+//
+// # Terms
+//
+// All of these packages use the following words:
+//
+//   - A reference is an office's own number for a restriction or list. What is sent again under the same
+//     reference is a new edition, and replaces the previous edition. The manual calls it a version.
+//   - An event is one real cause for a restriction, such as one contact with one infected person. That
+//     infected person is the row's case, and is named in its evidence.
+//   - A lead is a list's row with only a telephone number. Its match is the restriction that is imposed
+//     once the person is identified.
+//   - A join links two documents of one person, and a parting unlinks them.
+//   - A rules.Held is a stored restriction with its status. State.Held has the restrictions that were put
+//     in force, including ended ones. State.Waiting has the rows of lists that are pending or withdrawn.
+//   - In a restriction, At is when it was sent, and From and Until bound its term. Times are Unix milliseconds.
 package restriction

@@ -32,8 +32,7 @@ type answerInput struct {
 	Division string `json:"division"`
 }
 
-// byPerson stands for the operator of a withdrawal that the person makes, and is its reason
-// where they give none.
+// byPerson is stored as the operator when appellants withdraw their own appeal. It is also the default reason.
 const byPerson = "appellant"
 
 // answer is POST /v1/appeals/{appeal}/answer. An accepted appeal lifts what it is against in
@@ -68,7 +67,7 @@ func (h *Handler) answer(req *office.Request, in *answerInput) error {
 		return err
 	}
 	if outcome == displaypb.AppealHandedOn && a.Closed == nil && territory.Office(f.Division) == territory.Office(a.Division) {
-		return req.SubmitHeld(h.RowOf(f)) // it is there already, and gets no more time
+		return req.SubmitHeld(h.RowOf(f)) // already assigned to that office; the deadline must not restart
 	}
 	if h.Awaits(f) {
 		return req.Propose(append([]office.Row{h.RowOf(f)}, effects...), req.DocumentFact(person, in.Document))
@@ -76,7 +75,7 @@ func (h *Handler) answer(req *office.Request, in *answerInput) error {
 	return h.conclude(req, a, f, effects)
 }
 
-// find is the appeal that a request's path names, under any document of the person.
+// find returns the appeal named in the request's path. It searches all of the person's linked documents.
 func find(req *office.Request, person identity.Person) (Appeal, error) {
 	id, err := displaypb.ParseID(req.HTTP.PathValue("appeal"))
 	if err != nil {
@@ -89,7 +88,8 @@ func find(req *office.Request, person identity.Person) (Appeal, error) {
 	return Appeal{}, cmp.Or(err, error(rest.Explain(rules.CodeAppealUnknown)))
 }
 
-// decide checks an office's answer and signs it. It returns what an acceptance lifts.
+// decide checks that the caller may give an office's answer, and fills in the signers and offices of f.
+// For an acceptance, it returns the rows that lift what was appealed.
 func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealAnswered) ([]office.Row, error) {
 	v := req.Visit
 	if bad := v.Over(a.Division); bad != nil {
@@ -105,7 +105,7 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 		return nil, bad
 	}
 	if source == "province" || v.Enforced() && !access.Above(source, a.Division) {
-		source = a.Division // which the approver has to cover too
+		source = a.Division // so that the approver must cover the appeal's office too
 	}
 	f.Operator, f.Approver, f.Source, f.Division = in.Operator, in.Approver, source, in.Division
 	if f.Outcome == displaypb.AppealHandedOn && rules.IsDivision(f.Division) && !v.Knows(f.Division) {
@@ -118,8 +118,8 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if err != nil {
 		return nil, err
 	}
-	answers := map[displaypb.AppealOutcome]string{displaypb.AppealAccepted: f.Source, displaypb.AppealHandedOn: f.Division}
-	if by, lifts := answers[f.Outcome]; lifts && v.Enforced() {
+	liftingOffice := map[displaypb.AppealOutcome]string{displaypb.AppealAccepted: f.Source, displaypb.AppealHandedOn: f.Division}
+	if by, lifts := liftingOffice[f.Outcome]; lifts && v.Enforced() {
 		if err := mayLift(req.Snapshot, by, a, against); err != nil {
 			return nil, err
 		}
@@ -134,7 +134,7 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if !rules.TwoPeople(f.Operator, f.Approver) {
 		return nil, rest.Explain(rules.CodeTwoPeople)
 	}
-	for _, j := range standingJoins(req.StateOf(a.person()), against) { // a parting is for the counties of both
+	for _, j := range standingJoins(req.StateOf(a.person()), against) { // unlinking concerns the counties of both documents
 		for _, document := range []identity.Person{a.person(), identity.Person(j.Other)} {
 			if _, err := req.Concerns(document, nil, f.Source); err != nil {
 				return nil, err
@@ -144,35 +144,37 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	return effectsOf(req.Snapshot, a, f, against)
 }
 
-// checkImpartial refuses an officer who is an appeal's person, or acts for them. One who only entered it may answer.
+// checkImpartial refuses an officer who is the appellant or acts for the appellant. An officer who only
+// entered the appeal may answer it.
 func checkImpartial(req *office.Request, a Appeal) error {
 	c := req.Visit.Caller
 	if c == nil {
 		return nil
 	}
-	held := req.Office.Begin(req.Context)
-	own := slices.Contains(req.Office.Interests(held, c), a.person())
-	if err := held.Close(); err != nil || !own {
+	tx := req.Office.Begin(req.Context)
+	own := slices.Contains(req.Office.Interests(tx, c), a.person())
+	if err := tx.Close(); err != nil || !own {
 		return err
 	}
-	if bad := req.Visit.Approve(c.Principal, nil); bad != nil { // counted, and let in where access is observed
+	if bad := req.Visit.Approve(c.Principal, nil); bad != nil { // observe mode counts the violation, and returns nil
 		return problem.New(bad.Code, "nobody answers an appeal that is about themselves or somebody for whom they act; nothing was done", "have another officer answer it")
 	}
 	return nil
 }
 
-// mayLift checks that an office could lift all that an appeal is against by itself: it is over
-// whoever imposed or joined, and for tests and joins over a county of the person.
-func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.AppealDetailed) error {
-	over := func(office string) bool { return access.Above(by, office) }
+// mayLift checks that the office decider has the authority to lift everything that was appealed. It must
+// cover each office that imposed a restriction or measure, or made a link. For tests and links, it must
+// also cover one of the person's counties.
+func mayLift(snap *office.Snapshot, decider string, a Appeal, against *displaypb.AppealDetailed) error {
+	covers := func(office string) bool { return access.Above(decider, office) }
 	s := snap.StateOf(a.person())
-	foreignRestriction := slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !over(h.Fact.Source) })
-	foreignMeasure := slices.ContainsFunc(against.Measures, func(m displaypb.NamedMeasure) bool { return !over(m.Office) })
-	foreignJoin := slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) })
+	foreignRestriction := slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !covers(h.Fact.Source) })
+	foreignMeasure := slices.ContainsFunc(against.Measures, func(m displaypb.NamedMeasure) bool { return !covers(m.Office) })
+	foreignJoin := slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !covers(j.Source) })
 	if foreignRestriction || foreignMeasure || foreignJoin {
 		return errOffice
 	}
-	if len(against.Tests)+len(against.Joins) == 0 || over(a.Fact.Division) { // which was so when it was made
+	if len(against.Tests)+len(against.Joins) == 0 || covers(a.Fact.Division) { // a.Fact.Division had that authority when the appeal was filed
 		return nil
 	}
 	var tests []office.Finding
@@ -180,19 +182,20 @@ func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.Appe
 		tests = append(tests, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})
 	}
 	counties, err := snap.CountiesOf(a.person(), nil, snap.Swabbed(a.person(), tests...)...)
-	if err == nil && !slices.ContainsFunc(counties, over) {
+	if err == nil && !slices.ContainsFunc(counties, covers) {
 		return errOffice
 	}
 	return err
 }
 
-// standingJoins are those that an appeal is against and that are not parted, in the order of their ids.
+// standingJoins returns the appealed links that still exist, ordered by id.
 func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Join {
 	return slices.DeleteFunc(slices.Clone(s.Joins), func(j rules.Join) bool { return j.Parted || !slices.Contains(against.Joins, j.ID) })
 }
 
-// effectsOf is what an acceptance brings: a release of its restrictions, a discharge from
-// its results, whatever their tube has come to, and the parting of a joined document.
+// effectsOf returns the rows that carry out an acceptance. They release the appealed restrictions, lift
+// the measures, discharge the results regardless of their tube's present outcome, and unlink the
+// documents.
 func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
@@ -240,8 +243,8 @@ func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, aga
 	return rows, nil
 }
 
-// swabsOf are the swabs that an appealed test reaches, one for each document. The names of
-// its results tell the uses of a barcode apart.
+// swabsOf returns the swabs to which an appealed test refers, at most one for each linked document. If
+// the barcode was reused, the results named in test.Findings identify the sampling.
 func swabsOf(snap *office.Snapshot, person identity.Person, test displaypb.AppealedTest) (out []office.Finding, err error) {
 	found, err := snap.FindingsIn(person, test.Tube, 0, func(t *pb.Tube) bool {
 		doubt, _ := core.AppealedAs(core.TestOf(t))
@@ -258,8 +261,9 @@ func swabsOf(snap *office.Snapshot, person identity.Person, test displaypb.Appea
 	return out, err
 }
 
-// acceptanceFor names an acceptance in the facts that it brings for some documents. It is zero where
-// nothing is proposed, and so nothing can be contested, or where older rules would not keep it.
+// acceptanceFor returns the id by which a discharge or parting refers to the acceptance f, so that it can
+// be cancelled if f is contested. The id is zero if f is not a proposal, and so cannot be contested, or
+// if the rules version of a document's shard is too old to store it.
 func acceptanceFor(o *office.Office, f *displaypb.AppealAnswered, documents ...displaypb.Person) displaypb.ID {
 	older := func(p displaypb.Person) bool { return o.Version(o.ShardOf(identity.Person(p))) < versionDetails }
 	if f.Approver != kinds.Awaited || slices.ContainsFunc(documents, older) {

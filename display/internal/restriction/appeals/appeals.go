@@ -18,8 +18,8 @@ import (
 // versionDetails is the version of the rules from which an appeal says what it is against.
 const versionDetails = 6
 
-// maxAgainst bounds each kind of thing that one appeal is against: a release names the
-// references of its restrictions too.
+// maxAgainst limits the restrictions, tests, links and measures in one appeal, each separately. It is
+// half of the ids that a release can hold, because a release also names its restrictions' references.
 const maxAgainst = rules.MaxNamed / 2
 
 // Kinds are the kinds of fact of this package. Appeals and answers are those of package rules.
@@ -29,14 +29,14 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.AppealDetailed]{
 	Judge:    judgeDetail,
 	Fold: func(c kinds.Change, f *displaypb.AppealDetailed) {
 		key := stored.AppealDetailKey(f.Person, f.Appeal)
-		if held, ok := c.Tx.Get(key); !ok || bytes.Compare(c.Fact, held) < 0 {
+		if existing, ok := c.Tx.Get(key); !ok || bytes.Compare(c.Fact, existing) < 0 {
 			c.Tx.Set(key, c.Fact)
 		}
 	},
 })}
 
 func judgeDetail(c *kinds.Command, f *displaypb.AppealDetailed) (machine.Status, string) {
-	if _, held := c.Get(stored.AppealDetailKey(f.Person, f.Appeal)); held {
+	if _, exists := c.Get(stored.AppealDetailKey(f.Person, f.Appeal)); exists {
 		return machine.Duplicate, ""
 	}
 	if most := max(len(f.Restrictions), len(f.Tests), len(f.Joins), len(f.Measures)); most == 0 || most > maxAgainst {
@@ -51,17 +51,18 @@ func judgeDetail(c *kinds.Command, f *displaypb.AppealDetailed) (machine.Status,
 // Appeal is an appeal with its details.
 type Appeal struct {
 	*rules.Appeal
-	detail *displaypb.AppealDetailed // nil: it was made under older rules
+	detail *displaypb.AppealDetailed // nil if the appeal was filed before versionDetails
 }
 
-// Each calls fn with the appeals of a shard, or of one document, until fn returns false.
-func Each(r machine.Reader, of displaypb.Person, fn func(Appeal) bool) {
-	rules.EachAppeal(r, of, func(x *rules.Appeal) bool {
+// Each calls fn with each appeal of a document, until fn returns false. The zero document selects all
+// appeals in the shard.
+func Each(r machine.Reader, document displaypb.Person, fn func(Appeal) bool) {
+	rules.EachAppeal(r, document, func(x *rules.Appeal) bool {
 		return fn(Appeal{x, stored.AppealDetail(r, x.Fact.Person, x.ID)})
 	})
 }
 
-// ofPerson is the appeals under all documents of a person.
+// ofPerson returns the appeals of all of a person's linked documents.
 func ofPerson(snap *office.Snapshot, p identity.Person) (all []Appeal, err error) {
 	for _, document := range snap.Documents(p) {
 		v, err := snap.ViewOf(document)
@@ -80,19 +81,20 @@ func (a Appeal) person() identity.Person { return identity.Person(a.Fact.Person)
 
 func (a Appeal) urgent() bool { return a.detail != nil && a.detail.Urgent }
 
-// Due is when an open appeal has to be answered.
+// Due returns the deadline for answering an open appeal, in Unix ms.
 func (a Appeal) Due() int64 {
+	const countyDigits = 6
 	within := 48 * time.Hour
 	if a.urgent() {
 		within = time.Hour
-	} else if len(a.Division) > 6 { // a township or a village
+	} else if len(a.Division) > countyDigits { // a township or a village
 		within = 24 * time.Hour
 	}
 	return a.Since + within.Milliseconds()
 }
 
-// against is what the appeal is against. Of one without details that is worked out from the
-// facts that were dated up to its time.
+// against returns what was appealed. An old appeal has no stored details: it covers the restriction that
+// it names, or else all restrictions that were in force when it was filed.
 func (a Appeal) against(snap *office.Snapshot) (*displaypb.AppealDetailed, error) {
 	if a.detail != nil {
 		return a.detail, nil

@@ -1,8 +1,24 @@
-// Package appeals takes appeals and their answers.
+// Package appeals accepts citizens' appeals and officers' answers.
 //
-// It promises that an appeal is against what restricted the person when it was made, that only
-// the office which it waits for, or one above, answers it, and that nothing is lifted unless the
-// acceptance stands. An appeal stays with whoever made it, and reaches nobody who is parted from them.
+// An appeal objects to restrictions, test results, measures for other diseases, or a link between
+// documents. The appellant is the person concerned; the filer is whoever sent the appeal. An acceptance
+// is an answer in the appellant's favour, and needs an approver. Package restriction defines event,
+// reference and edition (version).
+//
+// For example:
+//
+//	Mon  A list restricts a person as a close contact of case A.
+//	Tue  The person appeals. The appeal stores the id of Monday's row.
+//	Wed  The list's next edition repeats that row under a new id, and adds a contact with case B.
+//	Thu  An officer accepts the appeal, and an approver approves the acceptance.
+//
+// The acceptance releases Wednesday's row about case A, because that row continues the appealed event.
+// The contact with case B is another event, and stays in force. history.go makes this distinction.
+//
+// An appeal concerns only what restricted the person when it was filed. Only the office to which it is
+// assigned, or a higher office, can answer it. Nothing is lifted unless the acceptance takes effect. An
+// appeal is stored under the appellant's document, and does not affect a document that has been unlinked
+// from it.
 //
 // These rules describe `enforce` mode.
 //

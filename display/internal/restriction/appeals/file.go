@@ -31,7 +31,7 @@ type appealInput struct {
 	Restriction string `json:"restriction"`
 	Tube        string `json:"tube"`
 	Joined      string `json:"joined"`
-	// SampledAt tells one use of the tube's label from the others.
+	// SampledAt selects one sampling if the tube's barcode was reused.
 	SampledAt web.Time `json:"sampled_at"`
 
 	Text      string `json:"text"`
@@ -43,12 +43,12 @@ type appealInput struct {
 	At       web.Time `json:"at"`
 }
 
-// meansSwabOf reports whether the request names that use of a label, or none.
+// meansSwabOf reports whether the request's SampledAt is absent, or equals the given time to the second.
 func (in *appealInput) meansSwabOf(sampled int64) bool {
 	return rest.TimeOr(in.SampledAt, sampled)/1000 == sampled/1000
 }
 
-// draft is what one office has to answer for.
+// draft is an appeal under construction. It collects the appealed items for which one office is responsible.
 type draft struct {
 	displaypb.AppealDetailed
 	office string
@@ -57,8 +57,8 @@ type draft struct {
 // drafts are the appeals that one request makes.
 type drafts []*draft
 
-// of finds or adds the draft for an office.
-func (all *drafts) of(office string) *draft {
+// findOrAdd returns the draft for an office, and appends an empty draft if there is none.
+func (all *drafts) findOrAdd(office string) *draft {
 	for _, d := range *all {
 		if territory.Office(d.office) == territory.Office(office) {
 			return d
@@ -72,9 +72,11 @@ func (all *drafts) of(office string) *draft {
 var errOffice = problem.New(problem.ScopeForbidden, "that division cannot lift what the appeal is against",
 	"name the office that imposed it, for a test the person's county, or one above that")
 
-// file is POST /v1/appeals: a person, or who acts for them, holds what restricts them to be
-// wrong. Each office answers for its own, so there is one appeal for each. All are kept under the
-// appellant's document, whichever holds what they are against: a join may turn out to be wrong.
+// file is POST /v1/appeals: a person, or their representative, objects to what restricts the person.
+//
+// Each office answers for its own decisions, so one request creates an appeal for each office. All are
+// stored under the appellant's document, even if they concern a linked document, because the link may
+// turn out to be wrong.
 func (h *Handler) file(req *office.Request, in *appealInput) error {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -89,7 +91,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if !core.ByOfficer(req.Visit, person) {
 		in.Division, in.At = "", web.Time{}
 	}
-	if req.Visit.Enforced() && in.At != (web.Time{}) { // facts do not keep when they came to count for a person
+	if req.Visit.Enforced() && in.At != (web.Time{}) { // facts do not record when they began to affect a person, so backdating is unsafe
 		return rest.Invalid("an appeal is against what stands when it is entered, and takes no time of its own",
 			"check which restriction or test the person means, name it, and leave at out")
 	}
@@ -98,7 +100,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		return err
 	}
 	all, err := h.draftsOf(req, person, in)
-	if filed.Elsewhere || filed.Here && err != nil { // the person may be free by now
+	if filed.Elsewhere || filed.Here && err != nil { // a retry; the person may have been freed since the first attempt
 		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String())
 		return req.SubmitOne(office.Held())
 	}
@@ -144,7 +146,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		return err
 	}
 	if receipt.Rows[0].Status != machine.Rejected {
-		h.CommitDocuments(req.Context, []office.Row{{Document: req.DocumentFact(person, in.Document)}}) // a swab keeps no number
+		h.CommitDocuments(req.Context, []office.Row{{Document: req.DocumentFact(person, in.Document)}}) // the number may be unknown, since swabs do not store it
 		req.Visit.Did("appealed", person)
 		place := "/v1/appeals?person=" + person.String()
 		if !receipt.Replayed { // else the appeal is the first request's, and has another id
@@ -155,10 +157,11 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	return req.WriteOne(receipt)
 }
 
-// attempt says which carrier has taken this request. Read anew, it would be against later facts too.
+// attempt records this request, and reports whether either carrier has already accepted it. A retry must
+// not be filed again, because it would then also cover facts that arrived since the first attempt.
 func attempt(req *office.Request, person identity.Person, at int64) (citizens.Attempts, error) {
-	return citizens.Attempt(req, person, at, func(held machine.Reader, at int64) (filed bool) {
-		rules.EachAppeal(held, displaypb.Person(person), func(a *rules.Appeal) bool {
+	return citizens.Attempt(req, person, at, func(shard machine.Reader, at int64) (filed bool) {
+		rules.EachAppeal(shard, displaypb.Person(person), func(a *rules.Appeal) bool {
 			filed = a.Fact.At == at
 			return !filed
 		})
@@ -196,7 +199,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		if !rules.IsDivision(m.Office) {
 			m.Office = in.Division
 		}
-		if d := all.of(m.Office); len(d.Measures) < maxAgainst {
+		if d := all.findOrAdd(m.Office); len(d.Measures) < maxAgainst {
 			d.Measures = append(d.Measures, m)
 		}
 	}
@@ -216,7 +219,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		if len(named) > 0 && (!strings.EqualFold(in.Tube, t.Tube) || !in.meansSwabOf(t.SampledAt)) {
 			continue
 		}
-		if d := all.of(county(req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
+		if d := all.findOrAdd(county(req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
 			d.Tests = append(d.Tests, t)
 		}
 	}
@@ -231,7 +234,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		}
 	}
 	if len(joins) > 0 {
-		all.of(cmp.Or(joiner, county())).Joins = joins
+		all.findOrAdd(cmp.Or(joiner, county())).Joins = joins
 	}
 	switch {
 	case err != nil || len(all) > 0:
@@ -242,7 +245,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 	return nil, rest.Explain(rest.CodeNotRestricted)
 }
 
-// findingsOf are the tests that count against a person: positive, inconclusive or contradictory.
+// findingsOf returns the tests that colour a code: positive, inconclusive or contradictory results.
 func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
 	for i, t := range c.Input.Tests {
 		if doubt, found := core.AppealedAs(t); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
@@ -265,7 +268,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	runs := func(h *rules.Held) bool {
 		return h.Is(id) && core.InForce(h, snap.At) && !roster.Freed(&h.Fact, tests, snap.At)
 	}
-	if len(x.held(runs)) == 0 { // what looks like a copy may have come after its end
+	if len(x.imposed(runs)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
 		stands = slices.DeleteFunc(stands, func(h *rules.Held) bool {
 			return h.Fact.Reference == "" && !x.anyNamed([]displaypb.ID{id}, func(named *rules.Held) bool { return named.Fact.From == h.Fact.From })
 		})
@@ -273,7 +276,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
 		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {
-			followed := h.Fact.Reference != "" || event.ByRule(&h.Fact) // under all documents, without being named
+			followed := h.Fact.Reference != "" || event.ByRule(&h.Fact) // an acceptance finds such rows under linked documents without their ids
 			return followed && h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 		})
 		for i := range s.Held {
@@ -284,7 +287,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, snap.At) })
 		slices.SortStableFunc(found, func(a, b *rules.Held) int { return cmp.Compare(b.Fact.Level, a.Fact.Level) })
 		for _, h := range found {
-			if d := all.of(h.Fact.Source); len(d.Restrictions) < maxAgainst {
+			if d := all.findOrAdd(h.Fact.Source); len(d.Restrictions) < maxAgainst {
 				d.Restrictions = append(d.Restrictions, h.ID)
 			}
 		}
@@ -292,7 +295,8 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	return nil
 }
 
-// commit commits rows and answers for them as for one: the first that is refused, else the first.
+// commit commits rows, and returns a receipt with a single outcome: the first rejection, or else the
+// first row's outcome.
 func commit(req *office.Request, o web.Options, rows []office.Row) (machine.Receipt, error) {
 	if err := req.Err(); err != nil {
 		return machine.Receipt{}, err

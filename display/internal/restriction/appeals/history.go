@@ -33,8 +33,8 @@ func historyOf(snap *office.Snapshot, p identity.Person, filed int64) *history {
 	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At, false}
 }
 
-// held are the rows that were put in force, and fit.
-func (x *history) held(fits func(*rules.Held) bool) (out []*rules.Held) {
+// imposed returns the rows that were ever put in force and satisfy fits.
+func (x *history) imposed(fits func(*rules.Held) bool) (out []*rules.Held) {
 	for _, s := range x.states {
 		for i := range s.Held {
 			if fits(&s.Held[i]) {
@@ -45,20 +45,21 @@ func (x *history) held(fits func(*rules.Held) bool) (out []*rules.Held) {
 	return out
 }
 
-// anyHeld reports whether any row that was put in force fits.
-func (x *history) anyHeld(fits func(*rules.Held) bool) bool { return len(x.held(fits)) > 0 }
+// anyImposed reports whether any row that was ever put in force satisfies fits.
+func (x *history) anyImposed(fits func(*rules.Held) bool) bool { return len(x.imposed(fits)) > 0 }
 
-// anyNamed reports whether any of the named rows fits. It passes copies of the rows.
+// anyNamed reports whether any row with one of the given ids satisfies fits. fits receives a copy, which
+// it may modify.
 func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool) bool {
 	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
 }
 
 // following returns the named restrictions with their copies and editions, except released rows.
 func (x *history) following(named []displaypb.ID) []*rules.Held {
-	return x.held(func(h *rules.Held) bool {
+	return x.imposed(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
 			copied := x.copies(&h.Fact, &was.Fact) && !x.decidedAnew(&h.Fact, was)
-			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
+			was.Fact.Reference = x.referenceOf(&was.Fact) // a row without a reference borrows its event's, to find the editions
 			return was.ID == h.ID || copied || x.isEditionOf(h, was)
 		})
 	})
@@ -127,9 +128,9 @@ func (x *history) referenceOf(f *displaypb.Restricted) string {
 	return event.Reference(f, x.rows, rules.FactOf)
 }
 
-// follows reports whether h continues the row was, and is neither an escalation nor another event.
-func (x *history) follows(h, was *rules.Held) bool {
-	return event.AppealFollows(&h.Fact, &was.Fact) && !x.otherEvent(h, was)
+// follows reports whether h continues the earlier row, and is neither an escalation nor another event.
+func (x *history) follows(h, earlier *rules.Held) bool {
+	return event.AppealFollows(&h.Fact, &earlier.Fact) && !x.otherEvent(h, earlier)
 }
 
 // resumes reports whether h continues a different event, which was in force before the appealed row
@@ -141,7 +142,7 @@ func (x *history) resumes(h, appealed *rules.Held) bool {
 	if appealed.Fact.Reference == "" || !event.SameReference(&h.Fact, &appealed.Fact) {
 		return false
 	}
-	return x.anyHeld(func(other *rules.Held) bool {
+	return x.anyImposed(func(other *rules.Held) bool {
 		switch {
 		case other.Fact.At >= appealed.Fact.At && !x.sameFile(other, appealed):
 			return false
@@ -158,7 +159,7 @@ func (x *history) sameFile(a, b *rules.Held) bool {
 	return a.List != displaypb.ID{} && (a.List == b.List || rowset.SameFile(x.lists, a.List, b.List))
 }
 
-// standing returns the rows of following that have not ended.
+// standing is like following, but omits the rows that have ended, and returns at most maxAgainst rows.
 func (x *history) standing(named []displaypb.ID) []*rules.Held {
 	out := slices.DeleteFunc(x.following(named), func(h *rules.Held) bool { return h.End() <= x.now })
 	return out[:min(len(out), maxAgainst)]
@@ -170,7 +171,7 @@ func (x *history) standing(named []displaypb.ID) []*rules.Held {
 func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	out, following := x.standing(named), x.following(named)
 	table := editions.Table{States: x.states}
-	earlier := x.held(func(h *rules.Held) bool { // a release reaches no other document or beginning by itself
+	earlier := x.imposed(func(h *rules.Held) bool { // rows with another document or start end only if the release names them
 		return h.ReleasedAt == 0 && slices.ContainsFunc(following, func(row *rules.Held) bool {
 			otherDocument := row.Fact.Person != h.Fact.Person
 			if otherDocument && row.Fact.Cause == h.Fact.Cause && references.Follows(row, h) {
@@ -198,7 +199,7 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 	own := snap.StateAlone(a.person())
 	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered, false}
 	for _, h := range alone.lifted(named) {
-		if x.anyHeld(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 }) {
+		if x.anyImposed(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 }) {
 			out = append(out, h)
 		}
 	}
@@ -227,7 +228,7 @@ func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*
 	return out[:min(len(out), maxAgainst)]
 }
 
-// ends reports whether releasing the row named also ends h.
+// ends reports whether a release that names the first row also ends h.
 func ends(named, h *rules.Held) bool {
 	row, released := &h.Fact, &named.Fact
 	switch {
@@ -241,14 +242,14 @@ func ends(named, h *rules.Held) bool {
 	return event.Same(row, !h.IsSingle(), released)
 }
 
-// otherEvent reports whether h describes a different event from the row was, under the same reference.
-func (x *history) otherEvent(h, was *rules.Held) bool {
-	f, old := &h.Fact, &was.Fact
+// otherEvent reports whether h and the earlier row describe different events under the same reference.
+func (x *history) otherEvent(h, earlier *rules.Held) bool {
+	f, old := &h.Fact, &earlier.Fact
 	switch {
-	case x.sameFile(h, was):
-		return otherEventInFile(h, was)
+	case x.sameFile(h, earlier):
+		return otherEventInFile(h, earlier)
 	case f.Cause == old.Cause:
-		return x.startsAnew(h, was)
+		return x.startsAnew(h, earlier)
 	case f.At <= old.At:
 		return false
 	}
@@ -256,29 +257,29 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	switch {
 	case event.ByRule(f) && f.Follows != 0: // it replaced nothing
 		return true
-	case event.IsExposure(f.Cause) && x.startsAnew(h, was):
+	case event.IsExposure(f.Cause) && x.startsAnew(h, earlier):
 		return true
 	case event.LowerExposure(f.Cause, old.Cause): // the exposure was downgraded
 		return false
 	case f.Level < old.Level:
-		return x.apart(h, was)
+		return x.apart(h, earlier)
 	}
 	return f.Level == old.Level
 }
 
 // otherEventInFile is otherEvent for two rows of one file: they differ in cause, or in a stated start.
-func otherEventInFile(h, was *rules.Held) bool {
-	f, old := &h.Fact, &was.Fact
+func otherEventInFile(h, earlier *rules.Held) bool {
+	f, old := &h.Fact, &earlier.Fact
 	if !event.SameOrLowerCause(f, old) {
 		return true
 	}
 	eitherStatesStart := f.From != f.At || old.From != old.At
-	return h.List == was.List && f.From != old.From && eitherStatesStart
+	return h.List == earlier.List && f.From != old.From && eitherStatesStart
 }
 
-// startsAnew reports whether the times and evidence of h show a new event since the row was.
-func (x *history) startsAnew(h, was *rules.Held) bool {
-	f, old := &h.Fact, &was.Fact
+// startsAnew reports whether the times and evidence of h show a new event since the earlier row.
+func (x *history) startsAnew(h, earlier *rules.Held) bool {
+	f, old := &h.Fact, &earlier.Fact
 	switch {
 	case event.Recurs(f, old), x.reportedAnew(f, old), x.tracedLate(f, old):
 		return true
@@ -287,7 +288,7 @@ func (x *history) startsAnew(h, was *rules.Held) bool {
 	case !h.IsSingle(): // it would have inherited the start of an event that it continued
 		return true
 	}
-	return was.IsMatch() || !displaypb.SameText(f.Evidence, old.Evidence)
+	return earlier.IsMatch() || !displaypb.SameText(f.Evidence, old.Evidence)
 }
 
 // tracedLate reports whether f is an earlier contact with another case, found after old was imposed.
@@ -300,8 +301,9 @@ func (x *history) tracedLate(f, old *displaypb.Restricted) bool {
 	return !displaypb.SameText(f.Evidence, old.Evidence) && table.NamesCase(f)
 }
 
-// reportedAnew reports whether a row is a rule service's new event after an old row: it begins later, or came later with
-// evidence of its own. So is an officer's edition of that event, unless a parting has taken the event away.
+// reportedAnew reports whether f is a rule service's report of a different event from old: f starts
+// later, or was sent later with other evidence. It is also true if f is an officer's edition of such a
+// report, provided that the report's document is still linked.
 func (x *history) reportedAnew(f, old *displaypb.Restricted) bool {
 	if event.ByRule(f) {
 		return event.BeginsAnew(f, old) || event.HasNewEvidence(f, old)
@@ -313,17 +315,17 @@ func (x *history) reportedAnew(f, old *displaypb.Restricted) bool {
 	})
 }
 
-// apart reports whether h, which has another cause, did not take the place of the earlier row was:
-// a list has had both causes, or a new event came between the two rows.
-func (x *history) apart(h, was *rules.Held) bool {
-	old := &was.Fact
+// apart reports whether h, which has another cause, is independent of the earlier row and did not replace
+// it. That is so if one list has had both causes, or if a new event came between the two rows.
+func (x *history) apart(h, earlier *rules.Held) bool {
+	old := &earlier.Fact
 	listsNewCause := func(list displaypb.ID) bool {
-		return x.anyHeld(func(row *rules.Held) bool {
+		return x.anyImposed(func(row *rules.Held) bool {
 			onList := row.List == list && event.SameReference(&row.Fact, old)
 			return onList && row.Fact.Cause == h.Fact.Cause && row.Fact.At <= h.Fact.At
 		})
 	}
-	return x.anyHeld(func(third *rules.Held) bool {
+	return x.anyImposed(func(third *rules.Held) bool {
 		f := &third.Fact
 		if !event.SameReference(f, old) || f.At <= old.At {
 			return false
@@ -335,6 +337,6 @@ func (x *history) apart(h, was *rules.Held) bool {
 		if third.IsListRow() && listsNewCause(third.List) {
 			return true
 		}
-		return between && x.otherEvent(third, was)
+		return between && x.otherEvent(third, earlier)
 	})
 }

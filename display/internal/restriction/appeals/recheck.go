@@ -9,8 +9,9 @@ import (
 	"qianma/display/rules"
 )
 
-// Recheck is an office.Check: the release of an acceptance still ends every restriction that its
-// appeal is against, and frees no document that has been parted from the appellant's.
+// Recheck is the office.Check for an acceptance. The proposed releases must still end every appealed
+// restriction, and the proposal must not free a document that has since been unlinked from the
+// appellant's.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	var answer *displaypb.AppealAnswered
 	var freed []displaypb.Person
@@ -32,7 +33,7 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	all, err := ofPerson(snap, identity.Person(answer.Person))
 	i := slices.IndexFunc(all, func(a Appeal) bool { return a.ID == answer.Appeal && a.Closed == nil })
 	if i < 0 {
-		return err // the judge refuses the answer
+		return err // the appeal is closed or unknown, so the state machine will reject the answer
 	}
 	documents := snap.Documents(all[i].person())
 	if slices.ContainsFunc(freed, func(p displaypb.Person) bool { return !slices.Contains(documents, identity.Person(p)) }) {

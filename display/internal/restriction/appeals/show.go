@@ -20,7 +20,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Answer is an appeal as answers have it.
+// Answer is the JSON form of an appeal.
 type Answer struct {
 	Appeal string `json:"appeal"`
 	Person string `json:"person"`
@@ -31,17 +31,17 @@ type Answer struct {
 	Against     []Target `json:"against"`
 	Restriction string   `json:"restriction,omitempty"`
 	Reference   string   `json:"reference,omitempty"`
-	Text        string   `json:"text,omitempty"`      // to who asks about the person
-	Declarant   string   `json:"declarant,omitempty"` // the same
+	Text        string   `json:"text,omitempty"`      // only in a query by person
+	Declarant   string   `json:"declarant,omitempty"` // only in a query by person
 	At          string   `json:"at"`
 	Due         string   `json:"due,omitempty"`
 	Late        bool     `json:"late,omitempty"`
 	AnsweredAt  string   `json:"answered_at,omitempty"`
 	Reason      string   `json:"reason,omitempty"` // of the answer
-	Hours       float64  `json:"hours"`            // that the person has waited
+	Hours       float64  `json:"hours"`            // how long the person has waited
 
 	MadeAt int64 `json:"-"` // At, in Unix ms
-	Sealed bool  `json:"-"` // it has a text, which an erasure of its sender takes
+	Sealed bool  `json:"-"` // the encrypted text is present; erasing the filer removes it
 }
 
 // Target is one thing that an appeal is against.
@@ -50,7 +50,7 @@ type Target struct {
 	Disease     string `json:"disease,omitempty"`
 	Restriction string `json:"restriction,omitempty"`
 	Reason      string `json:"reason,omitempty"`
-	Evidence    string `json:"evidence,omitempty"` // to an office alone: it may name a case
+	Evidence    string `json:"evidence,omitempty"` // shown only to offices, because it may name a case
 	Level       string `json:"level,omitempty"`
 	Source      string `json:"source,omitempty"`
 	From        string `json:"from,omitempty"`
@@ -62,12 +62,12 @@ type Target struct {
 // page is the answer of GET /v1/appeals.
 type page struct {
 	Appeals []Answer `json:"appeals"`
-	Open    int      `json:"open"` // also those beyond this answer
+	Open    int      `json:"open"` // across all pages
 	Late    int      `json:"late"`
 	Next    string   `json:"next,omitempty"`
 }
 
-// showAppeals is GET /v1/appeals: those of a person, or the open ones of a division.
+// showAppeals is GET /v1/appeals. It lists all appeals of a person, or the open appeals of a division.
 func (h *Handler) showAppeals(w http.ResponseWriter, r *http.Request) error {
 	q, v := r.URL.Query(), web.Visit(r)
 	snap := h.Open(r.Context())
@@ -108,8 +108,9 @@ func (p *page) count(open, late bool) {
 	}
 }
 
-// Of is the appeals of a person with their texts, for a caller who may look at the person. An
-// office is shown those that are or were its own to answer.
+// Of returns a person's appeals with their texts. The caller must have checked that v may see the person.
+// In enforce mode, an officer sees only appeals whose first or current office is in the officer's
+// territory.
 func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answer, error) {
 	all, err := ofPerson(snap, person)
 	if err != nil {
@@ -127,13 +128,13 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 		out[i].Person = person.String() // the document that the caller can name
 		out[i].Sealed = a.Fact.KeyID != ""
 		if said, err := snap.Office.Vault.Open(a.person(), a.Fact.KeyID, a.Fact.Sealed); err == nil {
-			out[i].Text, out[i].Declarant = said.Note, said.Name+a.Fact.Declarant // release 0.1 has the second alone
+			out[i].Text, out[i].Declarant = said.Note, said.Name+a.Fact.Declarant // release 0.1 stored the name in the fact instead
 		}
 	}
 	return out, nil
 }
 
-// queue is a page of the open appeals of a division.
+// queue returns a page of a division's open appeals.
 func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyCounts bool) (*page, error) {
 	if bad := v.As(access.Officer, access.Approver); bad != nil {
 		return nil, bad
@@ -181,7 +182,8 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 	return out, nil
 }
 
-// rank sorts urgent appeals that are open first, and then by how long they have waited.
+// rank returns an appeal's sort key, which is also the paging cursor. Open urgent appeals sort first, and
+// within each class the oldest.
 func (a Appeal) rank() string {
 	class := 1
 	if a.urgent() && a.Closed == nil {
@@ -208,7 +210,8 @@ func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	} else {
 		out.Due, out.Late = rest.FormatTime(a.Due()), snap.At > a.Due()
 	}
-	out.Hours = float64(max(0, until-f.At)/360_000) / 10
+	const tenthOfHour = 360_000 // ms
+	out.Hours = float64(max(0, until-f.At)/tenthOfHour) / 10
 	against, err := a.against(snap)
 	if err == nil {
 		out.Against = targets(snap.Tx.Person(a.person()), against, toOffice)
@@ -216,7 +219,8 @@ func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	return out, err
 }
 
-// targets takes the states of the appellant's documents, first that which has the appeal.
+// targets converts the appealed items to their JSON form. states has the appellant's linked documents,
+// starting with the document that has the appeal.
 func targets(states []*rules.State, against *displaypb.AppealDetailed, toOffice bool) []Target {
 	out, s := []Target{}, states[0]
 	for _, document := range states {

@@ -12,7 +12,7 @@ import (
 	"qianma/display/rules"
 )
 
-// acceptanceIn is the answer that the facts of a proposal begin with; nil: they accept no appeal.
+// acceptanceIn returns the acceptance among a proposal's facts, where it always comes first, or nil.
 func acceptanceIn(facts []displaypb.Body) (f *displaypb.AppealAnswered) {
 	if len(facts) > 0 {
 		f, _ = facts[0].(*displaypb.AppealAnswered)
@@ -20,8 +20,9 @@ func acceptanceIn(facts []displaypb.Body) (f *displaypb.AppealAnswered) {
 	return f
 }
 
-// Moot makes approvals.Config.Moot: an acceptance is, once its appeal is known to be closed or handed on.
-// It is not withdrawn for that, which behind a cut would contest its approval.
+// Moot returns the implementation of approvals.Config.Moot. A proposed acceptance is moot once its appeal
+// is closed or passed to another office. The proposal is only hidden, not withdrawn: during a partition,
+// a withdrawal could contest an approval at the other carrier.
 func Moot(o *office.Office) func(context.Context, []displaypb.Body) bool {
 	return func(ctx context.Context, facts []displaypb.Body) bool {
 		f := acceptanceIn(facts)
@@ -39,7 +40,8 @@ func Moot(o *office.Office) func(context.Context, []displaypb.Body) bool {
 	}
 }
 
-// CheckNew makes approvals.Config.CheckNew: an appeal takes no second acceptance while one waits that can be approved.
+// CheckNew returns the implementation of approvals.Config.CheckNew. It refuses a second acceptance of an
+// appeal while the first can still be approved.
 func CheckNew(o *office.Office) func(context.Context, []displaypb.Body) error {
 	moot, recheck := Moot(o), o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, Recheck)
 	return func(ctx context.Context, facts []displaypb.Body) error {
@@ -48,11 +50,11 @@ func CheckNew(o *office.Office) func(context.Context, []displaypb.Body) error {
 			return nil
 		}
 		waiting, err := o.Approvals.WaitingFor(ctx, access.Approver, false)
-		for id, its := range waiting {
-			if other := acceptanceIn(its); other == nil || other.Appeal != f.Appeal {
+		for id, proposed := range waiting {
+			if other := acceptanceIn(proposed); other == nil || other.Appeal != f.Appeal {
 				continue
 			}
-			if !moot(ctx, its) && recheck(ctx, its) == nil {
+			if !moot(ctx, proposed) && recheck(ctx, proposed) == nil {
 				return problem.New(problem.Conflict, "an acceptance of this appeal waits already, as "+id+"; nothing was proposed",
 					"have that one approved; to change it, or if it is outdated, have it refused or withdrawn first").With("cause", "acceptance_waits").With("proposal", id)
 			}

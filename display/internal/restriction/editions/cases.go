@@ -38,7 +38,8 @@ func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
 	return others
 }
 
-// WithOthers returns the sent rows, plus the rows that only their statements mention. A mention may lack the day.
+// WithOthers returns the rows in sent, followed by the rows in noted that duplicate none of them. A noted
+// row is known only from another row's statement. If it has no contact day, it matches any day.
 func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
 	return slices.Concat(sent, slices.DeleteFunc(slices.Clone(noted), func(o *displaypb.Restricted) bool {
 		return slices.ContainsFunc(sent, func(f *displaypb.Restricted) bool {
@@ -48,15 +49,16 @@ func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
 }
 
 // SaidOn returns a person's rows on a list as they were sent, and the other rows that their statements
-// mention. With keep, the sent rows keep their episodes.
-func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held) []byte, keep bool) (sent, noted []*displaypb.Restricted) {
+// mention. If keepEpisodes is set, the sent rows retain their stored episode ids, and rows that are kept
+// out are skipped.
+func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held) []byte, keepEpisodes bool) (sent, noted []*displaypb.Restricted) {
 	if list == (displaypb.ID{}) {
 		return nil, nil
 	}
 	seen := map[displaypb.OtherRow]bool{}
 	for _, s := range states {
 		for _, h := range references.RowsOn(s, list) {
-			if h.Beside || (h.KeptOut && keep) {
+			if h.Beside || (h.KeptOut && keepEpisodes) {
 				continue
 			}
 			said, ok := SaidOf(s, h, statement(h))
@@ -64,7 +66,7 @@ func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held
 				said.Fact = h.Fact
 			}
 			sent = append(sent, &said.Fact)
-			if keep {
+			if keepEpisodes {
 				said.Fact.Episode = h.Fact.Episode
 			}
 			for _, o := range said.Others {
@@ -95,7 +97,8 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted) bool {
 	})
 }
 
-// NamesCase reports whether a row has evidence of its own. Without any it has the title or the reference of its list.
+// NamesCase reports whether f's evidence names a case. A row that is sent without evidence gets its
+// list's title or reference instead, so evidence that equals a title normally names no case.
 func (t *Table) NamesCase(f *displaypb.Restricted) bool {
 	if t.titles == nil {
 		t.titles = map[string]bool{displaypb.Redacted(cmp.Or(titleOf(t.States[0], t.list), t.Title)): true}
@@ -112,7 +115,8 @@ func (t *Table) NamesCase(f *displaypb.Restricted) bool {
 	return !t.titles[displaypb.Redacted(f.Evidence)]
 }
 
-// statesCase reports whether a row of a list has not got its evidence from that list.
+// statesCase reports whether the sender supplied the evidence of the list row h, as opposed to the list's
+// default.
 func (t *Table) statesCase(h *rules.Held) bool {
 	if h.Fact.Episode == 0 || h.Beside || !h.IsListRow() {
 		return false
@@ -124,7 +128,7 @@ func (t *Table) statesCase(h *rules.Held) bool {
 	return t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
 }
 
-// titleOf is what a list gives rows without evidence; "": the list is not known.
+// titleOf returns the default evidence for a list's rows, or "" if the list is unknown.
 func titleOf(s *rules.State, list displaypb.ID) string {
 	if lists, ok := s.Lists.(rowset.Lists); ok && list != (displaypb.ID{}) {
 		if l := lists.Opening(list); l != nil {

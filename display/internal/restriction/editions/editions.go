@@ -55,7 +55,8 @@ func (t *Table) laterContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 	return newContact && newTerm
 }
 
-// leavesEnd reports whether a row says nothing new of the end of a restriction that it continues.
+// leavesEnd reports whether a row leaves unchanged the end of h, which it continues. It does if it has no
+// end, or if its end was computed from the same contact day as h has.
 func leavesEnd(in Stated, h *rules.Held) bool {
 	return !in.Until || in.Counted && contactDay(in.Contact) == contactDay(h.Fact.LastContact)
 }

@@ -11,7 +11,7 @@ import (
 // OnLater reports whether approving a list changes or weakens the person's rows in later editions,
 // which will inherit from the list.
 func (r *Revision) OnLater(rec *roster.Record, at int64) (changes, softens bool) {
-	holds := func(h *rules.Held) bool {
+	restricts := func(h *rules.Held) bool {
 		if h.KeptOut || !h.IsCurrent() {
 			return false
 		}
@@ -19,17 +19,18 @@ func (r *Revision) OnLater(rec *roster.Record, at int64) (changes, softens bool)
 	}
 	for _, c := range r.Later {
 		covers := func(other Change) bool {
-			return holds(&other.Now) && references.Covers(&other.Now.Fact, c.Was) && other.Now.Fact.From <= max(at, c.Was.Fact.From)
+			return restricts(&other.Now) && references.Covers(&other.Now.Fact, c.Was) && other.Now.Fact.From <= max(at, c.Was.Fact.From)
 		}
-		if c.Was != nil && holds(c.Was) && !slices.ContainsFunc(r.Later, covers) {
+		if c.Was != nil && restricts(c.Was) && !slices.ContainsFunc(r.Later, covers) {
 			return true, true
 		}
-		changes = changes || holds(&c.Now) || c.Now.KeptOut // the list may speak in its place
+		changes = changes || restricts(&c.Now) || c.Now.KeptOut // if the later row is kept out, this list's row may apply instead
 	}
 	return changes, false
 }
 
-// GivesWayToMilder reports whether a later edition is in force that has a row's person for another reason, and less gravely or long.
+// GivesWayToMilder reports whether the later edition that supersedes row is milder for the person: none
+// of its rows has row's cause, and none is at least as strict and as long.
 func GivesWayToMilder(s *rules.State, row *rules.Held) bool {
 	return !slices.ContainsFunc(references.LastEdition(s, &row.Fact), func(h *rules.Held) bool {
 		return h.Fact.Cause == row.Fact.Cause || references.Covers(&h.Fact, row)

@@ -63,7 +63,7 @@ func (c contact) id(attempt int64) uint32 {
 	return max(binary.BigEndian.Uint32(sum[:]), 1)
 }
 
-func (c contact) otherDay(was contact) bool { return min(c.day, was.day) != 0 && c.day != was.day }
+func (c contact) otherDay(old contact) bool { return min(c.day, old.day) != 0 && c.day != old.day }
 
 // episode is one of a person's rows, followed through the editions.
 type episode struct {
@@ -94,7 +94,7 @@ func (p *pairing) find(id uint32) *episode {
 	return nil
 }
 
-// isOnly reports whether the file has no other row of a row's cause, or no other exposure.
+// isOnly reports whether c is the person's only row with its cause in the file. All exposures count as one cause.
 func (p *pairing) isOnly(c contact) bool {
 	return !slices.ContainsFunc(p.rows, func(other contact) bool { return other != c && other.cause == c.cause })
 }
@@ -113,7 +113,8 @@ func (t *Table) episodeOf(h *rules.Held) uint32 {
 	return c.id(0)
 }
 
-// gather finds the episodes among the rows of a table that were put in force or released.
+// gather fills t.paired.episodes from the table's rows that were put in force or released. last holds the
+// rows of the last edition.
 func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) bool) {
 	var rows []*rules.Held
 	for _, s := range t.States {
@@ -209,6 +210,7 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 	p.applyRules(f, !in.Adds)
 }
 
+// runs reports whether the episode is in the last edition, and is not released.
 func (e *episode) runs() bool { return e.current && e.newest.ReleasedAt == 0 }
 
 // only returns the episode of a cause if lists have had exactly one, and otherwise nil.
@@ -225,8 +227,8 @@ func (p *pairing) only(cause displaypb.Cause) (found *episode) {
 	return found
 }
 
-// mark returns the episode id to store with f. A person's only row needs no id while it names no case.
-func (t *Table) mark(f *displaypb.Restricted) uint32 {
+// episodeToStore returns the episode id to store with f. A person's only row needs no id while it names no case.
+func (t *Table) episodeToStore(f *displaypb.Restricted) uint32 {
 	if len(t.Listed) == 0 {
 		return f.Episode
 	}
@@ -243,7 +245,7 @@ func (t *Table) mark(f *displaypb.Restricted) uint32 {
 
 // otherContact reports whether f describes a different contact from the earlier row h.
 func (t *Table) otherContact(f *displaypb.Restricted, h *rules.Held) bool {
-	if len(t.Listed) == 0 { // a match, or a stored row, which has its episode or fits any
+	if len(t.Listed) == 0 { // a lead's match or a stored row: compare the stored episode ids
 		return event.OtherEpisode(f, &h.Fact)
 	}
 	row, earlier := t.contactOf(f), t.contactOf(&h.Fact)

@@ -33,7 +33,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 
 	// Ignore the cells that the office did not update.
 	sent := f
-	episode := t.mark(&f)
+	episode := t.episodeToStore(&f)
 	hadLeftOver := dropLeftOver(t, &in, &f, handed)
 	f.Episode = episode
 	keepsBeginning := func(s *rules.State) bool { return t.keepsBeginning(in, &f, s) }

@@ -9,39 +9,53 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// An edition restricts nobody again whom tests have freed, and loses nothing that it states: a negative may be voided, or be
-// another person's. So a row that asks for other tests carries every condition that was met beside its own.
+// A new edition may change which tests end a restriction. It must not restrict a person again who met the
+// old condition. But the new condition cannot be discarded either, because a negative may later be
+// voided, or turn out to be somebody else's. So the row stores the old conditions in Restricted.Met, in
+// addition to its own.
+//
+// For example, Monday's row ends with two negatives, which the person has by Wednesday. Thursday's
+// edition asks for three. Its row also keeps "two negatives among the swabs so far", so the person stays
+// free.
 
-// nucleicSkew is how far ahead a lab's clock may be. Within it a row reads the same whenever it is read.
+// nucleicSkew is how far ahead a lab's clock may be, in milliseconds. Within this bound, reading a row
+// again later gives the same result.
 const nucleicSkew = int64(time.Hour / time.Millisecond)
 
-// KeepFree gives a row the condition of the restriction that it continues, if the results that had come at a moment could meet
-// that. Which of them are negative, and the person's, may still be put right; so may the time of a swab, up to its result.
-func KeepFree(f, was *displaypb.Restricted, tests []colour.Test, at int64) {
-	ends, by, atBest := core.OwnEnding(was), f.At, slices.Clone(tests)
+// KeepFree adds to f.Met the test condition of old, the restriction that f continues, if the results
+// known at the given time could meet that condition.
+//
+// It treats every result as negative, because a result's outcome and owner may still be corrected. A
+// swab's time may be corrected too, up to the time of its result, so the condition covers swabs until
+// then.
+func KeepFree(f, old *displaypb.Restricted, tests []colour.Test, at int64) {
+	condition, lastSwab, atBest := core.OwnEnding(old), f.At, slices.Clone(tests)
 	for i, t := range tests {
 		if t.Outcome != colour.OutcomeNone {
 			atBest[i].Outcome, atBest[i].Discharged = colour.OutcomeNegative, false
 		}
 		if t.Sampled <= at {
-			by = max(by, t.Sampled, min(t.Reported, at+nucleicSkew))
+			lastSwab = max(lastSwab, t.Sampled, min(t.Reported, at+nucleicSkew))
 		}
 	}
-	if ends.Reached(atBest, at) {
-		ends.By = by
-		addMet(f, ends)
+	if condition.Reached(atBest, at) {
+		condition.By = lastSwab
+		addMet(f, condition)
 	}
 }
 
-// keepMet leaves a row that is read again the condition that it has from a restriction. The tests may not be known now.
-func keepMet(reading, row, was *displaypb.Restricted) {
+// keepMet copies the test condition of old from row.Met, if it is there, to the new reading of that row.
+// KeepFree alone could lose the condition, because the tests may be unavailable now.
+func keepMet(reading, row, old *displaypb.Restricted) {
 	for _, met := range core.MetEndings(row) {
-		if sameCondition(met, core.OwnEnding(was)) {
+		if sameCondition(met, core.OwnEnding(old)) {
 			addMet(reading, met)
 		}
 	}
 }
 
+// addMet adds a condition to f.Met, or extends the equal condition there to later swabs. It does nothing
+// if the condition is f's own.
 func addMet(f *displaypb.Restricted, met colour.Ending) {
 	all := core.MetEndings(f)
 	if i := slices.IndexFunc(all, func(e colour.Ending) bool { return sameCondition(e, met) }); i >= 0 {

@@ -17,7 +17,9 @@ import (
 	"qianma/display/rules"
 )
 
-// A withdrawal cannot revise another office's row, nor a match that still waits. That office is told, and that match refused.
+// Withdrawing a list removes the values that later rows inherited from it (undo.go). This file handles
+// two kinds of row that a withdrawal cannot revise. For another office's row, that office gets a task
+// (KeptElsewhere). For a lead's match that still awaits approval, the approval is refused (RecheckMatch).
 
 // terms is a set of the fields that a row may inherit: start, end and test condition.
 type terms uint8
@@ -47,35 +49,36 @@ func sharedTerms(a, b *displaypb.Restricted) terms {
 
 // statedTerms returns the terms of f that row, from the same table, stated explicitly. From a later
 // row, f can have taken only the start.
-func statedTerms(held *core.Tx, s *rules.State, row *rules.Held, f *displaypb.Restricted) terms {
+func statedTerms(tx *core.Tx, s *rules.State, row *rules.Held, f *displaypb.Restricted) terms {
 	if !references.OneTable(&row.Fact, f) {
 		return 0
 	}
-	said, _ := SaidOf(s, row, rules.RowStatement(held.Reader(row.Fact.Person), row))
+	said, _ := SaidOf(s, row, rules.RowStatement(tx.Reader(row.Fact.Person), row))
 	before := row.Fact.At <= f.At
 	return termsOf(said.From, said.Until && before, said.EndsWith && before) & sharedTerms(&said.Fact, f)
 }
 
-// withdrawnTerms are the terms of a restriction that rows of some withdrawn lists have stated, and no row in force.
-func withdrawnTerms(held *core.Tx, states []*rules.State, f *displaypb.Restricted, withdrawn func(displaypb.ID) bool) terms {
+// withdrawnTerms returns the terms of f that a row on a withdrawn list stated, and that no row in force states.
+func withdrawnTerms(tx *core.Tx, states []*rules.State, f *displaypb.Restricted, withdrawn func(displaypb.ID) bool) terms {
 	var gone, standing terms
 	for _, s := range states {
 		for i := range s.Waiting {
 			if row := &s.Waiting[i]; withdrawn(row.List) {
-				gone |= statedTerms(held, s, row, f)
+				gone |= statedTerms(tx, s, row, f)
 			}
 		}
 		for i := range s.Held {
-			standing |= statedTerms(held, s, &s.Held[i], f)
+			standing |= statedTerms(tx, s, &s.Held[i], f)
 		}
 	}
 	return gone &^ standing
 }
 
-// KeptElsewhere are the lists of other offices whose restrictions keep terms that only a withdrawn list has stated of its people.
+// KeptElsewhere returns other offices' lists on which one of the given people still has a term that only
+// the withdrawn list l stated.
 func KeptElsewhere(ctx context.Context, c *core.Core, l *rules.List, people []displaypb.Person) (lists []displaypb.ID, err error) {
-	held, own := c.Begin(ctx), c.NewState()
-	defer func() { err = cmp.Or(err, held.Close()) }()
+	tx, own := c.Begin(ctx), c.NewState()
+	defer func() { err = cmp.Or(err, tx.Close()) }()
 	for _, p := range people {
 		if err := cmp.Or(ctx.Err(), own.Peek(c.Proposer, c.ShardOf(identity.Person(p)), p)); err != nil {
 			return nil, err
@@ -87,12 +90,12 @@ func KeptElsewhere(ctx context.Context, c *core.Core, l *rules.List, people []di
 		states = append(states, &own)
 		for _, s := range states {
 			for i := range s.Held {
-				h := &s.Held[i] // it may have expired, by an end that was too early
+				h := &s.Held[i] // expired rows count too: the inherited end may have been too early
 				list, foreign := references.ListOf(h), territory.Office(h.Fact.Source) != territory.Office(l.Opened.Source)
 				if !foreign || h.IsSingle() || !h.IsCurrent() {
 					continue
 				}
-				if !slices.Contains(lists, list) && withdrawnTerms(held, states, &h.Fact, func(id displaypb.ID) bool { return id == l.ID }) != 0 {
+				if !slices.Contains(lists, list) && withdrawnTerms(tx, states, &h.Fact, func(id displaypb.ID) bool { return id == l.ID }) != 0 {
 					lists = append(lists, list)
 				}
 			}
@@ -110,8 +113,9 @@ var errMatchOvertaken = problem.New(rest.CodeOutdated, "while the match waited, 
 // Misplaced reports whether the match f of a lead would now go under another reference, or wait for another county.
 type Misplaced func(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, lead *displaypb.Lead) (bool, error)
 
-// RecheckMatch is an office.Check: a match brings back no term that a withdrawal has taken from its table, and
-// has none of its own where it would now follow a restriction.
+// RecheckMatch returns the office.Check for a lead's match. The check fails if the match inherited a term
+// from a list that has since been withdrawn, or if matching the lead now would give a different
+// restriction.
 func RecheckMatch(misplaced Misplaced) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error { return recheckMatch(snap, facts, misplaced) }
 }
@@ -121,15 +125,15 @@ func recheckMatch(snap *office.Snapshot, facts []displaypb.Body, misplaced Mispl
 	if closes < 0 {
 		return nil
 	}
-	held := snap.Office.Begin(snap.Context)
-	defer func() { err = cmp.Or(held.Close(), err) }()
+	tx := snap.Office.Begin(snap.Context)
+	defer func() { err = cmp.Or(tx.Close(), err) }()
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.Restricted)
 		if !ok {
 			continue
 		}
 		states := snap.Tx.Person(identity.Person(f.Person))
-		gone := withdrawnTerms(held, states, f, snap.Office.Lists.Undone)
+		gone := withdrawnTerms(tx, states, f, snap.Office.Lists.Undone)
 		for _, s := range states {
 			for _, h := range s.Held {
 				if references.OneTable(&h.Fact, f) { // a new match would inherit these too
@@ -158,7 +162,7 @@ func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restri
 		return err
 	}
 	lead := rules.TaskOf(v, act.About, act.Person).Lead
-	if lead == nil || slices.ContainsFunc(states[0].Held, func(h rules.Held) bool { return h.Row == rowset.Unsigned(*f) }) { // an approval that broke off goes on
+	if lead == nil || slices.ContainsFunc(states[0].Held, func(h rules.Held) bool { return h.Row == rowset.Unsigned(*f) }) { // the match is already stored: let an interrupted approval finish
 		return nil
 	}
 	if moved, err := misplaced(snap, f, &l, lead); err != nil || moved {
@@ -174,7 +178,7 @@ func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restri
 		differs = !states[0].Ends(&rules.Held{Fact: *f, Matched: l.ID})
 	case r.Continued != nil:
 		differs = now.From != f.From || now.Until != f.Until || core.OwnEnding(now) != core.OwnEnding(f)
-	case r.Last != states[0]: // a later edition under a joined document replaces only what begins with it
+	case r.Last != states[0]: // an edition under a linked document replaces only rows with the same start
 		differs = now.From != snap.At && now.From != f.From
 	}
 	if differs {

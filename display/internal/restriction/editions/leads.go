@@ -13,14 +13,15 @@ import (
 	"qianma/display/rules"
 )
 
-// A lead is a row of its list whose document came late. So its match is read as a row that states
-// nothing, and is dated by its list: it inherits from the edition before it, and a later edition
-// replaces it. The match takes only its start from a later edition, which may be withdrawn.
+// A lead is a row that has only a telephone number. Once the person is identified, their restriction (the
+// match) is treated as a row of the lead's list with no cells filled in, and is dated like that list. So
+// the match inherits from the previous edition, and a later edition replaces it. From a later edition it
+// takes only the start, because that edition may still be withdrawn.
 
-// Found reads the match of a lead that was added to list l at the time sent. f is the restriction that
-// the rule set gives now. The result is under the list's reference.
-func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading {
-	at := t.dateOf(&f, l, sent)
+// Found reads the match of a lead that was added to list l at sentAt. f is the restriction that the rule
+// set prescribes now. The result has the list's reference.
+func (t *Table) Found(f displaypb.Restricted, l *rules.List, sentAt int64) Reading {
+	at := t.dateOf(&f, l, sentAt)
 	r := t.Follow(Stated{}, f, l.ID, t.Handed(l.ID))
 	isLaterEdition := func(h *rules.Held) bool { return !r.Moved && h.Fact.At > at && replacesLead(h, r.Last == t.States[0]) }
 	if r.Continued == nil || isLaterEdition(r.Continued) { // inherit from the edition before the lead's list
@@ -61,7 +62,7 @@ func (t *Table) FoundAlone(rec *roster.Record, given displaypb.Restricted, l *ru
 	return &displaypb.ReadAlone{Person: f.Person, Documents: withRows(t.States[1:]), Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}
 }
 
-// HasRowFor reports whether a list that waits has a row to which the match f of one of its leads adds nothing.
+// HasRowFor reports whether a pending list already has a row for the person that makes the match f redundant.
 func (t *Table) HasRowFor(f *displaypb.Restricted, list displaypb.ID) bool {
 	return slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
 		onList := h.List == list && event.SameReference(&h.Fact, f)
@@ -69,12 +70,12 @@ func (t *Table) HasRowFor(f *displaypb.Restricted, list displaypb.ID) bool {
 	})
 }
 
-// saidByMatch is a match without what it has inherited.
+// saidByMatch returns a match as if it were a newly sent row, without its inherited values.
 func saidByMatch(f displaypb.Restricted, sets *core.RuleSets) Said {
 	f.From, f.LastContact = f.At, 0
 	clearTests(&f)
 	f.FormerCauses, f.FormerAt = 0, 0
-	if f.TermAt < f.At { // a later one is the moment of the match
+	if f.TermAt < f.At { // inherited; a TermAt after At is the time of the match itself
 		f.TermAt = 0
 	}
 	said := Said{displaypb.Statement{Level: true}, f}

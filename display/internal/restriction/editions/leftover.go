@@ -99,7 +99,8 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) (d
 	return dropped
 }
 
-// statesLevel reports whether a row has a cell for its level, or may have.
+// statesLevel reports whether the sender filled in the level of the list row h. Without a statement, it
+// assumes so.
 func statesLevel(t *Table, h *rules.Held) bool {
 	if t.Statement == nil || !h.IsListRow() {
 		return h.IsListRow()
@@ -125,7 +126,7 @@ func KeepsLeftOver(c *core.Core, s *rules.State, h *rules.Held) bool {
 	if !h.IsListRow() || !isCase(h.Fact.Cause) {
 		return false
 	}
-	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // the next survey reads them again
+	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // on an error, the next periodic survey tries again
 	t := &Table{Sets: c.RuleSets, States: append(joined, s), Strict: true, Handed: c.Lists.IsHanded, withdrawnUnapproved: c.Lists.Dropped}
 	f := h.Fact
 	return dropLeftOver(t, &Stated{From: true, Until: true, EndsWith: true}, &f, false)

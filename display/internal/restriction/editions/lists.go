@@ -51,7 +51,7 @@ func areTwins(l, other *rules.List, editions []rules.List) bool {
 	return !slices.ContainsFunc(editions, replacedFirst)
 }
 
-// Kin are the lists that Twins picks from.
+// Kin returns the candidates to pass to Twins: the editions of l, and of the lists that handed l over.
 func Kin(lists listindex.Finder, r machine.Reader, l *displaypb.ListOpened) []rules.List {
 	senders := listindex.Senders(r, l)
 	return lists.Select(r, func(h listindex.Head) bool {
@@ -60,24 +60,25 @@ func Kin(lists listindex.Finder, r machine.Reader, l *displaypb.ListOpened) []ru
 	})
 }
 
-// Index is where a list stands among some; -1: nowhere.
+// Index returns the index of the list with the given id, or -1.
 func Index(lists []rules.List, id displaypb.ID) int {
 	return slices.IndexFunc(lists, func(l rules.List) bool { return l.ID == id })
 }
 
-// SameOpening reports whether two editions are of one upload and described alike.
+// SameOpening reports whether two lists come from the same upload, and have the same title, sender and territory.
 func SameOpening(a, b *rules.List) bool {
 	x, y := a.Opened, b.Opened
 	return rowset.SameUpload(x, y) && displaypb.SameText(x.Title, y.Title) && x.Sender == y.Sender && x.Territory == y.Territory
 }
 
-// OneFile reports whether two lists are the same, or of one file, however often that was sent.
+// OneFile reports whether a and b are the same list, or come from uploads of the same file.
 func OneFile(a, b *rules.List) bool {
 	file := cmp.Or(a.Opened.File, a.Opened.Upload)
 	return a.ID == b.ID || file != displaypb.ID{} && file == cmp.Or(b.Opened.File, b.Opened.Upload)
 }
 
-// Number is the number of a list among the approved ones of its reference, from 1. Its twins have the same.
+// Number returns l's position among the approved editions of its reference, counting from 1. Twins have
+// the same number.
 func Number(l *rules.List, lists []rules.List) uint32 {
 	n := uint32(1)
 	for _, e := range lists {
@@ -92,7 +93,7 @@ func Number(l *rules.List, lists []rules.List) uint32 {
 	return n
 }
 
-// Of reports whether a list has a reference.
+// Of reports whether l is an edition of the given office's reference.
 func Of(l *displaypb.ListOpened, source, reference string) bool {
 	return l.Reference == reference && territory.Office(l.Source) == territory.Office(source)
 }

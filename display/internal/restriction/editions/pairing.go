@@ -139,7 +139,8 @@ type candidate struct {
 // daysApart returns the distance between the two contact days. A row without a day is farthest.
 func (c candidate) daysApart() moment.Day {
 	if c.row.day == 0 {
-		return 1 << 20
+		const farthest = 1 << 20 // more days than any two dates are apart
+		return farthest
 	}
 	return max(c.row.day-c.latest().day, c.latest().day-c.row.day)
 }

@@ -11,19 +11,22 @@ import (
 	"qianma/display/rules"
 )
 
-// pass reads one person's rows of a list, and those of later editions, in the order in which they were sent.
+// pass computes how approving or withdrawing a list changes one person's rows. It reads the list's rows
+// and the rows of later editions again, in the order in which they were sent, so that each row inherits
+// from the new reading of its predecessors. It collects the differences in changes, and stores nothing.
 type pass struct {
 	*Reviser
 	rec     *roster.Record
 	list    displaypb.ID
 	states  []*rules.State
-	fresh   []rules.Held // the list's rows as they are read, and what they have changed
+	fresh   []rules.Held // new readings: the list's own rows, and the later rows that changed
 	changes []Change
 
-	listed   []*displaypb.Restricted // the Listed of the list that is being read
+	listed   []*displaypb.Restricted // cached Table.Listed for the list listedOn
 	listedOn displaypb.ID
 }
 
+// pass runs a pass over states, which has the record's own document first, and returns the finished pass.
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
 	p := &pass{Reviser: v, rec: rec, list: list, states: states}
 	if len(v.undone) > 0 {
@@ -47,7 +50,8 @@ type heldRow struct {
 	state *rules.State
 }
 
-// order is the list's rows, and those in force that were sent after one of them under its reference.
+// order returns the rows to read, oldest first: the list's own rows, and the revisable rows that were
+// sent later under the same reference and put in force.
 func (p *pass) order(own []*rules.Held) (rows []heldRow) {
 	for _, h := range own {
 		rows = append(rows, heldRow{h, p.states[0]})
@@ -79,10 +83,11 @@ func (p *pass) statement(h *rules.Held) []byte {
 	if h.Fact.Person == displaypb.Person(p.rec.Person) {
 		return rules.RowStatement(p.rec.Reader, h)
 	}
-	return rules.RowStatement(p.held.Reader(h.Fact.Person), h)
+	return rules.RowStatement(p.tx.Reader(h.Fact.Person), h)
 }
 
-// staying is Table.Staying of a row that is read again. A match replaces nothing.
+// staying calls Table.Staying for a list's row. It returns nil for a match, which replaces nothing and so
+// carries nothing over.
 func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules.Held {
 	if !row.IsListRow() {
 		return nil
@@ -90,7 +95,9 @@ func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules
 	return t.Staying(said.Adds, &row.Fact, at)
 }
 
-// said is the statement of a row, under today's rules if its own were taken back.
+// said returns h as it was sent. If the rule set that supplied its defaults has been reverted or was a
+// merged rule set, the current rule set supplies them instead. ok is false if h has no stored statement
+// and is on another list than p.list; such a row is left unchanged.
 func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 	sets := p.office.RuleSets
 	if h.IsMatch() {
@@ -109,8 +116,10 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 	return said, true
 }
 
-// tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
-// knows only the releases of restrictions that will not follow the row.
+// tableBefore returns the table against which row is read: the rows that were sent before it, in their
+// new readings, with the document own first. Later restrictions that will not inherit from row go into
+// State.Waiting, where only their releases matter. withRemnants adds what row may still inherit from
+// withdrawn lists.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
 	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true, withdrawnUnapproved: p.office.Lists.Dropped}
 	if p.listed == nil || p.listedOn != row.List {
@@ -155,7 +164,8 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRe
 	return t
 }
 
-// follow reads a row against the editions in force before it, and else against what is left of withdrawn ones.
+// follow reads h against the earlier editions in force. If h continues none of their rows and is not
+// blocked by a release, follow tries again with the remnants of withdrawn editions.
 func (p *pass) follow(s *rules.State, h *rules.Held, said *Said) (t *Table, r Reading) {
 	t = p.tableBefore(s, h, said, false)
 	r = t.Follow(said.Stated(), said.Fact, h.List, t.Handed(h.List))
@@ -165,8 +175,8 @@ func (p *pass) follow(s *rules.State, h *rules.Held, said *Said) (t *Table, r Re
 	return t, r
 }
 
-// anyInForce is the earliest restriction that was put in force and fits; nil: none does.
-func (p *pass) anyInForce(fits func(*rules.Held) bool) (first *rules.Held) {
+// firstInForce returns the earliest restriction that was put in force and satisfies fits, or nil.
+func (p *pass) firstInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 	for _, s := range p.states {
 		for i := range s.Held {
 			if h := &s.Held[i]; fits(h) && (first == nil || h.Fact.At < first.Fact.At) {
@@ -181,7 +191,7 @@ func (p *pass) anyInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 // pass does not read again because it is another office's or not revisable. It may return nil.
 func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
 	t, row := Table{States: p.states, Handed: p.office.Lists.IsHanded}, &rules.Held{Fact: *f}
-	return p.anyInForce(func(h *rules.Held) bool {
+	return p.firstInForce(func(h *rules.Held) bool {
 		if h.Fact.At <= f.At || !t.hasBoth(&h.Fact, f, false) {
 			return false
 		}
@@ -194,7 +204,7 @@ func (p *pass) isFresh(h *rules.Held) bool {
 	return slices.ContainsFunc(p.fresh, func(one rules.Held) bool { return isSame(&one, h) })
 }
 
-// stateOf is the state that has the row of a restriction.
+// stateOf returns the state of the document that has h's row.
 func (p *pass) stateOf(h *rules.Held) *rules.State {
 	for _, s := range p.states[1:] {
 		if slices.ContainsFunc(s.Held, func(row rules.Held) bool { return row.Row == h.Row }) {
@@ -217,8 +227,8 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	}
 	t, r := p.follow(s, h, &said)
 	f := p.unlessFreed(h, r)
-	if later := p.unfollowing(f); own && later != nil { // so that the two are one event
-		same := later.Fact.Cause == f.Cause // what has ended a milder exposure says nothing of the graver
+	if later := p.unfollowing(f); own && later != nil { // align f with the later row, so that both are one event
+		same := later.Fact.Cause == f.Cause // the end of a lower-risk exposure does not end a higher-risk one
 		if t.Strict && same && later.ReleasedAt != 0 {
 			r.Closed = true
 		}
@@ -240,22 +250,22 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		return
 	case own:
 		p.set(h, f)
-	case !p.followsFresh(t, r, f):
-	case h.IsMatch(): // it keeps its id, and stays as it is where it is an event of its own
+	case !p.followsFresh(t, r, f): // the previous edition is unchanged, so h is too
+	case h.IsMatch(): // a match keeps its id, and changes only if it continues a row
 		if r.Continued != nil {
 			p.set(h, f)
 		}
 	case h.ReleasedAt != 0 && r.Continued == nil && f.From > h.Fact.From: // a released event does not begin again
 		p.keepOut(h)
 		return
-	case f.From > h.Fact.From && h.Fact.From != said.Fact.From: // a new event, which no release or appeal that names the row is about
+	case f.From > h.Fact.From && h.Fact.From != said.Fact.From: // now a new event: give it a new id, which old releases and appeals do not name
 		p.keepOut(h)
 		p.add(h, f, false)
 	default:
 		p.set(h, f)
 	}
 	staying := p.staying(t, &said, h, at)
-	p.keep(s, h, staying)
+	p.carryOver(s, h, staying)
 	if !own && p.followsFresh(t, r, f) {
 		p.dropKept(s, h, staying)
 	}
@@ -282,7 +292,8 @@ func (p *pass) unlessFreed(h *rules.Held, r Reading) *displaypb.Restricted {
 	return f
 }
 
-// tookOver is when the editions before a row ceased to apply: at its approval, or that of a later one.
+// tookOver returns when row's predecessors ceased to apply: the first approval of row's list or of a
+// later edition, or else now.
 func (p *pass) tookOver(row *rules.Held) int64 {
 	at := p.now
 	for _, s := range p.states {
@@ -299,14 +310,14 @@ func (p *pass) tookOver(row *rules.Held) int64 {
 	return at
 }
 
-// followsFresh reports whether this pass has read the edition before a row.
+// followsFresh reports whether the edition before f, or the row that f continues, has a new reading in p.fresh.
 func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 	last, _, _ := t.Last(f)
 	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
 }
 
-// keep carries the standing restrictions over into h's edition, beside h.
-func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
+// carryOver copies the standing restrictions into h's edition, beside h.
+func (p *pass) carryOver(s *rules.State, h *rules.Held, standing []*rules.Held) {
 	for i, was := range standing {
 		if references.Outlasts(was, slices.Concat(standing[:i], standing[i+1:], []*rules.Held{h})...) {
 			continue
@@ -331,7 +342,8 @@ func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 	}
 }
 
-// beside is the restriction of an event that stands beside a row; nil: there is none yet.
+// beside returns the restriction about f's event that row already carries over and that this pass has not
+// yet updated, or nil.
 func (p *pass) beside(s *rules.State, row *rules.Held, f *displaypb.Restricted) *rules.Held {
 	for i := range s.Held {
 		h := &s.Held[i]
@@ -343,37 +355,39 @@ func (p *pass) beside(s *rules.State, row *rules.Held, f *displaypb.Restricted) 
 	return nil
 }
 
-// sameContact reports whether a restriction has the event and the case of one that is held.
+// sameContact reports whether f and h describe the same event and case.
 func sameContact(s *rules.State, f *displaypb.Restricted, h *rules.Held) bool {
 	return event.Same(f, true, &h.Fact) && !event.BothListed(f, &h.Fact, s.Held, rules.PlaceOf)
 }
 
-// set records that the restriction was now reads as f.
-func (p *pass) set(was *rules.Held, f *displaypb.Restricted) {
-	now, changed := *was, !f.Same(new(unsigned(was)))
-	now.Fact, now.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
+// set records f as the new reading of the restriction old.
+func (p *pass) set(old *rules.Held, f *displaypb.Restricted) {
+	updated, changed := *old, !f.Same(new(unsigned(old)))
+	updated.Fact, updated.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
 	if changed {
-		p.changes = append(p.changes, Change{was, now})
+		p.changes = append(p.changes, Change{old, updated})
 	}
-	if changed || was.List == p.list {
-		p.fresh = append(p.fresh, now)
+	if changed || old.List == p.list {
+		p.fresh = append(p.fresh, updated)
 	}
 }
 
-// add gives a row a restriction with an id of its own.
+// add records f as a further restriction of row, with a new id. beside marks it as carried over.
 func (p *pass) add(row *rules.Held, f *displaypb.Restricted, beside bool) {
-	now := *row
-	now.ID, now.Fact, now.Beside, now.ReleasedAt, now.ShortenedTo = displaypb.FactID(displaypb.Append(nil, f)), *f, beside, 0, p.office.RuleSets.ShortenedTo(f)
-	p.changes = append(p.changes, Change{nil, now})
-	p.fresh = append(p.fresh, now)
+	added := *row
+	added.ID, added.Fact, added.Beside, added.ReleasedAt, added.ShortenedTo = displaypb.FactID(displaypb.Append(nil, f)), *f, beside, 0, p.office.RuleSets.ShortenedTo(f)
+	p.changes = append(p.changes, Change{nil, added})
+	p.fresh = append(p.fresh, added)
 }
 
-func (p *pass) keepOut(was *rules.Held) {
-	now := *was
-	now.KeptOut = true
-	p.changes = append(p.changes, Change{was, now})
+// keepOut records that the restriction old must never take effect.
+func (p *pass) keepOut(old *rules.Held) {
+	updated := *old
+	updated.KeptOut = true
+	p.changes = append(p.changes, Change{old, updated})
 }
 
+// unsigned returns a copy of h's fact without the approver.
 func unsigned(h *rules.Held) displaypb.Restricted {
 	f := h.Fact
 	f.Approver = ""

@@ -13,17 +13,22 @@ import (
 	"qianma/display/rules"
 )
 
-// The order of approvals decides nothing. A list's rows are read again when it is approved: against the
-// editions that were sent before it and are in force. Later ones that are in force then follow them.
+// The result must not depend on the order in which editions are approved. So when a list is approved, its
+// rows are read again, against the editions in force that were sent before it. Any later editions that
+// are already in force are then read again too, and inherit from it.
+//
+// For example, Monday's list is still pending when Tuesday's edition is sent and approved, so Tuesday's
+// row starts on Tuesday. Approving Monday's list then revises Tuesday's row to start on Monday.
 
-// Reviser reads rows that wait as they would come into force now. It belongs to one goroutine.
+// Reviser computes what a pending list's rows would be if the list were approved now. It is not safe for
+// concurrent use.
 type Reviser struct {
 	office   *office.Office
-	held     *core.Tx
+	tx       *core.Tx
 	now      int64
-	mistaken map[ruleSet]bool
-	undone   []displaypb.ID // the lists that are being withdrawn; none: one is being approved
-	last     Revision
+	mistaken map[ruleSet]bool // cache: whether a rule set's defaults must be replaced
+	undone   []displaypb.ID   // the lists being withdrawn; empty for an approval
+	last     Revision         // cached result of Revise for lastOf
 	lastOf   rowsOf
 }
 
@@ -32,26 +37,27 @@ type ruleSet struct {
 	version uint32
 }
 
-// NewReviser returns one that reads joined documents from held.
-func NewReviser(o *office.Office, held *core.Tx, now int64) *Reviser {
-	return &Reviser{office: o, held: held, now: now, mistaken: map[ruleSet]bool{}}
+// NewReviser returns a Reviser that reads linked documents through tx.
+func NewReviser(o *office.Office, tx *core.Tx, now int64) *Reviser {
+	return &Reviser{office: o, tx: tx, now: now, mistaken: map[ruleSet]bool{}}
 }
 
-// Revision is what the approval of a list has to say of one person beside their rows.
+// Revision is the effect of a list's approval on one person's stored rows.
 type Revision struct {
-	Facts []*displaypb.RowsRevised
-	Later []Change
+	Facts []*displaypb.RowsRevised // to be committed with the approval
+	Later []Change                 // changes to rows on other lists
 }
 
-// Change is that of a restriction of a later edition.
+// Change is a restriction before and after a revision.
 type Change struct {
-	Was *rules.Held // nil: it is new
+	Was *rules.Held // nil if the revision adds the restriction
 	Now rules.Held
 }
 
-// Revise has a record's rows of a list that waits read as they would be in force.
+// Revise returns the revision that approving the pending list would make for rec's person. It also
+// modifies rec, so that the list's rows there appear as revised.
 func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) Revision {
-	if of := (rowsOf{displaypb.Person(rec.Person), list}); of != v.lastOf { // a page asks for each row of a person
+	if of := (rowsOf{displaypb.Person(rec.Person), list}); of != v.lastOf { // a page of rows calls Revise once for each row of a person
 		v.last, v.lastOf = v.revision(rec, list), of
 	}
 	for _, f := range v.last.Facts {
@@ -67,15 +73,15 @@ func (v *Reviser) revision(rec *roster.Record, list displaypb.ID) (out Revision)
 		return out
 	}
 	others, err := v.office.JoinedStates(rec.Person, &rec.State)
-	v.held.Fail(err)
+	v.tx.Fail(err)
 	p := v.pass(rec, list, append([]*rules.State{&rec.State}, others...))
-	revised, documents := p.revised(nil), v.telling(rec, p.states)
-	if len(documents) > 0 { // a join may be wrong: what holds after a parting is stored beneath
+	revised, documents := p.appendRevised(nil), v.dependencies(rec, p.states)
+	if len(documents) > 0 { // a link may be wrong, so also store the reading that applies after unlinking
 		alone := v.pass(rec, list, []*rules.State{readAlone(rec)})
-		for _, rows := range alone.revised(nil) {
+		for _, rows := range alone.appendRevised(nil) {
 			out.Facts = append(out.Facts, alone.fact(rows, nil))
 		}
-		revised = alone.revised(revised)
+		revised = alone.appendRevised(revised)
 	}
 	for _, rows := range revised {
 		out.Facts = append(out.Facts, p.fact(rows, documents))
@@ -88,7 +94,7 @@ func (v *Reviser) revision(rec *roster.Record, list displaypb.ID) (out Revision)
 	return out
 }
 
-// decided are a state's rows that are being approved or withdrawn.
+// decided returns the rows of s that are being approved or withdrawn.
 func (v *Reviser) decided(s *rules.State, list displaypb.ID) []*rules.Held {
 	if len(v.undone) > 0 {
 		return v.undoneRows(s)
@@ -96,29 +102,30 @@ func (v *Reviser) decided(s *rules.State, list displaypb.ID) []*rules.Held {
 	return references.RowsOn(s, list)
 }
 
-// readAlone is a record as it reads if every join is parted.
+// readAlone returns the state that rec's document would have without its links.
 func readAlone(rec *roster.Record) *rules.State {
 	s := &rules.State{Lists: rec.Lists, Editions: rec.Editions, Alone: true}
 	s.Read(rec.Reader, displaypb.Person(rec.Person))
 	return s
 }
 
-// telling are the joined documents that a reading rests on: those with rows or, where only its own has any, all, since a
-// release may have come through one.
-func (v *Reviser) telling(rec *roster.Record, states []*rules.State) (documents []displaypb.ID) {
+// dependencies returns the linked documents on which a reading depends, or nil if there are no links.
+// Normally these are the documents that have rows. If only rec's own document has rows, all linked
+// documents count, because a release may have come through any of them.
+func (v *Reviser) dependencies(rec *roster.Record, states []*rules.State) (documents []displaypb.ID) {
 	if len(states) == 1 {
 		return nil
 	}
 	documents = withRows(states)
 	if len(documents) == 1 {
-		for _, other := range v.held.Documents(rec.Person)[1:] {
+		for _, other := range v.tx.Documents(rec.Person)[1:] {
 			documents = append(documents, displaypb.ID(other))
 		}
 	}
 	return documents
 }
 
-// withRows are the documents that have rows.
+// withRows returns the documents that have rows, sorted.
 func withRows(states []*rules.State) (documents []displaypb.ID) {
 	for _, h := range references.Rows(states) {
 		documents = append(documents, displaypb.ID(h.Fact.Person))
@@ -133,18 +140,18 @@ type rowsOf struct {
 	list   displaypb.ID
 }
 
-// editionOf is the list of a row. A match is an edition by itself.
+// editionOf returns the id of h's list. A lead's match counts as an edition by itself, identified by h.Row.
 func editionOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Row) }
 
 func rowsWith(h *rules.Held) rowsOf { return rowsOf{h.Fact.Person, editionOf(h)} }
 
-// rowsIn picks those of an edition, whether it is in force or not.
+// rowsIn returns the rows of s that belong to an edition, whether or not it is in force.
 func rowsIn(s *rules.State, edition displaypb.ID) (rows []*rules.Held) {
 	return slices.DeleteFunc(slices.Concat(references.RowsOn(s, edition), references.RowsOn(s, displaypb.ID{})), func(h *rules.Held) bool { return editionOf(h) != edition })
 }
 
-// revised adds those that have a change.
-func (p *pass) revised(all []rowsOf) []rowsOf {
+// appendRevised appends to all each group of rows that the pass has changed, unless all already has it.
+func (p *pass) appendRevised(all []rowsOf) []rowsOf {
 	for _, c := range p.changes {
 		if rows := rowsWith(&c.Now); !slices.Contains(all, rows) {
 			all = append(all, rows)
@@ -153,19 +160,21 @@ func (p *pass) revised(all []rowsOf) []rowsOf {
 	return all
 }
 
-// fact has all of the rows, since only one revision of them counts. One that is read through joins goes before one that is not.
-func (p *pass) fact(of rowsOf, documents []displaypb.ID) *displaypb.RowsRevised {
+// fact returns the revision of a group of rows. It includes the unchanged rows, because only the revision
+// with the highest number counts. A revision that depends on linked documents gets a number one higher,
+// so that it overrides the revision without links for as long as the links last.
+func (p *pass) fact(group rowsOf, documents []displaypb.ID) *displaypb.RowsRevised {
 	var rows []*rules.Held
 	for _, s := range p.states {
-		rows = append(rows, slices.DeleteFunc(rowsIn(s, of.list), func(h *rules.Held) bool { return h.Fact.Person != of.person })...)
+		rows = append(rows, slices.DeleteFunc(rowsIn(s, group.list), func(h *rules.Held) bool { return h.Fact.Person != group.person })...)
 	}
-	f := &displaypb.RowsRevised{Person: of.person, List: p.list, Of: of.list, Documents: documents, Undoes: len(p.undone) > 0}
-	for _, h := range slices.Concat(rowsIn(&p.rec.State, of.list), rows, p.dormant(of)) {
+	f := &displaypb.RowsRevised{Person: group.person, List: p.list, Of: group.list, Documents: documents, Undoes: len(p.undone) > 0}
+	for _, h := range slices.Concat(rowsIn(&p.rec.State, group.list), rows, p.dormant(group)) {
 		f.Revision = max(f.Revision, h.Revision+1+uint32(min(len(documents), 1)))
 	}
 	for i := range p.changes {
 		switch c := &p.changes[i]; {
-		case of != rowsWith(&c.Now):
+		case group != rowsWith(&c.Now):
 		case c.Was == nil:
 			rows = append(rows, &c.Now)
 		default:
@@ -178,12 +187,13 @@ func (p *pass) fact(of rowsOf, documents []displaypb.ID) *displaypb.RowsRevised 
 	return f
 }
 
-// dormant are the readings of some rows that do not count now. An earlier attempt at a withdrawal may have left
-// them, and they would count with this one.
-func (p *pass) dormant(of rowsOf) (rows []*rules.Held) {
+// dormant returns a group's stored readings that do not apply at present. An earlier attempt to withdraw
+// the list may have left them, and this withdrawal would activate them. It returns nil during an
+// approval.
+func (p *pass) dormant(group rowsOf) (rows []*rules.Held) {
 	for _, s := range p.states {
 		for i := range s.Otherwise {
-			if h := &s.Otherwise[i]; len(p.undone) > 0 && of == rowsWith(h) {
+			if h := &s.Otherwise[i]; len(p.undone) > 0 && group == rowsWith(h) {
 				rows = append(rows, h)
 			}
 		}

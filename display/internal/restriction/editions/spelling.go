@@ -13,8 +13,9 @@ import (
 	"qianma/display/rules"
 )
 
-// Alike reports whether a reader would take two lists for editions of one: their references differ at most
-// in case, blanks and width, and the codes of their offices in trailing zeros.
+// Alike reports whether a person would take a and b for editions of the same list. Their references may
+// differ in case, spaces and character width, as "G1-0301" and "ｇ1 -0301" do, and their office codes in
+// trailing zeros.
 func Alike(a, b *displaypb.ListOpened) bool {
 	return strings.EqualFold(strings.Map(narrow, a.Reference), strings.Map(narrow, b.Reference)) && access.Above(a.Source, b.Source) && access.Above(b.Source, a.Source)
 }
@@ -30,8 +31,11 @@ func narrow(r rune) rune {
 	return r
 }
 
-// SpeltAs picks the editions of a new list from those that are Alike. If strict, it refuses a list that is spelt as none
-// that was approved, while another was: it would restart that one's clocks, and restrict whom that has freed.
+// SpeltAs returns the lists in alike that have exactly the office and reference of the new list f.
+//
+// If strict is set, it fails when a similar spelling is in force and the exact spelling is not. f is then
+// probably a mistyped edition. As a separate list it would restart every term, and restrict people who
+// were released.
 func SpeltAs(alike []rules.List, f *displaypb.ListOpened, strict bool) ([]rules.List, error) {
 	same := slices.DeleteFunc(slices.Clone(alike), func(l rules.List) bool {
 		return l.Opened.Reference != f.Reference || territory.Office(l.Opened.Source) != territory.Office(f.Source)

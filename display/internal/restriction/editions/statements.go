@@ -12,18 +12,19 @@ import (
 	"qianma/display/rules"
 )
 
-// Said is a row as its sender said it.
+// Said is a row as it was sent, before it inherited anything.
 type Said struct {
 	displaypb.Statement
-	Fact displaypb.Restricted // that follows no edition
+	Fact displaypb.Restricted // the restriction from the row's cells and the rule set alone
 }
 
-// Stated is what it says by itself.
+// Stated returns which cells the row has filled in.
 func (s *Said) Stated() Stated {
 	return Stated{From: s.From, Until: s.Until, EndsWith: s.EndsWith, Contact: s.Fact.LastContact, Counted: s.Counted, Adds: s.Adds, Evidence: s.Evidence}
 }
 
-// Encode is the statement of a row that is stored with a restriction.
+// Encode returns the statement to store with row, the restriction that resulted from s. The statement
+// includes s.Fact only if that differs from row.
 func (s Said) Encode(row *displaypb.Restricted) []byte {
 	s.Restriction, s.Fact.Episode = nil, row.Episode
 	if !s.Fact.Same(row) {
@@ -32,7 +33,8 @@ func (s Said) Encode(row *displaypb.Restricted) []byte {
 	return s.Append(nil)
 }
 
-// SaidOf decodes the statement of a row that a state holds; ok: it has one.
+// SaidOf reconstructs the stored row h as it was sent, from its encoded statement. ok is false if the
+// statement is missing or invalid.
 func SaidOf(s *rules.State, h *rules.Held, statement []byte) (said Said, ok bool) {
 	if len(statement) == 0 || said.Decode(statement) != nil {
 		return Said{}, false
@@ -50,8 +52,9 @@ func SaidOf(s *rules.State, h *rules.Held, statement []byte) (said Said, ok bool
 	return said, true
 }
 
-// IsSaid reports whether one of some rows states what a row does, whenever it was sent.
-func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, by []*rules.Held) bool {
+// IsSaid reports whether any of the candidates was sent with the same cells as row, regardless of when
+// and by whom.
+func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, candidates []*rules.Held) bool {
 	stated := func(h *rules.Held) (Said, bool) {
 		said, ok := SaidOf(s, h, rules.RowStatement(r, h))
 		f := &said.Fact
@@ -65,20 +68,21 @@ func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, by []*rules.Held)
 		return said, ok && !h.Beside
 	}
 	said, ok := stated(row)
-	return ok && slices.ContainsFunc(by, func(h *rules.Held) bool {
+	return ok && slices.ContainsFunc(candidates, func(h *rules.Held) bool {
 		other, ok := stated(h)
 		return ok && reflect.DeepEqual(said, other) && rules.RowDivision(r, h) == rules.RowDivision(r, row)
 	})
 }
 
-// presumed is what a row is taken to say that was stored without its statement, as by release 0.2.
+// presumed guesses the statement of a row that was stored without one, as release 0.2 did. A start or end
+// counts as stated if it differs from the default under rs.
 func presumed(f displaypb.Restricted, rs *colour.RuleSet) Said {
 	_, lasts, _ := rs.For(f.Cause.String())
 	counted := event.IsExposure(f.Cause) && f.Until == f.LastContact+lasts.Milliseconds()
 	return Said{displaypb.Statement{Level: true, From: f.From != f.At, Until: f.Until != f.From+lasts.Milliseconds(), Counted: counted, EndsWith: f.Negatives > 0}, f}
 }
 
-// Under gives it the level and the term of other rules, where it states none.
+// Under modifies s.Fact to take its level and end from rs, unless the row states them.
 func (s *Said) Under(rs *colour.RuleSet) {
 	f := &s.Fact
 	level, lasts, given := rs.For(f.Cause.String())

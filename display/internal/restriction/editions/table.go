@@ -82,7 +82,8 @@ type Reading struct {
 	Again     bool                  // the row restarts an earlier event's cause, and does not say why
 }
 
-// Amends reports whether the row continues a restriction that still runs, with its day of contact or as a milder exposure.
+// Amends reports whether the row continues a running restriction, and either has the same contact day or
+// downgrades the exposure.
 func (r *Reading) Amends(now int64) bool {
 	h := r.Continued
 	if h == nil {
@@ -119,17 +120,21 @@ func (t *Table) Last(f *displaypb.Restricted) (edition []*rules.Held, last *rule
 	return edition, last, closed
 }
 
-// Live are the restrictions of a row's reference that it would replace, and that have not ended.
+// Live returns the restrictions under f's reference that f could replace, and that have not ended by the
+// given time.
 func (t *Table) Live(f *displaypb.Restricted, tests []colour.Test, at int64) []*rules.Held {
 	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return references.OwnEnd(h) <= at || roster.Freed(&h.Fact, tests, at) })
 }
 
-// hasBoth reports whether one table has a restriction and a row. handed: the row is being handed over.
-func (t *Table) hasBoth(was, row *displaypb.Restricted, handed bool) bool {
-	return event.SameReference(was, row) || references.OneTable(was, row) && t.nameOf(was, false) == t.nameOf(row, handed)
+// hasBoth reports whether old and row belong to the same table, even if either went to another county.
+// handed says that row is being handed over.
+func (t *Table) hasBoth(old, row *displaypb.Restricted, handed bool) bool {
+	return event.SameReference(old, row) || references.OneTable(old, row) && t.nameOf(old, false) == t.nameOf(row, handed)
 }
 
-// nameOf is the reference of a row's table, with its sender. Only lists tell what was handed over: an office's own reference may look the same.
+// nameOf returns the name of f's table: the sending office and its reference, such as "520103/G1-0301". A
+// handed-over row already has that name as its reference. An office's own reference may look the same, so
+// nameOf consults the row's list to tell them apart.
 func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
 	if handed || slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool { return event.SameReference(&h.Fact, f) && t.Handed(references.ListOf(&h)) }) {
 		return f.Reference
@@ -137,12 +142,12 @@ func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
 	return references.Handed(f.Source, f.Reference)
 }
 
-// IsOlder reports whether all that a row's table says of its person, beside the row's own list, is older than
-// an edition. A row of that edition would then have replaced it all.
-func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, own displaypb.ID, handed bool) bool {
+// IsOlder reports whether all of the person's rows in f's table predate the given edition, so that a row
+// on that edition would have replaced them all. It ignores the rows on ownList.
+func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, ownList displaypb.ID, handed bool) bool {
 	return !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
 		sinceEdition := h.List == edition.ID || h.Fact.At >= edition.Opened.At
-		return h.List != own && sinceEdition && t.hasBoth(&h.Fact, f, handed)
+		return h.List != ownList && sinceEdition && t.hasBoth(&h.Fact, f, handed)
 	})
 }
 

@@ -11,7 +11,8 @@ import (
 // An event is recognised by its start, which a row inherits from the previous edition. A row cannot
 // inherit from an edition that still waits for approval, or that a partition hides.
 
-// beginsAtUpload reports whether a row began when it or another was sent, and so at no stated time.
+// beginsAtUpload reports whether f's start equals the upload time of any of the person's rows. Such a
+// start is a default, which no sender stated.
 func (t *Table) beginsAtUpload(f *displaypb.Restricted) bool {
 	sent := func(h rules.Held) bool { return h.Fact.At == f.From }
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
@@ -19,12 +20,12 @@ func (t *Table) beginsAtUpload(f *displaypb.Restricted) bool {
 	})
 }
 
-// SaysNoMore reports whether a row that is stored would continue a restriction if it were sent now.
+// SaysNoMore reports whether the stored row f would continue h if f were sent now.
 func (t *Table) SaysNoMore(f *displaypb.Restricted, h *rules.Held) bool {
 	return f.From >= h.Fact.From && t.continues(Stated{From: !t.beginsAtUpload(f), Contact: f.LastContact}, f, h)
 }
 
-// sentBefore reports whether a row was sent while the edition of an earlier one waited.
+// sentBefore reports whether f was sent after h, but before h's list was approved.
 func sentBefore(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool {
 	approved := lists.Find(h.List, true).Approved
 	return approved != nil && h.Fact.At <= f.At && f.At < approved.At

@@ -17,10 +17,14 @@ import (
 	"qianma/display/rules"
 )
 
-// A withdrawal takes back what only its edition has stated: later ones that followed it are read again.
-// They keep the moment at which it first listed the person, so that no clock restarts.
+// When an approved list is withdrawn, the later editions that inherited from it are read again, and lose
+// the values that only the withdrawn list stated. They keep the time at which it first listed the person,
+// so that no term restarts.
+//
+// For example, Monday's list states a start on the previous Friday, and Tuesday's edition inherits it. If
+// Monday's list is withdrawn, Tuesday's row starts on Monday.
 
-// Undoer finds the revisions that a withdrawal comes with.
+// Undoer computes the revisions to commit with a list's withdrawal.
 type Undoer struct {
 	Office *office.Office
 	Roster *roster.Roster
@@ -35,8 +39,8 @@ func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []di
 	if len(lists) == 0 {
 		return nil, nil
 	}
-	held := u.Office.Begin(ctx)
-	v := NewReviser(u.Office, held, u.Office.Now())
+	tx := u.Office.Begin(ctx)
+	v := NewReviser(u.Office, tx, u.Office.Now())
 	v.undone = lists
 	each := func(yield func(identity.Person) bool) {
 		_ = slices.ContainsFunc(people, func(p displaypb.Person) bool { return !yield(identity.Person(p)) })
@@ -45,10 +49,10 @@ func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []di
 		facts = append(facts, v.Revise(rec, lists[0]).Facts...)
 		return true
 	})
-	return facts, cmp.Or(err, held.Close())
+	return facts, cmp.Or(err, tx.Close())
 }
 
-// Rows are the revisions of everybody, to be committed before the withdrawal.
+// Rows returns the revisions for everybody on the lists. Commit them before the withdrawal.
 func (u Undoer) Rows(ctx context.Context, lists []displaypb.ID) (rows []office.Row, err error) {
 	var people []displaypb.Person
 	seen := map[displaypb.Person]bool{}
@@ -79,8 +83,10 @@ func (u Undoer) Rows(ctx context.Context, lists []displaypb.ID) (rows []office.R
 	return rows, err
 }
 
-// isFollowed reports whether a list is approved, and its office has another edition, which may have matches,
-// or any list in force, since rows may have references of their own.
+// isFollowed reports whether other rows may have inherited from a list. The list must be approved, and
+// its office must have either another edition (even a pending edition can have matched leads), or any
+// list in force that was approved since this list was opened (a row can have a different reference from
+// its list).
 func (u Undoer) isFollowed(ctx context.Context, id displaypb.ID) (followed bool, err error) {
 	err = u.Office.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
 		l := rules.ListOf(v, id)
@@ -117,7 +123,8 @@ func (v *Reviser) undoneRows(s *rules.State) (rows []*rules.Held) {
 	return rows
 }
 
-// readWithout reads a row or a match of a later edition without the lists that are being withdrawn. It keeps its id.
+// readWithout reads a later edition's row or match again, as if the lists being withdrawn were gone. The
+// restriction keeps its id.
 func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	said, ok := p.said(s, h)
 	if !ok {
@@ -134,15 +141,16 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 	f.Until = max(f.Until, f.From+1)
 	switch {
-	case h.ReleasedAt != 0: // it stays as it was released, and only what stands beside it may go
+	case h.ReleasedAt != 0: // a released row is unchanged; only what it carries over may be dropped
 	case r.Closed && r.Continued == nil:
 		p.keepOut(h)
 	default:
 		p.set(h, f)
 	}
 	staying := p.staying(t, &said, h, h.Fact.At)
-	p.keep(s, h, staying)
+	p.carryOver(s, h, staying)
 	p.dropKept(s, h, staying)
+	// Even an unchanged row needs a new revision if a dormant revision would otherwise override it.
 	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
 	if !slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, h) }) && slices.ContainsFunc(p.dormant(rowsWith(h)), stale) {
 		p.changes = append(p.changes, Change{h, *h})
@@ -157,8 +165,8 @@ func (p *pass) moveMatches() {
 			if !h.IsMatch() || h.ReleasedAt != 0 || p.isUndone(h) {
 				continue
 			}
-			was := p.anyInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
-			if was == nil || p.anyInForce(func(row *rules.Held) bool { return p.givesBeginning(row, h) }) != nil {
+			was := p.firstInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
+			if was == nil || p.firstInForce(func(row *rules.Held) bool { return p.givesBeginning(row, h) }) != nil {
 				continue
 			}
 			f, first := unsigned(h), p.firstListed(was)
@@ -168,7 +176,8 @@ func (p *pass) moveMatches() {
 	}
 }
 
-// givesBeginning reports whether a match has inherited its beginning from a restriction, or a later one that stays has stated it.
+// givesBeginning reports whether row justifies the start of match. Both must have the same start, and row
+// must either precede the match, or state that start on a list that is not being withdrawn.
 func (p *pass) givesBeginning(row, match *rules.Held) bool {
 	if row.IsMatch() || row.Fact.From != match.Fact.From || !references.OneTable(&row.Fact, &match.Fact) {
 		return false
@@ -199,12 +208,12 @@ func (p *pass) moveWithdrawn() {
 	}
 }
 
-// isWithdrawn reports whether a restriction is of a list that was withdrawn, or is being so.
+// isWithdrawn reports whether h's list has been withdrawn, or is being withdrawn now.
 func (p *pass) isWithdrawn(h *rules.Held) bool {
 	return p.isUndone(h) || p.office.Lists.Undone(references.ListOf(h))
 }
 
-// followsUndone reports whether a row has continued or replaced one that is being withdrawn.
+// followsUndone reports whether row continues or replaces a row on a list that is being withdrawn.
 func (p *pass) followsUndone(row *rules.Held) bool {
 	return slices.ContainsFunc(p.states, func(s *rules.State) bool {
 		before, _ := references.Previous(s, row)
@@ -228,7 +237,7 @@ func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rul
 			}
 			return references.Continues(h, &was) || references.Continues(h, &bare)
 		}
-		if p.anyInForce(continuesWithdrawn) != nil {
+		if p.firstInForce(continuesWithdrawn) != nil {
 			left = append(left, p.remnant(was, said))
 		}
 	}
@@ -237,9 +246,9 @@ func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rul
 
 // remnant returns a withdrawn row without its test condition. It keeps its start, contact and end
 // only where the later row's statement has that cell too.
-func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
-	first := p.firstListed(&was)
-	bare := Said{displaypb.Statement{Level: true, Until: said.Until && !said.Counted}, was.Fact}
+func (p *pass) remnant(old rules.Held, said *Said) rules.Held {
+	first := p.firstListed(&old)
+	bare := Said{displaypb.Statement{Level: true, Until: said.Until && !said.Counted}, old.Fact}
 	f := &bare.Fact
 	clearTests(f)
 	if !said.From {
@@ -253,30 +262,31 @@ func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
 		f.TermAt = first
 	}
 	bare.Under(p.office.RuleSets.Active(event.TermAt(f)))
-	was.Fact, was.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
-	return was
+	old.Fact, old.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
+	return old
 }
 
 func clearTests(f *displaypb.Restricted) {
 	f.Negatives, f.HoursApart, f.PoolsCount, f.NegativesAfter, f.Met = 0, 0, false, 0, ""
 }
 
-// firstListed is when a row's event was first sent, or its lead matched: its beginning, unless that was stated.
-func (p *pass) firstListed(was *rules.Held) int64 {
-	first := listedAt(was)
+// firstListed returns when old's event was first sent, or its lead matched. That is the start that the
+// event has if no row states a start.
+func (p *pass) firstListed(old *rules.Held) int64 {
+	first := listedAt(old)
 	for _, h := range references.Rows(p.states) {
 		switch decided := h.Fact.Approver != "" || p.office.Lists.Undone(h.List); {
-		case !event.SameReference(&h.Fact, &was.Fact):
-		case listedAt(&h) == was.Fact.From:
-			return was.Fact.From
-		case decided && h.Fact.From == was.Fact.From:
+		case !event.SameReference(&h.Fact, &old.Fact):
+		case listedAt(&h) == old.Fact.From:
+			return old.Fact.From
+		case decided && h.Fact.From == old.Fact.From:
 			first = min(first, listedAt(&h))
 		}
 	}
 	return first
 }
 
-// listedAt is when a row was sent, or a match was given its term.
+// listedAt returns when a row was sent or, for a match, when its term was imposed.
 func listedAt(h *rules.Held) int64 {
 	if h.IsMatch() {
 		return event.TermAt(&h.Fact)

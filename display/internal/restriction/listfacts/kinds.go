@@ -1,4 +1,5 @@
-// Package listfacts declares the kinds of fact that lists are stored with: how each is judged and folded.
+// Package listfacts declares the kinds of fact in which lists are stored, and how each is validated
+// (Judge) and applied (Fold).
 package listfacts
 
 import (
@@ -100,18 +101,18 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-// maxFacts is how large a person's record may be for a lead to be matched with them, or a row revised.
+// maxFacts is the number of facts in a person's record at which further matches and revisions are rejected.
 const maxFacts = 8 * rules.MaxProposed
 
 func judgeSize(c *kinds.Command, p displaypb.Person) (machine.Status, string) {
-	var held rules.State
-	if held.Read(c, p); held.Facts >= maxFacts {
+	var state rules.State
+	if state.Read(c, p); state.Facts >= maxFacts {
 		return machine.Rejected, rules.CodeTooMany
 	}
 	return machine.Accepted, ""
 }
 
-// maxContact bounds a sealed name and telephone, of which every byte may be escaped.
+// maxContact limits the bytes of an encrypted name and telephone number. It allows for every byte being escaped.
 const maxContact = 2048
 
 func judgeTime(c *kinds.Command, at int64) (machine.Status, string) {

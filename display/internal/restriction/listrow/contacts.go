@@ -11,7 +11,8 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// OtherContact is another row that a row's file has for its person, sent or not. It restricts nobody.
+// OtherContact mentions another row that the file has for the same person, whether or not that row is
+// sent. It only helps to pair rows between editions, and restricts nobody.
 type OtherContact struct {
 	Reason      string   `json:"reason"`
 	Evidence    string   `json:"evidence"`
@@ -20,7 +21,7 @@ type OtherContact struct {
 
 const maxOtherContacts = 16
 
-// Others are the other contacts of a filled row, as rows of its list.
+// Others converts in.OtherContacts to partial restrictions, with the list's defaults. Call Fill first.
 func (in *Input) Others() (rows []*displaypb.Restricted, bad *problem.Problem) {
 	if len(in.OtherContacts) > maxOtherContacts {
 		return nil, problem.New(problem.Invalid, fmt.Sprintf("the row has more than %d other_contacts", maxOtherContacts), "send fewer, those of other cases first")
@@ -35,7 +36,7 @@ func (in *Input) Others() (rows []*displaypb.Restricted, bad *problem.Problem) {
 	return rows, nil
 }
 
-// CorrectsCase reports whether a table has read a row as the contact that an earlier edition had under another case.
+// CorrectsCase reports whether the row in r continues an earlier list's row, but names a different case.
 func CorrectsCase(t *editions.Table, r *editions.Reading) bool {
 	f, h := r.Fact, r.Continued
 	return h != nil && h.List != displaypb.ID{} && !displaypb.SameText(f.Evidence, h.Fact.Evidence) && t.NamesCase(f) && t.NamesCase(&h.Fact)

@@ -18,8 +18,12 @@ const builtinHoursApart = 24
 
 var errNotFound = problem.New("not_of_search", "the list of a search takes only the rows that the search gives, unchanged", "make it with qianma search list; other people go on a list of their own")
 
-// CheckFound refuses, under the reference of a search, a row that the search has not given. It comes
-// before Fill. Two negatives end what mere nearness has brought.
+// CheckFound validates a row whose reference marks it as the result of a contact search. The row must
+// carry the search's proof, and have no fields beyond those that the search gave it. Call CheckFound
+// before Fill.
+//
+// If the person was only at the same place and time as a case, CheckFound also sets in.EndsWith to two
+// negative tests.
 func (in *Input) CheckFound(l *displaypb.ListOpened, h *identity.Hasher, rs *colour.RuleSet) *problem.Problem {
 	if !strings.HasPrefix(l.Reference, placespb.ReferencePrefix) && !strings.HasPrefix(in.Reference, placespb.ReferencePrefix) {
 		return nil

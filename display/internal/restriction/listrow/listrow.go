@@ -1,4 +1,5 @@
-// Package listrow says what a row of a list states, and what its list and the rules fill in. It reads no stored state.
+// Package listrow defines a list's row as it is sent, and fills in the defaults from its list and the
+// rule set. It reads no stored state.
 package listrow
 
 import (
@@ -17,40 +18,43 @@ import (
 	"qianma/display/rules"
 )
 
-// Input is a row of POST /v1/lists/rows/batch: a restriction that waits until its list
-// is approved. What it leaves out is what the list says.
+// Input is a row of POST /v1/lists/rows/batch: a restriction that takes effect when its list is approved.
+// Omitted fields default to the list's values.
 type Input struct {
 	restrictions.Input
 	List      string `json:"list"`
 	Division  string `json:"division"`  // where the person lives
-	Territory string `json:"territory"` // of a list that is not opened yet
-	Title     string `json:"title"`     // the same
+	Territory string `json:"territory"` // the list's territory, for checking a row before the list is opened
+	Title     string `json:"title"`     // the list's title, likewise
 	Name      string `json:"name"`
 	Phone     string `json:"phone"`
-	// LevelAtLeast is a colour that may be the order, or the one that the person had when
-	// the list was made. It can only make the row graver.
+	// LevelAtLeast is for an ambiguous colour in the file, which may be either the colour to impose or the
+	// person's colour when the list was made. It can only raise the row's level.
 	LevelAtLeast string `json:"level_at_least"`
 	// LastContact is when the person was last exposed. Where no end is stated, the time
 	// that the rules give an exposure is counted from it.
 	LastContact web.Time `json:"last_contact"`
-	// Adds has the row join what is in force under its reference, instead of replacing it.
+	// Adds makes the row add to the restrictions in force under its reference, instead of replacing them.
 	Adds bool `json:"adds"`
-	// Mends is the list that has rejected a row which adds. The row is read as one of that edition.
+	// Mends is set, together with Adds, on a corrected row. It is the id of the list that rejected the
+	// original row. The row is treated as part of that edition.
 	Mends string `json:"mends"`
-	// Unread are the fields that are left out since their cells could not be read.
+	// Unread names the fields that the uploader omitted because it could not parse their cells.
 	Unread []string `json:"unread"`
-	// OtherContacts keep a further case from being read as the correction of one whose row is not in the request.
+	// OtherContacts lists the person's other rows in the file. Without it, a second case could be mistaken
+	// for the correction of a case whose row is not in this request.
 	OtherContacts []OtherContact `json:"other_contacts"`
-	// OwnEvidence says that Evidence is a case, though it reads as the list's title does.
+	// OwnEvidence says that Evidence names a case, even though it equals the list's title.
 	OwnEvidence bool `json:"own_evidence"`
 	// Proof says that a search has found the person: see CheckFound.
 	Proof string `json:"proof"`
 
 	contact int64
-	counted bool // Until is not stated, and follows from it
+	counted bool // Until was computed from LastContact
 }
 
-// Said is what the row says, with f as its restriction.
+// Said returns the row's statement, which records the cells that the sender filled in. f is the parsed
+// restriction, and least the parsed LevelAtLeast.
 func (in *Input) Said(f *displaypb.Restricted, least displaypb.Level, rs *colour.RuleSet, enforced bool) editions.Said {
 	return editions.Said{Fact: *f, Statement: displaypb.Statement{
 		Level: in.Level != "", From: !in.From.IsZero(), Until: !in.Until.IsZero(), Counted: in.counted, EndsWith: in.EndsWith != nil,
@@ -58,10 +62,12 @@ func (in *Input) Said(f *displaypb.Restricted, least displaypb.Level, rs *colour
 	}}
 }
 
-// contactAhead is how far ahead a last contact may lie: today counts with all of its hours.
+// contactAhead is how far in the future a last contact may be. A date means the end of that day, so
+// today's date is up to 24 hours ahead.
 const contactAhead = 24*time.Hour + rules.Skew
 
-// CountFromContact gives a row without an end the one that follows from its last contact.
+// CountFromContact sets in.Until, for an exposure without an end, to the last contact plus the rule set's
+// term. It refuses to count from a contact in the future.
 func (in *Input) CountFromContact(rs *colour.RuleSet, now int64) *problem.Problem {
 	cause, _ := displaypb.ParseCause(in.Reason)
 	_, lasts, stated := rs.For(in.Reason)
@@ -79,13 +85,14 @@ func (in *Input) CountFromContact(rs *colour.RuleSet, now int64) *problem.Proble
 	return nil
 }
 
-// Contact is the last contact in Unix ms; 0: there is none, or it lies in the future.
+// Contact returns the last contact in Unix ms, or 0 if it is absent or in the future. Call
+// CountFromContact first.
 func (in *Input) Contact() int64 { return in.contact }
 
 // Expired reports whether the term that follows from the last contact is over.
 func (in *Input) Expired(now int64) bool { return in.counted && in.Until.UnixMilli() <= now }
 
-// Fill puts in what the list says for all of its rows.
+// Fill sets the omitted fields to the list's defaults, and clears the fields that a list's row may not set.
 func (in *Input) Fill(l *displaypb.ListOpened) {
 	in.At, in.Approver, in.Rule, in.RuleVersion = web.Time{}, "", "", 0
 	in.Source = cmp.Or(in.Source, l.Source)
@@ -99,18 +106,20 @@ func (in *Input) Fill(l *displaypb.ListOpened) {
 	}
 }
 
-// Backdate gives the row's restriction the beginning and the term that it would have had if it had been sent earlier.
-func (in *Input) Backdate(f *displaypb.Restricted, sent int64) {
+// Backdate gives f the start and term that it would have had if the row had been sent at sentAt.
+func (in *Input) Backdate(f *displaypb.Restricted, sentAt int64) {
 	if in.From.IsZero() {
 		if in.Until.IsZero() {
-			f.Until += sent - f.From
+			f.Until += sentAt - f.From
 		}
-		f.From = sent
+		f.From = sentAt
 	}
-	f.TermAt = sent
+	f.TermAt = sentAt
 }
 
-// InheritsUnread reports whether a row that continues an edition as f may free its person sooner than a cell says that was not read.
+// InheritsUnread reports whether f, which continues an earlier edition, may have inherited a value in
+// place of a cell that could not be parsed. The person might then be freed sooner than the office
+// intended.
 func (in *Input) InheritsUnread(f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(in.Unread, func(field string) bool {
 		return field == "from" || field == "until" || field == "last_contact" || field == "ends_with" && in.EndsWith == nil && f.Negatives > 0

@@ -40,14 +40,14 @@ func (h *Handler) approveList(req *office.Request, in *approveListInput) error {
 	return h.Approvals.ApproveList(req.Writer, req.HTTP, req.Options, &l, in.Rows, in.Approver)
 }
 
-// ForApprovals is what package approvals needs to know of lists.
+// ForApprovals returns the interface through which package approvals reads and approves lists.
 func (h *Handler) ForApprovals() approvals.Lists { return listApprovals{h} }
 
 type listApprovals struct{ *Handler }
 
 func (h listApprovals) Changes() int64 { return h.Handler.Changes.Shared.Load() }
 
-// list is one that is opened, by its id.
+// list reads a list linearizably, and fails if the list is unknown.
 func (h listApprovals) list(ctx context.Context, id displaypb.ID) (rules.List, error) {
 	list, err := h.NewestList(ctx, id)
 	if err == nil && list.Opened == nil {
@@ -91,12 +91,13 @@ func (h listApprovals) Shown(ctx context.Context, v *access.Visit, id displaypb.
 	return h.noteRowsShown(ctx, v, &list)
 }
 
-// EachPerson has those of the rows first, and then those who were found by leads after the approval.
+// EachPerson visits the people who have rows, and then, for an approved list, the people who were found
+// through its leads.
 func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(displaypb.Person, string) bool) error {
 	snap, seen, goOn := h.Open(ctx), map[displaypb.Person]bool{}, true
 	defer snap.Close()
 	l := h.Lists.Find(list, true)
-	takenOff := func(r rules.Row) bool { // a record does not say whether a withdrawn list was approved with such a row
+	takenOff := func(r rules.Row) bool { // for a withdrawn list, only its approval tells whether a removed row counted
 		if len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) > 0 {
 			return false
 		}
@@ -116,7 +117,7 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 	}
 	matched, err := h.Matched(list, h.Newest(ctx))
 	afterRows := strconv.Itoa(h.Proposer.Shards()) + "."
-	from, _ := identity.ParsePerson(strings.TrimPrefix(after, afterRows)) // a place among the rows is no person
+	from, _ := identity.ParsePerson(strings.TrimPrefix(after, afterRows)) // a cursor among the rows does not parse, and so starts at the first match
 	for _, p := range h.roster.SortedAfter(matched, from) {
 		if len(references.RowsOn(snap.StateOf(p), list)) == 0 && !fn(displaypb.Person(p), afterRows+p.String()) {
 			break
@@ -160,7 +161,7 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	}
 	renews := enforced && c.renews
 	if c.changed == 0 && !renews {
-		return f, nil // the judge refuses an approval without rows
+		return f, nil // the state machine will reject an approval without rows
 	}
 	if err := h.checkSeen(ctx, id, approver, seen, c.seen()); err != nil {
 		return nil, err
@@ -169,7 +170,7 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, err
 	}
 	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)
-	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the judge says so
+	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the state machine will report these cases
 		return f, nil
 	}
 	if err = h.sign(ctx, f, c); err == nil && f.Signed != (displaypb.ID{}) {
@@ -178,26 +179,30 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	return f, err
 }
 
-// checkSeen refuses an approval of other rows than the list has now. A number alone stands for the
-// rows that the approver was last shown with that number.
-func (h listApprovals) checkSeen(ctx context.Context, list displaypb.ID, approver string, seen, now approvals.Seen) (err error) {
-	if seen.People != now.People {
-		return problem.New(rest.CodeRowsDiffer, fmt.Sprintf("the list would restrict %d people, and %d are approved", now.People, seen.People),
-			"look at the list again; if that is right, send rows: "+strconv.Itoa(now.People)+", or approve the id that GET /v1/approvals (qianma access waiting) gives it now")
+// checkSeen refuses an approval if the content that the approver saw differs from the list's current
+// content. If the approver sent only a count, it uses the digest of what that approver was last shown
+// with that count.
+func (h listApprovals) checkSeen(ctx context.Context, list displaypb.ID, approver string, seen, current approvals.Seen) (err error) {
+	if seen.People != current.People {
+		return problem.New(rest.CodeRowsDiffer, fmt.Sprintf("the list would restrict %d people, and %d are approved", current.People, seen.People),
+			"look at the list again; if that is right, send rows: "+strconv.Itoa(current.People)+", or approve the id that GET /v1/approvals (qianma access waiting) gives it now")
 	}
 	if seen.Digest == 0 {
 		err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
 			_, seen.Digest = rowset.LastSeen(v, &displaypb.ListSeen{List: list, By: approver, People: uint32(seen.People)})
 		})
 	}
-	if err == nil && seen.Digest != 0 && seen != now {
+	if err == nil && seen.Digest != 0 && seen != current {
 		return errRowsChanged
 	}
 	return err
 }
 
-// sign makes an approval one for the rows of a census, and fails if the list has others by then.
-// Until an upgrade from release 0.2 is finished, it stays one for all rows up to its time.
+// sign binds the approval f to exactly the rows of the census. It commits the census's carried-over rows
+// and revisions, and then the set of approved ids, and stores that set's digest and size in f. It fails
+// if the list's rows have changed by then (see confirm.go).
+//
+// Until an upgrade from release 0.2 is finished, the set cannot be stored, and f covers all rows sent up to f.At.
 func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *census) error {
 	rows, kept := slices.Clone(c.live), make([]office.Row, len(c.kept))
 	for i, row := range c.kept {
@@ -240,12 +245,12 @@ func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *c
 	return err
 }
 
-// isDeciding reports whether the caller is shown a list as one who may approve it.
+// isDeciding reports whether the caller is an approver who is looking at a pending list, in enforce mode.
 func isDeciding(v *access.Visit, l *rules.List) bool {
 	return waits(l) && v.Caller != nil && v.Enforced() && v.Caller.Roles.Has(access.Approver)
 }
 
-// noteRowsShown is called before the first rows of a list are read for the caller.
+// noteRowsShown records which rows an approver is about to see. Call it before reading the first page of rows.
 func (h listApprovals) noteRowsShown(ctx context.Context, v *access.Visit, l *rules.List) error {
 	if !isDeciding(v, l) {
 		return nil
@@ -257,11 +262,12 @@ func (h listApprovals) noteRowsShown(ctx context.Context, v *access.Visit, l *ru
 	return err
 }
 
-// noteWait bounds how long a look waits for its note.
+// noteWait limits how long noteShown may delay a read.
 const noteWait = 2 * time.Second
 
-// noteShown commits what an approver is shown. A look at the counts alone replaces no earlier look.
-// The list is shown also where nothing can be committed.
+// noteShown commits the digest of what an approver is shown, for checkSeen. If withRows is false, the
+// approver sees only counts, and an earlier digest is not replaced. A failure is only logged, so that
+// lists stay readable while writes fail.
 func (h listApprovals) noteShown(ctx context.Context, v *access.Visit, l *rules.List, c *census, withRows bool) {
 	ctx, cancel := context.WithTimeout(ctx, noteWait)
 	defer cancel()

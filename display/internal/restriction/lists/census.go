@@ -28,42 +28,44 @@ type effect uint8
 const (
 	absent    effect = iota // the person's rows were withdrawn
 	unchanged               // they are restricted like this already, or stay free
-	changed
-	milder // they lose a level or time
+	changed                 // the list restricts them anew, or differently
+	milder                  // the list lowers their level or shortens their term
 )
 
-// census is what the rows of a list come to, person by person.
+// census summarises the effect of a list on its people. The counters count people, unless stated otherwise.
 type census struct {
 	effects        map[identity.Person]effect
-	changed, known int // people
-	milder, marked int
-	staying        int        // people who keep a restriction that it has no row for
-	byTests        int        // changed people with a row that tests end
-	fewest         uint32     // negatives that end such a row
-	ended          int        // known people whom its reference does not restrict
-	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
-	testsUnknown   int        // changed people whom tests that are not known may have freed
-	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
-	late           int        // people with a row that missed the approval
-	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
-	missing        []identity.Person
-	rows           int   // that hold a restriction
-	last           int64 // when the last of those came
+	changed, known int               // effect is changed or milder; effect is unchanged
+	milder, marked int               // effect is milder; a row exceeds the rule set
+	staying        int               // keep an earlier restriction for which the list has no row
+	byTests        int               // changed, with a row that tests can end
+	fewest         uint32            // the fewest negatives that end such a row
+	ended          int               // unchanged, and no longer restricted under the reference
+	renews         bool              // some unchanged person would be restricted by this list instead of an earlier one
+	testsUnknown   int               // changed, but possibly freed by tests that cannot be read
+	orphaned       int               // their unstated row (see kept) relies on a withdrawn list
+	late           int               // people with a row that missed the approval
+	live           rowset.Set        // the rows that hold a restriction, and are not withdrawn
+	missing        []identity.Person // see findMissing
+	rows           int               // number of rows that contain a restriction
+	last           int64             // time of the newest such row
 	senders        []string
-	// kept are the rows that the list lacks: where release 0.2 left one row of a person unstated,
-	// another would replace what that one stands for.
+	// kept holds rows that the approval must add. Release 0.2 stored an unchanged row "unstated": without
+	// its restriction, relying on the previous edition. Another row for the same person would replace that
+	// edition, so its restrictions are copied onto this list.
 	kept      []*displaypb.Proposed
-	revisions preview.Revisions // that an approval of now comes with
+	revisions preview.Revisions // to be committed if the list is approved now
 	revised   rowset.Set        // their ids
 }
 
-// seen is the list as an approver who is shown this census sees it.
+// seen returns the count and digest that identify this census to an approver.
 func (c *census) seen() approvals.Seen {
 	rows := slices.Concat(c.live, c.revised).Digest()
 	return approvals.Seen{People: c.changed, Digest: shortDigest(displaypb.IDOf(binary.BigEndian.AppendUint64(rows[:], uint64(c.milder))))}
 }
 
-// hasRows reports whether the rows of a list that hold a restriction and are not withdrawn are these.
+// hasRows reports whether rows is exactly the set of the list's rows that contain a restriction and have
+// not been removed.
 func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.Set) (bool, error) {
 	live, same := 0, true
 	err := core.EachSent(c, list, c.Newest(ctx), func(r rules.Row, row rowset.Row) {
@@ -74,8 +76,9 @@ func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.S
 	return same && live == len(rows), err
 }
 
-// ownRows are a person's rows of a list, without those that missed its approval. late: one of those says what no other
-// does. An upload that went on at the other carrier has sent some rows twice.
+// ownRows returns a person's rows on a list, except those that arrived too late for its approval. late
+// reports whether any omitted row differs from all returned rows. An identical row is harmless: an upload
+// that resumes at the other carrier sends some rows twice.
 func ownRows(c *core.Core, r machine.Reader, s *rules.State, l *rules.List) (rows []*rules.Held, late bool) {
 	var missed []*rules.Held
 	for _, row := range references.RowsOn(s, l.ID) {
@@ -111,8 +114,8 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 	}
 	c.live.Sort()
 	at := h.decidedAt(l)
-	held := h.Begin(ctx) // of joined documents
-	reviser := editions.NewReviser(h.Office, held, at)
+	tx := h.Begin(ctx) // for reading linked documents
+	reviser := editions.NewReviser(h.Office, tx, at)
 	err = h.roster.Each(ctx, slices.Values(people), func(rec *roster.Record) bool {
 		var revision editions.Revision
 		if waits(l) {
@@ -133,7 +136,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		}
 		e, kept := effectOf(rec, l, rows, unstated[rec.Person], at)
 		others, err := h.JoinedStates(rec.Person, &rec.State)
-		held.Fail(err)
+		tx.Fail(err)
 		e = max(e, effectOnJoined(rec, others, l, rows, at))
 		if differs, softens := revision.OnLater(rec, at); softens {
 			e = milder
@@ -174,13 +177,13 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		return true
 	})
 	c.revised.Sort()
-	if err = cmp.Or(err, held.Close()); err == nil {
+	if err = cmp.Or(err, tx.Close()); err == nil {
 		c.missing, err = h.findMissing(ctx, l, c.effects)
 	}
 	return c, err
 }
 
-// countTests takes in the tests that end one person's rows.
+// countTests updates byTests and fewest with one person's rows.
 func (c *census) countTests(rows []*rules.Held) {
 	others := c.byTests
 	for _, row := range rows {
@@ -190,12 +193,13 @@ func (c *census) countTests(rows []*rules.Held) {
 	}
 }
 
-// mayBeFreed reports whether tests that are not known could have ended a restriction.
+// mayBeFreed reports whether tests could have ended h, and the person's tests cannot be read.
 func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
 }
 
-// runs reports whether a row that waits has not ended.
+// runs reports whether a pending row would restrict its person: it is not kept out, released, expired or
+// ended by tests.
 func runs(rec *roster.Record, row *rules.Held, at int64) bool {
 	return !row.KeptOut && !rec.Ends(row) && !hasRunOut(rec, row, at)
 }
@@ -205,8 +209,9 @@ func hasRunOut(rec *roster.Record, row *rules.Held, at int64) bool {
 	return references.OwnEnd(row) <= at || roster.Freed(&row.Fact, rec.Tests, at)
 }
 
-// orphaned reports whether a row of a list's reference would still restrict a person, but has been
-// withdrawn with its own list, and no other says the same or has followed it.
+// orphaned reports whether the person has lost a restriction on which an unstated row of l may rely. That
+// is a row under l's reference that would still be running, but whose list was withdrawn, and that no
+// other row repeats or succeeds.
 func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 	return slices.ContainsFunc(rec.Waiting, func(was rules.Held) bool {
 		if !event.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || hasRunOut(rec, &was, at) || rec.Ends(&was) {
@@ -219,7 +224,8 @@ func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 	})
 }
 
-// effectOnJoined holds a person's rows of a list against those that they replace under joined documents.
+// effectOnJoined compares a person's rows on a list with the restrictions that they replace under linked
+// documents.
 func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, rows []*rules.Held, at int64) (e effect) {
 	for _, s := range others {
 		for i := range s.Held {
@@ -243,14 +249,14 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 	return e
 }
 
-// isPrevious reports whether a restriction under a joined document is of the edition before a row.
+// isPrevious reports whether h, a restriction of the linked document s, belongs to the edition just before row.
 func isPrevious(rec *roster.Record, s *rules.State, h, row *rules.Held) bool {
 	there, _ := references.Previous(s, row)
 	own, _ := references.Previous(&rec.State, row)
 	return slices.Contains(there, h) && !slices.ContainsFunc(own, func(was *rules.Held) bool { return references.Replaces(was, h) })
 }
 
-// decidedAt is the moment for which the effect of a list is told: that of its approval, or now.
+// decidedAt returns the time at which to evaluate a list's effect: its approval, or else now.
 func (h *Handler) decidedAt(l *rules.List) int64 {
 	if l.Approved != nil {
 		return l.Approved.At
@@ -258,7 +264,7 @@ func (h *Handler) decidedAt(l *rules.List) int64 {
 	return h.Now()
 }
 
-// effectOf compares a person's rows on a list with the previous edition.
+// effectOf compares a person's rows on a list with the previous edition. For unstated and kept, see census.kept.
 func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bool, at int64) (e effect, kept []*displaypb.Proposed) {
 	if len(rows) > 0 || unstated {
 		e = unchanged
@@ -303,40 +309,42 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 	return e, kept
 }
 
-// restates is references.Restates of a row as it was sent, also once it is approved.
+// restates is references.Restates, but ignores row's approver, so that approving the row does not change
+// the result.
 func restates(row *displaypb.Restricted, h *rules.Held) bool {
 	sent := *row
 	sent.Approver = ""
 	return references.Restates(&sent, h)
 }
 
-// counts remembers the census of lists that are costly to read, so that pages which ask again and
-// again cost a tenth of a processor at most. An approval never uses it.
+// counts caches the census of large lists, so that a page that polls a list costs at most a tenth of a
+// processor. An approval never uses the cache.
 type counts struct {
-	mu   sync.Mutex
-	held map[displaypb.ID]counted
+	mu     sync.Mutex
+	byList map[displaypb.ID]counted
 }
 
 type counted struct {
 	*census
-	changes int64         // of whole lists, that had been folded
-	until   time.Duration // as elapsed
+	changes int64         // value of Changes.Shared when the census began
+	until   time.Duration // expiry, by Clock.Elapsed
 }
 
 const (
-	manyPeople = 10_000 // a smaller list is always read anew
-	reuseTime  = 10     // times what the census took
+	manyPeople = 10_000 // only larger lists are cached
+	reuseTime  = 10     // a census is cached for this multiple of the time that it took
 )
 
-// recentCensus is a census of now, or one of a moment ago that has the same rows.
+// recentCensus returns the cached census if it is unexpired and the list's rows are unchanged, and
+// otherwise takes a new census.
 func (h *Handler) recentCensus(ctx context.Context, l *rules.List) (*census, error) {
 	h.counts.mu.Lock()
-	for id, old := range h.counts.held {
+	for id, old := range h.counts.byList {
 		if old.until < h.Clock.Elapsed() || old.changes != h.Changes.Shared.Load() {
-			delete(h.counts.held, id)
+			delete(h.counts.byList, id)
 		}
 	}
-	old, ok := h.counts.held[l.ID]
+	old, ok := h.counts.byList[l.ID]
 	h.counts.mu.Unlock()
 	if ok {
 		if same, err := hasRows(ctx, h.Core, l.ID, old.live); err != nil || same {
@@ -346,7 +354,7 @@ func (h *Handler) recentCensus(ctx context.Context, l *rules.List) (*census, err
 	return h.freshCensus(ctx, l)
 }
 
-// freshCensus is a census of now.
+// freshCensus takes a new census, and caches it if the list is large.
 func (h *Handler) freshCensus(ctx context.Context, l *rules.List) (*census, error) {
 	h.counts.forget(l.ID)
 	began, changes := h.Clock.Elapsed(), h.Changes.Shared.Load()
@@ -354,10 +362,10 @@ func (h *Handler) freshCensus(ctx context.Context, l *rules.List) (*census, erro
 	if took := h.Clock.Elapsed() - began; err == nil && len(c.effects) > manyPeople {
 		h.counts.mu.Lock()
 		defer h.counts.mu.Unlock()
-		if h.counts.held == nil {
-			h.counts.held = map[displaypb.ID]counted{}
+		if h.counts.byList == nil {
+			h.counts.byList = map[displaypb.ID]counted{}
 		}
-		h.counts.held[l.ID] = counted{c, changes, began + took*(1+reuseTime)}
+		h.counts.byList[l.ID] = counted{c, changes, began + took*(1+reuseTime)}
 	}
 	return c, err
 }
@@ -365,5 +373,5 @@ func (h *Handler) freshCensus(ctx context.Context, l *rules.List) (*census, erro
 func (c *counts) forget(list displaypb.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.held, list)
+	delete(c.byList, list)
 }

@@ -16,25 +16,30 @@ import (
 	"qianma/display/rules"
 )
 
-// A list's rows and its approval lie in different shards, so no leader orders them. Each side
-// writes first and reads afterwards. An approval commits the rows that it is for, and fails if the
-// list then has others. A sender commits its rows, and then waits for an approval that has begun.
-// So one of the two learns of the other. What a cut hides from both, package listconflicts finds.
+// A list's rows and its approval are in different shards, so no raft log orders them. To detect a race,
+// each side writes first and reads afterwards:
+//
+//   - The approver commits the set of approved rows, reads the list's rows again, and fails if they differ.
+//   - The sender commits its rows, waits for any approval that has begun, and reports the rows that the
+//     approval omits.
+//
+// So at least one side sees the other. A partition can hide the race from both; conflicts.go finds those
+// cases later.
 
 const (
-	// decisionWait is how long after it began an approval is waited for.
+	// decisionWait is how long after its start an approval still counts as under way.
 	decisionWait = 4 * time.Second
 	decisionPoll = 20 * time.Millisecond
 )
 
-// decision is a list, and whether an approval of it has begun and may still come.
+// decision reads a list, and reports whether an approval of it has begun and may still be committed.
 func decision(ctx context.Context, h *core.Core, id displaypb.ID) (l rules.List, underWay bool, err error) {
 	var began int64
 	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) { l, began = rules.ListOf(v, id), rowset.SignedAt(v, id) })
 	return l, err == nil && waits(&l) && h.Now()-began <= decisionWait.Milliseconds(), err
 }
 
-// awaitDecision is a list once no approval of it is under way.
+// awaitDecision waits up to decisionWait until no approval of the list is under way, and returns the list.
 func (h *Handler) awaitDecision(ctx context.Context, id displaypb.ID) (rules.List, error) {
 	for left := decisionWait; ; left -= decisionPoll {
 		l, underWay, err := decision(ctx, h.Core, id)
@@ -52,18 +57,19 @@ func (h *Handler) awaitDecision(ctx context.Context, id displaypb.ID) (rules.Lis
 var errOtherEdition = problem.New(rest.CodeRowsDiffer, "another version of the list was being approved at the same time; nothing was approved",
 	"look at the list again in a few seconds, and send the approval again")
 
-// checkAlone fails if another edition has been approved since some were read, or is being. A list that is signed
-// waits for a later one, and gives way to an earlier.
-func (h listApprovals) checkAlone(ctx context.Context, l *rules.List, read []rules.List) error {
-	now, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
-	for place, other := range now {
-		i := editions.Index(read, other.ID)
-		decidedBefore := i >= 0 && !waits(&read[i])
+// checkAlone fails if another edition of l is being approved, or has been approved since the editions in
+// before were read. To break the tie between two concurrent approvals, the older list waits for the newer
+// list's outcome, and the newer list fails at once.
+func (h listApprovals) checkAlone(ctx context.Context, l *rules.List, before []rules.List) error {
+	current, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
+	for place, other := range current {
+		i := editions.Index(before, other.ID)
+		decidedBefore := i >= 0 && !waits(&before[i])
 		if err != nil || other.ID == l.ID || decidedBefore {
 			continue
 		}
 		underWay := false
-		if place < editions.Index(now, l.ID) {
+		if place < editions.Index(current, l.ID) { // other is newer
 			other, err = h.awaitDecision(ctx, other.ID)
 		} else {
 			other, underWay, err = decision(ctx, h.Core, other.ID)
@@ -75,12 +81,14 @@ func (h listApprovals) checkAlone(ctx context.Context, l *rules.List, read []rul
 	return err
 }
 
-// Send commits rows. One of a list that was decided without it meanwhile is refused.
+// Send commits rows of lists. It reports a row as rejected if its list was meanwhile withdrawn, or
+// approved without the row.
 func (h *Handler) Send(req *office.Request, rows []office.Row) ([]machine.Receipt, []web.Outcome, error) {
 	return h.send(req, rows, nil)
 }
 
-// send is Send for rows that others were committed ahead of.
+// send implements Send. ahead holds rows that the request has already committed. They are checked in the
+// same way, but get no outcome.
 func (h *Handler) send(req *office.Request, rows, ahead []office.Row) ([]machine.Receipt, []web.Outcome, error) {
 	receipts, outcomes, err := h.Intake.Many(req.Context, req.Options, office.IntakeRows(rows))
 	if err != nil {
@@ -88,12 +96,12 @@ func (h *Handler) send(req *office.Request, rows, ahead []office.Row) ([]machine
 	}
 	c := confirmation{h: h, ctx: req.Context, lists: map[displaypb.ID]rules.List{}}
 	for i, row := range rows {
-		if outcomes[i].Status != machine.Rejected && c.missed(row) {
+		if outcomes[i].Status != machine.Rejected && c.noteIfMissed(row) {
 			outcomes[i] = web.Outcome{Status: machine.Rejected, Code: rest.CodeListClosed}
 		}
 	}
 	for _, row := range ahead {
-		c.missed(row)
+		c.noteIfMissed(row)
 	}
 	if c.err == nil {
 		c.err = h.commit(req.Context, c.withdrawals)
@@ -104,19 +112,21 @@ func (h *Handler) send(req *office.Request, rows, ahead []office.Row) ([]machine
 	return receipts, outcomes, nil
 }
 
-// confirmation holds the committed rows of one request against their lists.
+// confirmation checks the committed rows of one request against the decisions on their lists.
 type confirmation struct {
 	h     *Handler
 	ctx   context.Context
 	lists map[displaypb.ID]rules.List
-	// withdrawals are of the rows that missed an approval. Their sender is told, so they are no task.
-	// Each has the time of its row, so it reaches no other.
+	// withdrawals remove the rows that missed an approval. The response tells the sender, so these rows
+	// must not also create a conflict task. Each withdrawal has its row's time, so that it removes no other
+	// row.
 	withdrawals []office.Row
 	err         error
 }
 
-// missed reports whether a committed row is one of a list that was decided without it.
-func (c *confirmation) missed(row office.Row) bool {
+// noteIfMissed reports whether a committed row's list was withdrawn, or approved without the row. In the
+// second case it adds the row's removal to c.withdrawals.
+func (c *confirmation) noteIfMissed(row office.Row) bool {
 	body, _ := displaypb.Decode(row.Command)
 	f, ok := body.(*displaypb.Proposed)
 	if !ok || c.err != nil {

@@ -20,16 +20,16 @@ import (
 	"qianma/display/rules"
 )
 
-// Why the office of a list has a task about it.
+// The causes of a list's conflict task. The package comment says what the office should do about each.
 const (
-	whyRowsLate       = "rows_late"       // rows were accepted, and no approval is for them
-	whyRowsKept       = "rows_kept"       // rows were withdrawn, and an approval is for them
-	whySenderWithdrew = "sender_withdrew" // it is in force, and the list that handed it over is withdrawn
-	whyNotTaken       = "not_taken"       // it has handed people over, and their county has refused them or let them lapse
-	whyLeadsKept      = "leads_kept"      // it is withdrawn, and people who were found by its leads are restricted
-	whyTermsKept      = "terms_kept"      // its rows keep terms that only another office's edition stated, which is withdrawn
-	whyTwinWithdrawn  = "twin_withdrawn"  // it is in force, and the list that the other carrier opened for its upload is withdrawn
-	whyMilderUnseen   = "milder_unseen"   // it makes people milder, and follows an edition that was not in force for its approver
+	whyRowsLate       = "rows_late"       // accepted rows are missing from the approval
+	whyRowsKept       = "rows_kept"       // removed rows are included in the approval
+	whySenderWithdrew = "sender_withdrew" // the list is in force, but the list that handed it over is withdrawn
+	whyNotTaken       = "not_taken"       // the receiving county refused a handover, or let it lapse
+	whyLeadsKept      = "leads_kept"      // the list is withdrawn, but people found through its leads are restricted
+	whyTermsKept      = "terms_kept"      // rows keep values from another office's withdrawn edition
+	whyTwinWithdrawn  = "twin_withdrawn"  // the list is in force, but its duplicate at the other carrier is withdrawn
+	whyMilderUnseen   = "milder_unseen"   // the list relaxes an edition that its approver did not see in force
 )
 
 // conflictCensus counts the people whom a list makes milder, and those with a row that missed its approval.
@@ -57,14 +57,14 @@ func (h *conflictFinder) set(list displaypb.ID, found []approvals.Conflict) {
 	}
 }
 
-// All are the conflicts that were last found.
+// All returns the conflicts from the latest scan of each list.
 func (h *conflictFinder) All() []approvals.Conflict {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.Concat(slices.Collect(maps.Values(h.found))...)
 }
 
-// Job reads the lists that were decided lately, one a step.
+// Job scans the recently changed lists for conflicts, one list in each step.
 func (h *conflictFinder) Job() jobs.Job {
 	return jobs.Job{Name: "lists", Every: 2 * time.Second, Share: 0.03, Begin: func() jobs.Step {
 		var left []rules.List
@@ -72,7 +72,7 @@ func (h *conflictFinder) Job() jobs.Job {
 		reference := func(l *rules.List) [2]string { return [2]string{territory.Office(l.Opened.Source), l.Opened.Reference} }
 		return func(ctx context.Context) (done bool, err error) {
 			if len(left) == 0 {
-				left, err = h.Lists.Lately(h.Now() - 2*approvals.ConflictsLast) // one that lapses is a conflict a week after its last fact
+				left, err = h.Lists.Lately(h.Now() - 2*approvals.ConflictsLast) // look further back, because a list lapses a week after its last fact
 				for _, l := range left {
 					byID[l.ID], byReference[reference(&l)] = l, append(byReference[reference(&l)], l)
 				}
@@ -93,7 +93,8 @@ func (h *conflictFinder) Job() jobs.Job {
 	}}
 }
 
-// notTaken tells the sender of a list that was handed over that nobody restricts its people.
+// notTaken returns a conflict for the sending office if the handed-over list l was refused or has lapsed,
+// which leaves its people unrestricted.
 func notTaken(l, parent *rules.List, now int64) []approvals.Conflict {
 	at := approvals.DeclinedAt(l, now)
 	if parent.Opened == nil || parent.Withdrawn != nil || at == 0 {
@@ -103,15 +104,17 @@ func notTaken(l, parent *rules.List, now int64) []approvals.Conflict {
 	return []approvals.Conflict{{Proposal: id, List: parent.ID.String(), Why: whyNotTaken, Office: parent.Opened.Source, At: at}}
 }
 
-// finding is what one conflict is about. More of it is another conflict, and so a new task.
+// finding collects the ids of the rows or lists in one conflict. The conflict's id is derived from them,
+// so a further id creates a new task.
 type finding struct {
 	about rowset.Set
 	at    int64
 }
 
-// conflictsOf finds where a list and what its senders were told disagree. parent is the withdrawal
-// of the list that handed it over, if any.
-func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *displaypb.ListWithdrawn, others []rules.List) (out []approvals.Conflict, err error) {
+// conflictsOf returns the ways in which a list's outcome differs from what its senders were told.
+// parentWithdrawal is the withdrawal of the list that handed l over, or nil. others has the editions of
+// both lists.
+func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parentWithdrawal *displaypb.ListWithdrawn, others []rules.List) (out []approvals.Conflict, err error) {
 	found, since := map[string]*finding{}, h.Now()-approvals.ConflictsLast
 	note := func(why string, about displaypb.ID, at int64) {
 		if found[why] == nil {
@@ -128,7 +131,7 @@ func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent 
 		}
 	case l.Withdrawn == nil && l.Approved != nil && l.Approved.At >= since:
 		for _, twin := range editions.Twins(l, others) {
-			if twin.Withdrawn != nil && !(approvals.IsRefused(&twin) && twin.Withdrawn.Operator == l.Approved.Approver) { // who saw both chose one
+			if twin.Withdrawn != nil && !(approvals.IsRefused(&twin) && twin.Withdrawn.Operator == l.Approved.Approver) { // no conflict if one approver saw both twins and chose l
 				note(whyTwinWithdrawn, twin.ID, max(twin.Withdrawn.At, l.Approved.At))
 			}
 		}
@@ -158,8 +161,8 @@ func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent 
 			}
 		}
 	}
-	if parent != nil && l.Approved != nil && l.Withdrawn == nil {
-		note(whySenderWithdrew, parent.List, max(parent.At, l.Approved.At))
+	if parentWithdrawal != nil && l.Approved != nil && l.Withdrawn == nil {
+		note(whySenderWithdrew, parentWithdrawal.List, max(parentWithdrawal.At, l.Approved.At))
 	}
 	for why, f := range found {
 		f.about.Sort()
@@ -169,7 +172,8 @@ func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent 
 	return out, err
 }
 
-// termsKept tells the other offices whose rows have inherited from a withdrawn list.
+// termsKept returns a conflict for each list of another office whose rows inherited values from the
+// withdrawn list l.
 func (h *conflictFinder) termsKept(ctx context.Context, l *rules.List) (out []approvals.Conflict, err error) {
 	var people []displaypb.Person
 	if err := core.EachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, _ rowset.Row) { people = append(people, r.Person) }); err != nil {
@@ -185,8 +189,9 @@ func (h *conflictFinder) termsKept(ctx context.Context, l *rules.List) (out []ap
 	return out, err
 }
 
-// eachKeptLead calls fn with what restricts those whom the leads of a withdrawn
-// list were found to be. Such a restriction has outlasted a withdrawal by one person, or is of release 0.2.
+// eachKeptLead calls fn with each restriction that came from a lead of the withdrawn list l, and is still
+// in force. That happens if one person withdrew the list without an approver, or if release 0.2 stored
+// the restriction.
 func (h *conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn func(*rules.Held)) error {
 	people, err := h.Matched(l.ID, h.ReadLocal)
 	state := h.NewState()
@@ -195,15 +200,16 @@ func (h *conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn fun
 			break
 		}
 		err = state.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p))
-		for _, held := range state.Held {
-			unmarked := cmp.Or(held.List, held.Matched) == displaypb.ID{} && event.Under(&held.Fact, l.Opened.Source, l.Opened.Reference)
-			if (held.Matched == l.ID || unmarked) && core.InForce(&held, h.Now()) {
-				fn(&held)
+		for _, row := range state.Held {
+			unmarked := cmp.Or(row.List, row.Matched) == displaypb.ID{} && event.Under(&row.Fact, l.Opened.Source, l.Opened.Reference)
+			if (row.Matched == l.ID || unmarked) && core.InForce(&row, h.Now()) {
+				fn(&row)
 			}
 		}
 	}
 	return cmp.Or(err, ctx.Err())
 }
 
-// shortDigest is an id as approvals.Seen holds it.
+// shortDigest shortens an id for approvals.Seen.Digest. The result is positive, because 0 means that
+// there is no digest.
 func shortDigest(id displaypb.ID) int64 { return int64(binary.BigEndian.Uint64(id[:])>>1 | 1) }

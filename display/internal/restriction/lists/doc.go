@@ -1,11 +1,26 @@
 // Package lists opens lists of people, takes their rows, and shows, approves and withdraws them.
 //
-// A list belongs to the office that is its source. Lists with one source and reference are
-// editions. Every row holds its whole restriction, also one that says nothing new, so an edition
-// stands without those before it; what the row leaves out it takes from them (edition.go).
-// Which lists are in force is package core's to say, because codes need it.
+// A list is a set of restrictions, its rows, that are approved together. It belongs to the office that is
+// its source. Lists with the same source and reference are editions, or versions, of each other. A row
+// inherits omitted values from earlier editions (package editions). It is stored in full even if it is
+// unchanged, so an edition does not depend on its predecessors. Package core decides which lists are in
+// force, because codes need that too.
 //
-// These rules describe `enforce` mode, and use the terms of the rules for restrictions (package
+// Twins are duplicate lists from one upload. A row is handed over if it goes to a list of the county
+// where its person lives. A census counts what a list does to its people. Package restriction defines
+// case, lead and match.
+//
+// # Example
+//
+//	Mon 09:00  An officer opens a list (open.go), and sends rows for A and B (rows.go).
+//	Mon 09:30  An approver approves 2 people (approval.go). A and B are now restricted.
+//	Tue 09:00  The officer sends the next edition, with rows for A and C.
+//	Tue 09:30  The approver approves 1 person, C. A is unchanged, and keeps Monday's start.
+//	           B is reported as missing, and stays restricted.
+//	Tue 15:00  Two people withdraw Tuesday's edition (withdraw.go). C is free, and
+//	           Monday's row applies to A again.
+//
+// The rules below describe `enforce` mode, and use the terms of the rules for restrictions (package
 // restrictions).
 //
 // # Uploads

@@ -12,21 +12,22 @@ import (
 	"qianma/display/rules"
 )
 
-// A row outside the territory of its list goes on a list of the county where the person lives,
-// which that county approves or refuses. Its opening follows from the first list's alone, so that
-// all requests and both carriers make the same one.
+// If a person lives outside a list's territory, their row is handed over: it goes on a list of their own
+// county, which that county approves or refuses. That list's ListOpened is derived from the sender's list
+// alone, so all requests and both carriers compute the same id.
 
-// maxHandovers is how often one list can hand rows to one county, which decides in between.
+// maxHandovers limits the lists that one list can hand to one county. Each time the county decides its
+// list, further rows need a new list.
 const maxHandovers = 64
 
-// openHanded opens the list that a draft is handed to, unless that is done.
+// openHanded adds to b.first the opening of the list to which d is handed over, unless that list is already open.
 func (b *batch) openHanded(d *draft) {
 	if d.handed && !b.opened[d.list.ID] {
 		b.first, b.opened[d.list.ID] = append(b.first, b.h.RowIn(rules.ListShard, d.list.Opened)), true
 	}
 }
 
-// handOver is the list of the county where the person of a row lives.
+// handOver returns the list to which a row is handed over. The list may not be opened yet.
 func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *problem.Problem) {
 	if bad := b.req.Recipient(in.Division); bad != nil {
 		return rules.List{}, bad
@@ -35,7 +36,7 @@ func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *prob
 	f.Source, f.Reference = cmp.Or(f.Source, in.Source), cmp.Or(f.Reference, in.Reference) // of a list that is not opened yet
 	f.Reference, f.Sender, f.Parent = references.Handed(f.Source, f.Reference), f.Source, from.ID
 	f.Source, f.Territory = core.County(in.Division), core.County(in.Division)
-	if f.Former != "" { // an erasure has changed its title, so the id of a list that it was handed to cannot be worked out
+	if f.Former != "" { // an erasure has changed the title, and with it the derived id, so search instead
 		f.Former = ""
 		handed, err := b.h.newest(b.req.Context, func(l *displaypb.ListOpened) bool { return l.Parent == f.Parent && l.Source == f.Source })
 		if err != nil {
@@ -58,7 +59,7 @@ func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *prob
 			b.opened[id] = b.opened[id] || l.Opened != nil
 			return rules.List{ID: id, Opened: &f}, nil
 		}
-		f.At++
+		f.At++ // this list is closed; derive the next id
 	}
 	return rules.List{}, rest.Explain(rest.CodeTerritory)
 }

@@ -17,10 +17,13 @@ import (
 	"qianma/display/rules"
 )
 
-// Found is the restriction of somebody who was found by a lead and goes on no list; the row is held if that
-// says nothing new. It commits what has to stand before: name and telephone, and that the restriction ends
-// if the lead's list is undone.
-func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, sent int64) (out office.Row, err error) {
+// Found returns the restriction for a person who was identified from a lead of list l, as a fact by
+// itself and not as a row of the list. sentAt is when the lead was sent. If the restriction adds nothing,
+// the result is office.Held().
+//
+// The caller submits the result. Found itself commits the facts that must precede it: the name and
+// telephone number, and the LeadMatched that ends the restriction if l is undone.
+func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, sentAt int64) (out office.Row, err error) {
 	f, person, _, bad := restrictions.Parse(req.Snapshot, &in.Input)
 	if bad != nil {
 		return out, bad
@@ -28,14 +31,14 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	if bad = req.CheckSynthetic(person, in.Document, in.Division); bad != nil {
 		return out, bad
 	}
-	var first []office.Row
+	var prerequisites []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
 		table, given := editions.TableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
 		table.Waits = func(id displaypb.ID) bool {
 			other, err := req.List(id)
 			return err == nil && waits(&other) && !Lapsed(req, &other)
 		}
-		read := table.Found(given, l, sent)
+		read := table.Found(given, l, sentAt)
 		f = read.Fact
 		switch was := read.Continued; {
 		case read.Closed:
@@ -48,9 +51,9 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 		default:
 			out = h.RowOf(f)
 			out.Softens, out.Document = restrictions.Softens(req.Snapshot, f), req.DocumentFact(person, in.Document)
-			first = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f), Division: in.Division, At: f.At}))
-			if alone := table.FoundAlone(rec, given, l, sent, f); alone != nil {
-				first = append(first, h.RowOf(alone))
+			prerequisites = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f), Division: in.Division, At: f.At}))
+			if alone := table.FoundAlone(rec, given, l, sentAt, f); alone != nil {
+				prerequisites = append(prerequisites, h.RowOf(alone))
 			}
 		}
 		return true
@@ -61,5 +64,5 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	case out.Problem != nil && !out.IsHeld():
 		return out, out.Problem
 	}
-	return out, h.commit(req.Context, first)
+	return out, h.commit(req.Context, prerequisites)
 }

@@ -24,17 +24,18 @@ type LeadInput struct {
 	Phone    string `json:"phone"`
 	Name     string `json:"name"`
 	Note     string `json:"note"`
-	Division string `json:"division"` // that finds out who it is; "": the list's territory, or its office
+	Division string `json:"division"` // who must identify the person; defaults to the list's territory, or else its office
 	Urgency  string `json:"urgency"`
 	Operator string `json:"operator"`
 
-	Reference string `json:"reference"` // of its row, where that has its own
+	Reference string `json:"reference"` // only if it differs from the list's reference
 }
 
-// urgencies are the hours that officers have.
+// urgencies maps a lead's urgency to the hours within which officers must follow it up.
 var urgencies = map[string]uint32{"": 48, "normal": 48, "urgent": 24, "immediate": 12}
 
-// Read puts a lead of a list into the form in which it is kept, and returns the hours that its task has.
+// Read validates a lead for list l, and normalises it in place, with the list's defaults. It returns the
+// hours until the lead's task is due.
 func (in *LeadInput) Read(v *access.Visit, l *rules.List) (hours uint32, bad *problem.Problem) {
 	if bad := v.Over(l.Opened.Source); bad != nil {
 		return 0, bad
@@ -80,7 +81,8 @@ func LeadsPart(h *Handler) core.Part {
 	}}
 }
 
-// checkLeads is POST /v1/leads/check: which rows would be rejected. One that the list has already counts as accepted.
+// checkLeads is POST /v1/leads/check. It reports which leads would be rejected. A lead that the list
+// already has counts as accepted.
 func (h *Handler) checkLeads(w http.ResponseWriter, r *http.Request) error {
 	_, rows, err := office.ReadBatch(h.Office, w, r, office.Bulk, h.validateLead)
 	if err != nil {

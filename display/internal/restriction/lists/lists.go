@@ -21,7 +21,7 @@ import (
 	"qianma/display/rules"
 )
 
-// view is the lists that fit, the newest first, and what shows them to a caller.
+// view returns a listView for the caller, and the lists that satisfy fits, newest first.
 func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (_ *listView, all []rules.List, err error) {
 	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
 		all = h.Lists.WithHanded(v, func(l listindex.Head) bool { return fits(l.ListOpened) })
@@ -36,7 +36,7 @@ func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displayp
 // maxLists is how many lists one answer has.
 const maxLists = 500
 
-// showLists is GET /v1/lists: those of the caller's office and below it, the newest first.
+// showLists is GET /v1/lists. It returns the lists of the caller's office and of lower offices, newest first.
 func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 	q, v := r.URL.Query(), web.Visit(r)
 	limit, err := rest.Limit(q, maxLists)
@@ -52,15 +52,15 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 	}
 	var pages []listindex.Page
 	var found bool
-	err = h.ReadNewest(r.Context(), rules.ListShard, func(held machine.View) {
-		pages, found = h.Lists.Pages(held, fits, q.Get("after"), state == core.ListWaiting, limit+1)
+	err = h.ReadNewest(r.Context(), rules.ListShard, func(shard machine.View) {
+		pages, found = h.Lists.Pages(shard, fits, q.Get("after"), state == core.ListWaiting, limit+1)
 	})
 	if err != nil || !found {
 		return cmp.Or[error](err, rest.Invalid("after is not one of these lists", "send the next of the last answer, with the same source"))
 	}
 	out := struct {
 		Lists []Answer `json:"lists"`
-		Next  string   `json:"next,omitempty"` // for ?after=; none: these were the last
+		Next  string   `json:"next,omitempty"` // cursor for ?after=; empty on the last page
 	}{Lists: []Answer{}}
 	for ; len(pages) > 0 && out.Next == ""; pages = pages[1:] {
 		view, all, err := h.view(r.Context(), v, pages[0].Has)
@@ -83,7 +83,8 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// Waiting are the newest lists of an office and those below it that wait, and how many do in all.
+// Waiting returns up to limit pending lists of an office and of lower offices, newest first, and their
+// total number.
 func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, limit int) (newest []Answer, count int, err error) {
 	view, all, err := h.view(ctx, v, func(l *displaypb.ListOpened) bool {
 		return access.Above(office, l.Source) && !synthetic.Hidden(l.Source, office) && !hasLapsed(v, &rules.List{Opened: l}, h.Now())
@@ -127,9 +128,11 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// findMissing are the people whom an earlier edition or its leads restrict and who stand on a list under no document, nor by a lead.
-// Their rows may have references of their own. Nothing frees them but a release.
-func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identity.Person]effect) (missing []identity.Person, err error) {
+// findMissing returns the people whom an earlier edition of l, or a lead of that edition, still
+// restricts, but whom l has neither under any linked document nor through a lead. It includes rows that
+// have their own reference. Being left out frees nobody; that needs a release. effects has the people on
+// l.
+func (h *Handler) findMissing(ctx context.Context, l *rules.List, effects map[identity.Person]effect) (missing []identity.Person, err error) {
 	editions, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
 	if err != nil {
 		return nil, err
@@ -144,10 +147,10 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 		return nil, nil
 	}
 	_, err = h.roster.Find(ctx, roster.Filter{Under: l.Opened.Source, Table: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
-		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool {
+		if effects[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool {
 			return earlier[cmp.Or(h.List, h.Matched)] && !roster.StandsOn(&f.State, &h, l.ID)
 		}) &&
-			(len(f.Joins) == 0 || !slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, func(p identity.Person) bool { return on[p] != absent })) {
+			(len(f.Joins) == 0 || !slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, func(p identity.Person) bool { return effects[p] != absent })) {
 			missing = append(missing, f.Person)
 		}
 		return true
@@ -155,7 +158,7 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 	return missing, err
 }
 
-// HasNothingNew reports whether a list has got its rows and cannot be approved: they are in force already, or were handed over.
+// HasNothingNew reports whether a pending list has received rows, all of which were unchanged or handed over.
 func HasNothingNew(ctx context.Context, h *Handler, l *rules.List) (bool, error) {
 	if !waits(l) {
 		return false, nil

@@ -30,15 +30,17 @@ type openListInput struct {
 	At        web.Time `json:"at"`
 	// Upload names what is sent, such as the digest of a file. "NAME after LIST" sends it again, on a new edition.
 	Upload string `json:"upload"`
-	// Adds has a named upload go on with the list that waits, as one without a name does.
+	// Adds lets a named upload continue the sender's pending list, as an unnamed upload does.
 	Adds bool `json:"adds"`
 }
 
-// uploadKind keeps the hashes of uploads apart from those of documents. The digest of a short
-// file would give its people away, so it is keyed as they are. It never changes.
+// uploadKind separates the hashes of upload names from the hashes of documents. Upload names get the same
+// keyed hash, because the plain digest of a short file would let somebody guess its people. The value
+// must never change.
 const uploadKind identity.Kind = "upload"
 
-// opening is the row that opens a list, or goes on with one. Its id is in the header Location.
+// opening returns the row that opens a new list, or repeats the opening of the list to continue. The
+// row's Location has the list's id.
 func (h *Handler) opening(req *office.Request, in *openListInput) (one office.Row, err error) {
 	cause, ok := displaypb.ParseCause(in.Reason)
 	if !ok {
@@ -67,12 +69,13 @@ func (h *Handler) opening(req *office.Request, in *openListInput) (one office.Ro
 	}
 	one = h.RowIn(rules.ListShard, f)
 	one.Location = "/v1/lists/" + displaypb.FactID(one.Command).String()
-	req.Writer.Header().Add("Access-Control-Expose-Headers", "Location") // to the other carrier's page, which has no other way to the id
+	req.Writer.Header().Add("Access-Control-Expose-Headers", "Location") // a page from the other carrier has no other way to learn the id
 	req.Writer.Header().Add("Access-Control-Expose-Headers", "Earlier-List")
 	return one, nil
 }
 
-// opens is the handler of POST /v1/lists, or of /v1/lists/check, by what is done with the opening.
+// opens returns the handler for POST /v1/lists or /v1/lists/check. submit commits the opening, or only
+// validates it.
 func opens(h *Handler, submit func(*office.Request, office.Row) error) web.HandlerFunc {
 	return office.Write(h.Office, func(req *office.Request, in *openListInput) error {
 		one, err := h.opening(req, in)
@@ -83,11 +86,17 @@ func opens(h *Handler, submit func(*office.Request, office.Row) error) web.Handl
 	})
 }
 
-// resume is the list that an opening goes on with, or else the opening itself. A named upload
-// goes on with its own list, unless that is withdrawn or has lapsed, or a later edition is in force.
-// One that adds or has no name goes on with its sender's newest list, while that waits. Where nothing
-// on it is new, only one that adds does, and only if the list is still to be approved.
-func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated bool) (*displaypb.ListOpened, error) {
+// resume returns the opening of the existing list that f continues, or f itself if a new list is needed.
+//
+//   - A named upload continues its own list, unless that list is withdrawn or lapsed, or a later edition
+//     is in force.
+//   - An upload that is unnamed, or only adds rows, continues its sender's newest list while that list is
+//     pending. If all rows on that list are unchanged, only an upload that adds rows continues it, and
+//     only if the list can still be approved.
+//
+// For a new list, resume moves f.At after all earlier editions, unless statesTime says that the sender
+// chose the time.
+func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, statesTime bool) (*displaypb.ListOpened, error) {
 	alike, err := h.newest(req.Context, func(l *displaypb.ListOpened) bool { return editions.Alike(l, f) })
 	earlier, misspelt := editions.SpeltAs(alike, f, req.Visit.Enforced())
 	if err := cmp.Or(err, misspelt); err != nil {
@@ -97,6 +106,7 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated boo
 		req.Writer.Header().Set("Earlier-List", earlier[i].ID.String()) // for the preview of a list that is not opened yet
 	}
 	for _, l := range earlier {
+		// Copy the fields that may differ from l into same, so that == compares the rest.
 		same, named := *f, f.Upload != displaypb.ID{} && (!f.Adds || f.Upload == l.Opened.Upload)
 		if same.At, same.File, same.Adds = l.Opened.At, l.Opened.File, l.Opened.Adds; named {
 			same.Operator = l.Opened.Operator
@@ -119,23 +129,23 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated boo
 			if renews, err := (listApprovals{h}).Renews(req.Context, l.ID); err != nil || renews && f.Adds {
 				return l.Opened, err
 			}
-		case l.Approved == nil, named && l.Opened.Adds: // mended rows are no edition
+		case l.Approved == nil, named && l.Opened.Adds: // a list of corrected rows is not a later edition
 			continue
 		}
 		break
 	}
-	if len(earlier) > 0 && !dated { // editions are ordered by their times; a stated one is the sender's to choose
+	if len(earlier) > 0 && !statesTime { // editions are ordered by time
 		f.At = max(f.At, earlier[0].Opened.At+1)
 	}
 	return f, nil
 }
 
-// editions are the lists with a reference, the newest first.
+// editions returns the lists with the given source and reference, newest first.
 func (h *Handler) editions(ctx context.Context, source, reference string) ([]rules.List, error) {
 	return h.newest(ctx, func(l *displaypb.ListOpened) bool { return editions.Of(l, source, reference) })
 }
 
-// newest are the lists that fit, with everything that was acknowledged before, the newest first.
+// newest returns the lists that satisfy fits, newest first. The read is linearizable.
 func (h *Handler) newest(ctx context.Context, fits func(*displaypb.ListOpened) bool) (out []rules.List, err error) {
 	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
 		out = h.Lists.Select(v, func(l listindex.Head) bool { return fits(l.ListOpened) })
@@ -143,10 +153,10 @@ func (h *Handler) newest(ctx context.Context, fits func(*displaypb.ListOpened) b
 	return out, err
 }
 
-// errBehind is for a list that a replica which is catching up does not hold. Clients ask another.
+// errBehind replaces "unknown list" while the replica is catching up, so that clients try another display.
 var errBehind = problem.New(problem.Unavailable, "this display is catching up and does not hold the list yet; nothing was done", "try again, or ask another display")
 
-// Find is the list with an id, with everything that was acknowledged before.
+// Find parses name as a list's id, and reads that list linearizably.
 func (h *Handler) Find(snap *office.Snapshot, name string) (rules.List, *problem.Problem) {
 	id, err := displaypb.ParseID(name)
 	if err != nil {
@@ -164,7 +174,7 @@ func (h *Handler) Find(snap *office.Snapshot, name string) (rules.List, *problem
 	return l, rest.Explain(rules.CodeListUnknown)
 }
 
-// inPath is the list that a path names.
+// inPath returns the list named in the request's path.
 func (h *Handler) inPath(snap *office.Snapshot, r *http.Request) (rules.List, error) {
 	if _, err := displaypb.ParseID(r.PathValue("list")); err != nil {
 		return rules.List{}, rest.Explain(rest.CodeInvalidFact)
@@ -179,7 +189,7 @@ func (h *Handler) inPath(snap *office.Snapshot, r *http.Request) (rules.List, er
 	return l, bad
 }
 
-// ownInPath is inPath for the list's office and those above it.
+// ownInPath is like inPath, but refuses a caller whose territory does not cover the list's office.
 func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List, error) {
 	l, err := h.inPath(snap, r)
 	if err != nil {
@@ -193,5 +203,5 @@ func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List,
 
 func waits(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
 
-// Lapsed reports whether a list can no longer be approved. Where access is observed, none lapses.
+// Lapsed reports whether a list has waited too long to be approved. Lists lapse only in enforce mode.
 func Lapsed(req *office.Request, l *rules.List) bool { return hasLapsed(req.Visit, l, req.At) }

@@ -23,11 +23,12 @@ import (
 // page is some rows of a list, or of people who are missing from it.
 type page struct {
 	rows []rules.Row
-	next string // for ?after=; "": these were the last
+	next string // cursor for ?after=; empty on the last page
 }
 
-// showListRows is GET /v1/lists/{list}/rows; ?missing=true: who is missing from it;
-// ?milder=true: the rows of those whom its approval makes milder.
+// showListRows is GET /v1/lists/{list}/rows. With ?missing=true it lists the people of earlier editions
+// whom the list omits. With ?milder=true it lists only the people whose restrictions the approval would
+// relax.
 func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 	snap, q, v := h.Open(r.Context()), r.URL.Query(), web.Visit(r)
 	defer snap.Close()
@@ -65,8 +66,8 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 		Rows []RowAnswer `json:"rows"`
 		Next string      `json:"next,omitempty"`
 	}{[]RowAnswer{}, found.next}
-	held := h.Begin(r.Context())
-	reviser, revisions := editions.NewReviser(h.Office, held, snap.At), preview.Revisions{}
+	tx := h.Begin(r.Context())
+	reviser, revisions := editions.NewReviser(h.Office, tx, snap.At), preview.Revisions{}
 	err = h.roster.Each(r.Context(), slices.Values(people), func(rec *roster.Record) bool {
 		one, ok := RowAnswer{State: "missing"}, true
 		if !missing {
@@ -74,12 +75,12 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 		}
 		if found.rows = found.rows[1:]; ok {
 			one.Kind, one.Person = "restriction", rec.Person.String()
-			h.name(&one, v, rec, l.Opened.Source)
+			h.addContact(&one, v, rec, l.Opened.Source)
 			out.Rows = append(out.Rows, one)
 		}
 		return true
 	})
-	if err := cmp.Or(err, held.Close()); err != nil {
+	if err := cmp.Or(err, tx.Close()); err != nil {
 		return err
 	}
 	if err := addEffects(r.Context(), h.preview, l.ID, out.Rows, revisions); err != nil {
@@ -112,7 +113,7 @@ func (h *Handler) missingPage(ctx context.Context, l *rules.List, after string, 
 	if err != nil {
 		return out, err
 	}
-	from, _ := identity.ParsePerson(after) // what is no person begins anew
+	from, _ := identity.ParsePerson(after) // an empty or invalid cursor starts at the beginning
 	for _, p := range h.roster.SortedAfter(c.missing, from) {
 		if len(out.rows) == limit {
 			out.next = identity.Person(out.rows[limit-1].Person).String()
@@ -123,7 +124,8 @@ func (h *Handler) missingPage(ctx context.Context, l *rules.List, after string, 
 	return out, nil
 }
 
-// rowAnswerOf says where a row stands, and adds its person to revisions while it waits. ok: it was not withdrawn.
+// rowAnswerOf returns a row with its state. ok is false if the row must be hidden, because it was removed
+// or is a late duplicate. For a pending list, it also stores the person's revisions in the map.
 func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revisions, rec *roster.Record, l *rules.List, r *rules.Row, now int64) (out RowAnswer, ok bool) {
 	out = RowAnswer{Division: r.Division, State: "known"}
 	var revision editions.Revision
@@ -133,7 +135,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 	}
 	all := references.RowsOn(&rec.State, l.ID)
 	is := func(row *rules.Held) bool { return row.Row == r.ID && !row.Beside }
-	i := slices.IndexFunc(all, is) // one that is in force stands before what it was read as
+	i := slices.IndexFunc(all, is) // rows in force come first, and so take precedence
 	if i < 0 {
 		return out, !r.Says
 	}
@@ -155,20 +157,21 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 		out.State = restrictions.AnswerWithTests(row, rec.Tested, now).State
 	case !slices.ContainsFunc(rows, is):
 		out.State = "late"
-		return out, late // else the approval has its copy
+		return out, late // if late is false, an identical row was approved
 	case e != unchanged || changesLater:
 		out.State = core.ListWaiting
 	}
 	return out, true
 }
 
-// name says who a row is to the list's office, by its pass: with name and telephone to an officer,
-// masked to an approver.
-func (h *Handler) name(out *RowAnswer, v *access.Visit, rec *roster.Record, source string) {
+// addContact fills in who a row's person is, if the caller covers the list's office. An officer gets the
+// full name and telephone number, and an approver only the masked name. The document number is always
+// masked.
+func (h *Handler) addContact(out *RowAnswer, v *access.Visit, rec *roster.Record, source string) {
 	if v.Caller == nil || !v.Covers(source) {
 		return
 	}
-	said, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // a row is shown without what cannot be opened
+	said, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // if decryption fails, show the row without these fields
 	if out.Name, out.Number = said.Masked(), identity.MaskNumber(said.Number); v.Caller.Roles.Has(access.Officer) {
 		out.Name, out.Phone = said.Name, said.Phone
 	}

@@ -13,12 +13,12 @@ import (
 // lists: those handed over to other counties, the list of its corrected rows, and a new list after an
 // expiry or an approval.
 type provenance struct {
-	SentTo rules.List
-	Mends  rules.List                    // that had rejected it, if any
-	Lookup func(displaypb.ID) rules.List // its owner keeps any error
+	SentTo rules.List                    // the list named in the request
+	Mends  rules.List                    // the list that rejected the original of a corrected row, if any
+	Lookup func(displaypb.ID) rules.List // reads a list; errors are recorded in batch.err
 }
 
-// Origin is the list that a restriction was sent to: its own, or the one that handed it over.
+// Origin returns the list to which h was sent: its own list or, after a handover, the sender's list.
 func (r *provenance) Origin(h *rules.Held) rules.List {
 	l := r.Lookup(h.List)
 	if l.Opened != nil && l.Opened.Parent != (displaypb.ID{}) {
@@ -27,11 +27,12 @@ func (r *provenance) Origin(h *rules.Held) rules.List {
 	return l
 }
 
-// removals are the rows of f's table that somebody took off a list which fits, and is not withdrawn.
+// removals returns the rows of f's table that an officer removed, and whose Origin satisfies fits and is
+// not withdrawn.
 func (r *provenance) removals(s *rules.State, f *displaypb.Restricted, fits func(*rules.List) bool) (rows []*rules.Held) {
 	for i := range s.TakenOff {
 		h := &s.TakenOff[i]
-		missed := h.ReleasedAt == h.Fact.At && r.Lookup(h.List).Approved != nil // an approval overtook it, and nobody took it off
+		missed := h.ReleasedAt == h.Fact.At && r.Lookup(h.List).Approved != nil // removed automatically, for missing the approval
 		from := r.Origin(h)
 		if missed || from.Opened == nil || from.Withdrawn != nil {
 			continue
@@ -43,18 +44,20 @@ func (r *provenance) removals(s *rules.State, f *displaypb.Restricted, fits func
 	return rows
 }
 
-// Removed are a state's rows that were taken off a list of the row's file. f is its restriction.
+// Removed returns the rows of s that an officer removed from any list of the same file. f is the new
+// row's restriction.
 func (r *provenance) Removed(s *rules.State, f *displaypb.Restricted) []*rules.Held {
 	return r.removals(s, f, func(l *rules.List) bool { return editions.OneFile(l, &r.SentTo) })
 }
 
-// MendsRemoved reports whether the person of a mended row was taken off a list of its file, or off a later one.
+// MendsRemoved reports whether f is a corrected row whose person an officer removed from a list of the
+// original file, or from a later list.
 func (r *provenance) MendsRemoved(states []*rules.State, f *displaypb.Restricted) bool {
 	since := func(l *rules.List) bool { return editions.OneFile(l, &r.Mends) || l.Opened.At >= r.Mends.Opened.At }
 	return r.Mends.Opened != nil && slices.ContainsFunc(states, func(s *rules.State) bool { return len(r.removals(s, f, since)) > 0 })
 }
 
-// Brought reports whether a restriction came with the row's own upload, or with the one that it mends.
+// Brought reports whether h came from the same upload as the new row, or from the list that the new row corrects.
 func (r *provenance) Brought(h *rules.Held) bool {
 	from := r.Origin(h)
 	if from.Opened == nil {

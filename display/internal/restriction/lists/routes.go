@@ -8,7 +8,7 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part is the routes, and the job that finds conflicts.
+// Part returns the package's routes, and the job that finds conflicts.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		Jobs: []jobs.Job{h.conflicts.Job()},

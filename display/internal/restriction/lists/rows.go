@@ -42,11 +42,11 @@ func (h *Handler) listRows(w http.ResponseWriter, r *http.Request) error {
 	}
 	h.CommitDocuments(req.Context, b.rows)
 	replayed := slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed })
-	return web.WriteRows(w, receipts, b.repeats(outcomes, replayed), h.Explain)
+	return web.WriteRows(w, receipts, b.markDuplicates(outcomes, replayed), h.Explain)
 }
 
-// checkListRows is POST /v1/lists/rows/check: how each row stands to what is held. It
-// changes nothing.
+// checkListRows is POST /v1/lists/rows/check. It returns the outcome that each row would have, and
+// commits nothing.
 func (h *Handler) checkListRows(w http.ResponseWriter, r *http.Request) error {
 	_, b, err := h.readRows(w, r, true)
 	if err != nil {
@@ -56,7 +56,7 @@ func (h *Handler) checkListRows(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return web.WriteRows(w, nil, b.repeats(outcomes, false), h.Explain)
+	return web.WriteRows(w, nil, b.markDuplicates(outcomes, false), h.Explain)
 }
 
 func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (*office.Request, *batch, error) {
@@ -79,7 +79,8 @@ func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (
 	return req, b, b.read(inputs)
 }
 
-// Row is one row for a list that waits. What has to stand before it is committed.
+// Row returns the row that adds a lead's identified person to a pending list. It commits the row's
+// prerequisites (batch.first), but not the row itself.
 func (h *Handler) Row(req *office.Request, in *listrow.Input) (office.Row, error) {
 	b := h.newBatch(req, make([]office.Row, 1), false)
 	b.matched, req.Waits = true, rest.Explain(rest.CodeListWaits).With("list", in.List)
@@ -92,8 +93,8 @@ func (h *Handler) Row(req *office.Request, in *listrow.Input) (office.Row, error
 	return b.rows[0], h.commit(req.Context, b.first)
 }
 
-// commit commits facts that come with a request and are not answered for. One that needs a newer
-// version of the rules is left out.
+// commit commits auxiliary facts, which have no outcome in the response. A rejection is an error, except
+// that facts which need a newer rules version are skipped.
 func (h *Handler) commit(ctx context.Context, rows []office.Row) error {
 	for some := range slices.Chunk(rows, rest.MaxRows) {
 		_, outcomes, err := h.Intake.Many(ctx, web.Options{Ack: machine.Committed}, office.IntakeRows(some))
@@ -107,14 +108,14 @@ func (h *Handler) commit(ctx context.Context, rows []office.Row) error {
 	return nil
 }
 
-// standing is how a row stands to what is held.
+// standing says whether a row is new, and if not, what it repeats.
 type standing uint8
 
 const (
 	saysNew   standing = iota
 	isHeld             // it is in force already
 	isOnList           // it waits on the list already
-	isSettled          // its file has brought it before, and that was approved or taken off: it goes on no list
+	isSettled          // the same file's row was already approved or removed; nothing is stored
 )
 
 // batch reads the rows of one request.
@@ -122,17 +123,17 @@ type batch struct {
 	h       *Handler
 	req     *office.Request
 	snap    *office.Snapshot
-	check   bool // they are only judged, perhaps before their list is opened
-	matched bool // the row comes of a lead
+	check   bool // dry run; the list may not be opened yet
+	matched bool // the row is for a person identified from a lead
 
 	rows  []office.Row
-	known []standing
-	// first is committed before the rows, so that none is ever there without it: contacts, and the
-	// lists of other counties.
+	known []standing // parallel to rows
+	// first holds the prerequisites, which are committed before the rows: names and telephone numbers, and
+	// the openings of handed-over lists.
 	first  []office.Row
 	opened map[displaypb.ID]bool
 	seen   map[listedPerson]bool
-	listed map[listedPerson][]*displaypb.Restricted // by the request
+	listed map[listedPerson][]*displaypb.Restricted // each person's rows in this request
 	err    error
 }
 
@@ -142,19 +143,20 @@ type listedPerson struct {
 	person displaypb.Person
 }
 
-// draft is a row as its sender says it.
+// draft is a parsed row that has not yet been matched with earlier editions.
 type draft struct {
 	index  int
 	in     *listrow.Input
 	file   provenance
-	list   rules.List // that it goes on
+	list   rules.List // where the row goes; differs from file.SentTo after a handover
 	fact   *displaypb.Restricted
-	others []*displaypb.Restricted // of its person in its file
+	others []*displaypb.Restricted // the person's other rows in the file
 	least  displaypb.Level
 	flags  identity.Flags
 	handed bool // to another county
 }
 
+// countsPastTests reports whether tests taken before now can count towards ending the row.
 func (d *draft) countsPastTests(now int64) bool {
 	return d.fact.Negatives > 0 && (d.in.Mends != "" || cmp.Or(d.fact.NegativesAfter, d.fact.From) < now)
 }
@@ -163,7 +165,8 @@ func (h *Handler) newBatch(req *office.Request, rows []office.Row, check bool) *
 	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]standing, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, listed: map[listedPerson][]*displaypb.Restricted{}}
 }
 
-// read fills in the rows that have an input. What may pass in a moment fails the request and no row.
+// read converts each input to the element of b.rows with the same index. An invalid input refuses only
+// its row. A server error, which may be temporary, fails the whole request.
 func (b *batch) read(inputs map[int]*listrow.Input) error {
 	var drafts []draft
 	var people []identity.Person
@@ -178,7 +181,7 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 			return bad
 		}
 	}
-	if b.check && len(people) > 0 { // the answers tell who is restricted
+	if b.check && len(people) > 0 { // audited, because the outcomes reveal who is restricted
 		b.req.Visit.Did("compared with a list", people...)
 	}
 	var backdated []identity.Person // tests may have ended their rows already
@@ -207,10 +210,10 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 	return cmp.Or(err, b.err, b.snap.Err())
 }
 
-// repeats tells of rows that say nothing new that they are duplicates. A request that is
-// sent again because its answer was lost is told what the first one was: its own rows
-// are on the list by now.
-func (b *batch) repeats(outcomes []web.Outcome, replayed bool) []web.Outcome {
+// markDuplicates changes to Duplicate the outcomes of accepted rows that add nothing, and returns
+// outcomes. A replayed request finds its own rows on the list. These stay Accepted, so that a retry gets
+// the same response as the first attempt.
+func (b *batch) markDuplicates(outcomes []web.Outcome, replayed bool) []web.Outcome {
 	for i := range outcomes {
 		if outcomes[i].Status != machine.Accepted {
 			continue
@@ -230,10 +233,14 @@ func (b *batch) list(id displaypb.ID) rules.List {
 	return l
 }
 
-// listOf is the list that a row names, if the caller may add to it.
+// unopenedList stands in for the id of a list that is not opened yet. The zero id would mean "no list".
+var unopenedList = displaypb.ID{1}
+
+// listOf returns the list that a row names, if the caller may add to it. For a dry run of a list that is
+// not opened yet, it returns a placeholder.
 func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
 	if in.List == "" && b.check {
-		return rules.List{ID: displaypb.ID{1}, Opened: &displaypb.ListOpened{}}, b.req.Imposer(&in.Source)
+		return rules.List{ID: unopenedList, Opened: &displaypb.ListOpened{}}, b.req.Imposer(&in.Source)
 	}
 	if earlier, again := strings.CutPrefix(in.List, "after "); again && b.check { // a new list of the same file
 		l, bad := b.h.Find(b.snap, earlier)
@@ -242,7 +249,7 @@ func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
 		}
 		f := *l.Opened
 		f.Title, f.Territory = "", ""
-		return rules.List{ID: displaypb.ID{1}, Opened: &f}, cmp.Or(b.req.Visit.Over(f.Source), b.req.Source(&in.Source))
+		return rules.List{ID: unopenedList, Opened: &f}, cmp.Or(b.req.Visit.Over(f.Source), b.req.Source(&in.Source))
 	}
 	l, bad := b.h.Find(b.snap, in.List)
 	if bad != nil {
@@ -261,7 +268,7 @@ func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
 	return l, nil
 }
 
-// parse reads what a row says, and finds its list.
+// parse validates d.in, and fills in the rest of d, including the list that the row goes on.
 func (b *batch) parse(d *draft) *problem.Problem {
 	in, v := d.in, b.req.Visit
 	if err := v.Named(&in.Operator); err != nil {
@@ -288,7 +295,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.others, bad = in.Others(); bad != nil {
 		return bad
 	}
-	if bad = b.snap.TooLate(d.fact, l.Opened, cmp.Or(in.Contact(), rest.TimeOr(in.From, 0))); bad != nil && !b.matched { // a match is no row of an old file
+	if bad = b.snap.TooLate(d.fact, l.Opened, cmp.Or(in.Contact(), rest.TimeOr(in.From, 0))); bad != nil && !b.matched { // a lead's match is a new decision, not a resent row
 		return bad
 	}
 	d.fact.LastContact = in.Contact()
@@ -312,9 +319,10 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	return nil
 }
 
-// date sets the time of a draft's row. Editions are ordered by the times of their rows, so the row
-// comes after the person's earlier rows, unless it belongs to an earlier file that it fixes.
-func (b *batch) date(d *draft, rec *roster.Record, table *editions.Table, edition []*rules.Held) {
+// setTime sets the time of a draft's row. Editions are ordered by the times of their rows, so the row
+// comes after the person's earlier rows. A corrected row may also have its term backdated to the list
+// that it corrects.
+func (b *batch) setTime(d *draft, rec *roster.Record, table *editions.Table, edition []*rules.Held) {
 	f := d.fact
 	for _, h := range references.Rows(table.States) {
 		if h.IsListRow() && h.List != d.list.ID && event.SameReference(&h.Fact, f) {
@@ -324,7 +332,7 @@ func (b *batch) date(d *draft, rec *roster.Record, table *editions.Table, editio
 	for _, h := range edition {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	for _, h := range takenOff(&rec.State, d.list.ID) { // whatever this display's clock says
+	for _, h := range takenOff(&rec.State, d.list.ID) { // not before a removal, even if this display's clock is behind
 		f.At = max(f.At, h.ReleasedAt)
 	}
 	fixed := &d.file.Mends
@@ -345,12 +353,13 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		return office.Held(), isOnList
 	}
 	edition, _, _ := table.Last(f)
-	b.date(d, rec, table, edition)
+	b.setTime(d, rec, table, edition)
 
 	said, revisable := in.Said(f, d.least, b.snap.RuleSet, table.Strict), b.h.KnowsMarks(rec.Person)
 	if d.handed && slices.ContainsFunc(edition, d.file.Brought) {
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
+	// Match the row with the previous edition.
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
 	sent, noted := editions.SaidOn(table.States, d.list.ID, table.Statement, false)
 	table.Listed = editions.WithOthers(append(sent, b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...), append(noted, d.others...))
@@ -368,13 +377,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
 	f, continued, last := read.Fact, read.Continued, read.Last
+	// Keep a person free whose tests have ended the continued restriction.
 	switch {
 	case continued == nil:
 	case mayBeFreed(rec, continued, now) && !roster.Freed(&continued.Fact, rec.Tests, now) && core.OwnEnding(f) != core.OwnEnding(&continued.Fact):
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
 	case revisable:
 		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
-	case roster.Freed(&continued.Fact, rec.Tests, now): // release 0.2 knows one condition
+	case roster.Freed(&continued.Fact, rec.Tests, now): // release 0.2 stores only one test condition in a row
 		f = references.Restated(continued, f)
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
@@ -390,6 +400,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if revisable {
 		row.Statement = said.Encode(f)
 	}
+	// Decide whether the row repeats a row that is pending, in force or removed.
 	restates := slices.Contains(edition, continued) && references.Restates(f, continued) && !relocates(rec, in.Division, edition)
 	unread := continued != nil && in.InheritsUnread(f)
 	needsWarning := over || unread || read.LeftOver
@@ -411,7 +422,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		}
 	}
 	if out = b.h.RowOf(row); known == isSettled {
-		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // a duplicate, for which the sender gets a receipt
+		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // resubmit the list's opening: it stores nothing, but yields a receipt
 	}
 	level, term, _ := b.snap.RuleSet.For(in.Reason)
 	mild := f.Level < displaypb.Level(level)
@@ -463,16 +474,18 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	return out, known
 }
 
-// endsOthers reports whether a row that restates one restriction takes the place of a graver or longer one
-// too. Those of the same list do not count: the file may repeat them in another request.
+// endsOthers reports whether f, which repeats the restriction restated, also replaces a stricter or
+// longer restriction. Rows on the same list as restated do not count, because the file may repeat them in
+// another request.
 func endsOthers(f *displaypb.Restricted, restated *rules.Held, live []*rules.Held) bool {
 	return slices.ContainsFunc(live, func(h *rules.Held) bool {
 		return (h.List != restated.List || h.List == displaypb.ID{}) && !references.Covers(f, h)
 	})
 }
 
-// mended is the list that a row mends; none where that is unknown, or no edition of the one that it is sent to.
-func (b *batch) mended(in *listrow.Input, to *displaypb.ListOpened) rules.List {
+// mended returns the list named by in.Mends. It returns the zero List if that list is unknown, or has
+// another source or reference than target.
+func (b *batch) mended(in *listrow.Input, target *displaypb.ListOpened) rules.List {
 	if in.Mends == "" {
 		return rules.List{}
 	}
@@ -480,33 +493,34 @@ func (b *batch) mended(in *listrow.Input, to *displaypb.ListOpened) rules.List {
 	if bad != nil && bad.Status() >= http.StatusInternalServerError {
 		b.err = bad
 	}
-	if bad != nil || !editions.Of(l.Opened, cmp.Or(to.Source, in.Source), cmp.Or(to.Reference, in.Reference)) {
+	if bad != nil || !editions.Of(l.Opened, cmp.Or(target.Source, in.Source), cmp.Or(target.Reference, in.Reference)) {
 		return rules.List{}
 	}
 	return l
 }
 
-// repeatedOn is the row of a list that says what a new one does, which is read as f; nil: none does.
+// repeatedOn returns the row in onList that the new row repeats, or nil. said is the new row as it was
+// sent, and f is the new row after inheritance. f is used for stored rows that have no statement.
 func (b *batch) repeatedOn(onList []*rules.Held, rec *roster.Record, in *listrow.Input, said *editions.Said, f *displaypb.Restricted) *rules.Held {
 	for _, h := range onList {
 		was, ok := editions.SaidOf(&rec.State, h, rules.RowStatement(rec.Reader, h))
-		now := &said.Fact
-		if was.Under(b.snap.RuleSet); !ok { // other rules are no news
-			was.Fact, now = h.Fact, f
+		incoming := &said.Fact
+		if was.Under(b.snap.RuleSet); !ok { // a change of rule set does not make the row new
+			was.Fact, incoming = h.Fact, f
 		}
 		newlyAdds := in.Adds && !was.Adds
 		if h.Beside || newlyAdds {
 			continue
 		}
-		if restrictions.Repeats(&in.Input, now, &was.Fact) && now.LastContact <= was.Fact.LastContact {
+		if restrictions.Repeats(&in.Input, incoming, &was.Fact) && incoming.LastContact <= was.Fact.LastContact {
 			return h
 		}
 	}
 	return nil
 }
 
-// wasRemoved reports whether a row says what one did that was taken off a list of its file. The title of
-// another list, which is the evidence of its rows, is no news.
+// wasRemoved reports whether d repeats a row that an officer removed from a list of the same file. Across
+// lists it ignores the evidence, which defaults to each list's own title.
 func (b *batch) wasRemoved(d *draft, rec *roster.Record, said editions.Said, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(d.file.Removed(&rec.State, f), func(h *rules.Held) bool {
 		as := said
@@ -517,25 +531,26 @@ func (b *batch) wasRemoved(d *draft, rec *roster.Record, said editions.Said, f *
 	})
 }
 
-// takenOff are a person's rows that were withdrawn from a list.
+// takenOff returns a person's rows that were removed from a list.
 func takenOff(s *rules.State, list displaypb.ID) []*rules.Held {
 	return references.RowsOn(&rules.State{Waiting: s.TakenOff}, list)
 }
 
-// relocates reports whether a row has its person live elsewhere than any row of the edition before it did.
+// relocates reports whether division is a new home for the person: no row of the previous edition has it.
+// It returns false if that edition includes a restriction from outside a list.
 func relocates(rec *roster.Record, division string, edition []*rules.Held) bool {
 	return division != "" && !slices.ContainsFunc(edition, func(h *rules.Held) bool {
 		return h.List == displaypb.ID{} || rules.RowDivision(rec.Reader, h) == division
 	})
 }
 
-// proposedRow is the row of a list that holds a restriction.
+// proposedRow wraps a restriction in the fact that stores it as a list's row.
 func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *displaypb.Proposed {
 	return &displaypb.Proposed{Person: f.Person, List: list, At: f.At, Division: division, Restriction: displaypb.Append(nil, f)}
 }
 
-// contactRow seals a row's name and telephone, if they are new to its office. Neither costs a
-// row: what is too long is cut.
+// contactRow returns a fact with the row's encrypted name and telephone number, or nil if the office
+// already has them. Overlong values are truncated, so that they never cause the row to be rejected.
 func (h *Handler) contactRow(in *listrow.Input, r machine.Reader, p displaypb.Person, source string) []office.Row {
 	cut := func(s string, most int) string {
 		s = strings.TrimSpace(s)
@@ -545,10 +560,10 @@ func (h *Handler) contactRow(in *listrow.Input, r machine.Reader, p displaypb.Pe
 	if name+phone == "" || !rules.IsDivision(source) {
 		return nil
 	}
-	held, _ := h.ListedContact(r, p, source) // what cannot be opened is replaced
-	said := vault.Citizen{Name: cmp.Or(name, held.Name), Phone: cmp.Or(phone, held.Phone)}
-	keyID, sealed, err := h.Vault.Seal(p, said)
-	if err != nil || said == held {
+	existing, _ := h.ListedContact(r, p, source) // a value that cannot be decrypted is replaced
+	updated := vault.Citizen{Name: cmp.Or(name, existing.Name), Phone: cmp.Or(phone, existing.Phone)}
+	keyID, sealed, err := h.Vault.Seal(p, updated)
+	if err != nil || updated == existing {
 		return nil
 	}
 	return []office.Row{h.RowOf(&displaypb.ContactListed{Person: p, Source: source, At: h.Now(), KeyID: keyID, Sealed: sealed})}

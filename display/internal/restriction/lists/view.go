@@ -13,7 +13,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Answer is a list as answers have it.
+// Answer is the JSON form of a list.
 type Answer struct {
 	List        string `json:"list"`
 	State       string `json:"state"`
@@ -35,38 +35,39 @@ type Answer struct {
 	// AllHandedOver says that all its people went to other counties: it needs no approval, and is not shown as lapsed.
 	AllHandedOver bool `json:"all_handed_over,omitempty"`
 
-	// The rest is told of one list alone. Rows is how many people it restricts anew or otherwise;
-	// for Known people nothing changes. Missing ones are restricted by an earlier edition, and
-	// not on this.
+	// The remaining fields are set only by GET /v1/lists/{list}. Rows counts the people whose restrictions
+	// the list adds or changes, and Known the people for whom nothing changes. Missing counts the people
+	// whom an earlier edition restricts and this list omits.
 	Rows    *int `json:"rows,omitempty"`
 	Known   *int `json:"known,omitempty"`
 	Missing *int `json:"missing,omitempty"`
-	// Marked people get more than the rules give their reason.
+	// Marked counts the people whose level or term exceeds the rule set's.
 	Marked int `json:"marked,omitempty"`
 	// Staying counts the people who keep a restriction of an earlier edition beside their rows.
 	Staying int `json:"staying,omitzero"`
 	// EndsByTests counts those of Rows whom tests can free early; the mildest condition takes FewestNegatives.
 	EndsByTests     int    `json:"ends_by_tests,omitzero"`
 	FewestNegatives uint32 `json:"fewest_negatives,omitzero"`
-	// Milder people lose a level or time when the list is approved.
+	// Milder counts the people whose level the approval lowers, or whose term it shortens.
 	Milder       int       `json:"milder,omitempty"`
-	Ended        int       `json:"ended,omitempty"`         // of Known, whom it does not restrict: time, tests or a release have ended their rows
-	Renews       bool      `json:"renews,omitempty"`        // it waits with nothing new, and would become somebody's edition in force
+	Ended        int       `json:"ended,omitempty"`         // people in Known whom time, tests or a release have freed
+	Renews       bool      `json:"renews,omitempty"`        // see approvals.Lists.Renews
 	Late         int       `json:"late,omitempty"`          // people with a row that missed the approval
-	TestsUnknown int       `json:"tests_unknown,omitempty"` // of Rows, whom tests may have freed
+	TestsUnknown int       `json:"tests_unknown,omitempty"` // people in Rows whom unreadable tests may have freed
 	HandedOver   []Related `json:"handed_over,omitempty"`
-	AlsoWaiting  []Related `json:"also_waiting,omitempty"` // editions
-	Later        []Related `json:"later,omitempty"`        // editions that are approved: their people outlast this list
+	AlsoWaiting  []Related `json:"also_waiting,omitempty"` // other pending editions
+	Later        []Related `json:"later,omitempty"`        // later approved editions, which survive this list's withdrawal
 }
 
-// Related is another list, as the answer about one names it.
+// Related is the short JSON form of a list that an Answer refers to.
 type Related struct {
 	List          string `json:"list"`
 	State         string `json:"state"`
 	Source        string `json:"source"`
 	Lapsed        bool   `json:"lapsed,omitempty"`
 	AllHandedOver bool   `json:"all_handed_over,omitempty"`
-	// Refused says that an approver of its own office refused it. By whom and why is told to that office and to who sent it.
+	// Refused says that an approver of the list's own office refused it. RefusedBy and Withdrawn are shown
+	// only to that office and to the sender.
 	Refused   bool   `json:"refused,omitempty"`
 	RefusedBy string `json:"refused_by,omitempty"`
 	Withdrawn string `json:"withdrawn_for,omitempty"`
@@ -82,7 +83,8 @@ type listView struct {
 	unread    bool // hasPeople has failed, and is not waited for again
 }
 
-// newListView returns a view. Among known are all lists that were handed over; hasPeople says whether anybody stands on a list.
+// newListView returns a view. known must include every list that was handed over by a list to be shown.
+// hasPeople reports whether anybody is on a list.
 func newListView(visit *access.Visit, now int64, lists *core.Lists, known []rules.List, hasPeople func(displaypb.ID) (bool, error)) *listView {
 	v := &listView{visit: visit, now: now, lists: lists, handed: map[displaypb.ID][]rules.List{}, hasPeople: hasPeople}
 	for _, l := range known {
@@ -93,7 +95,7 @@ func newListView(visit *access.Visit, now int64, lists *core.Lists, known []rule
 	return v
 }
 
-// Answer is a list without its counts and its related lists.
+// Answer returns l's JSON form, without counts and related lists.
 func (v *listView) Answer(l *rules.List) Answer {
 	f := l.Opened
 	out := Answer{
@@ -116,14 +118,15 @@ func (v *listView) Answer(l *rules.List) Answer {
 	return out
 }
 
-// Relate adds to the answer about a list the lists that it handed over, and its other editions.
-// An edition that has handed everybody over waits, or is approved, as the lists that it made are.
+// Relate adds to out the lists that l handed over, and l's other editions. An edition that handed
+// everybody over has no approval of its own, so the handed-over lists decide whether it counts as pending
+// or approved.
 func (v *listView) Relate(out *Answer, l *rules.List, others []rules.List) {
 	for _, handed := range v.handed[l.ID] {
 		out.HandedOver = append(out.HandedOver, v.related(&handed))
 	}
 	for _, other := range others {
-		if other.ID == l.ID || other.Withdrawn != nil || editions.SameOpening(l, &other) { // the withdrawal of a twin would be this list's
+		if other.ID == l.ID || other.Withdrawn != nil || editions.SameOpening(l, &other) { // omit twins: withdrawing a twin would withdraw l too
 			continue
 		}
 		one, deciding := v.related(&other), []rules.List{other}
@@ -142,7 +145,7 @@ func (v *listView) Relate(out *Answer, l *rules.List, others []rules.List) {
 func (v *listView) related(l *rules.List) Related {
 	a := v.Answer(l)
 	out := Related{List: a.List, State: a.State, Source: a.Source, Lapsed: a.Lapsed, AllHandedOver: a.AllHandedOver}
-	out.Refused = a.RefusedBy != "" && l.Withdrawn.List == l.ID // else it went with the sender's list
+	out.Refused = a.RefusedBy != "" && l.Withdrawn.List == l.ID // otherwise the sender's list was refused, and took l with it
 	if out.Refused && (v.visit.Covers(a.Source) || strings.EqualFold(v.visit.Caller.Principal, strings.TrimLeft(a.Operator, access.Proven))) {
 		out.RefusedBy, out.Withdrawn = a.RefusedBy, a.Withdrawn
 	}
@@ -159,8 +162,9 @@ func undecided(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == 
 
 func approved(l rules.List) bool { return l.Approved != nil && l.Withdrawn == nil }
 
-// allHandedOver reports whether a list has handed people over, and kept nobody. One whose rows
-// cannot be read counts as waiting: no work is hidden, and lists are shown while a shard is away.
+// allHandedOver reports whether a pending list has handed all of its people over. If its rows cannot be
+// read, the result is false. That hides no pending work, and keeps the listing available while a shard is
+// unreachable.
 func (v *listView) allHandedOver(l *rules.List) bool {
 	if !undecided(l) || len(v.handed[l.ID]) == 0 || v.unread {
 		return false
@@ -170,7 +174,7 @@ func (v *listView) allHandedOver(l *rules.List) bool {
 	return !found && !v.unread
 }
 
-// hasLapsed reports whether a list can no longer be approved. Where access is observed, none lapses.
+// hasLapsed reports whether a list has waited too long to be approved. Lists lapse only in enforce mode.
 func hasLapsed(v *access.Visit, l *rules.List, now int64) bool {
 	return v.Enforced() && approvals.Lapsed(l, now)
 }

@@ -11,7 +11,7 @@ import (
 	"qianma/display/internal/approval/preview"
 )
 
-// RowAnswer is a row of a list as answers have it: what a proposal shows of it, and where it stands.
+// RowAnswer is the JSON form of a list's row: its preview and its state.
 type RowAnswer struct {
 	preview.Row
 	Division    string        `json:"division,omitempty"`
@@ -22,7 +22,8 @@ type RowAnswer struct {
 	Stays       []preview.Row `json:"stays,omitempty"` // restrictions of earlier editions that the list keeps beside it
 }
 
-// addEffects adds to rows of a list that waits what its approval does. revisions has an entry for each of their people.
+// addEffects fills in what the approval of a pending list would do to each row's person. revisions must
+// have an entry, possibly empty, for each of those people.
 func addEffects(ctx context.Context, p *preview.Previewer, list displaypb.ID, rows []RowAnswer, revisions preview.Revisions) error {
 	proposed, err := p.List(ctx, list, slices.Collect(maps.Keys(revisions)), revisions, nil, true)
 	byPerson := map[string][]preview.Row{}

@@ -29,8 +29,8 @@ type withdrawListInput struct {
 	Approver string `json:"approver"`
 }
 
-// withdrawList is POST /v1/lists/{list}/withdrawal. Who opened a list
-// withdraws it alone while it waits; everything else takes two people of its office. Its twins go with it.
+// withdrawList is POST /v1/lists/{list}/withdrawal. It withdraws the list and its twins. Whoever opened a
+// pending list can withdraw it alone. Any other withdrawal needs two people of the list's office.
 func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error {
 	l, err := h.inPath(req.Snapshot, req.HTTP)
 	if err != nil {
@@ -44,7 +44,7 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		return err
 	}
 	if len(all) == 0 {
-		all = append(all, l) // the judge says so
+		all = append(all, l) // already withdrawn; continue, so that the response reports the duplicate
 	}
 	f := displaypb.ListWithdrawn{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, At: req.At}
 	if !slices.ContainsFunc(all, func(one rules.List) bool { return one.Approved != nil || !sameSender(in.Operator, one.Opened.Operator) }) {
@@ -64,7 +64,7 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		rows, ids = append(rows, h.RowIn(rules.ListShard, &one)), append(ids, one.List)
 	}
 	last := len(rows) - 1
-	if rows[last].Awaits() && all[last].Withdrawn != nil { // and so are its twins
+	if rows[last].Awaits() && all[last].Withdrawn != nil { // the list and all its twins are already withdrawn
 		return req.SubmitHeld(rows[last])
 	} else if rows[last].Awaits() {
 		return req.Propose(rows)
@@ -82,13 +82,14 @@ func sameSender(a, b string) bool {
 var errInForce = problem.New(problem.Conflict, "the withdrawal came too late: the list was approved at the same time, and is in force already",
 	"send the withdrawal again: it then waits for a second person")
 
-// withdrawOwn withdraws a list that waits, and its twins before it. Each withdrawal names its list as a
-// proposal, so it loses against an approval at the other carrier.
+// withdrawOwn withdraws the caller's own pending lists in order: the twins, and last the list itself.
+// Each withdrawal's evidence starts with its list's proposal id. That marks it as the withdrawal of a
+// proposal, which loses against an approval at the other carrier.
 func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb.ListWithdrawn) error {
 	l, own := &all[0], f
 	evidence := strings.TrimSpace(approvals.ListID(l.ID, approvals.Seen{}) + " " + f.Evidence)
 	own.List, own.Evidence, own.Approver = l.ID, strings.ToValidUTF8(evidence[:min(len(evidence), rules.MaxSentence)], ""), ""
-	if l.Opened.Parent != (displaypb.ID{}) { // its sender is of another office
+	if l.Opened.Parent != (displaypb.ID{}) { // the sender of a handed-over list need not cover the receiving office
 		req.Delegated = l.Opened.Source
 	}
 	row := h.RowIn(rules.ListShard, &own)
@@ -99,7 +100,7 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 		case out.Status == machine.Rejected && len(all) > 1:
 			return h.Explain(out.Code)
 		case out.Status == machine.Rejected:
-			return nil // the answer says so
+			return nil // SubmitOne reports the rejection
 		}
 		return h.Approvals.ConfirmListWithdrawal(req.Context, l.ID, r)
 	}
@@ -116,8 +117,9 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 	return h.withdrawOwn(req, all[1:], f)
 }
 
-// reviseLater commits how later editions read once some lists are withdrawn, and then more rows.
-func reviseLater(ctx context.Context, h *Handler, lists []displaypb.ID, more ...office.Row) error {
+// reviseLater commits the revisions of later editions that withdrawing the lists requires, and then the
+// extra rows.
+func reviseLater(ctx context.Context, h *Handler, lists []displaypb.ID, extra ...office.Row) error {
 	rows, err := editions.Undoer{Office: h.Office, Roster: h.roster}.Rows(ctx, lists)
 	if err == nil {
 		err = h.commit(ctx, rows)
@@ -125,11 +127,14 @@ func reviseLater(ctx context.Context, h *Handler, lists []displaypb.ID, more ...
 	if err != nil {
 		return err
 	}
-	return h.commit(ctx, more)
+	return h.commit(ctx, extra)
 }
 
-// Recheck checks that no later edition of release 0.2 rests on a list that is to be withdrawn, and revises the others.
-// That release proposed such withdrawals, and may have stored the edition while one waited.
+// Recheck returns the office.Check for a list's withdrawal. Unlike other checks, it also writes: it
+// commits the revisions of later editions.
+//
+// It first repeats checkLaterEditions, because release 0.2 may have proposed the withdrawal without that
+// check, or stored a dependent edition while the withdrawal waited.
 func Recheck(h *Handler) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		var lists []displaypb.ID
@@ -148,7 +153,8 @@ func Recheck(h *Handler) office.Check {
 	}
 }
 
-// checkLaterEditions refuses to withdraw a list that a later edition of release 0.2 rests on.
+// checkLaterEditions refuses to withdraw a list on which a later edition depends. Release 0.2 stored an
+// unchanged row without its restriction, so withdrawing the earlier list would free that person.
 func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error {
 	if l.Approved == nil || l.Withdrawn != nil {
 		return nil
@@ -182,7 +188,7 @@ var errTwinInForce = problem.New(rest.CodeListClosed, "the same file went to the
 
 var errNoRow = problem.New(problem.NotFound, "the list has no row of this person, or no longer", "GET /v1/lists/{list}/rows shows those that it has")
 
-// listedAs picks the states of a person that have a row on one of some lists.
+// listedAs returns the states of the documents that have a row on any of the lists.
 func listedAs(states []*rules.State, lists []rules.List) []*rules.State {
 	return slices.DeleteFunc(slices.Clone(states), func(s *rules.State) bool {
 		return !slices.ContainsFunc(lists, func(l rules.List) bool { return len(references.RowsOn(s, l.ID)) > 0 })
@@ -194,8 +200,8 @@ type withdrawRowsInput struct {
 	Operator string `json:"operator"`
 }
 
-// withdrawRows is POST /v1/lists/{list}/rows/withdrawal: while a list waits, who opened it takes
-// a person off it and its twins, and so does who sent the person's rows.
+// withdrawRows is POST /v1/lists/{list}/rows/withdrawal. It removes a person from a pending list and its
+// twins. The caller must have opened the list, or sent the person's rows.
 func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error {
 	l, err := h.inPath(req.Snapshot, req.HTTP)
 	if err != nil {

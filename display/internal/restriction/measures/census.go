@@ -27,24 +27,25 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// gathering finds whom other diseases may colour: the people of measures within their terms, and of tubes
-// in which something was found. It keeps its place, so a step that has failed can be taken again.
+// gathering is a scan for the people whose codes other diseases may colour: people with an unexpired
+// measure, and people in tubes with a finding. It records its progress, so a failed step can be retried.
 type gathering struct {
 	*Service
 	people map[identity.Person]bool
-	shard  int
-	after  pb.Positive
-	listed bool
+	shard  int           // the next shard to scan for measures
+	after  pb.Positive   // cursor in the middle store's positive tubes
+	listed bool          // the last page of positive tubes has been fetched
 	tubes  []pb.Positive // whose people are yet to be read
 	strays []entry
-	asOf   int64 // how far the results reach
+	asOf   int64 // the time up to which the results are complete
 }
 
-// gather looks so far back for results, in milliseconds.
-func (s *Service) gather(reach int64) *gathering {
-	return &gathering{Service: s, people: map[identity.Person]bool{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - reach}}
+// gather starts a scan that includes the results of the last lookback milliseconds.
+func (s *Service) gather(lookback int64) *gathering {
+	return &gathering{Service: s, people: map[identity.Person]bool{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - lookback}}
 }
 
+// step scans one shard, reads the people of one batch of tubes, or fetches one page of tubes.
 func (g *gathering) step(ctx context.Context) (done bool, err error) {
 	stores := source.OtherDiseases{Source: g.Source}
 	switch {
@@ -55,8 +56,9 @@ func (g *gathering) step(ctx context.Context) (done bool, err error) {
 		now := g.Now()
 		err = g.ReadLocal(g.shard, func(r machine.Reader) {
 			r.Scan([]byte{stored.SpaceMeasure}, []byte{stored.SpaceMeasure + 1}, func(key, value []byte) bool {
-				if stored.DateOf(value[8:]) > now {
-					g.people[identity.Person(key[1:])] = true
+				const spaceBytes, timeBytes = 1, 8 // see Kinds for the layout
+				if until := stored.DateOf(value[timeBytes:]); until > now {
+					g.people[identity.Person(key[spaceBytes:])] = true
 				}
 				return true
 			})
@@ -93,7 +95,8 @@ func (g *gathering) step(ctx context.Context) (done bool, err error) {
 	return false, err
 }
 
-// addStray notes a positive whose swabs were all voided. The id of its task stands for the person too.
+// addStray records a positive tube that belongs to nobody, because all its swabs were voided. The entry
+// uses its task's id in place of a person.
 func (g *gathering) addStray(s *pb.Swab) {
 	id := stored.TestID(s.Tube+"\x00"+taskKind, s.SampledAt, 0)
 	e := entry{person: identity.Person(id), seen: s.SampledAt, stray: true}
@@ -106,7 +109,7 @@ func (g *gathering) addStray(s *pb.Swab) {
 	}
 }
 
-// isFresh reports whether results that reach so far can be taken for all.
+// isFresh reports whether results that are complete up to asOf are recent enough to count as current.
 func (s *Service) isFresh(asOf int64) bool { return s.RuleSets.Active(s.Now()).Fresh(s.Now(), asOf) }
 
 func (g *gathering) sorted() []identity.Person {
@@ -115,11 +118,12 @@ func (g *gathering) sorted() []identity.Person {
 
 var errUnknown = problem.New(problem.Unavailable, "this display has not yet seen whom other diseases colour, or no middle store is up to date", "ask again in a moment, or ask another display").After(5 * time.Second)
 
-// census is what one pass has found, in the order of the people.
+// census is the result of one run of the background job. Its entries are the strays, followed by the
+// others ordered by person.
 type census struct {
 	asOf     int64
-	fresh    bool  // its results were, when they were gathered
-	revision int64 // of the outbreaks that it went by
+	fresh    bool  // the results were current when they were gathered
+	revision int64 // the revision of the outbreaks when the run began
 	entries  []entry
 }
 
@@ -127,15 +131,17 @@ type census struct {
 type entry struct {
 	person identity.Person
 	seen   int64  // when its result was reported
-	lives  string // today; "": not known
-	stray  bool   // it is nobody's
+	lives  string // the person's current home, or "" if unknown
+	stray  bool   // see addStray
 	colour.Reason
 }
 
-// leastReach is how far back results are looked for, whatever the files say: a suspicion is told for so long.
+// leastReach is the minimum lookback for results, regardless of the disease files. A suspected case is
+// reported for this long.
 const leastReach = 7 * 24 * time.Hour
 
-// reachNow is the longest time for which a result of a declared disease matters; 0: none is declared.
+// reachNow returns how far back results of the declared diseases matter, in milliseconds, or 0 if no
+// other disease is declared.
 func (s *Service) reachNow() int64 {
 	now := s.Now()
 	if !s.board.HasOther(now) {
@@ -144,6 +150,7 @@ func (s *Service) reachNow() int64 {
 	return max(s.board.Reach(now), leastReach.Milliseconds())
 }
 
+// job gathers the candidates, evaluates them in batches, and publishes the census in s.found.
 func (s *Service) job() jobs.Job {
 	return jobs.Job{Name: "measures", Every: 2 * time.Second, Share: 0.1, Begin: func() jobs.Step {
 		found, reach := &census{revision: s.board.Period(s.Now()).Revision}, s.reachNow()
@@ -156,7 +163,7 @@ func (s *Service) job() jobs.Job {
 				}
 			} else {
 				some := people[:min(len(people), source.Batch)]
-				if err = s.take(ctx, some, found); err == nil {
+				if err = s.addToCensus(ctx, some, found); err == nil {
 					people = people[len(some):]
 				}
 			}
@@ -170,8 +177,9 @@ func (s *Service) job() jobs.Job {
 	}}
 }
 
-// take judges some people as their phones do.
-func (s *Service) take(ctx context.Context, people []identity.Person, into *census) error {
+// addToCensus evaluates the people's codes as their phones would, and appends the reasons from other
+// diseases to the census. On an error it appends nothing.
+func (s *Service) addToCensus(ctx context.Context, people []identity.Person, into *census) error {
 	if len(people) == 0 {
 		return nil
 	}
@@ -239,7 +247,8 @@ func (s *Service) Listed(add func(division string, p displaypb.Person)) {
 	}
 }
 
-// division is empty for a province that does not know its own code.
+// division returns the division that is responsible for the entry. It returns "" if that is the province,
+// and the province's code is not configured.
 func (e *entry) division() string {
 	if e.Other.Home == kinds.Province {
 		return ""
@@ -252,7 +261,8 @@ const (
 	callWithin = int64(2 * time.Hour / time.Millisecond)
 )
 
-// task is that of a result; nil for a measure that an officer has imposed.
+// task returns the follow-up task for a lab result. It returns nil for a measure that officers imposed,
+// and for an erased result.
 func (s *Service) task(e *entry) *tasks.Task {
 	if e.Other.Tube == "" || e.seen <= s.Erased(displaypb.Person(e.person)) {
 		return nil

@@ -91,12 +91,12 @@ func livesIn(o *outbreaks.Outbreak, homes []home) string {
 	return ""
 }
 
-// placeOf returns the division through which any of the outbreaks covers a person, or "". swabbed is
-// the division of a swab, if known. A person who could be anywhere is covered, and stays covered if
-// they name their first home only after the time coloured, when their code first changed.
-func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed string, coloured int64) string {
+// placeOf returns the division through which any of the outbreaks covers a person, or "". swabbed is the
+// division of a swab, if known. A person whose location is unknown is covered. They stay covered if they
+// give their first home only after colouredAt, when their code first changed.
+func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed string, colouredAt int64) string {
 	for _, o := range all {
-		homeless := len(homes) == 0 || homes[len(homes)-1].since > max(o.FirstFrom, coloured)
+		homeless := len(homes) == 0 || homes[len(homes)-1].since > max(o.FirstFrom, colouredAt)
 		switch lives := livesIn(o, homes); {
 		case lives != "":
 			return lives
@@ -126,7 +126,8 @@ func placeOfMeasure(own []*outbreaks.Outbreak, homes []home, f *displaypb.Measur
 const never = math.MaxInt64
 
 func isCountyInProvinceOf(division, other string) bool {
-	return core.NamesCounty(division) && division[:2] == other[:2]
+	const provinceDigits = 2
+	return core.NamesCounty(division) && division[:provinceDigits] == other[:provinceDigits]
 }
 
 // covidSince returns the earliest start among a person's restrictions in force and recent non-negative results, or never.
@@ -162,7 +163,7 @@ func ofDisease(all []*outbreaks.Outbreak, id string) []*outbreaks.Outbreak {
 func (e *Evaluator) find(c *code.Evaluation, now int64) {
 	switch r := e.board.Recent(now); {
 	case r == nil:
-		c.AddBasis(core.Basis{})
+		c.AddBasis(core.Basis{}) // the outbreaks are unreadable; an empty basis marks the code's data as unknown
 	case !r.CovidEverywhere(now) || r.HasOther(now):
 		e.weigh(c, r, nil, now)
 	}
@@ -207,7 +208,8 @@ func (e *Evaluator) weigh(c *code.Evaluation, r *outbreaks.Reading, draft *disea
 	c.SetOutbreaks(out)
 }
 
-// CovidCovers reports whether an outbreak of COVID-19 covers the person of a state, or may.
+// CovidCovers reports whether an outbreak of COVID-19 covers the person. It returns true if that cannot
+// be determined.
 func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 	now := s.Now()
 	r := s.board.Recent(now)
@@ -264,7 +266,8 @@ func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading,
 			c.AddBasis(core.Basis{})
 		}
 		for _, day := range days {
-			p.Doses = append(p.Doses, int64(day)*retention.Day-retention.Day/3) // midnight in China
+			const chinaOffset = retention.Day / 3                           // UTC+8
+			p.Doses = append(p.Doses, int64(day)*retention.Day-chinaOffset) // midnight in China
 		}
 	}
 	p.Lifted = held.lifted()

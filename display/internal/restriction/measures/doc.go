@@ -1,9 +1,20 @@
-// Package measures gives other diseases than COVID-19 their part in a code: results, and the measures that
-// officers impose and lift.
+// Package measures applies diseases other than COVID-19 to health codes.
 //
-// It promises that nothing of a disease colours anybody whom no outbreak of it covers, that no result of one
-// disease ends a measure of another, and that a code costs it no read while COVID-19 alone is declared. Its facts
-// are no restrictions, so no list, rule set or other province sees them. See docs/features/outbreaks.md.
+// An outbreak declares a disease for a territory and a period. The disease's file defines its causes,
+// each with a risk level and a term. A measure applies one cause to one person: officers impose it, or it
+// follows from a lab result. A lift ends measures early.
+//
+// For example, with a disease whose file restricts a contact for 21 days:
+//
+//	1 March  An outbreak is declared for a county.
+//	3 March  Officers impose a measure on a resident, from the last contact on 2 March.
+//	         The resident's code changes, and would change back on 23 March.
+//	9 March  The outbreak is ended. The measure stays stored, but no longer affects the code.
+//
+// A disease affects only people whom one of its outbreaks covers. A result for one disease never ends a
+// measure for another. While only COVID-19 is declared, the package adds no read to the evaluation of a
+// code. Measures are not stored as restrictions, so lists, rule sets and other provinces do not see them.
+// See docs/features/outbreaks.md.
 //
 // # Measures
 //

@@ -29,9 +29,10 @@ const (
 	codeDormant = "measure_dormant" // with Accepted
 )
 
-// Kinds are the kinds of fact of this package. They lie in the person's record. Beside it:
+// Kinds are the kinds of fact of this package. They are stored in the person's record. An index lets the
+// background job find the imposed measures:
 //
-//	'M' person, id -> the time and the end of a MeasureImposed
+//	'M', person, fact id -> At (8 bytes), Until (8 bytes)
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.MeasureImposed]{
 		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
@@ -65,7 +66,7 @@ var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.MeasureLifted]{
 		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.MeasureLifted) kinds.Lifetime {
-			return kinds.From(f.At).NeededUntil(f.At + stored.MeasureTerm) // it outlasts what it names
+			return kinds.From(f.At).NeededUntil(f.At + stored.MeasureTerm) // a lift must be kept as long as the measures that it ends
 		},
 		Mentions: func(f *displaypb.MeasureLifted) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
 		Judge:    judgeLifted,
@@ -116,7 +117,7 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-// liftID is the same before and after the approval.
+// liftID returns an id for a lift that ignores the approver, and so is the same before and after approval.
 func liftID(f displaypb.MeasureLifted) displaypb.ID {
 	f.Approver = ""
 	return displaypb.FactID(displaypb.Append(nil, &f))
@@ -125,10 +126,10 @@ func liftID(f displaypb.MeasureLifted) displaypb.ID {
 // Held is a person's stored measures and lifts for diseases other than COVID-19.
 type Held struct {
 	Imposed []*displaypb.MeasureImposed
-	Lifts   []*displaypb.MeasureLifted // that count
+	Lifts   []*displaypb.MeasureLifted // without contested lifts
 }
 
-// Add takes in the entries of one record.
+// Add adds the measures and lifts from one document's record to h.
 func (h *Held) Add(record []stored.Entry) {
 	for _, e := range record {
 		switch e.Tag {
@@ -227,13 +228,15 @@ func judgeLifted(c *kinds.Command, f *displaypb.MeasureLifted) (machine.Status, 
 	case len(f.Measures) == 0 || len(f.Measures) > rules.MaxNamed:
 		return machine.Rejected, rules.CodeNoNames
 	case slices.ContainsFunc(held.Lifts, func(o *displaypb.MeasureLifted) bool { return liftID(*o) == liftID(*f) }):
-		return machine.Duplicate, "" // another lift of the same measures is kept: this one may be contested
+		return machine.Duplicate, "" // only an identical lift is a duplicate, because an earlier lift may yet be contested
 	}
 	return machine.Accepted, ""
 }
 
-func reviewImposed(held kinds.Lookup, f *displaypb.MeasureImposed, answer machine.Row) machine.Row {
-	if answer.Status == machine.Accepted && !outbreaks.Touches(held.Reader(displaypb.Person{}), f.Disease, f.Source, held.Now()) {
+// reviewImposed adds a warning to an approved measure if no outbreak of its disease touches the office's
+// territory any more.
+func reviewImposed(tx kinds.Lookup, f *displaypb.MeasureImposed, answer machine.Row) machine.Row {
+	if answer.Status == machine.Accepted && !outbreaks.Touches(tx.Reader(displaypb.Person{}), f.Disease, f.Source, tx.Now()) {
 		answer.Code = codeDormant
 	}
 	return answer

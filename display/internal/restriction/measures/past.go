@@ -12,8 +12,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// KeptHome reports whether a measure or result of another disease than COVID-19 had a person at orange or above
-// at any time of a span, whatever has ended it since the span began. liftedAt says when a lift took effect.
+// KeptHome reports whether a disease other than COVID-19 put a person at orange or above at any time in
+// [from, until], even if the measure has ended since. liftedAt returns when a lift took effect.
 func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt func(*displaypb.MeasureLifted) int64) bool {
 	var held Held
 	for _, state := range c.States() {
@@ -25,10 +25,10 @@ func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt fun
 		return false
 	}
 	if r == nil {
-		return false // without a reading, find has made the code unknown
+		return false // the outbreaks are unreadable, and Evaluator.find has marked the code as unknown
 	}
 	held.Lifts = slices.DeleteFunc(held.Lifts, func(f *displaypb.MeasureLifted) bool { return liftedAt(f) > from })
-	homes, _ := homesOf(e.core, c.States()) // whoever may be anywhere is covered
+	homes, _ := homesOf(e.core, c.States()) // if the homes are unreadable, the person counts as covered
 	for _, d := range r.Diseases {
 		own := slices.DeleteFunc(ofDisease(r.Outbreaks, d.Disease), func(o *outbreaks.Outbreak) bool { return o.Until <= from || o.From > until })
 		if len(own) == 0 || d.File == nil {

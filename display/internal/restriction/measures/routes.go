@@ -24,23 +24,23 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Service is the part. It is safe for concurrent use.
+// Service serves the package's routes, and runs its background job. It is safe for concurrent use.
 type Service struct {
 	*office.Office
 	*Evaluator
 	codes  *code.Handler
 	drafts outbreaks.Drafts
 
-	found   atomic.Pointer[census] // nil: no pass has ended
-	failing atomic.Bool            // a step has failed since
+	found   atomic.Pointer[census] // the job's last result; nil before the first
+	failing atomic.Bool            // a step of the job has failed since that result
 }
 
-// New returns the part.
+// New returns a Service.
 func New(o *office.Office, codes *code.Handler, e *Evaluator, drafts outbreaks.Drafts) *Service {
 	return &Service{Office: o, Evaluator: e, codes: codes, drafts: drafts}
 }
 
-// Part is the routes and the job.
+// Part returns the package's routes and the job.
 func (s *Service) Part() core.Part {
 	officer := access.Only(access.Officer).Within(access.ScopeDivision)
 	return core.Part{
@@ -56,7 +56,7 @@ func (s *Service) Part() core.Part {
 	}
 }
 
-// one is the handler of a request with a single row.
+// one adapts a batch's row function to a request with a single row.
 func one[T any](rowOf func(*office.Request, *T) office.Row) func(*office.Request, *T) error {
 	return func(req *office.Request, in *T) error {
 		row := rowOf(req, in)
@@ -67,7 +67,7 @@ func one[T any](rowOf func(*office.Request, *T) office.Row) func(*office.Request
 	}
 }
 
-// Decision is what imposing and lifting both say.
+// Decision holds the request fields that imposing and lifting share.
 type Decision struct {
 	rest.Who
 	office.Signers
@@ -76,7 +76,7 @@ type Decision struct {
 	Evidence string `json:"evidence"`
 }
 
-// sign fills in who decides, and returns about whom.
+// sign fills in the decision's signers and office, and returns the person concerned.
 func (s *Service) sign(req *office.Request, in *Decision) (identity.Person, *problem.Problem) {
 	if err := in.Sign(req); err != nil {
 		return identity.Person{}, problem.From(err)
@@ -98,12 +98,12 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 	if bad = cmp.Or(bad, req.Imposer(&in.Source)); bad != nil {
 		return office.Refused(bad)
 	}
-	first, err := req.ViewOf(identity.Person{})
+	firstShard, err := req.ViewOf(identity.Person{})
 	if err != nil {
 		return office.Refused(problem.From(err))
 	}
-	held := s.board.In(first)
-	d, own := held.Diseases.Find(in.Disease), ofDisease(held.InForce(req.At), in.Disease)
+	declared := s.board.In(firstShard)
+	d, own := declared.Diseases.Find(in.Disease), ofDisease(declared.InForce(req.At), in.Disease)
 	if d == nil || d.File == nil {
 		return office.Refused(s.Explain(outbreaks.CodeDiseaseUnknown))
 	}
@@ -134,11 +134,12 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 	if mine := s.heldOf(req.Snapshot, person); row.Awaits() && mine.repeats(f) {
 		return office.Held()
 	}
-	row.Document = req.DocumentFact(person, in.Document) // for the approver, and for the list of the day
+	row.Document = req.DocumentFact(person, in.Document) // for the approver, and for the gates' offline list
 	return row
 }
 
-// isLifted looks under all of the person's documents, of which a judge sees one.
+// isLifted reports whether f was lifted under any linked document. The state machine can check only f's
+// own document.
 func (s *Service) isLifted(snap *office.Snapshot, f *displaypb.MeasureImposed) bool {
 	var all Held
 	for _, state := range s.documentsOf(identity.Person(f.Person), snap.StateOf(identity.Person(f.Person))) {
@@ -152,8 +153,9 @@ func (s *Service) heldOf(snap *office.Snapshot, p identity.Person) (h Held) {
 	return h
 }
 
-// reach is the division by which both an office and one of some outbreaks reach a person: where they live, else
-// where they were swabbed for the disease. Whoever has no known home is where the office finds them.
+// reach returns a division that places the person within both the imposing office's territory and one of
+// the outbreaks. It tries the person's home, and then where they were swabbed for the disease. A person
+// with no known home is assumed to be in the office's territory.
 func (s *Service) reach(snap *office.Snapshot, p identity.Person, own []*outbreaks.Outbreak, source string) (string, *problem.Problem) {
 	documents := s.documentsOf(p, snap.StateOf(p))
 	homes, read := homesOf(s.Core, documents)
@@ -178,7 +180,7 @@ func (s *Service) reach(snap *office.Snapshot, p identity.Person, own []*outbrea
 	return "", s.Explain(codeOutside)
 }
 
-// reachAtHome is reach without the swabs; "": there is no such division.
+// reachAtHome is the part of reach that uses only homes. It returns "" if no division qualifies.
 func reachAtHome(own []*outbreaks.Outbreak, homes []home, source string) string {
 	for _, o := range own {
 		switch lives := livesIn(o, homes); {
@@ -201,7 +203,8 @@ type lifting struct {
 	Tube string `json:"tube"`
 }
 
-// lift names what stands when it is proposed, so it ends nothing that comes later.
+// lift returns the row that lifts a person's matching measures. The row names the measures that exist
+// now, so it does not end a measure that arises while it awaits approval.
 func (s *Service) lift(req *office.Request, in *lifting) office.Row {
 	person, bad := s.sign(req, &in.Decision)
 	if bad != nil {
@@ -217,7 +220,7 @@ func (s *Service) lift(req *office.Request, in *lifting) office.Row {
 		f.Measures = s.withHidden(c, f.Measures, in.Tube)
 	})
 	switch {
-	case unread && slices.Contains([]string{"", disease.CausePositive, disease.CauseRetest}, in.Cause): // a result would outlast the lifting
+	case unread && slices.Contains([]string{"", disease.CausePositive, disease.CauseRetest}, in.Cause): // the lift would miss results that cannot be read
 		return office.Refused(office.ErrTestsUnknown)
 	case len(f.Measures) > 0:
 		row := s.RowOf(f)

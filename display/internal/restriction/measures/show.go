@@ -29,7 +29,7 @@ type shown struct {
 	Tube     string     `json:"tube,omitempty"`
 }
 
-// show is GET /v1/measures: who is under one in a division.
+// show is GET /v1/measures. It lists the measures in a division, from the background job's last census.
 func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 	v, q := web.Visit(r), r.URL.Query()
 	division := cmp.Or(q.Get("division"), s.Division)
@@ -46,7 +46,7 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 	if !whole {
 		return errUnknown
 	}
-	if held, known := s.board.Known(); known && q.Get("disease") != "" && held.Diseases.Find(q.Get("disease")) == nil {
+	if declared, known := s.board.Known(); known && q.Get("disease") != "" && declared.Diseases.Find(q.Get("disease")) == nil {
 		return s.Explain(outbreaks.CodeDiseaseUnknown)
 	}
 	after, err := identity.ParsePerson(q.Get("after"))
@@ -85,7 +85,7 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// Result is a test of another disease, as a person's record and copy have it.
+// Result is the JSON form of a test for another disease, in a person's record and data export.
 type Result struct {
 	Disease    string     `json:"disease"`
 	Test       string     `json:"test,omitempty"` // none: the swab waits for its results
@@ -97,7 +97,7 @@ type Result struct {
 	ReportedAt kinds.Time `json:"reported_at,omitzero"`
 }
 
-// ResultOf is an assay as answers have it.
+// ResultOf converts an assay to its JSON form.
 func ResultOf(a *pb.Assay) Result {
 	return Result{a.Disease, a.Test, a.Tube, pb.PoolName(a.Pool), a.OutcomeName(), a.Value, kinds.Time(a.SampledAt), kinds.Time(a.ReportedAt)}
 }

@@ -21,13 +21,13 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// trialLimit bounds a what-if.
+// trialLimit is the timeout of whatIf.
 const trialLimit = 20 * time.Second
 
-// whatIf says whose level a draft would change if it were in force now.
-func (s *Service) whatIf(ctx context.Context, held *outbreaks.Reading, draft *disease.File) *preview.WhatIf {
+// whatIf counts the people whose risk level would change if a draft disease file were in force now.
+func (s *Service) whatIf(ctx context.Context, declared *outbreaks.Reading, draft *disease.File) *preview.WhatIf {
 	now := s.Now()
-	out := &preview.WhatIf{Outbreak: len(ofDisease(held.InForce(now), draft.ID)) > 0, Turned: []preview.Turn{}}
+	out := &preview.WhatIf{Outbreak: len(ofDisease(declared.InForce(now), draft.ID)) > 0, Turned: []preview.Turn{}}
 	if !out.Outbreak {
 		return out
 	}
@@ -38,7 +38,7 @@ func (s *Service) whatIf(ctx context.Context, held *outbreaks.Reading, draft *di
 	if err == nil {
 		err = s.codes.EvaluateMany(ctx, g.sorted(), now, func(_ int, c *code.Evaluation) {
 			judge := func(draft *disease.File) (colour, level string) {
-				s.weigh(c, held, draft, now)
+				s.weigh(c, declared, draft, now)
 				c.Judge(now, s.Division, "")
 				out.Unknown = out.Unknown || c.Verdict.Blind
 				return c.Verdict.Colour.String(), c.Verdict.Level.String()
@@ -62,7 +62,8 @@ func (s *Service) whatIf(ctx context.Context, held *outbreaks.Reading, draft *di
 	return out
 }
 
-// changes are those from one document to the next, with tests by their ids. Before a first edition there is none.
+// changes returns the differences between two editions of a disease file. It compares tests by id, not by
+// position. before is empty for a first edition.
 func changes(before, after []byte) []jsondiff.Change {
 	byID := func(document []byte) []byte {
 		file, tests := map[string]any{}, map[string]any{}
@@ -84,26 +85,27 @@ func changes(before, after []byte) []jsondiff.Change {
 
 // tryDraft is POST /v1/diseases/what-if. It changes nothing.
 func (s *Service) tryDraft(req *office.Request, in *outbreaks.Draft) error {
-	file, held, err := s.drafts.Read(req, in)
+	file, declared, err := s.drafts.Read(req, in)
 	if err != nil {
 		return err
 	}
-	edition := held.Diseases.NextEdition(file.ID)
+	edition := declared.Diseases.NextEdition(file.ID)
 	return web.WriteJSON(req.Writer, http.StatusOK, map[string]any{
-		"disease": file.ID, "edition": edition, "what_if": s.whatIf(req.Context, held, file),
-		"changes": append([]jsondiff.Change{}, changes(held.Diseases.Before(file.ID, edition), in.Disease)...),
+		"disease": file.ID, "edition": edition, "what_if": s.whatIf(req.Context, declared, file),
+		"changes": append([]jsondiff.Change{}, changes(declared.Diseases.Before(file.ID, edition), in.Disease)...),
 	})
 }
 
-// Detail shows the approver of an edition what it changes and, while it can still come, whose colour.
+// Detail adds to the preview of a disease file its differences from the previous edition. If the file is
+// still the next edition, Detail also adds the changes of colour.
 func (s *Service) Detail(lookup kinds.Lookup, fact displaypb.Body, row *preview.Row) {
 	f, ok := fact.(*displaypb.DiseasePublished)
 	if !ok {
 		return
 	}
-	held := s.board.In(lookup.Reader(displaypb.Person{}))
-	row.Changes = changes(held.Diseases.Before(f.Disease, f.Edition), f.Document)
-	if draft, err := disease.Decode(f.Document); err == nil && f.Edition == held.Diseases.NextEdition(f.Disease) {
-		row.WhatIf = s.whatIf(context.Background(), held, draft)
+	declared := s.board.In(lookup.Reader(displaypb.Person{}))
+	row.Changes = changes(declared.Diseases.Before(f.Disease, f.Edition), f.Document)
+	if draft, err := disease.Decode(f.Document); err == nil && f.Edition == declared.Diseases.NextEdition(f.Disease) {
+		row.WhatIf = s.whatIf(context.Background(), declared, draft)
 	}
 }

@@ -51,8 +51,10 @@ func judgeAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, strin
 	return machine.Accepted, ""
 }
 
-// keepPlaceAlone commits how an officer's row reads after a parting, if that differs. It has no effect unless the row is approved.
-func keepPlaceAlone(req *office.Request, f, alone *displaypb.Restricted) error {
+// commitFallback commits a fallback for an officer's restriction f that inherited values from a linked
+// document. alone is f without those values, and replaces f if the documents are unlinked. Nothing is
+// committed if alone is nil or equals f. The fallback has no effect unless f is approved.
+func commitFallback(req *office.Request, f, alone *displaypb.Restricted) error {
 	if alone == nil || alone.Same(f) {
 		return nil
 	}

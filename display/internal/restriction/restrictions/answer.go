@@ -9,7 +9,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Answer is a restriction with what became of it.
+// Answer is the JSON form of a restriction and its state.
 type Answer struct {
 	ID         string `json:"id"`
 	State      string `json:"state"` // in_force, not_begun, ended, released
@@ -25,12 +25,12 @@ type Answer struct {
 	Until      string `json:"until"`
 	At         string `json:"at"`
 	Reference  string `json:"reference,omitempty"`
-	List       string `json:"list,omitempty"` // that it came with
+	List       string `json:"list,omitempty"` // the list that has the restriction as a row
 	ReleasedAt string `json:"released_at,omitempty"`
 	ReleasedBy string `json:"released_by,omitempty"`
-	// LastContact is that of an exposure. A day is the midnight that ends it.
+	// LastContact is the time of the last exposure. A date is represented by the midnight that ends it.
 	LastContact string `json:"last_contact,omitempty"`
-	// ReplacedAt is from when a newer one of the same source and reference speaks.
+	// ReplacedAt is when a newer restriction with the same source and reference replaces this restriction.
 	ReplacedAt  string        `json:"replaced_at,omitempty"`
 	ShortenedTo string        `json:"shortened_to,omitempty"` // when later rules end it
 	EndsWith    *endingAnswer `json:"ends_with,omitempty"`
@@ -46,6 +46,7 @@ type endingAnswer struct {
 	Pools      bool   `json:"pools"`
 }
 
+// AnswerOf returns h's JSON form. Its State ignores the person's tests.
 func AnswerOf(h *rules.Held, now int64) Answer {
 	f := &h.Fact
 	out := Answer{
@@ -86,7 +87,7 @@ func AnswerOf(h *rules.Held, now int64) Answer {
 	return out
 }
 
-// AnswerWithTests is AnswerOf that knows what the person's tests have ended.
+// AnswerWithTests is like AnswerOf, but also reports a restriction as ended if tests have ended it.
 func AnswerWithTests(h *rules.Held, tests roster.Tested, now int64) Answer {
 	out := AnswerOf(h, now)
 	if out.State == "in_force" && roster.Freed(&h.Fact, tests.Tests, now) {

@@ -16,8 +16,8 @@ import (
 	"qianma/display/rules"
 )
 
-// checkRule checks a restriction that one person imposes by a rule: level, reason and
-// length are what that rule says. Everything else takes two people.
+// checkRule validates a restriction that cites a rule and has no approver. Its level and term must be
+// what the rule prescribes for its reason. Anything else needs two people.
 func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem {
 	if f.Rule == "" || rules.TwoPeople(f.Operator, f.Approver) {
 		return nil
@@ -50,11 +50,12 @@ func Softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	})
 }
 
+// softens reports whether f is milder than any running restriction under its reference for which counts is true.
 func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.Held) bool) bool {
 	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool {
-		held := h.Fact
-		held.Until = h.End()
-		return counts(h) && decisions.Milder(f, &held)
+		running := h.Fact
+		running.Until = h.End()
+		return counts(h) && decisions.Milder(f, &running)
 	})
 }
 
@@ -72,7 +73,8 @@ func softensOther(snap *office.Snapshot, f *displaypb.Restricted, repeated *rule
 	})
 }
 
-// checkRuleService refuses what a rule service may not do although a rule says it.
+// checkRuleService returns row, or a refusal if the caller is a rule service and the row relaxes a
+// restriction or cites an invalid rule set.
 func checkRuleService(req *office.Request, in *Input, row office.Row) office.Row {
 	if !req.Visit.ByRule() || row.Problem != nil && !row.IsHeld() {
 		return row
@@ -136,14 +138,14 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 		return nil, nil
 	}
 	s := snap.StateOf(identity.Person(f.Person))
-	speakers := s.Speakers(f.Source, f.Reference, snap.At)
+	running := s.Speakers(f.Source, f.Reference, snap.At)
 	if s.Closed(f.Source, f.Reference, f.Level) && (!continuesEvent(snap, f) || s.Ends(&rules.Held{Fact: *f})) {
 		return nil, rest.Explain(rest.CodeReferenceClosed)
 	}
-	repeats := func(said *displaypb.Restricted, h *rules.Held) bool { // "from now on" says more than a row that has not begun
+	repeats := func(said *displaypb.Restricted, h *rules.Held) bool { // a row that starts now does not repeat a row that starts later
 		return h.Fact.From <= f.From+core.RuleSlack && Repeats(in, said, &h.Fact)
 	}
-	for _, h := range speakers {
+	for _, h := range running {
 		said := *f
 		if in.Until.IsZero() && shortened(h) { // the rules that shortened it may give another term
 			said.Until = f.From + h.Fact.Until - h.Fact.From
@@ -168,21 +170,21 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	return nil, nil
 }
 
-// Repeats reports whether f has the same content as held, regardless of who sent it and when.
-func Repeats(in *Input, f, held *displaypb.Restricted) bool {
-	as := *f // as it would be said at the time of the one that is held
-	if event.Under(held, f.Source, f.Reference) {
-		as.Source = held.Source
+// Repeats reports whether f has the same content as the existing restriction, regardless of who sent it and when.
+func Repeats(in *Input, f, existing *displaypb.Restricted) bool {
+	normalised := *f // f as if it had been sent together with existing
+	if event.Under(existing, f.Source, f.Reference) {
+		normalised.Source = existing.Source
 	}
-	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
-	as.Follows, as.FollowsJoined, as.Corrects, as.LastContact = held.Follows, held.FollowsJoined, held.Corrects, held.LastContact
-	as.FollowsUnder, as.EventFrom, as.ReplacedFrom, as.RecursFrom, as.Episode = held.FollowsUnder, held.EventFrom, held.ReplacedFrom, held.RecursFrom, held.Episode
-	decisions.KeepTerm(&as, held)
+	normalised.At, normalised.Rule, normalised.RuleVersion, normalised.Operator, normalised.Approver = existing.At, existing.Rule, existing.RuleVersion, existing.Operator, existing.Approver
+	normalised.Follows, normalised.FollowsJoined, normalised.Corrects, normalised.LastContact = existing.Follows, existing.FollowsJoined, existing.Corrects, existing.LastContact
+	normalised.FollowsUnder, normalised.EventFrom, normalised.ReplacedFrom, normalised.RecursFrom, normalised.Episode = existing.FollowsUnder, existing.EventFrom, existing.ReplacedFrom, existing.RecursFrom, existing.Episode
+	decisions.KeepTerm(&normalised, existing)
 	if in.From.IsZero() {
-		as.From = held.From
+		normalised.From = existing.From
 		if in.Until.IsZero() {
-			as.Until += held.From - f.From
+			normalised.Until += existing.From - f.From
 		}
 	}
-	return as.Same(held) && (f.EventFrom == 0 || !event.BeginsAnew(f, held))
+	return normalised.Same(existing) && (f.EventFrom == 0 || !event.BeginsAnew(f, existing))
 }

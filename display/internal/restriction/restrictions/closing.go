@@ -15,16 +15,22 @@ import (
 	"qianma/display/rules"
 )
 
+// A release also closes the references of the restrictions that it names. Its horizon is a time that
+// limits this: a row sent after the horizon is ended only if it continues an event that the release
+// covered. For example, a release is proposed at 10:00, when the newest row dates from 09:00. The
+// horizon is 09:00, so a new contact sent at 10:30 survives the release's approval at 11:00.
+// The horizon decisions.NamedOnly ends only the events of the named rows.
+
 // closeReferences adds to a release the reference and horizon of each restriction that it names, so
 // that sending a list again brings nothing back. It reports whether this carrier has all named restrictions.
-func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf func(*rules.State, *rules.Held) int64) (here bool) {
+func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf func(*rules.State, *rules.Held) int64) (allKnown bool) {
 	s := snap.StateOf(identity.Person(f.Person))
 	var closed []displaypb.ID
-	here = true
+	allKnown = true
 	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
 		if i < 0 {
-			here = false
+			allKnown = false
 			continue
 		}
 		if s.Held[i].Fact.Reference == "" {
@@ -38,7 +44,7 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf fun
 			f.Restrictions = append(f.Restrictions, id)
 		}
 	}
-	return here
+	return allKnown
 }
 
 // successors returns the new events that have replaced a restriction which a proposed release names.
@@ -78,9 +84,9 @@ func leavesOther(s *rules.State, f *displaypb.Released, named *rules.Held, now i
 	})
 }
 
-// isOmitted reports whether h is current under the reference of the row named, and is not among ids.
-func isOmitted(h *rules.Held, ids []displaypb.ID, named *rules.Held) bool {
-	return h.IsCurrent() && event.SameReference(&h.Fact, &named.Fact) && !slices.ContainsFunc(ids, h.Is)
+// isOmitted reports whether h is current, has the same reference as the released row, and is not among ids.
+func isOmitted(h *rules.Held, ids []displaypb.ID, released *rules.Held) bool {
+	return h.IsCurrent() && event.SameReference(&h.Fact, &released.Fact) && !slices.ContainsFunc(ids, h.Is)
 }
 
 // isSeparateEvent reports whether two rows differ in cause, in contact, or in a rule service's event.
@@ -92,28 +98,29 @@ func isSeparateEvent(s *rules.State, h, named *rules.Held) bool {
 	return eitherByRule && !event.Same(&h.Fact, false, &named.Fact)
 }
 
-// leavesCase reports whether ids omit a running contact with a different case from the row named,
-// under any linked document.
-func leavesCase(states []*rules.State, ids []displaypb.ID, named *rules.Held, now int64) bool {
-	var held []rules.Held
+// leavesCase reports whether ids omit a running contact, under any linked document, whose case differs
+// from the released row's.
+func leavesCase(states []*rules.State, ids []displaypb.ID, released *rules.Held, now int64) bool {
+	var rows []rules.Held
 	for _, s := range states {
-		held = append(held, s.Held...)
+		rows = append(rows, s.Held...)
 	}
-	return slices.ContainsFunc(held, func(h rules.Held) bool {
-		wouldEnd := now < h.End() && h.Fact.Level <= named.Fact.Level
-		if !wouldEnd || !isOmitted(&h, ids, named) {
+	return slices.ContainsFunc(rows, func(h rules.Held) bool {
+		wouldEnd := now < h.End() && h.Fact.Level <= released.Fact.Level
+		if !wouldEnd || !isOmitted(&h, ids, released) {
 			return false
 		}
-		return event.OtherEpisode(&h.Fact, &named.Fact) || event.BothListed(&h.Fact, &named.Fact, held, rules.PlaceOf)
+		return event.OtherEpisode(&h.Fact, &released.Fact) || event.BothListed(&h.Fact, &released.Fact, rows, rules.PlaceOf)
 	})
 }
 
-// horizonOf is the time of the newest row in force under a restriction's reference.
-// It stays before the spared rows, and before one that waits with a new event.
+// horizonOf returns the horizon for releasing r: the time of the newest row put in force under r's
+// reference. The horizon is moved back to precede every row in spared, and every pending row about a new
+// event.
 func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
 	limit := int64(math.MaxInt64)
-	held := slices.DeleteFunc(slices.Clone(s.Held), func(h rules.Held) bool { return !event.SameReference(&h.Fact, r) })
-	for _, h := range held {
+	imposed := slices.DeleteFunc(slices.Clone(s.Held), func(h rules.Held) bool { return !event.SameReference(&h.Fact, r) })
+	for _, h := range imposed {
 		horizon = max(horizon, h.Fact.At)
 		if slices.Contains(spared, h.ID) {
 			limit = min(limit, h.Fact.At-1)
@@ -121,7 +128,7 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 	}
 	table := editions.Table{States: []*rules.State{s}}
 	continues := func(w *rules.Held) bool {
-		return slices.ContainsFunc(held, func(h rules.Held) bool { return table.SaysNoMore(&w.Fact, &h) })
+		return slices.ContainsFunc(imposed, func(h rules.Held) bool { return table.SaysNoMore(&w.Fact, &h) })
 	}
 	for _, w := range s.Waiting {
 		if event.SameReference(&w.Fact, r) && !continues(&w) && listWaits(snap, w.List) {
@@ -138,8 +145,9 @@ func listWaits(snap *office.Snapshot, list displaypb.ID) bool {
 	return l.Opened != nil && !decided && !approvals.Lapsed(&l, snap.At)
 }
 
-// RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
-// that release 0.2 proposed has no horizon, and would end every row of its references.
+// RecheckReleases is the office.Check that a release ends no new event that arrived while it awaited
+// approval. This can happen to a proposal made by version 0.2 of the software, which has no horizon and
+// would end every row under its references.
 func RecheckReleases(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.Released)
@@ -157,8 +165,8 @@ func RecheckReleases(snap *office.Snapshot, facts []displaypb.Body) error {
 	return nil
 }
 
-// endsUnseen reports whether a release closes a reference without a horizon, and a new event has
-// come there since. It may be on a list that waits.
+// endsUnseen reports whether f closes a reference without a horizon, and a new event has since arrived
+// under that reference, even on a pending list.
 func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bool {
 	rows, seen := slices.Concat(s.Held, s.Waiting), f.At
 	for _, h := range rows {

@@ -12,8 +12,8 @@ import (
 	"qianma/display/rules"
 )
 
-// An event that people have imposed is theirs: a rule service adds nothing to it. So their editions,
-// releases and appeals need not look for rows that they did not see.
+// Once officers have imposed a restriction for an event, a rule service cannot add rows about that event.
+// So the officers' later editions, releases and appeals need not search for rows that they never saw.
 
 // decidedRows returns the rows that officers imposed for the event that a rule service reports in f.
 func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*rules.State) (rows []rules.Held) {
@@ -28,7 +28,8 @@ func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*ru
 	return rows
 }
 
-// fallsUnder reports whether the times of a rule's row are those of the event that people's row has.
+// fallsUnder reports whether the times of a rule service's row f place it in the event of the officers'
+// row h. undated says that f's request gave no start.
 func fallsUnder(f *displaypb.Restricted, undated bool, h *rules.Held, now int64) bool {
 	was := &h.Fact
 	switch {
@@ -42,7 +43,8 @@ func fallsUnder(f *displaypb.Restricted, undated bool, h *rules.Held, now int64)
 	return f.From <= event.Start(was)
 }
 
-// closedTo reports whether a row was released, and a rule's row about the same matter has no new reference.
+// closedTo reports whether h's release also blocks f, a rule service's row about the same matter. It does
+// unless f has a reference and h had none.
 func closedTo(f *displaypb.Restricted, h *rules.Held) bool {
 	return h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
 }
@@ -63,7 +65,8 @@ func givesAll(decided *displaypb.Restricted, in *Input, f *displaypb.Restricted)
 	return in.From.IsZero() && lastsAsLong(decided, f)
 }
 
-// answerDecided answers a rule's row about an event that people have imposed. Nothing new is stored.
+// answerDecided returns the outcome of a rule service's row about an event that officers have imposed: a
+// duplicate if one of their rows covers it, and otherwise a refusal. Nothing new is stored.
 func answerDecided(req *office.Request, in *Input, f *displaypb.Restricted, decided []rules.Held) office.Row {
 	released := slices.ContainsFunc(decided, func(h rules.Held) bool { return h.ReleasedAt != 0 })
 	for _, h := range decided {

@@ -30,8 +30,8 @@ type dischargeInput struct {
 var errWhichPositive = problem.New(problem.Conflict, "the person's newest positive under this label is discharged, and an earlier one is not",
 	"name the earlier one by its sampled_at, which GET /v1/record shows")
 
-// discharge is POST /v1/discharges: a person has recovered from what a test found. The
-// result stays what it is, and colours no more.
+// discharge is POST /v1/discharges. It records that a person has recovered from a positive test. The
+// result itself is unchanged, but no longer affects the code.
 func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
@@ -51,7 +51,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		test = found[0]
 	}
 	var swabbed []string
-	if req.Visit.Caller != nil { // without a pass no office is checked
+	if req.Visit.Caller != nil { // without an access token, no office is checked
 		swabbed = req.Swabbed(person, test)
 	}
 	known, err := req.Concerns(person, in.Document, in.Source, swabbed...)
@@ -73,18 +73,18 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		Person: displaypb.Person(person), Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0), Evidence: in.Evidence,
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 	}
-	var stands bool
+	var alreadyDischarged bool
 	switch {
-	case len(found) > 0: // under the document that was swabbed, so that it outlasts a parting
+	case len(found) > 0: // store it under the swabbed document, so that it survives unlinking
 		t := &found[0].Test
 		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
-		stands = core.Discharged(t, req.StateAlone(found[0].Person).DischargedOf) // a joined document's appeal lasts only until a parting
+		alreadyDischarged = core.Discharged(t, req.StateAlone(found[0].Person).DischargedOf) // ignore a linked document's appeal, which unlinking would undo
 		if MarksKnown(req.Snapshot, f.Person) {
 			f.Findings = core.Findings(t)
-			if !t.Conflict { // that of a conflict is from its results alone: a positive that comes later is news
+			if !t.Conflict { // discharging a conflict covers only its present results, not a later positive
 				f.TestedAt = core.TestedAt(t)
 			}
-			if req.Visit.Enforced() || t.Conflict { // that of a pool lifts no positive of the person's own
+			if req.Visit.Enforced() || t.Conflict { // discharging a pool must not cover the person's own positive
 				f.Doubt, _ = core.AppealedAs(core.TestOf(t))
 			}
 		} else if t.Conflict {
@@ -93,10 +93,10 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	case f.SampledAt == 0 || req.Visit.Enforced():
 		return cmp.Or(unread, error(rest.Explain(rest.CodeTestUnknown)))
 	default:
-		stands = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
+		alreadyDischarged = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
 	}
 	row := h.RowOf(f)
-	if row.Awaits() && stands {
+	if row.Awaits() && alreadyDischarged {
 		if slices.ContainsFunc(found, func(t office.Finding) bool {
 			return t.SampledAt != f.SampledAt && !core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf)
 		}) {
@@ -113,8 +113,9 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	return req.SubmitOne(row)
 }
 
-// Recheck is an office.Check: what is discharged is still found. Otherwise the discharge would lie in wait
-// for a later result. That of an appeal cannot, and needs only a swab that it reaches.
+// Recheck is the office.Check that the result to be discharged still exists. Otherwise the stored
+// discharge could cancel a later positive. A discharge from an appeal covers only the results that it
+// names, so it needs only a matching swab.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.Discharged)

@@ -1,8 +1,19 @@
-// Package restrictions imposes and lifts restrictions, one by one, in batches and by a match, and
-// discharges people from a positive test.
+// Package restrictions imposes and releases restrictions, singly or in batches, releases everybody who
+// matches a filter, and discharges people from a positive test. Lists, leads and appeals use it to build
+// their rows.
 //
-// It promises that one person alone imposes only what a published rule says. Lists, leads and
-// appeals make their rows with it.
+// An officer's restriction needs an approver. A rule service, which is an external program, needs none,
+// but can impose only what a published rule prescribes. Rule services often report the same event again,
+// so much of this package tells a repeat from a new event. For example, with the same office and reason
+// throughout, and no reference or stated start:
+//
+//	Mon  A service reports a contact with case A.  The restriction starts on Monday.
+//	Tue  It reports case A again.                  A duplicate: the term does not restart.
+//	Wed  Two officers release the person.          The restriction ends.
+//	Thu  It reports case A again.                  Refused: that event was released.
+//	Fri  It reports a contact with case B.         A new event, which starts on Friday.
+//
+// Start reading at restrictRow in restrict.go. Package restriction defines reference, edition and case.
 //
 // These rules describe `enforce` mode. An "event" is one real cause for a restriction, such as one contact
 // with one case. "Exposures" are the reasons close contact, secondary contact, same place and time, and

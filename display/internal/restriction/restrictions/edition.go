@@ -15,9 +15,9 @@ import (
 	"qianma/display/rules"
 )
 
-// place sets the fields that relate an officer's restriction to the earlier events with its reference.
-func (h *Handler) place(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
-	keepClock(snap, states, in, f)
+// relate sets the fields that relate an officer's restriction to the earlier events with its reference.
+func (h *Handler) relate(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
+	inheritStart(snap, states, in, f)
 	f.RecursFrom = h.recursFrom(snap, states, f)
 	f.EventFrom = references.EventFrom(states, f)
 	if f.EventFrom == 0 && in.From.IsZero() {
@@ -25,19 +25,19 @@ func (h *Handler) place(snap *office.Snapshot, states []*rules.State, in *Input,
 	}
 }
 
-// keepClock gives a restriction without a stated start the start of the event that it continues. The restriction also
+// inheritStart gives a restriction without a stated start the start of the event that it continues. The restriction also
 // inherits that event's test condition, unless the event softened a stricter row that its author had not seen.
-func keepClock(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
+func inheritStart(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
 	if !in.From.IsZero() {
 		return
 	}
 	h := continued(snap, states, f)
-	if h == nil || !in.Until.IsZero() && h.Fact.Negatives == 0 { // nothing counts from its beginning
+	if h == nil || !in.Until.IsZero() && h.Fact.Negatives == 0 { // with a stated end and no test condition, the start does not matter
 		return
 	}
 	was := &h.Fact
 	if in.Until.IsZero() {
-		keepEnd(snap, in, f, h)
+		inheritEnd(snap, in, f, h)
 	}
 	f.From, in.From.Time = was.From, time.UnixMilli(was.From)
 	if in.EndsWith == nil && !references.SoftensUnseen(snap.StateOf(identity.Person(was.Person)), h, snap.At) {
@@ -45,8 +45,8 @@ func keepClock(snap *office.Snapshot, states []*rules.State, in *Input, f *displ
 	}
 }
 
-// keepEnd gives f the end of h, which f continues, or else f's own term counted from h's start.
-func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules.Held) {
+// inheritEnd gives f the end of h, which f continues, or else f's own term counted from h's start.
+func inheritEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules.Held) {
 	was := &h.Fact
 	f.From, f.Until = was.From, was.From+term(f)
 	keeps := was.Until < f.Until // a milder exposure ends no later
@@ -76,7 +76,8 @@ func continued(snap *office.Snapshot, states []*rules.State, f *displaypb.Restri
 	return latest
 }
 
-// lastsAsLong reports whether a restriction has the whole term of another, from its own beginning or day of contact.
+// lastsAsLong reports whether f lasts at least as long as other's term. f is measured from its start or
+// its last contact, whichever is earlier.
 func lastsAsLong(f, other *displaypb.Restricted) bool {
 	return min(cmp.Or(f.LastContact, f.From), f.From)+term(other) <= f.Until
 }

@@ -5,7 +5,7 @@ import (
 	"qianma/display/internal/healthcode/roster"
 )
 
-// Handler answers the part's routes. It is safe for concurrent use.
+// Handler serves the package's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
 	roster *roster.Roster

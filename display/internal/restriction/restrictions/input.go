@@ -31,7 +31,7 @@ type Input struct {
 	EndsWith    *endsWith `json:"ends_with"`
 }
 
-// endsWith is which tests end a restriction before its time.
+// endsWith is the test condition that ends a restriction early.
 type endsWith struct {
 	Negatives  uint32   `json:"negatives"`
 	After      web.Time `json:"after"`
@@ -39,7 +39,7 @@ type endsWith struct {
 	Pools      bool     `json:"pools"`
 }
 
-// EndWith has negatives of any kind of tube end the restriction.
+// EndWith makes the restriction end after the given number of negative tests, pooled or single.
 func (in *Input) EndWith(negatives, hoursApart uint32) {
 	in.EndsWith = &endsWith{Negatives: negatives, HoursApart: hoursApart, Pools: true}
 }
@@ -50,7 +50,8 @@ const (
 	maxHoursApart = 14 * 24
 )
 
-// Parse is the fact that a row asks for.
+// Parse validates an input, and returns its restriction. An omitted level or end comes from the cited
+// rule set, or else from the current rule set.
 func Parse(snap *office.Snapshot, in *Input) (f *displaypb.Restricted, person identity.Person, flags identity.Flags, bad *problem.Problem) {
 	if person, flags, bad = snap.Office.Identify(&in.Who); bad != nil {
 		return nil, person, 0, bad
@@ -89,7 +90,7 @@ func Parse(snap *office.Snapshot, in *Input) (f *displaypb.Restricted, person id
 	return f, person, flags, in.EndsWith.fill(f)
 }
 
-// fill puts an ending into the restriction.
+// fill validates the condition, and copies it into f. A nil condition does nothing.
 func (e *endsWith) fill(f *displaypb.Restricted) *problem.Problem {
 	if e == nil {
 		return nil

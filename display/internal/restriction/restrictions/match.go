@@ -18,7 +18,7 @@ import (
 	"qianma/display/rules"
 )
 
-// match chooses restrictions that are in force, by everything that is said in it.
+// match is a filter for restrictions in force. A restriction must satisfy every non-empty field.
 type match struct {
 	List      string `json:"list"`
 	Source    string `json:"source"`
@@ -30,8 +30,9 @@ type match struct {
 	filter roster.Filter
 }
 
-// check refuses words that no restriction has, and a match of everybody.
-func (m *match) check() error {
+// compile validates the fields, and builds m.filter from them. It refuses an empty match, which would
+// select everybody.
+func (m *match) compile() error {
 	if *m == (match{}) {
 		return problem.New(problem.Invalid, "it is not said which restrictions are meant", "send a list, source, reference, reason, level or division")
 	}
@@ -74,11 +75,11 @@ func (m *match) fits(documents []*rules.State, h *rules.Held, now int64) bool {
 	return m.Reference == "" || h.Fact.Reference == m.Reference
 }
 
-// RestrictedAnswer is somebody who is restricted, with what is gravest.
+// RestrictedAnswer is the JSON form of a person and their restrictions that match a query.
 type RestrictedAnswer struct {
 	Person       string   `json:"person"`
 	Division     string   `json:"division,omitempty"`
-	Name         string   `json:"name,omitempty"` // masked, as Number; only to a pass
+	Name         string   `json:"name,omitempty"` // masked, like Number; both need an access token
 	Number       string   `json:"number,omitempty"`
 	Restrictions []Answer `json:"restrictions"`
 }
@@ -105,7 +106,7 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := struct {
 		People []RestrictedAnswer `json:"people"`
-		Next   string             `json:"next,omitempty"` // for ?after=; none: these were the last
+		Next   string             `json:"next,omitempty"` // cursor for ?after=; empty on the last page
 	}{People: []RestrictedAnswer{}}
 	var shown []identity.Person
 	now := h.Now()
@@ -135,7 +136,7 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 
 func matchOf(q url.Values) (m match, after identity.Person, err error) {
 	m = match{List: q.Get("list"), Source: q.Get("source"), Reference: q.Get("reference"), Reason: q.Get("reason"), Level: q.Get("level"), Division: q.Get("division")}
-	if err = m.check(); err == nil && q.Get("after") != "" {
+	if err = m.compile(); err == nil && q.Get("after") != "" {
 		after, err = identity.ParsePerson(q.Get("after"))
 	}
 	return m, after, err

@@ -20,10 +20,10 @@ import (
 // maxReleased is how many people one request frees by a match.
 const maxReleased = 200_000
 
-// ReleaseResult is what became of a release by match. Who could not be freed is named, and
-// the rest is.
+// ReleaseResult is the response of POST /v1/releases/matching. A failure for one person does not stop the
+// release of the others.
 type ReleaseResult struct {
-	People   int              `json:"people"` // whom the match fits
+	People   int              `json:"people"` // number of people who match
 	Released int              `json:"released"`
 	Failed   []releaseFailure `json:"failed"`
 	// Waiting are the proposals that another person has to approve, where access is enforced.
@@ -42,13 +42,13 @@ type releaseMatchingInput struct {
 	People *int  `json:"people"`
 }
 
-// releaseMatching is POST /v1/releases/matching: everybody whom a match fits, in one
-// step. Without a number of people it says how many there are, and changes nothing.
+// releaseMatching is POST /v1/releases/matching. It releases everybody who matches a filter. The request
+// must state how many people that is. Without that number, it only counts them.
 func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput) error {
 	if bad := req.Source(&in.Source); bad != nil {
 		return bad
 	}
-	if err := in.Match.check(); err != nil {
+	if err := in.Match.compile(); err != nil {
 		return err
 	}
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
@@ -108,7 +108,8 @@ func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs,
 	return out, err
 }
 
-// partKey is the key of one proposal of a request. A repeat that finds other restrictions is another proposal.
+// partKey derives the idempotency key for one chunk of a request. The key includes the restrictions' ids,
+// so a retry that matches other restrictions creates a new proposal.
 func partKey(key [16]byte, part []documentIDs) [16]byte {
 	all := key[:]
 	for _, p := range part {
@@ -124,7 +125,7 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 	asked := req.Options
 	for part := range slices.Chunk(people, rest.MaxRows) {
 		req.Options = web.Options{Ack: machine.Committed}
-		if asked.HasKey && req.Visit.Waits() { // who is freed at once fits no repeat
+		if asked.HasKey && req.Visit.Waits() { // only proposals need a key: people who are already released do not match a retry
 			req.Options.HasKey, req.Options.Key, req.Options.Body = true, partKey(asked.Key, part), asked.Body
 		}
 		snap := h.Open(req.Context)
@@ -137,7 +138,7 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 		}
 		sent, _, err := req.SendAll(rows)
 		if err != nil {
-			return err // whoever asks again frees those who are left
+			return err // a retry releases the remaining people
 		}
 		if sent.ID != "" {
 			out.Waiting = append(out.Waiting, sent.ID)

@@ -17,7 +17,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Release is why people are freed, and who answers for it.
+// Release holds the request fields that justify and sign a release.
 type Release struct {
 	Reason   string `json:"reason"`
 	Evidence string `json:"evidence"`
@@ -30,12 +30,14 @@ func (in *Release) fact(snap *office.Snapshot) displaypb.Released {
 	return displaypb.Released{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: snap.At}
 }
 
-// releaseRows lift restrictions of a person, for good under their references: a row for each document that has any.
+// releaseRows returns the rows that release the named restrictions and close their references. There is
+// one row for each linked document concerned.
 func releaseRows(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID) []office.Row {
 	return releasesOf(snap, in.fact(snap), p, named)
 }
 
-// ReleaseEvents lifts the events of some restrictions, and nothing else of their references: a row for each document that has any.
+// ReleaseEvents is like releaseRows, but ends only the events of the named restrictions. Other events
+// under the same references stay in force.
 func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named []*rules.Held) (rows []office.Row) {
 	for _, document := range snap.Documents(p) {
 		f := in.fact(snap)
@@ -54,22 +56,22 @@ func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named 
 
 // releasesOf returns one release for each linked document. Each has the ids that its document holds, and
 // the rows that end together with an id under another document. Unknown ids go to the document p.
-func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Person, ids []displaypb.ID) (rows []office.Row) {
+func releasesOf(snap *office.Snapshot, template displaypb.Released, p identity.Person, ids []displaypb.ID) (rows []office.Row) {
 	documents := snap.Documents(p)
 	named, states := []rules.Held(nil), []*rules.State{{}}
 	if len(documents) > 1 {
 		states = snap.Tx.Person(p)
 		named = slices.DeleteFunc(references.Rows(states), func(h rules.Held) bool { return !slices.ContainsFunc(ids, h.Is) })
 	}
-	proposed := like
+	proposed := template
 	proposed.Restrictions = ids
-	partial := slices.DeleteFunc(slices.Clone(named), func(n rules.Held) bool { // rows of a list that keeps another of the person's
+	partial := slices.DeleteFunc(slices.Clone(named), func(n rules.Held) bool { // named list rows whose reference has another event that must stay
 		return n.List == displaypb.ID{} || !slices.ContainsFunc(states, func(s *rules.State) bool {
 			return len(s.Held) > 0 && s.Held[0].Fact.Person == n.Fact.Person && leavesOther(s, &proposed, &n, snap.At)
 		})
 	})
 	for i, s := range states[:min(len(states), len(documents))] {
-		f, left := like, []displaypb.ID(nil)
+		f, spared := template, []displaypb.ID(nil)
 		f.Person = displaypb.Person(documents[i])
 		for _, id := range ids {
 			belongsHere := i == 0
@@ -88,7 +90,7 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 			case len(f.Restrictions) < rules.MaxNamed/2 && slices.ContainsFunc(named, endsWith):
 				f.Restrictions = append(f.Restrictions, h.ID)
 			case len(asked) == 0 && h.ReplacedAt == 0: // another event, which nobody has named
-				left = append(left, h.ID)
+				spared = append(spared, h.ID)
 			}
 		}
 		if len(f.Restrictions) > 0 {
@@ -100,35 +102,36 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 				if f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
 					return decisions.NamedOnly
 				}
-				return horizonOf(snap, s, &h.Fact, slices.Concat(left, successors(s, &f, h, snap.At)))
+				return horizonOf(snap, s, &h.Fact, slices.Concat(spared, successors(s, &f, h, snap.At)))
 			}))
 		}
 	}
 	return rows
 }
 
-// together is rows as one row of a batch.
+// together combines rows into one row of a batch, using Row.More.
 func together(rows []office.Row) office.Row {
 	one := rows[0]
 	one.More = rows[1:]
 	return one
 }
 
-// releaseOf is the row of a release that was asked for a document, which may be a joined one.
-func releaseOf(snap *office.Snapshot, asked identity.Person, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
-	here := closeReferences(snap, f, horizon)
+// releaseOf completes the release f, and returns its row. requested is the document that the request
+// named; f may be for a linked document.
+func releaseOf(snap *office.Snapshot, requested identity.Person, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
+	allKnown := closeReferences(snap, f, horizon)
 	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
 		f.ProposedAt = snap.At
-		if f.Person != displaypb.Person(asked) {
-			f.Through = displaypb.Person(asked)
+		if f.Person != displaypb.Person(requested) {
+			f.Through = displaypb.Person(requested)
 		}
 	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
-	if here { // two rows of a list that read alike have one id
+	if allKnown { // identical rows of a list share an id
 		f.Restrictions = slices.Compact(f.Restrictions)
 	}
 	one := snap.Office.RowOf(f)
-	one.AllKnown = here
+	one.AllKnown = allKnown
 	return one
 }
 
@@ -138,8 +141,8 @@ type documentIDs struct {
 	named  []displaypb.ID
 }
 
-// parseIDs reads the ids that a release names. One that no document of the person holds could turn out
-// to be any office's, so it is the province's to release.
+// parseIDs parses the restriction ids in a release. An id that none of the person's documents has could
+// belong to any office, so in enforce mode only the province may release it.
 func parseIDs(req *office.Request, person identity.Person, texts []string) ([]displaypb.ID, *problem.Problem) {
 	ids := make([]displaypb.ID, len(texts))
 	for i, s := range texts {
@@ -156,16 +159,17 @@ func parseIDs(req *office.Request, person identity.Person, texts []string) ([]di
 	}
 	documents := req.Documents(person)
 	for _, id := range ids {
-		held := slices.ContainsFunc(documents, func(p identity.Person) bool { return req.Restriction(p, id) != nil })
-		if !held && req.Visit.Enforced() && !req.Visit.Covers(kinds.Province) {
+		known := slices.ContainsFunc(documents, func(p identity.Person) bool { return req.Restriction(p, id) != nil })
+		if !known && req.Visit.Enforced() && !req.Visit.Covers(kinds.Province) {
 			return nil, rest.Explain(rest.CodeRestrictionUnknown)
 		}
 	}
 	return ids, nil
 }
 
-// allReleased reports whether a proposal would name only restrictions of the caller's territory that are released
-// already, and would stay so after a parting if they are the named document's.
+// allReleased reports whether proposing a release is unnecessary, because every id names an already
+// released restriction in the caller's territory. A restriction of the given document counts only if it
+// would stay released after unlinking.
 func allReleased(req *office.Request, person identity.Person, ids []displaypb.ID) bool {
 	if !req.Visit.Waits() {
 		return false
@@ -181,8 +185,9 @@ func allReleased(req *office.Request, person identity.Person, ids []displaypb.ID
 	})
 }
 
-// releaseRowInput is a row of POST /v1/releases/batch. Where it names no restrictions, all that
-// its source has imposed under any joined document are meant, or those of a list or a reference alone.
+// releaseRowInput is a row of POST /v1/releases/batch. If Restrictions is empty, the row releases
+// everything that its source has imposed under any linked document. List and Reference narrow that
+// selection.
 type releaseRowInput struct {
 	rest.Who
 	Release
@@ -216,7 +221,7 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 		return together(releaseRows(req.Snapshot, &in.Release, person, ids))
 	}
 	m := match{List: in.List, Source: in.Source, Reference: in.Reference}
-	if err := m.check(); err != nil {
+	if err := m.compile(); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	var named []displaypb.ID
@@ -264,7 +269,7 @@ func (h *Handler) release(req *office.Request, in *releaseInput) error {
 		return bad
 	}
 	if !rules.TwoPeople(in.Operator, in.Approver) && in.Operator != "" {
-		return rest.Explain(rules.CodeTwoPeople) // no rule says when somebody is released
+		return rest.Explain(rules.CodeTwoPeople) // citing a rule cannot replace the approver of a release
 	}
 	ids, bad := parseIDs(req, person, in.Restrictions)
 	if bad != nil {

@@ -16,8 +16,9 @@ import (
 	"qianma/display/rules"
 )
 
-// A rule service tells of one event many times: with or without its reference and beginning,
-// citing any rules. Each row is first matched to its event, and stored only for what it changes there.
+// A rule service may report one event many times, with or without its reference and start, and citing
+// different rule sets. So each row is first matched to its event, and is stored only if it changes that
+// event.
 
 var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
 	"send a new event with other evidence or a from after the release, under a new reference or none, or have an officer propose it")
@@ -103,7 +104,7 @@ func term(f *displaypb.Restricted) int64 { return f.Until - f.From }
 // up to one correct term after its correction.
 func (e reported) runs(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
 	end := h.Fact.Until
-	if cites(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
+	if citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
 		end = max(end, h.Fact.From+term(f))
 	}
 	for i := range e.all {
@@ -114,27 +115,30 @@ func (e reported) runs(snap *office.Snapshot, h *rules.Held, f *displaypb.Restri
 	return h.Fact.From <= snap.At+core.RuleSlack && snap.At < end
 }
 
-// cites reports whether a row cites the rules in force.
-func cites(snap *office.Snapshot, f *displaypb.Restricted) bool {
+// citesCurrentRules reports whether f cites the rule set in force.
+func citesCurrentRules(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return core.RuleRef(f.Rule, f.RuleVersion) == snap.RuleSet.Ref()
 }
 
-// keepBeginning gives a row the beginning of its event, so that it restarts no clock.
-func (e reported) keepBeginning(f *displaypb.Restricted) {
+// inheritStart moves f back to the start of its event, and keeps its length, so that a repeat does not
+// restart the term.
+func (e reported) inheritStart(f *displaypb.Restricted) {
 	if len(e.rows) > 0 && e.rows[0].Fact.From < f.From {
 		f.From, f.Until = e.rows[0].Fact.From, e.rows[0].Fact.From+term(f)
 	}
 }
 
-// known reports whether the person has a row that a row repeats, could be tied to, or would be replaced by although it has another reason.
+// known reports whether the person has a row that f repeats, a row that would end together with f
+// (event.Tied), or an officers' row that would replace f despite having another cause.
 func (e reported) known(f *displaypb.Restricted) bool {
 	return len(e.rows) > 0 || slices.ContainsFunc(e.all, func(h rules.Held) bool {
 		return event.Tied(f, &h.Fact) || h.Overrules(&rules.Held{Fact: *f}) && !event.SameOrLowerCause(&h.Fact, f)
 	})
 }
 
-// addsTo reports whether a row comes to others of its reference, or to those that it is a copy of. It does not
-// if it is dated before the beginning of its service's next row, or is no new event and people have decided since its date.
+// addsTo reports whether f adds to stored rows that have its reference, or of which it is a copy. A
+// delayed report does not count as an addition. f is delayed if it is dated before the service's next row
+// began, or if it is not a new event and officers have decided about the event since f's date.
 func (e reported) addsTo(f displaypb.Restricted, now int64) bool {
 	if f.Reference != "" && slices.ContainsFunc(e.all, func(h rules.Held) bool { return sameSeries(&f, &h.Fact) && f.At < min(h.Fact.At, h.Fact.From) }) {
 		return false
@@ -182,7 +186,8 @@ func sameSeries(a, b *displaypb.Restricted) bool {
 	return a.Person == b.Person && event.SameMatter(a, b) && samePlace(a, b)
 }
 
-// settled reports whether people have replaced a row, or rules have shortened it.
+// settled reports whether officers have replaced h, or a rule set has shortened it. A repeat cannot add
+// to such a row.
 func (e reported) settled(h rules.Held) bool {
 	return shortened(&h) || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) })
 }
@@ -210,7 +215,7 @@ func (e reported) covering(f *displaypb.Restricted) (found *rules.Held) {
 func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
 	for _, h := range e.rows {
 		was := &h.Fact
-		fixesMistake := cites(snap, f) && snap.Office.RuleSets.Misruled(was)
+		fixesMistake := citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(was)
 		if !fixesMistake || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
 			continue
 		}
@@ -240,12 +245,13 @@ func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (o
 	return out
 }
 
-// firstMistake is the lowest version of the rules among a mistaken row and those that it had replaced, back to the
-// last that sound rules gave. None of them returns.
-func (e reported) firstMistake(snap *office.Snapshot, was *displaypb.Restricted) int64 {
-	first := was.RuleVersion
+// firstMistake returns the value of Restricted.Corrects for a correction of the mistaken row old. That is
+// the lowest rule version among old and the rows that it replaced, going back no further than the last
+// row from a valid rule set. The correction covers all those rows, so none of them comes back into force.
+func (e reported) firstMistake(snap *office.Snapshot, old *displaypb.Restricted) int64 {
+	first := old.RuleVersion
 	before := slices.DeleteFunc(slices.Clone(e.all), func(h rules.Held) bool {
-		return h.Corrected || !sameSeries(was, &h.Fact)
+		return h.Corrected || !sameSeries(old, &h.Fact)
 	})
 	for _, h := range before {
 		if h.ReplacedAt != 0 && !slices.ContainsFunc(before, func(sound rules.Held) bool {

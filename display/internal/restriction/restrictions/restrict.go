@@ -29,7 +29,7 @@ func (h *Handler) restrict(req *office.Request, in *Input) error {
 	return req.SubmitOne(row)
 }
 
-// restrictRow is the row of a restriction that the caller may impose.
+// restrictRow validates an input and the caller's authority, and returns the row to submit, or a refusal.
 func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return office.Refused(problem.From(err))
@@ -58,7 +58,7 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if row.Problem != nil {
 		return row
 	}
-	if err := keepPlaceAlone(req, f, alone); err != nil {
+	if err := commitFallback(req, f, alone); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	row.Document = req.DocumentFact(person, in.Document)
@@ -111,9 +111,9 @@ func (h *Handler) markPredecessors(req *office.Request, in *Input, f *displaypb.
 	}
 	if len(req.StateOf(person).Joins) > 0 {
 		alone = new(*f)
-		h.place(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), alone)
+		h.relate(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), alone)
 	}
-	h.place(req.Snapshot, req.Tx.Person(person), in, f)
+	h.relate(req.Snapshot, req.Tx.Person(person), in, f)
 	return alone
 }
 
@@ -122,18 +122,19 @@ func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 	return snap.Office.KnowsMarks(identity.Person(p))
 }
 
-// impose is the row of a restriction, given what the person has already.
+// impose compares f with the person's stored restrictions, and returns a new row, a duplicate or a
+// refusal. It may adjust f's times.
 func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	var e reported
 	if event.ByRule(f) {
 		e = eventOf(req, in, f, req.Tx.Person(identity.Person(f.Person))...)
 	}
-	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // dated back, it would bring its event under a decision that never saw it
+	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // if backdated, f would fall under a decision whose authors never saw it
 		f.At = max(f.At, req.At)
 		markStated(req, in, f)
 	}
 	switch {
-	case e.released: // at any level: other rules are no news
+	case e.released: // at any level: a new rule set does not make a new event
 		return office.Refused(errReleased)
 	case len(e.rows) == 0:
 		if bad := req.ErasedEvent(f, !in.From.IsZero()); bad != nil {
@@ -144,8 +145,9 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	return checkRuleService(req, in, e.repeatRow(req, in, f))
 }
 
-// repeatRow is the row of a rule service's repeat. A join may be wrong, so under enforce it is judged by its own document's
-// rows, and changes no other's. Joined documents and people's decisions can only refuse it.
+// repeatRow returns the row for a rule service's repeat of an event. A link may be wrong, so in enforce
+// mode the repeat is compared only with its own document's rows, and changes no other document. Linked
+// documents and officers' decisions can only cause a refusal.
 func (e reported) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	own, person := e, identity.Person(f.Person)
 	if req.Visit.Enforced() && len(req.StateOf(person).Joins) > 0 {
@@ -157,7 +159,7 @@ func (e reported) repeatRow(req *office.Request, in *Input, f *displaypb.Restric
 	case len(own.rows) == 0:
 		return office.Refused(rest.Explain(rest.CodeEventJoined))
 	}
-	own.keepBeginning(f)
+	own.inheritStart(f)
 	row, adds := own.repeat(req, f)
 	switch {
 	case !adds || !req.Visit.Enforced():
@@ -169,7 +171,7 @@ func (e reported) repeatRow(req *office.Request, in *Input, f *displaypb.Restric
 	return row
 }
 
-// firstRow is the row of a restriction that repeats no event of a rule service.
+// firstRow returns the row for a restriction that does not repeat a rule service's earlier report.
 func (h *Handler) firstRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	if req.Visit.Enforced() && event.ByRule(f) {
 		if decided := decidedRows(req.At, f, in.From.IsZero(), req.Tx.Person(identity.Person(f.Person))...); len(decided) > 0 {
@@ -182,7 +184,8 @@ func (h *Handler) firstRow(req *office.Request, in *Input, f *displaypb.Restrict
 	return checkRuleService(req, in, editionRow(req, in, f))
 }
 
-// editionRow is the row of a restriction as the next edition of its reference.
+// editionRow returns the row that makes f the next edition of its reference, unless the reference is
+// closed or f is a duplicate.
 func editionRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	snap := req.Snapshot
 	if closedElsewhere(snap, f) {
@@ -199,17 +202,19 @@ func editionRow(req *office.Request, in *Input, f *displaypb.Restricted) office.
 	return row
 }
 
-// duplicateOf answers a restriction by one that is held, and where that is.
+// duplicateOf returns a row that reports f as a duplicate of h. Where possible it resubmits h's fact, so
+// that the response has h's Location.
 func duplicateOf(snap *office.Snapshot, f *displaypb.Restricted, h *rules.Held) office.Row {
-	// A row of a list is no fact by itself: as one it would outlast the list. Nor is one that a parting has changed.
-	held := h.Fact
-	if h.List != (displaypb.ID{}) || held.Person != f.Person || h.ID != displaypb.FactID(displaypb.Append(nil, &held)) {
+	// Resubmit only what is stored as exactly this fact. A list's row would become a separate restriction
+	// that outlasts its list. A restriction that unlinking has changed would also become a new fact.
+	existing := h.Fact
+	if h.List != (displaypb.ID{}) || existing.Person != f.Person || h.ID != displaypb.FactID(displaypb.Append(nil, &existing)) {
 		return office.Held()
 	}
-	return rowOf(snap, &held)
+	return rowOf(snap, &existing)
 }
 
-// newRow is rowOf, with a remark where a rule service's row restricts nobody now.
+// newRow is like rowOf, but adds a warning if a rule service's row has no effect now.
 func newRow(req *office.Request, f *displaypb.Restricted) office.Row {
 	row := rowOf(req.Snapshot, f)
 	switch {
@@ -221,6 +226,7 @@ func newRow(req *office.Request, f *displaypb.Restricted) office.Row {
 	return row
 }
 
+// rowOf returns f's row with its Location. It first copies any cited rule set to the person's shard.
 func rowOf(snap *office.Snapshot, f *displaypb.Restricted) office.Row {
 	row := snap.Office.RowOf(f)
 	if f.Rule != "" {
@@ -243,7 +249,8 @@ func closedElsewhere(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(states[1:], func(s *rules.State) bool { return s.Closed(f.Source, f.Reference, f.Level) }) && !continuesEvent(snap, f)
 }
 
-// continuesEvent reports whether a restriction tells of an event that is in force under its reference and any document.
+// continuesEvent reports whether f describes an event that is in force under f's reference, for any
+// linked document.
 func continuesEvent(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(snap.Tx.Person(identity.Person(f.Person)), func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool { return event.Same(f, false, &h.Fact) })
@@ -261,7 +268,7 @@ func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error
 	if err != nil {
 		return err
 	}
-	s, held := h.NewState(), h.Begin(r.Context())
+	s, tx := h.NewState(), h.Begin(r.Context())
 	s.Read(v, displaypb.Person(person))
 	now, shown := h.Now(), []Answer{}
 	var tests roster.Tested
@@ -272,13 +279,13 @@ func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error
 		shown = append(shown, AnswerWithTests(&s.Held[i], tests, now))
 	}
 	for _, other := range h.Joined(person, &s, h.BasisOf(h.ShardOf(person))).Persons {
-		for _, r := range held.State(displaypb.Person(other)).Held {
+		for _, r := range tx.State(displaypb.Person(other)).Held {
 			one := AnswerWithTests(&r, tests, now)
 			one.Joined = other.String()
 			shown = append(shown, one)
 		}
 	}
-	if err := errors.Join(v.Close(), held.Close()); err != nil {
+	if err := errors.Join(v.Close(), tx.Close()); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, struct {

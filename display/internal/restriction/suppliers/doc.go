@@ -1,5 +1,13 @@
-// Package suppliers knows who has to hand in lists and how often, and says which supplier or peer is
-// silent: in a code's answer, on a route and in metrics. It changes no colour, and knows no person.
+// Package suppliers tracks who must send lists and how often, and reports who is overdue: in the response
+// for a code, on a route and in metrics. It changes no colour, and stores no personal data.
+//
+// A supplier is an organisation that owes lists at a fixed interval. A delivery is a list, or a notice
+// that there is nothing new. A peer is another province that exchanges records with this province. A
+// supplier or peer is silent while it is overdue.
+//
+// For example, a supplier is due every 24 hours, and its last approved list was opened on Monday at
+// 08:00. It becomes silent on Tuesday at 08:00. A list with new rows that is opened at 09:00 ends the
+// silence once it is approved, and the next delivery is then due on Wednesday at 09:00.
 //
 // # Deliveries
 //

@@ -38,6 +38,8 @@ func nameKey(supplier string) []byte { return []byte(namesPrefix + supplier) }
 
 func deliveriesOf(supplier string) []byte { return []byte(deliveriesPrefix + supplier + "\x00") }
 
+// deliveryPrefix returns a delivery's key without the fact's id. The time is inverted, so that the newest
+// delivery sorts first.
 func deliveryPrefix(f *displaypb.SupplierDelivered) []byte {
 	return append(deliveriesOf(f.Supplier), stored.OrderedKey(^f.AsOf, f.List)...)
 }
@@ -56,7 +58,7 @@ var Kinds = []*kinds.Kind{
 		Judge: judgeName,
 		Fold: func(c kinds.Change, f *displaypb.SupplierNamed) {
 			next := stored.Dated(f.At, c.Fact)
-			if held, _ := c.Tx.Get(nameKey(f.Supplier)); bytes.Compare(next, held) > 0 {
+			if existing, _ := c.Tx.Get(nameKey(f.Supplier)); bytes.Compare(next, existing) > 0 {
 				c.Tx.Set(nameKey(f.Supplier), next)
 			}
 		},
@@ -88,7 +90,7 @@ var Kinds = []*kinds.Kind{
 var idPattern = regexp.MustCompile(`^[a-z][a-z0-9-]{0,31}$`)
 
 func judgeName(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, string) {
-	held := named(c, f.Supplier)
+	existing := named(c, f.Supplier)
 	switch {
 	case !idPattern.MatchString(f.Supplier) || !isText(f.Chinese) || !isText(f.English):
 		return machine.Rejected, codeInvalid
@@ -98,17 +100,17 @@ func judgeName(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, st
 		return machine.Rejected, rules.CodeText
 	case !rules.IsDivision(f.Source):
 		return machine.Rejected, rules.CodeDivision
-	case held != nil && terms(*held) == terms(*f):
+	case existing != nil && terms(*existing) == terms(*f):
 		return machine.Duplicate, ""
-	case held != nil && held.At >= f.At:
+	case existing != nil && existing.At >= f.At:
 		return machine.Rejected, codeOutdated
-	case (held == nil || held.Retired) && len(active(c)) >= maxSuppliers:
+	case (existing == nil || existing.Retired) && len(active(c)) >= maxSuppliers:
 		return machine.Rejected, codeTooMany
 	}
 	return machine.Accepted, ""
 }
 
-// terms is a decision without who made it and when.
+// terms returns f without its signers and time, for comparison.
 func terms(f displaypb.SupplierNamed) displaypb.SupplierNamed {
 	f.Operator, f.Approver, f.At = "", "", 0
 	return f
@@ -120,16 +122,16 @@ func isText(s string) bool { return !signer.Blank(s) && len(s) <= rules.MaxText 
 const oldestDelivery = 366 * retention.Day
 
 func judgeDelivery(c *kinds.Command, f *displaypb.SupplierDelivered) (status machine.Status, code string) {
-	switch held := named(c, f.Supplier); {
-	case held == nil || held.Retired:
+	switch existing := named(c, f.Supplier); {
+	case existing == nil || existing.Retired:
 		return machine.Rejected, codeUnknown
 	case f.AsOf > c.Now+rules.Skew.Milliseconds() || f.AsOf < c.Now-oldestDelivery:
 		return machine.Rejected, rules.CodeTime
 	case !isText(f.Operator):
 		return machine.Rejected, rules.CodeText
 	}
-	for held := range deliveries(c, deliveryPrefix(f)) {
-		if held.NothingNew == f.NothingNew {
+	for existing := range deliveries(c, deliveryPrefix(f)) {
+		if existing.NothingNew == f.NothingNew {
 			return machine.Duplicate, ""
 		}
 	}
@@ -144,14 +146,14 @@ func summarize(f *displaypb.SupplierNamed) kinds.Summary {
 	return s
 }
 
-// named is the newest decision about a supplier; nil: there is none.
+// named returns the newest decision about a supplier, or nil.
 func named(r machine.Reader, supplier string) *displaypb.SupplierNamed {
 	row, _ := r.Get(nameKey(supplier))
 	f, _ := stored.DatedFact[*displaypb.SupplierNamed](row)
 	return f
 }
 
-// active are the suppliers that are not retired, by id.
+// active returns the suppliers that are not retired, ordered by id.
 func active(r machine.Reader) (all []*displaypb.SupplierNamed) {
 	r.Scan(nameKey(""), stored.After(nameKey("")), func(_, row []byte) bool {
 		if f, ok := stored.DatedFact[*displaypb.SupplierNamed](row); ok && !f.Retired {
@@ -162,7 +164,7 @@ func active(r machine.Reader) (all []*displaypb.SupplierNamed) {
 	return all
 }
 
-// deliveries yields those under a prefix, the newest first.
+// deliveries yields the deliveries with a key prefix, newest first.
 func deliveries(r machine.Reader, prefix []byte) iter.Seq[*displaypb.SupplierDelivered] {
 	return func(yield func(*displaypb.SupplierDelivered) bool) {
 		r.Scan(prefix, stored.After(prefix), func(_, row []byte) bool {

@@ -26,7 +26,7 @@ type handler struct {
 	watch *Watch
 }
 
-// Part is the routes and metrics.
+// Part returns the package's routes and metrics.
 func Part(l *lists.Handler, watch *Watch) core.Part {
 	h := &handler{Office: l.Office, lists: l, watch: watch}
 	operators, officers := access.Only(access.Operator).Within(access.ScopeDivision), access.Only(access.Officer).Within(access.ScopeDivision)
@@ -54,15 +54,15 @@ func (h *handler) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// held is the newest decision about a supplier; nil: there is none.
-func (h *handler) held(req *office.Request, supplier string) (f *displaypb.SupplierNamed, err error) {
+// lookUp reads the newest decision about a supplier linearizably. It returns nil if there is none.
+func (h *handler) lookUp(req *office.Request, supplier string) (f *displaypb.SupplierNamed, err error) {
 	err = h.ReadNewest(req.Context, rules.ListShard, func(v machine.View) { f = named(v, supplier) })
 	return f, err
 }
 
-// known is held, and refuses a supplier that was never named.
+// known is like lookUp, but fails for an unknown supplier.
 func (h *handler) known(req *office.Request, supplier string) (*displaypb.SupplierNamed, error) {
-	f, err := h.held(req, supplier)
+	f, err := h.lookUp(req, supplier)
 	if err == nil && f == nil {
 		return nil, h.Explain(codeUnknown)
 	}
@@ -83,17 +83,17 @@ type nameInput struct {
 }
 
 func (h *handler) name(req *office.Request, in *nameInput) error {
-	held, err := h.held(req, in.Supplier)
+	existing, err := h.lookUp(req, in.Supplier)
 	if err != nil {
 		return err
 	}
-	held = cmp.Or(held, &displaypb.SupplierNamed{Source: h.Division})
-	in.Source = cmp.Or(in.Source, held.Source)
+	existing = cmp.Or(existing, &displaypb.SupplierNamed{Source: h.Division})
+	in.Source = cmp.Or(in.Source, existing.Source)
 	if bad := req.Imposer(&in.Source); bad != nil {
 		return bad
 	}
 	return h.decide(req, &in.decisionInput, &displaypb.SupplierNamed{
-		Supplier: in.Supplier, Chinese: in.Name.ZH, English: cmp.Or(in.Name.EN, in.Name.ZH), DueHours: in.DueHours, Source: in.Source, At: held.At,
+		Supplier: in.Supplier, Chinese: in.Name.ZH, English: cmp.Or(in.Name.EN, in.Name.ZH), DueHours: in.DueHours, Source: in.Source, At: existing.At,
 	})
 }
 
@@ -109,7 +109,8 @@ func (h *handler) retire(req *office.Request, in *decisionInput) error {
 	return h.decide(req, in, f)
 }
 
-// decide signs and submits a decision, which comes with the time of the one that it follows.
+// decide signs and submits f. On entry, f.At is the time of the previous decision about the supplier;
+// decide sets a later time.
 func (h *handler) decide(req *office.Request, in *decisionInput, f *displaypb.SupplierNamed) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
@@ -120,7 +121,7 @@ func (h *handler) decide(req *office.Request, in *decisionInput, f *displaypb.Su
 
 type deliveryInput struct {
 	Supplier string   `json:"supplier"`
-	List     string   `json:"list"` // "": it had nothing new
+	List     string   `json:"list"` // empty if the supplier has nothing new
 	AsOf     web.Time `json:"as_of"`
 	Operator string   `json:"operator"`
 }

@@ -26,7 +26,7 @@ const (
 	kindPeer     = "peer"
 )
 
-// Standing is how far the data of a supplier or a peer reaches.
+// Standing says how recent the data of a supplier or peer is, and whether it is overdue.
 type Standing struct {
 	Kind     string      `json:"kind"`
 	ID       string      `json:"id"`
@@ -53,21 +53,21 @@ type Watch struct {
 	recent   *core.Recent[board]
 }
 
-// NewWatch reads nothing yet.
+// NewWatch returns a Watch, which reads its data on first use.
 func NewWatch(c *core.Core, book *peers.Book, declared *outbreaks.Board) *Watch {
 	w := &Watch{core: c, book: book, declared: declared}
 	w.recent = core.NewRecent(c, w.read)
 	return w
 }
 
-// Contributor has codes say who is silent.
+// Contributor adds the overdue suppliers and peers to the response for a code.
 func (w *Watch) Contributor() code.Contributor {
 	return code.Contributor{Answer: w.appendSilent, Plain: w.sayPlainly}
 }
 
 func (w *Watch) read(r machine.Reader) board {
 	b, now := board{all: []Standing{}, peers: w.book.In(r)}, w.core.Now()
-	period := w.declared.In(r).Period // nothing is owed outside it
+	period := w.declared.In(r).Period // no delivery is due outside the period of an outbreak
 	add := func(s Standing, from int64, due time.Duration) {
 		s.DueHours, s.DueAt = due.Hours(), kinds.Time(max(from, period.From)+due.Milliseconds())
 		s.Silent = now > int64(s.DueAt) && !period.IsOver(now)
@@ -77,7 +77,7 @@ func (w *Watch) read(r machine.Reader) board {
 		b.all = append(b.all, s)
 	}
 	for _, f := range active(r) {
-		asOf, waiting := reach(r, f.Supplier)
+		asOf, waiting := lastDelivery(r, f.Supplier)
 		s := Standing{Kind: kindSupplier, ID: f.Supplier, Name: colour.Text{ZH: f.Chinese, EN: f.English}, Source: f.Source, AsOf: kinds.Time(asOf), Waiting: waiting}
 		add(s, cmp.Or(asOf, f.At), time.Duration(f.DueHours)*time.Hour)
 	}
@@ -87,12 +87,13 @@ func (w *Watch) read(r machine.Reader) board {
 	return b
 }
 
-// maxPassed bounds the deliveries that are read in vain. Behind so many, none counts.
-const maxPassed = 200
+// maxSkipped limits how many withdrawn or pending deliveries lastDelivery skips before it gives up.
+const maxSkipped = 200
 
-// reach is the time of a supplier's newest delivery that counts, and the newest list after it that waits.
-func reach(r machine.Reader, supplier string) (asOf int64, waiting string) {
-	passed := 0
+// lastDelivery returns the time of a supplier's newest delivery that counts, or 0. waiting is the id of
+// the newest pending list since then, or "".
+func lastDelivery(r machine.Reader, supplier string) (asOf int64, waiting string) {
+	skipped := 0
 	for f := range deliveries(r, deliveriesOf(supplier)) {
 		if l := rules.ListOf(r, f.List); l.Withdrawn == nil {
 			if f.NothingNew || l.Approved != nil {
@@ -100,15 +101,16 @@ func reach(r machine.Reader, supplier string) (asOf int64, waiting string) {
 			}
 			waiting = cmp.Or(waiting, f.List.String())
 		}
-		passed++
-		if passed == maxPassed {
+		skipped++
+		if skipped == maxSkipped {
 			break
 		}
 	}
 	return 0, waiting
 }
 
-// appendSilent adds the member "silent" to a code, if anybody is.
+// appendSilent appends the JSON member "silent" to a code's response, if an overdue supplier or peer
+// concerns the person.
 func (w *Watch) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []byte {
 	board, start := w.recent.Get(c.Input.Now), len(b)
 	before := `,"silent":[`
@@ -140,7 +142,8 @@ func (w *Watch) sayPlainly(c *code.Evaluation) (lines []string) {
 	return lines
 }
 
-// concerns is true of a supplier, and of a peer that is asked about the person now.
+// concerns reports whether a code should mention an overdue supplier or peer. A supplier concerns
+// everybody. A peer concerns only the people about whom it is currently queried.
 func (b *board) concerns(silent *Standing, c *code.Evaluation, own string) bool {
 	if silent.Kind == kindSupplier {
 		return true
