@@ -82,32 +82,34 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 		if err != nil {
 			return err
 		}
-		row = confirmed(row, onRecord(req, "applied", slip, person))
+		row = confirmed(row, auditDevice(req, "applied", slip, person))
 	} else if core.ByOfficer(req.Visit, person) {
 		row = audited(req, row, "application entered", person)
 	}
 	return req.SubmitOne(row)
 }
 
-// appliedElsewhere reports whether the other carrier has taken this request whole. Taken anew, it would undo a move or a correction.
+// appliedElsewhere reports whether the other carrier has already committed this request, including any
+// guardian's binding. Committing it again could undo a later change of address, or a correction.
 func (h *Handler) appliedElsewhere(req *office.Request, in *application, p identity.Person, at int64) (bool, error) {
 	person := displaypb.Person(p)
-	attempts, err := attemptSince(req, p, rest.TimeOr(in.At, at), at, func(held machine.Reader, at int64) (applied bool) {
-		held.Scan(stored.CitizenKey(person, at, displaypb.ID{}), stored.CitizenKey(person, at+1, displaypb.ID{}), func(_, _ []byte) bool {
+	attempts, err := attemptSince(req, p, rest.TimeOr(in.At, at), at, func(shard machine.Reader, at int64) (applied bool) {
+		shard.Scan(stored.CitizenKey(person, at, displaypb.ID{}), stored.CitizenKey(person, at+1, displaypb.ID{}), func(_, _ []byte) bool {
 			applied = true
 			return false
 		})
 		if in.Guardian == nil {
 			return applied
 		}
-		guardian, _, _ := h.Identify(in.Guardian) // the row has checked it
-		return applied && stored.RecordOf(held, person).WasBound(displaypb.Person(guardian))
+		guardian, _, _ := h.Identify(in.Guardian) // Handler.application has validated the guardian
+		return applied && stored.RecordOf(shard, person).WasBound(displaypb.Person(guardian))
 	})
 	return attempts.Elsewhere, err
 }
 
-// MayApplyFor checks an application that an officer enters. It says which county decides about the
-// person, so no county takes over somebody who lives in another, or whom something restricts.
+// MayApplyFor checks that an officer may enter an application for the person. An application determines
+// the responsible county. So if the person has a home in the province or is restricted, the officer must
+// belong to, or cover, the county that is responsible now. Callers other than officers always pass.
 func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document) error {
 	v := req.Visit
 	if v.Covers(kinds.Province) || !core.ByOfficer(v, p) {
@@ -120,8 +122,9 @@ func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document)
 	return req.InCounty(p, doc)
 }
 
-// appliedAt is the time of an application. Where access is enforced none is dated before what restricts
-// the person, which would take them from the county where they lived then.
+// appliedAt returns the time to store in an application: the stated time, or else now. In enforce mode,
+// it ignores a time from before the person became restricted, because such an application would move the
+// person to another responsible county.
 func appliedAt(req *office.Request, p identity.Person, stated web.Time) int64 {
 	at := rest.TimeOr(stated, req.At)
 	if at < req.At && req.Visit.Enforced() {
@@ -196,13 +199,14 @@ func (h *Handler) bindAfter(req *office.Request, child, guardian identity.Person
 	}
 }
 
-// isBound reports whether a guardian has a binding. A record keeps few, so a second could push out another guardian's.
+// isBound reports whether the guardian is already bound to the child. A record keeps only its newest
+// bindings, so binding a guardian twice could evict another guardian.
 func isBound(req *office.Request, child, guardian identity.Person) bool {
 	return slices.Contains(req.StateOf(child).Guardians, displaypb.Person(guardian))
 }
 
-// Citizen is what may be shown of one: enough for a gate to compare with the
-// person before it, not enough to learn who that is.
+// Citizen is the JSON form of an application. It shows enough for a gate to compare with the person
+// present, but not enough to identify them.
 type Citizen struct {
 	Person       string `json:"person"`
 	Name         string `json:"name"` // first character, then stars
@@ -277,7 +281,7 @@ func (h *Handler) bind(req *office.Request, in *bindInput) error {
 		if isBound(req, child, guardian) {
 			return req.SubmitOne(office.Held())
 		}
-		at = max(at, req.At) // an earlier one may have been corrected, or be too old to be kept
+		at = max(at, req.At) // a backdated binding could equal a corrected binding, or be evicted at once
 	}
 	if err := h.beforeBinding(req, child, guardian); err != nil {
 		return err
@@ -286,17 +290,17 @@ func (h *Handler) bind(req *office.Request, in *bindInput) error {
 	return req.SubmitOne(audited(req, h.RowOf(f), "guardian bound", child, guardian))
 }
 
-// audited has a row that one officer commits entered in the audit log of some people, once it is accepted.
-func audited(req *office.Request, row office.Row, did string, people ...identity.Person) office.Row {
+// audited returns row with a Confirm step that audits the action for the given people, once the row is accepted.
+func audited(req *office.Request, row office.Row, action string, people ...identity.Person) office.Row {
 	return confirmed(row, func(receipt *machine.Receipt) error {
 		if receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
-			req.Visit.Did(did, people...)
+			req.Visit.Did(action, people...)
 		}
 		return nil
 	})
 }
 
-// confirmed puts a step before a row's Confirm.
+// confirmed returns row with step added before its existing Confirm function.
 func confirmed(row office.Row, step func(*machine.Receipt) error) office.Row {
 	next := row.Confirm
 	row.Confirm = func(receipt *machine.Receipt) error {

@@ -18,12 +18,12 @@ import (
 	"qianma/display/rules"
 )
 
-// SymptomNames are those of a set, in order.
+// SymptomNames returns the API names of the symptoms in a set, sorted.
 func SymptomNames(set displaypb.Symptom) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(symptoms)), func(name string) bool { return set&symptoms[name] == 0 })
 }
 
-// symptoms are the names of the API.
+// symptoms maps API names to symptoms.
 var symptoms = map[string]displaypb.Symptom{
 	"fever": displaypb.Fever, "cough": displaypb.Cough, "fatigue": displaypb.Fatigue, "sore_throat": displaypb.SoreThroat,
 	"loss_of_taste": displaypb.LossOfTaste, "breathless": displaypb.Breathless, "diarrhoea": displaypb.Diarrhoea, "other": displaypb.OtherSymptom,
@@ -60,7 +60,7 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		Person: displaypb.Person(person), At: rest.TimeOr(in.At, req.At), Temperature: uint32(math.Round(10 * in.Temperature)),
 		Contact: in.Contact,
 	}
-	if in.Declarant != "" { // a name: who looks for one can compare
+	if in.Declarant != "" { // store only a keyed hash, which can still be compared with a known name
 		f.Declarant = h.Hasher.Person(identity.Document{Kind: "declarant", Number: in.Declarant}).String()
 	}
 	for _, name := range in.Symptoms {
@@ -94,25 +94,27 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 			return err
 		}
 	}
-	row.Confirm = onRecord(req, "declared", slip, person)
+	row.Confirm = auditDevice(req, "declared", slip, person)
 	err := req.SubmitOne(row)
-	if slip.Issuer != "" && problem.Is(err, problem.Unknown) { // else hanging up would hide who declared
+	if slip.Issuer != "" && problem.Is(err, problem.Unknown) { // otherwise disconnecting early would avoid the audit entry
 		req.Visit.Did("declared (outcome unknown)"+OnDevice(req.Visit, slip), person)
 	}
 	return err
 }
 
-// onRecord tells a person what a device did in their name, and which member of staff let it in.
-func onRecord(req *office.Request, did string, slip core.Slip, person identity.Person) func(*machine.Receipt) error {
+// auditDevice returns a Confirm function that audits an accepted action, if the device was signed in with
+// a code from a member of staff. The person can then see who issued the code.
+func auditDevice(req *office.Request, action string, slip core.Slip, person identity.Person) func(*machine.Receipt) error {
 	return func(r *machine.Receipt) error {
 		if slip.Issuer != "" && r.Rows[0].Status == machine.Accepted && !r.Replayed {
-			req.Visit.Did(did+OnDevice(req.Visit, slip), person)
+			req.Visit.Did(action+OnDevice(req.Visit, slip), person)
 		}
 		return nil
 	}
 }
 
-// OnDevice ends an entry of the audit log with who let the caller's device in, if a member of staff did.
+// OnDevice returns a suffix for an audit entry that names the member of staff who issued the device's
+// sign-in code or grant, or "" if there is none.
 func OnDevice(v *access.Visit, slip core.Slip) string {
 	if slip.Issuer == "" {
 		return ""
@@ -152,7 +154,7 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 		return bad
 	}
 	under, declaration := documentWith(req, person, target)
-	if under != person && !declaration { // one officer corrects a binding: one of its own document's county
+	if under != person && !declaration { // correcting a binding needs no approver, so require the county of the binding's own document
 		person, in.Document = under, nil
 	}
 	if known, err := req.ConcernsDocument(person, in.Document, source); err != nil {
@@ -163,17 +165,17 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	document := req.DocumentFact(person, in.Document)
 	person = under
 	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(person), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
-	held, err := req.ViewOf(person)
+	shard, err := req.ViewOf(person)
 	if err != nil {
 		return err
 	}
 	if req.Visit.Waits() {
-		isDeclaration := stored.IsDeclaration(held, displaypb.Person(person), target)
-		if isDeclaration && stored.RecordOf(held, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
+		isDeclaration := stored.IsDeclaration(shard, displaypb.Person(person), target)
+		if isDeclaration && stored.RecordOf(shard, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
 			return req.SubmitHeld(row)
 		}
 		isApplication := false
-		rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) {
+		rules.EachApplication(shard, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) {
 			isApplication = isApplication || id == target
 		})
 		if isDeclaration || isApplication && req.RestrictedSince(person) != never {
@@ -183,7 +185,8 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	return req.SubmitOne(audited(req, row, "corrected", person))
 }
 
-// documentWith is the joined document that holds a declaration or binding, or else the person's own.
+// documentWith returns the linked document that has the declaration or binding with the given id, and
+// whether it is a declaration. If no document has it, the result is person.
 func documentWith(req *office.Request, person identity.Person, id displaypb.ID) (_ identity.Person, declaration bool) {
 	for _, document := range req.Documents(person) {
 		if v, err := req.ViewOf(document); err == nil && stored.RecordOf(v, displaypb.Person(document)).Names(id) {

@@ -15,12 +15,12 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// detailKind says since when the device of a declaration had been signed in.
+// detailKind records when the device that sent a declaration had signed in.
 var detailKind = kinds.Declare(kinds.Of[*displaypb.DeclarationDetailed]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Lifetime: func(f *displaypb.DeclarationDetailed) kinds.Lifetime { return kinds.From(f.At) },
 	Judge: func(c *kinds.Command, f *displaypb.DeclarationDetailed) (machine.Status, string) {
-		if _, held := c.Get(detailKey(f.Person, f.Declaration, f.SignedInAt)); held {
+		if _, exists := c.Get(detailKey(f.Person, f.Declaration, f.SignedInAt)); exists {
 			return machine.Duplicate, ""
 		}
 		return machine.Accepted, ""
@@ -30,7 +30,8 @@ var detailKind = kinds.Declare(kinds.Of[*displaypb.DeclarationDetailed]{
 	},
 })
 
-// detailKey is 'D', person, 'd', declaration, time. No time of a withdrawalKey begins with 'd'.
+// detailKey returns the key 'D', person, 'd', declaration, time. It cannot collide with a withdrawalKey,
+// because no real time begins with the byte 'd'.
 func detailKey(p displaypb.Person, declaration displaypb.ID, signedInAt int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{stored.SpaceRequest}, p[:], []byte{'d'}, declaration[:]), uint64(signedInAt))
 }
@@ -38,30 +39,34 @@ func detailKey(p displaypb.Person, declaration displaypb.ID, signedInAt int64) [
 var errPushedOut = problem.New(core.ErrSignedInLater.Code, "so many declarations say the same that one from before this device may have given way to them; nothing was done",
 	"ask an officer of the person's county to correct them")
 
-// takenBack is the declaration that a withdrawal names, and those of its repeats that the caller may take back too.
-// Whoever issues a slip can use it, also beforehand, so nobody ends what came before them or from an older device.
-func takenBack(req *office.Request, slip core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
-	held, err := req.ViewOf(identity.Person(f.Person))
+// retractable returns the ids to retract: the declaration that f names, which was made at the given time,
+// and those of its repeats that the caller may retract too.
+//
+// The member of staff who issues a sign-in code could use it, even in advance of a declaration. So a
+// caller cannot retract a declaration from before the caller's sign-in, or from a device that signed in
+// earlier.
+func retractable(req *office.Request, slip core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
+	shard, err := req.ViewOf(identity.Person(f.Person))
 	if err != nil {
 		return nil, err
 	}
-	older := func(id displaypb.ID, at int64) (is bool) {
-		held.Scan(detailKey(f.Person, id, 0), detailKey(f.Person, id, slip.Since), func(_, _ []byte) bool {
-			is = true
+	isProtected := func(id displaypb.ID, at int64) (fromOlderDevice bool) {
+		shard.Scan(detailKey(f.Person, id, 0), detailKey(f.Person, id, slip.Since), func(_, _ []byte) bool {
+			fromOlderDevice = true
 			return false
 		})
-		return is || at < slip.UsedAt
+		return fromOlderDevice || at < slip.UsedAt
 	}
-	if older(f.Declaration, at) {
+	if isProtected(f.Declaration, at) {
 		return nil, core.ErrSignedInLater
 	}
 	ids := []displaypb.ID{f.Declaration}
 	for id, at := range repeatsOf(req.StateOf(identity.Person(f.Person)), f.Declaration) {
-		if !older(id, at) {
+		if !isProtected(id, at) {
 			ids = append(ids, id)
 		}
 	}
-	if slip.Since > 0 && stored.RecordOf(held, f.Person).EmptiedBy(ids) {
+	if slip.Since > 0 && stored.RecordOf(shard, f.Person).EmptiedBy(ids) {
 		return nil, errPushedOut
 	}
 	return ids, nil

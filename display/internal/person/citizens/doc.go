@@ -1,7 +1,17 @@
-// Package citizens has what people say of themselves and what is said of who they are:
-// applications, declarations, guardians, corrections, and joins of two documents.
+// Package citizens stores what people report about themselves, and what officers record about their identity.
 //
-// It promises that names, numbers and telephones are sealed before they become facts.
+//   - An application gives a person's name, telephone number and home.
+//   - A declaration is a person's own report of symptoms or contact. The person can retract (withdraw) it.
+//   - A binding records a child's guardian.
+//   - A correction is an officer's decision that one of these was a mistake.
+//   - A join links two documents of one person, and a parting unlinks them.
+//   - A slip is a sign-in code (package sessions).
+//
+// For example, a person declares a fever by mistake at 09:00, and taps again at 09:01. Their code changes
+// at once. A retraction at 09:05 removes both declarations. If they make the same mistake at 15:00, an
+// officer must correct it, because a person can retract only once in 24 hours.
+//
+// Names, document numbers and telephone numbers are encrypted before they become facts.
 //
 // # Declarations
 //

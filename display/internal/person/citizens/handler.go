@@ -6,18 +6,18 @@ import (
 	"qianma/display/internal/healthcode/code"
 )
 
-// versionMarks is the version of the rules from which declarations are kept apart and joins are owned.
-// Replicas of release 0.2 would fold either mark otherwise.
+// versionMarks is the rules version from which Declared.Apart and Joined.Owned may be set. Replicas of
+// release 0.2 would apply such facts differently.
 const versionMarks = 6
 
-// Handler answers the part's routes. It is safe for concurrent use.
+// Handler serves the package's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
 	codes         *code.Handler
 	beforeBinding BeforeBinding
 }
 
-// BeforeBinding is called before a guardian is bound. If it fails, nobody is.
+// BeforeBinding is called before a guardian is bound. An error prevents the binding.
 type BeforeBinding func(req *office.Request, ward, guardian identity.Person) error
 
 // New returns the handler.

@@ -16,8 +16,7 @@ import (
 	"qianma/display/rules"
 )
 
-// pair is what POST /v1/joins and /v1/partings say: two documents, and who answers for
-// it.
+// pair is the body of POST /v1/joins and /v1/partings: two documents, and who signs the decision.
 type pair struct {
 	rest.Who
 	Other    rest.Who `json:"other"`
@@ -31,9 +30,10 @@ type pair struct {
 // Doubtful reports whether either number cannot be right.
 func (p *pair) Doubtful() bool { return p.Who.Doubtful() || p.Other.Doubtful() }
 
-// persons are the two, the smaller first: a join said from either side is one. It signs the
-// request, and makes it a matter of the counties of both.
-func (h *Handler) persons(req *office.Request, in *pair) (one, other displaypb.Person, err error) {
+// preparePair signs the request, and adds both documents' counties to its responsible offices. It returns
+// the two pseudonyms in ascending order, so that either order in the request gives the same fact, and
+// swaps in.Who and in.Other to match.
+func (h *Handler) preparePair(req *office.Request, in *pair) (one, other displaypb.Person, err error) {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return one, other, err
 	}
@@ -62,7 +62,7 @@ func (h *Handler) persons(req *office.Request, in *pair) (one, other displaypb.P
 
 // join is POST /v1/joins: two documents are of one person.
 func (h *Handler) join(req *office.Request, in *pair) error {
-	one, other, err := h.persons(req, in)
+	one, other, err := h.preparePair(req, in)
 	if err != nil {
 		return err
 	}
@@ -74,17 +74,18 @@ func (h *Handler) join(req *office.Request, in *pair) error {
 		Person: one, Other: other, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 		Owned: min(h.Version(h.ShardOf(identity.Person(one))), h.Version(h.ShardOf(identity.Person(other)))) >= versionMarks,
 	}
-	if h.Awaits(f) && standsAt(req, one, other) && standsAt(req, other, one) { // a second one would outlast a parting that waits
+	if h.Awaits(f) && isLinked(req, one, other) && isLinked(req, other, one) { // a second join would survive a pending parting of the first
 		return req.SubmitHeld(h.RowOf(f))
 	}
 	if h.Awaits(f) && slices.ContainsFunc(req.StateOf(identity.Person(one)).Joins, func(j rules.Join) bool { return j.Other == other && j.Parted }) {
-		f.At = max(f.At, req.At) // else it may be the very fact that was parted
+		f.At = max(f.At, req.At) // otherwise f could be identical to the parted join, and have no effect
 	}
 	return h.submitBoth(req, in, one, other, f)
 }
 
-// Recheck is an office.Check: a join that was proposed twice, approved once and parted would join nothing.
-// It also refuses a join that would carry a drill's restriction over to a real person.
+// Recheck is the office.Check for a join. It refuses a join if an identical proposal has since been
+// approved and parted, because the join would have no effect. It also refuses a join that would carry a
+// drill's restriction over to a real person.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.Joined)
@@ -102,14 +103,15 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	return nil
 }
 
-// standsAt reports whether a document's record has a join with another that is not parted.
-func standsAt(req *office.Request, document, other displaypb.Person) bool {
+// isLinked reports whether document's record has a join with other that is not parted.
+func isLinked(req *office.Request, document, other displaypb.Person) bool {
 	return slices.ContainsFunc(req.StateOf(identity.Person(document)).Joins, func(j rules.Join) bool { return j.Other == other && !j.Parted })
 }
 
-// part is POST /v1/partings: they are not. The office that joined them has a say too.
+// part is POST /v1/partings. It unlinks two documents. The office that linked them is among the
+// responsible offices.
 func (h *Handler) part(req *office.Request, in *pair) error {
-	one, other, err := h.persons(req, in)
+	one, other, err := h.preparePair(req, in)
 	if err != nil {
 		return err
 	}
@@ -125,15 +127,15 @@ func (h *Handler) part(req *office.Request, in *pair) error {
 	if len(f.Joins) == 0 {
 		return rest.Explain(rest.CodeJoinUnknown)
 	}
-	req.Doubt = "" // a mistyped number is a reason to part
+	req.Doubt = "" // no warning: a mistyped number is a normal reason to unlink
 	slices.SortFunc(f.Joins, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
-	if h.Awaits(f) && !standsAt(req, one, other) && !standsAt(req, other, one) {
+	if h.Awaits(f) && !isLinked(req, one, other) && !isLinked(req, other, one) {
 		return req.SubmitHeld(h.RowOf(f))
 	}
 	return h.submitBoth(req, in, one, other, f)
 }
 
-// submitBoth commits a fact in the shards of both persons and answers for one row.
+// submitBoth commits or proposes f in the shards of both documents, and writes the response.
 func (h *Handler) submitBoth(req *office.Request, in *pair, one, other displaypb.Person, f displaypb.Body) error {
 	rows := []office.Row{h.RowOf(f), h.RowOf(f)}
 	rows[1].Shard = h.ShardOf(identity.Person(other))
@@ -164,7 +166,7 @@ func (h *Handler) submitBoth(req *office.Request, in *pair, one, other displaypb
 	return req.WriteOne(answer)
 }
 
-// joinAnswer is a join with what became of it.
+// joinAnswer is the JSON form of a join.
 type joinAnswer struct {
 	ID     string `json:"id"`
 	Other  string `json:"other"`
@@ -183,8 +185,8 @@ func (h *Handler) showJoins(w http.ResponseWriter, r *http.Request) error {
 	s := snap.StateOf(person)
 	out := struct {
 		Person  string       `json:"person"`
-		Persons []string     `json:"persons"` // of the other documents, also of those joined to them
-		Whole   bool         `json:"whole"`   // there are no more than are looked at for a code
+		Persons []string     `json:"persons"` // all documents that are linked directly or indirectly
+		Whole   bool         `json:"whole"`   // Persons is complete: all links were read, within the limit for a code
 		Joins   []joinAnswer `json:"joins"`
 	}{Person: person.String(), Persons: []string{}, Joins: []joinAnswer{}}
 	for _, j := range s.Joins {

@@ -18,8 +18,8 @@ type namedPerson struct {
 	office.Masked
 }
 
-// showNames is POST /v1/persons/names: who some pseudonyms are, masked. It is for those who decide
-// about tubes, since nucleic keeps no names.
+// showNames is POST /v1/persons/names. It returns the masked names and numbers for pseudonyms. Officers
+// who decide about tubes need it, because nucleic stores no names.
 func (h *Handler) showNames(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Persons []string `json:"persons"`

@@ -9,8 +9,9 @@ import (
 	"qianma/display/internal/approval/preview"
 )
 
-// RecheckCounties checks that what is a matter of a person's county is still one of a proposal's offices. An appeal stays with
-// the office that it went to, and a discharge with the county of the time of its test.
+// RecheckCounties returns the office.Check that the person's county is still among a proposal's offices,
+// for decisions that belong to that county. Two decisions are exempt: an appeal stays with the office to
+// which it was assigned, and a discharge with the county at the time of the test.
 func RecheckCounties(offices []string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		if len(offices) == 0 || slices.ContainsFunc(facts, func(f displaypb.Body) bool { return f.Kind() == displaypb.KindAppealAnswered }) {
@@ -27,7 +28,8 @@ func RecheckCounties(offices []string) office.Check {
 	}
 }
 
-// isWithin asks of a fact what its route asked of the request.
+// isWithin reports whether the offices are still responsible for a fact. Each case repeats the check that
+// the fact's route made at proposal.
 func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (bool, error) {
 	person, within := identity.Person(fact.PersonOf()), func(p identity.Person) bool { return !snap.IsOutside(p, offices, true) }
 	switch f := fact.(type) {
@@ -35,7 +37,7 @@ func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (boo
 		return within(person) && within(identity.Person(f.Other)), nil
 	case *displaypb.Parted:
 		return within(person) && within(identity.Person(f.Other)), nil
-	case *displaypb.Corrected: // its request may have named any of them
+	case *displaypb.Corrected: // the request may have named any linked document
 		return slices.ContainsFunc(snap.Documents(person), within), nil
 	case *displaypb.TestEntered: // a positive frees nobody, and is not held up
 		return f.Test.Positive || within(person), nil

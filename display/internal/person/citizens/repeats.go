@@ -15,20 +15,24 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// Only the carrier that took a request keeps its idempotency key. Where the newest word counts, a repeat at
-// the other would undo what was said since. So the time of such a request is a fact, by which its repeats are known.
+// Only the carrier that accepted a request stores its idempotency key, so the other carrier would treat a
+// retry as new. Where the newest fact wins, that is harmful. For example, a person gives a consent at
+// 09:00 and ends it at 09:05. A delayed retry at the other carrier at 09:06 would give the consent again.
+//
+// So the time of each attempt is committed as a RequestDated fact, which both carriers receive. The retry
+// finds that fact, and is dated 09:00.
 
-// keyLife is how long a key means one request.
+// keyLife is how long an idempotency key identifies a request.
 const keyLife = 24 * time.Hour
 
-// maxAttempts is how many a carrier records of one request.
+// maxAttempts limits the attempts that a carrier records for one request.
 const maxAttempts = 16
 
 var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Lifetime: func(f *displaypb.RequestDated) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 	Judge: func(c *kinds.Command, f *displaypb.RequestDated) (machine.Status, string) {
-		if _, held := c.Get(append(datedKey(f, f.At), f.Carrier...)); held {
+		if _, exists := c.Get(append(datedKey(f, f.At), f.Carrier...)); exists {
 			return machine.Duplicate, ""
 		}
 		return machine.Accepted, ""
@@ -38,26 +42,28 @@ var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
 	},
 })
 
-// datedKey is 'D', person, 'r', request, time. The carrier follows it.
+// datedKey returns the prefix 'D', person, 'r', request, time. The full key ends with the carrier's name.
 func datedKey(f *displaypb.RequestDated, at int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{stored.SpaceRequest}, f.Person[:], []byte{'r'}, f.Request[:]), uint64(at))
 }
 
-// Attempts are what has become of one request so far.
+// Attempts summarises the attempts at one request.
 type Attempts struct {
-	First     int64 // its time, at either carrier
-	Here      bool  // it was taken at this one
-	Elsewhere bool  // it was taken at the other, whose receipts are not here
+	First     int64 // time of the first attempt, at either carrier
+	Here      bool  // an attempt succeeded at this carrier
+	Elsewhere bool  // an attempt succeeded at the other carrier, so its receipt cannot be replayed here
 }
 
-// Attempt records that a request about a person has come, with the time that it would get as a new one.
-// taken says whether the attempt of a time has left its fact.
-func Attempt(req *office.Request, person identity.Person, at int64, taken func(held machine.Reader, at int64) bool) (Attempts, error) {
-	return attemptSince(req, person, at, at, taken)
+// Attempt looks up the earlier attempts at a request about a person. Unless one of them succeeded, it
+// commits a record of this attempt, with the time that the request would get if it were new. succeeded
+// must report whether the attempt with a given time committed its fact. A request without an idempotency
+// key always counts as new.
+func Attempt(req *office.Request, person identity.Person, at int64, succeeded func(shard machine.Reader, at int64) bool) (Attempts, error) {
+	return attemptSince(req, person, at, at, succeeded)
 }
 
-// attemptSince is Attempt for a request that may have got a time as early as stated when it came before.
-func attemptSince(req *office.Request, person identity.Person, stated, at int64, taken func(machine.Reader, int64) bool) (Attempts, error) {
+// attemptSince is like Attempt, for a request whose earlier attempts may be dated as far back as earliest.
+func attemptSince(req *office.Request, person identity.Person, earliest, at int64, succeeded func(machine.Reader, int64) bool) (Attempts, error) {
 	o, all := req.Options, Attempts{First: at}
 	if !o.HasKey || req.Office.Version(req.Office.ShardOf(person)) < versionMarks {
 		return all, nil
@@ -67,14 +73,15 @@ func attemptSince(req *office.Request, person identity.Person, stated, at int64,
 		request = append(request, c.Principal...)
 	}
 	f := &displaypb.RequestDated{Person: displaypb.Person(person), Request: displaypb.IDOf(request), At: at, Carrier: req.Office.Carrier}
-	held, err := req.ViewOf(person)
+	shard, err := req.ViewOf(person)
 	if err != nil {
 		return all, err
 	}
 	var here, there []int64
-	from := datedKey(f, max(0, stated-keyLife.Milliseconds()))
-	held.Scan(from, datedKey(f, max(at, req.At)+keyLife.Milliseconds()), func(key, _ []byte) bool {
-		then := int64(binary.BigEndian.Uint64(key[len(from)-8:]))
+	from := datedKey(f, max(0, earliest-keyLife.Milliseconds()))
+	shard.Scan(from, datedKey(f, max(at, req.At)+keyLife.Milliseconds()), func(key, _ []byte) bool {
+		const timeBytes = 8 // the last field of a datedKey
+		then := int64(binary.BigEndian.Uint64(key[len(from)-timeBytes:]))
 		if len(here)+len(there) == 0 {
 			all.First = then
 		}
@@ -85,16 +92,17 @@ func attemptSince(req *office.Request, person identity.Person, stated, at int64,
 		}
 		return true
 	})
-	wasTaken := func(at int64) bool { return taken(held, at) }
-	all.Here, all.Elsewhere = slices.ContainsFunc(here, wasTaken), slices.ContainsFunc(there, wasTaken)
+	succeededAt := func(at int64) bool { return succeeded(shard, at) }
+	all.Here, all.Elsewhere = slices.ContainsFunc(here, succeededAt), slices.ContainsFunc(there, succeededAt)
 	if !all.Here && !all.Elsewhere && len(here) < maxAttempts {
-		f.At = max(at, all.First) // so that the first stays so, whatever this clock says
+		f.At = max(at, all.First) // never before the first attempt, even if this clock is behind
 		_, err = req.Office.Intake.One(req.Context, web.Options{}, req.Office.RowOf(f).Row)
 	}
 	return all, err
 }
 
-// DateOnce is the time that a request about a person got when it first came. A new one gets at.
+// DateOnce returns the time of the first attempt at a request. If this is the first attempt, it records
+// and returns the given time.
 func DateOnce(req *office.Request, person identity.Person, at int64) (int64, error) {
 	all, err := Attempt(req, person, at, func(machine.Reader, int64) bool { return true })
 	return all.First, err

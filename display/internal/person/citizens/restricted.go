@@ -18,20 +18,20 @@ const never = math.MaxInt64
 // RestrictedSince returns the implementation of office.Office.RestrictedSince.
 func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) (int64, error) {
 	return func(ctx context.Context, p identity.Person) (since int64, _ error) {
-		held := codes.Begin(ctx)
-		codes.Evaluate(ctx, p, func(c *code.Evaluation) { since = ColouredSince(held, p, c) })
-		return since, held.Close()
+		tx := codes.Begin(ctx)
+		codes.Evaluate(ctx, p, func(c *code.Evaluation) { since = ColouredSince(tx, p, c) })
+		return since, tx.Close()
 	}
 }
 
 // ColouredSince returns when the oldest reason that restricts an evaluated code began. A positive counts
 // from its report, and a restriction from no earlier than its upload.
-func ColouredSince(held *core.Tx, p identity.Person, c *code.Evaluation) int64 {
-	held.Fail(c.Unread)
+func ColouredSince(tx *core.Tx, p identity.Person, c *code.Evaluation) int64 {
+	tx.Fail(c.Unread)
 	since := DeclaredSince(c, c.Input.Now)
 	for _, r := range c.Verdict.Reasons {
 		if restricts(r) && r.Code != colour.Positive && r.Code != colour.PoolPositive {
-			since = min(since, cmp.Or(began(held, p, r), r.Since, c.Input.Now))
+			since = min(since, cmp.Or(began(tx, p, r), r.Since, c.Input.Now))
 		}
 	}
 	for _, t := range c.Positives() { // the reasons mention only one of several positives
@@ -41,9 +41,9 @@ func ColouredSince(held *core.Tx, p identity.Person, c *code.Evaluation) int64 {
 }
 
 // began returns the earliest core.Began of the restrictions behind a reason, or 0 if there are none.
-func began(held *core.Tx, p identity.Person, r colour.Reason) (at int64) {
-	for _, document := range held.Documents(p) {
-		s := held.State(displaypb.Person(document))
+func began(tx *core.Tx, p identity.Person, r colour.Reason) (at int64) {
+	for _, document := range tx.Documents(p) {
+		s := tx.State(displaypb.Person(document))
 		for i := range s.Held {
 			if h := &s.Held[i]; h.Fact.From == r.Since && h.Fact.Source == r.Source {
 				one := core.Began(s, h)

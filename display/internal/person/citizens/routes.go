@@ -7,7 +7,7 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Part is the routes.
+// Part returns the package's routes.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{

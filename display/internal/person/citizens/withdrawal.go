@@ -67,8 +67,8 @@ func withdrewLately(r machine.Reader, p displaypb.Person, at int64) (lately bool
 
 // isSameAct reports whether f belongs to the same request as a stored withdrawal. A request's withdrawals share a timestamp.
 func isSameAct(r machine.Reader, f *displaypb.DeclarationWithdrawn) bool {
-	_, held := r.Get(withdrawalKey(f.Person, f.At))
-	return held && f.Declaration != displaypb.ID{}
+	_, exists := r.Get(withdrawalKey(f.Person, f.At))
+	return exists && f.Declaration != displaypb.ID{}
 }
 
 func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machine.Status, string) {
@@ -96,7 +96,7 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if bad := h.ActFor(req.Visit, person); bad != nil {
 		return bad
 	}
-	if req.Visit.Enforced() && core.ByOfficer(req.Visit, person) { // whose pass has a citizen's role too
+	if req.Visit.Enforced() && core.ByOfficer(req.Visit, person) { // an officer whose access token also has the citizen role
 		return errNotOwn
 	}
 	slip, err := h.SlipUnder(req.Context, req.Visit, person)
@@ -119,7 +119,7 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	}
 	ids := []displaypb.ID{f.Declaration}
 	if f.Declaration != (displaypb.ID{}) {
-		if ids, err = takenBack(req, slip, f, at); err != nil {
+		if ids, err = retractable(req, slip, f, at); err != nil {
 			return err
 		}
 	}
@@ -148,11 +148,11 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 
 // withdrewAt reports whether any of a person's documents has a withdrawal at exactly the given time.
 func withdrewAt(req *office.Request, person identity.Person, at int64) bool {
-	return slices.ContainsFunc(req.Documents(person), func(document identity.Person) (held bool) {
+	return slices.ContainsFunc(req.Documents(person), func(document identity.Person) (exists bool) {
 		if v, err := req.ViewOf(document); err == nil {
-			_, held = v.Get(withdrawalKey(displaypb.Person(document), at))
+			_, exists = v.Get(withdrawalKey(displaypb.Person(document), at))
 		}
-		return held
+		return exists
 	})
 }
 

@@ -18,15 +18,16 @@ import (
 // shard holds all consents.
 const shard = 0
 
-// The roles of holders. They are stored: they never change.
+// The roles of holders. These strings are stored, and must never change.
 const (
 	guardian  = "guardian"
 	community = "community"
 	group     = "group"
-	vaccines  = "vaccines" // a group, for its entry check
+	vaccines  = "vaccines" // a school that checks vaccinations at enrolment
 )
 
-// terms bound the consents to one holder of a role; 0: no bound.
+// terms gives, for each role, the longest duration of a consent and the most people for one holder. Zero
+// means no limit.
 var terms = map[string]struct{ days, people int }{
 	guardian:  {},
 	community: {days: 90, people: 200},
@@ -48,8 +49,8 @@ const (
 	codeInvalid = "consent_invalid"
 	codeTooMany = "consent_limit"
 	codeMissing = "consent_missing"
-	codeNobody  = "holder_unknown"  // a remark
-	codeUnheard = "end_unconfirmed" // a remark
+	codeNobody  = "holder_unknown"  // a warning
+	codeUnheard = "end_unconfirmed" // a warning
 )
 
 // Kinds are the kinds of fact of this package.
@@ -71,7 +72,7 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
 	},
 })}
 
-// holder is to whom a consent is given.
+// holder is the grantee of a consent. A guardian's name is their pseudonym.
 type holder struct{ role, name string }
 
 func holderOf(f *displaypb.Consented) holder { return holder{f.Role, f.Holder} }
@@ -86,6 +87,9 @@ var (
 )
 
 func personPrefix(p displaypb.Person) []byte { return append([]byte{spaceByPerson}, p[:]...) }
+
+// spaceBytes is the length of the key space, 'k' or 'K', with which every key begins.
+const spaceBytes = 1
 
 func (h holder) prefix() []byte {
 	id := displaypb.IDOf([]byte(h.role + "\x00" + h.name))
@@ -105,7 +109,7 @@ type getter interface {
 	Get(key []byte) ([]byte, bool)
 }
 
-// newest is what a person last said to a holder under one document; nil: nothing.
+// newest returns the newest fact that gives or ends a consent from one document to h, or nil.
 func (h holder) newest(r getter, p displaypb.Person) *displaypb.Consented {
 	raw, ok := r.Get(h.key(p))
 	if !ok {
@@ -114,8 +118,8 @@ func (h holder) newest(r getter, p displaypb.Person) *displaypb.Consented {
 	return decode(raw)
 }
 
-// lastWord is the newest of what a person said to a holder under some documents; nil: nothing.
-func (h holder) lastWord(r getter, documents []identity.Person) (last *displaypb.Consented) {
+// newestAmong is like newest, across several linked documents. Equal times are decided by the greater pseudonym.
+func (h holder) newestAmong(r getter, documents []identity.Person) (last *displaypb.Consented) {
 	for _, p := range documents {
 		if f := h.newest(r, displaypb.Person(p)); f != nil && (last == nil || cmp.Or(cmp.Compare(f.At, last.At), bytes.Compare(f.Person[:], last.Person[:])) > 0) {
 			last = f
@@ -124,7 +128,7 @@ func (h holder) lastWord(r getter, documents []identity.Person) (last *displaypb
 	return last
 }
 
-// counts reports whether a consent, which may be nil, counts at a moment.
+// counts reports whether f is a consent that has neither ended nor expired. f may be nil.
 func counts(f *displaypb.Consented, now int64) bool {
 	if f == nil || f.Ended {
 		return false
@@ -132,14 +136,15 @@ func counts(f *displaypb.Consented, now int64) bool {
 	return f.Until == 0 || now < f.Until
 }
 
-// current is the consents under a prefix that count, from after the rest of a key on, and no
-// more than limit.
+// current returns up to limit consents with the key prefix that have neither ended nor expired. If after
+// is not nil, the scan starts behind the key prefix+after.
 func current(r machine.Reader, prefix, after []byte, now int64, limit int) (out []*displaypb.Consented) {
 	start := prefix
 	if after != nil {
 		start = slices.Concat(prefix, after, []byte{0})
 	}
-	r.Scan(start, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, 17)), func(_, value []byte) bool {
+	afterAllIDs := bytes.Repeat([]byte{0xff}, len(displaypb.ID{})+1)
+	r.Scan(start, slices.Concat(prefix, afterAllIDs), func(_, value []byte) bool {
 		if f := decode(value); counts(f, now) {
 			out = append(out, f)
 		}
@@ -161,9 +166,9 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 		return machine.Rejected, rules.CodeTime
 	}
 	switch was := holderOf(f).newest(c, f.Person); {
-	case was != nil && (*was == *f || was.At > f.At): // a repeat, also after a later word
+	case was != nil && (*was == *f || was.At > f.At): // a retry, possibly after a newer decision
 		return machine.Duplicate, ""
-	case f.Ended: // also of one that has not arrived from the other carrier
+	case f.Ended: // always accepted: the consent may not have arrived from the other carrier yet
 	case t.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(t.days)*day):
 		return machine.Rejected, codeInvalid
 	}
@@ -172,9 +177,9 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 
 func fold(c kinds.Change, f *displaypb.Consented) {
 	h := holderOf(f)
-	if held, ok := c.Tx.Get(h.key(f.Person)); ok && cmp.Or(cmp.Compare(f.At, decode(held).At), bytes.Compare(c.Fact, held)) <= 0 {
+	if existing, ok := c.Tx.Get(h.key(f.Person)); ok && cmp.Or(cmp.Compare(f.At, decode(existing).At), bytes.Compare(c.Fact, existing)) <= 0 {
 		return
 	}
 	c.Tx.Set(h.key(f.Person), c.Fact)
-	c.Tx.Set(append(personPrefix(f.Person), h.prefix()[1:]...), c.Fact)
+	c.Tx.Set(append(personPrefix(f.Person), h.prefix()[spaceBytes:]...), c.Fact)
 }

@@ -1,14 +1,23 @@
-// Package consent keeps to whom a person has given their consent: a guardian and a community
-// worker act for them, a school or an employer learns whether they may pass, and a school,
-// by a consent of its own, which vaccinations a child lacks.
+// Package consent stores the consents that people give to others.
 //
-// It promises that a consent counts only until its day or its end, whichever is first, and that a
-// guardian's counts only beside a binding. One that a guardian gave counts only beside the guardian's
-// own, and none passes to somebody who is granted its holder's name later.
+// The grantee of a consent is its holder, and has one of four roles. A guardian or a community worker
+// acts for the person, who is their ward. A group, such as a school or an employer, learns whether the
+// person may pass. With a separate vaccines consent, a school learns which vaccinations a child lacks.
 //
-// A consent is kept under the document that it was given
-// with, and counts for those that are joined to it. All consents lie in one shard, so that one read
-// finds those of a holder.
+// Giving, renewing and ending a consent each store a Consented fact. The newest fact for a person and a
+// holder decides. For example:
+//
+//	1 May   A parent gets a guardian's consent for a child, which also binds the parent as guardian.
+//	2 May   The parent gives the child's school a group consent for 30 days.
+//	10 May  The guardian's consent is ended. The school's consent stops counting too.
+//	12 May  The parent gets a new consent. The school's consent does not return.
+//
+// A consent counts until it expires or is ended. A consent to a guardian also needs that guardian's
+// binding, and a consent given by a guardian needs the consent to that guardian. No consent passes to
+// somebody who is later granted the holder's name.
+//
+// A consent is stored under the document with which it was given, and counts for linked documents too.
+// All consents are in one shard, so that one read finds all consents to a holder.
 //
 // # Consents
 //

@@ -42,8 +42,9 @@ type giveInput struct {
 // maxDays bounds what a request may ask for: until a newborn is of age.
 const maxDays = 18 * 366
 
-// draft builds the consent between two parties, dated after their last consent. said reports whether they had a consent before.
-func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consented, said bool, err error) {
+// draft builds the consent between two parties, dated after their last consent. existed reports whether
+// they had a consent before.
+func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consented, existed bool, err error) {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
 		return nil, false, bad
@@ -68,15 +69,16 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
 		for _, document := range documents {
 			if was := all[0].newest(v, displaypb.Person(document)); was != nil {
-				f.At, said = max(f.At, was.At+1), true
+				f.At, existed = max(f.At, was.At+1), true
 			}
 		}
 	})
-	return f, said, cmp.Or(err, req.Err())
+	return f, existed, cmp.Or(err, req.Err())
 }
 
-// mayDecide checks that the caller is the person, an officer of where the person lives who is not
-// the holder, or a guardian; a guardian does not decide about guardians.
+// mayDecide checks that the caller may give or end the consent f. The person may. Their guardian may,
+// unless f is a consent to a guardian. An officer of the person's home may, but cannot give a consent to
+// themselves.
 func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *identity.Document) error {
 	v, person := req.Visit, identity.Person(f.Person)
 	if v.Caller == nil {
@@ -154,8 +156,8 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if in.Days == 0 {
 		in.Days = terms[f.Role].days
 	}
-	held := tenureOf(req.Visit.Caller, holderOf(f))
-	f.Grant, f.At = held.grant, max(f.At, held.since) // a grant of this second, or by another clock
+	owner := tenureOf(req.Visit.Caller, holderOf(f))
+	f.Grant, f.At = owner.grant, max(f.At, owner.since) // not before the grant, whose time may be rounded or from another clock
 	if !waits(req, f) {
 		if f.At, err = citizens.DateOnce(req, person, f.At); err != nil {
 			return err
@@ -164,7 +166,7 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if in.Days > 0 {
 		f.Until = f.At + int64(in.Days)*day
 	}
-	if acts(f.Role) && !core.ByOfficer(req.Visit, person) { // its holder can take declarations back
+	if acts(f.Role) && !core.ByOfficer(req.Visit, person) { // the holder will be able to retract declarations
 		if err := h.mayHandOn(req, person); err != nil {
 			return err
 		}
@@ -186,10 +188,10 @@ func waits(req *office.Request, f *displaypb.Consented) bool {
 
 // store commits or proposes a consent that the caller may give.
 func (h *Handler) store(req *office.Request, in *parties, local *replica, f *displaypb.Consented) error {
-	defer h.turn(f)()
+	defer h.lockLimits(f)()
 	person := identity.Person(f.Person)
 	lapsed, err := h.lapsedWith(req, local, f)
-	err = cmp.Or(err, h.hasRoom(req, local, f))
+	err = cmp.Or(err, h.checkLimits(req, local, f))
 	bound := local.bound(holderOf(f), person)
 	if err := cmp.Or(local.err, req.Err(), err); err != nil {
 		return err
@@ -214,7 +216,8 @@ func (h *Handler) store(req *office.Request, in *parties, local *replica, f *dis
 	return h.submit(req, remark, f)
 }
 
-// mayHandOn checks that the caller could take back every declaration that colours a person's code.
+// mayHandOn checks that the caller could retract every declaration that colours the person's code.
+// Otherwise a consent would give its holder a right that the caller lacks.
 func (h *Handler) mayHandOn(req *office.Request, p identity.Person) error {
 	var since int64
 	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { since = citizens.DeclaredSince(c, req.At) })
@@ -229,10 +232,10 @@ func (h *Handler) mayHandOn(req *office.Request, p identity.Person) error {
 // The ending is then stored anyway, and wins because it is newer.
 func (h *Handler) end(req *office.Request, in *parties) error {
 	remark := ""
-	if !h.holdsAll(req.Context) {
+	if !h.syncConsents(req.Context) {
 		remark = codeUnheard
 	}
-	f, said, err := h.draft(req, in)
+	f, existed, err := h.draft(req, in)
 	if err != nil {
 		return err
 	}
@@ -242,7 +245,7 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 			return err
 		}
 	}
-	if !said && remark == "" {
+	if !existed && remark == "" {
 		return h.Explain(codeMissing)
 	}
 	if f.At, err = citizens.DateOnce(req, identity.Person(f.Person), f.At); err != nil {
@@ -263,17 +266,17 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 // syncWait bounds how long an ending waits for the consents of the other carrier.
 const syncWait = 2 * time.Second
 
-// holdsAll waits up to syncWait for the other carrier's consents, and reports whether this replica has them all.
-func (h *Handler) holdsAll(ctx context.Context) bool {
+// syncConsents waits up to syncWait for the other carrier's consents, and reports whether this replica has them all.
+func (h *Handler) syncConsents(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, syncWait)
 	defer cancel()
 	return h.Alone() || h.Linked() && h.Remote.Sync(ctx, shard)
 }
 
-// submit commits facts about one person together, and answers for the first, with a remark
-// if there is one.
+// submit commits facts about one person together, and responds with the first fact's outcome. remark is a
+// warning code to add, or "".
 func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb.Consented) error {
-	slip, _ := h.SlipUnder(req.Context, req.Visit, identity.Person(facts[0].Person)) // for the record alone: mayDecide has judged it
+	slip, _ := h.SlipUnder(req.Context, req.Visit, identity.Person(facts[0].Person)) // only for the audit entry; access was checked earlier
 	var rows []office.Row
 	for _, f := range facts {
 		rows = append(rows, h.RowIn(shard, f))

@@ -28,20 +28,20 @@ func (c *Checked) refuse(why *problem.Problem) {
 	c.Code, c.Message, c.Fix = string(why.Code), why.Message, why.Fix
 }
 
-// Pupils says which of some people let the group of a request check their vaccinations.
+// Pupils reports, for each person, whether the caller's group may check their vaccinations.
 func (h *Handler) Pupils(r *http.Request, people []identity.Person) ([]bool, error) {
 	return h.members(r, vaccines, people)
 }
 
-// members says which of some people have given a consent of a role to the group of a request.
+// members reports, for each person, whether they have given the caller's group a consent with the given role.
 func (h *Handler) members(r *http.Request, role string, people []identity.Person) ([]bool, error) {
 	caller, local, consented := web.Visit(r).Caller, h.replica(), make([]bool, len(people))
 	err := h.ReadNewest(r.Context(), shard, func(view machine.View) {
 		to := groupOf(caller, role)
-		held := tenureOf(caller, to)
+		owner := tenureOf(caller, to)
 		for i, p := range people {
-			f := to.lastWord(view, local.documents(p))
-			consented[i] = local.backed(f) && held.has(f)
+			f := to.newestAmong(view, local.documents(p))
+			consented[i] = local.backed(f) && owner.has(f)
 		}
 	})
 	return consented, cmp.Or(err, local.err)
@@ -70,7 +70,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	}
 	v, now := web.Visit(r), h.Now()
 	var members []identity.Person
-	var places []int // of each in rows
+	var places []int // places[i] is the index of members[i] in rows
 	consented, err := h.members(r, group, asked)
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	err = h.codes.EvaluateMany(r.Context(), members, now, func(i int, c *code.Evaluation) {
-		known := c.Known(h.codes, members[i]) // a mistyped number is green too
+		known := c.Known(h.codes, members[i]) // an unknown, mistyped number would otherwise pass as green
 		c.Judge(now, h.Division, "")
 		row := &rows[places[i]]
 		row.Result = "ask"

@@ -13,13 +13,13 @@ import (
 	"qianma/display/rules"
 )
 
-// bindingOf is the binding that a consent to a guardian needs.
+// bindingOf returns the binding that a consent to a guardian needs.
 func bindingOf(f *displaypb.Consented) *displaypb.GuardianBound {
-	g, _ := identity.ParsePerson(f.Holder) // the judge refuses nobody as a guardian
+	g, _ := identity.ParsePerson(f.Holder) // on an error g is zero, which the state machine rejects
 	return &displaypb.GuardianBound{Person: f.Person, Guardian: displaypb.Person(g), At: f.At, Operator: f.By[:min(len(f.By), rules.MaxText)]}
 }
 
-// commit commits a row that the request is not answered for. A refusal is an error.
+// commit commits an auxiliary row, which has no outcome in the response. A rejection is returned as an error.
 func (h *Handler) commit(req *office.Request, row office.Row) error {
 	receipt, err := h.Intake.One(req.Context, web.Options{}, row.Row)
 	if err == nil && receipt.Rows[0].Status == machine.Rejected {
@@ -28,8 +28,9 @@ func (h *Handler) commit(req *office.Request, row office.Row) error {
 	return err
 }
 
-// propose has a consent to a guardian wait for an approver. A pass of staff does not say which
-// documents are its holder's, so nothing else keeps an officer from naming their own.
+// propose submits an officer's entry of a guardian's consent for approval, with the binding if that is
+// missing. An officer's access token does not list the officer's own documents, so only an approver can
+// stop officers from making themselves guardians.
 func (h *Handler) propose(req *office.Request, in *parties, f *displaypb.Consented, bound bool) error {
 	rows, binding := []office.Row{h.RowIn(shard, f)}, bindingOf(f)
 	if !bound {
@@ -52,8 +53,8 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		}
 		local, to, p := &replica{core: snap.Office.Core}, holderOf(f), identity.Person(f.Person)
 		var last *displaypb.Consented
-		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) { last = to.lastWord(v, local.documents(p)) })
-		bound := len(facts) > 1 || slices.Contains(snap.StateOf(p).Guardians, bindingOf(f).Guardian)
+		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) { last = to.newestAmong(v, local.documents(p)) })
+		bound := len(facts) > 1 || slices.Contains(snap.StateOf(p).Guardians, bindingOf(f).Guardian) // a second fact is the proposed binding
 		switch {
 		case err != nil || local.err != nil:
 			return cmp.Or(err, local.err)
@@ -69,12 +70,12 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 }
 
 // EndUnbound ends a consent that has lost its binding, before a new binding could bring it back.
-func (h *Handler) EndUnbound(req *office.Request, ward, of identity.Person) error {
-	if slices.Contains(req.StateOf(ward).Guardians, displaypb.Person(of)) {
+func (h *Handler) EndUnbound(req *office.Request, ward, guardianID identity.Person) error {
+	if slices.Contains(req.StateOf(ward).Guardians, displaypb.Person(guardianID)) {
 		return nil
 	}
 	var was *displaypb.Consented
-	err := h.ReadNewest(req.Context, shard, func(v machine.View) { was = holder{guardian, of.String()}.newest(v, displaypb.Person(ward)) })
+	err := h.ReadNewest(req.Context, shard, func(v machine.View) { was = holder{guardian, guardianID.String()}.newest(v, displaypb.Person(ward)) })
 	if err := cmp.Or(err, req.Err()); err != nil || !counts(was, req.At) {
 		return err
 	}

@@ -15,17 +15,17 @@ import (
 	"qianma/display/rules"
 )
 
-// Handler answers the part's routes. It is safe for concurrent use.
+// Handler serves the package's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
-	codes *code.Handler
-	turns [256]sync.Mutex // see turn
+	codes      *code.Handler
+	limitLocks [256]sync.Mutex // see lockLimits
 }
 
 // New returns the handler.
 func New(o *office.Office, codes *code.Handler) *Handler { return &Handler{Office: o, codes: codes} }
 
-// Part is the routes.
+// Part returns the package's routes.
 func (h *Handler) Part() core.Part {
 	anyParty := access.Only(access.Officer, access.Citizen, access.Community, access.Group).Within(access.ScopePerson)
 	return core.Part{Routes: []web.Route{
@@ -66,8 +66,8 @@ func groupOf(c *access.Caller, role string) holder {
 	return named(role, c.Unit)
 }
 
-// replica reads consents, joins and bindings as this process has them. What it says counts only
-// while err is nil.
+// replica reads consents, links and bindings from this process's local replicas. Its methods record a
+// failed read in err, which callers must check before they use any result.
 type replica struct {
 	core *core.Core
 	err  error // of the first read that failed
@@ -98,7 +98,7 @@ func (r *replica) documents(p identity.Person) []identity.Person {
 func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
 	documents := r.documents(p)
 	for _, to := range holdersOf(c) {
-		if f := to.lastWord(r, documents); acts(to.role) && r.backed(f) && tenureOf(c, to).has(f) {
+		if f := to.newestAmong(r, documents); acts(to.role) && r.backed(f) && tenureOf(c, to).has(f) {
 			return f
 		}
 	}
@@ -134,7 +134,7 @@ func (r *replica) backed(f *displaypb.Consented) bool {
 	}
 	p := identity.Person(f.Person)
 	if giver, ok := giverOf(f); ok {
-		return r.backed(giver.lastWord(r, r.documents(p)))
+		return r.backed(giver.newestAmong(r, r.documents(p)))
 	}
 	return r.bound(holderOf(f), p)
 }
@@ -142,14 +142,14 @@ func (r *replica) backed(f *displaypb.Consented) bool {
 // endOf returns when a consent ends, or 0 for never. A consent given by a guardian ends no later than the consent to that guardian.
 func (r *replica) endOf(f *displaypb.Consented) int64 {
 	if giver, ok := giverOf(f); ok {
-		if own := giver.lastWord(r, r.documents(identity.Person(f.Person))); own != nil && own.Until != 0 {
+		if own := giver.newestAmong(r, r.documents(identity.Person(f.Person))); own != nil && own.Until != 0 {
 			return min(own.Until, f.Until)
 		}
 	}
 	return f.Until
 }
 
-// giverOf is the guardian who gave a consent to a worker or a group, if one did.
+// giverOf returns the guardian who gave a consent to a worker or a group, and false if no guardian gave it.
 func giverOf(f *displaypb.Consented) (holder, bool) {
 	name, _, _ := strings.Cut(strings.TrimPrefix(f.By, access.Proven), ".")
 	_, err := identity.ParsePerson(name)
@@ -158,7 +158,7 @@ func giverOf(f *displaypb.Consented) (holder, bool) {
 
 // stands reports whether a consent is backed, and no later consent under a linked document supersedes it.
 func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
-	last := holderOf(f).lastWord(consents, r.documents(identity.Person(f.Person)))
+	last := holderOf(f).newestAmong(consents, r.documents(identity.Person(f.Person)))
 	return last != nil && last.Person == f.Person && r.backed(f)
 }
 

@@ -10,26 +10,28 @@ import (
 	"qianma/display/internal/approval/office"
 )
 
-// turn lets a display count and store one consent to a worker, or other one of a person, at a time.
-// It returns what ends the turn.
-func (h *Handler) turn(f *displaypb.Consented) (done func()) {
-	mu := &h.turns[f.Person[0]]
+// lockLimits makes checking a limit and storing the consent atomic within this process, and returns the
+// unlock function. It locks the holder if the role limits the people for one holder, and otherwise the
+// person. The first byte of the holder's or person's hash selects the mutex.
+func (h *Handler) lockLimits(f *displaypb.Consented) (unlock func()) {
+	mu := &h.limitLocks[f.Person[0]]
 	if terms[f.Role].people > 0 {
-		mu = &h.turns[holderOf(f).prefix()[1]]
+		mu = &h.limitLocks[holderOf(f).prefix()[spaceBytes]]
 	}
 	mu.Lock()
 	return mu.Unlock
 }
 
-// under is the consents under a prefix that have neither ended nor run out.
+// under returns the consents with a key prefix that have neither ended nor expired. The read is linearizable.
 func (h *Handler) under(req *office.Request, prefix []byte) (all []*displaypb.Consented, err error) {
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) { all = current(v, prefix, nil, req.At, math.MaxInt) })
 	return all, err
 }
 
-// hasRoom refuses a consent beyond the limit of its holder or its person. Only those count that
-// GET /v1/consents shows. They depend on grants and on other shards, which judge cannot read.
-func (h *Handler) hasRoom(req *office.Request, local *replica, f *displaypb.Consented) error {
+// checkLimits refuses a new consent if its holder or its person has reached the limit. Only usable
+// consents count, as GET /v1/consents shows them. The state machine cannot make this check, because it
+// cannot read grants or other shards.
+func (h *Handler) checkLimits(req *office.Request, local *replica, f *displaypb.Consented) error {
 	to, documents := holderOf(f), local.documents(identity.Person(f.Person))
 	for prefix, most := range map[string]int{string(to.prefix()): terms[f.Role].people, string(personPrefix(f.Person)): maxHolders} {
 		if most == 0 {
@@ -53,8 +55,9 @@ func (h *Handler) hasRoom(req *office.Request, local *replica, f *displaypb.Cons
 	return nil
 }
 
-// lapsedWith is the endings of what a guardian gave under an earlier consent that counts no more, and
-// that a new one would bring back.
+// lapsedWith returns the endings to commit before f, a new consent to a guardian. They end the consents
+// that this guardian gave, and that lapsed with the guardian's previous consent. Without them, f would
+// revive those consents.
 func (h *Handler) lapsedWith(req *office.Request, local *replica, f *displaypb.Consented) (endings []*displaypb.Consented, err error) {
 	if f.Role != guardian {
 		return nil, nil
@@ -73,7 +76,8 @@ func (h *Handler) lapsedWith(req *office.Request, local *replica, f *displaypb.C
 	return endings, nil
 }
 
-// endingOf ends a consent that has lapsed. It is dated right after that, so any later word wins.
+// endingOf returns the fact that ends a lapsed consent. It is dated one millisecond after the consent, so
+// that any later decision overrides it.
 func endingOf(f *displaypb.Consented) *displaypb.Consented {
 	return &displaypb.Consented{Person: f.Person, Role: f.Role, Holder: f.Holder, At: f.At + 1, Ended: true, By: f.By}
 }

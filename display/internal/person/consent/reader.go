@@ -21,7 +21,7 @@ func (Reader) Mandate(shared *core.Core, c *access.Caller, p identity.Person) (c
 	}
 	m := core.Mandate{Role: f.Role, Document: identity.Person(f.Person), GivenAt: f.At}
 	if giver, ok := giverOf(f); ok {
-		f = giver.lastWord(local, local.documents(p))
+		f = giver.newestAmong(local, local.documents(p))
 	}
 	if f == nil || local.err != nil {
 		return core.Mandate{}, local.err
@@ -34,12 +34,12 @@ func (Reader) Mandate(shared *core.Core, c *access.Caller, p identity.Person) (c
 
 // Wards returns the people for whom somebody acts, either as a community worker with the given name, or as a guardian
 // whose documents are in own. It ignores roles, because one person may have several access tokens.
-func (Reader) Wards(shared *core.Core, held *core.Tx, name string, own []identity.Person) (wards []identity.Person) {
+func (Reader) Wards(shared *core.Core, tx *core.Tx, name string, own []identity.Person) (wards []identity.Person) {
 	all := []holder{named(community, name)}
 	for _, p := range own {
 		all = append(all, holder{guardian, p.String()})
 	}
-	r, local := held.Shard(shard), &replica{core: shared}
+	r, local := tx.Shard(shard), &replica{core: shared}
 	for _, to := range all {
 		for _, f := range current(r, to.prefix(), nil, shared.Now(), math.MaxInt) {
 			if local.stands(r, f) {
@@ -47,6 +47,6 @@ func (Reader) Wards(shared *core.Core, held *core.Tx, name string, own []identit
 			}
 		}
 	}
-	held.Fail(local.err)
+	tx.Fail(local.err)
 	return wards
 }

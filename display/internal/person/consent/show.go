@@ -16,7 +16,7 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// Answer is a consent that counts.
+// Answer is the JSON form of an active consent.
 type Answer struct {
 	Person     string `json:"person"`
 	Name       string `json:"name,omitempty"` // masked; not for a group
@@ -25,8 +25,8 @@ type Answer struct {
 	HolderName string `json:"holder_name,omitempty"` // of a guardian, masked
 	At         string `json:"at"`
 	Until      string `json:"until,omitempty"`
-	By         string `json:"by,omitempty"`       // to who asks about the person
-	Evidence   string `json:"evidence,omitempty"` // the same
+	By         string `json:"by,omitempty"`       // only in a query by person
+	Evidence   string `json:"evidence,omitempty"` // only in a query by person
 
 	HolderUnknown bool `json:"holder_unknown,omitzero"` // no grant has the holder's name, so nobody can use it
 }
@@ -36,7 +36,8 @@ type page struct {
 	Next     string   `json:"next,omitempty"`
 }
 
-// show is GET /v1/consents: those that a person has given, or those that the caller holds.
+// show is GET /v1/consents. With ?person= it lists the consents that the person has given, and otherwise
+// the consents given to the caller.
 func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 	q, v := r.URL.Query(), web.Visit(r)
 	var person identity.Person
@@ -84,7 +85,8 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// maySee admits the person, a guardian and an officer: no holder learns of the others.
+// maySee lets only the person, their guardian or an officer list the person's consents. Other holders
+// must not learn of each other.
 func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
 	m, err := h.Delegation(v.Caller, p)
 	if err != nil {

@@ -23,7 +23,7 @@ type Devices struct {
 	issue Issuer
 }
 
-// NewDevices returns the devices that have a session in a process's data.
+// NewDevices returns a Devices that reads sessions from c, and signs passes with issue.
 func NewDevices(c *core.Core, issue Issuer) *Devices { return &Devices{c, issue} }
 
 // RenewalPart is POST /v1/sessions/passes.
@@ -41,7 +41,7 @@ func (Reader) Slip(ctx context.Context, c *core.Core, caller *access.Caller, p i
 	return (&Devices{core: c}).lastSlip(ctx, caller, p)
 }
 
-// reader has fn read a shard.
+// reader calls fn with a view of a shard. It is either Core.ReadLocal, or the linearizable Devices.newest.
 type reader func(shard int, fn func(machine.Reader)) error
 
 func (ds *Devices) newest(ctx context.Context) reader {
@@ -50,8 +50,8 @@ func (ds *Devices) newest(ctx context.Context) reader {
 	}
 }
 
-// signedIn returns nil if a person has a session on a device. That of a child who is known by the
-// owner's number counts only while no other guardian is on record.
+// signedIn returns nil if the person has a session on the device. A child's session that rests only on
+// the owner's document number (byGuardian) counts only while no other guardian is recorded.
 func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
 	var all []session
 	shard := ds.core.ShardOf(p)
@@ -69,8 +69,9 @@ func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
 	return errEnded
 }
 
-// permit says as whom a device may show a person's code. Its owner has to be signed in on it, and
-// the person too; a ward who has consented is shown with the owner's own rights instead.
+// permit returns the identity with which a device may show p's code. The device's owner must be signed
+// in. p must either be signed in too, or have given the owner a consent; in that case the identity is the
+// owner's.
 func (ds *Devices) permit(read reader, d device, p identity.Person) (access.Caller, error) {
 	owner := d.caller(d.owner)
 	if err := ds.signedIn(read, d, d.owner); err != nil || p == d.owner {
@@ -85,8 +86,8 @@ func (ds *Devices) permit(read reader, d device, p identity.Person) (access.Call
 	return d.caller(p), err
 }
 
-// admit is permit by this process's own data. A phone that is refused forgets its session, so a code
-// server first makes sure that the session was not opened a moment ago.
+// admit is permit using this process's local data. A phone that is refused deletes its session. So before
+// a code server refuses, it catches up and checks again, in case the session was just opened.
 func (ds *Devices) admit(ctx context.Context, d device, p identity.Person) (access.Caller, error) {
 	caller, err := ds.permit(ds.core.ReadLocal, d, p)
 	if !ds.core.Mirrored || !errors.Is(err, errEnded) {
@@ -127,8 +128,9 @@ func parseCredential(credential string) (device, error) {
 	return deviceOf(owner, secret)
 }
 
-// lastSlip is the later of the slips that first signed in a person and the owner on the device of a pass. A device
-// that no longer has what its pass says is refused, though that has minutes left.
+// lastSlip returns the slip that limits what the caller's device may do for p: the later of the slips
+// with which p and the owner first signed in on it. It fails if the device has lost the session that its
+// pass claims, even if the pass has not expired.
 func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Person) (last core.Slip, err error) {
 	if c.Grant != "" && c.Roles.Has(access.Citizen) {
 		by, at := c.Origin()
@@ -157,8 +159,9 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 	return last, nil
 }
 
-// firstSlip is the oldest slip by which a person is signed in on a device; zero: the device needs none.
-// A further proof must not put it behind a device that came in between.
+// firstSlip returns the oldest slip with which p is signed in on the device, or the zero Slip if p also
+// has a session there that needed none. It takes the oldest so that a second slip does not make the
+// device count as newer than a device that signed in between the two.
 func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first core.Slip, err error) {
 	var vouched, child bool
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
@@ -200,7 +203,7 @@ func (ds *Devices) soleGuardian(read reader, owner, child identity.Person) (bool
 	return true, nil
 }
 
-// granted answers with a pass.
+// granted is the response that carries a pass.
 type granted struct {
 	Owner  string `json:"owner"`
 	Person string `json:"person"`
@@ -217,7 +220,7 @@ func (ds *Devices) writePass(w http.ResponseWriter, as access.Caller, d device, 
 	return web.WriteJSON(w, http.StatusOK, &granted{d.owner.String(), p.String(), pass, holder})
 }
 
-// renew is POST /v1/sessions/passes. It reads this replica alone, as a code does.
+// renew is POST /v1/sessions/passes. Like showing a code, it reads only the local replica.
 func (ds *Devices) renew(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Owner  string `json:"owner"`

@@ -1,9 +1,23 @@
 // Package sessions keeps citizens signed in on their phones.
 //
-// A booth or office that has seen a document issues a one-time slip. With it, or after a sign-in
-// at the identity provider, a device opens a session, for which it then gets short passes.
-// Slips and sessions are facts in the person's shard and hold digests alone. An opening
-// reads them in place of a pass. A Handler is safe for concurrent use.
+//   - A slip is a one-time sign-in code. A booth or office, its issuer, gives it to a person who has
+//     shown a document.
+//   - A device is a phone or browser, identified by a secret that it keeps. Its owner is the first
+//     person who signed in on it.
+//   - A session lets one device show one person's code for a year. A device opens a session with a
+//     slip, or after a sign-in at the identity provider.
+//   - A pass is an access token that lasts 15 minutes. A device with a session can get new passes.
+//
+// For example:
+//
+//	1 May 09:00  A booth issues a slip, valid for a day.                SlipIssued
+//	1 May 09:05  The phone sends the slip and its secret.               SessionOpened
+//	2 May        The phone sends its secret, and gets a new pass.       (no fact)
+//	9 June       The phone is lost, and an officer ends the session.    SessionEnded
+//
+// These facts are in the person's shard, and contain only digests of slips and secrets. A request
+// to show a code may send the device's secret in place of a pass, and is then checked against
+// these facts. A Handler is safe for concurrent use.
 //
 // # Sessions from a sign-in code
 //

@@ -5,7 +5,8 @@ import (
 	"qianma/display/displaypb"
 )
 
-// Each calls fn with every SlipIssued and SessionOpened of a person. spent: the slip was used, or the session ended early.
+// Each calls fn with every SlipIssued and SessionOpened of a person. spent is true if the slip was used,
+// or the session was ended early.
 func Each(r machine.Reader, p displaypb.Person, fn func(f displaypb.Body, spent bool)) {
 	for _, kind := range []byte{issued, opened} {
 		scan(r, key(p, kind), func(id displaypb.ID, fact []byte) bool {

@@ -35,11 +35,13 @@ func key(p displaypb.Person, kind byte, rest ...[]byte) []byte {
 
 // scan calls fn for the keys with a prefix, with the id that each ends in.
 func scan(r machine.Reader, prefix []byte, fn func(id displaypb.ID, value []byte) bool) {
-	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, 33)), func(k, v []byte) bool {
+	const maxSuffix = 2 * len(displaypb.ID{}) // at most two ids follow the prefix
+	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, maxSuffix+1)), func(k, v []byte) bool {
 		return fn(displaypb.ID(k[len(k)-len(displaypb.ID{}):]), v)
 	})
 }
 
+// since is the rules version that introduced these kinds of fact.
 const since = 6
 
 const codeSlip = "slip_invalid"
@@ -86,8 +88,8 @@ func judgeSlip(c *kinds.Command, f *displaypb.SlipIssued) (machine.Status, strin
 	return machine.Accepted, ""
 }
 
-// judgeOpening takes a repeat by the device that redeemed a slip for a duplicate: its answer
-// may have been lost.
+// judgeOpening validates a new session. A slip works only once, but a retry from the device that used it
+// is a duplicate and not an error, because the first response may have been lost.
 func judgeOpening(r machine.Reader, f *displaypb.SessionOpened, now int64) (machine.Status, string) {
 	if f.Device == (displaypb.ID{}) || f.Until <= f.At {
 		return machine.Rejected, rules.CodeMalformed
@@ -113,13 +115,13 @@ func foldOpening(c kinds.Change, f *displaypb.SessionOpened) {
 }
 
 func judgeEnding(c *kinds.Command, f *displaypb.SessionEnded) (machine.Status, string) {
-	if _, held := c.Get(key(f.Person, ended, f.Session[:])); held {
+	if _, exists := c.Get(key(f.Person, ended, f.Session[:])); exists {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
 }
 
-// slipOf is the slip with a digest; nil: none was issued.
+// slipOf returns the person's slip with the given digest, or nil.
 func slipOf(r machine.Reader, p displaypb.Person, digest displaypb.ID) (slip *displaypb.SlipIssued) {
 	scan(r, key(p, issued, digest[:]), func(_ displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
@@ -129,8 +131,8 @@ func slipOf(r machine.Reader, p displaypb.Person, digest displaypb.ID) (slip *di
 	return slip
 }
 
-// redeemer is the session that a slip has opened; zero: none. Carriers that are cut apart may
-// each accept one, and the earlier counts.
+// redeemer returns the id of the session that a slip opened, or zero if the slip is unused. During a
+// partition each carrier may accept the slip; the earlier session wins.
 func redeemer(r machine.Reader, p displaypb.Person, slip displaypb.ID) (first displaypb.ID) {
 	scan(r, key(p, redeemed, slip[:]), func(id displaypb.ID, _ []byte) bool {
 		first = id
@@ -145,7 +147,7 @@ type session struct {
 	id displaypb.ID
 }
 
-// live are a person's sessions that count now, on one device; nil: on any.
+// live returns a person's valid sessions on a device, or on all devices if device is nil.
 func live(r machine.Reader, p displaypb.Person, device []byte, now int64) (all []session) {
 	scan(r, key(p, opened, device), func(id displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
@@ -160,10 +162,10 @@ func live(r machine.Reader, p displaypb.Person, device []byte, now int64) (all [
 	})
 }
 
-// How long things count.
+// Lifetimes of the credentials.
 const (
 	slipLife    = 24 * time.Hour
 	sessionLife = 365 * 24 * time.Hour
-	passLife    = 15 * time.Minute // and so a phone that was shut out still shows codes
+	passLife    = 15 * time.Minute // also how long a pass can outlive its ended session
 	proofLife   = 10 * time.Minute // from a sign-in at the provider to the session
 )

@@ -20,13 +20,14 @@ const (
 	maxFamily  = 5
 )
 
-// cookie is what a browser without scripts keeps of its sessions.
+// cookie holds the sessions of a browser without scripts. It is encoded as "SECRET.OWNER.PERSON…".
 type cookie struct {
 	secret string
 	people []identity.Person // the owner first; none: nobody is signed in
 }
 
-// readCookie is empty for a cookie that is missing or damaged. That of the form has a secret alone.
+// readCookie returns the request's cookie and its device. Both are zero if the cookie is missing or
+// invalid. Before the first sign-in, the cookie has only a secret, and the device is zero.
 func readCookie(r *http.Request) (c cookie, d device) {
 	raw, err := r.Cookie(cookieName)
 	if err != nil {
@@ -62,8 +63,9 @@ func (c cookie) write(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, set)
 }
 
-// nextSecret is the secret for a new owner of the browser. A form that is sent twice gives the
-// same, so a second tap or a lost answer does not waste the slip.
+// nextSecret returns the device secret for a new owner of the browser. It is derived from the slip and
+// the cookie, so submitting the form twice gives the same device, and a second tap or a lost response
+// does not waste the slip.
 func (c cookie) nextSecret(slip string) string {
 	if len(c.secret) < minSecret {
 		return rand.Text()
@@ -71,11 +73,11 @@ func (c cookie) nextSecret(slip string) string {
 	return slipDigest(identity.Person{}, slip+c.secret).String()
 }
 
-// redirect writes the cookie, and leads to the code of one of its people.
-func (c cookie) redirect(w http.ResponseWriter, r *http.Request, to int) error {
+// redirect writes the cookie, and redirects to the code of c.people[index].
+func (c cookie) redirect(w http.ResponseWriter, r *http.Request, index int) error {
 	c.write(w, r)
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Location", "/plain?n="+strconv.Itoa(to+1))
+	w.Header().Set("Location", "/plain?n="+strconv.Itoa(index+1))
 	w.WriteHeader(http.StatusSeeOther)
 	return nil
 }
@@ -162,8 +164,8 @@ func (h *Handler) signInPlain(w http.ResponseWriter, r *http.Request) error {
 	return c.redirect(w, r, slices.Index(c.people, p))
 }
 
-// signOutPlain is POST /plain/sign-out: this browser for everybody on it, or with the field
-// others all other devices of its owner.
+// signOutPlain is POST /plain/sign-out. It ends everybody's sessions on this browser. If the form has the
+// field "others", it instead ends the owner's sessions on all other devices.
 func (h *Handler) signOutPlain(w http.ResponseWriter, r *http.Request) error {
 	form, _, err := code.ReadPlainForm(r)
 	if err != nil {

@@ -17,10 +17,10 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// Issuer signs a pass that lasts so long.
+// Issuer signs a pass (an access token) for c with the given lifetime.
 type Issuer func(c access.Caller, life time.Duration) (string, error)
 
-// Handler answers the part's routes.
+// Handler serves the package's routes.
 type Handler struct {
 	*office.Office
 	*Devices
@@ -32,8 +32,8 @@ func New(o *office.Office, codes *code.Handler, devices *Devices) *Handler {
 	return &Handler{o, devices, codes}
 }
 
-// Part is the routes. What opens or ends a session needs its pass in either mode of access,
-// since a session outlives the mode.
+// Part returns the package's routes. Routes that need an access token need it even in observe mode,
+// because a session outlives a change of mode.
 func (h *Handler) Part() core.Part {
 	own := access.Only(access.Officer, access.Citizen).Within(access.ScopePerson).Strict()
 	return core.Part{
@@ -73,7 +73,8 @@ type device struct {
 
 const minSecret, maxSecret = 22, 64
 
-// deviceOf hashes the owner with the secret, so that the secret names no other owner.
+// deviceOf returns the device with the given owner and secret. Its id is a hash of both, so the secret is
+// useless with another owner.
 func deviceOf(owner identity.Person, secret string) (device, error) {
 	if len(secret) < minSecret || len(secret) > maxSecret {
 		return device{}, errSecret
@@ -81,7 +82,7 @@ func deviceOf(owner identity.Person, secret string) (device, error) {
 	return device{owner, displaypb.IDOf([]byte("qianma device\n" + owner.String() + secret))}, nil
 }
 
-// caller is the device as its passes name it.
+// caller returns the identity in the device's passes for p. The principal is "OWNER.DEVICE".
 func (d device) caller(p identity.Person) access.Caller {
 	c := access.Caller{Principal: d.owner.String() + "." + d.id.String(), Roles: access.RolesOf(access.Citizen), Persons: []string{p.String()}}
 	if p != d.owner {
@@ -90,7 +91,8 @@ func (d device) caller(p identity.Person) access.Caller {
 	return c
 }
 
-// deviceIn is the device that a pass was issued to, if it is the pass of a session.
+// deviceIn returns the device to which the caller's pass was issued. ok is false if the pass did not come
+// from a session.
 func deviceIn(c *access.Caller) (d device, ok bool) {
 	first, second, _ := strings.Cut(c.Principal, ".")
 	owner, noOwner := identity.ParsePerson(first)
@@ -98,11 +100,11 @@ func deviceIn(c *access.Caller) (d device, ok bool) {
 	return device{owner, id}, noID == nil && noOwner == nil
 }
 
-// replicaWait is how long an answer waits for the other carrier, where the next request may go.
+// replicaWait is how long a response waits for replication. The phone's next request may go to the other carrier.
 const replicaWait = time.Second
 
-// commit commits a fact, and reports whether the other carrier has it. A refusal is an error, and
-// a duplicate is none.
+// commit commits a fact, and reports whether the other carrier has it. A rejection is returned as an
+// error; a duplicate counts as success.
 func (h *Handler) commit(ctx context.Context, f displaypb.Body) (replicated bool, err error) {
 	options := web.Options{Ack: machine.Committed}
 	if h.Linked() {

@@ -16,18 +16,18 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// What a session rests on.
+// The values of SessionOpened.Proof, which say how the person's identity was established.
 const (
-	bySlip     = "slip"
-	byProvider = "provider"
-	byGuardian = "guardian"
+	bySlip     = "slip"     // a sign-in code
+	byProvider = "provider" // the identity provider or a real-name service
+	byGuardian = "guardian" // a child's document that is derived from the number of the device's owner
 )
 
-// opening asks that a device may show a person's code.
+// opening is a request to open a session.
 type opening struct {
 	rest.Who
 	Slip   string `json:"slip"`
-	Owner  string `json:"owner"` // of the device; "": this person
+	Owner  string `json:"owner"` // the device's owner; defaults to the person who signs in
 	Secret string `json:"secret"`
 }
 
@@ -52,7 +52,8 @@ func (h *Handler) signIn(w http.ResponseWriter, r *http.Request) error {
 	return h.writePass(w, as, d, p, holder)
 }
 
-// open opens a session, unless the device has no need of one.
+// open opens a session, and returns its device and person. It stores nothing for a retry, or if the
+// request has no proof but the device may already show the person's code.
 func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Person, err error) {
 	p, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -93,12 +94,12 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		}
 		return d, p, err
 	}
-	// Judged here first, so that whoever guesses writes nothing to the log.
+	// Validate before committing, so that guessed slips never reach the raft log.
 	status, refusal := machine.Accepted, ""
 	behind := h.IsUnknown(h.ShardOf(p))
 	err = read(h.ShardOf(p), func(r machine.Reader) {
 		status, refusal = judgeOpening(r, f, now)
-		// Not a rule of the log: replicas do not hold the same revocations at the same entry.
+		// The state machine cannot check revocations, because replicas learn of them at different times.
 		if slip := slipOf(r, f.Person, f.Slip); status == machine.Accepted && slip != nil && v.RevokedSince(slip.Issuer, time.UnixMilli(slip.At)) {
 			status, refusal = machine.Rejected, codeSlip
 		}
@@ -133,7 +134,8 @@ func (h *Handler) vouched(c *access.Caller, p identity.Person) bool {
 	return isPerson && h.Clock.Now().Sub(c.Issued) < proofLife
 }
 
-// childOf reports whether a document is that of a child who is known by the owner's own number.
+// childOf reports whether d is a child's document that consists of the owner's resident number and one
+// further character.
 func (h *Handler) childOf(owner identity.Person, d *identity.Document) bool {
 	if d == nil || d.Kind != identity.GuardianChild {
 		return false
@@ -146,7 +148,7 @@ func (h *Handler) childOf(owner identity.Person, d *identity.Document) bool {
 	return bad == nil && guardian == owner
 }
 
-// platformOf keeps no more of a User-Agent than tells a person's devices apart.
+// platformOf reduces a User-Agent to the platform's name, which is enough to tell a person's devices apart.
 func platformOf(agent string) string {
 	for _, name := range []string{"iPhone", "iPad", "HarmonyOS", "Android", "Windows", "Macintosh"} {
 		if strings.Contains(agent, name) {

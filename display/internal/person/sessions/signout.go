@@ -13,8 +13,9 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// admit checks that the caller may see and end a person's sessions, and returns the caller's
-// device, if it is one. A phone that was shut out may not, though its pass has minutes left.
+// admit checks that the caller may list and end a person's sessions. It returns the caller's device, or
+// the zero device for another caller, such as an officer. A device whose session has ended is refused,
+// even if its pass has not expired.
 func (h *Handler) admit(r *http.Request, p identity.Person) (device, error) {
 	v := web.Visit(r)
 	if bad := v.Person(p); bad != nil {
@@ -39,7 +40,7 @@ type listed struct {
 	Until    string `json:"until"`
 }
 
-// listing is a person's newest sessions, and what it leaves out.
+// listing is the response of GET /v1/sessions.
 type listing struct {
 	Sessions    []listed `json:"sessions"`
 	More        int      `json:"more,omitzero"`        // how many older ones there are
@@ -119,17 +120,17 @@ func (h *Handler) signOut(w http.ResponseWriter, r *http.Request) error {
 func (d device) current(s session) bool { return s.Device == d.id }
 func (d device) others(s session) bool  { return s.Device != d.id }
 
-// ending is what became of a request to end sessions.
+// ending is the response to a request to end sessions.
 type ending struct {
 	Ended int `json:"ended"`
-	// Unconfirmed: at the other carrier they may still count, and it may have more.
+	// Unconfirmed warns that the other carrier may still honour the sessions, or have further sessions.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Doubtful: the document's number cannot be right.
 	Doubtful bool `json:"doubtful,omitzero"`
 }
 
-// shutOut is end for other devices. A replica that may lack sessions ends those that it has, and
-// does not call that all.
+// shutOut is like end, for the sessions of other devices. If the replica is catching up, it ends the
+// known sessions and then returns errBehind, because there may be more.
 func (h *Handler) shutOut(r *http.Request, p identity.Person, which func(session) bool) (ending, error) {
 	behind := h.IsUnknown(h.ShardOf(p))
 	done, err := h.end(r, p, which)
@@ -139,17 +140,17 @@ func (h *Handler) shutOut(r *http.Request, p identity.Person, which func(session
 	return done, err
 }
 
-// end ends some of a person's sessions in the name of the request's caller.
-func (h *Handler) end(r *http.Request, p identity.Person, which func(session) bool) (done ending, err error) {
+// end ends the person's sessions for which selected is true, in the caller's name.
+func (h *Handler) end(r *http.Request, p identity.Person, selected func(session) bool) (done ending, err error) {
 	var all []session
 	if err := h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { all = live(v, displaypb.Person(p), nil, h.Now()) }); err != nil {
 		return done, err
 	}
 	v := web.Visit(r)
-	_, others := h.Others(h.ShardOf(p))
-	done.Unconfirmed = others && !h.Linked()
+	_, hasOtherCarrier := h.Others(h.ShardOf(p))
+	done.Unconfirmed = hasOtherCarrier && !h.Linked()
 	for _, s := range all {
-		if !which(s) {
+		if !selected(s) {
 			continue
 		}
 		replicated, err := h.commit(r.Context(), &displaypb.SessionEnded{Person: s.Person, Session: s.id, By: v.Caller.Principal, At: h.Now()})
@@ -158,7 +159,7 @@ func (h *Handler) end(r *http.Request, p identity.Person, which func(session) bo
 		}
 		v.Did("ended session "+s.id.String(), p)
 		done.Ended++
-		done.Unconfirmed = done.Unconfirmed || others && !replicated
+		done.Unconfirmed = done.Unconfirmed || hasOtherCarrier && !replicated
 	}
 	return done, nil
 }

@@ -18,8 +18,8 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// newSlip is sixteen digits in groups of four, like a bank card's number. With 53 bits and a
-// day to live, guessing needs no limit that could lock the person out.
+// newSlip returns sixteen random digits in groups of four, like a bank card's number. A slip has 53 bits
+// and lasts a day, so it needs no limit on attempts, which an attacker could use to lock the person out.
 func newSlip() (string, error) {
 	n, err := rand.Int(rand.Reader, big.NewInt(1e16))
 	if err != nil {
@@ -29,7 +29,7 @@ func newSlip() (string, error) {
 	return s[:4] + "-" + s[4:8] + "-" + s[8:12] + "-" + s[12:], nil
 }
 
-// slipDigest is what facts hold of a slip, however it was typed.
+// slipDigest returns the digest under which a slip is stored. It ignores dashes, spaces and character width.
 func slipDigest(p identity.Person, typed string) displaypb.ID {
 	digits := strings.Join(strings.Fields(strings.ReplaceAll(width.Narrow.String(typed), "-", "")), "")
 	return displaypb.IDOf([]byte("qianma slip\n" + p.String() + digits))
@@ -40,8 +40,9 @@ type slipInput struct {
 	Operator string             `json:"operator"`
 }
 
-// issueSlip is POST /v1/slips. It takes a document and no pseudonym: the caller has seen it. Whoever
-// has a slip can apply in the person's name, so an officer issues none where they could not apply.
+// issueSlip is POST /v1/slips. It requires a document, not a pseudonym, because the issuer must have seen
+// the document. A slip lets its holder apply in the person's name, so an officer can issue it only for a
+// person whose application the officer could enter.
 func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	p, _, bad := h.Identify(&rest.Who{Document: in.Document})
 	if bad != nil {
@@ -83,9 +84,10 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 
 const maxOperator = 64
 
-// SignedInBy implements core.Sessions. A session that was ended counts too: its device can end it.
-func (Reader) SignedInBy(held *core.Tx, issuer string, p identity.Person, at int64) (is bool, err error) {
-	r := held.Reader(displaypb.Person(p))
+// SignedInBy implements core.Sessions. Ended sessions count too, or an issuer could hide a session by
+// signing out.
+func (Reader) SignedInBy(tx *core.Tx, issuer string, p identity.Person, at int64) (is bool, err error) {
+	r := tx.Reader(displaypb.Person(p))
 	var slips []displaypb.ID
 	scan(r, key(displaypb.Person(p), opened), func(_ displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)

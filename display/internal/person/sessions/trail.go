@@ -17,9 +17,12 @@ import (
 
 const never = math.MaxInt64
 
-// TrailFrom is from when on a pass that names a person may learn where they were looked up, in Unix ms.
-// One member of staff issues a slip and can use it. So one slip opens nothing from before its use, and
-// nothing beside an older device; slips of two issuers, or the provider, open all.
+// TrailFrom returns the time, in Unix ms, from which the caller may see where p's code was looked up. 0
+// means the whole history, and math.MaxInt64 none of it.
+//
+// The member of staff who issues a slip could use it to track the person. So a single slip reveals only
+// what happened after its use, and nothing at all if the person has an older device. Slips from two
+// different issuers, or a sign-in at the identity provider, reveal everything.
 func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
 	d, ok := deviceIn(c)
 	if !ok {
@@ -39,8 +42,9 @@ func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.P
 	return min(from, asOwner), err
 }
 
-// TripsFrom is the first day whose trips a pass of the person or their guardian may see; "": all.
-// A slip's issuer could make themselves a guardian, so a consent opens no day that had begun either.
+// TripsFrom returns the first day whose trips the caller, who is p or p's guardian, may see, or "" for
+// all days. That is the day after TrailFrom. A slip's issuer could make themselves a guardian, so a
+// guardian also sees only the days after the consent was given.
 func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.Person) (string, error) {
 	var from int64
 	as := []string{p.String()}
@@ -71,7 +75,8 @@ func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.P
 	return (moment.DayOf(min(from, ds.core.Now())) + 1).String(), nil
 }
 
-// trailFrom goes by a person's own sessions. child: one on the device rests on its owner's.
+// trailFrom computes TrailFrom from p's own sessions. child reports whether p is signed in as the child
+// of the device's owner, in which case the owner's sessions count too.
 func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int64, child bool, err error) {
 	from = never
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
