@@ -106,14 +106,28 @@ func (p *plan) addTest(s Step, since int64) {
 	p.add(s)
 }
 
+// addRestriction puts the tests first for somebody who can go and take them. Anybody else must first read the instruction.
 func (p *plan) addRestriction(r *colour.Reason) {
 	p.lastEnd = max(p.lastEnd, r.Until)
+	if p.mayGoOut {
+		p.addTestsOf(r)
+		p.addInstruction(r)
+	} else {
+		p.addInstruction(r)
+		p.addTestsOf(r)
+	}
+}
+
+func (p *plan) addInstruction(r *colour.Reason) {
 	switch {
 	case r.Measure != nil:
 		p.add(Step{Code: "follow_order", Text: p.say(followOrder, r.Measure.Order.In(p.lang))})
 	case r.Level >= colour.Red:
 		p.add(Step{Code: "isolate", Text: p.say(isolate)})
 	}
+}
+
+func (p *plan) addTestsOf(r *colour.Reason) {
 	if r.TestBy != 0 {
 		p.add(Step{Code: "test", Text: p.say(testBy, civil(r.TestBy)), Bookable: p.mayGoOut, Until: utc(r.TestBy)})
 	}

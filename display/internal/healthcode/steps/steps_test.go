@@ -66,6 +66,16 @@ func TestARetestIsNotAskedForTwice(t *testing.T) {
 	}
 }
 
+func TestTestsComeFirstForThoseWhoMayGoOut(t *testing.T) {
+	for level, want := range map[colour.Level]string{colour.Yellow: "release_tests", colour.Red: "follow_order"} {
+		in, v := contact(level)
+		v.Reasons[0].Measure = &colour.Measure{Order: colour.Text{EN: "monitor your health"}}
+		if steps := Next(in, v, colour.EN); len(steps) != 3 || steps[0].Code != want {
+			t.Errorf("%s: got %+v, want %s first", level, steps, want)
+		}
+	}
+}
+
 func TestARedCodeIsNotSentToAPublicSite(t *testing.T) {
 	for level, want := range map[colour.Level]bool{colour.Yellow: true, colour.Red: false} {
 		in, v := contact(level)
