@@ -257,7 +257,7 @@ const apiLang = () => lang === "en" ? "en" : "zh";
 
 function words(root) {
   document.documentElement.lang = { zh: "zh-Hans", hant: "zh-Hant", en: "en" }[lang];
-  for (const e of root.querySelectorAll("[data-text]")) e.textContent = spoken(T()[e.dataset.text]);
+  for (const e of root.querySelectorAll("[data-text]")) e.textContent = spoken(T()[e.dataset.text] || ""); // a chunk may bring it later
   signInForm.show();
 }
 

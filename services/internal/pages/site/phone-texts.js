@@ -2,7 +2,6 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
-  subtitle: "健康码",
   paperUntil: (day) => `有效期至 ${day}`,
   noRecords: "没有记录", partly: "部分记录暂时查不到", doseNumber: (n) => `疫苗第 ${n} 剂`, swab: (single) => single ? "单采：" : "混采：",
   results: { negative: "阴性", positive: "阳性", inconclusive: "待复核", conflict: "待复核", invalid: "样本无效" },
@@ -20,7 +19,6 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
-  subtitle: "Health code",
   paperUntil: (day) => `Valid until ${day}`,
   noRecords: "No records", partly: "Some records are missing now", doseNumber: (n) => `Dose ${n}`,
   swab: (single) => single ? "Single test, " : "Pooled test, ",

@@ -60,3 +60,5 @@ function showDeclaration(p) {
 
 screens.help = (box, p) => readHelp(p);
 screens.declare = (box, p) => showDeclaration(p);
+
+words(document); // the texts of these forms came with this chunk

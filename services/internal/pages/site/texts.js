@@ -5,7 +5,7 @@
 const TEXTS = {
   zh: {
     demo: "演示：人员和记录均为虚构",
-    large: "大字", askTitle: "查看健康码", addTitle: "添加家人", pleaseChoose: "请选择", kind: "证件类型", country: "签发国（护照上的国家代码）", number: "证件号码", show: "亮码", back: "返回",
+    subtitle: "健康码", large: "大字", askTitle: "查看健康码", addTitle: "添加家人", pleaseChoose: "请选择", kind: "证件类型", country: "签发国（护照上的国家代码）", number: "证件号码", show: "亮码", back: "返回",
     numberHint: "号码只用来查码；本机只记住最后四位。",
     resident: "居民身份证", hk_macau_permit: "回乡证", taiwan_permit: "台胞证", residence_permit: "港澳台居民居住证", foreign_permanent: "外国人永居证",
     passport: "护照", birth_certificate: "出生医学证明", guardian_child: "儿童（监护人号码＋序号）",
@@ -51,7 +51,7 @@ const TEXTS = {
   },
   en: {
     demo: "Demo: all people and records are invented",
-    large: "Large", askTitle: "Show a health code", addTitle: "Add a family member", pleaseChoose: "Choose", kind: "Kind of document", country: "Issued by (code on the passport)", number: "Number", show: "Show the code", back: "Back",
+    subtitle: "Health code", large: "Large", askTitle: "Show a health code", addTitle: "Add a family member", pleaseChoose: "Choose", kind: "Kind of document", country: "Issued by (code on the passport)", number: "Number", show: "Show the code", back: "Back",
     numberHint: "The number only finds the code; this phone keeps its last four digits.",
     resident: "Resident identity card", hk_macau_permit: "Hong Kong and Macau permit", taiwan_permit: "Taiwan permit", residence_permit: "Residence permit", foreign_permanent: "Permanent resident card",
     passport: "Passport", birth_certificate: "Birth certificate", guardian_child: "Child (guardian's number + 1 to 9)",
