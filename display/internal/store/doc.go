@@ -18,4 +18,23 @@
 //   - rulemerge merges rule sets that were published during a partition.
 //   - signer reports whether two signatures are by the same person.
 //   - legacyproposal reads and writes proposals in the format of release 0.2.
+//
+// # Terms
+//
+// Display's state is a set of immutable facts. A kind's Judge validates a command before it is committed.
+// Its Fold then applies the fact to the keys of a shard. Facts from the two carriers arrive in any order,
+// so whatever depends on their order is computed when it is read.
+//
+// The code uses some words that the manual (docs/reference/glossary.md) does not:
+//
+//   - person: a displaypb.Person is the pseudonym of one document. Somebody with two documents has two.
+//   - record: the one value that has all of a document's restrictions and declarations (stored.Record).
+//   - join, parting: the linking and the unlinking of two documents.
+//   - source: the office that made a decision.
+//   - edition: a version of a list, that is, another upload under the same source and reference.
+//   - match: the restriction of a person who was identified from a lead.
+//   - sealed: encrypted with the province's key.
+//
+// A rules.Held is a stored restriction together with its release or replacement. Times of type int64 are
+// Unix milliseconds.
 package store

@@ -15,26 +15,28 @@ func appealPrefix(p displaypb.Person) []byte {
 	return append(append(make([]byte, 0, 50), stored.SpaceAppeal), p[:]...)
 }
 
-// AppealKey is that of an appeal, or of an answer to it.
+// AppealKey returns the key of f, which is an appeal or an answer to it. The key consists of the table's
+// prefix, the person, the appeal's id, f's kind and f's id, so the facts of an appeal are adjacent.
 func AppealKey(p displaypb.Person, appeal displaypb.ID, f displaypb.Body, id displaypb.ID) []byte {
 	return append(append(append(appealPrefix(p), appeal[:]...), byte(f.Kind())), id[:]...)
 }
 
-// Appeal is an appeal with what became of it.
+// Appeal is an appeal, its answers, and the state that follows from them.
 type Appeal struct {
 	ID      displaypb.ID
-	Fact    *displaypb.Appealed // nil: not here yet
+	Fact    *displaypb.Appealed // nil if only answers have reached this replica
 	Answers []displaypb.AppealAnswered
-	// Division answers now, Since when; Closed is the answer that ended it.
+	// Division is responsible for answering, and has been since the time Since. Closed is the answer that
+	// ended the appeal, or nil while the appeal is open.
 	Division string
 	Since    int64
 	Closed   *displaypb.AppealAnswered
 }
 
-// settle works out where an appeal stands. Its answers count in the order of their
-// times, and the first one that is not handed on ends it. Where the carriers answered
-// differently an acceptance stands, because it has freed the person.
-func (a *Appeal) settle() {
+// computeState sorts the answers by time, and sets Division, Since and Closed. A handover moves the appeal
+// to another division, and the first answer of any other kind closes it. If the carriers answered
+// differently during a partition, an acceptance wins, because it has already freed the person.
+func (a *Appeal) computeState() {
 	slices.SortFunc(a.Answers, func(x, y displaypb.AppealAnswered) int {
 		return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(x.Outcome, y.Outcome), bytes.Compare(displaypb.Append(nil, &x), displaypb.Append(nil, &y)))
 	})
@@ -49,24 +51,24 @@ func (a *Appeal) settle() {
 	}
 }
 
-// EachAppeal calls fn with the appeals of a shard, or of one person, until fn returns
-// false.
-func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
+// EachAppeal calls fn with each appeal of a person, until fn returns false. For the zero Person, it visits
+// all appeals of the shard.
+func EachAppeal(r machine.Reader, person displaypb.Person, fn func(*Appeal) bool) {
 	start, end := []byte{stored.SpaceAppeal}, []byte{stored.SpaceAppeal + 1}
-	if of != (displaypb.Person{}) {
-		start = appealPrefix(of)
+	if person != (displaypb.Person{}) {
+		start = appealPrefix(person)
 		end = stored.After(start)
 	}
-	a, goOn := &Appeal{}, true
-	tell := func() {
+	a, more := &Appeal{}, true
+	emit := func() {
 		if a.Fact != nil {
-			a.settle()
-			goOn = fn(a)
+			a.computeState()
+			more = fn(a)
 		}
 	}
 	r.Scan(start, end, func(key, value []byte) bool {
-		if id := displaypb.ID(key[17:]); id != a.ID {
-			if tell(); !goOn {
+		if id := displaypb.ID(key[secondIDOffset:]); id != a.ID {
+			if emit(); !more {
 				return false
 			}
 			a = &Appeal{ID: id}
@@ -81,13 +83,13 @@ func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
 		}
 		return true
 	})
-	if goOn {
-		tell()
+	if more {
+		emit()
 	}
 }
 
-// isContested reports whether an acceptance met a withdrawal at the other carrier, which undoes
-// what it brings. It does not count then, and the appeal is open.
+// isContested reports whether one carrier approved an acceptance while the other carrier withdrew it. The
+// withdrawal undoes the acceptance's effects, so the answer is ignored and the appeal stays open.
 func isContested(r machine.Reader, f *displaypb.AppealAnswered) bool {
 	id := decisions.AcceptanceID(*f)
 	return stored.RecordOf(r, f.Person).Has(stored.TagWithdrawn, id[:])

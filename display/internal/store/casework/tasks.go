@@ -1,5 +1,20 @@
-// Package casework works out where a task or an appeal stands, from its facts in any order.
-// It reads one shard and writes nothing.
+// Package casework computes the state of a task or an appeal from its facts, which may have arrived in any
+// order. It reads one shard and writes nothing.
+//
+// A task is work that an officer must do about one person. It is either a lead, which is a list's row with
+// a telephone number but no document, or a follow-up, such as a call to a restricted person. A lead is
+// identified by its list and telephone, so a row that is sent twice is one lead.
+//
+// An act is something that an officer did about a task. Acts are stored under the task's key, and replayed
+// in the order of their times on every read. For example:
+//
+//	time   fact                  State        Division
+//	09:00  lead for county A     TaskOpen     A
+//	09:10  claimed in A          TaskClaimed  A
+//	09:30  handed on to B        TaskOpen     B  (the deadline restarts)
+//	09:35  claimed in A          TaskOpen     B  (made during a partition, and ignored)
+//	10:00  claimed in B          TaskClaimed  B
+//	10:20  matched to a person   TaskMatched  B  (final)
 package casework
 
 import (
@@ -13,21 +28,20 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// A task is what an officer owes about somebody: a lead, which is a row of a list without
-// a document, or a person whom a restriction asks to be followed up. A lead is the
-// telephone and the list; the same row sent twice is one lead. What was done about a task
-// lies beside it, and where it stands is worked out when somebody reads.
-
 const (
-	// MaxActs is how much this carrier's door takes down about one task.
+	// MaxActs is the number of acts from which a carrier refuses further acts on a task.
 	MaxActs = 64
 	// MaxTaskHours bounds how long an officer has for a lead.
 	MaxTaskHours = 14 * 24
 	// Skew is how far clocks may be apart.
 	Skew = 5 * time.Minute
-	// claimLasts is how long a claim keeps others away when nothing is done about it.
+	// claimLasts is how long after a task's last act its claim blocks other officers, in milliseconds.
 	claimLasts = int64(24 * time.Hour / time.Millisecond)
 )
+
+// secondIDOffset is where the second id begins in a key, behind the table's prefix and the first id.
+// The second id is the person in a task's key, and the appeal in an appeal's key.
+const secondIDOffset = 1 + len(displaypb.ID{})
 
 // Why an act is refused.
 const (
@@ -45,33 +59,33 @@ type TaskState uint8
 // The states.
 const (
 	TaskOpen     TaskState = iota // nobody is in charge
-	TaskClaimed                   // an officer is
-	TaskReturned                  // of a lead: it leads to nobody
-	TaskMatched                   // of a lead: it is known who it is
+	TaskClaimed                   // an officer is in charge
+	TaskReturned                  // the lead was closed without finding anybody
+	TaskMatched                   // the lead's person was identified
 )
 
-// Task is a task with what became of it.
+// Task is a task's facts, and the state that follows from them.
 type Task struct {
-	Person displaypb.Person // of a lead: the telephone's
-	About  displaypb.ID
-	Lead   *displaypb.Lead // nil: none, or not here yet
+	Person displaypb.Person // for a lead, the pseudonym of the telephone
+	About  displaypb.ID     // the lead's list, or the restriction or test to follow up
+	Lead   *displaypb.Lead  // nil if the task is not a lead, or the lead has not arrived
 	Acts   []displaypb.FollowedUp
 
 	State    TaskState
-	Operator string // in charge
-	Division string // that owes it; "": where the person lives
-	Since    int64  // from when the time of the division runs
+	Operator string // the officer in charge
+	Division string // responsible for the task; "" means where the person lives
+	Since    int64  // when Division became responsible
 	Returned displaypb.ReturnReason
 	Match    displaypb.Person
-	DoneAt   int64 // 0: the division that owes it has not done it
+	DoneAt   int64 // when Division completed the task, or 0
 	handedOn bool
 }
 
-// Due is until when a lead is to be matched.
+// Due returns the deadline for matching a lead. t.Lead must not be nil.
 func (t *Task) Due() int64 { return t.Since + int64(t.Lead.Hours)*time.Hour.Milliseconds() }
 
-// take takes in a fact of the task. Of a lead that was sent twice the first row counts.
-func (t *Task) take(fact []byte) {
+// addFact adds an encoded lead or act to the task. If a lead was sent twice, the earlier row is kept.
+func (t *Task) addFact(fact []byte) {
 	switch f, _ := displaypb.Decode(fact); f := f.(type) {
 	case *displaypb.Lead:
 		if t.Lead == nil || cmp.Or(cmp.Compare(f.At, t.Lead.At), bytes.Compare(displaypb.Append(nil, f), displaypb.Append(nil, t.Lead))) < 0 {
@@ -82,9 +96,9 @@ func (t *Task) take(fact []byte) {
 	}
 }
 
-// settle works out where the task stands. Acts count in the order of their times. Once it
-// is known who a lead is, nothing changes that.
-func (t *Task) settle() {
+// computeState sorts the acts by time, and replays them to set the task's state. A match is final: later
+// acts are ignored.
+func (t *Task) computeState() {
 	if t.Lead != nil {
 		t.Division, t.Since = t.Lead.Division, t.Lead.At
 	}
@@ -93,7 +107,7 @@ func (t *Task) settle() {
 	})
 	for _, x := range t.Acts {
 		switch act := x.Act; {
-		case t.hasLeft(&x):
+		case t.isFromFormerDivision(&x):
 		case act == displaypb.Claimed || act == displaypb.TakenOver:
 			if t.State != TaskReturned {
 				t.State, t.Operator = TaskClaimed, x.Operator
@@ -112,49 +126,50 @@ func (t *Task) settle() {
 	}
 }
 
-// hasLeft reports whether an act was made where the task no longer lay, as behind a cut. It does not count.
-func (t *Task) hasLeft(x *displaypb.FollowedUp) bool {
+// isFromFormerDivision reports whether an act was made in a division from which the task had already been
+// handed on. That can happen during a partition. Such acts are ignored, except for handovers and matches.
+func (t *Task) isFromFormerDivision(x *displaypb.FollowedUp) bool {
 	return t.handedOn && x.Act != displaypb.HandedOn && x.Act != displaypb.Matched && x.Division != "" && x.Division != t.Division
 }
 
-// TaskOf is a task, whether or not anything was done about it.
+// TaskOf reads a task. It never returns nil: a task without facts is open.
 func TaskOf(r machine.Reader, about displaypb.ID, p displaypb.Person) *Task {
 	t := &Task{Person: p, About: about}
 	prefix := stored.TaskPrefix(about, p)
 	r.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
-		t.take(value)
+		t.addFact(value)
 		return true
 	})
-	t.settle()
+	t.computeState()
 	return t
 }
 
 // EachLead calls fn with the leads of a list that a shard holds, until fn returns false.
 func EachLead(r machine.Reader, list displaypb.ID, fn func(*Task) bool) {
-	t, goOn := &Task{}, true
-	tell := func() {
+	t, more := &Task{}, true
+	emit := func() {
 		if t.Lead != nil {
-			t.settle()
-			goOn = fn(t)
+			t.computeState()
+			more = fn(t)
 		}
 	}
 	prefix := append([]byte{stored.SpaceTask}, list[:]...)
 	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
-		if p := displaypb.Person(key[17:]); p != t.Person {
-			if tell(); !goOn {
+		if p := displaypb.Person(key[secondIDOffset:]); p != t.Person {
+			if emit(); !more {
 				return false
 			}
 			t = &Task{Person: p, About: list}
 		}
-		t.take(value)
+		t.addFact(value)
 		return true
 	})
-	if goOn {
-		tell()
+	if more {
+		emit()
 	}
 }
 
-// Repeats reports whether an act leaves the task as it is: it was sent again.
+// Repeats reports whether the act f would leave the task unchanged, and is therefore taken as a resent request.
 func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 	same := f.Operator == t.Operator
 	switch f.Act {
@@ -173,7 +188,7 @@ func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 	return slices.ContainsFunc(t.Acts, func(x displaypb.FollowedUp) bool { return bytes.Equal(displaypb.Append(nil, &x), raw) })
 }
 
-// Refuses is why an act cannot be taken as the task stands; "": it can.
+// Refuses returns the error code for an act that the task's state does not allow, or "" if f is allowed.
 func (t *Task) Refuses(f *displaypb.FollowedUp, now int64) string {
 	ofLead := f.Act == displaypb.Returned || f.Act == displaypb.Matched
 	switch {
@@ -185,9 +200,9 @@ func (t *Task) Refuses(f *displaypb.FollowedUp, now int64) string {
 		return CodeTaskClosed
 	case len(t.Acts) >= MaxActs:
 		return CodeTooMany
-	case t.hasLeft(f), f.Act == displaypb.Claimed && t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts:
+	case t.isFromFormerDivision(f), f.Act == displaypb.Claimed && t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts:
 		return CodeTaskTaken
-	case f.Act == displaypb.Claimed, f.Act == displaypb.TakenOver: // the door has judged who may take over
+	case f.Act == displaypb.Claimed, f.Act == displaypb.TakenOver: // the handler has checked who may take over
 	case t.State == TaskClaimed && f.Operator != t.Operator, t.State == TaskOpen && f.Act != displaypb.HandedOn:
 		return CodeNotInCharge
 	}

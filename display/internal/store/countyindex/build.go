@@ -28,7 +28,7 @@ func (x *Index) Job(replica machine.Proposer) jobs.Job {
 type build struct {
 	index    *Index
 	replica  machine.Proposer
-	replaced int // when the pass began
+	replaced int // Index.replaced when the pass began
 	shard    int
 	next     []byte // where the shard's scan continues
 }

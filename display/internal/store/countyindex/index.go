@@ -95,7 +95,8 @@ func (x *Index) Add(p displaypb.Person, division string) {
 	}
 }
 
-// Replaced says that the replica may hold people of whom the index was not told.
+// Replaced marks the index as incomplete, so that Job reads all rows again. Call it after the replica's
+// state was replaced, because the new state may have people for whom Add was never called.
 func (x *Index) Replaced() {
 	x.mu.Lock()
 	defer x.mu.Unlock()

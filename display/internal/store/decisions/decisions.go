@@ -1,6 +1,10 @@
-// Package decisions declares, for the single decisions about people and for rule sets, who
-// approves them, whose they are, and what the approver is shown. Package rules judges and folds
-// these kinds of fact.
+// Package decisions defines how restrictions, releases, discharges, links and rule sets are approved: which
+// role approves them, which offices are responsible, and what the approver is shown. Package rules uses
+// these definitions to validate and apply the facts.
+//
+// A decision is contested if one carrier approved it while the other withdrew it. A contested release is
+// undone by a ReleaseContested fact. So is a contested acceptance of an appeal, with the discharges and
+// unlinkings that it caused.
 package decisions
 
 import (
@@ -19,7 +23,7 @@ var Discharge = &kinds.Approval[*displaypb.Discharged]{
 	Role:    access.Approver,
 	Names:   func(f *displaypb.Discharged) (string, *string) { return f.Operator, &f.Approver },
 	Offices: func(_ kinds.Lookup, f *displaypb.Discharged) []string { return []string{f.Source} },
-	Restore: func(f *displaypb.Discharged) []displaypb.Body { return contestBrought(f.Acceptance, f.At, f.Person) },
+	Restore: func(f *displaypb.Discharged) []displaypb.Body { return contestAccepted(f.Acceptance, f.At, f.Person) },
 }
 
 // SummarizeDischarge is the summary of a discharge.
@@ -27,7 +31,8 @@ func SummarizeDischarge(f *displaypb.Discharged) kinds.Summary {
 	return kinds.Summary{Kind: "discharge", Reason: DoubtName(f.Doubt), Evidence: f.Evidence, Source: f.Source, Tube: f.Tube}
 }
 
-// DoubtName is the reason that a doubtful outcome gives a code; "" for a positive.
+// DoubtName returns the reason that a code shows for a result of the given kind (see stored.TestID). It
+// returns "" for an individual positive.
 func DoubtName(doubt uint32) string {
 	switch colour.Outcome(doubt) {
 	case colour.OutcomeInconclusive:
@@ -58,7 +63,7 @@ var Parting = &kinds.Approval[*displaypb.Parted]{
 	Names:   func(f *displaypb.Parted) (string, *string) { return f.Operator, &f.Approver },
 	Offices: func(_ kinds.Lookup, f *displaypb.Parted) []string { return []string{f.Source} },
 	Restore: func(f *displaypb.Parted) []displaypb.Body {
-		return contestBrought(f.Acceptance, f.At, f.Person, f.Other)
+		return contestAccepted(f.Acceptance, f.At, f.Person, f.Other)
 	},
 }
 
@@ -67,7 +72,7 @@ func SummarizeParting(f *displaypb.Parted) kinds.Summary {
 	return kinds.Summary{Kind: "parting", Other: identity.Person(f.Other).String(), Evidence: f.Evidence, Source: f.Source}
 }
 
-// RuleSet is how a rule set is approved. It is the province's, whichever source it names.
+// RuleSet is how a rule set is approved. The province is responsible, whichever source the fact names.
 var RuleSet = &kinds.Approval[*displaypb.RuleSetPublished]{
 	Role:    access.Operator,
 	Names:   func(f *displaypb.RuleSetPublished) (string, *string) { return f.Operator, &f.Approver },

@@ -8,24 +8,26 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// FoldReleased keeps a release that was proposed by itself, so that it can cease to count.
+// FoldReleased adds a release to the person's record. A release that has a ProposedAt gets one entry under
+// its ReleaseID, so that it can be undone if it is contested. Any other release gets an entry for each
+// restriction that it names.
 func FoldReleased(c kinds.Change, f *displaypb.Released) {
-	first := stored.OrderedKey(f.At, c.ID)
+	value := stored.OrderedKey(f.At, c.ID)
 	if f.ProposedAt == 0 {
 		for i := range f.Restrictions {
-			stored.Add(c.Tx, f.Person, stored.TagReleased, f.Restrictions[i][:], first)
+			stored.Add(c.Tx, f.Person, stored.TagReleased, f.Restrictions[i][:], value)
 		}
 		return
 	}
 	for i := range f.Restrictions {
-		first = append(first, f.Restrictions[i][:]...)
+		value = append(value, f.Restrictions[i][:]...)
 	}
 	id := ReleaseID(*f)
-	stored.Add(c.Tx, f.Person, stored.TagRelease, id[:], first)
+	stored.Add(c.Tx, f.Person, stored.TagRelease, id[:], value)
 	foldThrough(c, f.Person, id, f.Through)
 }
 
-// FoldDischarged keeps a discharge under each of its results.
+// FoldDischarged adds a discharge to the person's record, once for each result that it names.
 func FoldDischarged(c kinds.Change, f *displaypb.Discharged) {
 	for _, test := range stored.DischargedTests(f) {
 		e := stored.Ending(stored.TagDischarged, test, f.Acceptance, stored.OrderedKey(f.At, c.ID))
@@ -34,13 +36,16 @@ func FoldDischarged(c kinds.Change, f *displaypb.Discharged) {
 	foldThrough(c, f.Person, f.Acceptance, f.Through)
 }
 
+// foldThrough records that a decision reached p through a linked document, if it did. The decision then
+// applies to p only while the link exists (see rowset.Joined.Reaches).
 func foldThrough(c kinds.Change, p displaypb.Person, decision displaypb.ID, document displaypb.Person) {
 	if document != (displaypb.Person{}) && decision != (displaypb.ID{}) {
 		stored.Add(c.Tx, p, stored.TagThrough, decision[:], append(document[:], p[:]...))
 	}
 }
 
-// FoldJoined runs in the shards of both documents: each finds the join in its own record.
+// FoldJoined adds a link to the records of both documents. The fact is applied in the shards of both, so a
+// reader finds the link from either document.
 func FoldJoined(c kinds.Change, f *displaypb.Joined) {
 	id, source := stored.JoinID(*f, c.ID), ""
 	if f.Owned {
@@ -52,7 +57,7 @@ func FoldJoined(c kinds.Change, f *displaypb.Joined) {
 	c.Watcher.Touched(f.Other)
 }
 
-// FoldParted runs in both too.
+// FoldParted adds an unlinking to the records of both documents. Like a link, it is applied in both shards.
 func FoldParted(c kinds.Change, f *displaypb.Parted) {
 	for _, join := range f.Joins {
 		e := stored.Ending(stored.TagParted, join, f.Acceptance, stored.OrderedKey(f.At, c.ID))

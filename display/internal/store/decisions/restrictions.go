@@ -36,13 +36,14 @@ func SummarizeRestriction(f *displaypb.Restricted) kinds.Summary {
 	}
 }
 
-// reviewRestricted tells what became of a restriction's reference while it waited: it was closed,
-// or a newer restriction of it was approved first.
-func reviewRestricted(held kinds.Lookup, f *displaypb.Restricted, answer machine.Row) machine.Row {
+// reviewRestricted adjusts the result of an approved restriction to what happened while it awaited
+// approval. It reports CodeReferenceClosed if the reference was released, and CodeReplaced if a newer
+// restriction under the reference was approved first.
+func reviewRestricted(lookup kinds.Lookup, f *displaypb.Restricted, answer machine.Row) machine.Row {
 	if f.Reference == "" {
 		return answer
 	}
-	for _, h := range held.Restrictions(f.Person) {
+	for _, h := range lookup.Restrictions(f.Person) {
 		switch {
 		case !h.Fact.Same(f):
 		case h.ReleasedAt != 0:
@@ -73,10 +74,10 @@ func SummarizeRelease(f *displaypb.Released) kinds.Summary {
 	return s
 }
 
-// sourcesOf finds who imposed the restrictions and references that a release names. all is false
-// if one of them is not held.
-func sourcesOf(held kinds.Lookup, f *displaypb.Released) (sources []string, all bool) {
-	known := held.Restrictions(f.Person)
+// sourcesOf returns the offices that imposed the restrictions and references that a release names. all is
+// false if this replica does not know one of the ids.
+func sourcesOf(lookup kinds.Lookup, f *displaypb.Released) (sources []string, all bool) {
+	known := lookup.Restrictions(f.Person)
 	for _, id := range f.Restrictions {
 		at := slices.IndexFunc(known, func(h kinds.Restriction) bool { return h.ID == id })
 		if at < 0 {
@@ -92,33 +93,35 @@ func sourcesOf(held kinds.Lookup, f *displaypb.Released) (sources []string, all 
 	return sources, len(sources) == len(f.Restrictions)
 }
 
-// releaseOffices are the one that releases and those that imposed. An id that is not held may
-// turn out to be anybody's.
-func releaseOffices(held kinds.Lookup, f *displaypb.Released) []string {
-	sources, all := sourcesOf(held, f)
+// releaseOffices returns the releasing office and the offices that imposed the restrictions. An unknown id
+// could belong to any office, so it adds the province.
+func releaseOffices(lookup kinds.Lookup, f *displaypb.Released) []string {
+	sources, all := sourcesOf(lookup, f)
 	if !all {
 		sources = append(sources, kinds.Province)
 	}
 	return append(sources, f.Source)
 }
 
-// reviewReleased drops CodeNotHereYet where the judge missed only rows of lists, and references.
-func reviewReleased(held kinds.Lookup, f *displaypb.Released, answer machine.Row) machine.Row {
+// reviewReleased removes the warning CodeNotHereYet if all of a release's ids are known after all. The
+// kind's Judge warns too often, because it cannot see references or the rows of lists.
+func reviewReleased(lookup kinds.Lookup, f *displaypb.Released, answer machine.Row) machine.Row {
 	if answer.Code == CodeNotHereYet {
-		if _, all := sourcesOf(held, f); all {
+		if _, all := sourcesOf(lookup, f); all {
 			answer.Code = ""
 		}
 	}
 	return answer
 }
 
-// ReleaseID names a release whoever approves it.
+// ReleaseID returns an id of a release that does not depend on its approver.
 func ReleaseID(f displaypb.Released) displaypb.ID {
 	f.Approver = ""
 	return displaypb.FactID(displaypb.Append(nil, &f))
 }
 
-// contest undoes a release. One that was proposed under older rules is not kept by itself, and stands.
+// contest returns the fact that undoes a release. A release from older rules has no ProposedAt, and so no
+// entry of its own (see FoldReleased). It cannot be undone.
 func contest(f *displaypb.Released) []displaypb.Body {
 	if f.ProposedAt == 0 {
 		return nil
@@ -126,19 +129,21 @@ func contest(f *displaypb.Released) []displaypb.Body {
 	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: ReleaseID(*f), At: f.At}}
 }
 
-// AcceptanceID names the acceptance of an appeal whoever approves it.
+// AcceptanceID returns an id of an appeal's acceptance that does not depend on its approver.
 func AcceptanceID(f displaypb.AppealAnswered) displaypb.ID {
 	f.Approver = ""
 	return displaypb.FactID(displaypb.Append(nil, &f))
 }
 
-// ContestAcceptance undoes the acceptance of an appeal, as contest does its releases.
+// ContestAcceptance returns the fact that undoes the acceptance of an appeal. The acceptance's releases are
+// undone separately, by contest.
 func ContestAcceptance(f *displaypb.AppealAnswered) []displaypb.Body {
 	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: AcceptanceID(*f), At: f.At}}
 }
 
-// contestBrought undoes a discharge or a parting for its documents, if an acceptance has brought it.
-func contestBrought(acceptance displaypb.ID, at int64, documents ...displaypb.Person) (out []displaypb.Body) {
+// contestAccepted returns the facts that undo a discharge or an unlinking under each document. It returns
+// nil unless the acceptance of an appeal caused that decision.
+func contestAccepted(acceptance displaypb.ID, at int64, documents ...displaypb.Person) (out []displaypb.Body) {
 	if acceptance == (displaypb.ID{}) {
 		return nil
 	}
@@ -148,12 +153,14 @@ func contestBrought(acceptance displaypb.ID, at int64, documents ...displaypb.Pe
 	return out
 }
 
-// KeepTerm has rules shorten a restriction as they do another.
+// KeepTerm copies the history of the term from was to f, so that a rule set which shortens was also shortens f.
 func KeepTerm(f, was *displaypb.Restricted) {
 	f.TermAt, f.FormerCauses, f.FormerAt = was.TermAt, was.FormerCauses, was.FormerAt
 }
 
-// CausesAt has a bit for each cause by which rules that came at a moment shorten a restriction.
+// CausesAt returns the causes under which a rule set that took effect at the time came may shorten f, with
+// the bit 1<<cause set for each. That is f's own cause if its term was imposed before then, or else its
+// former causes if they date from before then.
 func CausesAt(f *displaypb.Restricted, came int64) uint32 {
 	switch {
 	case event.TermAt(f) < came:
@@ -164,14 +171,16 @@ func CausesAt(f *displaypb.Restricted, came int64) uint32 {
 	return 0
 }
 
-// Milder reports whether a restriction falls short of another in level, end or scope.
+// Milder reports whether f is less strict than other in any respect: it has a lower level, can end sooner,
+// or does not cover all of other's scope.
 func Milder(f, other *displaypb.Restricted) bool {
 	needsFewerTests := f.Negatives > 0 && (other.Negatives == 0 || f.Negatives < other.Negatives)
 	endsSooner := f.Until < other.Until || needsFewerTests
 	return f.Level < other.Level || endsSooner || !access.Above(f.Scope, other.Scope)
 }
 
-// ReferenceIDs name a reference under each spelling of its source. Release 0.2 closed it under the one that it was given.
+// ReferenceIDs returns a reference's id under each spelling of its source, such as 520103, 520103000 and
+// 520103000000. Release 0.2 closed a reference under whichever spelling it was given.
 func ReferenceIDs(source, reference string, level displaypb.Level) []displaypb.ID {
 	source = territory.Office(source)
 	ids := append(make([]displaypb.ID, 0, 3), displaypb.ReferenceID(source, reference, level))

@@ -6,9 +6,10 @@ import (
 	"qianma/display/displaypb"
 )
 
-// CoversSubjects reports whether held has a row about the same person for each of rows; with exact, about the same matter too.
-func CoversSubjects(held, rows []displaypb.ProposedRow, exact bool) bool {
-	has := countSubjects(held, exact)
+// CoversSubjects reports whether each of rows has its own counterpart in existing that is about the same
+// person. If exact is set, the counterpart must also be about the same restriction or measure.
+func CoversSubjects(existing, rows []displaypb.ProposedRow, exact bool) bool {
+	has := countSubjects(existing, exact)
 	for about, n := range countSubjects(rows, exact) {
 		if n > has[about] {
 			return false
@@ -17,7 +18,7 @@ func CoversSubjects(held, rows []displaypb.ProposedRow, exact bool) bool {
 	return true
 }
 
-// subject is what a row is about.
+// subject identifies what a proposed row is about. The field what is empty if only people are compared.
 type subject struct {
 	person displaypb.Person
 	what   string

@@ -40,7 +40,7 @@ func TwinRuleSets(a, b *displaypb.RuleSetPublished) bool {
 	return a.At == b.At && a.Operator == b.Operator && bytes.Equal(a.Document, b.Document)
 }
 
-// Earlier is the first of two withdrawals of a list. Either may be nil.
+// Earlier returns the earlier of two withdrawals of a list. If either is nil, it returns the other.
 func Earlier(a, b *displaypb.ListWithdrawn) *displaypb.ListWithdrawn {
 	if a == nil || b != nil && b.At < a.At {
 		return b

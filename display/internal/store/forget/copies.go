@@ -10,8 +10,9 @@ import (
 	"qianma/display/source"
 )
 
-// Job sweeps what the machine cannot: after a start, once a day, and whenever the terms allow something else.
-// begin returns the steps of one pass.
+// Job returns a job that sweeps data which the state machine cannot, such as files and indexes in memory.
+// It makes a pass after a start, once a day, and whenever the erasures or horizons change. begin returns
+// the steps of one pass.
 func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.Job {
 	var cache retention.TermsCache
 	var swept string
@@ -43,7 +44,8 @@ func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.J
 	}}
 }
 
-// AnybodyJob keeps a flag that says whether anybody is erased, for who cannot afford to ask.
+// AnybodyJob returns a job that keeps erased set to whether anybody has been erased. The hot path checks
+// the flag to save a read for each code.
 func (r Replica) AnybodyJob(erased *atomic.Bool) jobs.Job {
 	return jobs.Job{Name: "erasures", Every: 5 * time.Second, Begin: jobs.Single(func(context.Context) error {
 		first := &peeker{from: r.Proposer, shard: firstShard}
@@ -52,12 +54,13 @@ func (r Replica) AnybodyJob(erased *atomic.Bool) jobs.Job {
 	})}
 }
 
-// SourceJob is the Job of the last-known copy.
+// SourceJob returns the Job that sweeps the last-known copy of tests.
 func (r Replica) SourceJob(s *source.Source, assaysFrom func(midnight int64) map[string]int64) jobs.Job {
 	return r.Job("sweep-last-known", func(t *retention.Terms) jobs.Step { return s.Sweep(t, assaysFrom(t.Horizons[retention.Brief])) })
 }
 
-// roundOf is Terms.Round without what is preserved, which changes all day.
+// roundOf returns a string that changes when another pass is due. Unlike Terms.Round, it ignores what is
+// preserved, because that changes throughout the day.
 func roundOf(t *retention.Terms) string {
 	return (&retention.Terms{At: t.At, Horizons: t.Horizons, ErasedSum: t.ErasedSum}).Round()
 }

@@ -1,11 +1,30 @@
-// Package forget adds retention to display: it hides erased people from every reader, refuses what
-// comes too late, and deletes what has expired or is erased.
+// Package forget adds retention to display. It hides erased people from every reader, refuses facts that
+// are already erased or expired when they arrive, and deletes the stored facts that are.
 //
-// A kind says how long it lives in its Lifetime. Nothing says how its rows are deleted: a fact is folded
-// into an empty store, and what it writes there is taken out of the real one.
+// # Terms
 //
-// It promises that no sweep changes a colour, wherever it stops. What is erased is hidden before
-// any of it goes, and no measure of a person expires while one of theirs is within its term.
+//   - An erasure (retention.Erasure) is a tombstone that covers one person's facts up to a time.
+//   - A horizon is the time before which a class of facts has expired.
+//   - A preservation order protects facts from both erasure and expiry.
+//   - The terms (retention.Terms) are the erasures, horizons and orders for which all carriers have voted.
+//   - A sweep offers each stored fact to [Machine.Keep], and deletes what the terms allow.
+//   - A measure is a restriction, for COVID-19 or another disease. Its own term is the time for which it
+//     lasts.
+//
+// # Example
+//
+//	1 March   A list restricts a person for seven days.
+//	1 April   The person is erased. Reads hide the row at once, although it is still stored.
+//	later     Both carriers have voted. A sweep replaces the row by a RowErased fact, which has
+//	          digests but no person. The list keeps its number of rows, and stays in force.
+//	5 April   The office sends the same file again. The row matches a digest, and is refused.
+//	20 April  A list names a contact on 19 April. That is after the erasure, and is accepted.
+//
+// A kind of fact declares only its Lifetime, and needs no code for deletion. To delete a fact,
+// [Machine.Forget] folds it into an empty store, and removes the resulting rows from the real store.
+//
+// A sweep never changes a colour, even if it stops halfway. Erased facts are hidden before any of them is
+// deleted, and none of a person's measures expires while another is within its term.
 //
 // # Records that arrive after an erasure
 //

@@ -8,7 +8,9 @@ import (
 // erasedName stands for the name of somebody who is erased.
 const erasedName = "erased"
 
-// withoutGuardian is a ward's fact without the guardian that it names, if they are gone. It may change f.
+// withoutGuardian returns a ward's encoded fact without the guardian's identity, if gone reports that the
+// guardian is erased. Otherwise it returns fact unchanged. body is the decoded fact, and may be modified in
+// either case.
 func withoutGuardian(fact []byte, body displaypb.Body, gone func(displaypb.Person) bool) []byte {
 	var guardian displaypb.Person
 	switch f := body.(type) {
@@ -17,7 +19,7 @@ func withoutGuardian(fact []byte, body displaypb.Body, gone func(displaypb.Perso
 		if guardian != (displaypb.Person{}) {
 			f.Guardian, f.Was = displaypb.Person{}, displaypb.FactID(fact)
 		}
-	case *displaypb.Consented: // it has lapsed with the guardian's own, and still outweighs earlier ones
+	case *displaypb.Consented: // the consent ends with the guardian's, but must still supersede earlier consents
 		guardian, f.By, f.Ended = kinds.PersonIn(f.By), erasedName, true
 	case *displaypb.SessionEnded:
 		guardian, f.By = kinds.PersonIn(f.By), erasedName

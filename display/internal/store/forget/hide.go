@@ -22,8 +22,10 @@ func erasedIn(r machine.Reader) Erased {
 	return func(p displaypb.Person) retention.Erasure { return retention.ErasureOf(r, p) }
 }
 
+// at reports whether p's erasure covers a fact of the given time that is not a measure.
 func (e Erased) at(p displaypb.Person, at int64) bool { return e(p).Covers(at, 0) }
 
+// covers reports whether the erasure of any of a fact's people covers the fact.
 func (e Erased) covers(l kinds.Lifetime) bool {
 	return slices.ContainsFunc(l.People, func(p displaypb.Person) bool { return e(p).Covers(l.At, l.Term) })
 }
@@ -69,15 +71,15 @@ func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may
 // Hide returns a reader of a shard without the people whom that shard knows to be erased.
 func Hide(r machine.Reader) machine.Reader { return hiding{r, erasedIn(r)} }
 
-// hiding reads rows as they will be after the sweep, except marks that only name a hidden fact by
-// its id. Proposals are sealed, so package approvals hides their rows.
+// hiding is a machine.Reader that shows rows as they will be after the sweep. It does not hide rows that
+// merely refer to a hidden fact by its id. Proposals are encrypted, so package approvals hides their rows.
 type hiding struct {
-	held   machine.Reader
+	raw    machine.Reader
 	erased Erased
 }
 
 func (h hiding) Get(key []byte) ([]byte, bool) {
-	if value, ok := h.held.Get(key); ok {
+	if value, ok := h.raw.Get(key); ok {
 		if value, ok = h.row(key, value); ok {
 			return value, true
 		}
@@ -86,7 +88,7 @@ func (h hiding) Get(key []byte) ([]byte, bool) {
 }
 
 func (h hiding) Scan(start, end []byte, fn func(key, value []byte) bool) {
-	h.held.Scan(start, end, func(key, value []byte) bool {
+	h.raw.Scan(start, end, func(key, value []byte) bool {
 		value, shown := h.row(key, value)
 		return !shown || fn(key, value)
 	})
@@ -99,6 +101,7 @@ const (
 
 func timeIn(p []byte) int64 { return int64(binary.BigEndian.Uint64(p)) }
 
+// row returns a stored value without its erased parts. shown is false if the whole row is hidden.
 func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 	if len(key) < 1+idSize {
 		return value, true
@@ -114,9 +117,9 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 	return value, true
 }
 
-// customRow has the rule of each table whose owner is keyspace.Custom.
+// customRow implements row for the tables whose owner is keyspace.Custom. Package stored describes their keys.
 func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
-	first, rest := displaypb.Person(key[1:]), key[1+idSize:]
+	first, rest := displaypb.Person(key[1:]), key[1+idSize:] // first is a list's or task's id in some tables
 	switch key[0] {
 	case stored.SpacePerson:
 		value = h.record(first, value)
@@ -139,41 +142,44 @@ func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
 	case stored.SpaceKeeping:
 		return value, !h.isErasedOrder(value)
 	case stored.SpaceTask:
-		if isErasedTask(rules.TaskOf(h.held, displaypb.ID(first), displaypb.Person(rest)), h.erased.covers) {
+		if isErasedTask(rules.TaskOf(h.raw, displaypb.ID(first), displaypb.Person(rest)), h.erased.covers) {
 			body, _ := displaypb.Decode(value) // it was decoded before it was stored
 			if f, ok := body.(*displaypb.FollowedUp); ok && f.Act == displaypb.Matched {
-				return nameless(f), true
+				return anonymousMatch(f), true
 			}
 			return nil, false
 		}
 		return h.fact(value)
 	}
-	return nil, false // a table without its rule shows nothing
+	return nil, false // a table without a case here is hidden entirely
 }
 
 // isErasedOrder reports whether a row is a finished preservation order of an erased person.
 // An order that is still running must stay visible, so that it is obeyed.
 func (h hiding) isErasedOrder(value []byte) bool {
-	body, _ := displaypb.Decode(value) // a mark is none
+	body, _ := displaypb.Decode(value) // the table also has rows that are not facts
 	f, ok := body.(*displaypb.PreservationOrdered)
 	if !ok || !h.erased.covers(kinds.LifetimeOf(f)) {
 		return false
 	}
 	endedBeforeErasure := h.erased.at(f.Person, f.Ends)
-	return endedBeforeErasure || holds(h.held, stored.LiftKey(stored.TermID(*f)))
+	return endedBeforeErasure || hasKey(h.raw, stored.LiftKey(stored.TermID(*f)))
 }
 
-// indexed also hides what was done about a lead to an erased person, which lies under their telephone.
+// indexed implements row for the index of facts by person. It also hides the acts on a lead that was
+// matched to an erased person. Those acts name the telephone's pseudonym, so the person's erasure does not
+// cover them directly.
 func (h hiding) indexed(fact []byte) (_ []byte, shown bool) {
-	body, _ := displaypb.Decode(fact) // a mark is none
-	if f, ok := body.(*displaypb.FollowedUp); ok && isErasedTask(rules.TaskOf(h.held, f.About, f.Person), h.erased.covers) {
+	body, _ := displaypb.Decode(fact) // the table also has rows that are not facts
+	if f, ok := body.(*displaypb.FollowedUp); ok && isErasedTask(rules.TaskOf(h.raw, f.About, f.Person), h.erased.covers) {
 		return nil, false
 	}
 	return h.fact(fact)
 }
 
+// fact implements row for a value that is an encoded fact.
 func (h hiding) fact(fact []byte) (_ []byte, shown bool) {
-	f, _ := displaypb.Decode(fact) // a mark has no life
+	f, _ := displaypb.Decode(fact) // any other value gets the zero Lifetime, and is shown
 	l := kinds.LifetimeOf(f)
 	if h.erased.covers(l) {
 		return nil, false
@@ -184,7 +190,7 @@ func (h hiding) fact(fact []byte) (_ []byte, shown bool) {
 // record returns a person's record without the entries covered by the erasure of the person, a guardian or a linked document.
 func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 	own := h.erased(p)
-	var gone []displaypb.ID // entries stand before the marks that name them
+	var gone []displaypb.ID // ids of hidden entries; an entry sorts before the entries that refer to it
 	return rec.Without(func(e stored.Entry) bool {
 		erasure, id := own, displaypb.ID(e.Key[len(e.Key)-idSize:])
 		if e.Tag == stored.TagGuardian || e.Tag == stored.TagJoined {
@@ -225,8 +231,8 @@ func (h hiding) timeOf(e stored.Entry) (at int64, dated bool) {
 		return timeIn(e.Key), true
 	case stored.TagReleased, stored.TagRelease, stored.TagParted, stored.TagDischarged, stored.TagRetracted:
 		return timeIn(e.Value), true
-	case stored.TagJoined: // one of release 0.2 has no time here, and is older than any erasure
-		if value, ok := h.held.Get(stored.JoinTimeKey(displaypb.ID(e.Key))); ok {
+	case stored.TagJoined: // a link from release 0.2 has no stored time, and predates every erasure
+		if value, ok := h.raw.Get(stored.JoinTimeKey(displaypb.ID(e.Key))); ok {
 			at = timeIn(value)
 		}
 		return at, true

@@ -23,21 +23,23 @@ func (m *Machine) Dated(fact []byte) (retention.Class, int64) {
 	return machine.Forever, math.MaxInt64
 }
 
-// Keep implements retention.Forgetter.
+// Keep implements retention.Forgetter. It returns the fact itself, a redacted replacement, or nil to delete
+// the fact. Preservation takes precedence over erasure, and erasure over expiry. A fact that is kept still
+// loses its mentions of erased people.
 func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte {
 	f, k := m.decode(fact)
 	c := candidate{m: m, r: r, t: t, fact: fact, body: f, kind: k, Lifetime: kinds.LifetimeOf(f)}
 	if k == nil || !c.Finite {
 		return fact
 	}
-	c.readTask()
+	c.loadTask()
 	erased := c.erases(c.Lifetime) || c.task != nil && isErasedTask(c.task, c.erases)
 	switch made, _ := f.(*displaypb.ProposalMade); {
 	case c.preserves(c.Lifetime):
 		return fact
 	case made != nil && made.KeyID != "":
 		return c.keepProposal(made)
-	case erased && !c.heldByMeasure(false) && !Erased(c.erasureOf).spares(r, f):
+	case erased && !c.keptByMeasure(false) && !Erased(c.erasureOf).spares(r, f):
 		return c.remainder()
 	case c.hasExpired():
 		return nil
@@ -48,7 +50,7 @@ func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte
 	return index.Redact(fact, m.gone(t, k.Retention, c.At))
 }
 
-// candidate is a fact that a sweep offers.
+// candidate is a fact that a sweep considers for deletion.
 type candidate struct {
 	kinds.Lifetime
 	m    *Machine
@@ -57,10 +59,11 @@ type candidate struct {
 	fact []byte
 	body displaypb.Body
 	kind *kinds.Kind
-	task *rules.Task // that it belongs to
+	task *rules.Task // the task of a lead or an act, or nil
 }
 
-// These judge the candidate's life, or that of another fact of its class.
+// The next methods apply the sweep's terms to a time or Lifetime. That may be the candidate's own, or
+// belong to another fact of the same retention class.
 
 func (c *candidate) passed(at int64) bool { return c.t.Horizons.Passed(c.kind.Retention, at) }
 
@@ -73,13 +76,15 @@ func (c *candidate) preserves(l kinds.Lifetime) bool {
 	return c.t.PreservedSum != 0 && (of(displaypb.Person{}) || slices.ContainsFunc(l.People, of))
 }
 
-// stays reports whether a fact is kept for its own sake. No sweep changes that, so what depends on
-// it is judged alike at any point of one.
+// stays reports whether a fact is kept regardless of other facts: it is preserved, or neither erased nor
+// expired. The result does not depend on stored rows, so it is the same at every point of a sweep.
 func (c *candidate) stays(l kinds.Lifetime) bool {
 	return c.preserves(l) || !c.erases(l) && !c.passed(l.Until)
 }
 
-func (c *candidate) readTask() {
+// loadTask sets c.task if the candidate is a lead or an act. It also adds the matched person to the
+// candidate's Lifetime, so that erasing the person erases the lead.
+func (c *candidate) loadTask() {
 	switch f := c.body.(type) {
 	case *displaypb.Lead:
 		c.task = rules.TaskOf(c.r, f.List, f.Person)
@@ -91,10 +96,12 @@ func (c *candidate) readTask() {
 	c.Lifetime = c.ErasedWith(c.task.Match)
 }
 
-// erasedMatch stands for an erased person in the match of a lead. That is the tombstone of its telephone.
+// erasedMatch replaces an erased person in the match of a lead. The remaining act is a tombstone under the
+// telephone's pseudonym, by which the same lead is refused later.
 var erasedMatch = displaypb.Person{15: 1}
 
-func nameless(match *displaypb.FollowedUp) []byte {
+// anonymousMatch encodes a match without its person, officer and note.
+func anonymousMatch(match *displaypb.FollowedUp) []byte {
 	return displaypb.Append(nil, &displaypb.FollowedUp{Person: match.Person, About: match.About, Act: match.Act, Match: erasedMatch, At: match.At})
 }
 
@@ -110,7 +117,7 @@ func (c *candidate) hasExpired() bool {
 	if c.At == 0 || !c.passed(c.Until) {
 		return false
 	}
-	return !c.heldByMeasure(true) && !c.needed()
+	return !c.keptByMeasure(true) && !c.needed()
 }
 
 // remainder returns the part of an erased fact that other facts still need, or nil.
@@ -120,7 +127,7 @@ func (c *candidate) remainder() []byte {
 	}
 	row := displaypb.RowErased{Row: displaypb.FactID(c.fact), At: c.At, Until: c.Until}
 	switch f := c.body.(type) {
-	case *displaypb.PreservationOrdered: // it may be in force, if the erasure did not know it
+	case *displaypb.PreservationOrdered: // the order may be in force, if the erasure's check did not see it
 		if c.preserves(kinds.Lifetime{People: c.People, At: f.From, Until: f.From}) {
 			return c.fact
 		}
@@ -156,7 +163,7 @@ func (c *candidate) remainder() []byte {
 			return nil
 		}
 		if !c.passed(c.Until) || c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, other) {
-			return nameless(f)
+			return anonymousMatch(f)
 		}
 	}
 	return nil

@@ -11,8 +11,10 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// sparesLifting reports whether a record's lifting of some time names a measure that outlasts an erasure.
-// It then stays too, or the colour would return. So does its contest, which has the same time.
+// sparesLifting reports whether an erasure must spare the lifting that rec has for the time at. A lifting
+// ends a measure for another disease. If the measure survives the erasure, its lifting must survive too, or
+// the measure would colour the code again. A contest of the lifting has the same time, so it is spared as
+// well.
 func sparesLifting(rec stored.Record, erasure retention.Erasure, at int64) bool {
 	var outlasting []displaypb.ID
 	var named []displaypb.NamedMeasure
@@ -31,7 +33,8 @@ func sparesLifting(rec stored.Record, erasure retention.Erasure, at int64) bool 
 	return slices.ContainsFunc(named, func(m displaypb.NamedMeasure) bool { return slices.Contains(outlasting, m.ID) })
 }
 
-// spares is sparesLifting for a fact. r is its person's shard.
+// spares reports whether f is a lifting, or a contest of a lifting, that sparesLifting keeps. r reads the
+// shard of f's person.
 func (e Erased) spares(r machine.Reader, f displaypb.Body) bool {
 	switch f.(type) {
 	case *displaypb.MeasureLifted, *displaypb.LiftContested:

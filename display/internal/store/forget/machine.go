@@ -19,7 +19,7 @@ var (
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{erasedKind, clearedKind}
 
-// erasedKind is made by sweeps alone.
+// erasedKind is the placeholder that a sweep leaves for an erased row. It is rejected as a command.
 var erasedKind = kinds.Declare(kinds.Of[*displaypb.RowErased]{
 	Since: 6, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 	Lifetime: func(f *displaypb.RowErased) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
@@ -30,13 +30,14 @@ var erasedKind = kinds.Declare(kinds.Of[*displaypb.RowErased]{
 	Refusals: retention.Refusals,
 })
 
-// Machine is the rules of a shard, with votes and erasures.
+// Machine is the state machine of a shard. It extends rules.Rules with erasures and the carriers' votes on
+// retention.
 type Machine struct {
 	*rules.Rules
-	kinds   *kinds.Table
-	watcher rules.Watcher
-	named   named
-	hasher  *identity.Hasher
+	kinds     *kinds.Table
+	watcher   rules.Watcher
+	preserved preservedCache
+	hasher    *identity.Hasher
 }
 
 var _ retention.Forgetter = (*Machine)(nil)
@@ -57,7 +58,8 @@ func (m *Machine) Unobserved() machine.Machine {
 // Sought implements machine.Seeker: every reader asks whether its person is erased.
 func (m *Machine) Sought() []byte { return append(m.Rules.Sought(), retention.Table) }
 
-// Decide implements machine.Machine. The judges do not see what is erased.
+// Decide implements machine.Machine. It validates a command against the state without erased people, and
+// then rejects the command if it is itself erased or expired.
 func (m *Machine) Decide(r machine.Reader, at int64, command []byte) machine.Decision {
 	if retention.Is(command) {
 		return retention.Decide(r, at, command)
@@ -75,13 +77,14 @@ func (m *Machine) Decide(r machine.Reader, at int64, command []byte) machine.Dec
 	return d
 }
 
-// Refuses returns the code of a fact that comes too late, or "".
+// Refuses returns retention.CodeErased or retention.CodeExpired if a new fact is already erased or expired,
+// and otherwise "".
 func Refuses(r machine.Reader, head *retention.Head, class retention.Class, f displaypb.Body) string {
 	l := kinds.LifetimeOf(f)
 	if l.At == 0 {
 		return ""
 	}
-	if l.Term != 0 { // a measure goes by its end, whenever it is sent
+	if l.Term != 0 { // a measure's age counts from its end, however late it is sent
 		l.At, l.Until = min(l.At, l.Term), l.Term-kinds.ApprovalTime
 	}
 	if head.Erasures > 0 {
@@ -107,12 +110,12 @@ func (m *Machine) Fold(tx machine.Tx, fact []byte) error {
 	}
 	if e, ok := retention.DecodeErasure(fact); ok && m.watcher != nil {
 		m.watcher.Touched(e.Person)
-		m.watcher.Touched(displaypb.Person{}) // lists and wards
+		m.watcher.Touched(displaypb.Person{}) // the erasure may also change lists, and the codes of wards
 	}
 	return retention.Fold(tx, fact)
 }
 
-// CanonicalRows implements machine.Canonical.
+// CanonicalRows implements machine.Canonical. It omits the tables of package index, in which replicas may differ.
 func (*Machine) CanonicalRows(key, value []byte, emit func(key, value []byte)) {
 	if key[0] != index.SpacePerson && key[0] != index.SpaceApproved {
 		emit(key, value)

@@ -18,7 +18,8 @@ import (
 	"qianma/display/rules"
 )
 
-// measureOf is the life of the restriction, row or imposed measure in an entry; zero: it has none.
+// measureOf returns the Lifetime of the restriction, list row or imposed measure in an entry. For other
+// entries it returns the zero value.
 func measureOf(e stored.Entry) kinds.Lifetime {
 	switch e.Tag {
 	case stored.TagRestricted, stored.TagProposed:
@@ -33,7 +34,8 @@ func measureOf(e stored.Entry) kinds.Lifetime {
 
 func termOf(e stored.Entry) int64 { return measureOf(e).Term }
 
-// Measured is retention.Erasure.Measured for an erasure of a document up to a time, or a later one.
+// Measured computes retention.Erasure.Measured for an erasure of p up to the time until, or later. It
+// returns the time of p's newest measure whose term runs beyond until, or 1 if there is none.
 func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 	newest := int64(1)
 	for e := range stored.RecordOf(r, p).All() {
@@ -48,7 +50,8 @@ func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 	return newest
 }
 
-// PeriodFrom is from when the period of a fact runs at the latest, by the measures that its person has now.
+// PeriodFrom returns the latest time at which f's retention period can start. It considers what can keep f
+// from expiring: the person's stored measures, the answers to their appeals, and the acts on a lead.
 func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
 	from := kinds.LifetimeOf(f).Until
 	for e := range stored.RecordOf(r, f.PersonOf()).All() {
@@ -67,10 +70,12 @@ func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
 			from = max(from, act.At)
 		}
 	}
-	return from + kinds.ApprovalTime // for its proposal
+	return from + kinds.ApprovalTime // the fact's proposal is kept this much longer
 }
 
-// eventOf is a digest of what a row says on any list: its last contact or beginning, or else its evidence.
+// eventOf returns a digest by which a row is recognised on any list. It covers the person, office and
+// cause, and stated, which is the row's last contact or start. If stated is 0, it covers the evidence
+// instead.
 func eventOf(f *displaypb.Restricted, stated int64) displaypb.ID {
 	text := fmt.Appendf(nil, "%x %s %d %d ", f.Person[:], territory.Office(f.Source), f.Cause, stated)
 	if stated == 0 {
@@ -79,11 +84,13 @@ func eventOf(f *displaypb.Restricted, stated int64) displaypb.ID {
 	return displaypb.IDOf(text)
 }
 
+// eventsOf returns both digests of a row: by its date, and by its evidence.
 func eventsOf(f *displaypb.Restricted) []displaypb.ID {
 	return []displaypb.ID{eventOf(f, cmp.Or(f.LastContact, f.From)), eventOf(f, 0)}
 }
 
-// eventPrefix, and then the id of an erased row, is the key of that row's end.
+// eventPrefix begins the keys of the erased rows with a digest. Each key continues with a row's id, and its
+// value is the end of that row's term.
 func eventPrefix(digest displaypb.ID) []byte { return append([]byte{spaceErased}, digest[:]...) }
 
 func foldErased(c kinds.Change, f *displaypb.RowErased) {
@@ -93,8 +100,9 @@ func foldErased(c kinds.Change, f *displaypb.RowErased) {
 	}
 }
 
-// RepeatsErased reports whether a row says what an erased one of its office did. r is the person's shard.
-// stated is the row's last contact or beginning; without either it is a repeat only within the old term.
+// RepeatsErased reports whether f repeats an erased row of the same office, whether that row is only hidden
+// or already swept. r reads the person's shard. stated is f's last contact or start. If it is 0, f is a
+// repeat only when it is sent within the erased row's term.
 func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricted, stated int64) bool {
 	r, digest, until := unhidden(r), eventOf(f, stated), int64(0)
 	for entry := range stored.RecordOf(r, f.Person).All() {
@@ -115,7 +123,8 @@ func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricte
 	return until > f.At || until > 0 && stated != 0
 }
 
-// RepeatsErasedMeasure reports whether a fact imposes what an erased measure of another disease did. r is the person's shard.
+// RepeatsErasedMeasure reports whether body imposes a measure for another disease that was erased before. r
+// reads the person's shard.
 func RepeatsErasedMeasure(r machine.Reader, body displaypb.Body) bool {
 	f, ok := body.(*displaypb.MeasureImposed)
 	if !ok {
@@ -133,7 +142,7 @@ func RepeatsErasedMeasure(r machine.Reader, body displaypb.Body) bool {
 	return wasSwept(r, digest)
 }
 
-// WasErased reports whether a fact under a prefix is erased, or a sweep has left an event in its place.
+// WasErased reports whether a fact under prefix is erased but still stored, or a sweep has replaced it by digest.
 func WasErased(r machine.Reader, prefix []byte, digest displaypb.ID) bool {
 	var lives []kinds.Lifetime
 	r = unhidden(r)
@@ -150,6 +159,7 @@ func wasSwept(r machine.Reader, digest displaypb.ID) (was bool) {
 	return was
 }
 
+// unhidden returns a reader that includes erased people if r is a view from Replica, and otherwise r.
 func unhidden(r machine.Reader) machine.Reader {
 	if v, ok := r.(*view); ok {
 		return v.whole

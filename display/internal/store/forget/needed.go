@@ -13,28 +13,33 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// heldByMeasure reports whether a measure on the person keeps the candidate from deletion. A measure that
-// stays keeps every later fact, since a later fact may end or replace it. With older, the measure also
-// keeps earlier facts: all of them during its term, and afterwards the releases of its reference.
-func (c *candidate) heldByMeasure(older bool) bool {
+// keptByMeasure reports whether one of the person's measures keeps the candidate from deletion.
+//
+// A measure that stays keeps every later fact, because a later fact may end or replace it. For example,
+// deleting a release before its restriction would restrict the person again.
+//
+// expiring is true if the candidate would be deleted for its age, and false for an erasure. On expiry a
+// measure also keeps earlier facts: all of them during its term, and afterwards the releases of its
+// reference.
+func (c *candidate) keptByMeasure(expiring bool) bool {
 	if c.kind.Retention != retention.Measures || c.kind.About != kinds.Person {
 		return false
 	}
-	holds := c.stays
-	if !older && endsNothing(c.body) { // a measure that merely outlasts an erasure saves none of these from it
-		holds = c.preserves
+	keeps := c.stays
+	if !expiring && endsNothing(c.body) { // only a preserved measure keeps such a fact from an erasure
+		keeps = c.preserves
 	}
 	for e := range c.record().All() {
 		f := stored.MeasureIn(e)
 		measure := kinds.LifetimeOf(f)
-		if f == nil || !holds(measure) {
+		if f == nil || !keeps(measure) {
 			continue
 		}
 		if measure.At <= c.At {
 			return true
 		}
 		withinTerm := measure.Until >= c.t.At-retention.Margin
-		if older && (withinTerm || c.closes(f)) {
+		if expiring && (withinTerm || c.closes(f)) {
 			return true
 		}
 	}
@@ -52,6 +57,7 @@ func endsNothing(f displaypb.Body) bool {
 
 func (c *candidate) record() stored.Record { return stored.RecordOf(c.r, c.body.PersonOf()) }
 
+// enteredStays reports whether a manually entered test stays, in which case its voiding must stay too.
 func (c *candidate) enteredStays(test displaypb.ReportedTest) bool {
 	for e := range c.record().All() {
 		if e.Tag != stored.TagEntered {
@@ -78,15 +84,15 @@ func (c *candidate) closes(measure displaypb.Body) bool {
 	return false
 }
 
-// needed reports whether something that stays needs a candidate whose own time is over.
+// needed reports whether an expired candidate must be kept because another fact that stays depends on it.
 func (c *candidate) needed() bool {
 	switch f := c.body.(type) {
 	case *displaypb.Declared:
 		return c.displacesPreserved() && c.record().MayHaveDisplaced(displaypb.FactID(c.fact))
 	case *displaypb.Documented, *displaypb.ContactListed:
 		return c.displacesPreserved()
-	case *displaypb.Consented: // a guardian's may have no end, so the last word is kept like the binding
-		return kinds.PersonIn(f.Holder) != displaypb.Person{} && c.isHeld() || c.displacesPreserved()
+	case *displaypb.Consented: // a guardian's consent may never end, so the newest is kept as long as the binding
+		return kinds.PersonIn(f.Holder) != displaypb.Person{} && c.isStored() || c.displacesPreserved()
 	case *displaypb.DeclarationWithdrawn:
 		return c.targetStays(f.Declaration)
 	case *displaypb.Corrected:
@@ -99,7 +105,7 @@ func (c *candidate) needed() bool {
 		return !c.t.Expires(retention.Tests, f.Person, f.SampledAt)
 	case *displaypb.Arrived:
 		return c.stays(c.NeededUntil(stored.KeptUntil(c.record(), f.Arrival, f.Until)))
-	case *displaypb.PeerReached: // the newest stands in the place of those before it
+	case *displaypb.PeerReached: // the newest fact overwrites the earlier facts
 		return c.displacesPreserved()
 	case *displaypb.Heard:
 		return c.stays(c.NeededUntil(max(stored.KeptUntil(c.record(), f.Arrival, f.Until), stored.TestsKeptUntil(c.record()))))
@@ -129,16 +135,16 @@ func (c *candidate) needed() bool {
 	case *displaypb.ListSeen:
 		return c.listStays(f.List)
 	case *displaypb.ProposalCleared:
-		return holds(c.r, stored.ProposalContentKey(f.Made))
+		return hasKey(c.r, stored.ProposalContentKey(f.Made))
 	case *displaypb.ProposalDecided:
-		return c.proposalIsHeld(f.Proposal)
+		return c.proposalIsStored(f.Proposal)
 	case *displaypb.ProposalApplied:
-		return c.proposalIsHeld(f.Proposal)
+		return c.proposalIsStored(f.Proposal)
 	}
 	return false
 }
 
-// targetStays reports whether an id is that of a binding, or of a declaration that may stay.
+// targetStays reports whether id names a guardian's binding, or a declaration that is unexpired or preserved.
 func (c *candidate) targetStays(id displaypb.ID) bool {
 	for e := range c.record().All() {
 		if stored.KeepsNewest(e.Tag) && bytes.HasSuffix(e.Key, id[:]) {
@@ -149,16 +155,18 @@ func (c *candidate) targetStays(id displaypb.ID) bool {
 	return false
 }
 
-// isHeld reports whether the candidate is in the rows, and not displaced by a newer fact.
-func (c *candidate) isHeld() bool { return c.m.rowsOf(c.fact).anyIn(c.r) }
+// isStored reports whether the shard still has any of the candidate's rows. A newer fact may have
+// overwritten them.
+func (c *candidate) isStored() bool { return c.m.rowsOf(c.fact).anyIn(c.r) }
 
-// displacesPreserved reports whether the candidate may stand in the place of an older fact that is
-// preserved. A holder that folds what is left would show that one again.
+// displacesPreserved reports whether the candidate may have overwritten an older fact that is preserved. If
+// the candidate were deleted, a replica that is rebuilt from the remaining facts would show the older fact
+// again.
 func (c *candidate) displacesPreserved() bool {
-	return c.preserves(kinds.Lifetime{People: c.People, Until: c.Until}) && c.isHeld()
+	return c.preserves(kinds.Lifetime{People: c.People, Until: c.Until}) && c.isStored()
 }
 
-// anyFact reports whether some row under a prefix holds a fact that fits.
+// anyFact reports whether fits returns true for any fact under a prefix.
 func (c *candidate) anyFact(prefix []byte, fits func(displaypb.Body, []byte) bool) (found bool) {
 	c.r.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
 		f, err := displaypb.Decode(fact)
@@ -176,12 +184,14 @@ func (c *candidate) anySession(fits func(*displaypb.SessionOpened, displaypb.ID)
 	})
 }
 
-// proposalIsHeld has decisions go after their proposal: without its last fact it would be committed again.
-func (c *candidate) proposalIsHeld(proposal string) bool {
+// proposalIsStored reports whether a proposal's ProposalMade is still stored. The later facts of a proposal
+// must outlive it, or the proposal would look unfinished and be committed again.
+func (c *candidate) proposalIsStored(proposal string) bool {
 	return c.anyFact(stored.ProposalPrefix(proposal), func(f displaypb.Body, _ []byte) bool { return f.Kind() == displaypb.KindProposalMade })
 }
 
-// undoesEnding reports whether a release, or a parting or discharge that an acceptance brought, is held.
+// undoesEnding reports whether the record still has what a contest of id undoes: a release, or an unlinking
+// or discharge that the acceptance of an appeal caused.
 func (c *candidate) undoesEnding(id displaypb.ID) bool {
 	for e := range c.record().All() {
 		isRelease := e.Tag == stored.TagRelease && bytes.Equal(e.Key, id[:])
@@ -198,8 +208,8 @@ func (c *candidate) appealStays(id displaypb.ID) bool {
 	return c.anyFact(slices.Concat([]byte{stored.SpaceAppeal}, p[:], id[:]), func(f displaypb.Body, _ []byte) bool { return c.stays(kinds.LifetimeOf(f)) })
 }
 
-// listStays reports whether any decision about a list does. Who is on it is not known in its shard,
-// so it also stays while anybody's measures of its time are preserved.
+// listStays reports whether any decision about a list stays. The list's people are in other shards and
+// cannot be checked here, so the list also stays while anybody's measures from that time are preserved.
 func (c *candidate) listStays(id displaypb.ID) bool {
 	stays := func(l kinds.Lifetime) bool { return c.stays(l) || c.mayBePreserved(l) }
 	signed := rowset.SignedAt(c.r, id)
@@ -207,20 +217,20 @@ func (c *candidate) listStays(id displaypb.ID) bool {
 		c.anyFact(append([]byte{stored.SpaceList}, id[:]...), func(f displaypb.Body, _ []byte) bool { return stays(kinds.LifetimeOf(f)) })
 }
 
-// mayBePreserved reports whether anybody's measures of a time are.
+// mayBePreserved reports whether anybody's measures are preserved during the lifetime l.
 func (c *candidate) mayBePreserved(l kinds.Lifetime) bool {
-	return c.preserves(l.ErasedWith(c.m.named.in(c.t)...))
+	return c.preserves(l.ErasedWith(c.m.preserved.in(c.t)...))
 }
 
-// named are the people whose measures some terms preserve.
-type named struct {
+// preservedCache caches, for one value of Terms, the people whose measures are preserved.
+type preservedCache struct {
 	terms  *retention.Terms
 	people []displaypb.Person
 }
 
-func (n *named) in(t *retention.Terms) []displaypb.Person {
+func (n *preservedCache) in(t *retention.Terms) []displaypb.Person {
 	if n.terms != t {
-		*n = named{terms: t}
+		*n = preservedCache{terms: t}
 		for _, p := range t.PreservedPeople() {
 			if t.Preserves(retention.Measures, p, 0, math.MaxInt64) {
 				n.people = append(n.people, p)

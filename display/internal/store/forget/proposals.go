@@ -19,14 +19,16 @@ import (
 	"qianma/display/vault"
 )
 
-// No fact shows whom a proposal is about, and a machine has no key. So a job opens the proposals, and
-// marks those whose rows may go. The next sweep deletes all rows of such a proposal.
+// A proposal's rows are encrypted, and the state machine has no key, so a sweep cannot see whom a proposal
+// is about. ProposalsJob therefore decrypts the proposals, and commits a ProposalCleared fact (a mark) for
+// each proposal whose rows may be deleted. The next sweep deletes all rows of a marked proposal. Unless the
+// mark has Whole set, the sweep waits until the proposal is no longer open.
 
 var clearedKind = kinds.Declare(kinds.Of[*displaypb.ProposalCleared]{
 	Since: 6, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 	Lifetime: func(f *displaypb.ProposalCleared) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 	Judge: func(c *kinds.Command, f *displaypb.ProposalCleared) (machine.Status, string) {
-		if holds(c, clearedKey(f.Made, f.Whole)) {
+		if hasKey(c, clearedKey(f.Made, f.Whole)) {
 			return machine.Duplicate, ""
 		}
 		return machine.Accepted, ""
@@ -39,7 +41,7 @@ func clearedKey(made displaypb.ID, whole bool) []byte {
 	return fmt.Append(append([]byte{spaceErased}, made[:]...), whole)
 }
 
-func holds(r machine.Reader, key []byte) bool {
+func hasKey(r machine.Reader, key []byte) bool {
 	_, ok := r.Get(key)
 	return ok
 }
@@ -47,7 +49,7 @@ func holds(r machine.Reader, key []byte) bool {
 // keepProposal is Keep for a proposal that still has its rows.
 func (c *candidate) keepProposal(f *displaypb.ProposalMade) []byte {
 	id := displaypb.FactID(c.fact)
-	cleared := holds(c.r, clearedKey(id, true)) || holds(c.r, clearedKey(id, false)) && !c.isOpen()
+	cleared := hasKey(c.r, clearedKey(id, true)) || hasKey(c.r, clearedKey(id, false)) && !c.isOpen()
 	switch {
 	case c.passed(c.Until) && (cleared || !c.mayBePreserved(c.Lifetime)):
 		return nil
@@ -58,7 +60,7 @@ func (c *candidate) keepProposal(f *displaypb.ProposalMade) []byte {
 	return c.fact
 }
 
-// isOpen reports whether something may yet be done about a proposal, also at the other carrier.
+// isOpen reports whether the candidate, a proposal, may still be decided or applied at either carrier.
 func (c *candidate) isOpen() bool {
 	return c.t.At < c.At+retention.Day || c.t.At < c.At+legacyproposal.Lifetime.Milliseconds() && len(c.kind.Indexes(c.r, c.body)) > 0
 }
@@ -66,7 +68,8 @@ func (c *candidate) isOpen() bool {
 // proposalsStep is how many keys one step reads.
 const proposalsStep = 1000
 
-// ProposalsJob marks the proposals that name somebody erased or have expired, and name nobody preserved.
+// ProposalsJob returns the job that marks proposals. It marks a proposal that names an erased person or has
+// expired, unless the proposal also names a preserved person.
 func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.Job {
 	return r.Job("sweep-proposals", func(t *retention.Terms) jobs.Step {
 		table := stored.ProposalPrefix("")[:2]
@@ -109,12 +112,12 @@ func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.J
 	})
 }
 
-// clearance is the mark that is due for one of a proposal's facts; nil: none.
+// clearance returns the mark to commit for one fact of the table of proposals, or nil if no new mark is due.
 func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (*displaypb.ProposalCleared, error) {
 	body, _ := displaypb.Decode(fact) // it was decoded before it was stored
 	made, ok := body.(*displaypb.ProposalMade)
 	l := kinds.LifetimeOf(body)
-	overdue := c.passed(l.Until) && c.mayBePreserved(l) // else it expires without a mark
+	overdue := c.passed(l.Until) && c.mayBePreserved(l) // if nobody is preserved, it expires without a mark
 	hasRows := ok && made.KeyID != ""
 	mayBeDue := overdue || c.t.ErasedSum != 0
 	if !hasRows || !mayBeDue {
@@ -126,9 +129,11 @@ func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (
 	if err = errors.Join(err, content.Decode(raw)); err != nil {
 		return nil, fmt.Errorf("the proposal %s cannot be opened, and is kept; check that this process has all keys of the province: %w", made.Proposal, err)
 	}
-	anyErased, allErased := false, true // a measure that the erasure did not see keeps its proposal while that waits
+	// A measure that the erasure did not see counts for anyErased but not for allErased, so its proposal is
+	// kept while it is open.
+	anyErased, allErased := false, true
 	for _, row := range content.Rows {
-		f, _ := displaypb.Decode(row.Command) // what is no fact has no life
+		f, _ := displaypb.Decode(row.Command) // an invalid command gets the zero Lifetime
 		life := kinds.LifetimeOf(f)
 		mentionsErased := slices.ContainsFunc(index.MentionsIn(f), c.m.gone(c.t, c.kind.Retention, made.At))
 		l = l.ErasedWith(life.People...)
@@ -137,7 +142,7 @@ func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (
 	}
 	mark := &displaypb.ProposalCleared{Made: id, At: made.At, Whole: overdue || allErased}
 	due := overdue || anyErased
-	if !due || c.preserves(l) || holds(c.r, clearedKey(id, mark.Whole)) {
+	if !due || c.preserves(l) || hasKey(c.r, clearedKey(id, mark.Whole)) {
 		return nil, nil
 	}
 	return mark, nil

@@ -10,17 +10,18 @@ import (
 	"qianma/display/displaypb"
 )
 
-// firstShard is where erasures are decided. The others have them seconds later, as the middle stores
-// do. Readers go by both, so that a measure is hidden no later than the tests that ended it.
+// firstShard is the shard in which erasures are committed. The other shards and the middle stores get them
+// seconds later. A reader checks both this shard and the person's own, so that a measure is hidden no later
+// than the tests that ended it. Otherwise the measure would briefly apply again.
 const firstShard = 0
 
 // Replica is a machine.Proposer whose reads hide erased people.
 type Replica struct{ machine.Proposer }
 
-// Erased is the Until of Erasure.
+// Erased returns the time up to which p's facts are erased, or 0.
 func (r Replica) Erased(p displaypb.Person) int64 { return r.Erasure(p).Until }
 
-// Erasure is an Erased by the first shard. While that cannot be read it knows of nobody.
+// Erasure returns p's erasure as the first shard has it. It returns the zero value if that shard cannot be read.
 func (r Replica) Erasure(p displaypb.Person) retention.Erasure {
 	return retention.ErasureOf(&peeker{from: r.Proposer, shard: firstShard}, p)
 }
@@ -52,6 +53,7 @@ func (r Replica) View(ctx context.Context, shard int, linearizable bool) (machin
 	return &view{hiding{v, own.erased}, v, own}, nil
 }
 
+// view is a machine.View that hides erased people.
 type view struct {
 	hiding
 	whole machine.View
@@ -61,10 +63,11 @@ type view struct {
 func (v *view) AsOf() int64  { return v.whole.AsOf() }
 func (v *view) Close() error { return cmp.Or(v.whole.Close(), v.own.err) }
 
-// Unhidden is for counting the rows of a list.
+// Unhidden returns a reader that includes erased people. Counting a list's rows needs it, because hidden
+// rows count too.
 func (v *view) Unhidden() machine.Reader { return v.whole }
 
-// Err is that of the first read that has failed.
+// Err returns the error of the first failed read, or nil.
 func (v *view) Err() error {
 	if open, ok := v.whole.(interface{ Err() error }); ok {
 		return cmp.Or(open.Err(), v.own.err)
@@ -72,7 +75,8 @@ func (v *view) Err() error {
 	return v.own.err
 }
 
-// peeker reads single keys without a view. One that is not there seldom costs a read of the store.
+// peeker is a machine.Reader that reads single keys without opening a view, and cannot scan. Looking up an
+// absent key, such as most people's erasure, seldom reads the store.
 type peeker struct {
 	from  machine.Proposer
 	shard int
@@ -89,6 +93,7 @@ func (p *peeker) Scan(_, _ []byte, _ func(_, _ []byte) bool) {
 	p.err = errors.New("forget: this row is read through a view")
 }
 
+// erased returns a person's erasure, combined from the peeker's shard and the first shard.
 func (p *peeker) erased(who displaypb.Person) retention.Erasure {
 	e := retention.ErasureOf(p, who)
 	if p.shard != firstShard {

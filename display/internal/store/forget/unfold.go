@@ -11,29 +11,32 @@ import (
 	"qianma/display/rules"
 )
 
-// Forget implements retention.Forgetter.
+// Forget implements retention.Forgetter. It finds a fact's rows by folding the fact into an empty store,
+// and removes them from tx. Index keys depend on other facts too, so they are deleted first and then
+// computed again. Finally it folds kept, the fact's redacted replacement, if there is one.
 func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, fact, kept []byte) {
 	f, k := m.decode(fact)
 	for _, key := range k.Indexes(tx, f) {
 		tx.Delete(key)
 	}
 	own := rows{}
-	_ = m.Fold(own, fact) // Keep has understood it. This tells the watcher too
+	_ = m.Fold(own, fact) // Keep has decoded the fact. Folding also notifies the watcher
 	own.removeFrom(tx)
 	for _, key := range k.Indexes(tx, f) {
 		tx.Set(key, []byte{1})
 	}
 	if kept != nil {
-		_ = m.Fold(tx, kept) // Keep has made it
+		_ = m.Fold(tx, kept) // Keep has just encoded it
 	}
 }
 
-// rows is what one fact writes into an empty store. Scans find nothing in it.
+// rows is a machine.Tx in memory, which collects what one fact writes into an empty store. Its Scan finds
+// nothing.
 type rows map[string][]byte
 
 func (m *Machine) rowsOf(fact []byte) rows {
 	own := rows{}
-	_ = rules.NewWith(m.kinds, nil).Fold(own, fact) // what is not understood has none
+	_ = rules.NewWith(m.kinds, nil).Fold(own, fact) // an unknown fact has no rows
 	return own
 }
 
@@ -46,15 +49,17 @@ func (s rows) Set(key, value []byte)                    { s[string(key)] = bytes
 func (s rows) Delete(key []byte)                        { delete(s, string(key)) }
 func (rows) Scan(_, _ []byte, _ func(_, _ []byte) bool) {}
 
-// without is a held row without the fact's part, if it has one. Where another fact has taken its place it has none.
+// without returns what is left of the stored row at key when the fact's part is removed. Only a person's
+// record is shared by several facts, so rest is nil for other rows. had is false if the row has nothing
+// from the fact, for example because a newer fact has overwritten it.
 func (s rows) without(r machine.Reader, key string) (rest []byte, had bool) {
-	held, ok := r.Get([]byte(key))
+	current, ok := r.Get([]byte(key))
 	if key[0] != stored.SpacePerson {
-		return nil, ok && bytes.Equal(held, s[key])
+		return nil, ok && bytes.Equal(current, s[key])
 	}
 	own := stored.Record(s[key])
-	rest = stored.Record(held).Without(func(e stored.Entry) bool { return own.Has(e.Tag, e.Key) && bytes.Equal(own.Get(e.Tag, e.Key), e.Value) })
-	return rest, len(rest) < len(held)
+	rest = stored.Record(current).Without(func(e stored.Entry) bool { return own.Has(e.Tag, e.Key) && bytes.Equal(own.Get(e.Tag, e.Key), e.Value) })
+	return rest, len(rest) < len(current)
 }
 
 func (s rows) anyIn(r machine.Reader) bool {

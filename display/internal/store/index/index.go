@@ -1,6 +1,8 @@
-// Package index finds facts that otherwise only the log has: by person, and approvals of lists by time.
+// Package index finds facts that could otherwise be found only by reading the log: facts by person, and
+// approvals of lists by time. It also finds and redacts mentions of other people in facts.
 //
-// Release 0.2 wrote no such rows, so replicas may differ in them, and no judge or colour reads them.
+// Release 0.2 did not write these rows, so replicas may differ in them. Therefore neither the validation of
+// commands nor a colour may depend on them. The keys are:
 //
 //	'y' person, time, id -> a fact that names the person
 //	'y' digest, 0, id    -> a fact whose text has a number or pseudonym
@@ -35,7 +37,7 @@ var indexed = []displaypb.Kind{
 	displaypb.KindFollowedUp,
 }
 
-// Fold writes the rows of a fact that the rules have folded.
+// Fold writes the index rows of a fact. Call it after package rules has folded the fact.
 func Fold(tx machine.Tx, fact []byte) {
 	if kind, _, _ := protowire.ConsumeTag(fact); !slices.Contains(indexed, displaypb.Kind(kind)) {
 		return
@@ -63,7 +65,7 @@ func Fold(tx machine.Tx, fact []byte) {
 	case *displaypb.Corrected:
 		set(f.At, f.Person)
 	case *displaypb.FollowedUp:
-		if f.Act != displaypb.Matched { // the record of the match leads to that
+		if f.Act != displaypb.Matched { // a match is found through the matched person's record
 			set(f.At, f.Person)
 		}
 	case *displaypb.Joined:
@@ -82,6 +84,9 @@ func Fold(tx machine.Tx, fact []byte) {
 	}
 }
 
+// timeSize is the size of the time in a key, in bytes.
+const timeSize = 8
+
 func prefix(p displaypb.Person) []byte { return append([]byte{SpacePerson}, p[:]...) }
 
 // Each calls fn with the facts of a shard that name a person, the oldest first. A guardian's
@@ -90,7 +95,7 @@ func Each(r machine.Reader, p displaypb.Person, fn func(id displaypb.ID, at int6
 	from := prefix(p)
 	r.Scan(from, stored.After(from), func(key, value []byte) bool {
 		if f, err := displaypb.Decode(bytes.Clone(value)); err == nil {
-			fn(displaypb.ID(key[len(from)+8:]), int64(binary.BigEndian.Uint64(key[len(from):])), f)
+			fn(displaypb.ID(key[len(from)+timeSize:]), int64(binary.BigEndian.Uint64(key[len(from):])), f)
 		}
 		return true
 	})

@@ -18,12 +18,14 @@ import (
 var (
 	identifier = regexp.MustCompile(`P_[A-Z2-7]{26}|\d{15,}X?|1[3-9]\d{9}|\b[A-Z]{1,2}\d{7,9}\b`)
 	digitGap   = regexp.MustCompile(`(\d)[\s\x{a0}—-]+(\d|X\b)`)
-	// otherNumber has the shapes of the remaining permits and passports, and of many dates and words.
+	// otherNumber matches the remaining permits and passports, but also many dates and words. noNumber and
+	// minDigits rule those out.
 	otherNumber = regexp.MustCompile(`\b([A-Z\d]{7,10}|[HM]\d{10}|[A-Z]{3}\d{12})\b`)
 	noNumber    = regexp.MustCompile(`^(20[2-9]\d[01]\d[0-3]\d+|\d{7})$`)
 )
 
-// Identifiers are the resident's numbers, mobile telephones, passports, permits and pseudonyms in a text, in upper case.
+// Identifiers returns the resident numbers, mobile numbers, passport and permit numbers and pseudonyms in a
+// text. They are in upper case, sorted and distinct.
 func Identifiers(text string) []string {
 	if text = width.Narrow.String(text); !mayIdentify(text) {
 		return nil
@@ -63,7 +65,8 @@ const (
 	residentLength = 18
 )
 
-// appendNormal adds the numbers that an old form stands for, or that have run into other digits.
+// appendNormal appends the normalised document numbers in written: the current form of an old number, and
+// each valid resident number within a longer run of digits.
 func appendNormal(all []string, written string) []string {
 	add := func(kind identity.Kind, number string) {
 		if d, flags, err := (identity.Document{Kind: kind, Number: number}).Normalize(); err == nil && flags&^identity.OldForm == 0 {
@@ -77,7 +80,7 @@ func appendNormal(all []string, written string) []string {
 	return all
 }
 
-// mayIdentify spares most texts the expressions.
+// mayIdentify is a cheap check that rules out most texts before the regular expressions run.
 func mayIdentify(text string) bool { return digitsIn(text) >= minDigits || strings.Contains(text, "_") }
 
 func digitsIn(text string) (digits int) {
@@ -89,17 +92,19 @@ func digitsIn(text string) (digits int) {
 	return digits
 }
 
-// mentioned stands for an identifier in the place of a person.
+// mentioned returns the digest of an identifier, which takes the person's place in an index key.
 func mentioned(identifier string) displaypb.Person {
 	return displaypb.Person(displaypb.IDOf([]byte("mention " + strings.ToUpper(identifier))))
 }
 
-// EachMention calls fn with the measures of a shard, and the decisions about them, that have an identifier.
+// EachMention calls fn with each of a shard's measures, and decisions about measures, that mentions the
+// identifier.
 func EachMention(r machine.Reader, identifier string, fn func(displaypb.Body)) {
 	Each(r, mentioned(identifier), func(_ displaypb.ID, _ int64, f displaypb.Body) { fn(f) })
 }
 
-// MentionsIn are the identifiers that a fact has beside its person.
+// MentionsIn returns the identifiers in a fact's texts, linked documents and nested facts. It does not read
+// the field Person.
 func MentionsIn(body displaypb.Body) (all []string) {
 	n := kinds.MentionsOf(body)
 	for _, text := range slices.Concat(n.Texts, n.Words) {
@@ -130,7 +135,8 @@ func MentionsIn(body displaypb.Body) (all []string) {
 	return all
 }
 
-// Outlasts reports whether a fact still has an identifier when Redact has taken out all that are gone.
+// Outlasts reports whether f would still mention the identifier after Redact with gone. Some fields, such
+// as a reference, are never redacted.
 func Outlasts(f displaypb.Body, identifier string, gone func(string) bool) bool {
 	left, _ := displaypb.Decode(Redact(displaypb.Append(nil, f), gone)) // it was just encoded
 	return slices.Contains(MentionsIn(left), strings.ToUpper(identifier))

@@ -11,17 +11,20 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// OldRow is the age from which a row that has not ended keeps its list, which could go after 800 days.
+// OldRow is the age from which a row that is still running must protect its list from deletion. The list
+// could otherwise be deleted after 800 days.
 const OldRow = 700 * retention.Day
 
-// running stands in the place of a person, before the measures that keep other records while they last.
+// running takes the person's place in the index keys of running measures. Those are restrictions that need
+// other records, their tests or their list, to be kept until they end.
 var running = mentioned("running measures")
 
 func runningKey(until int64) []byte {
 	return binary.BigEndian.AppendUint64(prefix(running), uint64(max(until, 0)))
 }
 
-// foldRunning notes the measures in a fact that count tests, or may outlive their list.
+// foldRunning indexes, by their ends, the restrictions in a fact that tests can end or that may outlive
+// their list.
 func foldRunning(tx machine.Tx, body displaypb.Body, p displaypb.Person, id displaypb.ID) {
 	if f, ok := body.(*displaypb.Restricted); ok {
 		if f.Negatives > 0 || f.Met != "" || f.Until+retention.Margin > f.At+OldRow {
@@ -36,7 +39,8 @@ func foldRunning(tx machine.Tx, body displaypb.Body, p displaypb.Person, id disp
 	}
 }
 
-// EachRunning calls fn with the person of each such measure of a shard that ends after a time.
+// EachRunning calls fn with the person of each restriction that foldRunning has indexed and that ends no
+// earlier than the given time.
 func EachRunning(r machine.Reader, after int64, fn func(displaypb.Person)) {
 	from := runningKey(after)
 	r.Scan(from, stored.After(prefix(running)), func(key, _ []byte) bool {

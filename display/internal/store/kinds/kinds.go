@@ -17,7 +17,7 @@ import (
 
 // Of declares the kind whose facts have type F. The kind's number and name come from display.proto.
 type Of[F displaypb.Body] struct {
-	Since     uint32 // version of the rules that brought it
+	Since     uint32 // the version of the rules that introduced the kind
 	About     Subject
 	Signers   machine.Signers
 	Retention machine.Retention
@@ -279,9 +279,9 @@ func (d *declared[F]) Approver(f displaypb.Body) (approver *string) {
 	return approver
 }
 
-func (d *declared[F]) Offices(held Lookup, f displaypb.Body) []string {
+func (d *declared[F]) Offices(lookup Lookup, f displaypb.Body) []string {
 	if a := d.of.Approval; a != nil {
-		return a.Offices(held, f.(F))
+		return a.Offices(lookup, f.(F))
 	}
 	return nil
 }
@@ -293,9 +293,9 @@ func (d *declared[F]) Restore(f displaypb.Body) []displaypb.Body {
 	return nil
 }
 
-func (d *declared[F]) Review(held Lookup, f displaypb.Body, answer machine.Row) machine.Row {
+func (d *declared[F]) Review(lookup Lookup, f displaypb.Body, answer machine.Row) machine.Row {
 	if a := d.of.Approval; a != nil && a.Review != nil {
-		return a.Review(held, f.(F), answer)
+		return a.Review(lookup, f.(F), answer)
 	}
 	return answer
 }

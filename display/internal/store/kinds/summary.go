@@ -7,7 +7,7 @@ import (
 	"qianma/cluster/identity"
 )
 
-// Summary is a proposed fact as GET /v1/approvals shows it.
+// Summary describes a proposed fact, as GET /v1/approvals shows it.
 type Summary struct {
 	Kind         string   `json:"kind"`
 	Person       string   `json:"person,omitempty"`
@@ -25,9 +25,9 @@ type Summary struct {
 	Source       string   `json:"source,omitempty"`
 	Scope        string   `json:"scope,omitempty"`
 	Reference    string   `json:"reference,omitempty"`
-	Negatives    uint32   `json:"negatives,omitempty"` // that end it early
+	Negatives    uint32   `json:"negatives,omitempty"` // how many negative tests end it early
 	Tube         string   `json:"tube,omitempty"`
-	Appeal       string   `json:"appeal,omitempty"` // that it answers
+	Appeal       string   `json:"appeal,omitempty"` // the appeal that it answers
 
 	Disease string `json:"disease,omitempty"`
 
@@ -35,11 +35,11 @@ type Summary struct {
 	Grade string        `json:"grade,omitempty"`
 	Shape *geo.Geometry `json:"shape,omitempty"`
 
-	// Documents are further ones of Person that the fact names.
+	// Documents are the other documents of Person that the fact names.
 	Documents []identity.Person `json:"-"`
 }
 
-// People are those whom the fact concerns: Person, then Other.
+// People returns Person and Other, omitting either if it is not a pseudonym.
 func (s Summary) People() (people []identity.Person) {
 	for _, text := range [...]string{s.Person, s.Other} {
 		if text == "" {
@@ -52,10 +52,10 @@ func (s Summary) People() (people []identity.Person) {
 	return people
 }
 
-// Time is a time of the contract, in Unix milliseconds, that answers show in RFC 3339.
+// Time is a time in Unix milliseconds that is marshalled in RFC 3339.
 type Time int64
 
-// String is the time as answers show it.
+// String formats the time in RFC 3339, in UTC.
 func (t Time) String() string {
 	return time.UnixMilli(int64(t)).UTC().Format("2006-01-02T15:04:05.999Z07:00")
 }

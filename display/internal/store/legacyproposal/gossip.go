@@ -22,7 +22,7 @@ const Lifetime = 7 * 24 * time.Hour
 // until the upgrade from 0.2 is finished, so that both releases can run together and a rollback loses nothing.
 // Waiting proposals are then migrated to facts. Gossip is safe for concurrent use.
 type Gossip struct {
-	// Lines shares them. It is set before anything is proposed.
+	// Lines is the set that the displays share. Open sets it, before anything is proposed.
 	Lines *gossip.Set
 
 	mu    sync.Mutex
@@ -33,12 +33,12 @@ type Gossip struct {
 // NewGossip returns an empty set.
 func NewGossip() *Gossip { return &Gossip{made: map[string]*Line{}, ended: map[string]*Line{}} }
 
-// Line is a proposal, or its end. Its form is that of release 0.2, which ignores Reason,
-// Refused and Answer.
+// Line records either a new proposal or the decision that ends it. The format is release 0.2's, which
+// ignores Reason, Refused and Answer.
 type Line struct {
 	ID     string    `json:"id"`
-	By     string    `json:"by"` // who proposed; who ended it, without the mark of a proven name
-	At     time.Time `json:"at"` // of the proposal, also in its end
+	By     string    `json:"by"` // the proposer, or who ended it (without the prefix access.Proven)
+	At     time.Time `json:"at"` // when the proposal was made, also in the line that ends it
 	Ended  string    `json:"ended,omitempty"`
 	Scopes []string  `json:"scopes,omitempty"`
 	Rules  bool      `json:"rules,omitempty"` // a rule set: operators approve it
@@ -62,8 +62,9 @@ const (
 	Withdrawn = "withdrawn"
 )
 
-// Open sets Lines. A clock far ahead of them is doubted only until the stored ones have ended
-// anyway: they name people, and no erasure reaches them.
+// Open opens the shared set and assigns it to Lines. The set distrusts a clock that is far ahead of its
+// newest line, and postpones expiry. Open limits that delay to when the stored proposals have ended anyway,
+// because lines name people and erasures do not reach them.
 func (g *Gossip) Open(cfg gossip.Config) (err error) {
 	cfg.Take, cfg.Newest, cfg.MaxDoubt = g.Take, g.newest, Lifetime/2
 	g.Lines, err = gossip.Open(cfg)
@@ -79,7 +80,7 @@ func (g *Gossip) newest() (at time.Time) {
 	return at
 }
 
-// Take takes in a line of the shared set.
+// Take parses and stores a line of the shared set, and returns when the line expires.
 func (g *Gossip) Take(text string) (until time.Time, err error) {
 	l := new(Line)
 	if err := json.Unmarshal([]byte(text), l); err != nil || l.ID == "" {
@@ -150,12 +151,12 @@ func (g *Gossip) Add(ctx context.Context, l *Line) error {
 		_, err = g.Lines.Add(ctx, string(text))
 	}
 	if l.Ended != "" && errors.Is(err, gossip.ErrEnded) {
-		return nil // it was decided in its last moment, and waits nowhere
+		return nil // the proposal expired just as it was decided, so no display still lists it
 	}
 	return err
 }
 
-// Content is the rows of a proposal, and their offices.
+// Content returns the proposal's rows and offices in the current format.
 func (l *Line) Content() *displaypb.ProposalContent {
 	c := &displaypb.ProposalContent{Offices: strings.Join(l.Scopes, " ")}
 	for _, row := range l.Rows {

@@ -1,8 +1,8 @@
 // Package listindex finds lists without reading all of them from the replica.
 //
-// Its index is in memory, because replicas of release 0.2 would not write one. The index only picks
-// ids, and hears of a fact before any view shows it. Each list is then read from the caller's view,
-// so the result is that of a scan. All of it is safe for concurrent use.
+// The index is in memory, because replicas of release 0.2 would not write it. It is notified of a fact
+// before any view shows the fact, and is used only to choose ids. Each chosen list is then read from the
+// caller's view, so the result equals that of a full scan. The package is safe for concurrent use.
 package listindex
 
 import (
@@ -19,22 +19,24 @@ import (
 	"qianma/display/rules"
 )
 
-// Head is what a list is picked by. It must not be changed.
+// Head is the index's entry for a list, on which callers filter. It must not be modified. ListOpened is nil
+// until the list's opening has arrived.
 type Head struct {
 	*displaypb.ListOpened
-	Last int64 // no opening, approval or withdrawal of it that counts is later
+	Last int64 // no earlier than the list's opening and its effective approval and withdrawal
 }
 
 // Index has the heads of all lists that a replica has held since the process began.
 type Index struct {
 	mu       sync.Mutex
 	heads    map[displaypb.ID]Head
-	shared   bool // with readers, so it is copied before a change
-	complete bool
-	replaced int // how often the replica was
+	shared   bool // readers have the map, so it must be copied before a change
+	complete bool // the replica was scanned since it was last replaced
+	replaced int  // incremented to invalidate a scan that is under way
 }
 
-// Note takes in a fact about a list. opened is nil for any but the opening.
+// Note records that a list was opened, approved or withdrawn at the given time. opened is nil unless the
+// fact is the opening.
 func (x *Index) Note(list displaypb.ID, opened *displaypb.ListOpened, at int64) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -47,7 +49,8 @@ func (x *Index) Note(list displaypb.ID, opened *displaypb.ListOpened, at int64) 
 	x.heads[list], x.shared = Head{cmp.Or(was.ListOpened, opened), max(was.Last, at)}, false
 }
 
-// Replaced has the replica read again.
+// Replaced marks the index as incomplete after the replica's state was replaced. The next reader scans all
+// lists again.
 func (x *Index) Replaced() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -75,11 +78,12 @@ func (x *Index) scan(r machine.Reader) {
 
 // Finder reads lists through an index.
 type Finder struct {
-	Index *Index // nil: nobody tells one of facts
+	Index *Index // if nil, every call scans all lists
 	Read  func(shard int, fn func(machine.Reader)) error
 }
 
-// indexed is the heads of the index, which it fills if need be; ok: they are all.
+// indexed returns the index's heads, after filling the index if it is incomplete. ok is false if heads may
+// still be missing.
 func (f Finder) indexed() (_ map[displaypb.ID]Head, ok bool) {
 	x := f.Index
 	if x == nil {
@@ -88,14 +92,15 @@ func (f Finder) indexed() (_ map[displaypb.ID]Head, ok bool) {
 	x.mu.Lock()
 	complete, replaced := x.complete, x.replaced
 	x.mu.Unlock()
-	complete = complete || f.Read(rules.ListShard, x.scan) == nil // a caller's view may be of a state that was replaced
+	// The scan opens its own view, because the caller's view may predate a replacement of the state.
+	complete = complete || f.Read(rules.ListShard, x.scan) == nil
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.complete, x.shared = x.complete || complete && replaced == x.replaced, true
 	return x.heads, x.complete
 }
 
-// headsOf are at least those of a view.
+// headsOf returns the heads of all lists in r, and possibly more. It scans r if the index cannot answer.
 func (f Finder) headsOf(r machine.Reader) map[displaypb.ID]Head {
 	if all, ok := f.indexed(); ok {
 		return all
@@ -105,12 +110,13 @@ func (f Finder) headsOf(r machine.Reader) map[displaypb.ID]Head {
 	return own.heads
 }
 
-// Select is the opened lists of a view that fit, the newest first.
+// Select returns the lists in r for which fits returns true, the newest first.
 func (f Finder) Select(r machine.Reader, fits func(Head) bool) []rules.List {
 	return read(r, pick(f.headsOf(r), fits))
 }
 
-// WithHanded is Select, with the lists that those have handed over, directly or not.
+// WithHanded is like Select, but also returns the descendants of the selected lists. A list hands the rows
+// of other counties' residents over to child lists, which name it as their Parent.
 func (f Finder) WithHanded(r machine.Reader, fits func(Head) bool) []rules.List {
 	all := f.headsOf(r)
 	return read(r, pick(all, func(h Head) bool {
@@ -121,14 +127,14 @@ func (f Finder) WithHanded(r machine.Reader, fits func(Head) bool) []rules.List 
 	}))
 }
 
-// Since is the lists that this replica knows to be opened from a time on, the newest first.
+// Since returns the lists that were opened at or after the given time, the newest first.
 func (f Finder) Since(at int64) (out []rules.List, err error) {
 	err = f.Read(rules.ListShard, func(r machine.Reader) { out = f.Select(r, func(h Head) bool { return h.At >= at }) })
 	return out, err
 }
 
-// Lately is the lists that were opened or decided from a time on, those that they handed over or
-// came from, and the other editions of all these, the newest first.
+// Lately returns the lists that were opened or decided at or after since, their children and parents, and
+// the other editions of all these. The newest list comes first.
 func (f Finder) Lately(since int64) (out []rules.List, err error) {
 	reference := func(h Head) [2]string { return [2]string{territory.Office(h.Source), h.Reference} }
 	err = f.Read(rules.ListShard, func(r machine.Reader) {
@@ -147,10 +153,10 @@ func (f Finder) Lately(since int64) (out []rules.List, err error) {
 	return out, err
 }
 
-// Page is some lists that follow one another, the newest first.
+// Page is a run of consecutive lists, the newest first.
 type Page []*displaypb.ListOpened
 
-// Has reports whether a list is among them.
+// Has reports whether the page contains l.
 func (p Page) Has(l *displaypb.ListOpened) bool {
 	i, _ := slices.BinarySearchFunc(p, l.At, func(o *displaypb.ListOpened, at int64) int { return cmp.Compare(at, o.At) })
 	for ; i < len(p) && p[i].At == l.At; i++ {
@@ -161,8 +167,12 @@ func (p Page) Has(l *displaypb.ListOpened) bool {
 	return false
 }
 
-// Pages are the lists that fit, from behind one of them on ("": all), without reading any. The first page
-// has a size, and each further one twice the last. undecided leaves out most that are approved or withdrawn.
+// Pages divides the lists for which fits returns true into pages, using only their heads. The first page
+// has size lists, and each further page twice as many as the page before.
+//
+// If after is not empty, the pages start behind the list with that id, and found reports whether there is
+// such a list. If undecided is set, most approved or withdrawn lists are omitted; the caller must check the
+// rest.
 func (f Finder) Pages(r machine.Reader, fits func(Head) bool, after string, undecided bool, size int) (pages []Page, found bool) {
 	all := f.headsOf(r)
 	found = after == ""
@@ -180,19 +190,21 @@ func (f Finder) Pages(r machine.Reader, fits func(Head) bool, after string, unde
 	return pages, found
 }
 
-// newestMost is how many lists a start looks at.
-const newestMost = 1000
+// maxNewest is how many approvals Newest reads.
+const maxNewest = 1000
 
-// Newest are the lists that were approved last. It reads all heads only where release 0.2 stored every approval.
+// Newest returns the ids of the most recently approved lists. If the index of approvals is empty, as in
+// data from release 0.2, it returns all lists, the newest first.
 func (f Finder) Newest() (ids []displaypb.ID) {
-	if f.Read(rules.ListShard, func(r machine.Reader) { ids = stored.Approved(r, newestMost) }) == nil && len(ids) > 0 {
+	if f.Read(rules.ListShard, func(r machine.Reader) { ids = stored.Approved(r, maxNewest) }) == nil && len(ids) > 0 {
 		return ids
 	}
 	all, _ := f.indexed()
 	return pick(all, func(Head) bool { return true })
 }
 
-// Senders are the openings of the list that handed one over, of the list that handed that over, and so on.
+// Senders returns the openings of a list's ancestors: the list that handed it over, that list's parent, and
+// so on.
 func Senders(r machine.Reader, of *displaypb.ListOpened) (all []*displaypb.ListOpened) {
 	for of.Parent != (displaypb.ID{}) {
 		if of = rules.ListOf(r, of.Parent).Opened; of == nil {

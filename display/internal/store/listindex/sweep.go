@@ -11,7 +11,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Sweep drops the heads of the lists that have expired.
+// Sweep returns a step that drops the heads of lists that have expired and were deleted from the replica.
 func (f Finder) Sweep(t *retention.Terms) jobs.Step {
 	return func(context.Context) (done bool, err error) {
 		if f.Index == nil || t.Horizons[retention.Measures] == 0 {
@@ -33,7 +33,8 @@ func (f Finder) Sweep(t *retention.Terms) jobs.Step {
 	}
 }
 
-// drop also has the replica read again: an old list may have been on its way into it.
+// drop removes the given heads, unless they have changed since. It also marks the index as incomplete: an
+// old list may have looked deleted only because its facts were not visible yet.
 func (x *Index) drop(gone map[displaypb.ID]Head) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -1,6 +1,20 @@
-// Package references says what the rows of one source and reference are to each other: which a row
-// follows, restates or covers, under one document and under those that are joined to it. It only
-// reads the states that it is given.
+// Package references relates the restrictions that have the same office and reference, under one document
+// and across linked documents. It only reads the states that it is given.
+//
+// # Terms
+//
+// A row is one restriction. Its reference is the office's own name for it or its list. An office sends a
+// list again under the same reference as it changes, and each upload is a version (in the code, an
+// edition). An event is what a row is about, such as one contact with one case: see package event. A match
+// is a row for a person who was identified from a lead.
+//
+// For example, for one person under one reference:
+//
+//	1 March  Version 1: close contact from 1 March.
+//	2 March  Version 2: secondary contact from 1 March. It replaces version 1, and is the same event.
+//	3 March  An officer proposes to release the person.
+//	4 March  Version 3: confirmed case. That is a new event.
+//	5 March  The release is approved. It ends the contact, and the case stays in force.
 //
 // # References
 //

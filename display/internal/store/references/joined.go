@@ -63,7 +63,7 @@ func Rows(states []*rules.State) (all []rules.Held) {
 	return all
 }
 
-// As is a row as if it stood under another document.
+// As returns a copy of h that belongs to another document.
 func As(h *rules.Held, document displaypb.Person) *rules.Held {
 	moved := *h
 	moved.Fact.Person = document

@@ -80,7 +80,8 @@ func isOutdated(report *rules.Held, reports []*rules.Held, approved *rules.Held)
 	})
 }
 
-// replacesMatch reports whether a row, or a lead of another edition, has taken the place of a match.
+// replacesMatch reports whether next replaces the match h. next is an ordinary row, or a match from another
+// edition.
 func replacesMatch(next, h *rules.Held) bool {
 	if !next.IsMatch() {
 		return next.Fact.At >= h.Fact.At && !event.ByRule(&next.Fact) && !Outlasts(h, next)
@@ -88,7 +89,7 @@ func replacesMatch(next, h *rules.Held) bool {
 	return next.Matched != h.Matched && next.Fact.At > h.Fact.At && event.Repeats(&next.Fact, &h.Fact)
 }
 
-// Outlasts reports whether a restriction is a match of which some later rows say nothing.
+// Outlasts reports whether h is a match that all the given later rows leave in force (see event.LeavesMatch).
 func Outlasts(h *rules.Held, rows ...*rules.Held) bool {
 	return h.IsMatch() && !slices.ContainsFunc(rows, func(row *rules.Held) bool { return !event.LeavesMatch(row.List, h.Matched, &row.Fact, &h.Fact) })
 }
@@ -99,7 +100,8 @@ func LastEdition(s *rules.State, f *displaypb.Restricted) []*rules.Held {
 	return edition
 }
 
-// OwnEnd is when a restriction ends if no edition replaces it.
+// OwnEnd returns when a restriction ends if no edition replaces it: at its Until, or sooner if a rule set
+// has shortened it.
 func OwnEnd(h *rules.Held) int64 {
 	if h.ShortenedTo != 0 {
 		return max(min(h.Fact.Until, h.ShortenedTo), h.Fact.From+1)
@@ -120,7 +122,7 @@ func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 	same := Restated(h, row)
 	same.LastContact = row.LastContact // it matters only by the times that follow from it
-	if row.Until == OwnEnd(h) {        // as it is now, whenever it was imposed
+	if row.Until == OwnEnd(h) {        // row states h's current end, so it does not matter when that term was imposed
 		same.Until = row.Until
 		decisions.KeepTerm(same, row)
 	}
@@ -141,7 +143,7 @@ func Covers(f *displaypb.Restricted, h *rules.Held) bool {
 	return h.Fact.Negatives > 0 && f.Negatives >= h.Fact.Negatives
 }
 
-// RowsOn picks a person's rows of a list, whether it is in force or not.
+// RowsOn returns a person's rows on a list, whether or not the list is in force.
 func RowsOn(s *rules.State, list displaypb.ID) (out []*rules.Held) {
 	for _, all := range [][]rules.Held{s.Held, s.Waiting} {
 		for i := range all {

@@ -15,7 +15,7 @@ import (
 // A single restriction records in Follows which row of its reference it follows. Its author did not see the rows
 // between the two: those rows were across a partition, or still awaited approval.
 
-// editions are the rows of a restriction's reference that replace one another, the newest first.
+// editions returns the rows under f's office and reference, without matches, the newest first.
 func editions(s *rules.State, f *displaypb.Restricted) (rows []*rules.Held) {
 	for i := range s.Held {
 		if h := &s.Held[i]; f.Reference != "" && event.SameReference(&h.Fact, f) && h.Matched == (displaypb.ID{}) {
@@ -26,7 +26,8 @@ func editions(s *rules.State, f *displaypb.Restricted) (rows []*rules.Held) {
 	return rows
 }
 
-// Newest computes Follows for a new restriction f.
+// Newest computes Follows for a new restriction f: the time of the newest row under its reference. If there
+// is no row it returns 1, because 0 means that Follows was not recorded.
 func Newest(s *rules.State, f *displaypb.Restricted) int64 {
 	if rows := editions(s, f); len(rows) > 0 {
 		return rows[0].Fact.At

@@ -10,7 +10,8 @@ import (
 // A link between documents may be wrong. A decision that reaches a document through a link therefore counts only
 // while the link exists, and the record also stores what the document would have without the link.
 
-// Joined says which documents are one person's, for the reading of one record.
+// Joined answers which documents are linked to the document whose record is being read. It caches them, so
+// use a new Joined for each record.
 type Joined struct {
 	Lists Lists // if nil, all documents count as linked
 	Alone bool  // no documents count as linked
@@ -18,7 +19,7 @@ type Joined struct {
 	all []displaypb.Person // the linked documents, read on first use
 }
 
-// Has reports whether a document is joined to all of some others.
+// Has reports whether p is linked to every document in others.
 func (j *Joined) Has(p displaypb.Person, others ...displaypb.ID) bool {
 	switch {
 	case len(others) == 0:
@@ -34,8 +35,8 @@ func (j *Joined) Has(p displaypb.Person, others ...displaypb.ID) bool {
 	return !slices.ContainsFunc(others, func(other displaypb.ID) bool { return !slices.Contains(j.all, displaypb.Person(other)) })
 }
 
-// Reaches reports whether a release or the acceptance of an appeal counts for a record: it was decided
-// about that document, or about one that is joined to it.
+// Reaches reports whether a release or an accepted appeal applies to a record. It applies if it was decided
+// about the record's own document, or about a document that is still linked to it.
 func (j *Joined) Reaches(rec stored.Record, decision []byte) bool {
 	through := rec.Get(stored.TagThrough, decision)
 	return through == nil || j.Has(displaypb.Person(through[idBytes:]), displaypb.ID(through))
@@ -43,9 +44,10 @@ func (j *Joined) Reaches(rec stored.Record, decision []byte) bool {
 
 const idBytes = len(displaypb.ID{})
 
-// ReadAlone decodes an entry of stored.TagAlone, and reports whether its restriction counts.
+// ReadAlone decodes a stored.TagAlone entry, which has the restriction that a document would have without
+// its links. counts is true if that restriction applies now, because one of those links no longer exists.
 func (j *Joined) ReadAlone(e stored.Entry) (f *displaypb.ReadAlone, r *displaypb.Restricted, counts bool) {
-	body, _ := displaypb.Decode(e.Value[8:])
+	body, _ := displaypb.Decode(e.Value[numberBytes:])
 	f, counts = body.(*displaypb.ReadAlone)
 	if counts {
 		r, counts = stored.DecodeRestricted(f.Restriction)

@@ -8,10 +8,13 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// A row is stored as it followed the edition in force at its upload. Where it reads otherwise at an
-// approval, that names a revision too. The row keeps its id, so whatever names it still does.
+// A row's stored start and term depend on the edition that was in force when the row was uploaded. Another
+// edition may be approved or withdrawn afterwards, so that the row should have other values. A revision
+// (RowsRevised) stores those values, and the approval names the revision along with the rows. A revised row
+// keeps its id, so releases and appeals that name it stay valid.
 
-// FoldRevised stores a revision with its person, and notes it under the list whose approval it is for.
+// FoldRevised adds a revision to its person's record. A revision for an approval is also indexed under the
+// list to be approved.
 func FoldRevised(tx machine.Tx, f *displaypb.RowsRevised, id displaypb.ID, fact []byte) {
 	stored.Add(tx, f.Person, stored.TagRevised, id[:], fact)
 	if !f.Undoes {
@@ -24,8 +27,9 @@ func EachRevision(r machine.Reader, list displaypb.ID, fn func(Row)) {
 	scan(r, key('v', list), func(id, _ []byte) { fn(Row{List: list, ID: displaypb.ID(id), Revises: true}) })
 }
 
-// Revisions decodes a record's, and picks the one that counts for each list. One whose list is undone still does,
-// until the revision of that withdrawal takes its place.
+// Revisions decodes a record's stored.TagRevised entries. counting has, for each revised list, the highest
+// revision that has taken effect. A revision stays in effect after its list is withdrawn, until the
+// revision made for that withdrawal replaces it.
 func Revisions(entries []stored.Entry, joined *Joined) (all, counting []*displaypb.RowsRevised) {
 	for _, e := range entries {
 		body, _ := displaypb.Decode(e.Value)
@@ -46,6 +50,7 @@ func Revisions(entries []stored.Entry, joined *Joined) (all, counting []*display
 	return all, counting
 }
 
+// isDecided reports whether the approval or withdrawal for which a revision was made has taken place.
 func isDecided(f *displaypb.RowsRevised, id displaypb.ID, lists Lists) bool {
 	if f.Undoes {
 		return lists.Undone(f.List)

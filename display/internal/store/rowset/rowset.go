@@ -1,7 +1,9 @@
-// Package rowset says which rows of a list an approval is for: it names them one by one, so a row
-// that its approver did not see is never in force, whenever and wherever it was sent.
+// Package rowset records which rows of a list an approval covers. An approval names a set of row ids by its
+// digest, so a row that the approver did not see never comes into force. For example, an approver signs
+// rows A and B during a partition, after row C was added at the other carrier. When the partition heals, C
+// is not in the set and restricts nobody, although it is older than the approval.
 //
-// It holds the sets, the revisions of rows and their keys, and does not know the state of a list.
+// The package stores these sets and the revisions of rows. It does not know the state of a list.
 package rowset
 
 import (
@@ -29,7 +31,7 @@ func (s Set) Has(row displaypb.ID) bool {
 	return found
 }
 
-// Digest names the set.
+// Digest returns the id by which an approval names the set.
 func (s Set) Digest() displaypb.ID { return displaypb.IDOf(s.bytes()) }
 
 func (s Set) bytes() []byte {
@@ -43,11 +45,11 @@ func (s Set) bytes() []byte {
 // Row is a row of a list. Times are Unix ms.
 type Row struct {
 	List        displaypb.ID
-	ID          displaypb.ID // zero: any row of its time
+	ID          displaypb.ID // if zero, At alone decides whether an approval covers the row
 	At          int64
-	WithdrawnAt int64 // 0: it was not
-	TakenOff    bool  // it was withdrawn, or another row of its person was after it had been sent
-	Revises     bool  // it is a revision of rows, which only an approval that names it is for, and no withdrawal ends
+	WithdrawnAt int64 // 0 unless the row was withdrawn
+	TakenOff    bool  // the row was withdrawn, or another row of its person was withdrawn after At
+	Revises     bool  // a revision: it needs an approval that names it, and survives the list's withdrawal
 }
 
 // Lists is an optional extension of rules.Lists that decides row by row what is in force.
@@ -56,9 +58,9 @@ type Lists interface {
 	RowInForce(Row) (approver string, ok bool)
 	// Undone reports whether two people have withdrawn a list that was in force.
 	Undone(list displaypb.ID) bool
-	// Documents are a person's own, and those that are joined to it.
+	// Documents returns a document together with the documents that are linked to it.
 	Documents(displaypb.Person) []displaypb.Person
-	// Opening is that of a list; nil: it is not known.
+	// Opening returns the fact that opened a list, or nil if the list is unknown.
 	Opening(list displaypb.ID) *displaypb.ListOpened
 }
 
@@ -76,7 +78,7 @@ func SameFile(lists ByTime, a, b displaypb.ID) bool {
 	return ok && a != displaypb.ID{} && b != displaypb.ID{} && SameUpload(exact.Opening(a), exact.Opening(b))
 }
 
-// ByTime is a rules.Lists.
+// ByTime has the method of rules.Lists, which decides by a row's time alone whether it is in force.
 type ByTime interface {
 	InForce(list displaypb.ID, at int64) (approver string, ok bool)
 }

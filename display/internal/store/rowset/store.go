@@ -12,7 +12,8 @@ import (
 
 var space = keyspace.Declare('g', "approved rows of lists", keyspace.Nobody)
 
-// The keys. Those of withdrawn and revised rows lie with their persons, the others in the shard of lists.
+// key builds a key of this package's table. Withdrawn, revised and erased rows are stored in their person's
+// shard, and everything else in the shard of lists.
 //
 //	'g' 'r' list, digest, first row -> a part of a set
 //	'g' 't' list                    -> when rows of it were last signed
@@ -25,20 +26,22 @@ func key(kind byte, list displaypb.ID, more ...[]byte) []byte {
 }
 
 const (
-	rowBytes = 8
-	partRows = 50_000 // in one fact
+	numberBytes = 8      // of an encoded time or other int64
+	rowBytes    = 8      // of a row in a Set
+	partRows    = 50_000 // in one fact
 )
 
 func number(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 
 func numberAt(value []byte, at int) int64 {
-	if len(value) < at+8 {
+	if len(value) < at+numberBytes {
 		return 0
 	}
 	return int64(binary.BigEndian.Uint64(value[at:]))
 }
 
-// scan calls fn with the keys under a prefix, without it. They have at most the length of an id.
+// scan calls fn with each row under prefix, with the prefix cut off the key. The rest of a key must be no
+// longer than an id.
 func scan(r machine.Reader, prefix []byte, fn func(key, value []byte)) {
 	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, len(displaypb.ID{})+1)), func(key, value []byte) bool {
 		fn(key[len(prefix):], value)
@@ -47,12 +50,12 @@ func scan(r machine.Reader, prefix []byte, fn func(key, value []byte)) {
 }
 
 func setIfGreater(tx machine.Tx, key, value []byte) {
-	if held, _ := tx.Get(key); bytes.Compare(value, held) > 0 {
+	if current, _ := tx.Get(key); bytes.Compare(value, current) > 0 {
 		tx.Set(key, value)
 	}
 }
 
-// Facts store a set. Their times are left to the caller.
+// Facts splits the set into the facts that store it. The caller sets their At.
 func (s Set) Facts(list displaypb.ID) (facts []*displaypb.RowsSigned) {
 	digest := s.Digest()
 	for part := range slices.Chunk(s, partRows) {
@@ -61,7 +64,7 @@ func (s Set) Facts(list displaypb.ID) (facts []*displaypb.RowsSigned) {
 	return facts
 }
 
-// IsPart reports whether a fact holds what Facts puts in one.
+// IsPart reports whether f.Rows has a length that Facts can produce.
 func IsPart(f *displaypb.RowsSigned) bool {
 	return len(f.Rows) > 0 && len(f.Rows)%rowBytes == 0 && len(f.Rows) <= partRows*rowBytes
 }
@@ -72,7 +75,7 @@ func FoldSigned(tx machine.Tx, f *displaypb.RowsSigned) {
 	setIfGreater(tx, key('t', f.List), number(f.At))
 }
 
-// Load is the set with a digest; nil: not all of it is here.
+// Load returns a list's set with the given digest, or nil if some of its parts have not arrived.
 func Load(r machine.Reader, list, digest displaypb.ID) (s Set) {
 	scan(r, key('r', list, digest[:]), func(_, part []byte) {
 		for s = slices.Grow(s, len(part)/rowBytes); len(part) >= rowBytes; part = part[rowBytes:] {
@@ -85,7 +88,7 @@ func Load(r machine.Reader, list, digest displaypb.ID) (s Set) {
 	return s
 }
 
-// SignedAt is when an approval of a list last began; 0: none has.
+// SignedAt returns when rows of a list were last signed, which is the first step of an approval, or 0.
 func SignedAt(r machine.Reader, list displaypb.ID) int64 {
 	value, _ := r.Get(key('t', list))
 	return numberAt(value, 0)
@@ -96,33 +99,35 @@ func seenKey(f *displaypb.ListSeen) []byte {
 	return key('s', f.List, approver[:], number(int64(f.People)))
 }
 
-// FoldSeen stores a look, if it is the newest.
+// FoldSeen records that an approver was shown a list, unless a newer ListSeen has the same key.
 func FoldSeen(tx machine.Tx, f *displaypb.ListSeen) {
 	setIfGreater(tx, seenKey(f), append(number(f.At), number(f.Digest)...))
 }
 
-// LastSeen is the newest look with the list, approver and number of people of another; at 0: none.
+// LastSeen returns the time and digest of the newest ListSeen with f's list, approver and number of people.
+// at is 0 if there is none.
 func LastSeen(r machine.Reader, f *displaypb.ListSeen) (at, digest int64) {
 	value, _ := r.Get(seenKey(f))
-	return numberAt(value, 0), numberAt(value, 8)
+	return numberAt(value, 0), numberAt(value, numberBytes)
 }
 
 // FoldWithdrawn notes a withdrawn row under its list.
 func FoldWithdrawn(tx machine.Tx, f *displaypb.RowWithdrawn) {
 	k := key('w', f.List, f.Row[:])
-	if held, ok := tx.Get(k); !ok || f.At < numberAt(held, 0) {
+	if current, ok := tx.Get(k); !ok || f.At < numberAt(current, 0) {
 		tx.Set(k, number(f.At))
 	}
 }
 
-// Withdrawn says when each row of a list was withdrawn, of those that a shard holds.
+// Withdrawn returns the withdrawn rows of a list in one shard, each with the time of its first withdrawal.
 func Withdrawn(r machine.Reader, list displaypb.ID) map[displaypb.ID]int64 {
 	rows := map[displaypb.ID]int64{}
 	scan(r, key('w', list), func(row, at []byte) { rows[displaypb.ID(row)] = numberAt(at, 0) })
 	return rows
 }
 
-// FoldErased keeps a row or a revision countable without its person.
+// FoldErased stores the id of an erased row or revision, so that the list's rows still add up to the
+// approved number.
 func FoldErased(tx machine.Tx, f *displaypb.RowErased) {
 	if f.Revises {
 		tx.Set(key('v', f.List, f.Row[:]), []byte{1})
@@ -131,7 +136,7 @@ func FoldErased(tx machine.Tx, f *displaypb.RowErased) {
 	}
 }
 
-// EachErased calls fn with the rows of a list in a shard that have lost their persons.
+// EachErased calls fn with each row of a list in one shard whose person a sweep has removed.
 func EachErased(r machine.Reader, list displaypb.ID, fn func(Row)) {
 	scan(r, key('n', list), func(id, at []byte) { fn(Row{List: list, ID: displaypb.ID(id), At: numberAt(at, 0)}) })
 }

@@ -1,5 +1,16 @@
-// Package rulemerge works out how rule sets apply that were published without knowledge of each other, and
-// what a later one keeps of one that was taken back. It reads no replica and no clock.
+// Package rulemerge merges concurrent rule sets, and finds the values that a rule set has kept from a
+// retracted rule set. It reads no replica and no clock.
+//
+// Two rule sets are concurrent if each was published without knowledge of the other. A retraction is a rule
+// set that reverts another, the mistake, which it names in TakesBack. A path names one value in a rule
+// set's JSON. For example, with two paths x and y:
+//
+//	                              published  applies
+//	before the partition          x=7 y=3    x=7 y=3
+//	Monday, carrier A changes x   x=5 y=3    x=5 y=3
+//	Tuesday, carrier B changes y  x=7 y=2    x=5 y=2  (once the partition has healed)
+//
+// B's document still says x=7, but its approver signed only the change of y. So A's change is kept.
 //
 // # Partitions
 //

@@ -33,7 +33,7 @@ func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
 	after := append(slices.Clone(sets), back)
 	return Knowing(slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool {
 		if in := colour.Active(sets, rs.Begins()); in != nil && in.Begins() == rs.Begins() {
-			rs = in // what that has replaced from the start goes with it
+			rs = in // a rule set that was superseded at its own start is retracted with its successor
 		}
 		return colour.Mistaken(sets, rs) || !colour.Mistaken(after, rs)
 	}))
@@ -61,9 +61,9 @@ func Merge(all []*colour.RuleSet) []Merged {
 // signed holds the changes that the approver of each rule set was shown, each with the rule set that made it.
 type signed map[*colour.RuleSet]values
 
-// of returns the paths in which p differs from the preceding rules, as p's carrier had merged them. If p is to follow
+// changesOf returns the paths in which p differs from the preceding rules, as p's carrier had merged them. If p is to follow
 // scheduled rules, it was drafted from the rules in force, and the values that it merely kept belong to their original authors.
-func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) values {
+func (s signed) changesOf(all []*colour.RuleSet, p *colour.RuleSet) values {
 	if made, ok := s[p]; ok {
 		return made
 	}
@@ -82,7 +82,7 @@ func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) values {
 		edited := changesFrom(inForce)
 		for path, author := range s.authors(seen, inForce) {
 			if made[path] != nil && edited[path] == nil {
-				made[path] = s.of(all, author)[path]
+				made[path] = s.changesOf(all, author)[path]
 			}
 		}
 	}
@@ -92,39 +92,41 @@ func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) values {
 
 // merged merges p with its concurrent publications. It ignores publications that already knew p.
 func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
-	if !slices.ContainsFunc(all, p.Concurrent) || p.Begins() == p.TakesBackFrom { // a call-off never begins
+	if !slices.ContainsFunc(all, p.Concurrent) || p.Begins() == p.TakesBackFrom { // the retraction of a scheduled rule set never takes effect itself
 		return Merged{RuleSet: p}
 	}
 	then := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o.Follows(p) })
 	known := slices.DeleteFunc(slices.Clone(then), p.Concurrent)
-	was, is := s.authors(known, p), s.authors(then, p)
+	// knownAuthors has the author of each value as p's carrier knew it, and allAuthors includes the concurrent
+	// publications too.
+	knownAuthors, allAuthors := s.authors(known, p), s.authors(then, p)
 	out, restored, gained := Merged{RuleSet: p}, values{}, values{}
-	for path, author := range was {
-		for _, rs := range []*colour.RuleSet{author, s.of(all, author)[path]} {
-			if is[path] != author && !stands(then, rs) {
-				restored[path] = cmp.Or(is[path], Builtin)
+	for path, author := range knownAuthors {
+		for _, rs := range []*colour.RuleSet{author, s.changesOf(all, author)[path]} {
+			if allAuthors[path] != author && !stands(then, rs) {
+				restored[path] = cmp.Or(allAuthors[path], Builtin)
 				out.Without = max(out.Without, rs.Ref())
 			}
 		}
 	}
-	for path, author := range is {
-		if author != was[path] {
+	for path, author := range allAuthors {
+		if author != knownAuthors[path] {
 			gained[path] = author
 			out.With = max(out.With, author.Ref())
 			out.Givers = append(out.Givers, author)
 		}
 	}
-	without := restored.in(p)
-	if without == nil { // its own changes rest on the mistake
+	without := restored.appliedTo(p)
+	if without == nil { // p's own changes are invalid without the retracted values
 		sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
-		for path := range s.of(all, p) {
+		for path := range s.changesOf(all, p) {
 			for mistaken := range restored {
 				if section(path) == section(mistaken) {
 					restored[path] = cmp.Or(sound[path], Builtin)
 				}
 			}
 		}
-		without = cmp.Or(restored.in(p), p)
+		without = cmp.Or(restored.appliedTo(p), p)
 	}
 	out.RuleSet = gained.whereFit(without)
 	if without == p {
@@ -150,7 +152,7 @@ func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
 		if slices.ContainsFunc(standing, func(next *colour.RuleSet) bool { return o.Begins() < next.Begins() && o.Follows(next) }) {
 			continue // it was signed for the time until scheduled rules begin
 		}
-		for path, maker := range s.of(all, o) {
+		for path, maker := range s.changesOf(all, o) {
 			if strings.HasPrefix(path, "shorten.") && o.Begins() < p.Begins() {
 				continue // a shortening happens once, when its rule set begins
 			}
@@ -165,7 +167,8 @@ func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
 	return last
 }
 
-// precedes reports whether b takes the place of a. Of equals the first is in force.
+// precedes reports whether b supersedes a: b starts later, or at the same time with a higher version. If
+// both are equal, the rule set that comes first in all wins.
 func precedes(all []*colour.RuleSet, a, b *colour.RuleSet) bool {
 	return cmp.Or(cmp.Compare(a.Begins(), b.Begins()), cmp.Compare(a.Version, b.Version), cmp.Compare(slices.Index(all, b), slices.Index(all, a))) < 0
 }
@@ -183,8 +186,8 @@ func stands(all []*colour.RuleSet, rs *colour.RuleSet) bool {
 	return !colour.Mistaken(unmarked, rs)
 }
 
-// in returns rs with the values applied. It returns rs itself if nothing changes, and nil if the result is invalid.
-func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
+// appliedTo returns rs with the values applied. It returns rs itself if nothing changes, and nil if the result is invalid.
+func (v values) appliedTo(rs *colour.RuleSet) *colour.RuleSet {
 	document, _ := json.Marshal(rs) // all were read from JSON
 	for _, path := range slices.Sorted(maps.Keys(v)) {
 		source, _ := json.Marshal(v[path])
@@ -203,19 +206,20 @@ func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
 
 // whereFit applies the values to rs, skipping each section that would make rs invalid.
 func (v values) whereFit(rs *colour.RuleSet) *colour.RuleSet {
-	if whole := v.in(rs); whole != nil {
+	if whole := v.appliedTo(rs); whole != nil {
 		return whole
 	}
 	for _, path := range slices.Sorted(maps.Keys(v)) {
 		part := maps.Clone(v)
 		maps.DeleteFunc(part, func(other string, _ *colour.RuleSet) bool { return section(other) != section(path) })
-		rs = cmp.Or(part.in(rs), rs)
+		rs = cmp.Or(part.appliedTo(rs), rs)
 	}
 	return rs
 }
 
-// section is the field of a rule set that a path lies in, or its entry for one cause, office or level.
-// Values depend on each other only within one.
+// section returns the part of a rule set that contains a path: a top-level field, or its entry for one
+// cause, office or level. For example, "a.b" is in "a", and "a.b.c" is in "a.b". Values depend on each
+// other only within a section.
 func section(path string) string {
 	parts := strings.SplitN(path, ".", 3)
 	return strings.Join(parts[:max(1, len(parts)-1)], ".")

@@ -19,6 +19,7 @@ func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
 	return len(carried(sets, rs, back)) > 0
 }
 
+// carried returns the changes that rs shares with the rule sets that back retracts.
 func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change {
 	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return Same(o, back) })
 	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return !colour.Retracts(others, back, o) })
@@ -27,7 +28,7 @@ func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change
 	}
 	var mistaken []jsondiff.Change
 	undone := WithUndone(nil, others, back)
-	for _, o := range named { // several, if they are contested
+	for _, o := range named { // several, if both carriers published that version
 		mistake := *o
 		if len(undone) > 0 {
 			mistake.Shorten = undone
@@ -58,7 +59,7 @@ func departures(restored *colour.RuleSet, rs colour.RuleSet) []jsondiff.Change {
 	return Differences(restored, &rs)
 }
 
-// Differences are the values that differ between two rule sets.
+// Differences returns the values that differ between two rule sets.
 func Differences(a, b *colour.RuleSet) []jsondiff.Change {
 	// Both were read from JSON, and are written alike.
 	from, _ := json.Marshal(a)
@@ -71,7 +72,7 @@ func Differences(a, b *colour.RuleSet) []jsondiff.Change {
 func SoundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.RuleSet {
 	for rs != Builtin && colour.Mistaken(sets, rs) {
 		sameStart := slices.ContainsFunc(known, func(o *colour.RuleSet) bool { return o.Begins() == rs.Begins() && o.Version < rs.Version })
-		for _, back := range sets { // only the taking back says whether that other one had been in force
+		for _, back := range sets { // only the retraction shows whether the lower version was ever in force
 			if sameStart && colour.Retracts(sets, back, rs) && !colour.Mistaken(sets, back) {
 				return back
 			}

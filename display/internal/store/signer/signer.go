@@ -1,5 +1,5 @@
-// Package signer says whether two names are of one person. Every build gives the same
-// answer, whatever Go it was built with: replicas judge by it.
+// Package signer reports whether two names belong to the same person. Replicas validate commands with it
+// and must agree, so it uses its own Unicode tables and not those of the Go release.
 package signer
 
 import (
@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// samePerson compares two operators as a clerk would: case, spaces and width
-// do not make two people of one.
+// samePerson reports whether two names are equal apart from case, spaces and character width.
 func samePerson(a, b string) bool { return plain(a) == plain(b) }
 
 // TwoPeople reports whether an approver is named who is not the operator.
@@ -16,15 +15,18 @@ func TwoPeople(operator, approver string) bool {
 	return plain(approver) != "" && !samePerson(operator, approver)
 }
 
-// Blank reports whether nothing of a name can be seen.
+// Blank reports whether a name has only white space and invisible characters.
 func Blank(name string) bool { return plain(name) == "" }
 
 func plain(s string) string { return strings.Map(plainRune, s) }
 
+// fullWidthOffset is the distance from a printable ASCII character to its full-width form.
+const fullWidthOffset = 0xfee0
+
 // plainRune folds one character by the tables of this package; -1 drops it.
 func plainRune(r rune) rune {
-	if r >= '!'+0xfee0 && r <= '~'+0xfee0 {
-		r -= 0xfee0 // full-width form of a printable ASCII character
+	if r >= '!'+fullWidthOffset && r <= '~'+fullWidthOffset {
+		r -= fullWidthOffset
 	}
 	i := sort.Search(len(invisible), func(i int) bool { return invisible[i].last >= r })
 	if i < len(invisible) && r >= invisible[i].first {

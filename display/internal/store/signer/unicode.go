@@ -1,11 +1,10 @@
 package signer
 
-// These tables decide whether two operators are one person, and every replica
-// must decide that alike, whatever Go it was built with. They are Unicode 15.0.0
-// as Go 1.26 has it and stay as they are: another table is another rule.
+// These tables decide whether two names are the same person's. They are Unicode 15.0.0, as in Go 1.26. Do
+// not update them: replicas with different tables would accept different commands.
 
-// caseFold lists the characters whose lower case of their upper case is another
-// character: every stride-th from first to last lies delta away from it.
+// caseFold lists the characters r for which ToLower(ToUpper(r)) differs from r. In each range, delta is
+// added to first, first+stride, and so on up to last. For example, the first entry maps A-Z to a-z.
 var caseFold = [...]struct{ first, last, stride, delta rune }{
 	{0x41, 0x5a, 1, 32},
 	{0xb5, 0xb5, 1, 775},

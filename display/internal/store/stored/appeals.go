@@ -7,12 +7,13 @@ import (
 	"qianma/display/displaypb"
 )
 
-// AppealDetailKey is 'A', person, appeal; it holds the AppealDetailed.
+// AppealDetailKey returns the key of an appeal's AppealDetailed fact: 'A', the person, the appeal's id.
 func AppealDetailKey(p displaypb.Person, appeal displaypb.ID) []byte {
 	return slices.Concat([]byte{spaceAppealDetail}, p[:], appeal[:])
 }
 
-// AppealDetail is what an appeal is against; nil: it was made under older rules.
+// AppealDetail returns the fact that says what an appeal is against. It returns nil for an appeal from
+// older rules, which have no such fact.
 func AppealDetail(r machine.Reader, p displaypb.Person, appeal displaypb.ID) *displaypb.AppealDetailed {
 	raw, ok := r.Get(AppealDetailKey(p, appeal))
 	if !ok {

@@ -32,7 +32,7 @@ func OfPool(doubt uint32) bool { return doubt == DoubtPool || doubt == DoubtPool
 // DischargedAt returns when a positive was first discharged, or 0. It ignores discharges by accepted appeals.
 func (r Record) DischargedAt(tube string, sampledAt, testedAt int64) int64 {
 	for _, test := range [...]displaypb.ID{TestID(tube, testedAt, ByResult), TestID(tube, sampledAt, 0)} {
-		if first := r.Get(TagDischarged, test[:]); len(first) >= 8 {
+		if first := r.Get(TagDischarged, test[:]); len(first) >= timeSize {
 			return int64(binary.BigEndian.Uint64(first))
 		}
 	}

@@ -48,12 +48,12 @@ var (
 
 // HomeKey returns the key of the home that a list states for a person.
 func HomeKey(p displaypb.Person) []byte {
-	return append(append(make([]byte, 0, 17), SpaceHome), p[:]...)
+	return append(append(make([]byte, 0, 1+idSize), SpaceHome), p[:]...)
 }
 
 // CitizenPrefix begins the keys of a person's applications.
 func CitizenPrefix(p displaypb.Person) []byte {
-	return append(append(make([]byte, 0, 41), SpaceCitizen), p[:]...)
+	return append(append(make([]byte, 0, 1+idSize+timeSize+idSize), SpaceCitizen), p[:]...)
 }
 
 // CitizenKey returns the key of an application.

@@ -5,14 +5,15 @@ import (
 	"qianma/display/internal/store/keyspace"
 )
 
-// SpaceKeeping begins the keys of package keeping.
+// SpaceKeeping is the key prefix of retention policies and preservation orders, which package datapolicy writes.
 var SpaceKeeping = keyspace.Declare('R', "retention policies and orders", keyspace.Custom)
 
-// TermID names a term of a preservation order. It is the same for a proposal that both carriers approved.
+// TermID returns the id of one term of a preservation order. It omits the approver, so an order that both
+// carriers approved has one id.
 func TermID(f displaypb.PreservationOrdered) displaypb.ID {
 	f.Approver = ""
 	return displaypb.IDOf(displaypb.Append(nil, &f))
 }
 
-// LiftKey is held once a term is lifted.
+// LiftKey returns the key that exists once a term of a preservation order has been lifted.
 func LiftKey(term displaypb.ID) []byte { return append([]byte{SpaceKeeping, 'l'}, term[:]...) }

@@ -10,7 +10,7 @@ import (
 
 // PersonKey is the key of a person's record.
 func PersonKey(p displaypb.Person) []byte {
-	return append(append(make([]byte, 0, 17), SpacePerson), p[:]...)
+	return append(append(make([]byte, 0, 1+idSize), SpacePerson), p[:]...)
 }
 
 // RecordOf reads a person's record.
@@ -43,22 +43,23 @@ func (r Record) EmptiedBy(ids []displaypb.ID) bool {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		switch {
 		case e.Tag != TagIll:
-		case slices.Contains(ids, displaypb.ID(e.Key[8:])):
+		case slices.Contains(ids, displaypb.ID(e.Key[timeSize:])):
 			named = append(named, e.class())
 			gone[e.class()]++
-		case r.Has(TagWithdrawn, e.Key[8:]):
+		case r.Has(TagWithdrawn, e.Key[timeSize:]):
 			gone[e.class()]++
 		}
 	}
-	return slices.ContainsFunc(named, func(class byte) bool { return gone[class] == newest })
+	return slices.ContainsFunc(named, func(class byte) bool { return gone[class] == maxPerClass })
 }
 
 // MayHaveDisplaced reports whether the record has so many entries with the id's tag that older entries may have been evicted.
-func (r Record) MayHaveDisplaced(id displaypb.ID) bool { return r.Count(r.tagOf(id)) >= newest }
+func (r Record) MayHaveDisplaced(id displaypb.ID) bool { return r.Count(r.tagOf(id)) >= maxPerClass }
 
+// tagOf returns the tag of the declaration or guardian's binding with the id, or 0.
 func (r Record) tagOf(id displaypb.ID) byte {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
-		if KeepsNewest(e.Tag) && bytes.Equal(e.Key[8:], id[:]) {
+		if KeepsNewest(e.Tag) && bytes.Equal(e.Key[timeSize:], id[:]) {
 			return e.Tag
 		}
 	}
@@ -84,7 +85,7 @@ func (r Record) FoundIn(list, restriction displaypb.ID) (division string) {
 func HoldsCitizen(r machine.Reader, p displaypb.Person, id displaypb.ID) (found bool) {
 	prefix := CitizenPrefix(p)
 	r.Scan(prefix, After(prefix), func(key, _ []byte) bool {
-		found = string(key[len(key)-16:]) == string(id[:])
+		found = string(key[len(key)-idSize:]) == string(id[:])
 		return !found
 	})
 	return found

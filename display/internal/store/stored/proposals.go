@@ -12,27 +12,28 @@ import (
 
 var byMaker = []byte{SpaceProposal, 'm'}
 
-// MakerPrefix begins the index of one person's proposals.
+// MakerPrefix returns the key prefix under which one principal's proposals are indexed by time.
 func MakerPrefix(by string) []byte {
 	id := displaypb.IDOf([]byte(by))
 	return slices.Concat(byMaker, id[:])
 }
 
-// ProposalTimeKey is a proposal's key in an index by time.
+// ProposalTimeKey returns a proposal's key in the index by time that has the given prefix.
 func ProposalTimeKey(prefix []byte, at int64, proposal string) []byte {
 	return append(binary.BigEndian.AppendUint64(slices.Clip(prefix), uint64(max(at, 0))), proposal...)
 }
 
-// ProposalTimes yields the ids and times of the proposals in such an index from a time on.
+// ProposalTimes yields the id and time of each proposal under prefix that was made at or after the given time.
 func ProposalTimes(r machine.Reader, prefix []byte, at int64) iter.Seq2[string, int64] {
 	return func(yield func(string, int64) bool) {
 		r.Scan(ProposalTimeKey(prefix, at, ""), ProposalTimeKey(prefix, math.MaxInt64, ""), func(key, _ []byte) bool {
-			return yield(string(key[len(prefix)+8:]), int64(binary.BigEndian.Uint64(key[len(prefix):])))
+			return yield(string(key[len(prefix)+timeSize:]), int64(binary.BigEndian.Uint64(key[len(prefix):])))
 		})
 	}
 }
 
-// ProposalsSince are the ids of all proposals that were made from a time on. It seeks for each maker.
+// ProposalsSince returns the ids of all proposals that were made at or after the given time. The index is
+// ordered by proposer, so it seeks to that time under each proposer.
 func ProposalsSince(r machine.Reader, at int64) (ids []string) {
 	for next, n := byMaker, len(MakerPrefix("")); ; {
 		var maker []byte

@@ -6,15 +6,16 @@ import (
 	"iter"
 )
 
-// Record is all that a code needs to know about one person beside tests and
-// doses, under one key, so that showing a code costs one read. It is a sorted
-// list of entries; adding one is a union, so a record depends on the set of
-// entries alone.
+// Record has everything that a code needs about one document, apart from tests and doses. It is stored
+// under one key, so that showing a code costs one read.
+//
+// A record is a list of entries, sorted by tag and key. Adding an entry is a set union, so replicas that
+// apply the same facts in different orders get the same bytes.
 //
 //	entry = tag, key (16 or 24 bytes), length of the value as a uvarint, value
 type Record []byte
 
-// Tags of entries. Numbers are stored: they never change.
+// Tags of entries, each with its key -> value. The numbers are stored, and must never change.
 const (
 	TagRestricted = 1  // id -> the fact
 	TagReleased   = 2  // id of a restriction -> time and id of its first release
@@ -44,30 +45,30 @@ const (
 	TagLiftContested = 52 // id of a lift without its approver -> its time
 )
 
-// newest is how many entries of a kind stay, where only the newest matter. Of
-// a set's newest few, the newest few of any union can be told: so this too
-// does not depend on the order of arrival. Illness has a list of its own, so
-// that no number of healthy declarations pushes it out; see also class.
-const newest = 8
+// maxPerClass is how many entries of a class a record keeps, for the tags of KeepsNewest. Evicting the
+// oldest entry gives the same result in any order of arrival. Declarations of illness have their own tag,
+// so that healthy declarations cannot evict them; see also Entry.class.
+const maxPerClass = 8
 
 // KeepsNewest reports whether only the newest entries of a tag stay.
 func KeepsNewest(tag byte) bool { return tag == TagIll || tag == TagWell || tag == TagGuardian }
 
 func keyLen(tag byte) int {
 	if KeepsNewest(tag) {
-		return 8 + 16
+		return timeSize + idSize
 	}
-	return 16
+	return idSize
 }
 
-// Entry is one thing that a record holds.
+// Entry is one item of a record. Its tag defines the meaning of Key and Value.
 type Entry struct {
 	Tag   byte
 	Key   []byte
 	Value []byte
 }
 
-// Next cuts the first entry off; what it returns aliases r.
+// Next returns the first entry and the rest of the record, which both alias r. ok is false if r is empty or
+// malformed.
 func (r Record) Next() (e Entry, rest Record, ok bool) {
 	if len(r) == 0 {
 		return e, nil, false
@@ -97,7 +98,7 @@ func (e *Entry) compare(o *Entry) int {
 	return bytes.Compare(e.Key, o.Key)
 }
 
-// With returns the record with one more entry, and whether that is a change.
+// With returns the record with an entry added, and whether that changed the record. It does not modify r.
 func (r Record) With(add Entry) (Record, bool) {
 	at, rest := 0, r
 	for {
@@ -106,8 +107,9 @@ func (r Record) With(add Entry) (Record, bool) {
 			break
 		}
 		if e.compare(&add) == 0 {
-			// The same id has the same content; only what ends something can
-			// differ, and the first one counts.
+			// Equal keys have equal values, except in entries that end something, such as two releases of
+			// one restriction. Those values begin with a time, so keeping the lower value keeps the earlier
+			// decision.
 			if bytes.Compare(e.Value, add.Value) <= 0 {
 				return r, false
 			}
@@ -125,8 +127,9 @@ func (r Record) With(add Entry) (Record, bool) {
 	return out, !bytes.Equal(out, r)
 }
 
-// class tells apart the entries of a tag that do not push each other out: no number of coughs ends
-// a contact. Declarations of release 0.2 are one class, as the replicas of that release keep them.
+// class divides the entries of a tag into groups that do not evict each other. For example, repeated
+// declarations of a cough must not evict a declared contact. Declarations from release 0.2 lack FlagApart
+// and form one class, as they do in that release's replicas.
 func (e *Entry) class() byte {
 	if e.Tag == TagIll && e.Value[0]&FlagApart != 0 {
 		return e.Value[0]
@@ -147,13 +150,13 @@ func (r Record) trim(like *Entry) Record {
 		}
 		at = end
 	}
-	if n <= newest {
+	if n <= maxPerClass {
 		return r
 	}
 	return append(r[:from:from], r[to:]...)
 }
 
-// Count is how many entries have a tag.
+// Count returns the number of entries with a tag.
 func (r Record) Count(tag byte) (n int) {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		if e.Tag == tag {
@@ -166,7 +169,7 @@ func (r Record) Count(tag byte) (n int) {
 // Has reports whether there is such an entry.
 func (r Record) Has(tag byte, key []byte) bool { return r.Get(tag, key) != nil }
 
-// Get is the value of an entry; nil: there is none.
+// Get returns the value of an entry, or nil if there is no such entry.
 func (r Record) Get(tag byte, key []byte) []byte {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		if e.Tag == tag && bytes.Equal(e.Key, key) {
@@ -187,13 +190,14 @@ func (r Record) All() iter.Seq[Entry] {
 	}
 }
 
-// Without returns the record without some entries; r itself if none goes.
-func (r Record) Without(goes func(Entry) bool) Record {
+// Without returns the record without the entries for which drop returns true. If there are none, it returns
+// r itself.
+func (r Record) Without(drop func(Entry) bool) Record {
 	var out Record
-	from, at := 0, 0 // what lies between them stays, and is not copied yet
+	from, at := 0, 0 // r[from:at] is kept, and not yet copied to out
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		end := len(r) - len(rest)
-		if goes(e) {
+		if drop(e) {
 			out = append(out, r[from:at]...)
 			from = end
 		}

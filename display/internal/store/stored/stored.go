@@ -9,6 +9,12 @@ import (
 	"qianma/display/displaypb"
 )
 
+// Sizes of the parts of keys and values, in bytes.
+const (
+	timeSize = 8                   // Unix ms, big-endian
+	idSize   = len(displaypb.ID{}) // also the size of a person's pseudonym
+)
+
 // JoinID returns the id under which a link is stored. A link that both carriers approved gets a single id.
 func JoinID(f displaypb.Joined, fact displaypb.ID) displaypb.ID {
 	if !f.Owned {
@@ -18,13 +24,14 @@ func JoinID(f displaypb.Joined, fact displaypb.ID) displaypb.ID {
 	return displaypb.FactID(displaypb.Append(nil, &f))
 }
 
-// These number a pool's outcomes in an appeal and its discharge, beside the outcomes of package colour.
+// A doubt is the number by which appeals and discharges name a kind of result: 0 for an individual
+// positive, the colour.Outcome of an inconclusive or conflicting result, or one of these for a pool.
 const (
 	DoubtPool         = 6 // positive
 	DoubtPoolConflict = 7
 )
 
-// ByResult is added to a doubt where a test is named by the time of its result, not of its swab.
+// ByResult is a flag on a doubt. It means that the test is identified by the time of its result, not of its swab.
 const ByResult = 0x80
 
 // TestID returns the id under which a discharge is stored. doubt encodes the kind of result,
@@ -42,7 +49,7 @@ func FindingOf(tube, name string) string { return tube + "\x00" + name }
 const (
 	FlagSymptoms = 1
 	FlagContact  = 2
-	FlagApart    = 4
+	FlagApart    = 4 // the declaration is evicted only by others with the same flags
 )
 
 // DeclaredFlags encodes a declaration as flags.
@@ -59,7 +66,7 @@ func DeclaredFlags(f *displaypb.Declared) (flags byte) {
 	return flags
 }
 
-// DecodeRestricted reads a fact that has to be a restriction.
+// DecodeRestricted decodes a fact. It returns false unless the fact is a restriction.
 func DecodeRestricted(fact []byte) (*displaypb.Restricted, bool) {
 	f, err := displaypb.Decode(fact)
 	if err != nil {
@@ -69,12 +76,13 @@ func DecodeRestricted(fact []byte) (*displaypb.Restricted, bool) {
 	return r, ok
 }
 
-// OrderedKey sorts by time, then by id.
+// OrderedKey encodes a time and an id so that keys sort by time, then by id.
 func OrderedKey(at int64, id displaypb.ID) []byte {
-	return append(binary.BigEndian.AppendUint64(make([]byte, 0, 24), uint64(at)), id[:]...)
+	return append(binary.BigEndian.AppendUint64(make([]byte, 0, timeSize+idSize), uint64(at)), id[:]...)
 }
 
-// After is the first key that does not begin with the prefix.
+// After returns the lowest key above all keys with the prefix, for use as the end of a scan. It returns nil
+// if there is no such key.
 func After(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {

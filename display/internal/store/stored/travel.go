@@ -12,7 +12,9 @@ import (
 	"qianma/display/internal/store/keyspace"
 )
 
-// The keys of the exchange with other provinces:
+// An arrival is a traveller's stay in this province. During the stay, peers (other provinces) send
+// statements of the traveller's tests and restrictions, which are stored as Heard facts. The keys of this
+// exchange are:
 //
 //	'X' person, id               -> time, and a Followed fact; the time alone for an arrival
 //	'Y' 'h' handle               -> time and person of an arrival
@@ -41,7 +43,7 @@ const (
 const (
 	TagArrived      = 32 // arrival -> time and Arrived fact
 	TagArrivalEnded = 33 // arrival -> its time, and that of its first end
-	TagHeard        = 34 // id -> time of the arrival, and a Heard fact that none of the arrival replaces
+	TagHeard        = 34 // id -> time of the arrival, and a Heard fact that no later statement has replaced
 	TagSetAside     = 35 // id -> time and SetAside fact
 )
 
@@ -52,12 +54,12 @@ const travelPeriod = retention.TravelDays * retention.Day
 
 // Dated returns rest, prefixed with a time in 8 big-endian bytes.
 func Dated(at int64, rest []byte) []byte {
-	return append(binary.BigEndian.AppendUint64(make([]byte, 0, 8+len(rest)), uint64(at)), rest...)
+	return append(binary.BigEndian.AppendUint64(make([]byte, 0, timeSize+len(rest)), uint64(at)), rest...)
 }
 
 // DateOf returns the time of a value from Dated, or 0 if the value is too short.
 func DateOf(value []byte) int64 {
-	if len(value) < 8 {
+	if len(value) < timeSize {
 		return 0
 	}
 	return int64(binary.BigEndian.Uint64(value))
@@ -65,18 +67,18 @@ func DateOf(value []byte) int64 {
 
 // DatedFact decodes the fact in a value from Dated. It returns false unless the fact is an F.
 func DatedFact[F displaypb.Body](value []byte) (f F, ok bool) {
-	if len(value) > 8 {
-		body, _ := displaypb.Decode(value[8:]) // it was decoded before it was stored
+	if len(value) > timeSize {
+		body, _ := displaypb.Decode(value[timeSize:]) // it was decoded before it was stored
 		f, ok = body.(F)
 	}
 	return f, ok
 }
 
-// EndOf is when an arrival ends: at its term, unless it was ended sooner.
+// EndOf returns when an arrival ends: at term, or earlier if the entries record an early end.
 func EndOf(entries []Entry, arrival displaypb.ID, term int64) int64 {
 	for _, e := range entries {
 		if e.Tag == TagArrivalEnded && displaypb.ID(e.Key) == arrival {
-			return min(term, DateOf(e.Value[8:]))
+			return min(term, DateOf(e.Value[timeSize:]))
 		}
 	}
 	return term
@@ -101,7 +103,8 @@ func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 // EndsByTests reports whether negatives can end a restriction.
 func EndsByTests(f *displaypb.Restricted) bool { return f.Negatives > 0 || f.Met != "" }
 
-// KeptUntil is FollowedUntil for a sweep, which reads one record. A measure under a joined document may rely on a negative.
+// KeptUntil is FollowedUntil for a sweep, which sees only one record. A restriction under a linked document
+// may rely on a received negative, so a linked record with such a negative keeps the full term.
 func KeptUntil(rec Record, arrival displaypb.ID, term int64) int64 {
 	entries := slices.Collect(rec.All())
 	hasNegative := func(e Entry) bool {
@@ -138,6 +141,8 @@ func isJoined(entries []Entry) bool {
 	return slices.ContainsFunc(entries, func(e Entry) bool { return e.Tag == TagJoined })
 }
 
+// lastFinding returns the swab time of the newest received test that is positive, conflicting or
+// inconclusive, or 0.
 func lastFinding(entries []Entry) (sampled int64) {
 	for _, e := range entries {
 		if e.Tag != TagHeard {
