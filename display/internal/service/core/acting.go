@@ -9,7 +9,8 @@ import (
 	"qianma/cluster/problem"
 )
 
-// ForPerson is the rule of a route that a person uses, or whoever may act for them: see ActFor.
+// ForPerson is the access rule of a route for a person and whoever may act for them. The handler must call
+// ActFor.
 var ForPerson = access.Only(access.Officer, access.Citizen, access.Community).Within(access.ScopePerson)
 
 var errNoConsent = problem.New(problem.ScopeForbidden, "this person has not consented to the caller's acting for them, or the consent has ended",
@@ -36,16 +37,17 @@ func ByOfficer(v *access.Visit, p identity.Person) bool {
 
 // Mandate is the consent by which somebody acts for a person.
 type Mandate struct {
-	Role     string          // "guardian" or "community"; "": there is none
-	Document identity.Person // that it was given with
+	Role     string          // "guardian" or "community"; "" if there is no consent
+	Document identity.Person // the document under which the consent was given
 	GivenAt  int64           // Unix ms
 	// Officer entered this consent, or the guardian's consent behind it, at EnteredAt (Unix ms). Empty if the person gave it.
 	Officer   string
 	EnteredAt int64
 }
 
-// ActFor is Visit.Person, and also admits a guardian or a community worker who has the person's
-// consent. A route that is open to community workers has to use it.
+// ActFor returns nil if the caller may act for p. It admits whomever Visit.Person admits, and also a
+// guardian or community worker who has the person's consent. Every route that is open to community workers
+// must call it.
 func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	if v.Caller == nil || v.Caller.Roles.Has(access.Officer) || Owns(v, p) {
 		return v.Person(p)
@@ -65,7 +67,7 @@ func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	if !v.Caller.Roles.Has(access.Community) {
 		return v.Person(p)
 	}
-	if v.As(access.Officer) != nil { // counted, and let in where access is observed
+	if v.As(access.Officer) != nil { // in observe mode, this counts the violation and returns nil
 		return errNoConsent
 	}
 	return nil
@@ -77,11 +79,11 @@ type Slip struct {
 	Issuer string // the principal
 	// Device is set if the access token comes from a session or a grant. A session from the identity provider has no UsedAt.
 	Device bool
-	// Since is from when on the caller has spoken for the person: UsedAt, or the time of a later consent.
+	// Since is when the caller became entitled to act for the person: UsedAt, or the time of a later consent.
 	Since int64
 }
 
-// ErrSignedInLater refuses to take back a declaration that may be somebody else's.
+// ErrSignedInLater refuses to retract a declaration that the caller may not have made.
 var ErrSignedInLater = problem.New("signed_in_later", "this device signed in, or got its consent, later than the declaration or the device that made it, so it cannot retract the declaration or let anybody else do so; nothing was done",
 	"use the device that declared, or ask an officer of the person's county, who corrects a declaration and enters a consent")
 

@@ -11,19 +11,19 @@ import (
 type Consents interface {
 	// Mandate returns the consent by which a caller may act for a person.
 	Mandate(c *Core, caller *access.Caller, p identity.Person) (Mandate, error)
-	// Wards returns the people for whom somebody acts: as the community worker with a name, or as
-	// the guardian with one of some documents.
-	Wards(c *Core, held *Tx, name string, own []identity.Person) []identity.Person
+	// Wards returns the people for whom somebody may act, either as the community worker called name, or as
+	// a guardian whose documents are own.
+	Wards(c *Core, tx *Tx, name string, own []identity.Person) []identity.Person
 }
 
 // Sessions reads how devices were signed in. Package sessions implements it.
 type Sessions interface {
-	// Slip returns the slip by which the caller's device came to speak for a person. Its UsedAt is
-	// zero if the device needed no slip.
+	// Slip describes the sign-in code with which the caller's device signed in for p. UsedAt is zero if the
+	// device needed no code.
 	Slip(ctx context.Context, c *Core, caller *access.Caller, p identity.Person) (Slip, error)
-	// SignedInBy reports whether an issuer's slip had signed a device in for a person by a time.
-	// It returns ErrFilerUnknown if a session or a slip cannot be read.
-	SignedInBy(held *Tx, issuer string, p identity.Person, at int64) (bool, error)
+	// SignedInBy reports whether any device had signed in for p, by the time at, with a sign-in code from
+	// issuer. It returns ErrFilerUnknown if a session or a code cannot be read.
+	SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error)
 }
 
 // Delegation is Consents.Mandate.
@@ -37,6 +37,6 @@ func (c *Core) SlipOf(ctx context.Context, caller *access.Caller, p identity.Per
 }
 
 // SignedInBy is Sessions.SignedInBy.
-func (c *Core) SignedInBy(held *Tx, issuer string, p identity.Person, at int64) (bool, error) {
-	return c.sessions.SignedInBy(held, issuer, p, at)
+func (c *Core) SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error) {
+	return c.sessions.SignedInBy(tx, issuer, p, at)
 }

@@ -5,18 +5,19 @@ import (
 	"sync"
 )
 
-// Backlog is the changes that an index in memory has yet to read. Folds add to it, and one reader
-// works it off. The zero Backlog notes nothing until Begin.
+// Backlog is a bounded queue of the changes that an index in memory has yet to apply. The state machine
+// calls Add, and a single reader calls Pending and Done. If changes are lost, the reader calls Begin and
+// rebuilds its index. The zero Backlog ignores changes until Begin is called.
 type Backlog[T any] struct {
 	mu      sync.Mutex
 	whole   bool // no change was lost since Begin
 	pending []T
 }
 
-// maxBacklog bounds it. What comes beyond is lost.
+// maxBacklog is the capacity of a Backlog. Further changes are lost.
 const maxBacklog = 1 << 20
 
-// Begin is called before the index reads everything.
+// Begin empties the backlog and starts recording. Call it before rebuilding the index.
 func (b *Backlog[T]) Begin() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -33,16 +34,18 @@ func (b *Backlog[T]) Add(change T) {
 	}
 }
 
-// Lose says that anything may have changed.
+// Lose records that changes were missed, so that the reader rebuilds its index.
 func (b *Backlog[T]) Lose() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.whole = false
 }
 
-// Pending are the changes, the oldest first; the caller must not write to them. Unless they are
-// whole, the index has to be built anew. A change is noted before it is visible, so it is read from
-// a view that a majority has confirmed since.
+// Pending returns the queued changes, the oldest first. The caller must not modify them. If whole is false,
+// changes were lost and the index must be rebuilt.
+//
+// A change is queued before views show it. So read the changed data from a linearizable view that was
+// opened after this call.
 func (b *Backlog[T]) Pending() (changes []T, whole bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -2,12 +2,12 @@ package core
 
 import "time"
 
-// Basis says whether the facts that a colour rests on are known, and as of when. Every read
-// for a code returns one, and a code has the weakest of them all. The zero basis is unknown,
-// and unknown is never green.
+// Basis says how current the facts behind a colour are. Every read for a code has a Basis, and the code
+// gets the oldest of them (see And). The zero Basis means unknown, and a code with an unknown Basis is
+// never green.
 type Basis struct {
-	AsOf       int64 // the replica held what its majority had committed; Unix ms, 0: unknown
-	OthersAsOf int64 // and what the other carriers had; Unix ms, 0: there are none
+	AsOf       int64 // when the replica last had all that its raft group had committed; Unix ms, 0 if unknown
+	OthersAsOf int64 // the same for the other carriers' facts; 0 if there is no other carrier
 	// CodesAsOf is AsOf, except that a stall of up to StallLimit leaves it at the time before the
 	// stall. A code may rest on such data, because it states its age. A decision may not.
 	CodesAsOf int64
@@ -17,15 +17,15 @@ type Basis struct {
 // are sent to another display.
 const StallLimit = time.Minute
 
-// Known reports whether a decision may rest on it.
+// Known reports whether the data is current enough for a decision.
 func (b Basis) Known() bool { return b.AsOf != 0 }
 
-// And is the basis of what rests on both.
+// And returns the Basis of a result that depends on both b and o: the older of each time.
 func (b Basis) And(o Basis) Basis {
 	return Basis{min(b.AsOf, o.AsOf), min(b.OthersAsOf, o.OthersAsOf), min(b.CodesAsOf, o.CodesAsOf)}
 }
 
-// BasisOf is the basis of whatever is read from a shard after the call.
+// BasisOf returns the Basis of any read from the shard that starts after this call.
 func (c *Config) BasisOf(shard int) Basis {
 	heard := c.Heard(shard)
 	others, applies := c.Others(shard)
@@ -52,5 +52,5 @@ func (c *Config) IsStalled(shard int) bool {
 	return c.CatchingUp(shard) && !c.Starting(shard) && !c.Heard(shard).IsZero()
 }
 
-// IsUnknown reports whether nothing that is read from a shard now is known.
+// IsUnknown reports whether a read from the shard would have an unknown Basis now.
 func (c *Config) IsUnknown(shard int) bool { return !c.BasisOf(shard).Known() }

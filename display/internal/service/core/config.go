@@ -1,9 +1,9 @@
-// Package core is what all parts of display share: this process's replica, and what is read from
-// it for a colour (lists, rule sets, joined documents).
+// Package core has what all parts of display share: access to this process's replica, and the reads that a
+// colour depends on (lists, rule sets and linked documents). A part is one capability with its routes and
+// jobs: see [Part]. This package imports no part.
 //
-// It promises that every such read says whether it is known (Basis), and that no code waits for
-// a lock that a scan holds. It imports no part. All of it is safe for concurrent use, but for
-// a ListReader.
+// Every read for a colour reports how current it is (see [Basis]), and a code never waits for a lock that a
+// scan holds. Everything is safe for concurrent use, except Tx, ListReader and ListBatch.
 package core
 
 import (
@@ -21,7 +21,7 @@ import (
 	"qianma/display/vault"
 )
 
-// Config is what the parts stand on; api.Config describes the fields. None may be left out.
+// Config has the dependencies that all parts share. api.Config describes the fields, which are all required.
 type Config struct {
 	Name       string
 	Carrier    string
@@ -32,7 +32,7 @@ type Config struct {
 	CatchingUp func(shard int) bool
 	Starting   func(shard int) bool
 	Sync       func(ctx context.Context, shard int) bool
-	Erased     func(displaypb.Person) int64 // up to when; the reads of Proposer hide that by themselves
+	Erased     func(displaypb.Person) int64 // up to when a person is erased; Proposer already hides those facts
 	Changes    *Changes
 	Source     *source.Source
 	Hasher     *identity.Hasher
@@ -49,15 +49,16 @@ type Config struct {
 	Mirrored bool
 }
 
-// Changes counts the facts that the replica has folded, a moment before a view shows them.
+// Changes counts the facts that the replica has applied, so that caches can tell when they are outdated. A
+// counter rises a moment before views show the fact.
 type Changes struct {
 	Shared atomic.Int64 // rule sets and whole lists
 	People atomic.Int64
 	Lists  *listindex.Index
 }
 
-// commitWait bounds how long a write waits for its commit. What has not
-// been answered by then is unknown, never failed.
+// commitWait bounds how long a write waits for its commit. After that the outcome is reported as unknown,
+// not as failed, because the write may still commit.
 const commitWait = 15 * time.Second
 
 // Now is the time in Unix milliseconds.
@@ -68,8 +69,8 @@ func (c *Config) ShardOf(person identity.Person) int {
 	return machine.ShardOfKey(person[:], c.Proposer.Shards())
 }
 
-// ReadLocal has fn read what this replica holds of a shard. What fn has read counts only
-// where there is no error.
+// ReadLocal calls fn with a view of this replica's copy of a shard, which may be stale. If it returns an
+// error, the caller must discard what fn has read.
 func (c *Config) ReadLocal(shard int, fn func(machine.Reader)) (err error) {
 	v, err := c.Proposer.View(context.Background(), shard, false)
 	if err != nil {

@@ -18,8 +18,11 @@ import (
 
 var spaceContact = keyspace.Declare('L', "contact details from lists", keyspace.PersonInKey)
 
-// Each office has its own word of a person's name and telephone, so that no office overwrites
-// another's:
+// contactTimeSize is the size of the time that precedes the fact in a value, in bytes.
+const contactTimeSize = 8
+
+// contactKey returns the key of a person's name and telephone as one office has listed them. Each office
+// has its own key, so that no office overwrites another's details:
 //
 //	'L' person, office -> time, and the newest ContactListed
 func contactKey(p displaypb.Person, office string) []byte {
@@ -29,7 +32,7 @@ func contactKey(p displaypb.Person, office string) []byte {
 // FoldContact keeps the newest contact of each office.
 func FoldContact(c kinds.Change, f *displaypb.ContactListed) {
 	key, next := contactKey(f.Person, f.Source), append(binary.BigEndian.AppendUint64(nil, uint64(f.At)), c.Fact...)
-	if held, _ := c.Tx.Get(key); bytes.Compare(next, held) > 0 {
+	if current, _ := c.Tx.Get(key); bytes.Compare(next, current) > 0 {
 		c.Tx.Set(key, next)
 	}
 }
@@ -38,7 +41,7 @@ func FoldContact(c kinds.Change, f *displaypb.ContactListed) {
 func (c *Config) ListedContact(r machine.Reader, p displaypb.Person, office string) (vault.Citizen, error) {
 	var newest *displaypb.ContactListed
 	r.Scan(contactKey(p, office), append(contactKey(p, office), 0xff), func(_, value []byte) bool {
-		body, _ := displaypb.Decode(value[8:])
+		body, _ := displaypb.Decode(value[contactTimeSize:])
 		f, ok := body.(*displaypb.ContactListed)
 		if !ok {
 			return true
@@ -55,10 +58,10 @@ func (c *Config) ListedContact(r machine.Reader, p displaypb.Person, office stri
 	return c.Unseal(p, newest.KeyID, newest.Sealed)
 }
 
-// EachContact calls fn with what the lists of each office say of a person.
+// EachContact calls fn with a person's newest contact details from each office.
 func EachContact(r machine.Reader, p displaypb.Person, fn func(*displaypb.ContactListed)) {
 	r.Scan(contactKey(p, ""), append(contactKey(p, ""), 0xff), func(_, value []byte) bool {
-		body, _ := displaypb.Decode(value[8:])
+		body, _ := displaypb.Decode(value[contactTimeSize:])
 		if f, ok := body.(*displaypb.ContactListed); ok {
 			fn(f)
 		}
@@ -66,11 +69,11 @@ func EachContact(r machine.Reader, p displaypb.Person, fn func(*displaypb.Contac
 	})
 }
 
-// Contact is a person's name, telephone and document number. Each is taken from the lists of an
-// office, else from the person's application, else from any list.
+// Contact returns a person's name, telephone and document number. Each comes from the given office's lists,
+// else from the person's application, else from any list.
 func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (out vault.Citizen, err error) {
-	fill := func(said vault.Citizen, failed error) {
-		out.Name, out.Phone, out.Number = cmp.Or(out.Name, said.Name), cmp.Or(out.Phone, said.Phone), cmp.Or(out.Number, said.Number)
+	fill := func(details vault.Citizen, failed error) {
+		out.Name, out.Phone, out.Number = cmp.Or(out.Name, details.Name), cmp.Or(out.Phone, details.Phone), cmp.Or(out.Number, details.Number)
 		err = cmp.Or(err, failed)
 	}
 	if office != "" {
@@ -85,11 +88,11 @@ func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (o
 	return out, err
 }
 
-// Unseal opens what was sealed for a person.
+// Unseal decrypts a person's details. Empty input is not an error.
 func (c *Config) Unseal(p displaypb.Person, keyID string, sealed []byte) (vault.Citizen, error) {
-	said, err := c.Vault.Open(p, keyID, sealed)
-	if err != nil && len(sealed) > 0 { // an erasure may have taken it
-		return said, problem.Wrap(err, problem.Internal, "this process cannot decrypt the record", "try again at another process; if it stays, tell operations: the province's secrets differ")
+	details, err := c.Vault.Open(p, keyID, sealed)
+	if err != nil && len(sealed) > 0 { // an erasure may have removed the ciphertext
+		return details, problem.Wrap(err, problem.Internal, "this process cannot decrypt the record", "try again at another process; if it stays, tell operations: the province's secrets differ")
 	}
-	return said, nil
+	return details, nil
 }

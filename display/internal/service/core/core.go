@@ -38,10 +38,10 @@ func New(config Config, consents Consents, sessions Sessions) *Core {
 	return c
 }
 
-// NewState is an empty State that knows lists and rules.
+// NewState returns an empty State that looks up lists and rule sets in this Core.
 func (c *Core) NewState() rules.State { return rules.State{Lists: c.Lists, Editions: c.RuleSets} }
 
-// ReadNewest is ReadLocal with every acknowledged write, where a majority can vouch for that.
+// ReadNewest is like ReadLocal, but the view includes every acknowledged write if the shard has a quorum.
 func (c *Core) ReadNewest(ctx context.Context, shard int, fn func(machine.View)) (err error) {
 	v, _, err := c.Intake.View(ctx, shard)
 	if err != nil {
@@ -52,7 +52,8 @@ func (c *Core) ReadNewest(ctx context.Context, shard int, fn func(machine.View))
 	return nil
 }
 
-// Identify is who the row means; the flags say what is odd about the document.
+// Identify returns the pseudonym of the person whom a request names, by either pseudonym or document. The
+// flags report irregularities in the document's number.
 func (c *Core) Identify(w *rest.Who) (p identity.Person, flags identity.Flags, bad *problem.Problem) {
 	switch {
 	case w.Person == "" && w.Document == nil:
@@ -73,11 +74,11 @@ func (c *Core) Identify(w *rest.Who) (p identity.Person, flags identity.Flags, b
 	return c.Hasher.Person(doc), flags, nil
 }
 
-// bulkSlots is how many requests about many people are at work at a time, so that a list
-// of half a million never costs a phone its code.
+// bulkSlots limits the concurrent requests about many people, so that a list of half a million rows cannot
+// starve requests for codes.
 const bulkSlots = 2
 
-// AcquireBulkSlot has a handler wait for its turn among those of bulk work.
+// AcquireBulkSlot waits for one of the bulkSlots. The caller must call release when its work is done.
 func (c *Core) AcquireBulkSlot(ctx context.Context) (release func(), err error) {
 	select {
 	case c.bulk <- struct{}{}:
@@ -87,7 +88,7 @@ func (c *Core) AcquireBulkSlot(ctx context.Context) (release func(), err error) 
 	}
 }
 
-// Bulk is a handler that holds a bulk slot while it works.
+// Bulk wraps a handler so that it holds a bulk slot while it runs.
 func (c *Core) Bulk(handle web.HandlerFunc) web.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		release, err := c.AcquireBulkSlot(r.Context())
@@ -99,8 +100,9 @@ func (c *Core) Bulk(handle web.HandlerFunc) web.HandlerFunc {
 	}
 }
 
-// EachPerson calls fn with everybody of whom more than tests is held, from after somebody,
-// in an order that stays, until fn returns false.
+// EachPerson calls fn with each person who has a record in display, until fn returns false. People with
+// only tests have no record. The order is by shard and then by id, starting behind after, or at the
+// beginning if that is zero. fn can call fill to decode the person's record.
 func (c *Core) EachPerson(ctx context.Context, after identity.Person, fn func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool) error {
 	first := 0
 	if after != (identity.Person{}) {

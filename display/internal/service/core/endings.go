@@ -11,10 +11,14 @@ import (
 	"qianma/display/displaypb"
 )
 
-// metFormat is one of the conditions in Restricted.Met.
+// metFormat encodes one colour.Ending in Restricted.Met: Negatives, After, Apart, Pools and By.
+//
+// An ending is a condition under which negative tests end a restriction early. Met lists the endings of
+// earlier editions that the person had already met, separated by spaces. So a new edition that asks for
+// more tests does not restrict a freed person again.
 const metFormat = "%d,%d,%d,%t,%d"
 
-// OwnEnding is the condition that a restriction states.
+// OwnEnding returns the ending that f itself states, or the zero value if it states none.
 func OwnEnding(f *displaypb.Restricted) colour.Ending {
 	if f.Negatives == 0 {
 		return colour.Ending{}
@@ -22,7 +26,7 @@ func OwnEnding(f *displaypb.Restricted) colour.Ending {
 	return colour.Ending{Negatives: int(f.Negatives), After: cmp.Or(f.NegativesAfter, f.From), Apart: int64(f.HoursApart) * time.Hour.Milliseconds(), Pools: f.PoolsCount}
 }
 
-// EndingOf is that condition, or any that tests had met under an earlier edition.
+// EndingOf returns f's own ending, with each of MetEndings chained to it as an alternative.
 func EndingOf(f *displaypb.Restricted) colour.Ending {
 	ends := OwnEnding(f)
 	ends.Term = f.Until
@@ -32,7 +36,7 @@ func EndingOf(f *displaypb.Restricted) colour.Ending {
 	return ends
 }
 
-// MetEndings are the conditions of earlier editions that tests had met.
+// MetEndings decodes f.Met: the endings of earlier editions that tests had met.
 func MetEndings(f *displaypb.Restricted) (all []colour.Ending) {
 	for text := range strings.FieldsSeq(f.Met) {
 		if e, ok := parseMet(text); ok {
@@ -58,7 +62,7 @@ func parseMet(text string) (colour.Ending, bool) {
 	return e, ok
 }
 
-// SetMetEndings stores them.
+// SetMetEndings encodes the endings into f.Met.
 func SetMetEndings(f *displaypb.Restricted, all []colour.Ending) {
 	texts := make([]string, len(all))
 	for i, e := range all {

@@ -13,10 +13,10 @@ import (
 
 // Interests returns the people about whom the caller has a conflict of interest: the people in the caller's
 // access token and the caller's wards, each with all linked documents.
-func (c *Core) Interests(held *Tx, caller *access.Caller) []identity.Person {
+func (c *Core) Interests(tx *Tx, caller *access.Caller) []identity.Person {
 	withJoined := func(people []identity.Person) (all []identity.Person) {
 		for _, p := range people {
-			all = append(all, held.Documents(p)...)
+			all = append(all, tx.Documents(p)...)
 		}
 		return all
 	}
@@ -27,7 +27,7 @@ func (c *Core) Interests(held *Tx, caller *access.Caller) []identity.Person {
 		}
 	}
 	own = withJoined(own)
-	return slices.Concat(own, withJoined(c.consents.Wards(c, held, caller.Principal, own)))
+	return slices.Concat(own, withJoined(c.consents.Wards(c, tx, caller.Principal, own)))
 }
 
 // ErrFilerUnknown refuses a decision about an appeal if display cannot check that the caller did not file the appeal.
@@ -64,29 +64,29 @@ func GuardianIn(filer string, appellant identity.Person) displaypb.Person {
 
 // Filed reports whether the caller filed an appeal for somebody else, or could have. That covers the caller's own
 // principal, a device of a person in the caller's access token, and a device whose sign-in code or grant the caller issued.
-func (c *Core) Filed(held *Tx, caller *access.Caller, f *displaypb.Appealed) (bool, error) {
-	said, err := c.Vault.Open(f.Person, f.KeyID, f.Sealed)
+func (c *Core) Filed(tx *Tx, caller *access.Caller, f *displaypb.Appealed) (bool, error) {
+	details, err := c.Vault.Open(f.Person, f.KeyID, f.Sealed)
 	if err != nil && len(f.Sealed) > 0 {
 		return false, ErrFilerUnknown
 	}
-	owner, _, _ := strings.Cut(said.By, ".")
+	owner, _, _ := strings.Cut(details.By, ".")
 	var deviceOwners []identity.Person
-	if said.By == "" {
+	if details.By == "" {
 		deviceOwners = []identity.Person{identity.Person(f.Person)}
 	} else if guardian, err := identity.ParsePerson(owner); err == nil {
 		deviceOwners = []identity.Person{identity.Person(f.Person), guardian}
 	}
 	var unread error
 	for _, p := range deviceOwners {
-		signedIn, err := c.SignedInBy(held, caller.Principal, p, f.At)
+		signedIn, err := c.SignedInBy(tx, caller.Principal, p, f.At)
 		if signedIn {
 			return true, nil
 		}
 		unread = cmp.Or(unread, err)
 	}
-	if said.By == "" {
+	if details.By == "" {
 		return false, unread
 	}
 	isCaller := func(name string) bool { return strings.EqualFold(name, caller.Principal) }
-	return slices.ContainsFunc(strings.Fields(said.By), isCaller) || slices.Contains(caller.Persons, owner), unread
+	return slices.ContainsFunc(strings.Fields(details.By), isCaller) || slices.Contains(caller.Persons, owner), unread
 }

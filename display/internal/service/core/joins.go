@@ -17,10 +17,10 @@ const MaxDocuments = 8
 // documents are the documents that are linked to a given document, directly or indirectly.
 type documents struct {
 	Persons []identity.Person
-	States  []rules.State // what is held about each
+	States  []rules.State // of each document in Persons
 	Basis   Basis
 	Cut     bool  // there are more than MaxDocuments
-	Err     error // one could not be read, so there may be more
+	Err     error // a document could not be read, so there may be more
 }
 
 // Joined reads the documents linked to p. own is p's state, and on is the Basis of that state.
@@ -71,7 +71,8 @@ func (l *Lists) Documents(p displaypb.Person) []displaypb.Person { return Docume
 // Documents implements rowset.Lists.
 func (r *ListReader) Documents(p displaypb.Person) []displaypb.Person { return r.lists.Documents(p) }
 
-// DocumentsBy follows a person's joins in the states that read fills in.
+// DocumentsBy returns p and its directly or indirectly linked documents, up to MaxDocuments in all. read
+// fills in the state of a document.
 func DocumentsBy(p displaypb.Person, read func(identity.Person, *rules.State)) (all []displaypb.Person) {
 	seen, s := []identity.Person{identity.Person(p)}, rules.State{}
 	for at := 0; at < min(len(seen), MaxDocuments); at++ {

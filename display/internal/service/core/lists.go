@@ -22,33 +22,42 @@ import (
 	"qianma/display/rules"
 )
 
-// Lists says which lists are in force here: those that are approved and not withdrawn,
-// once this process holds all of their rows. It is asked only about people who stand on
-// a list. That a list still waits is never remembered: it would outlast the approval.
+// Lists reports which lists are in force at this replica. A list's opening and approval are in one shard,
+// but its rows are in their people's shards and may arrive later. So a list has four states:
+//
+//	waiting    opened, but not approved
+//	arriving   approved, but this replica has counted fewer rows than the approval names
+//	in force   approved, and all rows are here
+//	withdrawn  before or after its approval
+//
+// Lists is consulted only for people who are on a list. It caches approved and withdrawn lists. It never
+// caches a waiting list, because a code could then miss the approval.
 type Lists struct {
 	listindex.Finder
 	config  *Config
-	evicted atomic.Int64 // the day on which that was last done
+	evicted atomic.Int64 // the day on which evict last ran
 	decided sync.Map     // displaypb.ID -> *decidedList
 }
 
-// list is a list with whether all of its rows are here.
+// list is a list with what this replica knows about its rows.
 type list struct {
 	rules.List
-	whole  bool
+	whole  bool // all approved rows have arrived
 	signed signedRows
 }
 
-// signedRows are the rows that approvals are for, by their digests. It is never changed in place.
+// signedRows maps the digest in an approval to the rows that it covers. The map is replaced, never modified.
 type signedRows map[displaypb.ID]rowset.Set
 
-// approval is the one that is for a row; nil: none is. known: that is sure.
+// approval returns the approval that covers a row, or nil. A list has two approvals if both carriers
+// approved it. known is false if the list is not approved, or an approval that may cover the row has a set
+// of rows that is not loaded.
 func (l list) approval(row rowset.Row) (_ *displaypb.ListApproved, known bool) {
 	known = l.Approved != nil
 	for _, a := range [...]*displaypb.ListApproved{l.Approved, l.Second} {
 		switch {
 		case a == nil:
-		case a.Signed == displaypb.ID{} || row.ID == displaypb.ID{}:
+		case a.Signed == displaypb.ID{} || row.ID == displaypb.ID{}: // without a set or an id, the times decide
 			if a == l.Approved && !row.Revises && row.At <= a.At && (row.WithdrawnAt == 0 || row.WithdrawnAt > a.At) {
 				return a, true
 			}
@@ -61,7 +70,7 @@ func (l list) approval(row rowset.Row) (_ *displaypb.ListApproved, known bool) {
 	return nil, known
 }
 
-// Includes reports whether an approval is for a row.
+// Includes reports whether an approval covers the row.
 func (l list) Includes(row rowset.Row) bool {
 	a, _ := l.approval(row)
 	return a != nil
@@ -73,7 +82,7 @@ func (l list) Omits(row rowset.Row) bool {
 	return a == nil && known
 }
 
-// unloaded is the digest of rows that an approval is for and that are not read yet; zero: none.
+// unloaded returns the digest of an approved set of rows that is not loaded yet, or zero.
 func (l list) unloaded() displaypb.ID {
 	for _, a := range [...]*displaypb.ListApproved{l.Approved, l.Second} {
 		if a != nil && a.Signed != (displaypb.ID{}) && l.signed[a.Signed] == nil {
@@ -86,11 +95,12 @@ func (l list) unloaded() displaypb.ID {
 // byTime reports whether the list was approved as release 0.2 does: for all rows up to a time.
 func (l list) byTime() bool { return l.Approved != nil && l.Approved.Signed == displaypb.ID{} }
 
+// undone reports whether two people have withdrawn the list after its approval.
 func (l list) undone() bool {
 	return l.Approved != nil && l.Withdrawn != nil && l.Withdrawn.Approver != ""
 }
 
-// decidedList is what is remembered of a list that is approved or withdrawn.
+// decidedList is the cache entry of an approved or withdrawn list.
 type decidedList struct {
 	last   atomic.Pointer[listRead]
 	whole  atomic.Bool
@@ -107,18 +117,18 @@ func (d *decidedList) with(found *rules.List) list {
 	return l
 }
 
-// listRead is a list as it was read.
+// listRead is the result of reading a list from the replica.
 type listRead struct {
 	rules.List
 	at      int64 // Unix ms
-	changes int64 // that had been told by then
+	changes int64 // Changes.Shared at that time
 }
 
-// recount paces the counts of a list whose rows are not all here. They are counted again from
-// soon on if facts have come since, and from late on in any case. Unix ms.
+// recount schedules the counting of a list whose rows are still arriving. The next count is due at the time
+// soon if facts have arrived since the last count, and at the time late in any case. Times are Unix ms.
 type recount struct {
 	soon, late int64
-	folded     int64 // facts at the last count
+	folded     int64 // Changes.People at the last count
 }
 
 // due reports whether the rows are to be counted.
@@ -126,9 +136,9 @@ func (l *recount) due(now, folded int64) bool {
 	return now >= l.late || now >= l.soon && folded != l.folded
 }
 
-// counted notes a count that took so long. What is folded shows a moment later, so the
-// count after the last fact is followed by another.
-func (l *recount) counted(now, folded int64, took time.Duration) {
+// schedule sets the times of the next count, after a count that lasted took. A fact becomes visible a
+// moment after it is folded, so a count that follows new facts is always repeated soon.
+func (l *recount) schedule(now, folded int64, took time.Duration) {
 	l.soon = now + max(listPace, 2*took.Milliseconds())
 	if l.late = l.soon; folded == l.folded {
 		l.late = now + listRest
@@ -137,19 +147,20 @@ func (l *recount) counted(now, folded int64, took time.Duration) {
 }
 
 const (
-	listPace = 100         // milliseconds between two readings of a list, and two counts while rows come
-	listRest = 10 * 1000   // milliseconds between two counts while none do
+	listPace = 100         // milliseconds between reads of a list, and between counts while facts arrive
+	listRest = 10 * 1000   // milliseconds between counts while no facts arrive
 	listWarm = time.Second // how long readiness waits for counts
 )
 
-// InForce implements rules.Lists, for those who give no colour.
+// InForce implements rules.Lists. It treats a list of unknown state as not in force, so colours must use a
+// ListReader instead.
 func (l *Lists) InForce(id displaypb.ID, at int64) (approver string, ok bool) {
 	return l.RowInForce(rowset.Row{List: id, At: at})
 }
 
 // RowInForce implements rowset.Lists.
 func (l *Lists) RowInForce(row rowset.Row) (approver string, ok bool) {
-	return (&ListReader{lists: l, patient: true}).RowInForce(row)
+	return (&ListReader{lists: l, wait: true}).RowInForce(row)
 }
 
 // Undone implements rowset.Lists.
@@ -170,16 +181,16 @@ func (l *Lists) IsHanded(id displaypb.ID) bool {
 	return f != nil && f.Parent != displaypb.ID{}
 }
 
-// ListReader says which of one person's rows are in force, and notes the lists of which that
-// is unknown: not heard of yet, not readable, or approved with rows that are not all counted.
+// ListReader reports which of one person's rows are in force, and remembers the lists for which it cannot
+// tell. Such a list has not arrived, cannot be read, or is approved but not fully counted. See MayRestrict.
 type ListReader struct {
 	lists   *Lists
-	patient bool // waits for a count that somebody else makes; a code does not
+	wait    bool // wait for another goroutine's count; false for codes
 	unknown []displaypb.ID
 }
 
-// Reset makes it ready for the next person.
-func (r *ListReader) Reset(l *Lists, patient bool) { *r = ListReader{l, patient, r.unknown[:0]} }
+// Reset prepares the reader for the next person. See Lists.Find for wait.
+func (r *ListReader) Reset(l *Lists, wait bool) { *r = ListReader{l, wait, r.unknown[:0]} }
 
 // InForce implements rules.Lists.
 func (r *ListReader) InForce(id displaypb.ID, at int64) (approver string, ok bool) {
@@ -188,11 +199,11 @@ func (r *ListReader) InForce(id displaypb.ID, at int64) (approver string, ok boo
 
 // RowInForce implements rowset.Lists.
 func (r *ListReader) RowInForce(row rowset.Row) (approver string, ok bool) {
-	l := r.lists.Find(row.List, r.patient)
+	l := r.lists.Find(row.List, r.wait)
 	switch a, known := l.approval(row); {
 	case row.Revises && a != nil && l.Withdrawn != nil:
 		return a.Approver, true
-	case l.Withdrawn != nil, l.Approved == nil && l.Opened != nil, a == nil && known:
+	case l.Withdrawn != nil, l.Approved == nil && l.Opened != nil, a == nil && known: // certainly not in force
 	case a != nil && l.whole:
 		return a.Approver, true
 	default:
@@ -207,7 +218,8 @@ func (r *ListReader) Undone(id displaypb.ID) bool { return r.lists.Undone(id) }
 // Opening implements rowset.Lists.
 func (r *ListReader) Opening(id displaypb.ID) *displaypb.ListOpened { return r.lists.Opening(id) }
 
-// MayRestrict reports whether a state has a row that restricts if its unknown list is in force.
+// MayRestrict reports whether s has a row that would restrict the person now, on a list whose state the
+// reader could not determine.
 func (r *ListReader) MayRestrict(s *rules.State, now int64) bool {
 	for i := range s.Waiting {
 		if h := &s.Waiting[i]; slices.Contains(r.unknown, h.List) && InForce(h, now) {
@@ -217,7 +229,7 @@ func (r *ListReader) MayRestrict(s *rules.State, now int64) bool {
 	return false
 }
 
-// AsOf says which lists were in force at a moment.
+// AsOf returns the lists as they stood at the given time.
 func (l *Lists) AsOf(moment int64) rules.Lists { return listsAsOf{l, moment} }
 
 type listsAsOf struct {
@@ -237,7 +249,7 @@ func (l listsAsOf) RowInForce(row rowset.Row) (approver string, ok bool) {
 	if a == nil || a.At > l.moment {
 		return "", false
 	}
-	if found.Withdrawn != nil { // its rows are not counted any more: they were all there
+	if found.Withdrawn != nil { // a withdrawn list is no longer counted, and is taken to have been complete
 		return a.Approver, row.Revises || found.Withdrawn.At > l.moment
 	}
 	return a.Approver, found.whole
@@ -249,14 +261,14 @@ func (l listsAsOf) Undone(id displaypb.ID) bool {
 	return found.undone() && found.Withdrawn.At <= l.moment
 }
 
-// Find is a list as this replica holds it; the zero list where it holds nothing of it, or
-// cannot be read.
-func (l *Lists) Find(id displaypb.ID, patient bool) list {
+// Find returns a list as this replica has it, or the zero list if the list is absent or unreadable. If
+// another goroutine is loading or counting the list's rows, wait says whether to wait for the result.
+func (l *Lists) Find(id displaypb.ID, wait bool) list {
 	now, changes := l.config.Now(), l.config.Changes.Shared.Load()
-	if held, ok := l.decided.Load(id); ok {
-		d := held.(*decidedList)
+	if cached, ok := l.decided.Load(id); ok {
+		d := cached.(*decidedList)
 		if last := d.last.Load(); last != nil && last.changes == changes && max(now-last.at, last.at-now) < listPace {
-			return l.withRows(d, &last.List, patient)
+			return l.withRows(d, &last.List, wait)
 		}
 	}
 	var found rules.List
@@ -266,21 +278,21 @@ func (l *Lists) Find(id displaypb.ID, patient bool) list {
 	if found.Approved == nil && found.Withdrawn == nil {
 		return list{List: found}
 	}
-	held, _ := l.decided.LoadOrStore(id, new(decidedList))
-	d := held.(*decidedList)
+	cached, _ := l.decided.LoadOrStore(id, new(decidedList))
+	d := cached.(*decidedList)
 	d.last.Store(&listRead{found, now, changes})
 	l.evict(now)
-	return l.withRows(d, &found, patient)
+	return l.withRows(d, &found, wait)
 }
 
-// withRows is a decided list with the rows that are approved, and with whether all of those are
-// known to be here, after a count if one is due.
-func (l *Lists) withRows(d *decidedList, found *rules.List, patient bool) list {
+// withRows returns a decided list with its approved sets of rows, and with whether all those rows have
+// arrived. It loads missing sets and counts the rows if a count is due, and caches both results in d.
+func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
 	out, counts := d.with(found), found.Approved != nil && found.Withdrawn == nil
 	if (out.whole || !counts) && out.unloaded() == (displaypb.ID{}) {
 		return out
 	}
-	if patient {
+	if wait {
 		d.mu.Lock()
 	} else if !d.mu.TryLock() {
 		return out
@@ -300,7 +312,7 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, patient bool) list {
 		began := l.config.Clock.Elapsed()
 		rows, err := l.count(out)
 		d.whole.Store(err == nil && rows >= int(found.Approved.Rows))
-		d.counted(now, folded, l.config.Clock.Elapsed()-began)
+		d.schedule(now, folded, l.config.Clock.Elapsed()-began)
 	}
 	return d.with(found)
 }
@@ -308,15 +320,15 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, patient bool) list {
 // evict drops, once a day, the lists that nobody has asked about for a week. They are read again as after a start.
 func (l *Lists) evict(now int64) {
 	if day := now / retention.Day; l.evicted.Swap(day) != day {
-		for id, held := range l.decided.Range {
-			if last := held.(*decidedList).last.Load(); last != nil && last.at < now-7*retention.Day {
+		for id, cached := range l.decided.Range {
+			if last := cached.(*decidedList).last.Load(); last != nil && last.at < now-7*retention.Day {
 				l.decided.Delete(id)
 			}
 		}
 	}
 }
 
-// StateOf is the state of a list, as answers show it.
+// StateOf returns ListWaiting, ListArriving, ListInForce or ListWithdrawn.
 func (l *Lists) StateOf(found *rules.List) string {
 	switch {
 	case found.Withdrawn != nil:
@@ -338,8 +350,9 @@ func (l *Lists) warm() {
 	}
 }
 
-// count is how many of the rows that a list's first approval is for are here, hidden and erased ones too.
-// Rows expire one by one, so a province that forgets counts them only on the day after the approval.
+// count returns how many of the rows that a list's first approval covers are at this replica, including
+// hidden and erased rows. Where retention is in use, rows expire one by one and the count would fall short.
+// There, a list that was approved over a day ago is taken as complete.
 func (l *Lists) count(found list) (rows int, err error) {
 	found.Second = nil
 	add := func(row rowset.Row) {
@@ -369,17 +382,17 @@ func (l *Lists) count(found list) (rows int, err error) {
 	return rows, err
 }
 
-// ReadShard has fn read a shard: ReadLocal, or what Newest returns.
+// ReadShard calls fn with a view of a shard. It is either ReadLocal or the result of Newest.
 type ReadShard func(shard int, fn func(machine.Reader)) error
 
-// Newest reads as ReadNewest does.
+// Newest returns ReadNewest as a ReadShard.
 func (c *Core) Newest(ctx context.Context) ReadShard {
 	return func(shard int, fn func(machine.Reader)) error {
 		return cmp.Or(c.ReadNewest(ctx, shard, func(v machine.View) { fn(v) }), ctx.Err())
 	}
 }
 
-// Matched are the people whom the leads of a list were found to be, in any order.
+// Matched returns the people who were identified from a list's leads, in any order.
 func (c *Core) Matched(id displaypb.ID, read ReadShard) (people []identity.Person, err error) {
 	for shard := 0; shard < c.Proposer.Shards() && err == nil; shard++ {
 		err = read(shard, func(v machine.Reader) {
@@ -394,9 +407,9 @@ func (c *Core) Matched(id displaypb.ID, read ReadShard) (people []identity.Perso
 	return people, err
 }
 
-// Residence is where a person lives by their application, else by the newest row of a list in
-// force; "": neither says it. A list that waits or is withdrawn gives nobody a say about them.
-// An application or a row that names no county, or one that is not known, is passed over.
+// Residence returns the division where a person lives, or "" if it is unknown. It uses the newest
+// application, or else the newest row of a list in force. Waiting and withdrawn lists are ignored, so that
+// they give no office authority over the person. So are applications and rows that name no known county.
 func (c *Core) Residence(r machine.Reader, s *rules.State, p displaypb.Person) string {
 	return c.ResidenceAt(r, s, p, math.MaxInt64)
 }
@@ -422,8 +435,8 @@ func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person,
 	return division
 }
 
-// EachRow calls fn with the rows of a list and their shards, from after a RowPlace, until fn
-// returns false. What is no place begins anew.
+// EachRow calls fn with each row of a list and its shard, until fn returns false. after is a cursor from
+// RowPlace. An empty or malformed cursor starts at the beginning.
 func (c *Core) EachRow(ctx context.Context, id displaypb.ID, after string, fn func(r rules.Row, shard int) bool) error {
 	first, second, _ := strings.Cut(after, ".")
 	from, _ := strconv.Atoi(first)
@@ -443,7 +456,7 @@ func (c *Core) EachRow(ctx context.Context, id displaypb.ID, after string, fn fu
 	return nil
 }
 
-// RowPlace is where EachRow goes on after a row.
+// RowPlace returns the cursor with which EachRow continues behind a row.
 func RowPlace(r rules.Row, shard int) string {
 	return strconv.Itoa(shard) + "." + hex.EncodeToString(r.Key)
 }
@@ -461,6 +474,7 @@ func EachSent(c *Core, list displaypb.ID, read ReadShard, fn func(rules.Row, row
 	for shard := 0; shard < c.Proposer.Shards() && err == nil; shard++ {
 		err = read(shard, func(v machine.Reader) {
 			withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
+			// The first scan finds each person's last withdrawal, which also takes off their earlier rows.
 			rules.EachRow(v, list, nil, func(r rules.Row) bool {
 				if at := withdrawn[r.ID]; at > r.At {
 					off[r.Person] = max(off[r.Person], at)

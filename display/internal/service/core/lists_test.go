@@ -22,11 +22,11 @@ func TestRowsAreCountedAgainWhenFactsCome(t *testing.T) {
 	if !l.due(1, 5) {
 		t.Fatal("never counted, and not due")
 	}
-	l.counted(1000, 5, 400*time.Millisecond)
+	l.schedule(1000, 5, 400*time.Millisecond)
 	if l.due(1700, 9) || !l.due(1800, 5) {
 		t.Fatal("the fact that came last may not have shown yet")
 	}
-	l.counted(1800, 5, 400*time.Millisecond)
+	l.schedule(1800, 5, 400*time.Millisecond)
 	if l.due(5000, 5) || !l.due(2600, 6) || !l.due(11800, 5) {
 		t.Fatal("counted for nothing, or not for what came")
 	}

@@ -8,23 +8,23 @@ import (
 	"qianma/display/vault"
 )
 
-// Holder is the name and document number that are held of a person; empty where none is.
+// Holder returns a person's stored name and document number, or the zero value if they are unknown.
 func (c *Core) Holder(r machine.Reader, p displaypb.Person) vault.Citizen {
 	_, keyID, sealed, ok := rules.DocumentOf(r, p)
 	if !ok || c.Vault == nil {
 		return vault.Citizen{}
 	}
-	holder, _ := c.Vault.Open(p, keyID, sealed) // under a key that has not arrived, nothing is known
+	holder, _ := c.Vault.Open(p, keyID, sealed) // empty if the key has not arrived
 	return holder
 }
 
-// Masked is enough of a person's name and document number to recognise them on a paper.
+// Masked returns a person's name and document number, partly hidden but sufficient to compare with a card.
 func (c *Core) Masked(r machine.Reader, p displaypb.Person) (name, number string) {
-	holder, _ := c.Contact(r, p, "") // under a key that has not arrived, nothing is known
+	holder, _ := c.Contact(r, p, "") // empty if the key has not arrived
 	return holder.Masked(), identity.MaskNumber(holder.Number)
 }
 
-// Doubtful reports whether the number that is held of a person cannot be right, which its masked form hides.
+// Doubtful reports whether a person's stored document number is invalid. The masked number would not show that.
 func (c *Core) Doubtful(r machine.Reader, p displaypb.Person) bool {
 	kind, _, _, _ := rules.DocumentOf(r, p)
 	_, flags, err := (&identity.Document{Kind: identity.Kind(kind), Number: c.Holder(r, p).Number}).Normalize()

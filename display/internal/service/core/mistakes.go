@@ -10,7 +10,7 @@ import (
 	"qianma/display/rules"
 )
 
-// RepeatsTakingBack reports whether an earlier version has taken back what a rule set does.
+// RepeatsTakingBack reports whether rs retracts a rule set that an earlier version has already retracted.
 func (s *RuleSets) RepeatsTakingBack(rs *colour.RuleSet) bool {
 	return rs.TakesBack != "" && slices.ContainsFunc(s.recent(s.config.Now()).sets, func(o *colour.RuleSet) bool {
 		return o.TakesBack == rs.TakesBack && o.Version < rs.Version
@@ -33,7 +33,8 @@ func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
 	return ""
 }
 
-// Defies reports whether a rule set has a change that a proposed one, which can still be published, would take back.
+// Defies reports whether rs contains a change that the proposed retraction back would remove. It returns
+// false if back's version is already taken, because back can then no longer be published.
 func (s *RuleSets) Defies(rs, back *colour.RuleSet) bool {
 	return rulemerge.Carries(s.last.Load().sets, rs, back) && s.Named(back.Name, back.Version) == nil
 }
@@ -48,14 +49,16 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 	level, lasts, _ := read.asPublished(then).For(f.Cause.String())
 	own, hasLevel := colour.Level(f.Level), colour.Level(f.Level) >= level // a column of colours may have raised it
 	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
-	differs := func(rs *colour.RuleSet) bool {
+	// stillDiffers clears hasLevel and hasTerm if rs would have given the same value, and reports whether
+	// either is left.
+	stillDiffers := func(rs *colour.RuleSet) bool {
 		otherLevel, otherLasts, _ := rs.For(f.Cause.String())
 		levelDiffers := otherLevel > own || (own == level && otherLevel != level)
 		hasLevel = hasLevel && levelDiffers
 		hasTerm = hasTerm && otherLasts != lasts
 		return hasLevel || hasTerm
 	}
-	if !differs(today) {
+	if !stillDiffers(today) {
 		return false
 	}
 	for _, state := range states {
@@ -65,10 +68,10 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 			}
 		}
 	}
-	return differs(rulemerge.SoundBefore(read.sets, known, then))
+	return stillDiffers(rulemerge.SoundBefore(read.sets, known, then))
 }
 
-// Misruled reports whether a rule's row has its level or term from a change that was taken back.
+// Misruled reports whether a rule service's row has its level or term from a change that was retracted.
 func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	cited := s.Named(f.Rule, f.RuleVersion)
 	if cited == nil {
@@ -82,10 +85,11 @@ func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	return sound != cited.Restrictions[cause]
 }
 
-// IsMerged reports whether a rule set applies otherwise than it was published.
+// IsMerged reports whether a merge has changed rs from its published form.
 func (s *RuleSets) IsMerged(rs *colour.RuleSet) bool { return s.last.Load().asPublished(rs) != rs }
 
-// SoundAt is the rule set that was in force at a moment, or today's if that was taken back.
+// SoundAt returns the rule set that was in force at the given time, or the current rule set if that was
+// retracted.
 func (s *RuleSets) SoundAt(at int64) *colour.RuleSet {
 	now := s.config.Now()
 	sets := s.recent(now).sets
@@ -95,8 +99,9 @@ func (s *RuleSets) SoundAt(at int64) *colour.RuleSet {
 	return cmp.Or(colour.Active(sets, now), Builtin)
 }
 
-// Crossed names a rule set that was published after another was proposed, and would be merged with it; "": there is none.
-// The approver would be shown something else than what applies.
+// Crossed returns the name of a rule set that was published after p was proposed and would be merged with
+// p, or "". If there is such a rule set, p's approver would be shown other rules than those that would
+// apply.
 func (s *RuleSets) Crossed(p *colour.RuleSet) string {
 	read := s.last.Load()
 	if slices.ContainsFunc(read.sets, func(o *colour.RuleSet) bool { return rulemerge.Same(o, p) }) {

@@ -10,10 +10,10 @@ import (
 // Part is one capability of display, as display/api assembles it.
 type Part struct {
 	Routes []web.Route
-	// PhoneRoutes are served also by a display that serves codes alone. None of them scans.
+	// PhoneRoutes are also served by a process that serves only codes. They must not scan all people.
 	PhoneRoutes []web.Route
 	Jobs        []jobs.Job
-	// PhoneJobs are run by such a display too. None of them scans.
+	// PhoneJobs also run in such a process, under the same rule.
 	PhoneJobs []jobs.Job
 	Metrics   []prometheus.Collector
 }

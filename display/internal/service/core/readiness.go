@@ -10,29 +10,30 @@ import (
 	"qianma/display/rules"
 )
 
-// readiness is the time in which a process that has just started, or was out of touch, does
-// not know yet which restrictions there are. Answers wait a moment for it to pass, so that
-// green people are not shown yellow. Times are of the clock's Elapsed.
+// readiness tracks the periods, after a start or a stall, in which the replica may lack restrictions.
+// Requests wait briefly for such a period to end, so that green people are not shown yellow. Times are
+// values of Clock.Elapsed.
 type readiness struct {
-	at      time.Duration
-	empty   atomic.Int64 // when it last had a shard of which it held nothing
-	over    atomic.Bool
-	lagging atomic.Pointer[time.Duration] // since when answers wait for a replica that catches up
+	at      time.Duration                 // when the process started
+	empty   atomic.Int64                  // when a shard was last found empty
+	over    atomic.Bool                   // startupOver has returned true
+	lagging atomic.Pointer[time.Duration] // when requests began to wait for a replica to catch up, or nil
 	ready   atomic.Bool
 	warm    sync.Once
-	turns   sync.Map // by shard, a chan struct{} that holds one while an answer looks at it
+	turns   sync.Map // shard -> chan struct{}, a lock held by the request that polls the shard
 }
 
 const (
-	// BeginLimit is how long answers are kept back. What is unknown by then is said to be.
+	// BeginLimit is how long requests wait for the replica, polling every BeginPace. After that they report
+	// their data as unknown.
 	BeginLimit = 2 * time.Second
 	BeginPace  = 10 * time.Millisecond
-	// FillLimit is how long a process does not count as ready while its peers fill it. They
-	// show codes meanwhile, and it has none to show.
+	// FillLimit is how long a process may report not ready while other replicas fill its empty shards. The
+	// other processes serve codes meanwhile.
 	FillLimit = 15 * time.Second
 )
 
-// AnyShard reports whether something is so of some shard.
+// AnyShard reports whether the predicate holds for any shard.
 func (c *Core) AnyShard(is func(shard int) bool) bool {
 	for shard := range c.Proposer.Shards() {
 		if is(shard) {
@@ -42,14 +43,17 @@ func (c *Core) AnyShard(is func(shard int) bool) bool {
 	return false
 }
 
-// isEmpty reports whether this process has never held what its own majority held of a
-// shard, nor what the other carriers did.
+// isEmpty reports whether a shard has never caught up, either with its own raft group or with the other
+// carrier. It returns false if there is no other carrier.
 func (c *Core) isEmpty(shard int) bool {
 	others, applies := c.Others(shard)
 	return applies && others.IsZero() && c.Heard(shard).IsZero()
 }
 
-func (c *Core) begun() bool {
+// startupOver reports whether the wait after the start has ended. The wait lasts up to FillLimit while a
+// shard is empty, and then up to BeginLimit while a shard is unknown. The function records its progress in
+// c.readiness, and a true result is final.
+func (c *Core) startupOver() bool {
 	if c.readiness.over.Load() {
 		return true
 	}
@@ -65,13 +69,13 @@ func (c *Core) begun() bool {
 	return true
 }
 
-// Ready is the condition of readiness: the replicas have caught up, if they can, and the
-// newest lists are counted.
+// Ready is the process's readiness check. It returns nil once the replicas have caught up or run out of
+// time, and the newest lists are counted.
 func (c *Core) Ready() error {
 	if c.readiness.ready.Load() {
 		return nil
 	}
-	if !c.begun() || c.Clock.Elapsed()-c.readiness.at < FillLimit && c.AnyShard(c.CatchingUp) {
+	if !c.startupOver() || c.Clock.Elapsed()-c.readiness.at < FillLimit && c.AnyShard(c.CatchingUp) {
 		return errors.New("which restrictions there are is not known yet")
 	}
 	c.readiness.warm.Do(c.Lists.warm)
@@ -79,9 +83,10 @@ func (c *Core) Ready() error {
 	return nil
 }
 
-// worthWaiting reports whether a shard is unknown now and may be known in a moment.
+// worthWaiting reports whether a shard is unknown now but may be known in a moment. It also starts and
+// resets the timer readiness.lagging, which all requests share.
 func (c *Core) worthWaiting(shard int) bool {
-	if !c.begun() {
+	if !c.startupOver() {
 		return c.IsUnknown(shard)
 	}
 	if !c.CatchingUp(shard) {
@@ -98,9 +103,9 @@ func (c *Core) worthWaiting(shard int) bool {
 	return since != nil && now-*since < BeginLimit
 }
 
-// Await keeps an answer back until its person's shard, the lists and the rules are known.
-// Those who wait take turns to look: a thousand that all did would leave the replica
-// no processor to catch up with.
+// Await blocks until the given shard and the shard of lists and rule sets are known, or are no longer worth
+// waiting for. Only one request polls a shard at a time: a thousand polling requests would leave the
+// replica no CPU to catch up with.
 func (c *Core) Await(ctx context.Context, shard int) {
 	unknown := func() bool {
 		return c.worthWaiting(shard) || shard != rules.RuleSetShard && c.worthWaiting(rules.RuleSetShard)

@@ -6,7 +6,8 @@ import (
 	"qianma/cluster/machine"
 )
 
-// Recent keeps what is read from shard 0 for a second, or until a fact about everybody is folded.
+// Recent caches a value that is computed from shard 0. The value is read again after a second, or when a
+// fact about everybody has been applied.
 type Recent[T any] struct {
 	config  *Config
 	read    func(machine.Reader) T
@@ -19,17 +20,19 @@ type readAt[T any] struct {
 	at, changes int64
 }
 
-// How long a value serves, and how long while another caller reads the next; in milliseconds.
+// A value is fresh for recentFor milliseconds. While another caller refreshes it, it is served up to the
+// age of recentMeanwhile.
 const recentFor, recentMeanwhile = 1000, 10_000
 
-// NewRecent returns one that has read nothing yet. Callers share what read returns.
+// NewRecent returns an empty cache. All callers of Get share the result of read, and must not modify it.
 func NewRecent[T any](c *Core, read func(machine.Reader) T) *Recent[T] {
 	r := &Recent[T]{config: &c.Config, read: read}
 	r.last.Store(new(readAt[T]))
 	return r
 }
 
-// Get takes no lock. While the replica cannot be read, the last value stays.
+// Get returns the value, and refreshes it first if it is due. It takes no lock. If the replica cannot be
+// read, it returns the previous value.
 func (r *Recent[T]) Get(now int64) T {
 	last, changes := r.last.Load(), r.config.Changes.Shared.Load()
 	age := max(now-last.at, last.at-now)

@@ -12,14 +12,15 @@ import (
 	"qianma/display/rules"
 )
 
-// County is the division that figures are told by.
+// County returns the county that contains a division. Figures and tasks are grouped by it.
 func County(division string) string { return divisions.Code(division).County() }
 
-// NamesCounty reports whether a division is a county or lies in one: the code of a city or province names none.
+// NamesCounty reports whether a division is a county or lies within a county. It is true for 520103, and
+// false for the city 520100 and the province 520000.
 func NamesCounty(division string) bool { return len(strings.TrimRight(division, "0")) > 4 }
 
-// Elsewhere reports whether a restriction does not hold where the code is shown: at the
-// place that the question names, else in the province.
+// Elsewhere reports whether a restriction's scope excludes the place where the code is shown. An empty
+// place means the whole province.
 func Elsewhere(scope, province, place string) bool {
 	if scope == "" || scope == "national" || scope == "province" {
 		return false // the province is this one
@@ -30,7 +31,7 @@ func Elsewhere(scope, province, place string) bool {
 	return place != "" && !colour.Meet(scope, place)
 }
 
-// RestrictionOf is a restriction as package colour takes it.
+// RestrictionOf converts a restriction to an input of package colour.
 func RestrictionOf(f *displaypb.Restricted) colour.Restriction {
 	r := colour.Restriction{Cause: colour.Code(f.Cause.String()), Level: colour.Level(f.Level), From: f.From, Until: f.Until, Source: f.Source, Ends: EndingOf(f)}
 	if f.Rule != "" {
@@ -44,14 +45,15 @@ func RuleRef(name string, version uint32) string {
 	return name + "@" + strconv.FormatUint(uint64(version), 10)
 }
 
-// InForce reports whether a restriction is in force at a moment, as far as time and
-// releases say.
+// InForce reports whether a restriction has begun, has not ended and is not released. It does not consider
+// tests, which may have ended the restriction too.
 func InForce(h *rules.Held, now int64) bool {
 	return h.ReleasedAt == 0 && now >= h.Fact.From && now < h.End()
 }
 
-// Began is when a restriction began to colour a code: its stated beginning, unless the first edition
-// with that came later.
+// Began returns when a restriction began to colour the code. That is its stated start, or the time of the
+// first edition with that start if that is later. For example, a contact from 1 March that was first listed
+// on 3 March began on 3 March.
 func Began(s *rules.State, h *rules.Held) int64 {
 	first := h.Fact.At
 	for _, rows := range [][]rules.Held{s.Held, s.Waiting} {
@@ -64,8 +66,8 @@ func Began(s *rules.State, h *rules.Held) int64 {
 	return max(first, h.Fact.From)
 }
 
-// AppendRestrictions adds what is imposed on a document and neither released nor
-// replaced.
+// AppendRestrictions appends a document's unreleased restrictions to dst. A replaced or shortened
+// restriction gets its earlier end. Scope is set only on restrictions that do not apply at place.
 func AppendRestrictions(dst []colour.Restriction, s *rules.State, province, place string) []colour.Restriction {
 	for i := range s.Held {
 		if h := &s.Held[i]; h.ReleasedAt == 0 && !mishap.ShowRestriction.Omitted() {

@@ -34,19 +34,19 @@ type reading struct {
 	sets       []*colour.RuleSet
 	published  []*colour.RuleSet // sets, before any merge
 	shortening []shortening
-	byID       map[displaypb.ID]*colour.RuleSet    // nil for one that this build cannot read
+	byID       map[displaypb.ID]*colour.RuleSet    // nil for a rule set that this build cannot read
 	came       map[*colour.RuleSet]int64           // when each was published, or approved if it waited; Unix ms
-	unmerged   map[*colour.RuleSet]*colour.RuleSet // as published, of those that apply otherwise
+	unmerged   map[*colour.RuleSet]*colour.RuleSet // the published form of each rule set that a merge has changed
 	unreadable []displaypb.RuleSetPublished
 	basis      Basis
 	at         int64 // Unix ms
-	changes    int64 // that had been told by then
+	changes    int64 // Changes.Shared at that time
 }
 
 // shortening is a rule set that shortens restrictions that were already in force.
 type shortening struct {
 	*colour.RuleSet
-	approvedAt int64 // Unix ms; 0: it did not wait
+	approvedAt int64 // Unix ms; 0 if it never awaited approval
 }
 
 var _ rules.Editions = (*RuleSets)(nil)
@@ -59,9 +59,10 @@ func (s *RuleSets) EndBy(f *displaypb.Restricted, moment int64) int64 {
 	return references.OwnEnd(&rules.Held{Fact: *f, ShortenedTo: s.shortenedBy(f, moment)})
 }
 
+// shortenedBy returns the earliest end that the rule sets up to moment give f, or 0 if none shortens f.
 func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
 	for _, rs := range s.last.Load().shortening {
-		came := max(rs.Begins(), rs.approvedAt) // the earlier rules held while these waited, whenever they say that they began
+		came := max(rs.Begins(), rs.approvedAt) // a rule set has no effect before its approval, whatever start it states
 		for causes := decisions.CausesAt(f, came); causes != 0 && came <= moment; causes &= causes - 1 {
 			cause := displaypb.Cause(bits.TrailingZeros32(causes))
 			if end, ok := rs.Ends(cause.String(), rs.Begins()-1, f.From, rs.Begins()); ok && (at == 0 || end < at) {
@@ -151,8 +152,8 @@ func (s *RuleSets) Named(name string, version uint32) *colour.RuleSet {
 			return named[0]
 		}
 		if len(named) > 1 {
-			held := slices.DeleteFunc(slices.Clone(named), func(rs *colour.RuleSet) bool { return !s.Begins(rs) })
-			return cmp.Or(colour.Active(held, s.config.Now()), named[0])
+			effective := slices.DeleteFunc(slices.Clone(named), func(rs *colour.RuleSet) bool { return !s.Begins(rs) })
+			return cmp.Or(colour.Active(effective, s.config.Now()), named[0])
 		}
 		s.mu.Lock() // it may have been published a moment ago
 		s.read(s.config.Now())
@@ -217,12 +218,12 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 	return "", next
 }
 
-// RuleSetOf is the rule set that a fact publishes.
+// RuleSetOf parses the rule set that a fact publishes, and attaches what its carrier knew and retracted.
 func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
 	rs, err := colour.ParseRuleSet(f.Document)
 	if err == nil {
 		rs.TakesBackFrom, rs.Digest, rs.Proposed = f.TakesBackFrom, displaypb.IDOf(f.Document), f.At
-		if marks := f.Knew; slices.Contains(marks, Builtin.Digest) { // which every carrier holds
+		if marks := f.Knew; slices.Contains(marks, Builtin.Digest) { // every carrier knows Builtin, so this shows that Knew was recorded
 			rs.Missed = func(o *colour.RuleSet) bool { return !slices.Contains(marks, o.Digest) }
 		}
 		if marks := f.Retracts; len(marks) > 0 && rs.Missed != nil {
@@ -298,7 +299,7 @@ func (s *RuleSets) exceeded(at int64, exceeds func(*colour.RuleSet) bool) bool {
 	return true
 }
 
-// Changes is how a rule set differs from the one that would be in force without it.
+// Changes returns the differences between a rule set and the rules that would be in force without it.
 func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 	others := slices.DeleteFunc(slices.Clone(s.recent(s.config.Now()).sets), func(rs *colour.RuleSet) bool {
 		return rs.Name == f.Name && rs.Version >= f.Version && rs.Begins() >= f.EffectiveFrom
@@ -310,7 +311,7 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 	before := *cmp.Or(colour.Active(others, max(f.EffectiveFrom, f.At)), Builtin)
 	before.TakesBack = ""
 	if !colour.Retracts(others, next, &before) {
-		before.Shorten = nil // an act of its own day, which only taking it back undoes
+		before.Shorten = nil // a shortening happens once, and only a retraction undoes it
 	}
 	if next.TakesBack != "" {
 		before.Shorten = rulemerge.WithUndone(before.Shorten, others, next)
@@ -345,7 +346,7 @@ func (s *RuleSets) Copy(ctx context.Context, shard int, name string, version uin
 			return err
 		}
 	}
-	return nil // nobody has published it: the rules say so
+	return nil // it was never published, so the state machine will reject the row
 }
 
 // read refreshes the cache. If the replica cannot be read, the cache keeps its rule sets with a zero Basis. The caller holds mu.
@@ -362,6 +363,8 @@ func (s *RuleSets) read(now int64) *reading {
 	return &next
 }
 
+// parse fills r from the published rule sets and merges them. It does nothing if r already has exactly
+// those rule sets.
 func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	parsed := r.byID
 	if len(parsed) == len(published) && !slices.ContainsFunc(published, func(p rules.Published) bool { _, ok := parsed[p.ID]; return !ok }) {

@@ -12,18 +12,18 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// skew is how far the clocks of a booth and a lab may be apart: a result
-// tested earlier than that before the swab cannot be about it.
+// skew is how far the clocks of a booth and a lab may differ. A result that precedes its swab by more than
+// this cannot belong to the swab.
 const skew = int64(time.Hour / time.Millisecond)
 
 // The first bytes of the names of other provinces' tests. No barcode has them.
 const (
-	heardMark   = "@"
-	enteredMark = "#"
+	heardMark   = "@" // received from a peer
+	enteredMark = "#" // entered by officers from a report
 )
 
-// OutsideTube names another province's test, so that it can be discharged and appealed against like any other.
-// The id tells it from the person's other tests there.
+// OutsideTube returns a tube name for another province's test, so that the test can be discharged and
+// appealed against like any other. id distinguishes the person's tests in that province.
 func OutsideTube(province, id string, entered bool) string {
 	if entered {
 		return enteredMark + province + "-" + id
@@ -31,15 +31,16 @@ func OutsideTube(province, id string, entered bool) string {
 	return heardMark + province + "-" + id
 }
 
-// IsOutside reports whether OutsideTube has made a name.
+// IsOutside reports whether a tube's name comes from OutsideTube.
 func IsOutside(tube string) bool {
 	return strings.HasPrefix(tube, heardMark) || strings.HasPrefix(tube, enteredMark)
 }
 
-// SetLapse gives an outside tube its colour.Test.Lapses, in a field that only the tubes of a store use otherwise.
+// SetLapse sets the time that TestOf returns as Lapses for an outside tube. It reuses the field Outlives,
+// which otherwise only a middle store's tubes have.
 func SetLapse(t *pb.Tube, at int64) { t.Outlives = at }
 
-// TestOf is a tube as package colour takes it.
+// TestOf converts a tube to an input of package colour.
 func TestOf(t *pb.Tube) colour.Test {
 	out := colour.Test{Single: t.Pool == 1, Pool: t.Pool, Sampled: t.SampledAt, Received: t.ReceivedAt, Reported: t.ReportedAt}
 	if IsOutside(t.Tube) {
@@ -52,13 +53,14 @@ func TestOf(t *pb.Tube) colour.Test {
 		out.Outcome = colour.OutcomeConflict
 	case t.Outcome <= pb.OutcomeInvalid:
 		out.Outcome = colour.Outcome(t.Outcome)
-	default: // an outcome of a newer build: nothing that proves anything
+	default: // an outcome from a newer build, which must not count as negative
 		out.Outcome = colour.OutcomeInconclusive
 	}
 	return out
 }
 
-// Finding reports whether an outcome can colour a code, and how discharges number it.
+// Finding reports whether an outcome can colour a code: it is positive, inconclusive or conflicting. doubt
+// is the number by which a discharge names that outcome (see stored.TestID).
 func Finding(o colour.Outcome) (doubt uint32, found bool) {
 	if o == colour.OutcomeInconclusive || o == colour.OutcomeConflict {
 		return uint32(o), true
@@ -66,8 +68,8 @@ func Finding(o colour.Outcome) (doubt uint32, found bool) {
 	return 0, o == colour.OutcomePositive
 }
 
-// AppealedAs is Finding for an appeal. One against a pool does not reach the positive of the same
-// swab, should that turn out to be a single one.
+// AppealedAs is like Finding, but gives a pool's outcomes their own numbers. So an appeal against a pool
+// does not discharge the swab if it later turns out to be an individual positive.
 func AppealedAs(t colour.Test) (doubt uint32, found bool) {
 	switch {
 	case t.Outcome == colour.OutcomePositive && !t.Single:
@@ -78,11 +80,12 @@ func AppealedAs(t colour.Test) (doubt uint32, found bool) {
 	return Finding(t.Outcome)
 }
 
-// TestedAt tells the results of a barcode apart: each moment belongs to one use of it.
+// TestedAt returns when a tube was tested, or else reported. The time distinguishes the samplings of a
+// reused barcode.
 func TestedAt(t *pb.Tube) int64 { return cmp.Or(t.TestedAt, t.ReportedAt) }
 
-// Findings names the results that a test rests on, with spaces between. Where the middle store
-// names none, the time of the result and its outcome do.
+// Findings returns the names of the lab results behind a test, separated by spaces. If the middle store
+// supplies no names, it returns a substitute of the form "time.outcome".
 func Findings(t *pb.Tube) string {
 	if t.Findings != "" {
 		return t.Findings
@@ -90,39 +93,43 @@ func Findings(t *pb.Tube) string {
 	return fmt.Sprintf("%d.%d", TestedAt(t), TestOf(t).Outcome)
 }
 
-// RestsOn reports whether a test rests on one of some Findings.
+// RestsOn reports whether a test has any of the results that findings names.
 func RestsOn(t *pb.Tube, findings string) bool {
 	names := strings.Fields(findings)
 	return slices.ContainsFunc(strings.Fields(Findings(t)), func(name string) bool { return slices.Contains(names, name) })
 }
 
-// IsOwn reports whether a test is of the person's single swab. No decision about a pool reaches it, whatever its outcome.
+// IsOwn reports whether the tube has only this person's swab. A decision about a pool never applies to such
+// a test.
 func IsOwn(t *pb.Tube) bool { return t.Pool == 1 }
 
-// Reaches reports whether the acceptance of an appeal against some Findings is for a swab in their tube. Its
-// outcome does not matter, since a result that is overruled may count again. But a later one may have the same time.
+// Reaches reports whether an accepted appeal against findings applies to t, a swab in the same tube. If the
+// findings are real names, t's current outcome does not matter, because an overruled result may count
+// again. A substitute name (see Findings) must match, because a later result may have the same time.
 func Reaches(t *pb.Tube, doubt uint32, findings string) bool {
 	named := findings != "" && !strings.Contains(findings, ".")
 	noLongerPooled := stored.OfPool(doubt) && IsOwn(t)
 	return !noLongerPooled && (named || RestsOn(t, findings))
 }
 
-// Lifted are those of a test's Findings that a discharge names, and whether that is all.
-func Lifted(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) (names []string, all bool) {
+// Lifted returns those of a test's Findings that are discharged, and whether all are. hasDischarge looks up
+// a discharge by the arguments of stored.TestID.
+func Lifted(t *pb.Tube, hasDischarge func(tube string, at int64, doubt uint32) bool) (names []string, all bool) {
 	found := strings.Fields(Findings(t))
 	names = slices.DeleteFunc(found, func(name string) bool {
 		result := stored.FindingOf(t.Tube, name)
-		return !held(result, 0, 0) && (IsOwn(t) || !held(result, 0, stored.DoubtPool))
+		return !hasDischarge(result, 0, 0) && (IsOwn(t) || !hasDischarge(result, 0, stored.DoubtPool))
 	})
 	return names, len(names) == len(found)
 }
 
-// Discharged reports whether a test colours no more, whatever its outcome: held has a discharge of its swab or,
-// since the time of that may be corrected, of its result; or all that was found in it is Lifted.
-func Discharged(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) bool {
+// Discharged reports whether a discharge keeps a non-negative test from colouring the code. A discharge can
+// name the test by the time of its swab, by the time of its result (since a swab's time may be corrected),
+// or by all of its Findings.
+func Discharged(t *pb.Tube, hasDischarge func(tube string, at int64, doubt uint32) bool) bool {
 	doubt, found := Finding(TestOf(t).Outcome)
 	dischargedAs := func(doubt uint32) bool {
-		return held(t.Tube, t.SampledAt, doubt) || held(t.Tube, TestedAt(t), doubt|stored.ByResult)
+		return hasDischarge(t.Tube, t.SampledAt, doubt) || hasDischarge(t.Tube, TestedAt(t), doubt|stored.ByResult)
 	}
 	switch {
 	case !found:
@@ -132,6 +139,6 @@ func Discharged(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool)
 	case !IsOwn(t) && dischargedAs(stored.DoubtPool):
 		return true
 	}
-	_, all := Lifted(t, held)
+	_, all := Lifted(t, hasDischarge)
 	return all
 }

@@ -6,10 +6,9 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// Time writes a time in quotes; 0 is null. Eight of them stand in every
-// code that is shown, so the calendar is worked out here, in the way of
-// Hinnant's civil_from_days; what does not have four digits of year is left to
-// the library.
+// Time appends a time in Unix ms as a quoted rest.TimeLayout, or null for 0. Every code has eight times, so
+// for speed the date is computed here, with Hinnant's algorithm civil_from_days. Times outside the years
+// 1970 to 9999 are left to package time.
 func Time(b []byte, ms int64) []byte {
 	if ms == 0 {
 		return append(b, "null"...)
@@ -20,11 +19,11 @@ func Time(b []byte, ms int64) []byte {
 	days, ofDay := ms/86400_000, int(ms%86400_000)
 	y, m, d := civil(int(days))
 	b = append(b, '"', byte('0'+y/1000), byte('0'+y/100%10), byte('0'+y/10%10), byte('0'+y%10), '-')
-	b = append(two(b, m), '-')
-	b = append(two(b, d), 'T')
-	b = append(two(b, ofDay/3600_000), ':')
-	b = append(two(b, ofDay/60_000%60), ':')
-	b = two(b, ofDay/1000%60)
+	b = append(appendTwoDigits(b, m), '-')
+	b = append(appendTwoDigits(b, d), 'T')
+	b = append(appendTwoDigits(b, ofDay/3600_000), ':')
+	b = append(appendTwoDigits(b, ofDay/60_000%60), ':')
+	b = appendTwoDigits(b, ofDay/1000%60)
 	if frac := ofDay % 1000; frac != 0 {
 		b = append(b, '.', byte('0'+frac/100), byte('0'+frac/10%10), byte('0'+frac%10))
 		for b[len(b)-1] == '0' {
@@ -34,17 +33,17 @@ func Time(b []byte, ms int64) []byte {
 	return append(b, 'Z', '"')
 }
 
-func two(b []byte, n int) []byte { return append(b, byte('0'+n/10), byte('0'+n%10)) }
+func appendTwoDigits(b []byte, n int) []byte { return append(b, byte('0'+n/10), byte('0'+n%10)) }
 
-// civil is the date of a day counted from 1970-01-01, for days that are not
-// before it. Years begin in March here, so that the leap day comes last.
+// civil converts a non-negative number of days since 1970-01-01 to a date. It counts in years that begin in
+// March, so that the leap day comes last.
 func civil(days int) (year, month, day int) {
-	z := days + 719468
-	era := z / 146097
+	z := days + 719468 // days since 0000-03-01
+	era := z / 146097  // an era is 400 years, or 146097 days
 	ofEra := z - era*146097
 	yearOfEra := (ofEra - ofEra/1460 + ofEra/36524 - ofEra/146096) / 365
 	ofYear := ofEra - (365*yearOfEra + yearOfEra/4 - yearOfEra/100)
-	m := (5*ofYear + 2) / 153
+	m := (5*ofYear + 2) / 153 // months since March
 	day = ofYear - (153*m+2)/5 + 1
 	month, year = m+3, yearOfEra+era*400
 	if month > 12 {

@@ -1,4 +1,4 @@
-// Package keyring holds the keys that tokens are signed and checked with, and follows their files.
+// Package keyring loads the keys that sign and verify QR tokens, and reloads them when their files change.
 package keyring
 
 import (
@@ -14,17 +14,16 @@ import (
 	"qianma/display/token"
 )
 
-// Keyring is this carrier's private token key and every carrier's public ones,
-// as the files of a secrets directory say. It looks at the files again every
-// few seconds of use, so that a rotation needs no restart; files that cannot be
-// read leave what was read before in force.
+// Keyring has this carrier's private token key and every carrier's public keys, from a secrets directory.
+// While in use it checks the files every Pace seconds, so a rotation needs no restart. If the files cannot
+// be read, it keeps the previous keys.
 type Keyring struct {
 	dir, carrier string
 	current      atomic.Pointer[Keys]
 
 	mu    sync.Mutex
 	check atomic.Int64 // when the files were looked at last, Unix seconds
-	stamp [2]time.Time // of the files that were read
+	stamp [2]time.Time // modification times of the loaded files
 }
 
 // Keys is one reading of the files.
@@ -86,21 +85,21 @@ func (k *Keyring) read() error {
 	return nil
 }
 
-// At returns the keys in force, after a look at the files when one is due.
+// At returns the current keys, after reloading the files if a check is due. unix is the current time in seconds.
 func (k *Keyring) At(unix int64) *Keys {
-	// A clock that was put back does not keep a new key out until it is there again.
+	// If the clock was set back, check at once, rather than when it reaches the last check's time again.
 	if at := k.check.Load(); (unix >= at+Pace || unix < at) && k.mu.TryLock() {
 		defer k.mu.Unlock()
 		k.check.Store(unix)
-		_ = k.read() // what was read before stays in force; Check tells
+		_ = k.read() // on failure the old keys stay, and Check reports when they expire
 	}
 	return k.current.Load()
 }
 
-// Expiry is when the key ends that this carrier signs with.
+// Expiry returns when this carrier's signing key expires.
 func (k *Keyring) Expiry(now time.Time) time.Time { return k.At(now.Unix()).notAfter }
 
-// Check reports why tokens signed now would not count, if so.
+// Check returns an error if the signing key has expired or is not valid yet.
 func (k *Keyring) Check(now time.Time) error {
 	if in := k.At(now.Unix()); now.Before(in.notBefore) || !now.Before(in.notAfter) {
 		return errors.New("the token key does not count at this time: renew it (qianma renew)")

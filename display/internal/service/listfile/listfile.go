@@ -1,5 +1,6 @@
-// Package listfile turns the file of a list, a clinic or a school into its rows, for a page that has no reader of
-// spreadsheets. It keeps nothing and judges nothing. The reader is given by the program.
+// Package listfile converts an uploaded spreadsheet to JSON rows, because the web pages cannot parse
+// spreadsheets. It serves the files of lists, clinics and schools. It stores nothing, and the rows are
+// validated when the page submits them. The program supplies the parser.
 package listfile
 
 import (
@@ -22,20 +23,21 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Reader reads a file. One past its limits is refused with problem.TooLarge. With an error that
-// Options.Columns may settle comes a File without rows.
+// Reader parses a file. It returns problem.TooLarge if the file exceeds its limits. If Options.Columns
+// could resolve an error, it returns the error together with a File that has no rows.
 type Reader func(file []byte, opt Options) (*File, error)
 
-// Options say what the file itself does not.
+// Options are the sender's choices for reading a file.
 type Options struct {
 	Source, Reference, Reason string
 	Hidden                    string // "read" or "skip" rows that are hidden or struck through; "": each is rejected
 
-	// Columns gives headers their fields, and has headers and texts ignored with "". nil: the file came without a form.
+	// Columns maps a header to its field. A header or text that maps to "" is ignored. Columns is nil
+	// unless the file came in a multipart form.
 	Columns map[string]string
 }
 
-// File is what a file says.
+// File is a parsed file.
 type File struct {
 	Columns []Column `json:"columns"`
 	Notes   []string `json:"notes"` // what people should know about the file
@@ -48,22 +50,24 @@ type File struct {
 	Refusal     *Refusal          `json:"refusal,omitempty"`
 }
 
-// Refusal is why a File has no rows. It is no error of the request, since an error repeats nothing of a file.
+// Refusal explains why a File has no rows. It is part of a successful response, because the File quotes
+// cells, and an error response must not.
 type Refusal struct {
 	Code    problem.Code      `json:"code"`
 	Message string            `json:"message"`
 	Details map[string]string `json:"details,omitempty"`
 }
 
-// Text is one that no field takes, or a cell that leaves its row in doubt, where it first stands.
+// Text is a text that belongs to no field, or a cell that makes its row doubtful, with the position of its
+// first occurrence.
 type Text struct {
-	Text    string `json:"text"` // as Options.Columns has it ignored
+	Text    string `json:"text"` // the key in Options.Columns that ignores it
 	Sheet   string `json:"sheet,omitempty"`
 	Line    int    `json:"line,omitzero"`
 	Ignored bool   `json:"ignored,omitzero"`
 }
 
-// Note is a note for programs.
+// Note is the machine-readable form of an entry in File.Notes.
 type Note struct {
 	Code   string   `json:"code"` // stable
 	Values []string `json:"values,omitempty"`
@@ -72,12 +76,12 @@ type Note struct {
 // Column is a column of the file and the field that it was taken for.
 type Column struct {
 	Name    string `json:"name"`
-	Field   string `json:"field,omitempty"`  // absent: it gives none
-	Screens bool   `json:"screens,omitzero"` // without a field, it is read for whether a row counts
-	Ignored bool   `json:"ignored,omitzero"` // as the sender asked: it holds no row back either
+	Field   string `json:"field,omitempty"`  // empty if the column supplies no field
+	Screens bool   `json:"screens,omitzero"` // it has no field, but its cells can exclude a row
+	Ignored bool   `json:"ignored,omitzero"` // at the sender's request, it neither supplies a field nor excludes a row
 
 	Values []string `json:"values,omitempty"` // a few of its cells, the rarest first
-	More   bool     `json:"more,omitzero"`    // it has others
+	More   bool     `json:"more,omitzero"`    // it has further values
 }
 
 // Row is a row of the list, a lead, or the reason why it is neither.
@@ -91,7 +95,7 @@ type Row struct {
 	Fix     string         `json:"fix,omitempty"`
 	Field   string         `json:"field,omitempty"`   // whose cell is at fault
 	Subject string         `json:"subject,omitempty"` // that field's Chinese header
-	Omitted bool           `json:"omitted,omitempty"` // the file rules it out: it needs no mending
+	Omitted bool           `json:"omitted,omitempty"` // the file itself excludes the row, so there is nothing to fix
 }
 
 // Lead is somebody with a telephone and no document.
@@ -114,7 +118,7 @@ type handler struct {
 	turn turn
 }
 
-// Part is the route. Without a reader it answers 404.
+// Part returns the route that parses a list's file. If read is nil, the route answers 404.
 func Part(read Reader) core.Part {
 	h := handler{read, make(turn, 1)}
 	return core.Part{Routes: []web.Route{
@@ -144,7 +148,7 @@ func (h handler) readFile(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// Sent is the file of a request, with its Options.Columns if it came in a form.
+// Sent returns the file in a request's body. For a multipart form, it also returns the value for Options.Columns.
 func Sent(r *http.Request) (file []byte, columns map[string]string, err error) {
 	file, err = web.Body(r)
 	if kind, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); err == nil && kind == "multipart/form-data" {
@@ -159,12 +163,13 @@ const maxChoices = 2000
 var errForm = problem.New(problem.Malformed, "the form cannot be read",
 	`send one part file, and at most one part columns: a JSON object that gives up to 2,000 headers or texts a field, or "" to have them ignored`)
 
-// readForm takes a file and what its sender says of it. That may name people, so it is no part of the address.
+// readForm returns the parts "file" and "columns" of a multipart form. The columns may contain names, so
+// they are not sent in the URL.
 func readForm(body []byte, boundary string) (file []byte, columns map[string]string, err error) {
 	parts, form := map[string][]byte{}, multipart.NewReader(bytes.NewReader(body), boundary)
 	for {
 		part, err := form.NextPart()
-		if err == io.EOF { // one that is wrapped is of a form that was cut off
+		if err == io.EOF { // not errors.Is: a wrapped EOF means that the form was truncated
 			break
 		}
 		if err != nil {
@@ -190,7 +195,7 @@ func readForm(body []byte, boundary string) (file []byte, columns map[string]str
 	return parts["file"], columns, nil
 }
 
-// answer is what a file says, as JSON.
+// answer parses a file, and returns the File as JSON.
 func (h handler) answer(ctx context.Context, raw []byte, opt Options) ([]byte, error) {
 	if err := h.turn.take(ctx); err != nil {
 		return nil, err
@@ -213,7 +218,8 @@ func (h handler) answer(ctx context.Context, raw []byte, opt Options) ([]byte, e
 	return json.Marshal(file, jsontext.AllowInvalidUTF8(true))
 }
 
-// unreadable is the problem of a reader's error, which may know the columns that it wanted, or could not choose between.
+// unreadable converts a parser's error to a problem. The problem lists the missing or ambiguous columns, if
+// the error names them.
 func unreadable(err error) *problem.Problem {
 	p := problem.New(codeUnreadable, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
 	var headless interface{ Columns() []string }
@@ -235,7 +241,8 @@ func checkHidden(hidden string) error {
 	return nil
 }
 
-// turn lets one file be read at a time: a file takes far more memory than any other request.
+// turn is a semaphore that admits one file at a time, because parsing takes far more memory than any other
+// request.
 type turn chan struct{}
 
 func (t turn) take(ctx context.Context) error {

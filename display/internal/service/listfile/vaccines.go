@@ -33,12 +33,12 @@ type Senders interface {
 type senderHandler struct {
 	files     Senders
 	catalogue func() (*schedule.Catalogue, error)
-	turn      turn // apart from that of lists, so that a school never keeps an officer waiting
+	turn      turn // separate from the lists' semaphore, so that a school never delays an officer
 }
 
 var errNoReader = problem.New(problem.NotFound, "this process reads no files", "use qianma upload")
 
-// SendersPart is the routes. With nil for files they answer 404.
+// SendersPart returns the routes for clinics and schools. If files is nil, they answer 404.
 func SendersPart(files Senders, catalogue func() (*schedule.Catalogue, error)) core.Part {
 	h := senderHandler{files, catalogue, make(turn, 1)}
 	return core.Part{Routes: []web.Route{

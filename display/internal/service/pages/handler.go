@@ -11,8 +11,8 @@ import (
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
 	files   *web.Static      // nil: there are no pages
-	origins func() []string  // of the province, which pages may ask
-	runs    map[string]fs.FS // folders of reports, by what they are of
+	origins func() []string  // the province's origins, to which pages may connect
+	runs    map[string]fs.FS // folders of reports, by kind: "drill" or "load"
 }
 
 // New returns the handler.

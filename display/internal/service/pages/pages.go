@@ -11,15 +11,15 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// policy lets a page run its own scripts, show its own pictures and the camera's,
-// and ask the province's origins; nothing else. styles are where its looks come from.
+// policy returns the Content-Security-Policy of a page. It allows only the page's own scripts and images,
+// the camera's picture, and connections to the given origins. styles is the value of style-src.
 func policy(origins []string, styles string) string {
 	return "default-src 'none'; script-src 'self'; style-src " + styles + "; img-src 'self' data:; media-src 'self' blob:; manifest-src 'self'; worker-src 'self'; " +
 		"connect-src " + strings.Join(append([]string{"'self'"}, origins...), " ") + "; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 }
 
-// version tells a device when to fetch its pages anew. It keeps each with its policy, so
-// another origin makes another version too.
+// version returns a string that changes when a device must fetch its pages again. A device caches each page
+// with its policy, so the version covers the origins as well as the files.
 func version(files string, origins []string) string {
 	return fmt.Sprintf("%s-%.4x", files, sha256.Sum256([]byte(strings.Join(origins, " "))))
 }
@@ -42,7 +42,7 @@ func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, file string)
 	}
 	styles := "'self'"
 	if file == "ops.html" {
-		styles += " 'unsafe-inline'" // reports of drills and load runs bring their own, and are shown within the page
+		styles += " 'unsafe-inline'" // the page embeds the reports of runs, which have inline styles
 	}
 	rest.GuardPage(w, policy(h.origins(), styles))
 	if file == "index.html" { // it sorts testing sites by distance

@@ -17,13 +17,13 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// Rehearsals are drills and load runs. Each leaves a folder with its report, one page
-// that needs nothing else; the page's title is what was run and how it ended.
+// Each drill or load run leaves a folder with its report, a self-contained HTML page. The page's title has
+// the form "name: verdict".
 
 const (
-	reportPage = "report.html"
-	runsMost   = 100     // so many are listed, the newest first
-	reportMost = 8 << 20 // bytes of a page
+	reportPage     = "report.html"
+	maxRuns        = 100     // how many runs are listed, the newest first
+	maxReportBytes = 8 << 20 // bytes of a page
 )
 
 // Run is a drill or a load run that has left a report.
@@ -31,14 +31,15 @@ type Run struct {
 	Kind    string `json:"kind"`
 	Name    string `json:"name"`
 	Verdict string `json:"verdict"`
-	Held    bool   `json:"held"`
+	Held    bool   `json:"held"` // the run passed
 	Ended   string `json:"ended_at"`
 	Folder  string `json:"folder"`
 
 	at time.Time
 }
 
-// title is how a report names itself. A canary is well when it broke what it must.
+// title matches a report's name and verdict. The verdict of a passed run ends in "held". A canary is a
+// drill that must fail, and its verdict ends in "as it must be" if it did.
 var title = regexp.MustCompile(`<title>(.+): (.+)</title>`)
 
 func runOf(kind string, reports fs.FS, file string) (r Run, err error) {
@@ -52,26 +53,26 @@ func runOf(kind string, reports fs.FS, file string) (r Run, err error) {
 		return r, err
 	}
 	head, err := io.ReadAll(io.LimitReader(f, 1024))
-	said := title.FindSubmatch(head)
-	if said == nil {
+	match := title.FindSubmatch(head)
+	if match == nil {
 		return r, cmp.Or(err, fs.ErrInvalid)
 	}
-	r = Run{Kind: kind, Name: html.UnescapeString(string(said[1])), Verdict: strings.ToLower(html.UnescapeString(string(said[2]))), Folder: path.Dir(file), at: info.ModTime()}
+	r = Run{Kind: kind, Name: html.UnescapeString(string(match[1])), Verdict: strings.ToLower(html.UnescapeString(string(match[2]))), Folder: path.Dir(file), at: info.ModTime()}
 	r.Held = strings.HasSuffix(r.Verdict, "held") || strings.HasSuffix(r.Verdict, "as it must be")
 	r.Ended = rest.FormatTime(r.at.UnixMilli())
 	return r, nil
 }
 
-// showRuns is GET /v1/runs. What cannot be read is no report.
+// showRuns is GET /v1/runs. It skips unreadable reports.
 func (h *Handler) showRuns(w http.ResponseWriter, _ *http.Request) error {
 	all := []Run{}
 	for kind, reports := range h.runs {
-		_ = fs.WalkDir(reports, ".", func(file string, d fs.DirEntry, err error) error { // a folder that is not there has none
+		_ = fs.WalkDir(reports, ".", func(file string, d fs.DirEntry, err error) error { // a missing folder has no reports
 			if err != nil || d.Name() != reportPage {
 				return nil
 			}
 			if _, err := fs.Stat(reports, path.Join(path.Dir(path.Dir(file)), reportPage)); err == nil {
-				return nil // the traffic of a drill, which has its own report around it
+				return nil // a load run within a drill, which the drill's report covers
 			}
 			if r, err := runOf(kind, reports, file); err == nil {
 				all = append(all, r)
@@ -82,10 +83,10 @@ func (h *Handler) showRuns(w http.ResponseWriter, _ *http.Request) error {
 	slices.SortFunc(all, func(a, b Run) int { return cmp.Or(b.at.Compare(a.at), cmp.Compare(a.Folder, b.Folder)) })
 	return web.WriteJSON(w, http.StatusOK, struct {
 		Runs []Run `json:"runs"`
-	}{all[:min(len(all), runsMost)]})
+	}{all[:min(len(all), maxRuns)]})
 }
 
-// showRun is GET /v1/runs/report: the page of one run. It may show itself and do nothing.
+// showRun is GET /v1/runs/report. It serves one report, sandboxed so that it can run no script and load nothing.
 func (h *Handler) showRun(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	reports, name := h.runs[q.Get("kind")], path.Join(q.Get("folder"), reportPage)
@@ -101,6 +102,6 @@ func (h *Handler) showRun(w http.ResponseWriter, r *http.Request) error {
 	rest.GuardPage(w, "default-src 'none'; style-src 'unsafe-inline'; sandbox; frame-ancestors 'none'")
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	_, err = io.Copy(w, io.LimitReader(f, reportMost))
+	_, err = io.Copy(w, io.LimitReader(f, maxReportBytes))
 	return err
 }

@@ -6,7 +6,8 @@ import (
 	"qianma/cluster/node"
 )
 
-// Version tells a phone when to fetch its page anew; "" where there are no pages.
+// Version returns a string that changes when a phone must fetch its pages again, or "" if the process has
+// no pages.
 //
 // The build's version stands for the pages and their bundler. A build without a clean version
 // uses the digest of the pages' sources.

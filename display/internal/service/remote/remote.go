@@ -1,5 +1,5 @@
-// Package remote lets the answer to a decision wait for the other carrier. It knows nothing of
-// what is decided. A Carrier is safe for concurrent use.
+// Package remote delays the response to a decision until the other carrier has the decision. It does not
+// depend on the kind of decision. A Carrier is safe for concurrent use.
 package remote
 
 import (
@@ -14,26 +14,28 @@ import (
 )
 
 const (
-	// shareWait bounds how long an answer waits for the other carrier to hold a proposal or its
-	// end, so that the next request may go to either.
+	// shareWait bounds the wait for the other carrier to store a proposal or its outcome. The wait lets a
+	// client send its next request to either carrier.
 	shareWait = time.Second
-	// syncWait bounds how long a withdrawal then waits for what that carrier holds.
+	// syncWait bounds the further wait for this process to receive the other carrier's facts.
 	syncWait = 2 * time.Second
 )
 
-// Carrier is the other one. No field may be left out.
+// Carrier represents the other carrier. All fields are required.
 type Carrier struct {
 	Proposer machine.Proposer
 	// Alone reports whether the province has no other carrier.
 	Alone func() bool
-	// Linked reports whether it is there and was heard lately.
+	// Linked reports whether the other carrier exists and has responded recently.
 	Linked func() bool
-	// Sync waits until this process holds what it holds of a shard now, and reports whether it does.
+	// Sync waits until this process has all of the other carrier's current facts in a shard, and reports
+	// whether it succeeded.
 	Sync func(ctx context.Context, shard int) bool
 }
 
-// Share waits for the carrier to hold a receipt's facts: as long as the request asks, else a
-// moment. It returns the receipt with the level that was reached.
+// Share waits until the other carrier has a receipt's facts, and returns the receipt with the level that
+// was reached. If the request asked for replication, it waits up to o.Wait. Otherwise it waits up to
+// shareWait, and not at all during a partition.
 func (c *Carrier) Share(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
 	wait := shareWait
 	if o.Ack == machine.Replicated {
@@ -48,8 +50,8 @@ func (c *Carrier) Share(ctx context.Context, o web.Options, r machine.Receipt) m
 	return r
 }
 
-// Exchange waits a moment for the carrier to hold a receipt's facts, and then for this process
-// to hold all that the carrier held before them.
+// Exchange waits briefly until the other carrier has a receipt's facts, and then until this process has
+// everything that the other carrier had by then.
 func (c *Carrier) Exchange(ctx context.Context, r machine.Receipt) {
 	if c.Share(ctx, web.Options{}, r).Level < machine.Replicated {
 		return
@@ -63,8 +65,9 @@ func (c *Carrier) Exchange(ctx context.Context, r machine.Receipt) {
 	all.Wait()
 }
 
-// Confirm fetches what the carrier has decided, once it holds a withdrawal: it takes no approval
-// after that, but may have taken one. If it cannot be asked, the receipt says so.
+// Confirm replicates a withdrawal, and then fetches the other carrier's decisions. That carrier accepts no
+// approval once it has the withdrawal, but may have accepted an approval just before. If it is unreachable,
+// the receipt is marked as unconfirmed.
 func (c *Carrier) Confirm(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
 	r = c.Share(ctx, o, r)
 	if c.Alone() {
@@ -80,7 +83,8 @@ func (c *Carrier) Confirm(ctx context.Context, o web.Options, r machine.Receipt)
 
 // ConfirmAgain is Confirm for a withdrawal that is repeated, and whose receipt is not kept.
 func (c *Carrier) ConfirmAgain(ctx context.Context, o web.Options) machine.Receipt {
-	// A receipt without facts names only a shard, and is replicated when all that the shard holds is.
+	// A receipt without facts names only a shard. It counts as replicated once all facts of that shard are
+	// replicated.
 	shard := fact.Origin{Carrier: "any", Subsystem: "display", Shard: rules.ListShard}
 	r := c.Confirm(ctx, o, machine.Receipt{Origin: shard.String(), Level: machine.Committed, Replayed: true})
 	r.Origin = ""
@@ -90,7 +94,8 @@ func (c *Carrier) ConfirmAgain(ctx context.Context, o web.Options) machine.Recei
 	return r
 }
 
-// Unasked is the receipt of a withdrawal that the carrier cannot be asked about.
+// Unasked marks the receipt of a withdrawal as unconfirmed, if there is another carrier. Use it when
+// Confirm is not possible.
 func (c *Carrier) Unasked(r machine.Receipt) machine.Receipt {
 	if c.Alone() {
 		return r

@@ -1,4 +1,5 @@
-// Package residence says where a person lives. It promises the same answer under each of their joined documents.
+// Package residence finds the division in which a person lives. The result is the same for each of the
+// person's linked documents.
 package residence
 
 import (
@@ -18,20 +19,21 @@ import (
 // Reader gives a reader of a document's shard.
 type Reader = func(displaypb.Person) machine.Reader
 
-// Documents are a person's, each with what is held under it.
+// Documents yields each of a person's documents with its state.
 type Documents = iter.Seq2[identity.Person, *rules.State]
 
 // Home is where a person lives.
 type Home struct {
-	Division string          // "": nothing says it
-	Document identity.Person // that says it
-	Since    int64           // of its application; 0: a list says it
+	Division string          // "" if unknown
+	Document identity.Person // the document under which the division was stated
+	Since    int64           // the time of the application; 0 if the division comes from a list
 }
 
-// Latest is the moment for all that is known.
+// Latest is the time to pass to At for the current home.
 const Latest = math.MaxInt64
 
-// At goes by the newest application until a moment under any document, else by a list.
+// At returns a person's home at the given time. It uses the newest application up to then under any
+// document, or else a list's row. The higher document id breaks a tie.
 func At(c *core.Core, read Reader, all Documents, at int64) (best Home) {
 	for document, state := range all {
 		p, one := displaypb.Person(document), Home{Document: document}
@@ -50,12 +52,13 @@ func At(c *core.Core, read Reader, all Documents, at int64) (best Home) {
 	return best
 }
 
-// IsHome reports whether a division can be one.
+// IsHome reports whether a division can be a home: it is known, and is a county or lies within a county.
 func IsHome(c *core.Core, division string) bool {
 	return core.NamesCounty(division) && c.Knows(division)
 }
 
-// Local calls fn with the latest home as this replica has it, unless a shard cannot be read. It never waits.
+// Local calls fn with a person's current home according to the local replica. It never waits for a quorum.
+// If a shard cannot be opened, fn is not called.
 func Local(c *core.Core, all Documents, fn func(Home, Reader)) {
 	views := map[int]machine.Reader{}
 	for document := range all {

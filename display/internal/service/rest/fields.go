@@ -10,13 +10,13 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Who is a person as a row names one.
+// Who names a person in a request, by either pseudonym or document.
 type Who struct {
 	Person   string             `json:"person"`
 	Document *identity.Document `json:"document"`
 }
 
-// Whom is the Who of an input that embeds one.
+// Whom returns w. It lets generic code reach the Who that an input embeds.
 func (w *Who) Whom() *Who { return w }
 
 // Doubtful reports whether the row has a number that cannot be right. w may be nil.
@@ -31,20 +31,22 @@ func Doubtful(d *identity.Document) bool {
 	return err == nil && flags.Doubt() != ""
 }
 
-// WithCode gives a problem of package identity this subsystem's code for it.
+// WithCode returns a copy of err's problem with another code. It gives the errors of package identity
+// display's codes.
 func WithCode(err error, code problem.Code) *problem.Problem {
 	p := *problem.From(err)
 	p.Code = code
 	return &p
 }
 
-// Bounds of what is sealed.
+// Limits of the personal details that are stored encrypted.
 const (
 	MaxName  = 150 // bytes: 50 characters, as certificates allow
 	MaxPhone = 32
 )
 
-// Telephone is the digits of a number, without the country's own code; "": it is none.
+// Telephone returns the digits of a telephone number, or "" if s is not a plausible number. It removes
+// China's country code from a mobile number, so "+86 138-0000-0000" becomes "13800000000".
 func Telephone(s string) string {
 	digits := strings.Map(func(r rune) rune {
 		switch {
@@ -71,7 +73,7 @@ const MaxRows = 1000
 // PageRows is how many rows one answer has.
 const PageRows = 1000
 
-// People is a number of people in words that an approver compares.
+// People formats a number of people, such as "12 people", for an approver to compare.
 func People(n int) string { return strconv.Itoa(n) + " people" }
 
 // Invalid refuses a value of a request.
@@ -79,7 +81,8 @@ func Invalid(message, fix string) *problem.Problem {
 	return problem.New(problem.Invalid, message, fix)
 }
 
-// maxStatement is how many characters a person may write: in Chinese they still fit a sealed record.
+// maxStatement limits the characters that a person may write. That many Chinese characters still fit in an
+// encrypted record.
 const maxStatement = 300
 
 // IsStatement reports whether what a person writes is neither blank nor too long.
@@ -87,7 +90,7 @@ func IsStatement(text string) bool {
 	return strings.TrimSpace(text) != "" && utf8.RuneCountInString(text) <= maxStatement
 }
 
-// Limit is how many rows a request asks for with ?limit=, of most at the most.
+// Limit parses the query parameter limit. most is both its maximum and its default.
 func Limit(q url.Values, most int) (int, error) {
 	if q.Get("limit") == "" {
 		return most, nil

@@ -2,7 +2,7 @@ package rest
 
 import "net/http"
 
-// GuardPage sets what a browser has to hold a page to.
+// GuardPage sets the security headers of a web page. policy is its Content-Security-Policy.
 func GuardPage(w http.ResponseWriter, policy string) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", policy)

@@ -63,8 +63,8 @@ const (
 // words is what happened, and what to do about it.
 type words struct{ message, fix string }
 
-// table has the words of those codes; the kinds of fact declare their own. Codes are
-// stable; the words may be improved at any time.
+// table has the message and fix of each code above. Kinds of fact declare their own. Codes are stable, but
+// the wording may change at any time.
 var table = map[string]words{
 	CodeWhoTwice:        {"both a person and a document are sent", "send one of them"},
 	CodeInvalidPerson:   {"the person is not a pseudonym of this system", "send the person as answers of this system give it, or send the document instead"},
@@ -117,7 +117,7 @@ var table = map[string]words{
 	CodePhone: {"the telephone number is missing, or is none", "send 5 to 20 digits"},
 }
 
-// problems are made once: a refusal under load must cost nothing.
+// problems has a ready problem for each code, so that a refusal under load allocates nothing.
 var problems = func() map[string]*problem.Problem {
 	out := make(map[string]*problem.Problem, len(table))
 	for code, w := range table {
@@ -130,8 +130,8 @@ var problems = func() map[string]*problem.Problem {
 	return out
 }()
 
-// Explain finds the words of a code.
+// Explain returns the shared problem for a code, or nil if the code is unknown.
 func Explain(code string) *problem.Problem { return problems[code] }
 
-// Codes are all that Explain knows.
+// Codes returns all codes that Explain knows, sorted.
 func Codes() []string { return slices.Sorted(maps.Keys(problems)) }

@@ -10,7 +10,7 @@ import (
 // there are any.
 const TimeLayout = "2006-01-02T15:04:05.999Z07:00"
 
-// TimeOr is the time given, else the other.
+// TimeOr returns t in Unix ms, or other if t is zero.
 func TimeOr(t web.Time, other int64) int64 {
 	if t.IsZero() {
 		return other
@@ -18,7 +18,7 @@ func TimeOr(t web.Time, other int64) int64 {
 	return t.UnixMilli()
 }
 
-// OptionalTime is a time as answers write it; nil for none.
+// OptionalTime is like FormatTime, but returns nil for 0.
 func OptionalTime(ms int64) *string {
 	if ms == 0 {
 		return nil
@@ -27,5 +27,5 @@ func OptionalTime(ms int64) *string {
 	return &s
 }
 
-// FormatTime is a time as answers write it.
+// FormatTime formats a time in Unix ms with TimeLayout.
 func FormatTime(ms int64) string { return time.UnixMilli(ms).UTC().Format(TimeLayout) }
