@@ -10,9 +10,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Answer is what GET /v1/code says. The handler writes it by hand, because it
-// is written for every code that is shown; a test holds what it writes to this
-// structure.
+// Answer is the response of GET /v1/code. For speed, appendAnswer writes the JSON by hand. A test checks
+// its output against this type.
 type Answer struct {
 	Person           string          `json:"person"`
 	Colour           string          `json:"colour"`
@@ -51,15 +50,15 @@ type AnswerReason struct {
 	Until  string `json:"until,omitempty"`
 	Source string `json:"source,omitempty"`
 	Rule   string `json:"rule,omitempty"`
-	// Scope is the division in which it holds, where that is elsewhere: it then has no
-	// level and colours nobody here.
+	// Scope is set if the restriction applies only in another division. The reason then has no level, and
+	// does not affect the colour here.
 	Scope string `json:"scope,omitempty"`
-	// Office answers for it, where the rule set names one.
+	// Office is the responsible office, if the rule set names it.
 	Office *AnswerOffice `json:"office,omitempty"`
 	// Order is what the person is to do, and TestBy the end of the day of their next test.
 	Order  string `json:"order,omitempty"`
 	TestBy string `json:"test_by,omitempty"`
-	// Disease is its id, where it is not COVID-19, and Cause that of its measure.
+	// Disease is the id of a disease other than COVID-19, and Cause is the cause of the measure for that disease.
 	Disease string `json:"disease,omitempty"`
 	Cause   string `json:"cause,omitempty"`
 }
@@ -87,7 +86,7 @@ type AnswerOffice struct {
 	Telephone string `json:"telephone"`
 }
 
-// AnswerNucleic is where the person's tests leave them.
+// AnswerNucleic is the person's test status, with the test that determines it.
 type AnswerNucleic struct {
 	Status     string  `json:"status"`
 	SampledAt  *string `json:"sampled_at"`
@@ -95,7 +94,8 @@ type AnswerNucleic struct {
 	ReportedAt *string `json:"reported_at"`
 	Hours      *int64  `json:"hours_since_sampling"`
 	TubePool   *string `json:"tube_pool"`
-	// Province made the test, if another one did. Entered: two people here have entered it from a report.
+	// Province is set if another province made the test. Entered is set if two officers here entered the
+	// test from a report.
 	Province string `json:"province,omitempty"`
 	Entered  bool   `json:"entered,omitempty"`
 }
@@ -245,7 +245,7 @@ func appendDoses(b []byte, p *pb.Person) []byte {
 	return append(append(append(b, '"'), day(p.Doses.LastDay)...), '"', '}')
 }
 
-// day is a calendar day counted from 1970-01-01.
+// day formats a number of days since 1970-01-01 as a date.
 func day(n int32) string { return time.Unix(int64(n)*86400, 0).UTC().Format(time.DateOnly) }
 
 func (c *Evaluation) appendData(b []byte, now int64) []byte {

@@ -10,8 +10,8 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// BatchAnswer is one row of POST /v1/codes/batch. It names nobody: whoever asks knows whom
-// the row is about.
+// BatchAnswer is one row of the response of POST /v1/codes/batch. It identifies the person only by the
+// index of the request's row.
 type BatchAnswer struct {
 	Row      int      `json:"row"`
 	Colour   string   `json:"colour,omitempty"`
@@ -28,9 +28,9 @@ type BatchAnswer struct {
 	Fix      string   `json:"fix,omitempty"`
 }
 
-// member is a row of POST /v1/codes/batch. Nothing is stored of a group: whoever watches one
-// sends with each member what the last answer said, and is told who differs. So it does not
-// matter which carrier was asked last.
+// member is a row of the request POST /v1/codes/batch. The server stores nothing about a group. A client
+// that watches a group sends each member's previous answer in Was, and gets only the rows that have
+// changed. So it does not matter which carrier answered last time.
 type member struct {
 	rest.Who
 	Was *lastAnswer `json:"was"`
@@ -55,7 +55,7 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 	}{Codes: []BatchAnswer{}}
 	var was []*lastAnswer
 	var people []identity.Person
-	var places []int // of each in out
+	var indexes []int // for each of people, the index in out.Codes
 	err := web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
 		one := BatchAnswer{Row: i}
 		var in member
@@ -65,7 +65,7 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 			var flags identity.Flags
 			if p, flags, bad = h.Identify(&in.Who); bad == nil {
 				people = append(people, p)
-				places = append(places, i)
+				indexes = append(indexes, i)
 				one.Doubtful = flags.Doubt() != ""
 			}
 		}
@@ -85,7 +85,7 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 	now := h.Now()
 	err = h.EvaluateMany(r.Context(), people, now, func(i int, c *Evaluation) {
 		c.judgeShown(now, h.Division, "")
-		out.Codes[places[i]].fill(c, now)
+		out.Codes[indexes[i]].fill(c, now)
 	})
 	if err != nil {
 		return err

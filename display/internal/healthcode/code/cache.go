@@ -13,7 +13,7 @@ type Cache struct {
 	tokens  *lru.Map[identity.Person, cachedToken]
 }
 
-// cachedAnswer is a whole answer in its plain form.
+// cachedAnswer is the response to a query without options (see query.isDefault).
 type cachedAnswer struct {
 	body  []byte
 	until int64 // Unix ms
@@ -28,7 +28,7 @@ type cachedToken struct {
 	expires int64 // Unix seconds
 	content uint32
 	green   bool
-	kept    uint64 // digest of what stands in the last-known copy
+	kept    uint64 // digest of the person's entry in the last-known copy
 	keptAt  int64  // Unix ms
 	madeAt  int64  // of the last code; Unix ms
 }

@@ -11,21 +11,21 @@ import (
 	"qianma/display/token"
 )
 
-// What an answer and a token are worth again.
 const (
-	// answerLife is how long a plain answer is given again: new facts show
-	// within it, and a crowd that looks at one person costs one lookup.
+	// answerLife is how long a cached response is reused. New facts show within this time, and many
+	// simultaneous requests about one person cost one lookup.
 	answerLife = 300 // milliseconds
-	// crowdWithin: an answer that cost no lookup is kept only if the one before it was
-	// made so lately. Most people are asked about by one phone, twice a minute.
+	// crowdWithin limits the caching of responses that needed no lookup in a middle store. Such a response
+	// is cached only if the person's previous code was made within this time. Most people's codes are
+	// requested by one phone, twice a minute, and would never hit the cache.
 	crowdWithin = 1000 // milliseconds
-	// keepEvery is how often an unchanged person is written to the last-known
-	// copy, so that its age there stays of use.
+	// keepEvery is how often unchanged tests are saved to the last-known copy again, so that the copy stays
+	// recent enough to use.
 	keepEvery = 10 * 60 * 1000 // milliseconds
 )
 
-// render finds out, judges, signs and writes one answer. It fails only when the
-// caller has gone, is shed, or is sent to another display.
+// render loads, evaluates and signs one code, and leaves the response in c.body. It fails only if the
+// request is cancelled or shed, or the client should ask another display.
 func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64) error {
 	h.find(ctx, c, q, now)
 	if err := h.conclude(ctx, c, q, now); err != nil {
@@ -37,8 +37,8 @@ func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64
 	}
 	c.seen = c.appendSeen(c.seen[:0], q.seen)
 	c.body = h.appendAnswer(c.body[:0], c, q, now)
-	if q.plain() && !c.Input.Behind && !c.Verdict.Blind && (c.crowded || !c.source.Stood) {
-		h.remember(c, q.person, now)
+	if q.isDefault() && !c.Input.Behind && !c.Verdict.Blind && (c.crowded || !c.source.Stood) {
+		h.cacheAnswer(c, q.person, now)
 	}
 	if h.traces != nil {
 		h.trace(c, now)
@@ -46,7 +46,8 @@ func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64
 	return nil
 }
 
-// trace ends the way of those tubes that are followed: a code that rests on them is shown.
+// trace records the last step in the trace of each traced tube of the person: a code that reflects the tube
+// was shown.
 func (h *Handler) trace(c *Evaluation, asked int64) {
 	if c.Person == nil {
 		return
@@ -57,7 +58,9 @@ func (h *Handler) trace(c *Evaluation, asked int64) {
 	}
 }
 
-// conclude judges and signs: what a code costs most of. A caller that has gone by the time its turn comes costs nothing.
+// conclude computes the verdict, signs the tokens, and updates the token cache and the last-known copy.
+// That is most of a code's cost, so it first waits for a slot, and does nothing if the request is cancelled
+// meanwhile.
 func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int64) error {
 	select {
 	case h.slots <- struct{}{}:
@@ -74,7 +77,7 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 	}
 	cached, _ := h.cache.tokens.Get(q.person)
 	h.signOnline(c, q.person, &cached, now)
-	h.keep(c, q.person, &cached, now)
+	h.saveLastKnown(c, q.person, &cached, now)
 	c.crowded, cached.madeAt = now-cached.madeAt < crowdWithin, now
 	h.cache.tokens.Put(q.person, cached, len(cached.text))
 	c.offline = signed{}
@@ -92,8 +95,9 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 	return nil
 }
 
-// appendSeen writes what the reader has seen now: this answer, and whatever it saw before.
-// An answer that is older than that must not make it forget, or the next one like it would not be called older.
+// appendSeen appends the client's new value of seen, which covers both this response and what the client
+// had seen before. If an older response lowered the value, the next equally old response would get no
+// warning.
 func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	marks := before.marks
 	if c.source.Batch != nil {
@@ -102,8 +106,8 @@ func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	return appendSeen(dst, marks.Seen(before.marks, c.further), max(c.state.Facts, before.facts))
 }
 
-// remember keeps the answer for those who ask in the next moment.
-func (h *Handler) remember(c *Evaluation, p identity.Person, now int64) {
+// cacheAnswer caches the response in c.body for answerLife.
+func (h *Handler) cacheAnswer(c *Evaluation, p identity.Person, now int64) {
 	got := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerLife, seen: string(c.seen), facts: c.state.Facts}
 	if c.source.Batch != nil {
 		got.marks = c.source.Batch.Marks
@@ -131,7 +135,7 @@ func (h *Handler) drawCode(w http.ResponseWriter, r *http.Request) error {
 		}
 		drawn, kind = c.offline, token.Offline
 	}
-	raw, err := h.drawn(r.Context(), drawn.text)
+	raw, err := h.drawLimited(r.Context(), drawn.text)
 	if err != nil {
 		return err
 	}
@@ -144,13 +148,13 @@ func (h *Handler) drawCode(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// showCode is GET /v1/code: what a phone shows. It answers whatever is dead.
+// showCode is GET /v1/code. It answers even if other subsystems are down.
 func (h *Handler) showCode(w http.ResponseWriter, r *http.Request) error {
 	q, err := h.readQuery(r)
 	if err != nil {
 		return err
 	}
-	if q.plain() {
+	if q.isDefault() {
 		if body := h.cache.answer(&q, h.Now()); body != nil {
 			h.countShown(r, q.person)
 			web.WriteRaw(w, http.StatusOK, body)

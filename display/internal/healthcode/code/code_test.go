@@ -23,7 +23,7 @@ func TestCodeDoesNotWaitForItsPicture(t *testing.T) {
 	if got := h.picture(t.Context(), "QM1:00"); got != "" {
 		t.Fatal(got)
 	}
-	if _, err := h.drawn(t.Context(), "QM1:00"); !problem.Is(err, problem.Overloaded) || problem.From(err).RetryAfter == 0 {
+	if _, err := h.drawLimited(t.Context(), "QM1:00"); !problem.Is(err, problem.Overloaded) || problem.From(err).RetryAfter == 0 {
 		t.Fatal(err)
 	}
 	<-h.qr

@@ -13,11 +13,13 @@ import (
 // Contributor lets another package extend codes. Any function may be nil. The functions run concurrently for every code,
 // so they must read only the person's record or memory, never block, and allocate nothing for an unaffected person.
 type Contributor struct {
-	// Find adds to what is judged, with the evaluation's Add methods. It also runs for gates, previews and scans.
+	// Find adds inputs before the verdict, with the evaluation's Add methods. It also runs for gates,
+	// previews and scans.
 	Find func(c *Evaluation, now int64)
-	// Answer appends members to a judged GET /v1/code, each with a comma before it.
+	// Answer appends JSON members to the response of GET /v1/code, each preceded by a comma. It runs after
+	// the verdict.
 	Answer func(b []byte, c *Evaluation, l colour.Lang) []byte
-	// Plain is what /plain says after the reasons of a judged code, in Chinese.
+	// Plain returns Chinese sentences that the page /plain shows after the reasons.
 	Plain func(c *Evaluation) []string
 }
 
@@ -25,7 +27,7 @@ type Contributor struct {
 type contributed struct {
 	restrictions []colour.Restriction
 	outbreaks    colour.Outbreaks
-	person       *pb.Person // the evaluation's own copy; nil: nothing was added to it
+	person       *pb.Person // a private copy of the tests and doses; nil until AddRecords is called
 }
 
 func (h *Handler) findContributed(c *Evaluation, now int64) {
@@ -59,7 +61,7 @@ func (c *Evaluation) States() iter.Seq2[identity.Person, *rules.State] {
 	}
 }
 
-// AddRestriction adds a restriction that is no Restricted fact.
+// AddRestriction adds a restriction that does not come from a Restricted fact.
 func (c *Evaluation) AddRestriction(r colour.Restriction) {
 	c.added.restrictions = append(c.added.restrictions, r)
 }

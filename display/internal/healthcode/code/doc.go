@@ -1,9 +1,26 @@
 // Package code shows codes: the hot path of display.
 //
-// It promises that a code is answered whatever else is dead, that what rests on something
-// unknown is neither green nor cached, and that a reader who sends `seen` back is never shown
-// the past unawares. It imports no other part and writes no fact. How a colour comes about is
-// package colour's. What it keeps are caches bounded in bytes, which may be lost at any moment.
+// A code is answered even if other subsystems are down. A code that depends on unknown data is neither
+// green nor cached. The package imports no other part and writes no fact. Its only state is caches, which
+// are bounded in bytes and may be lost at any moment.
+//
+// # How a code is made
+//
+// Handler.render fills an [Evaluation] in three steps:
+//
+//   - find loads the inputs: the rule set and the person's record from the local replica, tests and doses
+//     from a middle store, and the same for each linked document. Each [Contributor] then adds its own.
+//   - conclude judges the inputs, which means that package colour computes a verdict, and signs the QR
+//     token.
+//   - appendAnswer writes the JSON response.
+//
+// A verdict is blind if an input was unknown. An opening is the one request with which a phone gets
+// everything that it needs to show a code. To shed a request is to refuse it because of overload.
+//
+// Every response has a value `seen`, which says how much data it reflects, and the client sends it back.
+// For example, a phone is shown red by a display that has three facts about the person. It next asks a
+// display that has only two. That display waits briefly for the third fact, and warns `older_than_seen` if
+// the fact does not arrive. So a client is never silently shown older data.
 //
 // # Unknown is never green
 //

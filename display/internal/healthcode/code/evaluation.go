@@ -45,7 +45,7 @@ type Evaluation struct {
 	state      rules.State
 	lists      core.ListReader
 	basis      core.Basis // of the rules, the state, the lists and the joined documents
-	behind     bool       // the reader has seen more of the state elsewhere, or older tests could not be had
+	behind     bool       // the client has seen a newer state, or older tests could not be fetched
 	Unread     error      // why the state of one of the documents could not be read
 	Input      colour.Input
 	Verdict    colour.Verdict
@@ -56,17 +56,17 @@ type Evaluation struct {
 	seen       []byte
 	carriers   []colour.Carrier
 	body       []byte
-	members    []byte     // that contributors add to the body
-	pace       int64      // seconds after which they want the code asked for again
-	Person     *pb.Person // tests and doses: the source's, or those of joined documents too
-	others     []rules.State
-	documents  []identity.Person // of others
+	members    []byte            // that contributors add to the body
+	pace       int64             // seconds until the phone should refresh; contributors may lower it
+	Person     *pb.Person        // tests and doses: the source's, or those of joined documents too
+	others     []rules.State     // the states of the linked documents
+	documents  []identity.Person // the linked documents, in the order of others
 	added      contributed
-	joined     []source.Answer                     // about the other documents
-	further    pb.Marks                            // of those answers, and of those with older tests
-	room       pb.Person                           // for the source
+	joined     []source.Answer                     // the tests and doses of the linked documents
+	further    pb.Marks                            // watermarks of the lookups for linked documents and older tests
+	room       pb.Person                           // buffer for the source's answer
 	applied    bool                                // the person applied for a code; looked up only where nothing else is known of them
-	brief      pb.Person                           // for the last-known copy
+	brief      pb.Person                           // buffer for what is saved in the last-known copy
 	crowded    bool                                // the person's code was made within crowdWithin before this one
 	reread     func(identity.Person, *rules.State) // during a Preview
 }

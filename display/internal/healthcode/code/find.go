@@ -13,19 +13,20 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// sureWait bounds the wait for restrictions a reader has seen elsewhere.
-const sureWait = 200 * time.Millisecond
+// seenWait bounds the wait for facts that the client has already seen at another display.
+const seenWait = 200 * time.Millisecond
 
-// find finds out what a code depends on.
+// find loads all inputs of a code into c.
 func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) {
 	h.Await(ctx, h.ShardOf(q.person))
 	c.Rules, c.basis = h.RuleSets.Current(now)
 	c.source = h.Source.GetInto(ctx, pb.PersonID(q.person), q.seen.marks, &c.room)
-	h.findHeld(ctx, c, q, now)
+	h.findState(ctx, c, q, now)
 	c.Known(h, q.person)
 }
 
-// Known reports whether anything was ever said of an evaluation's person. It is asked before Judge.
+// Known reports whether the province has any record of p, including an application. Call it before Judge:
+// it sets c.applied, and makes the evaluation's Basis unknown if the read fails.
 func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
 	// An application is not in the person's record, and costs a scan.
 	if !c.known() && h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, c.applied = rules.Citizen(r, displaypb.Person(p)) }) != nil {
@@ -34,8 +35,9 @@ func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
 	return c.known()
 }
 
-// findHeld is find once the rules, the tests and the doses are known.
-func (h *Handler) findHeld(ctx context.Context, c *Evaluation, q *query, now int64) {
+// findState is the second stage of find, after c has the rule set and the tests. It loads the person's
+// state from the replica, and calls findRest.
+func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query, now int64) {
 	c.lists.Reset(h.Lists, false)
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 	on, err := h.readState(ctx, &c.state, q)
@@ -44,7 +46,8 @@ func (h *Handler) findHeld(ctx context.Context, c *Evaluation, q *query, now int
 	h.findRest(ctx, c, q.person, q.seen.marks, now)
 }
 
-// findRest is find once what this replica holds is known too.
+// findRest is the last stage of find, after c has the person's own state. It adds linked documents, older
+// tests and the contributors' inputs.
 func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
 	c.Person, c.others, c.joined, c.further, c.Input.Cut, c.applied = c.source.Person, c.others[:0], nil, nil, false, false
 	c.Who, c.documents = p, nil
@@ -58,16 +61,16 @@ func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person
 	h.findContributed(c, now)
 }
 
-// readState reads what this replica holds about a person; the newest, if the reader has seen
-// more of it elsewhere.
+// readState reads a person's state from the local replica into s. If the client has seen more facts than
+// that, it tries a linearizable read, which may lower q.seen.facts (see core.ReadSeen).
 func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) (core.Basis, error) {
 	shard := h.ShardOf(q.person)
 	b := h.BasisOf(shard)
 	err := s.Peek(h.Proposer, shard, displaypb.Person(q.person))
 	if err == nil && s.Facts < q.seen.facts {
-		sure, cancel := context.WithTimeout(ctx, sureWait)
+		sure, cancel := context.WithTimeout(ctx, seenWait)
 		defer cancel()
-		if !h.ReadSeen(sure, s, q.person, &q.seen.facts) { // what there is, is better than nothing
+		if !h.ReadSeen(sure, s, q.person, &q.seen.facts) { // fall back to the local state
 			err = s.Peek(h.Proposer, shard, displaypb.Person(q.person))
 		}
 	}

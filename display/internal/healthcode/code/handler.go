@@ -10,34 +10,34 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Handler answers for codes. It is safe for concurrent use.
+// Handler evaluates and serves codes. It is safe for concurrent use.
 type Handler struct {
 	*core.Core
-	// Erasures says that somebody is erased. Only then does an answer ask whether its person is.
+	// Erasures is true if anybody has been erased. Only then does a response look up its person's erasure.
 	Erasures  atomic.Bool
 	Keys      *keyring.Keyring
 	PerLookup int // people in one lookup of EvaluateAll
 	// Counties narrows a Selection. A code server has no such index.
 	Counties CountyIndex
-	// Shown counts the codes that phones were answered. Whoever records them subtracts those.
+	// Shown counts the codes that were served to phones. The job that records the count subtracts what it
+	// has recorded.
 	Shown atomic.Int64
 
 	contributors []Contributor
 	cache        *Cache
-	traces       *trace.Tracer // nil: no tube is followed
-	slots        chan struct{} // for concluding codes
-	qr           chan struct{} // for drawing pictures, which is costly
+	traces       *trace.Tracer // nil if tracing is off
+	slots        chan struct{} // semaphore for conclude
+	qr           chan struct{} // semaphore for drawing QR pictures, which is costly
 }
 
-// slotsPerProcessor is how many codes are concluded at a time for each processor. Five
-// hundred that became ready together would else hold up for a tenth of a second
-// whatever the process has to do beside them: the next question to the middle
-// store, which has a limit of time, and its replica's word to the others.
+// slotsPerProcessor limits the concurrent calls of conclude, for each processor. Without the limit, 500
+// codes that become ready together would delay all other goroutines by 100 ms. Those include the next
+// lookup in the middle store, which has a deadline, and the replica's messages to its peers.
 const slotsPerProcessor = 4
 
-// perLookup is for how many people at a time a store is asked. Judging them takes 2 ms, and
-// finding them out some 5 ms. Meanwhile a process with one processor does not hear its network,
-// and phones wait; then it waits for the other one, and phones go first.
+// perLookup is how many people a scan fetches from a middle store at once. Evaluating them takes 2 ms, and
+// loading them about 5 ms. During that time a process with one processor does not poll its network, so
+// phones wait. They are served while the process waits for the other side of the next lookup.
 const perLookup = pb.MaxPersons
 
 // New returns the handler. The tracer may be nil. Contributors run in the order given.

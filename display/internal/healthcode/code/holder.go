@@ -9,11 +9,12 @@ import (
 	"qianma/display/vault"
 )
 
-// A phone keeps its owner's document sealed, and sends it for the code of a day: who sees
-// that code and a card without a network can then tell whether they belong together. This
-// process knows no document, and the phone cannot name another one.
+// An offline token can carry a mark of its holder's document, with which a gate without a network checks
+// that token and card belong together. A request for a code has only the pseudonym. So the phone stores the
+// document number in encrypted form, and sends it as the parameter holder. The encryption is bound to the
+// pseudonym, so the phone cannot substitute another document.
 
-// SealHolder seals a document that is p's; "" where it cannot.
+// SealHolder encrypts p's document for the parameter holder. It returns "" on failure.
 func SealHolder(v *vault.Vault, p identity.Person, d *identity.Document) string {
 	known, _, err := d.Normalize()
 	if err != nil || v == nil {
@@ -26,8 +27,9 @@ func SealHolder(v *vault.Vault, p identity.Person, d *identity.Document) string 
 	return key + "." + base64.RawURLEncoding.EncodeToString(sealed)
 }
 
-// openHolder is the mark of the document that a question brings, for a token of that
-// second. One of another person, or under a key that has gone, marks nothing.
+// openHolder decrypts q.holder, and returns the document's mark for a token that is issued at the given
+// Unix second. It returns the zero Holder if the value is invalid, belongs to another person, or needs a
+// key that no longer exists.
 func (h *Handler) openHolder(q *query, issued int64) token.Holder {
 	key, text, ok := strings.Cut(q.holder, ".")
 	if !ok || h.Vault == nil {

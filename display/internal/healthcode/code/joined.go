@@ -66,13 +66,13 @@ func merge(into *pb.Person, p *pb.Person) {
 	into.HasImmunisations = into.HasImmunisations || p.HasImmunisations
 	into.HasDoses = into.HasDoses || p.HasDoses
 
-	held, d := into.Doses.Doses, &into.Doses
+	existing, d := into.Doses.Doses, &into.Doses
 	d.Count += p.Doses.Count
 	d.Conflict = d.Conflict || p.Doses.Conflict
 	d.LastDay = max(d.LastDay, p.Doses.LastDay)
 	for _, dose := range p.Doses.Doses {
-		if slices.ContainsFunc(held, func(h pb.Dose) bool { return h.Day == dose.Day }) {
-			d.Count-- // one injection, told under two documents
+		if slices.ContainsFunc(existing, func(h pb.Dose) bool { return h.Day == dose.Day }) {
+			d.Count-- // the same injection, recorded under two documents
 			continue
 		}
 		d.Doses = append(d.Doses, dose)
@@ -118,7 +118,7 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 		cut = cut || more.Cut
 	}
 	slices.SortStableFunc(tubes, newestFirst)
-	c.Person.Tubes, c.Person.Cut = tubes, c.Person.Cut || cut // findJoined has made it
+	c.Person.Tubes, c.Person.Cut = tubes, c.Person.Cut || cut // c.Person is findJoined's private copy
 }
 
 // countsFrom returns the earliest time from which tests count towards ending a restriction in force, or oldest if that is earlier.

@@ -10,16 +10,16 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// keep notes whether a judged code is green, and writes what a store answered to the last-known
-// copy when it is news or the copy has grown old.
-func (h *Handler) keep(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
+// saveLastKnown writes a middle store's answer to the last-known copy, if it has changed or was last saved
+// over keepEvery ago. It records that in cached, along with whether the code is green.
+func (h *Handler) saveLastKnown(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
 	cached.green = c.Verdict.Level == colour.Green
 	if !heard(c.source) {
 		return
 	}
 	if d := digest(c.source.Person); d != cached.kept || now-cached.keptAt > keepEvery {
 		kept := c.source
-		if len(c.state.Held) == 0 && len(c.state.Joins) == 0 { // restrictions count tests
+		if len(c.state.Held) == 0 && len(c.state.Joins) == 0 { // a restriction may need all negatives
 			kept.Person = deciding(kept.Person, &c.brief, now)
 		}
 		h.Source.Keep(pb.PersonID(p), &kept)
@@ -27,8 +27,9 @@ func (h *Handler) keep(c *Evaluation, p identity.Person, cached *cachedToken, no
 	}
 }
 
-// UnaskedAt is when the last-known copy that stands in for a store was written, if no other disease than COVID-19
-// was asked about then; otherwise 0. A store that is asked about them always answers with immunisations.
+// UnaskedAt detects a last-known copy that lacks the results of other diseases than COVID-19, because they
+// were not requested when it was saved. If the evaluation uses such a copy, UnaskedAt returns the copy's
+// time, and otherwise 0. A middle store that is asked about other diseases always sets HasImmunisations.
 func (c *Evaluation) UnaskedAt() int64 {
 	of := func(a *source.Answer) int64 {
 		if a.Kind != source.LastKnown || a.Person.HasImmunisations {
@@ -43,9 +44,10 @@ func (c *Evaluation) UnaskedAt() int64 {
 	return at
 }
 
-// deciding copies a person into room without the negatives that a newer one outweighs by
-// every time that a rule set can count from. Any other outcome keeps all tubes: which
-// negative settles it depends on the rules.
+// deciding returns p with only the tubes that can decide a colour, using room as the buffer. Behind the
+// newest negative, it drops swabs without a usable result, and the negatives that the newest outweighs. If
+// any tube has another outcome, it returns p whole, because the rules decide which negative settles that
+// tube.
 func deciding(p, room *pb.Person, now int64) *pb.Person {
 	tubes := room.Tubes[:0]
 	var newest *pb.Tube
@@ -73,15 +75,19 @@ func deciding(p, room *pb.Person, now int64) *pb.Person {
 	return room
 }
 
+// outweighs reports whether the newer swab was also received and reported no earlier than the older swab. A
+// rule set may count a test's age from any of these times.
 func outweighs(newer, older *pb.Tube) bool {
 	return cmp.Or(newer.ReceivedAt, newer.SampledAt) >= cmp.Or(older.ReceivedAt, older.SampledAt) &&
 		cmp.Or(newer.ReportedAt, newer.ReceivedAt, newer.SampledAt) >= cmp.Or(older.ReportedAt, older.ReceivedAt, older.SampledAt)
 }
 
-// digest tells one state of a person from another (FNV-1a); it is no proof.
+// digest returns a hash of a person's tests and doses, to detect changes. It is based on FNV-1a, and is not
+// cryptographic.
 func digest(p *pb.Person) uint64 {
-	h := uint64(14695981039346656037)
-	mix := func(v int64) { h = (h ^ uint64(v)) * 1099511628211 }
+	const fnvOffset, fnvPrime = 14695981039346656037, 1099511628211
+	h := uint64(fnvOffset)
+	mix := func(v int64) { h = (h ^ uint64(v)) * fnvPrime }
 	for i := range p.Tubes {
 		t := &p.Tubes[i]
 		mix(t.SampledAt)

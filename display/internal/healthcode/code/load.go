@@ -14,20 +14,20 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// When a phone is to ask again, in seconds. An online token lasts a minute; after that a
-// phone that was told to wait shows its saved code.
+// The intervals at which a phone refreshes its code, in seconds: normally, and under overload. An online
+// token lasts a minute. After that, a phone that is still waiting shows its saved code.
 const (
 	refreshAfter     = 30
 	refreshStretched = 120
 )
 
-// admit takes a place for the code of an authorized caller.
+// admit passes an authorized request through admission control. It returns an error if the request is shed.
 func (h *Handler) admit(r *http.Request, q *query) error {
 	return q.admit(r, func() bool { return h.Urgent(q.person, q.seen.facts) })
 }
 
-// admit takes a place for a code, and notes whether the process is overloaded. A phone that
-// sends no seen has no saved code.
+// admit passes a request through admission control, and sets q.admitted and q.overloaded. A request has
+// priority if urgent returns true, or if it has no seen, because that phone has no saved code to show.
 func (q *query) admit(r *http.Request, urgent func() bool) error {
 	err := web.Admit(r, func() bool { return q.seenRaw == "" || urgent() })
 	if err == nil {
@@ -36,9 +36,9 @@ func (q *query) admit(r *http.Request, urgent func() bool) error {
 	return err
 }
 
-// shedBlind refuses a judged code that only the silence of the middle stores keeps from green, or
-// makes older than the phone's own, where overload is why they were not heard. A crowd that is
-// shown yellow goes to be tested.
+// shedBlind sheds an evaluated request if overload kept the middle stores from answering, and only for that
+// reason the code is not green or is older than the phone's. The phone then shows its saved code. Showing
+// yellow instead would send a crowd to be tested.
 func shedBlind(c *Evaluation, q *query) error {
 	v := &c.Verdict
 	useful := v.Level == colour.Green && !v.Blind && !c.Input.Behind
@@ -48,7 +48,8 @@ func shedBlind(c *Evaluation, q *query) error {
 	return web.ShedLate(q.admitted)
 }
 
-// restricts reports whether a reason is something that is known against a person, and no lack of data.
+// restricts reports whether a reason raises the level because of something known about the person, and not
+// because data or a test is missing.
 func restricts(r colour.Reason) bool {
 	switch r.Code {
 	case colour.DataMissing, colour.DataTooOld, colour.TestsCut, colour.NegativeExpired, colour.NeverTested, colour.NoResult:
@@ -57,8 +58,8 @@ func restricts(r colour.Reason) bool {
 	return r.Level > colour.Green
 }
 
-// Urgent reports whether a phone's saved code, which rests on so many facts about the person,
-// may be greener than the person is.
+// Urgent reports whether a phone's saved code may show a lower risk than the person has now. facts is the
+// number of facts about the person that the saved code reflects. Urgent asks no other process.
 func (h *Handler) Urgent(p identity.Person, facts int) bool {
 	if last, ok := h.cache.tokens.Get(p); ok && !last.green || h.Source.HasFinding(pb.PersonID(p)) {
 		return true
@@ -82,7 +83,7 @@ func (h *Handler) Urgent(p identity.Person, facts int) bool {
 		slices.ContainsFunc(joined.Persons, func(other identity.Person) bool { return h.Source.HasFinding(pb.PersonID(other)) })
 }
 
-// hasMeasure reports whether one of another disease is within its term.
+// hasMeasure reports whether s has a measure for another disease whose term has not ended.
 func hasMeasure(s *rules.State, now int64) bool {
 	return slices.ContainsFunc(s.Extra, func(e stored.Entry) bool {
 		if e.Tag != stored.TagImposed {
@@ -93,7 +94,8 @@ func hasMeasure(s *rules.State, now int64) bool {
 	})
 }
 
-// refresh is when to ask again. Only a green code is stretched: the others wait to be freed.
+// refresh returns the seconds until the phone should ask again. Overload stretches the interval only for
+// green codes, because other people are waiting to be released.
 func (c *Evaluation) refresh(overloaded bool) int64 {
 	switch {
 	case !overloaded:

@@ -14,8 +14,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Evaluate finds out about one person as their code does, whatever is dead, and hands the judged
-// result to fn.
+// Evaluate loads and judges one person's code, even if other subsystems are down, and calls fn with the
+// result. The evaluation is valid only during the call.
 func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Evaluation)) {
 	c, now := evaluations.Get().(*Evaluation), h.Now()
 	defer evaluations.Put(c)
@@ -24,9 +24,9 @@ func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Eval
 	fn(c)
 }
 
-// EvaluateMany finds out about people many at a time, as their codes would, and hands each to
-// fn, which judges them. Tests are known back to reach at least. Nothing of it is kept,
-// so that it drives out nothing of what phones ask for.
+// EvaluateMany loads the inputs of many people's codes in batches, and calls fn with each person's index
+// and evaluation. fn must call Judge itself. Tests are loaded at least as far back as the rule set's Reach.
+// Nothing is cached, so that the entries which phones need are not evicted.
 func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
 	return evaluateMany(ctx, h, lookup{source.Batch, h.Source.Many, h.Source.NotBehind}, people, now, fn)
 }
@@ -39,7 +39,7 @@ func (h *Handler) EvaluateWave(ctx context.Context, people []identity.Person, no
 	return evaluateMany(ctx, h, lookup{waveBatch, h.Source.ManyInTurn, h.Source.UpdateKnown}, people, now, fn)
 }
 
-// errNoStore is also what an overload comes to, so it says when to ask again.
+// errNoStore can also result from overload, so it has a Retry-After.
 var errNoStore error = problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be evaluated", "try again in a moment").After(time.Second)
 
 // lookup is a way to get many people's tests from the middle stores.
@@ -68,7 +68,7 @@ func evaluateMany(ctx context.Context, h *Handler, tests lookup, people []identi
 			q := query{person: part[i]}
 			c.Rules, c.basis = rs, on
 			c.source = tests.accept(ctx, ids[i], source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
-			h.findHeld(ctx, c, &q, now)
+			h.findState(ctx, c, &q, now)
 			fn(at+i, c)
 		}
 		at += len(part)
@@ -76,9 +76,9 @@ func evaluateMany(ctx context.Context, h *Handler, tests lookup, people []identi
 	return nil
 }
 
-// EvaluateAll finds out about up to limit people of the province after one, as EvaluateMany does,
-// and hands each to fn with where they live: whoever applied for a code, stands on a list, or was
-// tested. last is the last of them.
+// EvaluateAll is like EvaluateMany for the next limit people of the province whose ids follow after. It
+// covers everybody who has applied for a code, is on a list or was tested. fn also gets the person's entry,
+// which has their home. It returns the number of people evaluated, and the id from which to continue.
 func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit int, rs *colour.RuleSet, now int64, fn func(who *rules.Entry, c *Evaluation)) (n int, last identity.Person, err error) {
 	all, err := h.openPopulation(ctx, after, now-rs.Reach().Milliseconds())
 	if err != nil {

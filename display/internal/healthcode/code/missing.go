@@ -16,8 +16,8 @@ var (
 		"keep the saved offline token, and ask again later")
 )
 
-// judgeShown is Judge for a code that is only shown. Unlike an office's decision, it may rest on
-// data from before a short stall.
+// judgeShown is like Judge, for a code that is only shown. Unlike an office's decision, such a code may use
+// data from before a short stall, so it overwrites c.basis.AsOf with CodesAsOf.
 func (c *Evaluation) judgeShown(now int64, province, place string) {
 	c.basis.AsOf = c.basis.CodesAsOf
 	c.Judge(now, province, place)

@@ -18,7 +18,12 @@ type offlineTag struct {
 	stale   bool   // the token says that its data is old
 }
 
-const offlineTagSize = 4 + 4 + 1
+// An encoded tag has issued and content in four big-endian bytes each, and then one byte for stale.
+const (
+	tagContentOffset = 4
+	tagStaleOffset   = 8
+	offlineTagSize   = 9
+)
 
 // tagOffline is the tag that an offline token of a judged code would have.
 func (c *Evaluation) tagOffline(holder string) offlineTag {
@@ -30,7 +35,7 @@ func (c *Evaluation) tagOffline(holder string) offlineTag {
 	return offlineTag{issued: uint32(c.Input.Now / 1000), content: crc32.ChecksumIEEE(content), stale: c.staleAtGate()}
 }
 
-// replaces reports whether a token with this tag is due in place of the saved token.
+// replaces reports whether the phone needs a new offline token with the tag t in place of its saved token.
 func (t offlineTag) replaces(saved offlineTag) bool {
 	age := time.Duration(int64(t.issued)-int64(saved.issued)) * time.Second
 	halfOver := age.Abs() >= token.Offline.Life()/2
@@ -41,12 +46,12 @@ func (t offlineTag) replaces(saved offlineTag) bool {
 func (t offlineTag) append(dst []byte) []byte {
 	var raw [offlineTagSize]byte
 	binary.BigEndian.PutUint32(raw[:], t.issued)
-	binary.BigEndian.PutUint32(raw[4:], t.content)
-	raw[8] = bit(t.stale)
+	binary.BigEndian.PutUint32(raw[tagContentOffset:], t.content)
+	raw[tagStaleOffset] = bit(t.stale)
 	return hex.AppendEncode(dst, raw[:])
 }
 
-// parseOfflineTag takes a tag that it cannot read for none, so that the phone gets a new token.
+// parseOfflineTag decodes a tag. It returns the zero tag for invalid text, so that the phone gets a new token.
 func parseOfflineTag(text string) offlineTag {
 	var raw [offlineTagSize]byte
 	if len(text) != hex.EncodedLen(len(raw)) {
@@ -55,7 +60,7 @@ func parseOfflineTag(text string) offlineTag {
 	if _, err := hex.Decode(raw[:], []byte(text)); err != nil {
 		return offlineTag{}
 	}
-	return offlineTag{issued: binary.BigEndian.Uint32(raw[:]), content: binary.BigEndian.Uint32(raw[4:]), stale: raw[8] != 0}
+	return offlineTag{issued: binary.BigEndian.Uint32(raw[:]), content: binary.BigEndian.Uint32(raw[tagContentOffset:]), stale: raw[tagStaleOffset] != 0}
 }
 
 func bit(set bool) byte {

@@ -20,8 +20,8 @@ import (
 
 // Authenticator knows which devices are signed in.
 type Authenticator interface {
-	// Authenticate returns as whom the device with a credential may show a person's code.
-	// It reads this process's own data, and checks no signature.
+	// Authenticate checks that a device's credential allows showing p's code, and returns the device's
+	// identity. It reads this process's own data, and checks no signature.
 	Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, error)
 	// Knows reports whether Authenticate would succeed at once, without asking another process.
 	Knows(credential string, p identity.Person) bool
@@ -99,7 +99,7 @@ func (o *openings) admitAndAuthorize(r *http.Request, q *query) error {
 	return o.authorize(r, q.person)
 }
 
-// authorize checks that the device, or else the pass, may show a person's code.
+// authorize checks that the request's device credential, or else its access token, allows showing p's code.
 func (o *openings) authorize(r *http.Request, p identity.Person) error {
 	visit := web.Visit(r)
 	if credential, ok := access.DeviceCredential(r.Header["Authorization"]); ok {

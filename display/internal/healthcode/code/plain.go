@@ -21,8 +21,8 @@ import (
 	"qianma/display/rules"
 )
 
-// plainText is a code in nothing but HTML, for a browser that runs no script or
-// is too old for the page's.
+// plainText is the template of /plain, which shows a code without scripts, for browsers that cannot run the
+// main page.
 //
 //go:embed plain.html
 var plainText string
@@ -39,10 +39,10 @@ type PlainPage struct {
 	Shown  int             // which of them Person is, from 1
 }
 
-// PlainBadDocument is the notice for a number that cannot be.
+// PlainBadDocument is the notice for a malformed document number.
 const PlainBadDocument = "证件号码有误，请核对后再试。The number does not fit this kind of document: check it and try again."
 
-// plainDoubtful stands above the code of a number that cannot be right.
+// plainDoubtful is shown above the code if the number has an impossible check digit or date of birth.
 const plainDoubtful = "这个号码像是有误，请与证件核对。The number looks mistyped: compare it with the document."
 
 // plainView is what the template shows.
@@ -51,7 +51,7 @@ type plainView struct {
 	Members []int // 1 to Family
 	Asked   bool  // there is a code
 	Why     bool  // the page has all reasons, and no QR code
-	Private bool  // it leaves out those of another disease, which a gate is not to learn
+	Private bool  // reasons of another disease were omitted, so that a gate does not see them
 	Colour  string
 	Word    string
 	Known   bool

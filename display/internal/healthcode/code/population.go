@@ -15,30 +15,30 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// population goes through the people of the province in the order of their ids. The middle
-// stores and this process both keep what they hold in that order, so it is read one after the
-// other: nothing is looked up, which is most of what a single code costs.
+// population iterates over all people of the province in the order of their ids. It merges two sorted
+// streams: the people who have tests in a middle store, and the people who have entries in the local
+// replica. Both are read sequentially, which avoids the lookups that are most of a single code's cost.
 type population struct {
 	h      *Handler
-	since  int64 // of tests
+	since  int64 // how far back tests are fetched
 	shards []shardView
 
-	tested pb.LookupResponse // who is known to a store, from after a person
+	tested pb.LookupResponse // the current page from a middle store
 	kind   source.Kind
-	at     int             // of tested, who comes next
-	whole  bool            // nobody stands after those in tested
-	held   []rules.Entry   // who is known here
-	until  identity.Person // all up to here is in tested and held
-	one    resident
+	at     int             // index of the next person in tested
+	whole  bool            // tested is the last page
+	local  []rules.Entry   // the next entries from the replica
+	until  identity.Person // both streams have been read up to this id
+	one    resident        // buffer for the result of next
 }
 
-// shardView is a shard of this process, and how far it reached when it was opened.
+// shardView is a view of a local shard, with its Basis at the time it was opened.
 type shardView struct {
 	view  machine.View
 	basis core.Basis
 }
 
-// resident is a person with all that is known, until the next one.
+// resident is one person's entry and tests. It is valid until the next call of population.next.
 type resident struct {
 	rules.Entry
 	answer source.Answer
@@ -49,7 +49,8 @@ var (
 	untested   pb.Person
 )
 
-// openPopulation begins after a person; nobody stands before all.
+// openPopulation returns an iterator that starts behind after, or at the beginning if after is zero. The
+// caller must close it.
 func (h *Handler) openPopulation(ctx context.Context, after identity.Person, since int64) (*population, error) {
 	r := &population{h: h, since: since, until: after}
 	for shard := range h.Proposer.Shards() {
@@ -70,12 +71,12 @@ func (r *population) close() {
 	}
 }
 
-// next is the next person; nil: there is none.
+// next returns the next person, or nil at the end.
 func (r *population) next(ctx context.Context) (*resident, error) {
 	for {
 		tested := r.at < len(r.tested.Who) && bytes.Compare(r.tested.Who[r.at][:], r.until[:]) <= 0
-		held := len(r.held) > 0
-		if !tested && !held {
+		local := len(r.local) > 0
+		if !tested && !local {
 			if r.until == lastPerson {
 				return nil, nil
 			}
@@ -84,15 +85,15 @@ func (r *population) next(ctx context.Context) (*resident, error) {
 			}
 			continue
 		}
-		first := -1 // who comes first: somebody whom the store knows, whom this process knows (1), or both know (0)
+		first := -1 // which stream has the lowest id: the middle store (-1), the replica (1) or both (0)
 		if !tested {
 			first = 1
-		} else if held {
-			first = bytes.Compare(r.tested.Who[r.at][:], r.held[0].Person[:])
+		} else if local {
+			first = bytes.Compare(r.tested.Who[r.at][:], r.local[0].Person[:])
 		}
 		r.one = resident{answer: source.Answer{Kind: r.kind, Person: &untested, Batch: &r.tested}}
 		if first >= 0 {
-			r.one.Entry, r.held = r.held[0], r.held[1:]
+			r.one.Entry, r.local = r.local[0], r.local[1:]
 		}
 		if first <= 0 {
 			r.one.Person, r.one.answer.Person = displaypb.Person(r.tested.Who[r.at]), &r.tested.Persons[r.at]
@@ -102,7 +103,7 @@ func (r *population) next(ctx context.Context) (*resident, error) {
 	}
 }
 
-// read reads on after until.
+// read refills both streams, and advances r.until.
 func (r *population) read(ctx context.Context) (err error) {
 	if r.at == len(r.tested.Who) && !r.whole {
 		if r.kind, err = r.h.Source.People(ctx, pb.PersonID(r.until), r.h.PerLookup, r.since, &r.tested); err != nil {
@@ -114,33 +115,35 @@ func (r *population) read(ctx context.Context) (err error) {
 	if !r.whole {
 		end = identity.Person(r.tested.Who[r.h.PerLookup-1])
 	}
-	r.readHeld(end)
+	r.readLocal(end)
 	return nil
 }
 
-// readHeld reads this process's next entries, up to a person at most.
-func (r *population) readHeld(end identity.Person) {
+// readLocal replaces r.local by the replica's entries that follow r.until. It advances r.until to end, or
+// less far if a shard has more than PerLookup entries in that range.
+func (r *population) readLocal(end identity.Person) {
 	after := r.until
-	r.held, r.until = nil, end
+	r.local, r.until = nil, end
 	for shard := range r.shards {
 		found, until := rules.Entries(r.shards[shard].view, displaypb.Person(after), displaypb.Person(r.until), r.h.PerLookup)
 		r.until = identity.Person(until)
 		for _, e := range found {
 			if r.h.ShardOf(identity.Person(e.Person)) == shard { // else a join has left a copy here
-				r.held = append(r.held, e)
+				r.local = append(r.local, e)
 			}
 		}
 	}
 	if len(r.shards) > 1 {
-		slices.SortFunc(r.held, func(a, b rules.Entry) int { return bytes.Compare(a.Person[:], b.Person[:]) })
-		past, _ := slices.BinarySearchFunc(r.held, r.until, func(e rules.Entry, until identity.Person) int {
+		slices.SortFunc(r.local, func(a, b rules.Entry) int { return bytes.Compare(a.Person[:], b.Person[:]) })
+		past, _ := slices.BinarySearchFunc(r.local, r.until, func(e rules.Entry, until identity.Person) int {
 			return cmp.Or(bytes.Compare(e.Person[:], until[:]), -1)
 		})
-		r.held = r.held[:past]
+		r.local = r.local[:past]
 	}
 }
 
-// evaluate finds out about one person, and reports whether they count as a person of the province.
+// evaluate loads a resident's inputs into c. It returns false for somebody who is not counted, such as a
+// person who is known only from a list that is not in force.
 func (r *population) evaluate(ctx context.Context, c *Evaluation, one *resident, now int64) bool {
 	h, person := r.h, identity.Person(one.Person)
 	c.source = one.answer
@@ -148,7 +151,7 @@ func (r *population) evaluate(ctx context.Context, c *Evaluation, one *resident,
 	c.lists.Reset(h.Lists, true)
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 	one.Fill(&c.state)
-	if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) { // a list that is not in force says nothing of anybody
+	if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) { // a list that is not in force supplies no home either
 		if one.Division = ""; one.answer.Person == &untested && len(s.Declarations)+len(s.Joins)+len(s.Guardians)+len(s.Extra) == 0 {
 			return false
 		}

@@ -10,9 +10,9 @@ import (
 
 // Presence is a code as it is now, without a token.
 type Presence struct {
-	Instruction     string         `json:"instruction"`    // for a gate: pass, ask, stop, or register who has no record
+	Instruction     string         `json:"instruction"`    // for a gate: pass, ask, stop, or register (an unknown person)
 	Name            string         `json:"name,omitempty"` // masked, to compare with the card
-	Known           bool           `json:"known"`          // something was ever said of the person
+	Known           bool           `json:"known"`          // the province has a record of the person
 	Colour          string         `json:"colour"`
 	Level           string         `json:"level"`
 	Word            string         `json:"word"`
@@ -23,7 +23,7 @@ type Presence struct {
 	Reasons         []AnswerReason `json:"reasons"`
 }
 
-// Present is a person's code as it is now, for a verifier: without a token, and without what could tell another disease.
+// Present returns a person's current code for a verifier. It omits everything that could reveal another disease.
 func (h *Handler) Present(ctx context.Context, p identity.Person, place string) (*Presence, error) {
 	q := query{person: p, lang: colour.ZH, place: place}
 	now := h.Now()
@@ -38,13 +38,13 @@ func (h *Handler) Present(ctx context.Context, p identity.Person, place string) 
 		return nil, err
 	}
 	cached, _ := h.cache.tokens.Get(p)
-	h.keep(c, p, &cached, now)
+	h.saveLastKnown(c, p, &cached, now)
 	h.cache.tokens.Put(p, cached, len(cached.text))
 	c.Verdict.Conceal()
 	return c.Presence(q.lang), nil
 }
 
-// Presence is the judged code.
+// Presence converts the verdict to a Presence. Call it after Judge.
 func (c *Evaluation) Presence(l colour.Lang) *Presence {
 	v := &c.Verdict
 	out := &Presence{
@@ -59,7 +59,7 @@ func (c *Evaluation) Presence(l colour.Lang) *Presence {
 	return out
 }
 
-// instruction is what a gate is to do.
+// instruction returns what a gate should do with the person.
 func (c *Evaluation) instruction() string {
 	switch {
 	case c.Verdict.Colour == colour.ShowRed:
@@ -72,7 +72,7 @@ func (c *Evaluation) instruction() string {
 	return "pass"
 }
 
-// reason is a reason as answers have it.
+// reason converts a reason to its form in responses.
 func (c *Evaluation) reason(r *colour.Reason, l colour.Lang) AnswerReason {
 	out := AnswerReason{Code: string(r.Code), Text: string(c.Rules.AppendText(nil, r, l)), Source: r.Source, Rule: r.Rule, Scope: r.Scope}
 	if r.Level != 0 {

@@ -10,8 +10,9 @@ import (
 	"qianma/display/source"
 )
 
-// Preview judges people twice: as they are, and with each of their documents' states as reread
-// fills it. fn gets level, colour and reasons of both verdicts.
+// Preview shows how a decision would change people's codes. It evaluates each person twice: as stored, and
+// after reread has overwritten the state of each of their documents. The verdicts that fn gets have only
+// Level, Colour, Blind and Reasons.
 func (h *Handler) Preview(ctx context.Context, people []identity.Person, reread func(identity.Person, *rules.State), fn func(i int, before, after colour.Verdict)) error {
 	now := h.Now()
 	judge := func(c *Evaluation) colour.Verdict {

@@ -14,15 +14,13 @@ import (
 	"qianma/cluster/problem"
 )
 
-// A picture has modules of scale pixels and a quiet zone of quiet modules, as
-// the standard asks for.
 const (
-	scale = 5
-	quiet = 4
+	scale = 5 // pixels along the side of a module, one square of a QR code
+	quiet = 4 // modules of white margin, as the standard requires
 )
 
-// DrawQR draws a token as a PNG. Level Q survives a cracked screen; a token's
-// characters are all of the set that a QR code packs best.
+// DrawQR draws a token as a PNG. Error correction level Q survives a cracked screen. Tokens use only the
+// characters of the compact alphanumeric mode.
 func DrawQR(text string) ([]byte, error) {
 	square, err := qr.Encode(text, qr.Q, qr.AlphaNumeric)
 	if err != nil {
@@ -54,9 +52,9 @@ func DrawQR(text string) ([]byte, error) {
 // drawWait is how long a picture may wait for its turn.
 const drawWait = 300 * time.Millisecond
 
-// drawn draws when there is a place: pictures cost a hundred times what a code
-// does, and must not take the processor from codes.
-func (h *Handler) drawn(ctx context.Context, text string) ([]byte, error) {
+// drawLimited calls DrawQR when a slot is free, and gives up after drawWait. A picture costs a hundred
+// times as much as a code, so pictures must not take all processors.
+func (h *Handler) drawLimited(ctx context.Context, text string) ([]byte, error) {
 	if text == "" {
 		return nil, problem.New(problem.Unavailable, "there is no token to draw now", "show the colour in words and try again in a moment").After(time.Second)
 	}
@@ -71,10 +69,10 @@ func (h *Handler) drawn(ctx context.Context, text string) ([]byte, error) {
 	return DrawQR(text)
 }
 
-// picture is a drawing as a data URI; empty when it cannot be drawn in time:
-// the code itself does not wait for its picture.
+// picture returns a token's QR picture as a data URI. It returns "" if the picture cannot be drawn in time,
+// so that the code is served without it.
 func (h *Handler) picture(ctx context.Context, text string) string {
-	raw, err := h.drawn(ctx, text)
+	raw, err := h.drawLimited(ctx, text)
 	if err != nil {
 		return ""
 	}

@@ -15,14 +15,14 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// query is what the query of a reading request says.
+// query is a parsed request for a code.
 type query struct {
 	person  identity.Person
 	offline bool
 	qr      bool
 	lang    colour.Lang
 	place   string // division where the code is shown; "": the province
-	holder  string // a document that resolve sealed; "": none
+	holder  string // the result of SealHolder, or ""
 	seenRaw string
 	seen    seen
 
@@ -30,27 +30,28 @@ type query struct {
 	saved     offlineTag // of the offline token that the phone holds
 	savesNone bool       // the client wants no offline token
 
-	admitted   *http.Request // nil: it cannot be shed
+	admitted   *http.Request // set by admission control; if nil, the request is never shed
 	overloaded bool          // when it was admitted
 }
 
-// plain reports whether the answer is the one that most clients ask for.
-func (q *query) plain() bool {
+// isDefault reports whether the query has no options. Most queries have none, and only their responses are
+// cached.
+func (q *query) isDefault() bool {
 	extras := q.offline || q.qr || q.opening != nil
 	return !extras && q.lang == colour.ZH && q.place == ""
 }
 
-// seen is how far a reader has seen: marks of the middle store, and how many
-// display facts about the person.
+// seen describes the newest data that a client has been shown: the middle store's watermarks, and the
+// number of display's facts about the person.
 type seen struct {
 	marks pb.Marks
 	facts int
 }
 
-// maxSeen bounds the word a client sends back.
+// maxSeen limits the length of the parameter seen.
 const maxSeen = 4096
 
-// appendSeen writes the word that clients send back: marks, a dot, a count.
+// appendSeen encodes the parameter seen: the watermarks, a dot, and the number of facts in base 36.
 func appendSeen(dst []byte, m pb.Marks, facts int) []byte {
 	dst = m.AppendString(dst)
 	return strconv.AppendInt(append(dst, '.'), int64(facts), 36)
@@ -72,7 +73,7 @@ func parseSeen(s string) (out seen, ok bool) {
 	return out, true
 }
 
-// parseQuery reads a query by hand: it is read for every code that is shown.
+// parseQuery parses a query string. It runs for every code, so it avoids the allocations of url.ParseQuery.
 func parseQuery(raw string) (query, error) { return parseQueryOf(nil, raw) }
 
 // parseQueryOf is parseQuery, with the parameters of an opening unless opening is nil.
@@ -120,7 +121,8 @@ func (h *Handler) readQuery(r *http.Request) (query, error) {
 	return q, nil
 }
 
-// PersonOf is whom a query in the form of a code's is about, if the caller may look at them.
+// PersonOf parses a query like that of GET /v1/code, and returns its person. It returns an error unless the
+// caller may see that person.
 func PersonOf(r *http.Request) (identity.Person, error) {
 	q, err := parseQuery(r.URL.RawQuery)
 	if err != nil {

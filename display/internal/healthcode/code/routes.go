@@ -17,7 +17,7 @@ func (h *Handler) Part() core.Part {
 	}
 }
 
-// FormsPart is the codes of many people at once, and the form of the page without scripts.
+// FormsPart returns the routes for many codes at once, and for the form of the page without scripts.
 func (h *Handler) FormsPart() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{

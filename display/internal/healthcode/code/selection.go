@@ -35,7 +35,7 @@ type CountyIndex interface {
 // Done reports whether the walk has passed everybody.
 func (s *Selection) Done() bool { return s.After == lastPerson }
 
-// PageFull reports whether the walk has cost as much as evaluating so many people.
+// PageFull reports whether the walk has cost as much as evaluating the given number of people.
 func (s *Selection) PageFull(people int) bool {
 	return s.Evaluated+s.Scanned/entriesPerPerson >= people
 }
@@ -85,13 +85,13 @@ func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
 	indexed := all.h.Counties != nil && all.h.Counties.Narrows(s.County, seekCost)
 	for limit := s.Scanned + batchEntries; s.Scanned < limit && !s.Done(); s.After = all.until {
 		if indexed {
-			all.seekHeld(s.County)
+			all.seekLocal(s.County)
 			s.Scanned += seekCost
 		} else {
-			all.readHeld(lastPerson)
+			all.readLocal(lastPerson)
 		}
-		for i := range all.held {
-			entry := &all.held[i]
+		for i := range all.local {
+			entry := &all.local[i]
 			s.Scanned++
 			if s.Selects(entry) {
 				selected = append(selected, *entry)
@@ -105,13 +105,13 @@ func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
 	return selected
 }
 
-// seekHeld is readHeld for the next range of ids that may have people of a county.
-func (r *population) seekHeld(county string) {
+// seekLocal is readLocal for the next range of ids that may have people of a county.
+func (r *population) seekLocal(county string) {
 	from, last, ok := r.h.Counties.Next(county, displaypb.Person(r.until))
 	if !ok {
-		r.held, r.until = nil, lastPerson
+		r.local, r.until = nil, lastPerson
 		return
 	}
 	r.until = identity.Person(from)
-	r.readHeld(identity.Person(last))
+	r.readLocal(identity.Person(last))
 }

@@ -8,10 +8,11 @@ import (
 	"qianma/display/token"
 )
 
-// tokenLeft is the least a token given again still has to live.
+// tokenLeft is the least remaining life that a cached token needs to be reused.
 const tokenLeft = 20 // seconds
 
-// content is all of a verdict that a token states beside its times.
+// content returns a token's flags, and a number that packs its level, colour and flags. A cached token can
+// be reused while that number is unchanged.
 func content(c *Evaluation) (n uint32, flags token.Flags) {
 	v := &c.Verdict
 	flags = c.negative()
@@ -24,7 +25,7 @@ func content(c *Evaluation) (n uint32, flags token.Flags) {
 	return uint32(v.Level)<<16 | uint32(v.Colour)<<8 | uint32(flags), flags
 }
 
-// negative states the newest negative test, for a venue's rule.
+// negative returns the token flags for the age of the newest negative test, which a venue may require.
 func (c *Evaluation) negative() token.Flags {
 	sampled := c.negativeSampled()
 	if sampled == 0 {
@@ -33,8 +34,8 @@ func (c *Evaluation) negative() token.Flags {
 	return token.NegativeFlags(time.Duration(c.Input.Now-sampled) * time.Millisecond)
 }
 
-// negativeSampled is when the newest negative test was sampled; 0: none stands. A swab without a
-// usable result leaves the test before it standing; any other outcome does not.
+// negativeSampled returns the swab time of the newest test with a usable result if that result is negative,
+// and otherwise 0. Pending and invalid swabs are skipped.
 func (c *Evaluation) negativeSampled() int64 {
 	for _, t := range c.Input.Tests {
 		switch t.Outcome {
@@ -48,8 +49,8 @@ func (c *Evaluation) negativeSampled() int64 {
 	return 0
 }
 
-// signOnline gives the person's token again while it says the same and has
-// enough of its minute left; else it signs a new one.
+// signOnline sets c.online. It reuses the cached token if that has the same content and at least tokenLeft
+// to live. Otherwise it signs a new token, and stores it in cached.
 func (h *Handler) signOnline(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
 	says, _ := content(c)
 	if cached.content == says && cached.expires-now/1000 >= tokenLeft {
@@ -60,8 +61,8 @@ func (h *Handler) signOnline(c *Evaluation, p identity.Person, cached *cachedTok
 	cached.text, cached.expires, cached.content = c.online.text, c.online.expires, says
 }
 
-// sign issues a token. When the key cannot be used (a module that is away),
-// the code is shown without one: a colour in words is better than none.
+// sign issues a token. If signing fails, for example because a hardware module is unreachable, it returns
+// the zero value. The code is then shown without a token, which is better than no code.
 func (h *Handler) sign(kind token.Kind, c *Evaluation, p identity.Person, now int64, holder token.Holder) signed {
 	_, flags := content(c)
 	issued := now / 1000

@@ -13,7 +13,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// retryPause is what those are told who ask for what is away just now.
+// retryPause is the Retry-After for a client while vaccination records are unreachable.
 const retryPause = 5 * time.Second
 
 // Vaccinations is what the middle store has of a person's doses.
@@ -41,11 +41,11 @@ type Dose struct {
 	Conflict bool   `json:"conflict"`
 }
 
-// DoseOf is a dose as answers have it.
+// DoseOf converts a dose to its form in responses.
 func DoseOf(x pb.Dose) Dose { return Dose{x.Dose, day(x.Day), x.Product, x.Batch, x.Site, x.Conflict} }
 
-// showVaccinations is GET /v1/vaccinations: the summary that the middle store
-// has, with its age, whether or not a vaccine process lives.
+// showVaccinations is GET /v1/vaccinations. It reads the middle store, so it works while the vaccine
+// subsystem is down.
 func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error {
 	q, err := h.readQuery(r)
 	if err != nil {
@@ -72,12 +72,12 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 	for _, x := range d.Doses {
 		out.Doses = append(out.Doses, DoseOf(x))
 	}
-	h.sayAge(&out, &got, r)
+	h.setDataAge(&out, &got, r)
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// sayAge says how old the records are, carrier by carrier.
-func (h *Handler) sayAge(out *Vaccinations, got *source.Answer, r *http.Request) {
+// setDataAge fills out.Data with the source of the records, and their age at each carrier.
+func (h *Handler) setDataAge(out *Vaccinations, got *source.Answer, r *http.Request) {
 	now := h.Now()
 	rs := h.RuleSets.Active(now)
 	out.Data.Source, out.Data.Stale, out.Data.Carriers = got.Kind.String(), got.Behind, map[string]AnswerCarrier{}

@@ -1,5 +1,10 @@
-// Package gates checks tokens, the province's own and its peers', and publishes the keys for checking them without a network.
-// It keeps nothing of a token and writes no fact.
+// Package gates verifies the QR tokens of this province and its peers, and publishes the keys for verifying
+// them offline. It stores nothing about a token and writes no fact.
+//
+// A gate can check a token, look up a person, or do both. A token states the colour at the time it was
+// signed, and a lookup returns the colour now. For example, a person saves a green offline token at 08:00
+// and is restricted at 09:00. At 10:00 the token is still `valid` and green. If the gate also sends the
+// person's document, `belongs` confirms that the token is theirs, and `present` has the new colour.
 //
 // # Lookups by gates and booths
 //

@@ -8,11 +8,12 @@ import (
 // Neighbour is the other province whose token was shown.
 type Neighbour struct {
 	token.Neighbour
-	// Instruction is "pass" for a valid green, else "card": a token does not say whether its colour holds here.
+	// Instruction is "pass" for a valid green token. Otherwise it is "card", which tells the gate to look
+	// up the person's document, because the other province's colour may not apply here.
 	Instruction string `json:"instruction"`
 }
 
-// neighboursOf are the peers that publish token keys.
+// neighboursOf returns the trusted peers that publish valid token keys.
 func neighboursOf(trusted peers.List) (all token.Neighbours) {
 	for _, p := range trusted {
 		if n, err := token.NewNeighbour(p.Province, token.Name(p.Name), p.TokenKeys); err == nil {
@@ -22,10 +23,11 @@ func neighboursOf(trusted peers.List) (all token.Neighbours) {
 	return all
 }
 
-// signedBy marks the verification of a neighbour's token.
-func (v *Verification) signedBy(n *token.Neighbour, shown token.Colour) {
+// setNeighbour records that the province n signed the token, which has the colour shown, and sets the
+// instruction and message.
+func (v *Verification) setNeighbour(n *token.Neighbour, shown token.Colour) {
 	v.Neighbour = &Neighbour{Neighbour: *n, Instruction: "card"}
-	v.Belongs = nil // its subject is made of a pseudonym of that province
+	v.Belongs = nil // cannot be checked: the token's subject derives from that province's pseudonym
 	switch {
 	case !v.Valid:
 	case v.Present != nil && v.Present.Colour != token.Green.String():

@@ -19,29 +19,27 @@ import (
 // verifyRequest is POST /v1/verify.
 type verifyRequest struct {
 	Token string `json:"token"`
-	// Person asks as well whether the token belongs to a person known by
-	// other means, such as the document in the verifier's hand.
+	// Person is optional. It asks for that person's current code, and whether the token belongs to them.
 	Person string `json:"person"`
-	// Document does the same, for whoever holds the card.
+	// Document is an alternative to Person, for a verifier who has the person's card.
 	Document *identity.Document `json:"document"`
-	// Place is the division where it is asked.
+	// Place is the division in which the check takes place.
 	Place string `json:"place"`
 }
 
-// Verification is what a gate is told. Claims are shown where they could be read,
-// even of a token that is refused.
+// Verification is the response of POST /v1/verify. Claims is set for a valid token, and for a token that is
+// only expired or not valid yet.
 type Verification struct {
 	Valid   bool    `json:"valid"`
 	Reason  string  `json:"reason,omitempty"`
 	Message string  `json:"message,omitempty"`
 	Belongs *bool   `json:"belongs,omitempty"`
 	Claims  *claims `json:"claims,omitempty"`
-	// Neighbour has issued the token; nil: this province has, or nobody who is trusted.
+	// Neighbour is set if a trusted other province issued the token.
 	Neighbour *Neighbour `json:"neighbour,omitempty"`
 	// Doubtful says that the document's number cannot be right: Present may be nobody's code.
 	Doubtful bool `json:"doubtful,omitzero"`
-	// Present is the code of the person who was named, as it is now: a token says what
-	// it was.
+	// Present is the current code of the person whom the request names. It may be newer than Claims.
 	Present *code.Presence `json:"present,omitempty"`
 }
 
@@ -67,7 +65,7 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 	}
 	now := h.Clock.Now()
 	var trusted token.Neighbours
-	if r.URL.Query().Get("neighbours") == "true" { // any other device would take their codes for ours
+	if r.URL.Query().Get("neighbours") == "true" { // a device that does not opt in would mistake their tokens for ours
 		trusted = h.neighbours.Get(now.UnixMilli())
 	}
 	c, neighbour, err := trusted.Verify(h.Keys.At(now.Unix()).Set, in.Token, now)
@@ -76,7 +74,7 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 	if errors.As(err, &refusal) {
 		out.Reason, out.Message = string(refusal.Reason), "the token is refused: "+refusal.Message
 	}
-	// A forged token says whatever its forger liked: that is not repeated.
+	// The claims of a forged token are never returned.
 	if err == nil || refusal.Reason == token.Expired || refusal.Reason == token.NotYetValid {
 		out.Claims = claimsOf(&c, now.Unix())
 	}
@@ -90,20 +88,20 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		if out.Present, err = h.lookUp(r, p, in.Place); err != nil {
 			return err
 		}
-		if in.Token == "" { // valid and reason stay as programs know them
+		if in.Token == "" { // Valid and Reason keep the values that existing clients expect
 			out.Message = "no token was sent, so valid and belongs say nothing of the person: present is their code"
 		} else if out.Valid && out.Present.Colour != out.Claims.Colour {
 			out.Message = "the code was " + out.Claims.Colour + " when this was issued; now it is " + out.Present.Colour
 		}
 	}
 	if neighbour != nil {
-		out.signedBy(neighbour, c.Colour)
+		out.setNeighbour(neighbour, c.Colour)
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// lookUp is the code of a person whom a verifier names. Anybody may check a token; this takes the
-// pass of a gate, or of one who may look at the person.
+// lookUp returns the current code of p. Anybody may check a token, but a lookup needs the access token of a
+// gate, or of somebody who may act for the person.
 func (h *handler) lookUp(r *http.Request, p identity.Person, place string) (*code.Presence, error) {
 	v := web.Visit(r)
 	if bad := v.Proved(access.Gate, access.Officer, access.Citizen); bad != nil {
@@ -124,14 +122,14 @@ func (h *handler) lookUp(r *http.Request, p identity.Person, place string) (*cod
 	if err != nil {
 		return nil, err
 	}
-	if byGate && v.Enforced() { // the level would tell a case from a contact
+	if byGate && v.Enforced() { // the level would reveal whether the person is a case or a contact
 		out.Level, out.Reasons = out.Colour, []code.AnswerReason{}
 	}
-	_ = h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { out.Name, _ = h.Masked(r, displaypb.Person(p)) }) // the colour counts without it
+	_ = h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { out.Name, _ = h.Masked(r, displaypb.Person(p)) }) // the name is optional
 	return out, nil
 }
 
-// named is the person that a verifier names.
+// named returns the person whom the request names.
 func (h *handler) named(in *verifyRequest) (identity.Person, error) {
 	if in.Document == nil {
 		return identity.ParsePerson(in.Person)

@@ -40,7 +40,7 @@ func (s *Service) BoothPart(codes *code.Handler) core.Part {
 			now := c.Presence(colour.ZH)
 			out.Red, out.Stale = now.Colour == "red", now.Stale
 		})
-		// The warning counts without the name.
+		// If the name cannot be read, the booth still needs to know whether the code is red.
 		_ = s.core.ReadLocal(s.core.ShardOf(p), func(r machine.Reader) { out.Name, _ = s.core.Masked(r, displaypb.Person(p)) })
 		return web.WriteJSON(w, http.StatusOK, &out)
 	}

@@ -26,7 +26,7 @@ func (s *Service) Sweep(t *retention.Terms) jobs.Step {
 			return true, nil
 		}
 		err := s.log.erase(filepath.Join(s.cfg.Dir, files[0]), t)
-		if err == nil || errors.Is(err, fs.ErrNotExist) { // its day has expired
+		if err == nil || errors.Is(err, fs.ErrNotExist) { // a missing file has expired meanwhile
 			files, err = files[1:], nil
 		}
 		return false, err

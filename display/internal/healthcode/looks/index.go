@@ -36,7 +36,7 @@ const (
 	checkedBytes = 512
 )
 
-// firstEntry is the lowest entry that a person's lines can have.
+// firstEntry returns the index entry for a person at offset 0. Adding a line's offset gives that line's entry.
 func firstEntry(person []byte) uint64 { return uint64(crc32.ChecksumIEEE(person)) << offsetBits }
 
 func checksum(looks io.ReaderAt, covered int64) (uint64, error) {

@@ -19,15 +19,16 @@ import (
 )
 
 const (
-	// kept is how long a look is shown. The folder of a day goes when its last look is as old.
-	kept = 14 * 24 * time.Hour
-	// buckets is into how many files a day is cut, by person: a search reads one of them.
+	// keptFor is how long a look is shown. A day's folder is deleted when all its looks are older.
+	keptFor = 14 * 24 * time.Hour
+	// buckets is the number of files for each day. A person's looks are all in one bucket, so a search
+	// reads one file a day.
 	buckets = 64
 	// maxPending bounds the looks that wait for the disk.
 	maxPending = 1 << 16
 )
 
-// look is one line of a file.
+// look is one lookup by a gate or booth. It is stored as a line of JSON.
 type look struct {
 	Person  string    `json:"person"`
 	At      time.Time `json:"at"`
@@ -43,7 +44,8 @@ func bucketOf(p identity.Person) byte { return p[len(p)-1] % buckets }
 
 func dayOf(t time.Time) string { return t.In(moment.Zone).Format(time.DateOnly) }
 
-// log is one process's looks, in files DAY/BUCKET.jsonl. Adding one never waits for the disk.
+// log stores one process's looks in the files DAY/BUCKET.jsonl. add only queues a look, and never waits for
+// the disk.
 type log struct {
 	dir   string
 	files sync.Mutex // held while looks move from pending to the files
@@ -110,14 +112,15 @@ func (l *log) expire(now time.Time) error {
 		return nil
 	}
 	for _, day := range days {
-		if day.Name() < dayOf(now.Add(-kept)) {
+		if day.Name() < dayOf(now.Add(-keptFor)) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(l.dir, day.Name())))
 		}
 	}
 	return err
 }
 
-// each calls fn with the written looks of a day and a bucket whose lines name a person; "": with all.
+// each calls fn with the looks in one file whose lines contain person, or with all looks if person is
+// empty. It does not see looks that await a flush.
 func (l *log) each(ctx context.Context, day string, bucket byte, person string, fn func(look)) error {
 	f, err := os.Open(l.path(day, bucket))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -1,8 +1,8 @@
-// Package looks bounds and records how gates and booths look people up by their documents.
+// Package looks rate-limits and records looks. A look is a lookup of a person by a gate or booth.
 //
-// Such looks would be a trail of the person. So they are no facts and no entries of the audit
-// log: each display keeps its own in files that no backup takes, for 14 days. It promises that
-// they are shown to the person alone, and to an auditor as counts by gate.
+// A person's looks reveal their movements, so they are stored neither as facts nor in the audit log. Each
+// display keeps its own looks for 14 days, in files that are not backed up. Only the person can see them.
+// An auditor gets only the count for each gate.
 package looks
 
 import (
@@ -22,10 +22,11 @@ import (
 
 // Config is what a Service needs beside the core.
 type Config struct {
-	Dir string // of the files; "": looks are bounded and not recorded
+	Dir string // for the files; if empty, looks are limited but not recorded
 	// AskOthers calls Answer of every other display, and names those that did not answer.
 	AskOthers func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
-	// TrailFrom is from when on a caller is told where a person was looked up, in Unix ms.
+	// TrailFrom returns the time, in Unix ms, from which the caller may see the gate and place of a
+	// person's looks.
 	TrailFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
 }
 
@@ -70,14 +71,14 @@ var errRate = problem.New(problem.RateExceeded, "this device has looked up as ma
 var errPlace = problem.New(problem.ScopeForbidden, "the place is outside the division of this gate's access token",
 	"name a place in that division, or leave place out")
 
-// Take records that the caller, a gate or booth, looks a person up. Past its rate, or for a place
-// outside its division, it refuses instead, where access is enforced.
+// Take records that the caller, a gate or booth, looks up p. If access is enforced, it refuses a caller
+// that exceeds its rate or names a place outside its division.
 func (s *Service) Take(v *access.Visit, p identity.Person, place string) error {
-	if !colour.Meet(place, v.Caller.Division) && v.Over(place) != nil { // a place around the gate hides no restriction
+	if !colour.Meet(place, v.Caller.Division) && v.Over(place) != nil { // a place that contains the gate's division hides no restriction
 		return errPlace
 	}
 	gate := v.Caller.Principal
-	if pause := s.pause(gate); pause > 0 && v.Enforced() {
+	if pause := s.countLook(gate); pause > 0 && v.Enforced() {
 		return errRate.After(pause)
 	}
 	if s.cfg.Dir != "" {
@@ -86,8 +87,9 @@ func (s *Service) Take(v *access.Visit, p identity.Person, place string) error {
 	return nil
 }
 
-// pause counts a look, and is how long the gate has to wait if that was one too many.
-func (s *Service) pause(gate string) time.Duration {
+// countLook counts a look against a gate's limit for this minute. It returns how long the gate must wait,
+// or 0 if the look is within the limit.
+func (s *Service) countLook(gate string) time.Duration {
 	now := s.core.Clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -31,7 +31,7 @@ type answer struct {
 	Counts map[string]int `json:"counts,omitempty"` // by gate
 }
 
-// Answer answers another display's Config.AskOthers from this one's files.
+// Answer searches this process's files for a question that another display has sent with Config.AskOthers.
 func (s *Service) Answer(ctx context.Context, raw []byte) ([]byte, error) {
 	var q question
 	if err := json.Unmarshal(raw, &q); err != nil {
@@ -75,7 +75,7 @@ func (s *Service) find(ctx context.Context, q *audit.Query) (found []look, err e
 		return nil, err
 	}
 	now := s.core.Clock.Now()
-	oldest, erased := now.Add(-kept), s.core.Erased(displaypb.Person(p))
+	oldest, erased := now.Add(-keptFor), s.core.Erased(displaypb.Person(p))
 	for at := oldest; !at.After(now); at = at.Add(24 * time.Hour) {
 		err := s.log.each(ctx, dayOf(at), bucketOf(p), q.Person, func(x look) {
 			retained := x.At.After(oldest) && x.At.UnixMilli() > erased
@@ -121,9 +121,9 @@ func (s *Service) askAll(ctx context.Context, q question) (all []answer, silent 
 	return all, silent
 }
 
-// Entries are the looks at a person as entries of the audit log, and the displays whose looks are
-// missing. They are for that person alone: the caller has to see to it. Those before Config.TrailFrom
-// name neither gate nor place.
+// Entries returns the looks at q.Person in the form of audit entries, and the names of the displays that
+// did not answer. The caller must ensure that only that person sees them. Looks before Config.TrailFrom
+// have neither gate nor place.
 func (s *Service) Entries(ctx context.Context, c *access.Caller, q audit.Query) (entries []audit.Entry, silent []string) {
 	p, malformed := identity.ParsePerson(q.Person)
 	from, err := s.cfg.TrailFrom(ctx, c, p)

@@ -1,8 +1,17 @@
-// Package roster says who is restricted now, as their phones would: by office, county, reason or
-// list, and without those whom tests have freed.
+// Package roster finds the people who are restricted now, by office, county, reason or list. Like a
+// person's code, it omits restrictions that negative tests have ended.
 //
-// It writes no fact, and codes read nothing of it. Where no middle store answers, nobody counts
-// as freed, and records say so. A Roster and an Index are safe for concurrent use.
+// [Roster.Find] works in two steps. The [Index] names candidates, and may name too many. Each candidate's
+// record and tests are then read and checked against the filter. For example:
+//
+//	event                           candidate  found
+//	a list's row is uploaded        no         no  (indexed, but its list is not in force)
+//	the list is approved            yes        yes
+//	negative tests free the person  yes        no
+//	the row's term ends             no         no
+//
+// The package writes no fact, and codes do not depend on it. If no middle store answers, nobody counts as
+// freed, and records have TestsUnknown set. A Roster and an Index are safe for concurrent use.
 //
 // # Who is restricted
 //

@@ -20,10 +20,12 @@ import (
 	"qianma/display/rules"
 )
 
-// Index knows who may be restricted, and how, so that a page of a worklist reads the records of
-// its own people and few others. It errs on one side only: it keeps rows that wait, were taken off or are
-// replaced, so the approval or withdrawal of a list changes nothing in it. It lies in memory, 32
-// bytes a restriction, and is built when the process starts. The zero Index is not built.
+// Index lists the people who may be restricted, with the traits of their restrictions, so that a query
+// reads few records that it does not need. It may name too many people, but never too few. It includes rows
+// that are waiting, taken off or replaced, so approving or withdrawing a list needs no update.
+//
+// The index is in memory, takes 32 bytes for each restriction, and is built by Roster.Job after a start.
+// The zero Index is not built yet.
 type Index struct {
 	mu      sync.RWMutex
 	buckets map[int][]entry // by bucketOf
@@ -40,16 +42,17 @@ type entry struct {
 	traits unique.Handle[traits]
 }
 
-// traits are what a filter can ask of a restriction.
+// traits are the properties of a restriction that a Filter can select.
 type traits struct {
 	source, reference, home string
-	table                   string // the reference of its list, which a row need not have
+	table                   string // the reference of its list, which may differ from the row's
 	cause                   displaypb.Cause
 	level                   displaypb.Level
-	list                    displaypb.ID // that it depends on; zero: none, or several
+	list                    displaypb.ID // the list that must be in force; zero if there is none, or several
 }
 
-// bucketOf orders people as core.EachPerson does: by shard, then by id.
+// bucketOf returns a person's bucket: the shard, followed by the first bucketBits bits of the id. Buckets
+// therefore have the order of core.EachPerson.
 func (r *Roster) bucketOf(p identity.Person) int {
 	return r.core.ShardOf(p)<<bucketBits | (int(p[0])<<8|int(p[1]))>>(16-bucketBits)
 }
@@ -65,7 +68,7 @@ func (r *Roster) compare(a, b identity.Person) int {
 
 func comparePeople(a, b identity.Person) int { return bytes.Compare(a[:], b[:]) }
 
-// SortedAfter is the people who come after somebody, each once, in the order of Find.
+// SortedAfter returns those of people who follow after, without duplicates, in the order of Find.
 func (r *Roster) SortedAfter(people []identity.Person, after identity.Person) []identity.Person {
 	shards := make([][]identity.Person, r.core.Proposer.Shards())
 	for _, p := range people {
@@ -79,8 +82,8 @@ func (r *Roster) SortedAfter(people []identity.Person, after identity.Person) []
 	return slices.Compact(slices.Concat(shards...))
 }
 
-// indexed yields the people after somebody whose entries fit or may be out of date; nil: the
-// index is not built.
+// indexed yields, in order, the people behind after who have an unexpired entry that fits, or whose record
+// has changed since it was indexed. It returns nil if the index is not built or has missed changes.
 func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq[identity.Person] {
 	x, now := r.index, r.core.Now()
 	x.mu.RLock()
@@ -178,7 +181,7 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	lists := r.core.Lists.Batch()
 	state.Lists = lists
 	for shard, people := range shards {
-		v, stale, err := r.core.Intake.View(ctx, shard) // a change is told before it is visible
+		v, stale, err := r.core.Intake.View(ctx, shard) // linearizable, because a change is queued before it is visible
 		if err != nil {
 			return false, err
 		}
@@ -196,7 +199,8 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	return done, nil
 }
 
-// entriesOf has an entry for whatever restricts a person, or would after a decision about a list or a join.
+// entriesOf returns a person's index entries. They cover each current restriction, and each that a decision
+// about a list or a link could bring into force.
 func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.Person, s *rules.State) (out []entry) {
 	now, rows := r.core.Now(), slices.Concat(s.Held, s.Waiting, s.Otherwise)
 	for _, h := range s.TakenOff { // an approval at the other carrier may have kept it
@@ -207,11 +211,13 @@ func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.P
 		if h.Fact.Until <= now || h.ReleasedAt != 0 && len(s.Joins) == 0 {
 			continue
 		}
-		t := traitsOf(&h, anywhere) // the application of a joined document changes unseen
+		// The home is indexed only if it cannot change unnoticed. The index is not told when a linked
+		// document gets an application, or when a zone outside the list of divisions becomes known.
+		t := traitsOf(&h, anywhere)
 		if len(s.Joins) == 0 {
-			listed := true // and so does whether a zone is known
+			listed := true
 			note := func(division string) bool { listed = listed && access.IsListed(division); return true }
-			if home, _ := homeBy(r.core, note, v, s, &h); listed { // it fails for joined documents alone
+			if home, _ := homeBy(r.core, note, v, s, &h); listed { // only reads of linked documents can fail
 				t.home = home
 			}
 		}
@@ -240,8 +246,8 @@ func traitsOf(h *rules.Held, home string) traits {
 	return traits{h.Fact.Source, h.Fact.Reference, home, anywhere, h.Fact.Cause, h.Fact.Level, h.List}
 }
 
-// replace gives people new entries, and drops those beside them that have run out. Only the job
-// calls it.
+// replace replaces the entries of the given people, and drops expired entries from the same buckets. Only
+// the job calls it, so it can read the buckets without the lock.
 func (r *Roster) replace(read map[identity.Person][]entry) {
 	x, now, fresh := r.index, r.core.Now(), map[int][]entry{}
 	for p, entries := range read {

@@ -38,7 +38,7 @@ type Record struct {
 // Tested is a person's tests under all joined documents.
 type Tested struct {
 	Tests        []colour.Test // newest first
-	TestsUnknown bool          // there may be others: no middle store has told them all
+	TestsUnknown bool          // Tests may be incomplete
 }
 
 // TestedOf copies the tests of an evaluated code.
@@ -108,14 +108,14 @@ func (r *Roster) readTests(ctx context.Context, records []Record) {
 	now := r.core.Now()
 	byTests := func(h rules.Held) bool { return h.Fact.Negatives > 0 && h.Fact.Until > now }
 	var people []identity.Person
-	var places []int
+	var indexes []int
 	for i := range records {
 		if one := &records[i]; len(one.Joins) > 0 || slices.ContainsFunc(one.Held, byTests) || slices.ContainsFunc(one.Waiting, byTests) {
-			people, places = append(people, one.Person), append(places, i)
+			people, indexes = append(people, one.Person), append(indexes, i)
 		}
 	}
 	for i, tests := range r.Tests(ctx, people) {
-		records[places[i]].Tested = tests
+		records[indexes[i]].Tested = tests
 	}
 }
 
@@ -143,6 +143,7 @@ func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string
 	return homeBy(c, c.Knows, r, s, h)
 }
 
+// homeBy is Home with a custom test of whether a division is known.
 func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
 	office := h.Fact.Source
 	if h.List != (displaypb.ID{}) {
@@ -179,7 +180,7 @@ func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, 
 }
 
 func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) (_ string, err error) {
-	var before, after string
+	var before, after string // from the last application up to at, and from the first after it
 	read := func(r machine.Reader, p displaypb.Person) {
 		rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
 			switch {
