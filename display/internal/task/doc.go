@@ -2,6 +2,20 @@
 //
 //   - tasks lists positives to call, leads to identify and people to follow up.
 //   - help turns a restricted person's request for food, medicine or care into a task.
+//   - taskstore keeps the most numerous tasks on a display's own disk.
+//
+// A task is work that an office must do by a deadline, usually a call. Tasks are computed from tests,
+// restrictions and lists. What officers do about them, their actions (in the code, acts), is stored as
+// facts. A lead is a list's row with a telephone number but no document, and to match it is to identify the
+// person.
+//
+// For example, for one member of a positive pool:
+//
+//	08:00  The lab reports the pool. A task opens in the person's county, due at 10:00.
+//	08:20  An officer claims the task, and can now read the telephone number.
+//	08:30  The officer asks the person to take a single test, and marks the task done.
+//	20:30  No swab was taken within 12 hours, so the task opens again.
+//	later  The single test is negative. The pool no longer colours the code, and the task ends.
 //
 // # Actions
 //

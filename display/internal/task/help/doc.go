@@ -1,7 +1,8 @@
 // Package help takes a restricted person's request for medicine, food or care, and makes it a task
 // of their township, or else their county.
 //
-// What they write is sealed. Who claims, hands on and finishes the task is package tasks' matter.
+// The request's text and telephone are stored encrypted. Package tasks handles claiming, handing on and
+// completing the task.
 //
 // # Requests for help
 //

@@ -81,24 +81,24 @@ func (h handler) ask(req *office.Request, in *input) error {
 	return req.SubmitOne(row)
 }
 
-// attempt says which carrier has taken this request.
+// attempt reports whether this carrier or the other has already stored the request, which may be a retry.
 func attempt(req *office.Request, p identity.Person) (citizens.Attempts, error) {
-	return citizens.Attempt(req, p, req.At, func(held machine.Reader, at int64) (asked bool) {
-		for _, x := range since(held, ofPerson(displaypb.Person(p)), at-1) {
+	return citizens.Attempt(req, p, req.At, func(shard machine.Reader, at int64) (asked bool) {
+		for _, x := range requestsSince(shard, ofPerson(displaypb.Person(p)), at-1) {
 			asked = asked || x.At == at
 		}
 		return asked
 	})
 }
 
-// restricted reports whether a person's code is anything but plain green. One that is not known to
-// be green counts: nobody goes without medicine because a store is down.
+// restricted reports whether a person's code is anything but plain green. That includes a code that lacks
+// data, so that nobody goes without medicine because a store is down.
 func (h handler) restricted(req *office.Request, p identity.Person) (is bool) {
 	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { is = c.Verdict.Level > colour.Green })
 	return is
 }
 
-// divisionOf is who helps a person: their township, else their county, else the province.
+// divisionOf returns the division that must help a person: their township, else their county, else the province.
 func (h handler) divisionOf(req *office.Request, p identity.Person, doc *identity.Document) (string, error) {
 	county, err := req.CountyOf(p, doc)
 	if err != nil {
@@ -114,7 +114,7 @@ func (h handler) divisionOf(req *office.Request, p identity.Person, doc *identit
 	return cmp.Or(county, h.Division), err
 }
 
-// Answer is a request with what became of it.
+// Answer is a request for help, with the state of its task.
 type Answer struct {
 	Task     string `json:"task"`
 	Need     string `json:"need"`
@@ -127,8 +127,8 @@ type Answer struct {
 	Due      string `json:"due"`
 }
 
-// show is GET /v1/help: a person's requests, the newest first. An office is shown those that it has
-// to answer.
+// show is GET /v1/help. It lists a person's requests, the newest first. If access is enforced, an officer
+// sees only the requests of their own territory.
 func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	person, err := identity.ParsePerson(r.URL.Query().Get("person"))
 	if err != nil {
@@ -139,7 +139,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	err = h.ReadNewest(r.Context(), h.ShardOf(person), func(view machine.View) {
-		for _, x := range slices.Backward(since(view, ofPerson(displaypb.Person(person)), h.Now()-listed)) {
+		for _, x := range slices.Backward(requestsSince(view, ofPerson(displaypb.Person(person)), h.Now()-listedFor)) {
 			one := h.answerOf(x, rules.TaskOf(view, x.id, x.Person))
 			if !core.ByOfficer(v, person) || !v.Enforced() || v.Covers(one.Division) {
 				all = append(all, one)

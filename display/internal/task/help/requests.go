@@ -15,7 +15,7 @@ import (
 
 var space = keyspace.Declare('H', "requests for help", keyspace.PeopleOfFact)
 
-// needs are what can be asked for. They are stored: they never change.
+// needs are the kinds of help. These strings are stored in facts, and must not change.
 var needs = []string{"medicine", "food", "care"}
 
 // Codes of refusals.
@@ -28,8 +28,8 @@ const (
 	day = int64(24 * time.Hour / time.Millisecond)
 	// perDay is how many requests one person may make in 24 hours.
 	perDay = 6
-	// listed is how long a request stays on worklists, and in the person's own list.
-	listed = 14 * day
+	// listedFor is how long a request stays on worklists, and in the person's own list.
+	listedFor = 14 * day
 )
 
 // Kinds are the kinds of fact of this package.
@@ -38,8 +38,8 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.HelpRequested]{
 	Lifetime: func(f *displaypb.HelpRequested) kinds.Lifetime { return kinds.From(f.At) },
 	Judge:    judge,
 	Fold: func(c kinds.Change, f *displaypb.HelpRequested) {
-		c.Tx.Set(slices.Concat(from(ofPerson(f.Person), f.At), c.ID[:]), c.Fact)
-		c.Tx.Set(slices.Concat(from(ofAll, f.At), c.ID[:]), c.Fact)
+		c.Tx.Set(slices.Concat(timeKey(ofPerson(f.Person), f.At), c.ID[:]), c.Fact)
+		c.Tx.Set(slices.Concat(timeKey(ofAll, f.At), c.ID[:]), c.Fact)
 	},
 	Refusals: []machine.Refusal{
 		{Code: codeNeed, Message: "that is nothing that can be asked for", Fix: "send medicine, food or care"},
@@ -55,7 +55,7 @@ var ofAll = []byte{space, 't'}
 
 func ofPerson(p displaypb.Person) []byte { return append([]byte{space, 'p'}, p[:]...) }
 
-func from(prefix []byte, at int64) []byte {
+func timeKey(prefix []byte, at int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Clone(prefix), uint64(max(at, 0)))
 }
 
@@ -64,9 +64,9 @@ type request struct {
 	*displaypb.HelpRequested
 }
 
-// since is the requests under a prefix from a time on, the oldest first.
-func since(r machine.Reader, prefix []byte, at int64) (out []request) {
-	r.Scan(from(prefix, at), append(slices.Clone(prefix), 0xff), func(key, value []byte) bool {
+// requestsSince returns the requests under a prefix that were made at or after the given time, the oldest first.
+func requestsSince(r machine.Reader, prefix []byte, at int64) (out []request) {
+	r.Scan(timeKey(prefix, at), append(slices.Clone(prefix), 0xff), func(key, value []byte) bool {
 		f, _ := displaypb.Decode(value) // it was decoded before it was stored
 		out = append(out, request{displaypb.ID(key[len(key)-len(displaypb.ID{}):]), f.(*displaypb.HelpRequested)})
 		return true
@@ -74,7 +74,7 @@ func since(r machine.Reader, prefix []byte, at int64) (out []request) {
 	return out
 }
 
-// due is when the division has to have helped.
+// due returns the deadline of the request's task.
 func (x request) due() int64 {
 	if x.Urgent {
 		return x.At + time.Hour.Milliseconds()
@@ -93,7 +93,7 @@ func judge(c *kinds.Command, f *displaypb.HelpRequested) (machine.Status, string
 	case len(f.KeyID) > rules.MaxText || len(f.Sealed) > 2*rules.MaxSealed:
 		return machine.Rejected, rules.CodeSealed
 	}
-	lately := since(c.Reader, ofPerson(f.Person), c.Now-day+1)
+	lately := requestsSince(c.Reader, ofPerson(f.Person), c.Now-day+1)
 	switch {
 	case slices.ContainsFunc(lately, func(x request) bool { return x.id == c.ID }):
 		return machine.Duplicate, ""

@@ -13,10 +13,10 @@ import (
 	"qianma/display/rules"
 )
 
-// kind is that of a request's task.
+// kind is the Task.Kind of a request for help.
 const kind = "help"
 
-// Source makes tasks of requests.
+// Source is the tasks.Source of requests for help.
 type Source struct{}
 
 func (x request) task() *tasks.Task {
@@ -28,7 +28,7 @@ func (Source) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Tas
 	var open []*tasks.Task
 	for shard := range snap.Office.Proposer.Shards() {
 		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) {
-			for _, x := range since(v, ofAll, snap.At-listed) {
+			for _, x := range requestsSince(v, ofAll, snap.At-listedFor) {
 				c, t := x.task(), rules.TaskOf(v, x.id, x.Person)
 				c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
 				if t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
@@ -49,7 +49,7 @@ func (Source) Find(snap *office.Snapshot, t *rules.Task) (*tasks.Task, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, x := range since(v, ofPerson(t.Person), snap.At-listed) {
+	for _, x := range requestsSince(v, ofPerson(t.Person), snap.At-listedFor) {
 		if x.id == t.About {
 			return x.task(), nil
 		}

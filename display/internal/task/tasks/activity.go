@@ -8,27 +8,32 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// taskKey is what a task is about, and whom.
+// taskKey identifies a task by its subject matter, such as a list or restriction, and its person.
 type taskKey struct {
 	about  displaypb.ID
 	person displaypb.Person
 }
 
-// Activity is the tasks about which something was done since the survey read where they stand. Of
-// all others what it read holds, so that a worklist of some state need not read everybody's.
+// Activity collects notifications from the state machine, for three readers:
+//
+//   - Worklists ask which tasks have had an act since the last Survey read them. The stored state of every
+//     other task is still right, so a query by state need not read those tasks again.
+//   - The board takes the tasks that have changed.
+//   - The follower takes the people whose records have changed.
 type Activity struct {
 	mu     sync.Mutex
-	recent map[taskKey]bool // true: since the pass that is under way began, or the last one
-	// forgot says that any task may belong here as well; forgotNow: since that pass began.
-	forgot, forgotNow bool
+	recent map[taskKey]bool // tasks with an act; true if it came after the latest survey began
+	// missedActs means that recent is incomplete, so any task may have had an act. missedInSurvey means
+	// that this happened after the latest survey began.
+	missedActs, missedInSurvey bool
 
-	unread core.Backlog[taskKey] // by the board
+	unread core.Backlog[taskKey] // tasks that the board has yet to read
 
 	touched       []uint32 // subjects of the people whose records have changed, for the follower
 	missedTouches bool
 }
 
-// maxActs bounds them: five thousand officers come to a tenth of it during a pass.
+// maxActs bounds Activity.recent. Five thousand officers reach a tenth of it during one survey.
 const maxActs = 1 << 20
 
 // Add notes that something was done about a task.
@@ -37,7 +42,7 @@ func (a *Activity) Add(about displaypb.ID, p displaypb.Person) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if len(a.recent) >= maxActs {
-		a.forgot, a.forgotNow = true, true
+		a.missedActs, a.missedInSurvey = true, true
 		return
 	}
 	if a.recent == nil {
@@ -46,12 +51,12 @@ func (a *Activity) Add(about displaypb.ID, p displaypb.Person) {
 	a.recent[taskKey{about, p}] = true
 }
 
-// Forget says that anything may have been done.
+// Forget records that notifications were missed, so that all three readers assume that anything may have changed.
 func (a *Activity) Forget() {
 	a.unread.Lose()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.forgot, a.forgotNow, a.missedTouches = true, true, true
+	a.missedActs, a.missedInSurvey, a.missedTouches = true, true, true
 }
 
 // maxTouched bounds Activity.touched.
@@ -82,24 +87,25 @@ func (a *Activity) has(k taskKey) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	_, ok := a.recent[k]
-	return ok || a.forgot
+	return ok || a.missedActs
 }
 
-// begin is called before a pass reads anything: it sees all that was told before.
+// begin must be called before a survey reads anything. The survey will see all acts so far, so begin marks
+// them for removal by end.
 func (a *Activity) begin() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.forgotNow = false
+	a.missedInSurvey = false
 	for k := range a.recent {
 		a.recent[k] = false
 	}
 }
 
-// end is called when everybody is shown what the pass has read.
+// end must be called once a survey's results are visible. It drops the acts that the survey has seen.
 func (a *Activity) end() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.forgot = a.forgotNow
+	a.missedActs = a.missedInSurvey
 	for k, since := range a.recent {
 		if !since {
 			delete(a.recent, k)

@@ -55,10 +55,10 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request) error {
 	for i := range rows {
 		switch f := facts[i]; {
 		case f == nil:
-		case problem.Is(err, problem.Unknown): // sent again, it may be a duplicate
-			record(req.Visit, f, ", outcome unknown")
+		case problem.Is(err, problem.Unknown): // audit it now, because a retry may be answered as a duplicate
+			auditAct(req.Visit, f, ", outcome unknown")
 		case err == nil && sent.Outcomes[i].Status == machine.Accepted:
-			record(req.Visit, f, "")
+			auditAct(req.Visit, f, "")
 		}
 	}
 	if err != nil {
@@ -67,26 +67,27 @@ func (h *Handler) act(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, receipts, sent.Outcomes, h.Explain)
 }
 
-// actOf is the fact that a row asks for. Unless it hands the task on, its division is where the task lay.
+// actOf validates a row and returns its fact. The fact's Division is the recipient of a handover, and
+// otherwise the task's current division.
 func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedUp, error) {
 	if err := req.Visit.Named(&in.Operator); err != nil {
 		return nil, err
 	}
-	c, t, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
+	task, acts, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
 	if err != nil {
 		return nil, err
 	}
-	f := &displaypb.FollowedUp{Person: t.Person, About: t.About, Division: c.Division, Operator: in.Operator, At: req.At}
+	f := &displaypb.FollowedUp{Person: acts.Person, About: acts.About, Division: task.Division, Operator: in.Operator, At: req.At}
 	ok := false
 	switch f.Act, ok = displaypb.ParseAct(in.Act); {
 	case !ok || f.Act == displaypb.Matched || f.Act == displaypb.TakenOver:
 		return nil, rest.Explain(rules.CodeAct)
 	case f.Act == displaypb.HandedOn:
-		if bad := h.recipient(req, c, in.Division); bad != nil {
+		if bad := h.checkRecipient(req, task, in.Division); bad != nil {
 			return nil, bad
 		}
 		f.Division = in.Division
-	case f.Act == displaypb.Claimed && t.State == rules.TaskClaimed && mayTakeOver(req.Visit, c.Division, h.deadline(c), t, req.At):
+	case f.Act == displaypb.Claimed && acts.State == rules.TaskClaimed && mayTakeOver(req.Visit, task.Division, h.deadline(task), acts, req.At):
 		f.Act = displaypb.TakenOver
 	}
 	if in.Reason != "" {
@@ -98,46 +99,46 @@ func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedU
 		return nil, rest.Explain(rules.CodeText)
 	}
 	if in.Note = strings.TrimSpace(in.Note); in.Note != "" {
-		f.KeyID, f.Sealed, err = h.Vault.Seal(t.Person, vault.Citizen{Note: in.Note})
+		f.KeyID, f.Sealed, err = h.Vault.Seal(acts.Person, vault.Citizen{Note: in.Note})
 	}
 	return f, err
 }
 
-// recipient checks that the division to which a task is handed on will see it.
-func (h *Handler) recipient(req *office.Request, c *Task, division string) *problem.Problem {
-	if synthetic.Hidden(division, c.Division) {
+// checkRecipient refuses a handover unless the task would appear on the worklist of the receiving division.
+func (h *Handler) checkRecipient(req *office.Request, task *Task, division string) *problem.Problem {
+	if synthetic.Hidden(division, task.Division) {
 		return rest.Explain(rest.CodeDivisionUnknown)
 	}
 	if req.Visit.Waits() {
-		if home := cmp.Or(h.Division, c.Division); rules.IsDivision(division) && rules.IsDivision(home) && !roster.SameProvince(division, home) {
+		if home := cmp.Or(h.Division, task.Division); rules.IsDivision(division) && rules.IsDivision(home) && !roster.SameProvince(division, home) {
 			return errOtherProvince
 		}
-		if l := h.Lists.Find(c.About, false).List; c.Kind == KindLead && (l.Withdrawn != nil || !h.board.hasLeads(&l)) {
+		if l := h.Lists.Find(task.About, false).List; task.Kind == KindLead && (l.Withdrawn != nil || !h.board.hasLeads(&l)) {
 			return errUnlisted
 		}
 	}
-	if bad := req.Recipient(division); bad != nil || c.Kind != KindArrival { // for other tasks, clients of release 0.2 may name any township
+	if bad := req.Recipient(division); bad != nil || task.Kind != KindArrival { // for other tasks, clients of release 0.2 may name any township
 		return bad
 	}
 	return req.Township(division)
 }
 
-// overdueClaimLasts is how long a claim of an overdue task keeps colleagues away: the time of a call.
+// overdueClaimLasts is how long the claim of an overdue task blocks colleagues. It is long enough for a call.
 const overdueClaimLasts = 15 * time.Minute
 
 // mayTakeOver reports whether the caller may claim a task that another officer is in charge of.
-func mayTakeOver(v *access.Visit, division string, due int64, t *rules.Task, now int64) bool {
-	if me, _ := v.Operator(""); !v.Waits() || t.State != rules.TaskClaimed || t.Operator == me {
+func mayTakeOver(v *access.Visit, division string, due int64, acts *rules.Task, now int64) bool {
+	if me, _ := v.Operator(""); !v.Waits() || acts.State != rules.TaskClaimed || acts.Operator == me {
 		return false
 	}
-	last := t.Acts[len(t.Acts)-1].At
+	last := acts.Acts[len(acts.Acts)-1].At
 	above := v.Covers(division) && !access.Above(core.County(division), v.Home()) // a township's tasks are also the county's own
 	neglected := now > due && now-last >= overdueClaimLasts.Milliseconds()
-	return above || neglected || v.RevokedSince(t.Operator, time.UnixMilli(last))
+	return above || neglected || v.RevokedSince(acts.Operator, time.UnixMilli(last))
 }
 
-// record writes an act into the audit log, for the person concerned if there is one.
-func record(v *access.Visit, f *displaypb.FollowedUp, remark string) {
+// auditAct writes an act to the audit log, under the person concerned if the task has a person.
+func auditAct(v *access.Visit, f *displaypb.FollowedUp, remark string) {
 	what := f.Act.String() + ": task " + f.About.String()
 	if f.Act == displaypb.HandedOn {
 		what += " to " + f.Division

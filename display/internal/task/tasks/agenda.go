@@ -12,13 +12,13 @@ import (
 	"qianma/display/rules"
 )
 
-// Task is a task as it was when everything was read.
+// Task is an entry of a worklist, as of the time when its source read it. About and Person identify it.
 type Task struct {
 	Kind     string
 	About    displaypb.ID
 	Person   displaypb.Person
 	Division string
-	Since    int64 // from when on it is one
+	Since    int64 // when it appears on the worklist
 	Due      int64
 	State    rules.TaskState
 	Details  *Details // may be nil
@@ -57,18 +57,18 @@ type Pool struct {
 	Retested int `json:"retested"` // as in Details
 }
 
-// Agenda is tasks by county.
+// Agenda holds tasks, grouped by county.
 type Agenda map[string][]Task
 
 // Add adds a task.
 func (a Agenda) Add(c Task) { a[core.County(c.Division)] = append(a[core.County(c.Division)], c) }
 
-// compare orders tasks as worklists have them.
+// compare orders tasks by deadline, then by person and About. That is the order of a worklist.
 func (c *Task) compare(o *Task) int {
 	return cmp.Or(cmp.Compare(c.Due, o.Due), slices.Compare(c.Person[:], o.Person[:]), slices.Compare(c.About[:], o.About[:]))
 }
 
-// Of is the tasks of a division, "": of all.
+// Of yields the tasks of a division, or all tasks if division is empty.
 func (a Agenda) Of(division string) iter.Seq[*Task] {
 	return func(yield func(*Task) bool) {
 		for home, tasks := range a {
@@ -84,12 +84,13 @@ func (a Agenda) Of(division string) iter.Seq[*Task] {
 	}
 }
 
-// mayHave reports whether a county may have tasks of a division, "": of any.
+// mayHave reports whether a county's tasks may include tasks of a division. An empty division matches every
+// county.
 func mayHave(county, division string) bool {
 	return division == "" || county != "" && colour.Meet(county, division)
 }
 
-// in reports whether the worklist of a division has the task, "": any worklist.
+// in reports whether the task belongs on a division's worklist. An empty division matches every task.
 func (c *Task) in(division string) bool {
 	if division == "" {
 		return true
@@ -100,20 +101,20 @@ func (c *Task) in(division string) bool {
 // Kinds of tasks.
 const (
 	KindLead     = "lead"     // find out who is behind a telephone
-	KindTest     = "test"     // somebody whom tests free has missed one
-	KindEnding   = "ending"   // what restricts somebody ends within a day
+	KindTest     = "test"     // a restricted person has missed a required test
+	KindEnding   = "ending"   // a restriction ends within a day
 	KindHandover = "handover" // another county has restricted somebody who lives here
 	KindSpared   = "spared"   // a release has left a new event under its reference in force
-	KindSoftened = "softened" // a restriction has replaced a graver one that its maker did not see
+	KindSoftened = "softened" // a restriction has replaced a stricter restriction that its author did not see
 	KindPositive = "positive" // somebody's own tube is positive
 	KindPool     = "pool"     // somebody in a positive pool has to be tested alone
-	KindStray    = "stray"    // it is in doubt whose a positive is
+	KindStray    = "stray"    // a positive result cannot be attributed to people with certainty
 	KindArrival  = "arrival"  // somebody has declared that they come here
 	KindOutside  = "outside"  // a measure or positive of another province colours somebody here
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list
 )
 
-// counted is what the task adds to a Count.
+// counted returns the task's contribution to a Count.
 func (c *Task) counted(now int64) Count {
 	switch {
 	case c.State == rules.TaskReturned:

@@ -15,8 +15,10 @@ import (
 
 var errNoArrivalContact = problem.New(problem.NotFound, "no telephone was declared with this arrival, and no other is known or shown to this county", "ask the county where the person lives")
 
-// contactOfArrival is the telephone that was last declared for the county of an arrival. One officer can
-// declare anybody's arrival, so what else is known of a person is told only where they live.
+// contactOfArrival returns the contact details for the task of an arrival. The telephone is the last that
+// was declared for the arrival's county. known has the person's details from other sources, and is used
+// only if the task is in their home county. Otherwise an officer could obtain anybody's details by
+// declaring an arrival for them.
 func contactOfArrival(snap *office.Snapshot, t *rules.Task, known vault.Citizen) (out vault.Citizen, err error) {
 	home, unread := snap.ResidenceAt(identity.Person(t.Person), snap.At)
 	v, err := snap.ViewOf(identity.Person(t.Person))

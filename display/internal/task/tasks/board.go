@@ -15,22 +15,22 @@ import (
 	"qianma/display/rules"
 )
 
-// board is the source of leads. All leads are read once; after that only the tasks that a fact
-// names are. It passes those that are no leads on to calls.
+// board is the Source of leads, which it keeps in memory. It reads all leads once, and afterwards only the
+// tasks that Activity reports as changed. It passes changed tasks that are not leads on to calls.
 type board struct {
 	office *office.Office
 	unread *core.Backlog[taskKey]
 	calls  calls
 
 	mu       sync.Mutex
-	counties map[string]map[taskKey]*Task
-	county   map[taskKey]string
+	counties map[string]map[taskKey]*Task // the leads of each county
+	county   map[taskKey]string           // the county of each lead
 }
 
 // leadsLast is how long after its list was opened a lead is listed.
 const leadsLast = 30 * 24 * time.Hour
 
-// job spares requests the reading.
+// job refreshes the board in the background, so that requests seldom have changes to read.
 func (b *board) job() jobs.Job {
 	return jobs.Job{Name: "leads", Every: 5 * time.Second, Begin: jobs.Single(b.refresh)}
 }
@@ -52,8 +52,8 @@ func (b *board) remove(k taskKey) {
 	delete(b.county, k)
 }
 
-// note takes in where a lead stands, with the lock held.
-func (b *board) note(t *rules.Task) {
+// update stores a lead's current state, or removes the lead if it is matched. The caller holds mu.
+func (b *board) update(t *rules.Task) {
 	switch {
 	case t.State == rules.TaskMatched:
 		b.remove(taskKey{t.About, t.Person})
@@ -87,7 +87,7 @@ func (b *board) refresh(ctx context.Context) error {
 			return err
 		}
 		if t.Lead != nil {
-			b.note(t)
+			b.update(t)
 		} else if err := b.calls.noteActs(t); err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (b *board) readLeads(ctx context.Context) error {
 		err = b.office.ReadNewest(ctx, shard, func(v machine.View) {
 			for i := range all {
 				if b.hasLeads(&all[i]) {
-					rules.EachLead(v, all[i].ID, func(t *rules.Task) bool { b.note(t); return ctx.Err() == nil })
+					rules.EachLead(v, all[i].ID, func(t *rules.Task) bool { b.update(t); return ctx.Err() == nil })
 				}
 			}
 		})
@@ -110,12 +110,14 @@ func (b *board) readLeads(ctx context.Context) error {
 	return cmp.Or(err, ctx.Err())
 }
 
-// hasLeads reports whether the leads of a list belong on the board. Those of one that is not here yet do, and
-// those of a withdrawn one: the other carrier may have approved it.
+// hasLeads reports whether a list is recent enough for its leads to stay on the board. A list that has not
+// arrived counts as recent. A withdrawal is ignored here, because the other carrier may have approved the
+// list.
 func (b *board) hasLeads(l *rules.List) bool {
 	return l.Opened == nil || l.Opened.At >= b.office.Now()-leadsLast.Milliseconds()
 }
 
+// Tasks implements Source. While it iterates, it also removes the leads of lists that have become too old.
 func (b *board) Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], error) {
 	return func(yield func(*Task) bool) {
 		b.mu.Lock()
@@ -141,6 +143,7 @@ func (b *board) Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], 
 	}, b.refresh(snap.Context)
 }
 
+// Find implements Source, for leads and for the tasks of positive tubes.
 func (b *board) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 	if t.Lead != nil {
 		c := leadTask(t)

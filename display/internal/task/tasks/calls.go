@@ -11,15 +11,16 @@ import (
 	"qianma/display/rules"
 )
 
-// calls reads the stored tasks of positive tubes for requests. While the store is unavailable
-// there are none, and Gaps says so.
+// calls gives requests access to the stored tasks of positive tubes. While the store is unavailable it
+// finds no tasks, and Gaps reports that.
 type calls struct {
 	office *office.Office
 	store  *taskstore.Store
 }
 
-// applyActs places the task of a positive by what was done about it. A task that is done is closed,
-// except that a person from a pool is called again if their retest is late or has come to nothing.
+// applyActs sets a stored task's queue, deadline, Closed and Gates from the acts in t. A task that is done
+// is closed, except that a member of a pool is called again if their retest is late or gave no usable
+// result.
 func applyActs(task *taskstore.Task, t *rules.Task) {
 	acts := summarize(t)
 	if untouched := t.DoneAt == 0 && t.Division == ""; untouched {
@@ -44,7 +45,7 @@ func summarize(t *rules.Task) *taskstore.Acts {
 	return &taskstore.Acts{State: uint8(t.State), Division: t.Division, DoneAt: t.DoneAt, HandedTo: HandedTo(t)}
 }
 
-// queuedTask is a task as the index of the worklists has it, without details.
+// queuedTask builds a Task, without details, from its key in the store's index of worklists.
 func queuedTask(q taskstore.Queue, at taskstore.Position) Task {
 	return Task{
 		Kind: q.Kind, Division: q.Division, State: rules.TaskState(q.State),
@@ -75,7 +76,7 @@ func (c calls) locate(t *rules.Task) (*taskstore.Located, error) {
 	return c.store.Locate(t.About, t.Person)
 }
 
-// find is as Source.Find.
+// find returns the stored task of a positive tube, or nil, as Source.Find does.
 func (c calls) find(t *rules.Task) (*Task, error) {
 	found, err := c.locate(t)
 	if found == nil {
@@ -84,7 +85,8 @@ func (c calls) find(t *rules.Task) (*Task, error) {
 	return c.detailed(found.Tube, &found.Task), nil
 }
 
-// noteActs moves a task at once, so that an officer sees their own act. The follower reads its tube later.
+// noteActs applies new acts to the stored task at once, so that an officer sees the effect of their own
+// act. The follower reads the whole tube again later.
 func (c calls) noteActs(t *rules.Task) error {
 	found, err := c.locate(t)
 	if found == nil {
@@ -118,5 +120,6 @@ func (c calls) ofTube(name, division string, now int64) (listed []Task, err erro
 	return listed, nil
 }
 
-// listHorizon is the first deadline of the tasks that have not begun yet.
+// listHorizon returns the deadline from which stored tasks are not listed yet. A task begins callWithin
+// before its deadline, so these tasks lie in the future.
 func listHorizon(now int64) int64 { return now + callWithin.Milliseconds() + 1 }

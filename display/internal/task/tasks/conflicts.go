@@ -11,16 +11,18 @@ import (
 	"qianma/display/rules"
 )
 
-// A proposal that was both approved and withdrawn is a task of the office that made it, and so is
-// a list that something has missed. It is about nobody in particular, so its id stands for the person too.
+// A conflict arises when the carriers decide differently during a partition: a proposal was both approved
+// and withdrawn, or a change has missed a list. It is a task of the office that made the proposal or list.
+// The task has no person, so its Person repeats its About.
 
-// conflictTime is how long the office has.
+// conflictTime is how long the office has to resolve a conflict.
 const conflictTime = time.Hour
 
-// conflicts is the source of those that are not done.
+// conflicts is the Source of conflicts.
 type conflicts struct{}
 
-// Tasks shows the province's own to whoever asks for the division that is a whole province.
+// Tasks implements Source. The conflicts of the office "province" are listed under a province's division
+// code, such as 520000.
 func (s conflicts) Tasks(snap *office.Snapshot, asked string) (iter.Seq[*Task], error) {
 	if err := snap.ReadConflicts(); err != nil {
 		return nil, err

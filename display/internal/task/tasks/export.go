@@ -11,7 +11,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// AboutTest lists what the tasks of a person's swab may be about, also from before its result was corrected. Some may repeat.
+// AboutTest returns every id that a task for p's swab may have had as its About. The id depends on the
+// result, which may have been corrected, so all outcomes are included. Ids may repeat.
 func AboutTest(snap *office.Snapshot, p identity.Person, t *pb.Tube) (all []displaypb.ID) {
 	states := map[identity.Person]*rules.State{}
 	for _, document := range snap.Documents(p) {

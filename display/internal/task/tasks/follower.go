@@ -16,9 +16,10 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// follower keeps the store of tasks current. It reads a tube when the tube is reported positive,
-// when a fact about it or its people arrives, and when time alone may change its tasks. A slow
-// round-robin walk over all tubes makes up for changes that it was not told of.
+// follower keeps the stored tasks of positive tubes current. To read a tube is to evaluate its people and
+// replace its tasks (see tubeReader). The follower reads a tube when a lab reports it positive, when one of
+// its subjects changes, and when time alone may change its tasks. A subject is the hash of a person or tube
+// on which the tasks depend. A slow round-robin walk over all tubes makes up for missed notifications.
 type follower struct {
 	reader   *tubeReader
 	store    *taskstore.Store
@@ -34,7 +35,8 @@ type follower struct {
 	walker  walker
 }
 
-// listingOfAll is a listing of all reports that has more pages. It is needed where a store cannot resume the cursor.
+// listingOfAll is the position in a paged listing of all positive reports. The follower needs such a
+// listing when a middle store cannot resume from its cursor.
 type listingOfAll struct {
 	after  pb.Positive
 	cursor pb.Cursor // of the first page
@@ -46,7 +48,8 @@ type requeueOfAll struct{ basis, after string }
 const (
 	positivesPause = time.Second
 
-	// waveTubes is how many positive tubes make a wave, in which the follower spares repeated reads.
+	// waveTubes is the number of positive tubes above which there is a wave. In a wave, the follower reads
+	// tubes again less often.
 	waveTubes = 1000
 
 	// rewriteTubes is how many tubes a step marks as unread, or sweeps.
@@ -68,7 +71,7 @@ func (f *follower) markIncomplete() {
 	f.caughtUp.Store(false)
 }
 
-// open opens the store if need be. It may be empty then.
+// open opens the store unless it is available. A store that has failed is emptied. The caller holds mu.
 func (f *follower) open() error {
 	if f.store.Available() {
 		return nil
@@ -76,7 +79,7 @@ func (f *follower) open() error {
 	f.markIncomplete()
 	f.listing, f.requeue = nil, nil
 	err := f.store.Open()
-	f.missedChanges()
+	f.noteMissedChanges()
 	return err
 }
 
@@ -91,7 +94,8 @@ func (f *follower) ensureOpen() error {
 	return f.open()
 }
 
-func (f *follower) missedChanges() {
+// noteMissedChanges speeds up the walk until it has covered as many tubes as have been read.
+func (f *follower) noteMissedChanges() {
 	tubes, unread := f.store.Size()
 	f.walker.debt = tubes - unread
 }
@@ -171,8 +175,8 @@ func (f *follower) rewriteAfter(after string, change func(*taskstore.Tube) *task
 	return last, f.store.Update(names, func(_ string, tube *taskstore.Tube) *taskstore.Tube { return change(tube) })
 }
 
-// followReports takes in a page of what a middle store has folded since the cursor. ready says
-// that it was the last page.
+// followReports fetches one page of new reports and changed subjects from a middle store, and schedules
+// their tubes. ready is true after the last page.
 func (f *follower) followReports(ctx context.Context) (ready bool, err error) {
 	now, progress := f.reader.Now(), f.store.Progress()
 	reach := f.reader.RuleSets.Active(now).Reach().Milliseconds()
@@ -196,7 +200,7 @@ func (f *follower) followReports(ctx context.Context) (ready bool, err error) {
 	}
 	changes := resp.Cursor.Subjects - req.Cursor.Subjects // a store names none of them if they are too many
 	if !resp.Resumed || uint64(len(resp.Changed)) != changes {
-		f.missedChanges()
+		f.noteMissedChanges()
 	}
 	progress.Cursor = resp.Cursor
 	if !resp.Resumed {
@@ -242,16 +246,17 @@ func (f *follower) addReports(reports []pb.Positive, oldest int64) error {
 	})
 }
 
-// followRecords takes in what has changed in display's own replica, such as a discharge or a new home.
+// followRecords schedules the tubes of people whose records in display have changed, for example by a
+// discharge or a new home.
 func (f *follower) followRecords() error {
 	subjects, missed := f.activity.takeTouched()
 	if missed {
-		f.missedChanges()
+		f.noteMissedChanges()
 	}
 	return f.markChanged(subjects)
 }
 
-// markChanged schedules the tubes that rest on some subjects.
+// markChanged schedules an immediate read of the tubes that depend on any of the subjects.
 func (f *follower) markChanged(subjects []uint32) error {
 	if tubes, _ := f.store.Size(); tubes == 0 {
 		return nil

@@ -17,8 +17,9 @@ import (
 // followUps is the source of tasks about restrictions.
 type followUps struct{}
 
-// About is what the tasks of a restriction are about: its row in the first edition, so that a
-// claim and its notes outlast the next one. A withdrawn edition counts if the person was not free in between.
+// About returns the id that identifies the tasks of the restriction h. It is the id of h's row in the
+// earliest edition, so that a claim and its notes survive later editions. A withdrawn edition counts too,
+// if the person stayed restricted without a gap.
 func About(lists *core.Lists, s *rules.State, h *rules.Held) displaypb.ID {
 	first := h
 	for i := range s.Held {
@@ -47,8 +48,9 @@ func withdrawnAfter(lists *core.Lists, was, later *rules.Held) bool {
 	return l.Approved != nil && l.Withdrawn != nil && l.Withdrawn.At >= since
 }
 
-// speaking is the restriction in force that an id of any of its editions names; nil: there is none.
-func speaking(s *rules.State, id displaypb.ID, now int64) *rules.Held {
+// currentEdition returns the restriction in force that continues the row with the given id, which may be
+// from any edition. It returns nil if there is none.
+func currentEdition(s *rules.State, id displaypb.ID, now int64) *rules.Held {
 	for i, named := range slices.Concat(s.Held, s.Waiting) {
 		if !named.Is(id) {
 			continue
@@ -62,7 +64,8 @@ func speaking(s *rules.State, id displaypb.ID, now int64) *rules.Held {
 	return nil
 }
 
-// Tasks yields none: a Survey has put them into the store.
+// Tasks implements Source. It yields nothing, because worklists read follow-ups from the store, where a
+// Survey puts them.
 func (followUps) Tasks(*office.Snapshot, string) (iter.Seq[*Task], error) {
 	return func(func(*Task) bool) {}, nil
 }
@@ -70,14 +73,15 @@ func (followUps) Tasks(*office.Snapshot, string) (iter.Seq[*Task], error) {
 // followsRestriction reports whether followUps.Find has returned the task.
 func (c *Task) followsRestriction() bool { return c.Kind == "" }
 
-// Find leaves kind and times open: a restriction may give rise to several, and the survey has them.
+// Find implements Source. It leaves Kind, Since and Due unset, because one restriction can have several
+// follow-ups. The store has those values.
 func (followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 	v, err := snap.ViewOf(identity.Person(t.Person))
 	if err != nil {
 		return nil, err
 	}
 	s := snap.StateOf(identity.Person(t.Person))
-	h := speaking(s, t.About, snap.At)
+	h := currentEdition(s, t.About, snap.At)
 	if h == nil {
 		return nil, nil
 	}

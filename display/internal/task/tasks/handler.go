@@ -1,9 +1,16 @@
-// Package tasks has what officers owe: leads to find, positives and their pools to call, people to
-// follow up, and proposals that were both approved and withdrawn.
+// Package tasks serves officers' worklists: leads to identify, positives and their pools to call,
+// restricted people to follow up, and proposals that were both approved and withdrawn.
 //
-// A task is no fact. Each Source works its tasks out from what is held, and keeps them in memory;
-// follow-ups and the tasks of positives, which can be millions, lie in a taskstore.Store. Only what
-// officers do about them is committed. Package figures finds the follow-ups, and adds them to a Survey.
+// Tasks are not replicated. Each display computes them from its data, and only officers' acts on them are
+// committed as facts. So there are two types: a [Task] is the computed entry of a worklist, and a
+// rules.Task has the acts. Tasks come from three places:
+//
+//   - A [Source] keeps a small number of tasks in memory, or computes them on request.
+//   - The follower turns positive tubes into tasks. There can be millions, so they are in a
+//     taskstore.Store.
+//   - Package figures scans all records for follow-ups, and adds them to the same store through a [Survey].
+//
+// All three may lag, so a worklist reads the current state of each task on the page that it returns.
 package tasks
 
 import (
@@ -28,19 +35,19 @@ import (
 
 // Source is where tasks of some kinds come from. It is safe for concurrent use.
 type Source interface {
-	// Tasks yields those of a division, "": of all, as of some time ago and in any order. The
-	// caller does not keep them, and calls no source meanwhile.
+	// Tasks yields the tasks of a division, or all tasks if division is empty, in any order. They may be
+	// slightly out of date. The caller must not keep the pointers, or call any Source while it iterates.
 	Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], error)
-	// Find is a task as it is now, before anybody handed it on or did it. Nil: it is none of
-	// this source's, or no task any more.
+	// Find returns the current task with t's About and Person. The caller applies t's handovers and
+	// completion. Find returns nil if the task belongs to another Source or no longer exists.
 	Find(snap *office.Snapshot, t *rules.Task) (*Task, error)
 }
 
-// Lister is a Source that also knows people for the gates' lists of the day.
+// Lister is implemented by a Source that also supplies people for the gates' offline restriction lists.
 type Lister interface {
-	// Listed calls add with each of them and their division.
+	// Listed calls add with each such person and their division.
 	Listed(add func(division string, p displaypb.Person))
-	// IsWhole reports whether neither those nor its tasks lack anybody.
+	// IsWhole reports whether both those people and the source's tasks are complete.
 	IsWhole() bool
 }
 
@@ -54,12 +61,12 @@ type Handler struct {
 	calls     calls
 	positives *follower
 	store     *taskstore.Store
-	surveyed  atomic.Int64 // the opening of the store during which the last whole survey began
+	surveyed  atomic.Int64 // Store.Opening at the start of the last complete survey
 	sources   []Source
 	listers   []Lister
 }
 
-// New returns the handler. Somebody has to tell activity what is done about tasks.
+// New returns the handler. The caller must notify activity of acts and changed records.
 func New(l *lists.Handler, r *roster.Roster, codes *code.Handler, declared *outbreaks.Board, activity *Activity, store *taskstore.Store) *Handler {
 	h := &Handler{Office: l.Office, lists: l, roster: r, activity: activity, store: store, calls: calls{l.Office, store}}
 	h.board = &board{office: l.Office, unread: &activity.unread, calls: h.calls}
@@ -118,7 +125,7 @@ type Gaps struct {
 	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"` // no survey has ended since the start, or since the store failed
 }
 
-// Gaps is asked before the tasks are read.
+// Gaps reports which tasks may be missing now. Call it before reading the tasks.
 func (h *Handler) Gaps() Gaps {
 	return Gaps{PositivesUnknown: !h.positives.complete() || !h.listersWhole(), FollowUpsUnknown: !h.knowsFollowUps()}
 }
@@ -128,9 +135,10 @@ func (h *Handler) KnowsPositives() bool {
 	return h.positives.caughtUp.Load() && h.store.Available() && h.listersWhole()
 }
 
-// Positives are the people of a division whose own tube is positive or in conflict, called or not.
-// A person belongs to their home, then and now, and to each division that their task was handed on to.
-// The people of each Lister are among them, and some may repeat. unread tubes may have more, anywhere.
+// Positives returns the people of a division whose individual test is positive or in conflict, whether or
+// not they were called, and the people of each Lister. People may repeat. A person belongs to their home at
+// the time of the test, their home now, and each division to which their task was handed on. unread is the
+// number of positive tubes in the whole province whose people are not known yet.
 func (h *Handler) Positives(division string) (people []displaypb.Person, unread int, err error) {
 	wanted := func(home string) bool { return colour.Meet(home, division) && !synthetic.Hidden(home, division) }
 	for _, l := range h.listers {

@@ -21,7 +21,7 @@ import (
 	"qianma/display/vault"
 )
 
-// firstNames are the names that the telephones of a request first came with.
+// firstNames caches, during one request, the first name that a list gave for each telephone.
 type firstNames map[listedPhone]string
 
 type listedPhone struct {
@@ -59,7 +59,8 @@ func (h *Handler) leadRow(req *office.Request, in *lists.LeadInput, names firstN
 // hashed, and never changes.
 const telephoneKind identity.Kind = "telephone"
 
-// pseudonym is that of a telephone, or with a name that of somebody who shares it.
+// pseudonym returns the pseudonym of a telephone number. With a name, it returns the pseudonym of one
+// person who shares that number.
 func (h *Handler) pseudonym(digits, name string) identity.Person {
 	if name = strings.Join(strings.Fields(name), ""); name != "" {
 		digits += "/" + name
@@ -67,7 +68,9 @@ func (h *Handler) pseudonym(digits, name string) identity.Person {
 	return h.Hasher.Person(identity.Document{Kind: telephoneKind, Number: digits})
 }
 
-// whoseLead is the pseudonym of a lead. A family shares a telephone: the first on a list goes by that, the others by their names too.
+// whoseLead returns the pseudonym under which a lead is stored, and updates names. A family may share a
+// telephone. The first person with a number on a list is identified by the number alone, and the others by
+// number and name.
 func (h *Handler) whoseLead(snap *office.Snapshot, list *displaypb.ListOpened, on listedPhone, name string, names firstNames) (identity.Person, error) {
 	phone, named := h.pseudonym(on.digits, ""), h.pseudonym(on.digits, name)
 	if relative, err := snap.ErasedLead(list, phone, named); relative || err != nil {
@@ -79,8 +82,8 @@ func (h *Handler) whoseLead(snap *office.Snapshot, list *displaypb.ListOpened, o
 			return phone, err
 		}
 		first := vault.Citizen{Name: name}
-		if t := rules.TaskOf(v, on.list, displaypb.Person(phone)); t.Lead != nil {
-			if first, err = h.Unseal(t.Person, t.Lead.KeyID, t.Lead.Sealed); err != nil {
+		if acts := rules.TaskOf(v, on.list, displaypb.Person(phone)); acts.Lead != nil {
+			if first, err = h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed); err != nil {
 				return phone, err
 			}
 		}
@@ -92,7 +95,7 @@ func (h *Handler) whoseLead(snap *office.Snapshot, list *displaypb.ListOpened, o
 	return named, nil
 }
 
-// leadMatch says who a lead is.
+// leadMatch is the request of POST /v1/leads/match.
 type leadMatch struct {
 	rest.Who
 	Task     string `json:"task"`
@@ -101,14 +104,15 @@ type leadMatch struct {
 	Approver string `json:"approver"`
 }
 
-// matchLead is POST /v1/leads/match: an officer has found out who a lead is. While a list
-// of their own office waits, the person becomes a row of it, unless a later edition has them. Otherwise
-// they are restricted as the list's others are, and two people of the officer's office answer for that.
+// matchLead is POST /v1/leads/match, with which an officer identifies the person behind a lead. If the list
+// belongs to the officer's own office and awaits approval, the person becomes a row of it, unless a later
+// edition has them. Otherwise the person gets a restriction like the others on the list, which needs an
+// approver of the officer's office.
 func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
 	}
-	c, t, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
+	task, acts, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
 	if err != nil {
 		return err
 	}
@@ -116,21 +120,21 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	if bad != nil {
 		return bad
 	}
-	f := &displaypb.FollowedUp{Person: t.Person, About: t.About, Act: displaypb.Matched, Match: displaypb.Person(person), Operator: in.Operator, At: req.At}
-	if t.Repeats(f) {
+	f := &displaypb.FollowedUp{Person: acts.Person, About: acts.About, Act: displaypb.Matched, Match: displaypb.Person(person), Operator: in.Operator, At: req.At}
+	if acts.Repeats(f) {
 		return req.SubmitOne(h.RowOf(f))
 	}
-	if code := t.Refuses(f, req.At); code != "" {
+	if code := acts.Refuses(f, req.At); code != "" {
 		return rest.Explain(code)
 	}
-	imposed, err := h.fromLead(req, in, person, c, t)
+	imposed, err := h.fromLead(req, in, person, task, acts)
 	if err != nil {
 		return err
 	}
 	closes := h.RowOf(f)
 	closes.Confirm = func(r *machine.Receipt) error {
 		if r.Rows[0].Status == machine.Accepted {
-			record(req.Visit, f, "")
+			auditAct(req.Visit, f, "")
 		}
 		return nil
 	}
@@ -141,13 +145,14 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 		return req.SubmitOne(closes)
 	}
 	if imposed.Awaits() {
-		if l, err := req.List(t.About); err == nil && !imposed.Softens { // the list's office has handed the lead down
+		if l, err := req.List(acts.About); err == nil && !imposed.Softens { // the list's office has handed the lead down
 			req.Delegated, req.Offices = l.Opened.Source, []string{req.Visit.Home()}
 		}
 		return req.Propose([]office.Row{imposed, closes})
 	}
-	// The two lie in different shards. The restriction comes first: what breaks off between
-	// them is sent again, and nobody is taken for matched whom nothing restricts.
+	// The restriction and the lead are in different shards, and cannot be committed together. The
+	// restriction goes first. If the request fails in between, the lead is still open and the officer
+	// retries. In the other order, a lead could be closed without anybody being restricted.
 	_, outcomes, err := h.lists.Send(req, []office.Row{imposed})
 	if err != nil {
 		return err
@@ -162,24 +167,24 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	return req.SubmitOne(closes)
 }
 
-// fromLead is the row that restricts whom a lead was found to be.
-func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.Person, c *Task, t *rules.Task) (out office.Row, err error) {
-	l, bad := h.lists.Find(req.Snapshot, t.About.String())
+// fromLead returns the row that restricts the person who was identified from a lead.
+func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.Person, task *Task, acts *rules.Task) (out office.Row, err error) {
+	l, bad := h.lists.Find(req.Snapshot, acts.About.String())
 	switch {
 	case bad != nil:
 		return out, bad
 	case l.Withdrawn != nil:
 		return out, rest.Explain(rules.CodeListWithdrawn)
 	}
-	said, _ := h.contactOf(req.Snapshot, c, t) // the match counts without them
-	row := listrow.Input{Input: restrictions.Input{Who: in.Who, Level: in.Level, Operator: in.Operator}, List: l.ID.String(), Division: c.Division, Name: said.Name, Phone: said.Phone}
-	row.Reference = t.Lead.Reference
+	details, _ := h.contactOf(req.Snapshot, task, acts) // name and telephone are optional
+	row := listrow.Input{Input: restrictions.Input{Who: in.Who, Level: in.Level, Operator: in.Operator}, List: l.ID.String(), Division: task.Division, Name: details.Name, Phone: details.Phone}
+	row.Reference = acts.Lead.Reference
 	row.Fill(l.Opened)
 	f, _, _, bad := restrictions.Parse(req.Snapshot, &row.Input)
 	if bad != nil {
 		return out, bad
 	}
-	listed, err := listingsOf(req.Snapshot, f, &l, t.Lead, req.Visit.Enforced())
+	listed, err := listingsOf(req.Snapshot, f, &l, acts.Lead, req.Visit.Enforced())
 	if err != nil {
 		return out, err
 	}
@@ -193,15 +198,16 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.P
 	}
 	row.Source, row.Reference = listed.referenceFor(f, &l)
 	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) && !onLaterEdition(req, person, &row, &l) {
-		row.Territory = c.Division // a lead that was handed on stays on its list
+		row.Territory = task.Division // a lead that was handed on stays on its list
 		return h.lists.Row(req, &row)
 	}
 	row.Approver = in.Approver
-	return h.lists.Found(req, &row, &l, t.Lead.At)
+	return h.lists.Found(req, &row, &l, acts.Lead.At)
 }
 
-// onLaterEdition reports whether a person stands on an edition after a list, which is in force or may come to be.
-// A row that the list got now would be the newer, and replace that one.
+// onLaterEdition reports whether a person is on a later edition of l that is in force or can still be
+// approved. A row that is added to l now would be newer than the later edition's row, and would wrongly
+// replace it.
 func onLaterEdition(req *office.Request, person identity.Person, row *listrow.Input, l *rules.List) bool {
 	return slices.ContainsFunc(references.Rows(req.Tx.Person(person)), func(h rules.Held) bool {
 		if h.List == (displaypb.ID{}) || !event.Under(&h.Fact, row.Source, row.Reference) {

@@ -15,10 +15,12 @@ import (
 	"qianma/display/rules"
 )
 
-// listing is a row or a match by which the table of a lead has its person already.
+// listing is an existing row or match of the person who was identified from a lead. It is on an edition of
+// the lead's list, or on a list that an edition has handed over to another county. The new match may
+// continue it.
 type listing struct {
 	rules.Held
-	on       rules.List
+	on       rules.List // the list of the row or match
 	approved bool
 	released bool
 
@@ -30,11 +32,11 @@ func (x *listing) end() int64 {
 	return min(own, cmp.Or(x.ReplacedAt, own))
 }
 
-// listings has first what restricts longest.
+// listings are sorted by their ends, the latest first.
 type listings []listing
 
-// listingsOf finds what the match f of a lead could continue on the editions of its list, and on what those have handed over. Of a list that has
-// come to nothing only released rows count.
+// listingsOf returns the listings that f, the match of a lead on l, could continue. From a list that was
+// withdrawn or has lapsed, it returns only released rows.
 func listingsOf(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, lead *displaypb.Lead, enforced bool) (all listings, err error) {
 	for _, s := range snap.Tx.Person(identity.Person(f.Person)) {
 		for i, h := range slices.Concat(s.Held, s.Waiting) {
@@ -65,7 +67,8 @@ func listingsOf(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, l
 	return all, nil
 }
 
-// handedOver is the row of a list that waits in another county, and to which the match f adds nothing; nil: there is none.
+// handedOver returns a row that makes the match f unnecessary, or nil. l has handed that row to another
+// county, where it awaits approval, and its level is at least f's.
 func (all listings) handedOver(f *displaypb.Restricted, l *rules.List) *listing {
 	for _, x := range all {
 		if x.on.Opened.Parent == l.ID && x.List == x.on.ID && x.on.Approved == nil && !x.released && x.Fact.Level >= f.Level {
@@ -77,8 +80,9 @@ func (all listings) handedOver(f *displaypb.Restricted, l *rules.List) *listing 
 
 func (x listing) decided() bool { return x.approved || x.released }
 
-// undecided is a row of an earlier edition that waits in another county, while the match f has nothing else to follow; nil: there is none.
-// That county's approval could not revise the match, which would keep a term of its own.
+// undecided returns a row for whose approval the match f must wait, or nil. An earlier edition has handed
+// that row to another county, and f has no decided listing to continue. The county's approval could not
+// revise f afterwards, so f would keep a term of its own.
 func (all listings) undecided(f *displaypb.Restricted, l *rules.List) *listing {
 	if slices.ContainsFunc(all, listing.decided) {
 		return nil
@@ -91,15 +95,18 @@ func (all listings) undecided(f *displaypb.Restricted, l *rules.List) *listing {
 	return nil
 }
 
-// Misplaced is an editions.Misplaced.
+// Misplaced implements editions.Misplaced. It reports whether a proposed match f is outdated: it would now
+// be unnecessary, have to wait, or get another reference.
 func Misplaced(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, lead *displaypb.Lead) (bool, error) {
 	all, err := listingsOf(snap, f, l, lead, true)
 	source, reference := all.referenceFor(f, l)
 	return all.handedOver(f, l) != nil || all.undecided(f, l) != nil || slices.ContainsFunc(all, listing.decided) && !event.Under(f, source, reference), err
 }
 
-// referenceFor is what the match f goes under: that of the row which it would continue, since rows may have their own.
-// What another edition only proposes comes last.
+// referenceFor returns the source and reference for the match f. Rows may have their own references, so f
+// takes that of the listing which it continues. In order of preference, that is a row of l or handed over
+// by l, an approved row, a released row, or a row of a pending edition. Without listings, f keeps its own
+// reference.
 func (all listings) referenceFor(f *displaypb.Restricted, l *rules.List) (source, reference string) {
 	for _, fits := range []func(listing) bool{
 		func(x listing) bool { return !x.released && (x.List == l.ID || x.on.Opened.Parent == l.ID) },

@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	callWithin   = 2 * time.Hour  // of the report
-	retestWithin = 12 * time.Hour // of the call; then the task is open again
-	resultWithin = 24 * time.Hour // of a retest's swab; then it is taken for lost
+	callWithin   = 2 * time.Hour  // from the lab's report to the task's deadline
+	retestWithin = 12 * time.Hour // from the call until the task reopens, if there is no retest
+	resultWithin = 24 * time.Hour // from a retest's swab until it counts as lost
 )
 
 // taskOf returns the task that a swab calls for, or nil. It also counts the person in their pool.
@@ -95,8 +95,9 @@ func findingOf(swab *pb.Swab, e *code.Evaluation) int {
 	return found
 }
 
-// homesOf returns the division that calls a person, and where the person lives today, which may be unknown.
-// The first is where they lived when their code turned, as for appeals and discharges, or else where they were swabbed.
+// homesOf returns the division that must call a person, and where the person lives today, which may be "".
+// As for appeals and discharges, home is where they lived at colouredAt, when their code changed colour, or
+// else where they were swabbed.
 func (p *tubeReader) homesOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evaluation, colouredAt int64) (home, today string, err error) {
 	var own *rules.State
 	var then string
@@ -117,7 +118,8 @@ func (p *tubeReader) homesOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalu
 	return home, today, err
 }
 
-// fallbackHome is where a swab was taken. If that county is unknown, a county that restricts the person stands in.
+// fallbackHome returns where a swab was taken. If that county is unknown, it returns a county that
+// restricts the person, if there is any.
 func (p *tubeReader) fallbackHome(swab *pb.Swab, state *rules.State, now int64) string {
 	home := p.placeOf(swab)
 	for i := 0; i < len(state.Held) && !p.Knows(home); i++ {
@@ -130,7 +132,8 @@ func (p *tubeReader) fallbackHome(swab *pb.Swab, state *rules.State, now int64) 
 	return home
 }
 
-// placeOf is where a swab was taken; the province, if that is not known to be in it.
+// placeOf returns the division where a swab was taken, or the province if the swab names no division of
+// this province.
 func (p *tubeReader) placeOf(s *pb.Swab) string {
 	if rules.IsDivision(s.Division) && roster.SameProvince(s.Division, p.Division) {
 		return s.Division
@@ -141,8 +144,8 @@ func (p *tubeReader) placeOf(s *pb.Swab) string {
 	return cmp.Or(p.Division, s.Division)
 }
 
-// strayTask is that of a swab without a person, as nucleic marks a positive whose people are in doubt.
-// Its id stands for the person too.
+// strayTask returns the task for a swab without a person, which is how nucleic reports a positive whose
+// people are uncertain. The task's Person repeats its About.
 func (p *tubeReader) strayTask(snap *office.Snapshot, s *pb.Swab, reportedAt int64) (*taskstore.Task, error) {
 	about := stored.TestID(s.Tube+"\x00"+KindStray, s.SampledAt, 0)
 	t, err := taskOf(snap, taskKey{about, displaypb.Person(about)})
@@ -157,8 +160,9 @@ func (p *tubeReader) strayTask(snap *office.Snapshot, s *pb.Swab, reportedAt int
 	return c, nil
 }
 
-// aboutOf names a task by what its person is told. So who was called about a conflict or a pool is
-// called again if the same swab turns out to be their own positive.
+// aboutOf returns the About of a test's task. The id includes the outcome and whether the swab was pooled.
+// So a person who was called about a conflict or a pool gets a new task if the same swab turns out to be
+// their individual positive.
 func aboutOf(tube string, t *colour.Test) displaypb.ID {
 	if !t.Single {
 		tube += "\x00" + KindPool
@@ -167,8 +171,9 @@ func aboutOf(tube string, t *colour.Test) displaypb.ID {
 	return stored.TestID(tube, t.Sampled, doubt)
 }
 
-// liftedIn names the results that appeals have lifted from a test that has others too. It is part of
-// the task's name: who was told that a result was wrong is called again about the next.
+// liftedIn returns a suffix for the tube's name in aboutOf. It lists the test's discharged results if some
+// but not all are discharged, and is otherwise empty. So a person whose appeal against one result was
+// accepted is called again about the next result.
 func liftedIn(documents residence.Documents, t *pb.Tube) string {
 	names, all := core.Lifted(t, func(tube string, at int64, doubt uint32) bool {
 		for _, state := range documents {
@@ -184,8 +189,9 @@ func liftedIn(documents residence.Documents, t *pb.Tube) string {
 	return stored.FindingOf("", strings.Join(names, " "))
 }
 
-// calledBefore is the task that was done about an earlier positive of the same case; nil: none was. A
-// positive is of the case of an earlier one that still coloured the code when it was reported.
+// calledBefore returns the acts of a completed task about an earlier positive of the same case as the test
+// at index at, or nil. Two positives are the same case if the earlier still coloured the code when the
+// later was reported. The rule chains: daily positives are one case, and need one call.
 func calledBefore(snap *office.Snapshot, e *code.Evaluation, at int) (*taskstore.Acts, error) {
 	tests, next := e.Input.Tests, &e.Input.Tests[at]
 	for i := at + 1; i < len(tests); i++ {
@@ -218,14 +224,15 @@ func calledBefore(snap *office.Snapshot, e *code.Evaluation, at int) (*taskstore
 
 func isOwnPositive(t *colour.Test) bool { return t.Single && t.Outcome == colour.OutcomePositive }
 
-// positiveLasts is for how many milliseconds after its swab a positive colours.
+// positiveLasts returns how long after its swab a positive colours the code, in milliseconds.
 func positiveLasts(e *code.Evaluation) int64 {
 	return int64(e.Rules.Positive.Hours) * time.Hour.Milliseconds()
 }
 
-// decides reports whether a person's task rests on a test: the one that their code does, or of
-// several positives of their own the first, so that a case is called once. A conflict hides no other
-// tube that still counts, and is hidden by no pool.
+// decides reports whether the test at index at needs a task. Normally that is the test that determines the
+// code. Of several individual positives it is the oldest that still colours the code, so that a case is
+// called once. Conflicts and pools do not hide each other: where a conflict is involved, each tube that
+// still colours the code gets a task.
 func decides(e *code.Evaluation, at int) bool {
 	test := &e.Input.Tests[at]
 	if e.Input.Outbreaks.NoCovid {
@@ -249,8 +256,9 @@ func decides(e *code.Evaluation, at int) bool {
 	return false
 }
 
-// retested reports whether a swab of the person's own, among those after a pool, settles it or still may.
-// If none does, failed is when the last of them was reported inconclusive or invalid, or given up; 0: there is none.
+// retested reports whether the tests after a pool include an individual swab that has a clear result or
+// still awaits its result. If not, failed is when the last individual swab was reported inconclusive or
+// invalid, or counted as lost. It is 0 if there was no such swab.
 func retested(later []colour.Test, now int64) (is bool, failed int64) {
 	for i := range later {
 		switch t := &later[i]; {
@@ -266,7 +274,7 @@ func retested(later []colour.Test, now int64) (is bool, failed int64) {
 	return false, failed
 }
 
-// HandedTo are the divisions that a task was handed on to.
+// HandedTo returns the divisions to which a task was handed on.
 func HandedTo(t *rules.Task) (all []string) {
 	for i := range t.Acts {
 		if x := &t.Acts[i]; x.Act == displaypb.HandedOn {

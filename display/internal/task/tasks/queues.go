@@ -37,8 +37,8 @@ func (h *Handler) eachQueue(division string, now int64, fn func(taskstore.Queue,
 	return err
 }
 
-// offerQueue offers to first the earliest tasks of a stored queue that a query selects. So a page
-// costs a seek in each queue, however many tasks the queue has.
+// offerQueue adds a stored queue's earliest tasks that match q to the collector first. A page therefore
+// costs one seek in each queue, however many tasks the queue has.
 func (h *Handler) offerQueue(queue taskstore.Queue, q *query, now int64, first *earliest) error {
 	var after *taskstore.Position
 	if q.after != nil {

@@ -15,20 +15,20 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// tubeReader makes a task of everybody whose code rests on a positive tube. It asks who is in the
-// tube, and evaluates those people as their phones do: so a voided result, a discharge and a
-// retest end the task.
+// tubeReader creates a task for everybody whose code is coloured by a positive tube. It asks nucleic who is
+// in the tube, and evaluates those people's codes. So whatever clears a code, such as a voided result, a
+// discharge or a retest, also ends the task.
 type tubeReader struct {
 	*office.Office
 	codes *code.Handler
 }
 
-// reading is a tube while its people are evaluated.
+// reading is the working state of one tube while its people are evaluated.
 type reading struct {
 	*taskstore.Tube
 	now      int64
 	first    bool                      // the tube was never read before
-	pools    map[int64]*taskstore.Pool // by the time of the test, which tells the uses of a label apart
+	pools    map[int64]*taskstore.Pool // by the time of the test, which distinguishes the samplings of a barcode
 	poolOf   map[taskKey]*taskstore.Pool
 	found    int // swabs whose person has a result from the tube
 	capacity int // how many swabs the tube takes
@@ -110,6 +110,7 @@ func (r *reading) countInPool(testedAt int64, task *taskstore.Task, called bool)
 	}
 }
 
+// readAgainAt moves the tube's next read forward to the given time, unless that has passed.
 func (r *reading) readAgainAt(at int64) {
 	if at > r.now {
 		r.NextRead = min(r.NextRead, at)
@@ -141,9 +142,12 @@ func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
 	}
 }
 
-// finish completes the tube, and schedules further reads at growing intervals in two cases. A tube
-// that is not full may get a late swab, which changes no known subject. And a fresh change may not
-// have reached the store that answered; a new tube with all its tasks shows that the report has.
+// finish copies the pools' counts into the tasks. It then schedules further reads, at growing intervals, in
+// two cases:
+//
+//   - The tube is not full. A late swab may still arrive, and would change no known subject.
+//   - The last change is recent, and may not have reached the store that answered. In a wave this is
+//     skipped for a new tube that has all its tasks, since the store evidently has the report.
 func (r *reading) finish(wave bool) {
 	for i := range r.Tasks {
 		task := &r.Tasks[i]

@@ -16,13 +16,13 @@ import (
 // reports the follow-ups as unknown until a later pass has stored them all.
 type Survey struct {
 	h         *Handler
-	opening   int64 // of the store, when the pass began
+	opening   int64 // Store.Opening when the pass began
 	failed    bool
 	committed taskstore.Owner
 	found     map[taskstore.Owner][]taskstore.FollowUp
 }
 
-// BeginSurvey is called before a pass reads anything.
+// BeginSurvey starts a Survey. Call it before the pass reads anything.
 func (h *Handler) BeginSurvey() *Survey {
 	h.activity.begin()
 	err := h.positives.ensureOpen()
@@ -39,10 +39,11 @@ func (s *Survey) Add(c Task) {
 	s.found[owner] = append(s.found[owner], f)
 }
 
-// Commit says that all tasks up to and including a person's were added.
+// Commit stores the added tasks. They replace the follow-ups of everybody since the previous commit, up to
+// and including last.
 func (s *Survey) Commit(last displaypb.Person) { s.commit(s.h.ownerOf(last)) }
 
-// Finish says that all tasks were added.
+// Finish commits the remaining tasks, and marks the follow-ups as complete unless a commit has failed.
 func (s *Survey) Finish() {
 	s.commit(taskstore.LastOwner)
 	if !s.failed {
@@ -76,8 +77,8 @@ func followUpTask(f taskstore.FollowUp) Task {
 	}
 }
 
-// deadline is when a task that a source has found is due. For a restriction, that is the
-// earliest deadline of its stored follow-ups.
+// deadline returns when a task from Source.Find is due. For a restriction, that is the earliest deadline of
+// its stored follow-ups.
 func (h *Handler) deadline(c *Task) int64 {
 	if !c.followsRestriction() {
 		return c.Due

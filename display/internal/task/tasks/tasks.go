@@ -16,7 +16,7 @@ import (
 	"qianma/display/vault"
 )
 
-// ID names a task: what it is about, and whom.
+// ID returns a task's id in the API: its About and its Person, separated by a dot.
 func ID(about displaypb.ID, p displaypb.Person) string {
 	return about.String() + "." + identity.Person(p).String()
 }
@@ -28,7 +28,7 @@ func parseTask(s string) (about displaypb.ID, p identity.Person, ok bool) {
 	return about, p, wrong == nil && err == nil && about != displaypb.ID{}
 }
 
-// taskOf reads what was done about a task.
+// taskOf reads the acts on a task.
 func taskOf(snap *office.Snapshot, k taskKey) (*rules.Task, error) {
 	v, err := snap.ViewOf(identity.Person(k.person))
 	if err != nil {
@@ -37,50 +37,52 @@ func taskOf(snap *office.Snapshot, k taskKey) (*rules.Task, error) {
 	return rules.TaskOf(v, k.about, k.person), nil
 }
 
-// current is a task as it is now, and what was done about it. Nil: it is none.
-func (h *Handler) current(snap *office.Snapshot, k taskKey) (c *Task, t *rules.Task, err error) {
-	t, err = taskOf(snap, k)
-	for i := 0; i < len(h.sources) && c == nil && err == nil; i++ {
-		c, err = h.sources[i].Find(snap, t)
+// current asks each source for a task, and returns the task with its acts applied, and those acts. Both are
+// nil if no source has the task.
+func (h *Handler) current(snap *office.Snapshot, k taskKey) (task *Task, acts *rules.Task, err error) {
+	acts, err = taskOf(snap, k)
+	for i := 0; i < len(h.sources) && task == nil && err == nil; i++ {
+		task, err = h.sources[i].Find(snap, acts)
 	}
-	if c == nil || err != nil {
+	if task == nil || err != nil {
 		return nil, nil, err
 	}
-	if c.About != k.about { // it was named by a later edition
-		if t, err = taskOf(snap, taskKey{c.About, c.Person}); err != nil {
+	if task.About != k.about { // k names a later edition, but acts are stored under the first
+		if acts, err = taskOf(snap, taskKey{task.About, task.Person}); err != nil {
 			return nil, nil, err
 		}
 	}
-	c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
-	c.Details = cmp.Or(c.Details, new(Details))
-	return c, t, nil
+	task.State, task.Division = acts.State, cmp.Or(acts.Division, task.Division)
+	task.Details = cmp.Or(task.Details, new(Details))
+	return task, acts, nil
 }
 
-// findTask is the task that a request names, if it lies in the caller's territory.
+// findTask is like current for a task's ID. It returns an error if the task is unknown or outside the
+// caller's territory.
 func (h *Handler) findTask(snap *office.Snapshot, r *http.Request, name string) (*Task, *rules.Task, error) {
 	about, p, ok := parseTask(name)
 	if !ok {
 		return nil, nil, rest.Explain(rules.CodeTaskUnknown)
 	}
-	c, t, err := h.current(snap, taskKey{about, displaypb.Person(p)})
+	task, acts, err := h.current(snap, taskKey{about, displaypb.Person(p)})
 	switch {
 	case err != nil:
 		return nil, nil, err
-	case c == nil:
+	case task == nil:
 		return nil, nil, rest.Explain(rules.CodeTaskUnknown)
 	}
-	if bad := web.Visit(r).Over(c.Division); bad != nil {
+	if bad := web.Visit(r).Over(task.Division); bad != nil {
 		return nil, nil, bad
 	}
-	return c, t, nil
+	return task, acts, nil
 }
 
-// Contact is what the officer in charge is told of whom a task is about.
+// Contact has the details of a task's person, for the officer who has claimed the task.
 type Contact struct {
 	Phone string `json:"phone"`
 	Name  string `json:"name,omitempty"`
-	Note  string `json:"note,omitempty"` // of who sent the row
-	Notes []note `json:"notes"`          // of officers
+	Note  string `json:"note,omitempty"` // from the sender of the lead
+	Notes []note `json:"notes"`          // from officers' acts
 }
 
 type note struct {
@@ -89,8 +91,8 @@ type note struct {
 	Note     string `json:"note"`
 }
 
-// openContact is POST /v1/tasks/contact: name and telephone, for the officer in charge
-// alone. Each look is written down, so it takes a pass in either mode of access.
+// openContact is POST /v1/tasks/contact. It returns name and telephone only to the officer who has claimed
+// the task. Every request is audited, so it needs an access token even in observe mode.
 func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Task     string `json:"task"`
@@ -105,32 +107,32 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	}
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	c, t, err := h.findTask(snap, r, in.Task)
+	task, acts, err := h.findTask(snap, r, in.Task)
 	if err != nil {
 		return err
 	}
-	if t.State != rules.TaskClaimed || t.Operator != in.Operator {
+	if acts.State != rules.TaskClaimed || acts.Operator != in.Operator {
 		return rest.Explain(rules.CodeNotInCharge)
 	}
-	if bad := v.Person(identity.Person(t.Person)); bad != nil {
+	if bad := v.Person(identity.Person(acts.Person)); bad != nil {
 		return bad
 	}
-	said, err := h.contactOf(snap, c, t)
-	if err == nil && c.Kind == KindArrival {
-		said, err = contactOfArrival(snap, t, said)
+	details, err := h.contactOf(snap, task, acts)
+	if err == nil && task.Kind == KindArrival {
+		details, err = contactOfArrival(snap, acts, details)
 	}
 	if err != nil {
 		return err
 	}
-	out := Contact{Phone: said.Phone, Name: said.Name, Note: said.Note, Notes: []note{}}
-	for i := range t.Acts {
-		x := &t.Acts[i]
-		if said, err := h.Vault.Open(t.Person, x.KeyID, x.Sealed); len(x.Sealed) > 0 && err == nil {
-			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, said.Note})
+	out := Contact{Phone: details.Phone, Name: details.Name, Note: details.Note, Notes: []note{}}
+	for i := range acts.Acts {
+		x := &acts.Acts[i]
+		if details, err := h.Vault.Open(acts.Person, x.KeyID, x.Sealed); len(x.Sealed) > 0 && err == nil {
+			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, details.Note})
 		}
 	}
 	if out.Name+out.Phone+out.Note == "" && len(out.Notes) == 0 {
-		if c.Kind == KindArrival {
+		if task.Kind == KindArrival {
 			return errNoArrivalContact
 		}
 		return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code", "ask the office that restricted them, or the site that took the swab")
@@ -138,23 +140,24 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// contactOf is what is known of whom a task is about. Joined documents fill in what the own one lacks.
-func (h *Handler) contactOf(snap *office.Snapshot, c *Task, t *rules.Task) (out vault.Citizen, err error) {
-	if t.Lead != nil {
-		return h.Unseal(t.Person, t.Lead.KeyID, t.Lead.Sealed)
+// contactOf returns the name and telephone of a task's person. Linked documents supply what the task's own
+// document lacks.
+func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task) (out vault.Citizen, err error) {
+	if acts.Lead != nil {
+		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
-	for _, document := range snap.Documents(identity.Person(t.Person)) {
+	for _, document := range snap.Documents(identity.Person(acts.Person)) {
 		v, err := snap.ViewOf(document)
 		if err != nil {
 			return out, err
 		}
-		said, err := h.Contact(v, displaypb.Person(document), c.Details.Source)
+		details, err := h.Contact(v, displaypb.Person(document), task.Details.Source)
 		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
-			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // a visitor may have given no other
-				said.Phone = cmp.Or(said.Phone, given.Phone)
+			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // this may be a visitor's only telephone
+				details.Phone = cmp.Or(details.Phone, given.Phone)
 			}
 		}
-		if out.Name, out.Phone = cmp.Or(out.Name, said.Name), cmp.Or(out.Phone, said.Phone); err != nil || out.Name != "" && out.Phone != "" {
+		if out.Name, out.Phone = cmp.Or(out.Name, details.Name), cmp.Or(out.Phone, details.Phone); err != nil || out.Name != "" && out.Phone != "" {
 			return out, err
 		}
 	}

@@ -19,11 +19,11 @@ import (
 	"qianma/display/rules"
 )
 
-// Answer is a task as answers have it.
+// Answer is a task in a response.
 type Answer struct {
 	Task     string `json:"task"`
 	Kind     string `json:"kind"`
-	Person   string `json:"person,omitempty"` // of a lead nobody knows
+	Person   string `json:"person,omitempty"` // empty for leads, conflicts and strays
 	State    string `json:"state"`            // open, claimed, returned
 	Division string `json:"division"`
 	Due      string `json:"due"`
@@ -34,7 +34,8 @@ type Answer struct {
 	Claimable bool `json:"claimable,omitempty"`
 	Details
 	TestsUnknown bool `json:"tests_unknown,omitempty"` // tests may have freed the person, and no middle store answers
-	// Where names are asked for: the name is masked, and the telephone left out, but for the officer in charge.
+	// Name and Phone are set only with ?names=true. Anybody but the officer in charge gets a masked name
+	// and no telephone.
 	Name  string `json:"name,omitempty"`
 	Phone string `json:"phone,omitempty"`
 
@@ -45,7 +46,7 @@ type Answer struct {
 
 var taskStates = []string{"open", "claimed", "returned", "matched"}
 
-// Count is how many tasks there are, also beyond one answer, as of some time ago.
+// Count is the number of tasks on all pages. It may be slightly out of date.
 type Count struct {
 	Open     int `json:"open"`
 	Overdue  int `json:"overdue"`
@@ -95,7 +96,7 @@ func (w *worklist) ofKind(kind string) *Count {
 	return w.kinds[kind]
 }
 
-// showTasks is GET /v1/tasks: what officers of a division owe.
+// showTasks is GET /v1/tasks. It returns a page of a division's worklist.
 func (h *Handler) showTasks(w http.ResponseWriter, r *http.Request) error {
 	q, err := h.queryOf(r, rest.PageRows)
 	if err != nil {
@@ -108,7 +109,7 @@ func (h *Handler) showTasks(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// Today is all that waits for an office.
+// Today is the response of GET /v1/today: an office's open tasks and pending lists.
 type Today struct {
 	Division     string            `json:"division"`
 	Counts       map[string]*Count `json:"counts"` // by kind of task
@@ -188,12 +189,12 @@ func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 		a.Claimable = mayTakeOver(web.Visit(r), a.Division, a.due, a.acts, snap.At)
 	}
 	if q.names {
-		return out, h.name(snap, web.Visit(r), out.Tasks)
+		return out, h.addNames(snap, web.Visit(r), out.Tasks)
 	}
 	return out, nil
 }
 
-// readPage fills a page from at most so many candidates.
+// readPage fills a page. It checks at most the given number of candidates, in the order of their deadlines.
 func (h *Handler) readPage(snap *office.Snapshot, q *query, candidates int) (*worklist, error) {
 	out := &worklist{Tasks: []Answer{}, Gaps: h.Gaps(), kinds: map[string]*Count{}}
 	first := earliest{most: candidates + 1} // the extra task shows whether a page follows
@@ -216,7 +217,7 @@ func (h *Handler) readPage(snap *office.Snapshot, q *query, candidates int) (*wo
 	return out, nil
 }
 
-// gather counts the tasks of a query's division, and offers those that it selects to first.
+// gather counts the tasks of q's division into out, and adds the tasks that match q to the collector first.
 func (h *Handler) gather(snap *office.Snapshot, q *query, out *worklist, first *earliest) error {
 	offer := func(c *Task) {
 		if !q.selectsKind(c.Kind) {
@@ -255,7 +256,8 @@ func (h *Handler) gather(snap *office.Snapshot, q *query, out *worklist, first *
 	return err
 }
 
-// earliest keeps the first of the tasks that it is given, without sorting them all.
+// earliest collects the tasks with the earliest deadlines, up to the number most. It sorts and truncates
+// its buffer whenever that reaches twice this size.
 type earliest struct {
 	most  int
 	tasks []Task
@@ -279,7 +281,8 @@ func (e *earliest) sorted() []Task {
 	return e.tasks[:min(len(e.tasks), e.most)]
 }
 
-// mayBe reports whether a task may be in a state by now; "": in any but returned.
+// mayBe reports whether a task may be in the given state now: it was listed in that state, or has had an
+// act since. An empty state means any state except returned.
 func (h *Handler) mayBe(c *Task, state string) bool {
 	if (c.State == rules.TaskReturned) != (state == "returned") {
 		return false
@@ -287,7 +290,7 @@ func (h *Handler) mayBe(c *Task, state string) bool {
 	return state == "" || taskStates[c.State] == state || h.activity.has(taskKey{c.About, c.Person})
 }
 
-// answersOf reads where tasks stand now, and leaves out those that a query no longer fits.
+// answersOf reads the current state of the candidates, and omits those that are closed or no longer match q.
 func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) ([]Answer, error) {
 	out := make([]Answer, 0, len(tasks))
 	for i := range tasks {
@@ -336,12 +339,13 @@ func (h *Handler) withoutFreed(snap *office.Snapshot, answers []Answer) ([]Answe
 		if !a.task.followsRestriction() || len(tests[p].Tests) == 0 {
 			return false
 		}
-		held := speaking(snap.StateOf(p), a.task.About, snap.At)
+		held := currentEdition(snap.StateOf(p), a.task.About, snap.At)
 		return held == nil || roster.Freed(&held.Fact, tests[p].Tests, snap.At)
 	}), err
 }
 
-// answerOf is a task that was listed, as it is now.
+// answerOf builds a task's Answer. The kind and deadline come from was, the listed candidate, and the rest
+// from the current task and its acts.
 func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 	out := Answer{
 		Task: ID(c.About, c.Person), Kind: was.Kind, State: taskStates[t.State], Division: c.Division, Operator: t.Operator,
@@ -356,8 +360,9 @@ func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 	return out
 }
 
-// name says who tasks are about, to a pass of their division. Each of them is on record.
-func (h *Handler) name(snap *office.Snapshot, v *access.Visit, tasks []Answer) error {
+// addNames sets Name and Phone on the tasks in the caller's territory, and audits each person whose details
+// it reveals.
+func (h *Handler) addNames(snap *office.Snapshot, v *access.Visit, tasks []Answer) error {
 	var named []identity.Person
 	me, _ := v.Operator("")
 	for i := range tasks {
@@ -365,9 +370,9 @@ func (h *Handler) name(snap *office.Snapshot, v *access.Visit, tasks []Answer) e
 		if v.Caller == nil || !v.Covers(a.Division) {
 			continue
 		}
-		said, _ := h.contactOf(snap, a.task, a.acts) // a task is shown without what cannot be opened
-		if a.Name = said.Masked(); a.acts.State == rules.TaskClaimed && a.acts.Operator == me {
-			a.Name, a.Phone = said.Name, said.Phone
+		details, _ := h.contactOf(snap, a.task, a.acts) // a task is listed even if its details cannot be decrypted
+		if a.Name = details.Masked(); a.acts.State == rules.TaskClaimed && a.acts.Operator == me {
+			a.Name, a.Phone = details.Name, details.Phone
 		}
 		if a.Name+a.Phone != "" {
 			named = append(named, identity.Person(a.task.Person))

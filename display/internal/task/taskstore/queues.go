@@ -17,7 +17,8 @@ type counter struct {
 	tasks    int
 }
 
-// counters are those of a queue. They are not stored: the first Count after a start reads the queue's keys.
+// counters has the two counters of a queue. They are not stored: the first Count after a start reads the
+// queue's keys.
 type counters struct{ listed, overdue counter }
 
 func (s *Store) countersOf(q Queue) *counters {
@@ -27,7 +28,7 @@ func (s *Store) countersOf(q Queue) *counters {
 	return s.queues[q]
 }
 
-// findQueues seeks from one queue to the next.
+// findQueues fills s.queues from the indexes, with one seek for each queue.
 func (s *Store) findQueues() error {
 	s.queues = map[Queue]*counters{}
 	find := func(it *pebble.Iterator) {
@@ -41,7 +42,8 @@ func (s *Store) findQueues() error {
 	return cmp.Or(iterate(s.db, tagQueue, find), iterate(s.db, tagFollowUp, find))
 }
 
-// countKey notes that a key of any index was added or deleted.
+// countKey updates the counters for an index key that was added (delta 1) or deleted (delta -1). It ignores
+// keys that belong to no queue.
 func (s *Store) countKey(key []byte, delta int) {
 	if key[0] != tagQueue && key[0] != tagFollowUp {
 		return

@@ -1,9 +1,15 @@
 // Package taskstore keeps the tasks of positive tubes, and follow-up tasks, on a display's own disk.
 //
-// Its memory does not grow with the number of tasks, and counting or paging the tasks of a
-// division does not read those of others. Everything in it can be computed again: a crash loses
-// the latest commits together with their Progress, and a store that cannot be read or written
-// starts empty. It does not know why somebody has a task.
+// Its memory does not grow with the number of tasks, and counting or paging a division's tasks does not
+// read those of other divisions. Everything in it can be computed again: a crash loses the latest commits
+// together with their Progress, and a store that cannot be read or written starts empty.
+//
+// Package tasks decides who has a task. It uses the store's terms as follows:
+//
+//   - A tube is unread until its people have been evaluated and its tasks stored.
+//   - A subject is a 32-bit hash of a person or tube. When a subject changes, the tubes that list it are
+//     read again.
+//   - A queue has the tasks of one division, kind and state, ordered by deadline.
 package taskstore
 
 import (
@@ -26,7 +32,7 @@ import (
 	"qianma/cluster/raftlog"
 )
 
-// Config says where a store lies.
+// Config configures a Store.
 type Config struct {
 	Dir        string
 	FS         vfs.FS // nil: the store is kept in memory

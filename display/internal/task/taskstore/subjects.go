@@ -31,7 +31,7 @@ func (s *Store) fillSubjects() error {
 // lookupSubjects bounds how long Concerned keeps readers waiting.
 const lookupSubjects = 2048
 
-// Concerned names the tubes that rest on any of some subjects. A name may repeat.
+// Concerned returns the names of the tubes that depend on any of the subjects. A name may repeat.
 func (s *Store) Concerned(subjects []uint32) (names []string, err error) {
 	for some := range slices.Chunk(subjects, lookupSubjects) {
 		err := s.use(func() error {
