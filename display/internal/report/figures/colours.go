@@ -16,14 +16,14 @@ import (
 	"qianma/display/rules"
 )
 
-// page is where a request about everybody stands.
+// page has the paging fields of a response that scans all people.
 type page struct {
 	People int    `json:"people"`         // in this answer
 	Next   string `json:"next,omitempty"` // for ?after=; none: these were the last
 	AsOf   string `json:"as_of"`
 }
 
-// fill dates the page, and says where the next begins if there are more.
+// fill sets AsOf and, if there are more people, the cursor of the next page.
 func (p *page) fill(c cursors, more bool, last identity.Person, asOf int64) {
 	p.AsOf = rest.FormatTime(asOf)
 	if more {
@@ -37,7 +37,7 @@ type Figure struct {
 	Colour   string `json:"colour"`
 	Level    string `json:"level"`
 	Reason   string `json:"reason"`  // the gravest
-	Nucleic  string `json:"nucleic"` // where their tests leave them
+	Nucleic  string `json:"nucleic"` // their test status
 	Dosed    bool   `json:"dosed"`   // a dose is recorded
 	People   int    `json:"people"`
 }
@@ -67,7 +67,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 			swabs.add(home, c.Input.Tests)
 		}
 		v := &c.Verdict
-		tests.take(v)
+		tests.observe(v)
 		count[Figure{Division: home, Colour: v.Colour.String(), Level: v.Level.String(), Reason: string(v.Reasons[0].Code), Nucleic: v.Status.String(), Dosed: c.Person != nil && c.Person.Doses.Count > 0}]++
 	})
 	if err != nil {
@@ -140,7 +140,7 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 		longer = draft
 	}
 	var tests dataAge
-	shown := disclosureTo(web.Visit(r), true) // a trial is no publication
+	shown := disclosureTo(web.Visit(r), true) // a trial is not published, so officers always get exact counts
 	count := map[Turn]int{}
 	var exact, others [colour.ShowRed + 1]int
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, now, func(who *rules.Entry, c *code.Evaluation) {
@@ -151,11 +151,11 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 		v := &c.Verdict
 		c.Rules = active
 		c.Judge(now, h.Division, "")
-		tests.take(v)
+		tests.observe(v)
 		from, level := v.Colour, v.Level
 		if c.Rules = draft; c.Shorten(draft, now) {
 			c.Judge(now, h.Division, "")
-		} else { // both rule sets look at the same
+		} else { // the input is unchanged, and need not be built again
 			draft.Evaluate(&c.Input, v)
 		}
 		if shown.exact(home) {

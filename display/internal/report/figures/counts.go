@@ -25,11 +25,11 @@ import (
 	"qianma/display/rules"
 )
 
-// count is how many people of a county have something in common. It is worked out by the
-// function that makes each person's code, from what the middle stores say of tests and doses.
+// count is the number of a county's people who have a colour or another property. It comes from evaluating
+// each person's code, with the tests and doses of the middle stores.
 type count struct {
 	Division string `json:"division"`         // county; "": not known, or all together
-	What     string `json:"what"`             // a colour, or one of those below
+	What     string `json:"what"`             // for a colour, the highest-risk reason; for countRestricted, the level
 	Reason   string `json:"reason,omitempty"` // of a colour, the gravest; of who is restricted, the level
 	Count    int    `json:"count"`
 }
@@ -47,38 +47,41 @@ const (
 )
 
 const (
-	countPeople = 2000 // that one step looks at, a tenth of a second
+	countPeople = 2000 // people in one step, which takes about 100 ms
 	countShare  = 0.01 // of a processor, unless that would take longer than countWithin
 	countWithin = time.Hour
-	countLasts  = 6 * time.Hour // so long after it was stored is a count taken up by a process that starts
+	countLasts  = 6 * time.Hour // the greatest age at which a stored or interrupted count is reused
 )
 
-// counts are what the last look at everybody has found. Counts below leastShown are in none
-// of this: neither in metrics nor in the files of the minutes.
+// counts is the background job that evaluates everybody, with its last result. The result omits counts
+// below leastShown, so they reach neither the metrics nor the history.
 type counts struct {
 	*sources
 	survey  *survey
-	held    atomic.Pointer[counted]
-	place   atomic.Pointer[place] // nil: no count is under way
-	failing atomic.Bool           // the last look did not get to its end
+	result  atomic.Pointer[counted] // the last complete count, or nil
+	place   atomic.Pointer[place]   // the count under way, or nil
+	failing atomic.Bool             // the last step failed
 }
 
+// counted is the result of a count that began at asOf. The keys of its counts come from countName.
 type counted struct {
 	asOf  int64
 	of    minutes.Counts
 	tests dataAge
 }
 
-// dataAge is how far the tests reach of all who were judged, in Unix ms; 0: not known.
+// dataAge is the oldest Verdict.AsOf among the people evaluated: the time up to which their tests are
+// complete. It is in Unix ms, and 0 if unknown.
 type dataAge int64
 
-func (a *dataAge) take(v *colour.Verdict) {
+func (a *dataAge) observe(v *colour.Verdict) {
 	if at := dataAge(v.AsOf); at != 0 {
 		*a = min(at, cmp.Or(*a, at))
 	}
 }
 
-// limit is a moment, unless the tests end over a minute before it: every store is a little behind.
+// limit returns the time to report for a result that was computed at the time at. That is at itself, unless
+// the test data is over a minute older. A smaller lag is normal for a middle store.
 func (a dataAge) limit(at int64) int64 {
 	if a != 0 && at-int64(a) > time.Minute.Milliseconds() {
 		return int64(a)
@@ -86,13 +89,15 @@ func (a dataAge) limit(at int64) int64 {
 	return at
 }
 
-// place is how far a count has come. Its small counts are whole, so it is never stored or shown.
+// place is the position and partial result of a count under way. It still includes small counts, so it is
+// never stored or shown.
 type place struct {
 	sharedCounts
 	After identity.Person `json:"after"`
 }
 
-// progress is the part of everybody that is counted: the ids of people are spread evenly.
+// progress returns the fraction of people counted so far. Ids are evenly distributed, so the last id gives
+// the fraction.
 func (s *counts) progress() float64 {
 	if at := s.place.Load(); at != nil {
 		return float64(binary.BigEndian.Uint32(at.After[:])) / (1 << 32)
@@ -107,7 +112,8 @@ func countOf(name string, n int) count {
 	return count{Division: part[0], What: part[1], Reason: part[2], Count: n}
 }
 
-// minuteJobs store what is known, minute by minute, and take it up again at the start.
+// minuteJobs returns the jobs that append the latest counts to the history every minute, and restore them
+// after a start.
 func (s *counts) minuteJobs() []jobs.Job {
 	if s.Minutes == nil {
 		return nil
@@ -123,13 +129,13 @@ func (s *counts) minuteJobs() []jobs.Job {
 	}
 }
 
-// latest is what is known now. The survey looks at those alone who are restricted, and so
-// knows them far sooner than everybody is counted. nil: nothing is known.
+// latest returns the last complete count, plus the survey's numbers of restricted people. The survey reads
+// only those people, so its numbers are much newer. The map is nil if neither scan has finished.
 func (s *counts) latest() (asOf int64, of minutes.Counts) {
-	if held := s.held.Load(); held != nil {
-		asOf, of = held.tests.limit(held.asOf), maps.Clone(held.of)
+	if result := s.result.Load(); result != nil {
+		asOf, of = result.tests.limit(result.asOf), maps.Clone(result.of)
 	}
-	found := s.survey.held.Load()
+	found := s.survey.result.Load()
 	if found == nil {
 		return asOf, of
 	}
@@ -144,18 +150,18 @@ func (s *counts) latest() (asOf int64, of minutes.Counts) {
 	return asOf, of
 }
 
-// restore takes up what this process knew before it ended: it may take an hour until everybody
-// has been counted again.
+// restore loads the last counts from the history, because a new count may take an hour after a start.
 func (s *counts) restore() {
 	now, last := s.Clock.Now(), minutes.Row{}
 	err := s.Minutes.Each(now.Add(-countLasts), now.Add(time.Hour), time.Minute, func(r minutes.Row) bool { last = r; return true })
-	if err == nil && last.Counts != nil { // its as_of may be far older: that of a silent carrier
+	if err == nil && last.Counts != nil { // AsOf may be far older than the row, if a carrier was unreachable
 		maps.DeleteFunc(last.Counts, func(name string, _ int) bool { return countOf(name, 0).What == countRestricted })
-		s.held.CompareAndSwap(nil, &counted{asOf: last.AsOf.UnixMilli(), of: last.Counts})
+		s.result.CompareAndSwap(nil, &counted{asOf: last.AsOf.UnixMilli(), of: last.Counts})
 	}
 }
 
-// step counts the next people, from where this or another process has stopped. One that fails adds nothing.
+// step counts the next people, from where this or another process has stopped. It works on a copy, so a
+// failed step changes nothing.
 func (s *counts) step(ctx context.Context) (done bool, err error) {
 	at := s.place.Load()
 	if at == nil {
@@ -163,9 +169,9 @@ func (s *counts) step(ctx context.Context) (done bool, err error) {
 	}
 	found := &counted{asOf: at.AsOf, of: minutes.Counts{}, tests: at.Tests}
 	maps.Copy(found.of, at.Of)
-	last, more, err := s.part(ctx, found, at.After)
+	last, more, err := s.addPeople(ctx, found, at.After)
 	if err == nil && !more {
-		err = s.appeals(found)
+		err = s.addAppeals(found)
 	}
 	if err != nil {
 		return false, err
@@ -175,12 +181,13 @@ func (s *counts) step(ctx context.Context) (done bool, err error) {
 		return false, nil
 	}
 	maps.DeleteFunc(found.of, func(_ string, n int) bool { return n < leastShown })
-	s.held.Store(found)
+	s.result.Store(found)
 	s.place.Store(nil)
 	return true, nil
 }
 
-func (s *counts) part(ctx context.Context, into *counted, after identity.Person) (last identity.Person, more bool, err error) {
+// addPeople evaluates the next countPeople people behind after, and adds them to into.
+func (s *counts) addPeople(ctx context.Context, into *counted, after identity.Person) (last identity.Person, more bool, err error) {
 	now, found := s.Now(), map[count]int{}
 	n, last, err := s.Codes.EvaluateAll(ctx, after, countPeople, s.RuleSets.Active(now), now, func(who *rules.Entry, c *code.Evaluation) {
 		mishap.InScan()
@@ -190,7 +197,7 @@ func (s *counts) part(ctx context.Context, into *counted, after identity.Person)
 		}
 		c.Judge(now, s.Division, "")
 		v := &c.Verdict
-		into.tests.take(v)
+		into.tests.observe(v)
 		found[count{Division: home, What: v.Colour.String(), Reason: string(v.Reasons[0].Code)}]++
 		also := func(what string, is bool) {
 			if is {
@@ -209,8 +216,8 @@ func (s *counts) part(ctx context.Context, into *counted, after identity.Person)
 	return last, n == countPeople, err
 }
 
-// appeals adds those that wait for an answer.
-func (s *counts) appeals(into *counted) error {
+// addAppeals adds the number of open appeals in each county.
+func (s *counts) addAppeals(into *counted) error {
 	for shard := range s.Proposer.Shards() {
 		err := s.ReadLocal(shard, func(v machine.Reader) {
 			openAppeals(v, func(division string) {
@@ -242,11 +249,11 @@ func (s *counts) Describe(to chan<- *prometheus.Desc) { to <- countDesc }
 
 // Collect implements prometheus.Collector. It tells what the last pass found.
 func (s *counts) Collect(to chan<- prometheus.Metric) {
-	held := s.held.Load()
-	if held == nil {
+	result := s.result.Load()
+	if result == nil {
 		return
 	}
-	for name, n := range held.of {
+	for name, n := range result.of {
 		c := countOf(name, n)
 		to <- prometheus.MustNewConstMetric(countDesc, prometheus.GaugeValue, s.gauge(n), c.Division, c.What, c.Reason)
 	}

@@ -11,17 +11,18 @@ import (
 	"qianma/display/vault"
 )
 
-// cursors say after whom a page of counts begins. Two pages that differ by one person would tell that
-// person's colour, so where access is enforced a cursor is sealed: nobody reads or chooses it.
+// cursors encodes and decodes page cursors. A cursor is the last person of the previous page. Comparing two
+// pages that differ by one person would reveal that person's colour. So if access is enforced, cursors are
+// encrypted, and a client can neither read nor choose them.
 type cursors struct {
 	vault  *vault.Vault
 	sealed bool
-	county string // whose pages end at other people than the province's; "": none
+	county string // binds a cursor to one county, whose pages end at other people; "" for the province
 }
 
 const (
 	cursorName = "cursor of counts"
-	// versionSealedCursors is the version of the rules from which every display opens them.
+	// versionSealedCursors is the version of the rules from which every display can decrypt cursors.
 	versionSealedCursors = 6
 )
 

@@ -10,7 +10,7 @@ import (
 	"qianma/display/colour"
 )
 
-// Day is how many swabs of one kind the people of a county gave on a day.
+// Day is the number of swabs of one kind that a county's people gave on a day.
 type Day struct {
 	Day      string `json:"day"`
 	Division string `json:"division"`
@@ -18,7 +18,7 @@ type Day struct {
 	Count    int    `json:"count"`
 }
 
-// days counts swabs, as far back as the rules look. Its keys have no count.
+// days counts this province's swabs, as far back as the rules look. Count is zero in the keys.
 type days map[Day]int
 
 func (d days) add(county string, tests []colour.Test) {
@@ -39,7 +39,7 @@ func (d days) add(county string, tests []colour.Test) {
 	}
 }
 
-// sorted is the counts as the caller is told them.
+// sorted returns the counts in order, rounded as the disclosure requires.
 func (d days) sorted(shown disclosure) (out []Day) {
 	for day, n := range d {
 		if day.Count = shown.count(day.Division, n); day.Count > 0 {

@@ -9,12 +9,12 @@ import (
 	"qianma/cluster/web"
 )
 
-// disclosure says which counts of an answer are exact. Where access is enforced those alone are
-// that an officer asks for with ?exact=true, of the divisions in their territory: they can list
-// those people anyway. Whatever else is answered may be published.
+// disclosure decides which counts of a response are exact. If access is enforced, a count is exact only for
+// an officer or approver who sends ?exact=true, and only within their territory, where they can list the
+// people anyway. All other counts are safe to publish.
 type disclosure struct {
 	visit *access.Visit
-	asked bool
+	asked bool // an officer or approver asked for exact counts
 }
 
 func disclosureOf(r *http.Request) disclosure {
@@ -26,7 +26,7 @@ func disclosureTo(v *access.Visit, asked bool) disclosure {
 	return disclosure{v, staff && asked}
 }
 
-// least is the count below which none is published; 0: access is observed, and all are exact.
+// least returns the smallest count that is published. It is 0 in observe mode, where all counts are exact.
 func (d disclosure) least() int {
 	if d.visit.Enforced() {
 		return leastShown
@@ -38,11 +38,12 @@ func (d disclosure) exact(division string) bool {
 	return d.least() == 0 || d.asked && d.visit.Covers(division)
 }
 
-// Counts that overlap tell a small one by their difference: 13 have applied, and 12 are green.
-// They are rounded down instead: then no sum or difference of them is a count below leastShown.
+// rounded rounds n down to a multiple of leastShown. Omitting small counts is not enough when counts
+// overlap: if 13 people have applied and 12 are green, the difference reveals one person. No sum or
+// difference of rounded counts is that small.
 func rounded(n int) int { return n - n%leastShown }
 
-// count is a count of a division as the caller is told it.
+// count returns n, rounded down unless the caller may see the division's exact counts.
 func (d disclosure) count(division string, n int) int {
 	if d.exact(division) {
 		return n
@@ -50,21 +51,22 @@ func (d disclosure) count(division string, n int) int {
 	return rounded(n)
 }
 
-// turns are the counts of a draft as the caller is told them. What is rounded off counties is added up
-// under no division, or a change that touches a few people in each would seem to touch nobody.
+// turns returns the changes that a draft causes, rounded for the caller. The counties' remainders are
+// summed in a row without a division. Otherwise a draft that affects a few people in each county would seem
+// to affect nobody.
 func (d disclosure) turns(counts map[Turn]int) []Turn {
-	told, rest := map[Turn]int{}, map[Turn]int{}
+	shown, remainders := map[Turn]int{}, map[Turn]int{}
 	for t, n := range counts {
-		told[t] = d.count(t.Division, n)
-		left := n - told[t]
+		shown[t] = d.count(t.Division, n)
+		left := n - shown[t]
 		t.Division = ""
-		rest[t] += left
+		remainders[t] += left
 	}
-	for t, n := range rest {
-		told[t] += rounded(n)
+	for t, n := range remainders {
+		shown[t] += rounded(n)
 	}
 	out := []Turn{}
-	for t, n := range told {
+	for t, n := range shown {
 		if t.People = n; n > 0 {
 			out = append(out, t)
 		}
@@ -72,7 +74,8 @@ func (d disclosure) turns(counts map[Turn]int) []Turn {
 	return out
 }
 
-func (d disclosure) lines(all []ReportLine) []ReportLine {
+// roundLines rounds a report's lines in place, and drops the lines that round to zero.
+func (d disclosure) roundLines(all []ReportLine) []ReportLine {
 	for i := range all {
 		l := &all[i]
 		if d.exact(l.Division) {
@@ -89,7 +92,8 @@ func (d disclosure) lines(all []ReportLine) []ReportLine {
 	return slices.DeleteFunc(all, func(l ReportLine) bool { return !d.exact(l.Division) && l.Last+l.Now == 0 })
 }
 
-func (d disclosure) work(all []Work) []Work {
+// roundWork does the same for the counts of open work.
+func (d disclosure) roundWork(all []Work) []Work {
 	for i := range all {
 		if w := &all[i]; !d.exact(w.Division) {
 			w.Open, w.Overdue, w.Returned = rounded(w.Open), rounded(w.Overdue), rounded(w.Returned)

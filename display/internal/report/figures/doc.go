@@ -1,8 +1,20 @@
-// Package figures counts people: colours by county, the evening report, what a draft of the rules
-// would change, and the list of the day for gates without a network.
+// Package figures counts people: colours by county, the evening report, and what a draft of the rules would
+// change. It also builds the offline restriction lists for gates.
 //
-// It has all background scans of display, as jobs, and writes no fact. Counts below ten are in no
-// metric, file or public answer.
+// It writes no fact. No metric, file or public response has a count below ten. Requests either scan one
+// page of people themselves, or use the last result of two background scans:
+//
+//   - The survey (survey.go) reads the records of restricted people. It finds follow-up tasks, the people
+//     for the gates' lists, and the counts by office.
+//   - The count (counts.go) evaluates everybody's code, for the metrics and the history.
+//
+// For example, when a county approves a list:
+//
+//	at once                 GET /v1/figures counts its people under their new colour.
+//	within about 15 s       The county's offline list is outdated, and the next request rebuilds it.
+//	after the next survey   The people have follow-up tasks, and are in the counts by office.
+//	after the next count    The colours in the metrics and the history include them.
+//	at 18:00                The evening report shows them as gained.
 //
 // # The offline restriction list
 //

@@ -20,85 +20,88 @@ import (
 	"qianma/display/rules"
 )
 
-// Anybody may see how many people each office restricts, and for which cause: an office that
-// restricts people for another end than the epidemic shows in its counts.
+// The number of people whom each office restricts, for each cause, is public. So an office that misuses
+// restrictions for other purposes stands out.
 
 // officeCause is an office with one of its causes, or with beyondRules.
 type officeCause struct{ office, cause string }
 
-// beyondRules stands for any cause, of a restriction that is graver or longer than the rules say.
+// beyondRules is a pseudo-cause that counts restrictions with a higher level or a longer term than the
+// rules give.
 const beyondRules = ""
 
-// office counts a person under an office and a cause, once however often that restricts
-// them. told is what the person has been counted under.
-func (s *findings) office(one officeCause, told []officeCause) []officeCause {
-	if slices.Contains(told, one) {
-		return told
+// countOffice counts a person once under an office and cause. already lists the pairs under which the
+// person has been counted, and is returned with this pair added.
+func (s *findings) countOffice(one officeCause, already []officeCause) []officeCause {
+	if slices.Contains(already, one) {
+		return already
 	}
 	if s.offices == nil {
 		s.offices = map[officeCause]int{}
 	}
 	s.offices[one]++
-	return append(told, one)
+	return append(already, one)
 }
 
 const (
-	endsSoon   = int64(24 * time.Hour / time.Millisecond)
-	sparedTime = int64(2 * time.Hour / time.Millisecond)
-	testEvery  = int64(24 * time.Hour / time.Millisecond) // where a restriction does not say it
+	endsSoon   = int64(24 * time.Hour / time.Millisecond) // how long before its end a restriction gets a task
+	sparedTime = int64(2 * time.Hour / time.Millisecond)  // the time allowed for a spared or softened task
+	testEvery  = int64(24 * time.Hour / time.Millisecond) // the shortest interval between required tests
 )
 
-// findings is what one pass over everybody has found.
+// findings is the result of one pass of the survey.
 type findings struct {
 	asOf    int64
 	tasks   *tasks.Survey                 // takes the people to be followed up
 	people  map[[2]string]int             // restricted, by county and level
-	listed  map[string][]displaypb.Person // the same people, by each division whose list of the day has them
+	listed  map[string][]displaypb.Person // the people on each division's offline restriction list
 	offices map[officeCause]int           // people whom an office restricts for a cause
 	unequal []Unequal
 	skipped int // people whose records panicked: any of them may be restricted, anywhere
 
-	groups map[uint64]*[displaypb.Purple + 1]uint32 // by level, while the pass lasts
+	groups map[uint64]*[displaypb.Purple + 1]uint32 // for unequal: restrictions by group and level, only during the pass
 	seed   maphash.Seed
 }
 
-// attempt runs what takes in one person, who counts as skipped unless it returns.
+// attempt calls take, which processes one person. If take panics, the person stays counted in s.skipped.
 func (s *findings) attempt(take func()) {
 	s.skipped++
 	take()
 	s.skipped--
 }
 
-// take takes in a person with what restricts them, unless tests have ended it.
-func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.Held, homes []string, tests []colour.Test) {
+// addPerson adds a person's restrictions to the gates' lists, the tasks and the counts. It skips
+// restrictions that tests have ended. homes has the responsible division of each restriction.
+func (s *findings) addPerson(snap *office.Snapshot, p displaypb.Person, restrictions []rules.Held, homes []string, tests []colour.Test) {
 	worst := displaypb.Level(0)
-	var told [4]officeCause
-	offices := told[:0]
-	for i := range held {
-		h, division := &held[i], homes[i]
+	var already [4]officeCause
+	offices := already[:0]
+	for i := range restrictions {
+		h, division := &restrictions[i], homes[i]
 		ends := core.RestrictionOf(&h.Fact).Ends
 		if ends.Reached(tests, s.asOf) {
 			continue
 		}
 		s.listRestricted(snap, p, h, division)
-		s.followUp(snap, p, h, division, tests)
+		s.addFollowUps(snap, p, h, division, tests)
 		if synthetic.IsDivision(division) && synthetic.IsDivision(h.Fact.Source) {
 			continue // a drill's person is in no official count
 		}
 		worst = max(worst, h.Fact.Level)
-		offices = s.office(officeCause{h.Fact.Source, h.Fact.Cause.String()}, offices)
+		offices = s.countOffice(officeCause{h.Fact.Source, h.Fact.Cause.String()}, offices)
 		if snap.Office.RuleSets.Marks(&h.Fact) != nil {
-			offices = s.office(officeCause{h.Fact.Source, beyondRules}, offices)
+			offices = s.countOffice(officeCause{h.Fact.Source, beyondRules}, offices)
 		}
-		s.compare(h, p)
+		s.addToGroup(h, p)
 	}
 	if worst != 0 {
 		s.people[[2]string{core.County(homes[0]), colour.Level(worst).String()}]++
 	}
 }
 
-// followUp notes the tasks of a restriction. Whom it was handed on to has one, also if nothing else is due.
-func (s *findings) followUp(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string, tests []colour.Test) {
+// addFollowUps adds the tasks that a restriction needs now. A division to which the task was handed on gets
+// a handover task if nothing else is due.
+func (s *findings) addFollowUps(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string, tests []colour.Test) {
 	t, owed := taskOf(snap, h.ID, p), false
 	add := func(kind string, since, due int64) {
 		owed = s.addTask(t, tasks.Task{Kind: kind, Division: home, Since: since, Due: due}) || owed
@@ -106,7 +109,7 @@ func (s *findings) followUp(snap *office.Snapshot, p displaypb.Person, h *rules.
 	if !colour.Meet(home, h.Fact.Source) {
 		add(tasks.KindHandover, h.Fact.From, h.Fact.From+testEvery)
 	}
-	if h.SparedAt != 0 { // the person may take themselves for free
+	if h.SparedAt != 0 { // after the release, the person may believe that they are free
 		since := max(h.SparedAt, h.Fact.From)
 		add(tasks.KindSpared, since, since+sparedTime)
 	}
@@ -114,7 +117,7 @@ func (s *findings) followUp(snap *office.Snapshot, p displaypb.Person, h *rules.
 		add(tasks.KindEnding, end-endsSoon, end)
 	}
 	ends := core.RestrictionOf(&h.Fact).Ends
-	due := owesTest(&ends, h.Fact.From, tests)
+	due := nextTestDue(&ends, h.Fact.From, tests)
 	if m := testDays(snap, h); m != nil {
 		due = m.NextTest(h.Fact.From, h.End(), s.asOf, tests)
 	}
@@ -129,8 +132,9 @@ func (s *findings) followUp(snap *office.Snapshot, p displaypb.Person, h *rules.
 	}
 }
 
-// softened notes the task of a restriction that has replaced a graver one unseen, or has kept the terms of a contact.
-func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.Held, home string) {
+// addIfSoftened adds a task if h has replaced a stricter restriction that its author did not see, or if h
+// is a case that kept the dates or tests of its earlier contact row.
+func (s *findings) addIfSoftened(snap *office.Snapshot, state *rules.State, h *rules.Held, home string) {
 	if references.SoftensUnseen(state, h, s.asOf) || editions.KeepsLeftOver(snap.Office.Core, state, h) {
 		s.addTask(taskOf(snap, h.ID, h.Fact.Person), tasks.Task{Kind: tasks.KindSoftened, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTime})
 	}
@@ -142,8 +146,9 @@ func (s *findings) listRestricted(snap *office.Snapshot, p displaypb.Person, h *
 	}
 }
 
-// gateDivisions are the divisions whose gates list a restricted person: their home, then and now, and the county that
-// restricts them or in which the restriction holds. A city's restriction does not list them in each of its counties.
+// gateDivisions returns the divisions whose gates list a restricted person: the given home, the restricting
+// county, the county of the restriction's scope, and the person's current home. A city's restriction does
+// not list the person in each of its counties.
 func gateDivisions(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string) []string {
 	all := []string{home}
 	for _, division := range []string{h.Fact.Source, h.Fact.Scope, appliedIn(snap, p)} {
@@ -154,7 +159,7 @@ func gateDivisions(snap *office.Snapshot, p displaypb.Person, h *rules.Held, hom
 	return all
 }
 
-// appliedIn is the division of a person's newest application; "": there is none.
+// appliedIn returns the division of a person's newest application, or "".
 func appliedIn(snap *office.Snapshot, p displaypb.Person) string {
 	if v, err := snap.ViewOf(identity.Person(p)); err == nil {
 		if c, _, ok := rules.Citizen(v, p); ok {
@@ -171,7 +176,7 @@ func (s *findings) list(p displaypb.Person, division string) {
 	}
 }
 
-// taskOf is what was done about a task: nothing, where that cannot be read.
+// taskOf reads the acts on a task. If the shard cannot be read, it returns a task without acts.
 func taskOf(snap *office.Snapshot, about displaypb.ID, p displaypb.Person) *rules.Task {
 	v, err := snap.ViewOf(identity.Person(p))
 	if err != nil {
@@ -180,9 +185,9 @@ func taskOf(snap *office.Snapshot, about displaypb.ID, p displaypb.Person) *rule
 	return rules.TaskOf(v, about, p)
 }
 
-// addTask notes a task and where it stands, unless it is done.
+// addTask adds the task c with the state and division that follow from the acts in t, unless the task is done.
 func (s *findings) addTask(t *rules.Task, c tasks.Task) (added bool) {
-	if again := t.DoneAt + testEvery; c.Kind == tasks.KindTest && t.DoneAt >= c.Since && again < s.asOf { // the call has brought no swab
+	if again := t.DoneAt + testEvery; c.Kind == tasks.KindTest && t.DoneAt >= c.Since && again < s.asOf { // no swab followed the call, so the task reopens
 		c.Since, c.Due = again, again+testEvery
 	}
 	if t.DoneAt >= c.Since {
@@ -193,8 +198,8 @@ func (s *findings) addTask(t *rules.Task, c tasks.Task) (added bool) {
 	return true
 }
 
-// testDays is the measure that names the days on which a restriction asks for tests; nil:
-// none does.
+// testDays returns the rule set's measure for a restriction's cause, if that measure prescribes test days,
+// and otherwise nil.
 func testDays(snap *office.Snapshot, h *rules.Held) *colour.Measure {
 	if m := snap.RuleSet.MeasureOf(colour.Code(h.Fact.Cause.String())); m != nil && len(m.TestDays) > 0 {
 		return m
@@ -202,8 +207,9 @@ func testDays(snap *office.Snapshot, h *rules.Held) *colour.Measure {
 	return nil
 }
 
-// owesTest is when the next swab of somebody was due whom tests free; 0: none do.
-func owesTest(ends *colour.Ending, from int64, tests []colour.Test) int64 {
+// nextTestDue returns when the next swab is due under a restriction that negative tests can end. It returns
+// 0 for other restrictions.
+func nextTestDue(ends *colour.Ending, from int64, tests []colour.Test) int64 {
 	if ends.Negatives == 0 {
 		return 0
 	}
@@ -216,9 +222,9 @@ func owesTest(ends *colour.Ending, from int64, tests []colour.Test) int64 {
 	return last + max(ends.Apart, testEvery)
 }
 
-// Unequal are people whom one office restricted on one day for one reason and on the same
-// evidence, a place, a flight or a case, and who are under different levels. Where they differ in
-// something, the evidence has to say it.
+// Unequal is a group of people who got different levels, although one office restricted them on the same
+// day, for the same reason and on the same evidence, such as a flight. If their cases differ, the evidence
+// should say how.
 type Unequal struct {
 	Source    string         `json:"source"`
 	Reference string         `json:"reference,omitempty"`
@@ -226,16 +232,17 @@ type Unequal struct {
 	Evidence  string         `json:"evidence"`
 	Day       string         `json:"day"`
 	Levels    map[string]int `json:"levels"`  // people under each
-	Example   string         `json:"example"` // one who differs from those before
+	Example   string         `json:"example"` // the first person found with another level
 
 	group uint64
 }
 
-// maxUnequal is how many groups are told apart. More are a rule gone wrong, not a person.
+// maxUnequal limits the reported groups. More groups than this point to a faulty rule, not to individual
+// decisions.
 const maxUnequal = 1000
 
-// compare holds a restriction against the others on the same evidence.
-func (s *findings) compare(h *rules.Held, p displaypb.Person) {
+// addToGroup counts a restriction in its group, and adds the group to s.unequal when it first has two levels.
+func (s *findings) addToGroup(h *rules.Held, p displaypb.Person) {
 	f := &h.Fact
 	if f.Level > displaypb.Purple {
 		return
@@ -254,8 +261,8 @@ func (s *findings) compare(h *rules.Held, p displaypb.Person) {
 	}
 }
 
-// count fills in how many people are under each level, once all have been seen.
-func (s *findings) count() {
+// finishGroups fills in the Levels of each unequal group and sorts the groups, at the end of the pass.
+func (s *findings) finishGroups() {
 	for i := range s.unequal {
 		u := &s.unequal[i]
 		u.Levels = map[string]int{}

@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// gateLists are the lists of the day that this process has made, by division: hundreds of
-// gates of a county ask for the same one.
+// gateLists caches the offline restriction lists by division, because hundreds of gates in a county ask for
+// the same list.
 type gateLists struct {
 	mu     sync.Mutex
 	made   map[string]gateList
 	bytes  int
-	queued []string // divisions whose lists the job is to make, the one at work first
+	queued []string // divisions whose lists the job must build; it is working on the first
 }
 
 type gateList struct {
 	begunAt int64 // Unix ms
 	at      int64 // when it was finished
-	day     int   // of the survey that it was made from: a gate discards it after that day
+	day     int   // the survey's day of the year; a gate discards the list after that day
 	whole   bool  // the positives were known
 	raw     []byte
 }
@@ -32,7 +32,8 @@ const (
 	gateListsQueue = 256
 )
 
-// get returns a division's list of a day, or the zero list. current says that it need not be made again yet.
+// get returns a division's cached list for the given day, or the zero list. current is false if the list
+// should be rebuilt: it is too old, or it lacks positives and whole says that they are known now.
 func (l *gateLists) get(division string, now int64, day int, whole bool) (_ gateList, current bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -60,7 +61,8 @@ func (l *gateLists) put(division string, made gateList) {
 	}
 }
 
-// enqueue asks the job for a division's list. If the queue is full, the gate's next request does.
+// enqueue asks the job to build a division's list. If the queue is full it does nothing, and the gate's
+// next request tries again.
 func (l *gateLists) enqueue(division string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

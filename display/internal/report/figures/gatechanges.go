@@ -53,7 +53,7 @@ func (h *Handler) isRestrictedToday(snap *office.Snapshot, rec *roster.Record, d
 		if !today || core.Elsewhere(held.Fact.Scope, h.Division, "") {
 			continue
 		}
-		home, _ := roster.Home(h.Core, rec.Reader, &rec.State, held) // a guess, rather than no list for any gate
+		home, _ := roster.Home(h.Core, rec.Reader, &rec.State, held) // on an error use the best guess, rather than fail the whole list
 		if meets(home) || slices.ContainsFunc(gateDivisions(snap, displaypb.Person(rec.Person), held, home), meets) {
 			return h.CovidCovers(rec.Person, &rec.State)
 		}

@@ -24,15 +24,15 @@ import (
 )
 
 const (
-	gateListMost   = 2_000_000 // people: more than any county has, and what a browser can store
-	gateListInline = 100_000   // people: a longer list is made by a job, and not within a request
-	gateListPart   = 500       // people whose documents are looked up between two rests
-	gateListShare  = 3         // so many times what a part took is rested after it
+	gateListMost       = 2_000_000 // people: more than any county has, and what a browser can store
+	gateListInline     = 100_000   // people: a longer list is made by a job, and not within a request
+	gateListPart       = 500       // people whose documents are looked up between two rests
+	gateListRestFactor = 3         // after each part, rest this many times as long as the part took
 )
 
 var errGateListPending = problem.New(problem.Unavailable, "the list of this division is long, and is being made", "ask again in a minute; the list that the gate has counts until midnight").After(20 * time.Second)
 
-// showGateList is GET /v1/gate-list: what a gate keeps for when it has no network.
+// showGateList is GET /v1/gate-list. It returns a division's offline restriction list.
 func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 	division := r.URL.Query().Get("division")
 	if !rules.IsDivision(division) {
@@ -86,7 +86,7 @@ func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, erro
 		if raw, err := h.continueGateList(ctx, draft); raw != nil || err != nil {
 			return raw, err
 		}
-		if !jobs.Sleep(ctx, h.Clock, gateListShare*(h.Clock.Elapsed()-began)) { // codes go first
+		if !jobs.Sleep(ctx, h.Clock, gateListRestFactor*(h.Clock.Elapsed()-began)) { // codes go first
 			return nil, ctx.Err()
 		}
 	}
@@ -94,7 +94,7 @@ func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, erro
 
 // gateListJob makes the long lists that gates have asked for, one a pass. It holds no bulk slot.
 func (h *Handler) gateListJob() jobs.Job {
-	return jobs.Job{Name: "gate-lists", Every: 2 * time.Second, Share: 1.0 / (1 + gateListShare), Urgent: true, Begin: func() jobs.Step {
+	return jobs.Job{Name: "gate-lists", Every: 2 * time.Second, Share: 1.0 / (1 + gateListRestFactor), Urgent: true, Begin: func() jobs.Step {
 		var draft *gateListDraft
 		return func(ctx context.Context) (done bool, err error) {
 			division := h.gateLists.firstQueued()
@@ -116,9 +116,9 @@ func (h *Handler) gateListJob() jobs.Job {
 	}}
 }
 
-// surveyDay is the day of the year of the last survey; 0: there was none.
+// surveyDay returns the day of the year on which the last complete survey began, or 0.
 func (h *Handler) surveyDay() int {
-	if found := h.survey.held.Load(); found != nil {
+	if found := h.survey.result.Load(); found != nil {
 		return time.UnixMilli(found.asOf).In(moment.Zone).YearDay()
 	}
 	return 0
@@ -140,7 +140,7 @@ type gateListDraft struct {
 // and those who may have been restricted since.
 func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
 	whole := h.Tasks.KnowsPositives()
-	found := h.survey.held.Load()
+	found := h.survey.result.Load()
 	if found == nil {
 		return nil, errUnknown
 	}
@@ -167,8 +167,8 @@ func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
 	}, nil
 }
 
-// continueGateList adds the next people's documents. After the last it keeps the list and returns it.
-// It may be called again after an error.
+// continueGateList adds the next people's documents to the draft, and returns nil while people remain. At
+// the end it signs, caches and returns the list. It may be called again after an error.
 func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byte, error) {
 	snap := h.Open(ctx)
 	defer snap.Close()
@@ -203,7 +203,7 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 	return raw, err
 }
 
-// documentsOf are the numbers that are held of somebody, joined documents too.
+// documentsOf returns the known numbers of p and its linked documents, each as "kind:number".
 func documentsOf(snap *office.Snapshot, p identity.Person) (out []string, err error) {
 	v, err := snap.ViewOf(p)
 	if err != nil {
@@ -231,14 +231,14 @@ func documentsOf(snap *office.Snapshot, p identity.Person) (out []string, err er
 	return out, nil
 }
 
-// addDocument adds a number that was sealed. One that does not open any more is as good as
-// none.
+// addDocument decrypts a document number and appends it. It skips a number that cannot be decrypted or is
+// invalid.
 func addDocument(v *vault.Vault, to []string, p identity.Person, kind, key string, sealed []byte) []string {
 	c, err := v.Open(p, key, sealed)
 	if err != nil {
 		return to
 	}
-	// A list says nothing of who issued a passport, so any country does.
+	// A gate's list omits the country of a passport, so a placeholder satisfies Normalize.
 	known, _, err := identity.Document{Kind: identity.Kind(kind), Number: c.Number, Country: "XXX"}.Normalize()
 	if err != nil {
 		return to

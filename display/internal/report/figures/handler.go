@@ -4,7 +4,8 @@ import "qianma/display/internal/approval/office"
 
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
-	// GateListInline is how many people a list may have that is made within a request.
+	// GateListInline is the most people for whom a request builds a gate's list itself. A job builds longer
+	// lists.
 	GateListInline int
 
 	*sources

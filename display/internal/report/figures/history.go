@@ -21,17 +21,18 @@ import (
 
 // Bounds of GET /v1/figures/history.
 const (
-	historyUsual = time.Hour
-	historyMost  = 50_000 // counts in an answer
+	historyUsual = time.Hour // the default period
+	historyMost  = 50_000    // counts in an answer
 )
 
+// HistoryRow has the counts of one minute.
 type HistoryRow struct {
 	At     string  `json:"at"`
 	AsOf   string  `json:"as_of"` // when the count of everybody began, or its tests end if that is earlier
 	Counts []count `json:"counts"`
 }
 
-// span is which minutes are asked for, and of where.
+// span is the period, step and division that a request for history selects.
 type span struct {
 	from, until time.Time
 	step        time.Duration
@@ -87,7 +88,8 @@ func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// counts are those of the counties of a division, or all together where none was asked for.
+// counts returns one minute's counts for each county in s.division. Without a division, it returns the sums
+// over all counties. Each county is rounded before it is added.
 func (s *span) counts(all minutes.Counts, shown disclosure) []count {
 	sums := map[count]int{}
 	for name, n := range all {

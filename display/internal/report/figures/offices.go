@@ -10,13 +10,14 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
+// OfficeCount is the number of people whom an office restricts for a reason.
 type OfficeCount struct {
 	Office string `json:"office"` // division of the office
 	Reason string `json:"reason,omitempty"`
 	People int    `json:"people"`
 }
 
-// showOffices is GET /v1/reports/offices.
+// showOffices is GET /v1/reports/offices. It is public, so it omits small counts.
 func (h *Handler) showOffices(w http.ResponseWriter, r *http.Request) error {
 	out := struct {
 		AsOf    *string       `json:"as_of"` // null: this process has not seen everybody yet
@@ -24,7 +25,7 @@ func (h *Handler) showOffices(w http.ResponseWriter, r *http.Request) error {
 		Offices []OfficeCount `json:"offices"`
 		Marked  []OfficeCount `json:"marked"` // restricted more gravely or for longer than the rules say
 	}{Least: leastShown, Offices: []OfficeCount{}, Marked: []OfficeCount{}}
-	if s := h.survey.held.Load(); s != nil {
+	if s := h.survey.result.Load(); s != nil {
 		at := rest.FormatTime(s.asOf)
 		out.AsOf = &at
 		shown := disclosureTo(web.Visit(r), false)

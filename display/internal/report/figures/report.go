@@ -26,19 +26,20 @@ import (
 	"qianma/display/rules"
 )
 
-// The evening report counts who was restricted at two editions, and says how they came
-// and went. Nothing is stored of it: both editions are worked out from the facts that
-// were dated up to their hour, so an edition says the same whenever it is asked for, and
-// what it calls "last" is what the one before called "now".
+// The evening report compares who was restricted at two closing times, 24 hours apart, and says why people
+// were added or freed. In this file and tally.go, an edition is the report for one closing time.
+//
+// Editions are not stored. Each side is computed from the facts that are dated up to its closing time. So
+// an edition can be requested again later, and its "last" equals the previous edition's "now".
 
 const (
-	editionHour  = 18 // when an edition closes, unless the question says otherwise
+	editionHour  = 18 // the default closing time
 	editionEvery = 24 * time.Hour
 )
 
-// edition is which report is asked for.
+// edition is a parsed request for one page of a report.
 type edition struct {
-	at       int64 // Unix ms; the last one closed a day before
+	at       int64 // the closing time, in Unix ms
 	division string
 	after    identity.Person
 	cursors  cursors
@@ -70,9 +71,13 @@ func (h *Handler) editionOf(q url.Values, c cursors) (e edition, err error) {
 	return e, err
 }
 
-// place is the division that a person is told under: the townships of a county that was
-// asked for, else counties. ok: it was asked for.
-func (e *edition) place(division string) (told string, ok bool) {
+// Lengths of division codes.
+const countyDigits, townshipDigits = 6, 9
+
+// place returns the division of the report's line for somebody who lives in division. A county's report has
+// a line for each township, and a wider report for each county. ok is false if the report does not cover
+// the division.
+func (e *edition) place(division string) (line string, ok bool) {
 	if synthetic.Hidden(division, e.division) {
 		return "", false
 	}
@@ -82,18 +87,18 @@ func (e *edition) place(division string) (told string, ok bool) {
 	if division == "" || !colour.Within(division, e.division) {
 		return "", false
 	}
-	if strings.HasSuffix(e.division[:6], "00") {
+	if strings.HasSuffix(e.division[:countyDigits], "00") { // the code of a city or province
 		return core.County(division), true
 	}
-	return division[:min(len(division), 9)], true
+	return division[:min(len(division), townshipDigits)], true
 }
 
-// Work is what officers of a division owe.
+// Work counts a division's open tasks or appeals of one kind.
 type Work struct {
 	Division string `json:"division"`
 	Kind     string `json:"kind"` // appeals, leads, tests, endings
 	Open     int    `json:"open"`
-	Overdue  int    `json:"overdue"` // of those
+	Overdue  int    `json:"overdue"` // included in Open
 	Returned int    `json:"returned"`
 }
 
@@ -118,24 +123,24 @@ func (h *Handler) showReport(w http.ResponseWriter, r *http.Request) error {
 		Lines   []ReportLine `json:"lines"`
 		Work    []Work       `json:"work"`
 		tasks.Gaps
-	}{Edition: rest.FormatTime(t.edition), Last: rest.FormatTime(t.last), Next: next, Lines: shown.lines(t.sorted()), Work: []Work{}}
-	if e.after == (identity.Person{}) { // once, however many answers there are
+	}{Edition: rest.FormatTime(t.edition), Last: rest.FormatTime(t.last), Next: next, Lines: shown.roundLines(t.sorted()), Work: []Work{}}
+	if e.after == (identity.Person{}) { // only on the first page
 		out.Gaps = h.Tasks.Gaps()
 		if out.Work, err = h.openWork(r.Context(), &e); err != nil {
 			return err
 		}
-		out.Work = shown.work(out.Work)
+		out.Work = shown.roundWork(out.Work)
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// tallyPeople has a tally take the next people who are restricted or were, and names the last
-// of them where there are more.
+// tallyPeople adds the next page of currently or formerly restricted people to t. It returns the cursor of
+// the following page, or "" at the end.
 func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next string, err error) {
 	x := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division)
-	other, held := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division), h.Begin(ctx)
-	defer func() { err = cmp.Or(err, held.Close()) }()
-	var later []measured // whom tests may have freed
+	other, tx := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division), h.Begin(ctx)
+	defer func() { err = cmp.Or(err, tx.Close()) }()
+	var later []measured // people whose tests must be fetched first
 	var people []identity.Person
 	seen := 0
 	err = h.EachPerson(ctx, e.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
@@ -148,18 +153,18 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 		}
 		var asked bool
 		if len(x.after.Joins) > 0 {
-			if documents := held.Documents(identity.Person(p)); other.join(&m, held, documents) {
-				m.division, asked = e.place(divisionOf(held, documents))
+			if documents := tx.Documents(identity.Person(p)); other.addLinked(&m, tx, documents) {
+				m.division, asked = e.place(divisionOf(tx, documents))
 			}
 		} else if len(m.before)+len(m.after) > 0 {
 			m.division, asked = e.place(cmp.Or(rules.DivisionOf(v, p), m.syntheticHome()))
 		}
 		switch {
 		case asked && m.needsTests():
-			m.keep()
+			m.detach()
 			later, people = append(later, m), append(people, identity.Person(p))
 		case asked:
-			t.take(&m, nil)
+			t.addPerson(&m, nil)
 		}
 		return next == ""
 	})
@@ -169,35 +174,35 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 	now := h.Now()
 	return next, h.Codes.EvaluateMany(ctx, people, now, func(i int, c *code.Evaluation) {
 		c.Judge(now, h.Division, "")
-		t.take(&later[i], c.Input.Tests)
+		t.addPerson(&later[i], c.Input.Tests)
 	})
 }
 
 // divisionOf is rules.DivisionOf for all of a person's documents.
-func divisionOf(held *core.Tx, documents []identity.Person) (division string) {
+func divisionOf(tx *core.Tx, documents []identity.Person) (division string) {
 	var applied int64
 	for _, document := range documents {
 		p := displaypb.Person(document)
-		if c, _, ok := rules.Citizen(held.Reader(p), p); ok && c.At > applied {
+		if c, _, ok := rules.Citizen(tx.Reader(p), p); ok && c.At > applied {
 			division, applied = c.Division, c.At
 		} else if division == "" {
-			division = rules.DivisionOf(held.Reader(p), p)
+			division = rules.DivisionOf(tx.Reader(p), p)
 		}
 	}
 	return division
 }
 
-// openWork is what waits for officers now, by the division that owes it.
+// openWork counts the appeals and tasks that are open now, by responsible division and kind.
 func (h *Handler) openWork(ctx context.Context, e *edition) ([]Work, error) {
 	now, sums := h.Now(), map[[2]string]*Work{}
 	at := func(kind, division string) *Work {
-		told, asked := e.place(division)
+		line, asked := e.place(division)
 		if !asked {
-			return new(Work) // counted for nobody
+			return new(Work) // outside the report, so the count is discarded
 		}
-		key := [2]string{kind, told}
+		key := [2]string{kind, line}
 		if sums[key] == nil {
-			sums[key] = &Work{Division: told, Kind: kind}
+			sums[key] = &Work{Division: line, Kind: kind}
 		}
 		return sums[key]
 	}

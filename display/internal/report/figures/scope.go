@@ -37,8 +37,9 @@ func (s scope) countyOf(who *rules.Entry, c *code.Evaluation) (county string, in
 	return county, !synthetic.Hidden(county, string(s)) && colour.Within(county, string(s))
 }
 
-// county returns the scope if it is one county whose people display's own records tell, or else "".
-// The first synthetic county also has people of whom only tests are known.
+// county returns the scope if it is a single county whose people can be found from display's own records,
+// and otherwise "". That excludes synthetic.County, which also has people who are known only by their
+// tests.
 func (s scope) county() string {
 	if !core.NamesCounty(string(s)) || s == synthetic.County {
 		return ""
@@ -46,7 +47,7 @@ func (s scope) county() string {
 	return string(s)
 }
 
-// evaluatePage calls fn with the next people of a county, or with "" of the whole province.
+// evaluatePage calls fn with the next page of a county's people, or of everybody if county is empty.
 func (h *Handler) evaluatePage(ctx context.Context, county string, after identity.Person, now int64, fn func(*rules.Entry, *code.Evaluation)) (last identity.Person, more bool, err error) {
 	if county == "" {
 		n, last, err := h.Codes.EvaluateAll(ctx, after, pagePeople, h.RuleSets.Active(now), now, fn)

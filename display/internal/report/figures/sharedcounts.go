@@ -10,17 +10,17 @@ import (
 	"qianma/display/minutes"
 )
 
-// All display processes of a carrier would count the same people to the same figures. So
-// one of them counts, and the others copy what it has found. A process that gets no
-// answer counts by itself.
+// All displays of a carrier would get the same counts, so only one display counts, and the others copy its
+// result. A display that gets no answer counts by itself.
 
-// sharedCounts is a count between two processes. It is empty before the first is over.
+// sharedCounts is a count in the form that displays exchange. It is empty until the first count is complete.
 type sharedCounts struct {
 	AsOf  int64          `json:"as_of"` // when it began
 	Of    minutes.Counts `json:"of"`
 	Tests dataAge        `json:"tests_as_of,omitempty"`
 }
 
+// valid reports whether every key has the three parts of countName.
 func (c *sharedCounts) valid() bool {
 	for name := range c.Of {
 		if strings.Count(name, "|") != 2 {
@@ -30,10 +30,10 @@ func (c *sharedCounts) valid() bool {
 	return true
 }
 
-// told is what the process that counts tells the others.
-type told struct {
+// countsReply is the response of TellCounts.
+type countsReply struct {
 	sharedCounts
-	Place *place `json:"place,omitempty"` // so that whoever counts next goes on from there
+	Place *place `json:"place,omitempty"` // lets another display continue the count under way
 }
 
 // TellCounts answers another process's Config.AskCounts.
@@ -41,24 +41,24 @@ func (h *Handler) TellCounts() ([]byte, error) {
 	if h.counts.failing.Load() {
 		return nil, problem.New(problem.Unavailable, "this process has no count of everybody", "count without it")
 	}
-	out := told{Place: h.counts.place.Load()}
-	if held := h.counts.held.Load(); held != nil {
-		out.sharedCounts = sharedCounts{held.asOf, held.of, held.tests}
+	out := countsReply{Place: h.counts.place.Load()}
+	if result := h.counts.result.Load(); result != nil {
+		out.sharedCounts = sharedCounts{result.asOf, result.of, result.tests}
 	}
 	return json.Marshal(out)
 }
 
-// renew begins a pass that copies the count of the process that counts, or else counts.
+// renew begins a pass. The pass copies another display's count if it can, and otherwise counts by itself.
 func (s *counts) renew() jobs.Step {
-	// A pass that failed is taken up again, unless what it has found has grown old.
+	// Resume an unfinished count, unless it is too old or dated in the future.
 	if at := s.place.Load(); at != nil && (at.AsOf > s.Now() || s.Now()-at.AsOf > countLasts.Milliseconds()) {
 		s.place.Store(nil)
 	}
 	own := false
 	return func(ctx context.Context) (done bool, err error) {
-		failed := true // unless it returns without an error
+		failed := true // stays true after a panic
 		defer func() { s.failing.Store(failed) }()
-		own = own || !s.copy(ctx)
+		own = own || !s.copyFromLeader(ctx)
 		if done = !own; own {
 			done, err = s.step(ctx)
 		}
@@ -67,22 +67,23 @@ func (s *counts) renew() jobs.Step {
 	}
 }
 
-// copy reports whether another process counts, and takes what that one knows if it is newer.
-func (s *counts) copy(ctx context.Context) bool {
+// copyFromLeader fetches the counting display's position, and its result if that is newer than the local
+// result. It returns false if this display must count by itself.
+func (s *counts) copyFromLeader(ctx context.Context) bool {
 	if s.AskCounts == nil {
 		return false
 	}
-	var told told
-	if raw, ok := s.AskCounts(ctx); !ok || json.Unmarshal(raw, &told) != nil {
+	var reply countsReply
+	if raw, ok := s.AskCounts(ctx); !ok || json.Unmarshal(raw, &reply) != nil {
 		return false
 	}
-	if !told.valid() || told.Place != nil && !told.Place.valid() {
+	if !reply.valid() || reply.Place != nil && !reply.Place.valid() {
 		return false
 	}
-	s.place.Store(told.Place)
-	// A count from the future is of a clock that was wrong, and gives way to any other.
-	if held := s.held.Load(); told.Of != nil && (held == nil || told.AsOf > held.asOf || held.asOf > s.Now()) {
-		s.held.Store(&counted{told.AsOf, told.Of, told.Tests})
+	s.place.Store(reply.Place)
+	// A count that is dated in the future came from a wrong clock, so any other count replaces it.
+	if result := s.result.Load(); reply.Of != nil && (result == nil || reply.AsOf > result.asOf || result.asOf > s.Now()) {
+		s.result.Store(&counted{reply.AsOf, reply.Of, reply.Tests})
 	}
 	return true
 }

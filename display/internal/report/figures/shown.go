@@ -24,7 +24,7 @@ type shown struct {
 	log *minutes.Log
 }
 
-// ShownPart is the route and the job of the codes shown. With a nil log none are kept.
+// ShownPart returns the route and the job for the number of codes shown. If log is nil, nothing is recorded.
 func ShownPart(codes *code.Handler, log *minutes.Log) core.Part {
 	s := shown{codes, log}
 	part := core.Part{PhoneRoutes: []web.Route{
@@ -36,7 +36,8 @@ func ShownPart(codes *code.Handler, log *minutes.Log) core.Part {
 	return part
 }
 
-// record stores the minute that has just ended. What cannot be stored counts in the next.
+// record stores the count of the minute that has just ended. If that fails, the codes are counted in the
+// next minute.
 func (s shown) record(context.Context) error {
 	n, at := s.Shown.Load(), s.Clock.Now().Add(-time.Minute/2)
 	if err := s.log.Add(at, at, minutes.Counts{countShown: int(n)}); err != nil {

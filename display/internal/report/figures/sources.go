@@ -17,15 +17,15 @@ import (
 
 // Config is what figures need beside the office.
 type Config struct {
-	Visitors visitortask.Source // has the tasks of what other provinces have found
+	Visitors visitortask.Source // supplies tasks about other provinces' results and restrictions
 	Codes    *code.Handler
 	Tasks    *tasks.Handler
 	Roster   *roster.Roster
 	// CovidCovers reports whether an outbreak of COVID-19 covers the person of a state.
 	CovidCovers func(identity.Person, *rules.State) bool
 	Minutes     *minutes.Log // nil: no figures are kept by the minute
-	// AskCounts calls TellCounts of the process that counts for this carrier; ok is false where
-	// that is this one, or none answers. Nil: this one counts.
+	// AskCounts calls TellCounts on the display that counts for this carrier. ok is false if that is this
+	// process, or it does not answer. If AskCounts is nil, this process always counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)
 }
 
@@ -34,11 +34,11 @@ type sources struct {
 	*office.Office
 	Config
 
-	// Enforced says that access is. It is set before the first request.
+	// Enforced is true if access is enforced. It is set before the first request.
 	Enforced bool
 }
 
-// gauge is a count as metrics tell it.
+// gauge returns a count as a metric's value, rounded down if access is enforced.
 func (s *sources) gauge(n int) float64 {
 	if s.Enforced {
 		n = rounded(n)
@@ -46,11 +46,10 @@ func (s *sources) gauge(n int) float64 {
 	return float64(n)
 }
 
-// pagePeople is how many people one request about everybody looks at. Whoever asks goes on
-// after them.
+// pagePeople is how many people a scanning request covers. The client continues with the returned cursor.
 const pagePeople = 20_000
 
 var errUnknown = problem.New(problem.Unavailable, "this process has just begun, and has not yet seen who is restricted", "ask again in a minute, or ask another display").After(10 * time.Second)
 
-// leastShown is the smallest count that metrics tell: a smaller one may tell of a person.
+// leastShown is the smallest count that is published. A smaller count could identify a person.
 const leastShown = 10

@@ -25,25 +25,24 @@ import (
 	"qianma/display/rules"
 )
 
-// survey looks at everybody who is restricted, again and again, and keeps what worklists,
-// metrics and alarms need of it. It works a small part of the time, so that it costs no
-// phone its code; a province where a million people are restricted is seen through in some
-// twenty minutes.
+// survey is the background job that repeatedly reads all restricted people, for worklists, gates' lists,
+// metrics and alerts. It uses a small share of a processor, so that it does not delay codes. A pass over a
+// million restricted people takes about twenty minutes.
 type survey struct {
 	*sources
-	held    atomic.Pointer[findings]
+	result  atomic.Pointer[findings]        // of the last complete pass, or nil
 	reached atomic.Pointer[identity.Person] // the last person of the latest step
 
 	want   sync.Once
 	wanted chan struct{} // closed when a request waits for the first findings
-	first  chan struct{} // closed when there are some
+	first  chan struct{} // closed when the first pass is complete
 }
 
 const (
 	surveyShare  = 0.03            // of a processor
 	surveyPause  = time.Minute     // between two passes
 	urgentSurvey = 2 * time.Minute // the goal of a pass while gates wait for it
-	partRecords  = 200_000         // that one step reads at most, a tenth of a second
+	partRecords  = 200_000         // the most records in one step, which takes about 100 ms
 	firstWait    = 3 * time.Second // of a request, for the first pass
 )
 
@@ -51,11 +50,12 @@ func (s *survey) job() jobs.Job {
 	return jobs.Job{Name: "survey", Every: surveyPause, Hurry: s.wanted, Share: surveyShare, Within: urgentSurvey, Progress: s.urgentProgress, Begin: s.begin}
 }
 
-// urgentProgress is the part of the pass that is done, while gates can get no list of today: after a
-// start, and after midnight. Otherwise it is 0, and the pass keeps to its share.
+// urgentProgress returns the completed fraction of the pass while gates can get no list for today, that is,
+// after a start or midnight. The runner then speeds up the pass. At other times it returns 0, so the pass
+// keeps to surveyShare.
 func (s *survey) urgentProgress() float64 {
 	day := func(at int64) int { return time.UnixMilli(at).In(calendar.Zone).YearDay() }
-	if found := s.held.Load(); found != nil && day(found.asOf) == day(s.Now()) {
+	if found := s.result.Load(); found != nil && day(found.asOf) == day(s.Now()) {
 		return 0
 	}
 	last := s.reached.Load()
@@ -66,9 +66,10 @@ func (s *survey) urgentProgress() float64 {
 	return (float64(s.ShardOf(*last)) + withinShard) / float64(s.Proposer.Shards())
 }
 
-// await begins the first pass of a process that has caught up, and waits a moment for its end.
+// await starts the first pass early, and waits up to firstWait for its result. It returns at once if there
+// is a result already, or the replica has not caught up.
 func (s *survey) await(ctx context.Context) {
-	if s.held.Load() != nil || s.AnyShard(s.IsUnknown) {
+	if s.result.Load() != nil || s.AnyShard(s.IsUnknown) {
 		return
 	}
 	s.want.Do(func() { close(s.wanted) })
@@ -80,23 +81,23 @@ func (s *survey) await(ctx context.Context) {
 	}
 }
 
-// surveyPass is a pass that is under way. Its place moves before a person is taken, so that a
-// record which panics is skipped, and nobody is counted twice.
+// surveyPass is a pass under way. It advances its position before it processes a person. So when a step is
+// retried after a panic, the faulty record is skipped, and nobody is counted twice.
 type surveyPass struct {
 	*survey
 	found    *findings
 	midnight int64           // the end of the day on which it began
 	after    identity.Person // the last whose record was read
-	read     bool            // all records were
-	warned   bool            // of a visitor's tasks
-	pending  []untested      // whose tests are yet to be seen
+	read     bool            // all records have been read
+	warned   bool            // a failure to read a visitor's tasks has been logged
+	pending  []pendingPerson // people whose tests must still be fetched
 }
 
-// untested is somebody under a restriction that tests end.
-type untested struct {
+// pendingPerson is a person whose restrictions or tasks depend on tests that have not been fetched yet.
+type pendingPerson struct {
 	person identity.Person
 	held   []rules.Held
-	homes  []string // of each
+	homes  []string // for each restriction
 }
 
 func (s *survey) begin() jobs.Step {
@@ -128,14 +129,15 @@ func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
 		return false, nil
 	}
 	s.found.tasks.Finish()
-	s.found.count()
-	if s.held.Swap(s.found) == nil {
+	s.found.finishGroups()
+	if s.result.Swap(s.found) == nil {
 		close(s.first)
 	}
 	return true, nil
 }
 
-// readRecords looks at the next people.
+// readRecords reads the next records. It adds each restricted person to the findings, or to s.pending if
+// their tests are needed.
 func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) error {
 	var lists core.ListReader
 	state, seen, restricted, more := rules.State{Lists: &lists, Editions: s.RuleSets}, 0, 0, false
@@ -153,11 +155,11 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 				return !core.InForce(&h, s.found.asOf) || core.Elsewhere(h.Fact.Scope, s.Division, "") || !covered
 			}
 			var homes []string
-			for i := range state.Held { // while the earlier editions are still there
+			for i := range state.Held { // before DeleteFunc below removes the earlier editions
 				if h := &state.Held[i]; !idle(*h) {
-					home, _ := roster.Home(s.Core, v, &state, h) // a guess, rather than no list for any gate
+					home, _ := roster.Home(s.Core, v, &state, h) // on an error use the best guess, rather than fail the whole pass
 					homes = append(homes, home)
-					s.found.softened(snap, &state, h, home)
+					s.found.addIfSoftened(snap, &state, h, home)
 				}
 			}
 			if covered {
@@ -166,9 +168,9 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			held := slices.DeleteFunc(state.Held, idle)
 			switch {
 			case travel.MayColour(state.Extra), paperreport.HasPositive(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
-				s.pending = append(s.pending, untested{s.after, slices.Clone(held), homes})
+				s.pending = append(s.pending, pendingPerson{s.after, slices.Clone(held), homes})
 			case len(held) > 0:
-				s.found.take(snap, p, held, homes, nil)
+				s.found.addPerson(snap, p, held, homes, nil)
 			}
 			restricted += min(len(held), 1)
 		})
@@ -180,8 +182,8 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 	return err
 }
 
-// listUpcoming has gates ask about somebody who may be restricted before their list runs out at midnight:
-// by what begins later today, or by a row of a list that is not known here.
+// listUpcoming puts a person on the gates' lists if they may be restricted before those lists expire at
+// midnight. That covers restrictions that begin later today, and rows of lists whose state is unknown here.
 func (s *surveyPass) listUpcoming(snap *office.Snapshot, v machine.View, p displaypb.Person, state *rules.State, lists *core.ListReader) {
 	list := func(h *rules.Held) {
 		if h.Fact.From < s.midnight && !core.Elsewhere(h.Fact.Scope, s.Division, "") {
@@ -201,7 +203,7 @@ func (s *surveyPass) listUpcoming(snap *office.Snapshot, v machine.View, p displ
 	}
 }
 
-// readTests takes in those whom tests may have freed.
+// readTests evaluates the people in s.pending, and moves them to the findings.
 func (s *surveyPass) readTests(ctx context.Context, snap *office.Snapshot) error {
 	people := make([]identity.Person, len(s.pending))
 	for i := range people {
@@ -213,7 +215,7 @@ func (s *surveyPass) readTests(ctx context.Context, snap *office.Snapshot) error
 		s.pending = s.pending[1:]
 		s.found.attempt(func() {
 			c.Judge(now, s.Division, "")
-			s.found.take(snap, displaypb.Person(one.person), one.held, one.homes, c.Input.Tests)
+			s.found.addPerson(snap, displaypb.Person(one.person), one.held, one.homes, c.Input.Tests)
 			if !c.Input.Outbreaks.NoCovid && travel.Colours(c, s.midnight) { // a traveller may be anywhere
 				s.found.list(displaypb.Person(one.person), s.Division)
 				owed, err := s.Visitors.Of(snap, displaypb.Person(one.person), c)

@@ -15,16 +15,16 @@ func (s *survey) Describe(to chan<- *prometheus.Desc) {
 	to <- unequalGroups
 }
 
-// Collect implements prometheus.Collector. It tells what the last pass found.
+// Collect implements prometheus.Collector. It reports the last complete pass.
 func (s *survey) Collect(to chan<- prometheus.Metric) {
-	held := s.held.Load()
-	if held == nil {
+	result := s.result.Load()
+	if result == nil {
 		return
 	}
-	for of, n := range held.people {
+	for of, n := range result.people {
 		if n >= leastShown {
 			to <- prometheus.MustNewConstMetric(restrictedPeople, prometheus.GaugeValue, s.gauge(n), of[0], of[1])
 		}
 	}
-	to <- prometheus.MustNewConstMetric(unequalGroups, prometheus.GaugeValue, float64(len(held.unequal)))
+	to <- prometheus.MustNewConstMetric(unequalGroups, prometheus.GaugeValue, float64(len(result.unequal)))
 }

@@ -26,12 +26,12 @@ const (
 	freedRules    = "rules"       // new rules ended it sooner
 )
 
-// ways are how somebody is freed. Where several restrictions ended, the first of these
-// that ended one of them is told.
+// ways lists how a person can be freed, by precedence. If several restrictions ended in different ways, the
+// report uses the way that comes first here.
 var ways = []string{freedAppeal, freedDecision, freedTest, freedRules, freedDate}
 
-// ReportLine is how many people of a division are under a level, and what has become of
-// them since the last edition: last + gained - freed = now.
+// ReportLine is the number of a division's people at one level, with the changes since the previous report:
+// Last + Gained - Freed = Now.
 type ReportLine struct {
 	Division string         `json:"division"` // "": it is not known where they live
 	Level    string         `json:"level"`
@@ -41,8 +41,9 @@ type ReportLine struct {
 	Now      int            `json:"now"`
 }
 
-// measured is what restricted one person up to the last edition and up to this one,
-// each as it was known then. It is valid until the next person is measured.
+// measured has one person's restrictions as they were known at the previous closing time (before) and at
+// this one (after). It shares the measurer's buffers, so it is valid only until the next person is read,
+// unless detach is called.
 type measured struct {
 	division string
 	before   []rules.Held
@@ -50,7 +51,7 @@ type measured struct {
 	appealed []int64 // when appeals of the person were accepted
 }
 
-// measurer reads what is held about people as of two editions.
+// measurer reads people's restrictions as of the two closing times.
 type measurer struct {
 	before, after rules.State
 	province      string
@@ -61,13 +62,13 @@ func newMeasurer(t *tally, lists func(at int64) rules.Lists, editions rules.Edit
 	return &measurer{as(t.last), as(t.edition), province}
 }
 
-// measure reads one person. known: something was imposed, or is to be.
+// measure reads one document. known is false if it has no restrictions, not even on a pending list.
 func (x *measurer) measure(r machine.Reader, p displaypb.Person, fill func(*rules.State)) (m measured, known bool) {
 	if fill(&x.after); len(x.after.Held)+len(x.after.Waiting) == 0 {
 		return m, false
 	}
 	fill(&x.before)
-	m.before, m.after = x.here(x.before.Held), x.here(x.after.Held)
+	m.before, m.after = x.dropElsewhere(x.before.Held), x.dropElsewhere(x.after.Held)
 	if slices.ContainsFunc(m.after, func(h rules.Held) bool { return h.ReleasedAt > x.before.Until }) {
 		m.addAppeals(r, p)
 	}
@@ -83,14 +84,15 @@ func (m *measured) addAppeals(r machine.Reader, p displaypb.Person) {
 	})
 }
 
-// join adds a person's other documents to what was measured of the first. A person counts under the
-// lowest of their documents on which something was imposed: join reports whether that is the first.
-func (x *measurer) join(m *measured, held *core.Tx, documents []identity.Person) bool {
-	m.keep()
-	m.addAppeals(held.Reader(displaypb.Person(documents[0])), displaypb.Person(documents[0]))
+// addLinked adds the restrictions and appeals of a person's linked documents to m, which was read from
+// documents[0]. The scan meets each document, but must count the person once: under the lowest id that has
+// restrictions. addLinked reports whether that is documents[0].
+func (x *measurer) addLinked(m *measured, tx *core.Tx, documents []identity.Person) bool {
+	m.detach()
+	m.addAppeals(tx.Reader(displaypb.Person(documents[0])), displaypb.Person(documents[0]))
 	for _, document := range documents[1:] {
 		p := displaypb.Person(document)
-		r := held.Reader(p)
+		r := tx.Reader(p)
 		more, known := x.measure(r, p, func(s *rules.State) { s.Read(r, p) })
 		if known && bytes.Compare(p[:], documents[0][:]) < 0 {
 			return false
@@ -101,8 +103,8 @@ func (x *measurer) join(m *measured, held *core.Tx, documents []identity.Person)
 	return true
 }
 
-// here leaves out what holds elsewhere, and colours nobody in the province.
-func (x *measurer) here(held []rules.Held) []rules.Held {
+// dropElsewhere removes, in place, the restrictions whose scope is outside the province.
+func (x *measurer) dropElsewhere(held []rules.Held) []rules.Held {
 	return slices.DeleteFunc(held, func(h rules.Held) bool { return core.Elsewhere(h.Fact.Scope, x.province, "") })
 }
 
@@ -115,8 +117,8 @@ func (m *measured) syntheticHome() string {
 	return synthetic.County
 }
 
-// keep makes it valid for longer.
-func (m *measured) keep() {
+// detach copies m's restrictions out of the measurer's buffers.
+func (m *measured) detach() {
 	m.before, m.after = slices.Clone(m.before), slices.Clone(m.after)
 }
 
@@ -126,11 +128,11 @@ func (m *measured) needsTests() bool {
 	return slices.ContainsFunc(m.before, byTests) || slices.ContainsFunc(m.after, byTests)
 }
 
-// tally adds people up for an edition.
+// tally accumulates the lines of one report.
 type tally struct {
-	last, edition int64
+	last, edition int64 // the previous closing time, and this report's
 	lines         map[[2]string]*ReportLine
-	tests         []colour.Test // of one person, as known at a moment
+	tests         []colour.Test // buffer for endedByTests
 }
 
 func newTally(last, edition int64) *tally {
@@ -147,9 +149,8 @@ func (t *tally) line(division string, level displaypb.Level) *ReportLine {
 	return l
 }
 
-// take counts one person. Whoever is restricted by several things counts under the
-// gravest.
-func (t *tally) take(m *measured, tests []colour.Test) {
+// addPerson counts one person, under their highest-level restriction at each closing time.
+func (t *tally) addPerson(m *measured, tests []colour.Test) {
 	was, is := t.gravest(m.before, tests, t.last), t.gravest(m.after, tests, t.edition)
 	if was != nil {
 		t.line(m.division, was.Fact.Level).Last++
@@ -169,11 +170,12 @@ func (t *tally) take(m *measured, tests []colour.Test) {
 	}
 }
 
-// gravest is the gravest restriction that was in force at a moment; nil: none was.
+// gravest returns the highest-level restriction that was in force at the given time, or nil. The earlier
+// start, and then the lower id, breaks a tie.
 func (t *tally) gravest(held []rules.Held, tests []colour.Test, at int64) (worst *rules.Held) {
 	for i := range held {
 		h := &held[i]
-		if !core.InForce(h, at) || t.tested(h, tests, at) {
+		if !core.InForce(h, at) || t.endedByTests(h, tests, at) {
 			continue
 		}
 		if worst == nil || cmp.Or(cmp.Compare(h.Fact.Level, worst.Fact.Level), cmp.Compare(worst.Fact.From, h.Fact.From), bytes.Compare(worst.ID[:], h.ID[:])) > 0 {
@@ -183,9 +185,8 @@ func (t *tally) gravest(held []rules.Held, tests []colour.Test, at int64) (worst
 	return worst
 }
 
-// tested reports whether tests whose results were there at a moment had ended a
-// restriction.
-func (t *tally) tested(h *rules.Held, tests []colour.Test, at int64) bool {
+// endedByTests reports whether the results that were reported by the given time had ended a restriction.
+func (t *tally) endedByTests(h *rules.Held, tests []colour.Test, at int64) bool {
 	if h.Fact.Negatives == 0 {
 		return false
 	}
@@ -199,8 +200,8 @@ func (t *tally) tested(h *rules.Held, tests []colour.Test, at int64) bool {
 	return ends.Reached(t.tests, at)
 }
 
-// way is how somebody was freed between the editions. What has no other end left with its
-// list, which is a decision.
+// way returns how a person was freed between the two closing times. If none of their restrictions has
+// ended, its list must have been withdrawn, which counts as a decision.
 func (t *tally) way(m *measured, tests []colour.Test) string {
 	best := len(ways)
 	for i := range m.after {
@@ -214,13 +215,13 @@ func (t *tally) way(m *measured, tests []colour.Test) string {
 	return ways[best]
 }
 
-// ended is how a restriction ended between the editions; "": it did not.
+// ended returns how a restriction ended between the two closing times, or "" if it did not.
 func (t *tally) ended(h *rules.Held, m *measured, tests []colour.Test) string {
 	end, how := h.Fact.Until, freedDate
 	if h.ShortenedTo != 0 && h.ShortenedTo < end {
 		end, how = h.ShortenedTo, freedRules
 	}
-	if h.ReplacedAt != 0 && h.ReplacedAt < end { // what came in its place tells
+	if h.ReplacedAt != 0 && h.ReplacedAt < end { // its replacement determines how the person was freed
 		return ""
 	}
 	if h.ReleasedAt != 0 && h.ReleasedAt < end {
@@ -229,9 +230,9 @@ func (t *tally) ended(h *rules.Held, m *measured, tests []colour.Test) string {
 		}
 	}
 	switch {
-	case end <= t.last || end <= h.Fact.From || t.tested(h, tests, t.last):
+	case end <= t.last || end <= h.Fact.From || t.endedByTests(h, tests, t.last):
 		return ""
-	case t.tested(h, tests, min(end-1, t.edition)):
+	case t.endedByTests(h, tests, min(end-1, t.edition)):
 		return freedTest
 	case end <= t.edition:
 		return how
@@ -239,7 +240,7 @@ func (t *tally) ended(h *rules.Held, m *measured, tests []colour.Test) string {
 	return ""
 }
 
-// sorted is the lines by division, the gravest first.
+// sorted returns the lines by division, and then from the highest level down.
 func (t *tally) sorted() []ReportLine {
 	grave := func(l *ReportLine) colour.Level { level, _ := colour.ParseLevel(l.Level); return level }
 	out := []ReportLine{}

@@ -137,7 +137,7 @@ func TestEditionsClose(t *testing.T) {
 			x := newMeasurer(sums, func(at int64) rules.Lists { return datedAsOf{d, at} }, nil, "")
 			rules.EachPerson(mem, displaypb.Person{}, func(p displaypb.Person, fill func(*rules.State)) bool {
 				if m, known := x.measure(mem, p, fill); known {
-					sums.take(&m, tests[p])
+					sums.addPerson(&m, tests[p])
 				}
 				return true
 			})

@@ -8,13 +8,14 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// showUnequal is GET /v1/reports/unequal. Where access is enforced, it has the offices of the caller's territory.
+// showUnequal is GET /v1/reports/unequal. If access is enforced, it shows only the offices in the caller's
+// territory.
 func (h *Handler) showUnequal(w http.ResponseWriter, r *http.Request) error {
 	out := struct {
 		AsOf   *string   `json:"as_of"` // null: this process has not seen everybody yet
 		Groups []Unequal `json:"groups"`
 	}{Groups: []Unequal{}}
-	if s := h.survey.held.Load(); s != nil {
+	if s := h.survey.result.Load(); s != nil {
 		at := rest.FormatTime(s.asOf)
 		out.AsOf, out.Groups = &at, append(out.Groups, s.unequal...)
 	}

@@ -1,5 +1,5 @@
-// Package record shows all that is held about one person, under all of their documents, in the
-// order of time. It writes nothing.
+// Package record shows everything that is stored about one person, under all their linked documents, as one
+// timeline. It writes nothing.
 //
 // # The record of a person
 //

@@ -28,18 +28,17 @@ import (
 // reach is how far back tests are asked for.
 const reach = 180 * 24 * time.Hour
 
-// Record is what GET /v1/record says.
+// Record is the response of GET /v1/record.
 type Record struct {
 	Person    string         `json:"person"`
 	Code      *code.Presence `json:"code"`
 	Documents []Document     `json:"documents"` // the one that was asked about first
 	Entries   []Entry        `json:"entries"`   // the newest first
-	// Whole is false where tests or doses are missing: no middle store answered, or there are
-	// more than it tells.
+	// Whole is false if tests or doses are missing, because no middle store answered or its answer was truncated.
 	Whole bool `json:"whole"`
 
-	since  int64         // no earlier swab counts
-	lapsed map[swab]bool // of those that the code has considered
+	since  int64         // earlier swabs are too old to affect the code
+	lapsed map[swab]bool // for each swab that the code considered, whether it no longer colours the code
 }
 
 type swab struct {
@@ -47,11 +46,11 @@ type swab struct {
 	at   int64
 }
 
-// Document is one of a person's documents. What is not held of it is left out.
+// Document is one of a person's documents. Unknown fields are omitted.
 type Document struct {
 	Person string `json:"person"`
 	Kind   string `json:"kind,omitempty"`
-	// Joined are the documents that it is joined to itself. An appeal can name one.
+	// Joined lists the documents that are linked directly to this document. An appeal can name such a link.
 	Joined []string `json:"joined,omitempty"`
 	office.Masked
 	Division  string    `json:"division,omitempty"`
@@ -64,11 +63,12 @@ type Binding struct {
 	Guardian string `json:"guardian"`
 }
 
-// bindings are those of a record that no correction has taken back, the oldest first.
+// bindings returns a record's guardians, the oldest first, without those that a correction has withdrawn.
 func bindings(rec stored.Record) (all []Binding) {
+	const timeSize = 8 // the key of a guardian's entry is a time, then the binding's id
 	for e, left, ok := rec.Next(); ok; e, left, ok = left.Next() {
-		if e.Tag == stored.TagGuardian && !rec.Has(stored.TagWithdrawn, e.Key[8:]) {
-			all = append(all, Binding{displaypb.ID(e.Key[8:]).String(), identity.Person(e.Value).String()})
+		if e.Tag == stored.TagGuardian && !rec.Has(stored.TagWithdrawn, e.Key[timeSize:]) {
+			all = append(all, Binding{displaypb.ID(e.Key[timeSize:]).String(), identity.Person(e.Value).String()})
 		}
 	}
 	return all
@@ -90,7 +90,7 @@ type Entry struct {
 	at int64
 }
 
-// Test is a swab with what came of it.
+// Test is a swab with its result.
 type Test struct {
 	Tube       string  `json:"tube"`
 	Pool       string  `json:"tube_pool"`
@@ -98,7 +98,7 @@ type Test struct {
 	ReportedAt *string `json:"reported_at"`
 	Discharged bool    `json:"discharged,omitempty"`
 	Lapsed     bool    `json:"lapsed,omitempty"`   // it is not negative, and no longer colours the code
-	Province   string  `json:"province,omitempty"` // that made it, if another one did
+	Province   string  `json:"province,omitempty"` // set if another province made the test
 	Entered    bool    `json:"entered,omitempty"`  // by two people, from a report
 }
 
@@ -108,20 +108,21 @@ type Result struct {
 	Name string `json:"name"` // of the test, else of the disease
 }
 
-// nameOf is in a language. Nothing but ids is known while the diseases cannot be read.
-func nameOf(held *outbreaks.Reading, r *Result, l colour.Lang) string {
-	if held == nil {
+// nameOf returns the name of a result's test, or else of its disease, in the language l. If the diseases
+// cannot be read, it returns the disease's id.
+func nameOf(reading *outbreaks.Reading, r *Result, l colour.Lang) string {
+	if reading == nil {
 		return r.Disease
 	}
-	if d := held.Diseases.Find(r.Disease); d != nil && d.File != nil && d.File.Test(r.Test) != nil {
+	if d := reading.Diseases.Find(r.Disease); d != nil && d.File != nil && d.File.Test(r.Test) != nil {
 		return d.File.Test(r.Test).Name.In(l)
 	}
-	return held.NameOf(r.Disease).In(l)
+	return reading.NameOf(r.Disease).In(l)
 }
 
 // Declaration is what the person said of their health.
 type Declaration struct {
-	ID       string `json:"id,omitempty"` // of one that names symptoms or contact: a correction needs it
+	ID       string `json:"id,omitempty"` // set if it has symptoms or contact, for use in a correction
 	Symptoms bool   `json:"symptoms"`
 	Contact  bool   `json:"contact"`
 }
@@ -165,7 +166,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	defer snap.Close()
 	documents := snap.Documents(person)
 	for _, p := range documents {
-		if err := out.addHeld(snap, p, tests); err != nil {
+		if err := out.addDocument(snap, p, tests); err != nil {
 			return err
 		}
 		out.addTestsAndDoses(snap, p, documents)
@@ -194,8 +195,8 @@ func (r *Record) add(at int64, under identity.Person, e Entry) {
 	r.Entries = append(r.Entries, e)
 }
 
-// addHeld adds a document, and what display holds under it.
-func (r *Record) addHeld(snap *office.Snapshot, p identity.Person, tests roster.Tested) error {
+// addDocument adds a document with its restrictions, measures and declarations.
+func (r *Record) addDocument(snap *office.Snapshot, p identity.Person, tests roster.Tested) error {
 	v, err := snap.ViewOf(p)
 	if err != nil {
 		return err
