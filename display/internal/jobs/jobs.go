@@ -1,11 +1,14 @@
-// Package jobs runs the background work of a display so that it cannot hurt a code.
+// Package jobs runs a display's background work so that it does not delay codes.
 //
-// A job works in passes, and a pass in short steps. After each step it rests for as long as
-// its share of a processor asks. A step that fails, panics or runs past its deadline is counted,
-// and its pass goes on from where it stands. A step that never returns stops its own job and
-// nothing else: no other step of it is begun, and Run does not wait for it.
+// A job runs in passes, such as one scan of all people, and a pass consists of short steps. After each step
+// the runner rests, to keep the job within its share of a processor. For example, with a Share of 0.1, a
+// step of 100 ms is followed by a rest of 900 ms.
 //
-// It knows nothing of what jobs do. A step must hold no lock and no slot that a request needs.
+// A step that fails, panics or exceeds its deadline is counted in the metrics, and the pass continues from
+// its position. A step that never returns blocks only its own job: the job starts no further step, and Run
+// does not wait for it.
+//
+// A step must hold no lock or slot that a request needs.
 package jobs
 
 import (
@@ -25,32 +28,32 @@ import (
 // Job is work that is done again and again.
 type Job struct {
 	Name string // in metrics and logs
-	// Every is the pause before each pass. 0: there is one pass, at once.
+	// Every is the pause before each pass. If it is 0, the job makes a single pass, at once.
 	Every time.Duration
 	// Hurry ends the pause before the first pass when it is closed. It may be nil.
 	Hurry <-chan struct{}
-	// Aligned has passes begin when the wall clock shows a multiple of Every.
+	// Aligned starts passes when the wall clock shows a multiple of Every.
 	Aligned bool
 	// Share is the part of one processor's time that a pass may take. 0: DefaultShare.
 	Share float64
 	// Urgent lets a pass take MaxShare, except while the process is overloaded.
 	Urgent bool
-	// Within is the time in which a pass is to end, if it tells its Progress. One that would take
-	// longer at its Share takes more, up to MaxShare, except while the process is overloaded.
+	// Within is the target duration of a pass, and needs Progress. A pass that would take longer at its
+	// Share gets up to MaxShare, except while the process is overloaded.
 	Within time.Duration
 	// Progress is the part of the pass that is done, from 0 to 1. It is called between steps.
 	Progress func() float64
 	// Deadline ends the context of a step. 0: DefaultDeadline.
 	Deadline time.Duration
-	// Begin begins a pass. It does no work itself.
+	// Begin returns the Step of a new pass. It must do no lengthy work itself.
 	Begin func() Step
 }
 
-// Step does the next piece of a pass, in about a tenth of a second. It keeps its place: after
-// an error or a panic it is called again, and must count nothing twice. Calls never overlap.
+// Step does the next piece of a pass, in about 100 ms, and remembers its own position. It is called again
+// after an error or a panic, and must then count nothing twice. Calls never overlap.
 type Step func(ctx context.Context) (done bool, err error)
 
-// Single is the Begin of a job whose pass is one step.
+// Single returns a Job.Begin whose pass is one call of do.
 func Single(do func(context.Context) error) func() Step {
 	return func() Step {
 		return func(ctx context.Context) (bool, error) { return true, do(ctx) }
@@ -72,12 +75,12 @@ const (
 	DefaultDeadline = 20 * time.Second
 )
 
-// MaxShare is the most that a job takes to end within its time.
+// MaxShare is the share of an urgent job, and the most that a job gets to meet its Within.
 const MaxShare = 0.5
 
 const (
 	retryPause = 5 * time.Second // after a step that failed
-	// maxFailures in a row end a pass: what it has found by then is growing old.
+	// maxFailures consecutive failures abandon a pass, because its partial results are becoming stale.
 	maxFailures = 12
 	// grace is how long a step has to notice that its context has ended.
 	grace = time.Second
@@ -90,7 +93,7 @@ const (
 	causeStuck = "stuck"
 )
 
-// Runner runs jobs. It is a prometheus.Collector of what became of them.
+// Runner runs jobs. It is also the prometheus.Collector of their metrics.
 type Runner struct {
 	overloaded func() bool
 	clock      clock.Clock
@@ -173,7 +176,7 @@ func (r *Runner) repeat(ctx context.Context, j *Job) {
 }
 
 func (r *Runner) pass(ctx context.Context, j *Job) {
-	begin := sync.OnceValue(j.Begin) // within the first step, where a panic is survived
+	begin := sync.OnceValue(j.Begin) // runs within the first step, which recovers from panics
 	for failures := 0; failures < maxFailures; {
 		began, before := r.clock.Elapsed(), j.progress()
 		done, err := r.step(ctx, j, func(ctx context.Context) (bool, error) { return begin()(ctx) })
@@ -182,7 +185,7 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		}
 		took := r.clock.Elapsed() - began
 		r.seconds.WithLabelValues(j.Name).Add(took.Seconds())
-		// What a step took past its deadline is not made up for: the process may have been paused.
+		// Time beyond the deadline does not lengthen the rest, because the process may have been paused.
 		rest := r.rest(j, min(took, j.Deadline), j.progress()-before)
 		switch {
 		case err != nil:
@@ -207,7 +210,8 @@ func (j *Job) progress() float64 {
 	return j.Progress()
 }
 
-// rest is the pause after a step that did a part of its pass.
+// rest returns the pause after a step that lasted took and completed the fraction part of its pass. It aims
+// to finish the pass in j.Within, at a share between j.Share and MaxShare.
 func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	at := func(share float64) time.Duration { return time.Duration(float64(took) * (1/share - 1)) }
 	switch overloaded := r.overloaded(); {
@@ -219,7 +223,8 @@ func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	return min(max(time.Duration(part*float64(j.Within))-took, at(MaxShare)), at(j.Share))
 }
 
-// panicked is a panic as an error. Its value may hold personal data; its type and the stack do not.
+// panicked is the error for a recovered panic. It has the panic's type and stack, but not its value, which
+// may contain personal data.
 type panicked struct{ kind, stack string }
 
 func (p *panicked) Error() string { return "panic of type " + p.kind }
@@ -239,8 +244,8 @@ func (r *Runner) failed(j *Job, err error, first bool) {
 	}
 }
 
-// step runs one step on a goroutine of its own. It returns when that does, or a moment after
-// ctx has ended.
+// step runs one step in its own goroutine, and reports the step as stuck if it ignores its deadline. It
+// returns when the step returns, or within grace after ctx has ended.
 func (r *Runner) step(ctx context.Context, j *Job, step Step) (bool, error) {
 	type result struct {
 		done bool
@@ -281,7 +286,7 @@ func (r *Runner) step(ctx context.Context, j *Job, step Step) (bool, error) {
 	}
 }
 
-// Sleep waits, and reports whether the context still lives.
+// Sleep waits for d. It returns false if ctx ends first.
 func Sleep(ctx context.Context, c clock.Clock, d time.Duration) bool {
 	select {
 	case <-c.After(d):
