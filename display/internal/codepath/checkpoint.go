@@ -16,9 +16,9 @@ const (
 	MethodLooks = "display.Looks"
 )
 
-// Checkpoint says which facts a process holds, and how current they are. Whoever holds the same
-// facts is as current: that is how a code server, which has no leader, knows the age of its data.
-// Ages, unlike times, mean the same to two processes whose clocks differ.
+// Checkpoint says which facts a process has, and how current they are. A code server has no raft leader to
+// tell it the age of its data. Instead it fetches a display's Checkpoint: once it has the same facts, it is
+// at least as current. The fields are ages and not times, so the two clocks need not agree.
 type Checkpoint struct {
 	// Facts is the number of facts of each origin, in all shards.
 	Facts map[string]uint64 `json:"facts"`
@@ -31,7 +31,8 @@ type Checkpoint struct {
 	Floor     Floor         `json:"floor"`
 }
 
-// Floor is what a display knows about the tests that the province has had.
+// Floor is a lower bound on the test data in the province, by which a process detects a middle store that
+// has lost data.
 type Floor struct {
 	// Tests is the number of facts, by pb.OriginKey, below which a middle store has lost data.
 	Tests map[uint64]uint64 `json:"tests,omitempty"`

@@ -139,10 +139,9 @@ func (p *Path) parts(cfg *Config) []core.Part {
 	}
 }
 
-// CodesAtWork is how many codes are at work at a time for each processor. Those that
-// were let in must be done before their phones give up, also where the process
-// gets a tenth of a processor and does a few hundred a second: with four times as
-// many every answer came too late, and all that was done was for nobody.
+// CodesAtWork limits the concurrent requests for codes, for each processor. Admitted requests must finish
+// before their phones time out, even if the process gets a tenth of a processor and serves only a few
+// hundred codes a second. At four times this limit, every response would then be too late.
 const CodesAtWork = 128
 
 // Register mounts a process's routes, and adds the limits and checks that codes need.

@@ -61,18 +61,19 @@ func Machines(w rules.Watcher, h *identity.Hasher) func(shard int) machine.Machi
 	return func(int) machine.Machine { return swept{forget.New(Kinds, w).Keyed(h)} }
 }
 
-// swept is a machine that tells the sweeper of a replica which facts to read each day.
+// swept adds the method Waits, by which a replica's sweeper learns which facts it must check again each day.
 type swept struct{ *forget.Machine }
 
 // Unobserved implements machine.Observed.
 func (m swept) Unobserved() machine.Machine { return swept{m.Machine.Unobserved().(*forget.Machine)} }
 
-// Waits reports whether a fact is a proposal with rows, which an erasure takes only after a job has marked it.
+// Waits reports whether a fact is a proposal that still has its encrypted rows. An erasure removes those
+// rows only after a job has marked the proposal (see forget.Replica.ProposalsJob).
 func (swept) Waits(fact []byte) bool {
 	if kind, _, _ := protowire.ConsumeTag(fact); displaypb.Kind(kind) != displaypb.KindProposalMade {
 		return false
 	}
-	f, _ := displaypb.Decode(fact) // what is none does not wait
+	f, _ := displaypb.Decode(fact) // an invalid fact gives nil
 	made, ok := f.(*displaypb.ProposalMade)
 	return ok && made.KeyID != ""
 }

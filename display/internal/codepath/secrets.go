@@ -20,7 +20,7 @@ type Secrets struct {
 	Keys   *keyring.Keyring
 }
 
-// LoadSecrets reads them from the directory of secrets.
+// LoadSecrets reads the keys from the directory cfg.Secrets.
 func LoadSecrets(cfg node.Config) (s Secrets, err error) {
 	if s.Hasher, err = identity.LoadHasher(filepath.Join(cfg.Secrets, PersonKey)); err != nil {
 		return s, fmt.Errorf("the province's secret of pseudonyms: %w", err)

@@ -11,7 +11,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// lookup is the kind of call that breakers know middle stores by.
+// lookup is the name under which the circuit breakers track lookups in middle stores.
 const lookup = "lookup"
 
 // Tests is where a process gets tests and doses: the middle stores, and its last-known copy.
@@ -20,7 +20,8 @@ type Tests struct {
 	kept   *source.Copy
 }
 
-// OpenTests follows the middle stores of the topology. It ignores a store that is below the floor.
+// OpenTests opens the last-known copy and connects to the middle stores, following changes of the topology.
+// It ignores a store whose watermarks are below floor, because that store has lost data.
 func OpenTests(n *node.Base, floor func() pb.Marks) (*Tests, error) {
 	n.Breakers.Fallback("people", "the next middle store")
 	n.Breakers.Fallback(lookup, "the carrier's other middle store, the other carrier's, then the last-known copy")
@@ -46,11 +47,12 @@ func OpenTests(n *node.Base, floor func() pb.Marks) (*Tests, error) {
 	return &Tests{s, kept}, nil
 }
 
-// Close is called when no request is left. It may be called twice.
+// Close closes the source and the last-known copy. Call it after the last request has ended. It may be
+// called twice.
 func (t *Tests) Close() error { return errors.Join(t.Source.Close(), t.kept.Close()) }
 
-// stores lists the middle stores: those of this carrier first. Each
-// process begins with another one, so that together they ask all of them.
+// stores returns the middle stores of this carrier and of the other carriers. Each list is rotated by the
+// process's ordinal, so that the processes spread their load over all stores.
 func stores(n *node.Base, t *topology.Topology) (own, others []string) {
 	self, _ := t.Find(n.Config.Name)
 	for _, p := range t.Select(n.Config.Carrier, "middlestore") {
@@ -61,10 +63,10 @@ func stores(n *node.Base, t *topology.Topology) (own, others []string) {
 			others = append(others, p.Name)
 		}
 	}
-	return turned(own, self.Ordinal), turned(others, self.Ordinal)
+	return rotated(own, self.Ordinal), rotated(others, self.Ordinal)
 }
 
-func turned(names []string, by int) []string {
+func rotated(names []string, by int) []string {
 	if len(names) == 0 {
 		return nil
 	}
