@@ -2,6 +2,8 @@
 package main
 
 import (
+	"qianma/cluster/catalog"
+	"qianma/cluster/footprint"
 	"qianma/cluster/node"
 	"qianma/display"
 	"qianma/services/internal/areafile"
@@ -9,12 +11,19 @@ import (
 	"qianma/services/internal/pages"
 )
 
+// headroomMiB is what the first second of a crowd takes.
+const headroomMiB = 32
+
 func main() {
 	daemon.Main("displayd", "citizens, restrictions, rule sets; codes and tokens", func(cfg node.Config) (*display.Service, error) {
 		site, err := pages.Site()
 		if err != nil {
 			return nil, err
 		}
-		return display.OpenWithReaders(cfg, site, display.Readers{Lists: readList, Areas: areafile.Answer, Senders: senderFiles{}})
+		s, err := display.OpenWithReaders(cfg, site, display.Readers{Lists: readList, Areas: areafile.Answer, Senders: senderFiles{}})
+		if err == nil && !s.Topology.Runs(catalog.CodeServer) { // else the crowd goes to the code servers
+			footprint.Headroom(headroomMiB)
+		}
+		return s, err
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
@@ -77,9 +76,6 @@ func run(ctx context.Context, name, what string, args []string, out io.Writer, o
 	return exitOK
 }
 
-// headroomMiB is what the first second of a crowd takes.
-const headroomMiB = 32
-
 func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service, error)) error {
 	footprint.Settle(footprint.Config{Procs: cfg.Procs, HeapMiB: memory.SoftLimit(cfg.Subsystem, cfg.MemoryMiB)})
 	cfg.Alerts = alerts.Rules()
@@ -87,8 +83,6 @@ func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service
 	if err != nil {
 		return err
 	}
-	debug.FreeOSMemory() // an idle process would keep the garbage of its start for minutes
-	footprint.Headroom(headroomMiB)
 	why := s.Wait(ctx)
 	return errors.Join(why, s.Close())
 }
