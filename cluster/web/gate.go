@@ -81,8 +81,8 @@ const (
 
 // A vital request takes a further place for each placeBytes of its body, up to weightMax.
 const (
-	placeBytes = 256
-	weightMax  = 16
+	placeBytes = 512
+	weightMax  = 8
 )
 
 // weightOf is how many places a request takes. A tube of ten is several times the work of a single

@@ -17,7 +17,7 @@ const turnRequests = 64
 // Leaders would lose their leases, and nothing would finish.
 //
 // So requests start in turns. Between two turns, the turnstile waits for a byte that it has sent
-// to itself through a pipe. Every socket that was readable before that byte gets its turn meanwhile.
+// to itself through a pipe. Every socket that was readable before that byte is served meanwhile.
 // A nil turnstile lets everything pass.
 type turnstile struct {
 	in, out *os.File
@@ -64,7 +64,7 @@ func (t *turnstile) awaitPoller() {
 		}
 		_, err := t.in.Write(mark[:])
 		sent = err == nil
-		return !sent
+		return !sent // false parks this goroutine until the poller reports the byte
 	})
 	if sent && err == nil {
 		_, _ = t.out.Read(mark[:])
