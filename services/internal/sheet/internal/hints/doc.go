@@ -17,7 +17,7 @@
 //   - The worksheet's name: 已解除, 作废.
 //
 // Columns about something else, such as 关联病例状态, 打印状态 or 加强针, do not count. The state of something
-// else, such as 预约状态, holds back neither a swab nor a positive.
+// else, such as 预约状态, holds back no positive, and a swab only if the cell plainly voids it: 作废.
 //
 // # Rows in doubt
 //

@@ -38,9 +38,14 @@ type exclusions struct {
 	initials string             // holds every character that a phrase may begin with: most cells need no closer look
 }
 
+// voidWords exclude a row of any kind.
+const voidWords = `作废|废弃|删除|失效|撤销|撤回|取消|注销|误报|误录|错录|录入错误|测试数据|无效数据|无效记录`
+
+var voidsAnyRow = lazyregexp.New(`^已?(?:` + voidWords + `)$`)
+
 // newExclusions adds a kind's own words to those of all kinds.
 func newExclusions(chinese, english, question, foreign string) *exclusions {
-	word := `(?:作废|废弃|删除|失效|撤销|撤回|取消|注销|误报|误录|错录|录入错误|测试数据|无效数据|无效记录|` + chinese +
+	word := `(?:` + voidWords + `|` + chinese +
 		`|\b(?:void(?:ed)?|cancell?ed|deleted?|del|withdrawn|revoked|discarded|entered in error|` + english + `)\b)`
 	return &exclusions{
 		Word:     lazyregexp.New(word),
@@ -282,7 +287,7 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	case ownState.MatchString(h), e.state != nil && e.state.MatchString(h):
 		c.weigh = e.Text
 	case isOtherState(h) && m.Kind.Name == "registrations": // the tube and the time show that the swab was taken
-		c.weigh = func(string) Verdict { return Counts }
+		c.weigh = func(cell string) Verdict { return doubtIf(voidsAnyRow.MatchString(cell)) } // 条码状态: 作废
 	case AboutRow.MatchString(h):
 		c.otherState = isOtherState(h)
 		c.weigh = func(cell string) Verdict { return min(e.Text(cell), InDoubt) }
