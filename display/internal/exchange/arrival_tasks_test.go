@@ -51,6 +51,13 @@ func TestAnArrivalOpensNoContactOfAnotherCounty(t *testing.T) {
 	task := onlyArrivalTask(g)
 	g.Hears(Maker, "/v1/tasks/batch", ActJSON(task, "claimed", "", ""), Taken)
 	g.Hears(Maker, "/v1/tasks/contact", `{"task":"`+task+`"}`, "no telephone was declared with this arrival")
+	var listed struct {
+		Tasks []struct{ Name, Phone string }
+	}
+	g.GetAs(Maker, "/v1/tasks?kind=arrival&division=520103&names=true", &listed)
+	if len(listed.Tasks) != 1 || listed.Tasks[0].Name+listed.Tasks[0].Phone != "" {
+		t.Errorf("the worklist has %+v, want one task without name and telephone", listed.Tasks)
+	}
 }
 
 func TestATelephoneGivenToAnotherCountyIsNewToThisOne(t *testing.T) {

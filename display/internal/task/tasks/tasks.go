@@ -118,9 +118,6 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	details, err := h.contactOf(snap, task, acts)
-	if err == nil && task.Kind == KindArrival {
-		details, err = contactOfArrival(snap, acts, details)
-	}
 	if err != nil {
 		return err
 	}
@@ -140,9 +137,21 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// contactOf returns the name and telephone of a task's person. Linked documents supply what the task's own
+// contactOf returns the name and telephone that a task entitles its officer to see.
+func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task) (vault.Citizen, error) {
+	known, err := h.knownContact(snap, task, acts)
+	if task.Kind != KindArrival {
+		return known, err
+	}
+	if err != nil {
+		return vault.Citizen{}, err
+	}
+	return contactOfArrival(snap, acts, known)
+}
+
+// knownContact returns the name and telephone of a task's person. Linked documents supply what the task's own
 // document lacks.
-func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task) (out vault.Citizen, err error) {
+func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Task) (out vault.Citizen, err error) {
 	if acts.Lead != nil {
 		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
