@@ -23,8 +23,9 @@ func BenchmarkPhoneOnSlow4G(b *testing.B) {
 	w.must("upload", "registrations", dir+"/registrations.csv", "--carrier", "unicom")
 	door := w.url("unicom-display-1")
 	tab.signInCitizen(w, door, people(b, dir, 1)[0])
+	const answered = `performance.getEntries().some((e) => e.name.includes("/v1/opening"))` // a saved code does not count
 	if _, err := chromedp.Call(tab.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{
-		Source: `window.seen = new Promise((done) => { const look = () => document.body && ` + live + ` ? done(performance.now()) : setTimeout(look, 5); look(); })`,
+		Source: `window.seen = new Promise((done) => { const look = () => document.body && ` + answered + ` && ` + live + ` ? done(performance.now()) : setTimeout(look, 5); look(); })`,
 	}); err != nil {
 		b.Fatal(err)
 	}
