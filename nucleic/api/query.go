@@ -21,6 +21,8 @@ type query struct {
 	views map[int]machine.View
 	stale bool
 	err   error // of the first view that did not open; its shard reads as empty
+
+	offices map[string]string // by site; the swabs of a query share a few sites
 }
 
 // read runs fn over a query. A view that failed goes before what fn concluded without it.

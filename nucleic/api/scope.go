@@ -21,8 +21,16 @@ func nameOf(v *access.Visit) []byte { return []byte(access.Proven + v.Caller.Pri
 
 // officeOf is the division of a site; "": it has none, and is the province's.
 func (q *query) officeOf(site []byte) string {
+	if office, ok := q.offices[string(site)]; ok {
+		return office
+	}
 	opened, _ := rules.ReadSite(q.view(q.api.shardOf(site)), site)
-	return narrowed(string(opened.Division), access.CountyInID(string(site)))
+	office := narrowed(string(opened.Division), access.CountyInID(string(site)))
+	if q.offices == nil {
+		q.offices = map[string]string{}
+	}
+	q.offices[string(site)] = office
+	return office
 }
 
 // countyOf is the office that is told of a swab: that of its site, else its own.
