@@ -39,11 +39,11 @@ type survey struct {
 }
 
 const (
-	surveyShare  = 0.03            // of a processor
-	surveyPause  = time.Minute     // between two passes
-	urgentSurvey = 2 * time.Minute // the goal of a pass while gates wait for it
-	partRecords  = 200_000         // the most records in one step, which takes about 100 ms
-	firstWait    = 3 * time.Second // of a request, for the first pass
+	surveyShare  = 0.03             // of a processor
+	surveyPause  = time.Minute      // between two passes
+	urgentSurvey = 10 * time.Second // the goal of a pass while gates wait for it
+	partRecords  = 200_000          // the most records in one step, which takes about 100 ms
+	firstWait    = 3 * time.Second  // of a request, for the first pass
 )
 
 func (s *survey) job() jobs.Job {
