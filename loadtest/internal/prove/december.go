@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,7 +76,7 @@ func (r *stepRun) uploadWave(ctx context.Context, k *checkpoint, city *december.
 const cachedCodes = 300_000
 
 // saturate asks for as many codes as are served until the code servers' caches are full, so that
-// their memory can be compared between two days. It returns the last run's rate.
+// their memory can be compared between two days. It returns the first run's rate, which the caches do not raise.
 func (r *stepRun) saturate(ctx context.Context) (capacity float64, err error) {
 	for r.codesServed < int64(min(r.residents, cachedCodes)) {
 		l, err := r.coldCodes(ctx, r.residents, "--closed", r.inFlight, "--duration", r.length)
@@ -85,7 +86,7 @@ func (r *stepRun) saturate(ctx context.Context) (capacity float64, err error) {
 		if l.Acked == 0 {
 			return 0, fmt.Errorf("no code was served: see %s", l.dir)
 		}
-		r.codesServed, capacity = r.codesServed+l.Acked, l.AchievedPerS
+		r.codesServed, capacity = r.codesServed+l.Acked, cmp.Or(capacity, l.AchievedPerS)
 	}
 	return capacity, r.rest(ctx)
 }
