@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/loadtest"
+	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/december"
 	"qianma/loadtest/report"
 )
@@ -79,6 +81,7 @@ func (r *stepRun) loadResidents(ctx context.Context) error {
 type costs struct {
 	test, code load
 	idle       float64 // cores
+	busy       error   // why idle is not the use of a province at rest
 }
 
 // of is the servers' CPU for an operation of a run in µs, without idle use.
@@ -91,7 +94,22 @@ func (r *stepRun) coldCodes(ctx context.Context, people int, args ...any) (load,
 	return r.evenIfLate(r.load(ctx, "display", append(args, "--scheme", "https", "--connections", r.inFlight, "--cold", 1, "--people", people)...))
 }
 
+// awaitCompactions waits until the province is idle. After a large load the stores compact for
+// minutes, and subtracting that work as idle use would make any operation look cheap.
+func (r *stepRun) awaitCompactions(ctx context.Context) error {
+	return r.await(ctx, time.Second, commandMax, func() error {
+		busy, err := loadtest.Rest(ctx, loadtest.System{Processes: cost.Supervisor(r.data())}, false)
+		if busy != "" {
+			return errors.New("the province is still busy without load")
+		}
+		return err
+	})
+}
+
 func (r *stepRun) measureCosts(ctx context.Context, people int) (c costs, err error) {
+	if !r.trial {
+		c.busy = r.awaitCompactions(ctx)
+	}
 	rate := min(r.rate, r.plain/20)                                                           // about half of capacity
 	if _, err = r.coldCodes(ctx, people, "--rate", rate, "--duration", r.probe); err != nil { // opens the stores' files
 		return c, err
@@ -122,6 +140,9 @@ func (r *stepRun) costsAtSize(ctx context.Context) error {
 		large, err := r.measureCosts(ctx, r.residents)
 		if err != nil {
 			return err
+		}
+		if busy := cmp.Or(small.busy, large.busy); busy != nil {
+			return errors.Join(busy, r.killCodeServer(ctx))
 		}
 		r.record(testAtSize, r.judgeGrowth(testAtSize, large.of(large.test), small.of(small.test)).of(large.test))
 		code := r.judgeGrowth(codeAtSize, large.of(large.code), small.of(small.code)).showTests(large.code)
