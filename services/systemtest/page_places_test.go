@@ -124,7 +124,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	search := eval[string](b, `opened.rest`)
 	for _, step := range [][3]string{{"approver", "approveSearch", `$("stays")`}, {"office", "listFound", `opened.view === "lists"`}} {
 		b.open(links[step[0]].url)
-		b.holds("the search is shown", fmt.Sprintf(`$(%q) || void (nav.go("searches", %q), redraw())`, step[1], search))
+		b.holds("the search is shown", fmt.Sprintf(`$(%q) || (nav.go("searches", %q), redraw().then(() => false))`, step[1], search))
 		b.look("search-" + step[0])
 		b.press("#" + step[1])
 		b.holds("the search goes on", step[2])
