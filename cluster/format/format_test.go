@@ -25,8 +25,8 @@ func TestAStoreKeepsItsNumbers(t *testing.T) {
 		{"the same", two, two, "", ""},
 		{"an older format", Numbers{1, 4}, two, "", ""},
 		{"a later format", Numbers{3, 4}, two, Newer, "format 3, and this build reads formats up to 2"},
-		{"fewer shards", Numbers{2, 1}, two, Resized, "cut into 1 shard, and the topology says 4"},
-		{"more shards", Numbers{2, 8}, two, Resized, "cut into 8 shards, and the topology says 4"},
+		{"fewer shards", Numbers{2, 1}, two, Resized, "divided into 1 shard, and the topology says 4"},
+		{"more shards", Numbers{2, 8}, two, Resized, "divided into 8 shards, and the topology says 4"},
 	} {
 		for _, marked := range []bool{false, true} {
 			fs := vfs.NewMem()

@@ -68,7 +68,7 @@ func TestAnotherNumberOfShardsIsRefused(t *testing.T) {
 		for _, shards := range []int{1, 3} {
 			w.shards = shards
 			_, err := w.tryStart("a")
-			if !problem.Is(err, format.Resized) || !strings.Contains(err.Error(), "cut into 2 shards") {
+			if !problem.Is(err, format.Resized) || !strings.Contains(err.Error(), "divided into 2 shards") {
 				t.Errorf("%s, opened with %d: %v", what, shards, err)
 			}
 		}
