@@ -94,21 +94,7 @@ func ownRows(c *core.Core, r machine.Reader, s *rules.State, l *rules.List) (row
 // takeCensus reads all people of a list.
 func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error) {
 	c := &census{effects: map[identity.Person]effect{}, revisions: preview.Revisions{}}
-	var people []identity.Person
-	unstated := map[identity.Person]bool{}
-	err := core.EachSent(h.Core, l.ID, h.Newest(ctx), func(r rules.Row, row rowset.Row) {
-		p := identity.Person(r.Person)
-		if _, seen := c.effects[p]; !seen {
-			c.effects[p], people = absent, append(people, p)
-		}
-		if !r.Says {
-			unstated[p] = true
-			return
-		}
-		if c.rows, c.last = c.rows+1, max(c.last, r.At); !row.TakenOff {
-			c.live.Add(r.ID)
-		}
-	})
+	people, unstated, err := h.scanRows(ctx, l, c)
 	if err != nil {
 		return nil, err
 	}
@@ -152,27 +138,12 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		}
 		switch e {
 		case unchanged:
-			c.known++
-			renews := slices.ContainsFunc(rows, func(row *rules.Held) bool {
-				_, overtaken := references.Previous(&rec.State, row)
-				return !overtaken && runs(rec, row, at)
-			})
-			if c.renews = c.renews || renews; !renews && !slices.ContainsFunc(rec.Held, func(h rules.Held) bool {
-				return event.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) && rec.Restricts(&h, at)
-			}) {
-				c.ended++
-			}
+			c.countUnchanged(rec, l, rows, at)
 		case milder:
 			c.milder++
 			fallthrough
 		case changed:
-			if c.changed++; slices.ContainsFunc(rows, func(row *rules.Held) bool { return h.RuleSets.Marks(&row.Fact) != nil }) {
-				c.marked++
-			}
-			c.countTests(rows)
-			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
-				c.testsUnknown++
-			}
+			c.countChanged(rec, h.RuleSets, rows, at)
 		}
 		return true
 	})
@@ -181,6 +152,57 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		c.missing, err = h.findMissing(ctx, l, c.effects)
 	}
 	return c, err
+}
+
+// scanRows counts a list's rows in c. It returns the list's people, and which of them have an unstated
+// row (see census.kept).
+func (h *Handler) scanRows(ctx context.Context, l *rules.List, c *census) (people []identity.Person, unstated map[identity.Person]bool, err error) {
+	unstated = map[identity.Person]bool{}
+	err = core.EachSent(h.Core, l.ID, h.Newest(ctx), func(r rules.Row, row rowset.Row) {
+		p := identity.Person(r.Person)
+		if _, seen := c.effects[p]; !seen {
+			c.effects[p], people = absent, append(people, p)
+		}
+		if !r.Says {
+			unstated[p] = true
+			return
+		}
+		c.rows++
+		c.last = max(c.last, r.At)
+		if !row.TakenOff {
+			c.live.Add(r.ID)
+		}
+	})
+	return people, unstated, err
+}
+
+// countUnchanged counts a person for whom the list changes nothing.
+func (c *census) countUnchanged(rec *roster.Record, l *rules.List, rows []*rules.Held, at int64) {
+	renews := func(row *rules.Held) bool {
+		_, overtaken := references.Previous(&rec.State, row)
+		return !overtaken && runs(rec, row, at)
+	}
+	restrictsUnderReference := func(h rules.Held) bool {
+		return event.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) && rec.Restricts(&h, at)
+	}
+	c.known++
+	if slices.ContainsFunc(rows, renews) {
+		c.renews = true
+	} else if !slices.ContainsFunc(rec.Held, restrictsUnderReference) {
+		c.ended++
+	}
+}
+
+// countChanged counts a person whom the list restricts anew or differently.
+func (c *census) countChanged(rec *roster.Record, sets *core.RuleSets, rows []*rules.Held, at int64) {
+	c.changed++
+	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return sets.Marks(&row.Fact) != nil }) {
+		c.marked++
+	}
+	c.countTests(rows)
+	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return mayBeFreed(rec, row, at) }) {
+		c.testsUnknown++
+	}
 }
 
 // countTests updates byTests and fewest with one person's rows.
@@ -292,14 +314,17 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 			e = max(e, changed)
 		}
 		for _, h := range edition {
+			restatedBy := func(r *rules.Held) bool { return restates(&r.Fact, h) }
+			coveredBy := func(r *rules.Held) bool {
+				return references.Covers(&r.Fact, h) && !event.OtherEpisode(&r.Fact, &h.Fact)
+			}
+			unaffected := !holds(h) || references.Outlasts(h, rows...) || slices.ContainsFunc(rows, restatedBy)
 			switch {
-			case !holds(h) || references.Outlasts(h, rows...) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return restates(&r.Fact, h) }):
+			case unaffected:
 			case unstated && i == 0:
 				kept = append(kept, proposedRow(references.Restated(h, &row.Fact), l.ID, ""))
 			case unstated:
-			case slices.ContainsFunc(rows, func(r *rules.Held) bool {
-				return references.Covers(&r.Fact, h) && !event.OtherEpisode(&r.Fact, &h.Fact)
-			}):
+			case slices.ContainsFunc(rows, coveredBy):
 				e = max(e, changed)
 			default:
 				e = milder

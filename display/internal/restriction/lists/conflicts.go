@@ -111,58 +111,56 @@ type finding struct {
 	at    int64
 }
 
+// findings holds the findings about one list, by cause.
+type findings map[string]*finding
+
+func (found findings) add(why string, about displaypb.ID, at int64) {
+	if found[why] == nil {
+		found[why] = new(finding)
+	}
+	found[why].about.Add(about)
+	found[why].at = max(found[why].at, at)
+}
+
+// addWithdrawnTwins adds the withdrawn duplicates of the approved list l.
+func (found findings) addWithdrawnTwins(l *rules.List, others []rules.List) {
+	for _, twin := range editions.Twins(l, others) {
+		if twin.Withdrawn == nil {
+			continue
+		}
+		approverChoseBetweenTwins := approvals.IsRefused(&twin) && twin.Withdrawn.Operator == l.Approved.Approver
+		if !approverChoseBetweenTwins {
+			found.add(whyTwinWithdrawn, twin.ID, max(twin.Withdrawn.At, l.Approved.At))
+		}
+	}
+}
+
 // conflictsOf returns the ways in which a list's outcome differs from what its senders were told.
 // parentWithdrawal is the withdrawal of the list that handed l over, or nil. others has the editions of
 // both lists.
 func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parentWithdrawal *displaypb.ListWithdrawn, others []rules.List) (out []approvals.Conflict, err error) {
-	found, since := map[string]*finding{}, h.Now()-approvals.ConflictsLast
-	note := func(why string, about displaypb.ID, at int64) {
-		if found[why] == nil {
-			found[why] = new(finding)
-		}
-		found[why].about.Add(about)
-		found[why].at = max(found[why].at, at)
-	}
+	found, since := findings{}, h.Now()-approvals.ConflictsLast
 	switch {
 	case l.Withdrawn != nil && l.Withdrawn.At >= since:
-		err = h.eachKeptLead(ctx, l, func(kept *rules.Held) { note(whyLeadsKept, kept.ID, max(l.Withdrawn.At, kept.Fact.At)) })
+		err = h.eachKeptLead(ctx, l, func(kept *rules.Held) { found.add(whyLeadsKept, kept.ID, max(l.Withdrawn.At, kept.Fact.At)) })
 		if err == nil && l.Approved != nil {
 			out, err = h.termsKept(ctx, l)
 		}
 	case l.Withdrawn == nil && l.Approved != nil && l.Approved.At >= since:
-		for _, twin := range editions.Twins(l, others) {
-			if twin.Withdrawn != nil && !(approvals.IsRefused(&twin) && twin.Withdrawn.Operator == l.Approved.Approver) { // no conflict if one approver saw both twins and chose l
-				note(whyTwinWithdrawn, twin.ID, max(twin.Withdrawn.At, l.Approved.At))
-			}
-		}
+		found.addWithdrawnTwins(l, others)
 		if counted := l.Approved.Edition; counted != 0 && editions.Number(l, others) > counted {
 			milder, _, err := h.census(ctx, l)
 			if err != nil {
 				return nil, err
 			}
 			if milder > 0 {
-				note(whyMilderUnseen, l.ID, l.Approved.At)
+				found.add(whyMilderUnseen, l.ID, l.Approved.At)
 			}
 		}
-		approved := h.Lists.Find(l.ID, true)
-		err = core.EachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
-			switch {
-			case !r.Says:
-			case row.WithdrawnAt == 0 && approved.Omits(row):
-				note(whyRowsLate, row.ID, max(row.At, l.Approved.At))
-			case row.TakenOff && approved.Includes(row):
-				note(whyRowsKept, row.ID, max(row.WithdrawnAt, l.Approved.At))
-			}
-		})
-		if err == nil && found[whyRowsLate] != nil {
-			var late int
-			if _, late, err = h.census(ctx, l); err == nil && late == 0 {
-				delete(found, whyRowsLate)
-			}
-		}
+		err = h.findRowConflicts(ctx, l, found)
 	}
 	if parentWithdrawal != nil && l.Approved != nil && l.Withdrawn == nil {
-		note(whySenderWithdrew, parentWithdrawal.List, max(parentWithdrawal.At, l.Approved.At))
+		found.add(whySenderWithdrew, parentWithdrawal.List, max(parentWithdrawal.At, l.Approved.At))
 	}
 	for why, f := range found {
 		f.about.Sort()
@@ -170,6 +168,29 @@ func (h *conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parentW
 		out = append(out, approvals.Conflict{Proposal: id, List: l.ID.String(), Why: why, Office: l.Opened.Source, At: f.at})
 	}
 	return out, err
+}
+
+// findRowConflicts adds to found the accepted rows that l's approval omits, and the removed rows that it includes.
+func (h *conflictFinder) findRowConflicts(ctx context.Context, l *rules.List, found findings) error {
+	approved := h.Lists.Find(l.ID, true)
+	err := core.EachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
+		switch {
+		case !r.Says:
+		case row.WithdrawnAt == 0 && approved.Omits(row):
+			found.add(whyRowsLate, row.ID, max(row.At, l.Approved.At))
+		case row.TakenOff && approved.Includes(row):
+			found.add(whyRowsKept, row.ID, max(row.WithdrawnAt, l.Approved.At))
+		}
+	})
+	if err != nil || found[whyRowsLate] == nil {
+		return err
+	}
+	// A late row is harmless if it repeats an approved row. The census does not count such rows.
+	_, late, err := h.census(ctx, l)
+	if err == nil && late == 0 {
+		delete(found, whyRowsLate)
+	}
+	return err
 }
 
 // termsKept returns a conflict for each list of another office whose rows inherited values from the

@@ -201,7 +201,8 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 		if d.countsPastTests(b.snap.At) {
 			rec.Tested, tested = tested[0], tested[1:]
 		}
-		if b.rows[d.index], b.known[d.index] = b.place(d, rec); b.known[d.index] != isSettled {
+		b.rows[d.index], b.known[d.index] = b.place(d, rec)
+		if b.known[d.index] != isSettled {
 			b.openHanded(d)
 		}
 		drafts = drafts[1:]
@@ -349,7 +350,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
 	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
-	if table.Title = in.Title; b.matched && table.HasRowFor(f, d.list.ID) {
+	table.Title = in.Title
+	if b.matched && table.HasRowFor(f, d.list.ID) {
 		return office.Held(), isOnList
 	}
 	edition, _, _ := table.Last(f)
@@ -364,7 +366,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	sent, noted := editions.SaidOn(table.States, d.list.ID, table.Statement, false)
 	table.Listed = editions.WithOthers(append(sent, b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...), append(noted, d.others...))
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
-	if said.Others = table.Others(f); !revisable {
+	said.Others = table.Others(f)
+	if !revisable {
 		read.Fact.Episode = 0
 	}
 	if in.Expired(now) && !read.Closed {
@@ -376,16 +379,10 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if read.Closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
-	f, continued, last := read.Fact, read.Continued, read.Last
-	// Keep a person free whose tests have ended the continued restriction.
-	switch {
-	case continued == nil:
-	case mayBeFreed(rec, continued, now) && !roster.Freed(&continued.Fact, rec.Tests, now) && core.OwnEnding(f) != core.OwnEnding(&continued.Fact):
-		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
-	case revisable:
-		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
-	case roster.Freed(&continued.Fact, rec.Tests, now): // release 0.2 stores only one test condition in a row
-		f = references.Restated(continued, f)
+	continued, last := read.Continued, read.Last
+	f, bad := keepFree(read.Fact, continued, rec, revisable, now)
+	if bad != nil {
+		return office.Refused(bad), saysNew
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
 	f.Source, f.Reference = d.fact.Source, d.fact.Reference
@@ -421,50 +418,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 			known = isHeld
 		}
 	}
-	if out = b.h.RowOf(row); known == isSettled {
+	out = b.h.RowOf(row)
+	if known == isSettled {
 		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // resubmit the list's opening: it stores nothing, but yields a receipt
 	}
-	level, term, _ := b.snap.RuleSet.For(in.Reason)
-	mild := f.Level < displaypb.Level(level)
-	mildAndBelowRed := mild && f.Level < displaypb.Red
-	continuesAndIsOver := over && continued != nil
-	newBesideLive := continued == nil && len(live) > 0
-	switch { // a row gets one warning, the most important first
-	case known != saysNew:
-	case unread:
-		out.Doubt = rest.CodeCellUnread
-	case mildAndBelowRed && (d.handed || read.LeftOver):
-		out.Doubt = rest.CodeBelowRules
-	case d.handed && !read.LeftOver:
-		out.Doubt = rest.CodeHandedOver
-	case continuesAndIsOver && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
-		out.Doubt = rest.CodeAlreadyEnded
-	case continuesAndIsOver && f.Cause != continued.Fact.Cause && !in.Adds: // it ends what runs
-		out.Doubt = rest.CodeChanged
-	case over || f.From > now+rules.Skew.Milliseconds():
-		out.Doubt = rest.CodeOutsidePeriod
-	case d.flags.Doubt() != "":
-		out.Doubt = rest.CodeDoubtful
-	case read.LeftOver:
-		out.Doubt = rest.CodeLeftOver
-	case read.Again:
-		out.Doubt = rest.CodeBeginsAgain
-	case mild:
-		out.Doubt = rest.CodeBelowRules
-	case !twice && !in.Adds && editions.KeepsEnd(said.Stated(), &read, live, term):
-		out.Doubt = rest.CodeEndKept
-	case twice, newBesideLive && len(said.Others) > 0:
-		out.Doubt = rest.CodeListedTwice
-	case len(live) > 0 && in.Adds, newBesideLive && table.Leaves(live):
-		out.Doubt = rest.CodeAdded
-	case len(live) > 0:
-		out.Doubt = rest.CodeChanged
-	case !b.req.Visit.Knows(in.Division):
-		out.Doubt = rest.CodeHomeUnknown
-	case slices.ContainsFunc(rec.Held, func(h rules.Held) bool { return h.Fact.Level >= f.Level && rec.Restricts(&h, now) }):
-		out.Doubt = rest.CodeAlready
+	if known == saysNew {
+		out.Doubt = b.warningFor(d, rec, table, &said, &newRow{fact: f, reading: read, live: live, listedTwice: twice, over: over, cellUnread: unread})
 	}
-	if slices.Contains([]string{rest.CodeChanged, rest.CodeAlreadyEnded, rest.CodeListedTwice, rest.CodeBelowRules, rest.CodeOutsidePeriod}, out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
+	if yieldsToCaseCorrection(out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
 		out.Doubt = rest.CodeCaseCorrected
 	}
 	if !b.check {
@@ -472,6 +433,24 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// keepFree returns f with terms that leave a person free if their tests have ended the continued
+// restriction. It may modify f. continued is nil for a new event.
+func keepFree(f *displaypb.Restricted, continued *rules.Held, rec *roster.Record, revisable bool, now int64) (*displaypb.Restricted, *problem.Problem) {
+	if continued == nil {
+		return f, nil
+	}
+	freedomUnknown := mayBeFreed(rec, continued, now) && !roster.Freed(&continued.Fact, rec.Tests, now)
+	switch {
+	case freedomUnknown && core.OwnEnding(f) != core.OwnEnding(&continued.Fact):
+		return nil, office.ErrTestsUnknown // other terms could restrict somebody who is free
+	case revisable:
+		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
+	case roster.Freed(&continued.Fact, rec.Tests, now): // release 0.2 stores only one test condition in a row
+		f = references.Restated(continued, f)
+	}
+	return f, nil
 }
 
 // endsOthers reports whether f, which repeats the restriction restated, also replaces a stricter or
