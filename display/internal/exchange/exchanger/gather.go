@@ -46,19 +46,10 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 	if s.AnyShard(s.IsUnknown) {
 		return nil, errUnknown
 	}
-	// A change is announced before it is visible, so wait for each shard. Read the marks before the records that they cover.
-	marks, complete := map[string]uint64{}, s.Now()
-	for shard := range s.Proposer.Shards() {
-		basis := s.BasisOf(shard)
-		complete = min(complete, basis.AsOf, cmp.Or(basis.OthersAsOf, complete))
-		v, err := s.Proposer.View(ctx, shard, true)
-		if err != nil {
-			return nil, err
-		}
-		_ = v.Close() // nothing was read
-		for origin, mark := range s.config.Marks(shard) {
-			marks[markName(pb.OriginKey(origin.String()))] = mark.Seq
-		}
+	// Read the watermarks before the records that they cover.
+	marks, complete, err := s.readWatermarks(ctx)
+	if err != nil {
+		return nil, err
 	}
 	tx := s.Begin(ctx)
 	var all []*followed
@@ -73,6 +64,25 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 		return nil, err
 	}
 	return all, s.readRecords(ctx, store, all, marks)
+}
+
+// readWatermarks returns the watermarks of display's shards, and the time up to which all shards are
+// complete. It waits for each shard, because a change is announced before it is visible.
+func (s *Service) readWatermarks(ctx context.Context) (map[string]uint64, int64, error) {
+	marks, complete := map[string]uint64{}, s.Now()
+	for shard := range s.Proposer.Shards() {
+		basis := s.BasisOf(shard)
+		complete = min(complete, basis.AsOf, cmp.Or(basis.OthersAsOf, complete))
+		v, err := s.Proposer.View(ctx, shard, true)
+		if err != nil {
+			return nil, 0, err
+		}
+		_ = v.Close() // nothing was read
+		for origin, mark := range s.config.Marks(shard) {
+			marks[markName(pb.OriginKey(origin.String()))] = mark.Seq
+		}
+	}
+	return marks, complete, nil
 }
 
 func markName(origin uint64) string { return strconv.FormatUint(origin, 36) }
@@ -154,14 +164,10 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 		}
 		from := f.countsFrom(now)
 		since = min(since, from)
-		if from == now || !slices.ContainsFunc(f.states, func(s rules.State) bool { return len(s.Extra) > 0 }) {
+		if from == now { // no past test counts towards ending a restriction
 			continue
 		}
-		err := s.codes.EvaluateMany(ctx, f.documents[:1], now, func(_ int, c *code.Evaluation) {
-			c.Judge(now, s.Division, "")
-			f.outside = slices.DeleteFunc(slices.Clone(c.Input.Tests), func(t colour.Test) bool { return t.Province == "" })
-		})
-		if err != nil {
+		if err := s.readOutsideTests(ctx, f, now); err != nil {
 			return err
 		}
 	}
@@ -183,12 +189,25 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 	return nil
 }
 
+// readOutsideTests fills in the person's tests from other provinces.
+func (s *Service) readOutsideTests(ctx context.Context, f *followed, now int64) error {
+	mayHaveTests := slices.ContainsFunc(f.states, func(s rules.State) bool { return len(s.Extra) > 0 })
+	if !mayHaveTests {
+		return nil
+	}
+	return s.codes.EvaluateMany(ctx, f.documents[:1], now, func(_ int, c *code.Evaluation) {
+		c.Judge(now, s.Division, "")
+		f.outside = slices.DeleteFunc(slices.Clone(c.Input.Tests), func(t colour.Test) bool { return t.Province == "" })
+	})
+}
+
 // countsFrom returns the earliest time from which tests count towards ending a restriction of the person, or else now.
 func (f *followed) countsFrom(now int64) int64 {
 	from := now
 	for _, s := range f.states {
 		for _, h := range s.Held {
-			for e := new(core.EndingOf(&h.Fact)); e != nil && h.Fact.Until > now-protocol.Term; e = e.Or {
+			recent := h.Fact.Until > now-protocol.Term
+			for e := new(core.EndingOf(&h.Fact)); e != nil && recent; e = e.Or {
 				if e.Negatives > 0 {
 					from = min(from, e.After)
 				}

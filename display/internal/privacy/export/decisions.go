@@ -28,10 +28,7 @@ func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 			added[id] = true
 			switch f := body.(type) {
 			case *displaypb.Declared:
-				d.Declarations = append(d.Declarations, Declaration{
-					At: rest.FormatTime(at), Symptoms: f.Symptoms != 0 || f.Temperature >= displaypb.FeverFrom, Contact: f.Contact,
-					Which: citizens.SymptomNames(f.Symptoms), Temperature: float64(f.Temperature) / 10, Withdrawn: rec.Has(stored.TagWithdrawn, id[:]),
-				})
+				d.addDeclaration(f, at, rec, id)
 			case *displaypb.FollowedUp:
 				d.acted = append(d.acted, about{f.About, f.About.String()})
 			case *displaypb.GuardianBound:
@@ -42,6 +39,17 @@ func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 		})
 	}
 	return added
+}
+
+func (d *document) addDeclaration(f *displaypb.Declared, at int64, rec stored.Record, id displaypb.ID) {
+	d.Declarations = append(d.Declarations, Declaration{
+		At:          rest.FormatTime(at),
+		Symptoms:    f.Symptoms != 0 || f.Temperature >= displaypb.FeverFrom,
+		Contact:     f.Contact,
+		Which:       citizens.SymptomNames(f.Symptoms),
+		Temperature: float64(f.Temperature) / 10,
+		Withdrawn:   rec.Has(stored.TagWithdrawn, id[:]),
+	})
 }
 
 // addExportedKinds adds the facts of every kind that declares an Export.
@@ -55,8 +63,8 @@ func (d *document) addExportedKinds() {
 	}
 }
 
-// addOpen adds the preservation orders in force, and the rows of waiting proposals, that name the person.
-func (d *document) addOpen(waiting map[string][]displaypb.Body) {
+// addOrdersAndProposals adds the preservation orders in force, and the rows of waiting proposals, that name the person.
+func (d *document) addOrdersAndProposals(waiting map[string][]displaypb.Body) {
 	for _, o := range datapolicy.OrdersInForce(d.tx.Shard(rules.RuleSetShard), d.snap.At) {
 		d.addDecision(o.PreservationOrdered, o.At, "")
 	}
@@ -77,7 +85,8 @@ func (d *document) addDecision(f displaypb.Body, at int64, proposal string) {
 	if !slices.Contains(s.People(), identity.Person(d.id)) {
 		return
 	}
-	if namesCase(s.Reason) || s.Kind == "measure" { // any cause of a disease may be a contact
+	mayNameCase := namesCase(s.Reason) || s.Kind == "measure" // any cause of a disease may be a contact
+	if mayNameCase {
 		d.noteCase(s.Evidence)
 	}
 	s.Person, s.Other = "", "" // the other document of a join may be a stranger's

@@ -72,7 +72,7 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	for _, p := range documents {
 		d := g.open(p, p != unmasked)
 		d.addDisplayRecords()
-		d.addOpen(waiting)
+		d.addOrdersAndProposals(waiting)
 		d.addTests(ctx)
 		d.addBookings(ctx)
 		d.addPlaces(ctx, v.Caller, person)

@@ -100,46 +100,17 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		return err
 	}
 	all, err := h.draftsOf(req, person, in)
-	if filed.Elsewhere || filed.Here && err != nil { // a retry; the person may have been freed since the first attempt
+	isRetry := filed.Elsewhere || (filed.Here && err != nil) // the person may have been freed since the first attempt
+	if isRetry {
 		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String())
 		return req.SubmitOne(office.Held())
 	}
 	if err != nil {
 		return err
 	}
-	said := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
-	var rows []office.Row
-	var first displaypb.ID
-	for _, d := range all {
-		if req.Visit.Enforced() && in.Division != "" && !access.Above(in.Division, d.office) {
-			return errOffice
-		}
-		d.Person = displaypb.Person(person)
-		detailed := h.Version(h.ShardOf(person)) >= versionDetails
-		f := &displaypb.Appealed{Person: d.Person, Division: cmp.Or(in.Division, d.office), Reference: in.Reference, At: rest.TimeOr(in.At, req.At)}
-		// Without details, an appeal that names nothing covers only its own document's restrictions.
-		mustName := func(id displaypb.ID) bool { return !detailed && req.Restriction(person, id) == nil }
-		if len(d.Restrictions) > 0 && (in.Restriction != "" || mustName(d.Restrictions[0])) {
-			named, _ := displaypb.ParseID(in.Restriction) // which may have copies, or a later edition in its place
-			f.Restriction = d.Restrictions[max(0, slices.Index(d.Restrictions, named))]
-		}
-		if detailed {
-			f.Filer = core.GuardianIn(said.By, person)
-		}
-		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, said); err != nil {
-			return err
-		}
-		row := h.RowOf(f)
-		d.Appeal, d.Urgent, d.At = displaypb.FactID(row.Command), in.Urgent, f.At
-		rows = append(rows, row)
-		first = cmp.Or(first, d.Appeal)
-		if detailed {
-			rows = append(rows, h.RowOf(&d.AppealDetailed))
-		} else if d.Urgent || len(d.Tests)+len(d.Joins) > 0 {
-			return rest.Explain(rules.CodeUnsupported)
-		} else {
-			break // without details it is against the restrictions of all offices
-		}
+	rows, first, err := h.rowsOf(req, person, in, all)
+	if err != nil {
+		return err
 	}
 	receipt, err := commit(req, req.Options, rows)
 	if err != nil {
@@ -155,6 +126,43 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		req.Writer.Header().Set("Location", place)
 	}
 	return req.WriteOne(receipt)
+}
+
+// rowsOf returns the rows that store the drafts, and the id of the first appeal.
+func (h *Handler) rowsOf(req *office.Request, person identity.Person, in *appealInput, all drafts) (rows []office.Row, first displaypb.ID, err error) {
+	said := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
+	for _, d := range all {
+		if req.Visit.Enforced() && in.Division != "" && !access.Above(in.Division, d.office) {
+			return nil, first, errOffice
+		}
+		d.Person = displaypb.Person(person)
+		detailed := h.Version(h.ShardOf(person)) >= versionDetails
+		f := &displaypb.Appealed{Person: d.Person, Division: cmp.Or(in.Division, d.office), Reference: in.Reference, At: rest.TimeOr(in.At, req.At)}
+		// Without details, an appeal that names nothing covers only its own document's restrictions.
+		mustName := func(id displaypb.ID) bool { return !detailed && req.Restriction(person, id) == nil }
+		if len(d.Restrictions) > 0 && (in.Restriction != "" || mustName(d.Restrictions[0])) {
+			named, _ := displaypb.ParseID(in.Restriction) // which may have copies, or a later edition in its place
+			f.Restriction = d.Restrictions[max(0, slices.Index(d.Restrictions, named))]
+		}
+		if detailed {
+			f.Filer = core.GuardianIn(said.By, person)
+		}
+		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, said); err != nil {
+			return nil, first, err
+		}
+		row := h.RowOf(f)
+		d.Appeal, d.Urgent, d.At = displaypb.FactID(row.Command), in.Urgent, f.At
+		rows = append(rows, row)
+		first = cmp.Or(first, d.Appeal)
+		if detailed {
+			rows = append(rows, h.RowOf(&d.AppealDetailed))
+		} else if d.Urgent || len(d.Tests)+len(d.Joins) > 0 {
+			return nil, first, rest.Explain(rules.CodeUnsupported)
+		} else {
+			break // without details it is against the restrictions of all offices
+		}
+	}
+	return rows, first, nil
 }
 
 // attempt records this request, and reports whether either carrier has already accepted it. A retry must
@@ -175,6 +183,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 	if len(named) > 1 {
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
+	againstAll := len(named) == 0
 	var tests roster.Tested
 	var findings []displaypb.AppealedTest
 	var others []displaypb.NamedMeasure
@@ -190,20 +199,8 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 			findings = findingsOf(c)
 		}
 	})
-	for _, m := range others {
-		namedByID := in.Restriction == m.ID.String()
-		namedByTube := m.Tube != "" && strings.EqualFold(in.Tube, m.Tube)
-		if len(named) > 0 && !namedByID && !namedByTube {
-			continue
-		}
-		if !rules.IsDivision(m.Office) {
-			m.Office = in.Division
-		}
-		if d := all.findOrAdd(m.Office); len(d.Measures) < maxAgainst {
-			d.Measures = append(d.Measures, m)
-		}
-	}
-	againstAllRestrictions := len(named) == 0 && covid
+	all.addMeasures(others, in, againstAll)
+	againstAllRestrictions := againstAll && covid
 	namesRestriction := in.Restriction != "" && len(all) == 0 // the id is not a measure's
 	if againstAllRestrictions || namesRestriction {
 		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests); err != nil {
@@ -216,24 +213,17 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return cmp.Or(found, h.Division, in.Division)
 	}
 	for _, t := range findings {
-		if len(named) > 0 && (!strings.EqualFold(in.Tube, t.Tube) || !in.meansSwabOf(t.SampledAt)) {
+		appealed := againstAll || (strings.EqualFold(in.Tube, t.Tube) && in.meansSwabOf(t.SampledAt))
+		if !appealed {
 			continue
 		}
-		if d := all.findOrAdd(county(req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
+		swabbedIn := req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})
+		d := all.findOrAdd(county(swabbedIn...))
+		if len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
 			d.Tests = append(d.Tests, t)
 		}
 	}
-	var joins []displaypb.ID
-	var joiner string // the highest office that made one of them
-	for _, j := range req.StateOf(person).Joins {
-		if !j.Parted && identity.Person(j.Other).String() == in.Joined {
-			joins = append(joins, j.ID)
-			if joiner == "" || j.Source != "" && access.Above(j.Source, joiner) {
-				joiner = j.Source
-			}
-		}
-	}
-	if len(joins) > 0 {
+	if joins, joiner := joinsWith(req.StateOf(person), in.Joined); len(joins) > 0 {
 		all.findOrAdd(cmp.Or(joiner, county())).Joins = joins
 	}
 	switch {
@@ -243,6 +233,38 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return nil, office.ErrTestsUnknown
 	}
 	return nil, rest.Explain(rest.CodeNotRestricted)
+}
+
+// addMeasures adds the standing measures that the request names, or all of them.
+func (all *drafts) addMeasures(standing []displaypb.NamedMeasure, in *appealInput, againstAll bool) {
+	for _, m := range standing {
+		namedByID := in.Restriction == m.ID.String()
+		namedByTube := m.Tube != "" && strings.EqualFold(in.Tube, m.Tube)
+		if !againstAll && !namedByID && !namedByTube {
+			continue
+		}
+		if !rules.IsDivision(m.Office) {
+			m.Office = in.Division
+		}
+		if d := all.findOrAdd(m.Office); len(d.Measures) < maxAgainst {
+			d.Measures = append(d.Measures, m)
+		}
+	}
+}
+
+// joinsWith returns the joins in force between a document and the pseudonym other, and the highest office
+// that made any of these joins.
+func joinsWith(s *rules.State, other string) (joins []displaypb.ID, highest string) {
+	for _, j := range s.Joins {
+		if j.Parted || identity.Person(j.Other).String() != other {
+			continue
+		}
+		joins = append(joins, j.ID)
+		if highest == "" || (j.Source != "" && access.Above(j.Source, highest)) {
+			highest = j.Source
+		}
+	}
+	return joins, highest
 }
 
 // findingsOf returns the tests that colour a code: positive, inconclusive or contradictory results.

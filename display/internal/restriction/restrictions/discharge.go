@@ -50,6 +50,51 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if len(found) > 0 {
 		test = found[0]
 	}
+	if err := addDischargingOffice(req, in, person, test); err != nil {
+		return err
+	}
+	f := &displaypb.Discharged{
+		Person: displaypb.Person(person), Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0), Evidence: in.Evidence,
+		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
+	}
+	var alreadyDischarged bool
+	switch {
+	case len(found) > 0: // store it under the swabbed document, so that it survives unlinking
+		t := &found[0].Test
+		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
+		alreadyDischarged = core.Discharged(t, req.StateAlone(found[0].Person).DischargedOf) // ignore a linked document's appeal, which unlinking would undo
+		if MarksKnown(req.Snapshot, f.Person) {
+			limitDischarge(f, t, req.Visit.Enforced())
+		} else if t.Conflict {
+			return rest.Explain(rest.CodeTestUnknown)
+		}
+	case f.SampledAt == 0 || req.Visit.Enforced():
+		return cmp.Or(unread, error(rest.Explain(rest.CodeTestUnknown)))
+	default:
+		alreadyDischarged = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
+	}
+	row := h.RowOf(f)
+	if row.Awaits() && alreadyDischarged {
+		isOtherUndischarged := func(t office.Finding) bool {
+			return t.SampledAt != f.SampledAt && !core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf)
+		}
+		if slices.ContainsFunc(found, isOtherUndischarged) {
+			return errWhichPositive
+		}
+		return req.SubmitHeld(row)
+	}
+	if len(found) == 0 { // where access is observed, a discharge may come before its result
+		row.Doubt = rest.CodeTestUnknown
+	}
+	if row.Awaits() { // the approver is shown the number
+		row.Document = req.DocumentFact(person, in.Document)
+	}
+	return req.SubmitOne(row)
+}
+
+// addDischargingOffice adds the office that is responsible for a discharge to the request: the county in
+// which the person lives or was swabbed, or the province if that county is unknown.
+func addDischargingOffice(req *office.Request, in *dischargeInput, person identity.Person, test office.Finding) error {
 	var swabbed []string
 	if req.Visit.Caller != nil { // without an access token, no office is checked
 		swabbed = req.Swabbed(person, test)
@@ -69,48 +114,18 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		}
 		req.Offices = append(req.Offices, kinds.Province)
 	}
-	f := &displaypb.Discharged{
-		Person: displaypb.Person(person), Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0), Evidence: in.Evidence,
-		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
+	return nil
+}
+
+// limitDischarge records in f which results of the tube the discharge covers.
+func limitDischarge(f *displaypb.Discharged, t *pb.Tube, enforced bool) {
+	f.Findings = core.Findings(t)
+	if !t.Conflict { // discharging a conflict covers only its present results, not a later positive
+		f.TestedAt = core.TestedAt(t)
 	}
-	var alreadyDischarged bool
-	switch {
-	case len(found) > 0: // store it under the swabbed document, so that it survives unlinking
-		t := &found[0].Test
-		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
-		alreadyDischarged = core.Discharged(t, req.StateAlone(found[0].Person).DischargedOf) // ignore a linked document's appeal, which unlinking would undo
-		if MarksKnown(req.Snapshot, f.Person) {
-			f.Findings = core.Findings(t)
-			if !t.Conflict { // discharging a conflict covers only its present results, not a later positive
-				f.TestedAt = core.TestedAt(t)
-			}
-			if req.Visit.Enforced() || t.Conflict { // discharging a pool must not cover the person's own positive
-				f.Doubt, _ = core.AppealedAs(core.TestOf(t))
-			}
-		} else if t.Conflict {
-			return rest.Explain(rest.CodeTestUnknown)
-		}
-	case f.SampledAt == 0 || req.Visit.Enforced():
-		return cmp.Or(unread, error(rest.Explain(rest.CodeTestUnknown)))
-	default:
-		alreadyDischarged = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
+	if enforced || t.Conflict { // discharging a pool must not cover the person's own positive
+		f.Doubt, _ = core.AppealedAs(core.TestOf(t))
 	}
-	row := h.RowOf(f)
-	if row.Awaits() && alreadyDischarged {
-		if slices.ContainsFunc(found, func(t office.Finding) bool {
-			return t.SampledAt != f.SampledAt && !core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf)
-		}) {
-			return errWhichPositive
-		}
-		return req.SubmitHeld(row)
-	}
-	if len(found) == 0 { // where access is observed, a discharge may come before its result
-		row.Doubt = rest.CodeTestUnknown
-	}
-	if row.Awaits() { // the approver is shown the number
-		row.Document = req.DocumentFact(person, in.Document)
-	}
-	return req.SubmitOne(row)
 }
 
 // Recheck is the office.Check that the result to be discharged still exists. Otherwise the stored
