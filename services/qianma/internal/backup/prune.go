@@ -62,12 +62,13 @@ type pruned struct {
 	sole     []string // each is the last that has some audit log
 }
 
-// prune keeps the newest backups that are complete, and their pieces. Of those under
-// other keys it keeps the newest: nothing here shows that somebody holds the new ones.
-// So it does of those with an audit log that no later one has. All is judged before anything is removed.
+// prune removes all but the newest keep complete backups, and the pieces that no remaining backup needs.
+// It examines every backup before it removes anything. An older backup also stays if:
+//   - it has an audit log that no later backup has, or
+//   - one of its keys opens no later backup. Nothing here shows that anybody holds the newer keys.
 //
-// Backups up to the name due go whatever keep says, once a later one is complete. An earlier key spares
-// such a one only if no later backup is known to open: by one of its keys, or by ownKey.
+// Backups whose names sort up to due are removed regardless of keep, once a later backup is complete. An old
+// key spares such a backup only if no later backup is known to open, with one of its keys or with ownKey.
 func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 	all, err := f.names()
 	if err != nil {
@@ -77,9 +78,49 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 	if err != nil {
 		return p, err
 	}
-	var remove []string
-	var kept Backup // the audit logs of those that stay
-	need, opens, late := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	plan, err := f.planPrune(all, have, keep, due, ownKey)
+	p.spared, p.sole = plan.spared, plan.sole
+	if err != nil {
+		return p, err
+	}
+	for _, name := range plan.remove {
+		if err := f.Remove(name + ".json"); err != nil {
+			return p, err
+		}
+		p.removed++
+		if name <= due {
+			p.outdated++
+		}
+	}
+	for name, at := range have {
+		if plan.needed[name] {
+			continue
+		}
+		// A recent piece may belong to a backup that is still being written.
+		removable := plan.expired[name] || f.Grace() == 0 || time.Since(at.changed) > f.Grace()
+		if removable {
+			err = errors.Join(err, f.Remove(pieceName(name)))
+		}
+	}
+	return p, err
+}
+
+// prunePlan is what prune has decided about backups and their pieces.
+type prunePlan struct {
+	remove       []string        // names of backups
+	spared, sole []string        // see pruned
+	needed       map[string]bool // pieces of the backups that stay
+	expired      map[string]bool // pieces of removed backups that were due; they get no grace period
+}
+
+// planPrune applies the rules of prune to all backups, newest first. It changes no file.
+func (f folder) planPrune(all []string, have stock, keep int, due string, ownKey bool) (prunePlan, error) {
+	p := prunePlan{needed: map[string]bool{}, expired: map[string]bool{}}
+	var kept Backup            // the audit logs of the complete backups that stay
+	opens := map[string]bool{} // the keys of those backups
+	opensLater := func(key string) bool { return opens[key] }
+	opensNoLater := func(key string) bool { return !opens[key] }
+	isLastCopy := func(l AuditLog) bool { return !kept.holds(l) }
 	for _, name := range slices.Backward(all) {
 		b, err := f.load(name)
 		if err != nil && !problem.Is(err, problem.Malformed) {
@@ -87,18 +128,18 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 		}
 		complete := err == nil && have.hasAll(b.blobs())
 		outdated := name <= due && len(opens) > 0
-		replaced := outdated && complete && (ownKey || slices.ContainsFunc(b.openers(), func(r string) bool { return opens[r] }))
+		replaced := outdated && complete && (ownKey || slices.ContainsFunc(b.openers(), opensLater))
 		switch {
 		case keep > 0 && !outdated:
-		case complete && slices.ContainsFunc(b.Audit, func(l AuditLog) bool { return !kept.holds(l) }):
+		case complete && slices.ContainsFunc(b.Audit, isLastCopy):
 			p.sole = append(p.sole, name)
-		case complete && !replaced && slices.ContainsFunc(b.openers(), func(r string) bool { return !opens[r] }):
+		case complete && !replaced && slices.ContainsFunc(b.openers(), opensNoLater):
 			p.spared = append(p.spared, name)
 		default:
-			remove = append(remove, name)
+			p.remove = append(p.remove, name)
 			if outdated && err == nil {
 				for _, blob := range b.blobs() {
-					late[blob.File] = true // and so of no backup under way
+					p.expired[blob.File] = true
 				}
 			}
 			continue
@@ -107,7 +148,7 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 			continue
 		}
 		for _, blob := range b.blobs() {
-			need[blob.File] = true
+			p.needed[blob.File] = true
 		}
 		if complete {
 			keep--
@@ -118,20 +159,7 @@ func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 			}
 		}
 	}
-	for _, name := range remove {
-		if err := f.Remove(name + ".json"); err != nil {
-			return p, err
-		}
-		if p.removed++; name <= due {
-			p.outdated++
-		}
-	}
-	for name, at := range have {
-		if !need[name] && (late[name] || f.Grace() == 0 || time.Since(at.changed) > f.Grace()) {
-			err = errors.Join(err, f.Remove(pieceName(name)))
-		}
-	}
-	return p, err
+	return p, nil
 }
 
 // openers are the recipients of a backup. Lists that name none count as of one unknown key.

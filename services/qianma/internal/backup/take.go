@@ -301,8 +301,22 @@ type holders struct {
 	reach map[string]uint64 // how far each process is that holds any of it
 }
 
-// survey asks every replica of both carriers how far it is. A group that nobody speaks
-// for is an error: a backup without it would pass for whole.
+// add records a process's watermark. A process that is ahead of all others becomes the only holder.
+func (h *holders) add(process string, mark world.Mark) {
+	if h.reach == nil {
+		h.reach = map[string]uint64{}
+	}
+	h.reach[process] = mark.Seq
+	if mark.Seq > h.mark.Seq || len(h.names) == 0 {
+		h.mark, h.names = mark, nil
+	}
+	if mark == h.mark {
+		h.names = append(h.names, process)
+	}
+}
+
+// survey collects the watermarks of every replica at both carriers, by origin. It fails if no replica of
+// some shard answers, because a backup without that shard would look complete.
 func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 	found := map[string]holders{}
 	t.answered = map[string]bool{}
@@ -321,16 +335,7 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 			answered[p.Carrier], t.answered[p.Name], told[p.Name] = true, true, m
 			for o, mark := range m.Origins {
 				h := found[o]
-				if h.reach == nil {
-					h.reach = map[string]uint64{}
-				}
-				h.reach[p.Name] = mark.Seq
-				if mark.Seq > h.mark.Seq || len(h.names) == 0 {
-					h.mark, h.names = mark, nil
-				}
-				if mark == h.mark {
-					h.names = append(h.names, p.Name)
-				}
+				h.add(p.Name, mark)
 				found[o] = h
 			}
 		}

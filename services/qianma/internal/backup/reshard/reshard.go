@@ -24,8 +24,8 @@ type Plan struct {
 	parts  map[string][]fact.Origin
 }
 
-// New plans for the origins of a backup. from and to are numbers of shards by subsystem; one that
-// to leaves out stays as it is.
+// New returns the plan for a backup's origins. from and to are the old and new numbers of shards, by
+// subsystem. A subsystem without a new number keeps its shards.
 func New(origins []string, from, to map[string]int) (Plan, error) {
 	p := Plan{shards: map[string]int{}, parts: map[string][]fact.Origin{}}
 	for _, s := range slices.Sorted(maps.Keys(to)) {
@@ -61,9 +61,13 @@ func New(origins []string, from, to map[string]int) (Plan, error) {
 	return p, nil
 }
 
-// divide names the parts of an origin. A shard is a hash modulo their number, so an old and a new
-// one share keys only if they are equal modulo the common divisor. The part that keeps the name is
-// last: whoever has seen the whole origin is not to find it complete before the others.
+// divide returns the origins into which o is split, and adds their names to taken.
+//
+// A key's shard is its hash modulo the number of shards. An old and a new shard therefore share keys only
+// if they are equal modulo gcd(from, to). For example, from 4 shards to 6, shard 1 is split into 1, 3 and 5.
+//
+// The part that keeps o's name comes last. Otherwise a reader that knows o's watermark could find o
+// complete while the other parts are still missing.
 func divide(o fact.Origin, from, to int, taken map[string]bool) (parts []fact.Origin) {
 	step := gcd(from, to)
 	for shard := int(o.Shard) % step; shard < to; shard += step {
@@ -123,7 +127,7 @@ func (p Plan) Split(o fact.Origin, blocks []fact.Block) ([][]fact.Block, error) 
 			return nil, err
 		}
 		for i, part := range parts {
-			kept := share(&b, shards, part)
+			kept := filterBlock(&b, shards, part)
 			if n := len(out[i]); n == 0 || !out[i][n-1].Extend(&kept, len(kept.Body)) {
 				out[i] = append(out[i], kept)
 			}
@@ -136,7 +140,9 @@ func (p Plan) Split(o fact.Origin, blocks []fact.Block) ([][]fact.Block, error) 
 func (p Plan) route(b *fact.Block, parts []fact.Origin) (shards []int, refused error) {
 	err := b.Facts(func(seq uint64, f []byte) bool {
 		shard, ok := homeOf(b.Origin.Subsystem, f, p.shards[b.Origin.Subsystem])
-		if !ok || shard >= 0 && !slices.ContainsFunc(parts, func(o fact.Origin) bool { return int(o.Shard) == shard }) {
+		isTarget := func(o fact.Origin) bool { return int(o.Shard) == shard }
+		routable := ok && (shard < 0 || slices.ContainsFunc(parts, isTarget)) // everywhere and nowhere are negative
+		if !routable {
 			refused = problem.New(problem.Unsupported, fmt.Sprintf("this build does not know in which shard fact %d belongs", seq),
 				"use the build that took the backup, or restore into a new directory without --shards")
 		}
@@ -149,11 +155,12 @@ func (p Plan) route(b *fact.Block, parts []fact.Origin) (shards []int, refused e
 	return shards, refused
 }
 
-// share is what one part has of a block.
-func share(b *fact.Block, shards []int, part fact.Origin) fact.Block {
+// filterBlock returns b with only the facts that belong to part. shards is the result of route.
+func filterBlock(b *fact.Block, shards []int, part fact.Origin) fact.Block {
 	i := -1
-	kept, _ := b.Compact(func(_ uint64, f []byte) []byte { // route has walked the body
-		if i++; shards[i] == everywhere || shards[i] == int(part.Shard) {
+	kept, _ := b.Compact(func(_ uint64, f []byte) []byte { // cannot fail: route has parsed the body
+		i++
+		if shards[i] == everywhere || shards[i] == int(part.Shard) {
 			return f
 		}
 		return nil
