@@ -20,13 +20,13 @@ type departure struct {
 	*job
 	world  *world.World
 	calls  *world.Calls
-	report status.Report   // from before any was stopped
-	gone   []string        // that leave or lose their disks, now or when their shards have moved
-	soles  []string        // of those that do so now
-	handed map[string]bool // that have given their logs to an heir themselves
+	report status.Report   // taken before any process was stopped
+	gone   []string        // processes that leave or lose their disks, now or after their shards have moved
+	soles  []string        // processes whose departure now leaves a shard without a voter
+	handed map[string]bool // processes that have handed over their own audit logs
 }
 
-// depart takes from machines what they lose.
+// depart removes processes from the leaving hosts. Each step finishes on all hosts before the next begins.
 func (j *job) depart(ctx context.Context, leaving []province.Host) (err error) {
 	d := &departure{job: j, gone: slices.Clone(j.parting), handed: map[string]bool{}}
 	if d.report, err = j.look(ctx, status.Insist); err != nil {
@@ -46,7 +46,8 @@ func (j *job) depart(ctx context.Context, leaving []province.Host) (err error) {
 		for _, old := range leaving {
 			ctx, cancel := context.WithTimeout(ctx, j.Wait)
 			err := step(ctx, old)
-			if cancel(); err != nil {
+			cancel()
+			if err != nil {
 				return err
 			}
 		}
@@ -58,20 +59,20 @@ func keepsLog(process string) bool {
 	return slices.Contains(province.Nodes(), province.SubsystemOf(process))
 }
 
-// staying are the processes of the same subsystem that keep their disks, those of a carrier first.
+// staying returns the processes of the same subsystem that keep their disks, the given carrier's first.
 func (d *departure) staying(carrier, process string) []string {
 	t, subsystem := d.world.Topology, province.SubsystemOf(process)
 	near := topology.Names(t.Select(carrier, subsystem))
 	return without(slices.Concat(near, without(topology.Names(t.Select("", subsystem)), near)), d.gone)
 }
 
-// heirs are those of staying that answer.
+// heirs returns the processes that can take over an audit log: they stay, and are reachable.
 func (d *departure) heirs(carrier, process string) []string {
 	return slices.DeleteFunc(d.staying(carrier, process), func(name string) bool { return !d.report.Find(name).Answers })
 }
 
-// handOver has the running processes of a machine give their audit logs to some that stay. The
-// copy of a log is no substitute: its holder may leave too.
+// handOver asks a host's departing processes to send their audit logs to processes that stay. An existing
+// copy of a log is not enough, because its holder may leave too.
 func (d *departure) handOver(ctx context.Context, old province.Host) error {
 	for _, name := range d.loses(old) {
 		staying := d.staying(old.Carrier, name)
@@ -93,10 +94,10 @@ func (d *departure) handOver(ctx context.Context, old province.Host) error {
 	return nil
 }
 
-// clear sees to the disk of a machine whose processes have stopped. What cannot be done is said,
-// and holds up nothing: a broken disk is a reason to leave.
+// clear saves the audit logs and deletes the stores of a host's stopped processes. A failure of either only
+// adds a note, because a broken disk may be the reason for removing the host.
 func (d *departure) clear(ctx context.Context, old province.Host) (err error) {
-	var host *control.Client // nil: it is silent
+	var host *control.Client // nil if the host is unreachable
 	if _, answers := d.answer(old); answers {
 		if host, err = fleet.Client(province.Layout(d.Data), old); err != nil {
 			return err
@@ -116,7 +117,8 @@ func (d *departure) clear(ctx context.Context, old province.Host) (err error) {
 	return nil
 }
 
-// keepLog archives a process's log, and hands it over in the place of a dead one.
+// keepLog archives a process's audit log, and sends the archive to an heir unless the process has handed
+// the log over itself.
 func (d *departure) keepLog(ctx context.Context, host *control.Client, old province.Host, name string) {
 	archived := host != nil
 	if archived {
@@ -129,34 +131,69 @@ func (d *departure) keepLog(ctx context.Context, host *control.Client, old provi
 		return
 	}
 	heirs := d.heirs(old.Carrier, name)
-	sent := slices.ContainsFunc(heirs, func(heir string) bool { return d.archive().send(ctx, d.calls, heir) == nil })
-	if archived && sent || !d.leaves(name) || ctx.Err() != nil { // a name that stays ends its copy with its next log
+	sent := d.sendArchive(ctx, heirs)
+	saved := archived && sent
+	// If the process keeps its name, its next log marks the end of the old log's copy.
+	if saved || !d.leaves(name) || ctx.Err() != nil {
 		return
 	}
-	noted := false
-	for _, whole := range []bool{false, true} {
-		for _, heir := range heirs {
-			if !whole || !noted {
-				did, _ := member.LostLog{Process: name, Whole: whole}.Tell(ctx, d.calls, heir) // the note says if nobody did
-				noted = noted || did
-			}
-		}
+	outcome := "name no gap"
+	if d.recordLostLog(ctx, name, heirs) {
+		outcome = "name the rest as missing"
 	}
-	d.note(name + " cannot hand over its audit log: searches find what others have copied, and " + map[bool]string{true: "name the rest as missing", false: "name no gap"}[noted])
+	d.note(name + " cannot hand over its audit log: searches find what others have copied, and " + outcome)
 }
 
-// retire deletes a process's stores, or says why not.
-func (d *departure) retire(ctx context.Context, host *control.Client, old province.Host, name string) (why string) {
+// sendArchive tries the heirs in order, and reports whether an heir accepted the archive.
+func (d *departure) sendArchive(ctx context.Context, heirs []string) bool {
+	for _, heir := range heirs {
+		if d.archive().send(ctx, d.calls, heir) == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// recordLostLog tells every heir that a process's audit log is lost. If no heir records a gap after its
+// copy, one heir is asked to record the whole log as missing. It reports whether any gap was recorded.
+func (d *departure) recordLostLog(ctx context.Context, name string, heirs []string) (recorded bool) {
+	tell := func(heir string, whole bool) bool {
+		ok, _ := member.LostLog{Process: name, Whole: whole}.Tell(ctx, d.calls, heir) // keepLog reports a failure of all heirs
+		return ok
+	}
+	for _, heir := range heirs {
+		if tell(heir, false) {
+			recorded = true
+		}
+	}
+	for _, heir := range heirs {
+		if !recorded {
+			recorded = tell(heir, true)
+		}
+	}
+	return recorded
+}
+
+// mayBeLastCopy reports whether a process's stores may hold data that the rest of its carrier lacks.
+func (d *departure) mayBeLastCopy(old province.Host, name string) bool {
+	if d.Lost || slices.Contains(d.former.unchecked(), name) || len(d.report.Lacking()) > 0 {
+		return true
+	}
 	serves := func(heir string) bool {
 		p := d.report.Find(heir)
 		return p.Ready && !p.Nonvoter && p.Carrier == old.Carrier
 	}
+	return !slices.ContainsFunc(d.heirs(old.Carrier, name), serves)
+}
+
+// retire deletes a process's stores, or says why not.
+func (d *departure) retire(ctx context.Context, host *control.Client, old province.Host, name string) (why string) {
 	switch {
 	case host == nil:
 		return "its host does not answer; erase the disk"
 	case !d.leaves(name): // the new address or folder may lead to the same disk
 		return "delete it, unless the host goes on with that very disk"
-	case d.Lost || slices.Contains(d.former.unchecked(), name) || len(d.report.Lacking()) > 0 || !slices.ContainsFunc(d.heirs(old.Carrier, name), serves):
+	case d.mayBeLastCopy(old, name):
 		return "it may be the last copy at " + old.Carrier + "; delete it when qianma status is healthy"
 	}
 	if err := host.Retire(ctx, name); err != nil {

@@ -79,41 +79,14 @@ func (j *judge) judge(f *File) {
 	if _, err := access.ParseMode(f.Access); err != nil {
 		j.say("access", "access cannot be "+f.Access, "write observe or enforce")
 	}
-	for _, s := range f.Proxies {
-		_, one := netip.ParseAddr(s)
-		if _, many := netip.ParsePrefix(s); one != nil && many != nil {
-			j.say("proxies", s+" is neither an address nor a network", "write 10.188.1.5 or 10.188.1.0/24")
-		}
-	}
-	for _, s := range f.Names {
-		if !machine(s) && !hostName(strings.TrimPrefix(s, "*.")) {
-			j.say("names", fmt.Sprintf("%q is no host name", s), "write the name alone, without scheme, port or path: code.example")
-		}
-	}
+	j.proxiesAndNames(f)
 	for field, t := range map[string]province.Traces{"traces": {To: f.Traces}, "traces_ratio": {Ratio: f.Ratio}} {
 		if err := t.Validate(); err != nil {
 			p := problem.From(err)
 			j.say(field, p.Message, p.Fix)
 		}
 	}
-	for _, s := range f.With {
-		if !catalog.Of(s).Optional {
-			j.say("with", s+" is no optional subsystem", "with takes "+province.And(catalog.Optional()))
-		}
-	}
-	for s, n := range f.Shards {
-		if n > 1 && catalog.Of(s).OneShard {
-			j.say("shards."+s, s+" has one shard", "take it out")
-		}
-		if catalog.Of(s).Kind != catalog.Raft || n < 1 || n > 64 {
-			j.say("shards."+s, fmt.Sprintf("%s cannot be cut into %d shards", s, n), province.And(catalog.OfKind(catalog.Raft))+" have 1 to 64")
-		}
-	}
-	for s, n := range f.Memory {
-		if !slices.Contains(catalog.Names(), s) || n < memory.MinSetting {
-			j.say("memory."+s, fmt.Sprintf("%d MiB for %s is not possible", n, s), "give "+strings.Join(catalog.Names(), ", ")+" 64 MiB or more")
-		}
-	}
+	j.subsystems(f)
 	if !slices.Contains([]string{"", "debug", "info", "warn", "error"}, f.LogLevel) {
 		j.say("log_level", fmt.Sprintf("%q is not a log level", f.LogLevel), "write debug, info, warn or error")
 	}
@@ -134,6 +107,43 @@ func (j *judge) judge(f *File) {
 	j.voters(f)
 	j.replicas(f)
 	j.public(f)
+}
+
+// proxiesAndNames validates the addresses of the proxies, and the host names.
+func (j *judge) proxiesAndNames(f *File) {
+	for _, s := range f.Proxies {
+		_, addrErr := netip.ParseAddr(s)
+		if _, prefixErr := netip.ParsePrefix(s); addrErr != nil && prefixErr != nil {
+			j.say("proxies", s+" is neither an address nor a network", "write 10.188.1.5 or 10.188.1.0/24")
+		}
+	}
+	for _, s := range f.Names {
+		if !machine(s) && !hostName(strings.TrimPrefix(s, "*.")) {
+			j.say("names", fmt.Sprintf("%q is no host name", s), "write the name alone, without scheme, port or path: code.example")
+		}
+	}
+}
+
+// subsystems validates the optional subsystems, and each subsystem's shards and memory.
+func (j *judge) subsystems(f *File) {
+	for _, s := range f.With {
+		if !catalog.Of(s).Optional {
+			j.say("with", s+" is no optional subsystem", "with takes "+province.And(catalog.Optional()))
+		}
+	}
+	for s, n := range f.Shards {
+		if n > 1 && catalog.Of(s).OneShard {
+			j.say("shards."+s, s+" has one shard", "take it out")
+		}
+		if catalog.Of(s).Kind != catalog.Raft || n < 1 || n > 64 {
+			j.say("shards."+s, fmt.Sprintf("%s cannot be cut into %d shards", s, n), province.And(catalog.OfKind(catalog.Raft))+" have 1 to 64")
+		}
+	}
+	for s, n := range f.Memory {
+		if !slices.Contains(catalog.Names(), s) || n < memory.MinSetting {
+			j.say("memory."+s, fmt.Sprintf("%d MiB for %s is not possible", n, s), "give "+strings.Join(catalog.Names(), ", ")+" 64 MiB or more")
+		}
+	}
 }
 
 func (j *judge) host(f *File, name string, h *Host) {
