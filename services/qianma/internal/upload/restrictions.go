@@ -25,6 +25,7 @@ import (
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/office/officer"
+	"qianma/services/qianma/internal/province"
 )
 
 // listCommand is `qianma upload restrictions`: the rows wait until a second person
@@ -63,24 +64,9 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	first := carriedByAll(sources)
-	c.Title, c.Sender, c.Territory = cmp.Or(c.Title, first.List["title"]), cmp.Or(c.Sender, first.List["sender"]), cmp.Or(c.Territory, first.Set["territory"])
-	c.Source = cmp.Or(c.Source, first.Set["source"], access.PassOffice(p.Passes.For(access.Officer)))
-	if err := c.checkDivisions(); err != nil {
+	reason, err := c.resolveFlags(p, first)
+	if err != nil {
 		return err
-	}
-	var reason string
-	if c.Reason != "" {
-		if reason, err = sheet.Cause(c.Reason, time.Local); err != nil {
-			return fmt.Errorf("--reason: %w", err)
-		}
-	}
-	c.kind = sheet.Restrictions
-	c.Check = c.Check || c.Preview
-	c.shared = map[string]string{"source": c.Source, "reference": c.Reference, "reason": reason, "operator": c.Operator, "evidence": c.Title, "territory": c.Territory}
-	for field, value := range map[string]string{"level": c.Level, "until": c.Until, "last_contact": c.LastContact, "negatives": c.Negatives, "hours_apart": c.HoursApart} {
-		if value != "" {
-			c.Reading.Set = append(c.Reading.Set, field+"="+value)
-		}
 	}
 	if c.Layout.IsGiven() {
 		return problem.New(problem.Invalid, "no profile is kept for a list", "say what its columns mean with --column, --ignore or --columns")
@@ -108,15 +94,46 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.Check {
 		return c.preview(ctx, out, client, opening)
 	}
+	return c.uploadList(ctx, out, client, opening, delivery)
+}
+
+// resolveFlags validates the flags, fills in their defaults, and sets the fields that all rows share. first
+// is the result of carriedByAll. It returns the parsed --reason.
+func (c *listCommand) resolveFlags(p *province.Province, first sheet.Carried) (reason string, err error) {
+	c.Title, c.Sender, c.Territory = cmp.Or(c.Title, first.List["title"]), cmp.Or(c.Sender, first.List["sender"]), cmp.Or(c.Territory, first.Set["territory"])
+	c.Source = cmp.Or(c.Source, first.Set["source"], access.PassOffice(p.Passes.For(access.Officer)))
+	if err := c.checkDivisions(); err != nil {
+		return "", err
+	}
+	if c.Reason != "" {
+		if reason, err = sheet.Cause(c.Reason, time.Local); err != nil {
+			return "", fmt.Errorf("--reason: %w", err)
+		}
+	}
+	c.kind = sheet.Restrictions
+	c.Check = c.Check || c.Preview
+	c.shared = map[string]string{"source": c.Source, "reference": c.Reference, "reason": reason, "operator": c.Operator, "evidence": c.Title, "territory": c.Territory}
+	for field, value := range map[string]string{"level": c.Level, "until": c.Until, "last_contact": c.LastContact, "negatives": c.Negatives, "hours_apart": c.HoursApart} {
+		if value != "" {
+			c.Reading.Set = append(c.Reading.Set, field+"="+value)
+		}
+	}
+	return reason, nil
+}
+
+// uploadList sends the surveyed files, and records the supplier's delivery. A list that would have neither
+// rows nor leads is not opened, or is withdrawn again.
+func (c *listCommand) uploadList(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening, delivery officer.Delivery) error {
+	found := c.surveyed
 	leads := sync.OnceValues(func() (bool, error) { return c.anyLeads(found.read) })
 	if !found.rows && !found.piped {
-		if some, unknown := leads(); !some {
+		if hasLeads, leadsErr := leads(); !hasLeads {
 			c.shared["list"] = unopened // should a file have gained a row meanwhile, the province refuses it
 			if c.Supplier != "" {
 				defer out.Printf("  no delivery is recorded; if the supplier had nobody to list: qianma suppliers nothing-new %s\n", c.Supplier)
 			}
 			defer out.Println("no list is opened: no row can be sent")
-			return errors.Join(unknown, c.fileCommand.Run(ctx, out))
+			return errors.Join(leadsErr, c.fileCommand.Run(ctx, out))
 		}
 	}
 	opened, err := c.send(ctx, out, client, opening)
@@ -125,17 +142,20 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	ended := err == nil || errors.Is(err, refusedRows{})
-	var some bool
-	var unknown error
+	var hasLeads bool
+	var leadsErr error
 	if c.rejected > 0 {
-		some, unknown = leads()
+		hasLeads, leadsErr = leads()
 	}
-	if unknown != nil && c.kept > 0 { // the list stays for its rows, whatever the leads
-		fmt.Fprintln(out.Err, unknown)
-		unknown = nil
+	if leadsErr != nil && c.kept > 0 { // the list stays for its rows, whatever the leads
+		fmt.Fprintln(out.Err, leadsErr)
+		leadsErr = nil
 	}
-	nobody := c.kept == 0 && c.rejected > 0 || opening.Adds && c.kept > 0 && c.news == 0 && leadless(leads) && client.IsEmpty(ctx, list) // mended rows may be in force already
-	if ended && !opened.Before && nobody && !found.piped && !some && unknown == nil {
+	allRejected := c.kept == 0 && c.rejected > 0
+	addsOnlyDuplicates := opening.Adds && c.kept > 0 && c.news == 0 // fixed rows may be in force already
+	empty := allRejected || (addsOnlyDuplicates && leadless(leads) && client.IsEmpty(ctx, list))
+	mayHaveLeads := found.piped || hasLeads || leadsErr != nil
+	if ended && !opened.Before && empty && !mayHaveLeads {
 		failed := client.Withdraw(ctx, list, c.Operator, "none of its rows was taken")
 		if failed == nil {
 			out.Printf("list %s got nobody, and is withdrawn\n", list)
@@ -143,11 +163,12 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		err = errors.Join(err, fmt.Errorf("the list got nobody, and could not be withdrawn: %w", failed))
 	}
-	err = errors.Join(unknown, err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
-	if delivery.List = list; c.Supplier != "" && ended {
+	err = errors.Join(leadsErr, err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+	delivery.List = list
+	if c.Supplier != "" && ended {
 		err = errors.Join(err, client.Deliver(ctx, out, delivery))
 	}
-	if some {
+	if hasLeads {
 		out.Printf("  rows with a telephone and no usable document become tasks: qianma list leads %s FILE\n", list)
 	}
 	return err

@@ -16,16 +16,17 @@ import (
 
 var errGaveUp = errors.New("no carrier answered for too long")
 
+// run is one attempt to upload a spooled file.
 type run struct {
-	cfg    Config
-	entry  *entry
-	sender *sender
-	nonce  string       // of the keys under which a resumed upload asks again
-	moved  atomic.Int64 // Unix nanoseconds of the last answer
-	mu     sync.Mutex   // one word of progress at a time, and what follows
+	cfg        Config
+	entry      *entry
+	sender     *sender
+	nonce      string       // of the keys under which a resumed upload asks again
+	lastAnswer atomic.Int64 // Unix nanoseconds
+	mu         sync.Mutex   // serializes calls of cfg.Progress, and guards the fields below
 
-	silent  bool            // there was a time when no carrier answered
-	origins map[string]bool // of the receipts so far
+	sawOutage bool            // there was a time when no carrier answered
+	origins   map[string]bool // of the receipts so far
 }
 
 func newRun(cfg Config, e *entry) *run {
@@ -33,14 +34,12 @@ func newRun(cfg Config, e *entry) *run {
 	r := &run{cfg: cfg, entry: e, nonce: rand.Text(), origins: map[string]bool{}}
 	r.sender = newSender(&r.cfg, cfg.Kind.Path)
 	r.sender.begun = e.meta.Begun
-	r.moved.Store(time.Now().UnixNano())
+	r.lastAnswer.Store(time.Now().UnixNano())
 	return r
 }
 
-// run makes passes over the batches: the first until every batch is committed
-// somewhere, the others ask again for what is not replicated yet. They start only
-// when the first is through, so a cut line between the carriers never slows the
-// taking in of rows.
+// run sends batches until all are committed at a carrier, and then repeats the batches that are not yet
+// replicated. The phases are separate so that a partition between the carriers never delays a commit.
 func (r *run) run(ctx context.Context) error {
 	defer r.sender.api.HTTP.CloseIdleConnections()
 	for !r.entry.reached(levelCommitted) {
@@ -77,17 +76,7 @@ func (r *run) pass(ctx context.Context, level string) error {
 			}
 		})
 	}
-	for batch := range r.entry.blocks.at {
-		if r.entry.settled(batch, level) {
-			continue
-		}
-		select {
-		case queue <- batch:
-			continue
-		case <-ctx.Done():
-		}
-		break
-	}
+	r.enqueue(ctx, queue, level)
 	close(queue)
 	wg.Wait()
 	if err := context.Cause(ctx); !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
@@ -96,12 +85,25 @@ func (r *run) pass(ctx context.Context, level string) error {
 	return nil
 }
 
-// settle sends one batch until it has an answer, and records it. While it is
-// `replicated` that is waited for, one try is enough: the pass comes round again.
+// enqueue queues the batches that have not reached the level, until ctx is done.
+func (r *run) enqueue(ctx context.Context, queue chan<- int, level string) {
+	for batch := range r.entry.blocks.at {
+		if r.entry.settled(batch, level) {
+			continue
+		}
+		select {
+		case queue <- batch:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// settle sends a batch until it gets an answer, and records the answer. At levelReplicated it tries only
+// once, because the next pass retries.
 //
-// A batch first goes under the upload's own key, so that an answer which an earlier
-// run lost is heard after all. But a replayed receipt tells how things were: whatever
-// an earlier run may have sent is asked about again, under a key that is this run's.
+// A batch is first sent with the upload's idempotency key, which recovers a receipt that an earlier run
+// lost. A replayed receipt may be out of date, so a resumed upload then rechecks the batch with a new key.
 func (r *run) settle(ctx context.Context, number int, level string) error {
 	e := r.entry
 	rows, err := e.blocks.rows(number)
@@ -113,8 +115,8 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 		return fmt.Errorf("reading the journal: %w", err)
 	}
 	b := &batch{number: number, key: key(e.id, number, e.meta.Round, e.meta.Nonce)}
-	again := e.resumed && old != nil
-	if again {
+	recheck := e.resumed && old != nil
+	if recheck {
 		b.key = key(e.id, number, 0, r.nonce)
 	}
 	for i := range rows {
@@ -123,49 +125,50 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 		}
 	}
 	for try := 0; len(b.rows) > 0; try++ {
-		a, t := r.sender.deliver(ctx, b)
+		a, failure := r.sender.deliver(ctx, b)
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case t == nil && a.forbidsHeld(old, rows):
+		case failure == nil && a.forbidsHeld(old, rows):
 			return problem.New(problem.ScopeForbidden, "this pass is not good for rows of "+e.meta.Source+" that the province has taken before; the rows are safe in the spool",
 				"use a pass for the lab or site of that file; then go on with: qianma upload resume")
-		case t == nil:
-			r.moved.Store(time.Now().UnixNano())
-			r.answered(a.origins)
-			return r.finish(number, rows, old, a, again || !e.resumed || !a.replayed)
-		case t.verdict == refusesCaller:
-			return t.problem()
+		case failure == nil:
+			r.lastAnswer.Store(time.Now().UnixNano())
+			r.detectRestore(a.origins)
+			mayBeOutdated := !recheck && e.resumed && a.replayed
+			return r.finish(number, rows, old, a, !mayBeOutdated)
+		case failure.verdict == refusesCaller:
+			return failure.problem()
 		}
-		if err := r.stuck(t); err != nil {
+		if err := r.stuck(failure); err != nil {
 			return err
 		}
-		if err := pause(ctx, try, t.after); err != nil || level == levelReplicated {
+		if err := pause(ctx, try, failure.after); err != nil || level == levelReplicated {
 			return nil
 		}
 	}
 	return r.finish(number, rows, old, &answer{level: levelReplicated}, true)
 }
 
-// answered notices a province that was restored while this run waited for it: after a
-// silence, receipts name an origin that none did before. Then every batch is sent again.
-func (r *run) answered(origins []string) {
+// detectRestore marks every batch for resending if a receipt names a new origin after an outage. The
+// province may then have been restored from a backup that lacks those batches.
+func (r *run) detectRestore(origins []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, origin := range origins {
-		if r.silent && !r.origins[origin] {
+		if r.sawOutage && !r.origins[origin] {
 			r.entry.journal.outdate()
 		}
 		r.origins[origin] = true
 	}
 }
 
-// stuck tells people why nothing moves and decides whether to go on.
+// stuck reports a failed attempt. It returns errGaveUp if there has been no answer for cfg.GiveUp.
 func (r *run) stuck(t *trouble) error {
 	r.mu.Lock()
-	r.silent = true
+	r.sawOutage = true
 	r.mu.Unlock()
-	idle := time.Since(time.Unix(0, r.moved.Load()))
+	idle := time.Since(time.Unix(0, r.lastAnswer.Load()))
 	r.tell(fmt.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", t.Error(), idle.Round(time.Second)))
 	if r.cfg.GiveUp > 0 && idle > r.cfg.GiveUp {
 		return errGaveUp

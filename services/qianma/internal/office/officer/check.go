@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"encoding/csv"
 	"encoding/json"
@@ -35,8 +36,7 @@ const batch = 1000
 
 var answerHead = []string{"row", "number", "colour", "level", "because", "tests", "hours_since_sampling", "doses", "remark"}
 
-// Run asks about everybody, each time: no answer of an earlier run is given again. The
-// new answers take the place of the last ones when they are whole.
+// Run requests the code of every member. It replaces the previous answers only when the new answers are complete.
 func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
@@ -60,6 +60,11 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	case c.Out == "":
 		c.Out = c.File + ".codes.csv"
 	}
+	return c.replaceAnswers(ctx, out, w, file)
+}
+
+// replaceAnswers writes the answers to a temporary file, renames it to c.Out, and prints a summary.
+func (c *Check) replaceAnswers(ctx context.Context, out *term.Output, w *checker, file *sheet.File) (err error) {
 	if err := holdsAnswers(c.Out); err != nil {
 		return err
 	}
@@ -72,7 +77,7 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	next := c.Out + nextRound
 	if err := w.write(ctx, file, next); err != nil {
 		_ = os.Remove(next) // the next run begins it anew in any case
-		if _, missing := os.Stat(c.Out); missing == nil {
+		if _, statErr := os.Stat(c.Out); statErr == nil {
 			fmt.Fprintf(out.Err, "there are no new answers: those in %s are of an earlier check\n", c.Out)
 		}
 		return err
@@ -91,7 +96,7 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	}
 	for _, colour := range []string{"red", "orange", "yellow", "green", "ask", "pass", ""} {
 		if n := w.colours[colour]; n > 0 {
-			out.Printf("%6d %s\n", n, strings.Replace(colour+" ", " ", map[bool]string{true: "without an answer"}[colour == ""], 1))
+			out.Printf("%6d %s\n", n, cmp.Or(colour, "without an answer"))
 		}
 	}
 	out.Println("answers: " + c.Out)
@@ -144,7 +149,7 @@ func (c *checker) print(ctx context.Context, table *sheet.File, to io.Writer) er
 	if err := table.Each(func(r sheet.Row) error { return c.add(ctx, &r) }); err != nil {
 		return err
 	}
-	return c.ask(ctx)
+	return c.flush(ctx)
 }
 
 func (c *checker) add(ctx context.Context, r *sheet.Row) error {
@@ -153,19 +158,20 @@ func (c *checker) add(ctx context.Context, r *sheet.Row) error {
 	if c.rows = append(c.rows, kept); len(c.rows) < batch {
 		return ctx.Err()
 	}
-	return c.ask(ctx)
+	return c.flush(ctx)
 }
 
-// told is what the province says of one row.
-type told struct {
+// memberAnswer is the province's answer for one row.
+type memberAnswer struct {
 	displayapi.MemberCode
 	Result string // all that a group is told
 }
 
-func (c *checker) ask(ctx context.Context) error {
+// flush requests and writes the answers for the buffered rows.
+func (c *checker) flush(ctx context.Context) error {
 	var asked []displayapi.Member
-	var places []int
-	answers := make([]told, len(c.rows))
+	var places []int // the index in c.rows of each member in asked
+	answers := make([]memberAnswer, len(c.rows))
 	for i, r := range c.rows {
 		if r.Reject != nil {
 			answers[i].Message = r.Reject.Message
@@ -178,19 +184,11 @@ func (c *checker) ask(ctx context.Context) error {
 		asked, places = append(asked, member), append(places, i)
 	}
 	if len(asked) > 0 {
-		request := displayapi.ShowCodes(displayapi.ShowCodesRequest{Rows: asked}).Request()
-		if c.group {
-			request = displayapi.CheckGroup(displayapi.CheckGroupRequest{Rows: asked}).Request()
-		}
-		a, err := c.client.api.Try(ctx, request)
+		received, err := c.lookUp(ctx, asked)
 		if err != nil {
 			return err
 		}
-		var got struct{ Codes, Rows []told }
-		if err := json.Unmarshal(a.Body, &got); err != nil || len(got.Codes)+len(got.Rows) != len(asked) {
-			return errors.Join(err, problem.New(problem.Internal, "the answer is not about the rows that were asked about", "try again"))
-		}
-		for _, t := range append(got.Codes, got.Rows...) {
+		for _, t := range received {
 			if t.Row < 0 || t.Row >= len(places) {
 				return problem.New(problem.Internal, "the answer is not about the rows that were asked about", "try again")
 			}
@@ -211,7 +209,24 @@ func (c *checker) ask(ctx context.Context) error {
 	return c.out.Error()
 }
 
-func (t *told) cells(r *sheet.Row) []string {
+// lookUp sends one request. Each answer's Row is an index into asked.
+func (c *checker) lookUp(ctx context.Context, asked []displayapi.Member) ([]memberAnswer, error) {
+	request := displayapi.ShowCodes(displayapi.ShowCodesRequest{Rows: asked}).Request()
+	if c.group {
+		request = displayapi.CheckGroup(displayapi.CheckGroupRequest{Rows: asked}).Request()
+	}
+	a, err := c.client.api.Try(ctx, request)
+	if err != nil {
+		return nil, err
+	}
+	var got struct{ Codes, Rows []memberAnswer }
+	if err := json.Unmarshal(a.Body, &got); err != nil || len(got.Codes)+len(got.Rows) != len(asked) {
+		return nil, errors.Join(err, problem.New(problem.Internal, "the answer is not about the rows that were asked about", "try again"))
+	}
+	return append(got.Codes, got.Rows...), nil
+}
+
+func (t *memberAnswer) cells(r *sheet.Row) []string {
 	hours, doses, remark := "", "", t.Message
 	if t.HoursSinceSampling != nil {
 		hours = strconv.Itoa(*t.HoursSinceSampling)

@@ -55,22 +55,22 @@ func (c *searchCommand) Run(ctx context.Context, out *term.Output) error {
 	return c.show(out, raw)
 }
 
-// house is a province whose processes are asked one after the other until one answers.
-type house struct{ api *client.Client }
+// searcher searches the audit log. It tries the province's processes in turn until a process answers.
+type searcher struct{ api *client.Client }
 
 // askMax bounds a request to one process.
 const askMax = 10 * time.Second
 
-func open(ctx context.Context, f province.Flags) (*house, error) {
+func open(ctx context.Context, f province.Flags) (*searcher, error) {
 	p, err := f.Find(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return &house{p.API("", askMax, access.Auditor)}, nil
+	return &searcher{p.API("", askMax, access.Auditor)}, nil
 }
 
 // search is the answer to GET /v1/audit.
-func (h *house) search(ctx context.Context, q nodeapi.SearchAuditParams) ([]byte, error) {
+func (h *searcher) search(ctx context.Context, q nodeapi.SearchAuditParams) ([]byte, error) {
 	search := nodeapi.SearchAudit(q)
 	if q.Person != "" { // only a display knows which documents are joined
 		if res, err := h.api.Try(ctx, search.At(catalog.Display).Request()); err == nil {

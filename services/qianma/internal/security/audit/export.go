@@ -25,8 +25,8 @@ type exportCommand struct {
 	Partial bool          `help:"Write the file even if a process and the copy of its log are both unreachable."`
 }
 
-// Run writes a file that only its owner reads. It says what the file may lack, and
-// leaves none that lacks a whole log.
+// Run exports the audit log to a file that only its owner can read, and prints the gaps. Without --partial,
+// it fails and removes the file if a process's whole log is missing.
 func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	h, err := open(ctx, c.Flags)
 	if err != nil {
@@ -39,19 +39,22 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	w, n := bufio.NewWriter(f), 0
 	now := time.Now().UTC()
 	missing := map[string]bool{}
-	err = pages(now.Add(-c.Since), now, func(from, to time.Time) ([]audit.Entry, error) {
-		told, err := h.page(ctx, from, to)
-		for _, gap := range told.gaps() {
-			if gap.After.IsZero() && gap.Before.IsZero() && !c.Partial {
+	fetch := func(from, to time.Time) ([]audit.Entry, error) {
+		result, err := h.page(ctx, from, to)
+		for _, gap := range result.gaps() {
+			wholeLogMissing := gap.After.IsZero() && gap.Before.IsZero()
+			if wholeLogMissing && !c.Partial {
 				return nil, problem.New(problem.Unavailable, describe(gap), "start it and export again, or add --partial")
 			}
 			missing[describe(gap)] = true
 		}
-		return told.Entries, err
-	}, func(e *audit.Entry) error {
+		return result.Entries, err
+	}
+	write := func(e *audit.Entry) error {
 		n++
 		return json.NewEncoder(w).Encode(e)
-	})
+	}
+	err = pages(now.Add(-c.Since), now, fetch, write)
 	if err = errors.Join(err, w.Flush(), f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(c.Out))
 	}
@@ -62,16 +65,17 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// page is what was written down in a time; more than an answer holds are cut off.
-func (h *house) page(ctx context.Context, from, to time.Time) (told answer, err error) {
+// page returns the entries of a period, truncated to audit.MaxFound.
+func (h *searcher) page(ctx context.Context, from, to time.Time) (result answer, err error) {
 	raw, err := h.search(ctx, nodeapi.SearchAuditParams{Limit: new(audit.MaxFound), From: from.Format(time.RFC3339Nano), To: to.Format(time.RFC3339Nano)})
 	if err == nil {
-		err = json.Unmarshal(raw, &told)
+		err = json.Unmarshal(raw, &result)
 	}
-	return told, err
+	return result, err
 }
 
-// pages goes through a time in steps that are short enough for an answer to hold all.
+// pages calls write for each entry of a period, in order of time. A full page may be truncated, so it is
+// fetched again with half the step. The step doubles after a page that is less than half full.
 func pages(from, to time.Time, page func(from, to time.Time) ([]audit.Entry, error), write func(*audit.Entry) error) error {
 	for step := to.Sub(from); from.Before(to); {
 		end := from.Add(step)
@@ -79,13 +83,14 @@ func pages(from, to time.Time, page func(from, to time.Time) ([]audit.Entry, err
 			end = to
 		}
 		found, err := page(from, end)
+		full := len(found) >= audit.MaxFound
 		switch {
 		case err != nil:
 			return err
-		case len(found) >= audit.MaxFound && end.Sub(from) > 1:
+		case full && end.Sub(from) > time.Nanosecond:
 			step = end.Sub(from) / 2
 			continue
-		case len(found) >= audit.MaxFound:
+		case full:
 			return problem.New(problem.TooLarge, "more was written down at one moment than an answer holds", "search it by person or by actor")
 		case len(found) < audit.MaxFound/2:
 			step *= 2

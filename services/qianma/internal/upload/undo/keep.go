@@ -110,7 +110,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 			} else {
 				kept[in.said(c.Kind, hasher)] = true
 				if in.Test != "" {
-					c.mended = append(c.mended, in.found())
+					c.keptFindings = append(c.keptFindings, in.found())
 				}
 			}
 			return nil

@@ -19,8 +19,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// takeBack sends a correction for each row, and says what became of them.
-func (c *Command) takeBack(ctx context.Context, out *term.Output, p *province.Province, rows []row) error {
+// retract sends a correction for each row, and says what became of them.
+func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Province, rows []row) error {
 	s := &sender{api: p.API("", askMax), subsystem: subsystems[c.Kind], wait: c.Wait, named: c.By != ""}
 	s.api.HTTP = p.Client(&http.Transport{MaxIdleConnsPerHost: workers}, access.Officer)
 	defer s.api.HTTP.CloseIdleConnections()

@@ -36,11 +36,11 @@ type Command struct {
 	Reading reading.Flags `embed:""`
 	Store   reading.Store `embed:""`
 
-	products func() *schedule.Catalogue // for the files of --keep
-	mended   []*nucleicpb.Found         // their findings
+	products     func() *schedule.Catalogue // for the files of --keep
+	keptFindings []*nucleicpb.Found         // their findings
 }
 
-// Validate wants a source: a span of time alone would take everybody's rows.
+// Validate requires a source, because a period alone would select every sender's rows.
 func (c *Command) Validate() error {
 	known := fields[c.Kind]
 	said := c.said()
@@ -55,7 +55,7 @@ func (c *Command) Validate() error {
 	return nil
 }
 
-// Run counts, shows, asks, and takes back.
+// Run finds and shows the rows, asks for confirmation, and retracts them.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if c.Endpoints != "" || len(c.Endpoint) > 0 {
 		return problem.New(problem.Invalid, "endpoints do not hand out what was uploaded", "run the command where the province's data directory is, with --data DIR")
@@ -64,27 +64,27 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	rows, before, err := c.find(ctx, out, from, to)
+	rows, corrected, err := c.find(ctx, out, from, to)
 	if err != nil {
 		return err
 	}
-	show(out, c.Kind, rows, before)
+	show(out, c.Kind, rows, corrected)
 	if len(rows) == 0 {
 		return nil
 	}
 	out.Println(c.duplicates())
 	showFindings(out, rows)
-	if err := c.agree(out); err != nil {
+	if err := c.confirm(out); err != nil {
 		return err
 	}
 	p, err := c.Find(ctx)
 	if err != nil {
 		return err
 	}
-	return c.takeBack(ctx, out, p, rows)
+	return c.retract(ctx, out, p, rows)
 }
 
-// span reads when the rows came in.
+// span parses --from and --to.
 func span(from, to string, now time.Time) (begin, end time.Time, err error) {
 	if begin, err = moment.Parse(from, moment.Zone); err != nil {
 		return begin, end, err
@@ -101,18 +101,12 @@ func span(from, to string, now time.Time) (begin, end time.Time, err error) {
 	return begin, end, nil
 }
 
-// find reads what came in since the span began: its rows, and which were corrected.
-func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time) (rows []row, before int, err error) {
+// find returns the rows to retract, and the number of rows that were already corrected.
+func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time) (rows []row, corrected int, err error) {
 	if c.Kind == "doses" && len(c.Keep) > 0 {
-		p, err := c.Find(ctx)
-		if err != nil {
+		if err := c.loadProducts(ctx); err != nil {
 			return nil, 0, err
 		}
-		inForce, err := vaccines.Catalogue(ctx, p.API("", 5*time.Second))
-		if err != nil {
-			return nil, 0, problem.Wrap(err, problem.Unavailable, "without the published products the doses of --keep cannot be recognized; nothing was retracted", "run the command again when a display answers")
-		}
-		c.products = func() *schedule.Catalogue { return inForce }
 	}
 	w, err := world.Open(c.Data)
 	if err != nil {
@@ -126,13 +120,34 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 	if l.right, unread, err = c.readKept(c.published(ctx)); err != nil {
 		return nil, 0, err
 	}
-	for _, m := range c.mended {
+	for _, m := range c.keptFindings {
 		l.protect(m)
 	}
 	r := &reader{w: w, calls: calls, since: from, heard: map[string]bool{}}
 	if err := r.read(ctx, subsystems[c.Kind], l.fold); err != nil {
 		return nil, 0, err
 	}
+	c.printOmissions(out, r, l, unread)
+	rows, corrected = l.left()
+	return rows, corrected, nil
+}
+
+// loadProducts fetches the vaccine catalogue, which is needed to read the doses of --keep.
+func (c *Command) loadProducts(ctx context.Context) error {
+	p, err := c.Find(ctx)
+	if err != nil {
+		return err
+	}
+	inForce, err := vaccines.Catalogue(ctx, p.API("", 5*time.Second))
+	if err != nil {
+		return problem.Wrap(err, problem.Unavailable, "without the published products the doses of --keep cannot be recognized; nothing was retracted", "run the command again when a display answers")
+	}
+	c.products = func() *schedule.Catalogue { return inForce }
+	return nil
+}
+
+// printOmissions reports unreachable carriers, the rows that --keep spares, and its unreadable rows.
+func (c *Command) printOmissions(out *term.Output, r *reader, l *ledger, unread int) {
 	for carrier, heard := range r.heard {
 		if !heard {
 			out.Printf("%s does not answer: rows that only it holds are not seen; run the same command again when it is back\n", carrier)
@@ -144,16 +159,14 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 	if unread > 0 {
 		out.Printf("%d rows of --keep cannot be read, and keep nothing: qianma upload %s FILE --check says why\n", unread, c.Kind)
 	}
-	rows, before = l.left()
-	return rows, before, nil
 }
 
 // samples is how many rows are shown.
 const samples = 5
 
-func show(out *term.Output, kind string, rows []row, before int) {
-	if before > 0 {
-		out.Printf("%d %s were corrected before, and are left as they are\n", before, kind)
+func show(out *term.Output, kind string, rows []row, corrected int) {
+	if corrected > 0 {
+		out.Printf("%d %s were corrected before, and are left as they are\n", corrected, kind)
 	}
 	if len(rows) == 0 {
 		out.Printf("no other %s came from there in that time\n", kind)
@@ -169,8 +182,10 @@ func show(out *term.Output, kind string, rows []row, before int) {
 	}
 	out.Printf("%d %s%s came in from %s to %s:\n", len(rows), kind, about, clock(rows[0].at), clock(rows[len(rows)-1].at))
 	var lines [][]string
-	for i := range min(samples, len(rows)) { // from the first to the last
-		lines = append(lines, rows[i*(len(rows)-1)/max(1, min(samples, len(rows))-1)].shown)
+	n := min(samples, len(rows))
+	for i := range n {
+		at := i * (len(rows) - 1) / max(1, n-1) // evenly spaced from the first row to the last
+		lines = append(lines, rows[at].shown)
 	}
 	out.Table(heads[kind], lines)
 }
@@ -188,8 +203,8 @@ func (c *Command) duplicates() string {
 
 func clock(t time.Time) string { return t.In(moment.Zone).Format("2006-01-02 15:04:05") }
 
-// agree asks before anything is taken back.
-func (c *Command) agree(out *term.Output) error {
+// confirm returns an error unless the user agrees to the retraction.
+func (c *Command) confirm(out *term.Output) error {
 	if c.Yes {
 		return nil
 	}
