@@ -438,7 +438,7 @@ paths:
       tags: [areas]
       x-roles: [officer]
       x-scope: division
-      summary: Replace the national list of risk areas with a new edition
+      summary: Replace the national list of risk areas with a new version
       description: >-
         Needs two people from the provincial office. Error codes: edition_invalid, edition_outdated, edition_lapsed, edition_shrinks.
       parameters:
@@ -465,7 +465,7 @@ paths:
       operationId: readAreaFile
       tags: [areas]
       x-roles: [officer]
-      summary: Parse a national edition, a table or GeoJSON of up to 4 MiB without storing it
+      summary: Parse a national list, a table or GeoJSON of up to 4 MiB without storing it
       description: "Error codes: unreadable_file, datum_missing."
       parameters:
         - {name: division, in: query, description: The value to use if the file does not have this field., schema: {type: string}}

@@ -183,7 +183,7 @@ func (f *File) keepApart(row *record.Row) {
 		return
 	}
 	if mapping.CarriedIn(row.Cells) != f.carried {
-		row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: reject.CodeOtherOptions, Message: "the row comes of an upload with other options than the first rows of this file",
+		row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: reject.CodeOtherOptions, Message: "the row comes from an upload with other options than the first rows of this file",
 			Fix: "upload the rejected rows of each upload in a file of their own"}
 	}
 }

@@ -127,7 +127,7 @@ func TestLimits(t *testing.T) {
 		}},
 		"xls: a cell beyond the sheet": {"beyond the 256 columns", func() []byte { return compound("Workbook", xlsStream(nil, rec(0x204, 9, 65535, 0, ""))) }},
 		"xls: numbers that run over":   {"beyond the 256 columns", func() []byte { return compound("Workbook", xlsStream(nil, rec(0xbd, 9, 250, make([]byte, 62)))) }},
-		"xls: one place for all worksheets": {"lies where none can", func() []byte {
+		"xls: one place for all worksheets": {"has an invalid offset", func() []byte {
 			return compound("Workbook", xlsStream(slices.Repeat(rec(0x85, 0, 0, 0, 0), 9)))
 		}},
 		"xls: sectors in a circle": {"damaged", func() []byte {

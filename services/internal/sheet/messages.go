@@ -86,7 +86,7 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 		if !parse.IsResident(s.Cells[slices.Index(SwabColumns, "document_number")]) {
 			s.JSON, s.Reject = nil, &reject.Reject{
 				Row: s.Number, Code: "patient_unclear", Message: "PID-3 has no valid resident's number, or the numbers of two residents",
-				Fix: "put the patient's number right in the lab's system, and send the message again; for another document, register the swab at a booth and upload the result from the rows to mend",
+				Fix: "correct the patient's number in the lab's system, and send the message again; for another document, register the swab at a booth and upload the result from the file of rejected rows",
 			}
 		}
 		if s.Reject == nil {

@@ -237,7 +237,7 @@ func TestZonesOfHeadersAndRows(t *testing.T) {
 		want(t, "results", fmt.Sprintf(`{"tube":"T100","lab":"L","outcome":"阴性","reported_at":"2022-01-11 13:00",%q:"2022-01-10 12:00"}`, header), row)
 	}
 	want(t, "results", "tube,lab,outcome,tested_at,reported_at,时区\nT100,L,阴性,2022-01-10 04:00,2022-01-10T13:00+08:00,UTC\nT101,L,阴性,2022-01-10 04:00,2022-01-10 05:00,火星\n",
-		strings.Replace(result("T100", "L", "negative"), "12:00:00+08:00", "04:00:00Z", 1), "invalid: time_zone (时区): this is no zone that is known here")
+		strings.Replace(result("T100", "L", "negative"), "12:00:00+08:00", "04:00:00Z", 1), "invalid: time_zone (时区): this is not a known time zone")
 	want(t, "registrations", "试管编号,混采方式,采样点,身份证号,采样时间(UTC)\nT100,10,S,110101199003070011,2022-01-10 00:30\n",
 		`{"document":{"kind":"resident","number":"110101199003070011"},"pool":"10","sampled_at":"2022-01-10T00:30:00Z","site":"S","tube":"T100"}`)
 }

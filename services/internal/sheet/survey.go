@@ -286,7 +286,7 @@ func (s *surveyor) validate() error {
 	for id, answer := range s.answers {
 		i := slices.IndexFunc(s.Questions, func(q profile.Question) bool { return q.ID == id })
 		if i < 0 {
-			return problem.New(profile.CodeInvalid, "an answer is to no question about this file", "write the question as the survey has it: HEADER, HEADER:VALUE, set:FIELD or text:TEXT")
+			return problem.New(profile.CodeInvalid, "an answer matches no question about this file", "write the question as the survey has it: HEADER, HEADER:VALUE, set:FIELD or text:TEXT")
 		}
 		q := &s.Questions[i]
 		if q.NeedsColumn {
@@ -297,7 +297,7 @@ func (s *surveyor) validate() error {
 			allowed = append(allowed, c.Value)
 		}
 		if answer != "" && allowed != nil && !slices.Contains(allowed, answer) {
-			return problem.New(profile.CodeInvalid, fmt.Sprintf("%q is no answer to its question", celltext.Clip(answer)), "write one of: "+strings.Join(allowed, ", "))
+			return problem.New(profile.CodeInvalid, fmt.Sprintf("%q is not a valid answer to its question", celltext.Clip(answer)), "write one of: "+strings.Join(allowed, ", "))
 		}
 	}
 	opt, err := withProfile(Options{Profile: s.Profile}, s.file.meaning.Kind)

@@ -88,7 +88,7 @@ func (d *doseRules) checkDoseCells(values []string, v lexicon.Vaccine) *reject.R
 			valid = err == nil
 		}
 		if !valid {
-			return c.Rejects(problem.New(reject.CodeInDoubt, "the cell has no value of this column, and may say that the row is not one dose that was given", "if it is one, mend the cell or empty it"))
+			return c.Rejects(problem.New(reject.CodeInDoubt, "the cell has no value of this column, and may say that the row is not one dose that was given", "if the dose was given, fix the cell or empty it"))
 		}
 	}
 	return nil

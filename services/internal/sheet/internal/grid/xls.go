@@ -33,7 +33,7 @@ type xlsBook struct {
 const xlsColumns = 256
 
 var (
-	errLocked      = errors.New("the workbook is locked with a password; open it, take the password away and save it")
+	errLocked      = errors.New("the workbook is locked with a password; open it, remove the password and save it")
 	errNoWorksheet = notTable("an Office file without a worksheet")
 )
 
@@ -164,7 +164,7 @@ func (b *xlsBook) Worksheets() ([]*Worksheet, error) {
 	end := b.stream.size
 	for _, s := range slices.SortedFunc(slices.Values(b.sheets), func(a, b *Worksheet) int { return cmp.Compare(b.at, a.at) }) {
 		if s.at >= end {
-			return nil, damaged(errors.New("a worksheet lies where none can"))
+			return nil, damaged(errors.New("a worksheet has an invalid offset"))
 		}
 		s.end, end = end, s.at
 	}

@@ -56,7 +56,7 @@ func (b *xlsxBook) readWorkbook() error {
 				byID[id] = b.sheets[len(b.sheets)-1]
 			}
 		case x.depth == 3 && name == "sheet":
-			return damaged(errors.New("a worksheet has no id that can be"))
+			return damaged(errors.New("a worksheet has no valid id"))
 		}
 		return err
 	})
@@ -319,7 +319,7 @@ const NoResult = "="
 
 func (b *xlsxBook) put(r *Record, c *xlsxCell) (err error) {
 	if c.column < 0 || c.column < len(r.Cells) && r.Cells[c.column] != "" {
-		return damaged(errors.New("a cell stands where none can be"))
+		return damaged(errors.New("a cell has an invalid position"))
 	}
 	style := b.of(c.style)
 	cell, struck := string(bytes.TrimSpace(c.value)), false

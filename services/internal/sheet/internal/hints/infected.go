@@ -185,7 +185,7 @@ func DoubtOmission(m *mapping.Meaning, bad *reject.Reject, values []string, comm
 		return stillOpen(bad, "its reason", "correct that cell")
 	}
 	if list := m.PresetReason(); list != "" && reason != list && !parse.IsInfection(list) && (parse.IsInfection(reason) || reason == "close_contact") {
-		return stillOpen(bad, "its reason, which is graver than the list's,", "empty that cell")
+		return stillOpen(bad, "its reason, which has a higher risk than the list's,", "empty that cell")
 	}
 	if slices.ContainsFunc(comments, func(s string) bool {
 		s = CommentText(s)

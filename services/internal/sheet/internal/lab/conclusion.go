@@ -238,7 +238,7 @@ func (c *conclusion) check(o *observation) *reject.Reject {
 	case o.failed():
 		return contradiction(o, "has failed, so the negative is not valid")
 	case o.test.Class == lexicon.Control && c.rank != rankVerdict && !o.cameUp():
-		return contradiction(o, "is not known to have come up, so the negative may not be valid")
+		return contradiction(o, "is not known to have amplified, so the negative may not be valid")
 	case r == rankGene && o.outcome != "negative" && o.outcome != "", r == rankThreshold && !o.inferred && o.contradictsNegative(bound):
 		return contradiction(o, "does not fit a negative result")
 	}

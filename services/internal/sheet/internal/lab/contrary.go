@@ -35,7 +35,7 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 		if place == reject.FirstFile {
 			fix = reject.EmptyCode
 		}
-		return reject.Hold{Place: place, Says: reject.SaysContrary}.Reject("results_differ", "", "ask the lab, and mend the row; "+fix)
+		return reject.Hold{Place: place, Says: reject.SaysContrary}.Reject("results_differ", "", "ask the lab, and fix the row; "+fix)
 	}
 	for _, f := range row.Others {
 		if bad := r.meaning.HoldByProfile(f.Name, f.Cell); bad != nil {
@@ -52,7 +52,7 @@ func (r *ResultRows) disputeNegative(row *labRow, claim hints.Claim) *reject.Rej
 		return nil
 	}
 	return &reject.Reject{Code: "results_differ", Message: cell.String() + " does not fit a negative result",
-		Fix: "ask the lab, and mend the row; if that is about something else, " + reject.HowToIgnore(cell.Name)}
+		Fix: "ask the lab, and fix the row; if that is about something else, " + reject.HowToIgnore(cell.Name)}
 }
 
 // otherTestColumn rejects a row that does not say its test where an unknown column names another,

@@ -28,7 +28,7 @@ func (r *findingReader) otherMethod(row *labRow, f *finding) *reject.Reject {
 	}
 	for _, text := range beside {
 		if text != "" && f.test.Methods.Excludes(lexicon.MethodsOf(text)) {
-			return &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(f.name), Message: lexicon.Named(f.name) + " and its method " + lexicon.Named(text) + " do not fit", Fix: "mend the one that is wrong"}
+			return &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(f.name), Message: lexicon.Named(f.name) + " and its method " + lexicon.Named(text) + " do not fit", Fix: "fix whichever is wrong"}
 		}
 	}
 	if open && row.Heading != "" && r.meaning.HeadsImmuno && f.test.Methods.Excludes(lexicon.Methods{Immuno: true}) {

@@ -153,7 +153,7 @@ func (r *findingRows) holdNegatives(all []*finding, failed bool) {
 	}
 	for _, f := range negatives {
 		if r.seen.rejected[hints.AnyReport(r.tube)] || len(r.seen.rejected) > hints.MaxDoubts {
-			f.reject(&reject.Reject{Code: "results_differ", Message: lexicon.Named(f.name) + " is negative, and another row of its tube is rejected", Fix: "mend that row, and upload both again"})
+			f.reject(&reject.Reject{Code: "results_differ", Message: lexicon.Named(f.name) + " is negative, and another row of its tube is rejected", Fix: "fix that row, and upload both again"})
 		}
 	}
 }

@@ -150,7 +150,7 @@ func (h *hl7Rows) trailer(s *hl7.Segment, read int) error {
 		return nil
 	}
 	return h.hand(s.Line, make([]string, len(HL7Columns)), &reject.Reject{Code: "batch_count",
-		Message: fmt.Sprintf("BTS-1 says that the batch has %d messages, and it has %d", said, read), Fix: "export the batch again and upload it: what is held already does no harm"})
+		Message: fmt.Sprintf("BTS-1 says that the batch has %d messages, and it has %d", said, read), Fix: "export the batch again and upload it: results that are already stored count as duplicates"})
 }
 
 // message hands out the rows of a message; at least one, so that none is lost in silence.

@@ -280,7 +280,7 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 	case immuno && o.test.Class <= lexicon.Disease:
 		return o, omittedTest(lexicon.Test{Class: lexicon.Immunoassay}, method)
 	case immuno:
-		return o, &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " and its method " + lexicon.Named(method) + " do not fit: that is one for antigen or antibodies", Fix: "mend the one that is wrong"}
+		return o, &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " and its method " + lexicon.Named(method) + " do not fit: that is one for antigen or antibodies", Fix: "fix whichever is wrong"}
 	case open && r.methodDoubt(method) == lexicon.Unexplained:
 		return o, &reject.Reject{Code: reject.CodeUnknownTest, Message: "the method " + lexicon.Named(method) + " is not known as one for nucleic acid", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
 	case o.test.Class == lexicon.Unidentified, o.test.Class == lexicon.Ambiguous, o.test.Doubt == lexicon.Unexplained:
@@ -394,7 +394,7 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 		r.judge()
 	}
 	if max(len(r.doubts), len(r.meaning.Remarked)) > hints.MaxDoubts {
-		return grid.PastLimit("more than %d tubes have rows that cannot be read, or genes, controls or unknown tests that come to no conclusion; mend the rows, sort the file by tube, add the lab's conclusions, and name its tests with --columns", hints.MaxDoubts)
+		return grid.PastLimit("more than %d tubes have rows that cannot be read, or genes, controls or unknown tests that come to no conclusion; fix the rows, sort the file by tube, add the lab's conclusions, and name its tests with --columns", hints.MaxDoubts)
 	}
 	for _, row := range r.rows {
 		if row.Values, row.findings = nil, nil; row.Reject != nil {

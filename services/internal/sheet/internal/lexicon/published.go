@@ -97,7 +97,7 @@ func ParsePublished(raw []byte) (*Published, error) {
 		Tests []*PublishedTest
 	}
 	if json.Unmarshal(raw, &in) != nil || json.Unmarshal(in.Diseases, &diseases) != nil {
-		return nil, errors.New("the answer is no list of diseases and their tests")
+		return nil, errors.New("the response is not a list of diseases and their tests")
 	}
 	p := &Published{Codes: map[string]*PublishedTest{}, words: map[string]*PublishedTest{}, bare: map[string]*PublishedTest{}, Diseases: map[string]string{}}
 	for _, d := range diseases {

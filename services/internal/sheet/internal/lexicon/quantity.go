@@ -47,7 +47,7 @@ func (l *Lexicon) FindingOutcome(word string) (string, error) {
 		return term, nil
 	}
 	if strings.Contains(word, parse.SnomedVirus) || VirusWords.MatchString(strings.ToLower(word)) {
-		return "", reject.Invalid("the value names SARS-CoV-2, and the test is for another disease", "mend the one that is wrong")
+		return "", reject.Invalid("the value names SARS-CoV-2, and the test is for another disease", "fix whichever is wrong")
 	}
 	term, err := parse.OneOutcome(l.Term("outcome", word), nil)
 	if err != nil {
@@ -112,9 +112,9 @@ func (t *PublishedTest) Measure(r *Statement) error {
 	r.Unit = n.Unit
 	switch {
 	case n.Min != nil && value < *n.Min:
-		return problem.New(CodeOutOfRange, fmt.Sprintf("the number is below %g %s, the least that the test can give", *n.Min, n.Unit), "ask the lab, and mend it")
+		return problem.New(CodeOutOfRange, fmt.Sprintf("the number is below %g %s, the least that the test can give", *n.Min, n.Unit), "ask the lab, and fix the value")
 	case n.Max != nil && value > *n.Max:
-		return problem.New(CodeOutOfRange, fmt.Sprintf("the number is above %g %s, the most that the test can give", *n.Max, n.Unit), "ask the lab, and mend it")
+		return problem.New(CodeOutOfRange, fmt.Sprintf("the number is above %g %s, the most that the test can give", *n.Max, n.Unit), "ask the lab, and fix the value")
 	}
 	return nil
 }

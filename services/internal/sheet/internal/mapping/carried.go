@@ -47,7 +47,7 @@ func CarriedIn(cells []string) string {
 
 func ParseCarried(text string) (c Carried, err error) {
 	if m := carriedText.FindStringSubmatch(text); m != nil && json.Unmarshal([]byte(m[1]), &c) != nil {
-		return c, reject.Invalid("the options in the column fix cannot be read: the cell was changed", "put back what stood there, or upload the first file again with its rows mended")
+		return c, reject.Invalid("the options in the column fix cannot be read: the cell was changed", "restore the cell, or fix the rows in the first file and upload that file again")
 	}
 	return c, nil
 }

@@ -18,7 +18,7 @@ func InZone(name string, k *schema.Kind, values []string) error {
 	}
 	rest, zone := parse.CutZone(name)
 	if zone == nil || celltext.HeaderKey(rest) != "" {
-		return reject.Invalid("this is no zone that is known here", "write 北京时间, UTC, or an offset such as UTC+8")
+		return reject.Invalid("this is not a known time zone", "write 北京时间, UTC, or an offset such as UTC+8")
 	}
 	for c := range values {
 		zones{c: zone}.Apply(k, values)

@@ -24,7 +24,7 @@ func Outcome(s string, zone *time.Location) (string, error) {
 		return term, nil
 	}
 	if hugeCt.MatchString(celltext.Plain(s)) {
-		return "", reject.Invalid("the Ct value is 100 or more, which no test gives", "ask the lab, and mend it")
+		return "", reject.Invalid("the Ct value is 100 or more, which no test gives", "ask the lab, and fix the value")
 	}
 	if measures := ctValue.FindAllStringSubmatch(celltext.Plain(s), -1); measures != nil {
 		return measured(ctValue.ReplaceAllString(celltext.Plain(s), ""), measures)

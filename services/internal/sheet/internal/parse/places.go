@@ -24,7 +24,7 @@ func venueState(s string, zone *time.Location) (string, error) {
 func minutes(s string, zone *time.Location) (string, error) {
 	n, err := seats(strings.TrimSuffix(s, "分钟"), zone)
 	if err != nil {
-		err = reject.Invalid("this is no whole number", "write how many minutes people usually stay")
+		err = reject.Invalid("this is not a whole number", "write how many minutes people usually stay")
 	}
 	return n, err
 }
@@ -38,7 +38,7 @@ func cityBy(find func(string) (divisions.Division, bool), s string, zone *time.L
 	if d, ok := find(celltext.Solid(s)); ok {
 		return d.Code, nil
 	}
-	return "", reject.Invalid("this is no city that is known", `write its name, as 成都市, its code, or 境外, or say with --columns where the place lies: {"NAME": "city=成都市"}`)
+	return "", reject.Invalid("this is not a known city", `write its name, as 成都市, its code, or 境外, or say with --columns where the place lies: {"NAME": "city=成都市"}`)
 }
 
 // lastFour leaves the rest of a telephone number with the uploader. A spreadsheet drops leading zeros.

@@ -26,7 +26,7 @@ var unclearCauses = map[string]string{
 	"重点人群": "this does not say why the person is restricted", "一般接触者": "a general contact is not restricted", "其他": "this does not say why the person is restricted",
 }
 
-var Colour = Choice(ValueWords["level"], map[string]string{"灰": "a grey code is none here", "灰码": "a grey code is none here", "绿": "nobody is restricted to green", "绿码": "nobody is restricted to green", "1": "systems number the colours differently", "2": "systems number the colours differently", "3": "systems number the colours differently"},
+var Colour = Choice(ValueWords["level"], map[string]string{"灰": "this province has no grey code", "灰码": "this province has no grey code", "绿": "nobody is restricted to green", "绿码": "nobody is restricted to green", "1": "systems number the colours differently", "2": "systems number the colours differently", "3": "systems number the colours differently"},
 	"黄码, 橙码 or 红码")
 
 // Level reads a risk level.

@@ -17,7 +17,7 @@ func seats(s string, zone *time.Location) (string, error) {
 	s, _ = Code(strings.TrimRight(s, "人个名"), zone)
 	n, err := strconv.ParseUint(s, 10, 32)
 	if err != nil {
-		return "", reject.Invalid("this is no whole number", "write how many people may book a half hour, or 0")
+		return "", reject.Invalid("this is not a whole number", "write how many people may book a half hour, or 0")
 	}
 	return strconv.FormatUint(n, 10), nil
 }
@@ -42,7 +42,7 @@ func degrees(s string, _ *time.Location) (string, error) {
 	} else if m := sexagesimal.FindStringSubmatch(s); m != nil {
 		v = MatchedFloat(m[1]) + MatchedFloat(m[2])/60 + MatchedFloat(m[3])/3600
 	} else {
-		return "", reject.Invalid("these are no degrees north or east", "write them like 106.7135")
+		return "", reject.Invalid("these are not degrees north or east", "write them like 106.7135")
 	}
 	return strconv.FormatFloat(v, 'f', 6, 64), nil
 }

@@ -84,11 +84,11 @@ func (j *Encoder) Encode(values []string) ([]byte, *reject.Reject) {
 			continue
 		case c.Lenient: // whatever is wrong with the cell, its reader says it
 		case values[i][0] == '#' && celltext.IsError(values[i]):
-			return nil, c.Rejects(reject.Invalid("the spreadsheet shows an error in place of the value", "mend its formula, or make the column wider, and export the file again"))
+			return nil, c.Rejects(reject.Invalid("the spreadsheet shows an error in place of the value", "fix its formula, or make the column wider, and export the file again"))
 		case values[i][0] == '=':
 			return nil, c.Rejects(reject.Invalid("the cell holds a formula without its result", "open the file in a spreadsheet program, save it, and upload it again"))
 		case celltext.IsGarbled(values[i]):
-			return nil, &reject.Reject{Code: "garbled", Message: c.Called() + ": some characters were lost before the file came here", Fix: "type the cell anew, or export the file again as UTF-8",
+			return nil, &reject.Reject{Code: "garbled", Message: c.Called() + ": some characters were lost before the file came here", Fix: "type the cell again, or export the file again as UTF-8",
 				Field: c.Field, Subject: c.Chinese()}
 		}
 		v, err := c.Read(values[i], j.Zone)

@@ -7,7 +7,7 @@ import "qianma/services/internal/sheet/internal/celltext"
 const Adds = "adds"
 
 // LeastLevel is the field of a colour that may be the order, or the one that the person had
-// when the table was made. The province takes it only where it is graver.
+// when the table was made. The province takes it only where it raises the risk level.
 const LeastLevel = "level_at_least"
 
 // Dropped is the field of columns that are known and stay with the uploader.

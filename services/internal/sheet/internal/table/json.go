@@ -164,7 +164,7 @@ func (o *objects) broken(err error, line int) error {
 	}
 	var bad *jsontext.SyntacticError
 	if errors.As(err, &bad) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return fmt.Errorf("the file is not valid JSON near line %d; export it again, or write one object a line, where a broken line costs no other", line)
+		return fmt.Errorf("the file is not valid JSON near line %d; export it again, or write one object a line, so that a broken line does not affect the others", line)
 	}
 	return err
 }

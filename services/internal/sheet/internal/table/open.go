@@ -137,7 +137,7 @@ func (o *Opener) table(t grid.Table, l *mapping.Layout) record.Source {
 		o.Summary.NoteOpened("layout", "%s", note)
 	}
 	if i := slices.Index(o.Summary.Fields, schema.LeastLevel); i >= 0 {
-		o.Summary.NoteOpened("present_colour", "%s may be the colour that people have now, so it counts only where it is graver; if it is the order, add --column %q", l.Column(i), celltext.Clip(l.Head[i])+"=level")
+		o.Summary.NoteOpened("present_colour", "%s may be the colour that people have now, so it counts only where it raises the risk level; if it is the order, add --column %q", l.Column(i), celltext.Clip(l.Head[i])+"=level")
 	}
 	for _, field := range []string{"until", "last_contact"} {
 		if i := slices.Index(o.Summary.Fields, field); i >= 0 && slices.Contains(o.Summary.Fields[i+1:], field) {

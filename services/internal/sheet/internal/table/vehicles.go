@@ -46,7 +46,7 @@ func (t *tableRows) missingMate(r *grid.Record) *reject.Reject {
 			continue
 		}
 		if numbers -= matesIn(header, r.Cells[i]); numbers < 0 {
-			return &reject.Reject{Code: reject.CodeInDoubt, Message: t.layout.Called(i) + " names a mate who would not be on the pass",
+			return &reject.Reject{Code: reject.CodeInDoubt, Message: t.layout.Called(i) + " names a crew member who would not be on the vehicle pass",
 				Fix: "give each mate's number alone under 随车人员身份证号 or 押运员身份证号; if they do not ride along, empty that cell"}
 		}
 	}

@@ -2032,7 +2032,7 @@ type TakeAreaEditionParams struct {
 	Preview bool `json:"preview,omitzero"`
 }
 
-// TakeAreaEdition is POST /v1/areas/editions: replace the national list of risk areas with a new edition.
+// TakeAreaEdition is POST /v1/areas/editions: replace the national list of risk areas with a new version.
 func TakeAreaEdition(params TakeAreaEditionParams, body AreaEdition) Operation[Written] {
 	path := "/v1/areas/editions"
 	path = withQuery(path, map[string]any{"preview": params.Preview})
