@@ -21,8 +21,8 @@ const cohortPeriod = time.Minute
 
 var rankOf = [numClasses]rank{Optional: rankOptional, Normal: rankNormal, Vital: rankVital}
 
-// admit takes a place for a request, or returns the refusal. It looks at neither the pass nor
-// the body. The gate is nil for a route with Triage, whose handler takes the place.
+// admit takes a slot for a request, or returns the refusal. It looks at neither the pass nor
+// the body. The gate is nil for a route with Triage, whose handler takes the slot.
 func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, weight int) (*gate, error) {
 	s := e.s
 	if e.class != Operations {
@@ -58,7 +58,7 @@ func (s *Server) countRefusal(c Class) {
 }
 
 // observe shows a request to the threshold. Its queueing delay is how long it lay unread, plus
-// the present wait for a vital place.
+// the present wait for a vital slot.
 func (s *Server) observe(r *http.Request, priority float64) {
 	if s.threshold.count(priority) {
 		s.threshold.sample(s.socketDelay(r) + s.gates[Vital].longestWait())

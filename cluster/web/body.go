@@ -35,26 +35,26 @@ type body struct {
 	own    []byte // a buffer to read into
 	loaded bool
 	err    error
-	place  place
+	slot   slot
 	visit  access.Visit
 	r      *http.Request // what it is the body of, within a Server
 }
 
 var bodies = sync.Pool{New: func() any { return new(body) }}
 
-// lend gives a request that has taken a place a body to read.
+// lend gives a request that has taken a slot a body to read.
 func (s *Server) lend(r *http.Request, taken *gate, weight int) *body {
 	b := bodies.Get().(*body)
 	*b = body{from: r.Body, length: r.ContentLength, srv: s, own: b.own}
-	b.place.gate, b.place.weight = taken, weight
+	b.slot.gate, b.slot.weight = taken, weight
 	b.r, b.visit.From = r, b
 	r.Body = b
 	return b
 }
 
-// giveBack ends the use of the buffer and of the place: the handler has returned.
+// giveBack ends the use of the buffer and of the slot: the handler has returned.
 func (b *body) giveBack() {
-	b.place.leave()
+	b.slot.leave()
 	if b.held != 0 {
 		b.srv.held.Add(-b.held)
 	}

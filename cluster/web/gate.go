@@ -21,7 +21,7 @@ const (
 	// Normal is every request that is neither of the others.
 	Normal Class = iota
 	// Vital is never shed for the sake of others: binding a swab to a person,
-	// showing a code. It waits a second for a place at most.
+	// showing a code. It waits a second for a slot at most.
 	Vital
 	// Optional is shed first.
 	Optional
@@ -36,18 +36,18 @@ func (c Class) String() string { return [...]string{"normal", "vital", "optional
 
 // Limit bounds one class.
 type Limit struct {
-	Concurrent int           // places; most requests take one, see weightOf
-	Queue      int           // requests that wait for a place
+	Concurrent int           // slots; most requests take one, see weightOf
+	Queue      int           // requests that wait for a slot
 	Wait       time.Duration // how long one waits before it is shed
 }
 
 // limits are for each processor that the process may use. What is at work is
 // bounded because everything a process has to do shares them: a replica with
 // ten thousand requests at work gets round to its heartbeat so late that it is
-// taken for dead. A request that only waits for the other carrier needs no place
+// taken for dead. A request that only waits for the other carrier needs no slot
 // (Options.Rest).
 var limits = [numClasses]Limit{
-	// Nobody waits long for a place: a caller that is told so at once can go to
+	// Nobody waits long for a slot: a caller that is told so at once can go to
 	// another process.
 	Normal: {Concurrent: 512, Queue: 256, Wait: 8 * time.Millisecond},
 	// A caller that is refused in time comes back later; one that gives up asks again at once.
@@ -79,19 +79,19 @@ const (
 	lateAfter = 100 * time.Millisecond
 )
 
-// A vital request takes a further place for each placeBytes of its body, up to weightMax.
+// A vital request takes a further slot for each slotBytes of its body, up to weightMax.
 const (
-	placeBytes = 512
-	weightMax  = 8
+	slotBytes = 512
+	weightMax = 8
 )
 
-// weightOf is how many places a request takes. A tube of ten is several times the work of a single
-// swab. If it took one place, seconds of work would queue for raft, where the threshold sees no delay.
+// weightOf is how many slots a request takes. A tube of ten is several times the work of a single
+// swab. If it took one slot, seconds of work would queue for raft, where the threshold sees no delay.
 func weightOf(class Class, bodyBytes int64) int {
 	if class != Vital {
 		return 1
 	}
-	return int(min(1+bodyBytes/placeBytes, weightMax))
+	return int(min(1+bodyBytes/slotBytes, weightMax))
 }
 
 // gate lets a bounded number of requests of one class through.
@@ -101,12 +101,12 @@ type gate struct {
 
 	mu       sync.Mutex
 	requests int // at work
-	taken    int // their places; the last request to enter may exceed the limit
-	// Of *waiter, the oldest in front. No deferrable request gets a place while another waits.
+	taken    int // their slots; the last request to enter may exceed the limit
+	// Of *waiter, the oldest in front. No deferrable request gets a slot while another waits.
 	waiting, deferrable list.List
 }
 
-// waiter is a request without a place.
+// waiter is a request without a slot.
 type waiter struct {
 	queue  *list.List
 	weight int
@@ -119,10 +119,10 @@ func newGate(l Limit, c clock.Clock) *gate {
 	return &gate{limit: l, clock: c}
 }
 
-// enter takes weight places, or reports that none became free in time.
+// enter takes weight slots, or reports that none became free in time.
 func (g *gate) enter(ctx context.Context, weight int) bool { return g.enterBy(ctx, &g.waiting, weight) }
 
-// tryEnter takes a place if one is free.
+// tryEnter takes a slot if one is free.
 func (g *gate) tryEnter() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -160,7 +160,7 @@ func (g *gate) enterBy(ctx context.Context, queue *list.List, weight int) bool {
 	return !g.giveUp(at, w)
 }
 
-// giveUp takes a waiter out; false when it was given a place in this very moment.
+// giveUp takes a waiter out; false when it was given a slot in this very moment.
 func (g *gate) giveUp(at *list.Element, w *waiter) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -173,7 +173,7 @@ func (g *gate) giveUp(at *list.Element, w *waiter) bool {
 	}
 }
 
-// leave frees a request's places, and lets in the waiters that then fit.
+// leave frees a request's slots, and lets in the waiters that then fit.
 func (g *gate) leave(weight int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -215,15 +215,15 @@ func (g *gate) full() (taken, waiting int) {
 	return g.requests, g.waiting.Len() + g.deferrable.Len()
 }
 
-// place is what a request that was let through holds until it is done, or has
+// slot is what a request that was let through holds until it is done, or has
 // nothing left to do but wait.
-type place struct {
+type slot struct {
 	gate   *gate
 	weight int
 	left   atomic.Bool
 }
 
-func (p *place) leave() {
+func (p *slot) leave() {
 	if p.gate != nil && p.left.CompareAndSwap(false, true) {
 		p.gate.leave(p.weight)
 	}

@@ -18,15 +18,15 @@ func TestWaitingEndsWithTheCaller(t *testing.T) {
 	g := newGate(Limit{Concurrent: 1, Queue: 1, Wait: time.Hour}, clock.Real)
 	ctx, cancel := context.WithCancel(context.Background())
 	if !g.enter(ctx, 1) {
-		t.Fatal("no place")
+		t.Fatal("no slot")
 	}
 	cancel()
 	if g.enter(ctx, 1) || g.waiting.Len() != 0 {
-		t.Fatal("a caller that left took a place")
+		t.Fatal("a caller that left took a slot")
 	}
 	g.leave(1)
 	if !g.enter(context.Background(), 1) {
-		t.Fatal("the place is lost")
+		t.Fatal("the slot is lost")
 	}
 }
 
@@ -87,7 +87,7 @@ func TestTheOrderOfThoseWhoWait(t *testing.T) {
 }
 
 // A request that only waits for the other carrier keeps nobody out, and gives
-// its place back once.
+// its slot back once.
 func TestARestingRequestTakesNoPlace(t *testing.T) {
 	s := newServer(t, Config{Limits: map[Class]Limit{Vital: {Concurrent: 1}}})
 	h := newHeld()
@@ -110,7 +110,7 @@ func TestARestingRequestTakesNoPlace(t *testing.T) {
 		t.Fatal(got)
 	}
 	if taken, _ := s.gates[Vital].full(); taken != 0 {
-		t.Fatalf("%d places are taken when all is done", taken)
+		t.Fatalf("%d slots are taken when all is done", taken)
 	}
 	if !strings.Contains(do(s, "GET", "/metrics", "").Body.String(), `qianma_http_in_flight{class="vital"} 0`) {
 		t.Fatal("the gauge does not say so")

@@ -14,7 +14,7 @@ import (
 )
 
 // TestOperationsHaveASocket: whoever may open it sees how the process is, without a pass
-// and without a place among the requests of the public, and nothing else.
+// and without a slot among the requests of the public, and nothing else.
 func TestOperationsHaveASocket(t *testing.T) {
 	dir, err := os.MkdirTemp("", "ops") // t.TempDir may be too long for a socket
 	if err != nil {

@@ -30,15 +30,15 @@ type Options struct {
 	// Caller is whose key it is. "": there is no pass, or the key is one that nobody else would choose.
 	Caller string
 
-	place *place
+	slot *slot
 }
 
-// Rest gives the request's place in its class to another: what is left of it
+// Rest gives the request's slot in its class to another: what is left of it
 // is to wait. It may be called once the work is done and until the handler
 // returns.
 func (o *Options) Rest() {
-	if o.place != nil {
-		o.place.leave()
+	if o.slot != nil {
+		o.slot.leave()
 	}
 }
 
@@ -46,7 +46,7 @@ func (o *Options) Rest() {
 // and wait. With a key the body is read, because its digest tells a repeat
 // from another request under the same key.
 func WriteOptions(r *http.Request) (Options, error) {
-	o := Options{Ack: machine.Committed, place: &bodyOf(r).place}
+	o := Options{Ack: machine.Committed, slot: &bodyOf(r).slot}
 	if r.URL.RawQuery != "" {
 		if err := o.query(r.URL.Query()); err != nil {
 			return Options{}, err

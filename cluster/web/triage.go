@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// Admit takes a vital place for a request of a route with Triage, or returns the refusal.
+// Admit takes a vital slot for a request of a route with Triage, or returns the refusal.
 // urgent is called only where requests wait. A request that is not urgent waits after all
 // others, and is shed first.
 func Admit(r *http.Request, urgent func() bool) error {
 	b, ok := r.Body.(*body)
-	if !ok || b.srv == nil || b.place.gate != nil {
+	if !ok || b.srv == nil || b.slot.gate != nil {
 		return nil
 	}
 	if err := b.srv.enterVital(r, urgent); err != nil {
 		b.srv.countRefusal(Vital)
 		return err
 	}
-	b.place.gate, b.place.weight = b.srv.gates[Vital], 1
+	b.slot.gate, b.slot.weight = b.srv.gates[Vital], 1
 	return nil
 }
 
@@ -36,7 +36,7 @@ func ShedLate(r *http.Request) error {
 	return busy(Vital)
 }
 
-// enterVital takes a vital place, or returns the refusal. A nil urgent counts as urgent.
+// enterVital takes a vital slot, or returns the refusal. A nil urgent counts as urgent.
 func (s *Server) enterVital(r *http.Request, urgent func() bool) error {
 	g := s.gates[Vital]
 	level, congested := s.threshold.read()

@@ -183,7 +183,7 @@ func TestPanicCostsOneRequest(t *testing.T) {
 		t.Fatalf("log: %s", log.String())
 	}
 	if n, _ := s.gates[Normal].full(); n != 0 {
-		t.Fatalf("a panic keeps %d places", n)
+		t.Fatalf("a panic keeps %d slots", n)
 	}
 	// An answer that had begun is cut, so that the reader sees it is not whole; of
 	// one that leaves whole nothing has left.
