@@ -130,7 +130,7 @@ install: stage ## install below PREFIX (/usr/local); no data is touched
 	@echo 'installed: $(PREFIX)/bin/qianma'
 
 .PHONY: uninstall
-uninstall: ## take away what install put below PREFIX; data stays
+uninstall: ## remove what install put below PREFIX; data stays
 	rm -rf $(addprefix $(DESTDIR)$(PREFIX)/,bin/qianma lib/qianma lib/systemd/system/qianma.service $(patsubst services/package/%,lib/systemd/system/%,$(wildcard services/package/qianma-*@.*)) share/man/man1/qianma.1 \
 	  share/bash-completion/completions/qianma share/zsh/site-functions/_qianma share/fish/vendor_completions.d/qianma.fish share/qianma share/doc/qianma)
 
@@ -159,7 +159,7 @@ demo: build ## a province in ./data-demo with an invented week in it, and a link
 	@bin/qianma demo $(ARGS)
 
 .PHONY: screenshots
-screenshots: build ## make docs/screenshots.png anew from the demo; needs chromium
+screenshots: build ## retake docs/screenshots.png from the demo; needs chromium
 	@command -v chromium >/dev/null || { echo 'screenshots: there is no chromium on PATH'; exit 1; }
 	@QIANMA_BIN=$(CURDIR)/bin QIANMA_SCREENSHOTS=$(CURDIR)/docs/screenshots.png go test $(TESTFLAGS) -tags system -run '^TestDemo$$' -count 1 ./services/systemtest
 
@@ -292,7 +292,7 @@ upgrade: build ## a province of each release comes to this build, goes back and 
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run 'TestUpgradeFromRelease$(subst .,,$(FROM))' -count 1 -v -timeout 60m ./services/systemtest/...
 
 .PHONY: readers
-readers: build ## a display without a vote and two middle stores come and go by the file
+readers: build ## add and remove a non-voting display and two middle stores through province.yaml
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestReadersComeAndGo$$' -count 1 -v -timeout 20m ./services/systemtest
 
 .PHONY: six-hosts
@@ -329,7 +329,7 @@ sim-ci: ## every named schedule of the simulation, replayed, and 20 seeds of it;
 	@go run ./chaos/sim -schedule chaos/sim/schedules -seeds 20 -for 20s -once $(if $(SEARCH),-search $(SEARCH))
 
 .PHONY: sim-bookings
-sim-bookings: ## SEEDS (10000) schedules of bookings with cuts, lost disks and restores
+sim-bookings: ## SEEDS (10000) schedules of bookings with partitions, lost disks and restores
 	@go test $(TESTFLAGS) -run '^TestSchedules' -v -count 1 ./nucleic/internal/appointments/sales -args -schedules $(or $(SEEDS),10000)
 
 .PHONY: system-bookings
@@ -387,7 +387,7 @@ bench-audit: ## search an audit log of ten million entries; 3 GiB of disk for so
 	go test ./cluster/audit -run '^$$' -bench Search -benchtime 1x -entries 10000000 -v
 
 .PHONY: exchange
-exchange: build ## real provinces: a ring of three, the line cut for CUT (5m), carriers cut apart and lost, a restore
+exchange: build ## real provinces: a ring of three, a link down for CUT (5m), carriers partitioned and lost, a restore
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestExchange' -count 1 -v -timeout 30m ./services/systemtest -exchange.cut $(or $(CUT),5m)
 
 .PHONY: bench-travel
