@@ -1,10 +1,3 @@
-// Sim runs the replicas' own code in a simulation: each process is a WebAssembly
-// program whose clock, randomness, disk and network are played from a seed. So
-// whatever happens can be played again, to the letter.
-//
-//	make sim                        # some seeds, each twice
-//	make sim SEEDS=100 FROM=200     # others
-//	make sim SEEDS=1 FROM=17 LOG=1  # one, with its log
 package main
 
 import (

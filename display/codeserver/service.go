@@ -1,12 +1,3 @@
-// Package codeserver is the daemon that shows codes to phones, gates and booths, and does nothing else.
-//
-// It is no member of raft. It follows display's facts into a mirror on its own disk, gets tests from
-// the middle stores, and evaluates them with the same code as a display. It goes on answering, with
-// the age of its data, when every display is dead or slow. Where it lacks data it refuses, so that
-// the client asks elsewhere: it shows nobody green, and nobody yellow, for that reason.
-//
-// Read handler.go for the routes, follow.go for how facts arrive, and freshness.go for how old
-// they are. See docs/internals/code-server.md.
 package codeserver
 
 import (

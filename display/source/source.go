@@ -1,18 +1,3 @@
-// Package source finds out what is known about persons' tests and doses: from
-// a middle store of this carrier, else of the other, else from this process's
-// own last-known copy.
-//
-// It promises an answer within a second whatever is dead, paused or cut off, and
-// that the answer says where it comes from and how old it is. What a store
-// answered is given again while the store says that nothing of it has changed
-// (standing). Requests that come together travel together: one call asks for up
-// to Batch persons, and a request waits for company only within linger behind
-// the call before. What a store answered is written to the last-known copy lazily; losing the end of it
-// in a crash only makes it older.
-//
-// It refuses to interpret: colours and words are made elsewhere. Everything
-// here is safe for concurrent use; an Answer is shared by all who asked
-// together and must not be changed.
 package source
 
 import (

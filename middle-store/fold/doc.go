@@ -63,4 +63,28 @@
 //     deleted.
 //   - A sweep can uncover a positive whose swabs are all void, which creates a task.
 //   - After an erasure between a swab and its revision, the two count as different people's swabs.
+//
+// # Other diseases
+//
+// Findings of other diseases are stored as whole facts, with their own index of positives. A lookup that asks
+// for `assays` pays one more seek for each tube. Displays and code servers ask for `assays` only during an
+// outbreak of another disease.
+//
+// # Reused barcodes
+//
+// A registration also writes a row for its tube, with the pool size and the five-minute interval of the swab.
+// From these rows, `nucleicpb.AppendUses` matches each result to the right sampling under that barcode. The
+// rows also show when a single swab shares its tube (`middle-store/fold/pools.go`).
+//
+// These rows name no people, so the store cannot tell whether a voided swab was the only swab in its interval.
+// Nucleic therefore attaches the interval's other swabs, as far as its carrier knows them (`recalls`). The
+// interval still begins a sampling if:
+//
+//   - one of the other swabs counts;
+//   - the voided swab was reassigned to another person; or
+//   - a first result follows, and the previous sampling already had a result.
+//
+// Otherwise the result goes to an earlier sampling that has none. If all swabs of a later sampling are void,
+// its result belongs to nobody. In both cases a positive result becomes a task for the office
+// (`nucleic/rules/strays.go`).
 package fold

@@ -1,19 +1,3 @@
-// Package store keeps a middle store's rows in Pebble: folds blocks into
-// them, answers lookups from them, hands a copy to a peer and takes one.
-//
-// Promises. The mark of an origin and the rows of its blocks are committed
-// together, so after any crash a store holds all rows of the marks it shows.
-// Nothing is synced as it is folded: a crash costs what was folded since the
-// last flush, which the follower brings again. A block is folded once, in
-// order, and one that contradicts what is held is refused. A fact that cannot
-// be understood is set aside under its address and tried again by every
-// build that opens the store. What a lookup reads is never older than the
-// marks it returns. A file found damaged condemns the whole store: the node
-// is told, and the next Open starts empty. An erasure hides as soon as it is
-// folded, and rows are deleted only as all carriers allow in all shards.
-//
-// It refuses to know where blocks come from and who asks. A Store is safe for
-// concurrent use.
 package store
 
 import (

@@ -4,4 +4,14 @@
 // It holds tests alone. It is the one place where the subsystems meet in
 // a process, and no program links it. Its requests come one at a time, so the race detector
 // would see nothing, and it is left out there. See docs/internals/model.md.
+//
+// # Checks on the model
+//
+// `make model-faults` inserts known bugs through a build overlay. Each bug must fail three histories, or one
+// for a deletion bug. If the patched code has moved, update `chaos/internal/modeltest/plants_test.go`.
+//
+// Model and product use the same heuristics to recognise events, so comparing them cannot show that those
+// heuristics are right. Other tests invent the true events first, and then check what the product infers:
+// `TestATableAgreesWithWhatHappened` for lists, `TestARuleServiceAgreesWithWhatHappened` for rule services, and
+// `chaos/internal/modeltest/labels_test.go` for barcodes.
 package modeltest

@@ -1,7 +1,3 @@
-// Package daykeys keeps the keys that seal each day's trips and visits.
-//
-// It promises that a key, or a share of it, lies in its holders' directories alone, opens nothing after its 14 days, and is
-// destroyed when both the date and the time that its holders have counted say so.
 package daykeys
 
 import (

@@ -120,4 +120,57 @@
 //     buckets are a factor of three apart.
 //   - Reports of drills and load tests are written where the command ran. To see a report on the page, copy its
 //     folder to a display's host.
+//
+// # What the phone requests
+//
+// Opening the code takes one request, `GET /v1/opening`, even without a service worker. The phone repeats it
+// when the page becomes visible, and after `refresh_after_s` with jitter. It sends other requests only in these
+// cases:
+//
+//   - Endpoints, the page itself, appeals: when the answer names a new version. An open or recently answered appeal
+//     is read at each opening.
+//   - The masked name: once, and when "Me" is opened while the name is unknown.
+//   - Notices of contact searches, with an access token for them: where the places subsystem runs, once on a
+//     new phone, then at each opening of a person who shares visits or is restricted.
+//   - Whether visits are still recorded: for a person who shares positions, or who shares visits while no
+//     outbreak applies.
+//
+// When the province reports overload, a phone with a green code and a valid offline token delays its next
+// request, even if the page is reopened. After a refusal it waits 30 seconds, and twice as long after each
+// further refusal, up to ten minutes plus jitter. "Refresh" still asks at once.
+//
+// The next steps come from the answer's `next_steps`, which `display/internal/healthcode/steps` computes. The
+// phone appends notices of contact searches and open rounds of mass testing.
+//
+// # Probes and retries
+//
+// A staff page in use probes after 30 seconds without an answer. After two idle minutes it checks only its
+// sign-in, every five minutes. A write whose answer is lost is reported as unknown, and a repeat uses the same
+// idempotency key. Answers that arrive out of order are dropped.
+//
+// # Scanning
+//
+// The gate and the booth read from a hand scanner, a card reader that types, the camera or the keyboard.
+//
+//   - A scan counts wherever the focus is, except in another text field.
+//   - A number whose form fits only one kind of document is read as that kind. A valid resident ID overrides
+//     any selection but "Child".
+//   - For a passport, select "Passport" and enter the country, or scan the machine-readable zone (ICAO 9303).
+//   - A paper card holds a pseudonym and an expiry date, as in `p_…-20231231`. It is not signed, so the gate
+//     asks for the document too. A booth accepts an expired card.
+//   - A gate compares a saved code with a document that is shown within a minute.
+//
+// # Limits
+//
+//   - Browsers allow the camera and offline use only on `localhost` or with a publicly trusted certificate.
+//   - A process that listens on `0.0.0.0` is not in the list of endpoints.
+//   - `/ops` lists only the drill and load reports on the displays' hosts, under `drills/reports` and `load`.
+//   - A site that was recorded by its id is shown by name only if it is a published testing site.
+//   - Only current Chromium is tested. esbuild lowers the syntax for older browsers, but adds no missing APIs.
+//   - Bundling delays the first request for each page at each process. `go test ./services/internal/pages
+//     -bench FirstPhone` measures that delay.
+//   - The phone shows its offline token only if that has the colour of the last answer. So after a yellow
+//     answer without data, an offline phone shows no QR code.
+//   - Behind a proxy, a code server may answer just before it learns of the person's own declaration. The next
+//     refresh has the new colour.
 package pages

@@ -46,4 +46,33 @@
 // A client that sends `seen` gets data at least that new under all the person's documents, or the warning
 // `older_than_seen`. The warning also appears when only a linked document's tests come from the last-known
 // copy.
+//
+// # Overload
+//
+// Gates' checks and urgent codes are refused last. A code is urgent in any of these cases:
+//
+//   - The phone has no saved code, so it sends no `seen`.
+//   - The person is restricted, or this process knows that they are positive.
+//   - The person's last code was not green.
+//   - The person has newer facts than the phone has seen.
+//
+// The process must identify the person before it can refuse a code as not urgent. `GET /v1/code` therefore
+// checks the access token first. `GET /v1/opening` checks the session, which needs no signature check.
+//
+// Overload can make lookups at the middle stores time out, which must not turn healthy people yellow. An
+// overloaded process therefore also refuses a code that would be yellow only because tests are missing or old,
+// or that is older than the phone's saved code. This lasts until two seconds after its last refusal. A
+// restricted person still gets their code.
+//
+// Each code says when to ask again, in `refresh_after_s`: 30 seconds, or 120 for a green code while the process
+// is overloaded. It is shorter near a risk area, except under overload.
+//
+// # Limits
+//
+//   - Cache of finished answers: a tenth of `memory`.
+//   - Cache of tokens: a fifth of `memory`, and at least 64 MiB.
+//   - Cache of middle-store answers: a fifth of `memory`.
+//   - Last-known copy: `last_known_mib` on disk: 16 GiB, which holds 38 million people twice.
+//   - People waiting for a middle store: 16,384; beyond that the last-known copy answers at once.
+//   - Codes evaluated at a time: 4 for each processor, so that calls to middle stores and raft are not starved.
 package code

@@ -1,9 +1,3 @@
-// Package demo is the command that brings up a province of its own and fills it with an
-// invented week of an outbreak in Guiyang.
-//
-// Everything is sent through the public routes, with the passes of those who would send it.
-// The week follows from a fixed seed and the moment of the first run, so sending it again adds
-// nothing. Each capability has one value in parts. No other province is ever written to.
 package demo
 
 import (

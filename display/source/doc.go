@@ -1,0 +1,76 @@
+// Package source finds out what is known about persons' tests and doses: from
+// a middle store of this carrier, else of the other, else from this process's
+// own last-known copy.
+//
+// It promises an answer within a second whatever is dead, paused or cut off, and
+// that the answer says where it comes from and how old it is. What a store
+// answered is given again while the store says that nothing of it has changed
+// (standing). Requests that come together travel together: one call asks for up
+// to Batch persons, and a request waits for company only within linger behind
+// the call before. What a store answered is written to the last-known copy lazily; losing the end of it
+// in a crash only makes it older.
+//
+// It refuses to interpret: colours and words are made elsewhere. Everything
+// here is safe for concurrent use; an Answer is shared by all who asked
+// together and must not be changed.
+//
+// # Cache invalidation
+//
+// The reader polls a middle store for changed subjects, which are hashes of people, tubes and boxes.
+//
+//   - A code usually lags the middle store by 0.4 s, and by 1.3 s at most.
+//   - A hash collision costs one extra lookup. It never hides a change.
+//   - The reader empties its cache if the store is unreachable, has restarted, or has had over 65,536 changes
+//     since the last poll.
+//   - The reader switches stores only after three polls have timed out, at 0.8 s each. Switching empties the
+//     cache, which adds load just when the stores are slow.
+//
+// # Hedging and timeouts
+//
+// Calls to a store go through a circuit breaker. A slow call is hedged, which means that the next store is
+// asked too. The losing call of a hedged pair runs on to its timeout of 400 ms, so that the breaker counts
+// the failure. At most a tenth of calls are hedged, and none while the process
+// is overloaded, because asking twice makes things worse when all stores are slow. An overloaded process also
+// raises the timeout to 1.2 s, because it is too busy to read even a healthy store's answer in time.
+//
+// # A lagging middle store
+//
+// A lagging store must not turn a positive person green. A process remembers each positive or doubtful test for
+// an hour after a store last reported it. If an answer lacks that test and is too old to contain its
+// correction, the process asks the other stores, and then the last-known copy. If none has the test, the code
+// is marked `stale` and `older_than_seen`. For 15 minutes after a start, the process also looks for such tests
+// in the copy whenever a store's data is older than the start.
+//
+// This does not cover a test that the process has never seen, or has lost in a crash. A client that has not
+// seen the test itself then gets the earlier colour, with the data's age in `as_of`. The answer is marked `stale`
+// once the age passes the rule set's `data.fresh_seconds`, by default 15 minutes. A phone that has shown a
+// positive keeps showing it for an hour against such answers.
+//
+// # The last-known copy
+//
+// The copy holds the people whose phone or gate asked this process, and everybody whom the process has found
+// positive or doubtful. It leaves out negative tests that a newer test supersedes, so a person with three doses
+// takes 180 bytes. It has two generations: when the newer generation fills half of the limit, the older
+// generation is dropped.
+//
+// The copy is written five times a second, without a log or a sync. A crash loses its last half minute. A QR
+// token or a gate's lookup that rests on the copy is `stale` at any age.
+//
+// # Several middle stores
+//
+// With one or two stores at its carrier, a display sends all lookups to one store. With three or more, each
+// person is assigned to a store, the same at every display and code server. The first ten bits of the pseudonym
+// choose it by rendezvous hashing, so a store caches only its own ranges of people, and a new store takes only
+// its share. Tubes are shared between people, and every store caches them.
+//
+// With three or more stores:
+//
+//   - Batches: each store gets its own batch. Busy displays send in rounds that their clocks synchronise. A
+//     round lasts 15 ms for each store, up to 100 ms. A batch of 32 people is sent at once.
+//   - Invalidation: a display polls each store for changes, every third round when busy, and uses 4 MiB for
+//     each store.
+//   - A store is dead, slow or still catching up: lookups of its people go to the display's next store, then at
+//     the other carrier. The other people's answers stay cached.
+//   - Many stores hang: after four timeouts no further store is asked for that batch.
+//   - Counts, lists and other work about many people: each display sends all such work to one store.
+package source

@@ -1,0 +1,50 @@
+// Package store keeps a middle store's rows in Pebble: folds blocks into
+// them, answers lookups from them, hands a copy to a peer and takes one.
+//
+// Promises. The mark of an origin and the rows of its blocks are committed
+// together, so after any crash a store holds all rows of the marks it shows.
+// Nothing is synced as it is folded: a crash costs what was folded since the
+// last flush, which the follower brings again. A block is folded once, in
+// order, and one that contradicts what is held is refused. A fact that cannot
+// be understood is set aside under its address and tried again by every
+// build that opens the store. What a lookup reads is never older than the
+// marks it returns. A file found damaged condemns the whole store: the node
+// is told, and the next Open starts empty. An erasure hides as soon as it is
+// folded, and rows are deleted only as all carriers allow in all shards.
+//
+// It refuses to know where blocks come from and who asks. A Store is safe for
+// concurrent use.
+//
+// # Writes
+//
+// New rows collect in the store's own memtable, because Pebble's skiplist is slow for random keys. At 24 MiB,
+// or after 20 seconds, the store writes the rows and their watermarks as tables, which Pebble ingests
+// atomically. Writes wait if the next memtable reaches 30 MiB meanwhile.
+//
+// # The cost of a lookup
+//
+// A lookup costs one seek for the person, and little more for each test.
+//
+//   - Tubes are cached, in 73 bytes each and up to a fifth of `memory`. A tube enters the cache when its result
+//     is flushed or first read. It leaves when its rows or its box change, or to make room for a newer tube. A
+//     reused barcode, or a tube with a voided swab or several positive results, is always read from disk. The
+//     cache is empty after a restart.
+//   - A person's rows are compacted together, because each level with such rows costs a seek. The store does
+//     this when uploads pause and the newest level is an eighth of the store, or a quarter under a retention
+//     policy. It uses half a processor at most.
+//
+// # Recovery
+//
+// In each of these situations, the store recovers without an operator:
+//
+//   - It was down: it pulls the missed facts from any replica. If it was down for longer than the retention
+//     period, it receives compacted blocks and sweeps.
+//   - It is empty: it copies a Pebble checkpoint from a peer, preferably of its own carrier, and installs it by a
+//     rename. Without a peer, it replays the logs, with the same outcome.
+//   - A copy is interrupted: the store retries for a minute and resumes. If the peer has restarted, it tries the next
+//     peer. Each checksummed part of 1 MiB must arrive in 10 s. A checkpoint can have about 800,000 files.
+//   - A table is corrupt: the process exits. At the next start it is empty, and copies a peer.
+//   - The other carrier is destroyed: the store offers its newest 8 MiB of blocks to its own carrier's leaders, since it
+//     may hold the only copy of the last facts. These blocks are in memory; a sweep drops those over an hour
+//     old.
+package store
