@@ -28,13 +28,13 @@ Object.assign(TEXTS.en, {
   navAreas: "Risk areas", areaWords: "Building, estate or village", areaDivision: "County, or a township's code", areaGrade: "Grade", areaFrom: "From (China time)", areaUntil: "Until (China time)", areaLine: "Row",
   declareArea: "Declare an area", declareAreaHint: "Anybody can read it once it is approved, so name no person. No colour changes.", changeArea: "Regrade or lift", regradeArea: "Change grade or end", liftArea: "Lift it",
   liftAreaHint: "Lifting frees nobody. Release any list of its residents.", areaResidents: (id) => `To restrict its residents, upload a list with the reference ${id}.`, areaCities: "Cities of the nation with an area",
-  uploadAreas: "Upload areas", areaFile: "File", areaFileHint: "A national edition (JSON), a table or GeoJSON. The other fields give what it leaves empty. Write what remarks and headings change into the grade or state, and take them out or have them ignored.", previewAreas: "Preview", sendAreas: "Send",
+  uploadAreas: "Upload areas", areaFile: "File", areaFileHint: "A national list (JSON), a table or GeoJSON. The other fields give what it leaves empty. Write what remarks and headings change into the grade or state, and take them out or have them ignored.", previewAreas: "Preview", sendAreas: "Send",
   areaDatum: "Datum", areaDatums: { gcj02: "GCJ-02 (Amap, Tencent)", bd09: "BD-09 (Baidu)", wgs84: "WGS-84 (GPS)" }, areasOmitted: (n) => `${n} entries of low risk, or lifted, are left out`,
-  areasWould: (a, b, c) => `${a} new, ${b} held already` + (c ? `, ${c} refused. Mend them and upload the whole file again` : ""), editionWould: (t, n, c) => `The edition of ${t} has ${n} areas in ${c} cities`,
+  areasWould: (a, b, c) => `${a} new, ${b} held already` + (c ? `, ${c} refused. Fix them and upload the whole file again` : ""), editionWould: (t, n, c) => `The version of ${t} has ${n} areas in ${c} cities`,
   areaIgnored: "Headers or texts to ignore, one a line", areaDoubt: "This may lift or change the area. Write that into the row, or have the text ignored",
-  editionHeld: "This edition is held already", editionHint: "It takes the place of the last one. The two numbers count the areas before and after.",
+  editionHeld: "This version is held already", editionHint: "It takes the place of the last one. The two numbers count the areas before and after.",
 });
-Object.assign(TEXTS.en.proposedKinds, { area: "Declare a risk area", area_regrade: "Regrade a risk area", area_lift: "Lift a risk area", area_edition: "National edition of risk areas" });
+Object.assign(TEXTS.en.proposedKinds, { area: "Declare a risk area", area_regrade: "Regrade a risk area", area_lift: "Lift a risk area", area_edition: "National list of risk areas" });
 Object.assign(TEXTS.en.settings, { area_refresh: "Refresh near a risk area", township_seconds: "In its township (s)", county_seconds: "In its county (s)" });
 Object.assign(TEXTS.en.refusals, {
   area_words: "Name the place in at most 500 characters", area_division: "Name one county or township of your territory", area_grade: "The grade is high or medium. Lift an area that has become low",
@@ -44,6 +44,6 @@ Object.assign(TEXTS.en.refusals, {
   area_changed: "The area has been changed. Look at it again", ring_reversed: "The outline ran clockwise, and is taken for what it encloses", datum_missing: "Choose the datum. If the file names one, they must agree",
   area_example: "This looks like the example of a template. Take it out, or declare the place by itself",
   area_or_remark: "This may be an area or a remark. Write its grade or county beside it, or take the line out",
-  edition_lapsed: "This edition is over seven days old. Send the newest", area_repeated: "An earlier row says the same. Write the community or building into the words, or take one out",
-  edition_invalid: "The edition's time or entries are faulty. Send it as it was published", edition_outdated: "A newer edition is held", edition_shrinks: "It has less than half the areas of the last. Send it only if it is complete",
+  edition_lapsed: "This version is over seven days old. Send the newest", area_repeated: "An earlier row says the same. Write the community or building into the words, or take one out",
+  edition_invalid: "The version's time or entries are faulty. Send it as it was published", edition_outdated: "A newer version is held", edition_shrinks: "It has less than half the areas of the last. Send it only if it is complete",
 });

@@ -50,11 +50,11 @@ Object.assign(TEXTS.en.otherReasons, {
   disease_positive: "Positive for another disease", disease_retest: "Retest for another disease", disease_measure: "Measure of another disease", nothing_applies: "No measure applies",
 });
 Object.assign(TEXTS.en.refusals, {
-  disease_unknown: "No such disease is published", disease_changed: "Another edition was published since. Compare them, and propose it again",
+  disease_unknown: "No such disease is published", disease_changed: "Another version was published since. Compare them, and propose it again",
   disease_invalid: "The file has faults, or another disease has one of its codes",
   outbreak_territory: "Name the province, a city or a county of your territory", outbreak_times: "The end must lie within the next 90 days; a renewal's, after the present one",
   outbreak_exists: "This disease is declared there already. Renew it or end it", no_outbreak: "This takes an outbreak that is in force there",
-  outbreak_changed: "Something else was decided about this outbreak since. Look at it, and decide anew", measure_cause: "The disease has no such measure",
+  outbreak_changed: "Something else was decided about this outbreak since. Look at it, and decide again", measure_cause: "The disease has no such measure",
   measure_times: "The day must not lie ahead, nor the term be over", measure_outside: "The person neither lives nor was swabbed in your part of an outbreak's territory",
   measure_lifted: "This measure was lifted. A new exposure has another day",
 });

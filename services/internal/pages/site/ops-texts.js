@@ -108,7 +108,7 @@ Object.assign(TEXTS.en, {
   lastHour: "The last hour", noSamples: "No data yet. Processes take a sample every 15 s",
   uncounted: (who) => `Not in the charts, because unseen: ${who}.`,
   charts: { requests: "Requests a second", errors: "Errors", latency: "Latency", failed: "failed (5xx)", refused: "refused (429)" },
-  opsLimits: "This page asks each process every 2 s. A process that restarts begins its hour anew. Backups are not seen from here.",
+  opsLimits: "This page asks each process every 2 s. A process that restarts begins its hour again. Backups are not seen from here.",
 
   states: { ready: "ready", unready: "not ready", unseen: "unseen" }, cannotSee: "cannot be seen from here", leaderMark: "leader",
   groupReady: (n, of, more) => `${n} of ${of} ready${more && ", " + more}`, writesStopped: "no leader, so no writes",
