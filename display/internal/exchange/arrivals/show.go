@@ -136,7 +136,8 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 // Of returns the travel records of the documents, with telephone numbers if withPhones is set. Failed reads are
 // recorded in tx, so the answer is valid only if tx.Close returns nil.
 func Of(c *core.Core, book *peers.Book, tx *core.Tx, withPhones bool, documents ...identity.Person) Answer {
-	out, now, peersShard := Answer{[]Arrival{}, []Test{}, []Dose{}, []Measure{}, []Follower{}, false}, c.Now(), tx.Shard(peers.Shard)
+	out := Answer{Arrivals: []Arrival{}, Tests: []Test{}, Doses: []Dose{}, Measures: []Measure{}, FollowedBy: []Follower{}}
+	now, peersShard := c.Now(), tx.Shard(peers.Shard)
 	var entries []stored.Entry
 	for _, document := range documents {
 		p := displaypb.Person(document)
@@ -167,10 +168,12 @@ func followers(follows []*displaypb.Followed, peersShard machine.Reader, now int
 	follows = slices.DeleteFunc(follows, func(f *displaypb.Followed) bool { return now >= f.Until+travel.Kept })
 	slices.SortFunc(follows, func(a, b *displaypb.Followed) int { return cmp.Or(compare(a, b), cmp.Compare(a.Until, b.Until)) })
 	for i, f := range follows {
-		if i == 0 || compare(f, follows[i-1]) != 0 || f.Unasked != follows[i-1].Unasked {
+		firstOfArrival := i == 0 || compare(f, follows[i-1]) != 0 || f.Unasked != follows[i-1].Unasked
+		if firstOfArrival {
 			all = append(all, Follower{Province: f.Peer, Asker: f.Asker, At: kinds.Time(f.TakenAt), Unasked: f.Unasked, Ended: true})
 		}
-		one, ended := &all[len(all)-1], now >= f.Until || !f.Unasked && travel.IsEnded(peersShard, f.Peer, f.Handle)
+		one := &all[len(all)-1]
+		ended := now >= f.Until || (!f.Unasked && travel.IsEnded(peersShard, f.Peer, f.Handle))
 		one.At = min(one.At, kinds.Time(f.TakenAt))
 		if one.Ended || !ended {
 			one.Until, one.Ended = kinds.Time(f.Until), ended

@@ -52,11 +52,18 @@ func riskOf(risks placespb.Risks, from []string) string {
 	for _, division := range from {
 		if city, ok := divisions.CityOf(division); ok {
 			worst = max(worst, slices.Index(order, risks.Of(city.Code)))
-		} else if all := divisions.In(protocol.ProvinceOf(division)); len(all) == 0 || slices.ContainsFunc(all, func(c divisions.Division) bool { return risks.Of(c.Code) != placespb.None }) {
-			worst = max(worst, 1) // at least Unknown
+		} else if !isKnownRiskFree(risks, protocol.ProvinceOf(division)) {
+			worst = max(worst, slices.Index(order, placespb.Unknown))
 		}
 	}
 	return order[worst]
+}
+
+// isKnownRiskFree reports whether all cities of a province are known to have no risk area.
+func isKnownRiskFree(risks placespb.Risks, province string) bool {
+	cities := divisions.In(province)
+	mayHaveRisk := func(c divisions.Division) bool { return risks.Of(c.Code) != placespb.None }
+	return len(cities) > 0 && !slices.ContainsFunc(cities, mayHaveRisk)
 }
 
 // instructionsFor returns the risk of the origins, and what the current rule set asks of a traveller with that
@@ -149,13 +156,7 @@ func (d *Desk) pass() jobs.Step {
 		err := d.Core.ReadLocal(shard, func(r machine.Reader) {
 			people = travel.After(r, after, stepPeople)
 			for _, p := range people {
-				now := d.Core.Now()
-				all := tasksOf(r, p, risks, now)
-				for _, c := range all {
-					if refreshTask(r, &c) && !isRepeat(r, &c, all, now) {
-						more = append(more, c)
-					}
-				}
+				more = appendOpenTasks(more, r, p, risks, d.Core.Now())
 			}
 		})
 		if err != nil {
@@ -169,6 +170,17 @@ func (d *Desk) pass() jobs.Step {
 		}
 		return false, nil
 	}
+}
+
+// appendOpenTasks appends a person's tasks that are neither done nor duplicates.
+func appendOpenTasks(open []tasks.Task, r machine.Reader, p displaypb.Person, risks placespb.Risks, now int64) []tasks.Task {
+	all := tasksOf(r, p, risks, now)
+	for _, task := range all {
+		if refreshTask(r, &task) && !isRepeat(r, &task, all, now) {
+			open = append(open, task)
+		}
+	}
+	return open
 }
 
 // Tasks implements tasks.Source.

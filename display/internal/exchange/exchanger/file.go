@@ -85,19 +85,9 @@ func (s *Service) page(ctx context.Context, trusted peers.List, peer *peers.Peer
 	if len(people) == batchPeople {
 		next = identity.Person(people[batchPeople-1])
 	}
-	store := s.Source.Watch()
-	all, err := s.gather(ctx, store, peers.List{peer}, people)
-	for tries := 1; err != nil && tries < store.Stores(); tries++ {
-		all, err = s.gather(ctx, store, peers.List{peer}, people)
-	}
-	if err != nil || slices.ContainsFunc(all, func(f *followed) bool { return f.unknown }) {
-		return nil, next, cmp.Or[error](err, errUnknown)
-	}
-	var rows []row
-	for _, f := range all {
-		for _, by := range f.follows { // never marked as a repeat: the peer must store it, to override an older file that arrives later
-			rows = append(rows, s.statement(f, by, s.content(f, by), false))
-		}
+	rows, err := s.statementRows(ctx, peer, people)
+	if err != nil {
+		return nil, next, err
 	}
 	tx := s.Begin(ctx)
 	for _, p := range people {
@@ -110,6 +100,28 @@ func (s *Service) page(ctx context.Context, trusted peers.List, peer *peers.Peer
 		rows = rows[len(m.Rows):]
 	}
 	return messages, next, tx.Close()
+}
+
+// statementRows returns the statements for a peer about the given people. It tries each middle store in turn.
+func (s *Service) statementRows(ctx context.Context, peer *peers.Peer, people []displaypb.Person) ([]row, error) {
+	store := s.Source.Watch()
+	all, err := s.gather(ctx, store, peers.List{peer}, people)
+	for tries := 1; err != nil && tries < store.Stores(); tries++ {
+		all, err = s.gather(ctx, store, peers.List{peer}, people)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(all, func(f *followed) bool { return f.unknown }) {
+		return nil, errUnknown
+	}
+	var rows []row
+	for _, f := range all {
+		for _, by := range f.follows { // never marked as a repeat: the peer must store it, to override an older file that arrives later
+			rows = append(rows, s.statement(f, by, s.content(f, by), false))
+		}
+	}
+	return rows, nil
 }
 
 type importInput struct {

@@ -143,22 +143,28 @@ func (l *lane) start(self protocol.Self, p *peers.Peer, hello bool) {
 	hello = hello && s.Clock.Elapsed() >= l.helloAt
 	s.deliveries.Go(func() {
 		err := l.send(self, p, hello)
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		l.busy = false
-		switch {
-		case err != nil:
-			l.failures++
-			if l.failures == 1 && l.life.Err() == nil {
-				s.Logger.Warn("a peer takes no messages; they wait", "peer", l.province, "error", err)
-			}
-			l.resumeAt = s.Clock.Elapsed() + min(pauseMax, time.Duration(l.failures)*pace)
-		case hello:
-			l.failures, l.helloAt = 0, s.Clock.Elapsed()+helloEvery
-		default:
-			l.failures = 0
-		}
+		l.finish(hello, err)
 	})
+}
+
+// finish makes the lane idle after a delivery, and schedules the next attempt or hello.
+func (l *lane) finish(hello bool, err error) {
+	s := l.service
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.busy = false
+	switch {
+	case err != nil:
+		l.failures++
+		if l.failures == 1 && l.life.Err() == nil {
+			s.Logger.Warn("a peer takes no messages; they wait", "peer", l.province, "error", err)
+		}
+		l.resumeAt = s.Clock.Elapsed() + min(pauseMax, time.Duration(l.failures)*pace)
+	case hello:
+		l.failures, l.helloAt = 0, s.Clock.Elapsed()+helloEvery
+	default:
+		l.failures = 0
+	}
 }
 
 // send delivers a bounded number of messages, so that the next call of start picks up new keys.
@@ -192,21 +198,8 @@ func (l *lane) next() (batch []*waiting, m protocol.Message) {
 	defer l.mu.Unlock()
 	s := l.service
 	elapsed, now, stopped := s.Clock.Elapsed(), s.Now(), s.isStopped()
-	var due []*waiting
-	for _, w := range l.rows {
-		if w.due <= elapsed {
-			due = append(due, w)
-		}
-	}
-	rank := func(w *waiting) int {
-		if w.repeat {
-			return maxTries
-		}
-		return w.tries
-	}
-	slices.SortFunc(due, func(a, b *waiting) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.due, b.due)) })
 	var rows []row
-	for _, w := range due {
+	for _, w := range l.dueByUrgency(elapsed) {
 		if len(rows) == protocol.MaxRows {
 			break
 		}
@@ -222,6 +215,24 @@ func (l *lane) next() (batch []*waiting, m protocol.Message) {
 	}
 	m = pack(rows)
 	return batch[:len(m.Rows)], m
+}
+
+// dueByUrgency returns the rows that are due, the most urgent first. The caller holds mu.
+func (l *lane) dueByUrgency(elapsed time.Duration) []*waiting {
+	var due []*waiting
+	for _, w := range l.rows {
+		if w.due <= elapsed {
+			due = append(due, w)
+		}
+	}
+	rank := func(w *waiting) int {
+		if w.repeat {
+			return maxTries
+		}
+		return w.tries
+	}
+	slices.SortFunc(due, func(a, b *waiting) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.due, b.due)) })
+	return due
 }
 
 // isObsolete reports whether a queued row must no longer be sent. stopped means that no outbreak is in force.

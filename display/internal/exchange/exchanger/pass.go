@@ -38,10 +38,16 @@ func (s *Service) travellersAfter(ctx context.Context, after displaypb.Person) (
 	if after != (displaypb.Person{}) {
 		shard = s.ShardOf(identity.Person(after))
 	}
-	for ; shard < s.Proposer.Shards() && len(people) < batchPeople && err == nil; shard, after = shard+1, (displaypb.Person{}) {
-		err = s.ReadNewest(ctx, shard, func(v machine.View) { people = append(people, travel.After(v, after, batchPeople-len(people))...) })
+	for ; shard < s.Proposer.Shards() && len(people) < batchPeople; shard++ {
+		err := s.ReadNewest(ctx, shard, func(v machine.View) {
+			people = append(people, travel.After(v, after, batchPeople-len(people))...)
+		})
+		if err != nil {
+			return people, err
+		}
+		after = displaypb.Person{} // read the next shard from its start
 	}
-	return people, err
+	return people, nil
 }
 
 // advance runs the pass's next batch if it is due, and reports whether another batch should follow at once.
@@ -75,7 +81,8 @@ func (x *sender) offer(ctx context.Context, trusted peers.List, storeReadable bo
 	tx := x.Begin(ctx)
 	var rows []row
 	for _, person := range people {
-		rows, x.changed[person] = append(rows, x.questionRows(tx, trusted, person)...), true
+		rows = append(rows, x.questionRows(tx, trusted, person)...)
+		x.changed[person] = true
 	}
 	if err := tx.Close(); err != nil {
 		return err

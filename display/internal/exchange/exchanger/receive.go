@@ -48,12 +48,17 @@ type inbound struct {
 func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {
 	in := &inbound{Service: s, visit: *v, now: s.Now()}
 	var keyErr error
-	if err := s.ReadLocal(peers.Shard, func(r machine.Reader) { in.trusted = s.book.In(r); in.self, keyErr = s.book.Self(r) }); err != nil {
+	err := s.ReadLocal(peers.Shard, func(r machine.Reader) {
+		in.trusted = s.book.In(r)
+		in.self, keyErr = s.book.Self(r)
+	})
+	if err != nil {
 		return nil, core.Unread(err)
 	}
 	if len(in.trusted) == 0 {
 		return nil, protocol.ErrKey
-	} else if keyErr != nil {
+	}
+	if keyErr != nil {
 		return nil, keyErr
 	}
 	var cards []*protocol.Card
@@ -103,7 +108,8 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if slices.Equal(slices.Compact(slices.Clone(receipt.Results)), []protocol.Result{protocol.OverQuota}) {
+	allOverQuota := slices.Equal(slices.Compact(slices.Clone(receipt.Results)), []protocol.Result{protocol.OverQuota})
+	if allOverQuota {
 		return errQuota.After(time.Minute)
 	}
 	receipt.Durable = s.awaitReplication(r.Context(), commits)
@@ -194,22 +200,7 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 		defer q.Unlock()
 		in.left = in.peer.Quota - q.used(in.Service, in.tx, in.peer, in.now)
 	}
-	results := make([]protocol.Result, len(in.message.Rows))
-	var rows []intake.Row
-	var resultIndexes []int
-	for i, raw := range in.message.Rows {
-		var f displaypb.Body
-		f, results[i] = read(raw)
-		if f == nil {
-			continue
-		}
-		row := in.RowOf(f).Row
-		if f.PersonOf() == (displaypb.Person{}) {
-			row.Shard = peers.Shard
-		}
-		rows = append(rows, row)
-		resultIndexes = append(resultIndexes, i)
-	}
+	results, rows, resultIndexes := in.readRows(read)
 	if err := in.tx.Close(); err != nil {
 		return nil, nil, err
 	}
@@ -231,4 +222,24 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 		in.meters.received.WithLabelValues(in.peer.Province, string(in.message.Type), string(r)).Inc()
 	}
 	return results, commits, nil
+}
+
+// readRows validates the message's rows. It returns a result for each, and the rows to commit.
+// The result of rows[i] is results[resultIndexes[i]].
+func (in *inbound) readRows(read rowReader) (results []protocol.Result, rows []intake.Row, resultIndexes []int) {
+	results = make([]protocol.Result, len(in.message.Rows))
+	for i, raw := range in.message.Rows {
+		var f displaypb.Body
+		f, results[i] = read(raw)
+		if f == nil {
+			continue
+		}
+		row := in.RowOf(f).Row
+		if f.PersonOf() == (displaypb.Person{}) {
+			row.Shard = peers.Shard
+		}
+		rows = append(rows, row)
+		resultIndexes = append(resultIndexes, i)
+	}
+	return results, rows, resultIndexes
 }

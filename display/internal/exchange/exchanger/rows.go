@@ -53,11 +53,16 @@ func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Conte
 		s.addTests(&c, f, by)
 		s.addDoses(&c, f)
 		for _, p := range f.documents[:min(len(f.documents), protocol.MaxDocuments)] {
-			c.Documents = append(c.Documents, travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), "document "+p.String()).String())
+			c.Documents = append(c.Documents, s.aliasFor(by, "document "+p.String()))
 		}
 	}
 	c.Ended = c.Ended[:min(len(c.Ended), protocol.MaxEnded)]
 	return c
+}
+
+// aliasFor returns the id by which a follower knows the named record.
+func (s *Service) aliasFor(by *displaypb.Followed, name string) string {
+	return travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), name).String()
 }
 
 // test returns a tube of the person as the local code evaluates it.
@@ -95,13 +100,17 @@ func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Follo
 	var findings, others []protocol.Test
 	for i, record := range f.records {
 		for j, tube := range record.Tubes {
-			t, id := f.test(i, j), travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt)).String()
+			t := f.test(i, j)
+			id := s.aliasFor(by, fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt))
 			one := protocol.Test{
 				ID: id, Outcome: protocol.Outcomes[t.Outcome], Pool: t.Pool, Revision: tube.Revision,
 				SampledAt: t.Sampled, ReceivedAt: plausibleOrZero(t.Received), ReportedAt: plausibleOrZero(t.Reported),
 			}
+			outsideWindow := plausibleOrZero(t.Sampled) < by.At-protocol.Term || t.Sampled > until
+			if outsideWindow {
+				continue
+			}
 			switch _, found := core.Finding(t.Outcome); {
-			case plausibleOrZero(t.Sampled) < by.At-protocol.Term || t.Sampled > until:
 			case t.Discharged:
 				c.Ended = append(c.Ended, id)
 			case found:
@@ -148,7 +157,8 @@ func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Fo
 			if !s.isSharedWithProvinces(&h.Fact) || alreadyOver || tooLate {
 				continue
 			}
-			id, ends := travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), h.ID.String()).String(), core.EndingOf(&h.Fact)
+			id := s.aliasFor(by, h.ID.String())
+			ends := core.EndingOf(&h.Fact)
 			if h.ReleasedAt != 0 || ends.Reached(tests, now) {
 				c.Ended = append(c.Ended, id)
 				continue

@@ -92,7 +92,8 @@ func (x *sender) openLanes(trusted peers.List) {
 	}
 	for _, p := range trusted {
 		if x.lanes[p.Province] == nil {
-			x.lanes[p.Province], x.pass.missed = newLane(x.life, x.Service, p), true
+			x.lanes[p.Province] = newLane(x.life, x.Service, p)
+			x.pass.missed = true
 		}
 	}
 }
@@ -105,7 +106,8 @@ func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects 
 		x.pass.missed = true
 		return nil, false, nil
 	}
-	more, touched = len(touched) > stepTouched, touched[:min(len(touched), stepTouched)]
+	more = len(touched) > stepTouched
+	touched = touched[:min(len(touched), stepTouched)]
 	if len(touched) == 0 {
 		return nil, false, nil
 	}

@@ -102,14 +102,17 @@ func judgeEntry(c *kinds.Command, f *displaypb.TestEntered) (machine.Status, str
 		return machine.Rejected, codeTimes
 	}
 	all := storedEntries(c, f.Person)
-	switch same := slices.IndexFunc(all, func(e Entry) bool { return e.Test == t }); {
+	same := slices.IndexFunc(all, func(e Entry) bool { return e.Test == t })
+	switch {
 	case same >= 0 && all[same].Voided:
 		return machine.Rejected, codeVoided
 	case same >= 0:
 		return machine.Duplicate, ""
 	case slices.ContainsFunc(all, func(e Entry) bool { return !e.Voided && e.Test.SampledAt == t.SampledAt }):
 		return machine.Rejected, codeDiffers
-	case len(slices.DeleteFunc(all, func(e Entry) bool { return e.At < f.At-maxAge })) >= maxRecent:
+	}
+	recent := slices.DeleteFunc(all, func(e Entry) bool { return e.At < f.At-maxAge })
+	if len(recent) >= maxRecent {
 		return machine.Rejected, codeTooMany
 	}
 	return machine.Accepted, ""

@@ -75,7 +75,8 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 		Province: protocol.ProvinceOf(in.Province), Positive: in.Outcome == "positive", Pool: in.Pool,
 		SampledAt: rest.TimeOr(in.SampledAt, 0), ReportedAt: rest.TimeOr(in.ReportedAt, 0), Report: in.Evidence,
 	}
-	if !t.Positive && in.Outcome != "negative" || t.Province == protocol.ProvinceOf(h.Division) {
+	validOutcome := t.Positive || in.Outcome == "negative"
+	if !validOutcome || t.Province == protocol.ProvinceOf(h.Division) {
 		return h.Explain(codeInvalid)
 	}
 	trusted, err := h.book.All()
@@ -140,7 +141,9 @@ func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) 
 func countingOffices(snap *office.Snapshot, f *displaypb.TestEntered) (offices []string) {
 	for _, s := range snap.Tx.Person(identity.Person(f.Person)) {
 		for i := range s.Held {
-			if h := &s.Held[i]; !f.Test.Positive && h.Fact.Negatives > 0 && h.ReleasedAt == 0 && h.End() > snap.At {
+			h := &s.Held[i]
+			active := h.ReleasedAt == 0 && h.End() > snap.At
+			if active && h.Fact.Negatives > 0 && !f.Test.Positive {
 				offices = append(offices, h.Fact.Source)
 			}
 		}

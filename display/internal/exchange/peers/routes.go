@@ -122,17 +122,25 @@ func (h handler) card(req *office.Request, in *cardInput) error {
 		return badCard(err.Error())
 	}
 	if change != nil {
-		receipt, err := h.Intake.One(req.Context, web.Options{}, h.RowIn(Shard, change).Row)
-		if err != nil {
+		if err := h.commitKeyChange(req, in, change); err != nil {
 			return err
 		}
-		if row := receipt.Rows[0]; row.Status == machine.Rejected {
-			return h.Explain(row.Code)
-		}
-		req.Visit.Wrote("exchange keys: " + cmp.Or(in.Keys, "make"))
-		h.Remote.Share(req.Context, req.Options, receipt)
 	}
 	web.WriteRaw(req.Writer, http.StatusOK, append(raw, '\n'))
+	return nil
+}
+
+// commitKeyChange commits and audits a new key or a retirement, and shares it with the other carrier.
+func (h handler) commitKeyChange(req *office.Request, in *cardInput, change *displaypb.ExchangeKeyMade) error {
+	receipt, err := h.Intake.One(req.Context, web.Options{}, h.RowIn(Shard, change).Row)
+	if err != nil {
+		return err
+	}
+	if row := receipt.Rows[0]; row.Status == machine.Rejected {
+		return h.Explain(row.Code)
+	}
+	req.Visit.Wrote("exchange keys: " + cmp.Or(in.Keys, "make"))
+	h.Remote.Share(req.Context, req.Options, receipt)
 	return nil
 }
 

@@ -146,9 +146,20 @@ func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.S
 			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t, min(s.Until+Kept, t.SampledAt+peerRetention)})
 		}
 	}
-	if !slices.ContainsFunc(standing, func(o statement) bool { return o.id == s.id }) {
+	isCurrent := slices.ContainsFunc(standing, func(o statement) bool { return o.id == s.id })
+	if !isCurrent {
 		return
 	}
+	k.addDoses(s)
+	for _, m := range s.Measures { // each edition of a list has other ids for the same measures
+		if !ended(m.ID) {
+			k.addMeasure(Measure{item(m.Office, m.Cause, m.From), m})
+		}
+	}
+}
+
+// addDoses adds the doses of s that k does not have yet.
+func (k *Known) addDoses(s statement) {
 	for _, d := range s.Doses {
 		sameDose := func(o Dose) bool {
 			sameNumber := o.Province == s.Province && o.Dose == d.Dose
@@ -156,11 +167,6 @@ func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.S
 		}
 		if !slices.ContainsFunc(k.Doses, sameDose) {
 			k.Doses = append(k.Doses, Dose{s.Province, d})
-		}
-	}
-	for _, m := range s.Measures { // each edition of a list has other ids for the same measures
-		if !ended(m.ID) {
-			k.addMeasure(Measure{item(m.Office, m.Cause, m.From), m})
 		}
 	}
 }

@@ -26,28 +26,35 @@ const codeUnordered = "statements_unordered"
 var heardKind = kinds.Declare(kinds.Of[*displaypb.Heard]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.Heard) kinds.Lifetime { return kinds.From(f.ArrivedAt).AsDependent() },
-	Judge: func(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
-		s, existing := statementOf(c.ID, f), storedForHandle(c, f)
-		if slices.ContainsFunc(existing, s.yieldsTo) {
-			return machine.Duplicate, ""
-		}
-		if len(slices.DeleteFunc(existing, s.replaces)) >= maxStanding {
-			return machine.Rejected, codeUnordered
-		}
-		return machine.Accepted, ""
-	},
-	Fold: func(c kinds.Change, f *displaypb.Heard) {
-		s, existing := statementOf(c.ID, f), storedForHandle(c.Tx, f)
-		if slices.ContainsFunc(existing, s.yieldsTo) {
-			return
-		}
-		rec, _ := stored.RecordOf(c.Tx, f.Person).Without(func(e stored.Entry) bool {
-			return e.Tag == stored.TagHeard && slices.ContainsFunc(existing, func(o statement) bool { return o.id == displaypb.ID(e.Key) && s.replaces(o) })
-		}).With(stored.Entry{Tag: stored.TagHeard, Key: c.ID[:], Value: stored.Dated(f.ArrivedAt, c.Fact)})
-		c.Tx.Set(stored.PersonKey(f.Person), rec)
-	},
+	Judge:    judgeStatement,
+	Fold:     foldStatement,
 	Refusals: []machine.Refusal{{Code: codeUnordered, Message: "eight statements stand whose marks this one does not cover", Fix: "send marks that only grow"}},
 })
+
+// judgeStatement accepts a statement unless it is already stored or replaced, or exceeds maxStanding.
+func judgeStatement(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
+	s, existing := statementOf(c.ID, f), storedForHandle(c, f)
+	if slices.ContainsFunc(existing, s.yieldsTo) {
+		return machine.Duplicate, ""
+	}
+	if len(slices.DeleteFunc(existing, s.replaces)) >= maxStanding {
+		return machine.Rejected, codeUnordered
+	}
+	return machine.Accepted, ""
+}
+
+// foldStatement stores a statement, and removes the statements that it replaces.
+func foldStatement(c kinds.Change, f *displaypb.Heard) {
+	s, existing := statementOf(c.ID, f), storedForHandle(c.Tx, f)
+	if slices.ContainsFunc(existing, s.yieldsTo) {
+		return
+	}
+	isReplaced := func(e stored.Entry) bool {
+		return e.Tag == stored.TagHeard && slices.ContainsFunc(existing, func(o statement) bool { return o.id == displaypb.ID(e.Key) && s.replaces(o) })
+	}
+	rec, _ := stored.RecordOf(c.Tx, f.Person).Without(isReplaced).With(stored.Entry{Tag: stored.TagHeard, Key: c.ID[:], Value: stored.Dated(f.ArrivedAt, c.Fact)})
+	c.Tx.Set(stored.PersonKey(f.Person), rec)
+}
 
 type statement struct {
 	*displaypb.Heard
@@ -139,12 +146,14 @@ func (s statement) includesDocumentOf(o statement) bool {
 
 // standingOf returns the statements that are neither replaced nor outdated.
 func standingOf(all []statement) []statement {
-	for _, ends := range []func(statement, statement) bool{statement.replaces, statement.outdates} {
-		all = slices.DeleteFunc(slices.Clone(all), func(s statement) bool {
-			return slices.ContainsFunc(all, func(o statement) bool { return ends(o, s) })
-		})
-	}
-	return all
+	return withoutEnded(withoutEnded(all, statement.replaces), statement.outdates)
+}
+
+// withoutEnded returns a copy of all without each statement s for which ends(other, s) holds for some other.
+func withoutEnded(all []statement, ends func(other, s statement) bool) []statement {
+	return slices.DeleteFunc(slices.Clone(all), func(s statement) bool {
+		return slices.ContainsFunc(all, func(other statement) bool { return ends(other, s) })
+	})
 }
 
 func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replaces(s) }

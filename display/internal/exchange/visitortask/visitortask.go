@@ -62,23 +62,14 @@ func (s Source) Of(snap *office.Snapshot, p displaypb.Person, e *code.Evaluation
 // candidates returns a document's tasks without regard to local tests. If several linked documents have
 // received the same record, its task belongs to the document with the lowest pseudonym.
 func (s Source) candidates(snap *office.Snapshot, p displaypb.Person) (all []tasks.Task, err error) {
-	var entries []stored.Entry
-	for _, document := range slices.SortedFunc(slices.Values(snap.Documents(identity.Person(p))), func(a, b identity.Person) int { return slices.Compare(a[:], b[:]) }) {
-		v, err := snap.ViewOf(document)
-		if err != nil {
-			return nil, err
-		}
-		entries = append(entries, travel.Entries(v, displaypb.Person(document))...)
+	entries, err := linkedEntries(snap, p)
+	if err != nil {
+		return nil, err
 	}
 	if all, err = s.heard(snap, entries); err != nil {
 		return nil, err
 	}
-	for _, e := range paperreport.Entries(entries) {
-		about := displaypb.IDOf(e.Test.Append(nil))
-		if e.Test.Positive && !e.Voided && !slices.ContainsFunc(all, func(c tasks.Task) bool { return c.About == about }) {
-			all = append(all, tasks.Task{About: about, Person: e.Person, Division: e.Source, Since: e.Test.SampledAt, Due: e.At + callWithin, Details: detailsOf(paperreport.TubeOf(e.Test), e.Test.Province)})
-		}
-	}
+	all = appendEnteredPositives(all, entries)
 	all = slices.DeleteFunc(all, func(c tasks.Task) bool { return c.Person != p || c.Since > snap.At })
 	if len(all) == 0 {
 		return nil, nil
@@ -88,6 +79,31 @@ func (s Source) candidates(snap *office.Snapshot, p displaypb.Person) (all []tas
 		all[i].Kind, all[i].Division = tasks.KindOutside, cmp.Or(county, all[i].Division, snap.Office.Division)
 	}
 	return all, err
+}
+
+// appendEnteredPositives appends a task for each positive that officers have entered and not voided.
+func appendEnteredPositives(all []tasks.Task, entries []stored.Entry) []tasks.Task {
+	for _, e := range paperreport.Entries(entries) {
+		about := displaypb.IDOf(e.Test.Append(nil))
+		if e.Test.Positive && !e.Voided && !slices.ContainsFunc(all, func(c tasks.Task) bool { return c.About == about }) {
+			all = append(all, tasks.Task{About: about, Person: e.Person, Division: e.Source, Since: e.Test.SampledAt, Due: e.At + callWithin, Details: detailsOf(paperreport.TubeOf(e.Test), e.Test.Province)})
+		}
+	}
+	return all
+}
+
+// linkedEntries returns the entries of all of a person's documents, in order of pseudonym.
+func linkedEntries(snap *office.Snapshot, p displaypb.Person) ([]stored.Entry, error) {
+	byPseudonym := func(a, b identity.Person) int { return slices.Compare(a[:], b[:]) }
+	var entries []stored.Entry
+	for _, document := range slices.SortedFunc(slices.Values(snap.Documents(identity.Person(p))), byPseudonym) {
+		v, err := snap.ViewOf(document)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, travel.Entries(v, displaypb.Person(document))...)
+	}
+	return entries, nil
 }
 
 // heard returns a task for each national restriction and each positive that peers have sent.
