@@ -85,7 +85,8 @@ func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retentio
 		if err := t.step(ctx, c); err != nil || !t.done {
 			return nil, cmp.Or(err, errCounting)
 		}
-		if t.found = sortPreserved(t.found); !slices.Equal(t.others, others) {
+		t.found = sortPreserved(t.found)
+		if !slices.Equal(t.others, others) {
 			return nil, errCounting
 		}
 	}
@@ -114,21 +115,8 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 	next, read, now := *t, 0, c.Now()
 	var err, readErr error
 	take := func(p displaypb.Person, state *rules.State) {
-		next.after, read = identity.Person(p), read+1
-		from := countsFrom(state, now)
-		if from != never || len(appendLists(nil, next.after, state, now, 0)) > 0 {
-			next.running = append(next.running, p)
-		}
-		if t.measures > 0 {
-			next.found = appendLists(next.found, next.after, state, now, index.OldRow)
-		}
-		if t.horizon > 0 && from < t.horizon+lookAhead {
-			joined := c.Joined(next.after, state, core.Basis{})
-			readErr = cmp.Or(readErr, joined.Err)
-			for _, document := range append(joined.Persons, next.after) {
-				next.found = append(next.found, retention.Preserved{Person: document, Class: retention.Tests, From: from})
-			}
-		}
+		read++
+		readErr = cmp.Or(readErr, next.addPerson(c, p, state, now))
 	}
 	if t.everybody {
 		state := c.NewState()
@@ -149,6 +137,28 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 		*t = next
 	}
 	return err
+}
+
+// addPerson moves the cursor to p, and adds the records that p's restrictions need to t.found.
+func (t *pass) addPerson(c *core.Core, p displaypb.Person, state *rules.State, now int64) error {
+	person := identity.Person(p)
+	t.after = person
+	from := countsFrom(state, now)
+	if from != never || len(appendLists(nil, person, state, now, 0)) > 0 {
+		t.running = append(t.running, p)
+	}
+	if t.measures > 0 {
+		t.found = appendLists(t.found, person, state, now, index.OldRow)
+	}
+	testsExpireSoon := t.horizon > 0 && from < t.horizon+lookAhead
+	if !testsExpireSoon {
+		return nil
+	}
+	joined := c.Joined(person, state, core.Basis{})
+	for _, document := range append(joined.Persons, person) {
+		t.found = append(t.found, retention.Preserved{Person: document, Class: retention.Tests, From: from})
+	}
+	return joined.Err
 }
 
 // appendLists appends a preservation for each of a document's list rows that is at least minAge old and has not
@@ -189,7 +199,10 @@ func (t *pass) dropErased(r machine.Reader) {
 			if p.From > retention.ErasedUntil(r, p.Person) {
 				left = append(left, p)
 			}
-		} else if p.From = max(p.From, retention.ErasedUntil(r, p.Person)+1); p.From < t.horizon+lookAhead {
+			continue
+		}
+		p.From = max(p.From, retention.ErasedUntil(r, p.Person)+1)
+		if p.From < t.horizon+lookAhead {
 			left = append(left, p)
 		}
 	}

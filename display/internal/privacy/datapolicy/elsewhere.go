@@ -73,13 +73,22 @@ func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []str
 			})
 		}
 	}
+	err = eachAppealMention(c, tx, people, names, found)
+	return until, err
+}
+
+// eachAppealMention calls found with each appeal of the person's wards whose encrypted text contains one of
+// names, and with its answers. It skips the appeals that the person filed. It continues past a text that cannot
+// be decrypted, and returns the first such error.
+func eachAppealMention(c *core.Core, tx *core.Tx, people []identity.Person, names []string, found func(displaypb.Body)) (err error) {
 	for _, ward := range wards(c, tx, people) {
 		rules.EachAppeal(tx.Reader(displaypb.Person(ward)), displaypb.Person(ward), func(a *rules.Appeal) bool {
 			if slices.Contains(people, identity.Person(a.Fact.Filer)) {
 				return true
 			}
 			said, readErr := c.Unseal(a.Fact.Person, a.Fact.KeyID, a.Fact.Sealed)
-			if err = cmp.Or(err, readErr); slices.ContainsFunc(names, func(name string) bool { return strings.Contains(said.By+" "+said.Note, name) }) {
+			err = cmp.Or(err, readErr)
+			if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(said.By+" "+said.Note, name) }) {
 				found(a.Fact)
 				for i := range a.Answers {
 					found(&a.Answers[i])
@@ -88,7 +97,7 @@ func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []str
 			return true
 		})
 	}
-	return until, err
+	return err
 }
 
 // numbers returns the requested document, if any, and the decrypted stored documents of people. The stored

@@ -70,6 +70,11 @@ func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, a
 	if !last {
 		return h.checkNothingOpen(ctx, f, 0)
 	}
+	return h.checkWithNewestTests(ctx, f)
+}
+
+// checkWithNewestTests repeats checkNothingOpen until the tests up to the approval have arrived, or syncWait has passed.
+func (h *Handler) checkWithNewestTests(ctx context.Context, f *displaypb.PersonErased) (err error) {
 	patience, cancel := context.WithTimeout(ctx, syncWait)
 	defer cancel()
 	for {
@@ -111,20 +116,8 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 	}
 	tx := h.Begin(ctx)
 	defer func() { err = cmp.Or(tx.Close(), err) }()
-	joined := tx.Documents(people[0])
-	if len(joined) != len(people) || slices.ContainsFunc(joined, func(p identity.Person) bool { return !slices.Contains(people, p) }) {
-		return office.Outdated("documents of the person were joined or parted")
-	}
-	if isPaused(h.Core, tx.Shard(shard), h.started) {
-		return h.Explain(codePaused)
-	}
-	if isPreserved(tx.Shard(shard), people, h.Now()) {
-		return h.Explain(codePreserved)
-	}
-	for _, p := range people {
-		if slices.ContainsFunc(tx.State(displaypb.Person(p)).Waiting, h.mayBeApproved) {
-			return h.Explain(codeUndecided)
-		}
+	if err := h.checkDecisions(tx, people); err != nil {
+		return err
 	}
 	hasGrants, grantsErr := checkGrants(h.grants, people)
 	hasCodeRecords, err := h.checkCode(ctx, people[0], testsAsOf)
@@ -149,6 +142,27 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 		return nil
 	}
 	return h.checkHasOtherData(ctx, tx, people[0])
+}
+
+// checkDecisions refuses if the person's links have changed, deletion is paused, an order preserves the
+// person's records, or the person is on a pending list.
+func (h *Handler) checkDecisions(tx *core.Tx, people []identity.Person) error {
+	joined := tx.Documents(people[0])
+	if len(joined) != len(people) || slices.ContainsFunc(joined, func(p identity.Person) bool { return !slices.Contains(people, p) }) {
+		return office.Outdated("documents of the person were joined or parted")
+	}
+	if isPaused(h.Core, tx.Shard(shard), h.started) {
+		return h.Explain(codePaused)
+	}
+	if isPreserved(tx.Shard(shard), people, h.Now()) {
+		return h.Explain(codePreserved)
+	}
+	for _, p := range people {
+		if slices.ContainsFunc(tx.State(displaypb.Person(p)).Waiting, h.mayBeApproved) {
+			return h.Explain(codeUndecided)
+		}
+	}
+	return nil
 }
 
 // checkHasOtherData refuses an erasure that would delete nothing, as after a mistyped document number.
@@ -351,9 +365,10 @@ func openMatter(in colour.Input, sets []*colour.RuleSet) string {
 		if slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Level > colour.Green && slices.Contains(findings, r.Code) }) {
 			return codeColoured
 		}
-		if slices.ContainsFunc(in.Tests, func(t colour.Test) bool {
+		awaitsResult := func(t colour.Test) bool {
 			return t.Outcome == colour.OutcomeNone && now-t.Sampled < rs.Reach().Milliseconds()
-		}) {
+		}
+		if slices.ContainsFunc(in.Tests, awaitsResult) {
 			return codePending
 		}
 	}

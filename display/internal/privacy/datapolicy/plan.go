@@ -112,13 +112,15 @@ func (h *Handler) newCensus(snap *office.Snapshot, draft map[string]int) (*censu
 	}
 	sets, _ := h.RuleSets.Coming(snap.At)
 	final, from := all.final(snap.At)
-	days, c := final.extendToCover(sets, reading.Diseases.Files()), &census{byClass: map[retention.Class]*planned{}}
+	days := final.extendToCover(sets, reading.Diseases.Files())
+	c := &census{byClass: map[retention.Class]*planned{}}
 	for _, l := range retention.Limits {
 		p := &planned{Class: l.Name, Days: days[l.Class], Counted: l.Class != retention.Audit}
 		if p.Days > 0 {
 			p.From, p.Before = kinds.Time(from), kinds.Time(retention.HorizonAt(from, p.Days))
 		}
-		c.Classes, c.byClass[l.Class] = append(c.Classes, p), p
+		c.Classes = append(c.Classes, p)
+		c.byClass[l.Class] = p
 	}
 	c.declared, c.over = reading, reading.Expired(from)
 	c.terms, err = h.termsWith(snap.Context, days.horizons(from))
@@ -170,7 +172,8 @@ func (h *Handler) countFacts(c *census, after planCursor) error {
 		blocks, err := h.chains.Blocks(int(o.Shard), o, after.Seq, planBytes)
 		for i := range blocks {
 			unread := blocks[i].After(fact.Mark{Seq: after.Seq})
-			err, after.Seq = cmp.Or(err, unread.Facts(c.addFact)), unread.Last()
+			err = cmp.Or(err, unread.Facts(c.addFact))
+			after.Seq = unread.Last()
 		}
 		after.Done = after.Seq >= marks[o].Seq || len(blocks) == 0
 		c.Next = &after
@@ -237,14 +240,17 @@ func (c *census) neededFrom(snap *office.Snapshot, p identity.Person) int64 {
 // addSwabs counts each of a person's swabs once, even if it was tested for several diseases.
 func (c *census) addSwabs(p identity.Person, tested *pb.Person, keptFrom int64) {
 	add := func(at, over int64) {
-		c.count(retention.Tests, at < max(over, c.terms.Horizons[retention.Tests]), at >= keptFrom || c.terms.Preserves(retention.Tests, p, at, at))
+		expired := at < max(over, c.terms.Horizons[retention.Tests])
+		preserved := at >= keptFrom || c.terms.Preserves(retention.Tests, p, at, at)
+		c.count(retention.Tests, expired, preserved)
 	}
 	for _, t := range tested.Tubes {
 		add(t.SampledAt, 0)
 	}
 	for i, a := range tested.Assays {
-		if !slices.ContainsFunc(tested.Tubes, func(t pb.Tube) bool { return t.Tube == a.Tube && t.SampledAt == a.SampledAt }) &&
-			!slices.ContainsFunc(tested.Assays[:i], func(o pb.Assay) bool { return o.Tube == a.Tube && o.SampledAt == a.SampledAt }) {
+		countedAsTube := slices.ContainsFunc(tested.Tubes, func(t pb.Tube) bool { return t.Tube == a.Tube && t.SampledAt == a.SampledAt })
+		countedAsAssay := slices.ContainsFunc(tested.Assays[:i], func(o pb.Assay) bool { return o.Tube == a.Tube && o.SampledAt == a.SampledAt })
+		if !countedAsTube && !countedAsAssay {
 			add(a.SampledAt, c.over[a.Disease])
 		}
 	}

@@ -146,13 +146,7 @@ func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdere
 	var lost []string
 	id := orderID(f).String()
 	said := h.reworded(remark, "").With("order", id).With("ends", rest.FormatTime(f.Ends))
-	votes := retention.Votes(r)
-	expired := policiesOf(r).expired(deletedUntil(votes, h.Now()))
-	for _, v := range votes { // an order cannot undo a vote, and the other carrier's vote may be in transit
-		for c, before := range v.Horizons {
-			expired[c] = max(expired[c], before)
-		}
-	}
+	expired := h.latestHorizons(r)
 	lose := func(name, words string, before int64) {
 		if f.From < before {
 			lost = append(lost, words+" before "+day(before))
@@ -180,6 +174,18 @@ func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdere
 	}
 	said.Message = "order " + id + " is in force until " + minute(f.Ends) + "; " + text
 	return said
+}
+
+// latestHorizons returns, for each class, the time before which records may already be deleted.
+func (h *Handler) latestHorizons(r machine.Reader) retention.Horizons {
+	votes := retention.Votes(r)
+	expired := policiesOf(r).expired(deletedUntil(votes, h.Now()))
+	for _, v := range votes { // an order cannot undo a vote, and the other carrier's vote may be in transit
+		for c, before := range v.Horizons {
+			expired[c] = max(expired[c], before)
+		}
+	}
+	return expired
 }
 
 // deletedUntil is the time up to which horizons may have moved: now, unless a carrier has paused.

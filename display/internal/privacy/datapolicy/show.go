@@ -76,13 +76,7 @@ func (h *Handler) standing(r machine.Reader, now int64) standing {
 		out.Classes = append(out.Classes, c)
 	}
 	for _, v := range votes {
-		shown := shownVote{v.Carrier, kinds.Time(v.At), map[string]kinds.Time{}, len(v.Preserved)}
-		for _, l := range retention.Limits {
-			if before := v.Horizons[l.Class]; before > 0 {
-				shown.Horizons[l.Name] = kinds.Time(before)
-			}
-		}
-		out.Votes = append(out.Votes, shown)
+		out.Votes = append(out.Votes, showVote(v))
 	}
 	if !known || h.AnyShard(h.IsUnknown) {
 		out.Paused = append(out.Paused, pause{"unknown", "this display does not know yet all that was decided", "qianma status shows what is behind"})
@@ -97,6 +91,16 @@ func (h *Handler) standing(r machine.Reader, now int64) standing {
 		out.Paused = append(out.Paused, pauses(votes, now, restored)...)
 	}
 	return out
+}
+
+func showVote(v retention.Vote) shownVote {
+	shown := shownVote{v.Carrier, kinds.Time(v.At), map[string]kinds.Time{}, len(v.Preserved)}
+	for _, l := range retention.Limits {
+		if before := v.Horizons[l.Class]; before > 0 {
+			shown.Horizons[l.Name] = kinds.Time(before)
+		}
+	}
+	return shown
 }
 
 func pauses(votes []retention.Vote, now int64, restored bool) (out []pause) {

@@ -57,13 +57,7 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	g := &gathering{h: h, snap: h.Open(ctx), tx: h.Begin(ctx)}
 	defer g.snap.Close()
 	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
-	for shard := range h.Proposer.Shards() {
-		b := h.BasisOf(shard)
-		g.markMissingIf(partDisplay, g.isStale(b.AsOf))
-		if !h.Alone() {
-			g.markMissingIf(partDisplay, !h.Linked() || g.isStale(b.OthersAsOf))
-		}
-	}
+	g.markLaggingShards()
 	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
 	documents := g.snap.Documents(person)
 	waiting, unread := h.Approvals.WaitingFor(ctx, access.Approver, false)
@@ -84,6 +78,13 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 		d.addTasks()
 		d.withholdTexts()
 	}
+	err := g.addAppeals(person, all)
+	g.out.Whole = len(g.out.Missing) == 0
+	return g.out, documents, cmp.Or(err, g.tx.Close(), g.snap.Err())
+}
+
+// addAppeals adds the person's appeals. The first document in all decides which texts are withheld.
+func (g *gathering) addAppeals(person identity.Person, all []*document) error {
 	own := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
 	made, err := appeals.Of(g.snap, own, person)
 	g.out.Appeals = made
@@ -92,8 +93,19 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 		a := &g.out.Appeals[i]
 		a.Reference, a.Reason = all[0].text(a.Reference), all[0].text(a.Reason)
 	}
-	g.out.Whole = len(g.out.Missing) == 0
-	return g.out, documents, cmp.Or(err, g.tx.Close(), g.snap.Err())
+	return err
+}
+
+// markLaggingShards reports display's records as missing if a shard lacks recent facts of either carrier.
+func (g *gathering) markLaggingShards() {
+	h := g.h
+	for shard := range h.Proposer.Shards() {
+		b := h.BasisOf(shard)
+		g.markMissingIf(partDisplay, g.isStale(b.AsOf))
+		if !h.Alone() {
+			g.markMissingIf(partDisplay, !h.Linked() || g.isStale(b.OthersAsOf))
+		}
+	}
 }
 
 func (g *gathering) isStale(asOf int64) bool { return g.snap.At-asOf > awayAfter.Milliseconds() }
@@ -116,32 +128,37 @@ func (d *document) addTests(ctx context.Context) {
 		if err != nil {
 			break
 		}
-		p, fresh := &got.Page.Persons[0], got.Page.Freshness
-		d.markMissingIf(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.isStale(f.AsOf) }))
-		swabs := d.swabsIn(ctx, p.Tubes)
-		for i := range p.Tubes {
-			d.addTest(&p.Tubes[i], swabs, states)
-		}
-		d.markMissingIf(partTests, p.AssaysCut)
-		for _, a := range p.Assays {
-			add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
-			d.abouts = append(d.abouts, about{measures.AboutResult(&a), a.Tube})
-		}
-		for _, t := range got.Voided.Tubes {
-			if at, sampled := max(t.SampledAt, t.Outlives+1), rest.FormatTime(t.SampledAt); t.Revision == 0 {
-				add(d, &d.VoidedSwabs, at, VoidedSwab{sampled, t.Tube})
-			} else {
-				add(d, &d.OtherResults, at, OtherResult{sampled, t.Tube, t.OutcomeName(), t.Revision, rest.FormatTime(t.ReportedAt)})
-			}
-		}
-		d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(got.Voided.Doses.Doses) // every page has them
-		d.Immunised = d.immunisations(&p.Immunisations)
+		d.addHistoryPage(ctx, &got, states)
 		req.Before = got.Next
 		if got.Next == 0 {
 			return
 		}
 	}
 	d.markMissingIf(partTests, true)
+}
+
+// addHistoryPage adds the tests, results and doses in one page of the middle store's history.
+func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, states []*rules.State) {
+	p, fresh := &got.Page.Persons[0], got.Page.Freshness
+	d.markMissingIf(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.isStale(f.AsOf) }))
+	swabs := d.swabsIn(ctx, p.Tubes)
+	for i := range p.Tubes {
+		d.addTest(&p.Tubes[i], swabs, states)
+	}
+	d.markMissingIf(partTests, p.AssaysCut)
+	for _, a := range p.Assays {
+		add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
+		d.abouts = append(d.abouts, about{measures.AboutResult(&a), a.Tube})
+	}
+	for _, t := range got.Voided.Tubes {
+		if at, sampled := max(t.SampledAt, t.Outlives+1), rest.FormatTime(t.SampledAt); t.Revision == 0 {
+			add(d, &d.VoidedSwabs, at, VoidedSwab{sampled, t.Tube})
+		} else {
+			add(d, &d.OtherResults, at, OtherResult{sampled, t.Tube, t.OutcomeName(), t.Revision, rest.FormatTime(t.ReportedAt)})
+		}
+	}
+	d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(got.Voided.Doses.Doses) // every page has them
+	d.Immunised = d.immunisations(&p.Immunisations)
 }
 
 func (d *document) doses(all []pb.Dose) (out []code.Dose) {
