@@ -173,10 +173,11 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the state machine will report these cases
 		return f, nil
 	}
-	if err = h.sign(ctx, f, c); err == nil && f.Signed != (displaypb.ID{}) {
-		f.Edition, err = editions.Number(&list, others), h.checkAlone(ctx, &list, others)
+	if err := h.sign(ctx, f, c); err != nil || f.Signed == (displaypb.ID{}) {
+		return f, err
 	}
-	return f, err
+	f.Edition = editions.Number(&list, others)
+	return f, h.checkAlone(ctx, &list, others)
 }
 
 // checkSeen refuses an approval if the content that the approver saw differs from the list's current
@@ -220,6 +221,18 @@ func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *c
 	if err := h.commit(ctx, kept); err != nil {
 		return err
 	}
+	if err := h.commitSigned(ctx, f, signed); err != nil {
+		return err
+	}
+	same, err := hasRows(ctx, h.Core, f.List, rows)
+	if err == nil && !same {
+		return errRowsChanged
+	}
+	return err
+}
+
+// commitSigned commits the set of approved ids in parts, and stores the set's digest and size in f.
+func (h listApprovals) commitSigned(ctx context.Context, f *displaypb.ListApproved, signed rowset.Set) error {
 	var last []machine.Receipt
 	for _, part := range signed.Facts(f.List) {
 		part.At = h.Now()
@@ -238,11 +251,7 @@ func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *c
 	for _, receipt := range last {
 		h.Remote.Exchange(ctx, receipt)
 	}
-	same, err := hasRows(ctx, h.Core, f.List, rows)
-	if err == nil && !same {
-		return errRowsChanged
-	}
-	return err
+	return nil
 }
 
 // isDeciding reports whether the caller is an approver who is looking at a pending list, in enforce mode.

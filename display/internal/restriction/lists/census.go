@@ -107,44 +107,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		if waits(l) {
 			revision = reviser.Revise(rec, l.ID)
 		}
-		for _, f := range revision.Facts {
-			c.revisions[displaypb.Person(rec.Person)] = revision.Facts
-			c.revised.Add(displaypb.FactID(displaypb.Append(nil, f)))
-		}
-		rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
-		if late {
-			c.late++
-		}
-		for _, row := range rows {
-			if !slices.Contains(c.senders, row.Fact.Operator) {
-				c.senders = append(c.senders, row.Fact.Operator)
-			}
-		}
-		e, kept := effectOf(rec, l, rows, unstated[rec.Person], at)
-		others, err := h.JoinedStates(rec.Person, &rec.State)
-		tx.Fail(err)
-		e = max(e, effectOnJoined(rec, others, l, rows, at))
-		if differs, softens := revision.OnLater(rec, at); softens {
-			e = milder
-		} else if differs {
-			e = max(e, changed)
-		}
-		c.effects[rec.Person], c.kept = e, append(c.kept, kept...)
-		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
-			c.orphaned++
-		}
-		if slices.ContainsFunc(rows, func(row *rules.Held) bool { return row.Beside && runs(rec, row, at) }) {
-			c.staying++
-		}
-		switch e {
-		case unchanged:
-			c.countUnchanged(rec, l, rows, at)
-		case milder:
-			c.milder++
-			fallthrough
-		case changed:
-			c.countChanged(rec, h.RuleSets, rows, at)
-		}
+		h.countPerson(tx, c, l, rec, revision, unstated[rec.Person], at)
 		return true
 	})
 	c.revised.Sort()
@@ -152,6 +115,49 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		c.missing, err = h.findMissing(ctx, l, c.effects)
 	}
 	return c, err
+}
+
+// countPerson adds the effect of list l on one person to c. For unstated, see census.kept.
+func (h *Handler) countPerson(tx *core.Tx, c *census, l *rules.List, rec *roster.Record, revision editions.Revision, unstated bool, at int64) {
+	for _, f := range revision.Facts {
+		c.revisions[displaypb.Person(rec.Person)] = revision.Facts
+		c.revised.Add(displaypb.FactID(displaypb.Append(nil, f)))
+	}
+	rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
+	if late {
+		c.late++
+	}
+	for _, row := range rows {
+		if !slices.Contains(c.senders, row.Fact.Operator) {
+			c.senders = append(c.senders, row.Fact.Operator)
+		}
+	}
+	e, kept := effectOf(rec, l, rows, unstated, at)
+	others, err := h.JoinedStates(rec.Person, &rec.State)
+	tx.Fail(err)
+	e = max(e, effectOnJoined(rec, others, l, rows, at))
+	if differs, softens := revision.OnLater(rec, at); softens {
+		e = milder
+	} else if differs {
+		e = max(e, changed)
+	}
+	c.effects[rec.Person] = e
+	c.kept = append(c.kept, kept...)
+	if waits(l) && unstated && orphaned(h.Core, rec, l, at) {
+		c.orphaned++
+	}
+	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return row.Beside && runs(rec, row, at) }) {
+		c.staying++
+	}
+	switch e {
+	case unchanged:
+		c.countUnchanged(rec, l, rows, at)
+	case milder:
+		c.milder++
+		fallthrough
+	case changed:
+		c.countChanged(rec, h.RuleSets, rows, at)
+	}
 }
 
 // scanRows counts a list's rows in c. It returns the list's people, and which of them have an unstated
@@ -207,11 +213,15 @@ func (c *census) countChanged(rec *roster.Record, sets *core.RuleSets, rows []*r
 
 // countTests updates byTests and fewest with one person's rows.
 func (c *census) countTests(rows []*rules.Held) {
-	others := c.byTests
+	endsByTests := false
 	for _, row := range rows {
 		if n := row.Fact.Negatives; n > 0 {
-			c.byTests, c.fewest = others+1, min(n, cmp.Or(c.fewest, n))
+			endsByTests = true
+			c.fewest = min(n, cmp.Or(c.fewest, n))
 		}
+	}
+	if endsByTests {
+		c.byTests++
 	}
 }
 

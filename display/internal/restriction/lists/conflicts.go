@@ -52,7 +52,8 @@ func newConflictFinder(c *core.Core, census conflictCensus) *conflictFinder {
 func (h *conflictFinder) set(list displaypb.ID, found []approvals.Conflict) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if delete(h.found, list); len(found) > 0 {
+	delete(h.found, list)
+	if len(found) > 0 {
 		h.found[list] = found
 	}
 }

@@ -90,7 +90,8 @@ func (h *Handler) checkLeads(w http.ResponseWriter, r *http.Request) error {
 	}
 	outcomes := make([]web.Outcome, len(rows))
 	for i, row := range rows {
-		if outcomes[i].Problem = row.Problem; row.Problem == nil {
+		outcomes[i].Problem = row.Problem
+		if row.Problem == nil {
 			outcomes[i].Status = machine.Accepted
 		}
 	}

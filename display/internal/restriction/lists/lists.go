@@ -113,10 +113,12 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := view.Answer(&l)
-	if out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing)); waits(&l) {
+	out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing))
+	if waits(&l) {
 		out.Milder, out.Marked, out.EndsByTests, out.FewestNegatives, out.Staying = c.milder, c.marked, c.byTests, c.fewest, c.staying
 	}
-	if out.Ended, out.Late, out.TestsUnknown = c.ended, c.late, c.testsUnknown; isDeciding(web.Visit(r), &l) {
+	out.Ended, out.Late, out.TestsUnknown = c.ended, c.late, c.testsUnknown
+	if isDeciding(web.Visit(r), &l) {
 		listApprovals{h}.noteShown(r.Context(), web.Visit(r), &l, c, false)
 	}
 	if waits(&l) && c.changed == 0 {
@@ -146,11 +148,16 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, effects map[id
 	if len(earlier) == 0 {
 		return nil, nil
 	}
+	isListed := func(p identity.Person) bool { return effects[p] != absent }
 	_, err = h.roster.Find(ctx, roster.Filter{Under: l.Opened.Source, Table: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
-		if effects[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool {
+		fromEarlierEdition := func(h rules.Held) bool {
 			return earlier[cmp.Or(h.List, h.Matched)] && !roster.StandsOn(&f.State, &h, l.ID)
-		}) &&
-			(len(f.Joins) == 0 || !slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, func(p identity.Person) bool { return effects[p] != absent })) {
+		}
+		if isListed(f.Person) || !slices.ContainsFunc(f.Fitting, fromEarlierEdition) {
+			return true
+		}
+		listedUnderLink := len(f.Joins) > 0 && slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, isListed)
+		if !listedUnderLink {
 			missing = append(missing, f.Person)
 		}
 		return true

@@ -106,22 +106,14 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, statesTim
 		req.Writer.Header().Set("Earlier-List", earlier[i].ID.String()) // for the preview of a list that is not opened yet
 	}
 	for _, l := range earlier {
-		// Copy the fields that may differ from l into same, so that == compares the rest.
-		same, named := *f, f.Upload != displaypb.ID{} && (!f.Adds || f.Upload == l.Opened.Upload)
-		if same.At, same.File, same.Adds = l.Opened.At, l.Opened.File, l.Opened.Adds; named {
-			same.Operator = l.Opened.Operator
-		} else {
-			same.Upload = l.Opened.Upload
-		}
-		if displaypb.SameText(same.Title, l.Opened.Title) {
-			same.Title, same.Former = l.Opened.Title, l.Opened.Former
-		}
+		named := f.Upload != displaypb.ID{} && (!f.Adds || f.Upload == l.Opened.Upload)
+		same := repeatsOpening(f, &l, named)
 		switch {
 		case l.Withdrawn != nil, Lapsed(req, &l):
 			continue
-		case same == *l.Opened && named:
+		case same && named:
 			return l.Opened, nil
-		case same == *l.Opened && l.Approved == nil:
+		case same && l.Approved == nil:
 			c, err := h.recentCensus(req.Context, &l)
 			if err != nil || c.changed > 0 || c.known == 0 {
 				return l.Opened, err
@@ -138,6 +130,23 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, statesTim
 		f.At = max(f.At, earlier[0].Opened.At+1)
 	}
 	return f, nil
+}
+
+// repeatsOpening reports whether f describes the list l. A named upload may come from another operator,
+// and any other upload may have another name.
+func repeatsOpening(f *displaypb.ListOpened, l *rules.List, named bool) bool {
+	// Copy the fields that may differ from l into same, so that == compares the rest.
+	same := *f
+	same.At, same.File, same.Adds = l.Opened.At, l.Opened.File, l.Opened.Adds
+	if named {
+		same.Operator = l.Opened.Operator
+	} else {
+		same.Upload = l.Opened.Upload
+	}
+	if displaypb.SameText(same.Title, l.Opened.Title) {
+		same.Title, same.Former = l.Opened.Title, l.Opened.Former
+	}
+	return same == *l.Opened
 }
 
 // editions returns the lists with the given source and reference, newest first.

@@ -73,7 +73,8 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 		if !missing {
 			one, ok = h.rowAnswerOf(reviser, revisions, rec, &l, &found.rows[0], snap.At)
 		}
-		if found.rows = found.rows[1:]; ok {
+		found.rows = found.rows[1:] // Each visits the people in the order of the rows
+		if ok {
 			one.Kind, one.Person = "restriction", rec.Person.String()
 			h.addContact(&one, v, rec, l.Opened.Source)
 			out.Rows = append(out.Rows, one)
@@ -100,7 +101,8 @@ func (h *Handler) rowsPage(ctx context.Context, l *rules.List, after string, lim
 		if onlyMilder && c.effects[identity.Person(row.Person)] != milder {
 			return true
 		}
-		if out.rows = append(out.rows, row); len(out.rows) == limit {
+		out.rows = append(out.rows, row)
+		if len(out.rows) == limit {
 			out.next = core.RowPlace(row, shard)
 		}
 		return out.next == ""
@@ -172,7 +174,8 @@ func (h *Handler) addContact(out *RowAnswer, v *access.Visit, rec *roster.Record
 		return
 	}
 	said, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // if decryption fails, show the row without these fields
-	if out.Name, out.Number = said.Masked(), identity.MaskNumber(said.Number); v.Caller.Roles.Has(access.Officer) {
+	out.Name, out.Number = said.Masked(), identity.MaskNumber(said.Number)
+	if v.Caller.Roles.Has(access.Officer) {
 		out.Name, out.Phone = said.Name, said.Phone
 	}
 }

@@ -168,18 +168,9 @@ func (h *Handler) newBatch(req *office.Request, rows []office.Row, check bool) *
 // read converts each input to the element of b.rows with the same index. An invalid input refuses only
 // its row. A server error, which may be temporary, fails the whole request.
 func (b *batch) read(inputs map[int]*listrow.Input) error {
-	var drafts []draft
-	var people []identity.Person
-	for i := range b.rows {
-		if inputs[i] == nil {
-			continue
-		}
-		d := draft{index: i, in: inputs[i]}
-		if bad := b.parse(&d); bad == nil {
-			drafts, people = append(drafts, d), append(people, identity.Person(d.fact.Person))
-		} else if b.rows[i] = office.Refused(bad); bad.Status() >= http.StatusInternalServerError {
-			return bad
-		}
+	drafts, people, bad := b.parseAll(inputs)
+	if bad != nil {
+		return bad
 	}
 	if b.check && len(people) > 0 { // audited, because the outcomes reveal who is restricted
 		b.req.Visit.Did("compared with a list", people...)
@@ -209,6 +200,27 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 		return true
 	})
 	return cmp.Or(err, b.err, b.snap.Err())
+}
+
+// parseAll returns a draft and its person for each valid input, and stores refusals in b.rows. It fails only
+// on a server error.
+func (b *batch) parseAll(inputs map[int]*listrow.Input) (drafts []draft, people []identity.Person, _ *problem.Problem) {
+	for i := range b.rows {
+		if inputs[i] == nil {
+			continue
+		}
+		d := draft{index: i, in: inputs[i]}
+		if bad := b.parse(&d); bad != nil {
+			b.rows[i] = office.Refused(bad)
+			if bad.Status() >= http.StatusInternalServerError {
+				return nil, nil, bad
+			}
+			continue
+		}
+		drafts = append(drafts, d)
+		people = append(people, identity.Person(d.fact.Person))
+	}
+	return drafts, people, nil
 }
 
 // markDuplicates changes to Duplicate the outcomes of accepted rows that add nothing, and returns
@@ -307,7 +319,14 @@ func (b *batch) parse(d *draft) *problem.Problem {
 		}
 		d.fact.Level, d.least = max(d.fact.Level, displaypb.Level(least)), displaypb.Level(least)
 	}
-	if d.handed = in.Territory != "" && rules.IsDivision(in.Division) && !colour.Meet(in.Territory, in.Division); d.handed {
+	return b.chooseList(d, l)
+}
+
+// chooseList sets d.list to l or, if the person lives outside l's territory, to a list of their county.
+func (b *batch) chooseList(d *draft, l rules.List) (bad *problem.Problem) {
+	in, v := d.in, b.req.Visit
+	d.handed = in.Territory != "" && rules.IsDivision(in.Division) && !colour.Meet(in.Territory, in.Division)
+	if d.handed {
 		if v.Caller == nil || !roster.SameProvince(in.Division, in.Source) { // the county has to know who sent it
 			return rest.Explain(rest.CodeTerritory)
 		}
@@ -484,7 +503,8 @@ func (b *batch) repeatedOn(onList []*rules.Held, rec *roster.Record, in *listrow
 	for _, h := range onList {
 		was, ok := editions.SaidOf(&rec.State, h, rules.RowStatement(rec.Reader, h))
 		incoming := &said.Fact
-		if was.Under(b.snap.RuleSet); !ok { // a change of rule set does not make the row new
+		was.Under(b.snap.RuleSet) // a change of rule set does not make the row new
+		if !ok {
 			was.Fact, incoming = h.Fact, f
 		}
 		newlyAdds := in.Adds && !was.Adds

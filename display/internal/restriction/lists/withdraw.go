@@ -47,7 +47,8 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		all = append(all, l) // already withdrawn; continue, so that the response reports the duplicate
 	}
 	f := displaypb.ListWithdrawn{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	if !slices.ContainsFunc(all, func(one rules.List) bool { return one.Approved != nil || !sameSender(in.Operator, one.Opened.Operator) }) {
+	needsApprover := func(one rules.List) bool { return one.Approved != nil || !sameSender(in.Operator, one.Opened.Operator) }
+	if !slices.ContainsFunc(all, needsApprover) {
 		return h.withdrawOwn(req, all, f)
 	}
 	if bad := req.Visit.Over(l.Opened.Source); bad != nil {
@@ -144,9 +145,10 @@ func Recheck(h *Handler) office.Check {
 				if err == nil && l.Opened != nil {
 					err = h.checkLaterEditions(snap, &l)
 				}
-				if lists = append(lists, f.List); err != nil {
+				if err != nil {
 					return err
 				}
+				lists = append(lists, f.List)
 			}
 		}
 		return reviseLater(snap.Context, h, lists)
@@ -229,26 +231,13 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if err != nil {
 		return err
 	}
-	var rows []office.Row
-	withdrawn := map[displaypb.ID][]rowset.Row{}
 	listed := listedAs(req.Tx.Person(person), all)
 	if len(listed) == 0 {
 		return cmp.Or[error](req.Err(), errNoRow)
 	}
-	for _, one := range all {
-		for _, row := range references.RowsOn(listed[0], one.ID) {
-			sent := rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At}
-			switch {
-			case one.Approved != nil && h.Lists.Find(one.ID, true).Includes(sent):
-				return errTwinInForce
-			case one.Approved != nil:
-				continue
-			case !sameSender(in.Operator, one.Opened.Operator) && !sameSender(in.Operator, row.Fact.Operator):
-				return problem.New(problem.ScopeForbidden, "somebody else sent this person's row", "have them, or who opened the list, withdraw it")
-			}
-			rows = append(rows, h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: one.ID, Row: row.Row, Operator: in.Operator, At: req.At}))
-			withdrawn[one.ID] = append(withdrawn[one.ID], sent)
-		}
+	rows, withdrawn, err := h.removalRows(req, in, listed[0], all)
+	if err != nil {
+		return err
 	}
 	if len(rows) == 0 {
 		return errNoRow
@@ -271,6 +260,15 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if len(listed) > 1 {
 		outcomes[len(outcomes)-1] = web.Outcome{Status: machine.Accepted, Code: rest.CodeStillListed}
 	}
+	if err := h.confirmRemovals(req, withdrawn); err != nil {
+		return err
+	}
+	req.Visit.Did("withdrawn from list "+l.ID.String(), person)
+	return web.WriteRows(req.Writer, receipts, outcomes, h.Explain)
+}
+
+// confirmRemovals fails if a concurrent approval has included a removed row (see confirm.go).
+func (h *Handler) confirmRemovals(req *office.Request, withdrawn map[displaypb.ID][]rowset.Row) error {
 	for id, sent := range withdrawn {
 		one, err := h.awaitDecision(req.Context, id)
 		if err != nil {
@@ -280,6 +278,27 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 			return errRowStays
 		}
 	}
-	req.Visit.Did("withdrawn from list "+l.ID.String(), person)
-	return web.WriteRows(req.Writer, receipts, outcomes, h.Explain)
+	return nil
+}
+
+// removalRows returns the rows that remove a document from the pending lists in all, and the rows to be removed, by list.
+func (h *Handler) removalRows(req *office.Request, in *withdrawRowsInput, s *rules.State, all []rules.List) ([]office.Row, map[displaypb.ID][]rowset.Row, error) {
+	var rows []office.Row
+	withdrawn := map[displaypb.ID][]rowset.Row{}
+	for _, one := range all {
+		for _, row := range references.RowsOn(s, one.ID) {
+			sent := rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At}
+			switch {
+			case one.Approved != nil && h.Lists.Find(one.ID, true).Includes(sent):
+				return nil, nil, errTwinInForce
+			case one.Approved != nil:
+				continue
+			case !sameSender(in.Operator, one.Opened.Operator) && !sameSender(in.Operator, row.Fact.Operator):
+				return nil, nil, problem.New(problem.ScopeForbidden, "somebody else sent this person's row", "have them, or who opened the list, withdraw it")
+			}
+			rows = append(rows, h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: one.ID, Row: row.Row, Operator: in.Operator, At: req.At}))
+			withdrawn[one.ID] = append(withdrawn[one.ID], sent)
+		}
+	}
+	return rows, withdrawn, nil
 }
