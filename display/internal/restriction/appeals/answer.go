@@ -118,9 +118,14 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if err != nil {
 		return nil, err
 	}
-	liftingOffice := map[displaypb.AppealOutcome]string{displaypb.AppealAccepted: f.Source, displaypb.AppealHandedOn: f.Division}
-	if by, lifts := liftingOffice[f.Outcome]; lifts && v.Enforced() {
-		if err := mayLift(req.Snapshot, by, a, against); err != nil {
+	if v.Enforced() {
+		switch f.Outcome {
+		case displaypb.AppealAccepted:
+			err = mayLift(req.Snapshot, f.Source, a, against)
+		case displaypb.AppealHandedOn:
+			err = mayLift(req.Snapshot, f.Division, a, against)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -128,6 +133,11 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 		f.Approver = ""
 		return nil, v.Named(&f.Operator)
 	}
+	return accept(req, a, f, against)
+}
+
+// accept signs the acceptance f, and returns the rows that lift what was appealed.
+func accept(req *office.Request, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) ([]office.Row, error) {
 	if err := req.Sign(&f.Operator, &f.Approver); err != nil {
 		return nil, err
 	}
@@ -207,6 +217,17 @@ func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, aga
 	if len(against.Measures) > 0 {
 		rows = append(rows, o.RowOf(&displaypb.MeasureLifted{Person: f.Person, Measures: against.Measures, Evidence: evidence, Source: f.Source, Operator: f.Operator, Approver: f.Approver, At: f.At}))
 	}
+	discharges, err := dischargeRows(snap, f, against, evidence)
+	if err != nil {
+		return nil, err
+	}
+	rows = append(rows, discharges...)
+	return append(rows, unlinkRows(snap, f, against, evidence)...), nil
+}
+
+// dischargeRows returns a discharge for each swab to which an appealed test refers.
+func dischargeRows(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed, evidence string) (rows []office.Row, err error) {
+	o, person := snap.Office, identity.Person(f.Person)
 	for _, test := range against.Tests {
 		found, err := swabsOf(snap, person, test)
 		if err != nil {
@@ -226,12 +247,18 @@ func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, aga
 			rows = append(rows, o.RowOf(lifted))
 		}
 	}
+	return rows, nil
+}
+
+// unlinkRows returns the rows that end the appealed links, one for the shard of each document.
+func unlinkRows(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed, evidence string) (rows []office.Row) {
+	o, person := snap.Office, identity.Person(f.Person)
 	parted := &displaypb.Parted{Person: f.Person, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At}
 	for _, j := range standingJoins(snap.StateOf(person), against) {
 		parted.Other, parted.Joins = j.Other, append(parted.Joins, j.ID)
 	}
 	if len(parted.Joins) == 0 {
-		return rows, nil
+		return nil
 	}
 	if bytes.Compare(parted.Person[:], parted.Other[:]) > 0 {
 		parted.Person, parted.Other = parted.Other, parted.Person
@@ -240,7 +267,7 @@ func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, aga
 	for _, shard := range slices.Compact([]int{o.ShardOf(identity.Person(parted.Person)), o.ShardOf(identity.Person(parted.Other))}) {
 		rows = append(rows, o.RowIn(shard, parted))
 	}
-	return rows, nil
+	return rows
 }
 
 // swabsOf returns the swabs to which an appealed test refers, at most one for each linked document. If
@@ -292,7 +319,8 @@ func (h *Handler) conclude(req *office.Request, a Appeal, f *displaypb.AppealAns
 	req.Visit.Did("appeal "+f.Outcome.String(), a.person())
 	if len(effects) > 0 {
 		unkeyed := req.Options
-		req.Context, unkeyed.HasKey = context.WithoutCancel(req.Context), false
+		unkeyed.HasKey = false
+		req.Context = context.WithoutCancel(req.Context)
 		lifted, err := commit(req, unkeyed, effects)
 		if err != nil {
 			return err

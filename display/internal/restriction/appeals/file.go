@@ -184,21 +184,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
 	againstAll := len(named) == 0
-	var tests roster.Tested
-	var findings []displaypb.AppealedTest
-	var others []displaypb.NamedMeasure
-	var covid bool
-	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) {
-		tests, others, covid = roster.TestedOf(c), measures.Standing(c), !c.Input.Outbreaks.NoCovid
-		for _, r := range c.Verdict.Reasons {
-			if r.Other != nil && in.Tube != "" && !in.meansSwabOf(r.Since) {
-				others = slices.DeleteFunc(others, func(m displaypb.NamedMeasure) bool { return m.ID == displaypb.ID(r.Other.ID) })
-			}
-		}
-		if covid {
-			findings = findingsOf(c)
-		}
-	})
+	tests, findings, others, covid := h.readCode(req, person, in)
 	all.addMeasures(others, in, againstAll)
 	againstAllRestrictions := againstAll && covid
 	namesRestriction := in.Restriction != "" && len(all) == 0 // the id is not a measure's
@@ -233,6 +219,23 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return nil, office.ErrTestsUnknown
 	}
 	return nil, rest.Explain(rest.CodeNotRestricted)
+}
+
+// readCode returns the person's tests, the results and other diseases' measures that can be appealed, and
+// whether an outbreak of COVID-19 covers the person.
+func (h *Handler) readCode(req *office.Request, person identity.Person, in *appealInput) (tests roster.Tested, findings []displaypb.AppealedTest, others []displaypb.NamedMeasure, covid bool) {
+	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) {
+		tests, others, covid = roster.TestedOf(c), measures.Standing(c), !c.Input.Outbreaks.NoCovid
+		for _, r := range c.Verdict.Reasons {
+			if r.Other != nil && in.Tube != "" && !in.meansSwabOf(r.Since) {
+				others = slices.DeleteFunc(others, func(m displaypb.NamedMeasure) bool { return m.ID == displaypb.ID(r.Other.ID) })
+			}
+		}
+		if covid {
+			findings = findingsOf(c)
+		}
+	})
+	return tests, findings, others, covid
 }
 
 // addMeasures adds the standing measures that the request names, or all of them.
@@ -286,20 +289,14 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	}
 	x := historyOf(snap, person, snap.At)
 	x.filing = true
-	stands := x.standing([]displaypb.ID{id})
-	runs := func(h *rules.Held) bool {
-		return h.Is(id) && core.InForce(h, snap.At) && !roster.Freed(&h.Fact, tests, snap.At)
-	}
-	if len(x.imposed(runs)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
-		stands = slices.DeleteFunc(stands, func(h *rules.Held) bool {
-			return h.Fact.Reference == "" && !x.anyNamed([]displaypb.ID{id}, func(named *rules.Held) bool { return named.Fact.From == h.Fact.From })
-		})
-	}
+	stands := x.namedAndCopies(snap, id, tests)
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
 		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {
 			followed := h.Fact.Reference != "" || event.ByRule(&h.Fact) // an acceptance finds such rows under linked documents without their ids
-			return followed && h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
+			otherDocument := h.Fact.Person != stands[first].Fact.Person
+			inThisState := slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
+			return (followed && otherDocument) || !inThisState
 		})
 		for i := range s.Held {
 			if h := &s.Held[i]; name == "" && core.InForce(h, snap.At) {
@@ -315,6 +312,20 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		}
 	}
 	return nil
+}
+
+// namedAndCopies returns the unexpired rows of the event that the restriction id describes.
+func (x *history) namedAndCopies(snap *office.Snapshot, id displaypb.ID, tests []colour.Test) []*rules.Held {
+	stands := x.standing([]displaypb.ID{id})
+	runs := func(h *rules.Held) bool {
+		return h.Is(id) && core.InForce(h, snap.At) && !roster.Freed(&h.Fact, tests, snap.At)
+	}
+	if len(x.imposed(runs)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
+		stands = slices.DeleteFunc(stands, func(h *rules.Held) bool {
+			return h.Fact.Reference == "" && !x.anyNamed([]displaypb.ID{id}, func(named *rules.Held) bool { return named.Fact.From == h.Fact.From })
+		})
+	}
+	return stands
 }
 
 // commit commits rows, and returns a receipt with a single outcome: the first rejection, or else the

@@ -147,21 +147,14 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 	}
 	var open []Appeal
 	out := &page{Appeals: []Answer{}}
-	for shard := range snap.Office.Proposer.Shards() {
-		err := snap.Office.ReadNewest(snap.Context, shard, func(r machine.View) {
-			Each(r, displaypb.Person{}, func(a Appeal) bool {
-				if a.Closed == nil && colour.Within(a.Division, division) && !synthetic.Hidden(a.Division, division) {
-					out.count(true, snap.At > a.Due())
-					if !onlyCounts && a.rank() > after {
-						open = append(open, a)
-					}
-				}
-				return true
-			})
-		})
-		if err != nil {
-			return nil, err
+	err := eachOpen(snap, division, func(a Appeal) {
+		out.count(true, snap.At > a.Due())
+		if !onlyCounts && a.rank() > after {
+			open = append(open, a)
 		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	slices.SortFunc(open, inOrder)
 	if len(open) > rest.PageRows {
@@ -174,12 +167,30 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 		if err != nil {
 			return nil, err
 		}
-		people[i], out.Appeals = a.person(), append(out.Appeals, one)
+		people[i] = a.person()
+		out.Appeals = append(out.Appeals, one)
 	}
 	if bad := v.People(people); bad != nil {
 		return nil, bad
 	}
 	return out, nil
+}
+
+// eachOpen calls fn with each open appeal that is assigned to the division or to a lower division.
+func eachOpen(snap *office.Snapshot, division string, fn func(Appeal)) error {
+	visit := func(a Appeal) bool {
+		if a.Closed == nil && colour.Within(a.Division, division) && !synthetic.Hidden(a.Division, division) {
+			fn(a)
+		}
+		return true
+	}
+	for shard := range snap.Office.Proposer.Shards() {
+		err := snap.Office.ReadNewest(snap.Context, shard, func(r machine.View) { Each(r, displaypb.Person{}, visit) })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // rank returns an appeal's sort key, which is also the paging cursor. Open urgent appeals sort first, and

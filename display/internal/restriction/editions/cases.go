@@ -71,7 +71,8 @@ func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held
 			}
 			for _, o := range said.Others {
 				if !seen[o] {
-					seen[o], noted = true, append(noted, factOf(o))
+					seen[o] = true
+					noted = append(noted, factOf(o))
 				}
 			}
 		}
@@ -101,18 +102,23 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted) bool {
 // list's title or reference instead, so evidence that equals a title normally names no case.
 func (t *Table) NamesCase(f *displaypb.Restricted) bool {
 	if t.titles == nil {
-		t.titles = map[string]bool{displaypb.Redacted(cmp.Or(titleOf(t.States[0], t.list), t.Title)): true}
-		rows := references.Rows(t.States)
-		for _, h := range rows {
-			t.titles[displaypb.Redacted(titleOf(t.States[0], references.ListOf(&h)))] = true
-		}
-		for _, h := range rows { // a list may be named after a case
-			if evidence := displaypb.Redacted(h.Fact.Evidence); t.titles[evidence] && t.statesCase(&h) {
-				delete(t.titles, evidence)
-			}
-		}
+		t.loadTitles()
 	}
 	return !t.titles[displaypb.Redacted(f.Evidence)]
+}
+
+// loadTitles fills t.titles with the titles of the person's lists, except titles that are also a case.
+func (t *Table) loadTitles() {
+	t.titles = map[string]bool{displaypb.Redacted(cmp.Or(titleOf(t.States[0], t.list), t.Title)): true}
+	rows := references.Rows(t.States)
+	for _, h := range rows {
+		t.titles[displaypb.Redacted(titleOf(t.States[0], references.ListOf(&h)))] = true
+	}
+	for _, h := range rows { // a list may be named after a case
+		if evidence := displaypb.Redacted(h.Fact.Evidence); t.titles[evidence] && t.statesCase(&h) {
+			delete(t.titles, evidence)
+		}
+	}
 }
 
 // statesCase reports whether the sender supplied the evidence of the list row h, as opposed to the list's

@@ -116,18 +116,7 @@ func (t *Table) episodeOf(h *rules.Held) uint32 {
 // gather fills t.paired.episodes from the table's rows that were put in force or released. last holds the
 // rows of the last edition.
 func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) bool) {
-	var rows []*rules.Held
-	for _, s := range t.States {
-		for i := range s.Held {
-			rows = append(rows, &s.Held[i])
-		}
-		for i := range s.Waiting {
-			if h := &s.Waiting[i]; h.List != t.list && h.ReleasedAt != 0 {
-				rows = append(rows, h)
-			}
-		}
-	}
-	rows = slices.DeleteFunc(rows, func(h *rules.Held) bool { return !inTable(&h.Fact) })
+	rows := slices.DeleteFunc(t.imposedOrReleased(), func(h *rules.Held) bool { return !inTable(&h.Fact) })
 	stated := func(h *rules.Held) bool { return h.IsListRow() && !h.Beside }
 	slices.SortStableFunc(rows, func(a, b *rules.Held) int {
 		return cmp.Or(trueFirst(a.Fact.Episode != 0, b.Fact.Episode != 0), trueFirst(stated(a), stated(b)), cmp.Compare(b.Fact.At, a.Fact.At))
@@ -147,6 +136,21 @@ func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) b
 			t.noteOthers(h)
 		}
 	}
+}
+
+// imposedOrReleased returns the person's rows that were put in force, and the released rows of other lists.
+func (t *Table) imposedOrReleased() (rows []*rules.Held) {
+	for _, s := range t.States {
+		for i := range s.Held {
+			rows = append(rows, &s.Held[i])
+		}
+		for i := range s.Waiting {
+			if h := &s.Waiting[i]; h.List != t.list && h.ReleasedAt != 0 {
+				rows = append(rows, h)
+			}
+		}
+	}
+	return rows
 }
 
 // findOrAdd returns the episode of the stored row h. Two ids with the same contact are one episode.

@@ -87,21 +87,26 @@ func KeptElsewhere(ctx context.Context, c *core.Core, l *rules.List, people []di
 		if err != nil {
 			return nil, err
 		}
-		states = append(states, &own)
-		for _, s := range states {
-			for i := range s.Held {
-				h := &s.Held[i] // expired rows count too: the inherited end may have been too early
-				list, foreign := references.ListOf(h), territory.Office(h.Fact.Source) != territory.Office(l.Opened.Source)
-				if !foreign || h.IsSingle() || !h.IsCurrent() {
-					continue
-				}
-				if !slices.Contains(lists, list) && withdrawnTerms(tx, states, &h.Fact, func(id displaypb.ID) bool { return id == l.ID }) != 0 {
-					lists = append(lists, list)
-				}
+		lists = appendInheritingLists(lists, tx, append(states, &own), l)
+	}
+	return lists, nil
+}
+
+// appendInheritingLists does the work of KeptElsewhere for one person. It appends no list twice.
+func appendInheritingLists(lists []displaypb.ID, tx *core.Tx, states []*rules.State, l *rules.List) []displaypb.ID {
+	for _, s := range states {
+		for i := range s.Held {
+			h := &s.Held[i] // expired rows count too: the inherited end may have been too early
+			list, foreign := references.ListOf(h), territory.Office(h.Fact.Source) != territory.Office(l.Opened.Source)
+			if !foreign || h.IsSingle() || !h.IsCurrent() {
+				continue
+			}
+			if !slices.Contains(lists, list) && withdrawnTerms(tx, states, &h.Fact, func(id displaypb.ID) bool { return id == l.ID }) != 0 {
+				lists = append(lists, list)
 			}
 		}
 	}
-	return lists, nil
+	return lists
 }
 
 var errMatchOutdated = problem.New(rest.CodeOutdated, "the match has its beginning, end or tests from a version that was withdrawn while it waited; nothing was approved",

@@ -127,41 +127,52 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRe
 	}
 	t.Listed = p.listed
 	for _, s := range p.states {
-		before := *s
-		before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })
-		if withRemnants {
-			before.Held = p.remnants(s, row, said)
-		}
-		for _, h := range s.Held {
-			switch {
-			case editionOf(&h) == editionOf(row), slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, &h) }):
-			case p.isUndone(&h):
-				before.Waiting = append(before.Waiting, h)
-			case h.Fact.At <= row.Fact.At:
-				before.Held = append(before.Held, h)
-			case !h.IsListRow() || !isAfter(&h, &row.Fact):
-				before.Waiting = append(before.Waiting, h)
-			}
-		}
-		for _, h := range p.fresh {
-			if editionOf(&h) != editionOf(row) && p.stateOf(&h) == s {
-				before.Held = append(before.Held, h)
-			}
-		}
-		for i := range before.Held {
-			h := &before.Held[i]
-			releasedAfterRow := row.List != p.list && (row.ReleasedAt != 0 || p.isFresh(h))
-			if releasedAfterRow {
-				h.ReleasedAt = 0
-			}
-		}
+		before := p.stateBefore(s, row, said, withRemnants)
 		if s == own {
-			t.States = slices.Insert(t.States, 0, &before)
+			t.States = slices.Insert(t.States, 0, before)
 		} else {
-			t.States = append(t.States, &before)
+			t.States = append(t.States, before)
 		}
 	}
 	return t
+}
+
+// stateBefore returns a copy of one document's state for tableBefore.
+func (p *pass) stateBefore(s *rules.State, row *rules.Held, said *Said, withRemnants bool) *rules.State {
+	before := *s
+	before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })
+	if withRemnants {
+		before.Held = p.remnants(s, row, said)
+	}
+	for _, h := range s.Held {
+		switch {
+		case editionOf(&h) == editionOf(row), p.hasChanged(&h): // omitted; new readings are added below
+		case p.isUndone(&h):
+			before.Waiting = append(before.Waiting, h)
+		case h.Fact.At <= row.Fact.At:
+			before.Held = append(before.Held, h)
+		case !h.IsListRow() || !isAfter(&h, &row.Fact):
+			before.Waiting = append(before.Waiting, h)
+		}
+	}
+	for _, h := range p.fresh {
+		if editionOf(&h) != editionOf(row) && p.stateOf(&h) == s {
+			before.Held = append(before.Held, h)
+		}
+	}
+	for i := range before.Held {
+		h := &before.Held[i]
+		releasedAfterRow := row.List != p.list && (row.ReleasedAt != 0 || p.isFresh(h))
+		if releasedAfterRow {
+			h.ReleasedAt = 0
+		}
+	}
+	return &before
+}
+
+// hasChanged reports whether the pass has recorded a change to h.
+func (p *pass) hasChanged(h *rules.Held) bool {
+	return slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, h) })
 }
 
 // follow reads h against the earlier editions in force. If h continues none of their rows and is not
@@ -232,15 +243,12 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		if t.Strict && same && later.ReleasedAt != 0 {
 			r.Closed = true
 		}
-		switch begins := later.Fact.From; {
+		switch {
 		case same && roster.Freed(&later.Fact, p.rec.Tests, at):
 			f = references.Restated(references.As(later, f.Person), f)
 			f.Reference = h.Fact.Reference
-		case r.Continued != nil || said.From: // the row has an inherited or stated start
-		case !said.Until:
-			f.From, f.Until = begins, f.Until+begins-f.From
-		case begins < f.Until:
-			f.From = begins
+		case r.Continued == nil && !said.From: // the start is neither inherited nor stated
+			moveStart(f, later.Fact.From, said.Until)
 		}
 	}
 	f.Until = max(f.Until, f.From+1)
@@ -268,6 +276,17 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	p.carryOver(s, h, staying)
 	if !own && p.followsFresh(t, r, f) {
 		p.dropKept(s, h, staying)
+	}
+}
+
+// moveStart makes f start at from, with the same length. A stated end does not move, and f then stays
+// unchanged unless from precedes that end.
+func moveStart(f *displaypb.Restricted, from int64, endStated bool) {
+	switch {
+	case !endStated:
+		f.From, f.Until = from, f.Until+from-f.From
+	case from < f.Until:
+		f.From = from
 	}
 }
 
@@ -375,7 +394,11 @@ func (p *pass) set(old *rules.Held, f *displaypb.Restricted) {
 // add records f as a further restriction of row, with a new id. beside marks it as carried over.
 func (p *pass) add(row *rules.Held, f *displaypb.Restricted, beside bool) {
 	added := *row
-	added.ID, added.Fact, added.Beside, added.ReleasedAt, added.ShortenedTo = displaypb.FactID(displaypb.Append(nil, f)), *f, beside, 0, p.office.RuleSets.ShortenedTo(f)
+	added.ID = displaypb.FactID(displaypb.Append(nil, f))
+	added.Fact = *f
+	added.Beside = beside
+	added.ReleasedAt = 0
+	added.ShortenedTo = p.office.RuleSets.ShortenedTo(f)
 	p.changes = append(p.changes, Change{nil, added})
 	p.fresh = append(p.fresh, added)
 }

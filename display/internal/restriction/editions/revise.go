@@ -169,8 +169,12 @@ func (p *pass) fact(group rowsOf, documents []displaypb.ID) *displaypb.RowsRevis
 		rows = append(rows, slices.DeleteFunc(rowsIn(s, group.list), func(h *rules.Held) bool { return h.Fact.Person != group.person })...)
 	}
 	f := &displaypb.RowsRevised{Person: group.person, List: p.list, Of: group.list, Documents: documents, Undoes: len(p.undone) > 0}
+	increment := uint32(1)
+	if len(documents) > 0 {
+		increment = 2
+	}
 	for _, h := range slices.Concat(rowsIn(&p.rec.State, group.list), rows, p.dormant(group)) {
-		f.Revision = max(f.Revision, h.Revision+1+uint32(min(len(documents), 1)))
+		f.Revision = max(f.Revision, h.Revision+increment)
 	}
 	for i := range p.changes {
 		switch c := &p.changes[i]; {

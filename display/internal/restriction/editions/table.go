@@ -136,7 +136,8 @@ func (t *Table) hasBoth(old, row *displaypb.Restricted, handed bool) bool {
 // handed-over row already has that name as its reference. An office's own reference may look the same, so
 // nameOf consults the row's list to tell them apart.
 func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
-	if handed || slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool { return event.SameReference(&h.Fact, f) && t.Handed(references.ListOf(&h)) }) {
+	onHandedList := func(h rules.Held) bool { return event.SameReference(&h.Fact, f) && t.Handed(references.ListOf(&h)) }
+	if handed || slices.ContainsFunc(references.Rows(t.States), onHandedList) {
 		return f.Reference
 	}
 	return references.Handed(f.Source, f.Reference)
@@ -165,11 +166,14 @@ func (t *Table) standing(f *displaypb.Restricted, documents ...*rules.State) (ro
 	for _, s := range documents {
 		rows = append(rows, references.LastEdition(s, f)...)
 	}
-	return asDocument(slices.DeleteFunc(rows, func(h *rules.Held) bool {
-		return slices.ContainsFunc(t.States, func(s *rules.State) bool {
-			return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return references.Replaces(&row, h) })
-		})
-	}), f.Person)
+	return asDocument(slices.DeleteFunc(rows, t.isReplaced), f.Person)
+}
+
+// isReplaced reports whether a row under any linked document replaces h.
+func (t *Table) isReplaced(h *rules.Held) bool {
+	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
+		return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return references.Replaces(&row, h) })
+	})
 }
 
 func newest(rows []*rules.Held) (list displaypb.ID, at int64) {

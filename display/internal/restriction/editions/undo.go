@@ -43,7 +43,11 @@ func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []di
 	v := NewReviser(u.Office, tx, u.Office.Now())
 	v.undone = lists
 	each := func(yield func(identity.Person) bool) {
-		_ = slices.ContainsFunc(people, func(p displaypb.Person) bool { return !yield(identity.Person(p)) })
+		for _, p := range people {
+			if !yield(identity.Person(p)) {
+				return
+			}
+		}
 	}
 	err = u.Roster.Each(ctx, each, func(rec *roster.Record) bool {
 		facts = append(facts, v.Revise(rec, lists[0]).Facts...)
@@ -54,11 +58,25 @@ func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []di
 
 // Rows returns the revisions for everybody on the lists. Commit them before the withdrawal.
 func (u Undoer) Rows(ctx context.Context, lists []displaypb.ID) (rows []office.Row, err error) {
+	people, err := u.affectedPeople(ctx, lists)
+	if err != nil {
+		return nil, err
+	}
+	facts, err := u.Revisions(ctx, lists, people)
+	for _, f := range facts {
+		rows = append(rows, u.Office.RowOf(f))
+	}
+	return rows, err
+}
+
+// affectedPeople returns the people, from rows and leads, of those lists from which other rows may have inherited.
+func (u Undoer) affectedPeople(ctx context.Context, lists []displaypb.ID) ([]displaypb.Person, error) {
 	var people []displaypb.Person
 	seen := map[displaypb.Person]bool{}
 	note := func(p displaypb.Person) bool {
 		if !seen[p] {
-			seen[p], people = true, append(people, p)
+			seen[p] = true
+			people = append(people, p)
 		}
 		return true
 	}
@@ -76,11 +94,7 @@ func (u Undoer) Rows(ctx context.Context, lists []displaypb.ID) (rows []office.R
 			note(displaypb.Person(p))
 		}
 	}
-	facts, err := u.Revisions(ctx, lists, people)
-	for _, f := range facts {
-		rows = append(rows, u.Office.RowOf(f))
-	}
-	return rows, err
+	return people, nil
 }
 
 // isFollowed reports whether other rows may have inherited from a list. The list must be approved, and
@@ -93,9 +107,10 @@ func (u Undoer) isFollowed(ctx context.Context, id displaypb.ID) (followed bool,
 		if l.Opened == nil || l.Approved == nil {
 			return
 		}
-		for _, other := range u.Office.Lists.Select(v, func(h listindex.Head) bool {
+		isCandidate := func(h listindex.Head) bool {
 			return territory.Office(h.Source) == territory.Office(l.Opened.Source) && (h.Reference == l.Opened.Reference || h.Last >= l.Opened.At)
-		}) {
+		}
+		for _, other := range u.Office.Lists.Select(v, isCandidate) {
 			if other.ID == id {
 				continue
 			}
@@ -152,7 +167,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	p.dropKept(s, h, staying)
 	// Even an unchanged row needs a new revision if a dormant revision would otherwise override it.
 	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
-	if !slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, h) }) && slices.ContainsFunc(p.dormant(rowsWith(h)), stale) {
+	if !p.hasChanged(h) && slices.ContainsFunc(p.dormant(rowsWith(h)), stale) {
 		p.changes = append(p.changes, Change{h, *h})
 	}
 }
@@ -195,12 +210,13 @@ func (p *pass) moveWithdrawn() {
 			continue
 		}
 		first := p.firstListed(&was)
-		if first != was.Fact.From && slices.ContainsFunc(later, func(c Change) bool {
+		resetsStart := func(c Change) bool {
 			if c.Was == nil || c.Now.Fact.From != first {
 				return false
 			}
 			return references.Continues(c.Was, &was) || references.Continues(&was, c.Was)
-		}) {
+		}
+		if first != was.Fact.From && slices.ContainsFunc(later, resetsStart) {
 			f := unsigned(&was)
 			f.From, f.Until = first, max(f.Until, first+1)
 			p.set(&was, &f)

@@ -106,7 +106,8 @@ const maxFacts = 8 * rules.MaxProposed
 
 func judgeSize(c *kinds.Command, p displaypb.Person) (machine.Status, string) {
 	var state rules.State
-	if state.Read(c, p); state.Facts >= maxFacts {
+	state.Read(c, p)
+	if state.Facts >= maxFacts {
 		return machine.Rejected, rules.CodeTooMany
 	}
 	return machine.Accepted, ""

@@ -122,6 +122,9 @@ func (in *Input) Backdate(f *displaypb.Restricted, sentAt int64) {
 // intended.
 func (in *Input) InheritsUnread(f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(in.Unread, func(field string) bool {
-		return field == "from" || field == "until" || field == "last_contact" || field == "ends_with" && in.EndsWith == nil && f.Negatives > 0
+		if field == "ends_with" {
+			return in.EndsWith == nil && f.Negatives > 0
+		}
+		return field == "from" || field == "until" || field == "last_contact"
 	})
 }

@@ -50,49 +50,65 @@ func (g *gathering) step(ctx context.Context) (done bool, err error) {
 	stores := source.OtherDiseases{Source: g.Source}
 	switch {
 	case g.shard < g.Proposer.Shards():
-		if g.IsUnknown(g.shard) {
-			return false, errUnknown
-		}
-		now := g.Now()
-		err = g.ReadLocal(g.shard, func(r machine.Reader) {
-			r.Scan([]byte{stored.SpaceMeasure}, []byte{stored.SpaceMeasure + 1}, func(key, value []byte) bool {
-				const spaceBytes, timeBytes = 1, 8 // see Kinds for the layout
-				if until := stored.DateOf(value[timeBytes:]); until > now {
-					g.people[identity.Person(key[spaceBytes:])] = true
-				}
-				return true
-			})
-		})
-		if err == nil {
-			g.shard++
-		}
+		return false, g.scanShard()
 	case len(g.tubes) > 0:
-		some := g.tubes[:min(len(g.tubes), pb.MaxSwabTubes)]
-		swabs, err := stores.Swabs(ctx, some)
-		if err != nil {
-			return false, err
-		}
-		for _, swab := range swabs {
-			if swab.Person == (pb.PersonID{}) {
-				g.addStray(&swab)
-			} else {
-				g.people[identity.Person(swab.Person)] = true
-			}
-		}
-		g.tubes = g.tubes[len(some):]
+		return false, g.readTubes(ctx, stores)
 	case !g.listed:
-		var asOf int64
-		if g.tubes, asOf, err = stores.Positives(ctx, g.after); err != nil {
-			return false, err
-		}
-		if len(g.tubes) > 0 {
-			g.after = g.tubes[len(g.tubes)-1]
-		}
-		g.listed, g.asOf = len(g.tubes) < pb.MaxPositives, min(g.asOf, asOf)
-	default:
-		return true, nil
+		return false, g.fetchTubes(ctx, stores)
 	}
-	return false, err
+	return true, nil
+}
+
+// scanShard adds the people of the next shard who have an unexpired measure.
+func (g *gathering) scanShard() (err error) {
+	if g.IsUnknown(g.shard) {
+		return errUnknown
+	}
+	now := g.Now()
+	err = g.ReadLocal(g.shard, func(r machine.Reader) {
+		r.Scan([]byte{stored.SpaceMeasure}, []byte{stored.SpaceMeasure + 1}, func(key, value []byte) bool {
+			const spaceBytes, timeBytes = 1, 8 // see Kinds for the layout
+			if until := stored.DateOf(value[timeBytes:]); until > now {
+				g.people[identity.Person(key[spaceBytes:])] = true
+			}
+			return true
+		})
+	})
+	if err == nil {
+		g.shard++
+	}
+	return err
+}
+
+// readTubes adds the people in the next batch of g.tubes.
+func (g *gathering) readTubes(ctx context.Context, stores source.OtherDiseases) error {
+	some := g.tubes[:min(len(g.tubes), pb.MaxSwabTubes)]
+	swabs, err := stores.Swabs(ctx, some)
+	if err != nil {
+		return err
+	}
+	for _, swab := range swabs {
+		if swab.Person == (pb.PersonID{}) {
+			g.addStray(&swab)
+		} else {
+			g.people[identity.Person(swab.Person)] = true
+		}
+	}
+	g.tubes = g.tubes[len(some):]
+	return nil
+}
+
+// fetchTubes fills g.tubes with the next page of positive tubes.
+func (g *gathering) fetchTubes(ctx context.Context, stores source.OtherDiseases) (err error) {
+	var asOf int64
+	if g.tubes, asOf, err = stores.Positives(ctx, g.after); err != nil {
+		return err
+	}
+	if len(g.tubes) > 0 {
+		g.after = g.tubes[len(g.tubes)-1]
+	}
+	g.listed, g.asOf = len(g.tubes) < pb.MaxPositives, min(g.asOf, asOf)
+	return nil
 }
 
 // addStray records a positive tube that belongs to nobody, because all its swabs were voided. The entry
@@ -152,29 +168,33 @@ func (s *Service) reachNow() int64 {
 
 // job gathers the candidates, evaluates them in batches, and publishes the census in s.found.
 func (s *Service) job() jobs.Job {
-	return jobs.Job{Name: "measures", Every: 2 * time.Second, Share: 0.1, Begin: func() jobs.Step {
-		found, reach := &census{revision: s.board.Period(s.Now()).Revision}, s.reachNow()
-		g, gathered := s.gather(reach), reach == 0
-		var people []identity.Person
-		return func(ctx context.Context) (done bool, err error) {
-			if !gathered {
-				if gathered, err = g.step(ctx); gathered {
-					people, found.entries, found.asOf, found.fresh = g.sorted(), g.strays, g.asOf, s.isFresh(g.asOf)
-				}
-			} else {
-				some := people[:min(len(people), source.Batch)]
-				if err = s.addToCensus(ctx, some, found); err == nil {
-					people = people[len(some):]
-				}
+	return jobs.Job{Name: "measures", Every: 2 * time.Second, Share: 0.1, Begin: s.beginCensus}
+}
+
+// beginCensus returns the steps of one run of the job.
+func (s *Service) beginCensus() jobs.Step {
+	found, reach := &census{revision: s.board.Period(s.Now()).Revision}, s.reachNow()
+	g, gathered := s.gather(reach), reach == 0
+	var people []identity.Person
+	return func(ctx context.Context) (done bool, err error) {
+		if !gathered {
+			if gathered, err = g.step(ctx); gathered {
+				people, found.entries, found.asOf, found.fresh = g.sorted(), g.strays, g.asOf, s.isFresh(g.asOf)
 			}
-			done = err == nil && gathered && len(people) == 0
-			if done {
-				s.found.Store(found)
+		} else {
+			some := people[:min(len(people), source.Batch)]
+			if err = s.addToCensus(ctx, some, found); err == nil {
+				people = people[len(some):]
 			}
-			s.failing.Store(err != nil || !done && s.failing.Load())
-			return done, err
 		}
-	}}
+		done = err == nil && gathered && len(people) == 0
+		if done {
+			s.found.Store(found)
+		}
+		stillFailing := !done && s.failing.Load()
+		s.failing.Store(err != nil || stillFailing)
+		return done, err
+	}
 }
 
 // addToCensus evaluates the people's codes as their phones would, and appends the reasons from other

@@ -87,18 +87,7 @@ var Kinds = []*kinds.Kind{
 				return []displaypb.Body{&displaypb.LiftContested{Person: f.Person, Lift: liftID(*f), At: f.At}}
 			},
 		},
-		Summary: func(f *displaypb.MeasureLifted) kinds.Summary {
-			var diseases, causes, tubes []string
-			for _, m := range f.Measures {
-				diseases = append(diseases, m.Disease)
-				causes = append(causes, m.Cause)
-				tubes = append(tubes, m.Tube)
-			}
-			list := func(all []string) string {
-				return strings.TrimSpace(strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), " "))
-			}
-			return kinds.Summary{Kind: "measure_lift", Disease: list(diseases), Reason: list(causes), Tube: list(tubes), Evidence: f.Evidence, Source: f.Source}
-		},
+		Summary: summarizeLift,
 	}),
 	kinds.Declare(kinds.Of[*displaypb.LiftContested]{
 		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
@@ -115,6 +104,19 @@ var Kinds = []*kinds.Kind{
 			stored.Add(c.Tx, f.Person, stored.TagLiftContested, f.Lift[:], stored.Dated(f.At, nil))
 		},
 	}),
+}
+
+func summarizeLift(f *displaypb.MeasureLifted) kinds.Summary {
+	var diseases, causes, tubes []string
+	for _, m := range f.Measures {
+		diseases = append(diseases, m.Disease)
+		causes = append(causes, m.Cause)
+		tubes = append(tubes, m.Tube)
+	}
+	list := func(all []string) string {
+		return strings.TrimSpace(strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), " "))
+	}
+	return kinds.Summary{Kind: "measure_lift", Disease: list(diseases), Reason: list(causes), Tube: list(tubes), Evidence: f.Evidence, Source: f.Source}
 }
 
 // liftID returns an id for a lift that ignores the approver, and so is the same before and after approval.

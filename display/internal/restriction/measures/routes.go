@@ -122,9 +122,11 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 	if f.Division, bad = s.reach(req.Snapshot, person, own, in.Source); bad != nil {
 		return office.Refused(bad)
 	}
-	if shard, err := req.ViewOf(person); err != nil {
+	shard, err := req.ViewOf(person)
+	if err != nil {
 		return office.Refused(problem.From(err))
-	} else if forget.RepeatsErasedMeasure(shard, f) { // before a proposal stores the number again
+	}
+	if forget.RepeatsErasedMeasure(shard, f) { // before a proposal stores the number again
 		return office.Refused(s.Explain(retention.CodeErased))
 	}
 	if s.isLifted(req.Snapshot, f) {
@@ -215,7 +217,9 @@ func (s *Service) lift(req *office.Request, in *lifting) office.Row {
 	s.codes.Evaluate(req.Context, person, func(c *code.Evaluation) {
 		blind, unread = c.Verdict.Blind, c.Unheard()
 		f.Measures = slices.DeleteFunc(Standing(c), func(m displaypb.NamedMeasure) bool {
-			return m.Disease != in.Disease || cmp.Or(in.Cause, m.Cause) != m.Cause || cmp.Or(in.Tube, m.Tube) != m.Tube
+			otherCause := in.Cause != "" && in.Cause != m.Cause
+			otherTube := in.Tube != "" && in.Tube != m.Tube
+			return m.Disease != in.Disease || otherCause || otherTube
 		})
 		f.Measures = s.withHidden(c, f.Measures, in.Tube)
 	})

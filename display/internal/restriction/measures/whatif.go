@@ -52,6 +52,12 @@ func (s *Service) whatIf(ctx context.Context, declared *outbreaks.Reading, draft
 		})
 	}
 	out.Unknown = out.Unknown || err != nil || !s.isFresh(g.asOf)
+	addTurns(out, counts)
+	return out
+}
+
+// addTurns adds the counted changes of risk level to out, the most frequent first.
+func addTurns(out *preview.WhatIf, counts map[preview.Turn]int) {
 	for t, n := range counts {
 		t.People = n
 		out.Turned = append(out.Turned, t)
@@ -59,28 +65,29 @@ func (s *Service) whatIf(ctx context.Context, declared *outbreaks.Reading, draft
 	slices.SortFunc(out.Turned, func(a, b preview.Turn) int {
 		return cmp.Or(b.People-a.People, cmp.Compare(a.FromLevel, b.FromLevel), cmp.Compare(a.ToLevel, b.ToLevel))
 	})
-	return out
 }
 
 // changes returns the differences between two editions of a disease file. It compares tests by id, not by
 // position. before is empty for a first edition.
 func changes(before, after []byte) []jsondiff.Change {
-	byID := func(document []byte) []byte {
-		file, tests := map[string]any{}, map[string]any{}
-		_ = json.Unmarshal(document, &file) // it was checked, or is empty
-		list, _ := file["tests"].([]any)
-		for _, item := range list {
-			test, _ := item.(map[string]any)
-			id, _ := test["id"].(string)
-			tests[id] = test
-			delete(test, "id")
-		}
-		file["tests"] = tests
-		raw, _ := json.Marshal(file) // what was read can be written
-		return raw
-	}
-	all, _ := jsondiff.Changes(byID(before), byID(after))
+	all, _ := jsondiff.Changes(withTestsByID(before), withTestsByID(after))
 	return all
+}
+
+// withTestsByID rewrites a disease file's array of tests as an object, keyed by id.
+func withTestsByID(document []byte) []byte {
+	file, tests := map[string]any{}, map[string]any{}
+	_ = json.Unmarshal(document, &file) // it was checked, or is empty
+	list, _ := file["tests"].([]any)
+	for _, item := range list {
+		test, _ := item.(map[string]any)
+		id, _ := test["id"].(string)
+		tests[id] = test
+		delete(test, "id")
+	}
+	file["tests"] = tests
+	raw, _ := json.Marshal(file) // what was read can be written
+	return raw
 }
 
 // tryDraft is POST /v1/diseases/what-if. It changes nothing.

@@ -76,7 +76,8 @@ func softensOther(snap *office.Snapshot, f *displaypb.Restricted, repeated *rule
 // checkRuleService returns row, or a refusal if the caller is a rule service and the row relaxes a
 // restriction or cites an invalid rule set.
 func checkRuleService(req *office.Request, in *Input, row office.Row) office.Row {
-	if !req.Visit.ByRule() || row.Problem != nil && !row.IsHeld() {
+	refused := row.Problem != nil && !row.IsHeld()
+	if !req.Visit.ByRule() || refused {
 		return row
 	}
 	if row.Softens {
@@ -176,9 +177,18 @@ func Repeats(in *Input, f, existing *displaypb.Restricted) bool {
 	if event.Under(existing, f.Source, f.Reference) {
 		normalised.Source = existing.Source
 	}
-	normalised.At, normalised.Rule, normalised.RuleVersion, normalised.Operator, normalised.Approver = existing.At, existing.Rule, existing.RuleVersion, existing.Operator, existing.Approver
-	normalised.Follows, normalised.FollowsJoined, normalised.Corrects, normalised.LastContact = existing.Follows, existing.FollowsJoined, existing.Corrects, existing.LastContact
-	normalised.FollowsUnder, normalised.EventFrom, normalised.ReplacedFrom, normalised.RecursFrom, normalised.Episode = existing.FollowsUnder, existing.EventFrom, existing.ReplacedFrom, existing.RecursFrom, existing.Episode
+	normalised.At = existing.At
+	normalised.Rule, normalised.RuleVersion = existing.Rule, existing.RuleVersion
+	normalised.Operator, normalised.Approver = existing.Operator, existing.Approver
+	normalised.Follows = existing.Follows
+	normalised.FollowsJoined = existing.FollowsJoined
+	normalised.FollowsUnder = existing.FollowsUnder
+	normalised.Corrects = existing.Corrects
+	normalised.LastContact = existing.LastContact
+	normalised.EventFrom = existing.EventFrom
+	normalised.ReplacedFrom = existing.ReplacedFrom
+	normalised.RecursFrom = existing.RecursFrom
+	normalised.Episode = existing.Episode
 	decisions.KeepTerm(&normalised, existing)
 	if in.From.IsZero() {
 		normalised.From = existing.From

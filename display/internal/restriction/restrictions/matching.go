@@ -85,7 +85,8 @@ func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput)
 
 // findMatches finds the restrictions that a match fits and that are the caller's to release.
 func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs, err error) {
-	if m.filter.Coming = true; req.Visit.Waits() {
+	m.filter.Coming = true
+	if req.Visit.Waits() {
 		m.filter.Under = req.Visit.Home()
 		// The list of an office above the caller's may have rows of the caller's own.
 		if l := h.Lists.Opening(m.filter.List); l != nil && !access.Above(l.Source, m.filter.Under) {
@@ -133,30 +134,36 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 		for i, p := range part {
 			rows[i] = together(releaseRows(snap, in, p.person, p.named))
 		}
-		if snap.Close(); snap.Err() != nil {
+		snap.Close()
+		if snap.Err() != nil {
 			return snap.Err()
 		}
 		sent, _, err := req.SendAll(rows)
 		if err != nil {
 			return err // a retry releases the remaining people
 		}
-		if sent.ID != "" {
-			out.Waiting = append(out.Waiting, sent.ID)
-		}
-		for i, o := range sent.Outcomes {
-			if o.Code == approvals.CodeAwaits {
-				continue
-			}
-			if o.Status == machine.Accepted || o.Status == machine.Duplicate {
-				out.Released++
-				continue
-			}
-			p := o.Problem
-			if p == nil {
-				p = rest.Explain(o.Code)
-			}
-			out.Failed = append(out.Failed, releaseFailure{part[i].person.String(), string(p.Code), p.Message})
-		}
+		out.add(sent, part)
 	}
 	return nil
+}
+
+// add counts the outcomes of one chunk of releases. sent.Outcomes is parallel to part.
+func (out *ReleaseResult) add(sent approvals.Proposed, part []documentIDs) {
+	if sent.ID != "" {
+		out.Waiting = append(out.Waiting, sent.ID)
+	}
+	for i, o := range sent.Outcomes {
+		if o.Code == approvals.CodeAwaits {
+			continue
+		}
+		if o.Status == machine.Accepted || o.Status == machine.Duplicate {
+			out.Released++
+			continue
+		}
+		p := o.Problem
+		if p == nil {
+			p = rest.Explain(o.Code)
+		}
+		out.Failed = append(out.Failed, releaseFailure{part[i].person.String(), string(p.Code), p.Message})
+	}
 }

@@ -65,34 +65,12 @@ func releasesOf(snap *office.Snapshot, template displaypb.Released, p identity.P
 	}
 	proposed := template
 	proposed.Restrictions = ids
-	partial := slices.DeleteFunc(slices.Clone(named), func(n rules.Held) bool { // named list rows whose reference has another event that must stay
-		return n.List == displaypb.ID{} || !slices.ContainsFunc(states, func(s *rules.State) bool {
-			return len(s.Held) > 0 && s.Held[0].Fact.Person == n.Fact.Person && leavesOther(s, &proposed, &n, snap.At)
-		})
-	})
+	partial := partlyReleased(states, named, &proposed, snap.At)
 	for i, s := range states[:min(len(states), len(documents))] {
-		f, spared := template, []displaypb.ID(nil)
+		f := template
 		f.Person = displaypb.Person(documents[i])
-		for _, id := range ids {
-			belongsHere := i == 0
-			if at := slices.IndexFunc(named, func(h rules.Held) bool { return h.Is(id) }); at >= 0 {
-				belongsHere = named[at].Fact.Person == f.Person
-			}
-			if belongsHere {
-				f.Restrictions = append(f.Restrictions, id)
-			}
-		}
-		asked := slices.Clone(f.Restrictions)
-		for _, h := range s.Held {
-			endsWith := func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }
-			switch {
-			case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is):
-			case len(f.Restrictions) < rules.MaxNamed/2 && slices.ContainsFunc(named, endsWith):
-				f.Restrictions = append(f.Restrictions, h.ID)
-			case len(asked) == 0 && h.ReplacedAt == 0: // another event, which nobody has named
-				spared = append(spared, h.ID)
-			}
-		}
+		addOwnIDs(&f, ids, named, i == 0)
+		spared := addLinkedRows(&f, s, ids, named)
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
 				elsewhere := slices.ContainsFunc(partial, func(n rules.Held) bool { return event.SameReference(&n.Fact, &h.Fact) })
@@ -107,6 +85,51 @@ func releasesOf(snap *office.Snapshot, template displaypb.Released, p identity.P
 		}
 	}
 	return rows
+}
+
+// partlyReleased returns the list rows in named whose reference has another event that must stay in force.
+func partlyReleased(states []*rules.State, named []rules.Held, proposed *displaypb.Released, now int64) (rows []rules.Held) {
+	for _, n := range named {
+		keepsOtherEvent := func(s *rules.State) bool {
+			sameDocument := len(s.Held) > 0 && s.Held[0].Fact.Person == n.Fact.Person
+			return sameDocument && leavesOther(s, proposed, &n, now)
+		}
+		if n.List != (displaypb.ID{}) && slices.ContainsFunc(states, keepsOtherEvent) {
+			rows = append(rows, n)
+		}
+	}
+	return rows
+}
+
+// addOwnIDs adds to f the ids whose row in named is under f's document. If takesUnknown is set, it also
+// adds the ids that have no row in named.
+func addOwnIDs(f *displaypb.Released, ids []displaypb.ID, named []rules.Held, takesUnknown bool) {
+	for _, id := range ids {
+		belongsHere := takesUnknown
+		if at := slices.IndexFunc(named, func(h rules.Held) bool { return h.Is(id) }); at >= 0 {
+			belongsHere = named[at].Fact.Person == f.Person
+		}
+		if belongsHere {
+			f.Restrictions = append(f.Restrictions, id)
+		}
+	}
+}
+
+// addLinkedRows adds to f the rows of s that end together with a named row of another document. If f had no
+// ids before, it returns the other current rows of s, which the release must spare.
+func addLinkedRows(f *displaypb.Released, s *rules.State, ids []displaypb.ID, named []rules.Held) (spared []displaypb.ID) {
+	hadNoIDs := len(f.Restrictions) == 0
+	for _, h := range s.Held {
+		endsWith := func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }
+		switch {
+		case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is):
+		case len(f.Restrictions) < rules.MaxNamed/2 && slices.ContainsFunc(named, endsWith):
+			f.Restrictions = append(f.Restrictions, h.ID)
+		case hadNoIDs && h.ReplacedAt == 0: // another event, which nobody has named
+			spared = append(spared, h.ID)
+		}
+	}
+	return spared
 }
 
 // together combines rows into one row of a batch, using Row.More.
@@ -220,6 +243,11 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 		}
 		return together(releaseRows(req.Snapshot, &in.Release, person, ids))
 	}
+	return releaseBySource(req, in, person)
+}
+
+// releaseBySource returns the release for a row that names no restriction: see releaseRowInput.
+func releaseBySource(req *office.Request, in *releaseRowInput, person identity.Person) office.Row {
 	m := match{List: in.List, Source: in.Source, Reference: in.Reference}
 	if err := m.compile(); err != nil {
 		return office.Refused(problem.From(err))

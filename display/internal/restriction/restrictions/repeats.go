@@ -219,14 +219,7 @@ func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (o
 		if !fixesMistake || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
 			continue
 		}
-		c := *f
-		c.Person, c.Reference, c.Scope, c.Request = was.Person, was.Reference, was.Scope, displaypb.ID{}
-		c.Corrects, c.At, c.TermAt = e.firstMistake(snap, was), max(snap.At, f.At, was.At), event.TermAt(was)
-		c.From = e.rows[slices.IndexFunc(e.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, was) })].Fact.From
-		c.Until = c.From + term(f)
-		if !event.Corrects(&c, was) { // it has a beginning of its own
-			c.From, c.Until = was.From, was.From+term(f)
-		}
+		c := e.correctionOf(snap, was, f)
 		if !event.Corrects(&c, was) {
 			continue
 		}
@@ -234,15 +227,30 @@ func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (o
 		if c.Follows != 0 { // else it stands alone, like what it corrects
 			c.Follows = references.Newest(snap.StateOf(identity.Person(c.Person)), &c)
 		}
-		if i := slices.IndexFunc(out, func(o *displaypb.Restricted) bool {
-			return o.From == c.From && sameSeries(o, &c)
-		}); i >= 0 {
-			out[i].Corrects, out[i].At, out[i].TermAt = min(out[i].Corrects, c.Corrects), max(out[i].At, c.At), min(out[i].TermAt, c.TermAt)
+		sameCorrection := func(o *displaypb.Restricted) bool { return o.From == c.From && sameSeries(o, &c) }
+		if i := slices.IndexFunc(out, sameCorrection); i >= 0 {
+			out[i].Corrects = min(out[i].Corrects, c.Corrects)
+			out[i].At = max(out[i].At, c.At)
+			out[i].TermAt = min(out[i].TermAt, c.TermAt)
 		} else {
 			out = append(out, &c)
 		}
 	}
 	return out
+}
+
+// correctionOf returns the mistaken row was, with the level and term of the repeat f.
+func (e reported) correctionOf(snap *office.Snapshot, was, f *displaypb.Restricted) displaypb.Restricted {
+	c := *f
+	c.Person, c.Reference, c.Scope, c.Request = was.Person, was.Reference, was.Scope, displaypb.ID{}
+	c.Corrects, c.At, c.TermAt = e.firstMistake(snap, was), max(snap.At, f.At, was.At), event.TermAt(was)
+	earliest := slices.IndexFunc(e.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, was) })
+	c.From = e.rows[earliest].Fact.From
+	c.Until = c.From + term(f)
+	if !event.Corrects(&c, was) { // it has a beginning of its own
+		c.From, c.Until = was.From, was.From+term(f)
+	}
+	return c
 }
 
 // firstMistake returns the value of Restricted.Corrects for a correction of the mistaken row old. That is
@@ -254,9 +262,10 @@ func (e reported) firstMistake(snap *office.Snapshot, old *displaypb.Restricted)
 		return h.Corrected || !sameSeries(old, &h.Fact)
 	})
 	for _, h := range before {
-		if h.ReplacedAt != 0 && !slices.ContainsFunc(before, func(sound rules.Held) bool {
+		validSince := func(sound rules.Held) bool {
 			return sound.Fact.RuleVersion >= h.Fact.RuleVersion && !snap.Office.RuleSets.Misruled(&sound.Fact)
-		}) {
+		}
+		if h.ReplacedAt != 0 && !slices.ContainsFunc(before, validSince) {
 			first = min(first, h.Fact.RuleVersion)
 		}
 	}
@@ -269,7 +278,8 @@ func (e reported) repeat(req *office.Request, f *displaypb.Restricted) (row offi
 	snap := req.Snapshot
 	var rows []office.Row
 	for _, c := range e.corrections(snap, f) {
-		rows, e.rows = append(rows, newRow(req, c)), append(e.rows, rules.Held{Fact: *c, ShortenedTo: snap.Office.RuleSets.ShortenedTo(c)})
+		rows = append(rows, newRow(req, c))
+		e.rows = append(e.rows, rules.Held{Fact: *c, ShortenedTo: snap.Office.RuleSets.ShortenedTo(c)})
 	}
 	switch h := e.covering(f); {
 	case h != nil && len(rows) == 0:

@@ -208,7 +208,8 @@ func duplicateOf(snap *office.Snapshot, f *displaypb.Restricted, h *rules.Held) 
 	// Resubmit only what is stored as exactly this fact. A list's row would become a separate restriction
 	// that outlasts its list. A restriction that unlinking has changed would also become a new fact.
 	existing := h.Fact
-	if h.List != (displaypb.ID{}) || existing.Person != f.Person || h.ID != displaypb.FactID(displaypb.Append(nil, &existing)) {
+	ownSingleRow := h.List == displaypb.ID{} && existing.Person == f.Person
+	if !ownSingleRow || h.ID != displaypb.FactID(displaypb.Append(nil, &existing)) {
 		return office.Held()
 	}
 	return rowOf(snap, &existing)
