@@ -82,6 +82,7 @@ func areOrigins(from []string) bool {
 	return !slices.ContainsFunc(from, func(d string) bool { return !rules.IsDivision(d) })
 }
 
+// isArrivalDay reports whether day lies within the last 14 days or the next 7.
 func isArrivalDay(day string, now int64) bool {
 	first, last := protocol.DayOf(now-protocol.Term), protocol.DayOf(now+protocol.Term/2)
 	return protocol.IsDay(day) && first <= day && day <= last
@@ -115,7 +116,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if err != nil {
 		return err
 	}
-	createsTask := in.To != "" && h.desk.runs()
+	createsTask := in.To != "" && h.desk.isEnabled()
 	if len(trusted) == 0 && !createsTask {
 		return errNoPeer
 	}
@@ -131,10 +132,10 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if err != nil {
 		return err
 	}
-	f := h.factOf(person, doc, in, at)
+	f := h.newArrivedFact(person, doc, in, at)
 	earlier := travel.Arrivals(travel.Entries(reader, f.Person), req.At)
-	repeats := slices.ContainsFunc(earlier, func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) })
-	if repeats && (in.Phone == "" || h.holdsPhone(earlier, in)) {
+	isDuplicate := slices.ContainsFunc(earlier, func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) })
+	if isDuplicate && (in.Phone == "" || h.isNewestPhone(earlier, in)) {
 		return req.SubmitHeld(h.RowOf(f))
 	}
 	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone}); err != nil {
@@ -173,12 +174,12 @@ func (h handler) checkDestination(req *office.Request, p identity.Person, in *in
 
 // documentOf returns the normalized document for p: the document in the request, or else a stored document.
 func (h handler) documentOf(reader machine.Reader, p identity.Person, sent *identity.Document, now int64) (identity.Document, error) {
-	all := travel.Documents(reader, h.Vault, displaypb.Person(p), now)
+	candidates := travel.Documents(reader, h.Vault, displaypb.Person(p), now)
 	if sent != nil {
-		all = []identity.Document{*sent}
+		candidates = []identity.Document{*sent}
 	}
-	for _, one := range all {
-		if doc, flags, err := one.Normalize(); err == nil && h.Hasher.Person(doc) == p {
+	for _, candidate := range candidates {
+		if doc, flags, err := candidate.Normalize(); err == nil && h.Hasher.Person(doc) == p {
 			if flags.Doubt() != "" {
 				return doc, errDoubtful
 			}
@@ -188,7 +189,9 @@ func (h handler) documentOf(reader machine.Reader, p identity.Person, sent *iden
 	return identity.Document{}, errDocument
 }
 
-func (h handler) factOf(p identity.Person, doc identity.Document, in *input, at int64) *displaypb.Arrived {
+// newArrivedFact builds an arrival, with a handle for each origin. The caller adds the encrypted number and
+// telephone.
+func (h handler) newArrivedFact(p identity.Person, doc identity.Document, in *input, at int64) *displaypb.Arrived {
 	f := &displaypb.Arrived{
 		Person: displaypb.Person(p), At: at, Until: at + protocol.Term, To: in.To, Day: cmp.Or(in.Day, protocol.DayOf(at)), Means: in.Means,
 		DocumentKind: string(doc.Kind), Country: doc.Country, Arrival: displaypb.IDOf(fmt.Appendln(p[:], at, in.From, in.To, in.Day, in.Means)),
@@ -199,23 +202,24 @@ func (h handler) factOf(p identity.Person, doc identity.Document, in *input, at 
 	return f
 }
 
-// holdsPhone reports whether in.Phone is already the newest telephone, both overall and for the destination's county.
-func (h handler) holdsPhone(earlier []travel.Arrival, in *input) bool {
-	there := slices.DeleteFunc(slices.Clone(earlier), func(a travel.Arrival) bool { return core.County(a.To) != core.County(in.To) })
+// isNewestPhone reports whether in.Phone is already the newest telephone, both overall and for the destination's county.
+func (h handler) isNewestPhone(earlier []travel.Arrival, in *input) bool {
+	toCounty := slices.DeleteFunc(slices.Clone(earlier), func(a travel.Arrival) bool { return core.County(a.To) != core.County(in.To) })
 	phone := rest.Telephone(in.Phone)
-	return phone == h.newestPhone(earlier) && phone == h.newestPhone(there)
+	return phone == h.newestPhone(earlier) && phone == h.newestPhone(toCounty)
 }
 
 // newestPhone returns the digits of the most recently declared telephone number, or "".
 func (h handler) newestPhone(newestFirst []travel.Arrival) string {
 	for _, a := range newestFirst {
-		if said, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil && said.Phone != "" {
-			return rest.Telephone(said.Phone)
+		if details, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil && details.Phone != "" {
+			return rest.Telephone(details.Phone)
 		}
 	}
 	return ""
 }
 
+// sameTrip reports whether two arrivals have the same origins, destination, day and means of travel.
 func sameTrip(a, b *displaypb.Arrived) bool {
 	sameOrigins := slices.EqualFunc(a.From, b.From, func(a, b displaypb.ArrivalOrigin) bool { return a.Division == b.Division })
 	sameRoute := sameOrigins && a.To == b.To

@@ -52,7 +52,7 @@ func (h handler) setAside(req *office.Request, in *asideInput) error {
 	}
 	entries := entriesOf(req.Snapshot, person)
 	known, err := travel.Read(h.book, entries, req.At)
-	f := asideOf(known, in.ID)
+	f := newSetAside(known, in.ID)
 	if err != nil || f == nil {
 		return cmp.Or[error](err, errUnknown)
 	}
@@ -67,9 +67,9 @@ func (h handler) setAside(req *office.Request, in *asideInput) error {
 	return req.SubmitOne(h.RowOf(f))
 }
 
-// asideOf returns an unsigned SetAside that describes the received measure or test with the given id, for the
+// newSetAside returns an unsigned SetAside that describes the received measure or test with the given id, for the
 // approver to see. It returns nil if k has no such record.
-func asideOf(k travel.Known, id string) *displaypb.SetAside {
+func newSetAside(k travel.Known, id string) *displaypb.SetAside {
 	for _, m := range k.Measures {
 		if m.Ref.String() == id {
 			return &displaypb.SetAside{Person: m.Person, Item: m.Ref, Province: m.Province, What: m.Cause, From: m.From, Until: m.Until}

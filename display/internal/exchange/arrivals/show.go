@@ -88,7 +88,7 @@ type Measure struct {
 	Telephone  string      `json:"telephone"`
 	From       kinds.Time  `json:"from"`
 	Until      kinds.Time  `json:"until"`
-	Level      string      `json:"level,omitempty"` // by the rules here; none: it colours nobody
+	Level      string      `json:"level,omitempty"` // under the local rule set; empty if the restriction affects no colour
 	SetAside   bool        `json:"set_aside"`
 }
 
@@ -122,10 +122,10 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if core.ByOfficer(web.Visit(r), person) && web.Visit(r).Enforced() {
-		out.FollowedBy = out.FollowedBy[:0] // where somebody went is their own business
+		out.FollowedBy = out.FollowedBy[:0] // officers may not see where the person has travelled
 	}
 	for i, a := range out.Arrivals {
-		if h.desk.runs() && h.Now() < int64(a.At)+protocol.Term {
+		if h.desk.isEnabled() && h.Now() < int64(a.At)+protocol.Term {
 			out.Arrivals[i].Risk, out.Arrivals[i].Asks = h.desk.instructionsFor(a.From)
 		}
 	}
@@ -145,13 +145,13 @@ func Of(c *core.Core, book *peers.Book, tx *core.Tx, withPhones bool, documents 
 		out.FollowedBy = append(out.FollowedBy, followers(travel.Follows(tx.Reader(p), p), peersShard, now)...)
 	}
 	for _, a := range travel.Arrivals(entries, now) {
-		one := arrivalOf(a, a.Followings(entries, book.In(peersShard), c.RuleSets.Active(now), c.Division, now), now)
+		arrival := arrivalAnswer(a, a.Followings(entries, book.In(peersShard), c.RuleSets.Active(now), c.Division, now), now)
 		if withPhones {
-			said, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
+			details, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
 			tx.Fail(err)
-			one.Phone = said.Phone
+			arrival.Phone = details.Phone
 		}
-		out.Arrivals = append(out.Arrivals, one)
+		out.Arrivals = append(out.Arrivals, arrival)
 	}
 	known, err := travel.Read(book, entries, now)
 	tx.Fail(err)
@@ -172,30 +172,32 @@ func followers(follows []*displaypb.Followed, peersShard machine.Reader, now int
 		if firstOfArrival {
 			all = append(all, Follower{Province: f.Peer, Asker: f.Asker, At: kinds.Time(f.TakenAt), Unasked: f.Unasked, Ended: true})
 		}
-		one := &all[len(all)-1]
+		follower := &all[len(all)-1]
 		ended := now >= f.Until || (!f.Unasked && travel.IsEnded(peersShard, f.Peer, f.Handle))
-		one.At = min(one.At, kinds.Time(f.TakenAt))
-		if one.Ended || !ended {
-			one.Until, one.Ended = kinds.Time(f.Until), ended
+		follower.At = min(follower.At, kinds.Time(f.TakenAt))
+		if follower.Ended || !ended {
+			follower.Until, follower.Ended = kinds.Time(f.Until), ended
 		}
 	}
 	return all
 }
 
-func askedOf(f travel.Following, now int64) Asked {
-	one := Asked{Province: f.Province, State: "unanswered", AsOf: kinds.Time(f.HeardAt)}
+// provinceAnswer returns the JSON form of the query to one province.
+func provinceAnswer(f travel.Following, now int64) Asked {
+	asked := Asked{Province: f.Province, State: "unanswered", AsOf: kinds.Time(f.HeardAt)}
 	if f.Peer.Province == f.Province {
-		one.Name = f.Peer.Name
+		asked.Name = f.Peer.Name
 	}
 	if f.HeardAt != 0 {
-		one.State = "heard"
+		asked.State = "heard"
 	} else if f.Open || f.Follows(now) {
-		one.State = "asking"
+		asked.State = "asking"
 	}
-	return one
+	return asked
 }
 
-func arrivalOf(a travel.Arrival, followings []travel.Following, now int64) Arrival {
+// arrivalAnswer returns the JSON form of an arrival, with the state of the query to each origin.
+func arrivalAnswer(a travel.Arrival, followings []travel.Following, now int64) Arrival {
 	out := Arrival{ID: a.Arrival.String(), To: a.To, Day: a.Day, Means: a.Means, At: kinds.Time(a.At), Until: kinds.Time(a.End), State: "ended"}
 	if a.Follows(now) {
 		out.State = "following"
@@ -203,16 +205,17 @@ func arrivalOf(a travel.Arrival, followings []travel.Following, now int64) Arriv
 		out.State = "checking"
 	}
 	for _, from := range a.From {
-		one := Asked{Province: protocol.ProvinceOf(from.Division), State: "not_a_peer"}
-		if i := slices.IndexFunc(followings, func(f travel.Following) bool { return f.Province == one.Province }); i >= 0 {
-			one = askedOf(followings[i], now)
+		asked := Asked{Province: protocol.ProvinceOf(from.Division), State: "not_a_peer"}
+		if i := slices.IndexFunc(followings, func(f travel.Following) bool { return f.Province == asked.Province }); i >= 0 {
+			asked = provinceAnswer(followings[i], now)
 		}
 		out.From = append(out.From, from.Division)
-		out.Provinces = slices.Compact(append(out.Provinces, one))
+		out.Provinces = slices.Compact(append(out.Provinces, asked))
 	}
 	return out
 }
 
+// add appends the received tests, doses and restrictions. rs gives the restrictions their levels.
 func (a *Answer) add(k travel.Known, rs *colour.RuleSet) {
 	for _, t := range k.Tests {
 		a.Tests = append(a.Tests, Test{t.Ref.String(), t.Province, protocol.Outcomes[t.Outcome], t.Pool, kinds.Time(t.SampledAt), kinds.Time(t.ReportedAt), t.Aside != 0})
@@ -223,13 +226,13 @@ func (a *Answer) add(k travel.Known, rs *colour.RuleSet) {
 		a.Doses = append(a.Doses, Dose{d.Province, protocol.Dose{Dose: d.Dose, Day: day, Product: d.Product}})
 	}
 	for _, m := range k.Measures {
-		one := Measure{
+		measure := Measure{
 			ID: m.Ref.String(), Province: m.Province, Cause: m.Cause, Office: m.Office, OfficeName: colour.Text{ZH: m.Chinese, EN: m.English},
 			Telephone: m.Telephone, From: kinds.Time(m.From), Until: kinds.Time(m.Until), SetAside: m.Aside >= m.Until,
 		}
 		if level, _, ok := rs.For(m.Cause); ok && protocol.IsNational(m.Cause) {
-			one.Level = level.String()
+			measure.Level = level.String()
 		}
-		a.Measures = append(a.Measures, one)
+		a.Measures = append(a.Measures, measure)
 	}
 }

@@ -27,7 +27,7 @@ import (
 	"qianma/display/rules"
 )
 
-const stepPeople = 500
+const peoplePerStep = 500
 
 // Desk gives arriving travellers their instructions, and gives offices a task for each arrival. It works only
 // while the province has the trip card and an outbreak.
@@ -40,7 +40,7 @@ type Desk struct {
 	open atomic.Pointer[[]tasks.Task] // as of the last pass
 }
 
-func (d *Desk) runs() bool {
+func (d *Desk) isEnabled() bool {
 	now := d.Core.Now()
 	return d.Runs != nil && d.Runs() && !d.Declared.Period(now).IsOver(now)
 }
@@ -85,16 +85,16 @@ func tasksOf(r machine.Reader, p displaypb.Person, risks placespb.Risks, now int
 		if cancelled || now >= a.Until {
 			continue
 		}
-		about := &tasks.Details{Day: a.Day}
+		details := &tasks.Details{Day: a.Day}
 		for _, from := range a.From {
-			about.From = append(about.From, from.Division)
+			details.From = append(details.From, from.Division)
 		}
 		due := max(a.At, day.UnixMilli()) + retention.Day
-		about.Risk = riskOf(risks, about.From)
-		if about.Risk == placespb.None {
+		details.Risk = riskOf(risks, details.From)
+		if details.Risk == placespb.None {
 			due += 2 * retention.Day
 		}
-		all = append(all, tasks.Task{Kind: tasks.KindArrival, About: a.Arrival, Person: p, Division: a.To, Since: a.At, Due: due, Details: about})
+		all = append(all, tasks.Task{Kind: tasks.KindArrival, About: a.Arrival, Person: p, Division: a.To, Since: a.At, Due: due, Details: details})
 	}
 	return all
 }
@@ -110,28 +110,28 @@ func refreshTask(r machine.Reader, c *tasks.Task) bool {
 // completed since, or be open and either older or acted on. A task that an officer has acted on is never a duplicate.
 func isRepeat(r machine.Reader, c *tasks.Task, current []tasks.Task, now int64) bool {
 	all := travel.Arrivals(travel.Entries(r, c.Person), now)
-	own := slices.IndexFunc(all, func(a travel.Arrival) bool { return a.Arrival == c.About })
-	if own < 0 || len(all) == 1 || len(rules.TaskOf(r, c.About, c.Person).Acts) > 0 {
+	ownIndex := slices.IndexFunc(all, func(a travel.Arrival) bool { return a.Arrival == c.About })
+	if ownIndex < 0 || len(all) == 1 || len(rules.TaskOf(r, c.About, c.Person).Acts) > 0 {
 		return false
 	}
-	var done int64
+	var lastDoneAt int64
 	for _, a := range all {
-		if sameTrip(a.Arrived, all[own].Arrived) {
-			done = max(done, rules.TaskOf(r, a.Arrival, c.Person).DoneAt)
+		if sameTrip(a.Arrived, all[ownIndex].Arrived) {
+			lastDoneAt = max(lastDoneAt, rules.TaskOf(r, a.Arrival, c.Person).DoneAt)
 		}
 	}
 	for i, a := range all {
-		if i == own || !sameTrip(a.Arrived, all[own].Arrived) {
+		if i == ownIndex || !sameTrip(a.Arrived, all[ownIndex].Arrived) {
 			continue
 		}
 		t := rules.TaskOf(r, a.Arrival, c.Person)
 		open := t.DoneAt == 0 && slices.ContainsFunc(current, func(other tasks.Task) bool { return other.About == a.Arrival })
-		olderAndUnhandled := i > own && a.At >= done // all is sorted newest first
+		olderAndUnhandled := i > ownIndex && a.At >= lastDoneAt // all is sorted newest first
 		if open && (olderAndUnhandled || len(t.Acts) > 0) {
 			return true
 		}
 	}
-	return done > all[own].At
+	return lastDoneAt > all[ownIndex].At
 }
 
 func (d *Desk) jobs() []jobs.Job {
@@ -147,24 +147,24 @@ func (d *Desk) pass() jobs.Step {
 	var after displaypb.Person
 	shard := 0
 	return func(context.Context) (bool, error) {
-		if !d.runs() || shard == d.Core.Proposer.Shards() {
+		if !d.isEnabled() || shard == d.Core.Proposer.Shards() {
 			d.open.Store(&open)
 			return true, nil
 		}
 		var people []displaypb.Person
-		more, risks := open, d.Board.Risks()
+		extended, risks := open, d.Board.Risks()
 		err := d.Core.ReadLocal(shard, func(r machine.Reader) {
-			people = travel.After(r, after, stepPeople)
+			people = travel.After(r, after, peoplePerStep)
 			for _, p := range people {
-				more = appendOpenTasks(more, r, p, risks, d.Core.Now())
+				extended = appendOpenTasks(extended, r, p, risks, d.Core.Now())
 			}
 		})
 		if err != nil {
 			return false, err
 		}
-		open = more
-		if len(people) == stepPeople {
-			after = people[stepPeople-1]
+		open = extended
+		if len(people) == peoplePerStep {
+			after = people[peoplePerStep-1]
 		} else {
 			shard, after = shard+1, displaypb.Person{}
 		}
@@ -186,19 +186,19 @@ func appendOpenTasks(open []tasks.Task, r machine.Reader, p displaypb.Person, ri
 // Tasks implements tasks.Source.
 func (d *Desk) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Task], error) {
 	var open []*tasks.Task
-	if !d.runs() {
+	if !d.isEnabled() {
 		return slices.Values(open), nil
 	}
-	for _, c := range *cmp.Or(d.open.Load(), new([]tasks.Task)) {
-		if division != "" && !colour.Within(c.Division, division) {
+	for _, task := range *cmp.Or(d.open.Load(), new([]tasks.Task)) {
+		if division != "" && !colour.Within(task.Division, division) {
 			continue
 		}
-		v, err := snap.ViewOf(identity.Person(c.Person))
+		v, err := snap.ViewOf(identity.Person(task.Person))
 		if err != nil {
 			return nil, err
 		}
-		if refreshTask(v, &c) {
-			open = append(open, &c)
+		if refreshTask(v, &task) {
+			open = append(open, &task)
 		}
 	}
 	return slices.Values(open), nil
@@ -206,16 +206,16 @@ func (d *Desk) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Ta
 
 // Find implements tasks.Source.
 func (d *Desk) Find(snap *office.Snapshot, t *rules.Task) (*tasks.Task, error) {
-	if !d.runs() {
+	if !d.isEnabled() {
 		return nil, nil
 	}
 	v, err := snap.ViewOf(identity.Person(t.Person))
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range tasksOf(v, t.Person, d.Board.Risks(), snap.At) {
-		if c.About == t.About {
-			return &c, nil
+	for _, task := range tasksOf(v, t.Person, d.Board.Risks(), snap.At) {
+		if task.About == t.About {
+			return &task, nil
 		}
 	}
 	return nil, nil

@@ -18,11 +18,11 @@ import (
 func (s *Service) followings(tx *core.Tx, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
 	entries := travel.Entries(tx.Reader(p), p)
 	arrivals := travel.Arrivals(entries, now)
-	stopped := slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagArrivalEnded })
-	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) || stopped {
+	endedEarly := slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagArrivalEnded })
+	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) || endedEarly {
 		// A linked document may have set a record aside, or may have a restriction that keeps the arrival open.
-		for _, joined := range tx.Documents(identity.Person(p))[1:] {
-			entries = append(entries, travel.Entries(tx.Reader(displaypb.Person(joined)), displaypb.Person(joined))...)
+		for _, linked := range tx.Documents(identity.Person(p))[1:] {
+			entries = append(entries, travel.Entries(tx.Reader(displaypb.Person(linked)), displaypb.Person(linked))...)
 		}
 		arrivals = slices.DeleteFunc(travel.Arrivals(entries, now), func(a travel.Arrival) bool { return a.Person != p })
 	}
@@ -44,7 +44,7 @@ func (s *Service) questionRows(tx *core.Tx, trusted peers.List, p displaypb.Pers
 		rows = appendEnds(rows, f, q, now)
 		if f.Open {
 			rows = s.appendQuestion(rows, f, checkOf(f, f.DayAt(now)), now)
-		} else if f.HeardAt > f.End { // the answer that has closed it may have come a day late
+		} else if f.HeardAt > f.End { // cancel the daily checks; the final statement may have arrived a day late
 			for day := f.DayAt(f.End); day <= f.DayAt(min(now, f.HeardAt+retention.Day)); day++ {
 				rows = appendEnds(rows, f, checkOf(f, day), now)
 			}
@@ -60,24 +60,26 @@ func checkOf(f travel.Following, day int64) protocol.Question {
 	return protocol.Question{Handle: fmt.Sprintf("%s-%02d", f.Handle, day), Province: f.Province, At: f.At, Until: until, IsCheck: true}
 }
 
-// handleIn extracts the arrival's handle from the handle of a question or check. It returns zero for an invalid name.
-func handleIn(name string) displaypb.ID {
+// parseHandle extracts the arrival's handle from the handle of a question or check. It returns zero for an invalid name.
+func parseHandle(name string) displaypb.ID {
 	id, _ := displaypb.ParseID(name[:min(len(name), len(displaypb.ID{1}.String()))])
 	return id
 }
 
+// appendQuestion appends the row for q, with the decrypted document. It appends nothing without an outbreak.
 func (s *Service) appendQuestion(rows []row, f travel.Following, q protocol.Question, now int64) []row {
 	if s.isStopped() {
 		return rows
 	}
 	var err error
 	if q.Document, err = f.Document(s.Vault); err != nil { // the next pass tries again: this host may be given the key
-		s.meters.ignored.WithLabelValues(noDocument).Inc()
+		s.metrics.ignored.WithLabelValues(noDocument).Inc()
 		return rows
 	}
 	return append(rows, row{peer: f.Peer.Province, kind: protocol.Questions, key: "ask " + q.Handle, body: encode(q), repeat: f.IsAnswered(now), person: f.Person, at: q.At, until: q.Until})
 }
 
+// appendEnds appends a cancellation of q for each peer that may answer q, unless q has expired.
 func appendEnds(rows []row, f travel.Following, q protocol.Question, now int64) []row {
 	if now >= q.Until {
 		return rows

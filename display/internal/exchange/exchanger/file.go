@@ -117,8 +117,8 @@ func (s *Service) statementRows(ctx context.Context, peer *peers.Peer, people []
 	}
 	var rows []row
 	for _, f := range all {
-		for _, by := range f.follows { // never marked as a repeat: the peer must store it, to override an older file that arrives later
-			rows = append(rows, s.statement(f, by, s.content(f, by), false))
+		for _, follower := range f.follows { // never marked as a repeat: the peer must store it, to override an older file that arrives later
+			rows = append(rows, s.statement(f, follower, s.content(f, follower), false))
 		}
 	}
 	return rows, nil
@@ -159,7 +159,7 @@ func (s *Service) importLine(req *office.Request, line *importInput) error {
 		err = errType
 	case !line.Check:
 		var results []protocol.Result
-		results, _, err = in.take(req.Context)
+		results, _, err = in.commitRows(req.Context)
 		for _, r := range results {
 			out.Results[r]++
 		}
@@ -188,10 +188,10 @@ func (in *inbound) finish(req *office.Request, out *importAnswer, checkOnly bool
 	default:
 		out.File = "new"
 	}
-	_, out.Missing = days(append(files, this), in.now)
+	_, out.Missing = importedDays(append(files, this), in.now)
 	if checkOnly {
 		return nil
 	}
 	req.Visit.Wrote("imported the file of " + out.Day + " from " + out.Peer)
-	return in.greet(req.Context)
+	return in.handleHello(req.Context)
 }

@@ -103,9 +103,9 @@ func isActive(tx *core.Tx, trusted peers.List, f *displaypb.Followed, now int64)
 func (s *Service) readDisplayRecords(tx *core.Tx, trusted peers.List, p displaypb.Person) *followed {
 	now, hub := s.Now(), trusted.Hub()
 	f := &followed{person: p}
-	for _, by := range travel.Follows(tx.Reader(p), p) {
-		if isActive(tx, trusted, by, now) {
-			f.follows = append(f.follows, by)
+	for _, follower := range travel.Follows(tx.Reader(p), p) {
+		if isActive(tx, trusted, follower, now) {
+			f.follows = append(f.follows, follower)
 		}
 	}
 	if len(f.follows) == 0 && (hub == nil || !s.mayBeNational(tx.State(p), now)) {
@@ -157,9 +157,9 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 		for _, p := range f.documents {
 			ids = append(ids, pb.PersonID(p))
 		}
-		for _, by := range f.follows {
-			if !by.Unasked {
-				since = min(since, by.At-protocol.Term)
+		for _, follower := range f.follows {
+			if !follower.Unasked {
+				since = min(since, follower.At-protocol.Term)
 			}
 		}
 		from := f.countsFrom(now)
@@ -183,7 +183,7 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 		complete = slices.MinFunc(resp.Freshness, func(a, b pb.Freshness) int { return cmp.Compare(a.AsOf, b.AsOf) }).AsOf
 	}
 	for _, f := range all {
-		f.complete = max(1, min(f.complete, complete)) // 0 would be left out, which says that nothing is missing
+		f.complete = max(1, min(f.complete, complete)) // JSON omits 0, and the peer would then assume complete data
 		f.records, resp.Persons = resp.Persons[:len(f.documents)], resp.Persons[len(f.documents):]
 	}
 	return nil

@@ -21,23 +21,23 @@ func (in *inbound) statement(s *protocol.Statement) (displaypb.Body, protocol.Re
 	if s.Province == in.self.Province || !authorized {
 		return nil, protocol.WrongProvince
 	}
-	asked, found := in.followingOf(s)
+	following, found := in.followingOf(s)
 	switch {
 	case !found:
 		return nil, protocol.UnknownHandle
-	case s.MadeAt > asked.End && !asked.Open:
+	case s.MadeAt > following.End && !following.Open:
 		return nil, protocol.Ended
 	}
-	f := in.heard(asked.Arrival, s)
-	if s.Repeat && in.changesNothing(asked, f) {
+	f := in.toFact(following.Arrival, s)
+	if s.Repeat && in.changesNothing(following, f) {
 		return nil, protocol.Taken
 	}
 	return f, protocol.Taken
 }
 
 // changesNothing reports whether a repeated statement can be acknowledged without storing it.
-func (in *inbound) changesNothing(asked travel.Following, f *displaypb.Heard) bool {
-	if !asked.IsAnswered(f.MadeAt) || asked.IsClosedBy(f, in.RuleSets.Active(in.now), in.now) {
+func (in *inbound) changesNothing(following travel.Following, f *displaypb.Heard) bool {
+	if !following.IsAnswered(f.MadeAt) || following.IsClosedBy(f, in.RuleSets.Active(in.now), in.now) {
 		return false
 	}
 	return travel.Repeats(in.tx.Reader(f.Person), f)
@@ -45,7 +45,7 @@ func (in *inbound) changesNothing(asked travel.Following, f *displaypb.Heard) bo
 
 // followingOf finds the following with the statement's handle and province.
 func (in *inbound) followingOf(s *protocol.Statement) (travel.Following, bool) {
-	handle := handleIn(s.Handle)
+	handle := parseHandle(s.Handle)
 	for shard := range in.Proposer.Shards() {
 		if p, ok := travel.PersonOf(in.tx.Shard(shard), handle); ok {
 			for _, f := range in.followings(in.tx, in.trusted, p, in.now) {
@@ -58,13 +58,13 @@ func (in *inbound) followingOf(s *protocol.Statement) (travel.Following, bool) {
 	return travel.Following{}, false
 }
 
-// uniqueID is the length from which a peer's id is unique in its province. A shorter id is unique only within a document.
-const uniqueID = 24
+// minUniqueIDLength is the length from which a peer's id is unique in its province. A shorter id is unique only within a document.
+const minUniqueIDLength = 24
 
-// heard converts a statement to a fact. It stores digests of the peer's ids, because the ids may contain anything.
-func (in *inbound) heard(a travel.Arrival, s *protocol.Statement) *displaypb.Heard {
+// toFact converts a statement to a fact. It stores digests of the peer's ids, because the ids may contain anything.
+func (in *inbound) toFact(a travel.Arrival, s *protocol.Statement) *displaypb.Heard {
 	id := func(name string) displaypb.ID {
-		if len(name) < uniqueID {
+		if len(name) < minUniqueIDLength {
 			return displaypb.IDOf(slices.Concat(a.Person[:], []byte(name)))
 		}
 		return displaypb.IDOf([]byte(name))
@@ -85,16 +85,16 @@ func (in *inbound) heard(a travel.Arrival, s *protocol.Statement) *displaypb.Hea
 		}
 	}
 	for _, d := range s.Doses {
-		day, _ := time.Parse(time.DateOnly, d.Day) // it was checked
+		day, _ := time.Parse(time.DateOnly, d.Day) // Statement.Check has validated the day
 		f.Doses = append(f.Doses, displaypb.HeardDose{Dose: d.Dose, Day: uint32(day.UnixMilli() / retention.Day), Product: d.Product})
 	}
 	for _, m := range s.Measures {
 		if protocol.ProvinceOf(m.Office) != s.Province {
-			in.meters.ignored.WithLabelValues(passedOn).Inc()
+			in.metrics.ignored.WithLabelValues(passedOn).Inc()
 			continue
 		}
 		if !protocol.IsNational(m.Cause) {
-			in.meters.ignored.WithLabelValues(unknownCause).Inc()
+			in.metrics.ignored.WithLabelValues(unknownCause).Inc()
 		}
 		f.Measures = append(f.Measures, displaypb.HeardMeasure{
 			ID: id(m.ID), Cause: m.Cause, From: m.From, Until: m.Until, Office: m.Office, Telephone: cmp.Or(m.Telephone, in.peer.Telephone),

@@ -12,26 +12,26 @@ import (
 )
 
 const (
-	// maxWaiting bounds a lane's queue. Repeats may fill half of it. The next pass finds the rows that did not fit.
-	maxWaiting = 20_000
+	// maxQueuedRows bounds a lane's queue. Repeats may fill half of it. The next pass finds the rows that did not fit.
+	maxQueuedRows = 20_000
 	// backlogRows is the number of due rows at which a pass pauses.
 	backlogRows = 1000
 	// maxTries limits the attempts to get a final, durable result for a row. After that the row waits for the next pass.
 	maxTries = 10
 
-	helloEvery = 2 * time.Minute
-	pauseMax   = 4 * time.Second // after no address has taken a message
+	helloInterval = 2 * time.Minute
+	maxRetryDelay = 4 * time.Second // after all of a peer's addresses have failed
 )
 
 // lane is the outgoing queue for one peer. It sends one message at a time, so a peer that hangs blocks only its own lane.
 type lane struct {
 	service   *Service
-	life      context.Context
+	lifetime  context.Context
 	stop      context.CancelFunc
 	province  string
 	trustedAt int64
 	hub       bool
-	line      *line // nil: the peer takes files alone
+	line      *line // nil if the peer exchanges only files
 
 	mu       sync.Mutex
 	rows     map[string]*waiting
@@ -51,17 +51,17 @@ type waiting struct {
 
 func newLane(ctx context.Context, s *Service, p *peers.Peer) *lane {
 	l := &lane{service: s, province: p.Province, trustedAt: p.TrustedAt, hub: p.Hub, rows: map[string]*waiting{}}
-	l.life, l.stop = context.WithCancel(ctx)
+	l.lifetime, l.stop = context.WithCancel(ctx)
 	if len(p.URLs) > 0 {
-		l.line = newLine(l.life, s.Clock, p.URLs)
+		l.line = newLine(l.lifetime, s.Clock, p.URLs)
 	}
 	return l
 }
 
 func (l *lane) close() {
 	l.stop()
-	l.service.meters.waiting.DeleteLabelValues(l.province)
-	l.service.meters.failing.DeleteLabelValues(l.province)
+	l.service.metrics.waiting.DeleteLabelValues(l.province)
+	l.service.metrics.failing.DeleteLabelValues(l.province)
 }
 
 // put queues a row, replacing a queued row with the same key. A repeat only makes the queued row due.
@@ -71,9 +71,9 @@ func (l *lane) put(r row) {
 	if l.line == nil {
 		return
 	}
-	limit := maxWaiting
+	limit := maxQueuedRows
 	if r.repeat {
-		limit = maxWaiting / 2
+		limit = maxQueuedRows / 2
 	}
 	old, queued := l.rows[r.key]
 	switch {
@@ -124,7 +124,7 @@ func (l *lane) takeRecovered() bool {
 func (l *lane) ready(hello bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	now, m := l.service.Clock.Elapsed(), l.service.meters
+	now, m := l.service.Clock.Elapsed(), l.service.metrics
 	m.waiting.WithLabelValues(l.province).Set(float64(len(l.rows)))
 	m.failing.WithLabelValues(l.province).Set(float64(min(l.failures, 1)))
 	if l.line == nil || l.busy || now < l.resumeAt {
@@ -134,7 +134,7 @@ func (l *lane) ready(hello bool) bool {
 	return helloDue || l.countDue(1) > 0
 }
 
-// start sends in the background.
+// start begins a delivery in the background. It includes a hello if hello is set and a hello is due.
 func (l *lane) start(self protocol.Self, p *peers.Peer, hello bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -156,12 +156,12 @@ func (l *lane) finish(hello bool, err error) {
 	switch {
 	case err != nil:
 		l.failures++
-		if l.failures == 1 && l.life.Err() == nil {
+		if l.failures == 1 && l.lifetime.Err() == nil {
 			s.Logger.Warn("a peer takes no messages; they wait", "peer", l.province, "error", err)
 		}
-		l.resumeAt = s.Clock.Elapsed() + min(pauseMax, time.Duration(l.failures)*pace)
+		l.resumeAt = s.Clock.Elapsed() + min(maxRetryDelay, time.Duration(l.failures)*pollInterval)
 	case hello:
-		l.failures, l.helloAt = 0, s.Clock.Elapsed()+helloEvery
+		l.failures, l.helloAt = 0, s.Clock.Elapsed()+helloInterval
 	default:
 		l.failures = 0
 	}
@@ -179,7 +179,7 @@ func (l *lane) send(self protocol.Self, p *peers.Peer, hello bool) error {
 			l.postpone(batch)
 			return err
 		}
-		l.settle(batch, receipt)
+		l.applyReceipt(batch, receipt)
 	}
 	if !hello {
 		return nil
@@ -257,14 +257,14 @@ func (l *lane) postpone(batch []*waiting) {
 	}
 }
 
-// settle applies a receipt. It removes the rows that are done, and schedules the others with exponential backoff.
-func (l *lane) settle(batch []*waiting, receipt *protocol.Message) {
+// applyReceipt removes the rows that are done, and schedules the others with exponential backoff.
+func (l *lane) applyReceipt(batch []*waiting, receipt *protocol.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	unsettled := 0
 	for i, w := range batch {
 		result := knownResult(receipt.Results[i])
-		l.service.meters.sent.WithLabelValues(l.province, string(w.kind), string(result)).Inc()
+		l.service.metrics.sent.WithLabelValues(l.province, string(w.kind), string(result)).Inc()
 		w.due = l.service.Clock.Elapsed() + time.Second<<w.tries
 		w.tries++
 		if l.rows[w.key] != w {
@@ -281,7 +281,7 @@ func (l *lane) settle(batch []*waiting, receipt *protocol.Message) {
 	}
 	if unsettled > 0 {
 		kind := string(batch[0].kind)
-		l.service.meters.unsettled.WithLabelValues(l.province, kind).Add(float64(unsettled))
+		l.service.metrics.unsettled.WithLabelValues(l.province, kind).Add(float64(unsettled))
 		l.service.Logger.Warn("a peer has answered rows ten times without settling them; they wait for the next pass", "peer", l.province, "type", kind, "rows", unsettled)
 	}
 }

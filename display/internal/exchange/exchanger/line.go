@@ -23,15 +23,15 @@ import (
 )
 
 const (
-	// callLimit bounds one request to a peer.
-	callLimit = 4 * time.Second
+	// requestTimeout bounds one request to a peer.
+	requestTimeout = 4 * time.Second
 	// addressBackoff is how long an address that failed is tried only where no other answers.
 	addressBackoff = time.Minute
 )
 
 // line is the HTTP client for one peer's addresses. It is not safe for concurrent use.
 type line struct {
-	life        context.Context
+	lifetime    context.Context
 	clock       clock.Clock
 	addresses   []address
 	transport   *http.Transport // follows no redirects, so only approved URLs are called
@@ -44,7 +44,7 @@ type address struct {
 }
 
 func newLine(ctx context.Context, c clock.Clock, urls []string) *line {
-	l := &line{life: ctx, clock: c}
+	l := &line{lifetime: ctx, clock: c}
 	for _, u := range urls {
 		l.addresses = append(l.addresses, address{url: strings.TrimSuffix(u, "/") + protocol.Path})
 	}
@@ -62,8 +62,8 @@ func (l *line) trust(authorities string) {
 	}
 	roots.AppendCertsFromPEM([]byte(authorities))
 	l.authorities = authorities
-	l.transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, TLSHandshakeTimeout: callLimit, IdleConnTimeout: 30 * time.Second}
-	context.AfterFunc(l.life, l.transport.CloseIdleConnections)
+	l.transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, TLSHandshakeTimeout: requestTimeout, IdleConnTimeout: 30 * time.Second}
+	context.AfterFunc(l.lifetime, l.transport.CloseIdleConnections)
 }
 
 // send delivers a message and returns its receipt. It tries further addresses until a receipt is durable,
@@ -86,10 +86,10 @@ func (l *line) send(self protocol.Self, p *peers.Peer, m protocol.Message) (rece
 			receipt, a.backoffUntil = got, 0
 			continue
 		}
-		failure = errors.Join(failure, err) // the address that is down must not hide what another has refused
+		failure = errors.Join(failure, err) // an unreachable address must not hide another address's refusal
 		a.backoffUntil = l.clock.Elapsed() + addressBackoff
 		if receipt != nil {
-			break // a lost carrier costs one wait, and not one for each of its addresses
+			break // wait for an unreachable carrier once, not once for each of its addresses
 		}
 	}
 	if receipt == nil {
@@ -98,14 +98,15 @@ func (l *line) send(self protocol.Self, p *peers.Peer, m protocol.Message) (rece
 	return receipt, nil
 }
 
+// call posts the envelope of m to one address, and returns the verified receipt.
 func (l *line) call(url string, envelope []byte, self protocol.Self, p *peers.Peer, m *protocol.Message) (*protocol.Message, error) {
-	ctx, cancel := context.WithTimeout(l.life, callLimit)
+	ctx, cancel := context.WithTimeout(l.lifetime, requestTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(envelope))
 	if err != nil {
 		return nil, err
 	}
-	req.Header = http.Header{"Content-Type": {protocol.MediaType}, "Idempotency-Key": nil} // it may be repeated on a new connection
+	req.Header = http.Header{"Content-Type": {protocol.MediaType}, "Idempotency-Key": nil} // the nil key lets net/http retry on a new connection
 	resp, err := l.transport.RoundTrip(req)
 	if err != nil {
 		return nil, err
@@ -116,7 +117,7 @@ func (l *line) call(url string, envelope []byte, self protocol.Self, p *peers.Pe
 		return nil, err
 	}
 	if resp.StatusCode != http.StatusOK {
-		return refusal(resp.StatusCode, body, m)
+		return parseRefusal(resp.StatusCode, body, m)
 	}
 	receipt, err := self.Open(body, &p.Card)
 	if err != nil {
@@ -128,14 +129,14 @@ func (l *line) call(url string, envelope []byte, self protocol.Self, p *peers.Pe
 	return receipt, nil
 }
 
-// refusal interprets an HTTP error. The response is unsigned, so it never gives a row a final result.
-func refusal(status int, body []byte, m *protocol.Message) (*protocol.Message, error) {
-	var said struct{ Code problem.Code }
-	if json.Unmarshal(body, &said) != nil || strings.Trim(string(said.Code), "abcdefghijklmnopqrstuvwxyz_") != "" {
-		said.Code = "" // it goes into the log
+// parseRefusal interprets an HTTP error. The response is unsigned, so it never gives a row a final result.
+func parseRefusal(status int, body []byte, m *protocol.Message) (*protocol.Message, error) {
+	var response struct{ Code problem.Code }
+	if json.Unmarshal(body, &response) != nil || strings.Trim(string(response.Code), "abcdefghijklmnopqrstuvwxyz_") != "" {
+		response.Code = "" // the code is logged, so it must not be arbitrary text
 	}
-	if said.Code == errQuota.Code && m.Type == protocol.Questions {
+	if response.Code == errQuota.Code && m.Type == protocol.Questions {
 		return &protocol.Message{Results: slices.Repeat([]protocol.Result{protocol.OverQuota}, len(m.Rows)), Durable: true}, nil
 	}
-	return nil, fmt.Errorf("it answers %d %.64s", status, said.Code)
+	return nil, fmt.Errorf("it answers %d %.64s", status, response.Code)
 }

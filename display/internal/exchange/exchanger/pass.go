@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	// passPause is the time between two passes.
-	passPause = 10 * time.Minute
-	// passPace is the time between two batches of a pass that is in no hurry.
-	passPace = 2 * time.Second
-	// stepRecords is how many records one step searches for national measures.
-	stepRecords = 5000
+	// passInterval is the time between two passes.
+	passInterval = 10 * time.Minute
+	// batchInterval is the time between two batches of a pass that is not urgent.
+	batchInterval = 2 * time.Second
+	// recordsPerStep is how many records one step searches for national measures.
+	recordsPerStep = 5000
 )
 
 // pass offers every question and statement again, which repairs whatever either side has lost.
 type pass struct {
-	missed  bool             // changes may have gone unseen, so the next pass begins at once, and hurries
-	hurries bool             // batches follow each other without waiting for passPace
-	due     time.Duration    // when the next batch is due, by Clock.Elapsed
-	after   displaypb.Person // the last traveller offered
+	missed bool             // changes may have gone unseen, so the next pass begins at once, and is urgent
+	urgent bool             // batches follow each other without waiting for batchInterval
+	due    time.Duration    // when the next batch is due, by Clock.Elapsed
+	after  displaypb.Person // the last traveller offered
 
-	searches bool            // the pass also scans all records, for restrictions to send to the hub
-	searched identity.Person // the cursor of that scan
+	searching    bool            // the pass also scans all records, for restrictions to send to the hub
+	searchCursor identity.Person // the cursor of that scan
 }
 
 // travellersAfter returns the next batch of people who have arrived or are followed, ordered by shard and pseudonym.
@@ -51,7 +51,7 @@ func (s *Service) travellersAfter(ctx context.Context, after displaypb.Person) (
 }
 
 // advance runs the pass's next batch if it is due, and reports whether another batch should follow at once.
-func (x *sender) advance(ctx context.Context, trusted peers.List, storeReadable bool) (hurries bool, err error) {
+func (x *sender) advance(ctx context.Context, trusted peers.List, storeReadable bool) (urgent bool, err error) {
 	p, backlogged := &x.pass, false
 	for _, l := range x.lanes {
 		if l.takeRecovered() {
@@ -59,16 +59,16 @@ func (x *sender) advance(ctx context.Context, trusted peers.List, storeReadable 
 		}
 		backlogged = backlogged || l.backlogged()
 	}
-	if p.missed && !p.hurries && !p.searches {
-		*p = pass{hurries: true, searches: trusted.Hub() != nil}
+	if p.missed && !p.urgent && !p.searching {
+		*p = pass{urgent: true, searching: trusted.Hub() != nil}
 	}
 	if !backlogged && x.Clock.Elapsed() >= p.due {
 		err = x.offer(ctx, trusted, storeReadable)
 	}
-	if err == nil && p.searches && !p.hurries {
+	if err == nil && p.searching && !p.urgent {
 		return true, x.search(ctx)
 	}
-	return p.hurries && !backlogged, err
+	return p.urgent && !backlogged, err
 }
 
 // offer queues the questions and statements of the next batch of travellers.
@@ -93,28 +93,28 @@ func (x *sender) offer(ctx context.Context, trusted peers.List, storeReadable bo
 	}
 	switch now := x.Clock.Elapsed(); {
 	case len(people) < batchPeople:
-		p.hurries, p.due, p.after = false, now+passPause, displaypb.Person{}
-	case p.hurries:
+		p.urgent, p.due, p.after = false, now+passInterval, displaypb.Person{}
+	case p.urgent:
 		p.after = people[batchPeople-1]
 	default:
-		p.due, p.after = now+passPace, people[batchPeople-1]
+		p.due, p.after = now+batchInterval, people[batchPeople-1]
 	}
 	return nil
 }
 
-// search scans the next stepRecords records for restrictions of which the hub must be notified.
+// search scans the next recordsPerStep records for restrictions of which the hub must be notified.
 func (x *sender) search(ctx context.Context) error {
-	state, now, last, seen := x.NewState(), x.Now(), x.pass.searched, 0
+	state, now, last, seen := x.NewState(), x.Now(), x.pass.searchCursor, 0
 	err := x.EachPerson(ctx, last, func(_ machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 		fill(&state)
 		if x.mayBeNational(&state, now) {
 			x.changed[p] = true
 		}
 		last, seen = identity.Person(p), seen+1
-		return seen < stepRecords
+		return seen < recordsPerStep
 	})
 	if err == nil {
-		x.pass.searched, x.pass.searches = last, seen == stepRecords
+		x.pass.searchCursor, x.pass.searching = last, seen == recordsPerStep
 	}
 	return err
 }

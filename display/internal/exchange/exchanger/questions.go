@@ -38,12 +38,12 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	if err != nil || flags.Doubt() != "" {
 		return nil, protocol.InvalidDocument
 	}
-	if doc.Kind == identity.Resident && synthetic.IsDivision(doc.Number) { // invented people do not travel
+	if doc.Kind == identity.Resident && synthetic.IsDivision(doc.Number) { // the range is reserved for drills and load tests
 		return nil, protocol.InvalidDocument
 	}
 	person := in.Hasher.Person(doc)
 	f := &displaypb.Followed{Person: displaypb.Person(person), Peer: in.peer.Province, Handle: q.Handle, At: q.At, Until: q.Until, TakenAt: in.now, Asker: q.Asker}
-	f.At = max(f.At, in.Erased(f.Person)+1) // a question that an erasure has overtaken is a later record
+	f.At = max(f.At, in.Erased(f.Person)+1) // date the question after any erasure, which would otherwise cover it
 	unexpired, ofArrival := in.countQuestions(f)
 	f.Exempt = q.IsCheck && ofArrival > 0 && ofArrival <= maxChecks
 	repeats := func(o *displaypb.Followed) bool {
@@ -83,6 +83,7 @@ func (in *inbound) countQuestions(f *displaypb.Followed) (unexpired, ofArrival i
 	return unexpired, ofArrival
 }
 
+// end validates a peer's cancellation of a question, and returns the fact to commit.
 func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {
 	if !protocol.IsName(e.Handle) {
 		return nil, protocol.Invalid

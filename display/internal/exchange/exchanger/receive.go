@@ -27,8 +27,8 @@ var (
 	errQuota = problem.New(problem.RateExceeded, "the sender has used up its questions for today; nothing was taken", "ask again after midnight in China, or have the receiver raise the quota")
 )
 
-// shareWait bounds how long a receipt waits for the other carrier.
-const shareWait = time.Second
+// replicationWait bounds how long a receipt waits for the other carrier.
+const replicationWait = time.Second
 
 // inbound is the state of handling one authenticated message.
 type inbound struct {
@@ -70,7 +70,7 @@ func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {
 		err = errClock
 	}
 	if err != nil {
-		s.meters.refused.WithLabelValues(string(problem.From(err).Code)).Inc()
+		s.metrics.refused.WithLabelValues(string(problem.From(err).Code)).Inc()
 		return nil, err
 	}
 	in.message, in.peer, in.visit.Caller = m, in.trusted.Find(m.From), &access.Caller{Principal: "peer:" + m.From}
@@ -101,9 +101,9 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 	case in.message.Day != "":
 		err = errType
 	case in.message.Type == protocol.Hello:
-		err = in.greet(r.Context())
+		err = in.handleHello(r.Context())
 	default:
-		receipt.Results, commits, err = in.take(r.Context())
+		receipt.Results, commits, err = in.commitRows(r.Context())
 	}
 	if err != nil {
 		return err
@@ -121,9 +121,9 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// awaitReplication waits up to shareWait for the commits to reach the other carrier, and reports whether they did.
+// awaitReplication waits up to replicationWait for the commits to reach the other carrier, and reports whether they did.
 func (s *Service) awaitReplication(ctx context.Context, commits []machine.Receipt) bool {
-	ctx, cancel := context.WithTimeout(ctx, shareWait)
+	ctx, cancel := context.WithTimeout(ctx, replicationWait)
 	defer cancel()
 	behind := func(r machine.Receipt) bool { return s.Proposer.Await(ctx, r, machine.Replicated) < machine.Replicated }
 	if s.Alone() {
@@ -132,8 +132,8 @@ func (s *Service) awaitReplication(ctx context.Context, commits []machine.Receip
 	return s.Linked() && !slices.ContainsFunc(commits, behind)
 }
 
-// greet handles a hello or a manifest. It records that the peer is alive, and stores any renewed keys.
-func (in *inbound) greet(ctx context.Context) error {
+// handleHello handles a hello or a manifest. It records that the peer is alive, and stores any renewed keys.
+func (in *inbound) handleHello(ctx context.Context) error {
 	m, p := in.message, in.peer
 	if protocol.CheckRenewal(m.TokenKeys, m.Authorities) != nil {
 		return protocol.ErrMalformed
@@ -164,7 +164,8 @@ func (s *Service) commit(ctx context.Context, rows []intake.Row) ([]machine.Rece
 // rowReader converts a row to a fact. If the fact is nil, the result says why.
 type rowReader func(json.RawMessage) (displaypb.Body, protocol.Result)
 
-func reading[T any](read func(*T) (displaypb.Body, protocol.Result)) rowReader {
+// newRowReader returns a rowReader that decodes a row as T, and passes it to read.
+func newRowReader[T any](read func(*T) (displaypb.Body, protocol.Result)) rowReader {
 	return func(raw json.RawMessage) (displaypb.Body, protocol.Result) {
 		var row T
 		if json.Unmarshal(raw, &row) != nil {
@@ -178,17 +179,17 @@ func reading[T any](read func(*T) (displaypb.Body, protocol.Result)) rowReader {
 func (in *inbound) reader() rowReader {
 	switch in.message.Type {
 	case protocol.Questions:
-		return reading(in.question)
+		return newRowReader(in.question)
 	case protocol.Ends:
-		return reading(in.end)
+		return newRowReader(in.end)
 	case protocol.Statements:
-		return reading(in.statement)
+		return newRowReader(in.statement)
 	}
 	return nil
 }
 
-// take commits the rows of a message, each whole or not at all.
-func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Receipt, error) {
+// commitRows commits the rows of a message, each whole or not at all.
+func (in *inbound) commitRows(ctx context.Context) ([]protocol.Result, []machine.Receipt, error) {
 	read := in.reader()
 	if read == nil {
 		return nil, nil, errType
@@ -219,7 +220,7 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 		}
 	}
 	for _, r := range results {
-		in.meters.received.WithLabelValues(in.peer.Province, string(in.message.Type), string(r)).Inc()
+		in.metrics.received.WithLabelValues(in.peer.Province, string(in.message.Type), string(r)).Inc()
 	}
 	return results, commits, nil
 }

@@ -23,7 +23,7 @@ type row struct {
 	kind      protocol.Type
 	key       string // a later row with the same key replaces this row
 	body      json.RawMessage
-	repeat    bool // the peer should have it already
+	repeat    bool // the peer should already have this row
 	person    displaypb.Person
 	at, until int64 // when the arrival was declared, and until when the row is of use
 }
@@ -34,26 +34,26 @@ func encode(v any) json.RawMessage {
 }
 
 // statement builds the row that sends content to one follower.
-func (s *Service) statement(f *followed, by *displaypb.Followed, c protocol.Content, repeat bool) row {
-	r := row{peer: by.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: by.At, until: by.Until}
-	stated := protocol.Statement{Handle: by.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), CompleteAt: f.complete, Repeat: repeat, Content: c}
-	if by.Unasked {
+func (s *Service) statement(f *followed, follower *displaypb.Followed, c protocol.Content, repeat bool) row {
+	r := row{peer: follower.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: follower.At, until: follower.Until}
+	stated := protocol.Statement{Handle: follower.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), CompleteAt: f.complete, Repeat: repeat, Content: c}
+	if follower.Unasked {
 		r.kind, stated.Document = protocol.Notices, f.document
 	} else {
-		r.until += travel.Kept // what was stated within the term counts, though it is delivered later
+		r.until += travel.Kept // a statement made within the term may be delivered after the term
 	}
-	r.key, r.body = string(r.kind)+by.Handle, encode(stated)
+	r.key, r.body = string(r.kind)+follower.Handle, encode(stated)
 	return r
 }
 
 // content selects the records for one follower. Its window starts from the arrival, so time alone does not change the content.
-func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Content) {
-	s.addMeasures(&c, f, by)
-	if !by.Unasked {
-		s.addTests(&c, f, by)
+func (s *Service) content(f *followed, follower *displaypb.Followed) (c protocol.Content) {
+	s.addMeasures(&c, f, follower)
+	if !follower.Unasked {
+		s.addTests(&c, f, follower)
 		s.addDoses(&c, f)
 		for _, p := range f.documents[:min(len(f.documents), protocol.MaxDocuments)] {
-			c.Documents = append(c.Documents, s.aliasFor(by, "document "+p.String()))
+			c.Documents = append(c.Documents, s.aliasFor(follower, "document "+p.String()))
 		}
 	}
 	c.Ended = c.Ended[:min(len(c.Ended), protocol.MaxEnded)]
@@ -61,8 +61,8 @@ func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Conte
 }
 
 // aliasFor returns the id by which a follower knows the named record.
-func (s *Service) aliasFor(by *displaypb.Followed, name string) string {
-	return travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), name).String()
+func (s *Service) aliasFor(follower *displaypb.Followed, name string) string {
+	return travel.Alias(s.Hasher, cmp.Or(follower.Asker, follower.Peer), name).String()
 }
 
 // test returns a tube of the person as the local code evaluates it.
@@ -89,7 +89,7 @@ func (f *followed) tests() []colour.Test {
 
 // addTests adds the tests from protocol.Term before the arrival onwards. A discharged test is listed as ended.
 // Findings, such as positives, come first, so that the limit on tests drops the other results first.
-func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Followed) {
+func (s *Service) addTests(c *protocol.Content, f *followed, follower *displaypb.Followed) {
 	latest, until := s.Now()+protocol.Skew/2, s.statedUntil()
 	plausibleOrZero := func(at int64) int64 { // a lab's wrong clock must not have the whole statement refused
 		if at > latest || at < protocol.Earliest {
@@ -101,22 +101,22 @@ func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Follo
 	for i, record := range f.records {
 		for j, tube := range record.Tubes {
 			t := f.test(i, j)
-			id := s.aliasFor(by, fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt))
-			one := protocol.Test{
+			id := s.aliasFor(follower, fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt))
+			test := protocol.Test{
 				ID: id, Outcome: protocol.Outcomes[t.Outcome], Pool: t.Pool, Revision: tube.Revision,
 				SampledAt: t.Sampled, ReceivedAt: plausibleOrZero(t.Received), ReportedAt: plausibleOrZero(t.Reported),
 			}
-			outsideWindow := plausibleOrZero(t.Sampled) < by.At-protocol.Term || t.Sampled > until
+			outsideWindow := plausibleOrZero(t.Sampled) < follower.At-protocol.Term || t.Sampled > until
 			if outsideWindow {
 				continue
 			}
-			switch _, found := core.Finding(t.Outcome); {
+			switch _, isFinding := core.Finding(t.Outcome); {
 			case t.Discharged:
 				c.Ended = append(c.Ended, id)
-			case found:
-				findings = append(findings, one)
+			case isFinding:
+				findings = append(findings, test)
 			case !record.Cut: // in a truncated record, a negative does not give green in this province either
-				others = append(others, one)
+				others = append(others, test)
 			}
 		}
 	}
@@ -125,20 +125,21 @@ func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Follo
 	c.Tests = c.Tests[:min(len(c.Tests), protocol.MaxTests)]
 }
 
+// addDoses adds the doses up to today, or up to the end of the outbreak if that is earlier.
 func (s *Service) addDoses(c *protocol.Content, f *followed) {
 	last := protocol.DayOf(min(s.Now(), s.declared.Period(s.Now()).Until))
 	for _, record := range f.records {
 		for _, d := range record.Doses.Doses {
 			day := time.UnixMilli(int64(d.Day) * retention.Day).UTC().Format(time.DateOnly)
 			if len(c.Doses) < protocol.MaxDoses && day <= last {
-				c.Doses = append(c.Doses, protocol.Dose{Dose: d.Dose, Day: day, Product: text(d.Product)})
+				c.Doses = append(c.Doses, protocol.Dose{Dose: d.Dose, Day: day, Product: textOrEmpty(d.Product)})
 			}
 		}
 	}
 }
 
-// text returns s, or "" if the protocol does not allow s.
-func text(s string) string {
+// textOrEmpty returns s, or "" if the protocol does not allow s.
+func textOrEmpty(s string) string {
 	if !protocol.IsText(s) {
 		return ""
 	}
@@ -147,17 +148,17 @@ func text(s string) string {
 
 // addMeasures adds the restrictions that are shared with provinces, the latest end first. A restriction that
 // was released or ended by tests is listed as ended.
-func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Followed) {
+func (s *Service) addMeasures(c *protocol.Content, f *followed, follower *displaypb.Followed) {
 	now, tests, until := s.Now(), f.tests(), s.statedUntil()
 	rs := s.RuleSets.Active(now)
 	for _, state := range f.states {
 		for _, h := range state.Held {
-			alreadyOver := h.End() <= max(by.At, h.Fact.From)
+			alreadyOver := h.End() <= max(follower.At, h.Fact.From)
 			tooLate := h.Fact.From > now+protocol.Term || min(h.Fact.From, h.Fact.At) > until
 			if !s.isSharedWithProvinces(&h.Fact) || alreadyOver || tooLate {
 				continue
 			}
-			id := s.aliasFor(by, h.ID.String())
+			id := s.aliasFor(follower, h.ID.String())
 			ends := core.EndingOf(&h.Fact)
 			if h.ReleasedAt != 0 || ends.Reached(tests, now) {
 				c.Ended = append(c.Ended, id)
@@ -166,7 +167,7 @@ func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Fo
 			office, _ := rs.OfficeOf(h.Fact.Source)
 			c.Measures = append(c.Measures, protocol.Measure{
 				ID: id, Cause: h.Fact.Cause.String(), From: max(h.Fact.From, h.End()-protocol.MaxMeasure), Until: h.End(), Office: h.Fact.Source,
-				OfficeName: colour.Text{ZH: text(office.Name.ZH), EN: text(office.Name.EN)}, Telephone: text(office.Telephone),
+				OfficeName: colour.Text{ZH: textOrEmpty(office.Name.ZH), EN: textOrEmpty(office.Name.EN)}, Telephone: textOrEmpty(office.Telephone),
 			})
 		}
 	}
@@ -180,20 +181,20 @@ func (s *Service) hubSubscription(f *followed, hub *peers.Peer) *displaypb.Follo
 	if hub == nil || s.isStopped() {
 		return nil
 	}
-	by := &displaypb.Followed{Person: f.person, Peer: hub.Province, At: s.Now(), TakenAt: s.Now(), Unasked: true}
-	measures := s.content(f, by).Measures
+	follower := &displaypb.Followed{Person: f.person, Peer: hub.Province, At: s.Now(), TakenAt: s.Now(), Unasked: true}
+	measures := s.content(f, follower).Measures
 	if len(measures) == 0 {
 		return nil
 	}
-	by.Handle, by.Until = travel.Alias(s.Hasher, by.Peer, f.documents[0].String()).String(), measures[0].Until
-	if slices.ContainsFunc(f.follows, func(o *displaypb.Followed) bool { return o.Unasked && o.Until >= by.Until }) {
+	follower.Handle, follower.Until = travel.Alias(s.Hasher, follower.Peer, f.documents[0].String()).String(), measures[0].Until
+	if slices.ContainsFunc(f.follows, func(o *displaypb.Followed) bool { return o.Unasked && o.Until >= follower.Until }) {
 		return nil
 	}
 	if f.document == nil {
-		s.meters.ignored.WithLabelValues(noDocument).Inc()
+		s.metrics.ignored.WithLabelValues(noDocument).Inc()
 		return nil
 	}
-	return by
+	return follower
 }
 
 // pack builds a message from the leading rows that have the same type and fit in an envelope.

@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	// stepTouched is how many changed records one step reads.
-	stepTouched = 2000
+	// touchedPerStep is how many changed records one step reads.
+	touchedPerStep = 2000
 	// rereadDelay is how long after a list or a rule set has changed their people are read once more: both are cached.
 	rereadDelay = 3 * time.Second
 )
@@ -28,13 +28,13 @@ const (
 // sender finds the rows to send to peers. It exists only while its process is the leader.
 type sender struct {
 	*Service
-	life  context.Context // of the deliveries
-	stop  context.CancelFunc
-	lanes map[string]*lane
-	store *source.Watch
+	lifetime context.Context // cancelling it stops all deliveries
+	stop     context.CancelFunc
+	lanes    map[string]*lane
+	store    *source.Watch
 
 	watched  watched
-	changed  map[displaypb.Person]bool // whose statements are to be made again
+	changed  map[displaypb.Person]bool // people whose statements must be rebuilt
 	shared   int64                     // the count of changes to lists and rule sets
 	rules    string                    // the reference of the rule set in force at the last step
 	rereadAt time.Duration             // when rereadDelay ends, or 0
@@ -44,7 +44,7 @@ type sender struct {
 
 func newSender(s *Service) *sender {
 	x := &sender{Service: s, lanes: map[string]*lane{}, store: s.Source.Watch(), changed: map[displaypb.Person]bool{}, watched: watched{indexOf: map[displaypb.Person]int32{}}}
-	x.life, x.stop = context.WithCancel(context.Background())
+	x.lifetime, x.stop = context.WithCancel(context.Background())
 	return x
 }
 
@@ -75,10 +75,10 @@ func (x *sender) step(ctx context.Context, trusted peers.List) (done bool, err e
 	}
 
 	// Questions are sent even without a middle store. Peers then get no hello, and show this province as silent.
-	hurries, passErr := x.advance(ctx, trusted, storeErr == nil)
+	urgent, passErr := x.advance(ctx, trusted, storeErr == nil)
 	healthy := storeErr == nil && !x.AnyShard(x.IsUnknown)
 	deliverErr := x.deliver(trusted, healthy)
-	return !more && !hurries, cmp.Or(passErr, deliverErr)
+	return !more && !urgent, cmp.Or(passErr, deliverErr)
 }
 
 // openLanes opens a lane for each trusted peer, and closes the lanes of peers whose trust has changed.
@@ -87,12 +87,12 @@ func (x *sender) openLanes(trusted peers.List) {
 		if p := trusted.Find(province); p == nil || p.TrustedAt != l.trustedAt || p.Hub != l.hub {
 			l.close()
 			delete(x.lanes, province)
-			x.pass.missed = true // the hub may be asked in its place
+			x.pass.missed = true // this peer's questions may now go to the hub
 		}
 	}
 	for _, p := range trusted {
 		if x.lanes[p.Province] == nil {
-			x.lanes[p.Province] = newLane(x.life, x.Service, p)
+			x.lanes[p.Province] = newLane(x.lifetime, x.Service, p)
 			x.pass.missed = true
 		}
 	}
@@ -106,8 +106,8 @@ func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects 
 		x.pass.missed = true
 		return nil, false, nil
 	}
-	more = len(touched) > stepTouched
-	touched = touched[:min(len(touched), stepTouched)]
+	more = len(touched) > touchedPerStep
+	touched = touched[:min(len(touched), touchedPerStep)]
 	if len(touched) == 0 {
 		return nil, false, nil
 	}
@@ -154,6 +154,7 @@ func (x *sender) sharedSubjects() []uint32 {
 	return []uint32{subjectShared}
 }
 
+// nextChanged returns up to batchPeople people from x.changed, without removing them.
 func (x *sender) nextChanged() (people []displaypb.Person) {
 	for p := range x.changed {
 		people = append(people, p)
@@ -195,8 +196,8 @@ func (x *sender) queueStatements(ctx context.Context, trusted peers.List, people
 func (x *sender) notifyHub(ctx context.Context, all []*followed, hub *peers.Peer) error {
 	var rows []intake.Row
 	for _, f := range all {
-		if by := x.hubSubscription(f, hub); by != nil {
-			rows = append(rows, x.RowOf(by).Row)
+		if follower := x.hubSubscription(f, hub); follower != nil {
+			rows = append(rows, x.RowOf(follower).Row)
 		}
 	}
 	_, _, err := x.commit(ctx, rows)
@@ -206,9 +207,9 @@ func (x *sender) notifyHub(ctx context.Context, all []*followed, hub *peers.Peer
 // queueStatementsOf queues a statement for each follower of one person, if the content has changed or repair is set.
 func (x *sender) queueStatementsOf(f *followed, repair bool) {
 	contents, sum := make([]protocol.Content, len(f.follows)), xxhash.New()
-	for i, by := range f.follows {
-		contents[i] = x.content(f, by)
-		_, _ = sum.Write(encode([]any{by.Peer, by.Handle, contents[i]})) // it cannot fail
+	for i, follower := range f.follows {
+		contents[i] = x.content(f, follower)
+		_, _ = sum.Write(encode([]any{follower.Peer, follower.Handle, contents[i]})) // it cannot fail
 	}
 	last, known := x.watched.get(f.person)
 	x.watched.put(watch{f.person, sum.Sum64(), f.subjects()})
@@ -217,8 +218,8 @@ func (x *sender) queueStatementsOf(f *followed, repair bool) {
 		return
 	}
 	presumedSent := repair && !known // by an earlier leader
-	for i, by := range f.follows {
-		x.queue(x.statement(f, by, contents[i], unchanged || presumedSent))
+	for i, follower := range f.follows {
+		x.queue(x.statement(f, follower, contents[i], unchanged || presumedSent))
 	}
 }
 

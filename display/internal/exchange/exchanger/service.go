@@ -20,7 +20,8 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// Config is what the exchange needs of its process. With the zero value it takes messages and sends none.
+// Config connects the exchange to its process. With the zero Config, the service receives messages but sends
+// none.
 type Config struct {
 	// Leads reports whether this process sends for its carrier.
 	Leads func() bool
@@ -40,7 +41,7 @@ type Service struct {
 	book     *peers.Book
 	declared *outbreaks.Board
 	touched  *core.Backlog[identity.Person]
-	meters   meters
+	metrics  metrics
 	quotas   sync.Map // province -> *quota
 
 	mu         sync.Mutex
@@ -53,13 +54,13 @@ func New(o *office.Office, codes *code.Handler, book *peers.Book, declared *outb
 	if c.Marks == nil {
 		c.Marks = func(int) map[fact.Origin]fact.Mark { return nil }
 	}
-	return &Service{Office: o, config: c, codes: codes, book: book, declared: declared, touched: touched, meters: newMeters()}
+	return &Service{Office: o, config: c, codes: codes, book: book, declared: declared, touched: touched, metrics: newMetrics()}
 }
 
-// pace is how often the sender looks for changes.
-const pace = 250 * time.Millisecond
+// pollInterval is how often the sender looks for changes.
+const pollInterval = 250 * time.Millisecond
 
-// Part is the routes, the job and the metrics.
+// Part returns the routes, the job and the metrics.
 func (s *Service) Part() core.Part {
 	part := core.Part{
 		Routes: []web.Route{
@@ -68,10 +69,10 @@ func (s *Service) Part() core.Part {
 			peers.OfOperators("POST /v1/exchange/exports", s.Bulk(office.Write(s.Office, s.export))),
 			peers.OfOperators("POST /v1/exchange/imports", s.Bulk(office.Write(s.Office, s.importLine))),
 		},
-		Metrics: s.meters.all(),
+		Metrics: s.metrics.all(),
 	}
-	if s.config.Leads != nil { // a display for codes alone may lead
-		part.PhoneJobs = []jobs.Job{{Name: "exchange", Every: pace, Share: 0.25, Begin: func() jobs.Step { return s.Step }}}
+	if s.config.Leads != nil { // PhoneJobs, because the leader may be a display that serves only codes
+		part.PhoneJobs = []jobs.Job{{Name: "exchange", Every: pollInterval, Share: 0.25, Begin: func() jobs.Step { return s.Step }}}
 	}
 	return part
 }
@@ -123,25 +124,25 @@ func (s *Service) Close() {
 		s.sender.stop()
 		s.Wait()
 		s.touched.Lose()
-		s.meters.waiting.Reset()
-		s.meters.failing.Reset()
+		s.metrics.waiting.Reset()
+		s.metrics.failing.Reset()
 		s.sender = nil
 	}
 }
 
-type meters struct {
+type metrics struct {
 	sent, unsettled, received, refused, ignored *prometheus.CounterVec
 	waiting, failing                            *prometheus.GaugeVec
 }
 
-func newMeters() meters {
+func newMetrics() metrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
 	gauge := func(name, help string) *prometheus.GaugeVec {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: name, Help: help}, []string{"peer"})
 	}
-	m := meters{
+	m := metrics{
 		sent:      counter("qianma_exchange_sent_total", "Rows that a peer has answered, by its answer.", "peer", "type", "result"),
 		unsettled: counter("qianma_exchange_unsettled_total", "Rows that left the queue after ten answers that settled nothing.", "peer", "type"),
 		received:  counter("qianma_exchange_received_total", "Rows that a peer has sent, by our answer.", "peer", "type", "result"),
@@ -151,7 +152,7 @@ func newMeters() meters {
 		failing:   gauge("qianma_exchange_failing", "1 while no address of a peer takes this process's messages."),
 	}
 	for _, p := range []string{string(protocol.ErrKey.Code), string(protocol.ErrSignature.Code), string(protocol.ErrReceiver.Code)} {
-		m.refused.WithLabelValues(p) // so that the first one shows as an increase
+		m.refused.WithLabelValues(p) // start at zero, so that the first refusal shows as an increase
 	}
 	for _, why := range []string{unknownCause, passedOn, noDocument} {
 		m.ignored.WithLabelValues(why)
@@ -166,6 +167,6 @@ const (
 	noDocument   = "no_document"
 )
 
-func (m meters) all() []prometheus.Collector {
+func (m metrics) all() []prometheus.Collector {
 	return []prometheus.Collector{m.sent, m.unsettled, m.received, m.refused, m.ignored, m.waiting, m.failing}
 }

@@ -35,7 +35,7 @@ func (s *Service) status(w http.ResponseWriter, r *http.Request) error {
 			Public: p.Public(), URLs: append([]string{}, p.URLs...), Fingerprint: p.Fingerprint, Quota: p.Quota,
 			AskedToday: new(quota).used(s, tx, p, now), Reached: kinds.Time(p.Reached), Silent: p.Silent(now) && expectsContact(p),
 		}
-		one.Days, one.MissingDays = days(peers.Files(tx.Shard(peers.Shard), p.Province), now)
+		one.Days, one.MissingDays = importedDays(peers.Files(tx.Shard(peers.Shard), p.Province), now)
 		all = append(all, one)
 	}
 	if err := tx.Close(); err != nil {
@@ -44,8 +44,8 @@ func (s *Service) status(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, map[string][]peerStatus{"peers": all})
 }
 
-// days returns the day of each imported file, and the days without a file between the first file and yesterday.
-func days(files []displaypb.PeerReached, now int64) (taken, missing []string) {
+// importedDays returns the day of each imported file, and the days without a file between the first file and yesterday.
+func importedDays(files []displaypb.PeerReached, now int64) (taken, missing []string) {
 	taken, missing = []string{}, []string{}
 	for _, f := range files {
 		taken = append(taken, f.Day)

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	since = 7 // version of the rules
+	rulesVersion = 7 // version of the rules
 
 	maxAge    = 14 * retention.Day // of a swab when it is entered
 	maxRecent = 32                 // entries of one document within maxAge
@@ -40,10 +40,10 @@ const (
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.TestEntered]{
-		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Tests,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Tests,
 		Lifetime: func(f *displaypb.TestEntered) kinds.Lifetime { return kinds.From(f.At) },
 		Mentions: func(f *displaypb.TestEntered) kinds.Mentions { return kinds.Mentions{Keys: []string{f.Test.Report}} },
-		Judge:    judgeEntry,
+		Judge:    validateEntry,
 		Fold: func(c kinds.Change, f *displaypb.TestEntered) {
 			stored.Add(c.Tx, f.Person, stored.TagEntered, c.ID[:], stored.Dated(f.At, c.Fact))
 		},
@@ -65,13 +65,13 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.EnteredTestVoided]{
-		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Tests,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Tests,
 		Lifetime: func(f *displaypb.EnteredTestVoided) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 		Mentions: func(f *displaypb.EnteredTestVoided) kinds.Mentions {
 			return kinds.Mentions{Texts: []*string{&f.Evidence}, Keys: []string{f.Test.Report}}
 		},
 		Export: kinds.InRecord[*displaypb.EnteredTestVoided](stored.TagEnteredVoid),
-		Judge:  judgeVoid,
+		Judge:  validateVoid,
 		Fold: func(c kinds.Change, f *displaypb.EnteredTestVoided) {
 			stored.Add(c.Tx, f.Person, stored.TagEnteredVoid, c.ID[:], stored.Dated(f.At, c.Fact))
 		},
@@ -89,7 +89,7 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-func judgeEntry(c *kinds.Command, f *displaypb.TestEntered) (machine.Status, string) {
+func validateEntry(c *kinds.Command, f *displaypb.TestEntered) (machine.Status, string) {
 	t := f.Test
 	if code := checkSigned(t.Report, f.Source, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
@@ -118,7 +118,7 @@ func judgeEntry(c *kinds.Command, f *displaypb.TestEntered) (machine.Status, str
 	return machine.Accepted, ""
 }
 
-func judgeVoid(c *kinds.Command, f *displaypb.EnteredTestVoided) (machine.Status, string) {
+func validateVoid(c *kinds.Command, f *displaypb.EnteredTestVoided) (machine.Status, string) {
 	if code := checkSigned(f.Evidence, f.Source, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
@@ -128,6 +128,7 @@ func judgeVoid(c *kinds.Command, f *displaypb.EnteredTestVoided) (machine.Status
 	return machine.Accepted, ""
 }
 
+// checkSigned validates a decision's evidence, office and signers. It returns an error code, or "".
 func checkSigned(evidence, source, operator, approver string) (code string) {
 	switch {
 	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence:

@@ -21,7 +21,7 @@ type Entry struct {
 
 // Entries returns the entered tests in a person's record. A test that was entered at both carriers appears twice.
 func Entries(record []stored.Entry) (all []Entry) {
-	for _, e := range record { // tests stand before voids
+	for _, e := range record { // a record sorts all tests before their voids
 		switch e.Tag {
 		case stored.TagEntered:
 			if f, ok := stored.DatedFact[*displaypb.TestEntered](e.Value); ok {

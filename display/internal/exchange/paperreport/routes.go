@@ -66,6 +66,8 @@ type entryInput struct {
 	ReportedAt web.Time `json:"reported_at"`
 }
 
+// enter is POST /v1/entered-tests. It refuses a test from a peer that is not overdue, because that peer sends
+// its tests itself.
 func (h *handler) enter(req *office.Request, in *entryInput) error {
 	person, err := h.sign(req, &in.decisionInput)
 	if err != nil {
@@ -122,9 +124,9 @@ func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) 
 			}
 		}
 	}
-	heard, err := travel.Read(book, entries, snap.At)
-	for _, t := range heard.Tests {
-		if _, found := core.Finding(colour.Outcome(t.Outcome)); !found || t.Aside != 0 {
+	received, err := travel.Read(book, entries, snap.At)
+	for _, t := range received.Tests {
+		if _, isFinding := core.Finding(colour.Outcome(t.Outcome)); !isFinding || t.Aside != 0 {
 			continue
 		}
 		host := kinds.Province

@@ -54,14 +54,14 @@ func (l List) Find(province string) *Peer {
 	return l.first(func(p *Peer) bool { return p.Province == province })
 }
 
-// Hub is the hub, or nil.
+// Hub returns the hub, or nil.
 func (l List) Hub() *Peer { return l.first(func(p *Peer) bool { return p.Hub }) }
 
 // For returns the peer to query about a province: the province itself, or else the hub, or else nil.
 func (l List) For(province string) *Peer { return cmp.Or(l.Find(province), l.Hub()) }
 
-func (l List) first(fits func(*Peer) bool) *Peer {
-	if i := slices.IndexFunc(l, fits); i >= 0 {
+func (l List) first(matches func(*Peer) bool) *Peer {
+	if i := slices.IndexFunc(l, matches); i >= 0 {
 		return l[i]
 	}
 	return nil
@@ -89,6 +89,7 @@ func (b *Book) Trusted(province string) (*Peer, error) {
 	return b.parse(province, row), core.Unread(err)
 }
 
+// parse returns the peer in a stored decision, or nil if the decision has no valid card. It caches the result.
 func (b *Book) parse(province string, row []byte) (p *Peer) {
 	if last, ok := b.parsed.Load(province); ok && bytes.Equal(last.(parsed).row, row) {
 		return last.(parsed).peer
@@ -102,7 +103,7 @@ func (b *Book) parse(province string, row []byte) (p *Peer) {
 	return p
 }
 
-// All are the trusted peers, as this replica has them.
+// All returns the trusted peers from the local replica.
 func (b *Book) All() (all List, err error) {
 	err = b.core.ReadLocal(Shard, func(r machine.Reader) { all = b.In(r) })
 	return all, core.Unread(err)
@@ -148,7 +149,7 @@ func Files(r machine.Reader, province string) (all []displaypb.PeerReached) {
 // sealedAs is the name under which the vault seals the province's keys.
 const sealedAs = "exchange key"
 
-// ErrNoCard refuses what needs the province's own keys.
+// ErrNoCard is returned by operations that need the province's own keys before they exist.
 var ErrNoCard = problem.New("no_card", "this province has made no card yet, so it has no key for its peers", "run qianma exchange card")
 
 // keysIn returns the province's keys that are not retired, oldest first. A fact without a secret is a

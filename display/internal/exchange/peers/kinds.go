@@ -50,7 +50,7 @@ var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ExchangeKeyMade]{
 		Since: Since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: func(c *kinds.Command, f *displaypb.ExchangeKeyMade) (machine.Status, string) {
-			return judgeGreater(c, key(tableKeys, "", stored.Dated(f.At, c.ID[:])...), stored.Dated(f.At, nil))
+			return acceptIfGreater(c, key(tableKeys, "", stored.Dated(f.At, c.ID[:])...), stored.Dated(f.At, nil))
 		},
 		Fold: func(c kinds.Change, f *displaypb.ExchangeKeyMade) {
 			c.Tx.Set(key(tableKeys, "", stored.Dated(f.At, c.ID[:])...), stored.Dated(f.At, c.Fact))
@@ -58,7 +58,7 @@ var Kinds = []*kinds.Kind{
 	}),
 	kinds.Declare(kinds.Of[*displaypb.PeerDecided]{
 		Since: Since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeDecision,
+		Judge: validateDecision,
 		Fold: func(c kinds.Change, f *displaypb.PeerDecided) {
 			keepGreater(c.Tx, key(tableDecisions, f.Province), stored.Dated(rank(f), c.Fact))
 		},
@@ -73,7 +73,7 @@ var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.PeerRenewed]{
 		Since: Since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: func(c *kinds.Command, f *displaypb.PeerRenewed) (machine.Status, string) {
-			return judgeGreater(c, renewalKey(f.Province, f.TrustedAt), stored.Dated(f.At, nil))
+			return acceptIfGreater(c, renewalKey(f.Province, f.TrustedAt), stored.Dated(f.At, nil))
 		},
 		Fold: func(c kinds.Change, f *displaypb.PeerRenewed) {
 			keepGreater(c.Tx, renewalKey(f.Province, f.TrustedAt), stored.Dated(f.At, c.Fact))
@@ -84,9 +84,9 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.PeerReached) kinds.Lifetime { return kinds.From(f.At) },
 		Judge: func(c *kinds.Command, f *displaypb.PeerReached) (machine.Status, string) {
 			if f.Day != "" {
-				return judgeGreater(c, dayKey(f), []byte(f.Day))
+				return acceptIfGreater(c, dayKey(f), []byte(f.Day))
 			}
-			return judgeGreater(c, key(tableReached, f.Province), stored.Dated(f.At, nil))
+			return acceptIfGreater(c, key(tableReached, f.Province), stored.Dated(f.At, nil))
 		},
 		Fold: func(c kinds.Change, f *displaypb.PeerReached) {
 			keepGreater(c.Tx, key(tableReached, f.Province), stored.Dated(f.At, nil))
@@ -105,7 +105,8 @@ func dayKey(f *displaypb.PeerReached) []byte {
 	return key(tableDays, f.Province, stored.Dated(f.At, nil)...)
 }
 
-func judgeGreater(r machine.Reader, key, value []byte) (machine.Status, string) {
+// acceptIfGreater accepts a fact if value sorts after the stored value, and otherwise reports a duplicate.
+func acceptIfGreater(r machine.Reader, key, value []byte) (machine.Status, string) {
 	if current, _ := r.Get(key); bytes.Compare(value, current) <= 0 {
 		return machine.Duplicate, ""
 	}
@@ -128,6 +129,7 @@ func rank(f *displaypb.PeerDecided) int64 {
 	return 2 * f.At
 }
 
+// decisionOf returns the latest decision to trust or distrust a province.
 func decisionOf(r machine.Reader, province string) (*displaypb.PeerDecided, bool) {
 	value, _ := r.Get(key(tableDecisions, province))
 	return stored.DatedFact[*displaypb.PeerDecided](value)
@@ -137,7 +139,7 @@ func sameDecision(a, b *displaypb.PeerDecided) bool {
 	return bytes.Equal(a.Card, b.Card) && a.Hub == b.Hub && a.Quota == b.Quota
 }
 
-func judgeDecision(c *kinds.Command, f *displaypb.PeerDecided) (machine.Status, string) {
+func validateDecision(c *kinds.Command, f *displaypb.PeerDecided) (machine.Status, string) {
 	switch current, ok := decisionOf(c, f.Province); {
 	case !protocol.IsProvince(f.Province):
 		return machine.Rejected, rules.CodeDivision

@@ -40,7 +40,7 @@ func OfOperators(pattern string, handle web.HandlerFunc) web.Route {
 	}}
 }
 
-// ErrUnknown refuses a code that is no peer's.
+// ErrUnknown is returned for a province code that belongs to no peer.
 var ErrUnknown = problem.New("not_a_peer", "no trusted peer has this code", "qianma exchange status lists them")
 
 type handler struct {
@@ -200,8 +200,8 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 		return err
 	}
 	self, err := h.book.Self(v)
-	was := cmp.Or(h.book.In(v).Find(card.Province), &Peer{Quota: quotaDefault}) // what is not decided anew stays
-	quota := *cmp.Or(in.Quota, &was.Quota)
+	previous := cmp.Or(h.book.In(v).Find(card.Province), &Peer{Quota: quotaDefault}) // supplies the values that the request omits
+	quota := *cmp.Or(in.Quota, &previous.Quota)
 	switch {
 	case err != nil:
 		return err
@@ -210,26 +210,26 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 	case quota < 0 || quota > quotaMax:
 		return rest.Invalid("the quota is not from 0 to 1000000", "say how many people the peer may ask about in a day")
 	}
-	if err := h.book.In(v).admits(&card, in.Hub); err != nil {
+	if err := h.book.In(v).checkConflicts(&card, in.Hub); err != nil {
 		return err
 	}
-	f := &displaypb.PeerDecided{Province: card.Province, Card: []byte(in.Card), Hub: in.Hub, Quota: uint32(quota), Since: was.Since, Operator: in.Operator, Approver: in.Approver}
-	if was.Fingerprint == protocol.Fingerprint(f.Card) {
-		f.CardSince = was.TrustedAt
+	f := &displaypb.PeerDecided{Province: card.Province, Card: []byte(in.Card), Hub: in.Hub, Quota: uint32(quota), Since: previous.Since, Operator: in.Operator, Approver: in.Approver}
+	if previous.Fingerprint == protocol.Fingerprint(f.Card) {
+		f.CardSince = previous.TrustedAt
 	}
 	return h.decide(req, v, f)
 }
 
-// admits returns an error if a card conflicts with the peers that are already trusted.
-func (l List) admits(card *protocol.Card, hub bool) error {
-	was := l.Find(card.Province)
-	others := slices.DeleteFunc(slices.Clone(l), func(p *Peer) bool { return p == was })
+// checkConflicts returns an error if a card conflicts with the peers that are already trusted.
+func (l List) checkConflicts(card *protocol.Card, hub bool) error {
+	previous := l.Find(card.Province)
+	others := slices.DeleteFunc(slices.Clone(l), func(p *Peer) bool { return p == previous })
 	switch {
 	case slices.ContainsFunc(others, func(p *Peer) bool { return p.SharesKey(card) }):
 		return badCard("another peer has one of its keys")
 	case hub && others.Hub() != nil:
 		return rest.Invalid("another peer is the hub", "distrust that one first")
-	case !hub && was != nil && was.Hub: // the reds that it has relayed would stop counting
+	case !hub && previous != nil && previous.Hub: // the restrictions that the hub has relayed would stop counting
 		return rest.Invalid("this peer is the hub, and would cease to be", "trust its card as the hub's (--hub), or distrust it first")
 	}
 	return nil
@@ -251,7 +251,7 @@ func recheck(b *Book, snap *office.Snapshot, facts []displaypb.Body) error {
 		if err = cmp.Or(err, bad); err != nil {
 			return err
 		}
-		if b.In(v).admits(&card, f.Hub) != nil {
+		if b.In(v).checkConflicts(&card, f.Hub) != nil {
 			return office.Outdated("a hub was trusted, or another peer with one of its keys")
 		}
 	}
@@ -271,19 +271,20 @@ func (h handler) distrust(req *office.Request, in *distrustInput) error {
 	if err != nil {
 		return err
 	}
-	if _, ever := decisionOf(v, in.Province); !ever {
+	if _, exists := decisionOf(v, in.Province); !exists {
 		return ErrUnknown
 	}
 	return h.decide(req, v, &displaypb.PeerDecided{Province: in.Province, Reason: in.Reason, Operator: in.Operator, Approver: in.Approver})
 }
 
+// decide signs and submits a decision about a peer.
 func (h handler) decide(req *office.Request, r machine.Reader, f *displaypb.PeerDecided) error {
 	if err := req.Sign(&f.Operator, &f.Approver); err != nil {
 		return err
 	}
 	f.At = req.At
 	if current, ok := decisionOf(r, f.Province); ok {
-		f.At = max(f.At, current.At+1) // whatever this clock says
+		f.At = max(f.At, current.At+1) // after the previous decision, even if this clock is behind
 	}
 	return req.SubmitOne(h.RowIn(Shard, f))
 }

@@ -31,13 +31,13 @@ type Card struct {
 	Province    string          `json:"province"`
 	Name        colour.Text     `json:"name"`
 	Telephone   string          `json:"telephone"`
-	URLs        []string        `json:"urls"` // none: it exchanges files alone
+	URLs        []string        `json:"urls"` // empty if the province exchanges only files
 	Keys        []PublicKey     `json:"keys"`
 	TokenKeys   json.RawMessage `json:"token_keys,omitempty"`  // as GET /v1/keys has them
-	Authorities string          `json:"authorities,omitempty"` // of its HTTPS beside the machine's, in PEM
+	Authorities string          `json:"authorities,omitempty"` // root certificates for URLs in addition to the system's, in PEM
 }
 
-// PublicKey checks what a province signs, and encrypts what it is sent.
+// PublicKey holds the keys that verify a province's signatures, and encrypt messages to the province.
 type PublicKey struct {
 	Sign    ed25519.PublicKey `json:"sign"`
 	Encrypt string            `json:"encrypt"`
@@ -48,7 +48,7 @@ func (k PublicKey) id() []byte {
 	return sum[:8]
 }
 
-// Key finds the signing key of an id.
+// Key returns the signing key with the given id, or nil.
 func (c *Card) Key(id []byte) ed25519.PublicKey {
 	for _, k := range c.Keys {
 		if bytes.Equal(k.id(), id) {
@@ -85,12 +85,12 @@ func ParseCard(raw []byte) (c Card, err error) {
 	case len(c.Keys) == 0 || len(c.Keys) > MaxKeys || slices.ContainsFunc(c.Keys, isBadKey):
 		return c, errors.New("it needs one to four keys, each of Ed25519 and of age's X25519")
 	}
-	c.TokenKeys = unlessEmpty(c.TokenKeys)
+	c.TokenKeys = nilIfEmpty(c.TokenKeys)
 	return c, CheckRenewal(c.TokenKeys, c.Authorities)
 }
 
-// unlessEmpty returns nil for null and {}, which many encoders write for an absent member.
-func unlessEmpty(member json.RawMessage) json.RawMessage {
+// nilIfEmpty returns nil for null and {}, which many encoders write for an absent member.
+func nilIfEmpty(member json.RawMessage) json.RawMessage {
 	var members map[string]json.RawMessage
 	if json.Unmarshal(member, &members) == nil && len(members) == 0 {
 		return nil

@@ -50,7 +50,7 @@ func (s *Statement) Check(now int64) Result {
 	switch {
 	case !s.hasValidHeader(), s.exceedsLimits():
 		return Invalid
-	case slices.ContainsFunc(s.Tests, isBadTest), s.mixesSwabs():
+	case slices.ContainsFunc(s.Tests, isBadTest), s.reusesTestID():
 		return Invalid
 	case slices.ContainsFunc(s.Doses, isBadDose), slices.ContainsFunc(s.Measures, isBadMeasure):
 		return Invalid
@@ -128,8 +128,8 @@ func (s *Statement) hasTimeAfter(latest int64) bool {
 	return s.MadeAt > latest
 }
 
-// mixesSwabs reports whether two swabs share an id, in which case the receiver would lose a test.
-func (s *Statement) mixesSwabs() bool {
+// reusesTestID reports whether two swabs share an id, in which case the receiver would lose a test.
+func (s *Statement) reusesTestID() bool {
 	return slices.ContainsFunc(s.Tests, func(t Test) bool {
 		return slices.ContainsFunc(s.Tests, func(o Test) bool { return o.ID == t.ID && o.SampledAt != t.SampledAt })
 	})

@@ -108,6 +108,7 @@ func (s Self) Open(envelope []byte, senders ...*Card) (*Message, error) {
 	return nil, ErrKey
 }
 
+// decrypt decrypts a payload that from has signed, and validates the message's header.
 func (s Self) decrypt(payload []byte, from *Card) (*Message, error) {
 	var identities []age.Identity
 	for _, k := range s.Keys {
@@ -134,6 +135,6 @@ func (s Self) decrypt(payload []byte, from *Card) (*Message, error) {
 	case len(m.Rows) > MaxRows:
 		return nil, ErrTooLarge
 	}
-	m.TokenKeys = unlessEmpty(m.TokenKeys)
+	m.TokenKeys = nilIfEmpty(m.TokenKeys)
 	return &m, nil
 }

@@ -63,11 +63,11 @@ const (
 type Message struct {
 	Version int               `json:"version"`
 	Type    Type              `json:"type"`
-	ID      string            `json:"id"` // of a receipt: that of the message which it answers
+	ID      string            `json:"id"` // a receipt repeats the id of the message that it answers
 	From    string            `json:"from"`
 	To      string            `json:"to"`
 	SentAt  int64             `json:"sent_at"`
-	Day     string            `json:"day,omitempty"` // of the file that it is in
+	Day     string            `json:"day,omitempty"` // set only in a daily file
 	Rows    []json.RawMessage `json:"rows,omitempty"`
 
 	// TokenKeys and Authorities renew those parts of the sender's card. They are set in a hello or a manifest.
@@ -109,7 +109,7 @@ type Question struct {
 	Document identity.Document `json:"document"`
 	At       int64             `json:"at"`
 	Until    int64             `json:"until"`
-	Asker    string            `json:"asker,omitempty"` // for which the hub asks
+	Asker    string            `json:"asker,omitempty"` // the province on whose behalf the hub asks
 	IsCheck  bool              `json:"check,omitempty"` // the following has ended, and left something open
 }
 

@@ -32,8 +32,8 @@ func AppendEntries(entries []stored.Entry, s *rules.State) []stored.Entry {
 
 // MayColour reports whether any statement among the entries has a restriction or a positive.
 func MayColour(entries []stored.Entry) bool {
-	found := func(t displaypb.HeardTest) bool { return colour.Outcome(t.Outcome) == colour.OutcomePositive }
-	return slices.ContainsFunc(statementsIn(entries), func(s statement) bool { return len(s.Measures) > 0 || slices.ContainsFunc(s.Tests, found) })
+	isPositive := func(t displaypb.HeardTest) bool { return colour.Outcome(t.Outcome) == colour.OutcomePositive }
+	return slices.ContainsFunc(statementsIn(entries), func(s statement) bool { return len(s.Measures) > 0 || slices.ContainsFunc(s.Tests, isPositive) })
 }
 
 // Colours reports whether an evaluated code has a positive from another province,
@@ -54,16 +54,17 @@ func Colours(c *code.Evaluation, before int64) bool {
 // Contributor adds other provinces' records to every evaluation of a code.
 func Contributor(book *peers.Book) code.Contributor {
 	return code.Contributor{Find: func(c *code.Evaluation, now int64) {
-		heard := false
+		hasStatement := false
 		for _, s := range c.States() {
-			heard = heard || HasHeard(s.Extra)
+			hasStatement = hasStatement || HasHeard(s.Extra)
 		}
-		if heard {
+		if hasStatement {
 			contribute(c, book, now)
 		}
 	}}
 }
 
+// contribute adds the received restrictions, tests and doses to c, except the records that are set aside.
 func contribute(c *code.Evaluation, book *peers.Book, now int64) {
 	var entries []stored.Entry
 	for _, s := range c.States() {
@@ -71,7 +72,7 @@ func contribute(c *code.Evaluation, book *peers.Book, now int64) {
 	}
 	k, err := Read(book, entries, now)
 	if err != nil {
-		c.AddBasis(core.Basis{})
+		c.AddBasis(core.Basis{}) // an empty basis marks the code's data as unknown
 	}
 	for _, m := range k.Measures {
 		if m.Aside < m.Until {

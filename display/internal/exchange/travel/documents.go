@@ -23,8 +23,8 @@ func Documents(r machine.Reader, v *vault.Vault, p displaypb.Person, now int64) 
 		}
 	}
 	if kind, key, sealed, ok := rules.DocumentOf(r, p); ok {
-		if said, err := v.Open(p, key, sealed); err == nil {
-			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: said.Number})
+		if details, err := v.Open(p, key, sealed); err == nil {
+			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: details.Number})
 		}
 	}
 	return all

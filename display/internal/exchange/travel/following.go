@@ -16,8 +16,8 @@ import (
 // resultWait is how long after a swab its result is expected.
 const resultWait = 2 * retention.Day
 
-// lagMax is how many milliseconds a final statement may lag. A longer lag means that a site of the sender is partitioned.
-const lagMax = 30_000
+// maxLag is how many milliseconds a final statement may lag. A longer lag means that a site of the sender is partitioned.
+const maxLag = 30_000
 
 // Following is an arrival's subscription to the traveller's records at one province.
 type Following struct {
@@ -50,7 +50,7 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 			continue
 		}
 		heard := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
-			return s.Arrival != a.Arrival || s.Province != f.Province || !s.countsFrom(trusted.Find(s.Peer))
+			return s.Arrival != a.Arrival || s.Province != f.Province || !s.isAuthorized(trusted.Find(s.Peer))
 		})
 		f.Senders = []string{f.Peer.Province}
 		for _, s := range heard {
@@ -76,7 +76,7 @@ func (f Following) isOpen(heard []statement, rs *colour.RuleSet, now int64) bool
 	for _, s := range heard {
 		complete = max(complete, s.complete())
 	}
-	if f.owesAnswer(heard) || f.awaitsResult(complete) {
+	if f.lacksFinalStatement(heard) || f.awaitsResult(complete) {
 		return true
 	}
 	negativeStillCounts := complete < f.counted
@@ -88,13 +88,13 @@ func (f Following) IsClosedBy(repeat *displaypb.Heard, rs *colour.RuleSet, now i
 	return f.Open && !f.isOpen(append(slices.Clip(f.heard), statement{Heard: repeat}), rs, now)
 }
 
-// owesAnswer reports whether the final statement is missing. A final statement is made after the arrival's end,
+// lacksFinalStatement reports whether the final statement is missing. A final statement is made after the arrival's end,
 // and has the records of all the sender's sites up to the newest statement.
-func (f Following) owesAnswer(heard []statement) bool {
+func (f Following) lacksFinalStatement(heard []statement) bool {
 	if len(heard) == 0 && f.Peer.Since > f.End {
 		return false // the province became a peer only after the end
 	}
-	isFinal := func(s statement) bool { return s.MadeAt > f.End && s.complete() > max(f.End, f.HeardAt)-lagMax }
+	isFinal := func(s statement) bool { return s.MadeAt > f.End && s.complete() > max(f.End, f.HeardAt)-maxLag }
 	return !slices.ContainsFunc(heard, isFinal)
 }
 

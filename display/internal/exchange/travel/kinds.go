@@ -33,7 +33,7 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.Arrived) kinds.Lifetime {
 			return kinds.From(f.At).AsDependent() // it is needed until its following ends, which may be at once
 		},
-		Judge: judgeArrival,
+		Judge: validateArrival,
 		Fold: func(c kinds.Change, f *displaypb.Arrived) {
 			stored.Add(c.Tx, f.Person, stored.TagArrived, f.Arrival[:], stored.Dated(f.At, c.Fact))
 			c.Tx.Set(travellerKey(f.Person, f.Arrival[:]), stored.Dated(f.At, nil))
@@ -59,7 +59,7 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.SetAside) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 		Mentions: func(f *displaypb.SetAside) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
 		Export:   kinds.InRecord[*displaypb.SetAside](stored.TagSetAside),
-		Judge:    judgeSetAside,
+		Judge:    validateSetAside,
 		Fold: func(c kinds.Change, f *displaypb.SetAside) {
 			stored.Add(c.Tx, f.Person, stored.TagSetAside, c.ID[:], stored.Dated(f.At, c.Fact))
 		},
@@ -131,7 +131,7 @@ func factsIn[F displaypb.Body](entries []stored.Entry, tag byte) (all []F) {
 	return all
 }
 
-func judgeArrival(c *kinds.Command, f *displaypb.Arrived) (machine.Status, string) {
+func validateArrival(c *kinds.Command, f *displaypb.Arrived) (machine.Status, string) {
 	all := factsIn[*displaypb.Arrived](Entries(c, f.Person), stored.TagArrived)
 	if slices.ContainsFunc(all, func(a *displaypb.Arrived) bool { return a.Arrival == f.Arrival }) {
 		return machine.Duplicate, ""
@@ -142,7 +142,7 @@ func judgeArrival(c *kinds.Command, f *displaypb.Arrived) (machine.Status, strin
 	return machine.Accepted, ""
 }
 
-func judgeSetAside(c *kinds.Command, f *displaypb.SetAside) (machine.Status, string) {
+func validateSetAside(c *kinds.Command, f *displaypb.SetAside) (machine.Status, string) {
 	switch all := factsIn[*displaypb.SetAside](Entries(c, f.Person), stored.TagSetAside); {
 	case strings.TrimSpace(f.Evidence) == "" || len(f.Evidence) > rules.MaxSentence:
 		return machine.Rejected, rules.CodeText

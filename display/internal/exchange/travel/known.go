@@ -24,7 +24,7 @@ const peerRetention = 30 * retention.Day
 // Arrival is a declared arrival with its actual end.
 type Arrival struct {
 	*displaypb.Arrived
-	End int64 // of its following: Until, unless it was ended before
+	End int64 // equals Until, unless the arrival was ended early
 }
 
 // Follows reports whether the arrival is still active. An early end applies at once, regardless of the clock.
@@ -32,8 +32,8 @@ func (a Arrival) Follows(now int64) bool { return a.End == a.Until && now < a.Un
 
 // Document decrypts the document with which the arrival was declared.
 func (a Arrival) Document(v *vault.Vault) (identity.Document, error) {
-	said, err := v.Open(a.Person, a.KeyID, a.Sealed)
-	return identity.Document{Kind: identity.Kind(a.DocumentKind), Number: said.Number, Country: a.Country}, err
+	details, err := v.Open(a.Person, a.KeyID, a.Sealed)
+	return identity.Document{Kind: identity.Kind(a.DocumentKind), Number: details.Number, Country: a.Country}, err
 }
 
 // Arrivals returns the unexpired arrivals among the entries, newest first.
@@ -59,18 +59,18 @@ func HeardAt(entries []stored.Entry, arrival displaypb.ID, province string) (at 
 
 // Item is what tests and measures of other provinces have in common.
 type Item struct {
-	Ref       displaypb.ID // by which it is set aside
+	Ref       displaypb.ID // identifies the record in a SetAside
 	Person    displaypb.Person
 	Province  string
-	ArrivedAt int64 // of an arrival that has heard it
-	Aside     int64 // until when it is set aside; 0: it is not
+	ArrivedAt int64 // the time of an arrival through which the record was received
+	Aside     int64 // the time until which the record is set aside, or 0
 }
 
 // Test is a test received from another province.
 type Test struct {
 	Item
 	displaypb.HeardTest
-	Lapses int64 // when its arrival expires at the latest, or its province may no longer hold it
+	Lapses int64 // when the arrival's records expire or the sender may delete the test, whichever is first
 }
 
 // countsAs reports whether the test has the outcome and is not set aside.
@@ -99,32 +99,32 @@ type Known struct {
 
 // Read merges the statements among the entries of a person's documents, ignoring peers that are no longer trusted.
 // If a peer's trust cannot be read, Read includes the peer's statements and also returns the error.
-func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread error) {
+func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, readErr error) {
 	all := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
 		peer, err := book.Trusted(s.Peer)
-		unread = cmp.Or(unread, err)
-		return !s.countsFrom(peer) && err == nil
+		readErr = cmp.Or(readErr, err)
+		return !s.isAuthorized(peer) && err == nil
 	})
 	current := slices.DeleteFunc(slices.Clone(all), func(s statement) bool { return now >= stored.FollowedUntil(entries, s.Arrival, s.Until)+Kept })
 	k = merge(current, entries)
 	if len(current) < len(all) && now < stored.RestartedUntil(entries) {
 		k.Tests = merge(all, entries).Tests
 	}
-	return k, unread
+	return k, readErr
 }
 
 // merge combines statements, and marks the records that the entries set aside.
 func merge(all []statement, entries []stored.Entry) (k Known) {
-	standing := standingOf(all)
+	current := currentStatements(all)
 	aside := factsIn[*displaypb.SetAside](entries, stored.TagSetAside)
 	for _, s := range all {
-		k.add(s, all, standing, aside)
+		k.add(s, all, current, aside)
 	}
 	return k
 }
 
 // add merges the records of s, except those that another statement has ended or superseded.
-func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
+func (k *Known) add(s statement, all, current []statement, aside []*displaypb.SetAside) {
 	ended := func(id displaypb.ID) bool {
 		return slices.ContainsFunc(all, func(o statement) bool {
 			sameFollowing := o.Arrival == s.Arrival && o.Province == s.Province
@@ -146,7 +146,7 @@ func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.S
 			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t, min(s.Until+Kept, t.SampledAt+peerRetention)})
 		}
 	}
-	isCurrent := slices.ContainsFunc(standing, func(o statement) bool { return o.id == s.id })
+	isCurrent := slices.ContainsFunc(current, func(o statement) bool { return o.id == s.id })
 	if !isCurrent {
 		return
 	}
@@ -171,8 +171,8 @@ func (k *Known) addDoses(s statement) {
 	}
 }
 
-// gravity lists the outcomes from the lowest risk to the highest.
-var gravity = []colour.Outcome{colour.OutcomeNone, colour.OutcomeNegative, colour.OutcomeInvalid, colour.OutcomeInconclusive, colour.OutcomeConflict, colour.OutcomePositive}
+// outcomesByRisk lists the outcomes from the lowest risk to the highest.
+var outcomesByRisk = []colour.Outcome{colour.OutcomeNone, colour.OutcomeNegative, colour.OutcomeInvalid, colour.OutcomeInconclusive, colour.OutcomeConflict, colour.OutcomePositive}
 
 // outweighs reports whether t wins over o, another version of the same test. The higher revision wins if both
 // have a revision. Otherwise, or with equal revisions, the higher risk wins.
@@ -180,9 +180,10 @@ func (t Test) outweighs(o Test) bool {
 	if t.Revision != o.Revision && min(t.Revision, o.Revision) > 0 {
 		return t.Revision > o.Revision
 	}
-	return slices.Index(gravity, colour.Outcome(t.Outcome)) > slices.Index(gravity, colour.Outcome(o.Outcome))
+	return slices.Index(outcomesByRisk, colour.Outcome(t.Outcome)) > slices.Index(outcomesByRisk, colour.Outcome(o.Outcome))
 }
 
+// addTest adds t, or merges t with the known version of the same test.
 func (k *Known) addTest(t Test) {
 	if i := slices.IndexFunc(k.Tests, func(o Test) bool { return o.ID == t.ID && o.Province == t.Province }); i < 0 {
 		k.Tests = append(k.Tests, t)
@@ -193,6 +194,7 @@ func (k *Known) addTest(t Test) {
 	}
 }
 
+// addMeasure adds m. Of two versions of a restriction, it keeps the version that ends later.
 func (k *Known) addMeasure(m Measure) {
 	if i := slices.IndexFunc(k.Measures, func(o Measure) bool { return o.Ref == m.Ref }); i < 0 {
 		k.Measures = append(k.Measures, m)

@@ -16,8 +16,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// maxStanding limits the concurrent statements, of which none replaces another, that a carrier accepts for one handle.
-const maxStanding = 8
+// maxConcurrent limits the concurrent statements, of which none replaces another, that a carrier accepts for one handle.
+const maxConcurrent = 8
 
 const codeUnordered = "statements_unordered"
 
@@ -26,18 +26,18 @@ const codeUnordered = "statements_unordered"
 var heardKind = kinds.Declare(kinds.Of[*displaypb.Heard]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.Heard) kinds.Lifetime { return kinds.From(f.ArrivedAt).AsDependent() },
-	Judge:    judgeStatement,
+	Judge:    validateStatement,
 	Fold:     foldStatement,
 	Refusals: []machine.Refusal{{Code: codeUnordered, Message: "eight statements stand whose marks this one does not cover", Fix: "send marks that only grow"}},
 })
 
-// judgeStatement accepts a statement unless it is already stored or replaced, or exceeds maxStanding.
-func judgeStatement(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
+// validateStatement accepts a statement unless it is already stored or replaced, or exceeds maxConcurrent.
+func validateStatement(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
 	s, existing := statementOf(c.ID, f), storedForHandle(c, f)
 	if slices.ContainsFunc(existing, s.yieldsTo) {
 		return machine.Duplicate, ""
 	}
-	if len(slices.DeleteFunc(existing, s.replaces)) >= maxStanding {
+	if len(slices.DeleteFunc(existing, s.replaces)) >= maxConcurrent {
 		return machine.Rejected, codeUnordered
 	}
 	return machine.Accepted, ""
@@ -56,6 +56,7 @@ func foldStatement(c kinds.Change, f *displaypb.Heard) {
 	c.Tx.Set(stored.PersonKey(f.Person), rec)
 }
 
+// statement is a stored Heard fact, with its id and parsed marks.
 type statement struct {
 	*displaypb.Heard
 	id    displaypb.ID
@@ -63,7 +64,7 @@ type statement struct {
 }
 
 func statementOf(id displaypb.ID, f *displaypb.Heard) statement {
-	marks, _ := pb.ParseMarks(f.Marks) // without marks it replaces least
+	marks, _ := pb.ParseMarks(f.Marks) // without marks, a statement covers no other marks
 	return statement{f, id, marks}
 }
 
@@ -86,23 +87,23 @@ func storedForHandle(r machine.Reader, f *displaypb.Heard) []statement {
 	})
 }
 
-// countsFrom reports whether peer p may make the statement. p is nil if the sender is no longer trusted.
-func (s statement) countsFrom(p *peers.Peer) bool {
+// isAuthorized reports whether peer p may make the statement. p is nil if the sender is no longer trusted.
+func (s statement) isAuthorized(p *peers.Peer) bool {
 	return p != nil && (p.Hub || p.Province == s.Province)
 }
 
 // complete returns the time up to which s has the records of all the sender's sites.
 func (s statement) complete() int64 { return cmp.Or(s.CompleteAt, s.MadeAt) }
 
-// speaksFor reports whether s also answers o's question. A statement for an earlier arrival does not, because it expires sooner.
-func (s statement) speaksFor(o statement) bool {
+// answersQuestionOf reports whether s also answers o's question. A statement for an earlier arrival does not, because it expires sooner.
+func (s statement) answersQuestionOf(o statement) bool {
 	return s.Person == o.Person && s.Province == o.Province && s.ArrivedAt >= o.ArrivedAt
 }
 
 // replaces reports whether s is a newer version of o. It is a strict partial order.
 // Timestamps decide only between equal marks.
 func (s statement) replaces(o statement) bool {
-	if !s.speaksFor(o) || !s.marks.Covers(o.marks) {
+	if !s.answersQuestionOf(o) || !s.marks.Covers(o.marks) {
 		return false
 	}
 	if !o.marks.Covers(s.marks) {
@@ -115,7 +116,7 @@ func (s statement) replaces(o statement) bool {
 // no site has those facts, so no marks will ever cover o's. The relation is not an order, so only readers apply it, never the fold.
 func (s statement) outdates(o statement) bool {
 	longAfter := s.CompleteAt > o.MadeAt+protocol.Skew
-	if !s.speaksFor(o) || !longAfter {
+	if !s.answersQuestionOf(o) || !longAfter {
 		return false
 	}
 	return !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
@@ -144,8 +145,8 @@ func (s statement) includesDocumentOf(o statement) bool {
 	return len(o.Documents) > 0 && slices.Contains(s.Documents, o.Documents[0])
 }
 
-// standingOf returns the statements that are neither replaced nor outdated.
-func standingOf(all []statement) []statement {
+// currentStatements returns the statements that are neither replaced nor outdated.
+func currentStatements(all []statement) []statement {
 	return withoutEnded(withoutEnded(all, statement.replaces), statement.outdates)
 }
 
@@ -156,6 +157,7 @@ func withoutEnded(all []statement, ends func(other, s statement) bool) []stateme
 	})
 }
 
+// yieldsTo reports whether o makes s redundant: o is the same statement, or a newer version.
 func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replaces(s) }
 
 // Repeats reports whether storing f would change no record: a stored statement has the same content,
@@ -170,7 +172,7 @@ func Repeats(r machine.Reader, f *displaypb.Heard) bool {
 			return false
 		}
 	}
-	standing := standingOf(statementsIn(Entries(r, f.Person)))
+	standing := currentStatements(statementsIn(Entries(r, f.Person)))
 	return !slices.ContainsFunc(standing, s.outdates)
 }
 

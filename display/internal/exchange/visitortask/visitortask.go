@@ -66,7 +66,7 @@ func (s Source) candidates(snap *office.Snapshot, p displaypb.Person) (all []tas
 	if err != nil {
 		return nil, err
 	}
-	if all, err = s.heard(snap, entries); err != nil {
+	if all, err = s.receivedTasks(snap, entries); err != nil {
 		return nil, err
 	}
 	all = appendEnteredPositives(all, entries)
@@ -106,8 +106,8 @@ func linkedEntries(snap *office.Snapshot, p displaypb.Person) ([]stored.Entry, e
 	return entries, nil
 }
 
-// heard returns a task for each national restriction and each positive that peers have sent.
-func (s Source) heard(snap *office.Snapshot, entries []stored.Entry) (all []tasks.Task, err error) {
+// receivedTasks returns a task for each national restriction and each positive that peers have sent.
+func (s Source) receivedTasks(snap *office.Snapshot, entries []stored.Entry) (all []tasks.Task, err error) {
 	add := func(i travel.Item, since, known int64, d *tasks.Details) {
 		to := travel.Destination(entries, i.Province, snap.Office.Division, snap.At)
 		all = append(all, tasks.Task{About: i.Ref, Person: i.Person, Division: to, Since: since, Due: max(since, known, i.ArrivedAt) + callWithin, Details: d})
