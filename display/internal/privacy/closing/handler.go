@@ -24,12 +24,12 @@ import (
 )
 
 const (
-	waitMin = 72 * time.Hour
-	// syncMax bounds the wait for what the other carrier has decided.
-	syncMax = 10 * time.Second
+	minWait = 72 * time.Hour
+	// syncTimeout bounds the wait for what the other carrier has decided.
+	syncTimeout = 10 * time.Second
 )
 
-// Config is what the part knows of its province. With the zero value it signs nothing.
+// Config describes the province to close. With the zero Config, no warrant can be signed.
 type Config struct {
 	Topology topology.Topology
 	// Current returns the topology with any processes added or removed since the start. If nil, Topology is used.
@@ -60,14 +60,14 @@ func Part(o *office.Office, cfg Config) core.Part {
 		Routes: []web.Route{
 			{Pattern: "GET /v1/closing", Class: web.Normal, Access: access.Only(access.Auditor, access.Operator, access.SRE), Handler: h.show},
 			{Pattern: "POST /v1/closing", Class: web.Normal, Access: operator, Handler: office.Write(o, h.propose)},
-			{Pattern: "POST /v1/closing/withdrawal", Class: web.Normal, Access: operator, Handler: office.Write(o, h.callOff)},
+			{Pattern: "POST /v1/closing/withdrawal", Class: web.Normal, Access: operator, Handler: office.Write(o, h.cancelOrders)},
 			{Pattern: "POST /v1/closing/warrant", Class: web.Normal, Access: operator, Handler: office.Write(o, h.sign)},
 		},
 		Jobs: []jobs.Job{{Name: "closing", Every: 2 * time.Second, Begin: jobs.Single((&stopwatch{Office: o}).count)}},
 	}
 }
 
-// operatorOf names the caller, who has to be over the whole province.
+// operatorOf returns the caller's name. It refuses a caller whose territory is not the whole province.
 func operatorOf(req *office.Request) (name string, err error) {
 	if req.Visit.Over(kinds.Province) != nil || req.Visit.Caller == nil || !req.Visit.Covers(kinds.Province) {
 		return "", problem.New(problem.ScopeForbidden, "only an operator of the whole province decides on its closing; nothing was done", "use the access token of such an operator")
@@ -91,8 +91,8 @@ func (h *handler) propose(req *office.Request, in *orderInput) error {
 	if err != nil {
 		return err
 	}
-	wait := cmp.Or(in.WaitSeconds, uint32(waitMin/time.Second))
-	if duration(wait) < waitMin && !h.cfg.Rehearsal {
+	wait := cmp.Or(in.WaitSeconds, uint32(minWait/time.Second))
+	if duration(wait) < minWait && !h.cfg.Rehearsal {
 		return problem.New(codeInvalid, "a province that is not open to drills waits at least 72 hours before it closes", "ask for that or more")
 	}
 	return req.SubmitOne(h.RowIn(shard, &displaypb.ClosingOrdered{
@@ -101,8 +101,8 @@ func (h *handler) propose(req *office.Request, in *orderInput) error {
 	}))
 }
 
-// callOff is POST /v1/closing/withdrawal. It needs no approver, because a cancellation destroys nothing.
-func (h *handler) callOff(req *office.Request, _ *struct{}) error {
+// cancelOrders is POST /v1/closing/withdrawal. It needs no approver, because a cancellation destroys nothing.
+func (h *handler) cancelOrders(req *office.Request, _ *struct{}) error {
 	operator, err := operatorOf(req)
 	if err != nil {
 		return err
@@ -124,7 +124,7 @@ func (h *handler) callOff(req *office.Request, _ *struct{}) error {
 	return req.WriteOne(h.Remote.Share(req.Context, req.Options, receipt))
 }
 
-// commit fails if the fact is refused.
+// commit commits f, and returns a rejection as an error.
 func (h *handler) commit(ctx context.Context, f displaypb.Body) (machine.Receipt, error) {
 	receipt, err := h.Intake.One(ctx, web.Options{}, h.RowIn(shard, f).Row)
 	if err == nil && receipt.Rows[0].Status == machine.Rejected {
@@ -140,6 +140,7 @@ type status struct {
 	auditDays int
 }
 
+// statusOf returns the progress of the order in force, or the zero status if there is no order.
 func (h *handler) statusOf(r machine.Reader) (s status) {
 	all := activeOrders(r)
 	if len(all) == 0 {
@@ -155,7 +156,7 @@ func (h *handler) statusOf(r machine.Reader) (s status) {
 	now := h.Clock.Now().UnixMilli()
 	// Preservation orders expire here by the counted wait, not by the wall clock, which may be wrong.
 	// Until the longest possible term has been counted, none is treated as expired.
-	counted := o.At + duration(waited(r, o.id, h.Carrier)).Milliseconds()
+	counted := o.At + duration(secondsWaited(r, o.id, h.Carrier)).Milliseconds()
 	if counted-o.At < datapolicy.MaxTerm { // the clock may have been ahead at the proposal, so it ends no order
 		counted = 0
 	}
@@ -170,7 +171,7 @@ func (h *handler) addProposed(ctx context.Context, s *status) error {
 		return nil
 	}
 	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, true)
-	if err == nil { // one may have been committed since s was read
+	if err == nil { // a preservation order may have been committed since s was read
 		err = h.ReadNewest(ctx, shard, func(v machine.View) { *s = h.statusOf(v) })
 	}
 	for _, facts := range waiting {
@@ -194,10 +195,10 @@ func (h *handler) show(w http.ResponseWriter, req *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, s.ClosingStatus)
 }
 
-// due catches up with the other carrier, and returns the order's status. It returns an error unless the order
+// checkDue catches up with the other carrier, and returns the order's status. It returns an error unless the order
 // may be carried out now.
-func (h *handler) due(ctx context.Context) (s status, err error) {
-	ctx, cancel := context.WithTimeout(ctx, syncMax)
+func (h *handler) checkDue(ctx context.Context) (s status, err error) {
+	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	if h.cfg.Sign == nil || !h.Remote.Sync(ctx, shard) {
 		return s, problem.New(problem.Unavailable, "this carrier cannot learn what the other has decided", "try again when qianma status is healthy")
@@ -229,7 +230,7 @@ func (h *handler) sign(req *office.Request, in *warrantInput) error {
 	if err != nil {
 		return err
 	}
-	s, err := h.due(req.Context)
+	s, err := h.checkDue(req.Context)
 	if err != nil {
 		return err
 	}

@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	shard = 0
-	since = 7 // version of the rules
+	shard        = 0
+	rulesVersion = 7 // version of the rules
 
-	waitMax    = 90 * 24 * time.Hour
-	keyMax     = 2048 // a post-quantum recipient has 1,959 characters
-	backupsMax = 4096 // bytes of all places
+	maxWait          = 90 * 24 * time.Hour
+	maxKeyLength     = 2048 // a post-quantum recipient has 1,959 characters
+	maxBackupsLength = 4096 // total bytes of the backup locations
 )
 
 // Codes of refusals.
@@ -38,8 +38,8 @@ const (
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ClosingOrdered]{
-		Since: since, About: kinds.Office, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeOrder,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Judge: validateOrder,
 		Fold: func(c kinds.Change, f *displaypb.ClosingOrdered) {
 			c.Tx.Set(key(tableOrders, idOf(f), string(c.ID[:])), c.Fact)
 		},
@@ -59,19 +59,19 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ClosingWaited]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: func(c *kinds.Command, f *displaypb.ClosingWaited) (machine.Status, string) {
-			if f.Seconds <= waited(c, f.Order, f.Carrier) {
+			if f.Seconds <= secondsWaited(c, f.Order, f.Carrier) {
 				return machine.Duplicate, ""
 			}
 			return machine.Accepted, ""
 		},
 		Fold: func(c kinds.Change, f *displaypb.ClosingWaited) {
-			c.Tx.Set(key(tableWaited, f.Order, f.Carrier), binary.BigEndian.AppendUint32(nil, max(f.Seconds, waited(c.Tx, f.Order, f.Carrier))))
+			c.Tx.Set(key(tableWaited, f.Order, f.Carrier), binary.BigEndian.AppendUint32(nil, max(f.Seconds, secondsWaited(c.Tx, f.Order, f.Carrier))))
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ClosingCalledOff]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: func(c *kinds.Command, f *displaypb.ClosingCalledOff) (machine.Status, string) {
 			switch {
 			case has(c, tableCalledOff, f.Order, ""):
@@ -87,7 +87,7 @@ var Kinds = []*kinds.Kind{
 		Refusals: []machine.Refusal{{Code: codeBegun, Message: "this carrier has signed the warrant, and cannot call the closing off", Fix: "ask the other carrier; if both have signed, only a preservation order stops qianma close"}},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ClosingBegun]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: func(c *kinds.Command, f *displaypb.ClosingBegun) (machine.Status, string) {
 			switch {
 			case has(c, tableCalledOff, f.Order, ""):
@@ -104,23 +104,23 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-func judgeOrder(c *kinds.Command, f *displaypb.ClosingOrdered) (machine.Status, string) {
-	sentence := func(s string) bool { return strings.TrimSpace(s) != "" && len(s) <= rules.MaxSentence }
-	validKey := strings.HasPrefix(f.DosesKey, "age1") && len(f.DosesKey) <= keyMax
-	exported := !f.DestroyDoses && sentence(f.DosesTo) && validKey
+func validateOrder(c *kinds.Command, f *displaypb.ClosingOrdered) (machine.Status, string) {
+	isSentence := func(s string) bool { return strings.TrimSpace(s) != "" && len(s) <= rules.MaxSentence }
+	validKey := strings.HasPrefix(f.DosesKey, "age1") && len(f.DosesKey) <= maxKeyLength
+	exported := !f.DestroyDoses && isSentence(f.DosesTo) && validKey
 	destroyed := f.DestroyDoses && f.DosesTo == "" && f.DosesKey == ""
 	if !exported && !destroyed {
 		return machine.Rejected, codeInvalid
 	}
-	validWait := f.WaitSeconds != 0 && duration(f.WaitSeconds) <= waitMax
-	if !sentence(f.Reason) || !validWait || len(f.Backups) > backupsMax {
+	validWait := f.WaitSeconds != 0 && duration(f.WaitSeconds) <= maxWait
+	if !isSentence(f.Reason) || !validWait || len(f.Backups) > maxBackupsLength {
 		return machine.Rejected, codeInvalid
 	}
-	local := func(name string) bool {
+	isDirectoryToken := func(name string) bool {
 		return strings.TrimLeft(name, access.Proven) == access.LocalPrincipal(access.Operator)
 	}
 	switch all := activeOrders(c); {
-	case local(f.Operator) || local(f.Approver):
+	case isDirectoryToken(f.Operator) || isDirectoryToken(f.Approver):
 		return machine.Rejected, codeUnnamed
 	case slices.ContainsFunc(all, func(o order) bool { return o.id == idOf(f) }):
 		return machine.Duplicate, ""

@@ -32,7 +32,8 @@ func has(r machine.Reader, table byte, order displaypb.ID, rest string) bool {
 	return exists
 }
 
-func waited(r machine.Reader, order displaypb.ID, carrier string) uint32 {
+// secondsWaited returns how much of an order's wait a carrier has committed.
+func secondsWaited(r machine.Reader, order displaypb.ID, carrier string) uint32 {
 	if raw, _ := r.Get(key(tableWaited, order, carrier)); len(raw) == 4 {
 		return binary.BigEndian.Uint32(raw)
 	}
@@ -65,6 +66,7 @@ func activeOrders(r machine.Reader) (all []order) {
 	return slices.DeleteFunc(all, func(o order) bool { return has(r, tableCalledOff, o.id, "") })
 }
 
+// shown returns the order's JSON form.
 func (o order) shown() *displaypb.ClosingOrder {
 	return &displaypb.ClosingOrder{
 		ID: hex.EncodeToString(o.id[:]), At: time.UnixMilli(o.At).UTC(), Reason: o.Reason, WaitSeconds: o.WaitSeconds, DosesTo: o.DosesTo, DosesKey: o.DosesKey,
@@ -79,7 +81,7 @@ func IsOrdered(r machine.Reader) bool { return len(activeOrders(r)) > 0 }
 // secondsLeft is how long an order has yet to wait at the carrier that has waited least.
 func secondsLeft(r machine.Reader, o order, carriers []string) (left uint32) {
 	for _, carrier := range carriers {
-		left = max(left, o.WaitSeconds-min(o.WaitSeconds, waited(r, o.id, carrier)))
+		left = max(left, o.WaitSeconds-min(o.WaitSeconds, secondsWaited(r, o.id, carrier)))
 	}
 	return left
 }

@@ -33,7 +33,7 @@ func (s *stopwatch) count(ctx context.Context) error {
 	var committed uint32
 	err := s.ReadLocal(shard, func(r machine.Reader) {
 		if all := activeOrders(r); len(all) > 0 {
-			o, committed = all[0], waited(r, all[0].id, s.Carrier)
+			o, committed = all[0], secondsWaited(r, all[0].id, s.Carrier)
 		}
 	})
 	if err != nil || o.ClosingOrdered == nil {

@@ -29,8 +29,8 @@ func sortPreserved(kept []retention.Preserved) []retention.Preserved {
 const (
 	// lookAhead is how long before they would expire tests are preserved for a measure.
 	lookAhead = 3 * retention.Day
-	// stepRecords is how many people's records one call reads.
-	stepRecords = 20_000
+	// recordsPerStep is how many people's records one call reads.
+	recordsPerStep = 20_000
 )
 
 var errCounting = errors.New("the measures that count old tests are still being looked for")
@@ -50,17 +50,17 @@ type countedTests struct {
 type pass struct {
 	horizon, confirmed int64                 // the horizon of tests, and the newest policy's approval, which can end a pause
 	measures           int64                 // the horizon of measures
-	others             []retention.Preserved // what else was preserved when it began
+	others             []retention.Preserved // the other preservations when the pass began
 	after              identity.Person
 	done               bool
 	everybody          bool // read all people, not only those in left
 	left               []displaypb.Person
-	running            []displaypb.Person // those read so far whose measures keep something, or will
+	running            []displaypb.Person // people read so far whose restrictions preserve records, now or later
 	found              []retention.Preserved
 	erasures           uint64 // the ErasuresSum at the last dropErased
 }
 
-// List returns the records to preserve. Each call reads up to stepRecords people, and returns errCounting until
+// List returns the records to preserve. Each call reads up to recordsPerStep people, and returns errCounting until
 // the pass is complete. confirmed is the approval time of the newest policy, and others is what else the vote
 // preserves.
 func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retention.Horizons, confirmed int64, others []retention.Preserved) ([]retention.Preserved, error) {
@@ -110,30 +110,30 @@ func (t *pass) choose(ctx context.Context, c *core.Core, people []displaypb.Pers
 	return tx.Close()
 }
 
-// step reads up to stepRecords people. After an error, the pass is unchanged.
+// step reads up to recordsPerStep people. After an error, the pass is unchanged.
 func (t *pass) step(ctx context.Context, c *core.Core) error {
-	next, read, now := *t, 0, c.Now()
+	next, count, now := *t, 0, c.Now()
 	var err, readErr error
-	take := func(p displaypb.Person, state *rules.State) {
-		read++
+	visit := func(p displaypb.Person, state *rules.State) {
+		count++
 		readErr = cmp.Or(readErr, next.addPerson(c, p, state, now))
 	}
 	if t.everybody {
 		state := c.NewState()
 		err = c.EachPerson(ctx, t.after, func(_ machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 			fill(&state)
-			take(p, &state)
-			return read < stepRecords
+			visit(p, &state)
+			return count < recordsPerStep
 		})
 	} else {
 		tx := c.Begin(ctx)
-		for ; len(next.left) > 0 && read < stepRecords; next.left = next.left[1:] {
-			take(next.left[0], tx.State(next.left[0]))
+		for ; len(next.left) > 0 && count < recordsPerStep; next.left = next.left[1:] {
+			visit(next.left[0], tx.State(next.left[0]))
 		}
 		err = tx.Close()
 	}
 	if err = cmp.Or(err, readErr); err == nil {
-		next.done = read < stepRecords
+		next.done = count < recordsPerStep
 		*t = next
 	}
 	return err

@@ -65,10 +65,10 @@ type Handler struct {
 	grants        Grants
 	askPlaces     func(context.Context, identity.Person) ([]byte, error)
 
-	started int64 // when the monotonic clock was zero, by the wall clock of the start
-	counted countedTests
-	weighed weighedTests
-	steady  steadyClock
+	started     int64 // when the monotonic clock was zero, by the wall clock of the start
+	counted     countedTests
+	forDiseases diseaseTests
+	steady      steadyClock
 }
 
 // New returns the handler.
@@ -95,7 +95,7 @@ func (h *Handler) Part() core.Part {
 	}}
 }
 
-// signers are the two who answer for a request.
+// signers holds the request fields that name the operator, the approver and their office.
 type signers struct {
 	Operator string `json:"operator"`
 	Approver string `json:"approver"`
@@ -134,12 +134,12 @@ func (h *Handler) answerRepeat(req *office.Request) (bool, error) {
 // addResponsibleOffices adds to req.Offices the counties of all of a person's documents, or the province if no
 // county is known. It returns the documents that are linked to p.
 func addResponsibleOffices(req *office.Request, p identity.Person, doc *identity.Document, source string) (others []displaypb.ID, err error) {
-	for _, one := range req.Documents(p) {
-		if one != p {
-			others = append(others, displaypb.ID(one))
+	for _, document := range req.Documents(p) {
+		if document != p {
+			others = append(others, displaypb.ID(document))
 			doc = nil
 		}
-		if _, err := req.ConcernsDocument(one, doc, source); err != nil {
+		if _, err := req.ConcernsDocument(document, doc, source); err != nil {
 			return nil, err
 		}
 	}
@@ -184,20 +184,20 @@ func (h *Handler) Recheck(offices []string) office.Check {
 				err = office.Outdated("another office has come to answer for the person")
 			}
 		}
-		if why, ok := errors.AsType[*problem.Problem](err); ok && slices.Contains(outdating, why.Code) {
+		if why, ok := errors.AsType[*problem.Problem](err); ok && slices.Contains(outdatedCauses, why.Code) {
 			return problem.New(rest.CodeOutdated, why.Message, why.Fix).With("cause", string(why.Code))
 		}
 		return err
 	}
 }
 
-// outdating lists the error codes that Recheck reports as the cause of proposal_outdated.
-var outdating = []problem.Code{codeReach, codeUnknown, codePreserved, codeRestricted, codeUndecided, codeColoured, codePending, codeGranted}
+// outdatedCauses lists the error codes that Recheck reports as the cause of proposal_outdated.
+var outdatedCauses = []problem.Code{codeReach, codeUnknown, codePreserved, codeRestricted, codeUndecided, codeColoured, codePending, codeGranted}
 
 var errUnknown = problem.New(problem.Unavailable, "this display does not know yet all that was decided; nothing was done", "try again in a moment; qianma status shows what is behind")
 
-// judgeSigned validates a fact's signers and time. It returns an error code, or "".
-func judgeSigned(c *kinds.Command, operator, approver string, at int64) string {
+// validateSigners validates a fact's signers and time. It returns an error code, or "".
+func validateSigners(c *kinds.Command, operator, approver string, at int64) string {
 	switch {
 	case operator == "" || max(len(operator), len(approver)) > 2*rules.MaxText:
 		return rules.CodeText
@@ -207,9 +207,9 @@ func judgeSigned(c *kinds.Command, operator, approver string, at int64) string {
 	return ""
 }
 
-// verdict returns the status of a command. A fact that is already stored is a duplicate, even if it would now
+// commandStatus returns the status of a command. A fact that is already stored is a duplicate, even if it would now
 // be refused.
-func verdict(refusal string, alreadyStored bool) (machine.Status, string) {
+func commandStatus(refusal string, alreadyStored bool) (machine.Status, string) {
 	switch {
 	case alreadyStored:
 		return machine.Duplicate, ""
@@ -224,6 +224,8 @@ func has(r machine.Reader, key []byte) bool {
 	return ok
 }
 
-// day and minute format a time for messages, in China's time zone.
-func day(at int64) string    { return moment.DayOf(at).String() }
-func minute(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }
+// formatDay and formatMinute format a time for messages, in China's time zone.
+func formatDay(at int64) string { return moment.DayOf(at).String() }
+func formatMinute(at int64) string {
+	return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04")
+}

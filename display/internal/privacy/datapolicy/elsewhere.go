@@ -23,7 +23,7 @@ import (
 // fillMentions sets f.NamedUntil and f.Passports. asked is the document in the request, and may be nil.
 func fillMentions(c *core.Core, tx *core.Tx, f *displaypb.PersonErased, asked *identity.Document) error {
 	people := documents(f.Person, f.Others)
-	numbered, err := numbers(c, tx, people, asked)
+	numbered, err := documentNumbers(c, tx, people, asked)
 	var names []string
 	for _, p := range people {
 		names = append(names, p.String())
@@ -52,22 +52,22 @@ func tombstones(f *displaypb.PersonErased) []identity.Person {
 }
 
 // namedUntil finds other people's records that will still contain one of names after the sweep, and returns the
-// latest time from which the retention period of such a record runs, or 0. gone reports whether the sweep
+// latest time from which the retention period of such a record runs, or 0. isRedacted reports whether the sweep
 // redacts an identifier.
-func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []string, gone func(string) bool) (until int64, err error) {
+func namedUntil(c *core.Core, tx *core.Tx, people []identity.Person, names []string, isRedacted func(string) bool) (until int64, err error) {
 	found := func(f displaypb.Body) {
-		whose := f.PersonOf()
+		owner := f.PersonOf()
 		if lead, ok := f.(*displaypb.Lead); ok { // a lead is erased with the person to whom it was matched
-			whose = rules.TaskOf(tx.Reader(whose), lead.List, whose).Match
+			owner = rules.TaskOf(tx.Reader(owner), lead.List, owner).Match
 		}
-		if !slices.Contains(people, identity.Person(whose)) {
+		if !slices.Contains(people, identity.Person(owner)) {
 			until = max(until, forget.PeriodFrom(tx.Reader(f.PersonOf()), f))
 		}
 	}
 	for shard := range c.Proposer.Shards() {
 		for _, name := range names {
 			index.EachMention(tx.Shard(shard), name, func(f displaypb.Body) {
-				if index.Outlasts(f, name, gone) {
+				if index.Outlasts(f, name, isRedacted) {
 					found(f)
 				}
 			})
@@ -86,9 +86,9 @@ func eachAppealMention(c *core.Core, tx *core.Tx, people []identity.Person, name
 			if slices.Contains(people, identity.Person(a.Fact.Filer)) {
 				return true
 			}
-			said, readErr := c.Unseal(a.Fact.Person, a.Fact.KeyID, a.Fact.Sealed)
+			details, readErr := c.Unseal(a.Fact.Person, a.Fact.KeyID, a.Fact.Sealed)
 			err = cmp.Or(err, readErr)
-			if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(said.By+" "+said.Note, name) }) {
+			if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(details.By+" "+details.Note, name) }) {
 				found(a.Fact)
 				for i := range a.Answers {
 					found(&a.Answers[i])
@@ -100,9 +100,9 @@ func eachAppealMention(c *core.Core, tx *core.Tx, people []identity.Person, name
 	return err
 }
 
-// numbers returns the requested document, if any, and the decrypted stored documents of people. The stored
+// documentNumbers returns the requested document, if any, and the decrypted stored documents of people. The stored
 // documents have no country.
-func numbers(c *core.Core, tx *core.Tx, people []identity.Person, asked *identity.Document) (all []identity.Document, err error) {
+func documentNumbers(c *core.Core, tx *core.Tx, people []identity.Person, asked *identity.Document) (all []identity.Document, err error) {
 	if asked != nil {
 		if normal, _, bad := asked.Normalize(); bad == nil {
 			all = append(all, normal)
@@ -111,8 +111,8 @@ func numbers(c *core.Core, tx *core.Tx, people []identity.Person, asked *identit
 	for _, document := range people {
 		p := displaypb.Person(document)
 		if kind, keyID, sealed, ok := rules.DocumentOf(tx.Reader(p), p); ok {
-			said, readErr := c.Unseal(p, keyID, sealed)
-			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: said.Number})
+			details, readErr := c.Unseal(p, keyID, sealed)
+			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: details.Number})
 			err = cmp.Or(err, readErr)
 		}
 	}
@@ -144,9 +144,9 @@ func (all policies) goneBy(f *displaypb.PersonErased) int64 {
 	days, from := all.final(f.ApprovedAt)
 	switch {
 	case f.NamedUntil == 0:
-		return f.ApprovedAt + lastCopy
+		return f.ApprovedAt + lastCopyLifetime
 	case days[retention.Measures] == 0:
 		return never
 	}
-	return max(from, f.NamedUntil+int64(days[retention.Measures]+1)*retention.Day+retention.Margin) + lastCopy
+	return max(from, f.NamedUntil+int64(days[retention.Measures]+1)*retention.Day+retention.Margin) + lastCopyLifetime
 }

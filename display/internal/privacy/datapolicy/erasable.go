@@ -29,10 +29,10 @@ import (
 
 const (
 	// syncWait bounds the wait for what the other carrier holds.
-	syncWait = 5 * time.Second
-	askAgain = 200 * time.Millisecond
-	// testsWithin is how old the tests of each carrier may be. Rules may call much older ones fresh.
-	testsWithin = time.Minute
+	syncWait      = 5 * time.Second
+	retryInterval = 200 * time.Millisecond
+	// maxTestDataAge is how far each carrier's test data may lag. A rule set may tolerate much more.
+	maxTestDataAge = time.Minute
 )
 
 var (
@@ -42,7 +42,7 @@ var (
 		"ask again after its term, or when the documents are unlinked")
 	errFollowed = problem.New(codeRestricted, "the hub was told of this person's measure, and may not have heard yet that it has ended; nothing was erased",
 		"ask again after the measure's term")
-	errEarly = problem.New(problem.Unavailable, "the newest tests have not all arrived; nothing was erased",
+	errTestsBehind = problem.New(problem.Unavailable, "the newest tests have not all arrived; nothing was erased",
 		"try again in a minute; if it stays so, look in qianma status for what is behind, or a wrong clock")
 	errStale = problem.New(problem.Unavailable, "this person's records are not all known, or not up to date; nothing was erased",
 		"try again when qianma status shows nothing down or behind")
@@ -75,16 +75,16 @@ func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, a
 
 // checkWithNewestTests repeats checkNothingOpen until the tests up to the approval have arrived, or syncWait has passed.
 func (h *Handler) checkWithNewestTests(ctx context.Context, f *displaypb.PersonErased) (err error) {
-	patience, cancel := context.WithTimeout(ctx, syncWait)
+	waitCtx, cancel := context.WithTimeout(ctx, syncWait)
 	defer cancel()
 	for {
-		if err = h.checkNothingOpen(ctx, f, f.ApprovedAt); err != errEarly {
+		if err = h.checkNothingOpen(ctx, f, f.ApprovedAt); err != errTestsBehind {
 			return err
 		}
 		select {
-		case <-patience.Done():
+		case <-waitCtx.Done():
 			return err
-		case <-time.After(askAgain):
+		case <-time.After(retryInterval):
 		}
 	}
 }
@@ -94,7 +94,7 @@ func (h *Handler) recheckErasure(ctx context.Context, f *displaypb.PersonErased)
 	rechecked := *f
 	err := h.checkErasure(ctx, &rechecked, nil, true)
 	if at := h.Erased(f.Person); at > 0 && (at >= f.ApprovedAt || problem.Is(err, codeUnknown)) {
-		return problem.New(codeUnknown, "another proposal has erased this person, on "+day(at)+"; the last copy is gone by "+day(at+lastCopy)+unlessLater,
+		return problem.New(codeUnknown, "another proposal has erased this person, on "+formatDay(at)+"; the last copy is gone by "+formatDay(at+lastCopyLifetime)+unlessLater,
 			"refuse or withdraw this one; it need not be sent again")
 	}
 	if err == nil && f.Measured != 0 && rechecked.Measured > f.Measured {
@@ -107,10 +107,10 @@ func (h *Handler) recheckErasure(ctx context.Context, f *displaypb.PersonErased)
 }
 
 // checkNothingOpen refuses an erasure while anything still depends on the person's records, or if the person
-// has no records. It returns errEarly unless the test data is complete up to testsAsOf.
+// has no records. It returns errTestsBehind unless the test data is complete up to testsAsOf.
 func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErased, testsAsOf int64) (err error) {
 	people := documents(f.Person, f.Others)
-	// Proposals are read before records: one that is approved in between is seen twice.
+	// Proposals are read before records, so a proposal that is approved in between is seen twice.
 	if err := h.checkProposals(ctx, people, matchesErased(h.Core, f)); err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 			return err
 		}
 	}
-	if mayOweRelease(tx, people, h.Now()) {
+	if hubMayLackRelease(tx, people, h.Now()) {
 		return errFollowed
 	}
 	if isAskedAbout(h.Core, tx, people) {
@@ -179,7 +179,7 @@ func (h *Handler) checkHasOtherData(ctx context.Context, tx *core.Tx, person ide
 		return errStale
 	}
 	if at := retention.ErasedUntil(tx.Shard(shard), person); at > 0 {
-		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")
+		return problem.New(codeUnknown, "this person was erased on "+formatDay(at)+", and nothing has come since; the last copy is gone by "+formatDay(at+lastCopyLifetime)+unlessLater, "nothing needs to be done")
 	}
 	return h.Explain(codeUnknown)
 }
@@ -192,7 +192,7 @@ func checkFollowers(c *core.Core, tx *core.Tx, people []identity.Person) error {
 	}
 	peersShard := tx.Shard(peers.Shard)
 	if until := travel.MayBeAskedUntil(follows, peersShard, peers.NewBook(c).In(peersShard), c.Now()); until != 0 {
-		return problem.New(codeFollowed, "another province still follows or checks this person, until "+day(until)+" at the latest; nothing was erased", fixFollowed).With("followed_until", day(until))
+		return problem.New(codeFollowed, "another province still follows or checks this person, until "+formatDay(until)+" at the latest; nothing was erased", fixFollowed).With("followed_until", formatDay(until))
 	}
 	return nil
 }
@@ -217,7 +217,7 @@ func isAskedAbout(c *core.Core, tx *core.Tx, people []identity.Person) bool {
 
 // checkEachAlone refuses if unlinking the documents might bring back a colour for any of them.
 func (h *Handler) checkEachAlone(ctx context.Context, tx *core.Tx, people []identity.Person) (refusal error) {
-	alone := func(p identity.Person, s *rules.State) {
+	readUnlinked := func(p identity.Person, s *rules.State) {
 		s.Alone = true
 		s.Read(tx.Reader(displaypb.Person(p)), displaypb.Person(p))
 		s.Alone, s.Joins = false, nil // the state serves other codes afterwards
@@ -225,27 +225,27 @@ func (h *Handler) checkEachAlone(ctx context.Context, tx *core.Tx, people []iden
 			refusal = errJoined
 		}
 	}
-	stands := func(r colour.Reason) bool {
+	blocksErasure := func(r colour.Reason) bool {
 		if r.Code == colour.DiseaseMeasure {
 			return true
 		}
 		isFinding := r.Other != nil || slices.Contains(findings, r.Code)
 		return isFinding && r.Level > colour.Green
 	}
-	err := h.codes.Preview(ctx, people, alone, func(_ int, _, parted colour.Verdict) {
-		if slices.ContainsFunc(parted.Reasons, stands) {
+	err := h.codes.Preview(ctx, people, readUnlinked, func(_ int, _, unlinked colour.Verdict) {
+		if slices.ContainsFunc(unlinked.Reasons, blocksErasure) {
 			refusal = errJoined
-		} else if parted.Blind && refusal == nil {
+		} else if unlinked.Blind && refusal == nil {
 			refusal = errStale
 		}
 	})
 	return cmp.Or(err, refusal)
 }
 
-// mayOweRelease reports whether the hub follows the person, and a national restriction is still within its
+// hubMayLackRelease reports whether the hub follows the person, and a national restriction is still within its
 // original term. The caller has ruled out restrictions in force, so that restriction ended early. Unlike a
 // province, the hub does not ask again, so after an erasure it might never learn of the release.
-func mayOweRelease(tx *core.Tx, people []identity.Person, now int64) bool {
+func hubMayLackRelease(tx *core.Tx, people []identity.Person, now int64) bool {
 	follows := func(f *displaypb.Followed) bool { return f.Unasked && now < f.Until }
 	national := func(row rules.Held) bool { return now < row.Fact.Until && protocol.IsNational(row.Fact.Cause.String()) }
 	var followed, ended bool
@@ -281,14 +281,14 @@ func (h *Handler) syncWithOtherCarrier(ctx context.Context) bool {
 
 // checkProposals refuses while an unfinished proposal, other than an erasure, is about any of the documents
 // or mentions its number. The proposal could be stored a week later, which the receipt does not allow for.
-func (h *Handler) checkProposals(ctx context.Context, people []identity.Person, gone func(string) bool) error {
+func (h *Handler) checkProposals(ctx context.Context, people []identity.Person, namesPerson func(string) bool) error {
 	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, true)
 	concerns := func(f displaypb.Body) bool {
 		k, ok := h.Kinds.Lookup(uint8(f.Kind()))
 		if !ok || k == erasureKind {
 			return false
 		}
-		if slices.ContainsFunc(index.MentionsIn(f), gone) {
+		if slices.ContainsFunc(index.MentionsIn(f), namesPerson) {
 			return true
 		}
 		named := k.Summarize(f).People()
@@ -313,7 +313,7 @@ func (h *Handler) mayBeApproved(row rules.Held) bool {
 // known reports whether there are any such records.
 func (h *Handler) checkCode(ctx context.Context, p identity.Person, testsAsOf int64) (known bool, refusal error) {
 	now := h.Now()
-	sets, sure := h.RuleSets.Coming(now)
+	sets, rulesKnown := h.RuleSets.Coming(now)
 	declared, err := h.board.Newest(ctx)
 	if err != nil {
 		return false, err
@@ -322,16 +322,16 @@ func (h *Handler) checkCode(ctx context.Context, p identity.Person, testsAsOf in
 		known = c.Known(h.codes, p)
 		c.Judge(now, h.Division, "")
 		age := now - min(c.Verdict.AsOf, c.Input.RestrictionsAsOf)
-		outOfDate := c.Verdict.Stale || c.Input.LastKnown || age > testsWithin.Milliseconds()
-		switch why := openMatter(c.Input, sets); {
-		case why != "":
-			refusal = h.Explain(why)
+		outOfDate := c.Verdict.Stale || c.Input.LastKnown || age > maxTestDataAge.Milliseconds()
+		switch blocker := erasureBlocker(c.Input, sets); {
+		case blocker != "":
+			refusal = h.Explain(blocker)
 		case awaitsFinding(c, declared, now):
 			refusal = h.Explain(codePending)
-		case !sure || outOfDate:
+		case !rulesKnown || outOfDate:
 			refusal = errStale
 		case c.Verdict.AsOf < testsAsOf:
-			refusal = errEarly
+			refusal = errTestsBehind
 		}
 	})
 	return known, cmp.Or(err, refusal)
@@ -340,12 +340,12 @@ func (h *Handler) checkCode(ctx context.Context, p identity.Person, testsAsOf in
 // findings are the reasons that come from a test result or a declaration. A missing test is not a finding.
 var findings = []colour.Code{colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive, colour.DeclaredSymptoms, colour.DeclaredContact}
 
-// openMatter returns the error code for anything that colours the person's code in any place, or may do so
+// erasureBlocker returns the error code for anything that colours the person's code in any place, or may do so
 // under a scheduled rule set or when a result arrives. It returns "" if there is nothing.
-func openMatter(in colour.Input, sets []*colour.RuleSet) string {
+func erasureBlocker(in colour.Input, sets []*colour.RuleSet) string {
 	now := in.Now
-	stands := func(r colour.Restriction) bool { return r.Until > max(now, r.From) && !r.Ends.Reached(in.Tests, now) }
-	if slices.ContainsFunc(in.Restrictions, stands) {
+	isActive := func(r colour.Restriction) bool { return r.Until > max(now, r.From) && !r.Ends.Reached(in.Tests, now) }
+	if slices.ContainsFunc(in.Restrictions, isActive) {
 		return codeRestricted
 	}
 	for _, r := range in.Outbreaks.Reasons {

@@ -27,10 +27,10 @@ const (
 	codePaused     = "deletion_paused"
 	codeErased     = "person_erased"
 
-	// lastCopy is how long after an erasure a copy may be left.
-	lastCopy    = 14 * retention.Day
-	unlessLater = ", unless the receipt names a later day"
-	fixFollowed = "ask again when their arrival there has ended; they can end it there themselves"
+	// lastCopyLifetime is how long after an erasure a copy may be left.
+	lastCopyLifetime = 14 * retention.Day
+	unlessLater      = ", unless the receipt names a later day"
+	fixFollowed      = "ask again when their arrival there has ended; they can end it there themselves"
 	// whatStays ends every receipt. What it covers is a closed list; what stays are examples.
 	whatStays = ". This covers only the province's running hosts and daily backups, and there: the records under the person's documents, " +
 		"and their pseudonym or number, as usually written, in the evidence or grounds of other people's measures and appeals, and in titles of lists. " +
@@ -41,10 +41,10 @@ const (
 
 var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 	Since: version, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-	Judge: judgeErasure,
+	Judge: validateErasure,
 	Fold: func(c kinds.Change, f *displaypb.PersonErased) {
 		for _, p := range tombstones(f) {
-			_ = retention.Fold(c.Tx, retention.Erasure{Until: f.ApprovedAt, Person: p, Measured: f.Measured}.Fact()) // the judge refuses what fails here
+			_ = retention.Fold(c.Tx, retention.Erasure{Until: f.ApprovedAt, Person: p, Measured: f.Measured}.Fact()) // validateErasure has ruled out the errors
 			c.Watcher.Touched(displaypb.Person(p))
 		}
 	},
@@ -54,7 +54,7 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		Offices: func(_ kinds.Lookup, f *displaypb.PersonErased) []string { return []string{f.Source} },
 	},
 	Summary: func(f *displaypb.PersonErased) kinds.Summary {
-		return about(kinds.Summary{Kind: "erasure", Source: f.Source}, f.Person, f.Others)
+		return withPerson(kinds.Summary{Kind: "erasure", Source: f.Source}, f.Person, f.Others)
 	},
 	Refusals: []machine.Refusal{
 		{Code: codeUnknown, Message: "no record is held under this document; nothing was erased", Fix: "compare the number and its kind with the document"},
@@ -73,8 +73,8 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 	},
 })
 
-func judgeErasure(c *kinds.Command, f *displaypb.PersonErased) (machine.Status, string) {
-	refusal, people := judgeSigned(c, f.Operator, f.Approver, f.ApprovedAt), documents(f.Person, f.Others)
+func validateErasure(c *kinds.Command, f *displaypb.PersonErased) (machine.Status, string) {
+	refusal, people := validateSigners(c, f.Operator, f.Approver, f.ApprovedAt), documents(f.Person, f.Others)
 	switch {
 	case refusal != "":
 		return machine.Rejected, refusal
@@ -87,7 +87,7 @@ func judgeErasure(c *kinds.Command, f *displaypb.PersonErased) (machine.Status, 
 	case isPreserved(c, people, c.Now):
 		refusal = codePreserved
 	}
-	return verdict(refusal, !slices.ContainsFunc(people, func(p identity.Person) bool { return retention.ErasedUntil(c, p) < f.ApprovedAt }))
+	return commandStatus(refusal, !slices.ContainsFunc(people, func(p identity.Person) bool { return retention.ErasedUntil(c, p) < f.ApprovedAt }))
 }
 
 type eraseInput struct {
@@ -119,5 +119,5 @@ func (h *Handler) erase(req *office.Request, in *eraseInput) (err error) {
 		req.Visit.Did("asked in vain: erasure", p) // the refusal tells something about the person
 		return err
 	}
-	return h.submit(req, f, req.DocumentFact(p, in.Document)) // the number is dated before the erasure, and goes with it
+	return h.submit(req, f, req.DocumentFact(p, in.Document)) // the stored number predates the erasure, and is erased too
 }

@@ -31,8 +31,8 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	if o.Preserved, err = h.preservedBy(orders); err != nil {
 		return o, err
 	}
-	weighed, err := h.weighed.List(ctx, h.Core, declared, o.Confirmed, o.Days[retention.Tests], o.Preserved)
-	o.Preserved = append(o.Preserved, weighed...)
+	forDiseases, err := h.forDiseases.List(ctx, h.Core, declared, o.Confirmed, o.Days[retention.Tests], o.Preserved)
+	o.Preserved = append(o.Preserved, forDiseases...)
 	if err != nil || o.Days[retention.Tests]+o.Days[retention.Measures] == 0 {
 		return o, err
 	}

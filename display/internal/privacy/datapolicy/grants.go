@@ -20,15 +20,15 @@ const fixGranted = "have an operator revoke it, and grant it again without this 
 type Grants interface {
 	// GrantsNaming returns the grants with a pseudonym for which fits is true. If settled is false, some may be
 	// missing.
-	GrantsNaming(fits func(person string) bool) (all []access.Naming, settled bool)
+	GrantsNaming(matches func(person string) bool) (all []access.Naming, settled bool)
 	EraseGrant(ctx context.Context, id string) error
 }
 
-func grantsNaming(grants Grants, fits func(string) bool) ([]access.Naming, error) {
+func grantsNaming(grants Grants, matches func(string) bool) ([]access.Naming, error) {
 	if grants == nil {
 		return nil, nil
 	}
-	all, settled := grants.GrantsNaming(fits)
+	all, settled := grants.GrantsNaming(matches)
 	if !settled {
 		return nil, errUnknown
 	}
@@ -37,10 +37,10 @@ func grantsNaming(grants Grants, fits func(string) bool) ([]access.Naming, error
 
 // byPseudonym adapts a predicate on people to the strings in a grant. A string that is not a pseudonym never
 // matches.
-func byPseudonym(fits func(identity.Person) bool) func(string) bool {
+func byPseudonym(matches func(identity.Person) bool) func(string) bool {
 	return func(name string) bool {
 		p, err := identity.ParsePerson(name)
-		return err == nil && fits(p)
+		return err == nil && matches(p)
 	}
 }
 

@@ -38,7 +38,7 @@ var orderKind = kinds.Declare(kinds.Of[*displaypb.PreservationOrdered]{
 	Lifetime: func(f *displaypb.PreservationOrdered) kinds.Lifetime {
 		return kinds.From(f.At).ErasedWithAny(f.Others).NeededUntil(f.Ends)
 	},
-	Judge: judgeOrder,
+	Judge: validateOrder,
 	Fold:  func(c kinds.Change, f *displaypb.PreservationOrdered) { c.Tx.Set(termKey(f.Ends, c.ID), c.Fact) },
 	Approval: &kinds.Approval[*displaypb.PreservationOrdered]{
 		Role:    access.Approver,
@@ -46,7 +46,7 @@ var orderKind = kinds.Declare(kinds.Of[*displaypb.PreservationOrdered]{
 		Offices: func(_ kinds.Lookup, f *displaypb.PreservationOrdered) []string { return officesOf(f.Person, f.Source) },
 	},
 	Summary: func(f *displaypb.PreservationOrdered) kinds.Summary {
-		return about(kinds.Summary{Kind: "preservation", Evidence: f.Case, Source: f.Source, From: kinds.Time(f.From), Until: kinds.Time(f.Until)}, f.Person, f.Others)
+		return withPerson(kinds.Summary{Kind: "preservation", Evidence: f.Case, Source: f.Source, From: kinds.Time(f.From), Until: kinds.Time(f.Until)}, f.Person, f.Others)
 	},
 	Refusals: []machine.Refusal{
 		{Code: codeSpan, Message: "an order needs a person, or a time span that ends after it begins", Fix: "name a person, or both from and until"},
@@ -63,8 +63,8 @@ var liftKind = kinds.Declare(kinds.Of[*displaypb.PreservationLifted]{
 		return kinds.From(f.At).ErasedWithAny(f.Others) // the shortest period outlasts its order
 	},
 	Judge: func(c *kinds.Command, f *displaypb.PreservationLifted) (machine.Status, string) {
-		stands := func(term displaypb.ID) bool { return !has(c, stored.LiftKey(term)) }
-		return verdict(judgeSigned(c, f.Operator, f.Approver, f.At), !slices.ContainsFunc(f.Terms, stands))
+		notLifted := func(term displaypb.ID) bool { return !has(c, stored.LiftKey(term)) }
+		return commandStatus(validateSigners(c, f.Operator, f.Approver, f.At), !slices.ContainsFunc(f.Terms, notLifted))
 	},
 	Fold: func(c kinds.Change, f *displaypb.PreservationLifted) {
 		for _, term := range f.Terms {
@@ -77,7 +77,7 @@ var liftKind = kinds.Declare(kinds.Of[*displaypb.PreservationLifted]{
 		Offices: func(_ kinds.Lookup, f *displaypb.PreservationLifted) []string { return officesOf(f.Person, f.Source) },
 	},
 	Summary: func(f *displaypb.PreservationLifted) kinds.Summary {
-		return about(kinds.Summary{Kind: "preservation_lift", Evidence: f.Case, Source: f.Source, From: kinds.Time(f.From), Until: kinds.Time(f.Until)}, f.Person, f.Others)
+		return withPerson(kinds.Summary{Kind: "preservation_lift", Evidence: f.Case, Source: f.Source, From: kinds.Time(f.From), Until: kinds.Time(f.Until)}, f.Person, f.Others)
 	},
 	Refusals: []machine.Refusal{{Code: codeNoOrder, Message: "no such preservation order is in force", Fix: "qianma retention show lists those that are"}},
 })
@@ -91,8 +91,8 @@ func officesOf(p displaypb.Person, source string) []string {
 	return []string{source}
 }
 
-// about adds a person, if there is one, to a summary.
-func about(s kinds.Summary, p displaypb.Person, others []displaypb.ID) kinds.Summary {
+// withPerson adds a person, if there is one, to a summary.
+func withPerson(s kinds.Summary, p displaypb.Person, others []displaypb.ID) kinds.Summary {
 	if p != (displaypb.Person{}) {
 		s.Person, s.Documents = identity.Person(p).String(), documents(p, others)[1:]
 	}
@@ -112,8 +112,8 @@ func hasValidSpan(f *displaypb.PreservationOrdered) bool {
 	return f.From >= 0 && (openEnded || f.From < f.Until)
 }
 
-func judgeOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Status, string) {
-	refusal := judgeSigned(c, f.Operator, f.Approver, f.At)
+func validateOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Status, string) {
+	refusal := validateSigners(c, f.Operator, f.Approver, f.At)
 	switch orders, id := OrdersInForce(c, c.Now), orderID(f); {
 	case signer.Blank(f.Case) || len(f.Case) > rules.MaxText:
 		refusal = rules.CodeText
@@ -128,7 +128,7 @@ func judgeOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Sta
 	case len(orders) >= maxOrders && !slices.ContainsFunc(orders, func(o *Order) bool { return o.ID == id }):
 		refusal = codeOrders
 	}
-	return verdict(refusal, has(c, termKey(f.Ends, c.ID)))
+	return commandStatus(refusal, has(c, termKey(f.Ends, c.ID)))
 }
 
 func termKey(ends int64, id displaypb.ID) []byte {
@@ -144,7 +144,7 @@ func orderID(f *displaypb.PreservationOrdered) displaypb.ID {
 type Order struct {
 	*displaypb.PreservationOrdered
 	ID        displaypb.ID
-	Documents []identity.Person // that any of its terms names; for everybody, the zero Person
+	Documents []identity.Person // the documents in all its terms; the zero Person means everybody
 	terms     []displaypb.ID
 }
 

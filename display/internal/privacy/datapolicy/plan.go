@@ -62,7 +62,7 @@ type census struct {
 	byClass  map[retention.Class]*planned
 	terms    *retention.Terms
 	declared *outbreaks.Reading
-	over     map[string]int64 // by disease: earlier swabs go with their outbreak
+	over     map[string]int64 // for each disease, the time before which swabs expire with their outbreak
 }
 
 // plan is POST /v1/retention/plan.
@@ -143,11 +143,11 @@ func (c *census) add(class retention.Class, p retention.Person, from, until int6
 	c.count(class, c.terms.Horizons.Passed(class, until), c.terms.Preserves(class, p, from, until))
 }
 
-func (c *census) count(class retention.Class, due, preserved bool) {
+func (c *census) count(class retention.Class, expired, preserved bool) {
 	n := c.byClass[class]
 	n.Held++
 	switch {
-	case !due:
+	case !expired:
 	case preserved:
 		n.Preserved++
 	default:
@@ -182,6 +182,7 @@ func (h *Handler) countFacts(c *census, after planCursor) error {
 	return nil
 }
 
+// addFact counts one encoded fact. It always returns true, so that the scan continues.
 func (c *census) addFact(seq uint64, raw []byte) bool {
 	body, _ := displaypb.Decode(raw) // a vote does not decode as a display fact, and is skipped
 	switch f := body.(type) {

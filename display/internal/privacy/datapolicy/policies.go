@@ -10,10 +10,10 @@ import (
 	"qianma/display/displaypb"
 )
 
-// notice is how long a policy still counts after the approval of one that replaces it.
+// notice is how long a policy still counts after its replacement is approved.
 const notice = 3 * retention.Day
 
-// periods are the days of the classes that expire.
+// periods maps each class that expires to its retention period in days.
 type periods map[retention.Class]int
 
 func periodsOf(f *displaypb.PolicyPublished) periods {
@@ -27,7 +27,7 @@ func periodsOf(f *displaypb.PolicyPublished) periods {
 type policy struct {
 	*displaypb.PolicyPublished
 	id   displaypb.ID
-	ends int64 // never: nothing replaces it
+	ends int64 // when the policy stops counting, or never if it has no replacement
 }
 
 const never = math.MaxInt64

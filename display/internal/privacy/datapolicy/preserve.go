@@ -87,6 +87,7 @@ func (h *Handler) readOrders(ctx context.Context) (orders []*Order, err error) {
 	return orders, err
 }
 
+// recheckLift refuses to lift an order that was renewed after the lift was proposed.
 func (h *Handler) recheckLift(snap *office.Snapshot, f *displaypb.PreservationLifted) error {
 	orders, err := h.readOrders(snap.Context)
 	id := orderID(&displaypb.PreservationOrdered{Person: f.Person, From: f.From, Until: f.Until, Case: f.Case, Source: f.Source})
@@ -118,15 +119,15 @@ func (h *Handler) listOrders(w http.ResponseWriter, r *http.Request) error {
 	visit, shown := web.Visit(r), []shownOrder{}
 	var people []identity.Person
 	for _, o := range orders {
-		one := shownOrder{o.ID.String(), "", kinds.Time(o.From), kinds.Time(o.Until), o.Case, kinds.Time(o.Ends), o.Source, o.Operator, o.Approver}
+		order := shownOrder{o.ID.String(), "", kinds.Time(o.From), kinds.Time(o.Until), o.Case, kinds.Time(o.Ends), o.Source, o.Operator, o.Approver}
 		if p := identity.Person(o.Person); p != (identity.Person{}) {
 			if !visit.Covers(o.Source) {
 				continue
 			}
-			one.Person = p.String()
+			order.Person = p.String()
 			people = append(people, p)
 		}
-		shown = append(shown, one)
+		shown = append(shown, order)
 	}
 	if len(people) > 0 {
 		visit.Did("looked at preservation orders", people...)

@@ -25,7 +25,7 @@ const (
 
 var policyKind = kinds.Declare(kinds.Of[*displaypb.PolicyPublished]{
 	Since: version, About: kinds.Office, Signers: machine.TwoPeople, Retention: machine.Forever,
-	Judge: judgePolicy,
+	Judge: validatePolicy,
 	Fold:  func(c kinds.Change, _ *displaypb.PolicyPublished) { c.Tx.Set(policyKey(c.ID), c.Fact) },
 	Approval: &kinds.Approval[*displaypb.PolicyPublished]{
 		Role:    access.Operator,
@@ -39,14 +39,14 @@ var policyKind = kinds.Declare(kinds.Of[*displaypb.PolicyPublished]{
 	},
 })
 
-func judgePolicy(c *kinds.Command, f *displaypb.PolicyPublished) (machine.Status, string) {
+func validatePolicy(c *kinds.Command, f *displaypb.PolicyPublished) (machine.Status, string) {
 	for _, p := range f.Periods {
 		allows := func(l retention.Limit) bool { return uint32(l.Class) == p.Class && int(p.Days) >= l.MinDays }
 		if p.Days > maxDays || !slices.ContainsFunc(retention.Limits, allows) {
 			return machine.Rejected, codePolicy
 		}
 	}
-	return verdict(judgeSigned(c, f.Operator, f.Approver, f.ApprovedAt), has(c, policyKey(c.ID)))
+	return commandStatus(validateSigners(c, f.Operator, f.Approver, f.ApprovedAt), has(c, policyKey(c.ID)))
 }
 
 // parsePeriods reads the days of a request, by the names of their classes.
@@ -57,7 +57,7 @@ func parsePeriods(days map[string]int) (out []displaypb.Period, err error) {
 	if days == nil {
 		return nil, refuse("the policy has no days")
 	}
-	left := maps.Clone(days)
+	unknown := maps.Clone(days)
 	for _, l := range retention.Limits {
 		n, named := days[l.Name]
 		if !named {
@@ -67,10 +67,10 @@ func parsePeriods(days map[string]int) (out []displaypb.Period, err error) {
 			return nil, refuse("the period of %s is at least %d days and at most %d, not %d", l.Name, l.MinDays, maxDays, n)
 		}
 		out = append(out, displaypb.Period{Class: uint32(l.Class), Days: uint32(n)})
-		delete(left, l.Name)
+		delete(unknown, l.Name)
 	}
-	if len(left) > 0 {
-		return nil, refuse("there is no class %.32q", slices.Sorted(maps.Keys(left))[0])
+	if len(unknown) > 0 {
+		return nil, refuse("there is no class %.32q", slices.Sorted(maps.Keys(unknown))[0])
 	}
 	return out, nil
 }
@@ -117,6 +117,8 @@ func readPolicies(snap *office.Snapshot) (all policies, err error) {
 	return all, err
 }
 
+// recheckPolicy refuses a proposed policy if another policy was published meanwhile, or if its periods are now
+// too short.
 func (h *Handler) recheckPolicy(snap *office.Snapshot, f *displaypb.PolicyPublished) error {
 	all, err := readPolicies(snap)
 	if err != nil {

@@ -43,7 +43,7 @@ func (days periods) extendToCover(sets []*colour.RuleSet, diseases []*disease.Fi
 	return days
 }
 
-func tooShort(rs *colour.RuleSet, l retention.Limit, days periods) error {
+func checkRuleSetPeriod(rs *colour.RuleSet, l retention.Limit, days periods) error {
 	needed, kept := reach(rs)[l.Class], days[l.Class]
 	if kept == 0 || kept >= needed {
 		return nil
@@ -52,7 +52,7 @@ func tooShort(rs *colour.RuleSet, l retention.Limit, days periods) error {
 		fmt.Sprintf("publish a policy with at least %d days, or rules that reach less far", needed))
 }
 
-func tooShortFor(f *disease.File, days periods) error {
+func checkDiseasePeriod(f *disease.File, days periods) error {
 	needed, kept := diseaseReach(f), days[retention.Tests]
 	if kept == 0 || kept >= needed {
 		return nil
@@ -68,7 +68,7 @@ func CheckDisease(snap *office.Snapshot, f *disease.File) error {
 		return err
 	}
 	days, _ := all.final(snap.At)
-	return tooShortFor(f, days)
+	return checkDiseasePeriod(f, days)
 }
 
 // checkPeriods refuses periods that are too short for a published disease, or for a current or scheduled rule
@@ -83,13 +83,13 @@ func (h *Handler) checkPeriods(snap *office.Snapshot, days periods) error {
 		return err
 	}
 	for _, f := range reading.Diseases.Files() {
-		if err := tooShortFor(f, days); err != nil {
+		if err := checkDiseasePeriod(f, days); err != nil {
 			return err
 		}
 	}
 	for _, rs := range sets {
 		for _, l := range retention.Limits {
-			if err := tooShort(rs, l, days); err != nil {
+			if err := checkRuleSetPeriod(rs, l, days); err != nil {
 				return err
 			}
 		}
@@ -110,12 +110,12 @@ func CheckRuleSet(snap *office.Snapshot, rs *colour.RuleSet) error {
 		if needed <= reach(snap.RuleSet)[l.Class] { // Orders keeps that much in any case
 			continue
 		}
-		if err := tooShort(rs, l, days); err != nil {
+		if err := checkRuleSetPeriod(rs, l, days); err != nil {
 			return err
 		}
 		if earliestStart := expired[l.Class] + int64(needed)*retention.Day; earliestStart > max(snap.At, rs.Begins()) {
-			return problem.New(codeReach, fmt.Sprintf("the rules %s need %s for %d days, and those before %s have expired; nothing was done", rs.Ref(), l.Name, needed, day(expired[l.Class])),
-				"have them begin on "+day(earliestStart)+" or later, or reach less far")
+			return problem.New(codeReach, fmt.Sprintf("the rules %s need %s for %d days, and those before %s have expired; nothing was done", rs.Ref(), l.Name, needed, formatDay(expired[l.Class])),
+				"have them begin on "+formatDay(earliestStart)+" or later, or reach less far")
 		}
 	}
 	return nil

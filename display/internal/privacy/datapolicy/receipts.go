@@ -25,9 +25,9 @@ import (
 func (h *Handler) Detail(lookup kinds.Lookup, fact displaypb.Body, row *preview.Row) {
 	switch f := fact.(type) {
 	case *displaypb.PolicyPublished:
-		was, days := policiesOf(lookup.Reader(displaypb.Person{})).before(f.At).at(f.At), periodsOf(f)
+		previous, days := policiesOf(lookup.Reader(displaypb.Person{})).before(f.At).at(f.At), periodsOf(f)
 		for _, l := range retention.Limits {
-			row.Changes = append(row.Changes, jsondiff.Change{Path: "days." + l.Name, From: was.word(l.Class), To: days.word(l.Class)})
+			row.Changes = append(row.Changes, jsondiff.Change{Path: "days." + l.Name, From: previous.formatDays(l.Class), To: days.formatDays(l.Class)})
 		}
 	case *displaypb.PreservationOrdered:
 		row.Changes = []jsondiff.Change{{Path: "order_ends", To: rest.FormatTime(f.Ends)}}
@@ -35,7 +35,7 @@ func (h *Handler) Detail(lookup kinds.Lookup, fact displaypb.Body, row *preview.
 		if f.NamedUntil != 0 {
 			row.Changes = []jsondiff.Change{{Path: "named_until", To: "∞"}}
 			if gone := policiesOf(lookup.Reader(displaypb.Person{})).goneBy(f); gone != never {
-				row.Changes[0].To = day(gone)
+				row.Changes[0].To = formatDay(gone)
 			}
 		}
 	case *displaypb.PreservationLifted:
@@ -49,7 +49,7 @@ func (h *Handler) Detail(lookup kinds.Lookup, fact displaypb.Body, row *preview.
 	}
 }
 
-func (days periods) word(c retention.Class) string {
+func (days periods) formatDays(c retention.Class) string {
 	if days[c] == 0 {
 		return "∞"
 	}
@@ -57,21 +57,21 @@ func (days periods) word(c retention.Class) string {
 }
 
 // Receipt describes the effect and the dates of a committed policy, order or erasure. It returns nil for other facts.
-func (h *Handler) Receipt(ctx context.Context, fact displaypb.Body) (said *problem.Problem) {
+func (h *Handler) Receipt(ctx context.Context, fact displaypb.Body) (receipt *problem.Problem) {
 	switch f := fact.(type) {
 	case *displaypb.PolicyPublished:
-		if h.ReadLocal(shard, func(r machine.Reader) { said = h.policyReceipt(r, f) }) != nil {
+		if h.ReadLocal(shard, func(r machine.Reader) { receipt = h.policyReceipt(r, f) }) != nil {
 			return h.Explain(codePublished)
 		}
 	case *displaypb.PreservationOrdered:
 		remark := h.orderRemark(ctx, f)
-		if h.ReadLocal(shard, func(r machine.Reader) { said = h.orderReceipt(r, f, remark) }) != nil {
+		if h.ReadLocal(shard, func(r machine.Reader) { receipt = h.orderReceipt(r, f, remark) }) != nil {
 			return h.Explain(string(remark))
 		}
 	case *displaypb.PersonErased:
 		return h.erasureReceipt(f)
 	}
-	return said
+	return receipt
 }
 
 // Retell implements preview.Previewer.Retell. It rebuilds an approved erasure's receipt under the current
@@ -92,19 +92,20 @@ func (h *Handler) Retell(proposed []displaypb.Body, approvedAt int64, remark str
 // erasureReceipt promises that the person's records are hidden from the approval on, and names the day by which
 // the last copy is deleted. That day is later, or unknown, if another person's record names the erased person.
 func (h *Handler) erasureReceipt(f *displaypb.PersonErased) *problem.Problem {
-	own, hidden := day(f.ApprovedAt+lastCopy), "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden"
+	ownGoneBy, message := formatDay(f.ApprovedAt+lastCopyLifetime), "the person is erased: all up to "+formatMinute(f.ApprovedAt)+" is hidden"
 	if f.NamedUntil == 0 {
-		return h.reworded(codeErased, hidden+", and the last copy is gone by "+own+whatStays).With("gone_by", own)
+		return h.withMessage(codeErased, message+", and the last copy is gone by "+ownGoneBy+whatStays).With("gone_by", ownGoneBy)
 	}
-	hidden += ", and their own records are gone by " + own + ". A reference or an appeal of another person names them, and stays until it expires: "
+	message += ", and their own records are gone by " + ownGoneBy + ". A reference or an appeal of another person names them, and stays until it expires: "
 	var gone int64
 	if err := h.ReadLocal(shard, func(r machine.Reader) { gone = policiesOf(r).goneBy(f) }); err != nil || gone == never {
-		return h.reworded(codeErased, hidden+"no day can be given while the policy has no period for measures"+whatStays).With("own_gone_by", own)
+		return h.withMessage(codeErased, message+"no day can be given while the policy has no period for measures"+whatStays).With("own_gone_by", ownGoneBy)
 	}
-	return h.reworded(codeErased, hidden+"the last copy is gone by "+day(gone)+", unless more is decided about that person"+whatStays).With("own_gone_by", own).With("gone_by", day(gone))
+	return h.withMessage(codeErased, message+"the last copy is gone by "+formatDay(gone)+", unless more is decided about that person"+whatStays).With("own_gone_by", ownGoneBy).With("gone_by", formatDay(gone))
 }
 
-func (h *Handler) reworded(code problem.Code, message string) *problem.Problem {
+// withMessage returns the problem for code, with its usual fix and another message.
+func (h *Handler) withMessage(code problem.Code, message string) *problem.Problem {
 	return problem.New(code, message, h.Explain(string(code)).Fix)
 }
 
@@ -117,9 +118,9 @@ func (h *Handler) policyReceipt(r machine.Reader, f *displaypb.PolicyPublished) 
 	_, from := policiesOf(r).with(f).final(f.ApprovedAt)
 	holds := "it holds at once"
 	if from > f.ApprovedAt {
-		holds = "first and shorter periods hold from " + minute(from) + " on"
+		holds = "first and shorter periods hold from " + formatMinute(from) + " on"
 	}
-	return h.reworded(codePublished, "the policy is published, and confirms that today is "+day(f.ApprovedAt)+"; "+holds).With("holds_from", rest.FormatTime(from))
+	return h.withMessage(codePublished, "the policy is published, and confirms that today is "+formatDay(f.ApprovedAt)+"; "+holds).With("holds_from", rest.FormatTime(from))
 }
 
 // orderRemark warns if nothing is stored under an order's document, because its number may be mistyped.
@@ -145,35 +146,35 @@ func (h *Handler) orderRemark(ctx context.Context, f *displaypb.PreservationOrde
 func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdered, remark problem.Code) *problem.Problem {
 	var lost []string
 	id := orderID(f).String()
-	said := h.reworded(remark, "").With("order", id).With("ends", rest.FormatTime(f.Ends))
+	receipt := h.withMessage(remark, "").With("order", id).With("ends", rest.FormatTime(f.Ends))
 	expired := h.latestHorizons(r)
-	lose := func(name, words string, before int64) {
+	noteExpired := func(name, label string, before int64) {
 		if f.From < before {
-			lost = append(lost, words+" before "+day(before))
-			said = said.With("expired_"+name, day(before))
+			lost = append(lost, label+" before "+formatDay(before))
+			receipt = receipt.With("expired_"+name, formatDay(before))
 		}
 	}
 	for _, l := range retention.Limits {
-		lose(l.Name, l.Name, expired[l.Class])
+		noteExpired(l.Name, l.Name, expired[l.Class])
 	}
-	lose("travel", "arrivals and vehicle passes", expired[retention.Travel])
+	noteExpired("travel", "arrivals and vehicle passes", expired[retention.Travel])
 	over := h.board.In(r).Expired(expired[retention.Brief])
 	for _, id := range slices.SortedFunc(maps.Keys(over), func(a, b string) int { return cmp.Or(cmp.Compare(over[a], over[b]), cmp.Compare(a, b)) }) {
-		lose("findings", "tests of "+id, over[id]) // the detail has the latest
+		noteExpired("findings", "tests of "+id, over[id]) // sorted, so that expired_findings ends up with the latest day
 	}
 	text := "nothing that it covers has expired"
 	if len(lost) > 0 {
 		text = "expired already, and gone unless preserved before: " + strings.Join(lost, ", ")
 	}
 	if at := retention.ErasedUntil(r, f.Person); at > f.From {
-		text += "; the person was erased on " + day(at)
-		said = said.With("erased_on", day(at))
+		text += "; the person was erased on " + formatDay(at)
+		receipt = receipt.With("erased_on", formatDay(at))
 	}
 	if remark == codeNobody {
 		text += "; " + findsNobody
 	}
-	said.Message = "order " + id + " is in force until " + minute(f.Ends) + "; " + text
-	return said
+	receipt.Message = "order " + id + " is in force until " + formatMinute(f.Ends) + "; " + text
+	return receipt
 }
 
 // latestHorizons returns, for each class, the time before which records may already be deleted.

@@ -10,8 +10,8 @@ import (
 	"qianma/display/internal/store/kinds"
 )
 
-// standing is the answer of GET /v1/retention.
-type standing struct {
+// retentionStatus is the answer of GET /v1/retention.
+type retentionStatus struct {
 	Now      kinds.Time    `json:"now"`
 	Policies []shownPolicy `json:"policies"` // that nothing replaces
 	Classes  []shownClass  `json:"classes"`
@@ -51,16 +51,16 @@ type pause struct {
 
 // show is GET /v1/retention.
 func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
-	var out standing
-	if err := h.ReadNewest(r.Context(), shard, func(v machine.View) { out = h.standing(v, h.Now()) }); err != nil {
+	var out retentionStatus
+	if err := h.ReadNewest(r.Context(), shard, func(v machine.View) { out = h.retentionStatus(v, h.Now()) }); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-func (h *Handler) standing(r machine.Reader, now int64) standing {
+func (h *Handler) retentionStatus(r machine.Reader, now int64) retentionStatus {
 	all, head, votes := policiesOf(r), retention.HeadOf(r), retention.Votes(r)
-	out := standing{Now: kinds.Time(now), Policies: []shownPolicy{}, Votes: []shownVote{}, Paused: []pause{}, Orders: len(OrdersInForce(r, now)), Erasures: head.Erasures}
+	out := retentionStatus{Now: kinds.Time(now), Policies: []shownPolicy{}, Votes: []shownVote{}, Paused: []pause{}, Orders: len(OrdersInForce(r, now)), Erasures: head.Erasures}
 	for _, p := range all.newest() {
 		out.Policies = append(out.Policies, shownPolicy{p.Operator, p.Approver, kinds.Time(p.ApprovedAt)})
 	}
@@ -84,7 +84,7 @@ func (h *Handler) standing(r machine.Reader, now int64) standing {
 	expires := len(next) > 0 || slices.ContainsFunc(votes, func(v retention.Vote) bool { return len(v.Horizons) > 0 })
 	restored := expires && head.Restore.Pauses(all.confirmed())
 	if restored {
-		out.Paused = append(out.Paused, pause{"restored", "the province was restored from a backup of " + minute(int64(head.Restore)) + ", and may lack later preservation orders and policies",
+		out.Paused = append(out.Paused, pause{"restored", "the province was restored from a backup of " + formatMinute(int64(head.Restore)) + ", and may lack later preservation orders and policies",
 			"repeat those orders, then publish the policy again, or where there is none the empty one, " + `{"days":{}}`})
 	}
 	if len(all) > 0 || head.Erasures > 0 || len(votes) > 0 {
@@ -103,21 +103,22 @@ func showVote(v retention.Vote) shownVote {
 	return shown
 }
 
+// pauses returns a pause for each vote that is missing or old, or that doubts its clock.
 func pauses(votes []retention.Vote, now int64, restored bool) (out []pause) {
-	const look = "a carrier votes within seconds of a decision, and twice a day; look at qianma status, and at the log of the display that leads there"
+	const fixVote = "a carrier votes within seconds of a decision, and twice a day; look at qianma status, and at the log of the display that leads there"
 	if len(votes) == 0 {
-		return []pause{{"vote_missing", "no carrier has voted yet", look}}
+		return []pause{{"vote_missing", "no carrier has voted yet", fixVote}}
 	}
 	for _, carrier := range retention.Missing(votes) {
-		out = append(out, pause{"vote_missing", "no vote of " + carrier + " has arrived", look})
+		out = append(out, pause{"vote_missing", "no vote of " + carrier + " has arrived", fixVote})
 	}
 	for _, v := range votes {
 		switch {
 		case v.Paused() && !restored:
-			out = append(out, pause{"clock_doubted", "the clock of " + v.Carrier + " showed " + minute(v.At) + ", over two days from the last time that was trusted",
+			out = append(out, pause{"clock_doubted", "the clock of " + v.Carrier + " showed " + formatMinute(v.At) + ", over two days from the last time that was trusted",
 				"set the clock; if it is right, as after a long stop, publish the same policy again, or where there is none the empty one, " + `{"days":{}}`})
 		case now-v.At > retention.Day:
-			out = append(out, pause{"vote_old", "the last vote of " + v.Carrier + " is of " + minute(v.At), look})
+			out = append(out, pause{"vote_old", "the last vote of " + v.Carrier + " is of " + formatMinute(v.At), fixVote})
 		}
 	}
 	return out

@@ -15,10 +15,10 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// weighedTests is the counterpart of countedTests for diseases other than COVID-19. It finds the tests that can
+// diseaseTests is the counterpart of countedTests for diseases other than COVID-19. It finds the tests that can
 // end a measure or exempt a person from it, and that could expire during the measure's term. The result is
 // cached until the day, the policy, the preservation orders or the erasures change.
-type weighedTests struct {
+type diseaseTests struct {
 	mu       sync.Mutex
 	cacheKey [4]int64              // the day, period, policy and erasures that found is for
 	ordered  []retention.Preserved // the orders' preservations that found is for
@@ -27,7 +27,7 @@ type weighedTests struct {
 
 // List returns the tests to preserve. confirmed is the approval time of the newest policy, days is the period
 // of tests or 0, and ordered is what the preservation orders keep.
-func (t *weighedTests) List(ctx context.Context, c *core.Core, declared *outbreaks.Reading, confirmed int64, days int, ordered []retention.Preserved) ([]retention.Preserved, error) {
+func (t *diseaseTests) List(ctx context.Context, c *core.Core, declared *outbreaks.Reading, confirmed int64, days int, ordered []retention.Preserved) ([]retention.Preserved, error) {
 	now := c.Now()
 	over := declared.Expired(now + lookAhead)
 	if len(declared.Diseases) == 0 || days == 0 && len(over) == 0 {

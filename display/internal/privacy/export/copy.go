@@ -17,10 +17,10 @@ type Copy struct {
 	Person    string           `json:"person"`
 	At        string           `json:"at"`
 	Whole     bool             `json:"whole"`
-	Missing   []string         `json:"missing"`  // the parts whose source was away
-	LeftOut   []string         `json:"left_out"` // of every copy
+	Missing   []string         `json:"missing"`  // the parts whose source was unreachable or behind
+	LeftOut   []string         `json:"left_out"` // what no export includes
 	Code      *code.Presence   `json:"code"`
-	Documents []*Document      `json:"documents"` // the one that was asked about first
+	Documents []*Document      `json:"documents"` // the requested document comes first
 	Appeals   []appeals.Answer `json:"appeals"`
 }
 

@@ -30,7 +30,7 @@ func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 			case *displaypb.Declared:
 				d.addDeclaration(f, at, rec, id)
 			case *displaypb.FollowedUp:
-				d.acted = append(d.acted, about{f.About, f.About.String()})
+				d.actedOn = append(d.actedOn, taskSubject{f.About, f.About.String()})
 			case *displaypb.GuardianBound:
 				d.Wards = append(d.Wards, Ward{rest.FormatTime(at)})
 			default:

@@ -14,7 +14,7 @@ import (
 func HeldElsewhere(o *office.Office, bookings AskBookings) datapolicy.Elsewhere {
 	h := &handler{Office: o, bookings: bookings}
 	return func(ctx context.Context, p identity.Person) (found, sure bool) {
-		g := &gathering{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), out: new(Copy)}
+		g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), out: new(Copy)}
 		defer g.snap.Close()
 		d := g.open(p, true)
 		d.erased = max(d.erased, h.Erased(d.id))

@@ -27,26 +27,26 @@ import (
 )
 
 const (
-	// awayAfter is how far a source may lag before the export reports its part as missing.
-	awayAfter = 30 * time.Second
+	// maxSourceLag is how far a source may lag before the export reports its part as missing.
+	maxSourceLag = 30 * time.Second
 	// maxPages limits the pages of tests, and of audit entries, for one document. Beyond it, the export is not
 	// whole.
 	maxPages = 50
 )
 
-// gathering is the state of building one export.
-type gathering struct {
-	h      *handler
-	snap   *office.Snapshot
-	tx     *core.Tx
-	tested roster.Tested
-	abouts []about
-	cases  []string // texts that may identify a case whom the person met: see noteCase
-	out    *Copy
+// builder is the state of building one export.
+type builder struct {
+	h        *handler
+	snap     *office.Snapshot
+	tx       *core.Tx
+	tested   roster.Tested
+	subjects []taskSubject
+	cases    []string // texts that may identify a case whom the person met: see noteCase
+	out      *Copy
 }
 
-// about is what a task may be about, with its name in the copy.
-type about struct {
+// taskSubject is a record that a task may concern, with the record's name in the export.
+type taskSubject struct {
 	id   displaypb.ID
 	name string
 }
@@ -54,14 +54,14 @@ type about struct {
 // gather builds a person's export, and also returns the documents that it covers. Names and numbers are shown
 // in full only under the document unmasked.
 func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked identity.Person) (*Copy, []identity.Person, error) {
-	g := &gathering{h: h, snap: h.Open(ctx), tx: h.Begin(ctx)}
+	g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx)}
 	defer g.snap.Close()
 	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
 	g.markLaggingShards()
 	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
 	documents := g.snap.Documents(person)
-	waiting, unread := h.Approvals.WaitingFor(ctx, access.Approver, false)
-	g.markMissingIf(partDisplay, unread != nil)
+	waiting, waitingErr := h.Approvals.WaitingFor(ctx, access.Approver, false)
+	g.markMissingIf(partDisplay, waitingErr != nil)
 	var all []*document
 	for _, p := range documents {
 		d := g.open(p, p != unmasked)
@@ -70,11 +70,11 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 		d.addTests(ctx)
 		d.addBookings(ctx)
 		d.addPlaces(ctx, v.Caller, person)
-		d.addLooks(ctx, v.Caller)
+		d.addAuditEntries(ctx, v.Caller)
 		all = append(all, d)
 		g.out.Documents = append(g.out.Documents, &d.Document)
 	}
-	for _, d := range all { // a task may lie under another document than what it is about
+	for _, d := range all { // a task and its subject may be stored under different documents
 		d.addTasks()
 		d.withholdTexts()
 	}
@@ -84,11 +84,11 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 }
 
 // addAppeals adds the person's appeals. The first document in all decides which texts are withheld.
-func (g *gathering) addAppeals(person identity.Person, all []*document) error {
-	own := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
-	made, err := appeals.Of(g.snap, own, person)
-	g.out.Appeals = made
-	g.markMissingIf(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Sealed && a.Text == "" })) // its key has not arrived
+func (g *builder) addAppeals(person identity.Person, all []*document) error {
+	asPerson := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
+	filed, err := appeals.Of(g.snap, asPerson, person)
+	g.out.Appeals = filed
+	g.markMissingIf(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Sealed && a.Text == "" })) // the decryption key has not arrived
 	for i := range g.out.Appeals {
 		a := &g.out.Appeals[i]
 		a.Reference, a.Reason = all[0].text(a.Reference), all[0].text(a.Reason)
@@ -97,7 +97,7 @@ func (g *gathering) addAppeals(person identity.Person, all []*document) error {
 }
 
 // markLaggingShards reports display's records as missing if a shard lacks recent facts of either carrier.
-func (g *gathering) markLaggingShards() {
+func (g *builder) markLaggingShards() {
 	h := g.h
 	for shard := range h.Proposer.Shards() {
 		b := h.BasisOf(shard)
@@ -108,9 +108,9 @@ func (g *gathering) markLaggingShards() {
 	}
 }
 
-func (g *gathering) isStale(asOf int64) bool { return g.snap.At-asOf > awayAfter.Milliseconds() }
+func (g *builder) isStale(asOf int64) bool { return g.snap.At-asOf > maxSourceLag.Milliseconds() }
 
-func (g *gathering) markMissingIf(part string, missing bool) {
+func (g *builder) markMissingIf(part string, missing bool) {
 	if missing && !slices.Contains(g.out.Missing, part) {
 		g.out.Missing = append(g.out.Missing, part)
 	}
@@ -148,7 +148,7 @@ func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, 
 	d.markMissingIf(partTests, p.AssaysCut)
 	for _, a := range p.Assays {
 		add(d, &d.Results, max(a.SampledAt, a.Outlives+1), measures.ResultOf(&a))
-		d.abouts = append(d.abouts, about{measures.AboutResult(&a), a.Tube})
+		d.subjects = append(d.subjects, taskSubject{measures.AboutResult(&a), a.Tube})
 	}
 	for _, t := range got.Voided.Tubes {
 		if at, sampled := max(t.SampledAt, t.Outlives+1), rest.FormatTime(t.SampledAt); t.Revision == 0 {
@@ -188,8 +188,8 @@ func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab)
 			labels = append(labels, label)
 		}
 	}
-	for some := range slices.Chunk(labels, pb.MaxSwabTubes) {
-		swabs, err := d.h.Source.Swabs(ctx, some)
+	for batch := range slices.Chunk(labels, pb.MaxSwabTubes) {
+		swabs, err := d.h.Source.Swabs(ctx, batch)
 		d.markMissingIf(partTests, err != nil)
 		own = append(own, slices.DeleteFunc(swabs, func(s pb.Swab) bool { return s.Person != pb.PersonID(d.id) })...)
 	}
@@ -197,23 +197,23 @@ func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab)
 }
 
 func (d *document) addTest(t *pb.Tube, swabs []pb.Swab, states []*rules.State) {
-	var where pb.Swab
+	var swab pb.Swab
 	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 {
-		where = swabs[i]
+		swab = swabs[i]
 	}
 	discharged := core.Discharged(t, func(tube string, at int64, doubt uint32) bool {
 		return slices.ContainsFunc(states, func(s *rules.State) bool { return s.DischargedOf(tube, at, doubt) })
 	})
 	add(d, &d.Tests, max(t.SampledAt, t.Outlives+1), Test{rest.FormatTime(t.SampledAt), t.Tube, t.PoolName(), t.OutcomeName(),
-		rest.OptionalTime(t.ReceivedAt), rest.OptionalTime(t.TestedAt), rest.OptionalTime(t.ReportedAt), discharged, where.Site, where.Division, where.Operator})
+		rest.OptionalTime(t.ReceivedAt), rest.OptionalTime(t.TestedAt), rest.OptionalTime(t.ReportedAt), discharged, swab.Site, swab.Division, swab.Operator})
 	for _, id := range tasks.AboutTest(d.snap, identity.Person(d.id), t) {
-		d.abouts = append(d.abouts, about{id, t.Tube})
+		d.subjects = append(d.subjects, taskSubject{id, t.Tube})
 	}
 }
 
-// addLooks adds the audit entries, which survive an erasure, and the number of gate lookups. The lookups
+// addAuditEntries adds the audit entries, which survive an erasure, and the number of gate lookups. The lookups
 // themselves would show the person's movements, and the person could be forced to hand over the file.
-func (d *document) addLooks(ctx context.Context, c *access.Caller) {
+func (d *document) addAuditEntries(ctx context.Context, c *access.Caller) {
 	q := audit.Query{Person: d.Person, Limit: audit.MaxFound}
 	gates, silent := d.h.looks.Entries(ctx, c, q)
 	d.markMissingIf(partGates, len(silent) > 0 || len(gates) >= q.Limit)

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	perHour = 10 // copies for one principal at one display
-	atOnce  = 4  // further requests wait
+	maxExportsPerHour    = 10 // copies for one principal at one display
+	maxConcurrentExports = 4  // further requests wait
 )
 
 // AuditSearch returns a page of all audit logs, the Query.To of the next (zero: none), and whether all answered.
@@ -47,7 +47,7 @@ type handler struct {
 
 // Part returns the export's route. If search is nil, every export reports the audit log as missing.
 func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings, places Places, grants datapolicy.Grants) core.Part {
-	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, grants: grants, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
+	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, grants: grants, slots: make(chan struct{}, maxConcurrentExports), taken: map[string]int{}}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/persons/export", Class: web.Normal, Access: access.Only(access.Citizen).Within(access.ScopePerson).Strict(), Handler: h.export},
 	}}
@@ -70,7 +70,7 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	ctx, v := r.Context(), web.Visit(r)
-	own, auditText, err := h.admit(ctx, v, person)
+	unmasked, auditText, err := h.authorize(ctx, v, person)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	out, documents, err := h.gather(ctx, v, person, own)
+	out, documents, err := h.gather(ctx, v, person, unmasked)
 	<-h.slots
 	if err != nil {
 		return err
@@ -93,34 +93,34 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// admit refuses every caller except the person and their guardian. An access token for all people is not
-// enough. admit returns the document that may be shown unmasked, and the text for the audit log.
-func (h *handler) admit(ctx context.Context, v *access.Visit, p identity.Person) (own identity.Person, auditText string, err error) {
+// authorize refuses every caller except the person and their guardian. An access token for all people is not
+// enough. authorize returns the document that may be shown unmasked, and the text for the audit log.
+func (h *handler) authorize(ctx context.Context, v *access.Visit, p identity.Person) (unmasked identity.Person, auditText string, err error) {
 	if v.Caller == nil {
-		return own, "", errNotTheirs
+		return unmasked, "", errNotTheirs
 	}
 	if h.AnyShard(h.IsUnknown) {
-		return own, "", errBehind
+		return unmasked, "", errBehind
 	}
-	own, auditText = p, "took a copy"
+	unmasked, auditText = p, "took a copy"
 	if !slices.Contains(v.Caller.Persons, p.String()) {
 		m, err := h.Delegation(v.Caller, p)
 		if err != nil {
-			return own, "", err
+			return unmasked, "", err
 		}
 		if m.Role != "guardian" {
 			v.About = &p
-			_ = v.As() // no role will do: this records the refusal
-			return own, "", errNotTheirs
+			_ = v.As() // with no roles, As only records the refusal
+			return unmasked, "", errNotTheirs
 		}
-		own = m.Document
+		unmasked = m.Document
 		auditText += " as guardian, by a consent that " + cmp.Or(m.Officer, "the person") + " entered"
 	}
 	slip, err := h.SlipOf(ctx, v.Caller, p) // refuses a device that was shut out
 	if slip.Issuer != "" {
 		auditText += ", on a device that a slip or grant of " + slip.Issuer + " signed in"
 	}
-	return own, auditText, err
+	return unmasked, auditText, err
 }
 
 // chargeQuota counts an export against the principal's hourly limit. It returns 0 if the export is allowed, and
@@ -133,7 +133,7 @@ func (h *handler) chargeQuota(principal string) time.Duration {
 		h.hour, h.taken = hour, map[string]int{}
 	}
 	h.taken[principal]++
-	if h.taken[principal] <= perHour {
+	if h.taken[principal] <= maxExportsPerHour {
 		return 0
 	}
 	return h.hour + time.Hour - now

@@ -26,44 +26,44 @@ import (
 
 // document is the state of building one Document.
 type document struct {
-	*gathering
+	*builder
 	Document
-	id     displaypb.Person
-	shard  machine.Reader
-	joined bool     // a join may be wrong, so who the person is stays masked
-	erased int64    // records up to this time are erased
-	acted  []about  // the tasks that the index has, also where what they were about is gone
-	own    []string // the numbers and telephones of the person
+	id      displaypb.Person
+	shard   machine.Reader
+	joined  bool          // a linked document: the link may be wrong, so personal details are masked
+	erased  int64         // records up to this time are erased
+	actedOn []taskSubject // the subjects of the indexed tasks, even if the subject has been deleted
+	own     []string      // the numbers and telephones of the person
 }
 
-func (g *gathering) open(p identity.Person, joined bool) *document {
-	d := &document{gathering: g, id: displaypb.Person(p), shard: g.tx.Reader(displaypb.Person(p)), joined: joined}
+func (g *builder) open(p identity.Person, joined bool) *document {
+	d := &document{builder: g, id: displaypb.Person(p), shard: g.tx.Reader(displaypb.Person(p)), joined: joined}
 	d.erased = retention.ErasedUntil(d.shard, p)
 	d.Person, d.ErasedUntil = p.String(), rest.OptionalTime(d.erased)
 	return d
 }
 
 // add appends an item that is dated at, unless the person's erasure covers that time.
-func add[T any](d *document, to *[]T, at int64, one T) {
+func add[T any](d *document, to *[]T, at int64, item T) {
 	if at > d.erased {
-		*to = append(*to, one)
+		*to = append(*to, item)
 	}
 }
 
 // unseal decrypts personal details, and masks them under a linked document. It also adds the number and
 // telephone to d.own, so that texts which contain them are not withheld.
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
-	said, err := d.h.Unseal(p, keyID, sealed)
+	details, err := d.h.Unseal(p, keyID, sealed)
 	d.markMissingIf(partDisplay, err != nil)
-	d.own = append(d.own, said.Number, said.Phone)
+	d.own = append(d.own, details.Number, details.Phone)
 	if d.joined {
-		said.Name, said.Number, said.Phone = said.Masked(), identity.MaskNumber(said.Number), ""
+		details.Name, details.Number, details.Phone = details.Masked(), identity.MaskNumber(details.Number), ""
 	}
-	return said
+	return details
 }
 
-func contactOf(at int64, said vault.Citizen, division string) Contact {
-	return Contact{At: rest.FormatTime(at), Name: said.Name, Phone: said.Phone, Division: division}
+func contactOf(at int64, details vault.Citizen, division string) Contact {
+	return Contact{At: rest.FormatTime(at), Name: details.Name, Phone: details.Phone, Division: division}
 }
 
 // addDisplayRecords adds display's records, except tasks and appeals.
@@ -88,12 +88,13 @@ func (d *document) addDisplayRecords() {
 	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, !d.joined, identity.Person(d.id))
 	d.Vehicles = vehicles.Of(d.h.Core, d.tx, identity.Person(d.id))
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
-		said := d.unseal(d.id, f.KeyID, f.Sealed)
-		add(d, &d.Help, f.At, Help{contactOf(f.At, said, f.Division), id.String(), f.Need, f.Urgent, said.Note})
-		d.abouts = append(d.abouts, about{id, id.String()})
+		details := d.unseal(d.id, f.KeyID, f.Sealed)
+		add(d, &d.Help, f.At, Help{contactOf(f.At, details, f.Division), id.String(), f.Need, f.Urgent, details.Note})
+		d.subjects = append(d.subjects, taskSubject{id, id.String()})
 	})
 }
 
+// addIdentity adds the document's number, home, applications, listed contact details and links.
 func (d *document) addIdentity(s *rules.State) {
 	d.Division = d.h.Residence(d.shard, s, d.id)
 	if kind, keyID, sealed, ok := rules.DocumentOf(d.shard, d.id); ok {
@@ -106,24 +107,24 @@ func (d *document) addIdentity(s *rules.State) {
 		add(d, &d.Contacts, f.At, contactOf(f.At, d.unseal(d.id, f.KeyID, f.Sealed), f.Source))
 	})
 	for _, j := range s.Joins {
-		one := Join{Source: j.Source, Parted: j.Parted}
+		link := Join{Source: j.Source, Parted: j.Parted}
 		if !j.Parted {
-			one.Other = identity.Person(j.Other).String()
+			link.Other = identity.Person(j.Other).String()
 		}
-		d.Joins = append(d.Joins, one)
+		d.Joins = append(d.Joins, link)
 	}
 }
 
 func (d *document) addRestrictions(all []rules.Held, state string) {
 	for i := range all {
 		h := &all[i]
-		one := restrictions.AnswerWithTests(h, d.tested, d.snap.At)
-		one.State = cmp.Or(state, one.State)
+		answer := restrictions.AnswerWithTests(h, d.tested, d.snap.At)
+		answer.State = cmp.Or(state, answer.State)
 		if namesCase(h.Fact.Cause.String()) {
 			d.noteCase(h.Fact.Evidence)
 		}
-		d.Restrictions = append(d.Restrictions, one)
-		d.abouts = append(d.abouts, about{h.ID, one.ID}, about{h.Twin, one.ID})
+		d.Restrictions = append(d.Restrictions, answer)
+		d.subjects = append(d.subjects, taskSubject{h.ID, answer.ID}, taskSubject{h.Twin, answer.ID})
 	}
 }
 
@@ -158,8 +159,8 @@ func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
 		rules.EachLead(d.tx.Shard(shard), list, func(t *rules.Task) bool {
 			if f := t.Lead; t.Match == d.id {
-				said := d.unseal(f.Person, f.KeyID, f.Sealed)
-				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), said.Name, said.Phone, f.Division, said.Note})
+				details := d.unseal(f.Person, f.KeyID, f.Sealed)
+				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), details.Name, details.Phone, f.Division, details.Note})
 				d.addActs(t, list.String())
 			}
 			return true
@@ -167,6 +168,7 @@ func (d *document) addLeads(list displaypb.ID) {
 	}
 }
 
+// addAccess adds consents, sign-in codes and sessions.
 func (d *document) addAccess() {
 	for _, f := range consent.Of(d.tx, identity.Person(d.id)) {
 		if f.At > retention.ErasedUntil(d.tx.Reader(f.Person), f.Person) { // a ward may be erased
@@ -194,22 +196,23 @@ func (d *document) addGrants() {
 	}
 }
 
+// addTasks adds the officers' actions on each task. Call it after d.subjects is complete.
 func (d *document) addTasks() {
-	read := map[displaypb.ID]bool{}
-	for _, a := range append(d.abouts, d.acted...) {
-		if !read[a.id] {
-			read[a.id] = true
-			d.addActs(rules.TaskOf(d.shard, a.id, d.id), a.name)
+	seen := map[displaypb.ID]bool{}
+	for _, subject := range append(d.subjects, d.actedOn...) {
+		if !seen[subject.id] {
+			seen[subject.id] = true
+			d.addActs(rules.TaskOf(d.shard, subject.id, d.id), subject.name)
 		}
 	}
 }
 
-func (d *document) addActs(t *rules.Task, about string) {
-	for _, x := range t.Acts {
-		var said vault.Citizen
-		if x.KeyID != "" {
-			said = d.unseal(x.Person, x.KeyID, x.Sealed)
+func (d *document) addActs(t *rules.Task, subject string) {
+	for _, act := range t.Acts {
+		var details vault.Citizen
+		if act.KeyID != "" {
+			details = d.unseal(act.Person, act.KeyID, act.Sealed)
 		}
-		d.Tasks = append(d.Tasks, Act{rest.FormatTime(x.At), about, x.Act.String(), x.Operator, said.Note, x.Division})
+		d.Tasks = append(d.Tasks, Act{rest.FormatTime(act.At), subject, act.Act.String(), act.Operator, details.Note, act.Division})
 	}
 }
