@@ -33,7 +33,7 @@ type approveListInput struct {
 // approveList is POST /v1/lists/{list}/approval: all rows come into force together, at
 // each carrier when it holds them all.
 func (h *Handler) approveList(req *office.Request, in *approveListInput) error {
-	l, err := h.inPath(req.Snapshot, req.HTTP)
+	l, err := h.listInPath(req.Snapshot, req.HTTP)
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 
 func (h listApprovals) Revisions(ctx context.Context, id displaypb.ID) (preview.Revisions, error) {
 	list, err := h.list(ctx, id)
-	if err != nil || !waits(&list) {
+	if err != nil || !isPending(&list) {
 		return nil, err
 	}
 	c, err := h.recentCensus(ctx, &list)
@@ -170,14 +170,14 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, err
 	}
 	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)
-	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the state machine will report these cases
+	if !isPending(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the state machine will report these cases
 		return f, nil
 	}
 	if err := h.sign(ctx, f, c); err != nil || f.Signed == (displaypb.ID{}) {
 		return f, err
 	}
 	f.Edition = editions.Number(&list, others)
-	return f, h.checkAlone(ctx, &list, others)
+	return f, h.checkNoConcurrentApproval(ctx, &list, others)
 }
 
 // checkSeen refuses an approval if the content that the approver saw differs from the list's current
@@ -256,7 +256,7 @@ func (h listApprovals) commitSigned(ctx context.Context, f *displaypb.ListApprov
 
 // isDeciding reports whether the caller is an approver who is looking at a pending list, in enforce mode.
 func isDeciding(v *access.Visit, l *rules.List) bool {
-	return waits(l) && v.Caller != nil && v.Enforced() && v.Caller.Roles.Has(access.Approver)
+	return isPending(l) && v.Caller != nil && v.Enforced() && v.Caller.Roles.Has(access.Approver)
 }
 
 // noteRowsShown records which rows an approver is about to see. Call it before reading the first page of rows.
@@ -271,14 +271,14 @@ func (h listApprovals) noteRowsShown(ctx context.Context, v *access.Visit, l *ru
 	return err
 }
 
-// noteWait limits how long noteShown may delay a read.
-const noteWait = 2 * time.Second
+// noteTimeout limits how long noteShown may delay a read.
+const noteTimeout = 2 * time.Second
 
 // noteShown commits the digest of what an approver is shown, for checkSeen. If withRows is false, the
 // approver sees only counts, and an earlier digest is not replaced. A failure is only logged, so that
 // lists stay readable while writes fail.
 func (h listApprovals) noteShown(ctx context.Context, v *access.Visit, l *rules.List, c *census, withRows bool) {
-	ctx, cancel := context.WithTimeout(ctx, noteWait)
+	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
 	defer cancel()
 	f := &displaypb.ListSeen{List: l.ID, By: access.Proven + v.Caller.Principal, People: uint32(c.changed), Digest: c.seen().Digest}
 	var at, digest int64

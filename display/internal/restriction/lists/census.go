@@ -104,7 +104,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 	reviser := editions.NewReviser(h.Office, tx, at)
 	err = h.roster.Each(ctx, slices.Values(people), func(rec *roster.Record) bool {
 		var revision editions.Revision
-		if waits(l) {
+		if isPending(l) {
 			revision = reviser.Revise(rec, l.ID)
 		}
 		h.countPerson(tx, c, l, rec, revision, unstated[rec.Person], at)
@@ -143,10 +143,10 @@ func (h *Handler) countPerson(tx *core.Tx, c *census, l *rules.List, rec *roster
 	}
 	c.effects[rec.Person] = e
 	c.kept = append(c.kept, kept...)
-	if waits(l) && unstated && orphaned(h.Core, rec, l, at) {
+	if isPending(l) && unstated && orphaned(h.Core, rec, l, at) {
 		c.orphaned++
 	}
-	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return row.Beside && runs(rec, row, at) }) {
+	if slices.ContainsFunc(rows, func(row *rules.Held) bool { return row.Beside && wouldRestrict(rec, row, at) }) {
 		c.staying++
 	}
 	switch e {
@@ -186,7 +186,7 @@ func (h *Handler) scanRows(ctx context.Context, l *rules.List, c *census) (peopl
 func (c *census) countUnchanged(rec *roster.Record, l *rules.List, rows []*rules.Held, at int64) {
 	renews := func(row *rules.Held) bool {
 		_, overtaken := references.Previous(&rec.State, row)
-		return !overtaken && runs(rec, row, at)
+		return !overtaken && wouldRestrict(rec, row, at)
 	}
 	restrictsUnderReference := func(h rules.Held) bool {
 		return event.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) && rec.Restricts(&h, at)
@@ -230,14 +230,14 @@ func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
 }
 
-// runs reports whether a pending row would restrict its person: it is not kept out, released, expired or
+// wouldRestrict reports whether a pending row would restrict its person: it is not kept out, released, expired or
 // ended by tests.
-func runs(rec *roster.Record, row *rules.Held, at int64) bool {
-	return !row.KeptOut && !rec.Ends(row) && !hasRunOut(rec, row, at)
+func wouldRestrict(rec *roster.Record, row *rules.Held, at int64) bool {
+	return !row.KeptOut && !rec.Ends(row) && !hasEnded(rec, row, at)
 }
 
-// hasRunOut reports whether time or negative tests have ended a row.
-func hasRunOut(rec *roster.Record, row *rules.Held, at int64) bool {
+// hasEnded reports whether time or negative tests have ended a row.
+func hasEnded(rec *roster.Record, row *rules.Held, at int64) bool {
 	return references.OwnEnd(row) <= at || roster.Freed(&row.Fact, rec.Tests, at)
 }
 
@@ -245,13 +245,13 @@ func hasRunOut(rec *roster.Record, row *rules.Held, at int64) bool {
 // is a row under l's reference that would still be running, but whose list was withdrawn, and that no
 // other row repeats or succeeds.
 func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
-	return slices.ContainsFunc(rec.Waiting, func(was rules.Held) bool {
-		if !event.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || hasRunOut(rec, &was, at) || rec.Ends(&was) {
+	return slices.ContainsFunc(rec.Waiting, func(lost rules.Held) bool {
+		if !event.Under(&lost.Fact, l.Opened.Source, l.Opened.Reference) || hasEnded(rec, &lost, at) || rec.Ends(&lost) {
 			return false
 		}
-		before := c.Lists.Find(was.List, true)
+		before := c.Lists.Find(lost.List, true)
 		return before.Approved != nil && before.Withdrawn != nil && !slices.ContainsFunc(rec.Held, func(h rules.Held) bool {
-			return event.SameReference(&h.Fact, &was.Fact) && (h.Fact.At > was.Fact.At || references.Restates(&was.Fact, &h))
+			return event.SameReference(&h.Fact, &lost.Fact) && (h.Fact.At > lost.Fact.At || references.Restates(&lost.Fact, &h))
 		})
 	})
 }
@@ -262,16 +262,16 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 	for _, s := range others {
 		for i := range s.Held {
 			h := references.As(&s.Held[i], displaypb.Person(rec.Person))
-			some := func(fits func(*displaypb.Restricted, *rules.Held) bool) bool {
+			anyRow := func(fits func(*displaypb.Restricted, *rules.Held) bool) bool {
 				return slices.ContainsFunc(rows, func(row *rules.Held) bool { return fits(&row.Fact, h) })
 			}
 			if l.Approved != nil && len(rows) > 0 && isPrevious(rec, s, &s.Held[i], rows[0]) {
 				h.ReplacedAt = 0 // as it was before the approval
 			}
 			switch {
-			case l.Withdrawn != nil || !rec.Restricts(h, at) || some(restates):
-			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Replaces(row, h) }):
-			case some(references.Covers):
+			case l.Withdrawn != nil || !rec.Restricts(h, at) || anyRow(restates): // h is inactive or unchanged
+			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Replaces(row, h) }): // h stays
+			case anyRow(references.Covers):
 				e = max(e, changed)
 			default:
 				e = milder
@@ -283,9 +283,9 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 
 // isPrevious reports whether h, a restriction of the linked document s, belongs to the edition just before row.
 func isPrevious(rec *roster.Record, s *rules.State, h, row *rules.Held) bool {
-	there, _ := references.Previous(s, row)
+	linked, _ := references.Previous(s, row)
 	own, _ := references.Previous(&rec.State, row)
-	return slices.Contains(there, h) && !slices.ContainsFunc(own, func(was *rules.Held) bool { return references.Replaces(was, h) })
+	return slices.Contains(linked, h) && !slices.ContainsFunc(own, func(previous *rules.Held) bool { return references.Replaces(previous, h) })
 }
 
 // decidedAt returns the time at which to evaluate a list's effect: its approval, or else now.
@@ -301,12 +301,12 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 	if len(rows) > 0 || unstated {
 		e = unchanged
 	}
-	holds := func(h *rules.Held) bool {
+	isActive := func(h *rules.Held) bool {
 		if h.ReleasedAt != 0 && h.ReleasedAt <= at {
 			return false
 		}
 		releasedWhileWaiting := l.Approved == nil && rec.Ends(h)
-		return !releasedWhileWaiting && !hasRunOut(rec, h, at)
+		return !releasedWhileWaiting && !hasEnded(rec, h, at)
 	}
 	for i, row := range rows {
 		if row.KeptOut {
@@ -314,13 +314,13 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		}
 		edition, overtaken := references.Previous(&rec.State, row)
 		if overtaken && l.Approved == nil {
-			if holds(row) && editions.GivesWayToMilder(&rec.State, row) {
+			if isActive(row) && editions.GivesWayToMilder(&rec.State, row) {
 				e = milder
 			}
 			continue
 		}
 		repeats := slices.ContainsFunc(edition, func(h *rules.Held) bool { return restates(&row.Fact, h) })
-		if holds(row) && (!repeats || relocates(rec, rules.RowDivision(rec.Reader, row), edition)) {
+		if isActive(row) && (!repeats || relocates(rec, rules.RowDivision(rec.Reader, row), edition)) {
 			e = max(e, changed)
 		}
 		for _, h := range edition {
@@ -328,12 +328,12 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 			coveredBy := func(r *rules.Held) bool {
 				return references.Covers(&r.Fact, h) && !event.OtherEpisode(&r.Fact, &h.Fact)
 			}
-			unaffected := !holds(h) || references.Outlasts(h, rows...) || slices.ContainsFunc(rows, restatedBy)
+			unaffected := !isActive(h) || references.Outlasts(h, rows...) || slices.ContainsFunc(rows, restatedBy)
 			switch {
 			case unaffected:
 			case unstated && i == 0:
 				kept = append(kept, proposedRow(references.Restated(h, &row.Fact), l.ID, ""))
-			case unstated:
+			case unstated: // restrictions are copied only with the first row
 			case slices.ContainsFunc(rows, coveredBy):
 				e = max(e, changed)
 			default:
@@ -366,8 +366,8 @@ type counted struct {
 }
 
 const (
-	manyPeople = 10_000 // only larger lists are cached
-	reuseTime  = 10     // a census is cached for this multiple of the time that it took
+	cacheAbovePeople = 10_000 // only larger lists are cached
+	cacheTimeFactor  = 10     // a census is cached for this multiple of the time that it took
 )
 
 // recentCensus returns the cached census if it is unexpired and the list's rows are unchanged, and
@@ -394,13 +394,13 @@ func (h *Handler) freshCensus(ctx context.Context, l *rules.List) (*census, erro
 	h.counts.forget(l.ID)
 	began, changes := h.Clock.Elapsed(), h.Changes.Shared.Load()
 	c, err := h.takeCensus(ctx, l)
-	if took := h.Clock.Elapsed() - began; err == nil && len(c.effects) > manyPeople {
+	if took := h.Clock.Elapsed() - began; err == nil && len(c.effects) > cacheAbovePeople {
 		h.counts.mu.Lock()
 		defer h.counts.mu.Unlock()
 		if h.counts.byList == nil {
 			h.counts.byList = map[displaypb.ID]counted{}
 		}
-		h.counts.byList[l.ID] = counted{c, changes, began + took*(1+reuseTime)}
+		h.counts.byList[l.ID] = counted{c, changes, began + took*(1+cacheTimeFactor)}
 	}
 	return c, err
 }

@@ -32,17 +32,17 @@ const (
 	decisionPoll = 20 * time.Millisecond
 )
 
-// decision reads a list, and reports whether an approval of it has begun and may still be committed.
-func decision(ctx context.Context, h *core.Core, id displaypb.ID) (l rules.List, underWay bool, err error) {
+// readDecision reads a list, and reports whether an approval of it has begun and may still be committed.
+func readDecision(ctx context.Context, h *core.Core, id displaypb.ID) (l rules.List, underWay bool, err error) {
 	var began int64
 	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) { l, began = rules.ListOf(v, id), rowset.SignedAt(v, id) })
-	return l, err == nil && waits(&l) && h.Now()-began <= decisionWait.Milliseconds(), err
+	return l, err == nil && isPending(&l) && h.Now()-began <= decisionWait.Milliseconds(), err
 }
 
 // awaitDecision waits up to decisionWait until no approval of the list is under way, and returns the list.
 func (h *Handler) awaitDecision(ctx context.Context, id displaypb.ID) (rules.List, error) {
 	for left := decisionWait; ; left -= decisionPoll {
-		l, underWay, err := decision(ctx, h.Core, id)
+		l, underWay, err := readDecision(ctx, h.Core, id)
 		if !underWay || left <= 0 {
 			return l, err
 		}
@@ -57,22 +57,22 @@ func (h *Handler) awaitDecision(ctx context.Context, id displaypb.ID) (rules.Lis
 var errOtherEdition = problem.New(rest.CodeRowsDiffer, "another version of the list was being approved at the same time; nothing was approved",
 	"look at the list again in a few seconds, and send the approval again")
 
-// checkAlone fails if another edition of l is being approved, or has been approved since the editions in
+// checkNoConcurrentApproval fails if another edition of l is being approved, or has been approved since the editions in
 // before were read. To break the tie between two concurrent approvals, the older list waits for the newer
 // list's outcome, and the newer list fails at once.
-func (h listApprovals) checkAlone(ctx context.Context, l *rules.List, before []rules.List) error {
+func (h listApprovals) checkNoConcurrentApproval(ctx context.Context, l *rules.List, before []rules.List) error {
 	current, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
-	for place, other := range current {
+	for position, other := range current {
 		i := editions.Index(before, other.ID)
-		decidedBefore := i >= 0 && !waits(&before[i])
+		decidedBefore := i >= 0 && !isPending(&before[i])
 		if err != nil || other.ID == l.ID || decidedBefore {
 			continue
 		}
 		underWay := false
-		if place < editions.Index(current, l.ID) { // other is newer
+		if position < editions.Index(current, l.ID) { // other is newer
 			other, err = h.awaitDecision(ctx, other.ID)
 		} else {
-			other, underWay, err = decision(ctx, h.Core, other.ID)
+			other, underWay, err = readDecision(ctx, h.Core, other.ID)
 		}
 		if underWay || other.Approved != nil {
 			return errOtherEdition

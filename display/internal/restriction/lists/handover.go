@@ -43,7 +43,7 @@ func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *prob
 			return rules.List{}, problem.From(err)
 		}
 		for _, l := range handed {
-			if waits(&l) && !Lapsed(b.req, &l) {
+			if isPending(&l) && !Lapsed(b.req, &l) {
 				b.opened[l.ID] = true
 				return rules.List{ID: l.ID, Opened: l.Opened}, nil
 			}
@@ -55,7 +55,7 @@ func (b *batch) handOver(from *rules.List, in *listrow.Input) (rules.List, *prob
 		if err != nil {
 			return l, problem.From(err)
 		}
-		if waits(&l) && !Lapsed(b.req, &l) {
+		if isPending(&l) && !Lapsed(b.req, &l) {
 			b.opened[id] = b.opened[id] || l.Opened != nil
 			return rules.List{ID: id, Opened: &f}, nil
 		}

@@ -36,7 +36,7 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 		table, given := editions.TableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
 		table.Waits = func(id displaypb.ID) bool {
 			other, err := req.List(id)
-			return err == nil && waits(&other) && !Lapsed(req, &other)
+			return err == nil && isPending(&other) && !Lapsed(req, &other)
 		}
 		read := table.Found(given, l, sentAt)
 		f = read.Fact

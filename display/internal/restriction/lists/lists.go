@@ -100,7 +100,7 @@ func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, l
 func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	l, err := h.ownInPath(snap, r)
+	l, err := h.ownListInPath(snap, r)
 	if err != nil {
 		return err
 	}
@@ -114,14 +114,14 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := view.Answer(&l)
 	out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing))
-	if waits(&l) {
+	if isPending(&l) {
 		out.Milder, out.Marked, out.EndsByTests, out.FewestNegatives, out.Staying = c.milder, c.marked, c.byTests, c.fewest, c.staying
 	}
 	out.Ended, out.Late, out.TestsUnknown = c.ended, c.late, c.testsUnknown
 	if isDeciding(web.Visit(r), &l) {
 		listApprovals{h}.noteShown(r.Context(), web.Visit(r), &l, c, false)
 	}
-	if waits(&l) && c.changed == 0 {
+	if isPending(&l) && c.changed == 0 {
 		if out.Renews, err = (listApprovals{h}).Renews(r.Context(), l.ID); err != nil {
 			return err
 		}
@@ -167,7 +167,7 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, effects map[id
 
 // HasNothingNew reports whether a pending list has received rows, all of which were unchanged or handed over.
 func HasNothingNew(ctx context.Context, h *Handler, l *rules.List) (bool, error) {
-	if !waits(l) {
+	if !isPending(l) {
 		return false, nil
 	}
 	c, err := h.freshCensus(ctx, l)

@@ -41,16 +41,16 @@ const uploadKind identity.Kind = "upload"
 
 // opening returns the row that opens a new list, or repeats the opening of the list to continue. The
 // row's Location has the list's id.
-func (h *Handler) opening(req *office.Request, in *openListInput) (one office.Row, err error) {
+func (h *Handler) opening(req *office.Request, in *openListInput) (row office.Row, err error) {
 	cause, ok := displaypb.ParseCause(in.Reason)
 	if !ok {
-		return one, rest.Explain(rules.CodeCause)
+		return row, rest.Explain(rules.CodeCause)
 	}
 	if err := req.Visit.Named(&in.Operator); err != nil {
-		return one, err
+		return row, err
 	}
 	if bad := req.Imposer(&in.Source); bad != nil {
-		return one, bad
+		return row, bad
 	}
 	f := &displaypb.ListOpened{
 		Source: in.Source, Reference: in.Reference, Cause: cause, Title: in.Title, Sender: in.Sender, Territory: in.Territory, Operator: in.Operator, At: rest.TimeOr(in.At, req.At), Adds: in.Adds,
@@ -65,24 +65,24 @@ func (h *Handler) opening(req *office.Request, in *openListInput) (one office.Ro
 		f.File = hash(file)
 	}
 	if f, err = h.resume(req, f, !in.At.IsZero()); err != nil {
-		return one, err
+		return row, err
 	}
-	one = h.RowIn(rules.ListShard, f)
-	one.Location = "/v1/lists/" + displaypb.FactID(one.Command).String()
+	row = h.RowIn(rules.ListShard, f)
+	row.Location = "/v1/lists/" + displaypb.FactID(row.Command).String()
 	req.Writer.Header().Add("Access-Control-Expose-Headers", "Location") // a page from the other carrier has no other way to learn the id
 	req.Writer.Header().Add("Access-Control-Expose-Headers", "Earlier-List")
-	return one, nil
+	return row, nil
 }
 
-// opens returns the handler for POST /v1/lists or /v1/lists/check. submit commits the opening, or only
+// openHandler returns the handler for POST /v1/lists or /v1/lists/check. submit commits the opening, or only
 // validates it.
-func opens(h *Handler, submit func(*office.Request, office.Row) error) web.HandlerFunc {
+func openHandler(h *Handler, submit func(*office.Request, office.Row) error) web.HandlerFunc {
 	return office.Write(h.Office, func(req *office.Request, in *openListInput) error {
-		one, err := h.opening(req, in)
+		row, err := h.opening(req, in)
 		if err != nil {
 			return err
 		}
-		return submit(req, one)
+		return submit(req, row)
 	})
 }
 
@@ -183,8 +183,8 @@ func (h *Handler) Find(snap *office.Snapshot, name string) (rules.List, *problem
 	return l, rest.Explain(rules.CodeListUnknown)
 }
 
-// inPath returns the list named in the request's path.
-func (h *Handler) inPath(snap *office.Snapshot, r *http.Request) (rules.List, error) {
+// listInPath returns the list named in the request's path.
+func (h *Handler) listInPath(snap *office.Snapshot, r *http.Request) (rules.List, error) {
 	if _, err := displaypb.ParseID(r.PathValue("list")); err != nil {
 		return rules.List{}, rest.Explain(rest.CodeInvalidFact)
 	}
@@ -198,9 +198,9 @@ func (h *Handler) inPath(snap *office.Snapshot, r *http.Request) (rules.List, er
 	return l, bad
 }
 
-// ownInPath is like inPath, but refuses a caller whose territory does not cover the list's office.
-func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List, error) {
-	l, err := h.inPath(snap, r)
+// ownListInPath is like listInPath, but refuses a caller whose territory does not cover the list's office.
+func (h *Handler) ownListInPath(snap *office.Snapshot, r *http.Request) (rules.List, error) {
+	l, err := h.listInPath(snap, r)
 	if err != nil {
 		return l, err
 	}
@@ -210,7 +210,7 @@ func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List,
 	return l, nil
 }
 
-func waits(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
+func isPending(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
 
 // Lapsed reports whether a list has waited too long to be approved. Lists lapse only in enforce mode.
 func Lapsed(req *office.Request, l *rules.List) bool { return hasLapsed(req.Visit, l, req.At) }

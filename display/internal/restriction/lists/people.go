@@ -32,7 +32,7 @@ type page struct {
 func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 	snap, q, v := h.Open(r.Context()), r.URL.Query(), web.Visit(r)
 	defer snap.Close()
-	l, err := h.ownInPath(snap, r)
+	l, err := h.ownListInPath(snap, r)
 	if err != nil {
 		return err
 	}
@@ -69,15 +69,15 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 	tx := h.Begin(r.Context())
 	reviser, revisions := editions.NewReviser(h.Office, tx, snap.At), preview.Revisions{}
 	err = h.roster.Each(r.Context(), slices.Values(people), func(rec *roster.Record) bool {
-		one, ok := RowAnswer{State: "missing"}, true
+		answer, ok := RowAnswer{State: "missing"}, true
 		if !missing {
-			one, ok = h.rowAnswerOf(reviser, revisions, rec, &l, &found.rows[0], snap.At)
+			answer, ok = h.rowAnswerOf(reviser, revisions, rec, &l, &found.rows[0], snap.At)
 		}
 		found.rows = found.rows[1:] // Each visits the people in the order of the rows
 		if ok {
-			one.Kind, one.Person = "restriction", rec.Person.String()
-			h.addContact(&one, v, rec, l.Opened.Source)
-			out.Rows = append(out.Rows, one)
+			answer.Kind, answer.Person = "restriction", rec.Person.String()
+			h.addContact(&answer, v, rec, l.Opened.Source)
+			out.Rows = append(out.Rows, answer)
 		}
 		return true
 	})
@@ -93,7 +93,7 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) rowsPage(ctx context.Context, l *rules.List, after string, limit int, onlyMilder bool) (out page, err error) {
 	var c *census
 	if onlyMilder {
-		if c, err = h.recentCensus(ctx, l); err != nil || !waits(l) {
+		if c, err = h.recentCensus(ctx, l); err != nil || !isPending(l) {
 			return out, err
 		}
 	}
@@ -131,13 +131,13 @@ func (h *Handler) missingPage(ctx context.Context, l *rules.List, after string, 
 func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revisions, rec *roster.Record, l *rules.List, r *rules.Row, now int64) (out RowAnswer, ok bool) {
 	out = RowAnswer{Division: r.Division, State: "known"}
 	var revision editions.Revision
-	if waits(l) {
+	if isPending(l) {
 		revision = reviser.Revise(rec, l.ID)
 		revisions[r.Person] = revision.Facts
 	}
 	all := references.RowsOn(&rec.State, l.ID)
-	is := func(row *rules.Held) bool { return row.Row == r.ID && !row.Beside }
-	i := slices.IndexFunc(all, is) // rows in force come first, and so take precedence
+	isThisRow := func(row *rules.Held) bool { return row.Row == r.ID && !row.Beside }
+	i := slices.IndexFunc(all, isThisRow) // rows in force come first, and so take precedence
 	if i < 0 {
 		return out, !r.Says
 	}
@@ -145,7 +145,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 	rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
 	out.Row, out.Restriction = h.preview.Brief(&row.Fact), row.ID.String()
 	for _, kept := range all {
-		if kept.Row == r.ID && kept.Beside && runs(rec, kept, now) {
+		if kept.Row == r.ID && kept.Beside && wouldRestrict(rec, kept, now) {
 			out.Stays = append(out.Stays, h.preview.Brief(&kept.Fact))
 		}
 	}
@@ -157,7 +157,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 		out.State = "released"
 	case row.Fact.Approver != "":
 		out.State = restrictions.AnswerWithTests(row, rec.Tested, now).State
-	case !slices.ContainsFunc(rows, is):
+	case !slices.ContainsFunc(rows, isThisRow):
 		out.State = "late"
 		return out, late // if late is false, an identical row was approved
 	case e != unchanged || changesLater:
@@ -173,9 +173,9 @@ func (h *Handler) addContact(out *RowAnswer, v *access.Visit, rec *roster.Record
 	if v.Caller == nil || !v.Covers(source) {
 		return
 	}
-	said, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // if decryption fails, show the row without these fields
-	out.Name, out.Number = said.Masked(), identity.MaskNumber(said.Number)
+	contact, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // if decryption fails, show the row without these fields
+	out.Name, out.Number = contact.Masked(), identity.MaskNumber(contact.Number)
 	if v.Caller.Roles.Has(access.Officer) {
-		out.Name, out.Phone = said.Name, said.Phone
+		out.Name, out.Phone = contact.Name, contact.Phone
 	}
 }

@@ -13,8 +13,8 @@ func (h *Handler) Part() core.Part {
 	return core.Part{
 		Jobs: []jobs.Job{h.conflicts.Job()},
 		Routes: []web.Route{
-			{Pattern: "POST /v1/lists", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: opens(h, (*office.Request).SubmitOne)},
-			{Pattern: "POST /v1/lists/check", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: opens(h, (*office.Request).CheckOne)},
+			{Pattern: "POST /v1/lists", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: openHandler(h, (*office.Request).SubmitOne)},
+			{Pattern: "POST /v1/lists/check", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: openHandler(h, (*office.Request).CheckOne)},
 			{Pattern: "GET /v1/lists", Class: web.Normal, Access: access.Only(access.Officer, access.Approver), Handler: h.showLists},
 			{Pattern: "GET /v1/lists/{list}", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopeDivision), Handler: h.Bulk(h.showList)},
 			{Pattern: "GET /v1/lists/{list}/rows", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopeDivision), Handler: h.Bulk(h.showListRows)},

@@ -59,6 +59,7 @@ func (h *Handler) checkListRows(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, nil, b.markDuplicates(outcomes, false), h.Explain)
 }
 
+// readRows reads a request's rows, and matches them with earlier editions. check selects a dry run.
 func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (*office.Request, *batch, error) {
 	inputs := map[int]*listrow.Input{}
 	req, rows, err := office.ReadBatch(h.Office, w, r, office.Interactive, func(req *office.Request, in *listrow.Input) office.Row {
@@ -96,8 +97,8 @@ func (h *Handler) Row(req *office.Request, in *listrow.Input) (office.Row, error
 // commit commits auxiliary facts, which have no outcome in the response. A rejection is an error, except
 // that facts which need a newer rules version are skipped.
 func (h *Handler) commit(ctx context.Context, rows []office.Row) error {
-	for some := range slices.Chunk(rows, rest.MaxRows) {
-		_, outcomes, err := h.Intake.Many(ctx, web.Options{Ack: machine.Committed}, office.IntakeRows(some))
+	for chunk := range slices.Chunk(rows, rest.MaxRows) {
+		_, outcomes, err := h.Intake.Many(ctx, web.Options{Ack: machine.Committed}, office.IntakeRows(chunk))
 		if err != nil {
 			return err
 		}
@@ -108,14 +109,14 @@ func (h *Handler) commit(ctx context.Context, rows []office.Row) error {
 	return nil
 }
 
-// standing says whether a row is new, and if not, what it repeats.
-type standing uint8
+// rowStatus says whether a row is new, and if not, what it repeats.
+type rowStatus uint8
 
 const (
-	saysNew   standing = iota
-	isHeld             // it is in force already
-	isOnList           // it waits on the list already
-	isSettled          // the same file's row was already approved or removed; nothing is stored
+	rowIsNew   rowStatus = iota
+	rowInForce           // the same restriction is already in force
+	rowPending           // the list already has the same row
+	rowSettled           // the same file's row was already approved or removed; nothing is stored
 )
 
 // batch reads the rows of one request.
@@ -127,7 +128,7 @@ type batch struct {
 	matched bool // the row is for a person identified from a lead
 
 	rows  []office.Row
-	known []standing // parallel to rows
+	known []rowStatus // parallel to rows
 	// first holds the prerequisites, which are committed before the rows: names and telephone numbers, and
 	// the openings of handed-over lists.
 	first  []office.Row
@@ -162,7 +163,7 @@ func (d *draft) countsPastTests(now int64) bool {
 }
 
 func (h *Handler) newBatch(req *office.Request, rows []office.Row, check bool) *batch {
-	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]standing, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, listed: map[listedPerson][]*displaypb.Restricted{}}
+	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]rowStatus, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, listed: map[listedPerson][]*displaypb.Restricted{}}
 }
 
 // read converts each input to the element of b.rows with the same index. An invalid input refuses only
@@ -193,7 +194,7 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 			rec.Tested, tested = tested[0], tested[1:]
 		}
 		b.rows[d.index], b.known[d.index] = b.place(d, rec)
-		if b.known[d.index] != isSettled {
+		if b.known[d.index] != rowSettled {
 			b.openHanded(d)
 		}
 		drafts = drafts[1:]
@@ -231,8 +232,8 @@ func (b *batch) markDuplicates(outcomes []web.Outcome, replayed bool) []web.Outc
 		if outcomes[i].Status != machine.Accepted {
 			continue
 		}
-		sentBefore := b.known[i] == isOnList && !replayed
-		if sentBefore || b.known[i] == isHeld {
+		sentBefore := b.known[i] == rowPending && !replayed
+		if sentBefore || b.known[i] == rowInForce {
 			outcomes[i] = web.Outcome{Status: machine.Duplicate}
 		}
 	}
@@ -275,7 +276,7 @@ func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
 	if in.Source != "" && v.Waits() && !access.Above(l.Opened.Source, in.Source) {
 		return l, problem.New(problem.ScopeForbidden, "the row's source is not the office of its list, nor one below it", "leave the source out, or send the row on a list of that office")
 	}
-	if (!waits(&l) || Lapsed(b.req, &l)) && !b.check {
+	if (!isPending(&l) || Lapsed(b.req, &l)) && !b.check {
 		return l, rest.Explain(rest.CodeListClosed)
 	}
 	return l, nil
@@ -295,7 +296,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 		return bad
 	}
 	in.Fill(l.Opened)
-	d.file = provenance{SentTo: l, Mends: b.mended(in, l.Opened), Lookup: b.list}
+	d.file = provenance{SentTo: l, Mends: b.correctedList(in, l.Opened), Lookup: b.list}
 	if bad := in.CountFromContact(b.snap.RuleSet, b.snap.At); bad != nil {
 		return bad
 	}
@@ -355,23 +356,23 @@ func (b *batch) setTime(d *draft, rec *roster.Record, table *editions.Table, edi
 	for _, h := range takenOff(&rec.State, d.list.ID) { // not before a removal, even if this display's clock is behind
 		f.At = max(f.At, h.ReleasedAt)
 	}
-	fixed := &d.file.Mends
-	fixesLiveList := fixed.Opened != nil && fixed.Withdrawn == nil && !Lapsed(b.req, fixed)
-	if fixesLiveList && table.IsOlder(f, fixed, d.list.ID, d.handed) {
+	corrected := &d.file.Mends
+	fixesLiveList := corrected.Opened != nil && corrected.Withdrawn == nil && !Lapsed(b.req, corrected)
+	if fixesLiveList && table.IsOlder(f, corrected, d.list.ID, d.handed) {
 		d.in.Adds = false
-		d.in.Backdate(f, min(fixed.Opened.At, b.snap.At))
+		d.in.Backdate(f, min(corrected.Opened.At, b.snap.At))
 	}
 }
 
 // place matches a draft with the person's earlier rows. It returns the row to commit, with any
 // warning for its sender, and whether the row is new.
-func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
+func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, status rowStatus) {
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
 	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
 	table.Title = in.Title
 	if b.matched && table.HasRowFor(f, d.list.ID) {
-		return office.Held(), isOnList
+		return office.Held(), rowPending
 	}
 	edition, _, _ := table.Last(f)
 	b.setTime(d, rec, table, edition)
@@ -391,25 +392,25 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	}
 	if in.Expired(now) && !read.Closed {
 		if !read.Amends(now) {
-			return office.Refused(rest.Explain(rest.CodeContactOver)), saysNew
+			return office.Refused(rest.Explain(rest.CodeContactOver)), rowIsNew
 		}
 		read.Fact.Until = max(read.Fact.Until, read.Fact.From+1)
 	}
 	if read.Closed {
-		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
+		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), rowIsNew
 	}
 	continued, last := read.Continued, read.Last
 	f, bad := keepFree(read.Fact, continued, rec, revisable, now)
 	if bad != nil {
-		return office.Refused(bad), saysNew
+		return office.Refused(bad), rowIsNew
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
 	f.Source, f.Reference = d.fact.Source, d.fact.Reference
-	twice := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
+	alreadyListed := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
 	b.seen[listedPerson{d.list.ID, f.Person}] = true
 	live := table.Live(f, rec.Tests, now)
 	if in.Adds && len(live) > 0 && !revisable {
-		return office.Refused(b.h.Explain(rules.CodeUnsupported)), saysNew
+		return office.Refused(b.h.Explain(rules.CodeUnsupported)), rowIsNew
 	}
 	over := b.h.RuleSets.EndBy(f, now) <= now || roster.Freed(f, rec.Tests, now)
 	row := proposedRow(f, d.list.ID, in.Division)
@@ -424,25 +425,25 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	case h != nil:
 		sent := h.Fact
 		sent.Approver = ""
-		row, known = proposedRow(&sent, d.list.ID, in.Division), isOnList
+		row, status = proposedRow(&sent, d.list.ID, in.Division), rowPending
 		row.Statement = rules.RowStatement(rec.Reader, h)
 	case restates && d.file.Brought(continued):
-		known = isSettled
+		status = rowSettled
 	case d.file.MendsRemoved(table.States, f):
-		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
+		return office.Refused(rest.Explain(rest.CodeTakenOff)), rowSettled
 	case table.Strict && !b.matched && b.wasRemoved(d, rec, said, f):
-		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
+		return office.Refused(rest.Explain(rest.CodeTakenOff)), rowSettled
 	case restates && !needsWarning:
 		if said.Adds || !endsOthers(f, continued, live) {
-			known = isHeld
+			status = rowInForce
 		}
 	}
 	out = b.h.RowOf(row)
-	if known == isSettled {
+	if status == rowSettled {
 		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // resubmit the list's opening: it stores nothing, but yields a receipt
 	}
-	if known == saysNew {
-		out.Doubt = b.warningFor(d, rec, table, &said, &newRow{fact: f, reading: read, live: live, listedTwice: twice, over: over, cellUnread: unread})
+	if status == rowIsNew {
+		out.Doubt = b.warningFor(d, rec, table, &said, &newRow{fact: f, reading: read, live: live, listedTwice: alreadyListed, over: over, cellUnread: unread})
 	}
 	if yieldsToCaseCorrection(out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
 		out.Doubt = rest.CodeCaseCorrected
@@ -451,7 +452,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Document = b.snap.DocumentFact(rec.Person, in.Document)
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
-	return out, known
+	return out, status
 }
 
 // keepFree returns f with terms that leave a person free if their tests have ended the continued
@@ -481,9 +482,9 @@ func endsOthers(f *displaypb.Restricted, restated *rules.Held, live []*rules.Hel
 	})
 }
 
-// mended returns the list named by in.Mends. It returns the zero List if that list is unknown, or has
+// correctedList returns the list named by in.Mends. It returns the zero List if that list is unknown, or has
 // another source or reference than target.
-func (b *batch) mended(in *listrow.Input, target *displaypb.ListOpened) rules.List {
+func (b *batch) correctedList(in *listrow.Input, target *displaypb.ListOpened) rules.List {
 	if in.Mends == "" {
 		return rules.List{}
 	}
@@ -501,17 +502,17 @@ func (b *batch) mended(in *listrow.Input, target *displaypb.ListOpened) rules.Li
 // sent, and f is the new row after inheritance. f is used for stored rows that have no statement.
 func (b *batch) repeatedOn(onList []*rules.Held, rec *roster.Record, in *listrow.Input, said *editions.Said, f *displaypb.Restricted) *rules.Held {
 	for _, h := range onList {
-		was, ok := editions.SaidOf(&rec.State, h, rules.RowStatement(rec.Reader, h))
+		existing, ok := editions.SaidOf(&rec.State, h, rules.RowStatement(rec.Reader, h))
 		incoming := &said.Fact
-		was.Under(b.snap.RuleSet) // a change of rule set does not make the row new
+		existing.Under(b.snap.RuleSet) // a change of rule set does not make the row new
 		if !ok {
-			was.Fact, incoming = h.Fact, f
+			existing.Fact, incoming = h.Fact, f
 		}
-		newlyAdds := in.Adds && !was.Adds
+		newlyAdds := in.Adds && !existing.Adds
 		if h.Beside || newlyAdds {
 			continue
 		}
-		if restrictions.Repeats(&in.Input, incoming, &was.Fact) && incoming.LastContact <= was.Fact.LastContact {
+		if restrictions.Repeats(&in.Input, incoming, &existing.Fact) && incoming.LastContact <= existing.Fact.LastContact {
 			return h
 		}
 	}
@@ -522,11 +523,11 @@ func (b *batch) repeatedOn(onList []*rules.Held, rec *roster.Record, in *listrow
 // lists it ignores the evidence, which defaults to each list's own title.
 func (b *batch) wasRemoved(d *draft, rec *roster.Record, said editions.Said, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(d.file.Removed(&rec.State, f), func(h *rules.Held) bool {
-		as := said
+		candidate := said
 		if d.file.Origin(h).ID != d.file.SentTo.ID {
-			as.Fact.Evidence = h.Fact.Evidence
+			candidate.Fact.Evidence = h.Fact.Evidence
 		}
-		return b.repeatedOn([]*rules.Held{h}, rec, d.in, &as, f) != nil
+		return b.repeatedOn([]*rules.Held{h}, rec, d.in, &candidate, f) != nil
 	})
 }
 
@@ -551,11 +552,11 @@ func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *d
 // contactRow returns a fact with the row's encrypted name and telephone number, or nil if the office
 // already has them. Overlong values are truncated, so that they never cause the row to be rejected.
 func (h *Handler) contactRow(in *listrow.Input, r machine.Reader, p displaypb.Person, source string) []office.Row {
-	cut := func(s string, most int) string {
+	truncate := func(s string, limit int) string {
 		s = strings.TrimSpace(s)
-		return strings.ToValidUTF8(s[:min(len(s), most)], "")
+		return strings.ToValidUTF8(s[:min(len(s), limit)], "")
 	}
-	name, phone := cut(in.Name, rest.MaxName), cut(in.Phone, 2*rest.MaxPhone)
+	name, phone := truncate(in.Name, rest.MaxName), truncate(in.Phone, 2*rest.MaxPhone)
 	if name+phone == "" || !rules.IsDivision(source) {
 		return nil
 	}

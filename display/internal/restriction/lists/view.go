@@ -80,7 +80,7 @@ type listView struct {
 	lists     *core.Lists
 	handed    map[displaypb.ID][]rules.List // by the list that they came from
 	hasPeople func(displaypb.ID) (bool, error)
-	unread    bool // hasPeople has failed, and is not waited for again
+	unread    bool // hasPeople has failed, and is not called again
 }
 
 // newListView returns a view. known must include every list that was handed over by a list to be shown.
@@ -129,15 +129,15 @@ func (v *listView) Relate(out *Answer, l *rules.List, others []rules.List) {
 		if other.ID == l.ID || other.Withdrawn != nil || editions.SameOpening(l, &other) { // omit twins: withdrawing a twin would withdraw l too
 			continue
 		}
-		one, deciding := v.related(&other), []rules.List{other}
-		if one.AllHandedOver {
+		related, deciding := v.related(&other), []rules.List{other}
+		if related.AllHandedOver {
 			deciding = v.handed[other.ID]
 		}
 		switch {
 		case slices.ContainsFunc(deciding, v.open):
-			out.AlsoWaiting = append(out.AlsoWaiting, one)
+			out.AlsoWaiting = append(out.AlsoWaiting, related)
 		case other.Opened.At > l.Opened.At && slices.ContainsFunc(deciding, approved):
-			out.Later = append(out.Later, one)
+			out.Later = append(out.Later, related)
 		}
 	}
 }

@@ -32,7 +32,7 @@ type withdrawListInput struct {
 // withdrawList is POST /v1/lists/{list}/withdrawal. It withdraws the list and its twins. Whoever opened a
 // pending list can withdraw it alone. Any other withdrawal needs two people of the list's office.
 func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error {
-	l, err := h.inPath(req.Snapshot, req.HTTP)
+	l, err := h.listInPath(req.Snapshot, req.HTTP)
 	if err != nil {
 		return err
 	}
@@ -169,15 +169,15 @@ func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error
 		if later.Opened.At <= l.Opened.At || later.Approved == nil || later.Withdrawn != nil {
 			continue
 		}
-		rests := false
+		depends := false
 		err := h.EachRow(snap.Context, later.ID, "", func(r rules.Row, _ int) bool {
-			rests = !r.Says && slices.ContainsFunc(references.RowsOn(snap.StateOf(identity.Person(r.Person)), l.ID), func(h *rules.Held) bool { return core.InForce(h, snap.At) })
-			return !rests
+			depends = !r.Says && slices.ContainsFunc(references.RowsOn(snap.StateOf(identity.Person(r.Person)), l.ID), func(h *rules.Held) bool { return core.InForce(h, snap.At) })
+			return !depends
 		})
 		if err != nil {
 			return err
 		}
-		if rests {
+		if depends {
 			return rest.Explain(rest.CodeSuperseded)
 		}
 	}
@@ -205,7 +205,7 @@ type withdrawRowsInput struct {
 // withdrawRows is POST /v1/lists/{list}/rows/withdrawal. It removes a person from a pending list and its
 // twins. The caller must have opened the list, or sent the person's rows.
 func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error {
-	l, err := h.inPath(req.Snapshot, req.HTTP)
+	l, err := h.listInPath(req.Snapshot, req.HTTP)
 	if err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if bad != nil {
 		return bad
 	}
-	if !waits(&l) {
+	if !isPending(&l) {
 		return errRowStays
 	}
 	if _, err := req.ViewOf(person); err != nil {
@@ -270,11 +270,11 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 // confirmRemovals fails if a concurrent approval has included a removed row (see confirm.go).
 func (h *Handler) confirmRemovals(req *office.Request, withdrawn map[displaypb.ID][]rowset.Row) error {
 	for id, sent := range withdrawn {
-		one, err := h.awaitDecision(req.Context, id)
+		list, err := h.awaitDecision(req.Context, id)
 		if err != nil {
 			return problem.Wrap(err, problem.Unknown, "the withdrawal is stored, and it is not known whether the list still waited", "look at the list's rows")
 		}
-		if one.Approved != nil && slices.ContainsFunc(sent, h.Lists.Find(id, true).Includes) {
+		if list.Approved != nil && slices.ContainsFunc(sent, h.Lists.Find(id, true).Includes) {
 			return errRowStays
 		}
 	}
@@ -285,19 +285,19 @@ func (h *Handler) confirmRemovals(req *office.Request, withdrawn map[displaypb.I
 func (h *Handler) removalRows(req *office.Request, in *withdrawRowsInput, s *rules.State, all []rules.List) ([]office.Row, map[displaypb.ID][]rowset.Row, error) {
 	var rows []office.Row
 	withdrawn := map[displaypb.ID][]rowset.Row{}
-	for _, one := range all {
-		for _, row := range references.RowsOn(s, one.ID) {
+	for _, list := range all {
+		for _, row := range references.RowsOn(s, list.ID) {
 			sent := rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At}
 			switch {
-			case one.Approved != nil && h.Lists.Find(one.ID, true).Includes(sent):
+			case list.Approved != nil && h.Lists.Find(list.ID, true).Includes(sent):
 				return nil, nil, errTwinInForce
-			case one.Approved != nil:
+			case list.Approved != nil:
 				continue
-			case !sameSender(in.Operator, one.Opened.Operator) && !sameSender(in.Operator, row.Fact.Operator):
+			case !sameSender(in.Operator, list.Opened.Operator) && !sameSender(in.Operator, row.Fact.Operator):
 				return nil, nil, problem.New(problem.ScopeForbidden, "somebody else sent this person's row", "have them, or who opened the list, withdraw it")
 			}
-			rows = append(rows, h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: one.ID, Row: row.Row, Operator: in.Operator, At: req.At}))
-			withdrawn[one.ID] = append(withdrawn[one.ID], sent)
+			rows = append(rows, h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: list.ID, Row: row.Row, Operator: in.Operator, At: req.At}))
+			withdrawn[list.ID] = append(withdrawn[list.ID], sent)
 		}
 	}
 	return rows, withdrawn, nil
