@@ -72,7 +72,7 @@ func (h *Handler) answer(req *office.Request, in *answerInput) error {
 	if h.Awaits(f) {
 		return req.Propose(append([]office.Row{h.RowOf(f)}, effects...), req.DocumentFact(person, in.Document))
 	}
-	return h.conclude(req, a, f, effects)
+	return h.commitDecision(req, a, f, effects)
 }
 
 // find returns the appeal named in the request's path. It searches all of the person's linked documents.
@@ -121,9 +121,9 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if v.Enforced() {
 		switch f.Outcome {
 		case displaypb.AppealAccepted:
-			err = mayLift(req.Snapshot, f.Source, a, against)
+			err = checkMayLift(req.Snapshot, f.Source, a, against)
 		case displaypb.AppealHandedOn:
-			err = mayLift(req.Snapshot, f.Division, a, against)
+			err = checkMayLift(req.Snapshot, f.Division, a, against)
 		}
 		if err != nil {
 			return nil, err
@@ -144,7 +144,7 @@ func accept(req *office.Request, a Appeal, f *displaypb.AppealAnswered, against 
 	if !rules.TwoPeople(f.Operator, f.Approver) {
 		return nil, rest.Explain(rules.CodeTwoPeople)
 	}
-	for _, j := range standingJoins(req.StateOf(a.person()), against) { // unlinking concerns the counties of both documents
+	for _, j := range activeJoins(req.StateOf(a.person()), against) { // unlinking concerns the counties of both documents
 		for _, document := range []identity.Person{a.person(), identity.Person(j.Other)} {
 			if _, err := req.Concerns(document, nil, f.Source); err != nil {
 				return nil, err
@@ -172,15 +172,15 @@ func checkImpartial(req *office.Request, a Appeal) error {
 	return nil
 }
 
-// mayLift checks that the office decider has the authority to lift everything that was appealed. It must
+// checkMayLift checks that the office decider has the authority to lift everything that was appealed. It must
 // cover each office that imposed a restriction or measure, or made a link. For tests and links, it must
 // also cover one of the person's counties.
-func mayLift(snap *office.Snapshot, decider string, a Appeal, against *displaypb.AppealDetailed) error {
+func checkMayLift(snap *office.Snapshot, decider string, a Appeal, against *displaypb.AppealDetailed) error {
 	covers := func(office string) bool { return access.Above(decider, office) }
 	s := snap.StateOf(a.person())
 	foreignRestriction := slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !covers(h.Fact.Source) })
 	foreignMeasure := slices.ContainsFunc(against.Measures, func(m displaypb.NamedMeasure) bool { return !covers(m.Office) })
-	foreignJoin := slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !covers(j.Source) })
+	foreignJoin := slices.ContainsFunc(activeJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !covers(j.Source) })
 	if foreignRestriction || foreignMeasure || foreignJoin {
 		return errOffice
 	}
@@ -198,8 +198,8 @@ func mayLift(snap *office.Snapshot, decider string, a Appeal, against *displaypb
 	return err
 }
 
-// standingJoins returns the appealed links that still exist, ordered by id.
-func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Join {
+// activeJoins returns the appealed links that still exist, ordered by id.
+func activeJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Join {
 	return slices.DeleteFunc(slices.Clone(s.Joins), func(j rules.Join) bool { return j.Parted || !slices.Contains(against.Joins, j.ID) })
 }
 
@@ -208,12 +208,12 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 // documents.
 func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
-	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
+	release := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
 	ended := liftedBy(snap, a, against.Restrictions)
 	if o.Awaits(f) && restrictions.MarksKnown(snap, f.Person) {
 		ended = withReleased(snap, a, against.Restrictions, ended)
 	}
-	rows = restrictions.ReleaseEvents(snap, why, person, ended)
+	rows = restrictions.ReleaseEvents(snap, release, person, ended)
 	if len(against.Measures) > 0 {
 		rows = append(rows, o.RowOf(&displaypb.MeasureLifted{Person: f.Person, Measures: against.Measures, Evidence: evidence, Source: f.Source, Operator: f.Operator, Approver: f.Approver, At: f.At}))
 	}
@@ -237,14 +237,14 @@ func dischargeRows(snap *office.Snapshot, f *displaypb.AppealAnswered, against *
 			if !restrictions.MarksKnown(snap, displaypb.Person(t.Person)) {
 				return nil, rest.Explain(rules.CodeUnsupported)
 			}
-			lifted := &displaypb.Discharged{
+			discharge := &displaypb.Discharged{
 				Person: displaypb.Person(t.Person), Tube: t.Tube, SampledAt: t.SampledAt, Doubt: test.Doubt, Findings: cmp.Or(test.Findings, core.Findings(&t.Test)),
 				Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At, Acceptance: acceptanceFor(o, f, displaypb.Person(t.Person)),
 			}
-			if lifted.Person != f.Person && lifted.Acceptance != (displaypb.ID{}) {
-				lifted.Through = f.Person
+			if discharge.Person != f.Person && discharge.Acceptance != (displaypb.ID{}) {
+				discharge.Through = f.Person
 			}
-			rows = append(rows, o.RowOf(lifted))
+			rows = append(rows, o.RowOf(discharge))
 		}
 	}
 	return rows, nil
@@ -254,7 +254,7 @@ func dischargeRows(snap *office.Snapshot, f *displaypb.AppealAnswered, against *
 func unlinkRows(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed, evidence string) (rows []office.Row) {
 	o, person := snap.Office, identity.Person(f.Person)
 	parted := &displaypb.Parted{Person: f.Person, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At}
-	for _, j := range standingJoins(snap.StateOf(person), against) {
+	for _, j := range activeJoins(snap.StateOf(person), against) {
 		parted.Other, parted.Joins = j.Other, append(parted.Joins, j.ID)
 	}
 	if len(parted.Joins) == 0 {
@@ -303,11 +303,11 @@ func sameDecision(a, b *displaypb.AppealAnswered) bool {
 	return a.Outcome == b.Outcome && a.Operator == b.Operator && a.Approver == b.Approver
 }
 
-// conclude stores a decision that needs no further approval, and then its effects unless it was rejected.
+// commitDecision stores a decision that needs no further approval, and then its effects unless it was rejected.
 // Repeating the decision commits the effects again, because the first request may have died in between.
-func (h *Handler) conclude(req *office.Request, a Appeal, f *displaypb.AppealAnswered, effects []office.Row) error {
-	if was := a.Closed; was != nil && sameDecision(was, f) {
-		f = was
+func (h *Handler) commitDecision(req *office.Request, a Appeal, f *displaypb.AppealAnswered, effects []office.Row) error {
+	if previous := a.Closed; previous != nil && sameDecision(previous, f) {
+		f = previous
 	}
 	receipt, err := commit(req, req.Options, []office.Row{h.RowOf(f)})
 	if err != nil {

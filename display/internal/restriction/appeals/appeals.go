@@ -18,15 +18,15 @@ import (
 // versionDetails is the version of the rules from which an appeal says what it is against.
 const versionDetails = 6
 
-// maxAgainst limits the restrictions, tests, links and measures in one appeal, each separately. It is
+// maxAppealedItems limits the restrictions, tests, links and measures in one appeal, each separately. It is
 // half of the ids that a release can hold, because a release also names its restrictions' references.
-const maxAgainst = rules.MaxNamed / 2
+const maxAppealedItems = rules.MaxNamed / 2
 
 // Kinds are the kinds of fact of this package. Appeals and answers are those of package rules.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.AppealDetailed]{
 	Since: versionDetails, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 	Lifetime: func(f *displaypb.AppealDetailed) kinds.Lifetime { return kinds.From(f.At) },
-	Judge:    judgeDetail,
+	Judge:    validateDetail,
 	Fold: func(c kinds.Change, f *displaypb.AppealDetailed) {
 		key := stored.AppealDetailKey(f.Person, f.Appeal)
 		if existing, ok := c.Tx.Get(key); !ok || bytes.Compare(c.Fact, existing) < 0 {
@@ -35,11 +35,11 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.AppealDetailed]{
 	},
 })}
 
-func judgeDetail(c *kinds.Command, f *displaypb.AppealDetailed) (machine.Status, string) {
+func validateDetail(c *kinds.Command, f *displaypb.AppealDetailed) (machine.Status, string) {
 	if _, exists := c.Get(stored.AppealDetailKey(f.Person, f.Appeal)); exists {
 		return machine.Duplicate, ""
 	}
-	if most := max(len(f.Restrictions), len(f.Tests), len(f.Joins), len(f.Measures)); most == 0 || most > maxAgainst {
+	if most := max(len(f.Restrictions), len(f.Tests), len(f.Joins), len(f.Measures)); most == 0 || most > maxAppealedItems {
 		return machine.Rejected, rules.CodeNoNames
 	}
 	if rules.AppealOf(c.Reader, f.Person, f.Appeal) == nil {

@@ -43,8 +43,8 @@ type appealInput struct {
 	At       web.Time `json:"at"`
 }
 
-// meansSwabOf reports whether the request's SampledAt is absent, or equals the given time to the second.
-func (in *appealInput) meansSwabOf(sampled int64) bool {
+// matchesSampling reports whether the request's SampledAt is absent, or equals the given time to the second.
+func (in *appealInput) matchesSampling(sampled int64) bool {
 	return rest.TimeOr(in.SampledAt, sampled)/1000 == sampled/1000
 }
 
@@ -119,18 +119,18 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if receipt.Rows[0].Status != machine.Rejected {
 		h.CommitDocuments(req.Context, []office.Row{{Document: req.DocumentFact(person, in.Document)}}) // the number may be unknown, since swabs do not store it
 		req.Visit.Did("appealed", person)
-		place := "/v1/appeals?person=" + person.String()
+		location := "/v1/appeals?person=" + person.String()
 		if !receipt.Replayed { // else the appeal is the first request's, and has another id
-			place += "#" + first.String()
+			location += "#" + first.String()
 		}
-		req.Writer.Header().Set("Location", place)
+		req.Writer.Header().Set("Location", location)
 	}
 	return req.WriteOne(receipt)
 }
 
 // rowsOf returns the rows that store the drafts, and the id of the first appeal.
 func (h *Handler) rowsOf(req *office.Request, person identity.Person, in *appealInput, all drafts) (rows []office.Row, first displaypb.ID, err error) {
-	said := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
+	details := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
 	for _, d := range all {
 		if req.Visit.Enforced() && in.Division != "" && !access.Above(in.Division, d.office) {
 			return nil, first, errOffice
@@ -145,9 +145,9 @@ func (h *Handler) rowsOf(req *office.Request, person identity.Person, in *appeal
 			f.Restriction = d.Restrictions[max(0, slices.Index(d.Restrictions, named))]
 		}
 		if detailed {
-			f.Filer = core.GuardianIn(said.By, person)
+			f.Filer = core.GuardianIn(details.By, person)
 		}
-		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, said); err != nil {
+		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, details); err != nil {
 			return nil, first, err
 		}
 		row := h.RowOf(f)
@@ -199,13 +199,13 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return cmp.Or(found, h.Division, in.Division)
 	}
 	for _, t := range findings {
-		appealed := againstAll || (strings.EqualFold(in.Tube, t.Tube) && in.meansSwabOf(t.SampledAt))
+		appealed := againstAll || (strings.EqualFold(in.Tube, t.Tube) && in.matchesSampling(t.SampledAt))
 		if !appealed {
 			continue
 		}
 		swabbedIn := req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})
 		d := all.findOrAdd(county(swabbedIn...))
-		if len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
+		if len(d.Tests) < maxAppealedItems && !slices.Contains(d.Tests, t) {
 			d.Tests = append(d.Tests, t)
 		}
 	}
@@ -227,7 +227,7 @@ func (h *Handler) readCode(req *office.Request, person identity.Person, in *appe
 	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) {
 		tests, others, covid = roster.TestedOf(c), measures.Standing(c), !c.Input.Outbreaks.NoCovid
 		for _, r := range c.Verdict.Reasons {
-			if r.Other != nil && in.Tube != "" && !in.meansSwabOf(r.Since) {
+			if r.Other != nil && in.Tube != "" && !in.matchesSampling(r.Since) {
 				others = slices.DeleteFunc(others, func(m displaypb.NamedMeasure) bool { return m.ID == displaypb.ID(r.Other.ID) })
 			}
 		}
@@ -239,8 +239,8 @@ func (h *Handler) readCode(req *office.Request, person identity.Person, in *appe
 }
 
 // addMeasures adds the standing measures that the request names, or all of them.
-func (all *drafts) addMeasures(standing []displaypb.NamedMeasure, in *appealInput, againstAll bool) {
-	for _, m := range standing {
+func (all *drafts) addMeasures(unexpired []displaypb.NamedMeasure, in *appealInput, againstAll bool) {
+	for _, m := range unexpired {
 		namedByID := in.Restriction == m.ID.String()
 		namedByTube := m.Tube != "" && strings.EqualFold(in.Tube, m.Tube)
 		if !againstAll && !namedByID && !namedByTube {
@@ -249,7 +249,7 @@ func (all *drafts) addMeasures(standing []displaypb.NamedMeasure, in *appealInpu
 		if !rules.IsDivision(m.Office) {
 			m.Office = in.Division
 		}
-		if d := all.findOrAdd(m.Office); len(d.Measures) < maxAgainst {
+		if d := all.findOrAdd(m.Office); len(d.Measures) < maxAppealedItems {
 			d.Measures = append(d.Measures, m)
 		}
 	}
@@ -289,12 +289,12 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	}
 	x := historyOf(snap, person, snap.At)
 	x.filing = true
-	stands := x.namedAndCopies(snap, id, tests)
-	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
+	eventRows := x.namedAndCopies(snap, id, tests)
+	first := max(0, slices.IndexFunc(eventRows, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
-		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {
+		found := slices.DeleteFunc(slices.Clone(eventRows), func(h *rules.Held) bool {
 			followed := h.Fact.Reference != "" || event.ByRule(&h.Fact) // an acceptance finds such rows under linked documents without their ids
-			otherDocument := h.Fact.Person != stands[first].Fact.Person
+			otherDocument := h.Fact.Person != eventRows[first].Fact.Person
 			inThisState := slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 			return (followed && otherDocument) || !inThisState
 		})
@@ -306,7 +306,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, snap.At) })
 		slices.SortStableFunc(found, func(a, b *rules.Held) int { return cmp.Compare(b.Fact.Level, a.Fact.Level) })
 		for _, h := range found {
-			if d := all.findOrAdd(h.Fact.Source); len(d.Restrictions) < maxAgainst {
+			if d := all.findOrAdd(h.Fact.Source); len(d.Restrictions) < maxAppealedItems {
 				d.Restrictions = append(d.Restrictions, h.ID)
 			}
 		}
@@ -316,16 +316,16 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 
 // namedAndCopies returns the unexpired rows of the event that the restriction id describes.
 func (x *history) namedAndCopies(snap *office.Snapshot, id displaypb.ID, tests []colour.Test) []*rules.Held {
-	stands := x.standing([]displaypb.ID{id})
-	runs := func(h *rules.Held) bool {
+	eventRows := x.unexpired([]displaypb.ID{id})
+	isRunning := func(h *rules.Held) bool {
 		return h.Is(id) && core.InForce(h, snap.At) && !roster.Freed(&h.Fact, tests, snap.At)
 	}
-	if len(x.imposed(runs)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
-		stands = slices.DeleteFunc(stands, func(h *rules.Held) bool {
+	if len(x.imposed(isRunning)) == 0 { // the named row has ended, so an apparent copy with another start may be a new event
+		eventRows = slices.DeleteFunc(eventRows, func(h *rules.Held) bool {
 			return h.Fact.Reference == "" && !x.anyNamed([]displaypb.ID{id}, func(named *rules.Held) bool { return named.Fact.From == h.Fact.From })
 		})
 	}
-	return stands
+	return eventRows
 }
 
 // commit commits rows, and returns a receipt with a single outcome: the first rejection, or else the
@@ -338,8 +338,8 @@ func commit(req *office.Request, o web.Options, rows []office.Row) (machine.Rece
 	if err != nil {
 		return machine.Receipt{}, err
 	}
-	told := outcomes[max(0, slices.IndexFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Rejected }))]
+	outcome := outcomes[max(0, slices.IndexFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Rejected }))]
 	receipt := receipts[0]
-	receipt.Rows = []machine.Row{{Status: told.Status, Code: told.Code}}
+	receipt.Rows = []machine.Row{{Status: outcome.Status, Code: outcome.Code}}
 	return receipt, nil
 }

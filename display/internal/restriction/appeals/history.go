@@ -50,17 +50,19 @@ func (x *history) anyImposed(fits func(*rules.Held) bool) bool { return len(x.im
 
 // anyNamed reports whether any row with one of the given ids satisfies fits. fits receives a copy, which
 // it may modify.
-func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool) bool {
-	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
+func (x *history) anyNamed(named []displaypb.ID, fits func(appealedRow *rules.Held) bool) bool {
+	return slices.ContainsFunc(x.rows, func(appealedRow rules.Held) bool {
+		return slices.ContainsFunc(named, appealedRow.Is) && fits(&appealedRow)
+	})
 }
 
-// following returns the named restrictions with their copies and editions, except released rows.
-func (x *history) following(named []displaypb.ID) []*rules.Held {
+// rowsOfEvents returns the named restrictions with their copies and editions, except released rows.
+func (x *history) rowsOfEvents(named []displaypb.ID) []*rules.Held {
 	return x.imposed(func(h *rules.Held) bool {
-		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			copied := x.copies(&h.Fact, &was.Fact) && !x.decidedAnew(&h.Fact, was)
-			was.Fact.Reference = x.referenceOf(&was.Fact) // a row without a reference borrows its event's, to find the editions
-			return was.ID == h.ID || copied || x.isEditionOf(h, was)
+		return h.ReleasedAt == 0 && x.anyNamed(named, func(appealedRow *rules.Held) bool {
+			copied := x.isCopy(&h.Fact, &appealedRow.Fact) && !x.isNewDecision(&h.Fact, appealedRow)
+			appealedRow.Fact.Reference = x.referenceOf(&appealedRow.Fact) // a row without a reference borrows its event's, to find the editions
+			return appealedRow.ID == h.ID || copied || x.isEditionOf(h, appealedRow)
 		})
 	})
 }
@@ -76,11 +78,11 @@ func (x *history) isEditionOf(h, appealed *rules.Held) bool {
 			return false
 		}
 	}
-	return !x.resumes(h, appealed)
+	return !x.continuesOtherEvent(h, appealed)
 }
 
-// copies reports whether f is a second copy of an appealed restriction, and not a new event.
-func (x *history) copies(f, appealed *displaypb.Restricted) bool {
+// isCopy reports whether f is a second copy of an appealed restriction, and not a new event.
+func (x *history) isCopy(f, appealed *displaypb.Restricted) bool {
 	if !event.IsCopy(f, appealed) {
 		return false
 	}
@@ -88,7 +90,7 @@ func (x *history) copies(f, appealed *displaypb.Restricted) bool {
 	if f.At > x.filed && statesStart && event.BeginsAnew(f, appealed) {
 		return false // a rule service has reported a later start since the appeal
 	}
-	if beginsApart(f, appealed) || beginsApart(appealed, f) {
+	if startsTooLate(f, appealed) || startsTooLate(appealed, f) {
 		return false
 	}
 	overlaps := f.From < appealed.Until && appealed.From < f.Until
@@ -100,9 +102,9 @@ func (x *history) copies(f, appealed *displaypb.Restricted) bool {
 	return reference == "" || reference == x.referenceOf(appealed)
 }
 
-// beginsApart reports whether f starts too long after other to be its copy. A row that simply starts
+// startsTooLate reports whether f starts too long after other to be its copy. A row that simply starts
 // when it is sent gets a day's tolerance.
-func beginsApart(f, other *displaypb.Restricted) bool {
+func startsTooLate(f, other *displaypb.Restricted) bool {
 	from := time.UnixMilli(f.From)
 	delay := from.Sub(time.UnixMilli(other.From))
 	if startsWhenSent := from.Sub(time.UnixMilli(f.At)).Abs() < 5*time.Minute; startsWhenSent {
@@ -111,17 +113,17 @@ func beginsApart(f, other *displaypb.Restricted) bool {
 	return delay > 0
 }
 
-// decidedAnew reports whether a copy is a new decision: officers imposed it and the appeal did not
+// isNewDecision reports whether a copy is a new decision: officers imposed it and the appeal did not
 // name it when it was filed, or it came after the appealed row's release.
-func (x *history) decidedAnew(f *displaypb.Restricted, appealed *rules.Held) bool {
+func (x *history) isNewDecision(f *displaypb.Restricted, appealed *rules.Held) bool {
 	if !x.filing && !event.ByRule(f) {
 		return true
 	}
-	came := f.At
+	effectiveAt := f.At
 	if f.From != appealed.Fact.From {
-		came = max(came, f.From)
+		effectiveAt = max(effectiveAt, f.From)
 	}
-	return appealed.ReleasedAt != 0 && appealed.ReleasedAt < came
+	return appealed.ReleasedAt != 0 && appealed.ReleasedAt < effectiveAt
 }
 
 func (x *history) referenceOf(f *displaypb.Restricted) string {
@@ -133,9 +135,9 @@ func (x *history) follows(h, earlier *rules.Held) bool {
 	return event.AppealFollows(&h.Fact, &earlier.Fact) && !x.otherEvent(h, earlier)
 }
 
-// resumes reports whether h continues a different event, which was in force before the appealed row
+// continuesOtherEvent reports whether h continues a different event, which was in force before the appealed row
 // or came in the same file.
-func (x *history) resumes(h, appealed *rules.Held) bool {
+func (x *history) continuesOtherEvent(h, appealed *rules.Held) bool {
 	if rules.Apart(&h.Fact, appealed, x.states...) {
 		return true
 	}
@@ -159,20 +161,20 @@ func (x *history) sameFile(a, b *rules.Held) bool {
 	return a.List != displaypb.ID{} && (a.List == b.List || rowset.SameFile(x.lists, a.List, b.List))
 }
 
-// standing is like following, but omits the rows that have ended, and returns at most maxAgainst rows.
-func (x *history) standing(named []displaypb.ID) []*rules.Held {
-	out := slices.DeleteFunc(x.following(named), func(h *rules.Held) bool { return h.End() <= x.now })
-	return out[:min(len(out), maxAgainst)]
+// unexpired is like rowsOfEvents, but omits the rows that have ended, and returns at most maxAppealedItems rows.
+func (x *history) unexpired(named []displaypb.ID) []*rules.Held {
+	out := slices.DeleteFunc(x.rowsOfEvents(named), func(h *rules.Held) bool { return h.End() <= x.now })
+	return out[:min(len(out), maxAppealedItems)]
 }
 
-// lifted returns the rows that an acceptance releases: the standing rows, and a row for each other start
+// lifted returns the rows that an acceptance releases: the unexpired rows, and a row for each other start
 // or level that their event has had. Such a row could return if it is extended, or if the edition or
 // rule set that ended it is withdrawn.
 func (x *history) lifted(named []displaypb.ID) []*rules.Held {
-	out, following := x.standing(named), x.following(named)
+	out, rowsOfEvents := x.unexpired(named), x.rowsOfEvents(named)
 	table := editions.Table{States: x.states}
 	earlier := x.imposed(func(h *rules.Held) bool { // rows with another document or start end only if the release names them
-		return h.ReleasedAt == 0 && slices.ContainsFunc(following, func(row *rules.Held) bool {
+		return h.ReleasedAt == 0 && slices.ContainsFunc(rowsOfEvents, func(row *rules.Held) bool {
 			otherDocument := row.Fact.Person != h.Fact.Person
 			if otherDocument && row.Fact.Cause == h.Fact.Cause && references.Follows(row, h) {
 				return true
@@ -180,12 +182,12 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 			return row.Fact.From != h.Fact.From && table.Unaware(&row.Fact, h, x.lists)
 		})
 	})
-	for _, h := range slices.Concat(following, earlier) {
-		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return ends(row, h) }) {
+	for _, h := range slices.Concat(rowsOfEvents, earlier) {
+		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return releaseEnds(row, h) }) {
 			out = append(out, h)
 		}
 	}
-	return out[:min(len(out), maxAgainst)]
+	return out[:min(len(out), maxAppealedItems)]
 }
 
 // liftedBy is lifted, plus the appellant's own rows that only a linked document's release has ended.
@@ -203,7 +205,7 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 			out = append(out, h)
 		}
 	}
-	return out[:min(len(out), maxAgainst)]
+	return out[:min(len(out), maxAppealedItems)]
 }
 
 // withReleased adds the rows that an acceptance would lift if no other release had ended them. The
@@ -221,15 +223,15 @@ func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*
 		unreleased.states = append(unreleased.states, &copied)
 	}
 	for _, h := range unreleased.lifted(named) {
-		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return ends(row, h) }) {
+		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return releaseEnds(row, h) }) {
 			out = append(out, h)
 		}
 	}
-	return out[:min(len(out), maxAgainst)]
+	return out[:min(len(out), maxAppealedItems)]
 }
 
-// ends reports whether a release that names the first row also ends h.
-func ends(named, h *rules.Held) bool {
+// releaseEnds reports whether a release that names the first row also ends h.
+func releaseEnds(named, h *rules.Held) bool {
 	row, released := &h.Fact, &named.Fact
 	switch {
 	case h.ID == named.ID:
@@ -249,7 +251,7 @@ func (x *history) otherEvent(h, earlier *rules.Held) bool {
 	case x.sameFile(h, earlier):
 		return otherEventInFile(h, earlier)
 	case f.Cause == old.Cause:
-		return x.startsAnew(h, earlier)
+		return x.startsNewEvent(h, earlier)
 	case f.At <= old.At:
 		return false
 	}
@@ -257,12 +259,12 @@ func (x *history) otherEvent(h, earlier *rules.Held) bool {
 	switch {
 	case event.ByRule(f) && f.Follows != 0: // it replaced nothing
 		return true
-	case event.IsExposure(f.Cause) && x.startsAnew(h, earlier):
+	case event.IsExposure(f.Cause) && x.startsNewEvent(h, earlier):
 		return true
 	case event.LowerExposure(f.Cause, old.Cause): // the exposure was downgraded
 		return false
 	case f.Level < old.Level:
-		return x.apart(h, earlier)
+		return x.isIndependent(h, earlier)
 	}
 	return f.Level == old.Level
 }
@@ -277,11 +279,11 @@ func otherEventInFile(h, earlier *rules.Held) bool {
 	return h.List == earlier.List && f.From != old.From && eitherStatesStart
 }
 
-// startsAnew reports whether the times and evidence of h show a new event since the earlier row.
-func (x *history) startsAnew(h, earlier *rules.Held) bool {
+// startsNewEvent reports whether the times and evidence of h show a new event since the earlier row.
+func (x *history) startsNewEvent(h, earlier *rules.Held) bool {
 	f, old := &h.Fact, &earlier.Fact
 	switch {
-	case event.Recurs(f, old), x.reportedAnew(f, old), x.tracedLate(f, old):
+	case event.Recurs(f, old), x.isNewReport(f, old), x.tracedLate(f, old):
 		return true
 	case f.From <= old.From:
 		return false
@@ -301,23 +303,23 @@ func (x *history) tracedLate(f, old *displaypb.Restricted) bool {
 	return !displaypb.SameText(f.Evidence, old.Evidence) && table.NamesCase(f)
 }
 
-// reportedAnew reports whether f is a rule service's report of a different event from old: f starts
+// isNewReport reports whether f is a rule service's report of a different event from old: f starts
 // later, or was sent later with other evidence. It is also true if f is an officer's edition of such a
 // report, provided that the report's document is still linked.
-func (x *history) reportedAnew(f, old *displaypb.Restricted) bool {
+func (x *history) isNewReport(f, old *displaypb.Restricted) bool {
 	if event.ByRule(f) {
 		return event.BeginsAnew(f, old) || event.HasNewEvidence(f, old)
 	}
 	return f.EventFrom != 0 && slices.ContainsFunc(x.rows, func(h rules.Held) bool {
 		report := &h.Fact
 		edited := report.From == f.EventFrom && displaypb.SameText(report.Evidence, f.Evidence) && event.SameReference(report, f)
-		return event.ByRule(report) && edited && x.reportedAnew(report, old)
+		return event.ByRule(report) && edited && x.isNewReport(report, old)
 	})
 }
 
-// apart reports whether h, which has another cause, is independent of the earlier row and did not replace
+// isIndependent reports whether h, which has another cause, is independent of the earlier row and did not replace
 // it. That is so if one list has had both causes, or if a new event came between the two rows.
-func (x *history) apart(h, earlier *rules.Held) bool {
+func (x *history) isIndependent(h, earlier *rules.Held) bool {
 	old := &earlier.Fact
 	listsNewCause := func(list displaypb.ID) bool {
 		return x.anyImposed(func(row *rules.Held) bool {

@@ -45,8 +45,8 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	}
 	x := historyOf(snap, all[i].person(), all[i].Fact.At)
 	x.answered = answer.At
-	for _, h := range x.standing(against.Restrictions) {
-		if !x.anyNamed(released, func(named *rules.Held) bool { return ends(named, h) }) {
+	for _, h := range x.unexpired(against.Restrictions) {
+		if !x.anyNamed(released, func(named *rules.Held) bool { return releaseEnds(named, h) }) {
 			return office.Outdated("another edition or a copy has changed the restriction that the appeal is against")
 		}
 	}

@@ -119,7 +119,7 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 	if core.ByOfficer(v, person) && v.Enforced() {
 		all = slices.DeleteFunc(all, func(a Appeal) bool { return !v.Covers(a.Division) && !v.Covers(a.Fact.Division) })
 	}
-	slices.SortFunc(all, inOrder)
+	slices.SortFunc(all, compareRank)
 	out := make([]Answer, len(all))
 	for i, a := range all {
 		if out[i], err = a.show(snap, core.ByOfficer(v, person)); err != nil {
@@ -127,8 +127,8 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 		}
 		out[i].Person = person.String() // the document that the caller can name
 		out[i].Sealed = a.Fact.KeyID != ""
-		if said, err := snap.Office.Vault.Open(a.person(), a.Fact.KeyID, a.Fact.Sealed); err == nil {
-			out[i].Text, out[i].Declarant = said.Note, said.Name+a.Fact.Declarant // release 0.1 stored the name in the fact instead
+		if details, err := snap.Office.Vault.Open(a.person(), a.Fact.KeyID, a.Fact.Sealed); err == nil {
+			out[i].Text, out[i].Declarant = details.Note, details.Name+a.Fact.Declarant // release 0.1 stored the name in the fact instead
 		}
 	}
 	return out, nil
@@ -156,19 +156,19 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(open, inOrder)
+	slices.SortFunc(open, compareRank)
 	if len(open) > rest.PageRows {
 		open = open[:rest.PageRows]
 		out.Next = open[len(open)-1].rank()
 	}
 	people := make([]identity.Person, len(open))
 	for i, a := range open {
-		one, err := a.show(snap, core.ByOfficer(v, a.person()))
+		answer, err := a.show(snap, core.ByOfficer(v, a.person()))
 		if err != nil {
 			return nil, err
 		}
 		people[i] = a.person()
-		out.Appeals = append(out.Appeals, one)
+		out.Appeals = append(out.Appeals, answer)
 	}
 	if bad := v.People(people); bad != nil {
 		return nil, bad
@@ -203,7 +203,7 @@ func (a Appeal) rank() string {
 	return fmt.Sprintf("%d.%014d.%s", class, a.Fact.At, a.ID)
 }
 
-func inOrder(a, b Appeal) int { return strings.Compare(a.rank(), b.rank()) }
+func compareRank(a, b Appeal) int { return strings.Compare(a.rank(), b.rank()) }
 
 func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	f := a.Fact

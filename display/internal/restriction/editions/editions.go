@@ -26,9 +26,9 @@ type Stated struct {
 // contactDay returns the day of a contact. A date in a table arrives as the midnight that ends it.
 func contactDay(contact int64) moment.Day { return moment.DayOf(contact - 1) }
 
-// keepsBeginning reports whether a row has a new contact but still states the start of an earlier
+// hasStaleStart reports whether a row has a new contact but still states the start of an earlier
 // edition. The office has left that cell unchanged, so the cell does not date the new contact.
-func (t *Table) keepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
+func (t *Table) hasStaleStart(in Stated, f *displaypb.Restricted, s *rules.State) bool {
 	if !in.From || !event.IsExposure(f.Cause) {
 		return false
 	}
@@ -55,9 +55,9 @@ func (t *Table) laterContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 	return newContact && newTerm
 }
 
-// leavesEnd reports whether a row leaves unchanged the end of h, which it continues. It does if it has no
+// keepsSameEnd reports whether a row leaves unchanged the end of h, which it continues. It does if it has no
 // end, or if its end was computed from the same contact day as h has.
-func leavesEnd(in Stated, h *rules.Held) bool {
+func keepsSameEnd(in Stated, h *rules.Held) bool {
 	return !in.Until || in.Counted && contactDay(in.Contact) == contactDay(h.Fact.LastContact)
 }
 
@@ -73,45 +73,45 @@ func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) boo
 // inherit fills the cells that f leaves out from h, the restriction that f continues. f keeps h's full
 // term and the time when the term was imposed, so that later rule sets shorten both rows alike.
 func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
-	was := &h.Fact
-	end := sets.EndBy(was, f.At)
-	shortened, running := end < was.Until, end > f.At
+	previous := &h.Fact
+	end := sets.EndBy(previous, f.At)
+	shortened, running := end < previous.Until, end > f.At
 	statesEnd := in.Until && !in.Counted
-	extends := f.Until > was.Until
-	overridesShortening := shortened && running && f.Until < was.Until
+	extends := f.Until > previous.Until
+	overridesShortening := shortened && running && f.Until < previous.Until
 	switch {
 	case statesEnd && (extends || overridesShortening):
 		// The row has a term of its own, whatever rule sets have been published.
-	case f.Cause == was.Cause:
+	case f.Cause == previous.Cause:
 		decisions.KeepTerm(&f, references.Restated(h, &f))
-		if leavesEnd(in, h) {
-			f.Until = was.Until
+		if keepsSameEnd(in, h) {
+			f.Until = previous.Until
 		} else if !statesEnd && shortened { // the whole term moves with a corrected contact, whatever today's rules give
-			f.Until = max(was.Until+in.Contact-cmp.Or(was.LastContact, was.From), was.From+1)
+			f.Until = max(previous.Until+in.Contact-cmp.Or(previous.LastContact, previous.From), previous.From+1)
 		}
 	default: // a milder exposure
-		f.FormerCauses, f.FormerAt = was.FormerCauses|1<<was.Cause, cmp.Or(was.FormerAt, event.TermAt(was))
+		f.FormerCauses, f.FormerAt = previous.FormerCauses|1<<previous.Cause, cmp.Or(previous.FormerAt, event.TermAt(previous))
 		if !in.Until {
-			f.Until += was.From - f.From
+			f.Until += previous.From - f.From
 		}
-		if leavesEnd(in, h) {
-			f.Until = min(f.Until, was.Until)
+		if keepsSameEnd(in, h) {
+			f.Until = min(f.Until, previous.Until)
 		}
 	}
-	f.From, f.LastContact = was.From, cmp.Or(f.LastContact, was.LastContact)
+	f.From, f.LastContact = previous.From, cmp.Or(f.LastContact, previous.LastContact)
 	if !in.EndsWith {
-		f.Negatives, f.HoursApart, f.PoolsCount = was.Negatives, was.HoursApart, was.PoolsCount
+		f.Negatives, f.HoursApart, f.PoolsCount = previous.Negatives, previous.HoursApart, previous.PoolsCount
 	}
 	if f.Negatives > 0 && f.NegativesAfter == 0 {
-		f.NegativesAfter = was.NegativesAfter
+		f.NegativesAfter = previous.NegativesAfter
 	}
-	f.Met = was.Met
+	f.Met = previous.Met
 	return testedSinceContact(in, f)
 }
 
-// succeed finds the row of an edition that f continues, and returns f with what it inherits. continued
+// continueEdition finds the row of an edition that f continues, and returns f with what it inherits. continued
 // is nil for a new event. Among several candidates it prefers a row that f leaves unchanged.
-func (t *Table) succeed(in Stated, f *displaypb.Restricted, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
+func (t *Table) continueEdition(in Stated, f *displaypb.Restricted, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
 	bestUnchanged := false
 	for _, h := range edition {
 		if h.ReleasedAt != 0 || !t.continues(in, f, h) {

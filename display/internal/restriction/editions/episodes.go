@@ -113,9 +113,9 @@ func (t *Table) episodeOf(h *rules.Held) uint32 {
 	return c.id(0)
 }
 
-// gather fills t.paired.episodes from the table's rows that were put in force or released. last holds the
+// collectEpisodes fills t.paired.episodes from the table's rows that were put in force or released. last holds the
 // rows of the last edition.
-func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) bool) {
+func (t *Table) collectEpisodes(last []*rules.Held, inTable func(*displaypb.Restricted) bool) {
 	rows := slices.DeleteFunc(t.imposedOrReleased(), func(h *rules.Held) bool { return !inTable(&h.Fact) })
 	stated := func(h *rules.Held) bool { return h.IsListRow() && !h.Beside }
 	slices.SortStableFunc(rows, func(a, b *rules.Held) int {
@@ -198,7 +198,7 @@ func trueFirst(a, b bool) int {
 func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, handed bool) {
 	p := &pairing{ids: map[contact]uint32{}, same: map[uint32]uint32{}}
 	t.paired = p
-	t.gather(slices.Concat(last, t.standing(f, t.States...)), func(was *displaypb.Restricted) bool { return t.hasBoth(was, f, handed) })
+	t.collectEpisodes(slices.Concat(last, t.standing(f, t.States...)), func(was *displaypb.Restricted) bool { return t.inSameTable(was, f, handed) })
 	for _, row := range append(slices.Clip(t.Listed), f) {
 		c := t.contactOf(row)
 		p.rows = append(p.rows, c)
@@ -214,8 +214,8 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 	p.applyRules(f, !in.Adds)
 }
 
-// runs reports whether the episode is in the last edition, and is not released.
-func (e *episode) runs() bool { return e.current && e.newest.ReleasedAt == 0 }
+// isRunning reports whether the episode is in the last edition, and is not released.
+func (e *episode) isRunning() bool { return e.current && e.newest.ReleasedAt == 0 }
 
 // only returns the episode of a cause if lists have had exactly one, and otherwise nil.
 func (p *pairing) only(cause displaypb.Cause) (found *episode) {
@@ -269,7 +269,7 @@ func (t *Table) otherContact(f *displaypb.Restricted, h *rules.Held) bool {
 	}
 	correctsEpisode := h.Fact.At > e.newest.Fact.At && !slices.Contains(e.contacts, earlier)
 	if correctsEpisode && row.sameCase(earlier) && !row.otherDay(earlier) {
-		if h.ReleasedAt == 0 && endedWaiting(t.States, h) {
+		if h.ReleasedAt == 0 && releasedWhilePending(t.States, h) {
 			return false // h gave the episode this case, but was released while it waited
 		}
 	}

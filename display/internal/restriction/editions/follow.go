@@ -36,19 +36,19 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	episode := t.episodeToStore(&f)
 	hadLeftOver := dropLeftOver(t, &in, &f, handed)
 	f.Episode = episode
-	keepsBeginning := func(s *rules.State) bool { return t.keepsBeginning(in, &f, s) }
-	if f.Until > f.At && slices.ContainsFunc(t.States, keepsBeginning) {
+	hasStaleStart := func(s *rules.State) bool { return t.hasStaleStart(in, &f, s) }
+	if f.Until > f.At && slices.ContainsFunc(t.States, hasStaleStart) {
 		in.From, f.From = false, f.At
 	}
 
-	r.Fact, r.Continued = t.succeed(in, &f, t.followed(in, &f, edition))
-	sameTable := func(earlier, row *displaypb.Restricted) bool { return t.hasBoth(earlier, row, handed) }
+	r.Fact, r.Continued = t.continueEdition(in, &f, t.followed(in, &f, edition))
+	sameTable := func(earlier, row *displaypb.Restricted) bool { return t.inSameTable(earlier, row, handed) }
 	switch {
 	case r.Continued != nil: // any release has spared the continued row
 		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
 	case closed && t.keptOut(in, r.Fact):
 		r.Closed = true
-	case t.Strict && t.retells(in, r.Fact, sameTable):
+	case t.Strict && t.repeatsReleasedRow(in, r.Fact, sameTable):
 		r.Closed = true
 	default:
 		r.Closed = t.repeatsReleased(in, r.Fact, last, edition)
@@ -140,12 +140,12 @@ func (t *Table) keptOut(in Stated, f *displaypb.Restricted) bool {
 	if !t.stored && slices.ContainsFunc(t.States, closedToNew) {
 		return true
 	}
-	return t.retells(in, f, event.SameReference)
+	return t.repeatsReleasedRow(in, f, event.SameReference)
 }
 
-// retells reports whether f repeats a released row that is related to it. A later stated start makes
+// repeatsReleasedRow reports whether f repeats a released row that is related to it. A later stated start makes
 // f a new event only if the start is after the release, or f was already waiting at the release.
-func (t *Table) retells(in Stated, f *displaypb.Restricted, related func(a, b *displaypb.Restricted) bool) bool {
+func (t *Table) repeatsReleasedRow(in Stated, f *displaypb.Restricted, related func(a, b *displaypb.Restricted) bool) bool {
 	return t.anyReleased(func(h *rules.Held) bool {
 		statesLaterStart := in.From && f.From > h.Fact.From
 		wasWaiting := t.stored && f.At <= h.ReleasedAt
@@ -159,14 +159,14 @@ func (t *Table) retells(in Stated, f *displaypb.Restricted, related func(a, b *d
 func (t *Table) anyReleased(fits func(*rules.Held) bool) bool {
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
-			released := h.ReleasedAt != 0 || s.Ends(&h) || endedWaiting(t.States, &h)
+			released := h.ReleasedAt != 0 || s.Ends(&h) || releasedWhilePending(t.States, &h)
 			return released && fits(&h)
 		})
 	})
 }
 
-// endedWaiting reports whether h is not in force, and a release under any linked document has ended its event.
-func endedWaiting(states []*rules.State, h *rules.Held) bool {
+// releasedWhilePending reports whether h is not in force, and a release under any linked document has ended its event.
+func releasedWhilePending(states []*rules.State, h *rules.Held) bool {
 	own := slices.IndexFunc(states, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Waiting, func(row rules.Held) bool { return isSame(&row, h) })
 	})

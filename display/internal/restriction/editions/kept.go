@@ -25,20 +25,20 @@ import (
 type terms uint8
 
 const (
-	beginning terms = 1 << iota
-	end
-	tests
+	termStart terms = 1 << iota
+	termEnd
+	termTests
 )
 
 func termsOf(from, until, endsWith bool) (t terms) {
 	if from {
-		t |= beginning
+		t |= termStart
 	}
 	if until {
-		t |= end
+		t |= termEnd
 	}
 	if endsWith {
-		t |= tests
+		t |= termTests
 	}
 	return t
 }
@@ -60,18 +60,18 @@ func statedTerms(tx *core.Tx, s *rules.State, row *rules.Held, f *displaypb.Rest
 
 // withdrawnTerms returns the terms of f that a row on a withdrawn list stated, and that no row in force states.
 func withdrawnTerms(tx *core.Tx, states []*rules.State, f *displaypb.Restricted, withdrawn func(displaypb.ID) bool) terms {
-	var gone, standing terms
+	var inWithdrawn, inForce terms
 	for _, s := range states {
 		for i := range s.Waiting {
 			if row := &s.Waiting[i]; withdrawn(row.List) {
-				gone |= statedTerms(tx, s, row, f)
+				inWithdrawn |= statedTerms(tx, s, row, f)
 			}
 		}
 		for i := range s.Held {
-			standing |= statedTerms(tx, s, &s.Held[i], f)
+			inForce |= statedTerms(tx, s, &s.Held[i], f)
 		}
 	}
-	return gone &^ standing
+	return inWithdrawn &^ inForce
 }
 
 // KeptElsewhere returns other offices' lists on which one of the given people still has a term that only
@@ -126,8 +126,8 @@ func RecheckMatch(misplaced Misplaced) office.Check {
 }
 
 func recheckMatch(snap *office.Snapshot, facts []displaypb.Body, misplaced Misplaced) (err error) {
-	closes := slices.IndexFunc(facts, func(f displaypb.Body) bool { _, is := f.(*displaypb.FollowedUp); return is })
-	if closes < 0 {
+	followUpIndex := slices.IndexFunc(facts, func(f displaypb.Body) bool { _, is := f.(*displaypb.FollowedUp); return is })
+	if followUpIndex < 0 {
 		return nil
 	}
 	tx := snap.Office.Begin(snap.Context)
@@ -138,26 +138,26 @@ func recheckMatch(snap *office.Snapshot, facts []displaypb.Body, misplaced Mispl
 			continue
 		}
 		states := snap.Tx.Person(identity.Person(f.Person))
-		gone := withdrawnTerms(tx, states, f, snap.Office.Lists.Undone)
+		withdrawnOnly := withdrawnTerms(tx, states, f, snap.Office.Lists.Undone)
 		for _, s := range states {
 			for _, h := range s.Held {
 				if references.OneTable(&h.Fact, f) { // a new match would inherit these too
-					gone &^= sharedTerms(&h.Fact, f)
+					withdrawnOnly &^= sharedTerms(&h.Fact, f)
 				}
 			}
 		}
-		if gone != 0 {
+		if withdrawnOnly != 0 {
 			return errMatchOutdated
 		}
-		if err := readAgain(snap, states, f, facts[closes].(*displaypb.FollowedUp), misplaced); err != nil {
+		if err := checkMatchUnchanged(snap, states, f, facts[followUpIndex].(*displaypb.FollowedUp), misplaced); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// readAgain refuses a waiting match if matching its lead now would give a different restriction.
-func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp, misplaced Misplaced) error {
+// checkMatchUnchanged refuses a waiting match if matching its lead now would give a different restriction.
+func checkMatchUnchanged(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp, misplaced Misplaced) error {
 	l, err := snap.List(act.About)
 	if err != nil || l.Opened == nil {
 		return err
@@ -177,14 +177,14 @@ func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restri
 	given := *f
 	given.At, given.TermAt = snap.At, 0
 	r := t.Found(saidByMatch(given, t.Sets).Fact, &l, lead.At)
-	now, differs := r.Fact, false
+	current, differs := r.Fact, false
 	switch {
 	case r.Closed:
 		differs = !states[0].Ends(&rules.Held{Fact: *f, Matched: l.ID})
 	case r.Continued != nil:
-		differs = now.From != f.From || now.Until != f.Until || core.OwnEnding(now) != core.OwnEnding(f)
+		differs = current.From != f.From || current.Until != f.Until || core.OwnEnding(current) != core.OwnEnding(f)
 	case r.Last != states[0]: // an edition under a linked document replaces only rows with the same start
-		differs = now.From != snap.At && now.From != f.From
+		differs = current.From != snap.At && current.From != f.From
 	}
 	if differs {
 		return errMatchOvertaken

@@ -30,19 +30,19 @@ func (t *Table) Found(f displaypb.Restricted, l *rules.List, sentAt int64) Readi
 			edition, _ := references.Previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: at}})
 			before = append(before, asDocument(edition, f.Person)...)
 		}
-		r.Fact, r.Continued = t.succeed(Stated{}, &f, before)
+		r.Fact, r.Continued = t.continueEdition(Stated{}, &f, before)
 	}
-	found := r.Fact
+	match := r.Fact
 	if r.Continued == nil {
-		from := t.beginningOf(found, at)
-		found.From, found.Until = from, found.Until-found.From+from
+		from := t.startOfMatch(match, at)
+		match.From, match.Until = from, match.Until-match.From+from
 	}
-	found.Source, found.Reference, found.Approver = f.Source, f.Reference, f.Approver
-	if term := event.TermAt(found); term != at {
-		found.TermAt = term
+	match.Source, match.Reference, match.Approver = f.Source, f.Reference, f.Approver
+	if term := event.TermAt(match); term != at {
+		match.TermAt = term
 	}
-	found.At = at
-	r.Closed = r.Closed || t.States[0].Ends(&rules.Held{Fact: *found, Matched: l.ID})
+	match.At = at
+	r.Closed = r.Closed || t.States[0].Ends(&rules.Held{Fact: *match, Matched: l.ID})
 	return r
 }
 
@@ -110,11 +110,11 @@ func (t *Table) dateOf(f *displaypb.Restricted, l *rules.List, sent int64) int64
 	return at
 }
 
-// beginningOf returns when a match that continues nothing starts. If a later edition would have continued
+// startOfMatch returns when a match that continues nothing starts. If a later edition would have continued
 // the match, both get that edition's start, and so are one event. A start that an edition states counts
 // only while the edition is in force.
-func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
-	other := func(h rules.Held) bool {
+func (t *Table) startOfMatch(f *displaypb.Restricted, at int64) int64 {
+	isUnrelated := func(h rules.Held) bool {
 		row := &h.Fact
 		laterEdition := h.IsListRow() && event.SameReference(row, f) && row.At > at
 		startsBeforeMatch := at < row.From && row.From < f.From
@@ -125,9 +125,9 @@ func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
 		inForce = append(inForce, s.Held...)
 		waiting = append(waiting, s.Waiting...)
 	}
-	waiting = slices.DeleteFunc(waiting, func(h rules.Held) bool { return other(h) || !t.Waits(h.List) || !t.beginsAtUpload(&h.Fact) })
+	waiting = slices.DeleteFunc(waiting, func(h rules.Held) bool { return isUnrelated(h) || !t.Waits(h.List) || !t.startsAtUpload(&h.Fact) })
 	for _, rows := range [][]rules.Held{inForce, waiting} {
-		rows = slices.DeleteFunc(rows, other)
+		rows = slices.DeleteFunc(rows, isUnrelated)
 		if len(rows) > 0 {
 			return slices.MinFunc(rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.At, b.Fact.At) }).Fact.From
 		}

@@ -35,7 +35,7 @@ func (t *Table) rowsBeforeCase(f *displaypb.Restricted, handed bool) []rules.Hel
 	}
 	return slices.DeleteFunc(rows, func(h rules.Held) bool {
 		beforeCase := h.Fact.At < f.At && becomesCase(f.Cause, h.Fact.Cause)
-		if !beforeCase || !t.hasBoth(&h.Fact, f, handed) {
+		if !beforeCase || !t.inSameTable(&h.Fact, f, handed) {
 			return true
 		}
 		return t.withdrawnUnapproved != nil && h.IsListRow() && t.withdrawnUnapproved(h.List, f.At)

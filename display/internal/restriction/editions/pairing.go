@@ -31,7 +31,7 @@ func (p *pairing) applyRules(f *displaypb.Restricted, mayCorrect bool) {
 		// A person's only row, without case or day, prefers a running episode.
 		p.pairClosest(func(row contact, e *episode) bool {
 			bare := omitsCase(row, e) && row.day == 0
-			return bare && e.runs() && event.SameOrLowerCause(f, &e.newest.Fact)
+			return bare && e.isRunning() && event.SameOrLowerCause(f, &e.newest.Fact)
 		})
 	}
 	p.pairClosest(omitsCase)
@@ -171,7 +171,7 @@ func (p *pairing) pairClosest(matches pairingRule) {
 			trueFirst(a.row.sameCase(a.latest()), b.row.sameCase(b.latest())),
 			trueFirst(a.row.place == a.latest().place, b.row.place == b.latest().place),
 			trueFirst(a.daysApart() == 0, b.daysApart() == 0),
-			trueFirst(a.runs(), b.runs()),
+			trueFirst(a.isRunning(), b.isRunning()),
 			cmp.Compare(a.daysApart(), b.daysApart()),
 			cmp.Compare(references.OwnEnd(b.newest), references.OwnEnd(a.newest)),
 			cmp.Compare(a.id, b.id),

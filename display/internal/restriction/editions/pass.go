@@ -103,7 +103,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 	if h.IsMatch() {
 		said = saidByMatch(unsigned(h), sets)
 	} else if said, ok = SaidOf(s, h, p.statement(h)); !ok {
-		return presumed(h.Fact, sets.Active(h.Fact.At)), h.List == p.list
+		return inferStatement(h.Fact, sets.Active(h.Fact.At)), h.List == p.list
 	}
 	by := ruleSet{said.Rule, said.RuleVersion}
 	if _, known := p.mistaken[by]; !known {
@@ -203,16 +203,16 @@ func (p *pass) firstInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
 	t, row := Table{States: p.states, Handed: p.office.Lists.IsHanded}, &rules.Held{Fact: *f}
 	return p.firstInForce(func(h *rules.Held) bool {
-		if h.Fact.At <= f.At || !t.hasBoth(&h.Fact, f, false) {
+		if h.Fact.At <= f.At || !t.inSameTable(&h.Fact, f, false) {
 			return false
 		}
-		readAgain := isRevisable(h) && isAfter(h, f)
-		return !readAgain && t.SaysNoMore(&h.Fact, row)
+		revisedByPass := isRevisable(h) && isAfter(h, f)
+		return !revisedByPass && t.SaysNoMore(&h.Fact, row)
 	})
 }
 
 func (p *pass) isFresh(h *rules.Held) bool {
-	return slices.ContainsFunc(p.fresh, func(one rules.Held) bool { return isSame(&one, h) })
+	return slices.ContainsFunc(p.fresh, func(reading rules.Held) bool { return isSame(&reading, h) })
 }
 
 // stateOf returns the state of the document that has h's row.
@@ -232,19 +232,19 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	if !ok {
 		return
 	}
-	own, at := h.List == p.list, h.Fact.At
-	if own {
+	onOwnList, at := h.List == p.list, h.Fact.At
+	if onOwnList {
 		at = p.now
 	}
 	t, r := p.follow(s, h, &said)
-	f := p.unlessFreed(h, r)
-	if later := p.unfollowing(f); own && later != nil { // align f with the later row, so that both are one event
-		same := later.Fact.Cause == f.Cause // the end of a lower-risk exposure does not end a higher-risk one
-		if t.Strict && same && later.ReleasedAt != 0 {
+	f := p.keepingFreed(h, r)
+	if later := p.unfollowing(f); onOwnList && later != nil { // align f with the later row, so that both are one event
+		sameCause := later.Fact.Cause == f.Cause // the end of a lower-risk exposure does not end a higher-risk one
+		if t.Strict && sameCause && later.ReleasedAt != 0 {
 			r.Closed = true
 		}
 		switch {
-		case same && roster.Freed(&later.Fact, p.rec.Tests, at):
+		case sameCause && roster.Freed(&later.Fact, p.rec.Tests, at):
 			f = references.Restated(references.As(later, f.Person), f)
 			f.Reference = h.Fact.Reference
 		case r.Continued == nil && !said.From: // the start is neither inherited nor stated
@@ -253,10 +253,10 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	}
 	f.Until = max(f.Until, f.From+1)
 	switch {
-	case own && r.Closed && !s.Ends(&rules.Held{Fact: *f, List: h.List}):
+	case onOwnList && r.Closed && !s.Ends(&rules.Held{Fact: *f, List: h.List}):
 		p.keepOut(h)
 		return
-	case own:
+	case onOwnList:
 		p.set(h, f)
 	case !p.followsFresh(t, r, f): // the previous edition is unchanged, so h is too
 	case h.IsMatch(): // a match keeps its id, and changes only if it continues a row
@@ -274,8 +274,8 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	}
 	staying := p.staying(t, &said, h, at)
 	p.carryOver(s, h, staying)
-	if !own && p.followsFresh(t, r, f) {
-		p.dropKept(s, h, staying)
+	if !onOwnList && p.followsFresh(t, r, f) {
+		p.dropCarriedOver(s, h, staying)
 	}
 }
 
@@ -290,8 +290,8 @@ func moveStart(f *displaypb.Restricted, from int64, endStated bool) {
 	}
 }
 
-// dropKept removes the restrictions that h carried over and that are no longer staying.
-func (p *pass) dropKept(s *rules.State, h *rules.Held, staying []*rules.Held) {
+// dropCarriedOver removes the restrictions that h carried over and that are no longer staying.
+func (p *pass) dropCarriedOver(s *rules.State, h *rules.Held, staying []*rules.Held) {
 	for i := range s.Held {
 		kept := &s.Held[i]
 		if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(staying, func(was *rules.Held) bool { return sameContact(s, &was.Fact, kept) }) {
@@ -300,20 +300,20 @@ func (p *pass) dropKept(s *rules.State, h *rules.Held, staying []*rules.Held) {
 	}
 }
 
-// unlessFreed returns the restriction of a reading. A person whom tests had freed before h took over stays free.
-func (p *pass) unlessFreed(h *rules.Held, r Reading) *displaypb.Restricted {
+// keepingFreed returns the restriction of a reading. A person whom tests had freed before h took over stays free.
+func (p *pass) keepingFreed(h *rules.Held, r Reading) *displaypb.Restricted {
 	f := r.Fact
-	if was := r.Continued; was != nil {
-		KeepFree(f, &was.Fact, p.rec.Tests, p.tookOver(h))
-		keepMet(f, &h.Fact, &was.Fact)
+	if continued := r.Continued; continued != nil {
+		KeepFree(f, &continued.Fact, p.rec.Tests, p.takeoverTime(h))
+		keepMet(f, &h.Fact, &continued.Fact)
 	}
 	f.Source, f.Reference = h.Fact.Source, h.Fact.Reference
 	return f
 }
 
-// tookOver returns when row's predecessors ceased to apply: the first approval of row's list or of a
+// takeoverTime returns when row's predecessors ceased to apply: the first approval of row's list or of a
 // later edition, or else now.
-func (p *pass) tookOver(row *rules.Held) int64 {
+func (p *pass) takeoverTime(row *rules.Held) int64 {
 	at := p.now
 	for _, s := range p.states {
 		for i := range s.Held {
@@ -337,22 +337,22 @@ func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 
 // carryOver copies the standing restrictions into h's edition, beside h.
 func (p *pass) carryOver(s *rules.State, h *rules.Held, standing []*rules.Held) {
-	for i, was := range standing {
-		if references.Outlasts(was, slices.Concat(standing[:i], standing[i+1:], []*rules.Held{h})...) {
+	for i, earlier := range standing {
+		if references.Outlasts(earlier, slices.Concat(standing[:i], standing[i+1:], []*rules.Held{h})...) {
 			continue
 		}
-		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
+		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, earlier) }
 		besideOther := func(row rules.Held) bool {
 			otherRowOfList := row.List == h.List && row.Row != h.Row
-			return row.Beside && otherRowOfList && sameContact(s, &was.Fact, &row)
+			return row.Beside && otherRowOfList && sameContact(s, &earlier.Fact, &row)
 		}
-		if affected := h.List == p.list || p.isFresh(was) || len(p.undone) > 0; !affected {
+		if affected := h.List == p.list || p.isFresh(earlier) || len(p.undone) > 0; !affected {
 			continue
 		}
 		if slices.ContainsFunc(p.fresh, restated) || slices.ContainsFunc(s.Held, besideOther) {
 			continue // the edition has it already
 		}
-		f := references.Restated(was, &h.Fact)
+		f := references.Restated(earlier, &h.Fact)
 		if kept := p.beside(s, h, f); kept != nil {
 			p.set(kept, f)
 		} else {

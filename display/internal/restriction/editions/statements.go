@@ -55,7 +55,7 @@ func SaidOf(s *rules.State, h *rules.Held, statement []byte) (said Said, ok bool
 // IsSaid reports whether any of the candidates was sent with the same cells as row, regardless of when
 // and by whom.
 func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, candidates []*rules.Held) bool {
-	stated := func(h *rules.Held) (Said, bool) {
+	cellsOf := func(h *rules.Held) (Said, bool) {
 		said, ok := SaidOf(s, h, rules.RowStatement(r, h))
 		f := &said.Fact
 		f.At, f.Operator, said.Restriction, said.Others = 0, "", nil, nil
@@ -67,33 +67,33 @@ func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, candidates []*rul
 		}
 		return said, ok && !h.Beside
 	}
-	said, ok := stated(row)
+	said, ok := cellsOf(row)
 	return ok && slices.ContainsFunc(candidates, func(h *rules.Held) bool {
-		other, ok := stated(h)
+		other, ok := cellsOf(h)
 		return ok && reflect.DeepEqual(said, other) && rules.RowDivision(r, h) == rules.RowDivision(r, row)
 	})
 }
 
-// presumed guesses the statement of a row that was stored without one, as release 0.2 did. A start or end
+// inferStatement guesses the statement of a row that was stored without one, as release 0.2 did. A start or end
 // counts as stated if it differs from the default under rs.
-func presumed(f displaypb.Restricted, rs *colour.RuleSet) Said {
-	_, lasts, _ := rs.For(f.Cause.String())
-	counted := event.IsExposure(f.Cause) && f.Until == f.LastContact+lasts.Milliseconds()
-	return Said{displaypb.Statement{Level: true, From: f.From != f.At, Until: f.Until != f.From+lasts.Milliseconds(), Counted: counted, EndsWith: f.Negatives > 0}, f}
+func inferStatement(f displaypb.Restricted, rs *colour.RuleSet) Said {
+	_, term, _ := rs.For(f.Cause.String())
+	counted := event.IsExposure(f.Cause) && f.Until == f.LastContact+term.Milliseconds()
+	return Said{displaypb.Statement{Level: true, From: f.From != f.At, Until: f.Until != f.From+term.Milliseconds(), Counted: counted, EndsWith: f.Negatives > 0}, f}
 }
 
 // Under modifies s.Fact to take its level and end from rs, unless the row states them.
 func (s *Said) Under(rs *colour.RuleSet) {
 	f := &s.Fact
-	level, lasts, given := rs.For(f.Cause.String())
+	level, term, hasTerm := rs.For(f.Cause.String())
 	if !s.Level {
 		f.Level = max(displaypb.Level(level), s.Least)
 	}
 	switch {
-	case !given:
+	case !hasTerm:
 	case s.Counted:
-		f.Until = f.LastContact + lasts.Milliseconds()
+		f.Until = f.LastContact + term.Milliseconds()
 	case !s.Until:
-		f.Until = f.From + lasts.Milliseconds()
+		f.Until = f.From + term.Milliseconds()
 	}
 }

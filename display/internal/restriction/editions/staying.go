@@ -14,15 +14,15 @@ import (
 // restriction remains if the list has no row to replace it, because that row was rejected or skipped, or
 // the file omits its case.
 func (t *Table) Staying(adds bool, f *displaypb.Restricted, at int64) []*rules.Held {
-	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return !adds && !t.lacks(h) })
+	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return !adds && !t.lacksReplacement(h) })
 }
 
 // isSent reports whether an element of Table.Listed was really sent. The others are only mentioned by
 // another row, and have no Person.
 func isSent(row *displaypb.Restricted) bool { return row.Person != displaypb.Person{} }
 
-// lacks reports whether the list being read has no sent row that replaces the earlier restriction h.
-func (t *Table) lacks(h *rules.Held) bool {
+// lacksReplacement reports whether the list being read has no sent row that replaces the earlier restriction h.
+func (t *Table) lacksReplacement(h *rules.Held) bool {
 	if !t.Strict || !h.IsListRow() {
 		return false
 	}
@@ -37,21 +37,21 @@ func (t *Table) lacks(h *rules.Held) bool {
 		}))
 	}
 	// No row is paired with h's episode. A known episode then stays, unless a row replaces it with another cause.
-	lacks := h.Fact.Episode != 0 || was.caseName != "" && cmp.Or(p.find(id), &episode{}).listed
+	stays := h.Fact.Episode != 0 || was.caseName != "" && cmp.Or(p.find(id), &episode{}).listed
 	for _, row := range t.Listed {
 		switch e := p.find(p.ids[t.contactOf(row)]); {
 		case e != nil && e.current: // the row continues another episode
 		case !isSent(row): // possibly h's own row, rejected because of its new cause
-			lacks = lacks || e == nil || displaypb.SameText(row.Evidence, h.Fact.Evidence)
+			stays = stays || e == nil || displaypb.SameText(row.Evidence, h.Fact.Evidence)
 		case t.contactOf(row).cause == was.cause:
 		case displaypb.SameText(was.caseName, row.Evidence), len(p.rows) == 1 && p.only(was.cause) != nil: // h's cause has changed, as from contact to case
 			return false
 		}
 	}
-	return lacks
+	return stays
 }
 
 // Leaves reports whether all of the given restrictions remain in force beside the row last passed to Follow.
 func (t *Table) Leaves(live []*rules.Held) bool {
-	return !slices.ContainsFunc(live, func(h *rules.Held) bool { return !t.lacks(h) })
+	return !slices.ContainsFunc(live, func(h *rules.Held) bool { return !t.lacksReplacement(h) })
 }

@@ -126,9 +126,9 @@ func (t *Table) Live(f *displaypb.Restricted, tests []colour.Test, at int64) []*
 	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return references.OwnEnd(h) <= at || roster.Freed(&h.Fact, tests, at) })
 }
 
-// hasBoth reports whether old and row belong to the same table, even if either went to another county.
+// inSameTable reports whether old and row belong to the same table, even if either went to another county.
 // handed says that row is being handed over.
-func (t *Table) hasBoth(old, row *displaypb.Restricted, handed bool) bool {
+func (t *Table) inSameTable(old, row *displaypb.Restricted, handed bool) bool {
 	return event.SameReference(old, row) || references.OneTable(old, row) && t.nameOf(old, false) == t.nameOf(row, handed)
 }
 
@@ -148,7 +148,7 @@ func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
 func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, ownList displaypb.ID, handed bool) bool {
 	return !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
 		sinceEdition := h.List == edition.ID || h.Fact.At >= edition.Opened.At
-		return h.List != ownList && sinceEdition && t.hasBoth(&h.Fact, f, handed)
+		return h.List != ownList && sinceEdition && t.inSameTable(&h.Fact, f, handed)
 	})
 }
 
@@ -176,6 +176,7 @@ func (t *Table) isReplaced(h *rules.Held) bool {
 	})
 }
 
+// newest returns the list and time of the row that was sent last.
 func newest(rows []*rules.Held) (list displaypb.ID, at int64) {
 	for _, h := range rows {
 		if h.Fact.At > at {
@@ -185,6 +186,7 @@ func newest(rows []*rules.Held) (list displaypb.ID, at int64) {
 	return list, at
 }
 
+// asDocument returns the rows as if they had been imposed on the given document.
 func asDocument(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 	for _, h := range rows {
 		out = append(out, references.As(h, document))

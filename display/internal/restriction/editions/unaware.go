@@ -11,9 +11,9 @@ import (
 // An event is recognised by its start, which a row inherits from the previous edition. A row cannot
 // inherit from an edition that still waits for approval, or that a partition hides.
 
-// beginsAtUpload reports whether f's start equals the upload time of any of the person's rows. Such a
+// startsAtUpload reports whether f's start equals the upload time of any of the person's rows. Such a
 // start is a default, which no sender stated.
-func (t *Table) beginsAtUpload(f *displaypb.Restricted) bool {
+func (t *Table) startsAtUpload(f *displaypb.Restricted) bool {
 	sent := func(h rules.Held) bool { return h.Fact.At == f.From }
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Waiting, sent) || slices.ContainsFunc(s.Held, sent)
@@ -22,7 +22,7 @@ func (t *Table) beginsAtUpload(f *displaypb.Restricted) bool {
 
 // SaysNoMore reports whether the stored row f would continue h if f were sent now.
 func (t *Table) SaysNoMore(f *displaypb.Restricted, h *rules.Held) bool {
-	return f.From >= h.Fact.From && t.continues(Stated{From: !t.beginsAtUpload(f), Contact: f.LastContact}, f, h)
+	return f.From >= h.Fact.From && t.continues(Stated{From: !t.startsAtUpload(f), Contact: f.LastContact}, f, h)
 }
 
 // sentBefore reports whether f was sent after h, but before h's list was approved.

@@ -73,7 +73,7 @@ func (u Undoer) Rows(ctx context.Context, lists []displaypb.ID) (rows []office.R
 func (u Undoer) affectedPeople(ctx context.Context, lists []displaypb.ID) ([]displaypb.Person, error) {
 	var people []displaypb.Person
 	seen := map[displaypb.Person]bool{}
-	note := func(p displaypb.Person) bool {
+	add := func(p displaypb.Person) bool {
 		if !seen[p] {
 			seen[p] = true
 			people = append(people, p)
@@ -81,27 +81,27 @@ func (u Undoer) affectedPeople(ctx context.Context, lists []displaypb.ID) ([]dis
 		return true
 	}
 	for _, id := range lists {
-		followed, err := u.isFollowed(ctx, id)
+		followed, err := u.mayHaveSuccessors(ctx, id)
 		var matched []identity.Person
 		if followed {
 			matched, err = u.Office.Matched(id, u.Office.Newest(ctx))
-			err = cmp.Or(err, u.Office.EachRow(ctx, id, "", func(r rules.Row, _ int) bool { return note(r.Person) }))
+			err = cmp.Or(err, u.Office.EachRow(ctx, id, "", func(r rules.Row, _ int) bool { return add(r.Person) }))
 		}
 		if err != nil {
 			return nil, err
 		}
 		for _, p := range matched {
-			note(displaypb.Person(p))
+			add(displaypb.Person(p))
 		}
 	}
 	return people, nil
 }
 
-// isFollowed reports whether other rows may have inherited from a list. The list must be approved, and
+// mayHaveSuccessors reports whether other rows may have inherited from a list. The list must be approved, and
 // its office must have either another edition (even a pending edition can have matched leads), or any
 // list in force that was approved since this list was opened (a row can have a different reference from
 // its list).
-func (u Undoer) isFollowed(ctx context.Context, id displaypb.ID) (followed bool, err error) {
+func (u Undoer) mayHaveSuccessors(ctx context.Context, id displaypb.ID) (followed bool, err error) {
 	err = u.Office.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
 		l := rules.ListOf(v, id)
 		if l.Opened == nil || l.Approved == nil {
@@ -149,7 +149,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	if h.IsMatch() && r.Continued == nil { // it is an event of its own, and has inherited nothing
 		return
 	}
-	f := p.unlessFreed(h, r)
+	f := p.keepingFreed(h, r)
 	keptOut := slices.ContainsFunc(p.changes, func(c Change) bool { return c.Now.Beside && c.Now.KeptOut && isAfter(h, &c.Now.Fact) })
 	if !keptOut && !p.followsUndone(h) && !p.followsFresh(t, r, f) {
 		return
@@ -164,7 +164,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 	staying := p.staying(t, &said, h, h.Fact.At)
 	p.carryOver(s, h, staying)
-	p.dropKept(s, h, staying)
+	p.dropCarriedOver(s, h, staying)
 	// Even an unchanged row needs a new revision if a dormant revision would otherwise override it.
 	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
 	if !p.hasChanged(h) && slices.ContainsFunc(p.dormant(rowsWith(h)), stale) {
@@ -180,20 +180,20 @@ func (p *pass) moveMatches() {
 			if !h.IsMatch() || h.ReleasedAt != 0 || p.isUndone(h) {
 				continue
 			}
-			was := p.firstInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
-			if was == nil || p.firstInForce(func(row *rules.Held) bool { return p.givesBeginning(row, h) }) != nil {
+			withdrawn := p.firstInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
+			if withdrawn == nil || p.firstInForce(func(row *rules.Held) bool { return p.justifiesStart(row, h) }) != nil {
 				continue
 			}
-			f, first := unsigned(h), p.firstListed(was)
+			f, first := unsigned(h), p.firstListed(withdrawn)
 			f.From, f.Until = first, f.Until+first-f.From
 			p.set(h, &f)
 		}
 	}
 }
 
-// givesBeginning reports whether row justifies the start of match. Both must have the same start, and row
+// justifiesStart reports whether row justifies the start of match. Both must have the same start, and row
 // must either precede the match, or state that start on a list that is not being withdrawn.
-func (p *pass) givesBeginning(row, match *rules.Held) bool {
+func (p *pass) justifiesStart(row, match *rules.Held) bool {
 	if row.IsMatch() || row.Fact.From != match.Fact.From || !references.OneTable(&row.Fact, &match.Fact) {
 		return false
 	}
@@ -205,21 +205,21 @@ func (p *pass) givesBeginning(row, match *rules.Held) bool {
 // to the first listing. An appeal or release that names a withdrawn row then still reaches the event.
 func (p *pass) moveWithdrawn() {
 	later := slices.Clone(p.changes)
-	for _, was := range references.Rows(p.states) {
-		if !was.IsListRow() || was.KeptOut || !p.isWithdrawn(&was) {
+	for _, withdrawn := range references.Rows(p.states) {
+		if !withdrawn.IsListRow() || withdrawn.KeptOut || !p.isWithdrawn(&withdrawn) {
 			continue
 		}
-		first := p.firstListed(&was)
+		first := p.firstListed(&withdrawn)
 		resetsStart := func(c Change) bool {
 			if c.Was == nil || c.Now.Fact.From != first {
 				return false
 			}
-			return references.Continues(c.Was, &was) || references.Continues(&was, c.Was)
+			return references.Continues(c.Was, &withdrawn) || references.Continues(&withdrawn, c.Was)
 		}
-		if first != was.Fact.From && slices.ContainsFunc(later, resetsStart) {
-			f := unsigned(&was)
+		if first != withdrawn.Fact.From && slices.ContainsFunc(later, resetsStart) {
+			f := unsigned(&withdrawn)
 			f.From, f.Until = first, max(f.Until, first+1)
-			p.set(&was, &f)
+			p.set(&withdrawn, &f)
 		}
 	}
 }
@@ -233,17 +233,19 @@ func (p *pass) isWithdrawn(h *rules.Held) bool {
 func (p *pass) followsUndone(row *rules.Held) bool {
 	return slices.ContainsFunc(p.states, func(s *rules.State) bool {
 		before, _ := references.Previous(s, row)
-		return slices.ContainsFunc(p.undoneRows(s), func(was *rules.Held) bool { return references.Continues(row, was) || slices.Contains(before, was) })
+		return slices.ContainsFunc(p.undoneRows(s), func(withdrawn *rules.Held) bool {
+			return references.Continues(row, withdrawn) || slices.Contains(before, withdrawn)
+		})
 	})
 }
 
 // remnants returns what row may still inherit from the withdrawn rows that an edition in force has continued.
-func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rules.Held) {
-	for _, was := range slices.Concat(s.Held, s.Waiting) {
-		if was.KeptOut || was.Fact.At > row.Fact.At || !p.isWithdrawn(&was) {
+func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (rows []rules.Held) {
+	for _, withdrawn := range slices.Concat(s.Held, s.Waiting) {
+		if withdrawn.KeptOut || withdrawn.Fact.At > row.Fact.At || !p.isWithdrawn(&withdrawn) {
 			continue
 		}
-		bare := p.remnant(was, &Said{})
+		bare := p.remnant(withdrawn, &Said{})
 		continuesWithdrawn := func(h *rules.Held) bool {
 			switch {
 			case h.Fact.At < row.Fact.At, h.Beside:
@@ -251,13 +253,13 @@ func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rul
 			case !h.IsListRow() && !isSame(h, row):
 				return false
 			}
-			return references.Continues(h, &was) || references.Continues(h, &bare)
+			return references.Continues(h, &withdrawn) || references.Continues(h, &bare)
 		}
 		if p.firstInForce(continuesWithdrawn) != nil {
-			left = append(left, p.remnant(was, said))
+			rows = append(rows, p.remnant(withdrawn, said))
 		}
 	}
-	return left
+	return rows
 }
 
 // remnant returns a withdrawn row without its test condition. It keeps its start, contact and end

@@ -13,19 +13,19 @@ import (
 	"qianma/display/rules"
 )
 
-// since is the version of the rules that brought these kinds.
-const since = 6
+// rulesVersion is the version of the rules that brought these kinds.
+const rulesVersion = 6
 
 // Kinds are the kinds of fact about lists. Those that release 0.2 knows are in package rules.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.RowWithdrawn]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.RowWithdrawn) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 		Judge: func(c *kinds.Command, f *displaypb.RowWithdrawn) (machine.Status, string) {
 			if f.Operator == "" || len(f.Operator) > rules.MaxText {
 				return machine.Rejected, rules.CodeText
 			}
-			return judgeTime(c, f.At)
+			return validateTime(c, f.At)
 		},
 		Fold: func(c kinds.Change, f *displaypb.RowWithdrawn) {
 			stored.Add(c.Tx, f.Person, stored.TagRetracted, f.Row[:], stored.OrderedKey(f.At, c.ID))
@@ -33,7 +33,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.RowsSigned]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.RowsSigned) kinds.Lifetime {
 			return kinds.From(f.At).NeededUntil(f.At + kinds.ListTime)
 		},
@@ -41,31 +41,31 @@ var Kinds = []*kinds.Kind{
 			if !rowset.IsPart(f) {
 				return machine.Rejected, rules.CodeMalformed
 			}
-			return judgeTime(c, f.At)
+			return validateTime(c, f.At)
 		},
 		Fold: func(c kinds.Change, f *displaypb.RowsSigned) { rowset.FoldSigned(c.Tx, f) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ListSeen]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.ListSeen) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.At + kinds.ListTime) },
-		Judge:    func(c *kinds.Command, f *displaypb.ListSeen) (machine.Status, string) { return judgeTime(c, f.At) },
+		Judge:    func(c *kinds.Command, f *displaypb.ListSeen) (machine.Status, string) { return validateTime(c, f.At) },
 		Fold:     func(c kinds.Change, f *displaypb.ListSeen) { rowset.FoldSeen(c.Tx, f) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.LeadMatched]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.LeadMatched) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 		Judge: func(c *kinds.Command, f *displaypb.LeadMatched) (machine.Status, string) {
 			if f.Division != "" && !rules.IsDivision(f.Division) {
 				return machine.Rejected, rules.CodeDivision
 			}
-			return judgeSize(c, f.Person)
+			return validateRecordSize(c, f.Person)
 		},
 		Fold: func(c kinds.Change, f *displaypb.LeadMatched) {
 			stored.Add(c.Tx, f.Person, stored.TagMatched, f.Restriction[:], append(f.List[:], f.Division...))
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.RowsRevised]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.RowsRevised) kinds.Lifetime {
 			l := kinds.From(0).AsDependent()
 			for _, row := range f.Rows {
@@ -81,12 +81,12 @@ var Kinds = []*kinds.Kind{
 			return m
 		},
 		Judge: func(c *kinds.Command, f *displaypb.RowsRevised) (machine.Status, string) {
-			return judgeSize(c, f.Person)
+			return validateRecordSize(c, f.Person)
 		},
 		Fold: func(c kinds.Change, f *displaypb.RowsRevised) { rowset.FoldRevised(c.Tx, f, c.ID, c.Fact) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ContactListed]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.ContactListed) kinds.Lifetime { return kinds.From(f.At) },
 		Judge: func(c *kinds.Command, f *displaypb.ContactListed) (machine.Status, string) {
 			switch {
@@ -95,7 +95,7 @@ var Kinds = []*kinds.Kind{
 			case len(f.Sealed) == 0 || len(f.Sealed) > maxContact || len(f.KeyID) > rules.MaxText:
 				return machine.Rejected, rules.CodeSealed
 			}
-			return judgeTime(c, f.At)
+			return validateTime(c, f.At)
 		},
 		Fold: core.FoldContact,
 	}),
@@ -104,7 +104,7 @@ var Kinds = []*kinds.Kind{
 // maxFacts is the number of facts in a person's record at which further matches and revisions are rejected.
 const maxFacts = 8 * rules.MaxProposed
 
-func judgeSize(c *kinds.Command, p displaypb.Person) (machine.Status, string) {
+func validateRecordSize(c *kinds.Command, p displaypb.Person) (machine.Status, string) {
 	var state rules.State
 	state.Read(c, p)
 	if state.Facts >= maxFacts {
@@ -116,7 +116,7 @@ func judgeSize(c *kinds.Command, p displaypb.Person) (machine.Status, string) {
 // maxContact limits the bytes of an encrypted name and telephone number. It allows for every byte being escaped.
 const maxContact = 2048
 
-func judgeTime(c *kinds.Command, at int64) (machine.Status, string) {
+func validateTime(c *kinds.Command, at int64) (machine.Status, string) {
 	if at <= 0 || at > c.Now+rules.Skew.Milliseconds() {
 		return machine.Rejected, rules.CodeTime
 	}

@@ -70,16 +70,16 @@ const contactAhead = 24*time.Hour + rules.Skew
 // term. It refuses to count from a contact in the future.
 func (in *Input) CountFromContact(rs *colour.RuleSet, now int64) *problem.Problem {
 	cause, _ := displaypb.ParseCause(in.Reason)
-	_, lasts, stated := rs.For(in.Reason)
-	ahead := in.LastContact.UnixMilli() > now+contactAhead.Milliseconds()
-	if !ahead {
+	_, term, hasTerm := rs.For(in.Reason)
+	inFuture := in.LastContact.UnixMilli() > now+contactAhead.Milliseconds()
+	if !inFuture {
 		in.contact = rest.TimeOr(in.LastContact, 0)
 	}
-	if in.LastContact.IsZero() || !in.Until.IsZero() || !stated || !event.IsExposure(cause) {
+	if in.LastContact.IsZero() || !in.Until.IsZero() || !hasTerm || !event.IsExposure(cause) {
 		return nil
 	}
-	in.Until.Time, in.counted = in.LastContact.Add(lasts), true
-	if ahead {
+	in.Until.Time, in.counted = in.LastContact.Add(term), true
+	if inFuture {
 		return rest.Explain(rest.CodeContactAhead)
 	}
 	return nil

@@ -27,26 +27,26 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// gathering is a scan for the people whose codes other diseases may colour: people with an unexpired
+// candidateScan is a scan for the people whose codes other diseases may colour: people with an unexpired
 // measure, and people in tubes with a finding. It records its progress, so a failed step can be retried.
-type gathering struct {
+type candidateScan struct {
 	*Service
 	people map[identity.Person]bool
 	shard  int           // the next shard to scan for measures
 	after  pb.Positive   // cursor in the middle store's positive tubes
 	listed bool          // the last page of positive tubes has been fetched
-	tubes  []pb.Positive // whose people are yet to be read
+	tubes  []pb.Positive // fetched tubes whose people have not been read yet
 	strays []entry
 	asOf   int64 // the time up to which the results are complete
 }
 
 // gather starts a scan that includes the results of the last lookback milliseconds.
-func (s *Service) gather(lookback int64) *gathering {
-	return &gathering{Service: s, people: map[identity.Person]bool{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - lookback}}
+func (s *Service) gather(lookback int64) *candidateScan {
+	return &candidateScan{Service: s, people: map[identity.Person]bool{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - lookback}}
 }
 
 // step scans one shard, reads the people of one batch of tubes, or fetches one page of tubes.
-func (g *gathering) step(ctx context.Context) (done bool, err error) {
+func (g *candidateScan) step(ctx context.Context) (done bool, err error) {
 	stores := source.OtherDiseases{Source: g.Source}
 	switch {
 	case g.shard < g.Proposer.Shards():
@@ -60,7 +60,7 @@ func (g *gathering) step(ctx context.Context) (done bool, err error) {
 }
 
 // scanShard adds the people of the next shard who have an unexpired measure.
-func (g *gathering) scanShard() (err error) {
+func (g *candidateScan) scanShard() (err error) {
 	if g.IsUnknown(g.shard) {
 		return errUnknown
 	}
@@ -81,9 +81,9 @@ func (g *gathering) scanShard() (err error) {
 }
 
 // readTubes adds the people in the next batch of g.tubes.
-func (g *gathering) readTubes(ctx context.Context, stores source.OtherDiseases) error {
-	some := g.tubes[:min(len(g.tubes), pb.MaxSwabTubes)]
-	swabs, err := stores.Swabs(ctx, some)
+func (g *candidateScan) readTubes(ctx context.Context, stores source.OtherDiseases) error {
+	batch := g.tubes[:min(len(g.tubes), pb.MaxSwabTubes)]
+	swabs, err := stores.Swabs(ctx, batch)
 	if err != nil {
 		return err
 	}
@@ -94,12 +94,12 @@ func (g *gathering) readTubes(ctx context.Context, stores source.OtherDiseases) 
 			g.people[identity.Person(swab.Person)] = true
 		}
 	}
-	g.tubes = g.tubes[len(some):]
+	g.tubes = g.tubes[len(batch):]
 	return nil
 }
 
 // fetchTubes fills g.tubes with the next page of positive tubes.
-func (g *gathering) fetchTubes(ctx context.Context, stores source.OtherDiseases) (err error) {
+func (g *candidateScan) fetchTubes(ctx context.Context, stores source.OtherDiseases) (err error) {
 	var asOf int64
 	if g.tubes, asOf, err = stores.Positives(ctx, g.after); err != nil {
 		return err
@@ -113,9 +113,9 @@ func (g *gathering) fetchTubes(ctx context.Context, stores source.OtherDiseases)
 
 // addStray records a positive tube that belongs to nobody, because all its swabs were voided. The entry
 // uses its task's id in place of a person.
-func (g *gathering) addStray(s *pb.Swab) {
+func (g *candidateScan) addStray(s *pb.Swab) {
 	id := stored.TestID(s.Tube+"\x00"+taskKind, s.SampledAt, 0)
-	e := entry{person: identity.Person(id), seen: s.SampledAt, stray: true}
+	e := entry{person: identity.Person(id), reportedAt: s.SampledAt, stray: true}
 	e.Since, e.Other = s.SampledAt, &colour.OtherDisease{ID: id, Tube: s.Tube, Home: cmp.Or(g.Division, s.Division)}
 	if rules.IsDivision(s.Division) && roster.SameProvince(s.Division, g.Division) {
 		e.Other.Home = s.Division
@@ -128,7 +128,7 @@ func (g *gathering) addStray(s *pb.Swab) {
 // isFresh reports whether results that are complete up to asOf are recent enough to count as current.
 func (s *Service) isFresh(asOf int64) bool { return s.RuleSets.Active(s.Now()).Fresh(s.Now(), asOf) }
 
-func (g *gathering) sorted() []identity.Person {
+func (g *candidateScan) sorted() []identity.Person {
 	return slices.SortedFunc(maps.Keys(g.people), func(a, b identity.Person) int { return bytes.Compare(a[:], b[:]) })
 }
 
@@ -145,25 +145,25 @@ type census struct {
 
 // entry is a reason of another disease on somebody's code.
 type entry struct {
-	person identity.Person
-	seen   int64  // when its result was reported
-	lives  string // the person's current home, or "" if unknown
-	stray  bool   // see addStray
+	person       identity.Person
+	reportedAt   int64  // when its result was reported
+	homeDivision string // the person's current home, or "" if unknown
+	stray        bool   // see addStray
 	colour.Reason
 }
 
-// leastReach is the minimum lookback for results, regardless of the disease files. A suspected case is
+// minLookback is the minimum lookback for results, regardless of the disease files. A suspected case is
 // reported for this long.
-const leastReach = 7 * 24 * time.Hour
+const minLookback = 7 * 24 * time.Hour
 
-// reachNow returns how far back results of the declared diseases matter, in milliseconds, or 0 if no
+// currentLookback returns how far back results of the declared diseases matter, in milliseconds, or 0 if no
 // other disease is declared.
-func (s *Service) reachNow() int64 {
+func (s *Service) currentLookback() int64 {
 	now := s.Now()
 	if !s.board.HasOther(now) {
 		return 0
 	}
-	return max(s.board.Reach(now), leastReach.Milliseconds())
+	return max(s.board.Reach(now), minLookback.Milliseconds())
 }
 
 // job gathers the candidates, evaluates them in batches, and publishes the census in s.found.
@@ -173,8 +173,8 @@ func (s *Service) job() jobs.Job {
 
 // beginCensus returns the steps of one run of the job.
 func (s *Service) beginCensus() jobs.Step {
-	found, reach := &census{revision: s.board.Period(s.Now()).Revision}, s.reachNow()
-	g, gathered := s.gather(reach), reach == 0
+	found, lookback := &census{revision: s.board.Period(s.Now()).Revision}, s.currentLookback()
+	g, gathered := s.gather(lookback), lookback == 0
 	var people []identity.Person
 	return func(ctx context.Context) (done bool, err error) {
 		if !gathered {
@@ -182,9 +182,9 @@ func (s *Service) beginCensus() jobs.Step {
 				people, found.entries, found.asOf, found.fresh = g.sorted(), g.strays, g.asOf, s.isFresh(g.asOf)
 			}
 		} else {
-			some := people[:min(len(people), source.Batch)]
-			if err = s.addToCensus(ctx, some, found); err == nil {
-				people = people[len(some):]
+			batch := people[:min(len(people), source.Batch)]
+			if err = s.addToCensus(ctx, batch, found); err == nil {
+				people = people[len(batch):]
 			}
 		}
 		done = err == nil && gathered && len(people) == 0
@@ -204,31 +204,31 @@ func (s *Service) addToCensus(ctx context.Context, people []identity.Person, int
 		return nil
 	}
 	var entries []entry
-	var unknown error
+	var unknownErr error
 	now := s.Now()
 	err := s.codes.EvaluateMany(ctx, people, now, func(i int, c *code.Evaluation) {
 		c.Judge(now, s.Division, "")
-		homes, read := homesOf(s.Core, c.States())
-		if !read || c.Unread != nil || c.Input.Reach() == 0 {
-			unknown = errUnknown
+		homes, homesKnown := homesOf(s.Core, c.States())
+		if !homesKnown || c.Unread != nil || c.Input.Reach() == 0 {
+			unknownErr = errUnknown
 		}
 		for _, r := range c.Verdict.Reasons {
 			if r.Other == nil || r.Other.Home == "" {
 				continue
 			}
-			e := entry{person: people[i], seen: r.Since, Reason: r}
+			e := entry{person: people[i], reportedAt: r.Since, Reason: r}
 			if len(homes) > 0 {
-				e.lives = homes[0].division
+				e.homeDivision = homes[0].division
 			}
 			for _, a := range c.Person.Assays {
 				if a.Tube == r.Other.Tube && a.SampledAt == r.Since {
-					e.seen = max(e.seen, min(a.ReportedAt, now))
+					e.reportedAt = max(e.reportedAt, min(a.ReportedAt, now))
 				}
 			}
 			entries = append(entries, e)
 		}
 	})
-	if err = cmp.Or(err, unknown); err == nil {
+	if err = cmp.Or(err, unknownErr); err == nil {
 		into.entries = append(into.entries, entries...)
 	}
 	return err
@@ -260,7 +260,7 @@ func (s *Service) Listed(add func(division string, p displaypb.Person)) {
 	found, _ := s.current()
 	for _, e := range found.entries {
 		if e.Level > colour.Green {
-			for _, division := range slices.Compact([]string{e.division(), cmp.Or(e.lives, e.division())}) {
+			for _, division := range slices.Compact([]string{e.division(), cmp.Or(e.homeDivision, e.division())}) {
 				add(division, displaypb.Person(e.person))
 			}
 		}
@@ -284,7 +284,7 @@ const (
 // task returns the follow-up task for a lab result. It returns nil for a measure that officers imposed,
 // and for an erased result.
 func (s *Service) task(e *entry) *tasks.Task {
-	if e.Other.Tube == "" || e.seen <= s.Erased(displaypb.Person(e.person)) {
+	if e.Other.Tube == "" || e.reportedAt <= s.Erased(displaypb.Person(e.person)) {
 		return nil
 	}
 	kind, cause := taskKind, cmp.Or(e.Other.Cause, "suspicion")
@@ -292,7 +292,7 @@ func (s *Service) task(e *entry) *tasks.Task {
 		kind, cause = tasks.KindStray, ""
 	}
 	return &tasks.Task{
-		Kind: kind, About: e.Other.ID, Person: displaypb.Person(e.person), Division: e.division(), Since: e.seen, Due: e.seen + callWithin,
+		Kind: kind, About: e.Other.ID, Person: displaypb.Person(e.person), Division: e.division(), Since: e.reportedAt, Due: e.reportedAt + callWithin,
 		Details: &tasks.Details{Disease: e.Other.Disease, Cause: cause, Tube: e.Other.Tube, SampledAt: rest.FormatTime(e.Since)},
 	}
 }
@@ -302,18 +302,18 @@ func (s *Service) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks
 	var open []*tasks.Task
 	found, _ := s.current()
 	for i := range found.entries {
-		c := s.task(&found.entries[i])
-		if c == nil {
+		task := s.task(&found.entries[i])
+		if task == nil {
 			continue
 		}
-		v, err := snap.ViewOf(identity.Person(c.Person))
+		v, err := snap.ViewOf(identity.Person(task.Person))
 		if err != nil {
 			return nil, err
 		}
-		t := rules.TaskOf(v, c.About, c.Person)
-		c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
-		if t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
-			open = append(open, c)
+		t := rules.TaskOf(v, task.About, task.Person)
+		task.State, task.Division = t.State, cmp.Or(t.Division, task.Division)
+		if t.DoneAt == 0 && (division == "" || colour.Within(task.Division, division)) {
+			open = append(open, task)
 		}
 	}
 	return slices.Values(open), nil

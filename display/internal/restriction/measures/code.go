@@ -43,7 +43,7 @@ type home struct {
 }
 
 // homesOf returns a person's homes under all documents, newest first. Before the first application, a list's address counts.
-func homesOf(c *core.Core, documents residence.Documents) (all []home, read bool) {
+func homesOf(c *core.Core, documents residence.Documents) (all []home, ok bool) {
 	residence.Local(c, documents, func(listed residence.Home, shardOf residence.Reader) {
 		hasRows := false
 		for document, state := range documents {
@@ -58,21 +58,21 @@ func homesOf(c *core.Core, documents residence.Documents) (all []home, read bool
 		if hasRows && len(all) > 0 {
 			listed = residence.At(c, shardOf, documents, all[len(all)-1].since-1)
 		}
-		read = true
+		ok = true
 		if hasRows && listed.Division != "" {
 			all = append(all, home{division: listed.Division})
 		}
 	})
-	return all, read
+	return all, ok
 }
 
 // documentsOf yields a document and its linked documents, with their states.
 func (s *Service) documentsOf(p identity.Person, state *rules.State) residence.Documents {
 	joined := s.Joined(p, state, core.Basis{})
 	return func(yield func(identity.Person, *rules.State) bool) {
-		goOn := yield(p, state)
-		for i := 0; goOn && i < len(joined.Persons); i++ {
-			goOn = yield(joined.Persons[i], &joined.States[i])
+		more := yield(p, state)
+		for i := 0; more && i < len(joined.Persons); i++ {
+			more = yield(joined.Persons[i], &joined.States[i])
 		}
 	}
 }
@@ -96,13 +96,13 @@ func livesIn(o *outbreaks.Outbreak, homes []home) string {
 // give their first home only after colouredAt, when their code first changed.
 func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed string, colouredAt int64) string {
 	for _, o := range all {
-		homeless := len(homes) == 0 || homes[len(homes)-1].since > max(o.FirstFrom, colouredAt)
-		switch lives := livesIn(o, homes); {
-		case lives != "":
-			return lives
+		homeUnknown := len(homes) == 0 || homes[len(homes)-1].since > max(o.FirstFrom, colouredAt)
+		switch homeDivision := livesIn(o, homes); {
+		case homeDivision != "":
+			return homeDivision
 		case core.NamesCounty(swabbed) && o.Covers(swabbed):
 			return swabbed
-		case o.Division == "", homeless && !isCountyInProvinceOf(swabbed, o.Division):
+		case o.Division == "", homeUnknown && !isCountyInProvinceOf(swabbed, o.Division):
 			return cmp.Or(o.Division, e.core.Division, kinds.Province)
 		}
 	}
@@ -111,13 +111,13 @@ func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed str
 
 // placeOfMeasure returns the division through which the outbreaks cover a measure, or "". That is the division
 // for which the measure was imposed, or else a division for which its office could impose the measure again.
-func placeOfMeasure(own []*outbreaks.Outbreak, homes []home, f *displaypb.MeasureImposed) string {
-	if slices.ContainsFunc(own, func(o *outbreaks.Outbreak) bool { return o.Covers(f.Division) }) {
+func placeOfMeasure(relevant []*outbreaks.Outbreak, homes []home, f *displaypb.MeasureImposed) string {
+	if slices.ContainsFunc(relevant, func(o *outbreaks.Outbreak) bool { return o.Covers(f.Division) }) {
 		return f.Division
 	}
-	division := reachAtHome(own, homes, f.Source)
+	division := jurisdictionByHome(relevant, homes, f.Source)
 	if division == "" && len(homes) > 0 && homes[len(homes)-1].since > f.At { // a first application frees nobody
-		return reachAtHome(own, nil, f.Source)
+		return jurisdictionByHome(relevant, nil, f.Source)
 	}
 	return division
 }
@@ -131,11 +131,11 @@ func isCountyInProvinceOf(division, other string) bool {
 }
 
 // covidSince returns the earliest start among a person's restrictions in force and recent non-negative results, or never.
-func (e *Evaluator) covidSince(documents residence.Documents, heard []colour.Restriction, tubes []pb.Tube, now int64) int64 {
+func (e *Evaluator) covidSince(documents residence.Documents, received []colour.Restriction, tubes []pb.Tube, now int64) int64 {
 	since := int64(never)
-	for i := range heard {
-		if now < heard[i].Until {
-			since = min(since, heard[i].From)
+	for i := range received {
+		if now < received[i].Until {
+			since = min(since, received[i].From)
 		}
 	}
 	for _, state := range documents {
@@ -165,12 +165,12 @@ func (e *Evaluator) find(c *code.Evaluation, now int64) {
 	case r == nil:
 		c.AddBasis(core.Basis{}) // the outbreaks are unreadable; an empty basis marks the code's data as unknown
 	case !r.CovidEverywhere(now) || r.HasOther(now):
-		e.weigh(c, r, nil, now)
+		e.applyOutbreaks(c, r, nil, now)
 	}
 }
 
-// weigh applies the outbreaks to an evaluation. If draft is not nil, it replaces the published file of its disease.
-func (e *Evaluator) weigh(c *code.Evaluation, r *outbreaks.Reading, draft *disease.File, now int64) {
+// applyOutbreaks applies the outbreaks to an evaluation. If draft is not nil, it replaces the published file of its disease.
+func (e *Evaluator) applyOutbreaks(c *code.Evaluation, r *outbreaks.Reading, draft *disease.File, now int64) {
 	var held Held
 	for _, state := range c.States() {
 		held.Add(state.Extra)
@@ -181,26 +181,26 @@ func (e *Evaluator) weigh(c *code.Evaluation, r *outbreaks.Reading, draft *disea
 	mayHaveOtherDisease := len(tested.Assays)+len(held.Imposed) > 0 || unasked > 0
 	coverageIsLocal := len(inForce) > 0 && !r.CovidEverywhere(now)
 	if mayHaveOtherDisease || coverageIsLocal {
-		var read bool
-		homes, read = homesOf(e.core, c.States())
-		if !read {
+		var ok bool
+		homes, ok = homesOf(e.core, c.States())
+		if !ok {
 			c.AddBasis(core.Basis{})
 		}
 	}
-	coloured := e.covidSince(c.States(), c.AddedRestrictions(), tested.Tubes, now)
-	out := colour.Outbreaks{NoCovid: e.placeOf(ofDisease(inForce, disease.Covid), homes, "", coloured) == "", Cut: tested.AssaysCut && r.HasOther(now)}
+	colouredAt := e.covidSince(c.States(), c.AddedRestrictions(), tested.Tubes, now)
+	out := colour.Outbreaks{NoCovid: e.placeOf(ofDisease(inForce, disease.Covid), homes, "", colouredAt) == "", Cut: tested.AssaysCut && r.HasOther(now)}
 	for _, d := range r.Diseases {
-		own, file := ofDisease(inForce, d.Disease), d.File
+		relevant, file := ofDisease(inForce, d.Disease), d.File
 		if draft != nil && draft.ID == d.Disease {
 			file = draft
 		}
-		if len(own) > 0 && file == nil {
+		if len(relevant) > 0 && file == nil {
 			c.AddBasis(core.Basis{})
-		} else if len(own) > 0 {
-			out.Reasons = append(out.Reasons, file.Weigh(e.personUnder(c, r, own, &held, tested, homes), now)...)
+		} else if len(relevant) > 0 {
+			out.Reasons = append(out.Reasons, file.Weigh(e.personUnder(c, r, relevant, &held, tested, homes), now)...)
 		}
-		if unasked > 0 && e.placeOf(own, homes, "", never) != "" {
-			began, _ := r.Began(own)
+		if unasked > 0 && e.placeOf(relevant, homes, "", never) != "" {
+			began, _ := r.Began(relevant)
 			out.Unasked = out.Unasked || began < unasked
 		}
 	}
@@ -216,14 +216,14 @@ func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 	if r == nil || r.CovidEverywhere(now) {
 		return true
 	}
-	own := ofDisease(r.InForce(now), disease.Covid)
-	if len(own) == 0 {
+	relevant := ofDisease(r.InForce(now), disease.Covid)
+	if len(relevant) == 0 {
 		return false
 	}
 	documents := s.documentsOf(p, state)
 	homes, _ := homesOf(s.Core, documents)
-	covers := s.placeOf(own, homes, "", s.covidSince(documents, nil, nil, now)) != ""
-	if !covers && s.placeOf(own, homes, "", 0) != "" { // a finding or another province's measure may precede their first home
+	covers := s.placeOf(relevant, homes, "", s.covidSince(documents, nil, nil, now)) != ""
+	if !covers && s.placeOf(relevant, homes, "", 0) != "" { // a finding or another province's measure may precede their first home
 		err := s.codes.EvaluateMany(context.Background(), []identity.Person{p}, now, func(_ int, c *code.Evaluation) {
 			c.Judge(now, s.Division, "")
 			covers = !c.Input.Outbreaks.NoCovid
@@ -233,15 +233,15 @@ func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 	return covers
 }
 
-// personUnder collects a person's measures, results and doses for own, the outbreaks of one disease.
-func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading, own []*outbreaks.Outbreak, held *Held, tested *pb.Person, homes []home) (p disease.Person) {
-	id := own[0].Disease
+// personUnder collects a person's measures, results and doses for the relevant outbreaks, all of one disease.
+func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading, relevant []*outbreaks.Outbreak, held *Held, tested *pb.Person, homes []home) (p disease.Person) {
+	id := relevant[0].Disease
 	for _, f := range held.Imposed {
 		if f.Disease != id {
 			continue
 		}
 		placed := *f
-		placed.Division = placeOfMeasure(own, homes, f)
+		placed.Division = placeOfMeasure(relevant, homes, f)
 		if placed.Division != "" {
 			p.Imposed = append(p.Imposed, &placed)
 		}
@@ -251,8 +251,8 @@ func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading,
 			continue
 		}
 		r := resultOf(&a)
-		if _, keptFrom := declared.Began(own); a.SampledAt >= keptFrom {
-			r.Home = e.placeOf(own, homes, a.Division, max(a.SampledAt, a.ReportedAt))
+		if _, keptFrom := declared.Began(relevant); a.SampledAt >= keptFrom {
+			r.Home = e.placeOf(relevant, homes, a.Division, max(a.SampledAt, a.ReportedAt))
 		}
 		r.Office = r.Home
 		if rules.IsDivision(r.Home) {
@@ -261,8 +261,8 @@ func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading,
 		p.Results = append(p.Results, r)
 	}
 	if len(p.Imposed) > 0 {
-		days, read := e.schedules.DosesAgainst(tested, c.States(), id)
-		if !read {
+		days, ok := e.schedules.DosesAgainst(tested, c.States(), id)
+		if !ok {
 			c.AddBasis(core.Basis{})
 		}
 		for _, day := range days {

@@ -17,8 +17,8 @@ func (s *Service) withHidden(c *code.Evaluation, toLift []displaypb.NamedMeasure
 	if r == nil || c.Person == nil || len(toLift) == 0 {
 		return toLift
 	}
-	d, own := r.Diseases.Find(toLift[0].Disease), ofDisease(r.InForce(now), toLift[0].Disease)
-	if d == nil || d.File == nil || len(own) == 0 {
+	d, relevant := r.Diseases.Find(toLift[0].Disease), ofDisease(r.InForce(now), toLift[0].Disease)
+	if d == nil || d.File == nil || len(relevant) == 0 {
 		return toLift
 	}
 	var held Held
@@ -26,7 +26,7 @@ func (s *Service) withHidden(c *code.Evaluation, toLift []displaypb.NamedMeasure
 		held.Add(state.Extra)
 	}
 	homes, _ := homesOf(s.Core, c.States()) // if the homes are unreadable, the person counts as covered
-	p := s.personUnder(c, r, own, &Held{Lifts: held.Lifts}, c.Person, homes)
+	p := s.personUnder(c, r, relevant, &Held{Lifts: held.Lifts}, c.Person, homes)
 	standing := Standing(c)
 	stays := func(m displaypb.NamedMeasure) bool {
 		return cmp.Or(tube, m.Tube) != m.Tube || slices.ContainsFunc(standing, func(o displaypb.NamedMeasure) bool { return o.ID == m.ID })

@@ -38,7 +38,7 @@ var Kinds = []*kinds.Kind{
 		Since: since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.MeasureImposed) kinds.Lifetime { return kinds.From(f.At).InForceUntil(f.Until) },
 		Mentions: func(f *displaypb.MeasureImposed) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
-		Judge:    judgeImposed,
+		Judge:    validateImposed,
 		Fold: func(c kinds.Change, f *displaypb.MeasureImposed) {
 			stored.Add(c.Tx, f.Person, stored.TagImposed, c.ID[:], stored.Dated(f.At, c.Fact))
 			c.Tx.Set(slices.Concat([]byte{stored.SpaceMeasure}, f.Person[:], c.ID[:]), stored.Dated(f.At, stored.Dated(f.Until, nil)))
@@ -69,7 +69,7 @@ var Kinds = []*kinds.Kind{
 			return kinds.From(f.At).NeededUntil(f.At + stored.MeasureTerm) // a lift must be kept as long as the measures that it ends
 		},
 		Mentions: func(f *displaypb.MeasureLifted) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
-		Judge:    judgeLifted,
+		Judge:    validateLifted,
 		Fold: func(c kinds.Change, f *displaypb.MeasureLifted) {
 			stored.Add(c.Tx, f.Person, stored.TagLifted, c.ID[:], stored.Dated(f.At, c.Fact))
 		},
@@ -205,7 +205,7 @@ func checkSigned(evidence, source, operator, approver string) (code string) {
 	return ""
 }
 
-func judgeImposed(c *kinds.Command, f *displaypb.MeasureImposed) (machine.Status, string) {
+func validateImposed(c *kinds.Command, f *displaypb.MeasureImposed) (machine.Status, string) {
 	held, id := heldIn(c, f.Person), disease.IDOf(f)
 	switch code := checkSigned(f.Evidence, f.Source, f.Operator, f.Approver); {
 	case code != "":
@@ -222,7 +222,7 @@ func judgeImposed(c *kinds.Command, f *displaypb.MeasureImposed) (machine.Status
 	return machine.Accepted, ""
 }
 
-func judgeLifted(c *kinds.Command, f *displaypb.MeasureLifted) (machine.Status, string) {
+func validateLifted(c *kinds.Command, f *displaypb.MeasureLifted) (machine.Status, string) {
 	held := heldIn(c, f.Person)
 	switch code := checkSigned(f.Evidence, f.Source, f.Operator, f.Approver); {
 	case code != "":

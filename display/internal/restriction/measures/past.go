@@ -30,11 +30,11 @@ func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt fun
 	held.Lifts = slices.DeleteFunc(held.Lifts, func(f *displaypb.MeasureLifted) bool { return liftedAt(f) > from })
 	homes, _ := homesOf(e.core, c.States()) // if the homes are unreadable, the person counts as covered
 	for _, d := range r.Diseases {
-		own := slices.DeleteFunc(ofDisease(r.Outbreaks, d.Disease), func(o *outbreaks.Outbreak) bool { return o.Until <= from || o.From > until })
-		if len(own) == 0 || d.File == nil {
+		relevant := slices.DeleteFunc(ofDisease(r.Outbreaks, d.Disease), func(o *outbreaks.Outbreak) bool { return o.Until <= from || o.From > until })
+		if len(relevant) == 0 || d.File == nil {
 			continue
 		}
-		person := e.personUnder(c, r, own, &held, cmp.Or(c.Person, new(pb.Person)), homes)
+		person := e.personUnder(c, r, relevant, &held, cmp.Or(c.Person, new(pb.Person)), homes)
 		if keptHome(d.File, person, from, until) {
 			return true
 		}

@@ -45,9 +45,9 @@ func (s *Service) Part() core.Part {
 	officer := access.Only(access.Officer).Within(access.ScopeDivision)
 	return core.Part{
 		Routes: []web.Route{
-			{Pattern: "POST /v1/measures", Class: web.Normal, Access: officer, Handler: office.Write(s.Office, one(s.impose))},
+			{Pattern: "POST /v1/measures", Class: web.Normal, Access: officer, Handler: office.Write(s.Office, singleRow(s.impose))},
 			{Pattern: "POST /v1/measures/batch", Class: web.Normal, Access: officer, Handler: office.Batch(s.Office, office.Bulk, s.impose)},
-			{Pattern: "POST /v1/measures/lifts", Class: web.Normal, Access: officer, Handler: office.Write(s.Office, one(s.lift))},
+			{Pattern: "POST /v1/measures/lifts", Class: web.Normal, Access: officer, Handler: office.Write(s.Office, singleRow(s.lift))},
 			{Pattern: "POST /v1/measures/lifts/batch", Class: web.Normal, Access: officer, Handler: office.Batch(s.Office, office.Bulk, s.lift)},
 			{Pattern: "GET /v1/measures", Class: web.Normal, Access: officer, Handler: s.show},
 			{Pattern: "POST /v1/diseases/what-if", Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision), Handler: s.Bulk(office.Write(s.Office, s.tryDraft))},
@@ -56,8 +56,8 @@ func (s *Service) Part() core.Part {
 	}
 }
 
-// one adapts a batch's row function to a request with a single row.
-func one[T any](rowOf func(*office.Request, *T) office.Row) func(*office.Request, *T) error {
+// singleRow adapts a batch's row function to a request with a single row.
+func singleRow[T any](rowOf func(*office.Request, *T) office.Row) func(*office.Request, *T) error {
 	return func(req *office.Request, in *T) error {
 		row := rowOf(req, in)
 		if row.Problem != nil && !row.IsHeld() {
@@ -88,12 +88,14 @@ func (s *Service) sign(req *office.Request, in *Decision) (identity.Person, *pro
 	return person, bad
 }
 
-type imposition struct {
+type imposeInput struct {
 	Decision
 	From web.Time `json:"from"`
 }
 
-func (s *Service) impose(req *office.Request, in *imposition) office.Row {
+// impose validates a measure, and returns its row, a duplicate or a refusal. The disease's file sets the level
+// and term.
+func (s *Service) impose(req *office.Request, in *imposeInput) office.Row {
 	person, bad := s.sign(req, &in.Decision)
 	if bad = cmp.Or(bad, req.Imposer(&in.Source)); bad != nil {
 		return office.Refused(bad)
@@ -103,7 +105,7 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 		return office.Refused(problem.From(err))
 	}
 	declared := s.board.In(firstShard)
-	d, own := declared.Diseases.Find(in.Disease), ofDisease(declared.InForce(req.At), in.Disease)
+	d, relevant := declared.Diseases.Find(in.Disease), ofDisease(declared.InForce(req.At), in.Disease)
 	if d == nil || d.File == nil {
 		return office.Refused(s.Explain(outbreaks.CodeDiseaseUnknown))
 	}
@@ -111,7 +113,7 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 	switch {
 	case !ok:
 		return office.Refused(s.Explain(codeCause))
-	case len(own) == 0:
+	case len(relevant) == 0:
 		return office.Refused(s.Explain(outbreaks.CodeNone))
 	}
 	f := &displaypb.MeasureImposed{
@@ -119,7 +121,7 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 		Evidence: in.Evidence, Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At,
 	}
 	f.Until = f.From + m.Term()
-	if f.Division, bad = s.reach(req.Snapshot, person, own, in.Source); bad != nil {
+	if f.Division, bad = s.jurisdiction(req.Snapshot, person, relevant, in.Source); bad != nil {
 		return office.Refused(bad)
 	}
 	shard, err := req.ViewOf(person)
@@ -133,7 +135,7 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 		return office.Refused(s.Explain(codeLifted))
 	}
 	row := s.RowOf(f)
-	if mine := s.heldOf(req.Snapshot, person); row.Awaits() && mine.repeats(f) {
+	if existing := s.heldOf(req.Snapshot, person); row.Awaits() && existing.repeats(f) {
 		return office.Held()
 	}
 	row.Document = req.DocumentFact(person, in.Document) // for the approver, and for the gates' offline list
@@ -155,16 +157,16 @@ func (s *Service) heldOf(snap *office.Snapshot, p identity.Person) (h Held) {
 	return h
 }
 
-// reach returns a division that places the person within both the imposing office's territory and one of
+// jurisdiction returns a division that places the person within both the imposing office's territory and one of
 // the outbreaks. It tries the person's home, and then where they were swabbed for the disease. A person
 // with no known home is assumed to be in the office's territory.
-func (s *Service) reach(snap *office.Snapshot, p identity.Person, own []*outbreaks.Outbreak, source string) (string, *problem.Problem) {
+func (s *Service) jurisdiction(snap *office.Snapshot, p identity.Person, relevant []*outbreaks.Outbreak, source string) (string, *problem.Problem) {
 	documents := s.documentsOf(p, snap.StateOf(p))
-	homes, read := homesOf(s.Core, documents)
-	if !read {
+	homes, homesKnown := homesOf(s.Core, documents)
+	if !homesKnown {
 		return "", office.ErrPlaceUnknown
 	}
-	if division := reachAtHome(own, homes, source); division != "" {
+	if division := jurisdictionByHome(relevant, homes, source); division != "" {
 		return division, nil
 	}
 	for document := range documents {
@@ -174,7 +176,7 @@ func (s *Service) reach(snap *office.Snapshot, p identity.Person, own []*outbrea
 		}
 		for _, a := range tested.Assays {
 			covers := func(o *outbreaks.Outbreak) bool { return o.Disease == a.Disease && o.Covers(a.Division) }
-			if core.NamesCounty(a.Division) && colour.Meet(a.Division, source) && slices.ContainsFunc(own, covers) {
+			if core.NamesCounty(a.Division) && colour.Meet(a.Division, source) && slices.ContainsFunc(relevant, covers) {
 				return a.Division, nil
 			}
 		}
@@ -182,12 +184,12 @@ func (s *Service) reach(snap *office.Snapshot, p identity.Person, own []*outbrea
 	return "", s.Explain(codeOutside)
 }
 
-// reachAtHome is the part of reach that uses only homes. It returns "" if no division qualifies.
-func reachAtHome(own []*outbreaks.Outbreak, homes []home, source string) string {
-	for _, o := range own {
-		switch lives := livesIn(o, homes); {
-		case lives != "" && colour.Meet(lives, source):
-			return lives
+// jurisdictionByHome is the part of jurisdiction that uses only homes. It returns "" if no division qualifies.
+func jurisdictionByHome(relevant []*outbreaks.Outbreak, homes []home, source string) string {
+	for _, o := range relevant {
+		switch homeDivision := livesIn(o, homes); {
+		case homeDivision != "" && colour.Meet(homeDivision, source):
+			return homeDivision
 		case len(homes) == 0 && o.Covers(source):
 			return source
 		case len(homes) == 0 && colour.Within(o.Division, source):
@@ -200,22 +202,22 @@ func reachAtHome(own []*outbreaks.Outbreak, homes []home, source string) string 
 var errNothingToLift = problem.New(rest.CodeNotRestricted, "no such measure stands against this person; it may have ended or been lifted",
 	"check the disease, cause and tube; qianma measure list DISEASE and the person's record show what stands")
 
-type lifting struct {
+type liftInput struct {
 	Decision
 	Tube string `json:"tube"`
 }
 
 // lift returns the row that lifts a person's matching measures. The row names the measures that exist
 // now, so it does not end a measure that arises while it awaits approval.
-func (s *Service) lift(req *office.Request, in *lifting) office.Row {
+func (s *Service) lift(req *office.Request, in *liftInput) office.Row {
 	person, bad := s.sign(req, &in.Decision)
 	if bad != nil {
 		return office.Refused(bad)
 	}
 	f := &displaypb.MeasureLifted{Person: displaypb.Person(person), Evidence: in.Evidence, Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	var blind, unread bool
+	var dataMissing, testsUnread bool
 	s.codes.Evaluate(req.Context, person, func(c *code.Evaluation) {
-		blind, unread = c.Verdict.Blind, c.Unheard()
+		dataMissing, testsUnread = c.Verdict.Blind, c.Unheard()
 		f.Measures = slices.DeleteFunc(Standing(c), func(m displaypb.NamedMeasure) bool {
 			otherCause := in.Cause != "" && in.Cause != m.Cause
 			otherTube := in.Tube != "" && in.Tube != m.Tube
@@ -224,13 +226,13 @@ func (s *Service) lift(req *office.Request, in *lifting) office.Row {
 		f.Measures = s.withHidden(c, f.Measures, in.Tube)
 	})
 	switch {
-	case unread && slices.Contains([]string{"", disease.CausePositive, disease.CauseRetest}, in.Cause): // the lift would miss results that cannot be read
+	case testsUnread && slices.Contains([]string{"", disease.CausePositive, disease.CauseRetest}, in.Cause): // the lift would miss results that cannot be read
 		return office.Refused(office.ErrTestsUnknown)
 	case len(f.Measures) > 0:
 		row := s.RowOf(f)
 		row.Document = req.DocumentFact(person, in.Document)
 		return row
-	case blind:
+	case dataMissing:
 		return office.Refused(office.ErrTestsUnknown)
 	}
 	return office.Refused(errNothingToLift)

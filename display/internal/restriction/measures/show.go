@@ -22,7 +22,7 @@ type shown struct {
 	office.Masked
 	Disease  string     `json:"disease"`
 	Cause    string     `json:"cause"`
-	Level    string     `json:"level,omitempty"` // none: the person is exempt
+	Level    string     `json:"level,omitempty"` // empty if the person is exempt
 	From     kinds.Time `json:"from"`
 	Until    kinds.Time `json:"until"`
 	Division string     `json:"division"`
@@ -71,12 +71,12 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 		case len(people) >= rest.PageRows && e.person != people[len(people)-1]:
 			out.Next = people[len(people)-1].String()
 		default:
-			one := shown{e.person.String(), snap.MaskedOf(e.person), o.Disease, o.Cause, "", kinds.Time(e.Since), kinds.Time(e.Until), o.Home, o.Tube}
+			row := shown{e.person.String(), snap.MaskedOf(e.person), o.Disease, o.Cause, "", kinds.Time(e.Since), kinds.Time(e.Until), o.Home, o.Tube}
 			if e.Level != 0 {
-				one.Level = e.Level.String()
+				row.Level = e.Level.String()
 			}
 			people = append(people, e.person)
-			out.Measures = append(out.Measures, one)
+			out.Measures = append(out.Measures, row)
 		}
 	}
 	if bad := v.People(people); bad != nil {

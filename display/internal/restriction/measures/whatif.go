@@ -21,8 +21,8 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// trialLimit is the timeout of whatIf.
-const trialLimit = 20 * time.Second
+// whatIfTimeout is the timeout of whatIf.
+const whatIfTimeout = 20 * time.Second
 
 // whatIf counts the people whose risk level would change if a draft disease file were in force now.
 func (s *Service) whatIf(ctx context.Context, declared *outbreaks.Reading, draft *disease.File) *preview.WhatIf {
@@ -31,21 +31,21 @@ func (s *Service) whatIf(ctx context.Context, declared *outbreaks.Reading, draft
 	if !out.Outbreak {
 		return out
 	}
-	ctx, cancel := context.WithTimeout(ctx, trialLimit)
+	ctx, cancel := context.WithTimeout(ctx, whatIfTimeout)
 	defer cancel()
 	g, counts := s.gather(stored.MeasureTerm), map[preview.Turn]int{}
 	err := jobs.Step(g.step).Finish(ctx)
 	if err == nil {
 		err = s.codes.EvaluateMany(ctx, g.sorted(), now, func(_ int, c *code.Evaluation) {
-			judge := func(draft *disease.File) (colour, level string) {
-				s.weigh(c, declared, draft, now)
+			evaluate := func(draft *disease.File) (colour, level string) {
+				s.applyOutbreaks(c, declared, draft, now)
 				c.Judge(now, s.Division, "")
 				out.Unknown = out.Unknown || c.Verdict.Blind
 				return c.Verdict.Colour.String(), c.Verdict.Level.String()
 			}
 			var t preview.Turn
-			t.From, t.FromLevel = judge(nil)
-			t.To, t.ToLevel = judge(draft)
+			t.From, t.FromLevel = evaluate(nil)
+			t.To, t.ToLevel = evaluate(draft)
 			if t.FromLevel != t.ToLevel {
 				counts[t]++
 			}

@@ -27,7 +27,7 @@ var Kinds = []*kinds.Kind{
 		Mentions: func(f *displaypb.ReadAlone) kinds.Mentions {
 			return kinds.Mentions{Documents: kinds.Documents(f.Documents), Facts: []*[]byte{&f.Restriction}}
 		},
-		Judge: judgeAlone,
+		Judge: validateAlone,
 		Fold: func(c kinds.Change, f *displaypb.ReadAlone) {
 			if r, ok := stored.DecodeRestricted(f.Restriction); ok {
 				stored.Add(c.Tx, f.Person, stored.TagAlone, f.Event[:], append(binary.BigEndian.AppendUint64(nil, uint64(r.At)), c.Fact...))
@@ -36,7 +36,7 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-func judgeAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, string) {
+func validateAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, string) {
 	r, ok := stored.DecodeRestricted(f.Restriction)
 	switch rec := stored.RecordOf(c, f.Person); {
 	case !ok || r.Person != f.Person:

@@ -22,24 +22,24 @@ func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 	if f.Rule == "" || rules.TwoPeople(f.Operator, f.Approver) {
 		return nil
 	}
-	named := snap.Office.RuleSets.Named(f.Rule, f.RuleVersion)
-	if named == nil {
+	cited := snap.Office.RuleSets.Named(f.Rule, f.RuleVersion)
+	if cited == nil {
 		return rest.Explain(rules.CodeRule)
 	}
-	level, lasts, ok := named.For(f.Cause.String())
+	level, ruleTerm, ok := cited.For(f.Cause.String())
 	if !ok {
-		return problem.New(rules.CodeTwoPeople, "the rule "+named.Ref()+" says nothing of this reason: that needs a second person", twoPeople)
+		return problem.New(rules.CodeTwoPeople, "the rule "+cited.Ref()+" says nothing of this reason: that needs a second person", fixTwoPeople)
 	}
-	off := f.Until - f.From - lasts.Milliseconds()
-	otherTerm := off < -core.RuleSlack || off > core.RuleSlack
+	deviation := f.Until - f.From - ruleTerm.Milliseconds()
+	otherTerm := deviation < -core.RuleSlack || deviation > core.RuleSlack
 	if displaypb.Level(level) != f.Level || otherTerm || f.Negatives > 0 {
-		return problem.New(rules.CodeTwoPeople, fmt.Sprintf("the rule %s says %s for %d hours: anything else needs a second person", named.Ref(), level, int(lasts.Hours())),
-			"leave level and until out, or "+twoPeople)
+		return problem.New(rules.CodeTwoPeople, fmt.Sprintf("the rule %s says %s for %d hours: anything else needs a second person", cited.Ref(), level, int(ruleTerm.Hours())),
+			"leave level and until out, or "+fixTwoPeople)
 	}
 	return nil
 }
 
-const twoPeople = "send an approver who is not the operator"
+const fixTwoPeople = "send an approver who is not the operator"
 
 // Softens reports whether f is milder than a restriction with the same reference. Unless f replaces that restriction,
 // f is not milder if it has a higher level, or if it begins sooner than a future restriction.
@@ -92,14 +92,14 @@ func checkRuleService(req *office.Request, in *Input, row office.Row) office.Row
 // checkCited refuses rules that were taken back, or have never been in force.
 func checkCited(snap *office.Snapshot, in *Input) *problem.Problem {
 	const citeInForce = "cite the one that GET /v1/rule-sets shows in force"
-	switch named := snap.Office.RuleSets.Named(in.Rule, in.RuleVersion); {
-	case named == nil:
-	case snap.Office.RuleSets.TakenBack(named):
-		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" was taken back", citeInForce)
-	case named.Begins() > snap.At:
-		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" has not begun", citeInForce)
-	case !snap.Office.RuleSets.Begins(named):
-		return problem.New(rules.CodeRule, "another rule set has taken the place of "+named.Ref()+" from its start", citeInForce)
+	switch cited := snap.Office.RuleSets.Named(in.Rule, in.RuleVersion); {
+	case cited == nil:
+	case snap.Office.RuleSets.TakenBack(cited):
+		return problem.New(rules.CodeRule, "the rule set "+cited.Ref()+" was taken back", citeInForce)
+	case cited.Begins() > snap.At:
+		return problem.New(rules.CodeRule, "the rule set "+cited.Ref()+" has not begun", citeInForce)
+	case !snap.Office.RuleSets.Begins(cited):
+		return problem.New(rules.CodeRule, "another rule set has taken the place of "+cited.Ref()+" from its start", citeInForce)
 	}
 	return nil
 }
@@ -121,8 +121,8 @@ func checkDate(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 	return rest.Invalid("the restriction is dated before the rules in force, and exceeds them; nothing was done", "leave out at: it is then marked as beyond the rules")
 }
 
-// isOvertaken reports whether a later restriction with the same reference already replaces f.
-func isOvertaken(snap *office.Snapshot, f *displaypb.Restricted) bool {
+// isSuperseded reports whether a later restriction with the same reference already replaces f.
+func isSuperseded(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
 		if h.IsMatch() || h.Corrected {
 			return false
@@ -143,15 +143,15 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	if s.Closed(f.Source, f.Reference, f.Level) && (!continuesEvent(snap, f) || s.Ends(&rules.Held{Fact: *f})) {
 		return nil, rest.Explain(rest.CodeReferenceClosed)
 	}
-	repeats := func(said *displaypb.Restricted, h *rules.Held) bool { // a row that starts now does not repeat a row that starts later
-		return h.Fact.From <= f.From+core.RuleSlack && Repeats(in, said, &h.Fact)
+	repeats := func(incoming *displaypb.Restricted, h *rules.Held) bool { // a row that starts now does not repeat a row that starts later
+		return h.Fact.From <= f.From+core.RuleSlack && Repeats(in, incoming, &h.Fact)
 	}
 	for _, h := range running {
-		said := *f
+		incoming := *f
 		if in.Until.IsZero() && shortened(h) { // the rules that shortened it may give another term
-			said.Until = f.From + h.Fact.Until - h.Fact.From
+			incoming.Until = f.From + h.Fact.Until - h.Fact.From
 		}
-		if repeats(&said, h) && !softensOther(snap, f, h) {
+		if repeats(&incoming, h) && !softensOther(snap, f, h) {
 			return h, nil
 		}
 	}

@@ -61,9 +61,9 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 	return out
 }
 
-// leavesOther reports whether a proposed release omits a separate event under the reference of a row
+// omitsOtherEvent reports whether a proposed release omits a separate event under the reference of a row
 // that it names. Closing the reference would end that event, which the author does not intend.
-func leavesOther(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) bool {
+func omitsOtherEvent(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) bool {
 	if f.Approver != kinds.Awaited {
 		return false
 	}
@@ -98,9 +98,9 @@ func isSeparateEvent(s *rules.State, h, named *rules.Held) bool {
 	return eitherByRule && !event.Same(&h.Fact, false, &named.Fact)
 }
 
-// leavesCase reports whether ids omit a running contact, under any linked document, whose case differs
+// omitsOtherCase reports whether ids omit a running contact, under any linked document, whose case differs
 // from the released row's.
-func leavesCase(states []*rules.State, ids []displaypb.ID, released *rules.Held, now int64) bool {
+func omitsOtherCase(states []*rules.State, ids []displaypb.ID, released *rules.Held, now int64) bool {
 	var rows []rules.Held
 	for _, s := range states {
 		rows = append(rows, s.Held...)
@@ -131,15 +131,15 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 		return slices.ContainsFunc(imposed, func(h rules.Held) bool { return table.SaysNoMore(&w.Fact, &h) })
 	}
 	for _, w := range s.Waiting {
-		if event.SameReference(&w.Fact, r) && !continues(&w) && listWaits(snap, w.List) {
+		if event.SameReference(&w.Fact, r) && !continues(&w) && isListPending(snap, w.List) {
 			limit = min(limit, w.Fact.At-1)
 		}
 	}
 	return min(horizon, limit)
 }
 
-// listWaits reports whether a list is neither decided nor lapsed.
-func listWaits(snap *office.Snapshot, list displaypb.ID) bool {
+// isListPending reports whether a list is neither decided nor lapsed.
+func isListPending(snap *office.Snapshot, list displaypb.ID) bool {
 	l := snap.Office.Lists.Find(list, true).List
 	decided := l.Approved != nil || l.Withdrawn != nil
 	return l.Opened != nil && !decided && !approvals.Lapsed(&l, snap.At)
@@ -168,21 +168,23 @@ func RecheckReleases(snap *office.Snapshot, facts []displaypb.Body) error {
 // endsUnseen reports whether f closes a reference without a horizon, and a new event has since arrived
 // under that reference, even on a pending list.
 func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bool {
-	rows, seen := slices.Concat(s.Held, s.Waiting), f.At
+	rows, seenUntil := slices.Concat(s.Held, s.Waiting), f.At
 	for _, h := range rows {
 		if slices.ContainsFunc(f.Restrictions, h.Is) {
-			seen = max(seen, h.Fact.At) // the release may be dated before what it names
+			seenUntil = max(seenUntil, h.Fact.At) // the release may be dated before what it names
 		}
 	}
 	return slices.ContainsFunc(rows, func(h rules.Held) bool {
 		ended := h.ReleasedAt != 0 || h.End() <= snap.At
-		if ended || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
+		if ended || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seenUntil) {
 			return false
 		}
 		return !h.IsListRow() || !snap.Office.Lists.Undone(h.List)
 	})
 }
 
+// closesWithoutHorizon reports whether f closes r's reference, at r's level or higher, without a horizon for
+// that level.
 func closesWithoutHorizon(f *displaypb.Released, r *displaypb.Restricted) bool {
 	for level := r.Level; level <= displaypb.Purple && r.Reference != ""; level++ {
 		ids := decisions.ReferenceIDs(r.Source, r.Reference, level)

@@ -20,7 +20,7 @@ func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*ru
 	for _, s := range states {
 		for i, h := range slices.Concat(s.Held, s.Waiting) {
 			counts := i < len(s.Held) || h.ReleasedAt != 0 // a release outlasts the withdrawal of its row's list
-			if counts && event.ReportsImposed(f, &h.Fact) && fallsUnder(f, undated, &h, now) {
+			if counts && event.ReportsImposed(f, &h.Fact) && belongsToEvent(f, undated, &h, now) {
 				rows = append(rows, h)
 			}
 		}
@@ -28,30 +28,30 @@ func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*ru
 	return rows
 }
 
-// fallsUnder reports whether the times of a rule service's row f place it in the event of the officers'
+// belongsToEvent reports whether the times of a rule service's row f place it in the event of the officers'
 // row h. undated says that f's request gave no start.
-func fallsUnder(f *displaypb.Restricted, undated bool, h *rules.Held, now int64) bool {
-	was := &h.Fact
+func belongsToEvent(f *displaypb.Restricted, undated bool, h *rules.Held, now int64) bool {
+	imposed := &h.Fact
 	switch {
-	case f.From == was.From, f.From <= h.ReleasedAt, undated && closedTo(f, h):
+	case f.From == imposed.From, f.From <= h.ReleasedAt, undated && isBlockedByRelease(f, h):
 		return true
-	case was.From > now+core.RuleSlack:
+	case imposed.From > now+core.RuleSlack:
 		return false
 	case undated:
-		return now < max(was.Until, was.From+term(f))
+		return now < max(imposed.Until, imposed.From+term(f))
 	}
-	return f.From <= event.Start(was)
+	return f.From <= event.Start(imposed)
 }
 
-// closedTo reports whether h's release also blocks f, a rule service's row about the same matter. It does
+// isBlockedByRelease reports whether h's release also blocks f, a rule service's row about the same matter. It does
 // unless f has a reference and h had none.
-func closedTo(f *displaypb.Restricted, h *rules.Held) bool {
+func isBlockedByRelease(f *displaypb.Restricted, h *rules.Held) bool {
 	return h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
 }
 
-// givesAll reports whether the officers' row covers the document, level, scope and term of a rule
+// coversReport reports whether the officers' row covers the document, level, scope and term of a rule
 // service's row f. If f states no start, its term counts from the officers' start or contact day.
-func givesAll(decided *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
+func coversReport(decided *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
 	if f.Person != decided.Person || f.Level > decided.Level {
 		return false
 	}
@@ -70,7 +70,7 @@ func givesAll(decided *displaypb.Restricted, in *Input, f *displaypb.Restricted)
 func answerDecided(req *office.Request, in *Input, f *displaypb.Restricted, decided []rules.Held) office.Row {
 	released := slices.ContainsFunc(decided, func(h rules.Held) bool { return h.ReleasedAt != 0 })
 	for _, h := range decided {
-		if givesAll(&h.Fact, in, f) && (!released || core.InForce(&h, req.At)) {
+		if coversReport(&h.Fact, in, f) && (!released || core.InForce(&h, req.At)) {
 			return checkRuleService(req, in, duplicateOf(req.Snapshot, f, &h))
 		}
 	}

@@ -43,7 +43,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if bad := req.Source(&in.Source); bad != nil {
 		return bad
 	}
-	found, unread := req.FindingsIn(person, in.Tube, rest.TimeOr(in.SampledAt, 0), func(t *pb.Tube) bool {
+	found, readErr := req.FindingsIn(person, in.Tube, rest.TimeOr(in.SampledAt, 0), func(t *pb.Tube) bool {
 		return t.Outcome == pb.OutcomePositive || t.Conflict && MarksKnown(req.Snapshot, displaypb.Person(person))
 	})
 	test := office.Finding{Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0)}
@@ -69,7 +69,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 			return rest.Explain(rest.CodeTestUnknown)
 		}
 	case f.SampledAt == 0 || req.Visit.Enforced():
-		return cmp.Or(unread, error(rest.Explain(rest.CodeTestUnknown)))
+		return cmp.Or(readErr, error(rest.Explain(rest.CodeTestUnknown)))
 	default:
 		alreadyDischarged = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
 	}

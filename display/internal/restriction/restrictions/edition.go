@@ -35,26 +35,26 @@ func inheritStart(snap *office.Snapshot, states []*rules.State, in *Input, f *di
 	if h == nil || !in.Until.IsZero() && h.Fact.Negatives == 0 { // with a stated end and no test condition, the start does not matter
 		return
 	}
-	was := &h.Fact
+	earlier := &h.Fact
 	if in.Until.IsZero() {
 		inheritEnd(snap, in, f, h)
 	}
-	f.From, in.From.Time = was.From, time.UnixMilli(was.From)
-	if in.EndsWith == nil && !references.SoftensUnseen(snap.StateOf(identity.Person(was.Person)), h, snap.At) {
-		f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = was.Negatives, was.NegativesAfter, was.HoursApart, was.PoolsCount
+	f.From, in.From.Time = earlier.From, time.UnixMilli(earlier.From)
+	if in.EndsWith == nil && !references.SoftensUnseen(snap.StateOf(identity.Person(earlier.Person)), h, snap.At) {
+		f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = earlier.Negatives, earlier.NegativesAfter, earlier.HoursApart, earlier.PoolsCount
 	}
 }
 
 // inheritEnd gives f the end of h, which f continues, or else f's own term counted from h's start.
 func inheritEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules.Held) {
-	was := &h.Fact
-	f.From, f.Until = was.From, was.From+term(f)
-	keeps := was.Until < f.Until // a milder exposure ends no later
-	if f.Cause == was.Cause {
-		keeps = f.Level < was.Level || lastsAsLong(was, f)
+	earlier := &h.Fact
+	f.From, f.Until = earlier.From, earlier.From+term(f)
+	keepsEnd := earlier.Until < f.Until // a milder exposure ends no later
+	if f.Cause == earlier.Cause {
+		keepsEnd = f.Level < earlier.Level || lastsAsLong(earlier, f)
 	}
-	if keeps && !snap.Office.RuleSets.Misruled(was) {
-		f.Until, in.Until.Time = was.Until, time.UnixMilli(was.Until)
+	if keepsEnd && !snap.Office.RuleSets.Misruled(earlier) {
+		f.Until, in.Until.Time = earlier.Until, time.UnixMilli(earlier.Until)
 		decisions.KeepTerm(f, references.Restated(h, f))
 	}
 }
@@ -88,16 +88,16 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 	var last int64
 	for _, s := range states {
 		for i := range s.Held {
-			if was := &s.Held[i].Fact; event.SameReference(f, was) && displaypb.SameText(was.Evidence, f.Evidence) && event.SameOrLowerCause(f, was) {
-				last, from = max(last, was.From, was.At), max(from, was.RecursFrom)
+			if earlier := &s.Held[i].Fact; event.SameReference(f, earlier) && displaypb.SameText(earlier.Evidence, f.Evidence) && event.SameOrLowerCause(f, earlier) {
+				last, from = max(last, earlier.From, earlier.At), max(from, earlier.RecursFrom)
 			}
 		}
 	}
 	if last == 0 || min(f.From, f.At) <= last {
 		return from
 	}
-	was := continued(snap, states, f)
-	if was == nil || snap.Office.RuleSets.EndBy(&was.Fact, snap.At) < f.From || h.endedByTests(snap, &was.Fact) {
+	earlier := continued(snap, states, f)
+	if earlier == nil || snap.Office.RuleSets.EndBy(&earlier.Fact, snap.At) < f.From || h.endedByTests(snap, &earlier.Fact) {
 		return f.From
 	}
 	return from
@@ -106,25 +106,25 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 // comesAfterDecisions reports whether officers had already imposed a rule service's restriction f,
 // and all their restrictions have since ended or been withdrawn.
 func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restricted) (imposed bool) {
-	alike := func(was *displaypb.Restricted) bool {
-		if event.ByRule(was) || !displaypb.SameText(was.Evidence, f.Evidence) {
+	alike := func(earlier *displaypb.Restricted) bool {
+		if event.ByRule(earlier) || !displaypb.SameText(earlier.Evidence, f.Evidence) {
 			return false
 		}
-		relatedCause := event.SameOrLowerCause(f, was) || event.SameOrLowerCause(was, f)
-		return relatedCause && event.Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
+		relatedCause := event.SameOrLowerCause(f, earlier) || event.SameOrLowerCause(earlier, f)
+		return relatedCause && event.Under(earlier, f.Source, cmp.Or(f.Reference, earlier.Reference))
 	}
 	for _, s := range snap.Tx.Person(identity.Person(f.Person)) {
-		for _, was := range s.Held {
-			if !alike(&was.Fact) {
+		for _, earlier := range s.Held {
+			if !alike(&earlier.Fact) {
 				continue
 			}
 			imposed = true
-			if was.ReleasedAt == 0 && snap.At < was.End() && !h.endedByTests(snap, &was.Fact) {
+			if earlier.ReleasedAt == 0 && snap.At < earlier.End() && !h.endedByTests(snap, &earlier.Fact) {
 				return false
 			}
 		}
-		imposed = imposed || slices.ContainsFunc(s.Waiting, func(was rules.Held) bool {
-			return alike(&was.Fact) && snap.Office.Lists.Undone(references.ListOf(&was))
+		imposed = imposed || slices.ContainsFunc(s.Waiting, func(earlier rules.Held) bool {
+			return alike(&earlier.Fact) && snap.Office.Lists.Undone(references.ListOf(&earlier))
 		})
 	}
 	return imposed

@@ -74,7 +74,7 @@ func Parse(snap *office.Snapshot, in *Input) (f *displaypb.Restricted, person id
 			rs = named
 		}
 	}
-	level, lasts, stated := rs.For(in.Reason)
+	level, ruleTerm, stated := rs.For(in.Reason)
 	if in.Level != "" {
 		if level, ok = colour.ParseLevel(in.Level); !ok {
 			return nil, person, 0, rest.Explain(rules.CodeLevel)
@@ -83,7 +83,7 @@ func Parse(snap *office.Snapshot, in *Input) (f *displaypb.Restricted, person id
 	if in.Until.IsZero() && !stated {
 		return nil, person, 0, rest.Explain(rules.CodePeriod)
 	}
-	f.Level, f.Until = displaypb.Level(level), rest.TimeOr(in.Until, f.From+lasts.Milliseconds())
+	f.Level, f.Until = displaypb.Level(level), rest.TimeOr(in.Until, f.From+ruleTerm.Milliseconds())
 	if f.Scope == "" {
 		f.Scope = "province"
 	}

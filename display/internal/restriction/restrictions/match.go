@@ -111,14 +111,14 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 	var shown []identity.Person
 	now := h.Now()
 	next, err := h.roster.Find(r.Context(), m.filter, after, roster.Page, func(f *roster.Found) bool {
-		one := RestrictedAnswer{Person: f.Person.String(), Division: f.Home}
+		answer := RestrictedAnswer{Person: f.Person.String(), Division: f.Home}
 		if v.Caller != nil {
-			one.Name, one.Number = h.Masked(f.Reader, displaypb.Person(f.Person))
+			answer.Name, answer.Number = h.Masked(f.Reader, displaypb.Person(f.Person))
 		}
 		for i := range f.Fitting {
-			one.Restrictions = append(one.Restrictions, AnswerWithTests(&f.Fitting[i], f.Tested, now))
+			answer.Restrictions = append(answer.Restrictions, AnswerWithTests(&f.Fitting[i], f.Tested, now))
 		}
-		out.People = append(out.People, one)
+		out.People = append(out.People, answer)
 		shown = append(shown, f.Person)
 		return len(shown) < limit
 	})

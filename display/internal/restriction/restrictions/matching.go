@@ -96,11 +96,11 @@ func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs,
 		}
 	}
 	_, err = h.roster.Find(req.Context, m.filter, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
-		one := documentIDs{person: f.Person}
+		ids := documentIDs{person: f.Person}
 		for i := range f.Fitting[:min(len(f.Fitting), rules.MaxNamed/2)] {
-			one.named = append(one.named, f.Fitting[i].ID)
+			ids.named = append(ids.named, f.Fitting[i].ID)
 		}
-		out = append(out, one)
+		out = append(out, ids)
 		return len(out) <= maxReleased
 	})
 	if len(out) > maxReleased {
@@ -123,16 +123,16 @@ func partKey(key [16]byte, part []documentIDs) [16]byte {
 
 // releaseAll commits the releases, MaxRows at a time.
 func (h *Handler) releaseAll(req *office.Request, in *Release, people []documentIDs, out *ReleaseResult) error {
-	asked := req.Options
+	requested := req.Options
 	for part := range slices.Chunk(people, rest.MaxRows) {
 		req.Options = web.Options{Ack: machine.Committed}
-		if asked.HasKey && req.Visit.Waits() { // only proposals need a key: people who are already released do not match a retry
-			req.Options.HasKey, req.Options.Key, req.Options.Body = true, partKey(asked.Key, part), asked.Body
+		if requested.HasKey && req.Visit.Waits() { // only proposals need a key: people who are already released do not match a retry
+			req.Options.HasKey, req.Options.Key, req.Options.Body = true, partKey(requested.Key, part), requested.Body
 		}
 		snap := h.Open(req.Context)
 		rows := make([]office.Row, len(part))
 		for i, p := range part {
-			rows[i] = together(releaseRows(snap, in, p.person, p.named))
+			rows[i] = combineRows(releaseRows(snap, in, p.person, p.named))
 		}
 		snap.Close()
 		if snap.Err() != nil {

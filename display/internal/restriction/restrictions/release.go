@@ -74,10 +74,10 @@ func releasesOf(snap *office.Snapshot, template displaypb.Released, p identity.P
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
 				elsewhere := slices.ContainsFunc(partial, func(n rules.Held) bool { return event.SameReference(&n.Fact, &h.Fact) })
-				if elsewhere || leavesOther(s, &f, h, snap.At) {
+				if elsewhere || omitsOtherEvent(s, &f, h, snap.At) {
 					return decisions.NamedOnly
 				}
-				if f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
+				if f.Approver == kinds.Awaited && omitsOtherCase(states, ids, h, snap.At) {
 					return decisions.NamedOnly
 				}
 				return horizonOf(snap, s, &h.Fact, slices.Concat(spared, successors(s, &f, h, snap.At)))
@@ -92,7 +92,7 @@ func partlyReleased(states []*rules.State, named []rules.Held, proposed *display
 	for _, n := range named {
 		keepsOtherEvent := func(s *rules.State) bool {
 			sameDocument := len(s.Held) > 0 && s.Held[0].Fact.Person == n.Fact.Person
-			return sameDocument && leavesOther(s, proposed, &n, now)
+			return sameDocument && omitsOtherEvent(s, proposed, &n, now)
 		}
 		if n.List != (displaypb.ID{}) && slices.ContainsFunc(states, keepsOtherEvent) {
 			rows = append(rows, n)
@@ -122,7 +122,7 @@ func addLinkedRows(f *displaypb.Released, s *rules.State, ids []displaypb.ID, na
 	for _, h := range s.Held {
 		endsWith := func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }
 		switch {
-		case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is):
+		case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is): // already released or named
 		case len(f.Restrictions) < rules.MaxNamed/2 && slices.ContainsFunc(named, endsWith):
 			f.Restrictions = append(f.Restrictions, h.ID)
 		case hadNoIDs && h.ReplacedAt == 0: // another event, which nobody has named
@@ -132,11 +132,11 @@ func addLinkedRows(f *displaypb.Released, s *rules.State, ids []displaypb.ID, na
 	return spared
 }
 
-// together combines rows into one row of a batch, using Row.More.
-func together(rows []office.Row) office.Row {
-	one := rows[0]
-	one.More = rows[1:]
-	return one
+// combineRows combines rows into one row of a batch, using Row.More.
+func combineRows(rows []office.Row) office.Row {
+	row := rows[0]
+	row.More = rows[1:]
+	return row
 }
 
 // releaseOf completes the release f, and returns its row. requested is the document that the request
@@ -153,9 +153,9 @@ func releaseOf(snap *office.Snapshot, requested identity.Person, f *displaypb.Re
 	if allKnown { // identical rows of a list share an id
 		f.Restrictions = slices.Compact(f.Restrictions)
 	}
-	one := snap.Office.RowOf(f)
-	one.AllKnown = allKnown
-	return one
+	row := snap.Office.RowOf(f)
+	row.AllKnown = allKnown
+	return row
 }
 
 // documentIDs are restrictions of one of a person's documents.
@@ -241,7 +241,7 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 		if allReleased(req, person, ids) {
 			return office.Held()
 		}
-		return together(releaseRows(req.Snapshot, &in.Release, person, ids))
+		return combineRows(releaseRows(req.Snapshot, &in.Release, person, ids))
 	}
 	return releaseBySource(req, in, person)
 }
@@ -255,9 +255,9 @@ func releaseBySource(req *office.Request, in *releaseRowInput, person identity.P
 	var named []displaypb.ID
 	states := req.Tx.Person(person)
 	for _, s := range states {
-		most := len(named) + rules.MaxNamed/2
+		limit := len(named) + rules.MaxNamed/2
 		for _, h := range s.Held {
-			if m.fits(states, &h, req.At) && len(named) < most {
+			if m.fits(states, &h, req.At) && len(named) < limit {
 				named = append(named, h.ID)
 			}
 		}
@@ -265,7 +265,7 @@ func releaseBySource(req *office.Request, in *releaseRowInput, person identity.P
 	if len(named) == 0 {
 		return office.Refused(errNotBySource)
 	}
-	return together(releaseRows(req.Snapshot, &in.Release, person, named))
+	return combineRows(releaseRows(req.Snapshot, &in.Release, person, named))
 }
 
 var errNotBySource = problem.New(rest.CodeNotRestricted, "nothing that is meant restricts this person; a row without ids means only what its source itself has imposed",

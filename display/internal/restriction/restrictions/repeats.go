@@ -23,8 +23,8 @@ import (
 var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
 	"send a new event with other evidence or a from after the release, under a new reference or none, or have an officer propose it")
 
-// reported is what a rule service has already sent about the event of a new row.
-type reported struct {
+// eventReports is what a rule service has already sent about the event of a new row.
+type eventReports struct {
 	rows     []rules.Held // the event's unreleased rows, earliest start first
 	all      []rules.Held // all of the person's rows, about any event
 	released bool         // officers have released the event
@@ -33,7 +33,7 @@ type reported struct {
 // eventOf finds the earlier reports of f's event among a person's documents. f repeats a report if it
 // has the same start, starts before the report's release, or states no start while the report runs
 // or after its release.
-func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e reported) {
+func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e eventReports) {
 	for _, s := range states {
 		e.all = append(e.all, s.Held...)
 	}
@@ -45,10 +45,10 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 			return true
 		case !undated:
 			return false
-		case enforced && closedTo(f, h):
+		case enforced && isBlockedByRelease(f, h):
 			return true
 		}
-		return e.runs(req.Snapshot, h, f)
+		return e.isRunning(req.Snapshot, h, f)
 	}
 	var repeatedStarts, releasedStarts []int64
 	for _, h := range e.all {
@@ -76,13 +76,13 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 
 // isCandidate reports whether f could repeat h, leaving their times aside. Where access is only
 // observed, a repeat must have the same reference and scope.
-func (e reported) isCandidate(f *displaypb.Restricted, h *rules.Held, enforced bool) bool {
+func (e eventReports) isCandidate(f *displaypb.Restricted, h *rules.Held, enforced bool) bool {
 	switch {
 	case h.Corrected, !event.SameMatter(f, &h.Fact):
 		return false
 	case f.Reference == "":
 		return enforced
-	case !enforced && !samePlace(f, &h.Fact):
+	case !enforced && !sameReferenceAndScope(f, &h.Fact):
 		return false
 	}
 	reference := event.Reference(&h.Fact, e.all, rules.FactOf)
@@ -93,23 +93,25 @@ func sameScope(a, b *displaypb.Restricted) bool {
 	return territory.Scope(a.Scope) == territory.Scope(b.Scope)
 }
 
-func samePlace(a, b *displaypb.Restricted) bool { return a.Reference == b.Reference && sameScope(a, b) }
+func sameReferenceAndScope(a, b *displaypb.Restricted) bool {
+	return a.Reference == b.Reference && sameScope(a, b)
+}
 
 func shortened(h *rules.Held) bool { return references.OwnEnd(h) < h.Fact.Until }
 
 func term(f *displaypb.Restricted) int64 { return f.Until - f.From }
 
-// runs reports whether h has begun and not expired, for a repeat f that states no start. If a mistaken
+// isRunning reports whether h has begun and not expired, for a repeat f that states no start. If a mistaken
 // rule set gave h too short a term, f's term counts instead. A term that was too long still counts,
 // up to one correct term after its correction.
-func (e reported) runs(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
+func (e eventReports) isRunning(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
 	end := h.Fact.Until
 	if citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
 		end = max(end, h.Fact.From+term(f))
 	}
 	for i := range e.all {
-		if was := &e.all[i].Fact; event.Corrects(&h.Fact, was) {
-			end = max(end, min(was.Until, h.Fact.At+term(&h.Fact)))
+		if earlier := &e.all[i].Fact; event.Corrects(&h.Fact, earlier) {
+			end = max(end, min(earlier.Until, h.Fact.At+term(&h.Fact)))
 		}
 	}
 	return h.Fact.From <= snap.At+core.RuleSlack && snap.At < end
@@ -122,7 +124,7 @@ func citesCurrentRules(snap *office.Snapshot, f *displaypb.Restricted) bool {
 
 // inheritStart moves f back to the start of its event, and keeps its length, so that a repeat does not
 // restart the term.
-func (e reported) inheritStart(f *displaypb.Restricted) {
+func (e eventReports) inheritStart(f *displaypb.Restricted) {
 	if len(e.rows) > 0 && e.rows[0].Fact.From < f.From {
 		f.From, f.Until = e.rows[0].Fact.From, e.rows[0].Fact.From+term(f)
 	}
@@ -130,7 +132,7 @@ func (e reported) inheritStart(f *displaypb.Restricted) {
 
 // known reports whether the person has a row that f repeats, a row that would end together with f
 // (event.Tied), or an officers' row that would replace f despite having another cause.
-func (e reported) known(f *displaypb.Restricted) bool {
+func (e eventReports) known(f *displaypb.Restricted) bool {
 	return len(e.rows) > 0 || slices.ContainsFunc(e.all, func(h rules.Held) bool {
 		return event.Tied(f, &h.Fact) || h.Overrules(&rules.Held{Fact: *f}) && !event.SameOrLowerCause(&h.Fact, f)
 	})
@@ -139,7 +141,7 @@ func (e reported) known(f *displaypb.Restricted) bool {
 // addsTo reports whether f adds to stored rows that have its reference, or of which it is a copy. A
 // delayed report does not count as an addition. f is delayed if it is dated before the service's next row
 // began, or if it is not a new event and officers have decided about the event since f's date.
-func (e reported) addsTo(f displaypb.Restricted, now int64) bool {
+func (e eventReports) addsTo(f displaypb.Restricted, now int64) bool {
 	if f.Reference != "" && slices.ContainsFunc(e.all, func(h rules.Held) bool { return sameSeries(&f, &h.Fact) && f.At < min(h.Fact.At, h.Fact.From) }) {
 		return false
 	}
@@ -156,7 +158,7 @@ func (e reported) addsTo(f displaypb.Restricted, now int64) bool {
 }
 
 // mayCount reports whether h is not replaced yet, or is replaced only by a list, which may be withdrawn.
-func (e reported) mayCount(h *rules.Held, now int64) bool {
+func (e eventReports) mayCount(h *rules.Held, now int64) bool {
 	if h.ReplacedAt == 0 || h.ReplacedAt > now+core.RuleSlack {
 		return true
 	}
@@ -183,17 +185,17 @@ func isNewerReport(later, h *rules.Held) bool {
 
 // sameSeries reports whether two rows of a rule service have one matter, document, reference and scope.
 func sameSeries(a, b *displaypb.Restricted) bool {
-	return a.Person == b.Person && event.SameMatter(a, b) && samePlace(a, b)
+	return a.Person == b.Person && event.SameMatter(a, b) && sameReferenceAndScope(a, b)
 }
 
 // settled reports whether officers have replaced h, or a rule set has shortened it. A repeat cannot add
 // to such a row.
-func (e reported) settled(h rules.Held) bool {
+func (e eventReports) settled(h rules.Held) bool {
 	return shortened(&h) || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) })
 }
 
 // covering returns a row that makes the repeat f redundant, or nil. It prefers a row that is not replaced.
-func (e reported) covering(f *displaypb.Restricted) (found *rules.Held) {
+func (e eventReports) covering(f *displaypb.Restricted) (found *rules.Held) {
 	addsReference := f.Reference != "" && !slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
 	for i := range e.rows {
 		h := &e.rows[i]
@@ -212,19 +214,19 @@ func (e reported) covering(f *displaypb.Restricted) (found *rules.Held) {
 // corrections returns replacements for the event's rows whose level or term came from a rule set that was
 // taken back. A correction has the level and term of the repeat f. It keeps the document, reference, scope
 // and start of the mistaken row, and later rule sets shorten it as they would have shortened that row.
-func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
+func (e eventReports) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
 	for _, h := range e.rows {
-		was := &h.Fact
-		fixesMistake := citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(was)
-		if !fixesMistake || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
+		mistaken := &h.Fact
+		fixesMistake := citesCurrentRules(snap, f) && snap.Office.RuleSets.Misruled(mistaken)
+		if !fixesMistake || !e.mayCount(&h, snap.At) || !MarksKnown(snap, mistaken.Person) {
 			continue
 		}
-		c := e.correctionOf(snap, was, f)
-		if !event.Corrects(&c, was) {
+		c := e.correctionOf(snap, mistaken, f)
+		if !event.Corrects(&c, mistaken) {
 			continue
 		}
-		c.Follows = min(c.Follows, was.Follows)
-		if c.Follows != 0 { // else it stands alone, like what it corrects
+		c.Follows = min(c.Follows, mistaken.Follows)
+		if c.Follows != 0 { // otherwise the correction follows no row
 			c.Follows = references.Newest(snap.StateOf(identity.Person(c.Person)), &c)
 		}
 		sameCorrection := func(o *displaypb.Restricted) bool { return o.From == c.From && sameSeries(o, &c) }
@@ -239,16 +241,16 @@ func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (o
 	return out
 }
 
-// correctionOf returns the mistaken row was, with the level and term of the repeat f.
-func (e reported) correctionOf(snap *office.Snapshot, was, f *displaypb.Restricted) displaypb.Restricted {
+// correctionOf returns the mistaken row, with the level and term of the repeat f.
+func (e eventReports) correctionOf(snap *office.Snapshot, mistaken, f *displaypb.Restricted) displaypb.Restricted {
 	c := *f
-	c.Person, c.Reference, c.Scope, c.Request = was.Person, was.Reference, was.Scope, displaypb.ID{}
-	c.Corrects, c.At, c.TermAt = e.firstMistake(snap, was), max(snap.At, f.At, was.At), event.TermAt(was)
-	earliest := slices.IndexFunc(e.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, was) })
+	c.Person, c.Reference, c.Scope, c.Request = mistaken.Person, mistaken.Reference, mistaken.Scope, displaypb.ID{}
+	c.Corrects, c.At, c.TermAt = e.firstMistake(snap, mistaken), max(snap.At, f.At, mistaken.At), event.TermAt(mistaken)
+	earliest := slices.IndexFunc(e.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, mistaken) })
 	c.From = e.rows[earliest].Fact.From
 	c.Until = c.From + term(f)
-	if !event.Corrects(&c, was) { // it has a beginning of its own
-		c.From, c.Until = was.From, was.From+term(f)
+	if !event.Corrects(&c, mistaken) { // the mistaken row has its own start
+		c.From, c.Until = mistaken.From, mistaken.From+term(f)
 	}
 	return c
 }
@@ -256,14 +258,14 @@ func (e reported) correctionOf(snap *office.Snapshot, was, f *displaypb.Restrict
 // firstMistake returns the value of Restricted.Corrects for a correction of the mistaken row old. That is
 // the lowest rule version among old and the rows that it replaced, going back no further than the last
 // row from a valid rule set. The correction covers all those rows, so none of them comes back into force.
-func (e reported) firstMistake(snap *office.Snapshot, old *displaypb.Restricted) int64 {
+func (e eventReports) firstMistake(snap *office.Snapshot, old *displaypb.Restricted) int64 {
 	first := old.RuleVersion
 	before := slices.DeleteFunc(slices.Clone(e.all), func(h rules.Held) bool {
 		return h.Corrected || !sameSeries(old, &h.Fact)
 	})
 	for _, h := range before {
-		validSince := func(sound rules.Held) bool {
-			return sound.Fact.RuleVersion >= h.Fact.RuleVersion && !snap.Office.RuleSets.Misruled(&sound.Fact)
+		validSince := func(other rules.Held) bool {
+			return other.Fact.RuleVersion >= h.Fact.RuleVersion && !snap.Office.RuleSets.Misruled(&other.Fact)
 		}
 		if h.ReplacedAt != 0 && !slices.ContainsFunc(before, validSince) {
 			first = min(first, h.Fact.RuleVersion)
@@ -274,7 +276,7 @@ func (e reported) firstMistake(snap *office.Snapshot, old *displaypb.Restricted)
 
 // repeat returns what to commit for f, which already has its event's start: the corrections, and f
 // itself if it adds anything beyond them. With neither, f is a duplicate.
-func (e reported) repeat(req *office.Request, f *displaypb.Restricted) (row office.Row, adds bool) {
+func (e eventReports) repeat(req *office.Request, f *displaypb.Restricted) (row office.Row, adds bool) {
 	snap := req.Snapshot
 	var rows []office.Row
 	for _, c := range e.corrections(snap, f) {
@@ -284,12 +286,12 @@ func (e reported) repeat(req *office.Request, f *displaypb.Restricted) (row offi
 	switch h := e.covering(f); {
 	case h != nil && len(rows) == 0:
 		return duplicateOf(snap, f, h), false
-	case h != nil:
+	case h != nil: // only the corrections are new
 	case f.Reference != "" && snap.StateOf(identity.Person(f.Person)).Ends(&rules.Held{Fact: *f}):
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), false
 	default:
 		rows, adds = slices.Insert(rows, 0, newRow(req, f)), true
 		rows[0].Softens = softens(snap, f, func(h *rules.Held) bool { return event.Supersedes(f, &h.Fact) })
 	}
-	return together(rows), adds
+	return combineRows(rows), adds
 }

@@ -93,9 +93,9 @@ func markRequest(o web.Options, in *Input, f *displaypb.Restricted) {
 	if !o.HasKey || f.Reference != "" || !in.At.IsZero() {
 		return
 	}
-	said := *f // without the times that this carrier has chosen
-	said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
-	f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
+	asSent := *f // without the times that this carrier has chosen
+	asSent.At, asSent.From, asSent.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
+	f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &asSent))
 }
 
 // markPredecessors records in f which rows its sender could see, and which event it continues. For an
@@ -125,7 +125,7 @@ func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 // impose compares f with the person's stored restrictions, and returns a new row, a duplicate or a
 // refusal. It may adjust f's times.
 func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
-	var e reported
+	var e eventReports
 	if event.ByRule(f) {
 		e = eventOf(req, in, f, req.Tx.Person(identity.Person(f.Person))...)
 	}
@@ -148,7 +148,7 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 // repeatRow returns the row for a rule service's repeat of an event. A link may be wrong, so in enforce
 // mode the repeat is compared only with its own document's rows, and changes no other document. Linked
 // documents and officers' decisions can only cause a refusal.
-func (e reported) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
+func (e eventReports) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	own, person := e, identity.Person(f.Person)
 	if req.Visit.Enforced() && len(req.StateOf(person).Joins) > 0 {
 		own = eventOf(req, in, f, req.StateAlone(person))
@@ -221,7 +221,7 @@ func newRow(req *office.Request, f *displaypb.Restricted) office.Row {
 	switch {
 	case req.Visit.ByRule() && (req.Office.RuleSets.EndBy(f, req.At) <= req.At || f.From > req.At+core.RuleSlack):
 		row.Doubt = rest.CodeOutsidePeriod
-	case event.ByRule(f) && isOvertaken(req.Snapshot, f):
+	case event.ByRule(f) && isSuperseded(req.Snapshot, f):
 		row.Doubt = rules.CodeReplaced
 	}
 	return row
@@ -281,9 +281,9 @@ func (h *Handler) showRestrictions(w http.ResponseWriter, r *http.Request) error
 	}
 	for _, other := range h.Joined(person, &s, h.BasisOf(h.ShardOf(person))).Persons {
 		for _, r := range tx.State(displaypb.Person(other)).Held {
-			one := AnswerWithTests(&r, tests, now)
-			one.Joined = other.String()
-			shown = append(shown, one)
+			answer := AnswerWithTests(&r, tests, now)
+			answer.Joined = other.String()
+			shown = append(shown, answer)
 		}
 	}
 	if err := errors.Join(v.Close(), tx.Close()); err != nil {

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	since = 7 // version of the rules
+	rulesVersion = 7 // version of the rules
 
 	maxSuppliers = 64
 	maxDueHours  = 31 * 24
@@ -54,8 +54,8 @@ const (
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.SupplierNamed]{
-		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeName,
+		Since: rulesVersion, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Judge: validateSupplier,
 		Fold: func(c kinds.Change, f *displaypb.SupplierNamed) {
 			next := stored.Dated(f.At, c.Fact)
 			if existing, _ := c.Tx.Get(nameKey(f.Supplier)); bytes.Compare(next, existing) > 0 {
@@ -75,9 +75,9 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.SupplierDelivered]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
+		Since: rulesVersion, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.SupplierDelivered) kinds.Lifetime { return kinds.From(f.At) },
-		Judge:    judgeDelivery,
+		Judge:    validateDelivery,
 		Fold: func(c kinds.Change, f *displaypb.SupplierDelivered) {
 			c.Tx.Set(append(deliveryPrefix(f), c.ID[:]...), c.Fact)
 		},
@@ -89,8 +89,8 @@ var Kinds = []*kinds.Kind{
 
 var idPattern = regexp.MustCompile(`^[a-z][a-z0-9-]{0,31}$`)
 
-func judgeName(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, string) {
-	existing := named(c, f.Supplier)
+func validateSupplier(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, string) {
+	existing := latestDecision(c, f.Supplier)
 	switch {
 	case !idPattern.MatchString(f.Supplier) || !isText(f.Chinese) || !isText(f.English):
 		return machine.Rejected, codeInvalid
@@ -100,7 +100,7 @@ func judgeName(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, st
 		return machine.Rejected, rules.CodeText
 	case !rules.IsDivision(f.Source):
 		return machine.Rejected, rules.CodeDivision
-	case existing != nil && terms(*existing) == terms(*f):
+	case existing != nil && withoutSigners(*existing) == withoutSigners(*f):
 		return machine.Duplicate, ""
 	case existing != nil && existing.At >= f.At:
 		return machine.Rejected, codeOutdated
@@ -110,8 +110,8 @@ func judgeName(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, st
 	return machine.Accepted, ""
 }
 
-// terms returns f without its signers and time, for comparison.
-func terms(f displaypb.SupplierNamed) displaypb.SupplierNamed {
+// withoutSigners returns f without its signers and time, for comparison.
+func withoutSigners(f displaypb.SupplierNamed) displaypb.SupplierNamed {
 	f.Operator, f.Approver, f.At = "", "", 0
 	return f
 }
@@ -121,8 +121,8 @@ func isText(s string) bool { return !signer.Blank(s) && len(s) <= rules.MaxText 
 // oldestDelivery is how far back a delivery may be dated.
 const oldestDelivery = 366 * retention.Day
 
-func judgeDelivery(c *kinds.Command, f *displaypb.SupplierDelivered) (status machine.Status, code string) {
-	switch existing := named(c, f.Supplier); {
+func validateDelivery(c *kinds.Command, f *displaypb.SupplierDelivered) (status machine.Status, code string) {
+	switch existing := latestDecision(c, f.Supplier); {
 	case existing == nil || existing.Retired:
 		return machine.Rejected, codeUnknown
 	case f.AsOf > c.Now+rules.Skew.Milliseconds() || f.AsOf < c.Now-oldestDelivery:
@@ -146,8 +146,8 @@ func summarize(f *displaypb.SupplierNamed) kinds.Summary {
 	return s
 }
 
-// named returns the newest decision about a supplier, or nil.
-func named(r machine.Reader, supplier string) *displaypb.SupplierNamed {
+// latestDecision returns the newest decision about a supplier, or nil.
+func latestDecision(r machine.Reader, supplier string) *displaypb.SupplierNamed {
 	row, _ := r.Get(nameKey(supplier))
 	f, _ := stored.DatedFact[*displaypb.SupplierNamed](row)
 	return f

@@ -56,12 +56,12 @@ func (h *handler) show(w http.ResponseWriter, r *http.Request) error {
 
 // lookUp reads the newest decision about a supplier linearizably. It returns nil if there is none.
 func (h *handler) lookUp(req *office.Request, supplier string) (f *displaypb.SupplierNamed, err error) {
-	err = h.ReadNewest(req.Context, rules.ListShard, func(v machine.View) { f = named(v, supplier) })
+	err = h.ReadNewest(req.Context, rules.ListShard, func(v machine.View) { f = latestDecision(v, supplier) })
 	return f, err
 }
 
-// known is like lookUp, but fails for an unknown supplier.
-func (h *handler) known(req *office.Request, supplier string) (*displaypb.SupplierNamed, error) {
+// requireSupplier is like lookUp, but fails for an unknown supplier.
+func (h *handler) requireSupplier(req *office.Request, supplier string) (*displaypb.SupplierNamed, error) {
 	f, err := h.lookUp(req, supplier)
 	if err == nil && f == nil {
 		return nil, h.Explain(codeUnknown)
@@ -82,6 +82,7 @@ type nameInput struct {
 	Source   string      `json:"source"`
 }
 
+// name is POST /v1/suppliers/names. It adds a supplier, or changes an existing supplier.
 func (h *handler) name(req *office.Request, in *nameInput) error {
 	existing, err := h.lookUp(req, in.Supplier)
 	if err != nil {
@@ -97,11 +98,12 @@ func (h *handler) name(req *office.Request, in *nameInput) error {
 	})
 }
 
+// retire is POST /v1/suppliers/retirements.
 func (h *handler) retire(req *office.Request, in *decisionInput) error {
 	if bad := req.Visit.Over(kinds.Province); bad != nil {
 		return bad
 	}
-	f, err := h.known(req, in.Supplier)
+	f, err := h.requireSupplier(req, in.Supplier)
 	if err != nil {
 		return err
 	}
@@ -126,6 +128,7 @@ type deliveryInput struct {
 	Operator string   `json:"operator"`
 }
 
+// deliver returns the handler for a delivery. submit commits the delivery, or only validates it.
 func (h *handler) deliver(submit func(*office.Request, office.Row) error) web.HandlerFunc {
 	return office.Write(h.Office, func(req *office.Request, in *deliveryInput) error {
 		if err := req.Visit.Named(&in.Operator); err != nil {
@@ -137,7 +140,7 @@ func (h *handler) deliver(submit func(*office.Request, office.Row) error) web.Ha
 				return err
 			}
 		}
-		supplier, err := h.known(req, in.Supplier)
+		supplier, err := h.requireSupplier(req, in.Supplier)
 		if err != nil {
 			return err
 		}

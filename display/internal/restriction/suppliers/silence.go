@@ -62,9 +62,10 @@ func NewWatch(c *core.Core, book *peers.Book, declared *outbreaks.Board) *Watch 
 
 // Contributor adds the overdue suppliers and peers to the response for a code.
 func (w *Watch) Contributor() code.Contributor {
-	return code.Contributor{Answer: w.appendSilent, Plain: w.sayPlainly}
+	return code.Contributor{Answer: w.appendSilent, Plain: w.plainLines}
 }
 
+// read computes the deadline of each supplier and peer, and whether it has passed.
 func (w *Watch) read(r machine.Reader) board {
 	b, now := board{all: []Standing{}, peers: w.book.In(r)}, w.core.Now()
 	period := w.declared.In(r).Period // no delivery is due outside the period of an outbreak
@@ -113,14 +114,14 @@ func lastDelivery(r machine.Reader, supplier string) (asOf int64, waiting string
 // concerns the person.
 func (w *Watch) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []byte {
 	board, start := w.recent.Get(c.Input.Now), len(b)
-	before := `,"silent":[`
+	separator := `,"silent":[`
 	for i := range board.silent {
 		s := &board.silent[i]
 		if !board.concerns(s, c, w.core.Division) {
 			continue
 		}
-		b = append(b, before...)
-		before = ","
+		b = append(b, separator...)
+		separator = ","
 		b = jsonout.String(append(b, `{"kind":`...), s.Kind)
 		b = jsonout.String(append(b, `,"id":`...), s.ID)
 		b = jsonout.String(append(b, `,"name":`...), s.Name.In(l))
@@ -132,7 +133,9 @@ func (w *Watch) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []byte
 	return b
 }
 
-func (w *Watch) sayPlainly(c *code.Evaluation) (lines []string) {
+// plainLines returns a sentence for the plain page about each overdue supplier or peer that concerns the
+// person.
+func (w *Watch) plainLines(c *code.Evaluation) (lines []string) {
 	board := w.recent.Get(c.Input.Now)
 	for _, s := range board.silent {
 		if board.concerns(&s, c, w.core.Division) {
