@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	rulesVersion = 7 // version of the rules
+	rulesVersion = 7 // the first version that has these kinds of fact
 
 	maxAge    = 14 * retention.Day // of a swab when it is entered
 	maxRecent = 32                 // entries of one document within maxAge

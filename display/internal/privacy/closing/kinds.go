@@ -17,7 +17,7 @@ import (
 
 const (
 	shard        = 0
-	rulesVersion = 7 // version of the rules
+	rulesVersion = 7 // the first version that has these kinds of fact
 
 	maxWait          = 90 * 24 * time.Hour
 	maxKeyLength     = 2048 // a post-quantum recipient has 1,959 characters

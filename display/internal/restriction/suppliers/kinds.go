@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	rulesVersion = 7 // version of the rules
+	rulesVersion = 7 // the first version that has these kinds of fact
 
 	maxSuppliers = 64
 	maxDueHours  = 31 * 24
