@@ -78,7 +78,11 @@ func folder(pkg string) string {
 	return part[0]
 }
 
+// isLeaf reports whether a package is a contract, or an internal part of a contract.
 func isLeaf(pkg string) bool {
+	if owner, _, ok := strings.Cut(pkg, "/internal/"); ok && isLeaf(owner) {
+		return true
+	}
 	return strings.HasSuffix(pkg, "pb") || slices.Contains(leaves, pkg)
 }
 
@@ -92,6 +96,9 @@ func fault(from, to string) string {
 		return ""
 	}
 	if isLeaf(from) {
+		if inside(to, from+"/internal") {
+			return ""
+		}
 		return fmt.Sprintf("%s is a contract: it imports nothing of ours, not even %s", from, to)
 	}
 	home := folder(from)
@@ -253,6 +260,8 @@ func TestThePlanIsEnforced(t *testing.T) {
 		{"middle-store/fold", "nucleic/rules"},
 		{"middle-store", "display/token"},
 		{"nucleic/nucleicpb", "cluster/fact"},
+		{"nucleic/nucleicpb", "nucleic/internal/findings"},
+		{"nucleic/nucleicpb/internal/tubeuse", "cluster/moment"},
 		{"display/token", "cluster/clock"},
 		{"services/nucleicd", "vaccine"},
 		{"services/middlestored", "nucleic/nucleicpb"},

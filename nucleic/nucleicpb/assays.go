@@ -256,7 +256,7 @@ func (l *Label) VerdictOf(m *Found) Outcome {
 		return OutcomePending
 	case t.uses[k].Verdict.Outcome == OutcomeConflict || Stale(t.uses[k].Opened, r.TestedAt):
 		return OutcomeConflict
-	case !t.uses[k].counts(&r):
+	case UseOf(t.uses, &r) < 0:
 		return OutcomePending
 	}
 	return t.uses[k].Verdict.Outcome

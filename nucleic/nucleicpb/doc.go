@@ -13,26 +13,18 @@
 // A result names a tube's label, not a swab, and labels come again: on the next
 // roll, or on a washed tube. Each life of a label is a [Use]. Nucleic and the
 // middle store must assign results to uses identically, so the rules are part
-// of this contract, in the files label_*.go. The rules are frozen: changing a
-// rule changes whose stored results are positive.
+// of this contract, in its package internal/tubeuse, which names and explains them.
 //
 // [AppendUses] computes a label's uses and their verdicts. [UseAt] then finds
 // the use of a swab, [UseOf] finds the use of a result, and [InDoubt] reports
 // whether an operator should check that answer. [Label] applies the same rules
 // to other diseases than COVID-19.
 //
-// Each of these rules has an example under [AppendUses]:
+// Two more rules decide a use's verdict. They are frozen, because changing a
+// rule changes whose stored results are positive. Each has an example under [AppendUses]:
 //
-//   - Gap: a swab opens a new use if the previous swab is at least 12 hours older.
-//   - Tested: a swab also opens a new use more than an hour after a test of the
-//     previous use. A result belongs to the last use opened before its test.
-//   - Late: a result tested more than 12 hours after its use's first test needs
-//     a higher revision to count. Otherwise it waits for a swab.
 //   - Conflict: a waiting positive puts a negative use in conflict, because the
 //     lab may have run the old tube again.
-//   - Rerun: a revision belongs to the use in which the lab received the tube,
-//     even if the label was reused before the test.
 //   - Amendment: a correction or withdrawal supersedes only what the same lab
 //     reported about the same test.
-//   - Wrong scan: a voided swab opens no use, unless its tube was tested.
 package nucleicpb

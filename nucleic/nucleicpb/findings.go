@@ -14,11 +14,6 @@ const maxFindings = 8
 // findingPrecision is that of the times in a name, in milliseconds: a spreadsheet that is saved again drops the seconds.
 const findingPrecision = 60_000
 
-// Findings names each result that the verdict rests on, with spaces between: those with its outcome or,
-// in a conflict, with one of those that are in dispute. A name is opaque, and no correction of a swab changes it.
-// A use that is pending or negative has none.
-func (u *Use) Findings() string { return u.findings }
-
 // findingsOf names results as they were sent, since what Amend makes of one depends on the others.
 func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 	verdict := uses[k].Verdict.Outcome

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"qianma/nucleic/nucleicpb/internal/tubeuse"
 )
 
 // Amend applies the corrections and withdrawals among the results of one tube; its arguments
@@ -18,20 +20,22 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	if !slices.ContainsFunc(results, func(r Resulted) bool { return r.Status != StatusFinal }) {
 		return results
 	}
-	uses := appendOpened(nil, swabs, results, void)
-	findFirstTests(uses, results)
+	var room reportRoom
+	reports, voidReports := room.convert(results, void)
+	uses := tubeuse.Append[Verdict](nil, swabs, reports, voidReports)
+	uses.Assign(reports)
 	type group struct {
 		lab string
 		use int
 	}
 	groups := map[group][]int{}
 	for i := range results {
-		g := group{string(results[i].Lab), claimant(uses, &results[i])}
+		g := group{string(results[i].Lab), uses.Claimant(&reports[i])}
 		groups[g] = append(groups[g], i)
 	}
 	amended := slices.Clone(results)
 	for _, indexes := range groups {
-		for _, chain := range chains(results, indexes) {
+		for _, chain := range chains(results, reports, indexes) {
 			for _, i := range chain {
 				amended[i] = amendedIn(results, chain, i)
 			}
@@ -41,8 +45,8 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 }
 
 // chains groups one lab's reports about one use by test, each group in the order of reporting.
-// It takes and returns indexes into results.
-func chains(results []Resulted, indexes []int) (out [][]int) {
+// It takes and returns indexes into results and reports, which are parallel.
+func chains(results []Resulted, reports []tubeuse.Report, indexes []int) (out [][]int) {
 	slices.SortFunc(indexes, func(i, j int) int {
 		a, b := &results[i], &results[j]
 		return cmp.Or(cmp.Compare(a.ReportedAt, b.ReportedAt), cmp.Compare(a.Status, b.Status),
@@ -50,7 +54,7 @@ func chains(results []Resulted, indexes []int) (out [][]int) {
 	})
 	for _, i := range indexes {
 		r, last := &results[i], len(out)-1
-		nearest, gap := nearestChain(results, out, r)
+		nearest, gap := nearestChain(reports, out, &reports[i])
 		switch {
 		case gap <= Apart.Milliseconds():
 			out[nearest] = append(out[nearest], i)
@@ -64,11 +68,11 @@ func chains(results []Resulted, indexes []int) (out [][]int) {
 }
 
 // nearestChain returns the chain with the test closest in time to r's, and the gap between the tests.
-func nearestChain(results []Resulted, chains [][]int, r *Resulted) (nearest int, gap int64) {
+func nearestChain(reports []tubeuse.Report, chains [][]int, r *tubeuse.Report) (nearest int, gap int64) {
 	nearest, gap = -1, math.MaxInt64
 	for c, chain := range chains {
 		for _, i := range chain {
-			if d := distance(r.testedAt(), results[i].testedAt()); d < gap {
+			if d := tubeuse.Distance(r.TestTime(), reports[i].TestTime()); d < gap {
 				nearest, gap = c, d
 			}
 		}

@@ -34,22 +34,6 @@ func printUses(swabs []int64, results ...nucleicpb.Resulted) {
 	}
 }
 
-// Monday's two swabs share a tube. Tuesday's swab is in another tube with the same label.
-func ExampleAppendUses_gap() {
-	printUses([]int64{march(onMonday, 8), march(onMonday, 9), march(onTuesday, 8)})
-	// Output:
-	// Mon 08:00 pending
-	// Tue 08:00 pending
-}
-
-// The morning's negative does not cover a swab taken after the test.
-func ExampleAppendUses_tested() {
-	printUses([]int64{march(onMonday, 8), march(onMonday, 14)}, labResult(nucleicpb.OutcomeNegative, march(onMonday, 11)))
-	// Output:
-	// Mon 08:00 negative
-	// Mon 14:00 pending
-}
-
 // Tuesday's booth is still offline. The negative of its tube must not clear Monday's positive.
 func ExampleAppendUses_late() {
 	printUses([]int64{march(onMonday, 8)},

@@ -92,3 +92,18 @@ func TestEachDayKeepsItsOwnResult(t *testing.T) {
 		}
 	})
 }
+
+// A middle store computes uses for every code, so converting results for package tubeuse must stay on the stack.
+func TestUsesOfNegativesDoNotAllocate(t *testing.T) {
+	swabs := []int64{anHour, 25 * anHour}
+	results := []Resulted{tested(4*anHour, 1, OutcomeNegative), tested(28*anHour, 1, OutcomeNegative)}
+	uses := make([]Use, 0, len(swabs))
+	allocations := testing.AllocsPerRun(10, func() {
+		if use := UseOf(AppendUses(uses, swabs, results), &results[1]); use != 1 {
+			t.Errorf("the second result is in use %d", use)
+		}
+	})
+	if allocations != 0 {
+		t.Errorf("%v allocations, want 0", allocations)
+	}
+}

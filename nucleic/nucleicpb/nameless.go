@@ -113,9 +113,3 @@ func lastUsed(swabs []Swabbed, before int64) int64 {
 	}
 	return last
 }
-
-// midnight begins the day of a time in China.
-func midnight(at int64) int64 {
-	const day, china = 24 * time.Hour, 8 * time.Hour
-	return at - (at+china.Milliseconds())%day.Milliseconds()
-}

@@ -1,9 +1,8 @@
-package nucleicpb
+package tubeuse
 
 import (
 	"bytes"
 	"slices"
-	"time"
 )
 
 // The rule Rerun. A lab may run yesterday's tube again after its label has gone onto another tube.
@@ -21,7 +20,7 @@ type rerun struct {
 
 // find returns the rerun that m reports, or nil. An amendment without a reception time matches
 // too, unless the rerun is exact.
-func (r *rerun) find(m *Resulted) *rerun {
+func (r *rerun) find(m *Report) *rerun {
 	for ; r != nil; r = r.next {
 		if r.testedAt != m.TestedAt || !bytes.Equal(r.lab, m.Lab) {
 			continue
@@ -34,13 +33,13 @@ func (r *rerun) find(m *Resulted) *rerun {
 	return nil
 }
 
-func findReruns(uses []Use, results, void []Resulted) (list *rerun) {
+func (uses Uses[V]) findReruns(results, void []Report) (list *rerun) {
 	if len(uses) < 2 {
 		return nil
 	}
-	for n, some := range [...][]Resulted{results, void} {
+	for n, some := range [...][]Report{results, void} {
 		for i := range some {
-			if found := asRerun(uses, &some[i], results, void); found != nil {
+			if found := uses.asRerun(&some[i], results, void); found != nil {
 				found.exact = found.exact || n > 0
 				found.next, list = list, found
 			}
@@ -51,12 +50,12 @@ func findReruns(uses []Use, results, void []Resulted) (list *rerun) {
 
 // asRerun returns r as a rerun if its tube was received in an earlier use than it was tested in,
 // and otherwise nil.
-func asRerun(uses []Use, r *Resulted, results, void []Resulted) *rerun {
+func (uses Uses[V]) asRerun(r *Report, results, void []Report) *rerun {
 	if r.ReceivedAt == 0 || r.IsFirst() {
 		return nil
 	}
-	placedAt := placeOfReception(uses, r, results)
-	k := UseAt(uses, placedAt)
+	placedAt := uses.placeOfReception(r, results)
+	k := uses.OfSwab(placedAt)
 	if k < 0 || k+1 == len(uses) {
 		return nil
 	}
@@ -67,7 +66,7 @@ func asRerun(uses []Use, r *Resulted, results, void []Resulted) *rerun {
 	}
 
 	// r is no rerun if it revises the lab's first result for the new tube.
-	revisedByR := func(other Resulted) bool {
+	revisedByR := func(other Report) bool {
 		if !other.IsFirst() || !bytes.Equal(other.Lab, r.Lab) || beforeReuse(other.TestedAt) {
 			return false
 		}
@@ -78,14 +77,14 @@ func asRerun(uses []Use, r *Resulted, results, void []Resulted) *rerun {
 	if slices.ContainsFunc(results, revisedByR) {
 		return nil
 	}
-	replacesVoid := func(other Resulted) bool {
-		return other.IsFirst() && UseAt(uses, other.TestedAt) == UseAt(uses, r.TestedAt)
+	replacesVoid := func(other Report) bool {
+		return other.IsFirst() && uses.OfSwab(other.TestedAt) == uses.OfSwab(r.TestedAt)
 	}
 	if slices.ContainsFunc(void, revisedByR) && !slices.ContainsFunc(results, replacesVoid) {
 		return nil
 	}
 
-	sharesRun := slices.ContainsFunc(results, func(other Resulted) bool {
+	sharesRun := slices.ContainsFunc(results, func(other Report) bool {
 		sameRun := bytes.Equal(other.Lab, r.Lab) && other.TestedAt == r.TestedAt
 		newTube := other.ReceivedAt != 0 && !beforeReuse(other.receivedBy())
 		return sameRun && newTube
@@ -93,21 +92,12 @@ func asRerun(uses []Use, r *Resulted, results, void []Resulted) *rerun {
 	return &rerun{lab: r.Lab, receivedAt: r.ReceivedAt, testedAt: r.TestedAt, placedAt: placedAt, exact: sharesRun}
 }
 
-// receivedBy returns the latest time that ReceivedAt may mean. Lab systems that keep only the
-// day of reception write its midnight.
-func (m *Resulted) receivedBy() int64 {
-	if m.ReceivedAt == midnight(m.ReceivedAt) {
-		return m.ReceivedAt + (24 * time.Hour).Milliseconds() - 1
-	}
-	return m.ReceivedAt
-}
-
 // placeOfReception returns a time within the use in which r's tube was received, or 0 if that
 // use is uncertain.
-func placeOfReception(uses []Use, r *Resulted, results []Resulted) int64 {
+func (uses Uses[V]) placeOfReception(r *Report, results []Report) int64 {
 	// Prefer the first test after the reception, if both are in the same use.
 	firstTest := firstTestSinceReception(r, results)
-	k := UseAt(uses, firstTest)
+	k := uses.OfSwab(firstTest)
 	if k < 0 {
 		return firstTest
 	}
@@ -115,14 +105,14 @@ func placeOfReception(uses []Use, r *Resulted, results []Resulted) int64 {
 		return firstTest
 	}
 
-	k = UseAt(uses, r.receivedBy()+Skew.Milliseconds())
+	k = uses.OfSwab(r.receivedBy() + Skew.Milliseconds())
 	if k < 0 {
 		return 0
 	}
 	if k > 0 && uses[k-1].Opened >= r.ReceivedAt {
 		return 0 // two uses fit, as when only the day of reception is known
 	}
-	testedBefore := func(other Resulted) bool { return uses[k].Opened <= other.TestedAt && other.TestedAt < r.ReceivedAt }
+	testedBefore := func(other Report) bool { return uses[k].Opened <= other.TestedAt && other.TestedAt < r.ReceivedAt }
 	if slices.ContainsFunc(results, testedBefore) {
 		return 0 // a reception between a test and the next swab may come from a wrong clock
 	}
@@ -131,7 +121,7 @@ func placeOfReception(uses []Use, r *Resulted, results []Resulted) int64 {
 
 // firstTestSinceReception returns when the label was first tested after r's reception. If only the
 // day of reception is known, it returns r's own testing time.
-func firstTestSinceReception(r *Resulted, results []Resulted) int64 {
+func firstTestSinceReception(r *Report, results []Report) int64 {
 	first := r.TestedAt
 	if r.receivedBy() != r.ReceivedAt {
 		return first
@@ -139,7 +129,7 @@ func firstTestSinceReception(r *Resulted, results []Resulted) int64 {
 	for i := range results {
 		other := &results[i]
 		sinceReception := other.TestedAt >= r.ReceivedAt || other.ReceivedAt == r.ReceivedAt
-		if sinceReception && other.Status != StatusWithdrawn {
+		if sinceReception && !other.Withdrawn {
 			first = min(first, other.TestedAt)
 		}
 	}
@@ -148,11 +138,11 @@ func firstTestSinceReception(r *Resulted, results []Resulted) int64 {
 
 // PlacedAt returns the time that decides a result's use. That is the testing time or, for a rerun,
 // a time within the use in which the tube was received.
-func PlacedAt(uses []Use, m *Resulted) int64 {
+func (uses Uses[V]) PlacedAt(m *Report) int64 {
 	if len(uses) > 0 {
 		if r := uses[0].reruns.find(m); r != nil {
 			return r.placedAt
 		}
 	}
-	return m.testedAt()
+	return m.TestTime()
 }
