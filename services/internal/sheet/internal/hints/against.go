@@ -38,8 +38,8 @@ func SpeaksAgainstNegative(text string) bool {
 	if IsContraryRemark(text) {
 		return true
 	}
-	if len(text) > maxRemark || len(text) > maxEnglishRemark && celltext.IsASCII(text) ||
-		!strings.ContainsAny(text, "阳陽疑灰翘起扩确待需须议复审异效误") && !celltext.ContainsAny(strings.ToLower(text), "pos", "in", "equi", "pre", "unver", "recol") { // as nearly every cell
+	tooLong := len(text) > maxRemark || len(text) > maxEnglishRemark && celltext.IsASCII(text)
+	if tooLong || !mayHaveFindingWord(text) {
 		return false
 	}
 	s := celltext.Spaced(text)
@@ -47,6 +47,12 @@ func SpeaksAgainstNegative(text string) bool {
 		return false
 	}
 	return slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool { return findingWords.MatchString(otherFinding.ReplaceAllString(c, " ")) })
+}
+
+// mayHaveFindingWord is a cheap filter that spares nearly every cell the regular expressions.
+func mayHaveFindingWord(text string) bool {
+	return strings.ContainsAny(text, "阳陽疑灰翘起扩确待需须议复审异效误") ||
+		celltext.ContainsAny(strings.ToLower(text), "pos", "in", "equi", "pre", "unver", "recol")
 }
 
 var (

@@ -51,10 +51,13 @@ var (
 // IsRoutine reports whether a text is known to say nothing of any row.
 func IsRoutine(m *mapping.Meaning, name, text string) bool {
 	h := celltext.Spaced(name)
-	if m.Kind.At("until") >= 0 && (m.IsField(name, "until") || m.IsField(name, "last_contact") || spanLabel.MatchString(h)) { // it would change how long people are restricted
+	if m.Kind.At("until") >= 0 && labelsDuration(m, name, h) {
 		return false
 	}
-	if !strings.ContainsFunc(text, unicode.IsLetter) || celltext.IsNothing(text) || RoutineValue.MatchString(text) || routineLabel.MatchString(h) || RoutineHeader.MatchString(h) {
+	if wordless := !strings.ContainsFunc(text, unicode.IsLetter); wordless || celltext.IsNothing(text) {
+		return true
+	}
+	if RoutineValue.MatchString(text) || routineLabel.MatchString(h) || RoutineHeader.MatchString(h) {
 		return true
 	}
 	if reason := HeadedReason(lexicon.RoutinePlace.ReplaceAllString(text, "")); reason != "" && reason == m.PresetReason() {
@@ -65,6 +68,11 @@ func IsRoutine(m *mapping.Meaning, name, text string) bool {
 		s = strings.ReplaceAll(s, "疫苗", "")
 	}
 	return lexicon.RoutineWords.ReplaceAllString(s, "") == ""
+}
+
+// labelsDuration reports whether a label is about how long people are restricted.
+func labelsDuration(m *mapping.Meaning, label, spaced string) bool {
+	return m.IsField(label, "until") || m.IsField(label, "last_contact") || spanLabel.MatchString(spaced)
 }
 
 // Asides gathers those of a file that is being read.
@@ -102,7 +110,11 @@ func (a *Asides) Add(to []Aside, name, text string, own bool, place func() strin
 			if m.Kind.Tested() && !own {
 				noteRemarked(m, name, text, place)
 			}
-			r.routine = r.Sense == Sense{reason: r.reason} && short == text && IsRoutine(m, name, text) && (!m.IsList() || saysNothing(m, name, text))
+			atMostReason, readWhole := r.Sense == Sense{reason: r.reason}, short == text
+			r.routine = atMostReason && readWhole && IsRoutine(m, name, text)
+			if r.routine && m.IsList() {
+				r.routine = saysNothing(m, name, text)
+			}
 		}
 		if a.Known == nil || len(a.Known) > lexicon.MaxNames {
 			a.Known = map[asideText]reading{}
@@ -159,7 +171,10 @@ func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() s
 	m := a.Meaning
 	for _, said := range celltext.Brackets.FindAllString(celltext.Plain(text), maxBrackets) {
 		said = strings.Trim(said, "()[]【】<>")
-		if t := m.Lexicon.Test(said); m.Kind.Tested() && (t.Class >= lexicon.Panel && t.Class <= lexicon.Control && t.Doubt == lexicon.Explained || t.Class == lexicon.Unnamed && !header) {
+		t := m.Lexicon.Test(said)
+		knownTest := t.Class >= lexicon.Panel && t.Class <= lexicon.Control && t.Doubt == lexicon.Explained
+		unnamedInCell := t.Class == lexicon.Unnamed && !header
+		if m.Kind.Tested() && (knownTest || unnamedInCell) {
 			continue
 		}
 		if m.Kind.Tested() && m.Lexicon.Test(text).IsPlain() && m.Lexicon.Test("新冠核酸 "+said).IsPlain() {
@@ -167,10 +182,13 @@ func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() s
 		}
 		if header {
 			_, translated := m.Words[celltext.HeaderKey(said)]
-			if _, zone := parse.CutZone(said); translated || zone != nil || instruction.MatchString(said) && (!m.IsField(text, "outcome") || ofOutcomes.MatchString(said)) || m.Saved[m.Key(text)] {
-				if !translated && zone == nil && !m.Saved[m.Key(text)] {
-					a.Point(said, place)
-				}
+			_, zone := parse.CutZone(said)
+			if translated || zone != nil || m.Saved[m.Key(text)] {
+				continue
+			}
+			isInstruction := instruction.MatchString(said) && (!m.IsField(text, "outcome") || ofOutcomes.MatchString(said))
+			if isInstruction {
+				a.Point(said, place)
 				continue
 			}
 		}
@@ -181,7 +199,11 @@ func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() s
 
 // HasBrackets reports whether the brackets of a field's values are not read with them.
 func HasBrackets(field string) bool {
-	return field == schema.Dropped || field == "name" || field == "test" || field == "order"
+	switch field {
+	case schema.Dropped, "name", "test", "order":
+		return true
+	}
+	return false
 }
 
 // Line adds the texts of a line that is no row.
@@ -190,7 +212,11 @@ func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
 	for i := 0; i < len(cells); i++ {
 		cell := celltext.Plain(celltext.Clean(cells[i]))
 		_, field := a.Meaning.Words[celltext.HeaderKey(cell)]
-		if i+1 < len(cells) && !strings.Contains(celltext.Plain(cells[i+1]), ":") && strings.HasSuffix(cell, ":") || i == 0 && len(cells) == 2 && (field || mapping.LabelOf(cell).Zone) {
+		valueFollows := i+1 < len(cells) && !strings.Contains(celltext.Plain(cells[i+1]), ":") && strings.HasSuffix(cell, ":")
+		if firstOfPair := i == 0 && len(cells) == 2; firstOfPair && !valueFollows {
+			valueFollows = field || mapping.LabelOf(cell).Zone
+		}
+		if valueFollows {
 			cell, i = strings.TrimSuffix(cell, ":")+":"+celltext.Plain(celltext.Clean(cells[i+1])), i+1
 		}
 		if a.Meaning.IsIgnored(cell) {
@@ -200,7 +226,7 @@ func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
 		name, from := "", 0
 		for _, at := range append(mapping.Labelled.FindAllStringSubmatchIndex(cell, grid.MaxTexts), []int{len(cell), len(cell), 0, 0}) {
 			text, before := strings.Trim(cell[from:at[0]], " ,;"), len(to)
-			if text == "" && !routineLabel.MatchString(celltext.Spaced(name)) && (AllRows.MatchString(name) || celltext.IsTitle(name)) { // 以下人员已解除:
+			if text == "" && isHeadingLabel(name) {
 				name, text = "", name
 			} else if text == "" && a.Meaning.IsList() && !saysNothing(a.Meaning, name, "") {
 				a.Point(name, place)
@@ -214,9 +240,18 @@ func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
 	return to
 }
 
+// isHeadingLabel reports whether a label without a value is a heading, such as "以下人员已解除:".
+func isHeadingLabel(label string) bool {
+	return !routineLabel.MatchString(celltext.Spaced(label)) && (AllRows.MatchString(label) || celltext.IsTitle(label))
+}
+
 // IsNoName reports whether a text that stands alone speaks of other rows, even in the column of names.
 func IsNoName(text string) bool {
-	return text != "" && !celltext.HoldsNumber(text) && (strings.Contains(text, "人员") && Enumerated.MatchString(celltext.Plain(text)) || strings.Contains(text, "码人员") || RowsAbove.MatchString(text))
+	if text == "" || celltext.HoldsNumber(text) {
+		return false
+	}
+	numberedHeading := strings.Contains(text, "人员") && Enumerated.MatchString(celltext.Plain(text))
+	return numberedHeading || strings.Contains(text, "码人员") || RowsAbove.MatchString(text)
 }
 
 // Hold keeps a row back where an aside is against it, and tells ResultRows what is theirs to weigh.
@@ -256,14 +291,20 @@ func (a *Asides) unweighed(s Sense, values []string) reject.Objection {
 	if m.Kind.At("level") >= 0 {
 		c := m.Kind.At("reason")
 		_, unread := parse.Cause(cmp.Or(values[c], m.Fixed[c]), nil)
-		graver := s.level != "" || s.named != "" || s.longer || s.reason != "" && parse.IsGraver(parse.UsualLevel(s.reason), parse.UsualLevel(m.PresetReason()))
+		graver := s.level != "" || s.named != "" || s.longer
+		if !graver && s.reason != "" {
+			graver = parse.IsGraver(parse.UsualLevel(s.reason), parse.UsualLevel(m.PresetReason()))
+		}
 		if graver && (unread != nil || !slices.ContainsFunc(values, func(v string) bool { return v != "" })) {
 			return reject.SaysOrdersMore
 		}
 		return ""
 	}
+	if s.Zone == nil || a.Zoned {
+		return ""
+	}
 	for c := range m.Kind.Columns {
-		if col := &m.Kind.Columns[c]; s.Zone != nil && !a.Zoned && col.IsTime() && col.Required {
+		if col := &m.Kind.Columns[c]; col.IsTime() && col.Required {
 			if _, err := parse.Instant(cmp.Or(values[c], m.Fixed[c]), s.Zone); err != nil {
 				return reject.SaysZone
 			}
@@ -321,7 +362,8 @@ func saysNothing(m *mapping.Meaning, name, text string) bool {
 	for routineLabel.MatchString(label) {
 		label = routineLabel.ReplaceAllString(label, "")
 	}
-	if celltext.Leaves(lexicon.RoutineWords, label) && !mapping.FreeLabel.MatchString(label) && !m.IsField(name, "reason") || SomeNumber.MatchString(celltext.Plain(text)) {
+	unknownLabel := celltext.Leaves(lexicon.RoutineWords, label) && !mapping.FreeLabel.MatchString(label) && !m.IsField(name, "reason")
+	if unknownLabel || SomeNumber.MatchString(celltext.Plain(text)) {
 		return false
 	}
 	office := lexicon.Issuer.FindString(text)
@@ -332,7 +374,8 @@ func saysNothing(m *mapping.Meaning, name, text string) bool {
 	if len(mentions(text)) > 0 || ExclusionsOf(m).Text(text) != Counts {
 		return false
 	}
-	return celltext.IsNothing(rest) || !celltext.Leaves(lexicon.RoutineWords, celltext.Spaced(rest)) || signs && label == "" && utf8.RuneCountInString(text) <= maxNameRunes
+	isSignature := signs && label == "" && utf8.RuneCountInString(text) <= maxNameRunes
+	return isSignature || celltext.IsNothing(rest) || !celltext.Leaves(lexicon.RoutineWords, celltext.Spaced(rest))
 }
 
 // Point points out a text of a list that is not weighed: it holds no row back.
@@ -382,8 +425,8 @@ func (a *Asides) InCell(to []Aside, field, cell string, place func() string) []A
 			more = ExclusionsOf(a.Meaning).Text(cell) != Counts || prolongs(cell) || ColourIn(mapping.Label{}, cell) != ""
 		}
 	}
-	switch {
-	case more && (field == "name" || field == "phone") && len(mentions(cell)) > 0:
+	switch isContactDetail := field == "name" || field == "phone"; {
+	case more && isContactDetail && len(mentions(cell)) > 0:
 		return a.Add(to, "", cell, true, place)
 	case more:
 		a.Point(cell, place)

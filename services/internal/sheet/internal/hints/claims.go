@@ -79,7 +79,10 @@ func OfCovid() Claim {
 func OfNucleicAcid(columns UnknownColumns) Claim {
 	return Claim{func(m *mapping.Meaning, header, cell string) bool {
 		c := columns.Named(m, header)
-		return c.Watched && c.mayNameTest && !c.Label.Zone && cellSense(m, c.Label, cell).Other
+		if !c.Watched || !c.mayNameTest || c.Label.Zone {
+			return false
+		}
+		return cellSense(m, c.Label, cell).Other
 	}}
 }
 

@@ -64,8 +64,16 @@ func IsContraryRemark(text string) bool {
 	}
 	return slices.ContainsFunc(clause.FindAllString(celltext.Spaced(text), clauses), func(c string) bool {
 		c = strings.TrimSpace(c)
-		return (contraryRemark.MatchString(c) && !mapping.ElsewhereHeader.MatchString(c) || failedRemark.MatchString(c) && !notFailed.MatchString(strings.ReplaceAll(c, "原因", ""))) && !guidance.MatchString(c)
+		return (tellsOfFinding(c) || tellsOfFailure(c)) && !guidance.MatchString(c)
 	})
+}
+
+func tellsOfFinding(text string) bool {
+	return contraryRemark.MatchString(text) && !mapping.ElsewhereHeader.MatchString(text)
+}
+
+func tellsOfFailure(text string) bool {
+	return failedRemark.MatchString(text) && !notFailed.MatchString(strings.ReplaceAll(text, "原因", ""))
 }
 
 // contradicts reports whether a cell does not fit a negative. Where the lab has concluded,
@@ -74,11 +82,7 @@ func (c UnknownColumn) contradicts(cell string, concluded bool, l *lexicon.Lexic
 	switch {
 	case cell == "", !c.Watched, c.Descriptive:
 		return false
-	case c.Label.Foreign && IsContraryRemark(cell), !c.Label.Foreign && SpeaksAgainstNegative(cell), c.assesses && fault.MatchString(celltext.Spaced(cell)):
-		return true
-	case c.Flags && l.Flag(cell) >= lexicon.FlagAbnormal, c.alarm && answers[true].MatchString(celltext.Spaced(cell)), c.assures && answers[false].MatchString(celltext.Spaced(cell)):
-		return true
-	case c.Channel && !concluded && parse.IsCtBelow(cell, parse.CtHighest), !c.dye && c.hasSignal(cell):
+	case c.remarksAgainst(cell), c.raisesFlag(cell, l), c.showsAmplification(cell, concluded):
 		return true
 	case !c.Finding && !lexicon.SoundsPositive(cell):
 		return false
@@ -88,6 +92,29 @@ func (c UnknownColumn) contradicts(cell string, concluded bool, l *lexicon.Lexic
 		return outcome == "positive" && utf8.RuneCountInString(cell) > 1 && !mapping.ElsewhereHeader.MatchString(cell)
 	}
 	return err == nil && outcome != "negative"
+}
+
+// remarksAgainst reports whether a cell's words speak against a negative.
+func (c UnknownColumn) remarksAgainst(cell string) bool {
+	isContrary := SpeaksAgainstNegative
+	if c.Label.Foreign {
+		isContrary = IsContraryRemark
+	}
+	return isContrary(cell) || c.assesses && fault.MatchString(celltext.Spaced(cell))
+}
+
+// raisesFlag reports whether a cell is an abnormal flag, a yes to an alarm, or a no to an assurance.
+func (c UnknownColumn) raisesFlag(cell string, l *lexicon.Lexicon) bool {
+	abnormal := c.Flags && l.Flag(cell) >= lexicon.FlagAbnormal
+	alarmed := c.alarm && answers[true].MatchString(celltext.Spaced(cell))
+	unassured := c.assures && answers[false].MatchString(celltext.Spaced(cell))
+	return abnormal || alarmed || unassured
+}
+
+// showsAmplification reports whether a cell has a Ct value or signal that a negative would not have.
+func (c UnknownColumn) showsAmplification(cell string, concluded bool) bool {
+	unweighedCt := c.Channel && !concluded && parse.IsCtBelow(cell, parse.CtHighest)
+	return unweighedCt || !c.dye && c.hasSignal(cell)
 }
 
 // hasSignal reports whether a cell holds a Ct value that no negative target has.
@@ -105,15 +132,21 @@ var besideTest = lazyregexp.New(`阴性|[已未加另]|[点室科所]$`)
 // isOtherTest reports whether a cell names another test. 抗原阳性 does not: it says why somebody came.
 func isOtherTest(l *lexicon.Lexicon, cell string) bool {
 	marked := celltext.ContainsAny(cell, "核酸", "抗", "胶体金", "RNA", "PCR", "Ig", "Ag", "ntigen", "ntibod") // spares most cells a closer look
-	return marked && l.NamesOtherTest(cell) && !lexicon.ReasonWords.MatchString(cell) && !besideTest.MatchString(cell)
+	return marked && l.NamesOtherTest(cell) && !isIncidental(cell)
+}
+
+// isIncidental reports whether a text names a test only in passing, such as the reason for a visit.
+func isIncidental(text string) bool {
+	return lexicon.ReasonWords.MatchString(text) || besideTest.MatchString(text)
 }
 
 // newUnknownColumn reads the header of a column of results that means no field.
 func newUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 	h := celltext.Spaced(header)
 	_, meant := m.Words[m.Key(header)]
+	irrelevant := meant || m.IsSilenced(header) || mapping.ElsewhereHeader.MatchString(h)
 	c := UnknownColumn{
-		Watched:     !meant && !m.IsSilenced(header) && !mapping.ElsewhereHeader.MatchString(h) && m.Lexicon.Test(header).Class < lexicon.Control,
+		Watched:     !irrelevant && m.Lexicon.Test(header).Class < lexicon.Control,
 		Finding:     findingHeader.MatchString(h),
 		Channel:     ChannelHeader.MatchString(h),
 		dye:         dyeHeader.MatchString(h),
@@ -127,7 +160,8 @@ func newUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 		Descriptive: schema.IsDescriptive(celltext.HeaderKey(header)),
 	}
 	t := m.Lexicon.Test(header)
-	c.Virus = c.Watched && t.Virus && (t.Class == lexicon.Disease || t.Class == lexicon.NucleicAcid)
+	namesWholeTest := t.Class == lexicon.Disease || t.Class == lexicon.NucleicAcid
+	c.Virus = c.Watched && t.Virus && namesWholeTest
 	return c
 }
 

@@ -137,7 +137,8 @@ var (
 // IsPhrase reports whether a cell says nothing but that its row is out.
 func (e *exclusions) IsPhrase(cell string) bool {
 	first, _ := utf8.DecodeRuneInString(cell)
-	return len(cell) <= 48 && strings.ContainsRune(e.initials, first) && !strings.ContainsAny(cell, "0123456789") && e.phrase.MatchString(celltext.Spaced(cell))
+	mayMatch := len(cell) <= 48 && strings.ContainsRune(e.initials, first) && !strings.ContainsAny(cell, "0123456789")
+	return mayMatch && e.phrase.MatchString(celltext.Spaced(cell))
 }
 
 // superseded voids an earlier report in favour of the one at hand.
@@ -233,10 +234,12 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	for _, said := range legend.FindAllStringSubmatch(strings.Join(celltext.Brackets.FindAllString(celltext.Plain(header), -1), ""), 10) {
 		c.words[said[1]] = said[2]
 	}
-	if c.reason = m.Kind.At("reason"); c.reason >= 0 && m.PresetReason() != "recovered" && (m.Kind.Name != schema.Leads.Name || !mapping.IsListHeader(m.Key(header))) {
-		c.of, c.keepsOpen = m, keepsOpenBy(m, h)
-	}
-	if c.reason >= 0 && (m.Kind.Name != schema.Leads.Name || !mapping.IsListHeader(m.Key(header))) {
+	c.reason = m.Kind.At("reason")
+	listColumnOfLead := m.Kind.Name == schema.Leads.Name && mapping.IsListHeader(m.Key(header))
+	if c.reason >= 0 && !listColumnOfLead {
+		if m.PresetReason() != "recovered" {
+			c.of, c.keepsOpen = m, keepsOpenBy(m, h)
+		}
 		c.witness = witnessOf(header)
 	}
 	if c.reason >= 0 && diagnosis.MatchString(h) {
@@ -254,7 +257,8 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	}
 	bare := strings.Replace(h, "是否", "", 1)
 	subject, _ := strings.CutPrefix(strings.TrimPrefix(strings.TrimPrefix(bare, "is "), "判定"), "为")
-	if cause, err := parse.Cause(subject, nil); err == nil && bare != h && c.reason >= 0 && !partOfCause.MatchString(subject) {
+	mayAskForCause := bare != h && c.reason >= 0
+	if cause, err := parse.Cause(subject, nil); err == nil && mayAskForCause && !partOfCause.MatchString(subject) {
 		c.Cause = cause
 	}
 	if cause, err := parse.Cause(liesIn.ReplaceAllString(becomes.ReplaceAllString(subject, ""), ""), nil); err == nil && c.reason >= 0 && !slices.Contains(gravest, cause) {
@@ -266,7 +270,8 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	c.ticked.longer = c.reason >= 0 && prolongs(bare)
 	isQuestion := asks.MatchString(h)
 	excludes, confirms, orders := e.Text(bare) != Counts, c.Cause != "" || e.question.MatchString(h), c.reason >= 0 && ordered.MatchString(h)
-	c.Screens = confirms || orders || excludes && (isQuestion || explains.MatchString(h))
+	recordsExclusion := excludes && (isQuestion || explains.MatchString(h))
+	c.Screens = confirms || orders || recordsExclusion
 	switch {
 	case confirms:
 		c.weigh = func(cell string) Verdict { return e.answer(cell, false, isQuestion && c.Cause == "") }
@@ -416,7 +421,7 @@ func (c *StatusColumn) Reject(cell string, values []string) *reject.Reject {
 		return bad
 	}
 	said := cellSense(c.meaning, c.label, celltext.Clean(cell))
-	if s := celltext.Clean(cell); c.ticked != (Sense{}) && s != "" && !celltext.IsNothing(s) && (answers[true].MatchString(celltext.Spaced(s)) || c.ticked.longer && s[0] >= '1' && s[0] <= '9') {
+	if c.isTicked(celltext.Clean(cell)) {
 		said = c.ticked
 	}
 	says, fix := against(c.meaning, said, values)
@@ -427,6 +432,15 @@ func (c *StatusColumn) Reject(cell string, values []string) *reject.Reject {
 		return &reject.Reject{Code: reject.CodeInDoubt, Message: "a cell without a header " + says.String(), Fix: fix + ", or empty that cell"}
 	}
 	return &reject.Reject{Code: reject.CodeInDoubt, Message: fmt.Sprintf("the column %q %s", c.Header, says), Fix: fix + "; if it is about something else, " + c.remedy()}
+}
+
+// isTicked reports whether a cell affirms what its header orders: with a yes or, for an extension, with a number.
+func (c *StatusColumn) isTicked(cell string) bool {
+	if c.ticked == (Sense{}) || cell == "" || celltext.IsNothing(cell) {
+		return false
+	}
+	givesExtension := c.ticked.longer && cell[0] >= '1' && cell[0] <= '9'
+	return givesExtension || answers[true].MatchString(celltext.Spaced(cell))
 }
 
 func (c *StatusColumn) takesOut(cell string, values []string) *reject.Reject {
@@ -486,7 +500,8 @@ func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	if e == nil || !mayHead(m, text) || strings.Contains(text, "含") {
 		return nil
 	}
-	v := max(titleVerdict(m, text), doubtIf(!m.Kind.Tested() && !m.NamesDiseases() && m.Lexicon.Catalogue == nil && cellSense(m, mapping.Label{}, text).Other))
+	assumesCovid := !m.Kind.Tested() && !m.NamesDiseases() && m.Lexicon.Catalogue == nil
+	v := max(titleVerdict(m, text), doubtIf(assumesCovid && cellSense(m, mapping.Label{}, text).Other))
 	place, fix := fmt.Sprintf("%s %q", reject.ByWorksheet, text), fmt.Sprintf("rename the worksheet, or add --ignore %q", text)
 	if line > 0 {
 		v, place, fix = min(v, InDoubt), fmt.Sprintf("%s in line %d", reject.ByHeading, line), "take that line out, or name its text with --ignore"
@@ -536,7 +551,9 @@ func (n *LateNumbers) Doubts(cell, own string, line int) bool {
 		return false
 	}
 	n.filled++
-	if len(cell) < 18 || !celltext.IsDigits(cell[:17]) || own == "" || strings.EqualFold(cell, own) || !parse.IsResident(cell) {
+	looksLikeNumber := len(cell) >= 18 && celltext.IsDigits(cell[:17])
+	differsFromOwn := own != "" && !strings.EqualFold(cell, own)
+	if !looksLikeNumber || !differsFromOwn || !parse.IsResident(cell) {
 		return false
 	}
 	n.numbers++

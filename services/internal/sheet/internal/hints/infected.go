@@ -85,7 +85,15 @@ func unknownIn(m *mapping.Meaning, s string) string {
 // isHarmless reports whether a spaced text says nothing against the end of a row with that reason.
 func isHarmless(m *mapping.Meaning, s, reason string) bool {
 	outcome, _ := m.Lexicon.Outcome(s) // a word that is not known is no outcome
-	return outcome == "negative" || !undone.MatchString(s) && (ExclusionsOf(m).phrase.MatchString(s) || unknownIn(m, s) == "" && !namesOtherContact(s, reason))
+	switch {
+	case outcome == "negative":
+		return true
+	case undone.MatchString(s):
+		return false
+	case ExclusionsOf(m).phrase.MatchString(s):
+		return true
+	}
+	return unknownIn(m, s) == "" && !namesOtherContact(s, reason)
 }
 
 // keepsOpenBy weighs the cells under a spaced header; nil: they are about somebody else.
@@ -97,14 +105,19 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 	h = strings.Join(own, "及")
 	topic := strings.NewReplacer("是否", "", "与否", "").Replace(h)
 	question, grave := asks.MatchString(h), mentionsInfection(topic) || careHeader.MatchString(h)
-	if !question && (unrelatedHeader.MatchString(h) || !grave && testHeader.MatchString(h) && circumstanceHeader.MatchString(h)) {
+	circumstanceOfTest := !grave && testHeader.MatchString(h) && circumstanceHeader.MatchString(h)
+	if !question && (circumstanceOfTest || unrelatedHeader.MatchString(h)) {
 		return func(cell, _ string) bool { return mentionsInfection(cell) }
 	}
 	// Under any other header a date or a yes affirms what the header says.
-	neutral := !question && !grave && (courseHeader.MatchString(h) || testHeader.MatchString(h) || ownState.MatchString(h))
+	aboutProgress := courseHeader.MatchString(h) || testHeader.MatchString(h) || ownState.MatchString(h)
+	neutral := aboutProgress && !question && !grave
 	ill := !goodNews.MatchString(topic) && (ExclusionsOf(m).phrase.MatchString(topic) || unknownIn(m, ills.ReplaceAllString(topic, "_")) == "")
 	return func(cell, reason string) bool {
-		if named, _ := parse.Cause(cell, nil); neutral && named != "" && named == reason || parse.IsInfection(reason) && onsetHeader.MatchString(h) {
+		named, _ := parse.Cause(cell, nil)
+		repeatsReason := neutral && named != "" && named == reason
+		onsetOfCase := parse.IsInfection(reason) && onsetHeader.MatchString(h)
+		if repeatsReason || onsetOfCase {
 			return false
 		}
 		answer := bareAnswer.FindString(cell)
@@ -117,7 +130,8 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 			return !question || !isHarmless(m, topic, reason)
 		}
 		outcome, _ := m.Lexicon.Outcome(cell) // a word that is not known is no outcome
-		return !neutral && outcome != "negative" && !ExclusionsOf(m).Word.MatchString(cell) && !isHarmless(m, topic, reason)
+		affirmsHeader := !neutral && outcome != "negative" && !ExclusionsOf(m).Word.MatchString(cell)
+		return affirmsHeader && !isHarmless(m, topic, reason)
 	}
 }
 
@@ -137,10 +151,13 @@ func (c *StatusColumn) DoubtOmission(bad *reject.Reject, cell string, values []s
 		reason, _ = parse.Cause(values[c.reason], nil) // one that is not known covers nothing
 	}
 	said := celltext.Spaced(cmp.Or(c.words[cell], cell))
-	if other := c.otherKind(cell, values); other != "" && other != notRestricted && other != unzoned && !parse.IsInfection(reason) {
+	other := c.otherKind(cell, values)
+	restrictedOtherwise := other != "" && other != notRestricted && other != unzoned
+	if restrictedOtherwise && !parse.IsInfection(reason) {
 		return c.stillOpen(bad)
 	}
-	if c.weigh != nil && c.VerdictOf(cell) == excluded && (c.Cause == "" || c.Cause == reason) { // it takes the row out: only what it adds is weighed
+	aboutOwnReason := c.Cause == "" || c.Cause == reason
+	if c.weigh != nil && c.VerdictOf(cell) == excluded && aboutOwnReason { // it takes the row out: only what it adds is weighed
 		if said = strings.TrimPrefix(said, bareAnswer.FindString(said)); ExclusionsOf(c.of).phrase.MatchString(said) || isHarmless(c.of, said, reason) {
 			return bad
 		}
@@ -177,14 +194,15 @@ func (c *StatusColumn) place() string {
 // DoubtOmission is the same for what else a row says: the comments on its cells, and a reason that is none, or graver than the list's.
 func DoubtOmission(m *mapping.Meaning, bad *reject.Reject, values []string, comments ...string) *reject.Reject {
 	c := m.Kind.At("reason")
-	if bad == nil || !bad.Omitted || c < 0 || m.PresetReason() == "recovered" {
+	omitted := bad != nil && bad.Omitted
+	if !omitted || c < 0 || m.PresetReason() == "recovered" {
 		return bad
 	}
 	reason, err := parse.Cause(values[c], nil)
 	if err != nil && !celltext.IsNothing(values[c]) && !isHarmless(m, celltext.Spaced(values[c]), "") {
 		return stillOpen(bad, "its reason", "correct that cell")
 	}
-	if list := m.PresetReason(); list != "" && reason != list && !parse.IsInfection(list) && (parse.IsInfection(reason) || reason == "close_contact") {
+	if outranksList(reason, m.PresetReason()) {
 		return stillOpen(bad, "its reason, which has a higher risk than the list's,", "empty that cell")
 	}
 	if slices.ContainsFunc(comments, func(s string) bool {
@@ -194,6 +212,14 @@ func DoubtOmission(m *mapping.Meaning, bad *reject.Reject, values []string, comm
 		return stillOpen(bad, "a comment on it", "take that comment out")
 	}
 	return bad
+}
+
+// outranksList reports whether a row's reason is graver than the reason of its list.
+func outranksList(reason, list string) bool {
+	if list == "" || reason == list || parse.IsInfection(list) {
+		return false
+	}
+	return parse.IsInfection(reason) || reason == "close_contact"
 }
 
 // stillOpen names the reason as the field at fault, which tells this doubt from those about a row that nothing takes out.

@@ -151,10 +151,20 @@ func witnessOf(header string) *witness {
 		graded: gradesPlace.MatchString(h), either: bothContacts.MatchString(h), read: map[[2]string]string{}}
 	if !w.source && !whoHeader.MatchString(h) {
 		w.named = mentions(strings.Replace(h, "是否", " ", 1))
-		w.tests = testHeader.MatchString(h) && !circumstanceHeader.MatchString(h) && !planHeader.MatchString(h) && !othersHeader.MatchString(h) &&
-			(!asks.MatchString(h) || celltext.ContainsAny(h, "异常", "检出"))
+		w.tests = headsTestResults(h)
 	}
 	return w
+}
+
+// headsTestResults reports whether a spaced header is about what the person's own tests found.
+func headsTestResults(h string) bool {
+	switch {
+	case !testHeader.MatchString(h):
+		return false
+	case circumstanceHeader.MatchString(h), planHeader.MatchString(h), othersHeader.MatchString(h):
+		return false
+	}
+	return !asks.MatchString(h) || celltext.ContainsAny(h, "异常", "检出")
 }
 
 // other is a kind of people that a cell gives its row's person against their reason; "": none.
@@ -186,7 +196,8 @@ func (w *witness) judge(cell, listed string) string {
 	if affirmed {
 		named = w.named
 	}
-	if s := celltext.Spaced(cell); len(named) == 0 && w.tests && !denial.MatchString(s) && noFinding.ReplaceAllString(s, "") != "" {
+	isTestResult := len(named) == 0 && w.tests
+	if s := celltext.Spaced(cell); isTestResult && !denial.MatchString(s) && noFinding.ReplaceAllString(s, "") != "" {
 		named = []string{someInfection}
 	}
 	if len(named) == 0 {
@@ -197,14 +208,23 @@ func (w *witness) judge(cell, listed string) string {
 		return ""
 	}
 	for _, reason := range named {
-		switch {
-		case w.source && (!isContact(reason) && reason != "spacetime" || reason == "close_contact" && listed == "secondary_contact"):
-		case w.graded && reason == "risk_area", affirmed && w.either && isContact(reason) && isContact(listed):
+		switch bothAreContacts := isContact(reason) && isContact(listed); {
+		case w.source && mayBeSourceOf(reason, listed):
+		case w.graded && reason == "risk_area":
+		case affirmed && w.either && bothAreContacts:
 		case differs(reason, listed, w.stated && !affirmed && !w.source):
 			return reason
 		}
 	}
 	return ""
+}
+
+// mayBeSourceOf reports whether somebody with a reason may have exposed a person with the listed reason.
+func mayBeSourceOf(reason, listed string) bool {
+	if reason == "close_contact" && listed == "secondary_contact" {
+		return true
+	}
+	return !isContact(reason) && reason != "spacetime"
 }
 
 // otherKind is that of a cell under the column.

@@ -52,17 +52,28 @@ func tellsOfTube(text string, free bool) bool {
 		return false
 	}
 	return slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool {
-		if definition.MatchString(c) || !strings.Contains(otherFinding.ReplaceAllString(c, " "), "阳性") && !(tubePlace.MatchString(c) && ofPositives.MatchString(c)) {
+		if definition.MatchString(c) || !mentionsPositive(c) {
 			return false
 		}
-		return tubePlace.MatchString(s) || free && !someRows.MatchString(s) && !ofPositives.MatchString(c)
+		if tubePlace.MatchString(s) {
+			return true
+		}
+		return free && !someRows.MatchString(s) && !ofPositives.MatchString(c)
 	})
+}
+
+// mentionsPositive reports whether a clause has a positive finding, or says where a positive tube is.
+func mentionsPositive(text string) bool {
+	if strings.Contains(otherFinding.ReplaceAllString(text, " "), "阳性") {
+		return true
+	}
+	return tubePlace.MatchString(text) && ofPositives.MatchString(text)
 }
 
 // noteRemarked keeps the labels that a text names, unless it says nothing of them.
 func noteRemarked(m *mapping.Meaning, name, text string, place func() string) {
 	labels, rest := cutLabels(text)
-	if len(labels) == 0 || routineLabel.MatchString(celltext.Spaced(name)) || IsRoutine(m, "", harmlessOfTube.ReplaceAllString(celltext.Spaced(rest), " ")) && (name == "" || mapping.FreeLabel.MatchString(celltext.Spaced(name)) || IsRoutine(m, "", harmlessOfTube.ReplaceAllString(name, " "))) {
+	if len(labels) == 0 || saysNothingOfTubes(m, name, rest) {
 		return
 	}
 	if m.Remarked == nil {
@@ -74,6 +85,18 @@ func noteRemarked(m *mapping.Meaning, name, text string, place func() string) {
 			m.Remarked[tube] = where
 		}
 	}
+}
+
+// saysNothingOfTubes reports whether a named text is routine. The text is given without its barcodes.
+func saysNothingOfTubes(m *mapping.Meaning, name, text string) bool {
+	harmless := func(s string) bool { return IsRoutine(m, "", harmlessOfTube.ReplaceAllString(s, " ")) }
+	switch {
+	case routineLabel.MatchString(celltext.Spaced(name)):
+		return true
+	case !harmless(celltext.Spaced(text)):
+		return false
+	}
+	return name == "" || mapping.FreeLabel.MatchString(celltext.Spaced(name)) || harmless(name)
 }
 
 func noteContraryFooter(m *mapping.Meaning, place string, lastRow int) {

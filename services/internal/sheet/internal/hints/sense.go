@@ -53,9 +53,13 @@ func cellSense(m *mapping.Meaning, l mapping.Label, text string) (s Sense) {
 	case m.Kind.At("level") >= 0:
 		s.level, s.longer = ColourIn(l, text), prolongs(text)
 	case m.Kind.At("product") >= 0:
-		s.Other = (l.Subject || strings.Contains(text, "疫苗")) && lexicon.IsOtherVaccine(celltext.Spaced(text)) && !besideVaccine.MatchString(text)
+		aboutVaccine := l.Subject || strings.Contains(text, "疫苗")
+		s.Other = aboutVaccine && lexicon.IsOtherVaccine(celltext.Spaced(text)) && !besideVaccine.MatchString(text)
 	case m.Kind.At("tube") >= 0:
-		s.Other = isOtherTest(&m.Lexicon, text) || l.Subject && m.Lexicon.Test(text).IsForeign() && !lexicon.ReasonWords.MatchString(text) && !besideTest.MatchString(text)
+		s.Other = isOtherTest(&m.Lexicon, text)
+		if !s.Other && l.Subject {
+			s.Other = m.Lexicon.Test(text).IsForeign() && !isIncidental(text)
+		}
 	}
 	return s
 }
@@ -116,8 +120,13 @@ var titleSource = lazyregexp.New(`(?:` + lexicon.RoutinePlace.String() + `)?(?:�
 func (e *exclusions) isOfOthers(text string) bool {
 	s := e.ownPart(celltext.Spaced(text))
 	return !slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool {
-		others := leftOut.MatchString(c) && !e.IsPhrase(c) || counted.MatchString(c) && !AllRows.MatchString(s)
-		return !others && (e.Text(c) != Counts || nobodysTitle.MatchString(c))
+		switch {
+		case leftOut.MatchString(c) && !e.IsPhrase(c):
+			return false
+		case counted.MatchString(c) && !AllRows.MatchString(s):
+			return false
+		}
+		return e.Text(c) != Counts || nobodysTitle.MatchString(c)
 	})
 }
 
@@ -138,7 +147,7 @@ func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 		}
 	case m.Kind.Tested() && tellsOfTube(text, free):
 		s.contrary, s.Tube = true, true
-	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > maxHeading/3 && !AllRows.MatchString(celltext.Spaced(text))):
+	case strings.Contains(text, "含"), free && isOfSomeRows(text):
 		return Sense{}
 	case name == "" && length > maxHeading && !AllRows.MatchString(celltext.Spaced(text)):
 		return Sense{level: s.level}
@@ -149,7 +158,7 @@ func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 			if !m.Lexicon.Test(text).Virus && (!strings.Contains(text, "核酸") || strings.Contains(lexicon.TestedPeople.ReplaceAllString(text, ""), "核酸")) {
 				subject = lexicon.TestedPeople.ReplaceAllString(text, "") // 住院患者乙肝检测结果
 			}
-			s.Other = m.Lexicon.TitlesOtherTest(subject) && !lexicon.ReasonWords.MatchString(subject) && !besideTest.MatchString(subject)
+			s.Other = m.Lexicon.TitlesOtherTest(subject) && !isIncidental(subject)
 		}
 		s.reason = cmp.Or(HeadedReason(text), HeadedReason(titleSource.ReplaceAllString(text, "")))
 	case text[0] <= '9' || strings.ContainsAny(text, "/、"): // a count or a legend
@@ -170,6 +179,12 @@ func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 		s.Zone = zoneNamed(name)
 	}
 	return s
+}
+
+// isOfSomeRows reports whether a remark is about only some rows. A long remark is, unless it says otherwise.
+func isOfSomeRows(remark string) bool {
+	long := utf8.RuneCountInString(remark) > maxHeading/3
+	return someRows.MatchString(remark) || long && !AllRows.MatchString(celltext.Spaced(remark))
 }
 
 // against holds a sense against a row whose values have been read: what it says, and what settles
@@ -195,7 +210,7 @@ func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objectio
 		return reject.SaysOut, "take that text out if the row does count"
 	case s.Other && m.Kind.Name == "registrations" && value("disease") == "":
 		return reject.SaysOtherSwab, "take the rows of that test out"
-	case s.Other && m.Kind.Name == "doses" && !lexicon.CovidVaccine.MatchString(strings.ToLower(value("product"))) && !m.Lexicon.Vaccine(value("product")).IsAnother():
+	case s.Other && m.Kind.Name == "doses" && !identifiesVaccine(m, value("product")):
 		return reject.SaysOtherVaccine, "add 新冠 to the vaccine's name if it is one against COVID-19"
 	case s.Zone != nil && value("time_zone") == "" && hasChinaTime(m, values):
 		return reject.SaysOtherZone, "write the zone into the times or their headers, such as 时间(UTC)"
@@ -210,6 +225,11 @@ func against(m *mapping.Meaning, s Sense, values []string) (says reject.Objectio
 		return reject.SaysGraverReason, "give that reason with --reason or in a column 人员类别"
 	}
 	return "", ""
+}
+
+// identifiesVaccine reports whether a product's name says which disease the vaccine is against.
+func identifiesVaccine(m *mapping.Meaning, product string) bool {
+	return lexicon.CovidVaccine.MatchString(strings.ToLower(product)) || m.Lexicon.Vaccine(product).IsAnother()
 }
 
 func hasChinaTime(m *mapping.Meaning, values []string) bool {

@@ -36,7 +36,11 @@ func (o *ctOrder) isClear() bool { return !o.several || o.unpaired == 0 }
 
 // doubtCt rejects a line with a bare Ct value whose tube leaves its test open. The hold keeps it so in a file of rejected rows.
 func (f *finding) doubtCt() {
-	if f.among == nil || f.among.isClear() && !f.test.Methods.Immuno && f.row.HeldBy(reject.SaysOtherDisease) == "" {
+	if f.among == nil {
+		return
+	}
+	testIsClear := f.among.isClear() && !f.test.Methods.Immuno
+	if testIsClear && f.row.HeldBy(reject.SaysOtherDisease) == "" {
 		return
 	}
 	if f.test = lexicon.UnlistedTest; f.row.Reject != nil && !f.row.Reject.Omitted {

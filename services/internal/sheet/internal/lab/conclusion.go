@@ -43,7 +43,11 @@ func (o *observation) rank() rank {
 	case lexicon.Control:
 		return rankNone
 	case lexicon.Gene, lexicon.Threshold:
-		if o.test.Class == lexicon.Threshold && (o.outcome == "" || !o.test.Virus || o.test.Scan) || o.outcome == "" && lexicon.IsMeasure(o.value) {
+		statesVirus := o.outcome != "" && o.test.Virus && !o.test.Scan
+		if o.test.Class == lexicon.Threshold && !statesVirus {
+			return rankThreshold
+		}
+		if o.outcome == "" && lexicon.IsMeasure(o.value) {
 			return rankThreshold
 		}
 		return rankGene
@@ -83,9 +87,17 @@ func (o *observation) isPassedOver(outcome string) bool {
 
 // failed reports whether this is an internal control that did not come up.
 func (o *observation) failed() bool {
+	if o.test.Class != lexicon.Control {
+		return false
+	}
 	key := celltext.WordKey(o.value)
-	return o.test.Class == lexicon.Control && (o.outcome == "negative" && !o.isBlank() || o.outcome == "invalid" ||
-		slices.Contains(lexicon.NoSignal, key) || key == "fail" || !celltext.IsASCII(key) && hints.IsContraryRemark("内标"+key))
+	switch {
+	case o.outcome == "negative" && !o.isBlank(), o.outcome == "invalid":
+		return true
+	case slices.Contains(lexicon.NoSignal, key), key == "fail":
+		return true
+	}
+	return !celltext.IsASCII(key) && hints.IsContraryRemark("内标"+key)
 }
 
 // runControl is the name of the controls of a whole run, and not of the one in the tube.
@@ -99,9 +111,16 @@ func (o *observation) isBlank() bool {
 // cameUp reports whether nothing speaks against an internal control: it is known to have
 // come up, or has no value.
 func (o *observation) cameUp() bool {
-	return o.value == "" || o.isBlank() || celltext.IsNothing(o.value) && !mayMeanNegative(o.value) || o.outcome == "positive" || parse.IsCtBelow(strings.TrimLeft(o.value, "CcTt值=:： "), parse.CtControl) ||
-		slices.Contains([]string{"正常", "有", "符合", "已检出", "合格", "通过", "在控", "有效", "有扩增", "√", "ok", "pass", "passed", "valid"}, celltext.WordKey(o.value))
+	placeholder := celltext.IsNothing(o.value) && !mayMeanNegative(o.value)
+	if o.value == "" || o.isBlank() || placeholder {
+		return true
+	}
+	amplified := o.outcome == "positive" || parse.IsCtBelow(strings.TrimLeft(o.value, "CcTt值=:： "), parse.CtControl)
+	return amplified || slices.Contains(controlPassed, celltext.WordKey(o.value))
 }
+
+// controlPassed are the words for an internal control that came up.
+var controlPassed = []string{"正常", "有", "符合", "已检出", "合格", "通过", "在控", "有效", "有扩增", "√", "ok", "pass", "passed", "valid"}
 
 // mayMeanNegative reports whether a sign for an empty cell also stands for "not found".
 func mayMeanNegative(value string) bool { return celltext.Plain(value) == "-" || value == "无" }
@@ -166,7 +185,7 @@ func conclude(all []observation) (conclusion, *reject.Reject) {
 	case c.lead == nil:
 		c.lead, c.outcome, c.status = gone, gone.outcome, lexicon.Withdrawn
 		return c, nil
-	case gone != nil && c.rank == rankGene && !slices.ContainsFunc(all, func(o observation) bool { return o.name == gone.name && o.status != lexicon.Withdrawn }):
+	case gone != nil && c.rank == rankGene && !isReplaced(gone, all):
 		return c, contradiction(gone, "is withdrawn, and another gene is not")
 	case gone != nil:
 		c.status = lexicon.Corrected
@@ -183,6 +202,11 @@ func conclude(all []observation) (conclusion, *reject.Reject) {
 		}
 	}
 	return c, nil
+}
+
+// isReplaced reports whether a withdrawn observation's test has another observation that stands.
+func isReplaced(withdrawn *observation, all []observation) bool {
+	return slices.ContainsFunc(all, func(o observation) bool { return o.name == withdrawn.name && o.status != lexicon.Withdrawn })
 }
 
 // genesAreNegative reports whether a specimen has genes, and nothing but negative ones.
@@ -239,17 +263,25 @@ func (c *conclusion) check(o *observation) *reject.Reject {
 		return contradiction(o, "has failed, so the negative is not valid")
 	case o.test.Class == lexicon.Control && c.rank != rankVerdict && !o.cameUp():
 		return contradiction(o, "is not known to have amplified, so the negative may not be valid")
-	case r == rankGene && o.outcome != "negative" && o.outcome != "", r == rankThreshold && !o.inferred && o.contradictsNegative(bound):
+	case r == rankGene && o.isReadAsNonNegative(),
+		r == rankThreshold && !o.inferred && o.contradictsNegative(bound):
 		return contradiction(o, "does not fit a negative result")
 	}
 	return nil
 }
 
+func (o *observation) isReadAsNonNegative() bool { return o.outcome != "" && o.outcome != "negative" }
+
 // amendsByOneGene reports whether a single gene would replace or take back a positive that
 // the tube may owe to another one.
 func (c *conclusion) amendsByOneGene(all []observation) bool {
-	milder := c.status == lexicon.Corrected && c.outcome != "positive" || c.status == lexicon.Withdrawn && c.outcome != "negative"
-	return milder && c.rank == rankGene && !slices.ContainsFunc(all, func(o observation) bool { return o.rank() == rankGene && o.name != c.lead.name })
+	mayReplacePositive := c.status == lexicon.Corrected && c.outcome != "positive"
+	mayWithdrawPositive := c.status == lexicon.Withdrawn && c.outcome != "negative"
+	if !mayReplacePositive && !mayWithdrawPositive {
+		return false
+	}
+	isOtherGene := func(o observation) bool { return o.rank() == rankGene && o.name != c.lead.name }
+	return c.rank == rankGene && !slices.ContainsFunc(all, isOtherGene)
 }
 
 func notFinal() *reject.Reject {

@@ -89,7 +89,8 @@ func (r *ResultRows) noteDoubt() {
 
 // mayBeFinding reports whether this is the lab's word on a tube, and not known to be a negative.
 func (o *observation) mayBeFinding() bool {
-	return o.value != "" && o.outcome != "negative" && o.status <= lexicon.Corrected && o.rank() == rankVerdict
+	mayBeNonNegative := o.value != "" && o.outcome != "negative"
+	return mayBeNonNegative && o.status <= lexicon.Corrected && o.rank() == rankVerdict
 }
 
 // noteRejected judges a specimen that may have a finding. If the row of that is rejected, for whatever
@@ -112,7 +113,11 @@ func (r *ResultRows) noteRejected() {
 // noteUnknown looks at a row whose test or status is not known. It may be the other gene,
 // so that a negative gene alone does not speak for the tube; the lab's conclusion does.
 func (r *ResultRows) noteUnknown(values []string, value string) {
-	if outcome, err := r.lexicon.Outcome(value); outcome != "negative" && (err == nil || lexicon.SoundsPositive(value) || parse.IsCtBelow(value, parse.CtHighest)) {
+	outcome, err := r.lexicon.Outcome(value)
+	if outcome == "negative" {
+		return
+	}
+	if err == nil || lexicon.SoundsPositive(value) || parse.IsCtBelow(value, parse.CtHighest) {
 		report := r.report(values)
 		r.doubts[report] = max(r.doubts[report], rankGene)
 	}

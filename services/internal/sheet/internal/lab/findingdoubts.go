@@ -31,7 +31,8 @@ func (r *findingReader) otherMethod(row *labRow, f *finding) *reject.Reject {
 			return &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(f.name), Message: lexicon.Named(f.name) + " and its method " + lexicon.Named(text) + " do not fit", Fix: "fix whichever is wrong"}
 		}
 	}
-	if open && row.Heading != "" && r.meaning.HeadsImmuno && f.test.Methods.Excludes(lexicon.Methods{Immuno: true}) {
+	underImmunoHeading := row.Heading != "" && r.meaning.HeadsImmuno
+	if open && underImmunoHeading && f.test.Methods.Excludes(lexicon.Methods{Immuno: true}) {
 		return reject.Hold{Place: row.Heading, Says: reject.SaysOut}.Reject(reject.CodeInDoubt, ", since the file has tests for antigen or antibodies",
 			"see whether this one is for nucleic acid; "+reject.EmptyCode)
 	}

@@ -43,13 +43,16 @@ func (r *findingRows) Each(fn func(record.Row) error) error {
 	r.order = new(ctOrder)
 	err := r.eachResult(func(row labRow) error {
 		line := cmp.Or(row.line, &findingLine{})
-		if line.tube != "" && line.tube != r.tube || len(r.lines) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes {
+		nextTube := line.tube != "" && line.tube != r.tube
+		full := len(r.lines) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes
+		if nextTube || full {
 			if err := r.flush(fn); err != nil {
 				return err
 			}
 			r.tube = line.tube
 		}
-		if len(r.lines) == 0 && line.findings == nil && !line.failed && line.unread == nil {
+		onlyCovid := line.findings == nil && !line.failed && line.unread == nil
+		if len(r.lines) == 0 && onlyCovid {
 			return r.hand(row, fn)
 		}
 		row.line, row.Cells, row.Others = line, slices.Clone(row.Cells), slices.Clone(row.Others)
@@ -130,7 +133,8 @@ func (r *findingRows) flush(fn func(record.Row) error) error {
 
 // noteRejected remembers that the tube at hand has a row to mend.
 func (r *findingRows) noteRejected(bad *reject.Reject) {
-	if bad == nil || bad.Omitted || len(r.lexicon.Published.All) == 0 || len(r.seen.rejected) > hints.MaxDoubts {
+	needsFix := bad != nil && !bad.Omitted
+	if !needsFix || len(r.lexicon.Published.All) == 0 || len(r.seen.rejected) > hints.MaxDoubts {
 		return
 	}
 	if r.seen.rejected == nil {
@@ -173,7 +177,13 @@ func (r *findingRows) cellsOf(row *labRow, f *finding) []string {
 		return cells
 	}
 	for i, field := range r.summary.Fields {
-		if (field == "outcome" || field == "test") && !slices.Contains(f.cells, i) && !slices.Contains(row.line.left, r.summary.Header[i]) && !slices.ContainsFunc(r.ResultRows.columns, func(c testColumn) bool { return c.cell == i && c.test.Class == lexicon.Control }) {
+		if field != "outcome" && field != "test" {
+			continue
+		}
+		own := slices.Contains(f.cells, i)
+		unread := slices.Contains(row.line.left, r.summary.Header[i])
+		isControl := func(c testColumn) bool { return c.cell == i && c.test.Class == lexicon.Control }
+		if !own && !unread && !slices.ContainsFunc(r.ResultRows.columns, isControl) {
 			cells[i] = ""
 		}
 	}
@@ -192,8 +202,7 @@ func (r *findingRows) join(f *finding, all []*finding) {
 	below := false
 	for _, g := range all {
 		below = below || g == f
-		reported := f.values[r.at.reported]
-		if !g.measure && !g.part && r.sameTest(f, g) && (reported == "" || reported == g.values[r.at.reported]) && (f.status == lexicon.Withdrawn) == (g.status == lexicon.Withdrawn) && (lead == nil || !below) {
+		if r.concludes(g, f) && (lead == nil || !below) {
 			lead = g
 		}
 	}
@@ -208,22 +217,45 @@ func (r *findingRows) join(f *finding, all []*finding) {
 	case bad != nil:
 		lead.reject(bad)
 	case f.lowCt && lead.Outcome == "negative" && lead.status != lexicon.Withdrawn,
-		f.part && lead.Outcome == "negative" && f.Outcome != "" && f.Outcome != "negative", !f.part && !lead.Add(f.Statement):
+		f.part && lead.Outcome == "negative" && f.isReadAsNonNegative(),
+		!f.part && !lead.Add(f.Statement):
 		lead.reject(contradiction(&observation{name: f.name}, "says otherwise than "+lexicon.Named(lead.name)))
 		f.reject(lead.row.Reject)
 	default:
 		lead.status = max(lead.status, f.status)
 		f.reject(cmp.Or(lead.row.Reject, partOfResult(f.name)))
-		if r.outcome >= 0 && lead.cells == nil && lead.row.Reject == nil && f.Number != "" { // it has to say so by itself where it is rejected
+		inOutcomeColumn := r.outcome >= 0 && lead.cells == nil
+		if inOutcomeColumn && lead.row.Reject == nil && f.Number != "" { // it has to say so by itself where it is rejected
 			lead.row.Cells[r.outcome] = lead.Statement.String()
 		}
 	}
 }
 
+// concludes reports whether lead is a conclusion in the same report as f.
+func (r *findingRows) concludes(lead, f *finding) bool {
+	if !lead.isConclusion() || !r.sameTest(f, lead) {
+		return false
+	}
+	reported := f.values[r.at.reported]
+	sameTime := reported == "" || reported == lead.values[r.at.reported]
+	return sameTime && (f.status == lexicon.Withdrawn) == (lead.status == lexicon.Withdrawn)
+}
+
+func (f *finding) isConclusion() bool { return !f.measure && !f.part }
+
+func (f *finding) isReadAsNonNegative() bool { return f.Outcome != "" && f.Outcome != "negative" }
+
+// hasPositiveCt reports whether the finding has a Ct value that no negative has.
+func (f *finding) hasPositiveCt() bool {
+	return f.lowCt || f.test.IsCt() && parse.IsCtBelow(f.Number, parse.CtPositive)
+}
+
 // conclude judges a finding that stands for its test, between those above and below it.
 func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool) {
 	replaces := func(old, next *finding) bool {
-		return r.sameTest(old, next) && old.status == lexicon.Withdrawn && next.status <= lexicon.Corrected && !old.measure && !old.part && !next.measure && !next.part
+		bothConclude := old.isConclusion() && next.isConclusion()
+		reissued := old.status == lexicon.Withdrawn && next.status <= lexicon.Corrected
+		return r.sameTest(old, next) && bothConclude && reissued
 	}
 	if slices.ContainsFunc(above, func(g *finding) bool { return replaces(g, f) }) {
 		f.status = lexicon.Corrected
@@ -233,7 +265,7 @@ func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool)
 		f.reject(partOfResult(f.name))
 	case negative && failed:
 		f.reject(contradiction(&observation{name: "内标"}, "has failed, so the negative is not valid"))
-	case negative && (f.lowCt || f.test.IsCt() && parse.IsCtBelow(f.Number, parse.CtPositive)):
+	case negative && f.hasPositiveCt():
 		f.reject(contradiction(&observation{name: f.name}, "has a Ct value that does not fit a negative result"))
 	default:
 		r.encode(f)

@@ -63,9 +63,14 @@ func (r *findingReader) takeColumns() {
 	for _, header := range r.summary.Header { // an ignored test may have a Ct value too
 		order.add(header, r.lexicon.Test(header))
 	}
-	paired := !ours && order.isClear() || order.unpaired == 0 && r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).Virus
+	paired := !ours && order.isClear()
+	if !paired && order.unpaired == 0 {
+		paired = r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).Virus
+	}
 	for _, c := range r.ResultRows.columns {
-		if n := len(r.columns); paired && c.test.IsBareCt() && n > 0 && r.columns[n-1].cell == c.cell-1 && !r.columns[n-1].test.Listed.Test.Methods.Immuno {
+		n := len(r.columns)
+		followsTestWithCt := n > 0 && r.columns[n-1].cell == c.cell-1 && !r.columns[n-1].test.Listed.Test.Methods.Immuno
+		if paired && c.test.IsBareCt() && followsTestWithCt {
 			c.test.Listed = lexicon.Listing{Test: r.columns[n-1].test.Listed.Test, Measure: true, Unit: lexicon.UnitCt}
 		}
 		if c.test.Listed.Test == nil {
@@ -150,7 +155,8 @@ func (r *findingReader) take(row *labRow) bool {
 			r.before.among = r.order
 		}
 	}
-	line.whole = own.Test != nil || v[r.at.test] == "" && (v[r.at.outcome] == "" || celltext.IsNothing(v[r.at.outcome]))
+	blank := v[r.at.test] == "" && (v[r.at.outcome] == "" || celltext.IsNothing(v[r.at.outcome]))
+	line.whole = own.Test != nil || blank
 	line.failed = r.hasFailed(observation{name: v[r.at.test], value: v[r.at.outcome], test: r.lexicon.Test(v[r.at.test])})
 	var cells []observation // of published tests
 	for _, c := range r.columns {
@@ -175,7 +181,7 @@ func (r *findingReader) take(row *labRow) bool {
 		case o.test.Listed.Test != nil:
 			r.add(row, o.test.Listed, o.name, o.value)
 			r.summary.Unignore(o.name)
-		case o.test.Class == lexicon.OtherTest && !lexicon.NamesPathogen(o.name) && (len(line.findings) > 0 && line.findings[0].test != lexicon.AnyTest || r.hadFindings()):
+		case o.test.Class == lexicon.OtherTest && !lexicon.NamesPathogen(o.name) && r.isAmongFindings(line):
 			if r.isNonNegative(o.value) || lexicon.NamesPathogen(o.value) {
 				r.leave(row, o.name)
 			}
@@ -186,7 +192,7 @@ func (r *findingReader) take(row *labRow) bool {
 				r.leave(row, o.name)
 			}
 		case virus != nil && o.test.Virus && o.test.Class != lexicon.Panel:
-		case o.test.IsForeign() && lexicon.NamesPathogen(o.name) && !lexicon.NamesVirus(o.name+" "+o.value) && !hints.MentionsDisease(r.meaning, o.name+" "+o.value):
+		case r.isOfUnrelatedPathogen(&o):
 		case o.test.Class == lexicon.Threshold && (virus != nil || r.hasRival(row, own.Test)): // of either test
 			r.leave(row, o.name)
 		case o.test.Class == lexicon.Threshold && hints.LaterResult.MatchString(o.name):
@@ -220,6 +226,21 @@ func (r *findingReader) take(row *labRow) bool {
 		r.holdUnnamed(row, beside)
 	}
 	return line.whole
+}
+
+// isAmongFindings reports whether a line has a finding, or may have left its findings in the first file.
+func (r *findingReader) isAmongFindings(line *findingLine) bool {
+	hasOwn := len(line.findings) > 0 && line.findings[0].test != lexicon.AnyTest
+	return hasOwn || r.hadFindings()
+}
+
+// isOfUnrelatedPathogen reports whether an observation names a pathogen, but neither SARS-CoV-2 nor a published disease.
+func (r *findingReader) isOfUnrelatedPathogen(o *observation) bool {
+	if !o.test.IsForeign() || !lexicon.NamesPathogen(o.name) {
+		return false
+	}
+	text := o.name + " " + o.value
+	return !lexicon.NamesVirus(text) && !hints.MentionsDisease(r.meaning, text)
 }
 
 func (r *findingReader) hasFailed(o observation) bool {
@@ -283,10 +304,14 @@ func (r *findingReader) add(row *labRow, l lexicon.Listing, name, cell string) *
 	}
 	numbered := said.Number != "" || slices.Contains(lexicon.NoSignal, celltext.WordKey(cell))
 	if said.Unit = cmp.Or(said.Unit, l.Unit); err == nil {
-		f.lowCt = f.lowCt || l.Test.Number == nil && !l.Test.Methods.Immuno && lexicon.UnitKey(said.Unit) == "ct" && parse.IsCtBelow(said.Number, parse.CtPositive)
+		isUnsentCt := l.Test.Number == nil && !l.Test.Methods.Immuno && lexicon.UnitKey(said.Unit) == "ct"
+		if isUnsentCt && parse.IsCtBelow(said.Number, parse.CtPositive) {
+			f.lowCt = true
+		}
 		err = l.Test.Measure(&said)
 	}
-	f.measure = f.measure && (l.Measure || said.Outcome == "" && numbered)
+	onlyNumber := said.Outcome == "" && numbered
+	f.measure = f.measure && (l.Measure || onlyNumber)
 	if err != nil {
 		f.reject(unreadable(&observation{name: name, value: cell, err: err}))
 	} else if !f.Add(said) {
@@ -310,11 +335,15 @@ func (r *findingReader) screen(row *labRow, f *finding) {
 		f.reject(r.results.Kind.Columns[r.at.status].Rejects(err))
 	case f.status == lexicon.Preliminary:
 		f.row.Reject = notFinal()
-	case f.status == lexicon.Withdrawn && f.row.Reject != nil && (f.row.Reject.Code == lexicon.CodeWrongUnit || f.row.Reject.Code == lexicon.CodeOutOfRange): // the wrong number may be why
+	case f.status == lexicon.Withdrawn && rejectsNumber(f.row.Reject): // the wrong number may be why
 		f.row.Reject, f.Statement = nil, lexicon.Statement{}
 	case f.Outcome == "negative" && f.status != lexicon.Withdrawn:
 		f.reject(r.contraryIn(row, true))
 		f.remarked = r.disputeNegative(row, hints.NegativeFor(f.test))
 	}
 	f.reject(r.otherMethod(row, f))
+}
+
+func rejectsNumber(bad *reject.Reject) bool {
+	return bad != nil && (bad.Code == lexicon.CodeWrongUnit || bad.Code == lexicon.CodeOutOfRange)
 }

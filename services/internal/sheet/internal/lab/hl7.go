@@ -206,8 +206,9 @@ func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
 		t, _ := h.lexicon.Test(codedNames(x, 3)).Under(ordered)
 		value := h.value(x)
 		_, err := h.lexicon.Outcome(value)
+		ofCovid := !t.IsForeign() && t.Class != lexicon.Remark && t.Class != lexicon.Unidentified
 		switch {
-		case err == nil, t.Listed.Test != nil, t.Class == lexicon.Unidentified && lexicon.SoundsPositive(value), !t.IsForeign() && t.Class != lexicon.Remark && t.Class != lexicon.Unidentified:
+		case err == nil, t.Listed.Test != nil, ofCovid, t.Class == lexicon.Unidentified && lexicon.SoundsPositive(value):
 			results = append(results, x)
 			continue
 		case t.Class != lexicon.Remark:
@@ -283,7 +284,9 @@ func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
 			if h.asides.Meaning.IsConfirmed(hints.CommentColumn, cutToComment(part)) {
 				continue
 			}
-			if h.weigh(part, s.Line, pointOut); part != "" && (last || h.disputes(part, negative)) && !h.disputes(text, negative) {
+			h.weigh(part, s.Line, pointOut)
+			isCandidate := part != "" && (last || h.disputes(part, negative))
+			if isCandidate && !h.disputes(text, negative) {
 				text = part
 			}
 		}

@@ -55,7 +55,9 @@ func (h *hl7Rows) remap(word, field string) error {
 	}
 	for name, list := range h.sources {
 		h.sources[name] = slices.DeleteFunc(slices.Clone(list), func(p position) bool {
-			return field == "" && p.segment == m[1] && p.field == number && (component == 0 || p.component == component)
+			sameField := p.segment == m[1] && p.field == number
+			sameComponent := component == 0 || p.component == component
+			return field == "" && sameField && sameComponent
 		})
 	}
 	if field != "" {
@@ -262,7 +264,9 @@ var hl7Time = lazyregexp.New(`^([0-9]{10,14}(?:\.[0-9]+)?)([+-][0-9]{4})?$`)
 // other times or of the batch.
 func (r *hl7Row) offset() string {
 	for _, text := range []string{r.header.Get(7, 1), r.observation.Get(19, 1), r.order.Request.Get(22, 1), r.get(observedAt), r.order.Request.Get(7, 1), r.batch.Get(7, 1)} {
-		if n := len(text) - len("+0800"); n >= len("20220110") && (text[n] == '+' || text[n] == '-') && celltext.IsDigits(text[n+1:]) {
+		n := len(text) - len("+0800")
+		signAfterDate := n >= len("20220110") && (text[n] == '+' || text[n] == '-')
+		if signAfterDate && celltext.IsDigits(text[n+1:]) {
 			return text[n:]
 		}
 	}
@@ -318,7 +322,9 @@ func (h *hl7Rows) flagOf(x *hl7.Segment) (gravest lexicon.Flag) {
 			return h.lexicon.Flag(x.Delims.Text(hl7.Piece(repetition, x.Delims.Component, n)))
 		}
 		code, text := part(1), part(2)
-		if code == lexicon.FlagNone || text != lexicon.FlagNone && text != lexicon.FlagUnknown && (code == lexicon.FlagUnknown || text > code) {
+		textIsKnown := text != lexicon.FlagNone && text != lexicon.FlagUnknown
+		textSaysMore := textIsKnown && (code == lexicon.FlagUnknown || text > code)
+		if code == lexicon.FlagNone || textSaysMore {
 			code = text
 		}
 		gravest = max(gravest, code)
@@ -337,10 +343,15 @@ func (h *hl7Rows) isFlagged(x *hl7.Segment, ordered lexicon.Test) bool {
 		return false
 	}
 	outcome, _ := h.lexicon.Outcome(h.value(x))
-	if (outcome == "negative" && f == lexicon.FlagUnknown || outcome == "positive" && f == lexicon.FlagNormal) && !h.asides.Meaning.IsIgnored(hints.CommentColumn) {
+	unclearNegative := outcome == "negative" && f == lexicon.FlagUnknown
+	normalPositive := outcome == "positive" && f == lexicon.FlagNormal
+	if (unclearNegative || normalPositive) && !h.asides.Meaning.IsIgnored(hints.CommentColumn) {
 		h.summary.PointOut(func() string { return fmt.Sprintf("OBX-8 in line %d", x.Line) })
 	}
-	return outcome == "negative" && f >= lexicon.FlagAbnormal || outcome == "" && f == lexicon.FlagFinding
+	if outcome == "" {
+		return f == lexicon.FlagFinding
+	}
+	return outcome == "negative" && f >= lexicon.FlagAbnormal
 }
 
 // swab looks through the numbers in PID-3 for one with the check digit of a resident's. None or two make a swab that Read rejects.

@@ -71,9 +71,14 @@ func (h *hl7Rows) againstFinding(o *hl7.Order, x *hl7.Segment, comment string) s
 		if next < len(o.Observations) && s.Line > o.Observations[next].Line {
 			break
 		}
-		if text := s.Get(3, 1); s.Name() == "NTE" && h.disputes(text, negative) {
+		if s.Name() != "NTE" {
+			continue
+		}
+		text := s.Get(3, 1)
+		if h.disputes(text, negative) {
 			return cutToComment(text)
-		} else if s.Name() == "NTE" && own.IsKnown() && h.disputes(text, hints.NegativeFor(own)) && !h.disputes(comment, negative) {
+		}
+		if own.IsKnown() && h.disputes(text, hints.NegativeFor(own)) && !h.disputes(comment, negative) {
 			comment = cutToComment(text)
 		}
 	}
@@ -83,7 +88,8 @@ func (h *hl7Rows) againstFinding(o *hl7.Order, x *hl7.Segment, comment string) s
 // doubtCancellation adds a rejected row to a cancelled order that lists results, and may have had more.
 func (r *hl7Row) doubtCancellation(ordered lexicon.Test, results []*hl7.Segment) error {
 	o, first := r.order, cmp.Or(results...)
-	if first == nil || !o.IsCancelled() || r.status() != lexicon.Withdrawn.String() || len(r.lexicon.Published.All) == 0 || ordered.Listed.Test.IsKnown() {
+	withdrawsResults := first != nil && o.IsCancelled() && r.status() == lexicon.Withdrawn.String()
+	if !withdrawsResults || len(r.lexicon.Published.All) == 0 || ordered.Listed.Test.IsKnown() {
 		return nil
 	}
 	name := codedNames(o.Request, 4)

@@ -85,7 +85,10 @@ func (line *findingLine) rejectLeft() {
 func (r *findingRows) handUnread(row labRow, fn func(record.Row) error) error {
 	bad := row.line.unread
 	says := func(b *reject.Reject) bool {
-		return b != nil && (strings.Contains(b.Message, bad.Message) || b.Code == reject.CodeExcluded || b.Code == notProduction().Code)
+		if b == nil {
+			return false
+		}
+		return strings.Contains(b.Message, bad.Message) || b.Code == reject.CodeExcluded || b.Code == notProduction().Code
 	}
 	if bad == nil || says(row.Reject) || slices.ContainsFunc(row.line.findings, func(f *finding) bool { return says(f.row.Reject) }) {
 		return nil
@@ -103,7 +106,8 @@ func (r *findingReader) takeVirusColumn(row *labRow, beside []observation) *obse
 		}
 	}
 	for _, o := range all {
-		if o.test.Virus && o.test.Class == lexicon.NucleicAcid && o.value != "" && !celltext.IsNothing(o.value) {
+		ofCovid := o.test.Virus && o.test.Class == lexicon.NucleicAcid
+		if ofCovid && o.value != "" && !celltext.IsNothing(o.value) {
 			r.summary.Unignore(o.name)
 			row.Others = slices.DeleteFunc(slices.Clone(row.Others), func(c record.OtherCell) bool { return c.Name == o.name })
 			return &o

@@ -84,7 +84,8 @@ func Open(o *table.Opener, source record.Source) record.Source {
 	r.withdrawals.Kind = &lenient
 	for i, header := range s.Header {
 		t, ok := m.TestColumn(header)
-		if _, meant := m.Words[m.Key(header)]; !ok && !meant && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
+		_, meant := m.Words[m.Key(header)]
+		if unknown := !ok && !meant; unknown && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
 			t, ok = lexicon.Test{Class: lexicon.Threshold}, true // like a Ct value it decides nothing, but may contradict a negative
 		}
 		if s.Fields[i] != "" || !ok {
@@ -114,7 +115,9 @@ func (r *ResultRows) eachResult(fn func(labRow) error) error {
 		}
 		seen = r.observe(&row, seen[:0])
 		alone := len(seen) > 0 && row.Values[r.at.test] == ""
-		if alone || len(seen) > 0 && !r.continues(&row, &seen[0]) || len(r.rows) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes {
+		nextSpecimen := alone || len(seen) > 0 && !r.continues(&row, &seen[0])
+		full := len(r.rows) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes
+		if nextSpecimen || full {
 			if err := r.flush(fn); err != nil {
 				return err
 			}
@@ -169,10 +172,13 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 		row.Reject = bad
 	}
 	if row.Reject != nil {
-		if r.surveying && row.Reject == bad && !bad.Omitted && own.status != lexicon.Withdrawn {
+		if !r.surveying || row.Reject.Omitted {
+			return seen
+		}
+		if unidentified := row.Reject == bad; unidentified && own.status != lexicon.Withdrawn {
 			r.noteUnknown(v, own.value)
 		}
-		if r.surveying && !row.Reject.Omitted && (bad == nil || bad.Field == "status") {
+		if row.Wanted {
 			if own.outcome, _ = r.lexicon.Outcome(own.value); own.mayBeFinding() { // a word that is not known may be one
 				r.doubts[hints.AnyReport(v[r.at.tube])] = rankVerdict
 			}
@@ -240,16 +246,17 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 		name = v[r.at.order]
 	}
 	method := v[r.at.method]
-	o.test.Scan = o.test.Scan && order.Class != lexicon.NucleicAcid && r.lexicon.Test(method).Class != lexicon.NucleicAcid && !r.headerSaysNucleicAcid()
-	open := (o.test.Class == lexicon.Unnamed || o.test.Class == lexicon.Disease) && r.lexicon.Test(method).Class != lexicon.NucleicAcid && !r.headerSaysNucleicAcid()
-	if o.test.IsForeign() && !line.IsForeign() && (line.Class == lexicon.Unnamed && r.headerSaysNucleicAcid() || lexicon.ReasonWords.MatchString(name)) { // the order may be why it was tested
+	o.test.Scan = o.test.Scan && order.Class != lexicon.NucleicAcid && !r.impliesNucleicAcid(method)
+	namesNoMethod := o.test.Class == lexicon.Unnamed || o.test.Class == lexicon.Disease
+	open := namesNoMethod && !r.impliesNucleicAcid(method)
+	foreignByOrder := o.test.IsForeign() && !line.IsForeign()
+	if foreignByOrder && r.orderMayBeReason(line, name) {
 		o.test = lexicon.Test{Class: lexicon.Ambiguous}
 	}
-	if o.test.Class == lexicon.Disease && order.Class != lexicon.NucleicAcid && r.lexicon.Test(method).Class < lexicon.NucleicAcid && !nucleicpb.NotNucleicAcid(method) &&
-		lexicon.RapidWords.MatchString(name) && !r.headerSaysNucleicAcid() {
+	if o.test.Class == lexicon.Disease && order.Class != lexicon.NucleicAcid && r.mayBeRapidAntigen(name, method) {
 		o.test = lexicon.Test{Class: lexicon.Ambiguous}
 	}
-	if o.test.Doubt == lexicon.Unexplained && (o.test.Virus && r.lexicon.Test(method).Class == lexicon.NucleicAcid || r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).IsPlain()) {
+	if o.test.Doubt == lexicon.Unexplained && r.confirmsTest(o.test, method) {
 		o.test.Doubt = lexicon.Annotated
 	}
 	if o.test.Class == lexicon.Remark {
@@ -259,8 +266,10 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 	}
 	immuno := r.lexicon.Test(method).Class >= lexicon.Immunoassay && nucleicpb.NotNucleicAcid(method) // the first is remembered, and rarely true
 	elsewhere := ""                                                                                   // what names another test for a row that names none
+	unnamed := open && o.test.Class == lexicon.Unnamed
+	hasOutcomeField := r.outcome >= 0 || r.table == nil && o.value != ""
 	switch {
-	case open && o.test.Class == lexicon.Unnamed && row.Heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested
+	case unnamed && hasOutcomeField && row.Heading != "": // a doubt and no more: it may say why people were tested
 		elsewhere = row.Heading
 	case o.name == "" && v[r.at.order] == "":
 		elsewhere = cmp.Or(row.HeldBy(reject.SaysOtherTest), r.otherAbove())
@@ -300,6 +309,31 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 		return o, r.otherTestColumn(row)
 	}
 	return o, nil
+}
+
+// impliesNucleicAcid reports whether a row's method, or the outcome's header, says nucleic acid.
+func (r *ResultRows) impliesNucleicAcid(method string) bool {
+	return r.lexicon.Test(method).Class == lexicon.NucleicAcid || r.headerSaysNucleicAcid()
+}
+
+// orderMayBeReason reports whether an order that names another test may only say why the person was tested.
+func (r *ResultRows) orderMayBeReason(line lexicon.Test, order string) bool {
+	namedByHeader := line.Class == lexicon.Unnamed && r.headerSaysNucleicAcid()
+	return namedByHeader || lexicon.ReasonWords.MatchString(order)
+}
+
+// mayBeRapidAntigen reports whether a test is called rapid, and neither method nor header says what it detects.
+func (r *ResultRows) mayBeRapidAntigen(name, method string) bool {
+	methodIsOpen := r.lexicon.Test(method).Class < lexicon.NucleicAcid && !nucleicpb.NotNucleicAcid(method)
+	return methodIsOpen && lexicon.RapidWords.MatchString(name) && !r.headerSaysNucleicAcid()
+}
+
+// confirmsTest reports whether the method or the outcome's header shows that a test is for SARS-CoV-2 nucleic acid.
+func (r *ResultRows) confirmsTest(t lexicon.Test, method string) bool {
+	if t.Virus && r.lexicon.Test(method).Class == lexicon.NucleicAcid {
+		return true
+	}
+	return r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).IsPlain()
 }
 
 // otherAbove is the place of another test that a row of a table may leave out as said; "": there is none.
@@ -365,7 +399,8 @@ func (r *ResultRows) continues(row *labRow, o *observation) bool {
 		return false
 	}
 	for _, c := range []int{r.at.tube, r.at.lab, r.at.revision} {
-		if v[c] != first[c] && (v[c] != "" || r.table == nil || o.test.Class < lexicon.Gene) {
+		inherited := v[c] == "" && r.table != nil && o.test.Class >= lexicon.Gene
+		if v[c] != first[c] && !inherited {
 			return false
 		}
 	}
@@ -412,8 +447,10 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 // judge sends each conclusion of the lab as it stands, so that the province tells repeats
 // and conflicts. Without one, a single row is sent for all genes.
 func (r *ResultRows) judge() {
-	if o := &r.observations[0]; len(r.observations) == 1 && o.outcome == "" && o.status <= lexicon.Corrected && o.test.Class <= lexicon.NucleicAcid {
-		r.encode(o, o.value, o.status) // which says best what is wrong with a cell
+	first := &r.observations[0]
+	unreadableResult := first.outcome == "" && first.status <= lexicon.Corrected && first.test.Class <= lexicon.NucleicAcid
+	if len(r.observations) == 1 && unreadableResult {
+		r.encode(first, first.value, first.status) // which says best what is wrong with a cell
 		return
 	}
 	c, bad := conclude(r.observations)
@@ -436,7 +473,7 @@ func (r *ResultRows) judge() {
 				if own := r.rows[o.row].Reject; own != nil && (own.Code == "results_differ" || own.Code == reject.CodeUnconfirmed) {
 					bad = own // the row that contradicts may be any of them
 				}
-			} else if c.rank == rankVerdict && o.rank() == rankVerdict && o.status != lexicon.Withdrawn && o.row != c.lead.row && r.rows[o.row].JSON == nil {
+			} else if c.hasFurtherVerdict(o) && r.rows[o.row].JSON == nil {
 				r.encode(o, o.outcome, c.status)
 			}
 		}
@@ -460,6 +497,12 @@ func (r *ResultRows) judge() {
 			row.Cells[r.outcome] = "可疑"
 		}
 	}
+}
+
+// hasFurtherVerdict reports whether o is a standing verdict in another row than the conclusion's lead.
+func (c *conclusion) hasFurtherVerdict(o *observation) bool {
+	bothAreVerdicts := c.rank == rankVerdict && o.rank() == rankVerdict
+	return bothAreVerdicts && o.status != lexicon.Withdrawn && o.row != c.lead.row
 }
 
 func (r *ResultRows) encode(o *observation, outcome string, s lexicon.Status) {

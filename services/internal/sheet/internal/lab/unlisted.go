@@ -61,5 +61,11 @@ func (r *findingReader) doubtPanel(row *labRow) {
 
 // mayBePanel reports whether a name may stand for several tests.
 func mayBePanel(t lexicon.Test, name string, isOrder bool) bool {
-	return t.Class == lexicon.Panel || t.Class == lexicon.OtherTest && (lexicon.PanelWords.MatchString(strings.ToLower(name)) || isOrder && lexicon.LoincCode.MatchString(name) && !lexicon.NamesPathogen(name))
+	if t.Class != lexicon.OtherTest {
+		return t.Class == lexicon.Panel
+	}
+	if lexicon.PanelWords.MatchString(strings.ToLower(name)) {
+		return true
+	}
+	return isOrder && lexicon.LoincCode.MatchString(name) && !lexicon.NamesPathogen(name)
 }

@@ -87,7 +87,8 @@ func (r *findingReader) otherDisease(row *labRow) string {
 		return row.Heading
 	}
 	for _, o := range row.Others {
-		if r.unknownColumn(o.Name).Disease && lexicon.NamesVirus(o.Cell) && !lexicon.NamesVirusAlone(o.Cell) && r.isAboutRow(o.Name) {
+		severalDiseases := r.unknownColumn(o.Name).Disease && lexicon.NamesVirus(o.Cell) && !lexicon.NamesVirusAlone(o.Cell)
+		if severalDiseases && r.isAboutRow(o.Name) {
 			return o.String()
 		}
 	}
@@ -103,7 +104,8 @@ func (r *findingReader) otherDisease(row *labRow) string {
 // unnamedConclusion rejects the specimen at hand where one of its rows may be about another disease, and
 // nothing that names SARS-CoV-2 bears the conclusion out.
 func (r *ResultRows) unnamedConclusion(c conclusion) *reject.Reject {
-	if len(r.lexicon.Published.All) > 0 && c.rank == rankPanel && c.outcome == "inconclusive" && c.status != lexicon.Withdrawn {
+	inconclusivePanel := c.rank == rankPanel && c.outcome == "inconclusive" && c.status != lexicon.Withdrawn
+	if len(r.lexicon.Published.All) > 0 && inconclusivePanel {
 		return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(c.lead.name) + " does not say which pathogen is in doubt", Fix: "write a row for SARS-CoV-2 alone"}
 	}
 	place, borne := "", false
@@ -111,7 +113,8 @@ func (r *ResultRows) unnamedConclusion(c conclusion) *reject.Reject {
 		o := &r.observations[i]
 		held := r.rows[o.row].HeldBy(reject.SaysOtherDisease)
 		place = cmp.Or(place, held)
-		borne = borne || (held == "" || o.test.Virus) && o.bearsOut(c)
+		ofCovid := held == "" || o.test.Virus
+		borne = borne || ofCovid && o.bearsOut(c)
 	}
 	if place == "" {
 		return nil
