@@ -105,7 +105,8 @@ func (r *Reader) fromCache(s *swab) bool {
 // toCache keeps a tube that was read, if one use and one box say all about it.
 func (r *Reader) toCache(text []byte, t *tube) {
 	uses, rests := of(r.held.uses, t.uses), of(r.rests, t.rests)
-	if t.unbound || t.cut || len(uses) != 1 || len(rests) > 2 {
+	fitsEntry := len(uses) == 1 && len(rests) <= 2 // the tube itself, and at most one box
+	if t.unbound || t.cut || !fitsEntry {
 		return
 	}
 	finding, ok := packFinding(uses[0].Findings())
@@ -157,8 +158,9 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 		h.uses = nucleicpb.AppendUsesBeside(h.uses, of(h.spans, t.spans), of(h.results, t.results), of(h.voided, t.voided))
 	}
 	t.uses.until(len(h.uses))
-	if t.unbound || slices.ContainsFunc(of(h.uses, t.uses), func(u nucleicpb.Use) bool { return u.Verdict.ReceivedAt == 0 }) {
-		r.readBoxes(it) // else every result says when its tube came
+	lacksReception := func(u nucleicpb.Use) bool { return u.Verdict.ReceivedAt == 0 }
+	if t.unbound || slices.ContainsFunc(of(h.uses, t.uses), lacksReception) {
+		r.readBoxes(it)
 	}
 	t.receptions.until(len(h.receptions))
 	t.rests.until(len(r.rests))
@@ -202,7 +204,8 @@ func (h *tubeRows) take(kind byte, rest row) {
 		h.nameless = append(h.nameless, occupant{at: int64(rest.uint32()) * span, pool: rest.byte()})
 	case tubeRebound:
 		at, revision := int64(rest.uint32())*span, rest.uint32()
-		if !slices.ContainsFunc(h.gone, func(u unbound) bool { return u.revision >= revision && bytes.Equal(u.person[:], rest) }) {
+		voidsSwab := func(u unbound) bool { return u.revision >= revision && bytes.Equal(u.person[:], rest) }
+		if !slices.ContainsFunc(h.gone, voidsSwab) {
 			o := occupant{at: at}
 			copy(o.person[:], rest)
 			h.given, h.occupants = append(h.given, at), append(h.occupants, o)
@@ -346,7 +349,8 @@ func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 // what they are; 0: none does.
 func firstWithin(times []int64, from, until int64) (first int64) {
 	for _, at := range times {
-		if !nucleicpb.Stale(from, at) && at < until && (first == 0 || at < first) {
+		within := !nucleicpb.Stale(from, at) && at < until
+		if within && (first == 0 || at < first) {
 			first = at
 		}
 	}

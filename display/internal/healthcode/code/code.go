@@ -37,7 +37,9 @@ func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64
 	}
 	c.seen = c.appendSeen(c.seen[:0], q.seen)
 	c.body = h.appendAnswer(c.body[:0], c, q, now)
-	if q.isDefault() && !c.Input.Behind && !c.Verdict.Blind && (c.crowded || !c.source.Stood) {
+	upToDate := !c.Input.Behind && !c.Verdict.Blind
+	worthCaching := c.crowded || !c.source.Stood // see crowdWithin
+	if q.isDefault() && upToDate && worthCaching {
 		h.cacheAnswer(c, q.person, now)
 	}
 	if h.traces != nil {

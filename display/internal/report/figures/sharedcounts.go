@@ -36,6 +36,11 @@ type countsReply struct {
 	Place *place `json:"place,omitempty"` // lets another display continue the count under way
 }
 
+// valid reports whether both the result and the count under way are valid.
+func (r *countsReply) valid() bool {
+	return r.sharedCounts.valid() && (r.Place == nil || r.Place.valid())
+}
+
 // TellCounts answers another process's Config.AskCounts.
 func (h *Handler) TellCounts() ([]byte, error) {
 	if h.counts.failing.Load() {
@@ -50,8 +55,7 @@ func (h *Handler) TellCounts() ([]byte, error) {
 
 // renew begins a pass. The pass copies another display's count if it can, and otherwise counts by itself.
 func (s *counts) renew() jobs.Step {
-	// Resume an unfinished count, unless it is too old or dated in the future.
-	if at := s.place.Load(); at != nil && (at.AsOf > s.Now() || s.Now()-at.AsOf > countLasts.Milliseconds()) {
+	if at := s.place.Load(); at != nil && !s.canResume(at) {
 		s.place.Store(nil)
 	}
 	own := false
@@ -67,6 +71,12 @@ func (s *counts) renew() jobs.Step {
 	}
 }
 
+// canResume reports whether an unfinished count is neither too old nor dated in the future.
+func (s *counts) canResume(at *place) bool {
+	age := s.Now() - at.AsOf
+	return 0 <= age && age <= countLasts.Milliseconds()
+}
+
 // copyFromLeader fetches the counting display's position, and its result if that is newer than the local
 // result. It returns false if this display must count by itself.
 func (s *counts) copyFromLeader(ctx context.Context) bool {
@@ -77,15 +87,24 @@ func (s *counts) copyFromLeader(ctx context.Context) bool {
 	if raw, ok := s.AskCounts(ctx); !ok || json.Unmarshal(raw, &reply) != nil {
 		return false
 	}
-	if !reply.valid() || reply.Place != nil && !reply.Place.valid() {
+	if !reply.valid() {
 		return false
 	}
 	s.place.Store(reply.Place)
-	// A count that is dated in the future came from a wrong clock, so any other count replaces it.
-	if result := s.result.Load(); reply.Of != nil && (result == nil || reply.AsOf > result.asOf || result.asOf > s.Now()) {
+	if reply.Of != nil && s.isSupersededBy(reply.AsOf) {
 		s.result.Store(&counted{reply.AsOf, reply.Of, reply.Tests})
 	}
 	return true
+}
+
+// isSupersededBy reports whether a count that began at asOf should replace the local result.
+func (s *counts) isSupersededBy(asOf int64) bool {
+	local := s.result.Load()
+	if local == nil {
+		return true
+	}
+	fromWrongClock := local.asOf > s.Now()
+	return asOf > local.asOf || fromWrongClock
 }
 
 func (s *counts) job() jobs.Job {
