@@ -278,6 +278,35 @@ func TestMeasures(t *testing.T) {
 	}
 }
 
+// A drill that outlasts its load has no write gap for the time in which nothing was sent.
+func TestWriteGapEndsWithTheLoad(t *testing.T) {
+	const s = time.Second
+	for name, c := range map[string]struct {
+		last   traffic.Try
+		wantMS float64
+	}{
+		"the last write succeeds":  {traffic.Try{End: 12 * s, Write: true, Outcome: "ok"}, 1000},
+		"the last write times out": {traffic.Try{End: 17 * s, Write: true, Outcome: "unknown"}, 6000},
+		"only codes go on":         {traffic.Try{End: 15 * s, Outcome: "ok"}, 4000},
+	} {
+		r := new(report.Report)
+		measure(r, []traffic.Try{{End: 11 * s, Write: true, Outcome: "ok"}, c.last}, nil, 10*s, 20*s)
+		if r.LongestWriteGap != c.wantMS {
+			t.Errorf("%s: a gap of %g ms, want %g", name, r.LongestWriteGap, c.wantMS)
+		}
+	}
+}
+
+func TestAFaultAfterTheLoadMissesTheObjective(t *testing.T) {
+	for end, want := range map[time.Duration]report.Verdict{6 * time.Second: report.Missed, 8 * time.Second: report.Held} {
+		r := &report.Report{UndoVerified: true, Faults: []report.Fault{{From: 7000}}, Objectives: report.Objectives{WriteGap: fault.Duration(time.Second)}}
+		requireLoad(r, end)
+		if r.Judge(); r.Verdict != want {
+			t.Errorf("a load of %s: got %s, want %s (%v)", end, r.Verdict, want, r.Why)
+		}
+	}
+}
+
 // TestVerdicts: what was found comes before what was measured, and an undo that
 // was not shown before both.
 func TestVerdicts(t *testing.T) {

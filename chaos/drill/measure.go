@@ -1,9 +1,11 @@
 package drill
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
+	"qianma/chaos/check"
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
 	"qianma/loadtest/drive"
@@ -13,7 +15,7 @@ import (
 const slow = time.Second
 
 // measure reads the report's figures out of a load. from is when the first
-// fault began, on the history's clock; until is when traffic ended.
+// fault began, on the history's clock; until is when the drill stopped its probes.
 func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, from, until time.Duration) {
 	r.DetectedMS, r.RecoveredMS = -1, 0
 	r.Failed = map[string]int{}
@@ -50,7 +52,32 @@ func measure(r *report.Report, tries []traffic.Try, changes []traffic.Change, fr
 	if last > from {
 		r.RecoveredMS = millis(last - from)
 	}
-	r.LongestWriteGap = millis(gap(tries, from, until))
+	r.LongestWriteGap = millis(gap(tries, from, min(until, loadEnd(tries))))
+}
+
+// loadEnd returns when the load's last request ended, with any outcome. The load has a fixed
+// duration, so it ends before the drill does if a fault is slow to inject or to undo.
+func loadEnd(tries []traffic.Try) (end time.Duration) {
+	for i := range tries {
+		if !tries[i].Surge {
+			end = max(end, tries[i].End)
+		}
+	}
+	return end
+}
+
+// requireLoad fails the objective of the write gap if a fault began only after the load had ended.
+// end counts from the start of traffic, as the faults' times do.
+func requireLoad(r *report.Report, end time.Duration) {
+	if r.Objectives.WriteGap == 0 {
+		return
+	}
+	for i, f := range r.Faults {
+		if f.From > millis(end) {
+			why := fmt.Sprintf("step %d began after the load had ended; raise --for", i+1)
+			r.Findings = append(r.Findings, check.Finding{Name: "write_gap", Looked: 1, Unsure: why})
+		}
+	}
 }
 
 func millis(d time.Duration) float64 { return float64(d.Milliseconds()) }

@@ -497,6 +497,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	success(r.rep, l)
 	tries := append(l.Tries, r.extra...)
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
+	requireLoad(r.rep, loadEnd(tries)-r.begun)
 	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
 	found = append(found, check.CodeServers(r.h)...)
 	for i := range found {
