@@ -174,12 +174,18 @@ func (b *bucket) List(dir string) ([]file, error) {
 	if dir != "" {
 		dir += "/"
 	}
-	files, err := b.list(minio.ListObjectsOptions{Prefix: b.prefix + dir})
+	return withEitherListing(b, minio.ListObjectsOptions{Prefix: b.prefix + dir}, b.list)
+}
+
+// withEitherListing calls list with ListObjectsV2, and again with version 1 if the store lacks version 2.
+func withEitherListing[T any](b *bucket, options minio.ListObjectsOptions, list func(minio.ListObjectsOptions) (T, error)) (T, error) {
+	result, err := list(options)
 	// Some stores refuse ListObjectsV2. Others answer without a continuation token, for which the library gives the same code.
 	if minio.ToErrorResponse(err).Code == minio.NotImplemented {
-		files, err = b.list(minio.ListObjectsOptions{Prefix: b.prefix + dir, UseV1: true})
+		options.UseV1 = true
+		result, err = list(options)
 	}
-	return files, b.fault(err)
+	return result, b.fault(err)
 }
 
 func (b *bucket) list(options minio.ListObjectsOptions) (out []file, err error) {
@@ -194,6 +200,24 @@ func (b *bucket) list(options minio.ListObjectsOptions) (out []file, err error) 
 		}
 	}
 	return out, ctx.Err() // the library ends such a list as if it were whole
+}
+
+// contains reports whether the name of any file matches, at any depth. It skips empty files.
+func (b *bucket) contains(matches func(name string) bool) (bool, error) {
+	search := func(options minio.ListObjectsOptions) (bool, error) {
+		ctx, cancel := context.WithTimeout(b.ctx, b.timeout)
+		defer cancel()
+		for o := range b.client.ListObjectsIter(ctx, b.name, options) {
+			if o.Err != nil {
+				return false, o.Err
+			}
+			if o.Size > 0 && matches(strings.TrimPrefix(o.Key, b.prefix)) {
+				return true, nil
+			}
+		}
+		return false, ctx.Err()
+	}
+	return withEitherListing(b, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true}, search)
 }
 
 // versioned reports whether the server says that removed files may stay as versions.

@@ -11,12 +11,12 @@ import (
 func TestABucketThatPagesByMarker(t *testing.T) {
 	for _, refuses := range []bool{false, true} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			const page = "<ListBucketResult><IsTruncated>%t</IsTruncated><NextMarker>%s</NextMarker><Contents><Key>%[2]s</Key></Contents></ListBucketResult>"
+			const page = "<ListBucketResult><IsTruncated>%t</IsTruncated><NextMarker>%s</NextMarker><Contents><Key>%[2]s</Key><Size>1</Size></Contents></ListBucketResult>"
 			switch q := r.URL.Query(); {
 			case refuses && q.Has("list-type"):
 				http.Error(w, "<Error><Code>NotImplemented</Code></Error>", http.StatusNotImplemented)
 			case q.Get("marker") == "":
-				fmt.Fprintf(w, page, true, "a")
+				fmt.Fprintf(w, page, true, tombstoneFile)
 			default:
 				fmt.Fprintf(w, page, false, "b")
 			}
@@ -31,6 +31,9 @@ func TestABucketThatPagesByMarker(t *testing.T) {
 		}
 		if files, err := f.List(""); err != nil || len(files) != 2 {
 			t.Errorf("refuses V2 %t: %v, %v", refuses, files, err)
+		}
+		if found, err := f.hasForeign(); err != nil || !found {
+			t.Errorf("refuses V2 %t: the foreign file on the second page: found %t, %v", refuses, found, err)
 		}
 	}
 }

@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/minio/minio-go/v7"
-
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 )
@@ -81,14 +79,7 @@ func (o Owner) Survey(ctx context.Context, where string) (Inventory, error) {
 func (f folder) hasForeign() (found bool, err error) {
 	foreign := func(name string) bool { return !ownFile.MatchString(name) && name != tombstoneFile && name != ".lock" }
 	if b, ok := f.place.(*bucket); ok {
-		ctx, cancel := context.WithTimeout(b.ctx, b.timeout)
-		defer cancel()
-		for o := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true}) {
-			if o.Err != nil || o.Size > 0 && foreign(strings.TrimPrefix(o.Key, b.prefix)) {
-				return true, b.fault(o.Err)
-			}
-		}
-		return false, b.fault(ctx.Err())
+		return b.contains(foreign)
 	}
 	err = fs.WalkDir(os.DirFS(f.String()), ".", func(name string, d fs.DirEntry, unread error) error {
 		if found = unread != nil && name != "lost+found" || !d.IsDir() && foreign(name); found {
