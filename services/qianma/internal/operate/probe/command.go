@@ -82,6 +82,9 @@ func (r Result) String() string {
 	if r.Failed != "" {
 		return fmt.Sprintf("%s: %s failed: %s", r.Carrier, r.Failed, term.Line(r.Error))
 	}
+	if r.CodeOnly() {
+		return fmt.Sprintf("%s: code in %.0f ms; no swab was sent, because COVID-19 has no outbreak", r.Carrier, r.CodeSeconds*1000)
+	}
 	return fmt.Sprintf("%s: code in %.0f ms, result on the code after %.1f s", r.Carrier, r.CodeSeconds*1000, r.DeliverySeconds)
 }
 
@@ -119,9 +122,9 @@ func metrics(name string, results []Result) string {
 	}
 	number := map[bool]float64{true: 1}
 	gauge("qianma_probe_timestamp_seconds", "When the last probe began.", func(r Result) float64 { return float64(r.At.Unix()) })
-	gauge("qianma_probe_success", "1 if the probe's result reached its code.", func(r Result) float64 { return number[r.Failed == ""] })
+	gauge("qianma_probe_success", "1 if the probe passed.", func(r Result) float64 { return number[r.Failed == ""] })
 	gauge("qianma_probe_code_success", "1 if the probe got a code from current data.", func(r Result) float64 { return number[r.Failed != StepCode] })
 	gauge("qianma_probe_code_seconds", "How long the probe waited for a code; 0 if it got none.", func(r Result) float64 { return r.CodeSeconds })
-	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed.", func(r Result) float64 { return r.DeliverySeconds })
+	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed or sent no swab.", func(r Result) float64 { return r.DeliverySeconds })
 	return b.String()
 }

@@ -42,9 +42,13 @@ type Result struct {
 	DeliverySeconds float64   `json:"delivery_seconds"` // from sending the result until the code shows it
 }
 
+// CodeOnly reports whether the probe passed without sending a swab, because COVID-19 has no outbreak.
+func (r Result) CodeOnly() bool { return r.Failed == "" && r.DeliverySeconds == 0 }
+
 // Code is what operators need to know of GET /v1/code.
 type Code struct {
 	Nucleic struct{ Status string }
+	Reasons []struct{ Code string }
 	Data    struct {
 		Source   string
 		Carriers map[string]struct {
@@ -55,6 +59,16 @@ type Code struct {
 
 // IsCurrent reports whether a middle store supplied the code's tests.
 func (c Code) IsCurrent() bool { return c.Data.Source != "none" && c.Data.Source != "last_known" }
+
+// inOutbreak reports whether an outbreak of COVID-19 covers a new person. Any such outbreak does.
+func (c Code) inOutbreak() bool {
+	for _, reason := range c.Reasons {
+		if reason.Code == "nothing_applies" {
+			return false
+		}
+	}
+	return true
+}
 
 // NewPerson returns a random reserved pseudonym.
 func NewPerson() identity.Person { return synthetic.Person(rand.Uint64()) }
@@ -100,6 +114,9 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 		return fail(StepCode, err)
 	}
 	r.CodeSeconds = time.Since(r.At).Seconds()
+	if !code.inOutbreak() {
+		return r // nucleic would add the result to the official counts, and send it to no code
+	}
 
 	ago := func(d time.Duration) string { return r.At.Add(-d).Format(time.RFC3339) }
 	swab := nucleicapi.Registration{Tube: tube, Pool: "1", Site: synthetic.County + "-probe", Person: person.String(), SampledAt: ago(time.Hour), Operator: "qianma-probe"}

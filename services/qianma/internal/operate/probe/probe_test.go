@@ -55,6 +55,23 @@ func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 	}
 }
 
+// Outside an outbreak no result reaches a code, so the probe must neither send a result nor wait for it.
+func TestTheProbeWritesNothingOutsideAnOutbreak(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet {
+			http.Error(w, `{"error":{"code":"invalid","message":"no"}}`, http.StatusUnprocessableEntity)
+			return
+		}
+		fmt.Fprint(w, `{"reasons":[{"code":"nothing_applies"}],"data":{"source":"middle_store"}}`)
+	}))
+	defer server.Close()
+	urls := []string{server.URL}
+	p := &province.Province{Passes: &access.Passes{Data: t.TempDir()}, Carriers: map[string]map[string][]string{"unicom": {"display": urls, "nucleic": urls}}}
+	if r := run(t.Context(), p, "unicom"); !r.CodeOnly() {
+		t.Error(r)
+	}
+}
+
 // Goal: the probe.json of release 0.4 is read whole, and is still what a probe writes.
 func TestTheStoredResultsOpen(t *testing.T) {
 	const sample = "testdata/0.4"

@@ -152,9 +152,12 @@ func (o *Overview) probeLine(out *term.Output) string {
 	}
 	var carriers []string
 	for _, r := range o.Probe {
-		if r.Failed != "" {
+		switch {
+		case r.Failed != "":
 			carriers = append(carriers, out.Paint(term.Bad, r.Carrier+" failed"))
-		} else {
+		case r.CodeOnly():
+			carriers = append(carriers, r.Carrier+" skipped (no outbreak)")
+		default:
 			carriers = append(carriers, fmt.Sprintf("%s %.1f s", r.Carrier, r.DeliverySeconds))
 		}
 	}
