@@ -70,6 +70,21 @@ func TestASyntheticOfficeFreesNoRealPerson(t *testing.T) {
 	g.Answers(provinceOfficer, "/v1/discharges", fmt.Sprintf(`{"document":%s,"tube":"TUBE1",%s}`, Resident(NumberHere), signed), refused)
 }
 
+// Goal: a drill's proposals are no work for real approvers, but can still be found and approved.
+func TestASyntheticProposalIsInNoRealQueue(t *testing.T) {
+	g := NewEnforced(t)
+	invented := fmt.Sprintf(`"person":%q`, identity.Person(synthetic.Person(1)))
+	ofDrill := g.ProposeAs(provinceOfficer, "/v1/restrictions", restrictionBy(synthetic.Prefecture, invented))
+	ofOffice := g.ProposeAs(provinceOfficer, "/v1/restrictions", restrictionBy("520000", `"document":`+Resident(NumberHere)))
+	if queue := g.Listed(provinceApprover, ""); len(queue) != 1 || queue[0].Proposal != ofOffice {
+		t.Errorf("the province's queue is %+v, want only %s", queue, ofOffice)
+	}
+	if own := g.Listed(provinceOfficer, "?mine=true"); len(own) != 2 {
+		t.Errorf("the proposer's list is %+v, want both proposals", own)
+	}
+	g.MustDecide(provinceApprover, ofDrill, false)
+}
+
 // Goal: a drill's risk area stays out of the public list of cities, from which trips get their risk.
 // Method: the area is declared as a drill declares it, and only a query for its county shows it.
 func TestASyntheticAreaIsInNoCity(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 )
 
@@ -120,6 +121,9 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 			if p == nil || !visible(visit, p) {
 				continue
 			}
+			if !q.mine && isHiddenSynthetic(visit, p) {
+				continue
+			}
 			if !q.mine && !s.needsDecision(ctx, p) {
 				continue
 			}
@@ -138,6 +142,13 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 		}
 		return nil
 	})
+}
+
+// isHiddenSynthetic reports whether a proposal concerns only synthetic offices, and the caller's office is real.
+// A drill that stops between proposing and approving must leave no work for real approvers.
+func isHiddenSynthetic(v *access.Visit, p *proposal) bool {
+	shown := func(office string) bool { return !synthetic.Hidden(office, v.Home()) }
+	return len(p.offices) > 0 && !slices.ContainsFunc(p.offices, shown)
 }
 
 // needsDecision reports whether a proposal waits, and is neither erased nor moot.
