@@ -87,7 +87,7 @@ func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, err
 		start = start.Add(time.Duration(c.Generators) * 3 * time.Second)
 	}
 	c.Draw = cmp.Or(c.Draw, newDraw(c.Seed, uint64(start.UnixMicro())))
-	o.Say(fmt.Sprintf("%d generators begin at %s; each says every %d s how it goes", c.Generators, start.UTC().Format("15:04:05"), every))
+	o.Say(fmt.Sprintf("%d generators begin at %s; each says every %d s how it goes", c.Generators, start.UTC().Format("15:04:05 UTC"), every))
 	dirs, err := c.children(ctx, self, start, o.Say)
 	watch.Close()
 	if err != nil {

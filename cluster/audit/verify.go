@@ -183,7 +183,7 @@ func against(marks []Mark, cut *Cut, n int64, first tlog.Hash, root func(n int64
 	for _, m := range slices.Backward(marks) {
 		switch {
 		case m.First != (tlog.Hash{}) && m.First != first:
-			return fmt.Sprintf("the other carrier saw another log here, with %d entries until %s: it is missing, or was written anew", m.Size, m.At.UTC().Format("2006-01-02 15:04"))
+			return fmt.Sprintf("the other carrier saw another log here, with %d entries until %s: it is missing, or was written anew", m.Size, m.At.UTC().Format("2006-01-02 15:04 UTC"))
 		case m.Size > n:
 			return fmt.Sprintf("the other carrier saw %d entries, and here are %d: some are missing at the end", m.Size, n)
 		case m.Size >= cut.Size && root(m.Size) != m.Hash:

@@ -155,7 +155,7 @@ func unbelieved(rs []*Result) []string {
 	out := []string{}
 	for _, r := range rs {
 		if r.Code() >= LedgerBroke {
-			out = append(out, fmt.Sprintf("the run of %s: %s", r.Start.UTC().Format("2006-01-02 15:04:05"), r.Why()))
+			out = append(out, fmt.Sprintf("the run of %s: %s", r.Start.UTC().Format("2006-01-02 15:04:05 UTC"), r.Why()))
 		}
 	}
 	return out

@@ -87,7 +87,7 @@ func (r *Report) compare(request Request, field string, was, is any) {
 			return
 		}
 	case string:
-		if was == is || reworded.Replace(was) == is {
+		if is, ok := is.(string); ok && sameText(was, is) {
 			return
 		}
 	default:

@@ -44,3 +44,11 @@ func TestEveryCorrectionHasAReason(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAMessageMayGainAZone(t *testing.T) {
+	for is, same := range map[string]bool{"until 20:00 +08:00": true, "until 21:00 +08:00": false, "until 20:00 +00:00": false} {
+		if sameText("until 20:00", is) != same {
+			t.Errorf("%q: want same = %t", is, same)
+		}
+	}
+}

@@ -17,3 +17,13 @@ var reworded = func() *strings.Replacer {
 	}
 	return strings.NewReplacer(pairs...)
 }()
+
+// sameText reports whether two texts differ at most by listed rewordings, and by the zone that
+// messages now print after a time.
+func sameText(was, is string) bool {
+	if was == is {
+		return true
+	}
+	want := reworded.Replace(was)
+	return want == is || want == strings.ReplaceAll(is, " +08:00", "")
+}

@@ -61,7 +61,7 @@ func TestAShorterPeriodWaitsAndALongerOneDoesNot(t *testing.T) {
 	if g.Passes(4 * FullDay); g.RetentionOrders().Confirmed != 0 {
 		t.Fatal("one person has confirmed the date")
 	}
-	g.ApprovalSays(PolicyApprover, id, "hold from 2022-03-08 20:00")
+	g.ApprovalSays(PolicyApprover, id, "hold from 2022-03-08 20:00 +08:00")
 	g.ApprovalSays(PolicyApprover, overtaken, "proposal_outdated")
 	g.Passes(3*FullDay - time.Minute)
 	g.PublishPolicy(`"tests":60,"declarations":30`) // delays nothing

@@ -227,5 +227,5 @@ func has(r machine.Reader, key []byte) bool {
 // formatDay and formatMinute format a time for messages, in China's time zone.
 func formatDay(at int64) string { return moment.DayOf(at).String() }
 func formatMinute(at int64) string {
-	return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04")
+	return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04 -07:00")
 }

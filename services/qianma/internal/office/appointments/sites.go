@@ -36,13 +36,13 @@ func ask[T any](ctx context.Context, o options, as access.Role, op nucleicapi.Op
 	return op.Try(ctx, api)
 }
 
-// minute shortens a time from a response, and keeps its zone.
+// minute formats a time from a response. `qianma booking make` accepts the result as a slot.
 func minute(timestamp string) string {
 	at, err := time.Parse(time.RFC3339, timestamp)
 	if err != nil {
 		return timestamp
 	}
-	return at.Format("2006-01-02 15:04")
+	return term.Minute(at)
 }
 
 // Site is `qianma site`.

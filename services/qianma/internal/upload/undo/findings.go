@@ -48,7 +48,7 @@ func (l *ledger) found(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	if l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) && !l.spares(saidOfFinding(&f.Found)) {
 		l.keep([]byte(saidOfFinding(&f.Found)), row{
 			at: at, carrier: o.Carrier, finding: &f.Found,
-			shown: []string{string(m.Tube), string(m.Lab), fmt.Sprintf("%s/%s %s", f.Found.Disease, f.Found.Test, m.Outcome), clock(time.UnixMilli(m.TestedAt))},
+			shown: []string{string(m.Tube), string(m.Lab), fmt.Sprintf("%s/%s %s", f.Found.Disease, f.Found.Test, m.Outcome), term.Time(time.UnixMilli(m.TestedAt))},
 		})
 	}
 }

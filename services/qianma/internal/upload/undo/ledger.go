@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
+	"qianma/services/qianma/internal/cli/term"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"
 )
@@ -198,7 +199,7 @@ func (p *picker) picksSwab(at time.Time, m *nucleicpb.Registered) bool {
 func rowOfSwab(o fact.Origin, at time.Time, m *nucleicpb.Registered) row {
 	return row{
 		at: at, carrier: o.Carrier, person: [16]byte(m.Person), dated: m.Dated(),
-		shown: []string{string(m.Tube), string(m.Site), clock(time.UnixMilli(m.SampledAt))},
+		shown: []string{string(m.Tube), string(m.Site), term.Time(time.UnixMilli(m.SampledAt))},
 		body:  correction{Tube: string(m.Tube), Person: identity.Person(m.Person).String(), Revision: m.Rev()},
 	}
 }
@@ -222,7 +223,7 @@ func (l *ledger) resulted(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	}
 	l.keep(f.AppendIdentity(nil), row{
 		at: at, carrier: o.Carrier, result: m,
-		shown: []string{string(m.Tube), string(m.Lab), said, clock(tested)},
+		shown: []string{string(m.Tube), string(m.Lab), said, term.Time(tested)},
 		body:  correction{Tube: string(m.Tube), Revision: m.Revision, Lab: string(m.Lab), Outcome: outcome, Status: status, TestedAt: instant(m.TestedAt)},
 	})
 }

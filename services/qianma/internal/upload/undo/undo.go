@@ -180,7 +180,7 @@ func show(out *term.Output, kind string, rows []row, corrected int) {
 	if !people[[16]byte{}] {
 		about = fmt.Sprintf(" of %d people", len(people))
 	}
-	out.Printf("%d %s%s came in from %s to %s:\n", len(rows), kind, about, clock(rows[0].at), clock(rows[len(rows)-1].at))
+	out.Printf("%d %s%s came in from %s to %s:\n", len(rows), kind, about, term.Time(rows[0].at), term.Time(rows[len(rows)-1].at))
 	var lines [][]string
 	n := min(samples, len(rows))
 	for i := range n {
@@ -200,8 +200,6 @@ func (c *Command) duplicates() string {
 	}
 	return "a row that was fixed only in its time or pool may have been a duplicate: once all are retracted, upload the fixed file again, then its rejected rows with --set revision=2"
 }
-
-func clock(t time.Time) string { return t.In(moment.Zone).Format("2006-01-02 15:04:05") }
 
 // confirm returns an error unless the user agrees to the retraction.
 func (c *Command) confirm(out *term.Output) error {
