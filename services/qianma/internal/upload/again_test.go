@@ -84,7 +84,7 @@ func TestAResumedUploadAsksAgain(t *testing.T) {
 			if got.Totals != c.want || len(s.rows) != c.held || (err != nil) != (name == "away") {
 				t.Errorf("%s: %+v, %v; %d rows held", name, got.Totals, err, len(s.rows))
 			}
-			if name == "taken back" && !strings.Contains(text(t, got.Mend), "--set revision=2") {
+			if name == "taken back" && !strings.Contains(text(t, got.RejectedFile), "--set revision=2") {
 				t.Error("the way back is not told")
 			}
 		})
@@ -128,16 +128,16 @@ func TestARepeatKeepsTheSum(t *testing.T) {
 				a.Duplicate++
 			case 2:
 				a.Accepted++
-				a.say(Told{Status: statusAccepted}, row)
+				a.addNotice(Notice{Status: statusAccepted}, row)
 			case 3:
 				a.Conflict++
-				a.say(Told{Status: statusConflict}, row)
+				a.addNotice(Notice{Status: statusConflict}, row)
 			default:
 				a.Rejected++
-				a.say(Told{Status: statusRejected}, row)
+				a.addNotice(Notice{Status: statusRejected}, row)
 			}
 		}
-		return &outcome{counts: a.counts, Told: a.told}
+		return &outcome{counts: a.counts, Told: a.notices}
 	}
 	for range 2000 {
 		old, o := some(), some()
@@ -172,7 +172,7 @@ func TestTheWayBackOfAVoidedRow(t *testing.T) {
 		cfg.Kind = sheet.Kinds[kind]
 		first := upload(t, cfg, write(t, "day.csv", rows))
 		cfg.Reading.Set = map[string]string{"revision": "2"}
-		if got := upload(t, cfg, first.Mend); got.Accepted != 1 {
+		if got := upload(t, cfg, first.RejectedFile); got.Accepted != 1 {
 			t.Errorf("%s: %+v, said %q", kind, got.Totals, said(got))
 		}
 	}
@@ -238,7 +238,7 @@ func TestResumeWithAnotherPass(t *testing.T) {
 		}
 		return got, stopped
 	}
-	if got, err := goOn(func(string) string { return "rejected scope_forbidden" }); err == nil || !strings.Contains(err.Error(), "safe in the spool") || got.Mend != "" {
+	if got, err := goOn(func(string) string { return "rejected scope_forbidden" }); err == nil || !strings.Contains(err.Error(), "safe in the spool") || got.RejectedFile != "" {
 		t.Fatalf("with another pass: %+v, %v", got, err)
 	}
 	if got, err := goOn(own); err != nil || got.Totals != (Totals{Rows: 1202, Accepted: 1200, Rejected: 2, Replicated: 1200}) {

@@ -11,38 +11,38 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// verdict says what an answer that is no receipt means for a batch.
-type verdict int
+// failureKind classifies a failed request by what the sender must do next.
+type failureKind int
 
-// The verdicts.
+// The kinds of failure.
 const (
-	mayPass       verdict = iota // nothing was done, or it is not known: send the same again
-	refusesRows                  // it is about what was sent: some row is to be mended
-	refusesKey                   // the key belongs to other rows
-	refusesCaller                // it is about who sends, or where to: the rows have to wait for people
+	failureTemporary failureKind = iota // nothing was stored, or the outcome is unknown: retry the same request
+	failureBadRows                      // at least one row is invalid
+	failureKeyReused                    // the idempotency key was used for other rows
+	failureBadCaller                    // the access token or the endpoint is wrong: the user must act
 )
 
-// trouble is an error answer, or no answer at all.
-type trouble struct {
+// sendError is an error response, or the lack of a response.
+type sendError struct {
 	Code, Message, Fix string
-	after              time.Duration // the wait that a node asked for
-	verdict            verdict
-	where              string
+	retryAfter         time.Duration // the wait that a node asked for
+	kind               failureKind
+	where              string // the carrier's name, or "the province"
 }
 
-func (t *trouble) Error() string { return t.where + ": " + t.Message + " (" + t.Code + ")" }
+func (t *sendError) Error() string { return t.where + ": " + t.Message + " (" + t.Code + ")" }
 
-// problem is what people are told when the upload ends for it.
-func (t *trouble) problem() error {
+// problem returns the error that the user sees when this failure ends the upload.
+func (t *sendError) problem() error {
 	return problem.New(problem.Code(t.Code), t.Error()+"; the rows are safe in the spool", t.Fix+"; then go on with: qianma upload resume")
 }
 
-// inAFile adds to the province's advice how a file follows it.
-var inAFile = map[string]string{"registration_voided": nextRevision, "result_voided": nextRevision, "dose_voided": nextRevision}
+// fileAdvice extends the server's advice for an error code with instructions for uploaded files.
+var fileAdvice = map[string]string{"registration_voided": nextRevision, "result_voided": nextRevision, "dose_voided": nextRevision}
 
 const nextRevision = ` (upload the file of rejected rows with --set revision=2; where a row has a revision, raise that)`
 
-// read turns what a node said into what became of the batch's rows.
+// read converts the server's receipt into the answer for a batch.
 func read(res *client.Response, b *batch) (*answer, error) {
 	r, err := res.Receipt(len(b.rows))
 	if err != nil {
@@ -59,33 +59,33 @@ func read(res *client.Response, b *batch) (*answer, error) {
 		a.Findings = a.Accepted + a.Conflict
 	}
 	for _, r := range r.Rows {
-		if r.Code == "counted" { // nothing is odd about it
+		if r.Code == "counted" { // not a problem, so the row is not reported
 			a.Findings, a.Counted = max(a.Findings-1, 0), a.Counted+1
 		} else if r.Row >= 0 && r.Row < len(b.rows) {
-			a.say(Told{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix + inAFile[r.Code]}, b.rows[r.Row].Number)
+			a.addNotice(Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix + fileAdvice[r.Code]}, b.rows[r.Row].Number)
 		}
 	}
 	return a, nil
 }
 
-func troubleOf(err error) *trouble {
+func sendErrorOf(err error) *sendError {
 	e, ok := errors.AsType[*client.Error](err)
 	if !ok {
-		return &trouble{Code: string(problem.Invalid), Message: err.Error(), Fix: "fix the endpoints", verdict: refusesCaller}
+		return &sendError{Code: string(problem.Invalid), Message: err.Error(), Fix: "fix the endpoints", kind: failureBadCaller}
 	}
 	last, _ := errors.AsType[*client.Error](e.Unwrap()) // a refusal after an unknown outcome
-	return &trouble{Code: e.Code, Message: e.Message, Fix: e.Fix, after: e.RetryAfter, where: cmp.Or(e.Carrier, "the province"), verdict: judge(e.Status, problem.Code(cmp.Or(last, e).Code))}
+	return &sendError{Code: e.Code, Message: e.Message, Fix: e.Fix, retryAfter: e.RetryAfter, where: cmp.Or(e.Carrier, "the province"), kind: classifyFailure(e.Status, problem.Code(cmp.Or(last, e).Code))}
 }
 
-// judge says what a refusal is about.
-func judge(status int, code problem.Code) verdict {
+// classifyFailure maps an error response to its kind.
+func classifyFailure(status int, code problem.Code) failureKind {
 	switch {
 	case code == problem.KeyReused:
-		return refusesKey
+		return failureKeyReused
 	case status == http.StatusBadRequest, status == http.StatusConflict, status == http.StatusRequestEntityTooLarge, status == http.StatusUnprocessableEntity:
-		return refusesRows
+		return failureBadRows
 	case (&client.Error{Status: status}).Temporary():
-		return mayPass
+		return failureTemporary
 	}
-	return refusesCaller
+	return failureBadCaller
 }

@@ -17,19 +17,19 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// A spooled file's rows lie in blocks, one for each batch, so that any batch can be
-// sent again without reading what stands before it:
+// A spooled file's rows are stored in blocks, one for each batch, so that any batch can be resent without
+// reading the batches before it:
 //
 //	length(4) checksum(4) key(8) sealed s2 of: row …
 //	row = number line worksheet json cells state, and of a row that is not sent code message fix
 //
-// Numbers are uvarints; texts stand behind their length. key names the key of the spool's
-// ring that sealed the block.
+// Numbers are uvarints, and strings are prefixed with their length. key identifies the key in the spool's key
+// ring that encrypted the block.
 
-// blockHead is the size of what stands before a block.
+// blockHead is the size of a block's header: length, checksum and key.
 const blockHead = 16
 
-// maxBlock bounds a block on disk: a length beyond it is damage.
+// maxBlock bounds the size of a block on disk. A greater length means that the file is corrupt.
 const maxBlock = 64 << 20
 
 // The states of a spooled row.
@@ -39,7 +39,8 @@ const (
 	rowOmitted // since format 4
 )
 
-// rowPaths are the endpoints that a row may have of its own. Their place, times pathStep, is added to its state.
+// rowPaths are the endpoints to which a single row may be routed. A row's state byte holds index*pathStep +
+// state, where index is the position of the row's path in rowPaths.
 var rowPaths = []string{"", sheet.FindingsPath, registrationsPath}
 
 const pathStep = 4
@@ -48,8 +49,10 @@ var registrationsPath = sheet.Kinds["registrations"].Path
 
 var errDamaged = errors.New("the spool's copy of the file is damaged; upload the file again")
 
-// place is what a block is sealed for: the nth of an entry.
-func place(entry string, n int) []byte { return binary.AppendUvarint([]byte(entry), uint64(n)) }
+// associatedData binds an encrypted block to its spool entry and its index, so that blocks cannot be swapped.
+func associatedData(entry string, n int) []byte {
+	return binary.AppendUvarint([]byte(entry), uint64(n))
+}
 
 // blockWriter writes the rows of a file.
 type blockWriter struct {
@@ -58,11 +61,11 @@ type blockWriter struct {
 	entry  string
 	raw    []byte
 	packed []byte
-	rows   int // in the block that is being filled
-	blocks int // that were written
+	rows   int // rows in the current block
+	blocks int // blocks written so far
 }
 
-// add takes a row and ends the block at its bound.
+// add appends a row, and flushes the block when it is full.
 func (w *blockWriter) add(r *sheet.Row) error {
 	w.raw = appendRow(w.raw, r)
 	if w.rows++; w.rows == batchRows {
@@ -81,9 +84,9 @@ func (w *blockWriter) flush() error {
 	return err
 }
 
-// write seals what is the next block.
+// write encrypts the compressed rows, and appends them as the next block.
 func (w *blockWriter) write(packed []byte) error {
-	key, sealed := w.ring.Seal(packed, place(w.entry, w.blocks))
+	key, sealed := w.ring.Seal(packed, associatedData(w.entry, w.blocks))
 	w.blocks++
 	head := make([]byte, blockHead)
 	binary.LittleEndian.PutUint32(head, uint32(len(sealed)))
@@ -96,15 +99,15 @@ func (w *blockWriter) write(packed []byte) error {
 	return err
 }
 
-// blocks reads them back. It is safe for concurrent use.
+// blocks reads the blocks of a file. It is safe for concurrent use.
 type blocks struct {
 	file  *os.File
 	ring  *seal.Ring
 	entry string
-	at    []int64 // where each begins
+	at    []int64 // the file offset of each block
 }
 
-// openBlocks opens those of an entry.
+// openBlocks opens the blocks of the spool entry in the directory home.
 func openBlocks(home string) (*blocks, error) {
 	f, err := os.Open(filepath.Join(home, blocksFile))
 	if err != nil {
@@ -120,7 +123,7 @@ func openBlocks(home string) (*blocks, error) {
 	return b, nil
 }
 
-// places finds where each block of a file begins.
+// places returns the offset of each block in a file whose block headers have head bytes.
 func places(f io.ReaderAt, head int64) (all []int64, err error) {
 	for at := int64(0); ; {
 		var length [4]byte
@@ -143,7 +146,7 @@ func (b *blocks) rows(n int) ([]sheet.Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	packed, err := b.ring.Open(string(head[8:]), sealed, place(b.entry, n))
+	packed, err := b.ring.Open(string(head[8:]), sealed, associatedData(b.entry, n))
 	if errors.Is(err, seal.ErrKey) {
 		return nil, errSealed(err)
 	}
@@ -157,14 +160,14 @@ func (b *blocks) rows(n int) ([]sheet.Row, error) {
 	return decodeRows(raw)
 }
 
-// readBlock reads what stands at a place, and checks its sum.
+// readBlock reads the block at an offset, and verifies its checksum. size is the size of the header.
 func readBlock(f io.ReaderAt, at int64, size int) (head, body []byte, err error) {
 	head = make([]byte, size)
 	if _, err := f.ReadAt(head, at); err != nil {
 		return nil, nil, fmt.Errorf("%w (%w)", errDamaged, err)
 	}
 	length := binary.LittleEndian.Uint32(head)
-	if length > maxBlock || length == 0 { // zeros have the checksum zero
+	if length > maxBlock || length == 0 { // a zero-filled header would pass the checksum
 		return nil, nil, errDamaged
 	}
 	body = make([]byte, length)
@@ -203,7 +206,7 @@ func appendText[T string | []byte](dst []byte, s T) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(s))), s...)
 }
 
-// decoder reads what appendRow wrote; the first fault stays.
+// decoder reads what appendRow wrote. After invalid input, bad stays set and every read returns zero.
 type decoder struct {
 	raw []byte
 	bad bool
@@ -261,14 +264,14 @@ func decodeRows(raw []byte) ([]sheet.Row, error) {
 	return rows, nil
 }
 
-// sumOf tells whether the rows of a batch are those that an earlier reading found:
-// what is sent of them, and where they stand.
+// sumOf returns a checksum of the rows' JSON and line numbers. It shows whether two readings of a file
+// produced the same batch.
 func sumOf(rows []sheet.Row) (sum uint32) {
-	var place []byte
+	var position []byte
 	for i := range rows {
 		r := &rows[i]
-		place = binary.AppendUvarint(binary.AppendUvarint(place[:0], uint64(r.Line)), uint64(len(r.JSON)))
-		sum = crc32.Update(crc32.Update(sum, crc32.IEEETable, place), crc32.IEEETable, r.JSON)
+		position = binary.AppendUvarint(binary.AppendUvarint(position[:0], uint64(r.Line)), uint64(len(r.JSON)))
+		sum = crc32.Update(crc32.Update(sum, crc32.IEEETable, position), crc32.IEEETable, r.JSON)
 	}
 	return sum
 }

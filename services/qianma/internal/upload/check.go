@@ -10,11 +10,11 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// Check reads a file and has the province judge every row, as an upload would, and
-// changes nothing: neither in the province nor in the spool, and no file is written.
-// Batches are judged one by one, so that what one row would leave for another is seen
-// within 500 rows. Where no carrier can judge, the report says that the file alone
-// was read.
+// Check reads a file and has the province validate every row. It changes neither the province nor the spool,
+// and writes no file of rejected rows.
+//
+// Each batch is validated separately, so conflicts between rows are found only within a batch of 500. If no
+// carrier can validate the rows, Report.Unjudged says so.
 func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	dir, err := os.MkdirTemp("", "qianma-check-*") // mode 0700
 	if err != nil {
@@ -37,37 +37,37 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	defer c.sender.api.HTTP.CloseIdleConnections()
 	err = f.Each(func(row sheet.Row) error { return c.add(ctx, f, &row) })
 	if err == nil {
-		err = c.judge(ctx)
+		err = c.flush(ctx)
 	}
 	s := f.Summary()
-	c.report.Notes, c.report.Unread = cfg.noted(&s), s.Unread
-	if c.alone > 0 {
-		c.report.Unjudged = fmt.Sprintf("no carrier validated %s of this file: %s", plural(c.alone, "row"), c.why)
+	c.report.Notes, c.report.Unread = cfg.fileNotes(&s), s.Unread
+	if c.unvalidated > 0 {
+		c.report.Unjudged = fmt.Sprintf("no carrier validated %s of this file: %s", plural(c.unvalidated, "row"), c.failure)
 	}
 	c.report.sort()
 	return c.report, err
 }
 
-// checker gathers rows until there is a batch to ask about.
+// checker buffers rows, and has them validated in batches.
 type checker struct {
-	cfg    *Config
-	sender *sender
-	report *Report
-	rows   []sheet.Row
-	alone  int    // rows that no carrier judged
-	why    string // of them
+	cfg         *Config
+	sender      *sender
+	report      *Report
+	rows        []sheet.Row
+	unvalidated int    // the number of rows that no carrier validated
+	failure     string // why those rows were not validated
 }
 
 func (c *checker) add(ctx context.Context, f *sheet.File, row *sheet.Row) error {
 	c.report.Rows++
-	c.cfg.reading(c.report.Rows)
+	c.cfg.reportRowsRead(c.report.Rows)
 	if bad := row.Reject; bad != nil {
 		if bad.Omitted {
 			c.report.Omitted++
 		} else {
 			c.report.Rejected++
 		}
-		c.report.add(row, unsent(bad))
+		c.report.add(row, noticeOfReject(bad))
 		return ctx.Err()
 	}
 	c.cfg.markListed(f, row)
@@ -76,33 +76,33 @@ func (c *checker) add(ctx context.Context, f *sheet.File, row *sheet.Row) error 
 	if c.rows = append(c.rows, kept); len(c.rows) < batchRows {
 		return ctx.Err()
 	}
-	return c.judge(ctx)
+	return c.flush(ctx)
 }
 
-// judge asks once: a province that does not answer is no reason to wait.
-func (c *checker) judge(ctx context.Context) error {
+// flush has the buffered rows validated. It does not retry, and after one failure it only counts rows.
+func (c *checker) flush(ctx context.Context) error {
 	rows := c.rows
 	c.rows = nil
 	if len(rows) == 0 {
 		return ctx.Err()
 	}
-	if c.alone > 0 {
-		c.alone += len(rows)
+	if c.unvalidated > 0 {
+		c.unvalidated += len(rows)
 		return ctx.Err()
 	}
-	a, t := c.sender.deliver(ctx, &batch{key: "check", rows: rows})
-	if t != nil {
-		c.alone, c.why = len(rows), t.Error()
-		if t.Code == string(problem.NotFound) {
-			c.why = "the province is of an earlier build, which judges only what it takes"
+	a, sendErr := c.sender.deliver(ctx, &batch{key: "check", rows: rows})
+	if sendErr != nil {
+		c.unvalidated, c.failure = len(rows), sendErr.Error()
+		if sendErr.Code == string(problem.NotFound) {
+			c.failure = "the province is of an earlier build, which judges only what it takes"
 		}
 		return ctx.Err()
 	}
 	c.report.Totals.add(Totals{Accepted: a.Accepted, Duplicate: a.Duplicate, Conflict: a.Conflict, Rejected: a.Rejected, Findings: a.Findings, Counted: a.Counted})
-	for i := range a.told {
-		for _, number := range a.told[i].Rows {
-			at, _ := slices.BinarySearchFunc(rows, number, func(r sheet.Row, n int) int { return r.Number - n })
-			c.report.add(&rows[at], &a.told[i])
+	for i := range a.notices {
+		for _, number := range a.notices[i].Rows {
+			index, _ := slices.BinarySearchFunc(rows, number, func(r sheet.Row, n int) int { return r.Number - n })
+			c.report.add(&rows[index], &a.notices[i])
 		}
 	}
 	return ctx.Err()

@@ -69,19 +69,19 @@ type fileCommand struct {
 	shared   map[string]string // values of fields that other flags give
 	list     map[string]string // see Config
 	surveyed surveyed
-	news     int // rows that the province took, or would take, as new
+	newRows  int // rows that the province took, or would take, as new
 	rejected int
 	kept     int // rows that are neither rejected nor omitted
 }
 
-// BeforeApply tells the plain uploads apart by the place they stand at.
+// BeforeApply sets the kind of each subcommand that uses fileCommand directly.
 func (c *Command) BeforeApply() error {
 	c.Registrations.kind, c.Results.kind, c.Doses.kind = sheet.Kinds["registrations"], sheet.Kinds["results"], sheet.Kinds["doses"]
 	c.Vehicles.kind = sheet.Vehicles
 	return nil
 }
 
-// Validate refuses what is not there with the command line, before anything is done.
+// Validate checks that all files exist before any file is uploaded.
 func (c *fileCommand) Validate() error {
 	for _, path := range c.Files {
 		if _, err := os.Stat(path); path != "-" && err != nil {
@@ -91,8 +91,7 @@ func (c *fileCommand) Validate() error {
 	return nil
 }
 
-// Run uploads the files, one after the other; one that cannot be read keeps none
-// of the others back.
+// Run uploads the files in order. An unreadable file does not stop the others.
 func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	sources, err := sourcesOf(c.Files, out.Err)
 	if err != nil {
@@ -112,7 +111,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	cfg.published.keep, cfg.Reading = !c.Check, cfg.published.read(ctx, cfg.Reading)
 	cfg.Reading.Vaccines = c.products
-	told := teller{out: out, several: len(sources) > 1, strict: c.Strict, strictNotes: c.StrictNotes, check: c.Check}
+	reports := reportPrinter{out: out, several: len(sources) > 1, strict: c.Strict, strictNotes: c.StrictNotes, check: c.Check}
 	for _, source := range sources {
 		if ctx.Err() != nil {
 			break
@@ -127,27 +126,27 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 			defer func() { show = newShow(source.Name) }() // progress would overwrite the questions
 			return c.settleLayout(ctx, out, source, path, cfg.Reading)
 		}
-		before, _ := os.Stat(source.Path) // nil of standard input
+		before, _ := os.Stat(source.Path) // nil for standard input
 		r, err := upload(ctx, cfg, source)
 		show.stop()
 		if r != nil && before != nil && before.Mode().IsRegular() && !unchanged(source.Path, before) {
 			r.Notes = append(r.Notes, "the file has changed since it was read: what is new in it goes up with the next upload")
 		}
 		if r != nil {
-			c.news, c.rejected, c.kept = c.news+r.Accepted, c.rejected+r.Rejected, c.kept+r.Rows-r.Rejected-r.Omitted
+			c.newRows, c.rejected, c.kept = c.newRows+r.Accepted, c.rejected+r.Rejected, c.kept+r.Rows-r.Rejected-r.Omitted
 		}
-		told.add(r, named(err, source, len(sources)))
+		reports.add(r, named(err, source, len(sources)))
 		if !c.Check && c.hasProfiles() && mayNeedAnswers(r, err) {
 			fmt.Fprintln(out.Err, "to see all open questions about this layout, and answer them once, add --check")
 		}
 	}
 	remind(cfg.Spool, out.Err)
-	return errors.Join(told.end(), ctx.Err())
+	return errors.Join(reports.end(), ctx.Err())
 }
 
 type resumeCommand struct{ options }
 
-// Run goes on with what is left.
+// Run resumes the unfinished uploads in the spool.
 func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 	cfg, find, err := c.config(ctx)
 	if err != nil {
@@ -155,8 +154,8 @@ func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	show := newShow("spool")
 	cfg.Progress = show.progress
-	told := teller{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
-	files, err := Resume(ctx, cfg, find, told.add)
+	reports := reportPrinter{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
+	files, err := Resume(ctx, cfg, find, reports.add)
 	show.stop()
 	if parcels, _ := os.ReadDir(filepath.Join(cfg.Spool, inboxDir)); len(parcels) > 0 { // most spools have no listener
 		out.Println("rows of the listener wait in the spool: qianma upload listen sends them")
@@ -164,9 +163,10 @@ func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 		out.Println("the spool is empty: no upload is unfinished")
 		return nil
 	}
-	return errors.Join(told.end(), err)
+	return errors.Join(reports.end(), err)
 }
 
+// config locates the province. It also returns a function that lists the carriers of a subsystem.
 func (o *options) config(ctx context.Context) (Config, func(string) []Carrier, error) {
 	p, err := o.Find(ctx)
 	if err != nil {
@@ -176,14 +176,15 @@ func (o *options) config(ctx context.Context) (Config, func(string) []Carrier, e
 	if o.Spool == "" {
 		o.Spool = filepath.Join(o.Data, "spool")
 	}
-	find := func(subsystem string) []Carrier { return order(p, subsystem, o.Carrier) }
+	find := func(subsystem string) []Carrier { return orderCarriers(p, subsystem, o.Carrier) }
 	cfg := Config{Passes: p.Passes, Spool: o.Spool, Workers: o.Workers, Settle: o.Settle, GiveUp: o.GiveUp}
 	cfg.published = newPublished(cfg, find(sheet.Kinds["results"].Subsystem))
 	return cfg, find, nil
 }
 
-// order puts the preferred carrier first, or leaves both to share the work.
-func order(p *province.Province, subsystem, first string) []Carrier {
+// orderCarriers lists a subsystem's carriers. The carrier named first, if any, is preferred and leads the
+// list.
+func orderCarriers(p *province.Province, subsystem, first string) []Carrier {
 	var out []Carrier
 	for _, name := range p.Names() {
 		c := Carrier{Name: name, URLs: p.URLs(name, subsystem)}
@@ -197,8 +198,8 @@ func order(p *province.Province, subsystem, first string) []Carrier {
 	return out
 }
 
-// sourcesOf finds the files that arguments name: each itself, or what lies in a
-// folder. What it leaves out of a folder it names to skipped, but for hidden files.
+// sourcesOf expands arguments into files. A folder stands for the files in it. Entries of a folder that are
+// skipped are reported to skipped, unless they are hidden.
 func sourcesOf(args []string, skipped io.Writer) ([]Source, error) {
 	var out []Source
 	for _, arg := range args {
@@ -221,7 +222,7 @@ func sourcesOf(args []string, skipped io.Writer) ([]Source, error) {
 		found := len(out)
 		for _, n := range names {
 			path := filepath.Join(arg, n.Name())
-			if why := noSource(n); why == "" {
+			if why := skipReason(n); why == "" {
 				out = append(out, Source{Name: n.Name(), Path: path})
 			} else if !strings.HasPrefix(n.Name(), ".") {
 				fmt.Fprintf(skipped, "%q is not uploaded: %s; name it to upload it\n", path, why)
@@ -234,9 +235,8 @@ func sourcesOf(args []string, skipped io.Writer) ([]Source, error) {
 	return out, nil
 }
 
-// passing reports whether a file of a folder is hidden, or another program is still
-// writing it.
-func passing(name string) bool {
+// isTemporary reports whether a file's name marks it as hidden, or as still being written.
+func isTemporary(name string) bool {
 	lower := strings.ToLower(name)
 	for _, end := range []string{".tmp", ".part", ".partial", ".filepart", ".crdownload", "~", ".lock"} {
 		if strings.HasSuffix(lower, end) {
@@ -246,25 +246,25 @@ func passing(name string) bool {
 	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "~$")
 }
 
-// ours matches the names of what this program writes beside a file.
-var ours = regexp.MustCompile(`(?i)\.(rejected|doubtful|omitted)(-[0-9]+)?\.(csv|xlsx)$`)
+// reportFileName matches the files of rejected, doubtful and omitted rows that an upload writes.
+var reportFileName = regexp.MustCompile(`(?i)\.(rejected|doubtful|omitted)(-[0-9]+)?\.(csv|xlsx)$`)
 
-// noSource says why something in a folder is not uploaded with it; "": it is.
-func noSource(n fs.DirEntry) string {
+// skipReason returns why an entry of a folder is not uploaded, or "" if it is uploaded.
+func skipReason(n fs.DirEntry) string {
 	switch {
 	case n.IsDir():
 		return "it is a subfolder"
 	case !n.Type().IsRegular():
 		return "it is a link or a special file"
-	case passing(n.Name()):
+	case isTemporary(n.Name()):
 		return "its name is that of a temporary file"
-	case ours.MatchString(n.Name()):
+	case reportFileName.MatchString(n.Name()):
 		return "an earlier upload wrote it"
 	}
 	return ""
 }
 
-// named says with an error which of several files it is about.
+// named prefixes err with the source's name if several files are being uploaded.
 func named(err error, source Source, files int) error {
 	if err == nil || files == 1 {
 		return err

@@ -16,30 +16,32 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// daily keeps the listener's rows that people have to see to, in files like those of an upload: one for each
-// day and kind, which is added to. Whoever takes one away has the next row begin another.
+// daily appends the listener's rejected and doubtful rows to CSV files, one for each day and kind. The files
+// have the same format as an upload's. If the user removes a file, the next row creates it again.
 type daily struct {
 	dir     string
-	header  []string // of results
-	options string   // that they carry
+	header  []string // the header of a file of results
+	options string   // the reading options that rejected results carry
 	log     *listenLog
 
 	mu   sync.Mutex
 	day  string
-	seen map[[sha256.Size]byte]string // the files of the day's rows, which a sender may repeat for ever
+	seen map[[sha256.Size]byte]string // the file to which each of today's rows was written; senders may repeat rows
 
-	omitted map[sheet.Omission]bool // that the day's file has
+	omitted map[sheet.Omission]bool // the omissions that today's file already lists
 }
 
 // maxSeen bounds the rows that are remembered.
 const maxSeen = 1 << 16
 
+// remark is a row with the notice to report for it.
 type remark struct {
-	row  *sheet.Row
-	told *Told
+	row    *sheet.Row
+	notice *Notice
 }
 
-func (d *daily) turnDay() {
+// rotate forgets the rows seen so far when the day changes, or when there are too many. d.mu must be held.
+func (d *daily) rotate() {
 	if day := time.Now().In(moment.Zone).Format(time.DateOnly); day != d.day || len(d.seen) > maxSeen {
 		d.day, d.seen = day, map[[sha256.Size]byte]string{}
 	}
@@ -53,7 +55,7 @@ func (d *daily) omit(all []sheet.Omission) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.turnDay()
+	d.rotate()
 	path := filepath.Join(d.dir, d.day+"-tests.omitted.csv")
 	if d.omitted == nil || !exists(path) || len(d.omitted) > maxSeen {
 		d.omitted = map[sheet.Omission]bool{}
@@ -70,7 +72,7 @@ func (d *daily) omit(all []sheet.Omission) error {
 	if len(table) == 1 {
 		return nil
 	}
-	if err := addTo(path, table); err != nil {
+	if err := appendCSV(path, table); err != nil {
 		clear(d.omitted)
 		return fmt.Errorf("the omitted tests cannot be written: %w", err)
 	}
@@ -78,44 +80,46 @@ func (d *daily) omit(all []sheet.Omission) error {
 	return nil
 }
 
+// write appends each row to today's file for its kind and status, unless the row is already there.
 func (d *daily) write(remarks []remark) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.turnDay()
-	files, fresh := map[string][][]string{}, map[[sha256.Size]byte]string{}
+	d.rotate()
+	files, written := map[string][][]string{}, map[[sha256.Size]byte]string{}
 	for _, r := range remarks {
-		kind, header, options, which := "results", d.header, d.options, "rejected"
+		kind, header, options, status := "results", d.header, d.options, "rejected"
 		if r.row.Path == registrationsPath {
 			kind, header, options = "registrations", sheet.SwabColumns, ""
 		}
-		if r.told.Status == statusAccepted {
-			which = "doubtful"
+		if r.notice.Status == statusAccepted {
+			status = "doubtful"
 		}
-		path := filepath.Join(d.dir, fmt.Sprintf("%s-%s.%s.csv", d.day, kind, which))
-		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", r.row.Cells, r.told.Code))
-		if fresh[sum] != "" || d.seen[sum] == path && exists(path) {
+		path := filepath.Join(d.dir, fmt.Sprintf("%s-%s.%s.csv", d.day, kind, status))
+		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", r.row.Cells, r.notice.Code))
+		if written[sum] != "" || d.seen[sum] == path && exists(path) {
 			continue
 		}
-		if fresh[sum] = path; files[path] == nil {
-			files[path] = [][]string{slices.Concat(header, added)}
+		if written[sum] = path; files[path] == nil {
+			files[path] = [][]string{slices.Concat(header, reportColumns)}
 		}
-		files[path] = append(files[path], slices.Concat(r.row.Cells, []string{strconv.Itoa(r.row.Line), r.told.Code, r.told.Message, sheet.Carry(r.row, r.told.Code, r.told.Fix, options)}))
+		files[path] = append(files[path], slices.Concat(r.row.Cells, []string{strconv.Itoa(r.row.Line), r.notice.Code, r.notice.Message, sheet.Carry(r.row, r.notice.Code, r.notice.Fix, options)}))
 	}
 	for path, table := range files {
 		if !exists(path) {
 			maps.DeleteFunc(d.seen, func(_ [sha256.Size]byte, in string) bool { return in == path })
 		}
-		if err := addTo(path, table); err != nil {
+		if err := appendCSV(path, table); err != nil {
 			return fmt.Errorf("the rows to see to cannot be written: %w", err)
 		}
 		d.log.say("rows to see to are added to " + path)
 	}
-	maps.Copy(d.seen, fresh)
+	maps.Copy(d.seen, written)
 	return nil
 }
 
-// addTo adds the rows of a table to a file, durably, or none of them. Its header begins a file that is new.
-func addTo(path string, table [][]string) error {
+// appendCSV durably appends all rows of a table to a file, or none of them. table[0] is the header, which is
+// written only to an empty file.
+func appendCSV(path string, table [][]string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
@@ -129,14 +133,14 @@ func addTo(path string, table [][]string) error {
 	}
 	out, err := newCSV(f)
 	if info.Size() > 0 {
-		out.out.Reset(f) // it has its byte-order mark
+		out.out.Reset(f) // discard the buffered byte-order mark, which the file already has
 		table = table[1:]
 	}
 	for _, cells := range table {
 		err = errors.Join(err, out.Write(cells))
 	}
 	if err = errors.Join(err, out.Close(), syncPath(path), syncPath(filepath.Dir(path))); err != nil {
-		_ = os.Truncate(path, info.Size()) // they are written again
+		_ = os.Truncate(path, info.Size()) // the caller retries all rows
 	}
 	return err
 }

@@ -13,7 +13,7 @@ import (
 func TestARowThatIsRejectedAgainIsInTheNextFile(t *testing.T) {
 	d := &daily{dir: t.TempDir(), header: []string{"tube"}, log: &listenLog{out: io.Discard, lines: map[string]bool{}}}
 	reject := func(tube string) (path string) {
-		if err := d.write([]remark{{&sheet.Row{Cells: []string{tube}}, &Told{Status: statusRejected, Code: "swab_counted"}}}); err != nil {
+		if err := d.write([]remark{{&sheet.Row{Cells: []string{tube}}, &Notice{Status: statusRejected, Code: "swab_counted"}}}); err != nil {
 			t.Fatal(err)
 		}
 		return filepath.Join(d.dir, d.day+"-results.rejected.csv")

@@ -9,9 +9,8 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// A row of a JSON file has no cells: its fields become some, under the names that
-// header rows use ("document_number" for document.number), so that a spreadsheet
-// can mend them. What is not JSON stands in a column of its own.
+// inputColumn holds a row's raw text if the row is not valid JSON. Otherwise each field of a JSON row becomes
+// a column, such as "document_number" for document.number, so that the row can be fixed in a spreadsheet.
 const inputColumn = "input"
 
 // field is one value of a JSON row.
@@ -31,6 +30,7 @@ func fieldsOf(row *sheet.Row) []field {
 	return slices.DeleteFunc(fields, func(f field) bool { return f.name == listrows.OtherContacts || f.name == listrows.OwnEvidence })
 }
 
+// readObject appends an object's fields, flattening one level of nesting. It returns false for invalid JSON.
 func readObject(d *jsontext.Decoder, prefix string, fields []field) ([]field, bool) {
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {
 		return nil, false
@@ -58,7 +58,7 @@ func readObject(d *jsontext.Decoder, prefix string, fields []field) ([]field, bo
 	return fields, err == nil
 }
 
-// plain is a JSON value as a cell holds it.
+// plain returns a JSON value as the text of a cell.
 func plain(value jsontext.Value) string {
 	switch value.Kind() {
 	case 'n':
@@ -72,12 +72,12 @@ func plain(value jsontext.Value) string {
 	return string(value)
 }
 
-// columnsOf finds the columns that the rows to tell of need.
+// columnsOf returns a header that covers the fields of all reported JSON rows.
 func (e *entry) columnsOf() ([]string, error) {
 	var header []string
-	err := e.eachTold(func(row *sheet.Row, _ *Told) error {
+	err := e.eachNotice(func(row *sheet.Row, _ *Notice) error {
 		for _, f := range fieldsOf(row) {
-			if !slices.Contains(header, f.name) && !slices.Contains(added, f.name) && len(header) < maxColumns {
+			if !slices.Contains(header, f.name) && !slices.Contains(reportColumns, f.name) && len(header) < maxColumns {
 				header = append(header, f.name)
 			}
 		}
@@ -89,7 +89,7 @@ func (e *entry) columnsOf() ([]string, error) {
 // maxColumns bounds the columns of a file whose rows all name fields of their own.
 const maxColumns = 100
 
-// cellsOf lays a JSON row's fields under a header.
+// cellsOf returns a JSON row's values in the order of header.
 func cellsOf(row *sheet.Row, header []string) []string {
 	cells := make([]string, len(header))
 	for _, f := range fieldsOf(row) {

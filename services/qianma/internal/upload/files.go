@@ -66,7 +66,7 @@ func (c checksum) matches(path string) bool {
 	return err == nil && sum == c
 }
 
-// sameContent reports whether b is a regular file that holds what a does.
+// sameContent reports whether b is a regular file with the same content as a.
 func sameContent(a, b string) bool {
 	first, err := os.Stat(a)
 	if err != nil {
@@ -79,13 +79,13 @@ func sameContent(a, b string) bool {
 	return err == nil && sum.matches(b)
 }
 
-// empty reports whether there is a regular file without content.
+// empty reports whether path is an empty regular file.
 func empty(path string) bool {
 	info, err := os.Lstat(path)
 	return err == nil && info.Mode().IsRegular() && info.Size() == 0
 }
 
-// unchanged reports whether a path leads to the file that it led to, as that was then.
+// unchanged reports whether path is still the file that then describes, with the same size and mtime.
 func unchanged(path string, then fs.FileInfo) bool {
 	now, err := os.Stat(path)
 	return err == nil && os.SameFile(then, now) && now.Size() == then.Size() && now.ModTime().Equal(then.ModTime())

@@ -52,7 +52,7 @@ func (e *entry) sealOpenBlocks() (err error) {
 		return err
 	}
 	e.meta.Format = format
-	if err := e.keepMeta(); err != nil {
+	if err := e.saveMeta(); err != nil {
 		return err
 	}
 	return os.Remove(old)

@@ -16,40 +16,42 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// forwarder sends the parcels of an inbox. They are committed one after the other, so a correction
-// follows its result. Those that only one carrier holds then are sent again, beside the later ones, until both do.
+// forwarder sends the parcels of an inbox. It commits them in order, so that a correction follows its result.
+// A second goroutine resends the parcels that only one carrier holds, until they are replicated.
 type forwarder struct {
 	inbox *inbox
 	cfg   Config
 	site  Config // for registrations
 	daily *daily
 	log   *listenLog
-	nonce string // of this run's keys
+	nonce string // part of this run's idempotency keys
 
 	mu      sync.Mutex
-	waiting []*progress
-	news    chan struct{}
+	waiting []*progress   // parcels that are committed but not replicated
+	wake    chan struct{} // signalled when waiting grows
 }
 
-// progress is how far a parcel has come.
+// progress tracks the rows of a parcel by their numbers.
 type progress struct {
 	*parcel
 	done     map[int]bool // rows that need not be sent again: both carriers hold them, or they were rejected
-	answered map[int]bool
+	answered map[int]bool // rows that have been reported and counted
 	failed   map[int]bool // rows that were rejected or in conflict
 }
 
-// parcelEvery is the least time between two parcels that are not full: a cut line must not cost a file for each message.
+// parcelEvery is the minimum interval between parcels that are not full. Without it, a partition would leave a
+// file for each message.
 const parcelEvery = 200 * time.Millisecond
 
-// senders are those of the lab's pass and of the site's, which also checks swabs without registering them.
+// senders has a sender for each kind of request: lab sends results, site registers swabs, and check validates
+// swabs without registering them.
 type senders struct{ lab, site, check *sender }
 
 func (f *forwarder) senders(level string) senders {
 	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.site, registrationsPath), newSender(&f.site, registrationsPath)}
 	s.check.checks = true
-	s.lab.wants(level)
-	s.site.wants(level)
+	s.lab.setLevel(level)
+	s.site.setLevel(level)
 	return s
 }
 
@@ -59,25 +61,26 @@ func (s senders) close() {
 	s.check.api.HTTP.CloseIdleConnections()
 }
 
+// run commits parcels until ctx is done.
 func (f *forwarder) run(ctx context.Context) {
-	f.nonce, f.news = rand.Text(), make(chan struct{}, 1)
+	f.nonce, f.wake = rand.Text(), make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { f.confirm(ctx) })
+	wg.Go(func() { f.replicate(ctx) })
 	s := f.senders(levelCommitted)
 	defer s.close()
 	for ctx.Err() == nil {
 		p := f.inbox.take()
 		if p == nil {
-			await(ctx, f.inbox.news)
+			await(ctx, f.inbox.wake)
 			continue
 		}
-		begun, at := time.Now(), &progress{parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}}
-		if !f.settle(ctx, s, at, levelCommitted) {
+		begun, state := time.Now(), &progress{parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}}
+		if !f.settle(ctx, s, state, levelCommitted) {
 			f.mu.Lock()
-			f.waiting = append(f.waiting, at)
+			f.waiting = append(f.waiting, state)
 			f.mu.Unlock()
-			signal(f.news)
+			signal(f.wake)
 		}
 		if !f.inbox.isBehind() {
 			await(ctx, time.After(parcelEvery-time.Since(begun)))
@@ -85,8 +88,8 @@ func (f *forwarder) run(ctx context.Context) {
 	}
 }
 
-// confirm sees the parcels that are committed to their end.
-func (f *forwarder) confirm(ctx context.Context) {
+// replicate resends committed parcels until both carriers hold them.
+func (f *forwarder) replicate(ctx context.Context) {
 	s := f.senders(levelReplicated)
 	defer s.close()
 	for ctx.Err() == nil {
@@ -95,28 +98,28 @@ func (f *forwarder) confirm(ctx context.Context) {
 		f.waiting = nil
 		f.mu.Unlock()
 		if len(waiting) == 0 {
-			await(ctx, f.news)
+			await(ctx, f.wake)
 			continue
 		}
-		for _, at := range waiting {
-			f.settle(ctx, s, at, levelReplicated)
+		for _, state := range waiting {
+			f.settle(ctx, s, state, levelReplicated)
 		}
 	}
 }
 
-// settle sends a parcel until it has reached the level, and reports whether it is gone.
-func (f *forwarder) settle(ctx context.Context, s senders, at *progress, level string) (gone bool) {
+// settle sends a parcel until it has reached the level, and reports whether it was removed from the inbox.
+func (f *forwarder) settle(ctx context.Context, s senders, state *progress, level string) (removed bool) {
 	for try := 0; ; try++ {
-		gone, err := f.send(ctx, s, at, level)
+		removed, err := f.send(ctx, s, state, level)
 		if ctx.Err() != nil {
 			return false
 		}
-		if f.log.trouble(level, err); gone || err == nil && level == levelCommitted {
-			return gone
+		if f.log.reportAttempt(level, err); removed || err == nil && level == levelCommitted {
+			return removed
 		}
 		var after time.Duration
-		if t, ok := errors.AsType[*trouble](err); ok {
-			after = t.after
+		if t, ok := errors.AsType[*sendError](err); ok {
+			after = t.retryAfter
 		}
 		if pause(ctx, try, after) != nil {
 			return false
@@ -124,9 +127,10 @@ func (f *forwarder) settle(ctx context.Context, s senders, at *progress, level s
 	}
 }
 
-// send tries once. No result goes before every swab of its parcel has an answer.
-func (f *forwarder) send(ctx context.Context, s senders, at *progress, level string) (gone bool, _ error) {
-	messages, err := f.inbox.messages(at.parcel)
+// send makes one attempt to send a parcel, and removes the parcel if all its rows are done. No result is sent
+// before every swab of the parcel has an answer.
+func (f *forwarder) send(ctx context.Context, s senders, state *progress, level string) (removed bool, _ error) {
+	messages, err := f.inbox.messages(state.parcel)
 	rows := slices.Concat(messages...)
 	damaged := errors.Is(err, errDamaged)
 	if err != nil && !damaged && !errors.Is(err, os.ErrNotExist) {
@@ -136,7 +140,7 @@ func (f *forwarder) send(ctx context.Context, s senders, at *progress, level str
 	for _, message := range messages {
 		for _, row := range message {
 			switch {
-			case at.done[row.Number]:
+			case state.done[row.Number]:
 			case row.Reject != nil:
 				refused = append(refused, row)
 			case row.Path != registrationsPath:
@@ -148,60 +152,60 @@ func (f *forwarder) send(ctx context.Context, s senders, at *progress, level str
 			}
 		}
 	}
-	if err := f.note(at, refused, &answer{level: levelReplicated}); err != nil {
+	if err := f.record(state, refused, &answer{level: levelReplicated}); err != nil {
 		return false, err
 	}
-	if err := f.deliver(ctx, s.site, at, swabs); err != nil {
+	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
 		return false, err
 	}
-	if err := f.deliver(ctx, s.check, at, checked); err != nil {
+	if err := f.deliver(ctx, s.check, state, checked); err != nil {
 		return false, err
 	}
 	var held []sheet.Row
 	for _, message := range messages {
-		held = append(held, at.heldBack(message)...)
+		held = append(held, state.heldBack(message)...)
 	}
-	if err := f.note(at, held, &answer{level: levelReplicated, counts: counts{Rejected: len(held)}}); err != nil {
+	if err := f.record(state, held, &answer{level: levelReplicated, counts: counts{Rejected: len(held)}}); err != nil {
 		return false, err
 	}
-	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return at.done[r.Number] })
-	if err := f.deliver(ctx, s.lab, at, results); err != nil || len(at.done) < len(rows) {
+	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
+	if err := f.deliver(ctx, s.lab, state, results); err != nil || len(state.done) < len(rows) {
 		return false, err
 	}
 	if damaged {
-		kept := filepath.Join(f.daily.dir, at.name+".damaged")
-		if err := copyFile(filepath.Join(f.inbox.dir, at.name), kept); err != nil {
+		kept := filepath.Join(f.daily.dir, state.name+".damaged")
+		if err := copyFile(filepath.Join(f.inbox.dir, state.name), kept); err != nil {
 			return false, err
 		}
-		f.log.say(fmt.Sprintf("a part of %s cannot be read: a message that a crash cut off before its answer, or a fault of the disk; have the lab's system send again what it sent from %s on", kept, term.Time(at.begun())))
+		f.log.say(fmt.Sprintf("a part of %s cannot be read: a message that a crash cut off before its answer, or a fault of the disk; have the lab's system send again what it sent from %s on", kept, term.Time(state.begun())))
 	}
-	err = f.inbox.remove(at.parcel)
+	err = f.inbox.remove(state.parcel)
 	return err == nil, err
 }
 
-// reportsOn reports whether a message has more than withdrawals for a swab. Those alone register nobody, since their
-// cause may be that the patient is the wrong one.
+// reportsOn reports whether a message has a result for the swab that is not a withdrawal. Withdrawals alone
+// register nobody, because their cause may be that the patient was wrong.
 func reportsOn(message []sheet.Row, swab *sheet.Row) bool {
 	return slices.ContainsFunc(message, func(row sheet.Row) bool {
-		var of struct{ Tube, Disease, Status string }
-		return row.Path != registrationsPath && json.Unmarshal(row.JSON, &of) == nil &&
-			of.Status != "withdrawn" && of.Tube == swabCell(swab, "tube") && of.Disease == swabCell(swab, "disease")
+		var result struct{ Tube, Disease, Status string }
+		return row.Path != registrationsPath && json.Unmarshal(row.JSON, &result) == nil &&
+			result.Status != "withdrawn" && result.Tube == swabCell(swab, "tube") && result.Disease == swabCell(swab, "disease")
 	})
 }
 
 // heldBack rejects the results of a message whose swab has failed. A result names no patient, so it would count
 // for whoever is in the tube. A message's swabs stand before its results.
-func (at *progress) heldBack(message []sheet.Row) (held []sheet.Row) {
+func (state *progress) heldBack(message []sheet.Row) (held []sheet.Row) {
 	var failed [][2]string
 	for _, row := range message {
-		var of struct{ Tube, Disease string }
+		var result struct{ Tube, Disease string }
 		switch {
 		case row.Path == registrationsPath:
-			if at.failed[row.Number] {
+			if state.failed[row.Number] {
 				failed = append(failed, [2]string{swabCell(&row, "tube"), swabCell(&row, "disease")})
 			}
-		case len(failed) == 0 || at.done[row.Number] || json.Unmarshal(row.JSON, &of) != nil:
-		case slices.Contains(failed, [2]string{of.Tube, of.Disease}):
+		case len(failed) == 0 || state.done[row.Number] || json.Unmarshal(row.JSON, &result) != nil:
+		case slices.Contains(failed, [2]string{result.Tube, result.Disease}):
 			row.Reject = &sheet.Reject{
 				Row: row.Number, Code: "swab_rejected",
 				Message: "the swab of the message's patient was rejected or is in conflict, so the result may count for somebody else; it is held back",
@@ -213,7 +217,7 @@ func (at *progress) heldBack(message []sheet.Row) (held []sheet.Row) {
 	return held
 }
 
-// swabCell reads a swab by its cells, since one that was rejected at the lab has no JSON.
+// swabCell returns a column of a swab. It reads the cells, because a locally rejected swab has no JSON.
 func swabCell(swab *sheet.Row, column string) string {
 	if i := slices.Index(sheet.SwabColumns, column); i < len(swab.Cells) {
 		return swab.Cells[i]
@@ -221,57 +225,57 @@ func swabCell(swab *sheet.Row, column string) string {
 	return ""
 }
 
-// deliver sends rows in their order. The key changes with them: a row that was rejected is not sent again,
-// because it might then take effect after those that followed it.
-func (f *forwarder) deliver(ctx context.Context, s *sender, at *progress, rows []sheet.Row) error {
+// deliver sends rows in order. The idempotency key depends on the rows, because a retry leaves out the
+// rejected rows: if they were resent, they could take effect after the rows that followed them.
+func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
 	for part := range slices.Chunk(rows, batchRows) {
-		a, t := s.deliver(ctx, &batch{number: int(at.begun().UnixMicro() & 0xffff), key: key(at.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part})
-		if t != nil {
-			return t
+		a, sendErr := s.deliver(ctx, &batch{number: int(state.begun().UnixMicro() & 0xffff), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part})
+		if sendErr != nil {
+			return sendErr
 		}
 		if s.checks { // nothing is stored, so there is nothing to count or to wait for
-			a = &answer{level: levelReplicated, told: a.told}
+			a = &answer{level: levelReplicated, notices: a.notices}
 		}
-		if err := f.note(at, part, a); err != nil {
+		if err := f.record(state, part, a); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// note writes down what people have to see to, and only then counts the rows as answered.
-func (f *forwarder) note(at *progress, rows []sheet.Row, a *answer) error {
-	said := map[int]*Told{}
-	for i := range a.told {
-		for _, number := range a.told[i].Rows {
-			said[number] = &a.told[i]
+// record writes the rows that have a notice to the daily files, and only then marks the rows as answered.
+func (f *forwarder) record(state *progress, rows []sheet.Row, a *answer) error {
+	byRow := map[int]*Notice{}
+	for i := range a.notices {
+		for _, number := range a.notices[i].Rows {
+			byRow[number] = &a.notices[i]
 		}
 	}
 	var remarks []remark
 	for i := range rows {
 		row := &rows[i]
 		if row.Reject != nil {
-			said[row.Number] = unsent(row.Reject)
+			byRow[row.Number] = noticeOfReject(row.Reject)
 		}
-		if t := said[row.Number]; t != nil && (!at.answered[row.Number] || t.Status == statusRejected) {
+		if t := byRow[row.Number]; t != nil && (!state.answered[row.Number] || t.Status == statusRejected) {
 			remarks = append(remarks, remark{row, t})
 		}
 	}
 	if err := f.daily.write(remarks); err != nil {
 		return err
 	}
-	if len(rows) > 0 && !at.answered[rows[0].Number] {
-		f.log.count(func(c *listened) { c.counts.add(a.counts, 1) })
+	if len(rows) > 0 && !state.answered[rows[0].Number] {
+		f.log.count(func(c *listenStats) { c.counts.add(a.counts, 1) })
 	}
 	for i := range rows {
 		number := rows[i].Number
-		at.answered[number] = true
-		t := said[number]
+		state.answered[number] = true
+		t := byRow[number]
 		if t != nil && (t.Status == statusRejected || t.Status == statusConflict) {
-			at.failed[number] = true
+			state.failed[number] = true
 		}
 		if t != nil && t.Status == statusRejected || a.level == levelReplicated {
-			at.done[number] = true
+			state.done[number] = true
 		}
 	}
 	return nil

@@ -17,16 +17,16 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// The listener's part of a spool is a directory of parcels. A parcel is a file of sealed blocks
-// (block.go), one for each message, named by the time at which it was begun. Only the newest is written
-// to, and it is closed before it is sent. It goes when both carriers hold its rows.
+// The listener's part of a spool is a directory of parcels. A parcel is a file of encrypted blocks (block.go),
+// one for each message, and is named by its creation time. Only the newest parcel is written to, and it is
+// closed before it is sent. A parcel is removed when both carriers hold its rows.
 
 const (
 	inboxDir  = "listener"
-	parcelExt = ".1" // its format
+	parcelExt = ".1" // the version of the format
 )
 
-// parcelCost is what a file takes of a disk beside its bytes.
+// parcelCost estimates the disk space that a file needs in addition to its content.
 const parcelCost = 4 << 10
 
 var errInboxFull = errors.New("the spool is full; messages are taken again when the province has taken those before them")
@@ -37,40 +37,40 @@ type inbox struct {
 	lock  *os.File
 	ring  *seal.Ring
 	limit int64
-	news  chan struct{} // there may be a parcel to take
+	wake  chan struct{} // there may be a parcel to take
 
 	mu     sync.Mutex
-	closed []*parcel // and not taken yet, oldest first
-	open   *parcel
-	last   int64 // of the names
+	closed []*parcel // parcels that wait for take, oldest first
+	open   *parcel   // the parcel being written, or nil
+	last   int64     // the timestamp in the newest parcel's name
 	bytes  int64
-	count  int // of all parcels
+	count  int // parcels on disk, including those being sent
 }
 
 type parcel struct {
 	name  string
 	bytes int64
 
-	// Of one that is written to, under the lock of its inbox:
+	// These fields are used while the parcel is open, and are changed under inbox.mu.
 	blocks  blockWriter
 	rows    int
-	written atomic.Int64 // blocks
+	written atomic.Int64 // blocks written
 
-	syncing sync.Mutex
-	file    *os.File
-	synced  int64 // blocks
-	failed  error
-	spoilt  atomic.Bool // by that
+	syncing    sync.Mutex
+	file       *os.File
+	synced     int64       // blocks synced
+	failed     error       // the first error of a sync
+	syncFailed atomic.Bool // whether failed is set; readable without the lock
 }
 
 func (p *parcel) begun() time.Time {
-	nanos, _ := strconv.ParseInt(strings.TrimSuffix(p.name, parcelExt), 10, 64) // openInbox has seen it
+	nanos, _ := strconv.ParseInt(strings.TrimSuffix(p.name, parcelExt), 10, 64) // openInbox has validated the name
 	return time.Unix(0, nanos)
 }
 
-// openInbox takes the directory for this process, with what an earlier one left.
+// openInbox locks the listener's directory, and loads the parcels that an earlier process left.
 func openInbox(spool string, limit int64) (_ *inbox, err error) {
-	in := &inbox{dir: filepath.Join(spool, inboxDir), limit: limit, news: make(chan struct{}, 1)}
+	in := &inbox{dir: filepath.Join(spool, inboxDir), limit: limit, wake: make(chan struct{}, 1)}
 	if err := os.MkdirAll(in.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -79,10 +79,10 @@ func openInbox(spool string, limit int64) (_ *inbox, err error) {
 	}
 	files, err := os.ReadDir(in.dir)
 	for _, f := range files {
-		stem, ours := strings.CutSuffix(f.Name(), parcelExt)
-		nanos, unnamed := strconv.ParseInt(stem, 10, 64)
-		info, unseen := f.Info()
-		if !ours || unnamed != nil || unseen != nil {
+		stem, hasExt := strings.CutSuffix(f.Name(), parcelExt)
+		nanos, nameErr := strconv.ParseInt(stem, 10, 64)
+		info, statErr := f.Info()
+		if !hasExt || nameErr != nil || statErr != nil {
 			err = fmt.Errorf("%s is no file that this build knows; go on with the build that wrote it, or take it out", filepath.Join(in.dir, f.Name()))
 			break
 		}
@@ -95,7 +95,7 @@ func openInbox(spool string, limit int64) (_ *inbox, err error) {
 	if err = errors.Join(err, syncPath(spool), syncPath(filepath.Dir(spool))); err != nil {
 		return nil, errors.Join(err, in.lock.Close())
 	}
-	if len(in.closed) > 0 { // a wrong key is said before any message is taken
+	if len(in.closed) > 0 { // report a wrong key before accepting any message
 		if _, err := in.rows(in.closed[0]); err != nil && !errors.Is(err, errDamaged) {
 			return nil, errors.Join(err, in.lock.Close())
 		}
@@ -106,31 +106,32 @@ func openInbox(spool string, limit int64) (_ *inbox, err error) {
 func (in *inbox) close() error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.finish()
+	in.closeParcel()
 	return in.lock.Close()
 }
 
-// put returns when the rows of a message are on disk. Messages that come together share a sync.
+// put returns when the rows of a message are on disk. Concurrent calls share a sync.
 func (in *inbox) put(rows []sheet.Row) error {
 	p, block, err := in.write(rows)
 	if err == nil {
 		err = p.sync(block)
 	}
-	signal(in.news)
+	signal(in.wake)
 	return err
 }
 
+// write appends the rows as one block, without syncing. It returns the block's number in p, counted from 1.
 func (in *inbox) write(rows []sheet.Row) (p *parcel, block int64, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.bytes >= in.limit {
 		return nil, 0, errInboxFull
 	}
-	if in.open != nil && (in.open.rows+len(rows) > batchRows || in.open.spoilt.Load()) {
-		in.finish()
+	if in.open != nil && (in.open.rows+len(rows) > batchRows || in.open.syncFailed.Load()) {
+		in.closeParcel()
 	}
 	if in.open == nil {
-		if err := in.begin(); err != nil {
+		if err := in.openParcel(); err != nil {
 			return nil, 0, err
 		}
 	}
@@ -142,14 +143,14 @@ func (in *inbox) write(rows []sheet.Row) (p *parcel, block int64, err error) {
 	size := int64(len(p.blocks.raw))
 	p.bytes, in.bytes = p.bytes+size, in.bytes+size
 	if err := errors.Join(p.blocks.flush(), p.blocks.out.Flush()); err != nil {
-		in.finish() // nothing may follow half a block
+		in.closeParcel() // nothing may follow half a block
 		return nil, 0, err
 	}
 	return p, p.written.Add(1), nil
 }
 
-func (in *inbox) begin() error {
-	in.last = max(in.last+1, time.Now().UnixNano()) // a clock that is put back changes no order
+func (in *inbox) openParcel() error {
+	in.last = max(in.last+1, time.Now().UnixNano()) // names keep increasing if the clock is set back
 	p := &parcel{name: fmt.Sprintf("%019d%s", in.last, parcelExt), bytes: parcelCost}
 	f, err := os.OpenFile(filepath.Join(in.dir, p.name), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -163,8 +164,8 @@ func (in *inbox) begin() error {
 	return nil
 }
 
-// sync makes a block durable, with all that were written by now. After a failure the system may have
-// dropped anything that was not synced, whatever a second try says.
+// sync makes a block durable, together with all blocks written so far. A failure is permanent, because the
+// kernel may have dropped unsynced data even if a second fsync succeeds.
 func (p *parcel) sync(block int64) error {
 	p.syncing.Lock()
 	defer p.syncing.Unlock()
@@ -176,27 +177,28 @@ func (p *parcel) sync(block int64) error {
 		if p.failed = p.file.Sync(); p.failed == nil {
 			p.synced = written
 		}
-		p.spoilt.Store(p.failed != nil)
+		p.syncFailed.Store(p.failed != nil)
 	}
 	return p.failed
 }
 
-// finish closes the parcel that is written to.
-func (in *inbox) finish() {
+// closeParcel closes the open parcel, if any, and queues it. in.mu must be held.
+func (in *inbox) closeParcel() {
 	if p := in.open; p != nil {
-		_ = p.sync(p.written.Load()) // whoever waits for a block hears of it
+		_ = p.sync(p.written.Load()) // callers of put get the error from their own sync
 		_ = p.file.Close()
 		p.blocks = blockWriter{}
 		in.closed, in.open = append(in.closed, p), nil
 	}
 }
 
-// take is the oldest parcel that nobody has taken; nil: there is none.
+// take dequeues the oldest parcel, closing the open parcel if there is no other. It returns nil if there is
+// none.
 func (in *inbox) take() *parcel {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if len(in.closed) == 0 {
-		if in.finish(); len(in.closed) == 0 {
+		if in.closeParcel(); len(in.closed) == 0 {
 			return nil
 		}
 	}
@@ -205,13 +207,14 @@ func (in *inbox) take() *parcel {
 	return p
 }
 
-// rows are those of all messages of a parcel.
+// rows returns the rows of all messages in a parcel.
 func (in *inbox) rows(p *parcel) ([]sheet.Row, error) {
 	messages, err := in.messages(p)
 	return slices.Concat(messages...), err
 }
 
-// messages reads a parcel, and numbers its rows from 1. With errDamaged come the other messages.
+// messages reads a parcel, and numbers its rows from 1. If a block is corrupt, it returns the other messages
+// together with errDamaged.
 func (in *inbox) messages(p *parcel) (all [][]sheet.Row, err error) {
 	f, err := os.Open(filepath.Join(in.dir, p.name))
 	if err != nil {
@@ -241,7 +244,7 @@ func (in *inbox) messages(p *parcel) (all [][]sheet.Row, err error) {
 	return all, damage
 }
 
-// remove ends a parcel. One that a crash brings back is sent again, which does no harm.
+// remove deletes a parcel. The deletion is not synced, because resending the parcel after a crash is harmless.
 func (in *inbox) remove(p *parcel) error {
 	if err := os.Remove(filepath.Join(in.dir, p.name)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err

@@ -12,8 +12,8 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// Told is what people are told of some rows of a file, which share its words.
-type Told struct {
+// Notice is a message to the user about one or more rows of a file.
+type Notice struct {
 	Status  string `json:"status"` // "rejected", "conflict", "accepted" or "omitted"
 	Code    string `json:"code"`
 	Message string `json:"message"`
@@ -26,19 +26,19 @@ const (
 	statusAccepted = "accepted"
 	statusConflict = "conflict"
 	statusRejected = "rejected"
-	statusOmitted  = "omitted" // not of the APIs: such a row is never sent
+	statusOmitted  = "omitted" // local only: an omitted row is never sent
 )
 
-// unsent is what people are told of a row that the reader kept back.
-func unsent(r *sheet.Reject) *Told {
-	t := &Told{Status: statusRejected, Code: r.Code, Message: r.Message, Fix: r.Fix}
+// noticeOfReject returns the notice for a row that was rejected or omitted locally.
+func noticeOfReject(r *sheet.Reject) *Notice {
+	t := &Notice{Status: statusRejected, Code: r.Code, Message: r.Message, Fix: r.Fix}
 	if r.Omitted {
 		t.Status = statusOmitted
 	}
 	return t
 }
 
-// counts says what became of rows.
+// counts has the number of rows with each outcome.
 type counts struct {
 	Rows      int `json:"rows"`
 	Accepted  int `json:"accepted"`
@@ -53,7 +53,7 @@ type counts struct {
 // taken is how many rows the province holds.
 func (c *counts) taken() int { return c.Accepted + c.Duplicate + c.Conflict }
 
-// add adds o as often as times says.
+// add adds o multiplied by times. Pass -1 to subtract.
 func (c *counts) add(o counts, times int) {
 	c.Rows += times * o.Rows
 	c.Accepted += times * o.Accepted
@@ -65,30 +65,30 @@ func (c *counts) add(o counts, times int) {
 	c.Counted += times * o.Counted
 }
 
-// outcome is what became of one batch, one line of the journal. A later line
-// of the same batch replaces the earlier one. It holds no row, only their numbers.
+// outcome is the result of one batch, and one line of the journal. A later line for the same batch replaces
+// the earlier line. It holds row numbers, but no content of rows.
 type outcome struct {
 	Batch int `json:"batch"`
 	counts
-	Sum     uint32 `json:"sum"`           // of the batch's rows
-	Level   string `json:"level"`         // "committed" or "replicated"
-	Carrier string `json:"carrier"`       // that answered
-	Told    []Told `json:"told,omitzero"` // what the province said of single rows
+	Sum     uint32   `json:"sum"`           // see sumOf
+	Level   string   `json:"level"`         // "committed" or "replicated"
+	Carrier string   `json:"carrier"`       // the carrier that answered
+	Told    []Notice `json:"told,omitzero"` // the server's notices about single rows
 }
 
-// follow carries over from an earlier answer what a repeat cannot say any more: the
-// province calls every row a duplicate that it holds, also one that this upload
-// brought and that is in conflict or odd. What is held is o's word alone.
+// follow merges an earlier outcome of the same batch into o. When a batch is resent, the server reports every
+// row that it holds as a duplicate, even if this upload created the row. follow restores the earlier status
+// and notices of such rows. It never changes the number of rows that o says are held.
 func (o *outcome) follow(old *outcome) {
-	told := map[int]bool{}
+	hasNotice := map[int]bool{}
 	for i := range o.Told {
 		for _, row := range o.Told[i].Rows {
-			told[row] = true
+			hasNotice[row] = true
 		}
 	}
 	duplicates, conflicts := o.Duplicate, 0
 	for _, t := range old.Told {
-		t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(row int) bool { return told[row] })
+		t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(row int) bool { return hasNotice[row] })
 		if t.Status == statusRejected || len(t.Rows) == 0 || len(t.Rows) > duplicates {
 			continue
 		}
@@ -105,28 +105,28 @@ func (o *outcome) follow(old *outcome) {
 	o.Duplicate, o.Conflict = duplicates, o.Conflict+conflicts
 }
 
-// tally is what is held in memory of an outcome, however much it says.
+// tally is the fixed-size summary of an outcome that is kept in memory.
 type tally struct {
 	counts
-	current    bool // it is what the province says now; else it said so once
+	current    bool // the outcome is from this run, and no restore was detected since
 	replicated bool
-	told       bool  // there is something to tell
-	at         int64 // where its line begins
+	hasNotices bool  // some row must be reported
+	offset     int64 // the position of the outcome's line in the journal
 }
 
-// final reports whether nothing is left to do: what was taken is at both carriers.
+// final reports whether both carriers hold all stored rows of the batch.
 func (t *tally) final() bool { return t.replicated || t.taken() == 0 }
 
-// journal is what was answered to a file's batches, kept on disk. Only current answers
-// count, and none that is read from disk is one: rows may have been taken back since,
-// or the province restored. It is safe for concurrent use.
+// journal stores the outcomes of a file's batches on disk. Only current outcomes count towards the totals.
+// Outcomes loaded from disk are not current, because rows may have been retracted or the province restored
+// since. It is safe for concurrent use.
 type journal struct {
 	file *os.File
 	mu   sync.Mutex
-	done map[int]tally
-	sum  counts
-	both int // rows that both carriers hold
-	end  int64
+	done map[int]tally // by batch
+	sum  counts        // the total of the current outcomes
+	both int           // rows that both carriers hold
+	end  int64         // the size of the file
 }
 
 // openJournal reads a journal. A last line that was cut off by a crash is
@@ -162,7 +162,7 @@ func (j *journal) clear() error {
 	return errors.Join(j.file.Truncate(0), j.file.Sync())
 }
 
-// outdate has no answer so far count any more.
+// outdate marks all outcomes as no longer current.
 func (j *journal) outdate() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -193,16 +193,17 @@ func (j *journal) record(o *outcome, current bool) error {
 	return nil
 }
 
-// count lets o, whose line begins at the end, replace what was counted of its batch.
+// count replaces the tally of o's batch. o's line must begin at j.end.
 func (j *journal) count(o *outcome, current bool) {
-	j.tally(o.Batch, -1)
+	j.addToTotals(o.Batch, -1)
 	j.done[o.Batch] = tally{
-		counts: o.counts, current: current, replicated: o.Level == levelReplicated, told: len(o.Told)+o.Rejected+o.Omitted > 0, at: j.end,
+		counts: o.counts, current: current, replicated: o.Level == levelReplicated, hasNotices: len(o.Told)+o.Rejected+o.Omitted > 0, offset: j.end,
 	}
-	j.tally(o.Batch, +1)
+	j.addToTotals(o.Batch, +1)
 }
 
-func (j *journal) tally(batch, times int) {
+// addToTotals adds (times is 1) or subtracts (-1) a batch's tally, if the tally is current.
+func (j *journal) addToTotals(batch, times int) {
 	t := j.done[batch]
 	if !t.current {
 		return
@@ -213,7 +214,7 @@ func (j *journal) tally(batch, times int) {
 	}
 }
 
-// known returns what is recorded of a batch, in short.
+// known returns the tally of a batch, if there is one.
 func (j *journal) known(batch int) (tally, bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -221,14 +222,14 @@ func (j *journal) known(batch int) (tally, bool) {
 	return t, ok
 }
 
-// outcome reads what is recorded of a batch, with what there is to tell.
+// outcome reads a batch's full outcome from disk. It returns nil if there is none.
 func (j *journal) outcome(batch int) (*outcome, error) {
 	t, ok := j.known(batch)
 	if !ok {
 		return nil, nil
 	}
 	o := new(outcome)
-	line, err := bufio.NewReader(io.NewSectionReader(j.file, t.at, 1<<40)).ReadBytes('\n')
+	line, err := bufio.NewReader(io.NewSectionReader(j.file, t.offset, 1<<40)).ReadBytes('\n')
 	if err == nil {
 		err = json.Unmarshal(line, o)
 	}

@@ -41,23 +41,23 @@ type listenCommand struct {
 	allow []netip.Prefix
 }
 
-// Validate reads the addresses.
+// Validate checks the flags, and parses --allow.
 func (c *listenCommand) Validate() error {
 	c.allow = nil
 	for _, text := range c.Allow {
 		p, err := netip.ParsePrefix(text)
-		if one, other := netip.ParseAddr(text); other == nil {
-			p, err = one.Prefix(one.BitLen())
+		if addr, addrErr := netip.ParseAddr(text); addrErr == nil {
+			p, err = addr.Prefix(addr.BitLen())
 		}
 		if err != nil {
 			return fmt.Errorf("--allow %q is no address such as 10.0.0.7 and no network such as 10.0.0.0/24", text)
 		}
 		c.allow = append(c.allow, p)
 	}
-	switch at, err := net.ResolveTCPAddr("tcp", c.MLLP); {
+	switch listenAddr, err := net.ResolveTCPAddr("tcp", c.MLLP); {
 	case err != nil:
 		return fmt.Errorf("--mllp: %w", err)
-	case !at.IP.IsLoopback() && len(c.allow) == 0:
+	case !listenAddr.IP.IsLoopback() && len(c.allow) == 0:
 		return errors.New("whoever reaches --mllp could report as this lab: name its systems with --allow")
 	case c.SitePass != "" && c.Site == "":
 		return errors.New("--site-pass needs the name of its site in --site")
@@ -67,7 +67,7 @@ func (c *listenCommand) Validate() error {
 	return nil
 }
 
-// Run listens until it is ended.
+// Run accepts and forwards messages until ctx is done.
 func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	shared := options{Flags: c.Flags, Carrier: c.Carrier, Spool: c.Spool, Workers: 1}
 	cfg, find, err := shared.config(ctx)
@@ -93,7 +93,7 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	c.Store.Within(c.Data)
 	followProfile := func() error {
-		if cfg.Reading.Profile != nil { // --columns names it
+		if cfg.Reading.Profile != nil { // --columns names a fixed profile
 			return nil
 		}
 		return l.followProfile(&c.Store)
@@ -123,19 +123,19 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	})
 	for ctx.Err() == nil {
 		if await(ctx, time.After(logEvery)); ctx.Err() == nil {
-			log.minute(!l.inbox.isEmpty())
+			log.printSummary(!l.inbox.isEmpty())
 			if err := followProfile(); err != nil {
 				log.say(err.Error())
 			}
 		}
 	}
 	wg.Wait()
-	log.minute(!l.inbox.isEmpty())
+	log.printSummary(!l.inbox.isEmpty())
 	return nil
 }
 
-// listener turns messages into rows in the inbox. A message itself is never kept: it has the patient, and
-// tests that are none of the province's business.
+// listener turns messages into rows in the inbox. It never stores a message itself, because a message has the
+// patient's details and may have unrelated tests.
 type listener struct {
 	cfg   Config
 	site  string
@@ -145,9 +145,10 @@ type listener struct {
 
 	mu       sync.Mutex
 	messages *sheet.Messages
-	tests    *sheet.Published // that it reads with
+	tests    *sheet.Published // the published tests with which messages was created
 }
 
+// readWith replaces the message parser with a parser for the given tests.
 func (l *listener) readWith(tests *sheet.Published) (err error) {
 	opt := l.cfg.Reading
 	opt.Published = func() *sheet.Published { return tests }
@@ -156,6 +157,7 @@ func (l *listener) readWith(tests *sheet.Published) (err error) {
 	return err
 }
 
+// read parses a message. unread reports whether the parser warns of text that it ignored.
 func (l *listener) read(text []byte, tests *sheet.Published) (_ []sheet.Row, _ []sheet.Omission, unread bool, _ error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -170,26 +172,27 @@ func (l *listener) read(text []byte, tests *sheet.Published) (_ []sheet.Row, _ [
 
 var errTestsUnknown = errors.New("a message has other tests than SARS-CoV-2 nucleic acid, and the province has never said which are published; it is taken when the province answers")
 
-// handle takes what can be taken of a message, also beside rows that are at fault.
+// handle stores the rows of a message, and returns a fault for each invalid row. Valid rows are stored even if
+// other rows are invalid.
 func (l *listener) handle(ctx context.Context, m *mllp.Message) (faults []mllp.Fault, _ error) {
-	rows, omissions, unread, err := l.read(m.Text, l.cfg.published.soon(ctx))
+	rows, omissions, unread, err := l.read(m.Text, l.cfg.published.getQuickly(ctx))
 	if err != nil {
 		rows, faults = nil, []mllp.Fault{{Condition: mllp.Unreadable, Code: string(problem.TooLarge), Text: err.Error()}}
 	}
 	var sum counts
 	var omitted []string
 	for _, row := range rows {
-		switch bad := row.Reject; {
-		case bad == nil:
-		case bad.Code == "tests_unknown":
+		switch reject := row.Reject; {
+		case reject == nil:
+		case reject.Code == "tests_unknown":
 			return nil, errTestsUnknown
-		case bad.Code == "unsupported_message":
-			faults, rows = []mllp.Fault{{Condition: mllp.WrongType, Code: bad.Code, Text: bad.Message + "; " + bad.Fix}}, nil
-		case bad.Omitted:
-			sum.Omitted, omitted = sum.Omitted+1, append(omitted, bad.Code)
+		case reject.Code == "unsupported_message":
+			faults, rows = []mllp.Fault{{Condition: mllp.WrongType, Code: reject.Code, Text: reject.Message + "; " + reject.Fix}}, nil
+		case reject.Omitted:
+			sum.Omitted, omitted = sum.Omitted+1, append(omitted, reject.Code)
 		default:
 			sum.Rejected++
-			faults = append(faults, mllp.Fault{Condition: mllp.BadData, Code: bad.Code, Text: fmt.Sprintf("segment %d: %s; %s", row.Line, bad.Message, bad.Fix)})
+			faults = append(faults, mllp.Fault{Condition: mllp.BadData, Code: reject.Code, Text: fmt.Sprintf("segment %d: %s; %s", row.Line, reject.Message, reject.Fix)})
 		}
 	}
 	if rows = slices.DeleteFunc(rows, func(r sheet.Row) bool { return !r.Wanted || r.Reject != nil && r.Reject.Omitted }); len(rows) > 0 {
@@ -203,10 +206,10 @@ func (l *listener) handle(ctx context.Context, m *mllp.Message) (faults []mllp.F
 	if err := l.daily.omit(omissions); err != nil {
 		return nil, err
 	}
-	if doubt := l.cfg.published.doubt(); doubt != "" && (slices.Contains(omitted, "other_test") || slices.Contains(omitted, "not_nucleic_acid")) {
-		l.log.say(doubt)
+	if warning := l.cfg.published.staleWarning(); warning != "" && (slices.Contains(omitted, "other_test") || slices.Contains(omitted, "not_nucleic_acid")) {
+		l.log.say(warning)
 	}
-	l.log.count(func(c *listened) {
+	l.log.count(func(c *listenStats) {
 		c.messages, c.refused = c.messages+1, c.refused+min(len(faults), 1)
 		c.add(sum, 1)
 	})

@@ -10,19 +10,20 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// listenLog is what a listener prints. It repeats no line within a minute, and prints few in one.
+// listenLog is the listener's rate-limited log. Within a minute it drops repeated lines, and lines beyond
+// maxLines.
 type listenLog struct {
 	out io.Writer
 
 	mu       sync.Mutex
-	lines    map[string]bool // of this minute
-	troubled map[string]bool // by the level that is waited for
-	sum      listened
-	told     listened
+	lines    map[string]bool // the lines printed in this minute
+	troubled map[string]bool // whether the last attempt failed, by acknowledgement level
+	sum      listenStats
+	printed  listenStats // sum as it was last printed
 }
 
-// listened is what has come of the messages since the start.
-type listened struct {
+// listenStats counts messages and rows since the listener started.
+type listenStats struct {
 	messages, refused int
 	counts
 }
@@ -48,39 +49,39 @@ func (l *listenLog) print(line string) {
 	fmt.Fprintln(l.out, term.Time(time.Now()), term.Line(line))
 }
 
-func (l *listenLog) count(change func(*listened)) {
+func (l *listenLog) count(change func(*listenStats)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	change(&l.sum)
 }
 
-// trouble says why rows stay in the spool, and when that is over.
-func (l *listenLog) trouble(level string, err error) {
+// reportAttempt logs a failed attempt to send, and the first success after a failure.
+func (l *listenLog) reportAttempt(level string, err error) {
 	l.mu.Lock()
-	was := l.troubled[level]
+	wasFailing := l.troubled[level]
 	l.troubled[level] = err != nil
 	l.mu.Unlock()
-	t, refused := errors.AsType[*trouble](err)
+	sendErr, isSendError := errors.AsType[*sendError](err)
 	switch {
-	case refused && t.verdict == refusesCaller:
-		l.say(fmt.Sprintf("%v; the rows are safe in the spool; what to do: %s", err, t.Fix))
+	case isSendError && sendErr.kind == failureBadCaller:
+		l.say(fmt.Sprintf("%v; the rows are safe in the spool; what to do: %s", err, sendErr.Fix))
 	case err != nil:
 		l.say(fmt.Sprintf("%v; the rows are safe in the spool and are being tried again", err))
-	case was:
+	case wasFailing:
 		l.say("the province takes rows again")
 	}
 }
 
-// minute prints the sum if it has changed, or rows wait.
-func (l *listenLog) minute(waiting bool) {
+// printSummary resets the rate limit. It prints the totals if they have changed, or if rows are waiting.
+func (l *listenLog) printSummary(waiting bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	clear(l.lines)
-	if l.sum == l.told && !waiting {
+	if l.sum == l.printed && !waiting {
 		return
 	}
 	s, state := l.sum, "all at both carriers"
-	if l.told = s; waiting {
+	if l.printed = s; waiting {
 		state = "rows wait in the spool"
 	}
 	l.print(fmt.Sprintf("%s, %d with faults; rows: accepted %d, duplicate %d, conflict %d, rejected %d, omitted %d; findings among them %d, only counted %d; %s",

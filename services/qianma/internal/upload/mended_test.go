@@ -21,10 +21,10 @@ func TestMendedRowsGoUp(t *testing.T) {
 	if first.Accepted != 1 || first.Rejected != 1 {
 		t.Fatalf("%+v", first.Totals)
 	}
-	mended := strings.Replace(text(t, first.Mend), "2022-01-32 08:30:00,1", "2022-01-30 08:30:00,1", 1)
-	put(t, filepath.Dir(first.Mend), filepath.Base(first.Mend), mended)
-	second := upload(t, config(spool, s), first.Mend)
-	if second.Accepted != 1 || second.Rejected != 0 || second.Mend != "" {
+	mended := strings.Replace(text(t, first.RejectedFile), "2022-01-32 08:30:00,1", "2022-01-30 08:30:00,1", 1)
+	put(t, filepath.Dir(first.RejectedFile), filepath.Base(first.RejectedFile), mended)
+	second := upload(t, config(spool, s), first.RejectedFile)
+	if second.Accepted != 1 || second.Rejected != 0 || second.RejectedFile != "" {
 		t.Fatalf("%+v, said %q", second.Totals, said(second))
 	}
 	for row := range s.rows {
@@ -46,12 +46,12 @@ func TestHalfMendedRows(t *testing.T) {
 	if want := []string{"rejected invalid 1", "rejected invalid 2"}; !slices.Equal(said(first), want) {
 		t.Fatalf("said %q, want %q", said(first), want)
 	}
-	half := strings.Replace(text(t, first.Mend), "03/12/2022", "2022-12-03", 1)
-	put(t, filepath.Dir(path), filepath.Base(first.Mend), half)
+	half := strings.Replace(text(t, first.RejectedFile), "03/12/2022", "2022-12-03", 1)
+	put(t, filepath.Dir(path), filepath.Base(first.RejectedFile), half)
 	for again := range 2 {
-		second := upload(t, config(spool, s), first.Mend)
-		if second.Accepted != 1-again || second.Duplicate != again || second.Rejected != 2 || second.Mend != path+".rejected-2.csv" || text(t, first.Mend) != half {
-			t.Fatalf("%+v; %s", second.Totals, second.Mend)
+		second := upload(t, config(spool, s), first.RejectedFile)
+		if second.Accepted != 1-again || second.Duplicate != again || second.Rejected != 2 || second.RejectedFile != path+".rejected-2.csv" || text(t, first.RejectedFile) != half {
+			t.Fatalf("%+v; %s", second.Totals, second.RejectedFile)
 		}
 	}
 }
@@ -67,7 +67,7 @@ func TestRejectedJSONIsATable(t *testing.T) {
 	}
 	row := `{"tube":"T0001","pool":10,"site":"s1","document":{"kind":"hk_macau_permit","number":"H12345678"},"sampled_at":"2022-01-10T08:30:00+08:00"}`
 	got := upload(t, config(spool, s), write(t, "day.ndjson", row+"\n"+strings.Replace(row, "T0001", "T0002", 1)+"\n"))
-	rows := shownIn(t, got.Mend)
+	rows := shownIn(t, got.RejectedFile)
 	want := [][]string{
 		{"document_kind", "document_number", "pool", "sampled_at", "site", "tube", "row", "code", "message", "fix"},
 		{"hk_macau_permit", "H12345678", "10", "2022-01-10T08:30:00+08:00", "s1", "T0002", "2", "tube_full", "why", "how"},
@@ -76,7 +76,7 @@ func TestRejectedJSONIsATable(t *testing.T) {
 		t.Fatalf("%q, want %q", rows, want)
 	}
 	s.with(func() { s.judge = func(string) string { return "" } })
-	if again := upload(t, config(spool, s), got.Mend); again.Accepted != 1 || again.Rejected != 0 {
+	if again := upload(t, config(spool, s), got.RejectedFile); again.Accepted != 1 || again.Rejected != 0 {
 		t.Errorf("%+v, said %q", again.Totals, said(again))
 	}
 }
@@ -93,15 +93,15 @@ func TestMendedRowsKeepTheirOptions(t *testing.T) {
 	rejected := func(tube, site string) string {
 		first := send(write(t, "a.csv", "甲栏,证件号码,采样时间,设备\n"+tube+",5.2E+17,2022-01-10 08:30,x\n"),
 			sheet.Options{Columns: map[string]string{"甲栏": "tube", "设备": ""}, Set: map[string]string{"混采方式": "10", "site": site}})
-		again := send(first.Mend, sheet.Options{})
-		return strings.Replace(text(t, again.Mend), "5.2E+17", "110101199003070038", 1)
+		again := send(first.RejectedFile, sheet.Options{})
+		return strings.Replace(text(t, again.RejectedFile), "5.2E+17", "110101199003070038", 1)
 	}
 	_, second, _ := strings.Cut(rejected("T0002", "s2"), "\n")
 	both := send(write(t, "b.csv", rejected("T0001", "s1")+second), sheet.Options{})
 	if want := []string{"rejected other_options 1"}; both.Accepted != 1 || !slices.Equal(said(both), want) {
 		t.Fatalf("%+v, said %q", both.Totals, said(both))
 	}
-	send(both.Mend, sheet.Options{})
+	send(both.RejectedFile, sheet.Options{})
 	other := send(write(t, "c.csv", rejected("T0003", "s1")), sheet.Options{Set: map[string]string{"site": "s3", "pool": "10混1"}})
 	if !strings.Contains(fmt.Sprint(other.Notes), "another site than") || len(s.rows) != 3 {
 		t.Errorf("%q; the province holds %v", other.Notes, s.rows)

@@ -31,7 +31,7 @@ func spooled(t *testing.T, rows ...sheet.Row) (spool string) {
 	must(t, w.out.Flush())
 	must(t, os.Mkdir(e.dir, 0o700))
 	put(t, e.dir, blocksFile, raw.String())
-	must(t, e.keepMeta())
+	must(t, e.saveMeta())
 	return spool
 }
 
@@ -51,12 +51,12 @@ func TestOmittedRows(t *testing.T) {
 	} {
 		s := newSite(t)
 		var out bytes.Buffer
-		told := teller{out: term.New(&out, &out), strict: true}
+		told := reportPrinter{out: term.New(&out, &out), strict: true}
 		_, err := Resume(t.Context(), config(spooled(t, rows[:n]...)), func(string) []Carrier { return config("", s).Carriers }, func(r *Report, err error) {
 			must(t, err)
 			told.add(r, err)
-			if r.Mend != "" || !strings.HasSuffix(r.Unsent, "day.csv.omitted.csv") || len(shownIn(t, r.Unsent)) != 4 {
-				t.Errorf("to mend: %q; omitted: %q", r.Mend, r.Unsent)
+			if r.RejectedFile != "" || !strings.HasSuffix(r.OmittedFile, "day.csv.omitted.csv") || len(shownIn(t, r.OmittedFile)) != 4 {
+				t.Errorf("to mend: %q; omitted: %q", r.RejectedFile, r.OmittedFile)
 			}
 		})
 		must(t, err)

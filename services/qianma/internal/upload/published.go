@@ -19,67 +19,68 @@ import (
 // testsFile is the name, in a spool, of the last answer of GET /v1/tests.
 const testsFile = "tests.json"
 
-// The paces of asking for the tests: how long an answer is good, and a silence.
+// How long the tests are cached after a successful request, and after a failed request.
 const (
-	testsGood   = time.Second
-	testsSilent = 5 * time.Second
+	testsTTL           = time.Second
+	testsRetryInterval = 5 * time.Second
 )
 
-// published knows the tests that a province has published: as it says, else as it last did. It is
-// safe for concurrent use.
+// published caches the tests that a province has published. While the province is unreachable, it serves the
+// last response. It is safe for concurrent use.
 type published struct {
-	api  *client.Client
-	copy string // where the last answer lies
-	keep bool   // new ones are written there
+	api       *client.Client
+	cachePath string // the file with the last response
+	keep      bool   // whether new responses are written to cachePath
 
-	asking sync.Mutex
-	next   time.Time // it is not asked before
+	fetchMu sync.Mutex
+	next    time.Time // the earliest time of the next request
 
-	mu     sync.Mutex // with asking where they are changed
-	tests  *sheet.Published
-	raw    []byte    // that they were read from
-	said   time.Time // when the province last did
-	silent bool      // it has not answered since
+	mu          sync.Mutex // writers of the fields below hold both fetchMu and mu
+	tests       *sheet.Published
+	raw         []byte    // the response from which tests was parsed
+	fetchedAt   time.Time // the time of the last successful request
+	unreachable bool      // the last request failed
 }
 
 func newPublished(cfg Config, carriers []Carrier) *published {
 	cfg.Kind, cfg.Carriers = sheet.Kinds["results"], carriers
-	p := &published{api: newSender(&cfg, cfg.Kind.Path).api, copy: filepath.Join(cfg.Spool, testsFile), keep: true, tests: sheet.NotKnown}
+	p := &published{api: newSender(&cfg, cfg.Kind.Path).api, cachePath: filepath.Join(cfg.Spool, testsFile), keep: true, tests: sheet.NotKnown}
 	p.api.Timeout = wait
-	if info, err := os.Stat(p.copy); err == nil {
-		if raw, err := os.ReadFile(p.copy); err == nil && p.learn(raw) == nil {
-			p.said = info.ModTime()
+	if info, err := os.Stat(p.cachePath); err == nil {
+		if raw, err := os.ReadFile(p.cachePath); err == nil && p.parse(raw) == nil {
+			p.fetchedAt = info.ModTime()
 		}
 	}
 	return p
 }
 
-// now asks the province, unless it was asked a moment ago.
+// now returns the tests. It fetches them first if the cache has expired.
 func (p *published) now(ctx context.Context) *sheet.Published {
-	p.asking.Lock()
-	defer p.asking.Unlock()
+	p.fetchMu.Lock()
+	defer p.fetchMu.Unlock()
 	if time.Now().Before(p.next) {
 		return p.tests
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*wait)
 	defer cancel()
 	res, err := p.api.Try(ctx, nucleicapi.ListTests().At("").Request())                    // the client has only the nodes that take this upload
-	if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusNotFound { // release 0.2 has no tests but one
+	if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusNotFound { // release 0.2 knows only the test for COVID-19
 		res, err = &client.Response{Body: []byte(`{"diseases":[]}`)}, nil
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.silent = err != nil || p.take(res.Body) != nil
-	if p.next = time.Now().Add(testsGood); p.silent {
-		p.next = time.Now().Add(testsSilent)
+	p.unreachable = err != nil || p.update(res.Body) != nil
+	if p.next = time.Now().Add(testsTTL); p.unreachable {
+		p.next = time.Now().Add(testsRetryInterval)
 	}
 	return p.tests
 }
 
-// soon is now for one who cannot wait: it leaves a silent province to follow.
-func (p *published) soon(ctx context.Context) *sheet.Published {
+// getQuickly is now with a short timeout. While the province is unreachable, it returns the cached tests and
+// leaves retries to follow.
+func (p *published) getQuickly(ctx context.Context) *sheet.Published {
 	p.mu.Lock()
-	tests, silent := p.tests, p.silent
+	tests, silent := p.tests, p.unreachable
 	p.mu.Unlock()
 	if silent {
 		return tests
@@ -89,28 +90,28 @@ func (p *published) soon(ctx context.Context) *sheet.Published {
 	return p.now(ctx)
 }
 
-// follow keeps the copy up to date until ctx ends.
+// follow refreshes the cache until ctx is done.
 func (p *published) follow(ctx context.Context) {
-	for await(ctx, time.After(testsSilent)); ctx.Err() == nil; await(ctx, time.After(testsSilent)) {
+	for await(ctx, time.After(testsRetryInterval)); ctx.Err() == nil; await(ctx, time.After(testsRetryInterval)) {
 		p.now(ctx)
 	}
 }
 
-// take learns an answer, and keeps a copy of it.
-func (p *published) take(raw []byte) error {
+// update parses a response, and saves it to disk if p.keep is set.
+func (p *published) update(raw []byte) error {
 	changed := !bytes.Equal(raw, p.raw)
 	if changed {
-		if err := p.learn(raw); err != nil {
+		if err := p.parse(raw); err != nil {
 			return err
 		}
 	}
-	if p.said = time.Now(); p.keep && (changed || os.Chtimes(p.copy, p.said, p.said) != nil) && os.MkdirAll(filepath.Dir(p.copy), 0o700) == nil && writeSynced(p.copy, raw) != nil {
-		_ = os.Remove(p.copy) // no copy is better than one that is known to be out of date
+	if p.fetchedAt = time.Now(); p.keep && (changed || os.Chtimes(p.cachePath, p.fetchedAt, p.fetchedAt) != nil) && os.MkdirAll(filepath.Dir(p.cachePath), 0o700) == nil && writeSynced(p.cachePath, raw) != nil {
+		_ = os.Remove(p.cachePath) // the file is known to be out of date
 	}
 	return nil
 }
 
-func (p *published) learn(raw []byte) error {
+func (p *published) parse(raw []byte) error {
 	tests, err := sheet.ParsePublished(raw)
 	if err == nil {
 		p.tests, p.raw = tests, raw
@@ -118,29 +119,30 @@ func (p *published) learn(raw []byte) error {
 	return err
 }
 
-// doubt says that omitted rows were judged by a copy; "": they were not.
-func (p *published) doubt() string {
+// staleWarning returns a warning if cached tests are in use because the province is unreachable, and otherwise
+// "".
+func (p *published) staleWarning() string {
 	if p == nil {
 		return ""
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.silent || p.tests == sheet.NotKnown {
+	if !p.unreachable || p.tests == sheet.NotKnown {
 		return ""
 	}
-	return "the province did not say which tests are published, so those of " + term.Time(p.said) + " were taken; send again what is omitted and may have been published since"
+	return "the province did not say which tests are published, so those of " + term.Time(p.fetchedAt) + " were taken; send again what is omitted and may have been published since"
 }
 
-// read has files read with the tests.
+// read returns opt with this cache as its source of published tests.
 func (p *published) read(ctx context.Context, opt sheet.Options) sheet.Options {
 	opt.Published = func() *sheet.Published { return p.now(ctx) }
 	return opt
 }
 
-// noted is what is said of a file as a whole.
-func (c *Config) noted(s *sheet.Summary) []string {
-	if doubt := c.published.doubt(); doubt != "" && c.Kind.Name == "results" {
-		return append(s.Told(), doubt)
+// fileNotes returns the notes about a file as a whole.
+func (c *Config) fileNotes(s *sheet.Summary) []string {
+	if warning := c.published.staleWarning(); warning != "" && c.Kind.Name == "results" {
+		return append(s.Told(), warning)
 	}
 	return s.Told()
 }

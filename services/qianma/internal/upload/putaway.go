@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// A watched file is uploaded where it lies, and its writer may replace it or add to it
-// at any moment, also right after a look at it. So it leaves the folder by way of a
-// hidden one, where no writer finds it, and is compared there with what was read.
-// Whatever stays in that folder, also after a kill, is put back and uploaded.
+// movingDir is a hidden subfolder through which files leave the watched folder. A writer may replace or extend
+// a watched file at any moment, even just after a check. No writer finds the file in movingDir, so it can
+// safely be compared there with what was uploaded. A file that remains in movingDir, for example after a
+// crash, is moved back and uploaded again.
 
 const movingDir = ".qianma-moving"
 
@@ -25,12 +25,12 @@ type version struct {
 	sum  checksum
 }
 
-// putAway moves a file into a subfolder, with the reason beside it if there is one, or
-// fails with errChanged. It overwrites nothing.
+// putAway moves a file into a subfolder, and writes the reason beside it if there is one. It returns
+// errChanged if the file differs from the version that was read. It overwrites nothing.
 func (w *watcher) putAway(read version, sub, reason string) (err error) {
 	path, held := filepath.Join(w.dir, read.name), filepath.Join(w.dir, movingDir, read.name)
 	if !unchanged(path, read.info) || beingWritten(path) {
-		return errChanged // it stays where its writer adds to it
+		return errChanged // leave the file where its writer expects it
 	}
 	if err := os.MkdirAll(filepath.Dir(held), 0o700); err != nil {
 		return err
@@ -52,8 +52,8 @@ func (w *watcher) putAway(read version, sub, reason string) (err error) {
 	}
 }
 
-// moveWithReason fails with fs.ErrExist where the name is another file's, or another
-// reason's. The reason comes first: no file stands in failed/ without it.
+// moveWithReason returns fs.ErrExist if the target or its reason file exists. It writes the reason first, so
+// that a crash cannot leave the file without its reason.
 func moveWithReason(from, to, reason string) error {
 	if reason == "" {
 		return renameNew(from, to)
@@ -70,13 +70,13 @@ func moveWithReason(from, to, reason string) error {
 		err = renameNew(from, to)
 	}
 	if err != nil {
-		_ = os.Remove(f.Name()) // it is ours, and about no file
+		_ = os.Remove(f.Name()) // the file was not moved, so drop its reason
 	}
 	return err
 }
 
-// putBack returns to the folder what was on its way out, under a numbered name where a
-// newer file has its own.
+// putBack moves the files in movingDir back to the watched folder. A file gets a numbered name if a newer file
+// has taken its name.
 func (w *watcher) putBack() error {
 	dir := filepath.Join(w.dir, movingDir)
 	held, err := os.ReadDir(dir)

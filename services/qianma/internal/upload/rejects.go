@@ -16,22 +16,20 @@ import (
 	"qianma/services/qianma/internal/cli/workbook"
 )
 
-// added are the columns that stand behind a row's own cells. Whoever reads such a
-// file again ignores them.
-var added = []string{"row", "code", "message", "fix"}
+// reportColumns are appended to a row's own cells. They are ignored when the file is uploaded again.
+var reportColumns = []string{"row", "code", "message", "fix"}
 
-// rejects is a file of rows that people are to look at, each with its number, code,
-// reason and fix, in a form that a spreadsheet opens and that can be uploaded again.
-// It holds what the input held, so only its owner may read it. It is made with its
-// first row and takes its place when it is whole.
+// rejects writes a file of reported rows, each with its number, code, message and fix. The file can be edited
+// in a spreadsheet and uploaded again. It holds personal data, so only its owner may read it. The first row
+// creates a temporary file, which save renames.
 type rejects struct {
-	path    string // where it goes
+	path    string // the final name
 	header  []string
-	columns []int  // of the file that are kept; nil: rows are JSON, and have fields in place of cells
-	width   int    // cells that the file's header names
-	private string // directory for what must not lie open
-	list    string // see meta
-	options string // likewise
+	columns []int  // indexes of the source's columns to copy; nil if the rows are JSON
+	width   int    // the number of columns in the source's header
+	private string // a private directory for the workbook's temporary files
+	list    string // see meta.List
+	options string // see meta.Options
 	table   table
 	temp    string
 }
@@ -42,7 +40,7 @@ type table interface {
 	Close() error
 }
 
-// rejects prepares a file beside the source. kind is "" for the rows to mend.
+// rejects prepares a file beside the source. kind is "doubtful", "omitted", or "" for rejected rows.
 func (e *entry) rejects(kind string, header []string) *rejects {
 	r := &rejects{path: e.meta.rejectedPath(), header: header, private: e.dir, list: e.meta.List, options: e.meta.Options}
 	if kind != "" {
@@ -53,14 +51,14 @@ func (e *entry) rejects(kind string, header []string) *rejects {
 		return r
 	}
 	r.header, r.columns = nil, []int{}
-	earlier := len(header) // where the added columns begin, if the source was such a file itself
+	earlier := len(header) // the index of reportColumns, if the source is itself a file of rejected rows
 	for i := range header {
-		if len(header)-i >= len(added) && slices.Equal(header[i:i+len(added)], added) {
+		if len(header)-i >= len(reportColumns) && slices.Equal(header[i:i+len(reportColumns)], reportColumns) {
 			earlier = i
 		}
 	}
 	for i, name := range header {
-		if i < earlier || i >= earlier+len(added) {
+		if i < earlier || i >= earlier+len(reportColumns) {
 			r.header, r.columns = append(r.header, name), append(r.columns, i)
 		}
 	}
@@ -68,8 +66,7 @@ func (e *entry) rejects(kind string, header []string) *rejects {
 	return r
 }
 
-// rejectedPath is where the rows to mend are written: as the file was, where
-// spreadsheets keep it.
+// rejectedPath returns the file for rejected rows: a workbook if the source is a workbook, and otherwise CSV.
 func (m *meta) rejectedPath() string {
 	if m.Rejected != "" {
 		return m.Rejected
@@ -81,28 +78,28 @@ func (m *meta) rejectedPath() string {
 	return first + ".rejected.csv"
 }
 
-// isRejects matches the end of the names that files of rejected rows have. What is
-// refused of a mended one again stands beside it: day.csv.rejected-2.csv.
+// isRejects matches the suffix of a file of rejected rows. The suffix is not repeated when rows are rejected
+// again: day.csv.rejected.csv leads to day.csv.rejected-2.csv.
 var isRejects = regexp.MustCompile(`(?i)\.rejected(-[0-9]+)?\.(csv|xlsx)$`)
 
-func (r *rejects) add(row *sheet.Row, t *Told) error {
+func (r *rejects) add(row *sheet.Row, t *Notice) error {
 	if r.table == nil {
 		if err := r.open(); err != nil {
-			return r.failed(err)
+			return r.writeError(err)
 		}
 	}
-	cells := append(r.own(row), strconv.Itoa(row.Number), t.Code, t.Message, listrows.Fix(row, sheet.Carry(row, t.Code, t.Fix, r.options), r.list))
+	cells := append(r.sourceCells(row), strconv.Itoa(row.Number), t.Code, t.Message, listrows.Fix(row, sheet.Carry(row, t.Code, t.Fix, r.options), r.list))
 	if r.columns != nil && len(row.Cells) > r.width {
-		cells = append(cells, row.Cells[r.width:]...) // more than the header names: it stays in sight
+		cells = append(cells, row.Cells[r.width:]...) // keep the cells beyond the header
 	}
 	if err := r.table.Write(cells); err != nil {
-		return r.failed(err)
+		return r.writeError(err)
 	}
 	return nil
 }
 
-// own are the row's cells under the header.
-func (r *rejects) own(row *sheet.Row) []string {
+// sourceCells returns the row's cells for r.header.
+func (r *rejects) sourceCells(row *sheet.Row) []string {
 	if r.columns == nil {
 		return cellsOf(row, r.header)
 	}
@@ -129,18 +126,19 @@ func (r *rejects) open() error {
 	if err != nil {
 		return errors.Join(err, out.Close())
 	}
-	return r.table.Write(append(slices.Clone(r.header), added...))
+	return r.table.Write(append(slices.Clone(r.header), reportColumns...))
 }
 
-// failed is said when the file cannot be written; the rows are kept.
-func (r *rejects) failed(err error) error {
+// writeError wraps a failure to write the file. The rows remain in the spool.
+func (r *rejects) writeError(err error) error {
 	return problem.Wrap(err, "rejected_unwritten", "the file of rejected rows cannot be written: "+err.Error(),
 		"make room there, or name another place with --rejected FILE, and run the same command again: it goes on from here")
 }
 
-// save puts the file in its place, durably, and returns it; "" where no row was added.
-// What is there already may hold rows that are nowhere else, or people's work on them:
-// it stays, and the file gets the next free number, unless one says the same.
+// save durably renames the file and returns its path, or "" if no row was added.
+//
+// An existing file may hold the only copy of some rows, or the user's edits, so the new file gets the next
+// free number. An existing file is reused only if it is identical or empty.
 func (r *rejects) save() (string, error) {
 	if r.table == nil {
 		return "", nil
@@ -148,7 +146,7 @@ func (r *rejects) save() (string, error) {
 	err := r.table.Close()
 	r.table = nil
 	if err = errors.Join(err, syncPath(r.temp)); err != nil {
-		return "", r.failed(err)
+		return "", r.writeError(err)
 	}
 	for n := 1; ; n++ {
 		path := numbered(r.path, n)
@@ -160,10 +158,10 @@ func (r *rejects) save() (string, error) {
 			case !empty(path):
 				continue
 			}
-			err = os.Rename(r.temp, path) // a script made it, to have a name
+			err = os.Rename(r.temp, path) // a script created the empty file to reserve the name
 		}
 		if err = errors.Join(err, syncPath(filepath.Dir(path))); err != nil {
-			return "", r.failed(err)
+			return "", r.writeError(err)
 		}
 		r.temp = ""
 		return path, nil

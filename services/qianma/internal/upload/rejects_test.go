@@ -27,7 +27,7 @@ func TestRejectedRowsStayText(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := &entry{dir: t.TempDir(), meta: meta{Header: append(slices.Clone(odd), "姓名"), Beside: path}}
-	told := &Told{Code: "invalid", Message: "why", Fix: "how"}
+	told := &Notice{Code: "invalid", Message: "why", Fix: "how"}
 	for _, kind := range []string{"CSV", "XLSX"} {
 		e.meta.Type = kind
 		r := e.rejects("", e.meta.Header)
@@ -103,11 +103,11 @@ func TestRejectedRowsNeedAPlace(t *testing.T) {
 	cfg := config(spool, s)
 	cfg.Rejected = filepath.Join(t.TempDir(), "nowhere", "rejected.csv")
 	got, err := Run(t.Context(), cfg, source(path))
-	if !problem.Is(err, "rejected_unwritten") || got.Mend != "" {
+	if !problem.Is(err, "rejected_unwritten") || got.RejectedFile != "" {
 		t.Fatalf("%+v, %v", got, err)
 	}
 	cfg.Rejected = filepath.Join(t.TempDir(), "rejected.csv")
-	if got := upload(t, cfg, path); got.Mend != cfg.Rejected || len(shownIn(t, got.Mend)) != 3 {
+	if got := upload(t, cfg, path); got.RejectedFile != cfg.Rejected || len(shownIn(t, got.RejectedFile)) != 3 {
 		t.Errorf("%+v", got)
 	}
 }
@@ -138,7 +138,7 @@ func TestCheckChangesNothing(t *testing.T) {
 		t.Errorf("an earlier build: %+v", got)
 	}
 	var printed strings.Builder
-	strict := teller{out: term.New(&printed, &printed), check: true, strict: true}
+	strict := reportPrinter{out: term.New(&printed, &printed), check: true, strict: true}
 	if strict.add(check(), nil); strict.end() == nil || !strings.HasPrefix(printed.String(), "not checked: ") {
 		t.Errorf("a check that nobody judged passes: %s", &printed)
 	}
@@ -160,8 +160,8 @@ func TestRejectsAreNeverOverwritten(t *testing.T) {
 			want string
 		}{{"refuse-me-1", numbered(first, 2)}, {"refuse-me-2", numbered(first, 3)}, {"refuse-me-1", numbered(first, 2)}, {"T0001", ""}} {
 			put(t, dir, "export.csv", header+c.tube+",10,s1,hk_macau_permit,H00000001,2022-01-10 08:30:00\n")
-			if got := upload(t, cfg, filepath.Join(dir, "export.csv")); got.Mend != c.want {
-				t.Errorf("%s is in %q, want %q", c.tube, got.Mend, c.want)
+			if got := upload(t, cfg, filepath.Join(dir, "export.csv")); got.RejectedFile != c.want {
+				t.Errorf("%s is in %q, want %q", c.tube, got.RejectedFile, c.want)
 			}
 		}
 		if text(t, first) != "somebody's work" || shownIn(t, numbered(first, 2))[1][0] != "refuse-me-1" || shownIn(t, numbered(first, 3))[1][0] != "refuse-me-2" || len(tree(t, dir)) != 4 {
@@ -176,7 +176,7 @@ func TestRejectsIntoAnEmptyFile(t *testing.T) {
 	cfg := config(t.TempDir(), newSite(t))
 	cfg.Rejected, cfg.Reading.Columns = write(t, "made.csv", ""), map[string]string{"code": "tube"}
 	got := upload(t, cfg, write(t, "day.csv", strings.Replace(header, "tube", "code", 1)+"refuse-me,10,s1,hk_macau_permit,H00000001,2022-01-10 08:30:00\n"))
-	if got.Mend != cfg.Rejected || shownIn(t, got.Mend)[1][0] != "refuse-me" {
-		t.Errorf("%s holds %q", got.Mend, shownIn(t, got.Mend))
+	if got.RejectedFile != cfg.Rejected || shownIn(t, got.RejectedFile)[1][0] != "refuse-me" {
+		t.Errorf("%s holds %q", got.RejectedFile, shownIn(t, got.RejectedFile))
 	}
 }

@@ -8,55 +8,55 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// Report says what became of a file.
+// Report is the result of uploading a file.
 type Report struct {
 	Totals
-	File   string
-	Notes  []string // about the file as a whole
-	Unread bool     // one of them points out text that is not read
-	Groups []Group  // rows that people should know of, the refused ones first
-	More   int      // rows of groups beyond the bound
-	Mend   string   // file of the rows to mend and upload again; "": there are none
-	Look   string   // file of the rows that were taken and are odd; "": there are none
-	Unsent string   // file of the omitted rows; "": there are none
+	File         string
+	Notes        []string // about the file as a whole
+	Unread       bool     // a note points out text that was not read
+	Groups       []Group  // the reported rows, rejected rows first
+	More         int      // reported rows that are in no group because of maxGroups
+	RejectedFile string   // rows to fix and upload again; "" if there are none
+	DoubtfulFile string   // rows that were accepted with a warning; "" if there are none
+	OmittedFile  string   // rows that were omitted; "" if there are none
 
-	Unjudged string // how many rows of a check no carrier judged, and why; "": all were judged
+	Unjudged string // how many rows of a check no carrier validated, and why; "" if all were validated
 
-	results bool // the file is one of them
+	results bool // the file holds test results
 }
 
-// Group is rows of which the same is said.
+// Group is a set of rows with the same notice.
 type Group struct {
 	Status, Code, Message, Fix string
 
 	Count int
-	First []Place // some of them
+	First []Place // the first maxFirst rows
 	Spans []Span  // their numbers; more than maxSpans are not listed
 
 	reason string // what the messages of its rows have in common
 }
 
-// Span is rows that follow one another.
+// Span is a range of consecutive row numbers.
 type Span struct{ First, Last int }
 
-// Place is where a row is found again. A tube's code is no person's.
+// Place locates a row in its file. It holds no personal data.
 type Place struct {
 	Row, Line int
 	Sheet     string // worksheet, where there are several
 	Tube      string
 }
 
-// Bounds of what is said in a terminal; files hold the rest.
+// Limits of the report in the terminal. The files list all rows.
 const (
 	maxGroups = 12 // of one status, so that none crowds out another
 	maxFirst  = 3
 	maxSpans  = 8
 )
 
-// add puts a row into the group of its reason. Messages that differ in their digits
-// alone, as those about a day do, are one reason: the first one speaks for all. Not
-// so for omitted rows, where digits tell one test from another.
-func (r *Report) add(row *sheet.Row, t *Told) {
+// add puts a row into the group of its notice. Messages that differ only in digits, such as dates, share a
+// group, which shows the first message. Omitted rows are grouped by the exact message, because digits
+// distinguish tests.
+func (r *Report) add(row *sheet.Row, t *Notice) {
 	reason := t.Message
 	if t.Status != statusOmitted {
 		reason = withoutDigits(reason)
@@ -109,9 +109,8 @@ func tubeOf(raw []byte) string {
 	return row.Tube
 }
 
-// tell goes through the rows of which there is something to say, and writes the
-// files that hold them.
-func (r *Report) tell(e *entry) error {
+// collectNotices groups the reported rows, and writes the files of rejected, doubtful and omitted rows.
+func (r *Report) collectNotices(e *entry) error {
 	header := e.meta.Header
 	if header == nil {
 		var err error
@@ -119,35 +118,35 @@ func (r *Report) tell(e *entry) error {
 			return err
 		}
 	}
-	mend, look, omitted := e.rejects("", header), e.rejects("doubtful", header), e.rejects("omitted", header)
-	defer mend.discard()
-	defer look.discard()
+	rejected, doubtful, omitted := e.rejects("", header), e.rejects("doubtful", header), e.rejects("omitted", header)
+	defer rejected.discard()
+	defer doubtful.discard()
 	defer omitted.discard()
-	err := e.eachTold(func(row *sheet.Row, t *Told) error {
+	err := e.eachNotice(func(row *sheet.Row, t *Notice) error {
 		r.add(row, t)
 		switch t.Status {
 		case statusAccepted:
-			return look.add(row, t)
+			return doubtful.add(row, t)
 		case statusOmitted:
 			return omitted.add(row, t)
 		}
-		return mend.add(row, t)
+		return rejected.add(row, t)
 	})
 	if err != nil {
 		return err
 	}
 	r.sort()
-	if r.Mend, err = mend.save(); err != nil {
+	if r.RejectedFile, err = rejected.save(); err != nil {
 		return err
 	}
-	if r.Look, err = look.save(); err != nil {
+	if r.DoubtfulFile, err = doubtful.save(); err != nil {
 		return err
 	}
-	r.Unsent, err = omitted.save()
+	r.OmittedFile, err = omitted.save()
 	return err
 }
 
-// sort puts first what people have to mend.
+// sort orders the groups by status, rejected rows first.
 func (r *Report) sort() {
 	slices.SortStableFunc(r.Groups, func(a, b Group) int { return rank(a.Status) - rank(b.Status) })
 }
@@ -156,21 +155,20 @@ func rank(status string) int {
 	return slices.Index([]string{statusRejected, statusConflict, statusAccepted, statusOmitted}, status)
 }
 
-// eachTold hands out the rows of which there is something to say, in the order of
-// the file. It holds no more than one batch.
-func (e *entry) eachTold(fn func(*sheet.Row, *Told) error) error {
+// eachNotice calls fn for each row that has a notice, in file order. It holds one batch in memory at a time.
+func (e *entry) eachNotice(fn func(*sheet.Row, *Notice) error) error {
 	for batch := range e.blocks.at {
-		if t, known := e.journal.known(batch); !known || !t.told {
+		if t, known := e.journal.known(batch); !known || !t.hasNotices {
 			continue
 		}
 		o, err := e.journal.outcome(batch)
 		if err != nil {
 			return err
 		}
-		said := map[int]*Told{}
+		byRow := map[int]*Notice{}
 		for i := range o.Told {
 			for _, n := range o.Told[i].Rows {
-				said[n] = &o.Told[i]
+				byRow[n] = &o.Told[i]
 			}
 		}
 		rows, err := e.blocks.rows(batch)
@@ -178,9 +176,9 @@ func (e *entry) eachTold(fn func(*sheet.Row, *Told) error) error {
 			return err
 		}
 		for i := range rows {
-			t := said[rows[i].Number]
-			if bad := rows[i].Reject; bad != nil {
-				t = unsent(bad)
+			t := byRow[rows[i].Number]
+			if reject := rows[i].Reject; reject != nil {
+				t = noticeOfReject(reject)
 			}
 			if t == nil {
 				continue

@@ -52,8 +52,7 @@ type listCommand struct {
 	Preview bool `help:"Say how each row stands to what is in force, and change nothing; the same as --check."`
 }
 
-// Run opens the list and uploads its rows. What can be refused without the province is refused first,
-// so that no list is opened for nothing.
+// Run opens the list and uploads its rows. Local validation comes first, so that invalid input opens no list.
 func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	p, err := c.Find(ctx)
 	if err != nil {
@@ -152,8 +151,8 @@ func (c *listCommand) uploadList(ctx context.Context, out *term.Output, client *
 		leadsErr = nil
 	}
 	allRejected := c.kept == 0 && c.rejected > 0
-	addsOnlyDuplicates := opening.Adds && c.kept > 0 && c.news == 0 // fixed rows may be in force already
-	empty := allRejected || (addsOnlyDuplicates && leadless(leads) && client.IsEmpty(ctx, list))
+	addsOnlyDuplicates := opening.Adds && c.kept > 0 && c.newRows == 0 // fixed rows may be in force already
+	empty := allRejected || (addsOnlyDuplicates && isKnownLeadless(leads) && client.IsEmpty(ctx, list))
 	mayHaveLeads := found.piped || hasLeads || leadsErr != nil
 	if ended && !opened.Before && empty && !mayHaveLeads {
 		failed := client.Withdraw(ctx, list, c.Operator, "none of its rows was taken")
@@ -174,7 +173,7 @@ func (c *listCommand) uploadList(ctx context.Context, out *term.Output, client *
 	return err
 }
 
-// delivery is what --supplier and --as-of say, if the province would take it.
+// delivery parses --supplier and --as-of, and has the province validate them.
 func (c *listCommand) delivery(ctx context.Context, client *officer.Client) (officer.Delivery, error) {
 	d, err := officer.NewDelivery(c.Supplier, c.AsOf, c.Operator)
 	switch {
@@ -187,12 +186,13 @@ func (c *listCommand) delivery(ctx context.Context, client *officer.Client) (off
 	return d, err
 }
 
-func leadless(leads func() (bool, error)) bool {
-	some, unknown := leads()
-	return !some && unknown == nil
+func isKnownLeadless(leads func() (bool, error)) bool {
+	found, err := leads()
+	return !found && err == nil
 }
 
-// carriedByAll are the options of the upload that rejected the rows of all these files; none where they are of several.
+// carriedByAll returns the options that files of rejected rows carry from their original upload. The result is
+// zero unless all files carry the same options.
 func carriedByAll(sources []Source) (first sheet.Carried) {
 	for i, s := range sources {
 		own := sheet.CarriedBy(s.Path, sheet.Restrictions)
@@ -204,7 +204,7 @@ func carriedByAll(sources []Source) (first sheet.Carried) {
 	return first
 }
 
-// unopened stands for the id of a list that there is not.
+// unopened is a placeholder for the id of a list that has not been opened.
 const unopened = "unopened"
 
 // checkDivisions refuses a list without an office, and a territory that would hand the office's own people over.
@@ -222,22 +222,22 @@ func (c *listCommand) checkDivisions() error {
 	return nil
 }
 
-// surveyed is what the files of a list say before it is opened.
+// surveyed summarizes the files of a list before the list is opened.
 type surveyed struct {
-	reason string   // the given one, or else the only one that the rows have
-	rows   bool     // a row can be sent
-	adds   bool     // the rows of all files add to a list, as mended ones do
+	reason string   // the reason from the flags, or else the only reason that the rows have
+	rows   bool     // at least one row can be sent
+	adds   bool     // all files add rows to an existing list, as files of fixed rows do
 	piped  bool     // a file cannot be read beforehand
-	read   []Source // the files that could be
+	read   []Source // the files that were read
 
 	contacts *listrows.Contacts
-	title    string // for a preview, of the list that it does not open
+	title    string // the list's title, in a preview that opens no list
 }
 
 // survey reads each file once, and fails if none can be read.
-func survey(ctx context.Context, sources []Source, opt sheet.Options, given string) (surveyed, error) {
+func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReason string) (surveyed, error) {
 	found := surveyed{contacts: new(listrows.Contacts)}
-	var unread []error
+	var readErrs []error
 	reasons, adding := map[string]bool{}, map[string]bool{}
 	for _, source := range sources {
 		if !isRegular(source.Path) {
@@ -253,7 +253,7 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, given stri
 					Reason string
 					Adds   bool
 				}
-				if (given == "" || !usable) && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
+				if (givenReason == "" || !usable) && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
 					if usable, reasons[row.Reason] = true, true; row.Adds {
 						adding[source.Path] = true
 					}
@@ -262,32 +262,33 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, given stri
 			})
 		}
 		if err != nil {
-			unread = append(unread, named(err, source, len(sources)))
+			readErrs = append(readErrs, named(err, source, len(sources)))
 		} else {
 			found.read = append(found.read, source)
 		}
 	}
-	found.reason, found.rows = given, len(reasons) > 0
+	found.reason, found.rows = givenReason, len(reasons) > 0
 	found.adds = !slices.ContainsFunc(sources, func(s Source) bool { return !adding[s.Path] })
-	switch own := slices.Collect(maps.Keys(reasons)); {
-	case len(unread) == len(sources):
-		return found, errors.Join(unread...)
-	case given != "":
+	switch rowReasons := slices.Collect(maps.Keys(reasons)); {
+	case len(readErrs) == len(sources):
+		return found, errors.Join(readErrs...)
+	case givenReason != "":
 	case len(adding) > 0: // a list is known by its reason too
 		return found, problem.New(problem.Invalid, "fixed rows add to their list, and do not say what its reason is",
 			"add --reason with that of the list, which qianma list show names; rows that have their own keep it")
-	case len(own) == 1 && own[0] != "" && !found.piped:
-		found.reason = own[0]
+	case len(rowReasons) == 1 && rowReasons[0] != "" && !found.piped:
+		found.reason = rowReasons[0]
 	default:
 		return found, problem.New(problem.Invalid, "the list needs a reason, and its rows have several, or none that can be read beforehand", "add --reason; rows that have their own keep it")
 	}
 	return found, nil
 }
 
-// errEnough ends the reading of a file that has said what was asked.
-var errEnough = errors.New("enough is read")
+// errStopReading ends the iteration over a file early.
+var errStopReading = errors.New("enough is read")
 
-// anyLeads reports whether a file has a row for qianma list leads, which needs a list. It fails where that is not known.
+// anyLeads reports whether a file has a row for `qianma list leads`, which needs a list. It returns an error
+// if it finds no such row and a file cannot be read.
 func (c *listCommand) anyLeads(sources []Source) (_ bool, unknown error) {
 	for _, s := range sources {
 		found, err := c.hasLeads(s.Path)
@@ -305,7 +306,7 @@ func (c *listCommand) anyLeads(sources []Source) (_ bool, unknown error) {
 func (c *listCommand) hasLeads(path string) (bool, error) {
 	shared := map[string]string{"list": unopened}
 	opt, err := c.Reading.Options(shared, sheet.Leads)
-	if err != nil { // some are for a list alone
+	if err != nil { // some flags apply only to restrictions, so retry without flags
 		if opt, err = new(reading.Flags).Options(shared, sheet.Leads); err != nil {
 			return false, err
 		}
@@ -314,13 +315,13 @@ func (c *listCommand) hasLeads(path string) (bool, error) {
 	if err == nil {
 		err = f.Each(func(r sheet.Row) error {
 			if r.Reject == nil && f.NoLead(&r) == nil {
-				return errEnough
+				return errStopReading
 			}
 			return nil
 		})
 	}
 	var noTelephones interface{ Columns() []string }
-	if found := errors.Is(err, errEnough); found || errors.As(err, &noTelephones) {
+	if found := errors.Is(err, errStopReading); found || errors.As(err, &noTelephones) {
 		return found, nil
 	}
 	return false, err
@@ -347,14 +348,14 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	}
 	if waits {
 		err := c.fileCommand.Run(ctx, out)
-		if opened.Before && !opening.Adds && c.news > 0 {
+		if opened.Before && !opening.Adds && c.newRows > 0 {
 			warnReturned(out, "this upload was sent before, and its list may have lacked some of its rows")
 		}
 		return opened, err
 	}
 	check := c.fileCommand
 	check.Check, check.Strict = true, false
-	if err := check.Run(ctx, out); err != nil || check.news == 0 {
+	if err := check.Run(ctx, out); err != nil || check.newRows == 0 {
 		return opened, err
 	}
 	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new version")
@@ -362,8 +363,8 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	return c.send(ctx, out, client, opening)
 }
 
-// preview judges the rows for the list that send would put them on. An opening that would be refused fails it;
-// a province that is away, or too old to say, does not.
+// preview validates the rows against the list that send would use. It fails if the province would refuse to
+// open the list, but not if the province is unreachable or too old to answer.
 func (c *listCommand) preview(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) error {
 	opened, waits, err := ownList(ctx, client, opening)
 	if err == nil && opened.List == "" { // release 0.2 would refuse the field
@@ -390,7 +391,7 @@ func (c *listCommand) preview(ctx context.Context, out *term.Output, client *off
 	return errors.Join(err, c.fileCommand.Run(ctx, out))
 }
 
-// ownList is the newest list of an upload, if it has one.
+// ownList returns the newest list that this upload has opened before, if any, and whether it awaits approval.
 func ownList(ctx context.Context, client *officer.Client, opening officer.Opening) (last officer.Opened, waits bool, _ error) {
 	for {
 		opened, err := client.WouldOpen(ctx, opening)
@@ -405,7 +406,8 @@ func ownList(ctx context.Context, client *officer.Client, opening officer.Openin
 	}
 }
 
-// open opens the copy of a file. That of a list's pipe is read for the contacts that survey could not see.
+// open opens the copy of a file. If a list came through a pipe, survey could not read it, so open collects its
+// contacts.
 func (cfg *Config) open(path string) (*sheet.File, error) {
 	f, err := sheet.Open(path, cfg.Kind, cfg.Reading)
 	if err != nil || !cfg.surveyed.piped {
@@ -417,7 +419,8 @@ func (cfg *Config) open(path string) (*sheet.File, error) {
 	})
 }
 
-// markListed has a row name its unread cells and its person's other contacts, and a mended one its list, unless an option says whether it adds.
+// markListed annotates a row of a list with its unread cells and its person's other contacts. A fixed row also
+// gets its original list, unless an option sets "adds".
 func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
 	if cfg.Kind.Path != sheet.Restrictions.Path {
 		return
@@ -433,7 +436,8 @@ func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
 	}
 }
 
-// editionOf is the list of an upload whose rows replace earlier editions; "": it has none, or some may add.
+// editionOf returns the id of the upload's list if its rows replace earlier versions. It returns "" if there
+// is no list, or if some rows may only add to a list.
 func (cfg *Config) editionOf(s *sheet.Summary) string {
 	if cfg.Reading.Set["adds"] != "" || cfg.Reading.Columns["adds"] != "" || slices.Contains(s.Fields, "adds") || s.Header == nil || slices.Contains(s.Header, "fix") {
 		return ""
@@ -449,7 +453,8 @@ func warnReturned(out *term.Output, what string) {
 	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "anybody whom you took off the list is on it again, unless their row is rejected (taken_off)"))
 }
 
-// uploadName tells an upload from others: by its files, and by how they are read.
+// uploadName identifies an upload by the content of its files and its reading options. A pipe gets a random
+// name.
 func uploadName(sources []Source, opt sheet.Options) (string, error) {
 	sum := listrows.UploadDigest(opt)
 	for _, source := range sources {

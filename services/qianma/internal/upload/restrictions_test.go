@@ -214,7 +214,7 @@ func TestAMendedRowNamesItsList(t *testing.T) {
 		send := func(list, path string, set map[string]string) string {
 			cfg := config(t.TempDir(), s)
 			cfg.Kind, cfg.Reading = sheet.Restrictions, sheet.Options{Set: set, Columns: map[string]string{"list": "=" + list, "source": "=520103", "reference": "=G1"}}
-			return upload(t, cfg, path).Mend
+			return upload(t, cfg, path).RejectedFile
 		}
 		again := send("f_2", send("f_1", path, set), nil)
 		send("f_3", write(t, "b.csv", strings.Replace(text(t, again), "5.2E+17", "110101199003070038", 1)), nil)

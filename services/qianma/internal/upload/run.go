@@ -21,12 +21,12 @@ type run struct {
 	cfg        Config
 	entry      *entry
 	sender     *sender
-	nonce      string       // of the keys under which a resumed upload asks again
+	nonce      string       // part of the idempotency keys with which a resumed upload rechecks batches
 	lastAnswer atomic.Int64 // Unix nanoseconds
 	mu         sync.Mutex   // serializes calls of cfg.Progress, and guards the fields below
 
 	sawOutage bool            // there was a time when no carrier answered
-	origins   map[string]bool // of the receipts so far
+	origins   map[string]bool // the origins of the receipts so far
 }
 
 func newRun(cfg Config, e *entry) *run {
@@ -47,7 +47,7 @@ func (r *run) run(ctx context.Context) error {
 			return errors.Join(err, ctx.Err())
 		}
 	}
-	r.sender.wants(levelReplicated)
+	r.sender.setLevel(levelReplicated)
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Settle)
 	defer cancel()
 	for try := 0; !r.entry.reached(levelReplicated); try++ {
@@ -137,13 +137,13 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 			r.detectRestore(a.origins)
 			mayBeOutdated := !recheck && e.resumed && a.replayed
 			return r.finish(number, rows, old, a, !mayBeOutdated)
-		case failure.verdict == refusesCaller:
+		case failure.kind == failureBadCaller:
 			return failure.problem()
 		}
-		if err := r.stuck(failure); err != nil {
+		if err := r.reportFailure(failure); err != nil {
 			return err
 		}
-		if err := pause(ctx, try, failure.after); err != nil || level == levelReplicated {
+		if err := pause(ctx, try, failure.retryAfter); err != nil || level == levelReplicated {
 			return nil
 		}
 	}
@@ -163,13 +163,13 @@ func (r *run) detectRestore(origins []string) {
 	}
 }
 
-// stuck reports a failed attempt. It returns errGaveUp if there has been no answer for cfg.GiveUp.
-func (r *run) stuck(t *trouble) error {
+// reportFailure reports a failed attempt. It returns errGaveUp if there has been no answer for cfg.GiveUp.
+func (r *run) reportFailure(t *sendError) error {
 	r.mu.Lock()
 	r.sawOutage = true
 	r.mu.Unlock()
 	idle := time.Since(time.Unix(0, r.lastAnswer.Load()))
-	r.tell(fmt.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", t.Error(), idle.Round(time.Second)))
+	r.reportProgress(fmt.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", t.Error(), idle.Round(time.Second)))
 	if r.cfg.GiveUp > 0 && idle > r.cfg.GiveUp {
 		return errGaveUp
 	}
@@ -192,7 +192,7 @@ func pause(ctx context.Context, try int, asked time.Duration) error {
 
 // finish turns the answer into the batch's outcome and makes it durable.
 func (r *run) finish(number int, rows []sheet.Row, old *outcome, a *answer, current bool) error {
-	o := &outcome{Batch: number, Sum: sumOf(rows), Level: a.level, Carrier: a.carrier, counts: a.counts, Told: a.told}
+	o := &outcome{Batch: number, Sum: sumOf(rows), Level: a.level, Carrier: a.carrier, counts: a.counts, Told: a.notices}
 	o.Rows = len(rows)
 	for i := range rows {
 		if bad := rows[i].Reject; bad != nil && bad.Omitted {
@@ -207,15 +207,15 @@ func (r *run) finish(number int, rows []sheet.Row, old *outcome, a *answer, curr
 	if err := r.entry.journal.record(o, current); err != nil {
 		return fmt.Errorf("writing the journal: %w", err)
 	}
-	r.tell("")
+	r.reportProgress("")
 	return nil
 }
 
-func (r *run) tell(trouble string) {
+func (r *run) reportProgress(problemText string) {
 	if r.cfg.Progress == nil {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.cfg.Progress(Progress{Totals: r.entry.totals(), Trouble: trouble})
+	r.cfg.Progress(Progress{Totals: r.entry.totals(), Trouble: problemText})
 }

@@ -11,12 +11,12 @@ import (
 	"qianma/cluster/seal"
 )
 
-// KeyFile is the name, among the secrets of a data directory, of the key that seals the
-// rows in its spool: a copy of the spool tells nothing about anybody.
+// KeyFile is the name, in a data directory's secrets, of the key that encrypts the spool. A copy of the spool
+// without the key reveals no personal data.
 const KeyFile = "spool.key"
 
-// openRing is the ring of keys of a spool; the first to ask makes it. Without secrets
-// beside the spool it lies in the spool.
+// openRing loads a spool's key ring, and creates it on first use. The ring is stored inside the spool if there
+// is no secrets directory beside the spool.
 func openRing(spool string) (*seal.Ring, error) {
 	secrets := filepath.Join(filepath.Dir(spool), "secrets")
 	path := filepath.Join(secrets, KeyFile)
@@ -36,10 +36,10 @@ func openRing(spool string) (*seal.Ring, error) {
 	return ring, nil
 }
 
-// Sealed is the code of the problem that the spool's rows cannot be opened.
+// Sealed is the error code for spooled rows that cannot be decrypted.
 const Sealed problem.Code = "upload_sealed"
 
-// errSealed is said of rows whose key is not in the ring.
+// errSealed wraps the error for rows whose key is not in the ring.
 func errSealed(err error) error {
 	return problem.Wrap(err, Sealed, "the rows in the spool were encrypted with a key that is missing",
 		"put secrets/"+KeyFile+" back from a copy, or upload the same file again")
@@ -52,9 +52,9 @@ type texts struct {
 	Notes   []string `json:"notes,omitzero"`
 }
 
-func (m *meta) place() []byte { return []byte("meta " + m.Nonce) }
+func (m *meta) associatedData() []byte { return []byte("meta " + m.Nonce) }
 
-// sealTexts takes the texts out of an entry's meta, until openTexts.
+// sealTexts replaces the texts in the entry's meta with their encrypted form.
 func (e *entry) sealTexts() error {
 	m := &e.meta
 	if m.Sealed != nil {
@@ -68,17 +68,17 @@ func (e *entry) sealTexts() error {
 	if err != nil {
 		return err
 	}
-	m.Key, m.Sealed = ring.Seal(raw, m.place())
+	m.Key, m.Sealed = ring.Seal(raw, m.associatedData())
 	m.Header, m.Options, m.Notes = nil, "", nil
 	return nil
 }
 
-// openTexts puts the texts back. Earlier builds left them in place.
+// openTexts decrypts the texts. Earlier builds stored them unencrypted.
 func (m *meta) openTexts(ring *seal.Ring) error {
 	if m.Sealed == nil {
 		return nil
 	}
-	raw, err := ring.Open(m.Key, m.Sealed, m.place())
+	raw, err := ring.Open(m.Key, m.Sealed, m.associatedData())
 	if err != nil {
 		return errSealed(err)
 	}

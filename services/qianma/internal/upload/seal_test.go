@@ -210,7 +210,7 @@ func TestWhatIsIgnoredIsSealed(t *testing.T) {
 	s.with(func() { s.before = nil })
 	n, err := Resume(t.Context(), config(spool), func(string) []Carrier { return cfg.Carriers }, func(got *Report, err error) {
 		must(t, err)
-		if mend := text(t, got.Mend); strings.Count(mend, private) != 3 { // the header, and the options of two rows
+		if mend := text(t, got.RejectedFile); strings.Count(mend, private) != 3 { // the header, and the options of two rows
 			t.Errorf("to mend: %s", mend)
 		}
 	})

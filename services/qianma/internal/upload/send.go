@@ -34,11 +34,11 @@ type Carrier struct {
 	First bool
 }
 
-// batch is what travels together.
+// batch is a group of rows that are sent together.
 type batch struct {
 	number int
 	key    string
-	rows   []sheet.Row // that have JSON
+	rows   []sheet.Row // only rows that have JSON
 }
 
 func (b *batch) body() []byte {
@@ -52,54 +52,54 @@ func (b *batch) body() []byte {
 	return append(body, "]}"...)
 }
 
-// halves cuts a batch in two, each with a key of its own.
+// halves splits a batch in two. Each half gets its own idempotency key.
 func (b *batch) halves() [2]*batch {
 	n := len(b.rows) / 2
 	return [2]*batch{{number: b.number, key: b.key + "a", rows: b.rows[:n]}, {number: b.number, key: b.key + "b", rows: b.rows[n:]}}
 }
 
-// answer is what became of a batch.
+// answer is the server's result for a batch.
 type answer struct {
 	counts
 	level    string
 	carrier  string
-	told     []Told
-	replayed bool     // it was given to an earlier request under the same key
-	origins  []string // of its receipts
+	notices  []Notice
+	replayed bool     // the server replayed its response to an earlier request with the same key
+	origins  []string // the origins of the receipts
 }
 
-// join adds what became of another part of the batch.
+// join merges the answer for another part of the batch into a.
 func (a *answer) join(o *answer) {
 	a.add(o.counts, 1)
-	a.told = append(a.told, o.told...)
+	a.notices = append(a.notices, o.notices...)
 	a.replayed, a.origins = a.replayed || o.replayed, append(a.origins, o.origins...)
 	if o.level != levelReplicated {
 		a.level = o.level
 	}
 }
 
-// say tells of one row, with others of the same words.
-func (a *answer) say(t Told, row int) {
-	i := slices.IndexFunc(a.told, func(o Told) bool {
+// addNotice records a notice for one row. Rows with identical notices share an entry.
+func (a *answer) addNotice(t Notice, row int) {
+	i := slices.IndexFunc(a.notices, func(o Notice) bool {
 		return o.Status == t.Status && o.Code == t.Code && o.Message == t.Message && o.Fix == t.Fix
 	})
 	if i < 0 {
-		i = len(a.told)
-		a.told = append(a.told, t)
+		i = len(a.notices)
+		a.notices = append(a.notices, t)
 	}
-	a.told[i].Rows = append(a.told[i].Rows, row)
+	a.notices[i].Rows = append(a.notices[i].Rows, row)
 }
 
-// forbidsHeld reports whether the answer refuses, for the sake of the pass, a row that an
-// earlier one took. Then the pass is wrong, and nothing in the row.
+// forbidsHeld reports whether the answer rejects a row because of the access token, although an earlier run
+// stored that row. In that case the token is wrong, and the row is not.
 func (a *answer) forbidsHeld(old *outcome, rows []sheet.Row) bool {
 	if old == nil || old.taken() == 0 {
 		return false
 	}
 	wasHeld := func(row int) bool {
-		return !slices.ContainsFunc(old.Told, func(t Told) bool { return t.Status == statusRejected && slices.Contains(t.Rows, row) })
+		return !slices.ContainsFunc(old.Told, func(t Notice) bool { return t.Status == statusRejected && slices.Contains(t.Rows, row) })
 	}
-	return slices.ContainsFunc(a.told, func(t Told) bool {
+	return slices.ContainsFunc(a.notices, func(t Notice) bool {
 		code := problem.Code(t.Code)
 		return (code == problem.ScopeForbidden || code == problem.NameContradicts) && slices.ContainsFunc(t.Rows, wasHeld)
 	}) && old.Sum == sumOf(rows)
@@ -110,15 +110,15 @@ type sender struct {
 	api      *client.Client
 	timeout  *timeoutTransport
 	giveUp   time.Duration // 0: never
-	path     string        // of the endpoint
-	checks   bool          // rows are judged, and not taken
-	carriers []string      // that take turns in being asked first
-	begun    time.Time     // from which requests state their age; zero: they state none
+	path     string        // the default endpoint
+	checks   bool          // only validate the rows
+	carriers []string      // the carriers that take turns in being tried first
+	begun    time.Time     // requests state their age since this time, unless it is zero
 
-	mu    sync.Mutex
-	short time.Time // when an answer last came back short of `replicated`
-	// patient: everything is committed, only `replicated` is being waited for.
-	patient bool
+	mu               sync.Mutex
+	lastUnreplicated time.Time // when a response was last committed but not replicated
+	// awaitReplication is set once all batches are committed.
+	awaitReplication bool
 }
 
 func newSender(cfg *Config, path string) *sender {
@@ -140,16 +140,17 @@ func newSender(cfg *Config, path string) *sender {
 	return s
 }
 
-// wait is how long one request asks the carrier to wait for `replicated`;
-// after an answer that fell short, requests ask for `committed` alone for a
-// while, so that a cut line between the carriers does not slow the rows.
+// wait is how long a request asks the carrier to wait for replication. After an unreplicated response,
+// requests ask only for a commit during committedOnlyFor, so that a partition between the carriers does not
+// slow the upload.
 const (
-	wait     = 2 * time.Second
-	hurryFor = 10 * time.Second
+	wait             = 2 * time.Second
+	committedOnlyFor = 10 * time.Second
 )
 
-// deliver sends a batch to the endpoints of its rows: its findings go after its results, under a key of their own.
-func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *trouble) {
+// deliver sends a batch. Findings have their own endpoint and idempotency key, and are sent after the other
+// rows.
+func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
 	results, findings := batch{number: b.number, key: b.key}, batch{number: b.number, key: b.key + "f"}
 	for _, row := range b.rows {
 		if row.Path == sheet.FindingsPath {
@@ -161,15 +162,15 @@ func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *trouble) {
 	return s.deliverParts(ctx, &results, &findings)
 }
 
-func (s *sender) deliverParts(ctx context.Context, parts ...*batch) (*answer, *trouble) {
+func (s *sender) deliverParts(ctx context.Context, parts ...*batch) (*answer, *sendError) {
 	whole := &answer{level: levelReplicated}
 	for _, part := range parts {
 		if len(part.rows) == 0 {
 			continue
 		}
-		a, t := s.deliverOne(ctx, part)
-		if t != nil {
-			return nil, t
+		a, sendErr := s.deliverOne(ctx, part)
+		if sendErr != nil {
+			return nil, sendErr
 		}
 		whole.carrier = a.carrier
 		whole.join(a)
@@ -177,34 +178,33 @@ func (s *sender) deliverParts(ctx context.Context, parts ...*batch) (*answer, *t
 	return whole, nil
 }
 
-// deliverOne sends a batch until there is an answer for each of its rows, or trouble
-// that has nothing to do with them. A batch that is refused whole is sent again in
-// halves: what is wrong with one row costs that row alone.
-func (s *sender) deliverOne(ctx context.Context, b *batch) (*answer, *trouble) {
-	a, t := s.send(ctx, b)
+// deliverOne sends a batch to one endpoint. If the server refuses the whole batch because of its rows,
+// deliverOne bisects the batch, so that only the invalid rows are rejected.
+func (s *sender) deliverOne(ctx context.Context, b *batch) (*answer, *sendError) {
+	a, sendErr := s.send(ctx, b)
 	switch {
-	case t == nil:
+	case sendErr == nil:
 		return a, nil
-	case t.verdict == refusesKey && len(b.key) < longestKey:
-		// An older build sent other bytes under this key. What it sent is held, and
-		// is told to be.
+	case sendErr.kind == failureKeyReused && len(b.key) < longestKey:
+		// An older build sent a different body with this key. Under a new key, the server reports the rows that it
+		// holds as duplicates.
 		fresh := *b
 		fresh.key += "n"
 		return s.deliverOne(ctx, &fresh)
-	case t.verdict != refusesRows:
-		return nil, t
+	case sendErr.kind != failureBadRows:
+		return nil, sendErr
 	case len(b.rows) == 1:
 		a = &answer{level: levelReplicated, counts: counts{Rejected: 1}}
-		a.say(Told{Status: statusRejected, Code: t.Code, Message: t.Message, Fix: t.Fix}, b.rows[0].Number)
+		a.addNotice(Notice{Status: statusRejected, Code: sendErr.Code, Message: sendErr.Message, Fix: sendErr.Fix}, b.rows[0].Number)
 		return a, nil
 	}
 	halves := b.halves()
 	return s.deliverParts(ctx, halves[:]...)
 }
 
-// send asks every node once at most. Batches take turns in which carrier they ask first, by
-// their number, so that a repeat asks the one that has the first answer.
-func (s *sender) send(ctx context.Context, b *batch) (*answer, *trouble) {
+// send tries each node at most once. The batch's number selects the first carrier, so that a retry reaches the
+// carrier that stored the first response.
+func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 	path := cmp.Or(b.rows[0].Path, s.path)
 	if s.checks {
 		path = strings.TrimSuffix(path, "/batch") + "/check"
@@ -215,15 +215,15 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *trouble) {
 	}
 	res, err := s.try(ctx, r)
 	if err != nil {
-		return nil, troubleOf(err)
+		return nil, sendErrorOf(err)
 	}
 	a, err := read(res, b)
 	if err != nil {
-		return nil, troubleOf(err)
+		return nil, sendErrorOf(err)
 	}
 	if a.level != levelReplicated {
 		s.mu.Lock()
-		s.short = time.Now()
+		s.lastUnreplicated = time.Now()
 		s.mu.Unlock()
 	}
 	return a, nil
@@ -242,31 +242,30 @@ func (s *sender) try(ctx context.Context, r client.Request) (*client.Response, e
 	return res, err
 }
 
-// wants sets what the pass is for.
-func (s *sender) wants(level string) {
+// setLevel sets the acknowledgement level that the caller needs.
+func (s *sender) setLevel(level string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.patient = level == levelReplicated
+	s.awaitReplication = level == levelReplicated
 }
 
-// query asks a write for its level and the longest wait for it.
+// query returns the query parameters with the acknowledgement level and its timeout.
 func (s *sender) query() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := url.Values{"ack": {levelReplicated}, "wait": {wait.String()}}
-	if !s.patient && time.Since(s.short) < hurryFor {
+	if !s.awaitReplication && time.Since(s.lastUnreplicated) < committedOnlyFor {
 		q = url.Values{"ack": {levelCommitted}}
 	}
 	return q.Encode()
 }
 
-// longestKey bounds what halves and fresh keys may add to one: a province that knows
-// so many has other troubles.
+// longestKey bounds the growth of an idempotency key, and so ends the retries after failureKeyReused.
 const longestKey = 64
 
-// key is the batch's idempotency key: the file's content, the batch's place in it, and
-// what tells this upload from others of the file, so that every repetition carries the
-// same one and a new upload is judged anew. Earlier builds had a round and no nonce.
+// key returns a batch's idempotency key. It depends on the file's digest, the batch's number and the upload's
+// nonce, so that retries share a key and a new upload of the same file does not. Earlier builds used a round
+// instead of a nonce.
 func key(id string, number, round int, nonce string) string {
 	name := fmt.Sprintf("%s/%d", id, number)
 	if round > 1 {

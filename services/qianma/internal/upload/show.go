@@ -12,19 +12,19 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// show is the progress on a terminal, or a line now and then elsewhere. It speaks
-// by the clock, not when something happens: that nothing does is news too.
+// show displays progress: as a bar on a terminal, and otherwise as periodic lines. It runs on a timer, so that
+// a stalled upload is visible too.
 type show struct {
 	name string
 	stop func()
 
-	mu   sync.Mutex
-	now  Progress
-	said string // the last trouble
-	news bool
+	mu          sync.Mutex
+	latest      Progress
+	lastTrouble string // Progress.Trouble at the previous snapshot
+	updated     bool
 }
 
-// The paces of lines: the first comes soon, and a short upload needs none.
+// The delay before the first line, which a short upload never prints, and the interval between lines.
 const (
 	firstLine = time.Second
 	nextLine  = 5 * time.Second
@@ -34,9 +34,9 @@ func newShow(name string) *show {
 	s := &show{name: name}
 	end := make(chan struct{})
 	var wg sync.WaitGroup
-	paint := s.lines
+	paint := s.printLines
 	if term.IsTerminal(os.Stderr) {
-		paint = s.bar
+		paint = s.drawBar
 	}
 	wg.Go(func() { paint(end) })
 	s.stop = sync.OnceFunc(func() { close(end); wg.Wait() })
@@ -46,19 +46,20 @@ func newShow(name string) *show {
 func (s *show) progress(p Progress) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.now, s.news = p, true
+	s.latest, s.updated = p, true
 }
 
-func (s *show) look() (p Progress, troubled bool) {
+// snapshot returns the latest progress, and whether a failure has begun or ended since the previous call.
+func (s *show) snapshot() (p Progress, troubleChanged bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	troubled = (s.now.Trouble == "") != (s.said == "")
-	s.said = s.now.Trouble
-	return s.now, troubled
+	troubleChanged = (s.latest.Trouble == "") != (s.lastTrouble == "")
+	s.lastTrouble = s.latest.Trouble
+	return s.latest, troubleChanged
 }
 
-// lines says how far it is every few seconds, and a new trouble soon.
-func (s *show) lines(end <-chan struct{}) {
+// printLines prints the progress every nextLine, and sooner when a failure begins or ends.
+func (s *show) printLines(end <-chan struct{}) {
 	tick := time.NewTicker(firstLine)
 	defer tick.Stop()
 	for next := time.Now(); ; {
@@ -67,8 +68,8 @@ func (s *show) lines(end <-chan struct{}) {
 		case <-end:
 			return
 		}
-		p, troubled := s.look()
-		if !troubled && time.Now().Before(next) {
+		p, troubleChanged := s.snapshot()
+		if !troubleChanged && time.Now().Before(next) {
 			continue
 		}
 		next = time.Now().Add(nextLine)
@@ -90,13 +91,13 @@ func (p *Progress) line() string {
 	return line
 }
 
-// bar paints a bar in place, with the trouble behind it.
-func (s *show) bar(end <-chan struct{}) {
+// drawBar redraws a progress bar until end is closed.
+func (s *show) drawBar(end <-chan struct{}) {
 	bars := mpb.New(mpb.WithOutput(os.Stderr), mpb.WithWidth(50))
 	bar := bars.AddBar(0,
 		mpb.PrependDecorators(decor.Name(term.Line(s.name)+" ")),
 		mpb.AppendDecorators(decor.Any(func(decor.Statistics) string {
-			p, _ := s.look()
+			p, _ := s.snapshot()
 			return " " + term.Line(p.line())
 		})))
 	tick := time.NewTicker(100 * time.Millisecond)
@@ -104,8 +105,8 @@ func (s *show) bar(end <-chan struct{}) {
 	for {
 		select {
 		case <-tick.C:
-			if p, _ := s.look(); !p.Reading && p.Rows > 0 {
-				bar.SetTotal(int64(p.Rows)+1, false) // it ends when the upload does
+			if p, _ := s.snapshot(); !p.Reading && p.Rows > 0 {
+				bar.SetTotal(int64(p.Rows)+1, false) // +1 keeps the bar open while replication is awaited
 				bar.SetCurrent(int64(p.Decided()))
 			}
 		case <-end:

@@ -30,34 +30,33 @@ import (
 //	blocks.3    its rows, sealed
 //	journal.2   what was answered to each batch; holds no row
 //
-// The directory goes when all rows are settled. Earlier builds left it without its
-// rows: such an entry says nothing about any province, and is begun anew.
+// The directory is removed when all rows are settled. Earlier builds removed only the rows. Such an entry is
+// ignored, and the upload starts again.
 //
-// Builds up to format 1 kept the file itself in `rows` and a `journal`: such an
-// entry is read again from its copy (upgrade). Those of format 2 did not seal the
-// rows (sealOpenBlocks).
+// Format 1 kept the file itself in `rows`, beside a `journal`; upgrade parses that copy again. Format 2 did
+// not encrypt the rows; sealOpenBlocks converts it.
 
-// meta says what a spooled file is.
+// meta describes a spooled file.
 type meta struct {
 	Format   int      `json:"format"` // 0 means 1
 	Kind     string   `json:"kind"`
 	Source   string   `json:"source"` // the file's base name, for people
 	Rows     int      `json:"rows"`
-	Batch    int      `json:"batch"`          // rows a batch; part of every key
+	Batch    int      `json:"batch"`          // rows per batch; part of every key
 	Round    int      `json:"round,omitzero"` // how often a build of format 2 or 3 was given the file; part of its keys
-	Nonce    string   `json:"nonce,omitzero"` // tells this upload's keys from those of any other of the same file
+	Nonce    string   `json:"nonce,omitzero"` // distinguishes this upload's keys from other uploads of the same file
 	Header   []string `json:"header,omitzero"`
-	Type     string   `json:"type"`              // of the file, as sheet calls it
-	Rejected string   `json:"rejected,omitzero"` // where rows to mend are to be written
-	Beside   string   `json:"beside"`            // the file, beside which they are written else
-	List     string   `json:"list,omitzero"`     // that rejected rows name, so that they are mended as rows of it
-	Options  string   `json:"options,omitzero"`  // that they carry; see sheet.Carried
+	Type     string   `json:"type"`              // the file's format, as package sheet names it
+	Rejected string   `json:"rejected,omitzero"` // the file for rejected rows
+	Beside   string   `json:"beside"`            // the path from which that file's name is derived if Rejected is empty
+	List     string   `json:"list,omitzero"`     // the list to which rejected rows are added once they are fixed
+	Options  string   `json:"options,omitzero"`  // the options that rejected rows carry; see sheet.Carried
 	Notes    []string `json:"notes,omitzero"`
 	Unread   bool     `json:"unread,omitzero"` // see Report
-	Key      string   `json:"key,omitzero"`    // that sealed
-	Sealed   []byte   `json:"sealed,omitzero"` // in place of the texts
+	Key      string   `json:"key,omitzero"`    // the id of the key that encrypted Sealed
+	Sealed   []byte   `json:"sealed,omitzero"` // Header, Options and Notes, encrypted
 
-	Begun time.Time `json:"begun,omitzero"` // of sites, whose rows replace each other: when the file was last given
+	Begun time.Time `json:"begun,omitzero"` // when the upload began; only for sites, where newer rows replace older rows
 }
 
 const format = 4
@@ -68,7 +67,7 @@ const (
 	journalFile = "journal.2"
 )
 
-// batchRows is how many rows travel together.
+// batchRows is the number of rows in a batch.
 const batchRows = 500
 
 // entry is one spooled file, held by this process alone while it is open.
@@ -82,10 +81,10 @@ type entry struct {
 	resumed bool    // an earlier run may have sent some of them
 }
 
-// Busy is the code of the problem that another process uploads the same file.
+// Busy is the error code for a file that another process is uploading.
 const Busy problem.Code = "upload_runs"
 
-// openEntry takes an entry for this process and reads what there is of it.
+// openEntry locks and loads an entry. The caller must close the entry even after an error.
 func openEntry(home string) (*entry, error) {
 	lock, err := lockDir(home)
 	if err != nil {
@@ -97,8 +96,7 @@ func openEntry(home string) (*entry, error) {
 	return e, err
 }
 
-// lockDir takes a directory until the file that is returned is closed, or the
-// process ends in whatever way.
+// lockDir locks a directory until the returned file is closed or the process exits.
 func lockDir(dir string) (*os.File, error) {
 	d, err := os.Open(dir)
 	if err != nil {
@@ -113,7 +111,7 @@ func lockDir(dir string) (*os.File, error) {
 	return d, nil
 }
 
-// stillAt fails if whoever held the lock before has removed the directory.
+// stillAt returns an error if the previous holder of the lock has removed the directory.
 func stillAt(d *os.File, path string) error {
 	opened, err := d.Stat()
 	if err != nil {
@@ -125,8 +123,8 @@ func stillAt(d *os.File, path string) error {
 	return nil
 }
 
-// load reads meta, journal and rows, as far as they are there, and removes what a
-// killed process left half written.
+// load opens the entry's meta, journal and blocks, if they exist. It removes a crashed process's temporary
+// files.
 func (e *entry) load() error {
 	left, err := filepath.Glob(filepath.Join(e.dir, "excelize-*"))
 	for _, path := range left {
@@ -182,7 +180,7 @@ func (e *entry) close() error {
 	return errors.Join(errs...)
 }
 
-// retire removes the entry, its rows first: nothing is left to do.
+// retire removes a finished entry, beginning with its rows.
 func (e *entry) retire() error {
 	if err := os.Remove(filepath.Join(e.dir, blocksFile)); err != nil {
 		return err
@@ -194,9 +192,9 @@ func (e *entry) retire() error {
 	return errors.Join(os.RemoveAll(e.dir), syncPath(filepath.Dir(e.dir)))
 }
 
-// take reads the copy of a file into its entry, durably. It does so also where an
-// upload of the file was cut short: this build may read it otherwise.
-func take(cfg *Config, work *work, source Source) (*entry, error) {
+// spoolFile parses the copy of a file into its entry, durably. It also parses the file of an interrupted
+// upload again, because this build may read it differently.
+func spoolFile(cfg *Config, work *work, source Source) (*entry, error) {
 	id, err := work.id(cfg)
 	if err != nil {
 		return nil, err
@@ -218,7 +216,7 @@ func take(cfg *Config, work *work, source Source) (*entry, error) {
 	return e, nil
 }
 
-// fill reads the file and puts its rows in their place.
+// fill parses the file, and moves the resulting blocks into the entry.
 func (e *entry) fill(cfg *Config, work *work, source Source) error {
 	m := meta{Format: format, Kind: cfg.Kind.Name, Source: source.Name, Batch: batchRows, Nonce: rand.Text(), Rejected: cfg.Rejected, Beside: source.beside()}
 	if e.resumed {
@@ -245,19 +243,19 @@ func (e *entry) fill(cfg *Config, work *work, source Source) error {
 		return err
 	}
 	if e.blocks != nil {
-		_ = e.blocks.close() // of the earlier reading
+		_ = e.blocks.close() // the blocks of the interrupted upload
 	}
 	if e.blocks, err = openBlocks(e.dir); err != nil {
 		return err
 	}
 	e.meta = m
-	if err := errors.Join(e.keepMeta(), syncPath(cfg.Spool)); err != nil {
+	if err := errors.Join(e.saveMeta(), syncPath(cfg.Spool)); err != nil {
 		return err
 	}
 	return errors.Join(os.RemoveAll(filepath.Join(e.dir, "rows")), os.RemoveAll(filepath.Join(e.dir, "journal")))
 }
 
-func (e *entry) keepMeta() error {
+func (e *entry) saveMeta() error {
 	if err := e.sealTexts(); err != nil {
 		return err
 	}
@@ -268,8 +266,8 @@ func (e *entry) keepMeta() error {
 	return errors.Join(writeSynced(filepath.Join(e.dir, "meta.json"), raw), syncPath(e.dir))
 }
 
-// upgrade opens an entry that is not finished. The copy that a build of format 1
-// left is read again under its old name, so that every key is what it was.
+// upgrade opens an unfinished entry, and converts it if it has format 1. The entry keeps its id, so that the
+// idempotency keys do not change.
 func upgrade(cfg *Config, home string) (*entry, error) {
 	e, err := openEntry(home)
 	if err != nil {
@@ -317,8 +315,8 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// digest names a file by its kind, its content and every option by which it is read.
-// Options that are not set leave the name as earlier builds made it.
+// digest identifies a file by its kind, its content and its reading options. Unset options are left out, so
+// that the digests of earlier builds stay valid.
 func digest(cfg *Config, content io.Reader) (string, error) {
 	h := sha256.New()
 	fmt.Fprintf(h, "%s/%d/", cfg.Kind.Name, batchRows)
@@ -358,7 +356,7 @@ func syncPath(path string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// metaOf reads what the file of an entry is, without taking the entry.
+// metaOf reads an entry's meta without locking the entry.
 func metaOf(home string) (m meta, err error) {
 	raw, err := os.ReadFile(filepath.Join(home, "meta.json"))
 	if err == nil {

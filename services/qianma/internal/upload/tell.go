@@ -10,26 +10,25 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// teller prints what became of files: first the sum that has to add up, then the
-// rows that people should know of, and where the rest is.
-type teller struct {
+// reportPrinter prints a report for each file: the totals, the reported rows, and the files that list them.
+type reportPrinter struct {
 	out     *term.Output
-	several bool // files: each is named
+	several bool // there are several files, so each report names its file
 	strict  bool
-	check   bool // nothing was sent: it is what would happen
+	check   bool // the reports are from --check
 
-	strictNotes bool // strict, and text that is pointed out counts too
+	strictNotes bool // like strict, but unread text also fails the command
 
-	refused  bool
-	unjudged bool
-	unread   bool
+	refused  bool // some row was rejected or is in conflict
+	unjudged bool // some row of a check was not validated
+	unread   bool // some file has unread text
 	files    int
 	errs     []error
 }
 
-// add prints one file's report. An error of a single file is the command's; those of
-// several are printed as they come.
-func (t *teller) add(r *Report, err error) {
+// add prints one file's report. With several files it also prints the error. A single file's error is left to
+// end.
+func (t *reportPrinter) add(r *Report, err error) {
 	t.files++
 	if errors.Is(err, ErrSpooled) {
 		err = fmt.Errorf("%w; nothing is lost: go on with `qianma upload resume`", err)
@@ -37,7 +36,7 @@ func (t *teller) add(r *Report, err error) {
 	if err != nil {
 		t.errs = append(t.errs, err)
 		if t.several {
-			t.complain(err)
+			t.printError(err)
 		}
 	}
 	if r == nil {
@@ -52,32 +51,32 @@ func (t *teller) add(r *Report, err error) {
 		t.unjudged = true
 		t.out.Println(t.out.Paint(term.Bad, "not checked: "+r.Unjudged))
 	}
-	t.sum(r)
+	t.printTotals(r)
 	for _, note := range r.Notes {
 		t.out.Println("  " + note)
 	}
 	for i := range r.Groups {
-		t.group(&r.Groups[i])
+		t.printGroup(&r.Groups[i])
 	}
 	if r.More > 0 {
 		t.out.Printf("  and %s with other reasons\n", plural(r.More, "row"))
 	}
-	if r.Mend != "" {
+	if r.RejectedFile != "" {
 		which := "rejected rows"
 		if r.Rejected == 0 {
 			which = "rows in conflict"
 		}
-		t.out.Printf("the %s, each with its reason and fix: %s\n", which, r.Mend)
+		t.out.Printf("the %s, each with its reason and fix: %s\n", which, r.RejectedFile)
 	}
-	if r.Look != "" {
-		t.out.Printf("the rows that were taken and should be looked at: %s\n", r.Look)
+	if r.DoubtfulFile != "" {
+		t.out.Printf("the rows that were taken and should be looked at: %s\n", r.DoubtfulFile)
 	}
-	if r.Unsent != "" {
-		t.out.Printf("the omitted rows, each with its cause: %s\n", r.Unsent)
+	if r.OmittedFile != "" {
+		t.out.Printf("the omitted rows, each with its cause: %s\n", r.OmittedFile)
 	}
 }
 
-func (t *teller) sum(r *Report) {
+func (t *reportPrinter) printTotals(r *Report) {
 	t.out.Printf("accepted %d + duplicate %d + conflict %d + rejected %d", r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
 	if r.Omitted > 0 {
 		t.out.Printf(" + omitted %d", r.Omitted)
@@ -101,12 +100,12 @@ func (t *teller) sum(r *Report) {
 		t.out.Println("  outside an outbreak of its disease a row is counted and not kept; once one is declared, upload the file again")
 	}
 	if r.Rows > 0 && r.Rejected+r.Omitted == r.Rows {
-		t.out.Println("  " + t.out.Paint(term.Warn, t.nothing(r)))
+		t.out.Println("  " + t.out.Paint(term.Warn, t.nothingStoredText(r)))
 	}
 }
 
-// nothing says that no row of a file gets into the province.
-func (t *teller) nothing(r *Report) string {
+// nothingStoredText returns the warning for a file of which no row is stored.
+func (t *reportPrinter) nothingStoredText(r *Report) string {
 	was := "was"
 	if t.check {
 		was = "would be"
@@ -117,15 +116,15 @@ func (t *teller) nothing(r *Report) string {
 	return "no row of this file " + was + " taken"
 }
 
-// words for a status; none of them may be taken for the sum.
-var words = map[string]string{statusRejected: "rejected", statusConflict: "conflict", statusAccepted: "look at", statusOmitted: "omitted"}
+// statusLabels label the groups of rows. A label must not be mistaken for the line of totals.
+var statusLabels = map[string]string{statusRejected: "rejected", statusConflict: "conflict", statusAccepted: "look at", statusOmitted: "omitted"}
 
-func (t *teller) group(g *Group) {
+func (t *reportPrinter) printGroup(g *Group) {
 	tone := term.Warn
 	if g.Status == statusRejected {
 		tone = term.Bad
 	}
-	word := words[g.Status]
+	word := statusLabels[g.Status]
 	if g.Code == "awaits_approval" {
 		word = "waits"
 	}
@@ -135,7 +134,7 @@ func (t *teller) group(g *Group) {
 	}
 }
 
-// where names a few rows one by one, and many by their numbers.
+// where lists the places of a small group's rows, or the ranges of a large group's row numbers.
 func (g *Group) where() string {
 	var places []string
 	if g.Count == len(g.First) {
@@ -157,25 +156,25 @@ func (g *Group) where() string {
 	return fmt.Sprintf("%d rows (%s)", g.Count, strings.Join(places, ", "))
 }
 
-// String is how people find the row: its number, and what else leads to it.
+// String returns the row's number, with its worksheet, line and tube where they help.
 func (p Place) String() string {
-	var way []string
+	var details []string
 	if p.Sheet != "" {
-		way = append(way, "worksheet "+p.Sheet)
+		details = append(details, "worksheet "+p.Sheet)
 	}
 	if p.Line != p.Row {
-		way = append(way, fmt.Sprintf("line %d", p.Line))
+		details = append(details, fmt.Sprintf("line %d", p.Line))
 	}
 	if p.Tube != "" {
-		way = append(way, "tube "+p.Tube)
+		details = append(details, "tube "+p.Tube)
 	}
-	if len(way) == 0 {
+	if len(details) == 0 {
 		return fmt.Sprintf("row %d", p.Row)
 	}
-	return fmt.Sprintf("row %d (%s)", p.Row, strings.Join(way, ", "))
+	return fmt.Sprintf("row %d (%s)", p.Row, strings.Join(details, ", "))
 }
 
-func (t *teller) complain(err error) {
+func (t *reportPrinter) printError(err error) {
 	var p *problem.Problem
 	if errors.As(err, &p) {
 		fmt.Fprintf(t.out.Err, "%s\n  what to do: %s\n", p.Message, p.Fix)
@@ -184,8 +183,8 @@ func (t *teller) complain(err error) {
 	fmt.Fprintln(t.out.Err, err)
 }
 
-// end is the error of the whole command.
-func (t *teller) end() error {
+// end returns the error of the whole command.
+func (t *reportPrinter) end() error {
 	switch {
 	case len(t.errs) == 1 && t.files == 1:
 		return t.errs[0]
@@ -201,7 +200,7 @@ func (t *teller) end() error {
 	return nil
 }
 
-// refusedRows ends a strict upload.
+// refusedRows is the error of an upload that fails only because of --strict or --strict-notes.
 type refusedRows struct{ unread, unjudged bool }
 
 func (e refusedRows) Error() string {
@@ -214,7 +213,7 @@ func (e refusedRows) Error() string {
 	return "rows were rejected or are in conflict; they are named above"
 }
 
-// ExitCode tells scripts apart what people have to mend from what failed.
+// ExitCode lets scripts distinguish rows that need fixing from a failed upload.
 func (refusedRows) ExitCode() int { return 3 }
 
 func plural(n int, one string) string {

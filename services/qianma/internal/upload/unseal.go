@@ -27,11 +27,11 @@ func Unseal(path string, raw []byte, show func([]byte)) (fault error) {
 	if keyless != nil {
 		ring, keyless = seal.Load(filepath.Join(spool, ".key"))
 	}
-	open := func(key string, sealed, place []byte) ([]byte, error) {
+	open := func(key string, sealed, associatedData []byte) ([]byte, error) {
 		if keyless != nil {
 			return nil, errSealed(keyless)
 		}
-		return ring.Open(key, sealed, place)
+		return ring.Open(key, sealed, associatedData)
 	}
 	if strings.HasPrefix(name, "meta.json") {
 		show(raw)
@@ -39,7 +39,7 @@ func Unseal(path string, raw []byte, show func([]byte)) (fault error) {
 		if json.Unmarshal(raw, &m) != nil || m.Sealed == nil {
 			return nil
 		}
-		texts, err := open(m.Key, m.Sealed, m.place())
+		texts, err := open(m.Key, m.Sealed, m.associatedData())
 		show(texts)
 		return err
 	}
@@ -51,7 +51,7 @@ func Unseal(path string, raw []byte, show func([]byte)) (fault error) {
 	for n, at := range starts {
 		head, body, err := readBlock(file, at, size)
 		if err == nil && size == blockHead {
-			body, err = open(string(head[8:]), body, place(filepath.Base(entry), n))
+			body, err = open(string(head[8:]), body, associatedData(filepath.Base(entry), n))
 		}
 		if err == nil {
 			body, err = s2.Decode(nil, body)

@@ -18,9 +18,9 @@ type Config struct {
 	Reading  sheet.Options
 	List     map[string]string // describes the list of the rows, for those that are rejected; see sheet.Carried
 	Spool    string            // directory
-	Rejected string            // file for the rows to mend; "": beside the source, if it has a place
+	Rejected string            // the file for rejected rows; "" puts it beside the source
 	Carriers []Carrier
-	Passes   *access.Passes // what requests carry; nil: nothing
+	Passes   *access.Passes // the access tokens; nil sends none
 	Workers  int            // batches under way at once; at most MaxWorkers
 	Settle   time.Duration  // how long to wait for `replicated` once all is committed
 	GiveUp   time.Duration  // how long to go on while no carrier answers; 0: for ever
@@ -29,19 +29,19 @@ type Config struct {
 	// settleLayout replaces Reading once the source has been copied to path; it may be nil.
 	settleLayout func(path string) (sheet.Options, error)
 
-	surveyed  surveyed   // of a list
-	published *published // nil: Reading says the tests
+	surveyed  surveyed   // only for a list of restrictions
+	published *published // if nil, Reading supplies the published tests
 }
 
 // MaxWorkers bounds the batches under way at once.
 const MaxWorkers = 64
 
-// Totals says what became of the rows of one file.
+// Totals counts the outcomes of one file's rows.
 type Totals struct {
 	Rows, Accepted, Duplicate, Conflict, Rejected int
 	Omitted                                       int // rows that are not meant for the province, and were not sent
-	Findings, Counted                             int // of the rows that are no duplicates: those of other diseases that are kept, and those that were only counted
-	Replicated                                    int // rows that both carriers hold; what was rejected is at none
+	Findings, Counted                             int // new rows: findings of other diseases that were stored, and rows that were only counted
+	Replicated                                    int // rows that both carriers hold
 }
 
 // Decided is how many rows have a final answer.
@@ -59,20 +59,19 @@ func (t *Totals) add(o Totals) {
 	t.Replicated += o.Replicated
 }
 
-// Progress is a moment of the upload.
+// Progress is a snapshot of a running upload.
 type Progress struct {
 	Totals
 	Reading bool   // the file is being read: Rows grows
-	Writing bool   // all is decided, and the files of rows to see to are being written
-	Trouble string // why nothing moves, or ""
+	Writing bool   // all rows are decided, and the files of reported rows are being written
+	Trouble string // why the upload is stalled, or ""
 }
 
-// ErrSpooled means rows are left: they are safe in the spool, and running the
-// command again, or Resume, goes on where this stopped.
+// ErrSpooled means that rows remain in the spool. Running the command again, or Resume, continues the upload.
 var ErrSpooled = errors.New("rows are left in the spool")
 
-// Run spools the file and uploads it; it returns ErrSpooled when it had to
-// stop before every row was at both carriers. The report is there also then.
+// Run spools the file and uploads it. If it must stop before both carriers hold every row, it returns the
+// report so far and ErrSpooled.
 func Run(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	work, err := copyToSpool(cfg.Spool, source)
 	if err != nil {
@@ -87,7 +86,7 @@ func Run(ctx context.Context, cfg Config, source Source) (*Report, error) {
 
 // upload spools the copy, removes it, and sends its rows.
 func (w *work) upload(ctx context.Context, cfg Config, source Source) (*Report, error) {
-	e, err := take(&cfg, w, source)
+	e, err := spoolFile(&cfg, w, source)
 	w.remove()
 	if err != nil {
 		return nil, err
@@ -95,32 +94,31 @@ func (w *work) upload(ctx context.Context, cfg Config, source Source) (*Report, 
 	return drain(ctx, cfg, e)
 }
 
-// reading tells how far a file has been read, now and then.
-func (c *Config) reading(rows int) {
+// reportRowsRead reports the progress of parsing, once for each batch.
+func (c *Config) reportRowsRead(rows int) {
 	if c.Progress != nil && rows%batchRows == 1 {
 		c.Progress(Progress{Totals: Totals{Rows: rows}, Reading: true})
 	}
 }
 
-// Resume uploads what the spool still holds, and hands each file's report and error
-// to told. carriers finds the endpoints of a subsystem. What another process is at
-// work on is left to it.
-func Resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, told func(*Report, error)) (files int, err error) {
+// Resume uploads the spool's unfinished files, and calls report with each result. carriers returns the
+// endpoints of a subsystem. A file that another process is uploading is left to that process.
+func Resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, report func(*Report, error)) (files int, err error) {
 	sweep(cfg.Spool)
-	left, err := pending(cfg.Spool)
+	entries, err := pending(cfg.Spool)
 	if err != nil {
 		return 0, err
 	}
-	for _, home := range left {
+	for _, home := range entries {
 		if ctx.Err() != nil {
 			break
 		}
-		told(resume(ctx, cfg, carriers, home))
+		report(resume(ctx, cfg, carriers, home))
 	}
-	return len(left), ctx.Err()
+	return len(entries), ctx.Err()
 }
 
-// resume goes on with one entry. It returns nothing where another process has finished it.
+// resume uploads one entry. It returns nil, nil if another process has finished the entry.
 func resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, home string) (*Report, error) {
 	m, err := metaOf(home)
 	if errors.Is(err, os.ErrNotExist) {
@@ -159,26 +157,26 @@ func drain(ctx context.Context, cfg Config, e *entry) (r *Report, err error) {
 		return nil, fmt.Errorf("%s: %w", e.meta.Source, err)
 	}
 	r = &Report{File: e.meta.Source, Notes: e.meta.Notes, Unread: e.meta.Unread, results: e.meta.Kind == "results"}
-	stopped := newRun(cfg, e).run(ctx)
+	runErr := newRun(cfg, e).run(ctx)
 	r.Totals = e.totals()
-	if r.Decided() == r.Rows { // also while a carrier is away: people need not wait for it
+	if r.Decided() == r.Rows { // report rejected rows even if replication is incomplete
 		if cfg.Progress != nil {
 			cfg.Progress(Progress{Totals: r.Totals, Writing: true})
 		}
-		if err := r.tell(e); err != nil {
+		if err := r.collectNotices(e); err != nil {
 			return r, err
 		}
 	}
 	switch {
 	case e.reached(levelReplicated):
 		return r, e.retire()
-	case stopped != nil && !errors.Is(stopped, context.Canceled) && !errors.Is(stopped, errGaveUp):
-		return r, stopped
+	case runErr != nil && !errors.Is(runErr, context.Canceled) && !errors.Is(runErr, errGaveUp):
+		return r, runErr
 	}
 	return r, fmt.Errorf("%w: %d of %d rows are not yet known to be at both carriers", ErrSpooled, r.Rows-r.Rejected-r.Omitted-r.Replicated, r.Rows)
 }
 
-// totals is what the journal knows.
+// totals sums the journal's current outcomes.
 func (e *entry) totals() Totals {
 	sum, both := e.journal.totals()
 	return Totals{Rows: e.meta.Rows, Accepted: sum.Accepted, Duplicate: sum.Duplicate, Conflict: sum.Conflict, Rejected: sum.Rejected, Omitted: sum.Omitted, Findings: sum.Findings, Counted: sum.Counted, Replicated: both}
@@ -194,7 +192,7 @@ func (e *entry) reached(level string) bool {
 	return true
 }
 
-// settled reports whether the province says now that a batch has reached the level.
+// settled reports whether a batch has a current outcome that reaches the level.
 func (e *entry) settled(batch int, level string) bool {
 	t, _ := e.journal.known(batch)
 	return t.current && (level == levelCommitted || t.final())

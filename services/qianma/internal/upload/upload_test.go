@@ -142,7 +142,7 @@ func TestKeptUntilReplicated(t *testing.T) {
 	cfg := config(spool, burning)
 	cfg.Settle = time.Millisecond
 	got, err := Run(t.Context(), cfg, source(path))
-	if !errors.Is(err, ErrSpooled) || got.Decided() != got.Rows || got.Replicated != 0 || got.Mend == "" {
+	if !errors.Is(err, ErrSpooled) || got.Decided() != got.Rows || got.Replicated != 0 || got.RejectedFile == "" {
 		t.Fatalf("%+v, %v: want every row decided and ErrSpooled", got, err)
 	}
 	burning.Close()
@@ -224,14 +224,14 @@ func TestEveryRefusalHasItsVerdict(t *testing.T) {
 		}
 		return out
 	}
-	for want, cases := range map[verdict][][2]any{
-		mayPass:       append(of(problem.Overloaded, problem.Unavailable, problem.Unknown, problem.Internal), [][2]any{{408, problem.Code("")}, {502, problem.Code("")}, {520, problem.Code("")}}...),
-		refusesRows:   of(problem.Malformed, problem.UnknownField, problem.TooLarge, problem.Invalid, problem.Conflict, "tube_full", "dose_differs"),
-		refusesKey:    of(problem.KeyReused),
-		refusesCaller: append(of(problem.NotFound, problem.Unauthenticated, problem.Unsupported), [][2]any{{301, problem.Code("")}, {403, problem.Code("forbidden")}, {405, problem.Code("")}, {415, problem.Code("")}}...),
+	for want, cases := range map[failureKind][][2]any{
+		failureTemporary: append(of(problem.Overloaded, problem.Unavailable, problem.Unknown, problem.Internal), [][2]any{{408, problem.Code("")}, {502, problem.Code("")}, {520, problem.Code("")}}...),
+		failureBadRows:   of(problem.Malformed, problem.UnknownField, problem.TooLarge, problem.Invalid, problem.Conflict, "tube_full", "dose_differs"),
+		failureKeyReused: of(problem.KeyReused),
+		failureBadCaller: append(of(problem.NotFound, problem.Unauthenticated, problem.Unsupported), [][2]any{{301, problem.Code("")}, {403, problem.Code("forbidden")}, {405, problem.Code("")}, {415, problem.Code("")}}...),
 	} {
 		for _, c := range cases {
-			if got := judge(c[0].(int), c[1].(problem.Code)); got != want {
+			if got := classifyFailure(c[0].(int), c[1].(problem.Code)); got != want {
 				t.Errorf("%v: verdict %d, want %d", c, got, want)
 			}
 		}
@@ -248,7 +248,7 @@ func TestACallerWhoIsRefusedKeepsTheRows(t *testing.T) {
 	path, spool := file(t, 900), t.TempDir()
 	got, err := Run(t.Context(), config(spool, s), source(path))
 	var p *problem.Problem
-	if !errors.As(err, &p) || p.Code != problem.Unauthenticated || !strings.Contains(p.Fix, "upload resume") || got.Rejected != 0 || got.Mend != "" {
+	if !errors.As(err, &p) || p.Code != problem.Unauthenticated || !strings.Contains(p.Fix, "upload resume") || got.Rejected != 0 || got.RejectedFile != "" {
 		t.Fatalf("%+v, %v", got, err)
 	}
 	s.with(func() { s.whole = nil })
@@ -310,7 +310,7 @@ func TestConflictsAndDoubtsAreTold(t *testing.T) {
 		if p := got.Groups[1].First[0]; p != (Place{Row: 18, Line: 19, Tube: "T00000001"}) || got.Groups[1].Message != "why" || got.Groups[1].Fix != "how" {
 			t.Errorf("%+v", got.Groups[1])
 		}
-		mend, look := text(t, got.Mend), text(t, got.Look)
+		mend, look := text(t, got.RejectedFile), text(t, got.DoubtfulFile)
 		if strings.Count(mend, "\n") != 3 || !strings.Contains(mend, "H00000017,2022-01-10 08:30:00,18,sampled_after_test,why,how") {
 			t.Errorf("to mend:\n%s", mend)
 		}
@@ -360,7 +360,7 @@ func TestSpoolsOfEarlierFormats(t *testing.T) {
 			if err != nil || got.Accepted != 518 || got.Rejected != 2 || got.Replicated != 518 || len(s.rows) != 518 {
 				t.Errorf("%+v: %+v, %v; %d rows held", c, got, err, len(s.rows))
 			}
-			if err := os.Remove(got.Mend); err != nil {
+			if err := os.Remove(got.RejectedFile); err != nil {
 				t.Error(err)
 			}
 		})

@@ -30,7 +30,7 @@ type watchCommand struct {
 	Once    bool          `help:"Upload what is there, and end."`
 }
 
-// kinds are what the folder's files may hold.
+// kinds returns the kinds of file that --kind allows.
 func (c *watchCommand) kinds() (out []sheet.Kind) {
 	for _, name := range sheet.KindNames() {
 		if c.Kind == "" || c.Kind == name {
@@ -40,7 +40,7 @@ func (c *watchCommand) kinds() (out []sheet.Kind) {
 	return out
 }
 
-// Run watches until it is ended.
+// Run watches the folder until ctx is done. With --once, it returns when every file has been tried.
 func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 	cfg, find, err := c.config(ctx)
 	if err != nil {
@@ -57,10 +57,10 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 	if kind, ok := sheet.Kinds[c.Kind]; ok {
 		w.kind = &kind
 	}
-	told := teller{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
-	w.told = func(r *Report, err error) {
-		told.add(r, err)
-		told.errs = nil // they are printed, and the watcher goes on
+	reports := reportPrinter{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
+	w.report = func(r *Report, err error) {
+		reports.add(r, err)
+		reports.errs = nil // they are printed, and the watcher goes on
 	}
 	if err := w.run(ctx); err != nil || !c.Once {
 		return err
@@ -71,44 +71,43 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 	case w.unsettled:
 		return errors.New("not every file is settled; the reasons are named above, and the next run goes on with them")
 	}
-	told.refused = told.refused || w.unreadable
-	return told.end()
+	reports.refused = reports.refused || w.unreadable
+	return reports.end()
 }
 
-// watcher uploads the files of a folder. What it knows lies in the folder and in the
-// spool, so that it may be killed at any time: a file leaves the folder when all of
-// its rows are settled, and only as it was read (see putAway).
+// watcher uploads the files of a folder. All durable state is in the folder and the spool, so the process may
+// be killed at any time. A file leaves the folder only when all its rows are settled, and only if it has not
+// changed since it was read (see putAway).
 type watcher struct {
-	cfg   Config
-	store reading.Store
-	find  func(subsystem string) []Carrier
-	kind  *sheet.Kind // nil: each file says it
-	dir   string
-	quiet time.Duration
-	once  bool
-	told  func(*Report, error)
-	seen  map[string]*waiting
-	apart bool // the carriers are: rows are committed, and a file must not hold up the next
+	cfg         Config
+	store       reading.Store
+	find        func(subsystem string) []Carrier
+	kind        *sheet.Kind // if nil, the kind is detected for each file
+	dir         string
+	quiet       time.Duration
+	once        bool
+	report      func(*Report, error)
+	seen        map[string]*waiting
+	partitioned bool // the last upload was left unreplicated, so uploads wait only briefly for replication
 
-	named      map[string]bool // what is left alone, and was said to be
-	resumeAt   time.Time       // of the next look into the spool
-	unsettled  bool            // a file had to stay, or rows in the spool
+	skipped    map[string]bool // the skipped names that have been reported
+	resumeAt   time.Time       // when to check the spool next
+	unsettled  bool            // a file or a spool entry could not be finished
 	unreadable bool            // a file went to failed/ as a whole
 }
 
-// waiting is a file that is in the folder still.
+// waiting is the state of a file that is still in the folder.
 type waiting struct {
-	info  fs.FileInfo
-	entry string    // in the spool; "": it has not been read yet
-	since time.Time // it has been so
-	again time.Time // not to be tried before
+	info    fs.FileInfo
+	entry   string    // the id of its spool entry, or "" if the file has not been read
+	since   time.Time // when the file was last seen to change
+	retryAt time.Time // the earliest time of the next attempt
 }
 
-// The paces of a watcher: between two looks, and between two tries of a file that
-// could not be settled.
+// The intervals between scans of the folder, and between attempts to upload a file.
 const (
-	lookEvery = time.Second
-	tryEvery  = 30 * time.Second
+	scanInterval  = time.Second
+	retryInterval = 30 * time.Second
 )
 
 func (w *watcher) run(ctx context.Context) error {
@@ -126,35 +125,34 @@ func (w *watcher) run(ctx context.Context) error {
 		if err := w.putBack(); err != nil {
 			return err
 		}
-		left, err := w.look(ctx)
+		left, err := w.scan(ctx)
 		if err != nil || w.once && left == 0 {
 			return err
 		}
 		select {
-		case <-time.After(min(lookEvery, max(w.quiet, time.Millisecond))):
+		case <-time.After(min(scanInterval, max(w.quiet, time.Millisecond))):
 		case <-ctx.Done():
 		}
 	}
-	return nil // whoever ended it knows
+	return nil // cancellation is the normal way to stop
 }
 
-// look uploads the files that are whole, by name, and says how many are left that may
-// still be.
-func (w *watcher) look(ctx context.Context) (left int, err error) {
+// scan uploads the complete files in order of name. It returns how many files wait for a later scan.
+func (w *watcher) scan(ctx context.Context) (left int, err error) {
 	names, err := os.ReadDir(w.dir)
 	if err != nil {
 		return 0, err
 	}
-	there, named, tried := map[string]*waiting{}, map[string]bool{}, false
+	present, skipped, tried := map[string]*waiting{}, map[string]bool{}, false
 	for _, n := range names {
 		name, path := n.Name(), filepath.Join(w.dir, n.Name())
 		info, err := n.Info()
-		if err != nil || passing(name) || name == "done" || name == "failed" || ctx.Err() != nil {
+		if err != nil || isTemporary(name) || name == "done" || name == "failed" || ctx.Err() != nil {
 			continue
 		}
-		if why := leftAlone(n); why != "" {
-			if named[name] = true; !w.named[name] {
-				w.told(nil, fmt.Errorf("%q is left alone: %s", name, why))
+		if why := watchSkipReason(n); why != "" {
+			if skipped[name] = true; !w.skipped[name] {
+				w.report(nil, fmt.Errorf("%q is left alone: %s", name, why))
 			}
 			continue
 		}
@@ -162,38 +160,38 @@ func (w *watcher) look(ctx context.Context) (left int, err error) {
 		if f == nil || !unchanged(path, f.info) {
 			f = &waiting{info: info, since: time.Now()}
 		}
-		there[name] = f
-		if time.Now().Before(f.again) && w.once {
+		present[name] = f
+		if time.Now().Before(f.retryAt) && w.once {
 			continue
 		}
-		if time.Since(f.since) < w.quiet || time.Now().Before(f.again) || beingWritten(path) {
+		if time.Since(f.since) < w.quiet || time.Now().Before(f.retryAt) || beingWritten(path) {
 			left++
 			continue
 		}
 		tried = true
 		switch err := w.upload(ctx, name, f); {
 		case err == nil:
-			delete(there, name)
+			delete(present, name)
 		case errors.Is(err, errChanged):
-			w.told(nil, fmt.Errorf("%s: %w", name, err))
-			delete(there, name)
+			w.report(nil, fmt.Errorf("%s: %w", name, err))
+			delete(present, name)
 			left++
 		default:
-			w.told(nil, fmt.Errorf("%s: %w", name, err))
-			f.again, w.unsettled = time.Now().Add(tryEvery), true
+			w.report(nil, fmt.Errorf("%s: %w", name, err))
+			f.retryAt, w.unsettled = time.Now().Add(retryInterval), true
 		}
 	}
-	w.seen, w.named = there, named
-	if tried && !w.apart || time.Now().After(w.resumeAt) {
+	w.seen, w.skipped = present, skipped
+	if tried && !w.partitioned || time.Now().After(w.resumeAt) {
 		err = w.resume(ctx)
-		w.resumeAt = time.Now().Add(tryEvery)
+		w.resumeAt = time.Now().Add(retryInterval)
 	}
 	return left, err
 }
 
-// leftAlone says why something in the folder is not uploaded; "": it is.
-func leftAlone(n fs.DirEntry) string {
-	switch kind := ours.FindStringSubmatch(n.Name()); {
+// watchSkipReason returns why an entry of the folder is not uploaded, or "" if it is uploaded.
+func watchSkipReason(n fs.DirEntry) string {
+	switch kind := reportFileName.FindStringSubmatch(n.Name()); {
 	case n.IsDir():
 		return "files in subfolders are not uploaded; move them up, or watch that folder too"
 	case !n.Type().IsRegular():
@@ -204,26 +202,26 @@ func leftAlone(n fs.DirEntry) string {
 	return ""
 }
 
-// resume sends what the spool holds of files that were replaced or taken out of the
-// folder before they were settled: those rows may be nowhere else.
+// resume sends the spooled rows of files that were replaced or removed before they were settled. The spool may
+// have the only copy of those rows.
 func (w *watcher) resume(ctx context.Context) error {
 	sweep(w.cfg.Spool)
 	homes, err := pending(w.cfg.Spool)
 	for _, home := range homes {
 		m, err := metaOf(home)
 		if err != nil || m.Beside != w.source(m.Source).beside() || ctx.Err() != nil {
-			continue // of another folder
+			continue // the entry belongs to another folder
 		}
-		if f := w.seen[m.Source]; f != nil && (f.entry == "" && f.again.IsZero() || f.entry == filepath.Base(home)) {
-			continue // it goes, or may go, with the file that is there
+		if f := w.seen[m.Source]; f != nil && (f.entry == "" && f.retryAt.IsZero() || f.entry == filepath.Base(home)) {
+			continue // uploading the file in the folder will, or may, finish this entry
 		}
 		r, err := resume(ctx, w.config(), w.find, home)
-		if w.apart = errors.Is(err, ErrSpooled); err != nil {
+		if w.partitioned = errors.Is(err, ErrSpooled); err != nil {
 			r, err, w.unsettled = nil, fmt.Errorf("an earlier %s: %w", m.Source, err), true
 		} else if r != nil {
 			r.Notes = append(r.Notes, "these rows are from the spool: the file was replaced or taken away before they were settled")
 		}
-		w.told(r, err)
+		w.report(r, err)
 	}
 	return err
 }
@@ -234,18 +232,18 @@ func (w *watcher) source(name string) Source {
 
 func (w *watcher) config() Config {
 	cfg := w.cfg
-	if w.apart {
+	if w.partitioned {
 		cfg.Settle = min(cfg.Settle, time.Second)
 	}
 	return cfg
 }
 
-// beingWritten reports whether a program on this machine has the file open for
-// writing: then nobody is given a lease to read it.
+// beingWritten reports whether a local process has the file open for writing. The kernel refuses a read lease
+// on such a file.
 func beingWritten(path string) bool {
 	f, err := os.Open(path)
 	if err != nil {
-		return false // the upload says why
+		return false // the upload reports the error
 	}
 	defer f.Close()
 	_, err = unix.FcntlInt(f.Fd(), unix.F_SETLEASE, unix.F_RDLCK)
@@ -266,7 +264,7 @@ func (w *watcher) upload(ctx context.Context, name string, f *waiting) error {
 		return err
 	}
 	profiles, err := w.store.All()
-	if err != nil { // no fault of the file, which stays
+	if err != nil { // the file is not at fault, so it stays
 		return err
 	}
 	if cfg.Kind, err = w.kindOf(work.source, profiles); err != nil {
@@ -278,7 +276,7 @@ func (w *watcher) upload(ctx context.Context, name string, f *waiting) error {
 	}
 	cfg.Carriers = w.find(cfg.Kind.Subsystem)
 	r, err := work.upload(ctx, cfg, source)
-	w.apart = errors.Is(err, ErrSpooled)
+	w.partitioned = errors.Is(err, ErrSpooled)
 	var bad unreadable
 	switch {
 	case errors.As(err, &bad):
@@ -286,26 +284,26 @@ func (w *watcher) upload(ctx context.Context, name string, f *waiting) error {
 	case err != nil:
 		return err
 	}
-	w.told(r, nil)
+	w.report(r, nil)
 	if r.Rejected > 0 && r.Rejected+r.Omitted == r.Rows {
 		return w.putAway(read, "failed", "")
 	}
 	return w.putAway(read, "done", "")
 }
 
-// kindOf finds out what a file holds: that of which it has the columns.
+// kindOf detects a file's kind from its columns, unless --kind is set.
 func (w *watcher) kindOf(path string, profiles []*profile.Profile) (sheet.Kind, error) {
 	if w.kind != nil {
 		return *w.kind, nil
 	}
 	var fits []sheet.Kind
-	var why []error
-	same := true // what keeps the file from being of any kind
+	var errs []error
+	sameError := true // whether all kinds fail with the same error
 	for _, name := range sheet.KindNames() {
 		opt := reading.WithProfile(path, sheet.Kinds[name], w.cfg.Reading, profiles)
-		if err := holds(path, sheet.Kinds[name], opt); err != nil {
-			same = same && (why == nil || errors.Unwrap(why[0]).Error() == err.Error())
-			why = append(why, fmt.Errorf("as %s: %w", name, err))
+		if err := checkKind(path, sheet.Kinds[name], opt); err != nil {
+			sameError = sameError && (errs == nil || errors.Unwrap(errs[0]).Error() == err.Error())
+			errs = append(errs, fmt.Errorf("as %s: %w", name, err))
 			continue
 		}
 		fits = append(fits, sheet.Kinds[name])
@@ -315,36 +313,36 @@ func (w *watcher) kindOf(path string, profiles []*profile.Profile) (sheet.Kind, 
 		return fits[0], nil
 	case len(fits) > 1:
 		return sheet.Kind{}, errors.New("it is not clear what it holds; say it with --kind")
-	case same:
-		return sheet.Kind{}, errors.Unwrap(why[0])
+	case sameError:
+		return sheet.Kind{}, errors.Unwrap(errs[0])
 	}
-	return sheet.Kind{}, fmt.Errorf("it holds neither registrations nor results nor doses\n%w", errors.Join(why...))
+	return sheet.Kind{}, fmt.Errorf("it holds neither registrations nor results nor doses\n%w", errors.Join(errs...))
 }
 
-// marks are fields that rows of one kind alone have.
-var marks = map[string]string{"registrations": "pool", "results": "outcome", "doses": "product"}
+// distinctiveFields has, for each kind, a field that no other kind has.
+var distinctiveFields = map[string]string{"registrations": "pool", "results": "outcome", "doses": "product"}
 
-// holds reports why a file cannot be of a kind. A row of JSON says it by its fields.
-func holds(path string, kind sheet.Kind, opt sheet.Options) error {
+// checkKind returns an error if a file cannot be of the given kind. A JSON file is checked by its first row.
+func checkKind(path string, kind sheet.Kind, opt sheet.Options) error {
 	f, err := sheet.Open(path, kind, opt)
 	if err != nil {
 		return err
 	}
-	enough := errors.New("enough")
-	var other error
+	errStop := errors.New("enough")
+	var mismatch error
 	err = f.Each(func(r sheet.Row) error {
-		if f.Summary().Header == nil && !slices.ContainsFunc(fieldsOf(&r), func(f field) bool { return f.name == marks[kind.Name] }) {
-			other = fmt.Errorf("its first row has no %s", marks[kind.Name])
+		if f.Summary().Header == nil && !slices.ContainsFunc(fieldsOf(&r), func(f field) bool { return f.name == distinctiveFields[kind.Name] }) {
+			mismatch = fmt.Errorf("its first row has no %s", distinctiveFields[kind.Name])
 		}
-		return enough
+		return errStop
 	})
-	if errors.Is(err, enough) {
+	if errors.Is(err, errStop) {
 		err = nil
 	}
-	return errors.Join(err, other)
+	return errors.Join(err, mismatch)
 }
 
-// fail puts a file away that cannot be read, with the reason beside it.
+// fail moves an unreadable file to failed/, and writes the reason beside it.
 func (w *watcher) fail(read version, why error) error {
 	reason := why.Error() + "\n"
 	if p := new(problem.Problem); errors.As(why, &p) {
@@ -354,6 +352,6 @@ func (w *watcher) fail(read version, why error) error {
 		return err
 	}
 	w.unreadable = true
-	w.told(nil, fmt.Errorf("%s: %w", read.name, why))
+	w.report(nil, fmt.Errorf("%s: %w", read.name, why))
 	return nil
 }

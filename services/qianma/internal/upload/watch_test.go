@@ -22,7 +22,7 @@ func watch(t *testing.T, dir string, s *site) (w *watcher, told *[]string) {
 	return &watcher{
 		cfg: config(t.TempDir(), s), dir: dir, quiet: time.Millisecond, once: true, seen: map[string]*waiting{},
 		find: func(string) []Carrier { return config("", s).Carriers },
-		told: func(r *Report, err error) {
+		report: func(r *Report, err error) {
 			if err != nil {
 				*told = append(*told, err.Error())
 				return
@@ -77,7 +77,7 @@ func TestWatchSettlesAFolder(t *testing.T) {
 	}
 	w, told := watch(t, dir, s)
 	for len(*told) < 7 {
-		if _, err := w.look(t.Context()); errors.Is(err, os.ErrNotExist) {
+		if _, err := w.scan(t.Context()); errors.Is(err, os.ErrNotExist) {
 			t.Fatal(err)
 		}
 		if err := errors.Join(os.MkdirAll(filepath.Join(dir, "done"), 0o700), os.MkdirAll(filepath.Join(dir, "failed"), 0o700)); err != nil {

@@ -18,11 +18,11 @@ import (
 type Source struct {
 	Name string // for people: its base name, or "standard input"
 	Path string // "-": standard input
-	// Beside is the path that files about it begin with; "": its own.
+	// Beside is the path prefix for the files of reported rows. The default is Path.
 	Beside string
 }
 
-// beside is the path that files about the source begin with.
+// beside returns the absolute path prefix for the files of reported rows.
 func (s Source) beside() string {
 	path := s.Path
 	switch {
@@ -37,9 +37,8 @@ func (s Source) beside() string {
 	return path
 }
 
-// work is a directory in which a file is copied and read, before it has a place.
-// What a killed process leaves of it is swept away by the next one: it holds
-// people's numbers.
+// work is a temporary directory in which a file is copied and parsed before it has a spool entry. It holds
+// document numbers, so the next upload deletes what a crashed process left (see sweep).
 type work struct {
 	dir    string
 	lock   *os.File
@@ -63,7 +62,7 @@ func newWork(spool string) (*work, error) {
 
 func (w *work) path(name string) string { return filepath.Join(w.dir, name) }
 
-// remove may be called again.
+// remove deletes the directory. It is safe to call twice.
 func (w *work) remove() {
 	if w.copy != nil {
 		_ = w.copy.Close()
@@ -72,8 +71,7 @@ func (w *work) remove() {
 	_ = w.lock.Close()
 }
 
-// sweepAfter is how old a copy must be before it can have been left behind: a new
-// one is not locked yet.
+// sweepAfter is the minimum age of a directory that sweep removes. A newer directory may not be locked yet.
 const sweepAfter = time.Minute
 
 // sweep removes what killed processes left half copied, and old entries that are leftOver.
@@ -88,7 +86,7 @@ func sweep(spool string) {
 		if err != nil || time.Since(info.ModTime()) < sweepAfter {
 			continue
 		}
-		if strings.HasPrefix(n.Name(), ".copy-") { // of format 1
+		if strings.HasPrefix(n.Name(), ".copy-") { // a temporary copy of format 1
 			_ = os.Remove(path)
 		}
 		copied := strings.HasPrefix(n.Name(), workPrefix)
@@ -105,7 +103,7 @@ func sweep(spool string) {
 	}
 }
 
-// copyToSpool makes a place of work in the spool, with a copy of the source.
+// copyToSpool creates a work directory in the spool, and copies the source into it.
 func copyToSpool(spool string, source Source) (*work, error) {
 	if err := os.MkdirAll(spool, 0o700); err != nil {
 		return nil, err
@@ -136,7 +134,7 @@ func (w *work) copyIn(source Source) (err error) {
 	}
 	w.source = w.copy.Name()
 	if open := fmt.Sprintf("/proc/self/fd/%d", w.copy.Fd()); exists(open) {
-		// Without a name nothing is left of it when the process is killed.
+		// Unlink the copy, so that it disappears if the process is killed.
 		if err := os.Remove(w.source); err != nil {
 			return err
 		}
@@ -148,18 +146,17 @@ func (w *work) copyIn(source Source) (err error) {
 	return nil
 }
 
-// id names the entry of the copy.
+// id returns the id of the copy's spool entry.
 func (w *work) id(cfg *Config) (string, error) {
 	return digest(cfg, io.NewSectionReader(w.copy, 0, math.MaxInt64))
 }
 
-// unreadable is an error that lies in the file as a whole.
+// unreadable wraps an error that makes a whole file unreadable.
 type unreadable struct{ error }
 
 func (u unreadable) Unwrap() error { return u.error }
 
-// read turns the copy into blocks of rows of an entry, fsynced, and completes what is
-// known of the file.
+// read parses the copy into a synced file of blocks for an entry, and fills in m.
 func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	f, err := cfg.open(w.source)
 	if err != nil {
@@ -175,18 +172,18 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	}
 	defer func() { err = errors.Join(err, out.Close()) }()
 	b := blockWriter{out: bufio.NewWriterSize(out, 1<<18), ring: ring, entry: entry}
-	var full error // what keeps rows from being written is no fault of the file
+	var writeErr error // kept apart, because it does not make the source unreadable
 	err = f.Each(func(r sheet.Row) error {
 		m.Rows++
-		cfg.reading(m.Rows)
+		cfg.reportRowsRead(m.Rows)
 		cfg.markListed(f, &r)
-		full = b.add(&r)
-		return full
+		writeErr = b.add(&r)
+		return writeErr
 	})
-	if err != nil && full == nil {
+	if err != nil && writeErr == nil {
 		return unreadable{err}
 	}
-	if err := errors.Join(full, b.flush(), b.out.Flush(), out.Sync()); err != nil {
+	if err := errors.Join(writeErr, b.flush(), b.out.Flush(), out.Sync()); err != nil {
 		return err
 	}
 	s := f.Summary()
@@ -195,6 +192,6 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		s.Carried.List = cfg.List
 	}
 	m.Options = s.Carried.String()
-	m.Notes, m.Unread = cfg.noted(&s), s.Unread
+	m.Notes, m.Unread = cfg.fileNotes(&s), s.Unread
 	return nil
 }

@@ -15,15 +15,15 @@ import (
 	"golang.org/x/text/encoding/traditionalchinese"
 )
 
-// Message is one that has a header.
+// Message is an HL7 message with its parsed header.
 type Message struct {
 	Text []byte // in UTF-8
 
-	header []string          // MSH, counted as HL7 counts its fields
+	header []string          // the fields of the MSH segment: header[n] is MSH-n
 	codec  encoding.Encoding // nil: UTF-8
 }
 
-// Fault is why a message, or one of its results, is not taken.
+// Fault is the reason why a message, or one of its results, is refused.
 type Fault struct {
 	Condition Condition
 	Code      string // stable
@@ -33,7 +33,7 @@ type Fault struct {
 // Condition is an error of HL7's table 0357.
 type Condition struct {
 	code, name string
-	rejects    bool // the message as such, and not what it says
+	rejects    bool // the whole message is rejected (AR), rather than its content being in error (AE)
 }
 
 // The conditions.
@@ -47,25 +47,25 @@ var (
 
 var (
 	// header has four encoding characters or, since version 2.7, five.
-	header       = regexp.MustCompile(`^MSH[[:punct:]]{6}[^\r\n]*`)
-	secondHeader = regexp.MustCompile(`[\r\n]\s*MSH[[:punct:]]`)
-	usual        = []string{"MSH", "|", `^~\&`}
+	header        = regexp.MustCompile(`^MSH[[:punct:]]{6}[^\r\n]*`)
+	secondHeader  = regexp.MustCompile(`[\r\n]\s*MSH[[:punct:]]`)
+	defaultHeader = []string{"MSH", "|", `^~\&`}
 )
 
-// parse reads a header. What is not UTF-8 is GB18030, unless MSH-18 says Big5. It is decoded first: the second
-// byte of a character may be that of a delimiter.
+// parse decodes a message and validates its header. Text that is not UTF-8 is GB18030, unless MSH-18 says
+// Big5. Decoding comes first, because the second byte of a character may equal a delimiter.
 func parse(raw []byte) (*Message, []Fault) {
-	m := &Message{Text: raw, header: usual}
+	m := &Message{Text: raw, header: defaultHeader}
 	first := string(header.Find(raw))
-	switch says := strings.ToUpper(first); {
-	case utf8.Valid(raw) && !strings.Contains(says, "GB 18030") && !strings.Contains(says, "GB18030"):
-	case strings.Contains(says, "BIG-5"):
+	switch declared := strings.ToUpper(first); {
+	case utf8.Valid(raw) && !strings.Contains(declared, "GB 18030") && !strings.Contains(declared, "GB18030"):
+	case strings.Contains(declared, "BIG-5"):
 		m.codec = traditionalchinese.Big5
 	case !utf8.Valid(raw), len(raw) == utf8.RuneCount(raw):
 		m.codec = simplifiedchinese.GB18030
 	}
 	if m.codec != nil {
-		m.Text, _ = m.codec.NewDecoder().Bytes(raw) // a byte that means nothing becomes U+FFFD, which rejects its row
+		m.Text, _ = m.codec.NewDecoder().Bytes(raw) // an invalid byte becomes U+FFFD, which rejects its row
 	}
 	text := strings.TrimLeft(string(m.Text), "\ufeff\r\n ")
 	if first = header.FindString(text); first != "" {
@@ -85,7 +85,7 @@ func parse(raw []byte) (*Message, []Fault) {
 	return m, nil
 }
 
-// maxEcho bounds a field that is sent back. One that is longer is no name and no id.
+// maxEcho bounds a header field that is echoed in an acknowledgement. A longer field is treated as empty.
 const maxEcho = 256
 
 func (m *Message) field(n int) string {
@@ -95,6 +95,7 @@ func (m *Message) field(n int) string {
 	return m.header[n]
 }
 
+// component returns the nth component, counted from 1, of a header field.
 func (m *Message) component(field, n int) string {
 	if parts := strings.Split(m.field(field), m.header[2][:1]); n <= len(parts) {
 		return strings.TrimSpace(parts[n-1])
@@ -105,27 +106,27 @@ func (m *Message) component(field, n int) string {
 // ControlID is MSH-10.
 func (m *Message) ControlID() string { return m.field(10) }
 
-// asks reports whether MSH-15 or MSH-16 wants an answer.
-func asks(when string, taken bool) bool {
-	return when != "NE" && (when != "ER" || !taken) && (when != "SU" || taken)
+// wantsAck evaluates MSH-15 or MSH-16: NE means never, ER only on error, and SU only on success.
+func wantsAck(when string, accepted bool) bool {
+	return when != "NE" && (when != "ER" || !accepted) && (when != "SU" || accepted)
 }
 
-// maxFaults bounds those that an answer names.
+// maxFaults bounds the ERR segments in an acknowledgement.
 const maxFaults = 20
 
-// answerCodes are the acknowledgements that a message asks for, in their order. Without both, a sender that
-// asks for the accept and the application acknowledgement gets the one that says more: many read just one.
+// answerCodes returns the codes of the acknowledgements to send, in order. Many senders ask for the accept and
+// the application acknowledgement but read only one. Unless both is set, they get the more informative one.
 func (m *Message) answerCodes(faults []Fault, both bool) []string {
-	taken := len(faults) == 0
+	accepted := len(faults) == 0
 	rejected := slices.ContainsFunc(faults, func(f Fault) bool { return f.Condition.rejects })
 	accept, application := "CA", "AA"
 	if rejected {
 		accept, application = "CR", "AR"
-	} else if !taken {
+	} else if !accepted {
 		accept, application = "CE", "AE"
 	}
-	wantsAccept := m.field(15) != "" && asks(m.field(15), taken)
-	wantsApplication := asks(m.field(16), taken)
+	wantsAccept := m.field(15) != "" && wantsAck(m.field(15), accepted)
+	wantsApplication := wantsAck(m.field(16), accepted)
 	both = both && m.field(16) != ""
 	switch {
 	case !wantsAccept && !wantsApplication:
@@ -134,20 +135,20 @@ func (m *Message) answerCodes(faults []Fault, both bool) []string {
 		return []string{application}
 	case !wantsApplication, both && rejected:
 		return []string{accept}
-	case both && asks(m.field(15), true):
+	case both && wantsAck(m.field(15), true):
 		return []string{"CA", application}
-	case taken:
+	case accepted:
 		return []string{accept}
 	}
 	return []string{application}
 }
 
-// acknowledge is an answer to a message, in its delimiters and its encoding.
+// acknowledge builds an acknowledgement with the message's own delimiters and encoding.
 func (m *Message) acknowledge(code string, faults []Fault, now time.Time) []byte {
-	if code == "CA" { // the application acknowledgement names them
+	if code == "CA" { // the faults go into the application acknowledgement
 		faults = nil
 	}
-	taken := len(faults) == 0
+	accepted := len(faults) == 0
 	var out strings.Builder
 	segment := func(fields ...string) {
 		out.WriteString(strings.TrimRight(strings.Join(fields, m.header[1]), m.header[1]) + "\r")
@@ -159,7 +160,7 @@ func (m *Message) acknowledge(code string, faults []Fault, now time.Time) []byte
 	}
 	segment("MSH", m.header[2], m.field(5), m.field(6), m.field(3), m.field(4), now.Format("20060102150405-0700"), "", kind, rand.Text()[:20],
 		cmp.Or(m.field(11), "P"), cmp.Or(m.field(12), "2.5.1"), "", "", "", "", "", m.field(18))
-	if taken {
+	if accepted {
 		segment("MSA", code, m.ControlID())
 	} else {
 		segment("MSA", code, m.ControlID(), m.escape(faults[0].Code))
@@ -178,6 +179,7 @@ func (m *Message) acknowledge(code string, faults []Fault, now time.Time) []byte
 	return raw
 }
 
+// escape replaces delimiters with HL7 escape sequences, such as \F\ for |, and control characters with spaces.
 func (m *Message) escape(text string) string {
 	var out strings.Builder
 	delimiters := m.header[1] + m.header[2]

@@ -1,9 +1,9 @@
 // Package mllp takes messages of HL7 version 2 over the minimal lower layer protocol, and
 // acknowledges them as their headers ask.
 //
-// It answers only after its handler has returned, and the messages of one connection one after
-// the other. A fault that may pass gets no answer: senders disagree on whether a negative
-// acknowledgement is to be repeated, and all repeat a message whose connection was closed.
+// The server acknowledges a message only after its handler has returned, and handles the messages of a
+// connection in order. After a temporary failure it closes the connection without an acknowledgement: senders
+// disagree on whether to retry after a negative acknowledgement, but all retry after a closed connection.
 package mllp
 
 import (
@@ -35,20 +35,21 @@ const (
 
 // Server answers the messages of its connections.
 type Server struct {
-	// Handle takes a message. Faults refuse it, or some of it; an error closes the connection without an answer.
+	// Handle processes a message. Faults refuse all or part of it. An error closes the connection without an
+	// acknowledgement.
 	Handle func(context.Context, *Message) ([]Fault, error)
-	// Tell hears why a connection was closed or a message refused. It gets nothing of a message but its control id.
+	// Tell logs why a connection was closed or a message refused. Of a message it receives only the control id.
 	Tell func(string)
 
-	// BothAcks has a message that asks for them get the accept and then the application acknowledgement.
+	// BothAcks sends the accept and then the application acknowledgement if a message asks for both.
 	BothAcks bool
 
-	Allow       []netip.Prefix // who may connect beside this machine
-	Connections int            // at most; one more takes the place of the one that has been idle longest
-	FrameTime   time.Duration  // 0: the constant
+	Allow       []netip.Prefix // the networks that may connect, in addition to loopback
+	Connections int            // the maximum; a further connection evicts the longest idle connection
+	FrameTime   time.Duration  // if 0, the constant FrameTime
 
 	mu   sync.Mutex
-	open map[net.Conn]time.Time // since when each is idle; zero: a message is under way
+	open map[net.Conn]time.Time // when each connection became idle; zero during a message
 }
 
 // Serve returns when ctx has ended, and no handler runs any more.
@@ -62,7 +63,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) {
 		switch {
 		case errors.Is(err, net.ErrClosed):
 			return
-		case err != nil: // no file can be opened, for now
+		case err != nil: // for example, out of file descriptors
 			s.Tell(err.Error())
 			select {
 			case <-time.After(time.Second):
@@ -79,10 +80,11 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) {
 }
 
 func host(c net.Conn) netip.Addr {
-	from, _ := netip.ParseAddrPort(c.RemoteAddr().String()) // what is no address is not allowed
+	from, _ := netip.ParseAddrPort(c.RemoteAddr().String()) // an invalid address matches no network
 	return from.Addr().Unmap().WithZone("")
 }
 
+// admit registers a connection, or returns why it is refused.
 func (s *Server) admit(c net.Conn) error {
 	if from := host(c); !from.IsLoopback() && !slices.ContainsFunc(s.Allow, func(p netip.Prefix) bool { return p.Contains(from) }) {
 		return errors.New("its address is not allowed")
@@ -106,7 +108,7 @@ func (s *Server) admit(c net.Conn) error {
 	return nil
 }
 
-func (s *Server) mark(c net.Conn, idleSince time.Time) {
+func (s *Server) setIdleSince(c net.Conn, idleSince time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, ok := s.open[c]; ok {
@@ -124,6 +126,7 @@ func (s *Server) close(c net.Conn, why error) {
 	_ = c.Close() // nothing is left to write
 }
 
+// serve reads and acknowledges the messages of one connection.
 func (s *Server) serve(ctx context.Context, c net.Conn) error {
 	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	in, limit := bufio.NewReader(c), cmp.Or(s.FrameTime, FrameTime)
@@ -133,12 +136,12 @@ func (s *Server) serve(ctx context.Context, c net.Conn) error {
 			return nil // the sender has left between two messages
 		case b == '\r', b == '\n', b == ' ', b == 0:
 			continue
-		case b != startBlock: // so a page in a browser, which speaks HTTP, delivers no message
+		case b != startBlock: // this keeps a web page from delivering a message inside an HTTP request
 			return errors.New("it sent something outside a frame; a message stands between the bytes 0x0B and 0x1C 0x0D")
 		}
-		s.mark(c, time.Time{})
-		_ = c.SetDeadline(time.Now().Add(limit)) // the read fails where this does
-		raw, err := frame(in)
+		s.setIdleSince(c, time.Time{})
+		_ = c.SetDeadline(time.Now().Add(limit)) // if this fails, so does the read
+		raw, err := readFrame(in)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return fmt.Errorf("a frame did not end within %s", limit)
 		}
@@ -154,12 +157,12 @@ func (s *Server) serve(ctx context.Context, c net.Conn) error {
 			return err
 		}
 		_ = c.SetDeadline(time.Time{})
-		s.mark(c, time.Now())
+		s.setIdleSince(c, time.Now())
 	}
 }
 
-// frame reads a message whose first byte was seen. Of one over the limit it keeps MaxMessage+1 bytes.
-func frame(in *bufio.Reader) (raw []byte, _ error) {
+// readFrame reads a message after its start byte. It truncates an oversized message to MaxMessage+1 bytes.
+func readFrame(in *bufio.Reader) (raw []byte, _ error) {
 	for {
 		part, err := in.ReadSlice(endBlock)
 		if err == nil {
@@ -177,7 +180,7 @@ func frame(in *bufio.Reader) (raw []byte, _ error) {
 	}
 }
 
-// answer is the frames of the acknowledgements; nil where none is asked for.
+// answer handles a message, and returns the framed acknowledgements, or nil if none is wanted.
 func (s *Server) answer(ctx context.Context, raw []byte) ([]byte, error) {
 	tooLarge := len(raw) > MaxMessage
 	if tooLarge { // whole segments, so that no character is cut in two

@@ -163,7 +163,7 @@ func TestWhoIsAdmitted(t *testing.T) {
 		if err := s.admit(from{at: c.at}); (err == nil) != c.want {
 			t.Errorf("%s: %v", c.at, err)
 		}
-		s.mark(from{at: c.at}, time.Time{})
+		s.setIdleSince(from{at: c.at}, time.Time{})
 	}
 }
 

@@ -19,9 +19,9 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// No correction names a finding of another disease. Its lab withdraws it.
+// A finding of another disease cannot be voided by a correction. It is withdrawn in its lab's name instead.
 
-// withdrawal returns the report that takes a finding back.
+// withdrawal returns the report that withdraws a finding.
 func (r *row) withdrawal() nucleicapi.Finding {
 	m := &r.finding.Result
 	return nucleicapi.Finding{
@@ -31,11 +31,11 @@ func (r *row) withdrawal() nucleicapi.Finding {
 	}
 }
 
-func saidOfFinding(m *nucleicpb.Found) string {
-	return fmt.Sprintf("%q %q %q %s", m.Disease, m.Test, m.Value, saidOfResult(&m.Result))
+func findingKey(m *nucleicpb.Found) string {
+	return fmt.Sprintf("%q %q %q %s", m.Disease, m.Test, m.Value, resultKey(&m.Result))
 }
 
-func (l *ledger) found(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
+func (l *ledger) addFinding(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	m := &f.Found.Result
 	l.findings[string(m.Tube)] = append(l.findings[string(m.Tube)], &f.Found)
 	if at.After(l.to) {
@@ -45,21 +45,21 @@ func (l *ledger) found(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 		l.withdrawn[string(m.Tube)] = append(l.withdrawn[string(m.Tube)], &f.Found)
 		return
 	}
-	if l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) && !l.spares(saidOfFinding(&f.Found)) {
-		l.keep([]byte(saidOfFinding(&f.Found)), row{
+	if l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) && !l.spares(findingKey(&f.Found)) {
+		l.selectRow([]byte(findingKey(&f.Found)), row{
 			at: at, carrier: o.Carrier, finding: &f.Found,
 			shown: []string{string(m.Tube), string(m.Lab), fmt.Sprintf("%s/%s %s", f.Found.Disease, f.Found.Test, m.Outcome), term.Time(time.UnixMilli(m.TestedAt))},
 		})
 	}
 }
 
-// protect notes a finding that is to stay.
+// protect records a finding that must stay in effect.
 func (l *ledger) protect(m *nucleicpb.Found) {
 	tube := string(m.Result.Tube)
 	l.protected[tube] = append(l.protected[tube], m)
 }
 
-// checkWithdrawal refuses to withdraw m where that would take a protected finding along.
+// checkWithdrawal returns an error if withdrawing m would also withdraw a protected finding.
 func (l *ledger) checkWithdrawal(m *nucleicpb.Found) error {
 	var reports []nucleicpb.Resulted
 	for _, other := range l.protected[string(m.Result.Tube)] {
@@ -79,14 +79,15 @@ func (l *ledger) checkWithdrawal(m *nucleicpb.Found) error {
 	return l.checkEarlier(m, w)
 }
 
-// checkEarlier refuses where a report that is not negative would count without the wrong rows, and does not after
-// the withdrawal w of m. No withdrawal brings back what a correction has replaced.
+// checkEarlier returns an error if an earlier report that is not negative would count without the wrong rows,
+// but would not count after the withdrawal w of m. A withdrawal does not restore a report that a correction
+// has replaced.
 func (l *ledger) checkEarlier(m *nucleicpb.Found, w nucleicpb.Resulted) error {
 	var right, wrong []nucleicpb.Resulted
 	for _, other := range l.findings[string(w.Tube)] {
-		switch _, meant := l.rows[saidOfFinding(other)]; {
+		switch _, selected := l.rows[findingKey(other)]; {
 		case !other.SameTest(m) || !bytes.Equal(other.Result.Lab, w.Lab):
-		case meant:
+		case selected:
 			wrong = append(wrong, other.Result)
 		default:
 			right = append(right, other.Result)
@@ -102,7 +103,7 @@ func (l *ledger) checkEarlier(m *nucleicpb.Found, w nucleicpb.Resulted) error {
 	return nil
 }
 
-// isWithdrawn knows the withdrawal that an undo sends.
+// isWithdrawn reports whether the withdrawal that an undo would send for m already exists.
 func (l *ledger) isWithdrawn(m *nucleicpb.Found) bool {
 	return slices.ContainsFunc(l.withdrawn[string(m.Result.Tube)], func(w *nucleicpb.Found) bool {
 		a, b := &w.Result, &m.Result
@@ -110,7 +111,8 @@ func (l *ledger) isWithdrawn(m *nucleicpb.Found) bool {
 	})
 }
 
-// sampled takes a swab for another disease. Its correction names its time, and voids no other swab.
+// sampled adds a swab for another disease. Its correction includes the sampling time, and so voids no other
+// swab.
 func (l *ledger) sampled(o fact.Origin, at time.Time, m *nucleicpb.Sampled) {
 	tube := string(m.Tube)
 	if m.Void != nil {
@@ -121,10 +123,10 @@ func (l *ledger) sampled(o fact.Origin, at time.Time, m *nucleicpb.Sampled) {
 	if len(s.Person) != nucleicpb.PersonSize || nucleicpb.IsNameless(s.Person) || s.Again != 0 { // with Again, nucleic has repeated an earlier swab
 		return
 	}
-	if m.Void == nil && l.picksSwab(at, &s) && !l.spares(saidOfSwab(&s)) {
+	if m.Void == nil && l.picksSwab(at, &s) && !l.spares(swabKey(&s)) {
 		r := rowOfSwab(o, at, &s)
 		r.sampled, r.body.SampledAt = &s, instant(s.SampledAt)
-		l.keep([]byte(identityOfSampled(&s)), r)
+		l.selectRow([]byte(identityOfSampled(&s)), r)
 	}
 	l.otherSwabs[tube] = append(l.otherSwabs[tube], s)
 }
@@ -133,7 +135,8 @@ func identityOfSampled(s *nucleicpb.Registered) string {
 	return fmt.Sprintf("%q %x %d %d", s.Tube, s.Person, s.Rev(), s.SampledAt)
 }
 
-// checkVoid refuses to void a swab for COVID-19 where that would take along one for another disease that is to stay.
+// checkVoid returns an error if voiding a COVID-19 swab would also void an unselected swab for another
+// disease.
 func (l *ledger) checkVoid(r *row) error {
 	swabs, voided := l.otherSwabs[r.body.Tube], l.bindings[r.body.Tube+"/"+string(r.person[:])]
 	for _, s := range swabs {
@@ -141,7 +144,7 @@ func (l *ledger) checkVoid(r *row) error {
 			continue
 		}
 		revises := func(o nucleicpb.Registered) bool { return o.Rev() > s.Rev() && o.Near(s.Person, s.SampledAt) }
-		if _, meant := l.rows[identityOfSampled(&s)]; !meant && !slices.ContainsFunc(swabs, revises) {
+		if _, selected := l.rows[identityOfSampled(&s)]; !selected && !slices.ContainsFunc(swabs, revises) {
 			return problem.New(problem.Invalid, fmt.Sprintf("in tube %s the correction would void the person's swab for another disease too; "+
 				"upload that with --set revision=%d, and name that file with --keep", r.body.Tube, r.body.Revision+1), "")
 		}
@@ -149,12 +152,12 @@ func (l *ledger) checkVoid(r *row) error {
 	return nil
 }
 
-// isVoidSwab knows the void of a single swab for another disease.
+// isVoidSwab reports whether a swab for another disease has been voided individually.
 func (l *ledger) isVoidSwab(s *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(l.voidSwabs[string(s.Tube)], func(v nucleicpb.Registered) bool { return v.Near(s.Person, s.SampledAt) && v.Rev() >= s.Rev() })
 }
 
-// published asks for the tests that the files of --keep are read with.
+// published returns a function that fetches, once, the tests with which the files of --keep are read.
 func (c *Command) published(ctx context.Context) func() *sheet.Published {
 	return sync.OnceValue(func() *sheet.Published {
 		p, err := c.Find(ctx)

@@ -23,7 +23,7 @@ func TestFindingsAreWithdrawnOnceByTest(t *testing.T) {
 		}
 	}
 	want := nucleicapi.Finding{Tube: "T001", Lab: "L", Disease: "influenza", Test: "a", Status: "withdrawn", Outcome: "positive", TestedAt: "1970-01-01T00:00:01Z", ReportedAt: "1970-01-01T00:00:02Z"}
-	if rows, before := l.left(); len(rows) != 1 || before != 1 || rows[0].withdrawal() != want {
+	if rows, before := l.remaining(); len(rows) != 1 || before != 1 || rows[0].withdrawal() != want {
 		t.Errorf("%+v, %d before", rows, before)
 	}
 }
@@ -41,7 +41,7 @@ func TestSwabsForAnotherDiseaseAreTakenBack(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if rows, before := l.left(); len(rows) != 1 || before != 1 || rows[0].person != [16]byte(person(2)) || rows[0].body.Tube != "T001" {
+	if rows, before := l.remaining(); len(rows) != 1 || before != 1 || rows[0].person != [16]byte(person(2)) || rows[0].body.Tube != "T001" {
 		t.Errorf("%+v, %d before", rows, before)
 	}
 }
@@ -71,15 +71,15 @@ func TestAWithdrawalTakesNoMendedFindingAlong(t *testing.T) {
 		for _, inFile := range []bool{true, false} {
 			l, mended := newLedger("results", picker{from: noon, to: noon.Add(time.Hour)}), read(change)
 			if inFile {
-				l.right = map[string]bool{mended.said("results", nil): true}
+				l.keepKeys = map[string]bool{mended.key("results", nil): true}
 				l.protect(mended.found())
 			} else {
-				l.found(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Fact{Found: *mended.found()})
+				l.addFinding(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Fact{Found: *mended.found()})
 			}
-			l.found(fact.Origin{}, noon, &nucleicpb.Fact{Found: *read("{}").found()})
-			if rows, _ := l.left(); len(rows) != 1 || (rows[0].refusal != nil) != want {
+			l.addFinding(fact.Origin{}, noon, &nucleicpb.Fact{Found: *read("{}").found()})
+			if rows, _ := l.remaining(); len(rows) != 1 || (rows[0].refusal != nil) != want {
 				t.Errorf("%s, in the file %t: %+v", change, inFile, rows)
-			} else if want && len(new(sender).all(t.Context(), rows)) != 1 {
+			} else if want && len(new(sender).sendAll(t.Context(), rows)) != 1 {
 				t.Errorf("%s: it counts as taken back", change)
 			}
 		}
@@ -91,16 +91,16 @@ func TestAWrongCorrectionWaitsForThePositiveThatItReplaced(t *testing.T) {
 	l := newLedger("results", picker{from: noon, to: noon.Add(time.Hour)})
 	report := func(hours time.Duration, status nucleicpb.Status, o nucleicpb.Outcome) {
 		at := noon.Add(hours * time.Hour)
-		l.found(fact.Origin{}, at, &nucleicpb.Fact{Found: nucleicpb.Found{Disease: []byte("influenza"), Test: []byte("a"),
+		l.addFinding(fact.Origin{}, at, &nucleicpb.Fact{Found: nucleicpb.Found{Disease: []byte("influenza"), Test: []byte("a"),
 			Result: nucleicpb.Resulted{Tube: []byte("T001"), Lab: []byte("L"), Status: status, Outcome: o, TestedAt: 1000, ReportedAt: at.UnixMilli()}}})
 	}
 	report(-1, nucleicpb.StatusFinal, nucleicpb.OutcomePositive)
 	report(0, nucleicpb.StatusCorrected, nucleicpb.OutcomeNegative)
-	if rows, _ := l.left(); len(rows) != 1 || rows[0].refusal == nil {
+	if rows, _ := l.remaining(); len(rows) != 1 || rows[0].refusal == nil {
 		t.Errorf("want a refusal: %+v", rows)
 	}
 	report(2, nucleicpb.StatusCorrected, nucleicpb.OutcomePositive)
-	if rows, _ := l.left(); len(rows) != 1 || rows[0].refusal != nil {
+	if rows, _ := l.remaining(); len(rows) != 1 || rows[0].refusal != nil {
 		t.Errorf("once the positive counts again: %+v", rows)
 	}
 }
@@ -114,7 +114,7 @@ func TestEachDaysSwabForAnotherDiseaseIsTakenBackByItsTime(t *testing.T) {
 		m.Tube = []byte("T001")
 		l.sampled(fact.Origin{}, noon, &m)
 	}
-	if rows, before := l.left(); len(rows) != 1 || before != 1 || rows[0].body.SampledAt != instant(noon.AddDate(0, 0, -2).UnixMilli()) {
+	if rows, before := l.remaining(); len(rows) != 1 || before != 1 || rows[0].body.SampledAt != instant(noon.AddDate(0, 0, -2).UnixMilli()) {
 		t.Errorf("%+v, %d before", rows, before)
 	}
 }
@@ -123,16 +123,16 @@ func TestAVoidForCovidTakesNoKeptSwabAlong(t *testing.T) {
 	for _, kept := range []bool{true, false} {
 		l := newLedger("registrations", picker{from: noon, to: noon.Add(time.Hour)})
 		s := nucleicpb.Registered{Tube: []byte("T001"), Person: person(1), Pool: nucleicpb.PoolTen, SampledAt: noon.UnixMilli()}
-		l.registered(fact.Origin{}, noon, &nucleicpb.Fact{Kind: nucleicpb.KindRegistered, Registered: s})
+		l.addSwab(fact.Origin{}, noon, &nucleicpb.Fact{Kind: nucleicpb.KindRegistered, Registered: s})
 		s.SampledAt = noon.AddDate(0, 0, -2).UnixMilli()
-		l.right = map[string]bool{saidOfSwab(&s): kept}
+		l.keepKeys = map[string]bool{swabKey(&s): kept}
 		l.sampled(fact.Origin{}, noon.Add(time.Minute), &nucleicpb.Sampled{Tube: s.Tube, Swab: s.Append(nil)})
-		if rows, _ := l.left(); (rows[0].refusal != nil) != kept {
+		if rows, _ := l.remaining(); (rows[0].refusal != nil) != kept {
 			t.Errorf("kept %t: %+v", kept, rows)
 		}
 		s.Revision = 2
 		l.sampled(fact.Origin{}, noon.Add(2*time.Hour), &nucleicpb.Sampled{Tube: s.Tube, Swab: s.Append(nil)})
-		if rows, _ := l.left(); rows[0].refusal != nil {
+		if rows, _ := l.remaining(); rows[0].refusal != nil {
 			t.Errorf("after its revision: %+v", rows)
 		}
 	}

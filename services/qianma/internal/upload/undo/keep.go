@@ -18,36 +18,37 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// The province keeps nothing of a duplicate, so only the mended file can tell which rows of the wrong
-// one were right. A row is right if that file says the same: these are what is compared.
+// The province does not store duplicates, so only the fixed file (--keep) shows which rows of the wrong upload
+// were correct. A stored row stays if the fixed file has a row with the same key. The functions below compute
+// the keys.
 
-func saidOfSwab(m *nucleicpb.Registered) string {
+func swabKey(m *nucleicpb.Registered) string {
 	return fmt.Sprintf("%q %x %d %q %d", m.Tube, m.Person, m.Pool, m.Site, m.SampledAt)
 }
 
-func saidOfResult(m *nucleicpb.Resulted) string {
+func resultKey(m *nucleicpb.Resulted) string {
 	return fmt.Sprintf("%q %q %d %d %d %d %d", m.Tube, m.Lab, m.Outcome, m.Status, m.ReceivedAt, m.TestedAt, m.ReportedAt)
 }
 
-// wordings are the ways in which a file may have said a result: the province fills in the times that a withdrawal lacks,
-// and the reception of a rerun that is amended.
-func wordings(m nucleicpb.Resulted) (all []string) {
+// resultKeys returns every key that a stored result may have in a file. There are several, because the
+// province fills in the missing times of a withdrawal, and the reception time of an amended rerun.
+func resultKeys(m nucleicpb.Resulted) (all []string) {
 	if bare := m; m.Status != nucleicpb.StatusFinal && m.ReceivedAt != 0 {
 		bare.ReceivedAt = 0
-		all = wordings(bare)
+		all = resultKeys(bare)
 	}
 	if m.Status != nucleicpb.StatusWithdrawn {
-		return append(all, saidOfResult(&m))
+		return append(all, resultKey(&m))
 	}
 	for _, times := range [][2]int64{{m.TestedAt, m.ReportedAt}, {m.TestedAt, 0}, {0, m.ReportedAt}, {0, 0}} {
 		m.TestedAt, m.ReportedAt = times[0], times[1]
-		all = append(all, saidOfResult(&m))
+		all = append(all, resultKey(&m))
 	}
 	return all
 }
 
-// saidOfDose has just what makes a dose a duplicate.
-func saidOfDose(m *vaccinepb.DoseGiven, vaccine, day string) string {
+// doseKey uses exactly the fields that make a dose a duplicate.
+func doseKey(m *vaccinepb.DoseGiven, vaccine, day string) string {
 	if vaccine != schedule.Covid {
 		m = &vaccinepb.DoseGiven{Person: m.Person, Batch: m.Batch, Site: m.Site}
 	}
@@ -71,7 +72,7 @@ type fileRow struct {
 	ReportedAt web.Time `json:"reported_at"`
 }
 
-// readKept reads the files of --keep, and counts the rows that cannot be read.
+// readKept returns the keys of the rows in the files of --keep, and the number of unreadable rows.
 func (c *Command) readKept(published func() *sheet.Published) (kept map[string]bool, unread int, err error) {
 	if len(c.Keep) == 0 {
 		return nil, 0, nil
@@ -108,7 +109,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 			if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
 				unread++
 			} else {
-				kept[in.said(c.Kind, hasher)] = true
+				kept[in.key(c.Kind, hasher)] = true
 				if in.Test != "" {
 					c.keptFindings = append(c.keptFindings, in.found())
 				}
@@ -122,7 +123,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 	return kept, unread, nil
 }
 
-// found is a row of results as a finding. One of COVID-19 has only its Result.
+// found converts a row of results to a finding. For COVID-19, only Result is set.
 func (in *fileRow) found() *nucleicpb.Found {
 	outcome, _ := nucleicpb.ParseOutcome(in.Outcome)
 	status, _ := nucleicpb.ParseStatus(in.Status)
@@ -132,13 +133,13 @@ func (in *fileRow) found() *nucleicpb.Found {
 	}}
 }
 
-// said is what the row says. One that the province would refuse says what no fact does.
-func (in *fileRow) said(kind string, hasher *identity.Hasher) string {
+// key returns the row's key. Parse errors are ignored, because the key of an invalid row matches no fact.
+func (in *fileRow) key(kind string, hasher *identity.Hasher) string {
 	if kind == "results" {
 		if in.Test != "" {
-			return saidOfFinding(in.found())
+			return findingKey(in.found())
 		}
-		return saidOfResult(&in.found().Result)
+		return resultKey(&in.found().Result)
 	}
 	person, _ := identity.ParsePerson(in.Person)
 	if in.Document != nil {
@@ -147,10 +148,10 @@ func (in *fileRow) said(kind string, hasher *identity.Hasher) string {
 		}
 	}
 	if kind == "doses" {
-		return saidOfDose(&vaccinepb.DoseGiven{Person: vaccinepb.Person(person), Product: in.Product, Batch: in.Batch, Dose: in.Dose, Site: in.Site}, cmp.Or(in.Vaccine, schedule.Covid), in.Day)
+		return doseKey(&vaccinepb.DoseGiven{Person: vaccinepb.Person(person), Product: in.Product, Batch: in.Batch, Dose: in.Dose, Site: in.Site}, cmp.Or(in.Vaccine, schedule.Covid), in.Day)
 	}
 	pool, _ := nucleicpb.ParsePool(strings.Trim(string(in.Pool), `"`))
-	return saidOfSwab(&nucleicpb.Registered{Tube: []byte(in.Tube), Person: person[:], Pool: pool, Site: []byte(in.Site), SampledAt: millis(in.SampledAt)})
+	return swabKey(&nucleicpb.Registered{Tube: []byte(in.Tube), Person: person[:], Pool: pool, Site: []byte(in.Site), SampledAt: millis(in.SampledAt)})
 }
 
 func millis(t web.Time) int64 {

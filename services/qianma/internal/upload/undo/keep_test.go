@@ -81,11 +81,11 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 			}
 			right, unread, err := command.readKept(nil)
 			l := newLedger(kind, picker{from: noon, to: noon.Add(time.Hour)})
-			l.right = right
+			l.keepKeys = right
 			if err = errors.Join(err, l.fold(fact.Origin{}, noon, c.fact("T001")), l.fold(fact.Origin{}, noon, c.fact("T002"))); err != nil || unread > 0 {
 				t.Fatal(unread, err)
 			}
-			if rows, _ := l.left(); len(rows) != 1 || len(l.kept) != 1 || !slices.Contains(rows[0].shown, "T002") {
+			if rows, _ := l.remaining(); len(rows) != 1 || len(l.kept) != 1 || !slices.Contains(rows[0].shown, "T002") {
 				t.Errorf("taken back: %+v; the file says %v", rows, right)
 			}
 		})
@@ -118,12 +118,12 @@ func TestADoseStaysHoweverTheMendedFileSpellsIt(t *testing.T) {
 	who := vaccinepb.Person(person(1))
 	mended := fileRow{Person: identity.Person(who).String(), Product: "麻腮风", Vaccine: "mmr", Site: "s", Day: "2022-01-08"}
 	l := newLedger("doses", picker{from: noon, to: noon.Add(time.Hour)})
-	l.right = map[string]bool{mended.said("doses", nil): true}
+	l.keepKeys = map[string]bool{mended.key("doses", nil): true}
 	m := vaccinepb.Immunised{Vaccine: "mmr", Given: vaccinepb.DoseGiven{Person: who, Product: "MMR", Site: "s", Day: 19000}}
 	if err := l.fold(fact.Origin{}, noon, m.AppendFact(nil)); err != nil {
 		t.Fatal(err)
 	}
-	if rows, _ := l.left(); len(rows) != 0 || len(l.kept) != 1 {
+	if rows, _ := l.remaining(); len(rows) != 0 || len(l.kept) != 1 {
 		t.Errorf("taken back: %+v", rows)
 	}
 }

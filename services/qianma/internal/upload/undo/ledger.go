@@ -18,7 +18,7 @@ import (
 	"qianma/vaccine/vaccinepb"
 )
 
-// source is whose rows are meant; what is left out may be anybody's.
+// source has the flags that select rows by their sender. An empty flag matches every row.
 type source struct {
 	Site     string `help:"Rows of this site." placeholder:"NAME"`
 	Lab      string `help:"Rows of this lab." placeholder:"NAME"`
@@ -27,7 +27,8 @@ type source struct {
 	Batch    string `help:"Doses of this batch." placeholder:"NAME"`
 }
 
-func (s *source) said() map[string]string {
+// filters returns the flags that are set, by name.
+func (s *source) filters() map[string]string {
 	out := map[string]string{}
 	for name, value := range map[string]string{"site": s.Site, "lab": s.Lab, "operator": s.Operator, "device": s.Device, "batch": s.Batch} {
 		if value != "" {
@@ -37,7 +38,7 @@ func (s *source) said() map[string]string {
 	return out
 }
 
-// What each kind of row has: who holds it, by what it can be named, and what is shown.
+// For each kind of row: the subsystem that stores it, the filters that apply, and the header of its table.
 var (
 	subsystems = map[string]string{"registrations": "nucleic", "results": "nucleic", "doses": "vaccine"}
 	fields     = map[string][]string{"registrations": {"site", "operator", "device"}, "results": {"lab", "operator"}, "doses": {"site", "operator", "batch"}}
@@ -48,18 +49,18 @@ var (
 	}
 )
 
-// row is one that is to be taken back.
+// row is a stored row that is selected for retraction.
 type row struct {
-	at      time.Time // when the province took it in
-	carrier string    // that did
+	at      time.Time // when the province accepted the row
+	carrier string    // the carrier that accepted it
 	person  [16]byte  // zero for a result
-	dated   int64     // the time that an erasure goes by
-	shown   []string  // without any person's data
+	dated   int64     // the time that is compared with an erasure's
+	shown   []string  // the cells to print, without personal data
 	body    correction
-	result  *nucleicpb.Resulted // of a result
+	result  *nucleicpb.Resulted // set for a result
 	finding *nucleicpb.Found
-	sampled *nucleicpb.Registered // of a swab for another disease
-	refusal error                 // why it cannot be taken back
+	sampled *nucleicpb.Registered // set for a swab for another disease
+	refusal error                 // why the row cannot be retracted
 }
 
 // correction is the body of POST /v1/corrections, of nucleic and of vaccine.
@@ -80,7 +81,8 @@ type correction struct {
 	Rebind *rebinding `json:"rebind,omitempty"`
 }
 
-// rebinding is the swab that a person keeps: a correction voids them in every use of a label.
+// rebinding names a swab to keep. Without it, a correction voids the person's swabs in every use of the tube's
+// label.
 type rebinding struct {
 	Person    string `json:"person"`
 	SampledAt string `json:"sampled_at"`
@@ -92,13 +94,13 @@ type binding struct {
 	revision     uint32
 }
 
-// spared is a swab that is not meant.
+// spared is a swab that is not selected.
 type spared struct {
 	identity  string
 	sampledAt int64
 }
 
-// picker knows which rows are meant.
+// picker selects rows by sender and period.
 type picker struct {
 	source   map[string]string
 	from, to time.Time
@@ -113,33 +115,33 @@ func (p *picker) picks(at time.Time, has map[string]string) bool {
 	return !at.Before(p.from) && !at.After(p.to)
 }
 
-// ledger gathers rows, and what is void among them.
+// ledger collects the selected rows, and the corrections and erasures that affect them.
 type ledger struct {
 	picker
 	kind string
-	rows map[string]row // by the fact's identity: both carriers may have taken it in
+	rows map[string]row // by the fact's identity, because both carriers may have accepted the fact
 
-	right map[string]bool // what the mended files say
-	kept  map[string]bool // those of it that would have been taken back
+	keepKeys map[string]bool // the keys of the rows in the files of --keep
+	kept     map[string]bool // the keepKeys that have spared a row
 
-	again      map[binding]spared                // the latest, where a person came under a label again
-	bindings   map[string]uint32                 // tube and person -> revision up to which it is void
-	results    map[string][]nucleicpb.Corrected  // by tube
-	voidSwabs  map[string][]nucleicpb.Registered // by tube: those for other diseases
-	otherSwabs map[string][]nucleicpb.Registered // by tube: all that were sent for other diseases
-	withdrawn  map[string][]*nucleicpb.Found     // by tube
-	protected  map[string][]*nucleicpb.Found     // by tube: those of --keep, and those that came after the span
-	findings   map[string][]*nucleicpb.Found     // by tube: all
-	repeated   map[string]bool                   // tubes of which a result may have been reported more than once
-	doses      map[vaccinepb.ID][]vaccinepb.ID   // fact -> its corrections
-	erased     map[retention.Person]int64        // until when
+	otherSampling map[binding]spared                // the person's latest spared swab under the same label
+	bindings      map[string]uint32                 // tube and person -> revision up to which it is void
+	results       map[string][]nucleicpb.Corrected  // by tube
+	voidSwabs     map[string][]nucleicpb.Registered // by tube: voided swabs for other diseases
+	otherSwabs    map[string][]nucleicpb.Registered // by tube: all swabs for other diseases
+	withdrawn     map[string][]*nucleicpb.Found     // by tube
+	protected     map[string][]*nucleicpb.Found     // by tube: findings in --keep, or accepted after the period
+	findings      map[string][]*nucleicpb.Found     // by tube: all
+	repeated      map[string]bool                   // tubes of which a result may have been reported more than once
+	doses         map[vaccinepb.ID][]vaccinepb.ID   // fact -> its corrections
+	erased        map[retention.Person]int64        // the time up to which each person is erased
 }
 
 func newLedger(kind string, p picker) *ledger {
-	return &ledger{picker: p, kind: kind, erased: map[retention.Person]int64{}, kept: map[string]bool{}, rows: map[string]row{}, again: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, voidSwabs: map[string][]nucleicpb.Registered{}, otherSwabs: map[string][]nucleicpb.Registered{}, withdrawn: map[string][]*nucleicpb.Found{}, protected: map[string][]*nucleicpb.Found{}, findings: map[string][]*nucleicpb.Found{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
+	return &ledger{picker: p, kind: kind, erased: map[retention.Person]int64{}, kept: map[string]bool{}, rows: map[string]row{}, otherSampling: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, voidSwabs: map[string][]nucleicpb.Registered{}, otherSwabs: map[string][]nucleicpb.Registered{}, withdrawn: map[string][]*nucleicpb.Found{}, protected: map[string][]*nucleicpb.Found{}, findings: map[string][]*nucleicpb.Found{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
 }
 
-// fold takes a fact in. What only a newer build knows is none of these.
+// fold adds a fact to the ledger. It ignores kinds that only a newer build knows.
 func (l *ledger) fold(o fact.Origin, at time.Time, raw []byte) error {
 	if retention.Is(raw) {
 		if e, ok := retention.DecodeErasure(raw); ok {
@@ -148,7 +150,7 @@ func (l *ledger) fold(o fact.Origin, at time.Time, raw []byte) error {
 		return nil
 	}
 	if l.kind == "doses" {
-		return l.vaccine(o, at, raw)
+		return l.addVaccineFact(o, at, raw)
 	}
 	var f nucleicpb.Fact
 	kind, err := f.Decode(bytes.Clone(raw))
@@ -158,20 +160,20 @@ func (l *ledger) fold(o fact.Origin, at time.Time, raw []byte) error {
 	case err != nil:
 		return err
 	case kind == nucleicpb.KindCorrected:
-		l.corrected(&f.Corrected)
+		l.addCorrection(&f.Corrected)
 	case kind == nucleicpb.KindRegistered && l.kind == "registrations" && !nucleicpb.IsNameless(f.Registered.Person):
-		l.registered(o, at, &f)
+		l.addSwab(o, at, &f)
 	case kind == nucleicpb.KindSampled && l.kind == "registrations":
 		l.sampled(o, at, &f.Sampled)
 	case kind == nucleicpb.KindFound && l.kind == "results":
-		l.found(o, at, &f)
+		l.addFinding(o, at, &f)
 	case f.Result() != nil && l.kind == "results":
-		l.resulted(o, at, &f)
+		l.addResult(o, at, &f)
 	}
 	return nil
 }
 
-func (l *ledger) corrected(m *nucleicpb.Corrected) {
+func (l *ledger) addCorrection(m *nucleicpb.Corrected) {
 	if len(m.Person) == 0 {
 		l.results[string(m.Tube)] = append(l.results[string(m.Tube)], *m)
 		return
@@ -180,16 +182,16 @@ func (l *ledger) corrected(m *nucleicpb.Corrected) {
 	l.bindings[who] = max(l.bindings[who], m.Revision)
 }
 
-func (l *ledger) registered(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
+func (l *ledger) addSwab(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	m := &f.Registered
 	picked := l.picksSwab(at, m)
-	if !picked || len(m.Person) != nucleicpb.PersonSize || l.spares(saidOfSwab(m)) {
-		if b := (binding{string(m.Tube), string(m.Person), m.Rev()}); (f.Again() || picked) && m.SampledAt > l.again[b].sampledAt {
-			l.again[b] = spared{string(f.AppendIdentity(nil)), m.SampledAt}
+	if !picked || len(m.Person) != nucleicpb.PersonSize || l.spares(swabKey(m)) {
+		if b := (binding{string(m.Tube), string(m.Person), m.Rev()}); (f.Again() || picked) && m.SampledAt > l.otherSampling[b].sampledAt {
+			l.otherSampling[b] = spared{string(f.AppendIdentity(nil)), m.SampledAt}
 		}
 		return
 	}
-	l.keep(f.AppendIdentity(nil), rowOfSwab(o, at, m))
+	l.selectRow(f.AppendIdentity(nil), rowOfSwab(o, at, m))
 }
 
 func (p *picker) picksSwab(at time.Time, m *nucleicpb.Registered) bool {
@@ -204,33 +206,33 @@ func rowOfSwab(o fact.Origin, at time.Time, m *nucleicpb.Registered) row {
 	}
 }
 
-func (l *ledger) resulted(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
+func (l *ledger) addResult(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	m := f.Result()
 	if f.Again() {
 		l.repeated[string(m.Tube)] = true
 	}
-	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || slices.ContainsFunc(wordings(*m), l.spares) {
+	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || slices.ContainsFunc(resultKeys(*m), l.spares) {
 		return
 	}
-	tested, outcome, said := time.UnixMilli(m.TestedAt), m.Outcome.String(), m.Outcome.String()
+	tested, outcome, label := time.UnixMilli(m.TestedAt), m.Outcome.String(), m.Outcome.String()
 	if m.Outcome == nucleicpb.OutcomeUnknown {
 		outcome = ""
 	}
 	status := ""
 	if m.Status != nucleicpb.StatusFinal {
 		status = m.Status.String()
-		said = strings.TrimSpace(status + " " + outcome)
+		label = strings.TrimSpace(status + " " + outcome)
 	}
-	l.keep(f.AppendIdentity(nil), row{
+	l.selectRow(f.AppendIdentity(nil), row{
 		at: at, carrier: o.Carrier, result: m,
-		shown: []string{string(m.Tube), string(m.Lab), said, term.Time(tested)},
+		shown: []string{string(m.Tube), string(m.Lab), label, term.Time(tested)},
 		body:  correction{Tube: string(m.Tube), Revision: m.Revision, Lab: string(m.Lab), Outcome: outcome, Status: status, TestedAt: instant(m.TestedAt)},
 	})
 }
 
 func instant(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
 
-func (l *ledger) vaccine(o fact.Origin, at time.Time, raw []byte) error {
+func (l *ledger) addVaccineFact(o fact.Origin, at time.Time, raw []byte) error {
 	f, err := vaccinepb.Decode(raw)
 	if errors.Is(err, vaccinepb.ErrUnknown) {
 		return nil
@@ -248,8 +250,8 @@ func (l *ledger) vaccine(o fact.Origin, at time.Time, raw []byte) error {
 	if f.IsCovid() {
 		vaccine, number = schedule.Covid, strconv.Itoa(int(m.Dose))
 	}
-	if l.picks(at, map[string]string{"site": m.Site, "operator": m.Operator, "batch": m.Batch}) && !l.spares(saidOfDose(m, vaccine, dayOf(m))) {
-		l.keep(id[:], row{
+	if l.picks(at, map[string]string{"site": m.Site, "operator": m.Operator, "batch": m.Batch}) && !l.spares(doseKey(m, vaccine, dayOf(m))) {
+		l.selectRow(id[:], row{
 			at: at, carrier: o.Carrier, person: m.Person, dated: f.Time(),
 			shown: []string{m.Site, m.Product, m.Batch, number, vaccine, dayOf(m)},
 			body:  correction{Person: identity.Person(m.Person).String(), Fact: id.String()},
@@ -258,30 +260,30 @@ func (l *ledger) vaccine(o fact.Origin, at time.Time, raw []byte) error {
 	return nil
 }
 
-// spares reports whether a mended file repeats a row, and counts it.
-func (l *ledger) spares(said string) bool {
-	if l.right[said] {
-		l.kept[said] = true
+// spares reports whether a file of --keep has a row with this key, and records the match.
+func (l *ledger) spares(key string) bool {
+	if l.keepKeys[key] {
+		l.kept[key] = true
 	}
-	return l.right[said]
+	return l.keepKeys[key]
 }
 
-// keep remembers a row as the carrier told it that took it in first.
-func (l *ledger) keep(identity []byte, r row) {
+// selectRow adds a row to retract. If both carriers accepted the row, the earlier copy wins.
+func (l *ledger) selectRow(identity []byte, r row) {
 	if old, twice := l.rows[string(identity)]; !twice || r.at.Before(old.at) {
 		l.rows[string(identity)] = r
 	}
 }
 
-// left are the rows that still count, in the order in which they came, and how many no
-// longer do.
-func (l *ledger) left() (rows []row, before int) {
+// remaining returns the selected rows that are still in effect, in order of arrival, and the number that are
+// already void.
+func (l *ledger) remaining() (rows []row, voided int) {
 	for id, r := range l.rows {
-		if until, ok := l.erased[r.person]; ok && r.dated <= until || r.dated < 0 { // or the mark of an erased dose
+		if until, ok := l.erased[r.person]; ok && r.dated <= until || r.dated < 0 { // a negative time marks an erased dose
 			continue
 		}
-		if l.void(id, &r) {
-			before++
+		if l.isVoid(id, &r) {
+			voided++
 			continue
 		}
 		if r.finding != nil {
@@ -289,21 +291,21 @@ func (l *ledger) left() (rows []row, before int) {
 		} else if l.kind == "registrations" && r.sampled == nil {
 			r.refusal = l.checkVoid(&r)
 		}
-		// Only where it tells reports apart: a process of release 0.2 does not know the field.
+		// Send ReportedAt only if it distinguishes reports, because release 0.2 does not know the field.
 		if r.result != nil && (r.body.Status != "" || l.repeated[r.body.Tube]) {
 			r.body.ReportedAt = instant(r.result.ReportedAt)
 		}
-		other, has := l.again[binding{r.body.Tube, string(r.person[:]), r.body.Revision}]
-		if _, meant := l.rows[other.identity]; has && !meant && r.sampled == nil {
+		other, has := l.otherSampling[binding{r.body.Tube, string(r.person[:]), r.body.Revision}]
+		if _, selected := l.rows[other.identity]; has && !selected && r.sampled == nil {
 			r.body.Rebind = &rebinding{r.body.Person, instant(other.sampledAt)}
 		}
 		rows = append(rows, r)
 	}
 	slices.SortFunc(rows, func(a, b row) int { return cmp.Or(a.at.Compare(b.at), slices.Compare(a.shown, b.shown)) })
-	return rows, before
+	return rows, voided
 }
 
-func (l *ledger) void(id string, r *row) bool {
+func (l *ledger) isVoid(id string, r *row) bool {
 	if r.finding != nil {
 		return l.isWithdrawn(r.finding)
 	}
@@ -313,10 +315,10 @@ func (l *ledger) void(id string, r *row) bool {
 	case "results":
 		return slices.ContainsFunc(l.results[r.body.Tube], func(c nucleicpb.Corrected) bool { return c.Voids(r.result) })
 	}
-	return l.named(vaccinepb.ID([]byte(id)))
+	return l.isCorrected(vaccinepb.ID([]byte(id)))
 }
 
-// named reports whether a correction that stands itself names the fact.
-func (l *ledger) named(id vaccinepb.ID) bool {
-	return slices.ContainsFunc(l.doses[id], func(c vaccinepb.ID) bool { return !l.named(c) })
+// isCorrected reports whether the fact has a correction that has not itself been corrected.
+func (l *ledger) isCorrected(id vaccinepb.ID) bool {
+	return slices.ContainsFunc(l.doses[id], func(c vaccinepb.ID) bool { return !l.isCorrected(c) })
 }

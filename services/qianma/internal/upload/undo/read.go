@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// reader reads what a province has taken in since a moment.
+// reader reads the facts that a province has accepted since a given time.
 type reader struct {
 	w     *world.World
 	calls member.Calls
@@ -20,65 +20,65 @@ type reader struct {
 	heard map[string]bool // whether a carrier has answered for every shard
 }
 
-// holding is who holds most of an origin, and how much.
+// holding has an origin's highest sequence number, and the processes that have reached it.
 type holding struct {
 	last  uint64
 	names []string
 }
 
-// read hands fn the facts of a subsystem, those of each origin in order.
+// read calls fn for each fact of a subsystem. The facts of each origin are in order.
 func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Origin, at time.Time, raw []byte) error) error {
-	found, told := map[string]holding{}, map[string]world.Marks{}
+	holdings, marks := map[string]holding{}, map[string]world.Marks{}
 	for _, p := range r.w.Topology.Select("", subsystem) {
 		m, err := r.w.Marks(ctx, p.Name)
 		if err != nil {
-			continue // another has it
+			continue // another replica may answer
 		}
-		told[p.Name] = m
+		marks[p.Name] = m
 		for name, mark := range m.Origins {
-			h := found[name]
+			h := holdings[name]
 			if mark.Seq > h.last {
 				h = holding{last: mark.Seq}
 			}
 			if mark.Seq == h.last {
 				h.names = append(h.names, p.Name)
 			}
-			found[name] = h
+			holdings[name] = h
 		}
 	}
-	if len(found) == 0 {
+	if len(holdings) == 0 {
 		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers", "qianma status says why; then try again")
 	}
-	if shards := r.w.Unheard("", subsystem, told); shards != nil {
+	if shards := r.w.Unheard("", subsystem, marks); shards != nil {
 		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" answers", "qianma status says why; then try again")
 	}
 	for _, carrier := range r.w.Topology.Carriers {
-		r.heard[carrier] = r.w.Unheard(carrier, subsystem, told) == nil
+		r.heard[carrier] = r.w.Unheard(carrier, subsystem, marks) == nil
 	}
-	for name, h := range found {
+	for name, h := range holdings {
 		o, err := fact.ParseOrigin(name)
 		if err != nil {
 			return err
 		}
-		if err := r.origin(ctx, o, h, fn); err != nil {
+		if err := r.readOrigin(ctx, o, h, fn); err != nil {
 			return fmt.Errorf("facts of %s: %w", name, err)
 		}
 	}
 	return nil
 }
 
-func (r *reader) origin(ctx context.Context, o fact.Origin, h holding, fn func(fact.Origin, time.Time, []byte) error) error {
-	at, err := r.begin(ctx, o, h)
+func (r *reader) readOrigin(ctx context.Context, o fact.Origin, h holding, fn func(fact.Origin, time.Time, []byte) error) error {
+	at, err := r.findStart(ctx, o, h)
 	if err != nil {
 		return err
 	}
 	for at < h.last {
-		blocks, err := r.ask(ctx, o, h, at, readBytes)
+		blocks, err := r.fetch(ctx, o, h, at, readBytes)
 		if err != nil {
 			return err
 		}
 		for i := range blocks {
-			if err := each(&blocks[i], func(at time.Time, raw []byte) error { return fn(o, at, raw) }); err != nil {
+			if err := eachFact(&blocks[i], func(at time.Time, raw []byte) error { return fn(o, at, raw) }); err != nil {
 				return err
 			}
 			at = blocks[i].Last()
@@ -87,25 +87,25 @@ func (r *reader) origin(ctx context.Context, o fact.Origin, h holding, fn func(f
 	return nil
 }
 
-// each hands fn the facts of a block until it has trouble with one.
-func each(b *fact.Block, fn func(at time.Time, raw []byte) error) (err error) {
-	broken := b.Facts(func(_ uint64, raw []byte) bool {
+// eachFact calls fn for each fact of a block, and stops at the first error.
+func eachFact(b *fact.Block, fn func(at time.Time, raw []byte) error) (err error) {
+	decodeErr := b.Facts(func(_ uint64, raw []byte) bool {
 		err = fn(time.Unix(0, b.Stamp), raw)
 		return err == nil
 	})
-	return errors.Join(err, broken)
+	return errors.Join(err, decodeErr)
 }
 
 // slack is how much later than its neighbours a block may have been stamped: leaders
 // change, and their clocks differ.
 const slack = time.Minute
 
-// begin finds, by halves, the fact behind which the span begins.
-func (r *reader) begin(ctx context.Context, o fact.Origin, h holding) (uint64, error) {
+// findStart returns, by binary search, the sequence number after which the period begins.
+func (r *reader) findStart(ctx context.Context, o fact.Origin, h holding) (uint64, error) {
 	low, high := uint64(0), h.last
 	for low < high {
 		middle := low + (high-low)/2
-		blocks, err := r.ask(ctx, o, h, middle, 1)
+		blocks, err := r.fetch(ctx, o, h, middle, 1)
 		if err != nil {
 			return 0, err
 		}
@@ -121,15 +121,15 @@ func (r *reader) begin(ctx context.Context, o fact.Origin, h holding) (uint64, e
 // readBytes is about how much one answer holds.
 const readBytes = 4 << 20
 
-// ask asks one holder after another; the answer has at least one block.
-func (r *reader) ask(ctx context.Context, o fact.Origin, h holding, after uint64, bytes int) ([]fact.Block, error) {
-	var faults []error
+// fetch tries each holder in turn. On success it returns at least one block.
+func (r *reader) fetch(ctx context.Context, o fact.Origin, h holding, after uint64, bytes int) ([]fact.Block, error) {
+	var errs []error
 	for _, name := range h.names {
 		blocks, err := member.Facts{Shard: int(o.Shard), Origin: o.String(), After: after, Bytes: bytes}.Ask(ctx, r.calls, name)
 		if err == nil && len(blocks) > 0 {
 			return blocks, nil
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return nil, problem.Wrap(errors.Join(faults...), problem.Unavailable, "nobody hands out what was uploaded", "qianma status says who is unreachable; then try again")
+	return nil, problem.Wrap(errors.Join(errs...), problem.Unavailable, "nobody hands out what was uploaded", "qianma status says who is unreachable; then try again")
 }

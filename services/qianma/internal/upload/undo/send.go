@@ -19,7 +19,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// retract sends a correction for each row, and says what became of them.
+// retract sends a correction for each row, and prints the outcome.
 func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Province, rows []row) error {
 	s := &sender{api: p.API("", askMax), subsystem: subsystems[c.Kind], wait: c.Wait, named: c.By != ""}
 	s.api.HTTP = p.Client(&http.Transport{MaxIdleConnsPerHost: workers}, access.Officer)
@@ -30,7 +30,7 @@ func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Pro
 	for i := range rows {
 		rows[i].body.Reason, rows[i].body.Operator = c.Why, c.By
 	}
-	failed := s.all(ctx, rows)
+	failed := s.sendAll(ctx, rows)
 	left := 0
 	for _, n := range failed {
 		left += n
@@ -38,9 +38,9 @@ func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Pro
 	out.Printf("%d of %d %s are retracted\n", len(rows)-left-len(s.waiting), len(rows), c.Kind)
 	fmt.Fprint(out.Err, s.unshared.String())
 	showWaiting(out, s.waiting)
-	if len(s.beyond) > 0 {
+	if len(s.extraVoided) > 0 {
 		out.Printf("%d people had further swabs under the same label, which are void too; upload those that were right with --set revision=2. The labels: %s\n",
-			len(s.beyond), strings.Join(slices.Compact(slices.Sorted(slices.Values(s.beyond))), " "))
+			len(s.extraVoided), strings.Join(slices.Compact(slices.Sorted(slices.Values(s.extraVoided))), " "))
 	}
 	if len(s.unread) > 0 {
 		out.Printf("%d answers could not be read; their people may have lost further swabs under the same label. Look at: %s\n",
@@ -55,13 +55,13 @@ func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Pro
 	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are not known to be retracted", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
 }
 
-// showWaiting names the proposals of the rows that one person may not take back.
+// showWaiting prints the proposals for the corrections that need a second person's approval.
 func showWaiting(out *term.Output, proposals []string) {
 	if len(proposals) == 0 {
 		return
 	}
 	out.Printf("for %d the correction waits for a second person; they count until it is approved:\n", len(proposals))
-	proposals = slices.Compact(slices.Sorted(slices.Values(proposals))) // a person's rows in one tube share theirs
+	proposals = slices.Compact(slices.Sorted(slices.Values(proposals))) // a person's rows in one tube share a proposal
 	for _, id := range proposals[:min(samples, len(proposals))] {
 		out.Printf("  qianma access approve %s\n", id)
 	}
@@ -77,44 +77,44 @@ type sender struct {
 	wait      time.Duration
 	named     bool // --by was given
 
-	mu      sync.Mutex
-	waiting []string // proposals
-	beyond  []string // tubes, once for each person who lost more than one swab
-	unread  []string // tubes of which the answer did not say that
+	mu          sync.Mutex
+	waiting     []string // proposals
+	extraVoided []string // tubes, once for each person who lost more than one swab
+	unread      []string // tubes whose receipt could not be read
 
 	unshared strings.Builder // the warning that one carrier alone holds the corrections
 }
 
-// workers is how many corrections are under way at once: they share the syncs of a few disks,
-// and are few beside those who test and show codes.
+// workers is the number of concurrent corrections. It is large enough to share disk syncs, and small beside
+// the normal load.
 const workers = 64
 
-// all returns how many rows could not be taken back, by the reason.
-func (s *sender) all(ctx context.Context, rows []row) map[string]int {
+// sendAll retracts the rows concurrently. It returns the number of failures for each message.
+func (s *sender) sendAll(ctx context.Context, rows []row) map[string]int {
 	failed := map[string]int{}
 	var work sync.WaitGroup
-	turn := make(chan int)
+	queue := make(chan int)
 	for range min(workers, len(rows)) {
 		work.Go(func() {
-			for i := range turn {
-				if err := s.one(ctx, &rows[i], i >= len(rows)-workers); err != nil {
+			for i := range queue {
+				if err := s.sendOne(ctx, &rows[i], i >= len(rows)-workers); err != nil {
 					s.mu.Lock()
-					failed[s.whyLeft(err)]++
+					failed[s.failureText(err)]++
 					s.mu.Unlock()
 				}
 			}
 		})
 	}
 	for i := range rows {
-		turn <- i
+		queue <- i
 	}
-	close(turn)
+	close(queue)
 	work.Wait()
 	return failed
 }
 
-// whyLeft words a refusal. What the province calls the operator of a correction is --by here.
-func (s *sender) whyLeft(err error) string {
+// failureText describes a failure. If the correction lacks its operator, the text points to --by.
+func (s *sender) failureText(err error) string {
 	p := problem.From(err)
 	if p.Code == "invalid_operator" || p.Code == problem.Invalid && s.subsystem == subsystems["doses"] && !s.named { // doses have one code for all fields
 		return p.Message + "; say who takes the rows back with --by NAME"
@@ -122,9 +122,9 @@ func (s *sender) whyLeft(err error) string {
 	return p.Message
 }
 
-// one asks the carrier that took the row in, then the other, until one answers. The last rows wait
-// for the other carrier, which gets each log in order.
-func (s *sender) one(ctx context.Context, r *row, last bool) error {
+// sendOne retracts a row, preferring the carrier that accepted it. Only the last rows wait for replication,
+// because the other carrier receives each log in order.
+func (s *sender) sendOne(ctx context.Context, r *row, last bool) error {
 	if r.refusal != nil {
 		return r.refusal
 	}
@@ -140,7 +140,7 @@ func (s *sender) one(ctx context.Context, r *row, last bool) error {
 	request.Prefer = r.carrier
 	res, err := api.Do(ctx, request)
 	if err != nil {
-		if slices.Contains(done, problem.From(err).Code) {
+		if slices.Contains(alreadyRetractedCodes, problem.From(err).Code) {
 			return nil
 		}
 		return err
@@ -155,11 +155,11 @@ func (s *sender) one(ctx context.Context, r *row, last bool) error {
 		return nil // its approver is shown every swab
 	}
 	receipt, err := res.Receipt(1)
-	if err != nil && r.body.Tube != "" && r.body.Person != "" { // another run would pass the row over
+	if err != nil && r.body.Tube != "" && r.body.Person != "" { // warn now, because another run would skip the row
 		s.unread = append(s.unread, r.body.Tube)
 	}
 	if len(receipt.Rows) > 0 && receipt.Rows[0].Code == "other_swabs_voided" {
-		s.beyond = append(s.beyond, r.body.Tube)
+		s.extraVoided = append(s.extraVoided, r.body.Tube)
 	}
 	return err
 }
@@ -179,8 +179,8 @@ func (c correction) request() client.Request {
 	return nucleicapi.Correct(body).Request()
 }
 
-// done are refusals of what was taken back already.
-var done = []problem.Code{"already_corrected", "result_voided"}
+// alreadyRetractedCodes are the error codes that count as success.
+var alreadyRetractedCodes = []problem.Code{"already_corrected", "result_voided"}
 
 // askMax bounds a request to one node.
 const askMax = 10 * time.Second

@@ -43,13 +43,13 @@ type Command struct {
 // Validate requires a source, because a period alone would select every sender's rows.
 func (c *Command) Validate() error {
 	known := fields[c.Kind]
-	said := c.said()
-	for name := range said {
+	filters := c.filters()
+	for name := range filters {
 		if !slices.Contains(known, name) {
 			return fmt.Errorf("%s have no %s: name the rows by %s", c.Kind, name, strings.Join(known, ", "))
 		}
 	}
-	if len(said) == 0 {
+	if len(filters) == 0 {
 		return fmt.Errorf("say whose rows are retracted: --%s", strings.Join(known, ", --"))
 	}
 	return nil
@@ -115,9 +115,9 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 	defer w.Close()
 	calls := w.Calls()
 	defer calls.Close()
-	l := newLedger(c.Kind, picker{source: c.said(), from: from, to: to})
+	l := newLedger(c.Kind, picker{source: c.filters(), from: from, to: to})
 	var unread int
-	if l.right, unread, err = c.readKept(c.published(ctx)); err != nil {
+	if l.keepKeys, unread, err = c.readKept(c.published(ctx)); err != nil {
 		return nil, 0, err
 	}
 	for _, m := range c.keptFindings {
@@ -128,7 +128,7 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 		return nil, 0, err
 	}
 	c.printOmissions(out, r, l, unread)
-	rows, corrected = l.left()
+	rows, corrected = l.remaining()
 	return rows, corrected, nil
 }
 
@@ -190,7 +190,7 @@ func show(out *term.Output, kind string, rows []row, corrected int) {
 	out.Table(heads[kind], lines)
 }
 
-// duplicates says what becomes of rows that a later upload repeated.
+// duplicates returns advice about rows that a later upload repeated.
 func (c *Command) duplicates() string {
 	if len(c.Keep) == 0 {
 		return "rows that a later upload repeated as duplicates are among them: name the fixed file with --keep FILE, and they stay"

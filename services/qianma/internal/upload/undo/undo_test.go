@@ -61,7 +61,7 @@ func TestReadingBeginsAtTheSpan(t *testing.T) {
 	}
 	r := &reader{calls: s, since: noon.Add(4940 * time.Minute)}
 	var got []time.Time
-	err := r.origin(t.Context(), o, holding{last: 10_000, names: []string{"a"}}, func(_ fact.Origin, at time.Time, _ []byte) error {
+	err := r.readOrigin(t.Context(), o, holding{last: 10_000, names: []string{"a"}}, func(_ fact.Origin, at time.Time, _ []byte) error {
 		got = append(got, at)
 		return nil
 	})
@@ -74,7 +74,7 @@ func TestReadingBeginsAtTheSpan(t *testing.T) {
 	if s.asked > 20 {
 		t.Errorf("the replica was asked %d times", s.asked)
 	}
-	if (&reader{calls: s, since: noon.Add(-time.Hour)}).origin(t.Context(), o, holding{last: 10_000, names: []string{"a"}}, func(fact.Origin, time.Time, []byte) error {
+	if (&reader{calls: s, since: noon.Add(-time.Hour)}).readOrigin(t.Context(), o, holding{last: 10_000, names: []string{"a"}}, func(fact.Origin, time.Time, []byte) error {
 		return errors.New("stop")
 	}) == nil {
 		t.Error("a fact that cannot be read was passed over")
@@ -99,7 +99,7 @@ func TestNobodyWhoIsErasedIsTakenBack(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if rows, _ := l.left(); len(rows) != 1 || rows[0].person != [16]byte(person(2)) {
+	if rows, _ := l.remaining(); len(rows) != 1 || rows[0].person != [16]byte(person(2)) {
 		t.Errorf("%+v", rows)
 	}
 }
@@ -132,7 +132,7 @@ func TestWhoseRowsAreTakenBack(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	rows, before := l.left()
+	rows, before := l.remaining()
 	var got []string
 	for _, r := range rows {
 		got = append(got, fmt.Sprintf("%s %s %d", r.carrier, r.body.Tube, r.body.Revision))
@@ -170,7 +170,7 @@ func TestResultsAndDosesThatWereCorrected(t *testing.T) {
 	}
 	void := nucleicpb.Corrected{Tube: []byte("T001"), Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive}
 	fold(results, void.AppendFact(nil))
-	if rows, before := results.left(); len(rows) != 1 || before != 1 || rows[0].body.Tube != "T002" || rows[0].body.Outcome != "positive" {
+	if rows, before := results.remaining(); len(rows) != 1 || before != 1 || rows[0].body.Tube != "T002" || rows[0].body.Outcome != "positive" {
 		t.Errorf("results: %+v, %d corrected before", rows, before)
 	}
 
@@ -189,7 +189,7 @@ func TestResultsAndDosesThatWereCorrected(t *testing.T) {
 	correct(give(1))
 	stands := give(2)
 	correct(correct(stands))
-	if rows, before := doses.left(); len(rows) != 1 || before != 1 || rows[0].body.Fact != stands.String() {
+	if rows, before := doses.remaining(); len(rows) != 1 || before != 1 || rows[0].body.Fact != stands.String() {
 		t.Errorf("doses: %+v, %d corrected before", rows, before)
 	}
 }
@@ -206,7 +206,7 @@ func TestACorrectionNamesOneReportOfSeveral(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	rows, _ := l.left()
+	rows, _ := l.remaining()
 	for _, r := range rows {
 		got = append(got, r.body.Tube+","+r.body.Status+","+r.body.ReportedAt)
 	}
@@ -243,7 +243,7 @@ func TestARowIsSentUntilItIsAnswered(t *testing.T) {
 	}))
 	defer s.Close()
 	send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
-	failed := send.all(t.Context(), []row{{body: correction{Tube: "gone"}}, {body: correction{Tube: "refused"}}, {body: correction{Tube: "late"}}, {body: correction{Tube: "positive"}}})
+	failed := send.sendAll(t.Context(), []row{{body: correction{Tube: "gone"}}, {body: correction{Tube: "refused"}}, {body: correction{Tube: "late"}}, {body: correction{Tube: "positive"}}})
 	if len(failed) != 1 || failed["not yours"] != 1 || !slices.Equal(slices.Sorted(maps.Values(keys)), []int{1, 1, 1, 3}) || !slices.Equal(send.waiting, []string{"q_1"}) {
 		t.Errorf("left: %v; asked: %v; waiting: %v", failed, keys, send.waiting)
 	}
@@ -295,7 +295,7 @@ func TestTheMendedUploadOutlastsTheUndo(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	rows, _ := l.left()
+	rows, _ := l.remaining()
 	want := rebinding{identity.Person(person(1)).String(), "2022-03-13T12:00:00Z"}
 	if len(rows) != 2 || rows[0].body.Rebind == nil || *rows[0].body.Rebind != want || rows[1].body.Rebind != nil {
 		t.Errorf("%+v", rows)
@@ -309,8 +309,8 @@ func TestSwabsThatAreVoidBesidesAreNamed(t *testing.T) {
 	}))
 	defer s.Close()
 	send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
-	if failed := send.all(t.Context(), []row{{body: correction{Tube: "T001"}}}); len(failed) > 0 || !slices.Equal(send.beyond, []string{"T001"}) {
-		t.Errorf("left: %v; named: %v", failed, send.beyond)
+	if failed := send.sendAll(t.Context(), []row{{body: correction{Tube: "T001"}}}); len(failed) > 0 || !slices.Equal(send.extraVoided, []string{"T001"}) {
+		t.Errorf("left: %v; named: %v", failed, send.extraVoided)
 	}
 }
 
@@ -318,7 +318,7 @@ func TestAnAnswerThatIsNoReceiptTakesNothingBack(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{}`) }))
 	defer s.Close()
 	send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
-	if failed := send.all(t.Context(), []row{{body: correction{Tube: "T001", Person: "p_1"}}}); len(failed) != 1 || !slices.Equal(send.unread, []string{"T001"}) {
+	if failed := send.sendAll(t.Context(), []row{{body: correction{Tube: "T001", Person: "p_1"}}}); len(failed) != 1 || !slices.Equal(send.unread, []string{"T001"}) {
 		t.Errorf("left: %v; named: %v", failed, send.unread)
 	}
 }
@@ -334,7 +334,7 @@ func TestAnUndoThatOneCarrierHoldsSaysSoOnce(t *testing.T) {
 		}))
 		t.Cleanup(s.Close)
 		send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
-		if failed := send.all(t.Context(), make([]row, workers+2)); len(failed) > 0 || strings.Count(send.unshared.String(), "only unicom") != warnings {
+		if failed := send.sendAll(t.Context(), make([]row, workers+2)); len(failed) > 0 || strings.Count(send.unshared.String(), "only unicom") != warnings {
 			t.Errorf("%s: left: %v; said: %q", reaches, failed, &send.unshared)
 		}
 	}
@@ -347,14 +347,14 @@ func TestADoseThatTheMendedFileGivesAnotherVaccineIsTakenBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := newLedger("doses", picker{from: noon, to: noon.Add(time.Hour)})
-	l.right = map[string]bool{mended.said("doses", nil): true}
+	l.keepKeys = map[string]bool{mended.key("doses", nil): true}
 	for _, vaccine := range []string{"mmr", "opv"} {
 		m := vaccinepb.Immunised{Vaccine: vaccine, Given: vaccinepb.DoseGiven{Person: who, Product: "A1", Site: "s", Day: 19000}}
 		if err := l.fold(fact.Origin{Carrier: "unicom"}, noon, m.AppendFact(nil)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if rows, _ := l.left(); len(rows) != 1 || !slices.Equal(rows[0].shown, []string{"s", "A1", "", "-", "mmr", "2022-01-08"}) {
+	if rows, _ := l.remaining(); len(rows) != 1 || !slices.Equal(rows[0].shown, []string{"s", "A1", "", "-", "mmr", "2022-01-08"}) {
 		t.Errorf("%+v", rows)
 	}
 	if advice := (&Command{Kind: "doses", Keep: []string{"mended.csv"}}).duplicates(); strings.Contains(advice, "pool") {
@@ -366,12 +366,12 @@ func TestAMissingOperatorNamesItsFlag(t *testing.T) {
 	rows := []row{{refusal: problem.New("invalid_operator", "the operator is missing", "send it")}, {refusal: problem.New(problem.Invalid, "a field is empty", "in any words")}}
 	for kind, want := range map[string]int{"doses": 2, "results": 1} {
 		s := &sender{subsystem: subsystems[kind]}
-		if failed := s.all(t.Context(), rows); strings.Count(fmt.Sprint(failed), "--by") != want {
+		if failed := s.sendAll(t.Context(), rows); strings.Count(fmt.Sprint(failed), "--by") != want {
 			t.Error(kind, failed)
 		}
 	}
 	named := &sender{subsystem: subsystems["doses"], named: true}
-	if why := named.whyLeft(rows[1].refusal); strings.Contains(why, "--by") {
+	if why := named.failureText(rows[1].refusal); strings.Contains(why, "--by") {
 		t.Error(why)
 	}
 }
