@@ -68,7 +68,8 @@ type blockWriter struct {
 // add appends a row, and flushes the block when it is full.
 func (w *blockWriter) add(r *sheet.Row) error {
 	w.raw = appendRow(w.raw, r)
-	if w.rows++; w.rows == batchRows {
+	w.rows++
+	if w.rows == batchRows {
 		return w.flush()
 	}
 	return nil
@@ -238,7 +239,8 @@ func decodeRows(raw []byte) ([]sheet.Row, error) {
 	rows := make([]sheet.Row, 0, min(batchRows, len(raw)/64))
 	for len(d.raw) > 0 {
 		r := sheet.Row{Number: d.number(), Line: d.number(), Sheet: string(d.text())}
-		if r.JSON = d.text(); len(r.JSON) == 0 {
+		r.JSON = d.text()
+		if len(r.JSON) == 0 {
 			r.JSON = nil
 		}
 		n := d.number()
@@ -253,7 +255,8 @@ func decodeRows(raw []byte) ([]sheet.Row, error) {
 		if state/pathStep >= len(rowPaths) {
 			return nil, errDamaged
 		}
-		if r.Path, state = rowPaths[state/pathStep], state%pathStep; state != rowToSend {
+		r.Path, state = rowPaths[state/pathStep], state%pathStep
+		if state != rowToSend {
 			r.Reject = &sheet.Reject{Row: r.Number, Code: string(d.text()), Message: string(d.text()), Fix: string(d.text()), Omitted: state == rowOmitted}
 		}
 		rows = append(rows, r)

@@ -73,7 +73,8 @@ func (c *checker) add(ctx context.Context, f *sheet.File, row *sheet.Row) error 
 	c.cfg.markListed(f, row)
 	kept := *row
 	kept.Cells = nil
-	if c.rows = append(c.rows, kept); len(c.rows) < batchRows {
+	c.rows = append(c.rows, kept)
+	if len(c.rows) < batchRows {
 		return ctx.Err()
 	}
 	return c.flush(ctx)

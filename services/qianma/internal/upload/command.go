@@ -116,24 +116,11 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 		if ctx.Err() != nil {
 			break
 		}
-		upload := Run
-		if c.Check {
-			upload = Check
-		}
-		show := &show{stop: func() {}}
-		cfg.Progress = func(p Progress) { show.progress(p) }
-		cfg.settleLayout = func(path string) (sheet.Options, error) {
-			defer func() { show = newShow(source.Name) }() // progress would overwrite the questions
-			return c.settleLayout(ctx, out, source, path, cfg.Reading)
-		}
-		before, _ := os.Stat(source.Path) // nil for standard input
-		r, err := upload(ctx, cfg, source)
-		show.stop()
-		if r != nil && before != nil && before.Mode().IsRegular() && !unchanged(source.Path, before) {
-			r.Notes = append(r.Notes, "the file has changed since it was read: what is new in it goes up with the next upload")
-		}
+		r, err := c.uploadFile(ctx, out, cfg, source)
 		if r != nil {
-			c.newRows, c.rejected, c.kept = c.newRows+r.Accepted, c.rejected+r.Rejected, c.kept+r.Rows-r.Rejected-r.Omitted
+			c.newRows += r.Accepted
+			c.rejected += r.Rejected
+			c.kept += r.Rows - r.Rejected - r.Omitted
 		}
 		reports.add(r, named(err, source, len(sources)))
 		if !c.Check && c.hasProfiles() && mayNeedAnswers(r, err) {
@@ -142,6 +129,27 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	remind(cfg.Spool, out.Err)
 	return errors.Join(reports.end(), ctx.Err())
+}
+
+// uploadFile uploads or checks one file, and shows its progress.
+func (c *fileCommand) uploadFile(ctx context.Context, out *term.Output, cfg Config, source Source) (*Report, error) {
+	upload := Run
+	if c.Check {
+		upload = Check
+	}
+	show := &show{stop: func() {}}
+	cfg.Progress = func(p Progress) { show.progress(p) }
+	cfg.settleLayout = func(path string) (sheet.Options, error) {
+		defer func() { show = newShow(source.Name) }() // progress would overwrite the questions
+		return c.settleLayout(ctx, out, source, path, cfg.Reading)
+	}
+	before, _ := os.Stat(source.Path) // nil for standard input
+	r, err := upload(ctx, cfg, source)
+	show.stop()
+	if r != nil && before != nil && before.Mode().IsRegular() && !unchanged(source.Path, before) {
+		r.Notes = append(r.Notes, "the file has changed since it was read: what is new in it goes up with the next upload")
+	}
+	return r, err
 }
 
 type resumeCommand struct{ options }
@@ -215,22 +223,31 @@ func sourcesOf(args []string, skipped io.Writer) ([]Source, error) {
 			out = append(out, Source{Name: filepath.Base(arg), Path: arg})
 			continue
 		}
-		names, err := os.ReadDir(arg)
+		files, err := sourcesInFolder(arg, skipped)
 		if err != nil {
 			return nil, err
 		}
-		found := len(out)
-		for _, n := range names {
-			path := filepath.Join(arg, n.Name())
-			if why := skipReason(n); why == "" {
-				out = append(out, Source{Name: n.Name(), Path: path})
-			} else if !strings.HasPrefix(n.Name(), ".") {
-				fmt.Fprintf(skipped, "%q is not uploaded: %s; name it to upload it\n", path, why)
-			}
+		out = append(out, files...)
+	}
+	return out, nil
+}
+
+func sourcesInFolder(dir string, skipped io.Writer) ([]Source, error) {
+	names, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	var out []Source
+	for _, n := range names {
+		path := filepath.Join(dir, n.Name())
+		if why := skipReason(n); why == "" {
+			out = append(out, Source{Name: n.Name(), Path: path})
+		} else if !strings.HasPrefix(n.Name(), ".") {
+			fmt.Fprintf(skipped, "%q is not uploaded: %s; name it to upload it\n", path, why)
 		}
-		if len(out) == found {
-			return nil, problem.New(problem.NotFound, "there is no file to upload in "+arg, "name a folder that has some")
-		}
+	}
+	if len(out) == 0 {
+		return nil, problem.New(problem.NotFound, "there is no file to upload in "+dir, "name a folder that has some")
 	}
 	return out, nil
 }

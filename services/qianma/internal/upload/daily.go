@@ -96,13 +96,16 @@ func (d *daily) write(remarks []remark) error {
 		}
 		path := filepath.Join(d.dir, fmt.Sprintf("%s-%s.%s.csv", d.day, kind, status))
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", r.row.Cells, r.notice.Code))
-		if written[sum] != "" || d.seen[sum] == path && exists(path) {
+		if written[sum] != "" || (d.seen[sum] == path && exists(path)) {
 			continue
 		}
-		if written[sum] = path; files[path] == nil {
+		written[sum] = path
+		if files[path] == nil {
 			files[path] = [][]string{slices.Concat(header, reportColumns)}
 		}
-		files[path] = append(files[path], slices.Concat(r.row.Cells, []string{strconv.Itoa(r.row.Line), r.notice.Code, r.notice.Message, sheet.Carry(r.row, r.notice.Code, r.notice.Fix, options)}))
+		fix := sheet.Carry(r.row, r.notice.Code, r.notice.Fix, options)
+		report := []string{strconv.Itoa(r.row.Line), r.notice.Code, r.notice.Message, fix}
+		files[path] = append(files[path], slices.Concat(r.row.Cells, report))
 	}
 	for path, table := range files {
 		if !exists(path) {

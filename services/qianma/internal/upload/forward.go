@@ -114,7 +114,8 @@ func (f *forwarder) settle(ctx context.Context, s senders, state *progress, leve
 		if ctx.Err() != nil {
 			return false
 		}
-		if f.log.reportAttempt(level, err); removed || err == nil && level == levelCommitted {
+		f.log.reportAttempt(level, err)
+		if removed || (err == nil && level == levelCommitted) {
 			return removed
 		}
 		var after time.Duration
@@ -136,7 +137,47 @@ func (f *forwarder) send(ctx context.Context, s senders, state *progress, level 
 	if err != nil && !damaged && !errors.Is(err, os.ErrNotExist) {
 		return false, err
 	}
-	var swabs, checked, results, refused []sheet.Row
+	if err := f.sendMessages(ctx, s, state, messages); err != nil {
+		return false, err
+	}
+	if len(state.done) < len(rows) {
+		return false, nil
+	}
+	if damaged {
+		if err := f.saveDamaged(state.parcel); err != nil {
+			return false, err
+		}
+	}
+	err = f.inbox.remove(state.parcel)
+	return err == nil, err
+}
+
+// sendMessages sends the pending swabs, and then the results whose swabs have not failed.
+func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress, messages [][]sheet.Row) error {
+	swabs, checked, results, refused := state.pendingRows(messages)
+	if err := f.record(state, refused, &answer{level: levelReplicated}); err != nil {
+		return err
+	}
+	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
+		return err
+	}
+	if err := f.deliver(ctx, s.check, state, checked); err != nil {
+		return err
+	}
+	var held []sheet.Row
+	for _, message := range messages {
+		held = append(held, state.heldBack(message)...)
+	}
+	if err := f.record(state, held, &answer{level: levelReplicated, counts: counts{Rejected: len(held)}}); err != nil {
+		return err
+	}
+	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
+	return f.deliver(ctx, s.lab, state, results)
+}
+
+// pendingRows sorts the rows that are not done into swabs to register, swabs only to check, results, and rows
+// that were refused locally.
+func (state *progress) pendingRows(messages [][]sheet.Row) (swabs, checked, results, refused []sheet.Row) {
 	for _, message := range messages {
 		for _, row := range message {
 			switch {
@@ -152,35 +193,17 @@ func (f *forwarder) send(ctx context.Context, s senders, state *progress, level 
 			}
 		}
 	}
-	if err := f.record(state, refused, &answer{level: levelReplicated}); err != nil {
-		return false, err
+	return swabs, checked, results, refused
+}
+
+// saveDamaged copies a corrupt parcel to the folder of rejected rows, and logs what the lab must resend.
+func (f *forwarder) saveDamaged(p *parcel) error {
+	kept := filepath.Join(f.daily.dir, p.name+".damaged")
+	if err := copyFile(filepath.Join(f.inbox.dir, p.name), kept); err != nil {
+		return err
 	}
-	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
-		return false, err
-	}
-	if err := f.deliver(ctx, s.check, state, checked); err != nil {
-		return false, err
-	}
-	var held []sheet.Row
-	for _, message := range messages {
-		held = append(held, state.heldBack(message)...)
-	}
-	if err := f.record(state, held, &answer{level: levelReplicated, counts: counts{Rejected: len(held)}}); err != nil {
-		return false, err
-	}
-	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
-	if err := f.deliver(ctx, s.lab, state, results); err != nil || len(state.done) < len(rows) {
-		return false, err
-	}
-	if damaged {
-		kept := filepath.Join(f.daily.dir, state.name+".damaged")
-		if err := copyFile(filepath.Join(f.inbox.dir, state.name), kept); err != nil {
-			return false, err
-		}
-		f.log.say(fmt.Sprintf("a part of %s cannot be read: a message that a crash cut off before its answer, or a fault of the disk; have the lab's system send again what it sent from %s on", kept, term.Time(state.begun())))
-	}
-	err = f.inbox.remove(state.parcel)
-	return err == nil, err
+	f.log.say(fmt.Sprintf("a part of %s cannot be read: a message that a crash cut off before its answer, or a fault of the disk; have the lab's system send again what it sent from %s on", kept, term.Time(p.begun())))
+	return nil
 }
 
 // reportsOn reports whether a message has a result for the swab that is not a withdrawal. Withdrawals alone
@@ -229,7 +252,11 @@ func swabCell(swab *sheet.Row, column string) string {
 // rejected rows: if they were resent, they could take effect after the rows that followed them.
 func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
 	for part := range slices.Chunk(rows, batchRows) {
-		a, sendErr := s.deliver(ctx, &batch{number: int(state.begun().UnixMicro() & 0xffff), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part})
+		a, sendErr := s.deliver(ctx, &batch{
+			number: int(state.begun().UnixMicro() & 0xffff), // selects the first carrier
+			key:    key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))),
+			rows:   part,
+		})
 		if sendErr != nil {
 			return sendErr
 		}
@@ -245,12 +272,7 @@ func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, row
 
 // record writes the rows that have a notice to the daily files, and only then marks the rows as answered.
 func (f *forwarder) record(state *progress, rows []sheet.Row, a *answer) error {
-	byRow := map[int]*Notice{}
-	for i := range a.notices {
-		for _, number := range a.notices[i].Rows {
-			byRow[number] = &a.notices[i]
-		}
-	}
+	byRow := noticesByRow(a.notices)
 	var remarks []remark
 	for i := range rows {
 		row := &rows[i]
@@ -271,10 +293,12 @@ func (f *forwarder) record(state *progress, rows []sheet.Row, a *answer) error {
 		number := rows[i].Number
 		state.answered[number] = true
 		t := byRow[number]
-		if t != nil && (t.Status == statusRejected || t.Status == statusConflict) {
+		rejected := t != nil && t.Status == statusRejected
+		inConflict := t != nil && t.Status == statusConflict
+		if rejected || inConflict {
 			state.failed[number] = true
 		}
-		if t != nil && t.Status == statusRejected || a.level == levelReplicated {
+		if rejected || a.level == levelReplicated {
 			state.done[number] = true
 		}
 	}

@@ -77,18 +77,7 @@ func openInbox(spool string, limit int64) (_ *inbox, err error) {
 	if in.lock, err = lockDir(in.dir); err != nil {
 		return nil, err
 	}
-	files, err := os.ReadDir(in.dir)
-	for _, f := range files {
-		stem, hasExt := strings.CutSuffix(f.Name(), parcelExt)
-		nanos, nameErr := strconv.ParseInt(stem, 10, 64)
-		info, statErr := f.Info()
-		if !hasExt || nameErr != nil || statErr != nil {
-			err = fmt.Errorf("%s is no file that this build knows; go on with the build that wrote it, or take it out", filepath.Join(in.dir, f.Name()))
-			break
-		}
-		in.closed = append(in.closed, &parcel{name: f.Name(), bytes: info.Size() + parcelCost})
-		in.last, in.bytes, in.count = nanos, in.bytes+info.Size()+parcelCost, in.count+1
-	}
+	err = in.loadParcels()
 	if err == nil {
 		in.ring, err = openRing(spool)
 	}
@@ -101,6 +90,24 @@ func openInbox(spool string, limit int64) (_ *inbox, err error) {
 		}
 	}
 	return in, nil
+}
+
+// loadParcels queues the parcels that are on disk.
+func (in *inbox) loadParcels() error {
+	files, err := os.ReadDir(in.dir)
+	for _, f := range files {
+		stem, hasExt := strings.CutSuffix(f.Name(), parcelExt)
+		nanos, nameErr := strconv.ParseInt(stem, 10, 64)
+		info, statErr := f.Info()
+		if !hasExt || nameErr != nil || statErr != nil {
+			return fmt.Errorf("%s is no file that this build knows; go on with the build that wrote it, or take it out", filepath.Join(in.dir, f.Name()))
+		}
+		in.closed = append(in.closed, &parcel{name: f.Name(), bytes: info.Size() + parcelCost})
+		in.last = nanos
+		in.bytes += info.Size() + parcelCost
+		in.count++
+	}
+	return err
 }
 
 func (in *inbox) close() error {
@@ -198,9 +205,10 @@ func (in *inbox) take() *parcel {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if len(in.closed) == 0 {
-		if in.closeParcel(); len(in.closed) == 0 {
-			return nil
-		}
+		in.closeParcel()
+	}
+	if len(in.closed) == 0 {
+		return nil
 	}
 	p := in.closed[0]
 	in.closed = in.closed[1:]

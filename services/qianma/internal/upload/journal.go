@@ -38,6 +38,17 @@ func noticeOfReject(r *sheet.Reject) *Notice {
 	return t
 }
 
+// noticesByRow indexes notices by row number.
+func noticesByRow(notices []Notice) map[int]*Notice {
+	byRow := map[int]*Notice{}
+	for i := range notices {
+		for _, number := range notices[i].Rows {
+			byRow[number] = &notices[i]
+		}
+	}
+	return byRow
+}
+
 // counts has the number of rows with each outcome.
 type counts struct {
 	Rows      int `json:"rows"`

@@ -69,18 +69,9 @@ func (c *listenCommand) Validate() error {
 
 // Run accepts and forwards messages until ctx is done.
 func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
-	shared := options{Flags: c.Flags, Carrier: c.Carrier, Spool: c.Spool, Workers: 1}
-	cfg, find, err := shared.config(ctx)
+	cfg, err := c.labConfig(ctx)
 	if err != nil {
 		return err
-	}
-	cfg.Kind = sheet.Kinds["results"]
-	cfg.Carriers, cfg.Rejected = find(cfg.Kind.Subsystem), cmp.Or(c.Rejected, filepath.Join(cfg.Spool, "rejected"))
-	if cfg.Reading, err = c.Reading.Options(map[string]string{"lab": c.Lab}, cfg.Kind); err != nil {
-		return err
-	}
-	if c.Lab != "" {
-		cfg.Reading.Columns["MSH-4"], cfg.Reading.Columns["OBX-15"], cfg.Reading.Columns["OBX-23"] = "", "", ""
 	}
 	site := cfg
 	if c.SitePass != "" {
@@ -118,20 +109,30 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { f.run(ctx) })
 	wg.Go(func() { cfg.published.follow(ctx) })
-	wg.Go(func() {
-		(&mllp.Server{Handle: l.handle, Tell: log.say, Allow: c.allow, Connections: c.Connections, BothAcks: c.BothAcks}).Serve(ctx, port)
-	})
-	for ctx.Err() == nil {
-		if await(ctx, time.After(logEvery)); ctx.Err() == nil {
-			log.printSummary(!l.inbox.isEmpty())
-			if err := followProfile(); err != nil {
-				log.say(err.Error())
-			}
-		}
-	}
+	server := &mllp.Server{Handle: l.handle, Tell: log.say, Allow: c.allow, Connections: c.Connections, BothAcks: c.BothAcks}
+	wg.Go(func() { server.Serve(ctx, port) })
+	l.runPeriodically(ctx, followProfile)
 	wg.Wait()
 	log.printSummary(!l.inbox.isEmpty())
 	return nil
+}
+
+// labConfig returns the configuration for reading and sending the lab's results.
+func (c *listenCommand) labConfig(ctx context.Context) (Config, error) {
+	shared := options{Flags: c.Flags, Carrier: c.Carrier, Spool: c.Spool, Workers: 1}
+	cfg, find, err := shared.config(ctx)
+	if err != nil {
+		return Config{}, err
+	}
+	cfg.Kind = sheet.Kinds["results"]
+	cfg.Carriers, cfg.Rejected = find(cfg.Kind.Subsystem), cmp.Or(c.Rejected, filepath.Join(cfg.Spool, "rejected"))
+	if cfg.Reading, err = c.Reading.Options(map[string]string{"lab": c.Lab}, cfg.Kind); err != nil {
+		return Config{}, err
+	}
+	if c.Lab != "" {
+		cfg.Reading.Columns["MSH-4"], cfg.Reading.Columns["OBX-15"], cfg.Reading.Columns["OBX-23"] = "", "", ""
+	}
+	return cfg, nil
 }
 
 // listener turns messages into rows in the inbox. It never stores a message itself, because a message has the
@@ -155,6 +156,20 @@ func (l *listener) readWith(tests *sheet.Published) (err error) {
 	l.tests = tests
 	l.messages, err = sheet.NewMessages(opt, l.site)
 	return err
+}
+
+// runPeriodically logs the totals and reloads the profile every logEvery, until ctx is done.
+func (l *listener) runPeriodically(ctx context.Context, followProfile func() error) {
+	for {
+		await(ctx, time.After(logEvery))
+		if ctx.Err() != nil {
+			return
+		}
+		l.log.printSummary(!l.inbox.isEmpty())
+		if err := followProfile(); err != nil {
+			l.log.say(err.Error())
+		}
+	}
 }
 
 // read parses a message. unread reports whether the parser warns of text that it ignored.
@@ -195,7 +210,8 @@ func (l *listener) handle(ctx context.Context, m *mllp.Message) (faults []mllp.F
 			faults = append(faults, mllp.Fault{Condition: mllp.BadData, Code: reject.Code, Text: fmt.Sprintf("segment %d: %s; %s", row.Line, reject.Message, reject.Fix)})
 		}
 	}
-	if rows = slices.DeleteFunc(rows, func(r sheet.Row) bool { return !r.Wanted || r.Reject != nil && r.Reject.Omitted }); len(rows) > 0 {
+	rows = slices.DeleteFunc(rows, func(r sheet.Row) bool { return !r.Wanted || (r.Reject != nil && r.Reject.Omitted) })
+	if len(rows) > 0 {
 		if err := l.inbox.put(rows); err != nil {
 			return nil, err
 		}
@@ -206,11 +222,15 @@ func (l *listener) handle(ctx context.Context, m *mllp.Message) (faults []mllp.F
 	if err := l.daily.omit(omissions); err != nil {
 		return nil, err
 	}
-	if warning := l.cfg.published.staleWarning(); warning != "" && (slices.Contains(omitted, "other_test") || slices.Contains(omitted, "not_nucleic_acid")) {
+	omitsUnpublished := slices.Contains(omitted, "other_test") || slices.Contains(omitted, "not_nucleic_acid")
+	if warning := l.cfg.published.staleWarning(); warning != "" && omitsUnpublished {
 		l.log.say(warning)
 	}
 	l.log.count(func(c *listenStats) {
-		c.messages, c.refused = c.messages+1, c.refused+min(len(faults), 1)
+		c.messages++
+		if len(faults) > 0 {
+			c.refused++
+		}
 		c.add(sum, 1)
 	})
 	return faults, nil

@@ -39,7 +39,8 @@ func (l *listenLog) say(line string) {
 	if l.lines[line] || len(l.lines) > maxLines {
 		return
 	}
-	if l.lines[line] = true; len(l.lines) > maxLines {
+	l.lines[line] = true
+	if len(l.lines) > maxLines {
 		line = "more is not printed in this minute"
 	}
 	l.print(line)
@@ -81,7 +82,8 @@ func (l *listenLog) printSummary(waiting bool) {
 		return
 	}
 	s, state := l.sum, "all at both carriers"
-	if l.printed = s; waiting {
+	l.printed = s
+	if waiting {
 		state = "rows wait in the spool"
 	}
 	l.print(fmt.Sprintf("%s, %d with faults; rows: accepted %d, duplicate %d, conflict %d, rejected %d, omitted %d; findings among them %d, only counted %d; %s",

@@ -70,7 +70,8 @@ func (p *published) now(ctx context.Context) *sheet.Published {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.unreachable = err != nil || p.update(res.Body) != nil
-	if p.next = time.Now().Add(testsTTL); p.unreachable {
+	p.next = time.Now().Add(testsTTL)
+	if p.unreachable {
 		p.next = time.Now().Add(testsRetryInterval)
 	}
 	return p.tests
@@ -92,7 +93,11 @@ func (p *published) getQuickly(ctx context.Context) *sheet.Published {
 
 // follow refreshes the cache until ctx is done.
 func (p *published) follow(ctx context.Context) {
-	for await(ctx, time.After(testsRetryInterval)); ctx.Err() == nil; await(ctx, time.After(testsRetryInterval)) {
+	for {
+		await(ctx, time.After(testsRetryInterval))
+		if ctx.Err() != nil {
+			return
+		}
 		p.now(ctx)
 	}
 }
@@ -105,10 +110,25 @@ func (p *published) update(raw []byte) error {
 			return err
 		}
 	}
-	if p.fetchedAt = time.Now(); p.keep && (changed || os.Chtimes(p.cachePath, p.fetchedAt, p.fetchedAt) != nil) && os.MkdirAll(filepath.Dir(p.cachePath), 0o700) == nil && writeSynced(p.cachePath, raw) != nil {
-		_ = os.Remove(p.cachePath) // the file is known to be out of date
+	p.fetchedAt = time.Now()
+	if p.keep {
+		p.saveCache(raw, changed)
 	}
 	return nil
+}
+
+// saveCache writes the response to disk, or only updates the file's time if the response is unchanged.
+// The file is optional, so errors are not reported.
+func (p *published) saveCache(raw []byte, changed bool) {
+	if !changed && os.Chtimes(p.cachePath, p.fetchedAt, p.fetchedAt) == nil {
+		return
+	}
+	if err := os.MkdirAll(filepath.Dir(p.cachePath), 0o700); err != nil {
+		return
+	}
+	if err := writeSynced(p.cachePath, raw); err != nil {
+		_ = os.Remove(p.cachePath) // the file is known to be out of date
+	}
 }
 
 func (p *published) parse(raw []byte) error {

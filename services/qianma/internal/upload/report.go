@@ -73,7 +73,8 @@ func (r *Report) add(row *sheet.Row, t *Notice) {
 		r.Groups = append(r.Groups, Group{Status: t.Status, Code: t.Code, Message: t.Message, Fix: t.Fix, reason: reason})
 	}
 	g := &r.Groups[i]
-	if g.Count++; len(g.First) < maxFirst {
+	g.Count++
+	if len(g.First) < maxFirst {
 		g.First = append(g.First, Place{Row: row.Number, Line: row.Line, Sheet: row.Sheet, Tube: tubeOf(row.JSON)})
 	}
 	if n := len(g.Spans); n > 0 && g.Spans[n-1].Last == row.Number-1 {
@@ -165,12 +166,7 @@ func (e *entry) eachNotice(fn func(*sheet.Row, *Notice) error) error {
 		if err != nil {
 			return err
 		}
-		byRow := map[int]*Notice{}
-		for i := range o.Told {
-			for _, n := range o.Told[i].Rows {
-				byRow[n] = &o.Told[i]
-			}
-		}
+		byRow := noticesByRow(o.Told)
 		rows, err := e.blocks.rows(batch)
 		if err != nil {
 			return err

@@ -244,22 +244,9 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReaso
 			found.piped = true
 			continue
 		}
-		usable := false
-		f, err := sheet.Open(source.Path, sheet.Restrictions, opt)
-		if err == nil {
-			err = f.Each(func(r sheet.Row) error {
-				found.contacts.Add(listrows.EntryOf(f, &r))
-				var row struct {
-					Reason string
-					Adds   bool
-				}
-				if (givenReason == "" || !usable) && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
-					if usable, reasons[row.Reason] = true, true; row.Adds {
-						adding[source.Path] = true
-					}
-				}
-				return ctx.Err()
-			})
+		adds, err := found.readFile(ctx, source.Path, opt, givenReason == "", reasons)
+		if adds {
+			adding[source.Path] = true
 		}
 		if err != nil {
 			readErrs = append(readErrs, named(err, source, len(sources)))
@@ -282,6 +269,30 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReaso
 		return found, problem.New(problem.Invalid, "the list needs a reason, and its rows have several, or none that can be read beforehand", "add --reason; rows that have their own keep it")
 	}
 	return found, nil
+}
+
+// readFile collects a file's contacts, and adds the reason of its first valid row, or of allRows, to reasons.
+// It reports whether any of those rows adds to an existing list.
+func (s *surveyed) readFile(ctx context.Context, path string, opt sheet.Options, allRows bool, reasons map[string]bool) (adds bool, err error) {
+	f, err := sheet.Open(path, sheet.Restrictions, opt)
+	if err != nil {
+		return false, err
+	}
+	needsRow := true
+	err = f.Each(func(r sheet.Row) error {
+		s.contacts.Add(listrows.EntryOf(f, &r))
+		var row struct {
+			Reason string
+			Adds   bool
+		}
+		if needsRow && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
+			reasons[row.Reason] = true
+			adds = adds || row.Adds
+			needsRow = allRows
+		}
+		return ctx.Err()
+	})
+	return adds, err
 }
 
 // errStopReading ends the iteration over a file early.
@@ -439,7 +450,9 @@ func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
 // editionOf returns the id of the upload's list if its rows replace earlier versions. It returns "" if there
 // is no list, or if some rows may only add to a list.
 func (cfg *Config) editionOf(s *sheet.Summary) string {
-	if cfg.Reading.Set["adds"] != "" || cfg.Reading.Columns["adds"] != "" || slices.Contains(s.Fields, "adds") || s.Header == nil || slices.Contains(s.Header, "fix") {
+	hasAddsField := cfg.Reading.Set["adds"] != "" || cfg.Reading.Columns["adds"] != "" || slices.Contains(s.Fields, "adds")
+	mayBeFixedRows := s.Header == nil || slices.Contains(s.Header, "fix")
+	if hasAddsField || mayBeFixedRows {
 		return ""
 	}
 	if list := strings.TrimPrefix(cfg.Reading.Columns["list"], "="); strings.HasPrefix(list, "f_") {

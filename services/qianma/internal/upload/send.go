@@ -99,10 +99,11 @@ func (a *answer) forbidsHeld(old *outcome, rows []sheet.Row) bool {
 	wasHeld := func(row int) bool {
 		return !slices.ContainsFunc(old.Told, func(t Notice) bool { return t.Status == statusRejected && slices.Contains(t.Rows, row) })
 	}
-	return slices.ContainsFunc(a.notices, func(t Notice) bool {
+	forbidsHeldRow := func(t Notice) bool {
 		code := problem.Code(t.Code)
 		return (code == problem.ScopeForbidden || code == problem.NameContradicts) && slices.ContainsFunc(t.Rows, wasHeld)
-	}) && old.Sum == sumOf(rows)
+	}
+	return slices.ContainsFunc(a.notices, forbidsHeldRow) && old.Sum == sumOf(rows)
 }
 
 // sender sends batches to one node at a time, the preferred carrier first.

@@ -61,6 +61,11 @@ func (t *reportPrinter) add(r *Report, err error) {
 	if r.More > 0 {
 		t.out.Printf("  and %s with other reasons\n", plural(r.More, "row"))
 	}
+	t.printRowFiles(r)
+}
+
+// printRowFiles prints the paths of the files that list the reported rows.
+func (t *reportPrinter) printRowFiles(r *Report) {
 	if r.RejectedFile != "" {
 		which := "rejected rows"
 		if r.Rejected == 0 {

@@ -151,7 +151,8 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 			continue
 		}
 		if why := watchSkipReason(n); why != "" {
-			if skipped[name] = true; !w.skipped[name] {
+			skipped[name] = true
+			if !w.skipped[name] {
 				w.report(nil, fmt.Errorf("%q is left alone: %s", name, why))
 			}
 			continue
@@ -212,12 +213,17 @@ func (w *watcher) resume(ctx context.Context) error {
 		if err != nil || m.Beside != w.source(m.Source).beside() || ctx.Err() != nil {
 			continue // the entry belongs to another folder
 		}
-		if f := w.seen[m.Source]; f != nil && (f.entry == "" && f.retryAt.IsZero() || f.entry == filepath.Base(home)) {
-			continue // uploading the file in the folder will, or may, finish this entry
+		if f := w.seen[m.Source]; f != nil {
+			untried := f.entry == "" && f.retryAt.IsZero()
+			if untried || f.entry == filepath.Base(home) {
+				continue // uploading the file in the folder will, or may, finish this entry
+			}
 		}
 		r, err := resume(ctx, w.config(), w.find, home)
-		if w.partitioned = errors.Is(err, ErrSpooled); err != nil {
-			r, err, w.unsettled = nil, fmt.Errorf("an earlier %s: %w", m.Source, err), true
+		w.partitioned = errors.Is(err, ErrSpooled)
+		if err != nil {
+			w.unsettled = true
+			r, err = nil, fmt.Errorf("an earlier %s: %w", m.Source, err)
 		} else if r != nil {
 			r.Notes = append(r.Notes, "these rows are from the spool: the file was replaced or taken away before they were settled")
 		}

@@ -55,20 +55,12 @@ var (
 // parse decodes a message and validates its header. Text that is not UTF-8 is GB18030, unless MSH-18 says
 // Big5. Decoding comes first, because the second byte of a character may equal a delimiter.
 func parse(raw []byte) (*Message, []Fault) {
-	m := &Message{Text: raw, header: defaultHeader}
-	first := string(header.Find(raw))
-	switch declared := strings.ToUpper(first); {
-	case utf8.Valid(raw) && !strings.Contains(declared, "GB 18030") && !strings.Contains(declared, "GB18030"):
-	case strings.Contains(declared, "BIG-5"):
-		m.codec = traditionalchinese.Big5
-	case !utf8.Valid(raw), len(raw) == utf8.RuneCount(raw):
-		m.codec = simplifiedchinese.GB18030
-	}
+	m := &Message{Text: raw, header: defaultHeader, codec: detectEncoding(raw)}
 	if m.codec != nil {
 		m.Text, _ = m.codec.NewDecoder().Bytes(raw) // an invalid byte becomes U+FFFD, which rejects its row
 	}
 	text := strings.TrimLeft(string(m.Text), "\ufeff\r\n ")
-	if first = header.FindString(text); first != "" {
+	if first := header.FindString(text); first != "" {
 		fields := append([]string{"MSH", first[3:4]}, strings.Split(first[4:], first[3:4])...)
 		if n := len(fields[2]); n == 4 || n == 5 {
 			m.header = fields
@@ -83,6 +75,21 @@ func parse(raw []byte) (*Message, []Fault) {
 		return m, []Fault{{NotInProduction, "not_production", "MSH-11 does not say P: messages for training and debugging are not taken"}}
 	}
 	return m, nil
+}
+
+// detectEncoding returns a message's encoding, or nil for UTF-8.
+func detectEncoding(raw []byte) encoding.Encoding {
+	declared := strings.ToUpper(string(header.Find(raw)))
+	declaresGB := strings.Contains(declared, "GB 18030") || strings.Contains(declared, "GB18030")
+	switch {
+	case utf8.Valid(raw) && !declaresGB:
+		return nil
+	case strings.Contains(declared, "BIG-5"):
+		return traditionalchinese.Big5
+	case !utf8.Valid(raw), len(raw) == utf8.RuneCount(raw): // not UTF-8, or plain ASCII
+		return simplifiedchinese.GB18030
+	}
+	return nil // UTF-8 that is wrongly declared as GB18030
 }
 
 // maxEcho bounds a header field that is echoed in an acknowledgement. A longer field is treated as empty.
@@ -108,7 +115,15 @@ func (m *Message) ControlID() string { return m.field(10) }
 
 // wantsAck evaluates MSH-15 or MSH-16: NE means never, ER only on error, and SU only on success.
 func wantsAck(when string, accepted bool) bool {
-	return when != "NE" && (when != "ER" || !accepted) && (when != "SU" || accepted)
+	switch when {
+	case "NE":
+		return false
+	case "ER":
+		return !accepted
+	case "SU":
+		return accepted
+	}
+	return true
 }
 
 // maxFaults bounds the ERR segments in an acknowledgement.

@@ -139,26 +139,34 @@ func (s *Server) serve(ctx context.Context, c net.Conn) error {
 		case b != startBlock: // this keeps a web page from delivering a message inside an HTTP request
 			return errors.New("it sent something outside a frame; a message stands between the bytes 0x0B and 0x1C 0x0D")
 		}
-		s.setIdleSince(c, time.Time{})
-		_ = c.SetDeadline(time.Now().Add(limit)) // if this fails, so does the read
-		raw, err := readFrame(in)
-		if errors.Is(err, os.ErrDeadlineExceeded) {
-			return fmt.Errorf("a frame did not end within %s", limit)
-		}
-		if err != nil {
+		if err := s.serveMessage(ctx, c, in, limit); err != nil {
 			return err
 		}
-		answer, err := s.answer(ctx, raw)
-		if err == nil && answer != nil {
-			_ = c.SetDeadline(time.Now().Add(limit))
-			_, err = c.Write(answer)
-		}
-		if err != nil {
-			return err
-		}
-		_ = c.SetDeadline(time.Time{})
-		s.setIdleSince(c, time.Now())
 	}
+}
+
+// serveMessage reads and acknowledges one message, whose start byte has been read.
+func (s *Server) serveMessage(ctx context.Context, c net.Conn, in *bufio.Reader, limit time.Duration) error {
+	s.setIdleSince(c, time.Time{})
+	_ = c.SetDeadline(time.Now().Add(limit)) // if this fails, so does the read
+	raw, err := readFrame(in)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return fmt.Errorf("a frame did not end within %s", limit)
+	}
+	if err != nil {
+		return err
+	}
+	answer, err := s.answer(ctx, raw)
+	if err == nil && answer != nil {
+		_ = c.SetDeadline(time.Now().Add(limit))
+		_, err = c.Write(answer)
+	}
+	if err != nil {
+		return err
+	}
+	_ = c.SetDeadline(time.Time{})
+	s.setIdleSince(c, time.Now())
+	return nil
 }
 
 // readFrame reads a message after its start byte. It truncates an oversized message to MaxMessage+1 bytes.

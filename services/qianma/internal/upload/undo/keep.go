@@ -98,29 +98,36 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 		if err != nil {
 			return nil, 0, err
 		}
-		err = f.Each(func(row sheet.Row) error {
-			var in fileRow
-			if row.Reject != nil && row.Reject.Omitted {
-				return nil
-			}
-			if row.Reject != nil && row.Reject.Code == "tests_unknown" {
-				return problem.New(problem.Unavailable, "without the published tests the findings of --keep cannot be recognized; nothing was retracted", "run the command again when nucleic answers")
-			}
-			if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
-				unread++
-			} else {
-				kept[in.key(c.Kind, hasher)] = true
-				if in.Test != "" {
-					c.keptFindings = append(c.keptFindings, in.found())
-				}
-			}
-			return nil
-		})
+		n, err := c.addKeptRows(f, hasher, kept)
 		if err != nil {
 			return nil, 0, err
 		}
+		unread += n
 	}
 	return kept, unread, nil
+}
+
+// addKeptRows adds the keys of a file's rows to kept, and its findings to c.keptFindings.
+func (c *Command) addKeptRows(f *sheet.File, hasher *identity.Hasher, kept map[string]bool) (unread int, err error) {
+	err = f.Each(func(row sheet.Row) error {
+		var in fileRow
+		if row.Reject != nil && row.Reject.Omitted {
+			return nil
+		}
+		if row.Reject != nil && row.Reject.Code == "tests_unknown" {
+			return problem.New(problem.Unavailable, "without the published tests the findings of --keep cannot be recognized; nothing was retracted", "run the command again when nucleic answers")
+		}
+		if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
+			unread++
+			return nil
+		}
+		kept[in.key(c.Kind, hasher)] = true
+		if in.Test != "" {
+			c.keptFindings = append(c.keptFindings, in.found())
+		}
+		return nil
+	})
+	return unread, err
 }
 
 // found converts a row of results to a finding. For COVID-19, only Result is set.

@@ -138,7 +138,23 @@ type ledger struct {
 }
 
 func newLedger(kind string, p picker) *ledger {
-	return &ledger{picker: p, kind: kind, erased: map[retention.Person]int64{}, kept: map[string]bool{}, rows: map[string]row{}, otherSampling: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, voidSwabs: map[string][]nucleicpb.Registered{}, otherSwabs: map[string][]nucleicpb.Registered{}, withdrawn: map[string][]*nucleicpb.Found{}, protected: map[string][]*nucleicpb.Found{}, findings: map[string][]*nucleicpb.Found{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
+	return &ledger{
+		picker:        p,
+		kind:          kind,
+		rows:          map[string]row{},
+		kept:          map[string]bool{},
+		otherSampling: map[binding]spared{},
+		bindings:      map[string]uint32{},
+		results:       map[string][]nucleicpb.Corrected{},
+		voidSwabs:     map[string][]nucleicpb.Registered{},
+		otherSwabs:    map[string][]nucleicpb.Registered{},
+		withdrawn:     map[string][]*nucleicpb.Found{},
+		protected:     map[string][]*nucleicpb.Found{},
+		findings:      map[string][]*nucleicpb.Found{},
+		repeated:      map[string]bool{},
+		doses:         map[vaccinepb.ID][]vaccinepb.ID{},
+		erased:        map[retention.Person]int64{},
+	}
 }
 
 // fold adds a fact to the ledger. It ignores kinds that only a newer build knows.
@@ -185,13 +201,15 @@ func (l *ledger) addCorrection(m *nucleicpb.Corrected) {
 func (l *ledger) addSwab(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	m := &f.Registered
 	picked := l.picksSwab(at, m)
-	if !picked || len(m.Person) != nucleicpb.PersonSize || l.spares(swabKey(m)) {
-		if b := (binding{string(m.Tube), string(m.Person), m.Rev()}); (f.Again() || picked) && m.SampledAt > l.otherSampling[b].sampledAt {
-			l.otherSampling[b] = spared{string(f.AppendIdentity(nil)), m.SampledAt}
-		}
+	if picked && len(m.Person) == nucleicpb.PersonSize && !l.spares(swabKey(m)) {
+		l.selectRow(f.AppendIdentity(nil), rowOfSwab(o, at, m))
 		return
 	}
-	l.selectRow(f.AppendIdentity(nil), rowOfSwab(o, at, m))
+	// The swab stays. Remember it, in case a correction of another swab under this label would void it.
+	b := binding{string(m.Tube), string(m.Person), m.Rev()}
+	if (f.Again() || picked) && m.SampledAt > l.otherSampling[b].sampledAt {
+		l.otherSampling[b] = spared{string(f.AppendIdentity(nil)), m.SampledAt}
+	}
 }
 
 func (p *picker) picksSwab(at time.Time, m *nucleicpb.Registered) bool {
@@ -286,23 +304,28 @@ func (l *ledger) remaining() (rows []row, voided int) {
 			voided++
 			continue
 		}
-		if r.finding != nil {
-			r.refusal = l.checkWithdrawal(r.finding)
-		} else if l.kind == "registrations" && r.sampled == nil {
-			r.refusal = l.checkVoid(&r)
-		}
-		// Send ReportedAt only if it distinguishes reports, because release 0.2 does not know the field.
-		if r.result != nil && (r.body.Status != "" || l.repeated[r.body.Tube]) {
-			r.body.ReportedAt = instant(r.result.ReportedAt)
-		}
-		other, has := l.otherSampling[binding{r.body.Tube, string(r.person[:]), r.body.Revision}]
-		if _, selected := l.rows[other.identity]; has && !selected && r.sampled == nil {
-			r.body.Rebind = &rebinding{r.body.Person, instant(other.sampledAt)}
-		}
+		l.prepareCorrection(&r)
 		rows = append(rows, r)
 	}
 	slices.SortFunc(rows, func(a, b row) int { return cmp.Or(a.at.Compare(b.at), slices.Compare(a.shown, b.shown)) })
 	return rows, voided
+}
+
+// prepareCorrection narrows r's correction so that it affects no other row, or sets r.refusal if it cannot.
+func (l *ledger) prepareCorrection(r *row) {
+	if r.finding != nil {
+		r.refusal = l.checkWithdrawal(r.finding)
+	} else if l.kind == "registrations" && r.sampled == nil {
+		r.refusal = l.checkVoid(r)
+	}
+	// Send ReportedAt only if it distinguishes reports, because release 0.2 does not know the field.
+	if r.result != nil && (r.body.Status != "" || l.repeated[r.body.Tube]) {
+		r.body.ReportedAt = instant(r.result.ReportedAt)
+	}
+	other, has := l.otherSampling[binding{r.body.Tube, string(r.person[:]), r.body.Revision}]
+	if _, selected := l.rows[other.identity]; has && !selected && r.sampled == nil {
+		r.body.Rebind = &rebinding{r.body.Person, instant(other.sampledAt)}
+	}
 }
 
 func (l *ledger) isVoid(id string, r *row) bool {

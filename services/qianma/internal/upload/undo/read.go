@@ -28,24 +28,7 @@ type holding struct {
 
 // read calls fn for each fact of a subsystem. The facts of each origin are in order.
 func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Origin, at time.Time, raw []byte) error) error {
-	holdings, marks := map[string]holding{}, map[string]world.Marks{}
-	for _, p := range r.w.Topology.Select("", subsystem) {
-		m, err := r.w.Marks(ctx, p.Name)
-		if err != nil {
-			continue // another replica may answer
-		}
-		marks[p.Name] = m
-		for name, mark := range m.Origins {
-			h := holdings[name]
-			if mark.Seq > h.last {
-				h = holding{last: mark.Seq}
-			}
-			if mark.Seq == h.last {
-				h.names = append(h.names, p.Name)
-			}
-			holdings[name] = h
-		}
-	}
+	holdings, marks := r.findHolders(ctx, subsystem)
 	if len(holdings) == 0 {
 		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers", "qianma status says why; then try again")
 	}
@@ -65,6 +48,29 @@ func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Orig
 		}
 	}
 	return nil
+}
+
+// findHolders returns the most complete holders of each origin, and the marks of each reachable process.
+func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]holding, map[string]world.Marks) {
+	holdings, marks := map[string]holding{}, map[string]world.Marks{}
+	for _, p := range r.w.Topology.Select("", subsystem) {
+		m, err := r.w.Marks(ctx, p.Name)
+		if err != nil {
+			continue // another replica may answer
+		}
+		marks[p.Name] = m
+		for name, mark := range m.Origins {
+			h := holdings[name]
+			if mark.Seq > h.last {
+				h = holding{last: mark.Seq}
+			}
+			if mark.Seq == h.last {
+				h.names = append(h.names, p.Name)
+			}
+			holdings[name] = h
+		}
+	}
+	return holdings, marks
 }
 
 func (r *reader) readOrigin(ctx context.Context, o fact.Origin, h holding, fn func(fact.Origin, time.Time, []byte) error) error {

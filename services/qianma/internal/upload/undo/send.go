@@ -36,6 +36,18 @@ func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Pro
 		left += n
 	}
 	out.Printf("%d of %d %s are retracted\n", len(rows)-left-len(s.waiting), len(rows), c.Kind)
+	s.printWarnings(out)
+	if left == 0 {
+		return nil
+	}
+	for _, why := range slices.Sorted(maps.Keys(failed)) {
+		out.Printf("  %d are left: %s\n", failed[why], why)
+	}
+	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are not known to be retracted", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
+}
+
+// printWarnings reports corrections that are unreplicated, await approval, or may have voided other swabs.
+func (s *sender) printWarnings(out *term.Output) {
 	fmt.Fprint(out.Err, s.unshared.String())
 	showWaiting(out, s.waiting)
 	if len(s.extraVoided) > 0 {
@@ -46,13 +58,6 @@ func (c *Command) retract(ctx context.Context, out *term.Output, p *province.Pro
 		out.Printf("%d answers could not be read; their people may have lost further swabs under the same label. Look at: %s\n",
 			len(s.unread), strings.Join(slices.Compact(slices.Sorted(slices.Values(s.unread))), " "))
 	}
-	if left == 0 {
-		return nil
-	}
-	for _, why := range slices.Sorted(maps.Keys(failed)) {
-		out.Printf("  %d are left: %s\n", failed[why], why)
-	}
-	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are not known to be retracted", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
 }
 
 // showWaiting prints the proposals for the corrections that need a second person's approval.
@@ -116,7 +121,8 @@ func (s *sender) sendAll(ctx context.Context, rows []row) map[string]int {
 // failureText describes a failure. If the correction lacks its operator, the text points to --by.
 func (s *sender) failureText(err error) string {
 	p := problem.From(err)
-	if p.Code == "invalid_operator" || p.Code == problem.Invalid && s.subsystem == subsystems["doses"] && !s.named { // doses have one code for all fields
+	doseLacksOperator := p.Code == problem.Invalid && s.subsystem == subsystems["doses"] && !s.named // doses have one code for all fields
+	if p.Code == "invalid_operator" || doseLacksOperator {
 		return p.Message + "; say who takes the rows back with --by NAME"
 	}
 	return p.Message
@@ -145,6 +151,11 @@ func (s *sender) sendOne(ctx context.Context, r *row, last bool) error {
 		}
 		return err
 	}
+	return s.recordResponse(r, res, last)
+}
+
+// recordResponse collects from a response what printWarnings reports.
+func (s *sender) recordResponse(r *row, res *client.Response, last bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if last && s.unshared.Len() == 0 {
