@@ -61,7 +61,7 @@ func (p *person) identify() (pseudonym string, document client.Document) {
 
 func (p *person) change(ctx context.Context, out *term.Output, op nucleicapi.Operation[nucleicapi.Booking]) error {
 	t, err := ask(ctx, p.options, access.Citizen, op)
-	if problem.Is(err, problem.Unknown) { // each run has a key of its own
+	if problem.Is(err, problem.Unknown) { // a rerun has a new idempotency key, so it could repeat the change
 		return problem.Wrap(err, problem.Unknown, problem.From(err).Message, "look with qianma booking list, at each carrier (--carrier); run this again only if neither shows that it was done")
 	} else if err != nil {
 		return err

@@ -61,7 +61,8 @@ type siteList struct {
 	Datum    geo.Datum `help:"Of --near: gcj02, bd09 or wgs84." placeholder:"NAME" and:"position"`
 }
 
-// distance makes the measure of --near, which is infinite where a position is missing.
+// distance returns a function that gives a site's distance from --near in metres, or +Inf if a position is
+// missing.
 func (c *siteList) distance() (func(nucleicapi.PublicSite) float64, error) {
 	if c.Near == nil {
 		return func(nucleicapi.PublicSite) float64 { return math.Inf(1) }, nil

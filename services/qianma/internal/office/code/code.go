@@ -39,7 +39,7 @@ type showCommand struct {
 	Output  string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// Validate wants to know whose code, once.
+// Validate requires exactly one of WHO, --person and --number.
 func (c *showCommand) Validate() error {
 	given := 0
 	for _, s := range []string{c.Who, c.Person, c.Number} {
@@ -53,7 +53,7 @@ func (c *showCommand) Validate() error {
 	return nil
 }
 
-// who is either a pseudonym or a document's number, which never looks like one.
+// who returns either a pseudonym or a document number. A document number never parses as a pseudonym.
 func (c *showCommand) who() (person, number string) {
 	if _, err := identity.ParsePerson(c.Who); err == nil {
 		return c.Who, ""
@@ -64,8 +64,8 @@ func (c *showCommand) who() (person, number string) {
 	return c.Person, c.Number
 }
 
-// shown is the part of GET /v1/code that people compare.
-type shown struct {
+// codeResponse has the fields of GET /v1/code that the command prints.
+type codeResponse struct {
 	Person  string `json:"person"`
 	Colour  string `json:"colour"`
 	Level   string `json:"level"`
@@ -93,7 +93,7 @@ type shown struct {
 	Token string `json:"token"`
 }
 
-// Run asks one display node of each carrier, the next when one does not answer.
+// Run requests the code from each carrier, and prints the responses.
 func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 	p, err := c.Find(ctx)
 	if err != nil {
@@ -106,7 +106,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 		if c.Carrier != "" && c.Carrier != carrier {
 			continue
 		}
-		raw, err := c.ask(ctx, p.API(carrier, askLimit, access.Officer)) // it looks at another person
+		raw, err := c.ask(ctx, p.API(carrier, askLimit, access.Officer)) // viewing another person's code needs an officer's token
 		if err != nil {
 			failed[carrier] = err.Error()
 			if problem.From(err).Side() == problem.Client {
@@ -120,7 +120,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 		return printJSON(out, answers, failed)
 	}
 	if refused != nil && len(answers) == 0 {
-		return refused // the question is at fault: no carrier answers it
+		return refused // the request itself is invalid
 	}
 	for _, carrier := range p.Names() {
 		if raw, ok := answers[carrier]; ok {
@@ -159,8 +159,8 @@ func printJSON(out *term.Output, answers map[string]json.RawMessage, failed map[
 	return enc.Encode(map[string]any{"carriers": answers, "failed": failed})
 }
 
-// local is a time as the reasons above it tell it: in the province's zone.
-func local(t string) string {
+// localTime formats an RFC 3339 time in the province's zone. It returns other text unchanged.
+func localTime(t string) string {
 	at, err := time.Parse(time.RFC3339, t)
 	if err != nil {
 		return t
@@ -169,7 +169,7 @@ func local(t string) string {
 }
 
 func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
-	var s shown
+	var s codeResponse
 	if err := json.Unmarshal(raw, &s); err != nil {
 		return fmt.Errorf("%s: the answer cannot be read", carrier)
 	}
@@ -183,7 +183,7 @@ func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
 	if s.Nucleic != nil {
 		out.Printf("  nucleic   %s", s.Nucleic.Status)
 		if s.Nucleic.Hours != nil {
-			out.Printf(", sampled %s, %d h ago", local(s.Nucleic.SampledAt), *s.Nucleic.Hours)
+			out.Printf(", sampled %s, %d h ago", localTime(s.Nucleic.SampledAt), *s.Nucleic.Hours)
 		}
 		out.Println()
 	}

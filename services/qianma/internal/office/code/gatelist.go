@@ -42,21 +42,24 @@ func (c *gateList) Run(ctx context.Context, out *term.Output) error {
 	return c.keep(out, list)
 }
 
-// gateLimit bounds the request: a list is made with rests, so that codes go first.
+// gateLimit bounds the request. It is long because the server pauses while it builds a list, to give codes
+// priority.
 const gateLimit = time.Minute
 
+// keep saves a fetched list. It refuses an expired list, and never replaces a current, complete list with a
+// list that may lack positives.
 func (c *gateList) keep(out *term.Output, raw []byte) error {
 	var l token.GateList
 	if err := json.Unmarshal(raw, &l); err != nil {
 		return err
 	}
 	if expired(l) {
-		return problem.New(problem.Unavailable, "the display's list, as of "+local(l.AsOf)+", has expired by this device's clock; nothing was saved",
+		return problem.New(problem.Unavailable, "the display's list, as of "+localTime(l.AsOf)+", has expired by this device's clock; nothing was saved",
 			"fetch it again in a minute; if that goes on, check this device's date, then tell the province's operators")
 	}
 	if l.PositivesUnknown {
 		if kept, err := readList(c.Out); err == nil && !kept.PositivesUnknown && kept.Division == l.Division && !expired(kept) {
-			return problem.New(problem.Unavailable, "the display does not know all positives at present; "+c.Out+" keeps the list of "+local(kept.AsOf),
+			return problem.New(problem.Unavailable, "the display does not know all positives at present; "+c.Out+" keeps the list of "+localTime(kept.AsOf),
 				"fetch it again in a minute; if that goes on, save the new list with another --out, and check cards against both")
 		}
 		out.Println(lacksPositives)
@@ -64,7 +67,7 @@ func (c *gateList) keep(out *term.Output, raw []byte) error {
 	if err := atomicfile.Replace(c.Out, raw, 0o600); err != nil {
 		return err
 	}
-	out.Printf("%s: %d people of %s as of %s, %d bytes\n", c.Out, l.People, l.Division, local(l.AsOf), len(raw))
+	out.Printf("%s: %d people of %s as of %s, %d bytes\n", c.Out, l.People, l.Division, localTime(l.AsOf), len(raw))
 	if l.Missing > 0 {
 		out.Printf("%d more are restricted there, and nobody knows their documents or their records cannot be read\n", l.Missing)
 	}
@@ -100,16 +103,16 @@ type gateCheck struct {
 	List   string `required:"" help:"List that 'qianma code gate-list' has fetched." type:"existingfile" placeholder:"FILE"`
 }
 
-// maxList bounds a list: one of 100,000 people has a fifth of a megabyte.
+// maxList bounds the size of a list. A list of 100,000 people takes about 200 KB.
 const maxList = 1 << 20
 
-// Run answers without a network: ask, or not on the list.
+// Run verifies the list, and prints whether the document is on it.
 func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 	set, _, err := c.keys(ctx)
 	if err != nil {
 		return err
 	}
-	d, odd, err := identity.Document{Kind: identity.Kind(c.Kind), Number: c.Number, Country: "XXX"}.Normalize()
+	d, anomalies, err := identity.Document{Kind: identity.Kind(c.Kind), Number: c.Number, Country: "XXX"}.Normalize()
 	if err != nil {
 		return err
 	}
@@ -121,16 +124,16 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 	if errors.As(l.Verify(set, time.Now()), &refused) {
 		return problem.New(problem.Invalid, "the list decides nothing: "+refused.Message, "fetch one with: qianma code gate-list "+l.Division)
 	}
-	at := fmt.Sprintf("the list of %s for %s, %s old", local(l.AsOf), l.Division, age(l.AsOf))
+	listName := fmt.Sprintf("the list of %s for %s, %s old", localTime(l.AsOf), l.Division, age(l.AsOf))
 	if l.Has(string(d.Kind) + ":" + d.Number) {
-		out.Printf("ASK: the number seems to be on %s; so does one in %d of those who are not\n", at, l.OneIn)
+		out.Printf("ASK: the number seems to be on %s; so does one in %d of those who are not\n", listName, l.OneIn)
 		return nil
 	}
-	out.Printf("not on %s; that is no green code\n", at)
+	out.Printf("not on %s; that is no green code\n", listName)
 	if l.PositivesUnknown {
 		out.Println(lacksPositives)
 	}
-	if odd&identity.CheckDigit != 0 {
+	if anomalies&identity.CheckDigit != 0 {
 		out.Println("the number's check digit is wrong: compare it with the card, and check again")
 	}
 	return nil

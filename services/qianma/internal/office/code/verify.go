@@ -32,8 +32,7 @@ type verifyKeys struct {
 // maxToken bounds what is read from standard input.
 const maxToken = 4 << 10
 
-// text is the token as it was given. A shell that split it at its spaces is
-// forgiven, as far as single spaces go.
+// text returns the token. It rejoins a token that the shell split at single spaces.
 func (c *verifyCommand) text() (string, error) {
 	if len(c.Token) == 1 && c.Token[0] == "-" {
 		raw, err := io.ReadAll(io.LimitReader(os.Stdin, maxToken))
@@ -42,8 +41,7 @@ func (c *verifyCommand) text() (string, error) {
 	return strings.Join(c.Token, " "), nil
 }
 
-// keys are the published ones. Only where endpoints are named in place of
-// files does it take a network to get them.
+// keys parses the published keys. It uses the network only if endpoints are given and --keys is not.
 func (c *verifyKeys) keys(ctx context.Context) (*token.KeySet, token.Neighbours, error) {
 	raw, err := c.published(ctx)
 	if err != nil {
@@ -100,7 +98,7 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	claims, by, err := neighbours.Verify(set, text, time.Now())
+	claims, neighbour, err := neighbours.Verify(set, text, time.Now())
 	var refused *token.Refusal
 	if errors.As(err, &refused) {
 		if len(c.Token) > 1 {
@@ -111,16 +109,16 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	at := func(unix int64) string { return term.Time(time.Unix(unix, 0)) }
+	formatTime := func(unix int64) string { return term.Time(time.Unix(unix, 0)) }
 	shown := strings.ToUpper(claims.Colour.String())
-	if by != nil {
+	if neighbour != nil {
 		if claims.Colour != token.Green {
-			return fmt.Errorf("undecided (other_province): a code of %s (%s), whose colour may not hold here; go by the person's document", by.Name.EN, by.Province)
+			return fmt.Errorf("undecided (other_province): a code of %s (%s), whose colour may not hold here; go by the person's document", neighbour.Name.EN, neighbour.Province)
 		}
-		shown += fmt.Sprintf(" IN ANOTHER PROVINCE, %s (%s)", by.Name.EN, by.Province)
+		shown += fmt.Sprintf(" IN ANOTHER PROVINCE, %s (%s)", neighbour.Name.EN, neighbour.Province)
 	}
 	out.Printf("valid: %s, an %s code of %s, issued %s, counts until %s\n",
-		shown, claims.Kind, claims.Issuer, at(claims.Issued), at(claims.Expires))
+		shown, claims.Kind, claims.Issuer, formatTime(claims.Issued), formatTime(claims.Expires))
 	if claims.Kind == token.Offline {
 		age := time.Since(time.Unix(claims.Issued, 0)).Round(time.Minute)
 		out.Printf("it says what was so %d h %d min ago; POST /v1/verify with the person's document tells what is so now\n", int(age.Hours()), int(age.Minutes())%60)
@@ -131,7 +129,7 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// reach words a token's AsOf, which is 0 while a carrier has never been heard.
+// reach describes a token's AsOf, which is 0 if no data has ever arrived from one of the carriers.
 func reach(asOf int64) string {
 	if asOf == 0 {
 		return "how far it reached is not known"

@@ -24,7 +24,7 @@ type Area struct {
 	Cities  listCities  `cmd:"" help:"Show the cities of the nation that have an area."`
 }
 
-// areaTerms are the flags for what a table has in cells.
+// areaTerms are the flags that correspond to the columns of a table of areas.
 type areaTerms struct {
 	Division string `help:"The county by name or code, or the township by code. Default: the office that decides." placeholder:"CODE"`
 	Grade    string `help:"high or medium." placeholder:"GRADE"`
@@ -53,7 +53,7 @@ func (t areaTerms) parse() (areaTerms, error) {
 }
 
 type declareArea struct {
-	joint
+	twoPersonFlags
 	Words string `arg:"" help:"The place, as its residents know it. It is public: name no person."`
 	areaTerms
 	Shape string `type:"existingfile" help:"Its outline, as GeoJSON." placeholder:"FILE"`
@@ -79,7 +79,7 @@ func (c *declareArea) Run(ctx context.Context, out *term.Output) error {
 }
 
 type areaChange struct {
-	joint
+	twoPersonFlags
 	Area   string `arg:"" help:"The area, as 'qianma area list' shows it."`
 	Reason string `required:"" help:"Why. Name no person in it." placeholder:"TEXT"`
 }
@@ -111,9 +111,10 @@ func (c *liftArea) Run(ctx context.Context, out *term.Output) error {
 	return c.write(ctx, out, displayapi.LiftArea(c.Area, body), "the area is lifted; residents who are on a list stay on it until they are released")
 }
 
+// printAreaBasis prints the national version in use, and a warning if the display is stale.
 func printAreaBasis(out *term.Output, edition displayapi.HeldEdition, stale bool) {
 	if edition.Published != "" {
-		out.Printf("the national edition of %s is %s\n", inChina(edition.Published), edition.State)
+		out.Printf("the national edition of %s is %s\n", localTime(edition.Published), edition.State)
 	} else {
 		out.Println("there is no national edition: nothing is known of other provinces")
 	}
@@ -141,7 +142,7 @@ func (c *listAreas) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, a := range page.Areas {
-			own = append(own, []string{a.Area, a.Division, a.Grade, a.State, inChina(a.From), inChina(a.Until), a.Words})
+			own = append(own, []string{a.Area, a.Division, a.Grade, a.State, localTime(a.From), localTime(a.Until), a.Words})
 		}
 		for _, p := range page.National {
 			national = append(national, []string{"-", cmp.Or(p.Division, p.Province), p.Grade, "national", "-", "-", fmt.Sprintf("%s %s (%d) %s", p.City, p.County, p.Count, strings.Join(p.Words, "; "))})

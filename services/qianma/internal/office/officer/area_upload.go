@@ -20,7 +20,7 @@ import (
 
 // UploadAreas is `qianma upload areas`.
 type UploadAreas struct {
-	joint
+	twoPersonFlags
 	File string `arg:"" type:"existingfile" help:"A national version, a table or GeoJSON. Flags give what its rows leave empty."`
 	areaTerms
 	Reading reading.Flags `embed:""`
@@ -28,16 +28,16 @@ type UploadAreas struct {
 	Confirm bool          `help:"Take a version that has less than half the areas of the last."`
 }
 
-// areaRequest is what a file is sent as.
+// areaRequest is the request for one file.
 type areaRequest struct {
 	operation func(preview bool) writeOperation
-	rows      []string // what each is called
-	unread    int
+	rows      []string // a label for each row, for messages
+	unread    int      // the number of rows that could not be parsed
 }
 
 var errAreasRefused = problem.New(problem.Invalid, "the file is refused, and nothing was changed", "fix what is named above, and send the whole file again")
 
-// Run sends a file only if all of it would be taken.
+// Run previews the file at the server, and submits it only if no row would be refused.
 func (c *UploadAreas) Run(ctx context.Context, out *term.Output) error {
 	f, err := c.read()
 	if err != nil {
@@ -59,18 +59,18 @@ func (c *UploadAreas) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	would, err := sendAreas(ctx, out, display, req.operation(true))
+	preview, err := sendAreas(ctx, out, display, req.operation(true))
 	if err != nil {
 		return err
 	}
-	for _, r := range would.Rows {
+	for _, r := range preview.Rows {
 		out.Printf("%s: %s\n  %s\n", req.rows[r.Row], r.Message, r.Fix)
 	}
-	out.Printf("%d new, %d held already, %d refused\n", would.Accepted, would.Duplicate, would.Rejected+req.unread)
+	out.Printf("%d new, %d held already, %d refused\n", preview.Accepted, preview.Duplicate, preview.Rejected+req.unread)
 	switch {
-	case would.Rejected+req.unread > 0:
+	case preview.Rejected+req.unread > 0:
 		return errAreasRefused
-	case c.Preview || would.Accepted == 0:
+	case c.Preview || preview.Accepted == 0:
 		out.Println("nothing was changed")
 		return nil
 	}
@@ -96,6 +96,7 @@ func (c *UploadAreas) read() (*areafile.File, error) {
 	return areafile.Read(raw, set, opt)
 }
 
+// editionOf builds the request for a national version, and prints its summary.
 func (c *UploadAreas) editionOf(out *term.Output, e *areafile.Edition) areaRequest {
 	grades, cities := map[string]int{}, map[string]bool{}
 	body := displayapi.AreaEdition{Published: e.Published.Format(time.RFC3339Nano), Places: []displayapi.EditionPlace{}, Confirm: c.Confirm}
@@ -113,6 +114,7 @@ func (c *UploadAreas) editionOf(out *term.Output, e *areafile.Edition) areaReque
 	}}
 }
 
+// rowsOf builds the request for a table of areas, and prints the rows that could not be parsed.
 func (c *UploadAreas) rowsOf(out *term.Output, all []areafile.Row) (req areaRequest) {
 	var body displayapi.AreaDeclarations
 	for _, r := range all {

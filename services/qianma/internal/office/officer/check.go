@@ -50,7 +50,7 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	defer tellNotes(out.Err, file)
+	defer printNotes(out.Err, file)
 	w := &checker{client: client, group: c.Group, colours: map[string]int{}}
 	switch {
 	case c.Out == "-" && c.Changed:
@@ -74,9 +74,9 @@ func (c *Check) replaceAnswers(ctx context.Context, out *term.Output, w *checker
 			return err
 		}
 	}
-	next := c.Out + nextRound
+	next := c.Out + pendingSuffix
 	if err := w.write(ctx, file, next); err != nil {
-		_ = os.Remove(next) // the next run begins it anew in any case
+		_ = os.Remove(next) // the next run truncates the file anyway
 		if _, statErr := os.Stat(c.Out); statErr == nil {
 			fmt.Fprintf(out.Err, "there are no new answers: those in %s are of an earlier check\n", c.Out)
 		}
@@ -86,9 +86,9 @@ func (c *Check) replaceAnswers(ctx context.Context, out *term.Output, w *checker
 		fmt.Fprintf(out.Err, "the province's data may be out of date for %d of them: ask again\n", w.stale)
 	}
 	if before != nil {
-		return c.turnRound(next, before, out)
+		return c.reportChanges(next, before, out)
 	}
-	if err := os.Remove(c.changes()); err != nil && !errors.Is(err, fs.ErrNotExist) { // they led to earlier answers
+	if err := os.Remove(c.changes()); err != nil && !errors.Is(err, fs.ErrNotExist) { // those changes refer to earlier answers
 		return err
 	}
 	if err := os.Rename(next, c.Out); err != nil {
@@ -121,14 +121,14 @@ func holdsAnswers(path string) error {
 	return err
 }
 
-// checker gathers rows until there is a batch to ask about.
+// checker buffers rows, and looks up their codes in batches.
 type checker struct {
 	client  *Client
 	group   bool
 	out     *csv.Writer
 	rows    []sheet.Row
 	colours map[string]int
-	stale   int // answers
+	stale   int // the number of stale answers
 }
 
 // write puts the answers about all rows of a table into a file.
@@ -164,7 +164,7 @@ func (c *checker) add(ctx context.Context, r *sheet.Row) error {
 // memberAnswer is the province's answer for one row.
 type memberAnswer struct {
 	displayapi.MemberCode
-	Result string // all that a group is told
+	Result string // "pass" or "ask"; a group gets no colour
 }
 
 // flush requests and writes the answers for the buffered rows.

@@ -60,7 +60,7 @@ func TestACheckGivesNoOldAnswer(t *testing.T) {
 	}
 	colour = "red"
 	cut := strings.Join(whole[:3], "\n") + "\n3,52**"
-	for _, left := range [][2]string{{answers, strings.Join(whole, "\n") + "\n"}, {answers, cut}, {answers + nextRound, cut}} {
+	for _, left := range [][2]string{{answers, strings.Join(whole, "\n") + "\n"}, {answers, cut}, {answers + pendingSuffix, cut}} {
 		if err := os.WriteFile(left[0], []byte(left[1]), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -1,5 +1,5 @@
-// Package officer is what a public-health officer does from a terminal: lists of people
-// who are restricted together, and what becomes of them.
+// Package officer has the commands of public-health officers, such as those for lists of restrictions, risk
+// areas, testing rounds and rules.
 package officer
 
 import (
@@ -17,7 +17,7 @@ import (
 // Client asks a province's display nodes.
 type Client struct{ api *client.Client }
 
-// NewClient returns a client that asks a carrier first; "": any.
+// NewClient returns a client that prefers the given carrier, if it is not empty.
 func NewClient(p *province.Province, carrier string) *Client {
 	api := p.API("", askLimit)
 	api.Prefer = cmp.Or(carrier, api.Prefer)
@@ -72,35 +72,35 @@ func (o *options) write(ctx context.Context, out *term.Output, op writeOperation
 	return display.decide(ctx, out, op, done)
 }
 
-// Opening is what a list says for all of its rows.
+// Opening has the fields that apply to a whole list.
 type Opening = displayapi.ListOpening
 
-// Opened is a list that was begun.
+// Opened describes a list that was opened.
 type Opened struct {
 	List    string
-	Carrier string // that knows it
+	Carrier string // the carrier that has the list
 	Earlier string // the newest list that its file had before, such as one that has lapsed
-	Before  bool   // an earlier upload began it
+	Before  bool   // an earlier run of the upload opened the list
 }
 
-// Open begins a list, or goes on with that of the same upload.
+// Open creates a list, or returns the existing list of the same upload.
 func (c *Client) Open(ctx context.Context, o Opening) (Opened, error) {
 	return c.open(ctx, displayapi.OpenList(o).Replicated(replicationWait))
 }
 
-// WouldOpen is Open that changes nothing. It names no list where Open would begin one.
+// WouldOpen is a dry run of Open. List is empty if Open would create a list.
 func (c *Client) WouldOpen(ctx context.Context, o Opening) (Opened, error) {
 	return c.open(ctx, displayapi.CheckList(o))
 }
 
 func (c *Client) open(ctx context.Context, op writeOperation) (Opened, error) {
-	got, a, err := c.send(ctx, op)
+	written, response, err := c.send(ctx, op)
 	if err != nil {
 		return Opened{}, err
 	}
-	c.api.Prefer = a.Carrier // the other one may not know the list yet
-	_, list := path.Split(a.Header.Get("Location"))
-	return Opened{List: list, Earlier: a.Header.Get("Earlier-List"), Carrier: a.Carrier, Before: got.Duplicate > 0}, nil
+	c.api.Prefer = response.Carrier // the other carrier may not have the list yet
+	_, list := path.Split(response.Header.Get("Location"))
+	return Opened{List: list, Earlier: response.Header.Get("Earlier-List"), Carrier: response.Carrier, Before: written.Duplicate > 0}, nil
 }
 
 // Withdraw ends a list that the caller opened, and that waits.

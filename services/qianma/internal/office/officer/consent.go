@@ -51,22 +51,22 @@ func (p *parties) guardian() (guardian displayapi.Named) {
 	return guardian
 }
 
-// send changes a consent, and says that it is done, or what the province remarks instead.
+// send changes a consent. It prints the server's remark, if any, and otherwise done.
 func (p *parties) send(ctx context.Context, out *term.Output, op writeOperation, done string) error {
 	client, err := p.client(ctx)
 	if err != nil {
 		return err
 	}
-	told, answer, err := client.replicate(ctx, op)
+	written, response, err := client.replicate(ctx, op)
 	if err != nil {
 		return err
 	}
-	defer province.WarnUnshared(out.Err, answer)
-	if len(told.Rows) > 0 && told.Rows[0].Message != "" {
-		if told.Rows[0].Code == "doubtful" { // which does not say that it was taken
+	defer province.WarnUnshared(out.Err, response)
+	if len(written.Rows) > 0 && written.Rows[0].Message != "" {
+		if written.Rows[0].Code == "doubtful" { // this remark does not say that the change was accepted
 			out.Println(done)
 		}
-		done = told.Rows[0].Message + "\n  " + told.Rows[0].Fix
+		done = written.Rows[0].Message + "\n  " + written.Rows[0].Fix
 	}
 	out.Println(done)
 	return nil

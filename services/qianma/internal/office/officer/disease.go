@@ -87,7 +87,7 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	var notes []string
 	for _, d := range all.Diseases {
-		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), inChina(d.PublishedAt), map[bool]string{true: "in force", false: "none"}[d.Outbreak], d.Name.Zh})
+		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), localTime(d.PublishedAt), map[bool]string{true: "in force", false: "none"}[d.Outbreak], d.Name.Zh})
 		if d.Contested {
 			notes = append(notes, d.ID+": the other carrier published another version during a partition, which does not count; publish what is wanted again")
 		}
@@ -96,7 +96,7 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	if all.Stale {
-		notes = append(notes, behind)
+		notes = append(notes, staleWarning)
 	}
 	out.Table([]string{"DISEASE", "EDITION", "PUBLISHED", "OUTBREAK", "NAME"}, rows)
 	for _, note := range notes {
@@ -105,7 +105,7 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-const behind = "this display is behind: newer decisions may be missing"
+const staleWarning = "this display is behind: newer decisions may be missing"
 
 type showDisease struct {
 	options

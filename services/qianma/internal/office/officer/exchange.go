@@ -60,7 +60,7 @@ func (c *makeCard) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// operators are the flags of what two operators of the province decide.
+// operators are the flags of a decision that needs two operators.
 type operators struct {
 	options
 	Operator string `help:"Who does it; taken from the access token where access is enforced." placeholder:"NAME"`
@@ -80,7 +80,7 @@ func (c *trustPeer) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer f.Close()
-	card, err := io.ReadAll(io.LimitReader(f, 64<<10)) // the province refuses half of that
+	card, err := io.ReadAll(io.LimitReader(f, 64<<10)) // twice the server's limit
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (c *showPeers) Run(ctx context.Context, out *term.Output) error {
 		out.Println("no peer is trusted: nothing is exchanged")
 	}
 	for _, p := range got.Peers {
-		out.Printf("%s %s%s%s\n", p.Province, p.Name.Zh, only(p.Hub, ", the hub"), only(p.Silent, out.Paint(term.Warn, ", SILENT")))
+		out.Printf("%s %s%s%s\n", p.Province, p.Name.Zh, textIf(p.Hub, ", the hub"), textIf(p.Silent, out.Paint(term.Warn, ", SILENT")))
 		for _, line := range [][2]string{
 			{"last heard", timeOrDash(p.Reached)}, {"questions", fmt.Sprintf("%d of %d today", p.AskedToday, p.Quota)}, {"fingerprint", p.Fingerprint},
 			{"addresses", strings.Join(p.Urls, " ")}, {"files", strings.Join(p.Days, " ")}, {"no file of", strings.Join(p.MissingDays, " ")},
@@ -134,7 +134,7 @@ func (c *showPeers) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-func only(is bool, text string) string {
+func textIf(is bool, text string) string {
 	if is {
 		return text
 	}

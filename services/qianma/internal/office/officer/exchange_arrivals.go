@@ -42,7 +42,7 @@ func (c *endArrival) Run(ctx context.Context, out *term.Output) error {
 }
 
 type setAside struct {
-	joint
+	twoPersonFlags
 	traveller
 	ID       string `arg:"" help:"The measure or test, as 'qianma exchange show' lists it."`
 	Evidence string `required:"" help:"What it rests on." placeholder:"TEXT"`
@@ -95,7 +95,7 @@ func (t travels) print(out *term.Output) {
 		} else if a.State == "ended" {
 			word = "followed until"
 		}
-		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, only(a.To != "", " to "+a.To), a.State, word, inChina(a.Until))
+		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, textIf(a.To != "", " to "+a.To), a.State, word, localTime(a.Until))
 		if a.Asks.En != "" {
 			out.Println("  " + a.Asks.En)
 		}
@@ -104,10 +104,10 @@ func (t travels) print(out *term.Output) {
 		}
 	}
 	for _, m := range t.Measures {
-		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, inChina(m.Until), cmp.Or(only(m.SetAside, "set aside"), m.Level, "colours nobody here"))
+		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, localTime(m.Until), cmp.Or(textIf(m.SetAside, "set aside"), m.Level, "colours nobody here"))
 	}
 	for _, x := range t.Tests {
-		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, inChina(x.SampledAt), only(x.SetAside, ": set aside"))
+		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, localTime(x.SampledAt), textIf(x.SetAside, ": set aside"))
 	}
 	for _, d := range t.Doses {
 		out.Printf("dose    %s in %s  %s\n", d.Day, d.Province, d.Product)

@@ -48,6 +48,8 @@ func (c *exportDay) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
+// exportDay writes a peer's file page by page, as lines of base64. The final request carries the digest of all
+// lines so far, and its response ends the file.
 func (c *Client) exportDay(ctx context.Context, peer string, to io.Writer) (day string, rows int, err error) {
 	sum := sha256.New()
 	body := displayapi.ExportDayRequest{Peer: peer}
@@ -55,8 +57,8 @@ func (c *Client) exportDay(ctx context.Context, peer string, to io.Writer) (day 
 		got, err := displayapi.ExportDay(body).Try(ctx, c.api)
 		for _, line := range got.Lines {
 			sum.Write(line)
-			_, unwritten := fmt.Fprintln(to, base64.StdEncoding.EncodeToString(line))
-			err = cmp.Or(err, unwritten)
+			_, writeErr := fmt.Fprintln(to, base64.StdEncoding.EncodeToString(line))
+			err = cmp.Or(err, writeErr)
 		}
 		switch rows += got.Rows; {
 		case err != nil || body.Digest != "":
@@ -82,7 +84,7 @@ var fileRemarks = map[string]string{
 	"late":      "a later file was imported before; its statements stand",
 }
 
-// Run has the whole file checked before anything is taken.
+// Run validates the whole file before it imports any line.
 func (c *importDay) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
@@ -114,7 +116,8 @@ func (c *importDay) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// importDay sends each line, the last with the digest of the others.
+// importDay sends each line of a file. The last request carries the digest of the earlier lines. It returns
+// the last response, with the results of all lines.
 func (c *Client) importDay(ctx context.Context, path string, check bool) (last displayapi.ImportDayResponse, err error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -39,19 +39,19 @@ type cell struct {
 	People    int    `json:"people"`
 }
 
-// sum is what all pages come to.
+// sum is the total of all pages.
 type sum struct {
 	People  int            `json:"people"`
 	AsOf    string         `json:"as_of"`
 	Colours map[string]int `json:"colours"`
 	Cells   []cell         `json:"cells"`
 
-	guarded bool // the province publishes no small counts, so no total may tell one
+	suppressed bool // the province suppresses small counts, so totals must not reveal them
 }
 
-// everybody asks page after page and adds up.
-func (c *Client) everybody(ctx context.Context, pageAfter func(cursor string) client.Request) (*sum, error) {
-	out, counts := &sum{Colours: map[string]int{}}, map[cell]int{}
+// sumPages fetches all pages and adds them up.
+func (c *Client) sumPages(ctx context.Context, pageAfter func(cursor string) client.Request) (*sum, error) {
+	total, counts := &sum{Colours: map[string]int{}}, map[cell]int{}
 	for after := ""; ; {
 		var page struct {
 			People, Least   int
@@ -60,22 +60,22 @@ func (c *Client) everybody(ctx context.Context, pageAfter func(cursor string) cl
 			Colours         map[string]int
 			Figures, Turned []cell
 		}
-		a, err := c.api.Try(ctx, pageAfter(after))
+		response, err := c.api.Try(ctx, pageAfter(after))
 		if err == nil {
-			err = json.Unmarshal(a.Body, &page)
+			err = json.Unmarshal(response.Body, &page)
 		}
 		if err != nil {
 			return nil, err
 		}
-		out.People, out.AsOf, out.guarded = out.People+page.People, min(cmp.Or(out.AsOf, page.AsOf), page.AsOf), page.Least > 0
+		total.People, total.AsOf, total.suppressed = total.People+page.People, min(cmp.Or(total.AsOf, page.AsOf), page.AsOf), page.Least > 0
 		for colour, n := range page.Colours {
-			out.Colours[colour] += n
+			total.Colours[colour] += n
 		}
 		for _, x := range append(page.Figures, page.Turned...) {
 			n := x.People
 			x.People = 0
 			if counts[x] += n; x.Colour != "" {
-				out.Colours[x.Colour] += n
+				total.Colours[x.Colour] += n
 			}
 		}
 		if page.Next == "" {
@@ -85,15 +85,15 @@ func (c *Client) everybody(ctx context.Context, pageAfter func(cursor string) cl
 	}
 	for x, n := range counts {
 		x.People = n
-		out.Cells = append(out.Cells, x)
+		total.Cells = append(total.Cells, x)
 	}
-	slices.SortFunc(out.Cells, func(a, b cell) int {
-		return cmp.Or(strings.Compare(a.Division, b.Division), b.People-a.People, strings.Compare(a.Reason+a.Colour+a.Level+a.Nucleic+a.From+a.To, b.Reason+b.Colour+b.Level+b.Nucleic+b.From+b.To))
+	slices.SortFunc(total.Cells, func(response, b cell) int {
+		return cmp.Or(strings.Compare(response.Division, b.Division), b.People-response.People, strings.Compare(response.Reason+response.Colour+response.Level+response.Nucleic+response.From+response.To, b.Reason+b.Colour+b.Level+b.Nucleic+b.From+b.To))
 	})
-	return out, nil
+	return total, nil
 }
 
-// Run counts everybody.
+// Run prints the current counts, or the view that --offices or --history selects.
 func (c *Figures) Run(ctx context.Context, out *term.Output) error {
 	display, err := c.client(ctx)
 	if err != nil {
@@ -105,7 +105,7 @@ func (c *Figures) Run(ctx context.Context, out *term.Output) error {
 	if c.History {
 		return c.history(ctx, display, out)
 	}
-	s, err := display.everybody(ctx, func(after string) client.Request {
+	s, err := display.sumPages(ctx, func(after string) client.Request {
 		// Exact, because which counts are small is known only when all pages are added up.
 		return displayapi.ShowFigures(displayapi.ShowFiguresParams{Exact: true, Division: c.Division, After: after}).Request()
 	})
@@ -117,13 +117,14 @@ func (c *Figures) Run(ctx context.Context, out *term.Output) error {
 	})
 }
 
+// print writes the cells as text, JSON or CSV. Counts below least are hidden, which modifies s.
 func (s *sum) print(out *term.Output, form string, least int, head []string, cells func(*cell) []string) error {
 	rows, hidden := make([][]string, len(s.Cells)), map[string]int{}
 	for i := range s.Cells {
 		n := strconv.Itoa(s.Cells[i].People)
 		if s.Cells[i].People < least {
 			n = "<" + strconv.Itoa(least)
-			if s.guarded {
+			if s.suppressed {
 				hidden[s.Cells[i].Colour]++
 				s.People -= s.Cells[i].People
 				s.Colours[s.Cells[i].Colour] -= s.Cells[i].People
@@ -144,17 +145,17 @@ func (s *sum) print(out *term.Output, form string, least int, head []string, cel
 	out.Table(head, rows)
 	out.Printf("\n%d people as of %s", s.People, s.AsOf)
 	switch {
-	case s.guarded && least > 1:
+	case s.suppressed && least > 1:
 		out.Printf(", without counts below %d", least)
-	case s.guarded:
+	case s.suppressed:
 		out.Printf(", without small counts outside an officer's own territory")
 	}
 	var totals []string
 	for _, colour := range []string{"red", "orange", "yellow", "green"} {
 		switch n := s.Colours[colour]; {
-		case hidden[colour] > 0: // each hidden row has somebody, which the table shows anyway
+		case hidden[colour] > 0: // each hidden row has at least one person, as the table shows anyway
 			totals = append(totals, fmt.Sprintf("%s at least %d", colour, n+hidden[colour]))
-		case n > 0 || !s.guarded: // else the province may have left its rows out
+		case n > 0 || !s.suppressed: // a zero may only mean that the province suppressed the rows
 			totals = append(totals, fmt.Sprintf("%s %d", colour, n))
 		}
 	}

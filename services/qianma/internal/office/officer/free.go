@@ -35,11 +35,11 @@ type freeMatching struct {
 	Approver string `help:"A second person; where access is enforced, they approve it themselves." placeholder:"NAME"`
 	Office   string `help:"Code of the division that frees them; by default from the access token." placeholder:"CODE"`
 
-	empty []string // filters
+	empty []string // the filters that were given without a value
 }
 
 func (c *freeMatching) filters() map[string]string {
-	reason, _ := sheet.Cause(c.Reason, nil) // the province judges a word that an upload does not know
+	reason, _ := sheet.Cause(c.Reason, nil) // an unknown reason is passed on for the server to validate
 	level, _ := sheet.Level(c.Level)
 	return map[string]string{"list": c.List, "source": c.Source, "reference": c.Reference, "reason": cmp.Or(reason, c.Reason), "level": cmp.Or(level, c.Level), "division": c.Division}
 }
@@ -70,7 +70,7 @@ func (c *freeMatching) checkEmpty(ctx context.Context, client *Client, out *term
 	return nil
 }
 
-// Run says how many people a match fits, or frees them.
+// Run counts the matching people. With --people, it releases them.
 func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
@@ -90,15 +90,15 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 		body.People, body.Reason, body.Evidence = &c.People, c.Why, c.Evidence
 		body.Operator, body.Approver, body.Source = c.Operator, c.Approver, c.Office
 	}
-	done, err := displayapi.ReleaseMatching(body).Try(ctx, client.api)
+	result, err := displayapi.ReleaseMatching(body).Try(ctx, client.api)
 	if err != nil {
 		return err
 	}
 	if c.List != "" {
 		defer func() {
-			for _, other := range client.tellOthers(ctx, out, c.List).HandedOver {
+			for _, other := range client.printRelatedLists(ctx, out, c.List).HandedOver {
 				if other.State != "withdrawn" && !other.Lapsed {
-					tellNotFreed(out, other)
+					printNotFreed(out, other)
 				}
 			}
 		}()
@@ -107,22 +107,22 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 		defer out.Println("  people whom a list has handed over stand under their county's reference, and are not among these")
 	}
 	if c.People < 0 {
-		out.Printf("%d people would be freed; free them with --people %d\n", done.People, done.People)
+		out.Printf("%d people would be freed; free them with --people %d\n", result.People, result.People)
 		return nil
 	}
-	if len(done.Waiting) == 0 {
-		out.Printf("%d of %d people are freed\n", done.Released, done.People)
+	if len(result.Waiting) == 0 {
+		out.Printf("%d of %d people are freed\n", result.Released, result.People)
 	} else {
-		out.Printf("the release of %d people waits: they stay restricted until a second person approves\n", done.People-done.Released-len(done.Failed))
+		out.Printf("the release of %d people waits: they stay restricted until a second person approves\n", result.People-result.Released-len(result.Failed))
 	}
-	for _, id := range done.Waiting {
+	for _, id := range result.Waiting {
 		out.Printf("  qianma access approve %s\n", id)
 	}
-	for _, f := range done.Failed {
+	for _, f := range result.Failed {
 		out.Printf("  %s: %s (%s)\n", f.Person, f.Message, f.Code)
 	}
-	if len(done.Failed) > 0 {
-		return fmt.Errorf("%d people could not be freed; they are named above", len(done.Failed))
+	if len(result.Failed) > 0 {
+		return fmt.Errorf("%d people could not be freed; they are named above", len(result.Failed))
 	}
 	return nil
 }

@@ -22,30 +22,30 @@ type span struct {
 	Division string `help:"Only the counties of this division; 529800 has the people of drills and sample days. Without it, --history adds all counties up." placeholder:"CODE"`
 }
 
-type pastCount struct {
+type historyCount struct {
 	Division string `json:"division"`
 	What     string `json:"what"`
 	Reason   string `json:"reason,omitempty"`
 	Count    int    `json:"count"`
 }
 
-// past fixes the fields of the command's JSON output, and their order.
-type past struct {
+// historyResponse fixes the fields of the command's JSON output, and their order.
+type historyResponse struct {
 	Least int `json:"least"`
 	Rows  []struct {
-		At     string      `json:"at"`
-		AsOf   string      `json:"as_of"`
-		Counts []pastCount `json:"counts"`
+		At     string         `json:"at"`
+		AsOf   string         `json:"as_of"`
+		Counts []historyCount `json:"counts"`
 	} `json:"rows"`
 }
 
-// columns of the table that people read. The others have a row for each count.
+// columns are the counts in the text table. JSON and CSV have an entry for every count.
 var columns = []string{"green", "yellow", "orange", "red", "restricted", "sampled", "waiting", "positive", "dosed", "appeals"}
 
 // history shows what a display has counted by the minute.
 func (c *Figures) history(ctx context.Context, client *Client, out *term.Output) error {
 	params := displayapi.ShowHistoryParams{From: c.From, Until: c.Until, Step: c.Step, Division: c.Division}
-	var p past
+	var p historyResponse
 	if err := displayapi.ShowHistory(params).TryInto(ctx, client.api, &p); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 			sums[x.Division][x.What] += x.Count
 		}
 		for _, division := range slices.Sorted(maps.Keys(sums)) {
-			row := []string{inChina(r.At), cmp.Or(division, "all")}
+			row := []string{localTime(r.At), cmp.Or(division, "all")}
 			for _, what := range columns {
 				cell := "-"
 				if n := sums[division][what]; n > 0 {
@@ -87,12 +87,12 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 		out.Println("nothing was counted in this time")
 		return nil
 	}
-	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, inChina(p.Rows[len(p.Rows)-1].AsOf))
+	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, localTime(p.Rows[len(p.Rows)-1].AsOf))
 	return nil
 }
 
-// inChina is a time as people there read it.
-func inChina(t string) string {
+// localTime formats an RFC 3339 time in China's zone. It returns other text unchanged.
+func localTime(t string) string {
 	at, err := time.Parse(time.RFC3339, t)
 	if err != nil {
 		return t
@@ -100,5 +100,5 @@ func inChina(t string) string {
 	return term.Minute(at)
 }
 
-// withoutZone is inChina as spreadsheets read it and people type it.
-func withoutZone(t string) string { return strings.TrimSuffix(inChina(t), " +08:00") }
+// withoutZone is localTime without the offset, for spreadsheets and flags.
+func withoutZone(t string) string { return strings.TrimSuffix(localTime(t), " +08:00") }

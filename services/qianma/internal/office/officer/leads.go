@@ -26,8 +26,8 @@ type leadsOfList struct {
 	Operator string        `help:"Who sends them." placeholder:"NAME"`
 }
 
-// Run sends batch after batch. The same telephone and name are on a list once, so the command may
-// be repeated.
+// Run sends the file's leads in batches. It is safe to repeat, because a list holds each pair of telephone and
+// name only once.
 func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
@@ -37,7 +37,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	reason, _ := sheet.Cause(l.Reason, nil) // a list may have none
+	reason, _ := sheet.Cause(l.Reason, nil) // a list may have no reason
 	opt, err := c.Reading.Options(map[string]string{"list": c.List, "reason": reason, "division": c.Division, "operator": c.Operator}, sheet.Leads)
 	if err != nil {
 		return err
@@ -49,8 +49,8 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	s := &leadSender{client: client, out: out}
 	firstLine := map[[2]string]int{} // by telephone and name
 	err = file.Each(func(r sheet.Row) error {
-		if no := file.NoLead(&r); no != nil && (r.Reject == nil || no.Omitted) {
-			r.Reject = no
+		if notLead := file.NoLead(&r); notLead != nil && (r.Reject == nil || notLead.Omitted) {
+			r.Reject = notLead
 		}
 		if r.Reject != nil && r.Reject.Omitted {
 			out.Printf("  line %d is omitted: %s\n", r.Line, r.Reject.Message)
@@ -65,7 +65,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 			Reason string // compared with the list's reason, and not sent
 		}
 		row.Urgency = c.Urgency
-		if err := json.Unmarshal(r.JSON, &row); err != nil { // what the row says counts before what is shared
+		if err := json.Unmarshal(r.JSON, &row); err != nil { // the row's own fields override the flag
 			return err
 		}
 		if own := row.Reason; own != "" && reason != "" && own != reason {
@@ -78,10 +78,10 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		if phone, all := listrows.Telephone(phoneCell(file, &r)); all != "" {
 			row.Phone, row.Note = phone, strings.TrimSpace(all+" "+row.Note)
 		}
-		if who := [2]string{row.Phone, row.Name}; firstLine[who] == 0 {
-			firstLine[who] = r.Line
+		if key := [2]string{row.Phone, row.Name}; firstLine[key] == 0 {
+			firstLine[key] = r.Line
 		} else {
-			out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, firstLine[who])
+			out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, firstLine[key])
 		}
 		s.rows, s.lines = append(s.rows, row.Lead), append(s.lines, r.Line)
 		if len(s.rows) < batch {
@@ -96,7 +96,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer fmt.Fprint(out.Err, s.unshared.String())
-	tellNotes(out.Out, file)
+	printNotes(out.Out, file)
 	out.Println("  whoever is found gets the level and the term of the rules, also where the list was sent with --level, --until or the like")
 	out.Printf("%d people are to be found, %d were known already, %d rows cannot be used\n", s.accepted, s.known, s.rejected)
 	if s.rejected > 0 {
@@ -105,7 +105,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// phoneCell is a row's telephone as it was typed: the reader takes the blanks out of it.
+// phoneCell returns a row's telephone as it was typed. The parsed value has lost its spaces.
 func phoneCell(file *sheet.File, r *sheet.Row) string {
 	if i := slices.Index(file.Summary().Fields, "phone"); i >= 0 && i < len(r.Cells) {
 		return r.Cells[i]
@@ -113,8 +113,8 @@ func phoneCell(file *sheet.File, r *sheet.Row) string {
 	return ""
 }
 
-// tellNotes prints what was not read of a file, and whatever else its reader says of it.
-func tellNotes(to io.Writer, file *sheet.File) {
+// printNotes prints the parser's notes about a file, such as text that was not read.
+func printNotes(to io.Writer, file *sheet.File) {
 	s := file.Summary()
 	for _, note := range s.Told() {
 		fmt.Fprintln(to, "  "+note)
@@ -140,15 +140,15 @@ func (s *leadSender) send(ctx context.Context) error {
 	if len(s.rows) == 0 {
 		return nil
 	}
-	told, a, err := s.client.replicate(ctx, displayapi.AddLeads(displayapi.AddLeadsRequest{Rows: s.rows}))
+	written, response, err := s.client.replicate(ctx, displayapi.AddLeads(displayapi.AddLeadsRequest{Rows: s.rows}))
 	if err != nil {
 		return err
 	}
 	if s.unshared.Len() == 0 {
-		province.WarnUnshared(&s.unshared, a)
+		province.WarnUnshared(&s.unshared, response)
 	}
-	s.accepted, s.known = s.accepted+told.Accepted, s.known+told.Duplicate
-	for _, r := range told.Rows {
+	s.accepted, s.known = s.accepted+written.Accepted, s.known+written.Duplicate
+	for _, r := range written.Rows {
 		if r.Status == "rejected" && r.Row < len(s.lines) {
 			s.reject(s.lines[r.Row], r.Message)
 		}

@@ -46,7 +46,8 @@ func summary(l displayapi.List) displayapi.RelatedList {
 	return displayapi.RelatedList{State: l.State, Lapsed: l.Lapsed, AllHandedOver: l.AllHandedOver, RefusedBy: l.RefusedBy, WithdrawnFor: l.WithdrawnFor}
 }
 
-// standing is the state in a word: a list that has lapsed waits for nobody.
+// standing returns a list's state as one word. Unlike State, it distinguishes refused, handed-over and lapsed
+// lists.
 func standing(l displayapi.RelatedList) string {
 	switch {
 	case l.Refused || l.RefusedBy != "":
@@ -59,7 +60,7 @@ func standing(l displayapi.RelatedList) string {
 	return l.State
 }
 
-// outcome is standing with who refused the list and why, where the caller is told that.
+// outcome is like standing, but adds who refused the list and why, if the response says so.
 func outcome(l displayapi.RelatedList) string {
 	if l.RefusedBy == "" {
 		return standing(l)
@@ -67,8 +68,8 @@ func outcome(l displayapi.RelatedList) string {
 	return "refused by " + l.RefusedBy + ": " + l.WithdrawnFor
 }
 
-// tellNotFreed says of a list that was handed over that its people stay.
-func tellNotFreed(out *term.Output, l displayapi.RelatedList) {
+// printNotFreed warns that the people on a handed-over list stay restricted.
+func printNotFreed(out *term.Output, l displayapi.RelatedList) {
 	out.Printf("  this does not free the people who were handed over to %s: tell that county, whose list is %s\n", l.Source, l.List)
 }
 
@@ -116,7 +117,7 @@ func (c *showList) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// lists are all that the caller may see in a state; "": in any.
+// lists returns all lists that the caller may see. If state is not empty, it filters by state.
 func (c *Client) lists(ctx context.Context, state string) ([]json.RawMessage, error) {
 	all, params := []json.RawMessage{}, displayapi.ShowListsParams{State: state}
 	for {
@@ -132,7 +133,7 @@ func (c *Client) lists(ctx context.Context, state string) ([]json.RawMessage, er
 	}
 }
 
-func tellCounts(out *term.Output, l displayapi.List) {
+func printCounts(out *term.Output, l displayapi.List) {
 	out.Printf("  %d to restrict, %d already are, %d are missing from it\n", l.Rows, l.Known-l.Ended, l.Missing)
 	if l.Ended > 0 {
 		out.Printf("  it does not restrict %d more: time, tests or a release have ended their rows\n", l.Ended)
@@ -160,7 +161,7 @@ func tellCounts(out *term.Output, l displayapi.List) {
 	}
 }
 
-// Tell says how a list stands, and what can be done with it.
+// Tell prints a list's state, its related lists, and the next step.
 func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error {
 	l, err := displayapi.ShowList(list).Try(ctx, c.api)
 	if err != nil {
@@ -170,7 +171,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	if l.State == "withdrawn" {
 		out.Println("  none of its rows counts")
 	} else {
-		tellCounts(out, l)
+		printCounts(out, l)
 	}
 	for _, other := range l.HandedOver {
 		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, outcome(other))
@@ -199,7 +200,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	default:
 		out.Printf("  who gets which colour, why and until when: qianma list rows %s\n", l.List)
 		who := "--approver NAME"
-		if strings.HasPrefix(l.Operator, access.Proven) { // a name would prove nobody
+		if strings.HasPrefix(l.Operator, access.Proven) { // the sender was authenticated, so the approver must be too
 			who = "--pass FILE"
 		}
 		out.Printf("  it waits until a second person puts it in force: qianma list approve %s --rows %d %s\n", l.List, l.Rows, who)
@@ -251,12 +252,12 @@ func (c *approveList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	got, a, err := client.replicate(ctx, displayapi.ApproveList(c.List, displayapi.ListApproval{Approver: c.Approver, Rows: c.Rows}))
+	written, response, err := client.replicate(ctx, displayapi.ApproveList(c.List, displayapi.ListApproval{Approver: c.Approver, Rows: c.Rows}))
 	if err != nil {
 		return err
 	}
-	defer province.WarnUnshared(out.Err, a)
-	if got.Duplicate > 0 { // nobody has compared --rows
+	defer province.WarnUnshared(out.Err, response)
+	if written.Duplicate > 0 { // the server has not checked --rows
 		out.Printf("in force: it was approved before; qianma list show %s says whom it restricts\n", c.List)
 		return nil
 	}
@@ -282,7 +283,7 @@ func isGiven(parsed *kong.Context, flag string) bool {
 	return slices.ContainsFunc(parsed.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == flag })
 }
 
-// Validate asks for what is to be withdrawn.
+// Validate requires --reason or a non-empty --person.
 func (c *withdrawList) Validate(parsed *kong.Context) error {
 	if c.Person == "" && isGiven(parsed, "person") {
 		return errors.New("--person is empty: name whom to take off the list, or leave it out to withdraw the whole list")
@@ -306,10 +307,10 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 	if err := client.decide(ctx, out, displayapi.WithdrawList(c.List, body), fmt.Sprintf("list %s is withdrawn: none of its rows counts", c.List)); err != nil {
 		return err
 	}
-	l := client.tellOthers(ctx, out, c.List)
+	l := client.printRelatedLists(ctx, out, c.List)
 	for _, other := range l.HandedOver {
 		if other.State == "in_force" || other.State == "arriving" {
-			tellNotFreed(out, other)
+			printNotFreed(out, other)
 		}
 	}
 	if l.State == "in_force" && len(l.AlsoWaiting) > 0 {
@@ -325,13 +326,13 @@ func (c *withdrawList) takeOff(ctx context.Context, out *term.Output, client *Cl
 	if err := client.decide(ctx, out, displayapi.WithdrawListRows(c.List, body), "the person is taken off the list"); err != nil {
 		return client.withHandedOver(ctx, c.List, err)
 	}
-	if err := client.Tell(ctx, out, c.List); !problem.Is(err, problem.ScopeForbidden) { // who has handed a list over may not read it
+	if err := client.Tell(ctx, out, c.List); !problem.Is(err, problem.ScopeForbidden) { // the office that handed a list over may not read it
 		return err
 	}
 	return nil
 }
 
-// withHandedOver adds to the refusal to take a person off a list where else their row may be.
+// withHandedOver extends the error of takeOff with the handed-over lists that may hold the person's row.
 func (c *Client) withHandedOver(ctx context.Context, list string, refusal error) error {
 	p := *problem.From(refusal)
 	if p.Code != problem.NotFound && p.Code != "list_closed" {
@@ -352,9 +353,10 @@ func (c *Client) withHandedOver(ctx context.Context, list string, refusal error)
 	return &p
 }
 
-// tellOthers names the lists whose people the end of a list does not reach, and returns the list. It fails
-// no decision: who has handed a list over may withdraw it, and not read it.
-func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) displayapi.List {
+// printRelatedLists prints the other versions that may keep a list's people restricted, and returns the list.
+// It returns a zero list instead of an error, because the office that handed a list over may withdraw it but
+// not read it.
+func (c *Client) printRelatedLists(ctx context.Context, out *term.Output, list string) displayapi.List {
 	l, err := displayapi.ShowList(list).Try(ctx, c.api)
 	if err != nil {
 		if !problem.Is(err, problem.ScopeForbidden) {

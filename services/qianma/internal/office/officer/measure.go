@@ -24,9 +24,9 @@ type Measure struct {
 	List   listMeasures  `cmd:"" help:"Show who is under a measure."`
 }
 
-// measured are the people whom a decision is about.
-type measured struct {
-	joint
+// measureFlags select the disease and the people for a decision.
+type measureFlags struct {
+	twoPersonFlags
 	Disease string `arg:"" help:"Its id, such as measles."`
 	Who     string `arg:"" optional:"" help:"The person's pseudonym (p_…), or the number of their document."`
 	documentFlags
@@ -36,15 +36,15 @@ type measured struct {
 }
 
 // checkSubject requires either one person or a table.
-func (c *measured) checkSubject() error {
+func (c *measureFlags) checkSubject() error {
 	if (c.Who == "") == (c.File == "") {
 		return problem.New(problem.Invalid, "say whom it is about", "name one person, or a table with --file")
 	}
 	return nil
 }
 
-// sendTable sends the table's people in batches. from is the beginning for people whose row has none.
-func (c *measured) sendTable(ctx context.Context, out *term.Output, kind sheet.Kind, from, done string, batchOf func([]measureRow) writeOperation) error {
+// sendTable sends the table's people in batches. from is the start time for rows that have none.
+func (c *measureFlags) sendTable(ctx context.Context, out *term.Output, kind sheet.Kind, from, done string, batchOf func([]measureRow) writeOperation) error {
 	display, err := c.client(ctx)
 	if err != nil {
 		return err
@@ -53,15 +53,15 @@ func (c *measured) sendTable(ctx context.Context, out *term.Output, kind sheet.K
 	if err != nil {
 		return err
 	}
-	read := refused + len(rows)
-	for some := range slices.Chunk(rows, batch) {
-		n, err := sendMeasures(ctx, out, display, batchOf(some), done, some)
+	total := refused + len(rows)
+	for chunk := range slices.Chunk(rows, batch) {
+		n, err := sendMeasures(ctx, out, display, batchOf(chunk), done, chunk)
 		if refused += n; err != nil {
 			return err
 		}
 	}
 	if refused > 0 || len(rows) == 0 {
-		return problem.New(problem.Invalid, fmt.Sprintf("%d of the table's %d rows were refused", refused, read), "fix what is named above, and send those rows again")
+		return problem.New(problem.Invalid, fmt.Sprintf("%d of the table's %d rows were refused", refused, total), "fix what is named above, and send those rows again")
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ type measureRow struct {
 	place string // the sheet and line
 }
 
-func (c *measured) read(out *term.Output, kind sheet.Kind, from string) (rows []measureRow, refused int, err error) {
+func (c *measureFlags) read(out *term.Output, kind sheet.Kind, from string) (rows []measureRow, refused int, err error) {
 	opt, err := c.Reading.Options(map[string]string{"from": from}, kind)
 	if err != nil {
 		return nil, 0, err
@@ -82,7 +82,7 @@ func (c *measured) read(out *term.Output, kind sheet.Kind, from string) (rows []
 	if err != nil {
 		return nil, 0, err
 	}
-	defer tellNotes(out.Err, file)
+	defer printNotes(out.Err, file)
 	err = file.EachOfRoster(func(r sheet.Row) error {
 		row := measureRow{place: strings.TrimSpace(fmt.Sprint(r.Sheet, " row ", r.Line))}
 		if r.Reject != nil {
@@ -98,25 +98,25 @@ func (c *measured) read(out *term.Output, kind sheet.Kind, from string) (rows []
 }
 
 func sendMeasures(ctx context.Context, out *term.Output, display *Client, op writeOperation, outcome string, rows []measureRow) (refused int, err error) {
-	got, a, err := display.replicate(ctx, op)
+	written, response, err := display.replicate(ctx, op)
 	if err != nil {
 		return 0, err
 	}
-	defer province.WarnUnshared(out.Err, a)
-	for _, r := range got.Rows {
+	defer province.WarnUnshared(out.Err, response)
+	for _, r := range written.Rows {
 		if r.Code == "awaits_approval" {
 			outcome = "proposed: " + r.Fix
 		}
-		if r.Code != "awaits_approval" || strings.HasSuffix(r.Message, ")") { // with a remark
+		if r.Code != "awaits_approval" || strings.HasSuffix(r.Message, ")") { // a remark in parentheses follows the message
 			out.Printf("%s: %s\n  %s\n", rows[r.Row].place, r.Message, r.Fix)
 		}
 	}
-	out.Printf("%d held already, %d refused, %d %s\n", got.Duplicate, got.Rejected, got.Accepted, outcome)
-	return got.Rejected, nil
+	out.Printf("%d held already, %d refused, %d %s\n", written.Duplicate, written.Rejected, written.Accepted, outcome)
+	return written.Rejected, nil
 }
 
 type imposeMeasure struct {
-	measured
+	measureFlags
 	Cause string `required:"" help:"One of the disease's file, such as case or contact." placeholder:"CAUSE"`
 	From  string `help:"The day of onset, or of the last contact: the term counts from it. A table may have it in a column." placeholder:"TIME"`
 }
@@ -148,7 +148,7 @@ func (c *imposeMeasure) Run(ctx context.Context, out *term.Output) (err error) {
 }
 
 type liftMeasure struct {
-	measured
+	measureFlags
 	Cause string `help:"Only the measure of this cause. Default: all of the disease." placeholder:"CAUSE"`
 	Tube  string `help:"Only that of a result of this tube." placeholder:"TUBE"`
 }
@@ -192,7 +192,7 @@ func (c *listMeasures) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, m := range page.Measures {
-			rows = append(rows, []string{m.Person, m.Disease, m.Cause, cmp.Or(m.Level, "exempt"), inChina(m.Until), m.Division, cmp.Or(m.Number, "-"), m.Name})
+			rows = append(rows, []string{m.Person, m.Disease, m.Cause, cmp.Or(m.Level, "exempt"), localTime(m.Until), m.Division, cmp.Or(m.Number, "-"), m.Name})
 		}
 		after = page.Next
 	}

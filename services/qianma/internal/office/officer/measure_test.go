@@ -32,14 +32,14 @@ func TestARowThatSpeaksAgainstAMeasureOrItsLiftingIsNotSent(t *testing.T) {
 		"lift 是否解除 否": false, "lift 状态 继续隔离": false, "lift 备注 今晨出疹": false,
 	} {
 		words := strings.Fields(said)
-		m := measured{Disease: "measles", Evidence: "case 17", File: filepath.Join(t.TempDir(), "class.csv")}
+		m := measureFlags{Disease: "measles", Evidence: "case 17", File: filepath.Join(t.TempDir(), "class.csv")}
 		m.options = options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}
 		if err := os.WriteFile(m.File, []byte("身份证号,"+words[1]+"\n"+number+","+words[2]+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		run := (&imposeMeasure{measured: m, Cause: "contact", From: "2022-10-08"}).Run
+		run := (&imposeMeasure{measureFlags: m, Cause: "contact", From: "2022-10-08"}).Run
 		if words[0] == "lift" {
-			run = (&liftMeasure{measured: m}).Run
+			run = (&liftMeasure{measureFlags: m}).Run
 		}
 		var b bytes.Buffer
 		err := run(t.Context(), term.New(&b, &b))

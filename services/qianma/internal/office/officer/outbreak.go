@@ -19,7 +19,7 @@ type Outbreak struct {
 }
 
 type outbreakDecision struct {
-	joint
+	twoPersonFlags
 	Disease  string `arg:"" help:"Its id, such as measles or covid-19."`
 	Division string `help:"The province or a city by code, or a county by name or code. Default: the office that decides." placeholder:"CODE"`
 	Reason   string `required:"" help:"Why. It is public: name no person." placeholder:"TEXT"`
@@ -80,7 +80,7 @@ func (c *listOutbreaks) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	if out.Table([]string{"DISEASE", "DIVISION", "STATE", "FROM", "UNTIL", "REASON"}, rows); got.Stale {
-		out.Println(behind)
+		out.Println(staleWarning)
 	}
 	return nil
 }

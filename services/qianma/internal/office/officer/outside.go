@@ -21,7 +21,7 @@ type testedPerson struct {
 }
 
 type enterTest struct {
-	joint
+	twoPersonFlags
 	testedPerson
 	Outcome  string `arg:"" enum:"negative,positive" help:"negative or positive."`
 	Province string `help:"The province that made the test, such as 440000." required:"" placeholder:"CODE"`
@@ -45,7 +45,7 @@ func (c *enterTest) Run(ctx context.Context, out *term.Output) (err error) {
 }
 
 type voidEntered struct {
-	joint
+	twoPersonFlags
 	testedPerson
 	Tube     string `arg:"" help:"The test, as 'list' names it."`
 	Evidence string `help:"Why it does not count." required:"" placeholder:"TEXT"`
@@ -82,7 +82,7 @@ func (c *listEntered) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	for _, e := range record.Entries {
 		if t := e.Test; t.Entered {
-			rows = append(rows, []string{strings.TrimPrefix(t.Tube, enteredMark), t.Province, inChina(e.At), t.TubePool, t.Outcome})
+			rows = append(rows, []string{strings.TrimPrefix(t.Tube, enteredMark), t.Province, localTime(e.At), t.TubePool, t.Outcome})
 		}
 	}
 	out.Table([]string{"TEST", "PROVINCE", "SAMPLED", "POOL", "OUTCOME"}, rows)

@@ -23,7 +23,7 @@ type Report struct {
 	Output   string `short:"o" help:"text, json or csv." enum:"text,json,csv" default:"text"`
 }
 
-// reportLine is who is under a level in a division: last + gained - freed = now.
+// reportLine counts the people at one risk level in a division: last + gained - freed = now.
 type reportLine struct {
 	Division string         `json:"division"`
 	Level    string         `json:"level"`
@@ -33,7 +33,7 @@ type reportLine struct {
 	Now      int            `json:"now"`
 }
 
-type owed struct {
+type openTasks struct {
 	Division string `json:"division"`
 	Kind     string `json:"kind"`
 	Open     int    `json:"open"`
@@ -44,13 +44,13 @@ type report struct {
 	Edition string       `json:"edition"`
 	Last    string       `json:"last"`
 	Lines   []reportLine `json:"lines"`
-	Work    []owed       `json:"work"`
+	Work    []openTasks  `json:"work"`
 
 	PositivesUnknown bool `json:"positives_unknown,omitempty"`
 	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"`
 }
 
-// report asks page after page, of one edition, and adds up.
+// report fetches all pages of one edition and adds them up.
 func (c *Client) report(ctx context.Context, params displayapi.ShowReportParams) (*report, error) {
 	out, lines := &report{}, map[[2]string]*reportLine{}
 	for {
@@ -126,27 +126,27 @@ func (c *Report) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// table has a column for each cause and way that anybody came or went by.
+// table returns the CSV form. It has a column for each cause by which somebody was restricted or freed.
 func (r *report) table() (head []string, rows [][]string) {
 	causes, ways := map[string]int{}, map[string]int{}
 	for _, l := range r.Lines {
 		maps.Copy(causes, l.Gained)
 		maps.Copy(ways, l.Freed)
 	}
-	in, out := slices.Sorted(maps.Keys(causes)), slices.Sorted(maps.Keys(ways))
+	gainedKeys, freedKeys := slices.Sorted(maps.Keys(causes)), slices.Sorted(maps.Keys(ways))
 	head = []string{"division", "level", "last"}
-	for _, why := range in {
+	for _, why := range gainedKeys {
 		head = append(head, "gained_"+why)
 	}
-	for _, how := range out {
+	for _, how := range freedKeys {
 		head = append(head, "freed_"+how)
 	}
 	for _, l := range r.Lines {
 		row := []string{l.Division, l.Level, strconv.Itoa(l.Last)}
-		for _, why := range in {
+		for _, why := range gainedKeys {
 			row = append(row, strconv.Itoa(l.Gained[why]))
 		}
-		for _, how := range out {
+		for _, how := range freedKeys {
 			row = append(row, strconv.Itoa(l.Freed[how]))
 		}
 		rows = append(rows, append(row, strconv.Itoa(l.Now)))
@@ -158,7 +158,7 @@ func (r *report) print(out *term.Output) {
 	rows := make([][]string, len(r.Lines))
 	sum := reportLine{Gained: map[string]int{}, Freed: map[string]int{}}
 	for i, l := range r.Lines {
-		rows[i] = []string{cmp.Or(l.Division, "-"), l.Level, strconv.Itoa(l.Last), many(l.Gained), many(l.Freed), strconv.Itoa(l.Now)}
+		rows[i] = []string{cmp.Or(l.Division, "-"), l.Level, strconv.Itoa(l.Last), formatCounts(l.Gained), formatCounts(l.Freed), strconv.Itoa(l.Now)}
 		sum.add(&l)
 	}
 	out.Table([]string{"DIVISION", "LEVEL", "LAST", "GAINED", "FREED", "NOW"}, rows)
@@ -168,8 +168,8 @@ func (r *report) print(out *term.Output) {
 	}
 }
 
-// many are counts with their names, the largest first.
-func many(counts map[string]int) string {
+// formatCounts lists counts with their names, the largest first.
+func formatCounts(counts map[string]int) string {
 	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], strings.Compare(a, b)) })
 	for i, name := range names {
 		names[i] = strconv.Itoa(counts[name]) + " " + name

@@ -26,7 +26,7 @@ func TestZeroAndAbsentStayDistinct(t *testing.T) {
 		{(&freeMatching{options: at, People: 0, Why: "w", Evidence: "e"}).Run, `{"evidence":"e","match":{},"people":0,"reason":"w"}`},
 		{(&makeCard{options: at, Name: "n", FilesOnly: true, Out: t.TempDir() + "/card"}).Run, `{"name":{"en":"n","zh":"n"},"telephone":"","urls":[]}`},
 		{(&approveList{options: at, List: "f_1", Rows: 0}).Run, `{"rows":0}`},
-		{(&declareArea{joint: joint{options: at}, Words: "w"}).Run, `{"words":"w"}`},
+		{(&declareArea{twoPersonFlags: twoPersonFlags{options: at}, Words: "w"}).Run, `{"words":"w"}`},
 	} {
 		if err := test.run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || *sent != test.want {
 			t.Errorf("sent %s, %v; want %s", *sent, err, test.want)

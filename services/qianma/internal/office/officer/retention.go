@@ -26,10 +26,10 @@ type Retention struct {
 	Lift     liftOrder     `cmd:"" help:"End a preservation order early."`
 }
 
-// Keeping is what a province says of its retention.
+// Keeping is a province's retention status.
 type Keeping displayapi.Retention
 
-// Keeping asks for it.
+// Keeping fetches the retention status.
 func (c *Client) Keeping(ctx context.Context) (Keeping, error) {
 	retention, err := displayapi.ShowRetention().Try(ctx, c.api)
 	return Keeping(retention), err
@@ -57,12 +57,12 @@ func (c *showRetention) Run(ctx context.Context, out *term.Output) error {
 }
 
 func (k *Keeping) print(out *term.Output) {
-	out.Printf("the province's clock shows %s\n", inChina(k.Now))
+	out.Printf("the province's clock shows %s\n", localTime(k.Now))
 	if len(k.Policies) == 0 {
 		out.Println("no policy is published: everything is kept")
 	}
 	for _, p := range k.Policies {
-		out.Printf("policy published by %s and %s at %s\n", p.Operator, p.Approver, inChina(p.ApprovedAt))
+		out.Printf("policy published by %s and %s at %s\n", p.Operator, p.Approver, localTime(p.ApprovedAt))
 	}
 	if len(k.Policies) > 1 {
 		out.Println("neither knew the other, so the longer period of each class holds")
@@ -75,7 +75,7 @@ func (k *Keeping) print(out *term.Output) {
 	for _, c := range k.Classes {
 		row := []string{c.Class, keptFor(c.Days), timeOrDash(c.Horizon)}
 		if c.NextFrom != "" {
-			row[1] += fmt.Sprintf("; %s from %s", keptFor(c.NextDays), inChina(c.NextFrom))
+			row[1] += fmt.Sprintf("; %s from %s", keptFor(c.NextDays), localTime(c.NextFrom))
 		}
 		for _, v := range k.Votes {
 			row = append(row, timeOrDash(v.Horizons[c.Class]))
@@ -84,7 +84,7 @@ func (k *Keeping) print(out *term.Output) {
 	}
 	out.Table(head, rows)
 	for _, v := range k.Votes {
-		out.Printf("%s voted at %s; documents and spans that it preserves: %d\n", v.Carrier, inChina(v.At), v.Preserved)
+		out.Printf("%s voted at %s; documents and spans that it preserves: %d\n", v.Carrier, localTime(v.At), v.Preserved)
 	}
 	k.printPauses(out)
 	out.Printf("erased documents: %d; preservation orders in force: %d\n", k.Erasures, k.Orders)
@@ -107,7 +107,7 @@ func timeOrDash(at string) string {
 	if at == "" {
 		return "-"
 	}
-	return inChina(at)
+	return localTime(at)
 }
 
 func (c *Client) printOrders(ctx context.Context, out *term.Output) error {
@@ -120,13 +120,13 @@ func (c *Client) printOrders(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for _, o := range got.Orders {
-		rows = append(rows, []string{o.Order, cmp.Or(o.Person, "everybody"), timeOrDash(o.From), timeOrDash(o.Until), o.Case, o.Source, inChina(o.Ends)})
+		rows = append(rows, []string{o.Order, cmp.Or(o.Person, "everybody"), timeOrDash(o.From), timeOrDash(o.Until), o.Case, o.Source, localTime(o.Ends)})
 	}
 	out.Table([]string{"ORDER", "PERSON", "FROM", "UNTIL", "CASE", "OFFICE", "ENDS"}, rows)
 	return nil
 }
 
-// readPolicy reads the days of a file. The province judges them.
+// readPolicy reads the retention period of each class from a file. The server validates the periods.
 func readPolicy(file string) (map[string]int, error) {
 	raw, err := sheet.ReadText(file)
 	if err != nil {
@@ -141,14 +141,14 @@ func readPolicy(file string) (map[string]int, error) {
 	return policy.Days, nil
 }
 
-// joint are the flags of what two people decide.
-type joint struct {
+// twoPersonFlags are the flags of a decision that needs two people.
+type twoPersonFlags struct {
 	options
-	signed
+	signerFlags
 }
 
 type publishPolicy struct {
-	joint
+	twoPersonFlags
 	File string `arg:"" type:"existingfile" help:"The policy: JSON with the days of each class."`
 }
 
@@ -163,7 +163,7 @@ func (c *publishPolicy) Run(ctx context.Context, out *term.Output) error {
 }
 
 type preserve struct {
-	joint
+	twoPersonFlags
 	Who string `arg:"" optional:"" help:"The person's pseudonym (p_…), or the number of their document. Default: everybody, from --from until --until."`
 	documentFlags
 	Case  string `required:"" help:"The file number of the case. Name no person in it." placeholder:"TEXT"`
@@ -192,7 +192,7 @@ func (c *preserve) Run(ctx context.Context, out *term.Output) error {
 }
 
 type liftOrder struct {
-	joint
+	twoPersonFlags
 	Order string `arg:"" help:"The order, as 'qianma retention show' lists it."`
 }
 
@@ -204,7 +204,7 @@ func (c *liftOrder) Run(ctx context.Context, out *term.Output) error {
 
 // Erase is `qianma person erase`.
 type Erase struct {
-	joint
+	twoPersonFlags
 	Who string `arg:"" help:"The person's pseudonym (p_…), or the number of their document."`
 	documentFlags
 }

@@ -24,13 +24,13 @@ type Round struct {
 	End    endRound    `cmd:"" help:"Call a round off: nobody owes it, or has missed it."`
 }
 
-// oneRound is the argument that names it.
+// oneRound is the argument that selects a round.
 type oneRound struct {
 	Round string `arg:"" help:"The round, as 'qianma round show' lists it."`
 }
 
 type callRound struct {
-	joint
+	twoPersonFlags
 	Title    string   `arg:"" help:"What phones call it."`
 	Division []string `help:"Whose residents are tested. Default: all of the office that decides." placeholder:"CODE"`
 	Opens    string   `required:"" help:"Swabs count from this time (\"2022-09-05 06:00\")." placeholder:"TIME"`
@@ -52,7 +52,7 @@ func (c *callRound) Run(ctx context.Context, out *term.Output) error {
 }
 
 type endRound struct {
-	joint
+	twoPersonFlags
 	oneRound
 	Reason string `required:"" help:"Why. Name no person in it." placeholder:"TEXT"`
 }
@@ -64,7 +64,7 @@ func (c *endRound) Run(ctx context.Context, out *term.Output) error {
 }
 
 type excuseRound struct {
-	joint
+	twoPersonFlags
 	oneRound
 	Who []string `arg:"" optional:"" help:"Pseudonyms (p_…), or numbers of documents."`
 	documentFlags
@@ -75,7 +75,8 @@ type excuseRound struct {
 
 var errExcused = problem.New(problem.Invalid, "an excuse is for 1 to 1,000 people; nothing was sent", "name them, or a table of that many with --file")
 
-// people are those of the file and then those who are named. A file with a row that cannot be read sends nobody.
+// people returns the people in --file, followed by the people in the arguments. Any unreadable row is an
+// error.
 func (c *excuseRound) people(out *term.Output) (rows []displayapi.Excuse, err error) {
 	if c.File != "" {
 		opt, err := c.Reading.Options(nil, sheet.Excuses)
@@ -86,7 +87,7 @@ func (c *excuseRound) people(out *term.Output) (rows []displayapi.Excuse, err er
 		if err != nil {
 			return nil, err
 		}
-		defer tellNotes(out.Err, file)
+		defer printNotes(out.Err, file)
 		err = file.EachOfRoster(func(r sheet.Row) error {
 			if r.Reject != nil && r.Reject.Omitted {
 				out.Printf("line %d is omitted: %s\n", r.Line, r.Reject.Message)
@@ -127,21 +128,21 @@ func (c *excuseRound) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	got, a, err := display.replicate(ctx, displayapi.ExcuseFromRound(c.Round, displayapi.ExcuseFromRoundRequest{Rows: rows}))
+	written, response, err := display.replicate(ctx, displayapi.ExcuseFromRound(c.Round, displayapi.ExcuseFromRoundRequest{Rows: rows}))
 	if err != nil {
 		return err
 	}
-	defer province.WarnUnshared(out.Err, a)
-	taken, next := "excused", ""
-	for _, r := range got.Rows {
+	defer province.WarnUnshared(out.Err, response)
+	outcome, next := "excused", ""
+	for _, r := range written.Rows {
 		if r.Code == "awaits_approval" {
-			taken, next = "proposed", r.Message+"\n  "+r.Fix+"\n"
+			outcome, next = "proposed", r.Message+"\n  "+r.Fix+"\n"
 		} else {
 			out.Printf("row %d: %s\n  %s\n", r.Row+1, r.Message, r.Fix)
 		}
 	}
-	out.Printf("%d %s, %d excused before, %d refused\n", got.Accepted, taken, got.Duplicate, got.Rejected)
-	if fmt.Fprint(out.Out, next); got.Rejected > 0 {
+	out.Printf("%d %s, %d excused before, %d refused\n", written.Accepted, outcome, written.Duplicate, written.Rejected)
+	if fmt.Fprint(out.Out, next); written.Rejected > 0 {
 		return problem.New(problem.Invalid, "some rows were refused", "fix those that are named above, and send them alone")
 	}
 	return nil

@@ -64,7 +64,7 @@ func (f *turnoutFlags) print(out *term.Output, t *displayapi.Turnout) error {
 		}
 		rows = append(rows, row)
 	}
-	out.Printf("%s (%s to %s): %s; data as of %s\n", t.Round.Title, inChina(t.Round.Opens), inChina(t.Round.Closes), t.Round.State, timeOrDash(t.AsOf))
+	out.Printf("%s (%s to %s): %s; data as of %s\n", t.Round.Title, localTime(t.Round.Opens), localTime(t.Round.Closes), t.Round.State, timeOrDash(t.AsOf))
 	out.Table(strings.Fields("DIVISION "+strings.ToUpper(strings.Join(standings, " "))), rows)
 	return nil
 }
@@ -98,7 +98,7 @@ func (c *showRound) Run(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for _, r := range got.Rounds {
-		rows = append(rows, []string{r.Round, r.State, inChina(r.Opens), inChina(r.Closes), r.Source, strings.Join(r.Divisions, ","), r.Title})
+		rows = append(rows, []string{r.Round, r.State, localTime(r.Opens), localTime(r.Closes), r.Source, strings.Join(r.Divisions, ","), r.Title})
 	}
 	out.Table([]string{"ROUND", "STATE", "OPENS", "CLOSES", "OFFICE", "DIVISIONS", "TITLE"}, rows)
 	return nil
@@ -145,7 +145,7 @@ func (c *missedRound) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// listMissed has the round's list name those who missed it, and nobody else.
+// listMissed updates the round's list so that it has exactly the people who missed the round.
 func (c *Client) listMissed(ctx context.Context, out *term.Output, t *displayapi.Turnout) error {
 	open := c.Open
 	if len(t.People) == 0 {
@@ -179,9 +179,10 @@ func (c *Client) listMissed(ctx context.Context, out *term.Output, t *displayapi
 	return cmp.Or(refused, c.Tell(ctx, out, l.List))
 }
 
-// sendRows sends so many rows to a list, and then fails if any was refused. Whoever was taken off the list stays off it, which it says.
+// sendRows sends count rows to a list, and then returns an error if any was rejected. People who were taken
+// off the list stay off it, and cause only a warning.
 func (c *Client) sendRows(ctx context.Context, out *term.Output, list string, count int, row func(int) displayapi.ListRow) (refused error) {
-	n, off := 0, 0
+	rejected, takenOff := 0, 0
 	for first := 0; first < count; first += batch {
 		rows := make([]displayapi.ListRow, min(batch, count-first))
 		for i := range rows {
@@ -194,15 +195,15 @@ func (c *Client) sendRows(ctx context.Context, out *term.Output, list string, co
 		}
 		for _, r := range got.Rows {
 			if r.Code == "taken_off" {
-				off++
+				takenOff++
 			} else if r.Status == "rejected" {
-				n++
-				refused = problem.New(problem.Code(r.Code), fmt.Sprintf("%d of them are not on the list, the last because %s", n, r.Message), r.Fix)
+				rejected++
+				refused = problem.New(problem.Code(r.Code), fmt.Sprintf("%d of them are not on the list, the last because %s", rejected, r.Message), r.Fix)
 			}
 		}
 	}
-	if off > 0 {
-		out.Println(out.Paint(term.Warn, fmt.Sprintf("the list leaves out %d of the %d, who were taken off it earlier", off, count)))
+	if takenOff > 0 {
+		out.Println(out.Paint(term.Warn, fmt.Sprintf("the list leaves out %d of the %d, who were taken off it earlier", takenOff, count)))
 		out.Printf("  to list them all, run qianma list withdraw %s --reason TEXT, and then this command again\n", list)
 	}
 	return refused

@@ -41,7 +41,8 @@ type ruleSet struct {
 	RuleSet       json.RawMessage `json:"rule_set"`
 }
 
-// standing is the state, or that the rule set only keeps a scheduled one from beginning.
+// standing describes the rule set's state. A rule set that only cancels a scheduled rule set is described as
+// such.
 func (rs ruleSet) standing(all []ruleSet) string {
 	var own struct {
 		TakesBack string `json:"takes_back"`
@@ -67,9 +68,9 @@ func (c *Client) ruleSets(ctx context.Context) ([]ruleSet, error) {
 // inForce names the rule set that is in force.
 const inForce = "in-force"
 
-// document is the rules that a word means: a rule set, the one in force, or a file.
-func (c *Client) document(ctx context.Context, word string) (json.RawMessage, error) {
-	if raw, err := sheet.ReadText(word); err == nil {
+// document returns the rules that name refers to: a file, a rule set's reference, or inForce.
+func (c *Client) document(ctx context.Context, name string) (json.RawMessage, error) {
+	if raw, err := sheet.ReadText(name); err == nil {
 		return raw, nil
 	}
 	all, err := c.ruleSets(ctx)
@@ -77,11 +78,11 @@ func (c *Client) document(ctx context.Context, word string) (json.RawMessage, er
 		return nil, err
 	}
 	for _, rs := range all {
-		if rs.Ref == word || word == inForce && rs.State == "in_force" {
+		if rs.Ref == name || name == inForce && rs.State == "in_force" {
 			return rs.RuleSet, nil
 		}
 	}
-	return nil, problem.New(problem.NotFound, "there is neither a rule set nor a file "+strconv.Quote(word), "look at: qianma rules show")
+	return nil, problem.New(problem.NotFound, "there is neither a rule set nor a file "+strconv.Quote(name), "look at: qianma rules show")
 }
 
 type showRules struct {
@@ -104,26 +105,26 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 	}
 	rows := make([][]string, len(all))
 	for i, rs := range all {
-		rows[i] = []string{rs.Ref, rs.standing(all), inChina(rs.EffectiveFrom), rs.Operator, rs.Approver}
+		rows[i] = []string{rs.Ref, rs.standing(all), localTime(rs.EffectiveFrom), rs.Operator, rs.Approver}
 	}
 	out.Table([]string{"RULE SET", "STATE", "FROM", "OPERATOR", "APPROVER"}, rows)
 	for _, rs := range all {
 		if rs.Without != "" {
-			out.Printf("%s from %s has lost the changes of %s, which the other carrier took back during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.Without)
+			out.Printf("%s from %s has lost the changes of %s, which the other carrier took back during a cut\n", rs.Ref, localTime(rs.EffectiveFrom), rs.Without)
 		}
 		if rs.With != "" {
-			out.Printf("%s from %s keeps the changes of the other carrier's %s, published during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.With)
+			out.Printf("%s from %s keeps the changes of the other carrier's %s, published during a cut\n", rs.Ref, localTime(rs.EffectiveFrom), rs.With)
 		}
 		if rs.Revives != "" {
-			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+inChina(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
+			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+localTime(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
 		}
 	}
 	return nil
 }
 
-// draft prints a rule set to begin another with: what it says of itself alone is left out.
-func (c *Client) draft(ctx context.Context, out *term.Output, word string) error {
-	raw, err := c.document(ctx, word)
+// draft prints a rule set as the basis for a new draft. It omits the fields that must not carry over.
+func (c *Client) draft(ctx context.Context, out *term.Output, name string) error {
+	raw, err := c.document(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -153,12 +154,12 @@ func (c *compareRules) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	var documents [2]json.RawMessage
-	for i, word := range []string{c.From, c.To} {
-		if documents[i], err = client.document(ctx, word); err != nil {
+	for i, name := range []string{c.From, c.To} {
+		if documents[i], err = client.document(ctx, name); err != nil {
 			return err
 		}
 		if !json.Valid(documents[i]) {
-			return problem.New(problem.Malformed, strconv.Quote(word)+" is not JSON", "give a file that 'qianma rules show' has printed")
+			return problem.New(problem.Malformed, strconv.Quote(name)+" is not JSON", "give a file that 'qianma rules show' has printed")
 		}
 	}
 	changes, err := jsondiff.Changes(documents[0], documents[1])
@@ -184,7 +185,7 @@ type WhatIf struct {
 	Output string `short:"o" help:"text, json or csv." enum:"text,json,csv" default:"text"`
 }
 
-// Run has a draft judge everybody.
+// Run evaluates a draft for everybody, and prints the changes of colour.
 func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
 	display, err := c.client(ctx)
 	if err != nil {
@@ -194,7 +195,7 @@ func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	s, err := display.everybody(ctx, func(after string) client.Request {
+	s, err := display.sumPages(ctx, func(after string) client.Request {
 		return displayapi.PreviewRuleSet(displayapi.PreviewRuleSetParams{After: after}, displayapi.PreviewRuleSetRequest{RuleSet: raw}).Request()
 	})
 	if err != nil {
@@ -205,20 +206,20 @@ func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
 	})
 }
 
-// signed is who answers for rules.
-type signed struct {
+// signerFlags name the people and the office that are responsible for a decision.
+type signerFlags struct {
 	Operator string `help:"Who does it; taken from the access token where access is enforced." placeholder:"NAME"`
 	Approver string `help:"A second person; where access is enforced, they approve it themselves." placeholder:"NAME"`
 	Source   string `help:"Division that decides; by default from the access token." placeholder:"CODE"`
 }
 
-func (s *signed) signers() (operator, approver, source string) {
+func (s *signerFlags) signers() (operator, approver, source string) {
 	return s.Operator, s.Approver, s.Source
 }
 
 type publishRules struct {
 	options
-	signed
+	signerFlags
 	File string `arg:"" type:"existingfile" help:"The draft: JSON as 'qianma rules show in-force' prints it."`
 	From string `help:"When it begins (\"2022-11-11 00:00\"). Default: at once." placeholder:"TIME"`
 }
@@ -264,12 +265,12 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 	if body.RuleSet, err = json.Marshal(draft); err != nil {
 		return err
 	}
-	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("published as version %d, in force from %s on", version+1, inChina(begins.Format(time.RFC3339))))
+	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("published as version %d, in force from %s on", version+1, localTime(begins.Format(time.RFC3339))))
 }
 
 type takeBack struct {
 	options
-	signed
+	signerFlags
 	RuleSet string `arg:"" help:"The rule set: guizhou@3."`
 	From    string `help:"Its start as 'qianma rules show' prints it, where the version is contested." placeholder:"TIME"`
 }
@@ -288,7 +289,7 @@ func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		at := slices.IndexFunc(all, func(rs ruleSet) bool {
-			return rs.Ref == c.RuleSet && slices.Contains([]string{inChina(rs.EffectiveFrom), withoutZone(rs.EffectiveFrom), rs.EffectiveFrom}, c.From) && (rs.State == "in_force" || rs.State == "scheduled")
+			return rs.Ref == c.RuleSet && slices.Contains([]string{localTime(rs.EffectiveFrom), withoutZone(rs.EffectiveFrom), rs.EffectiveFrom}, c.From) && (rs.State == "in_force" || rs.State == "scheduled")
 		})
 		if at < 0 {
 			return problem.New(problem.NotFound, "no rule set of that version and start is in force or scheduled", "look at: qianma rules show")

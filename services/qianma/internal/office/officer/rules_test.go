@@ -48,7 +48,7 @@ func TestADraftBecomesTheNextVersion(t *testing.T) {
 	if got := b.String(); !strings.Contains(got, "validity.hours") || !strings.Contains(got, "48") || !strings.Contains(got, "shorten.entrant") || strings.Contains(got, "version") {
 		t.Errorf("%s", got)
 	}
-	must((&publishRules{options: at, signed: signed{"wang", "li", "520000"}, File: draft, From: "2022-11-11 00:00"}).Run(t.Context(), out))
+	must((&publishRules{options: at, signerFlags: signerFlags{"wang", "li", "520000"}, File: draft, From: "2022-11-11 00:00"}).Run(t.Context(), out))
 	rules, _ := published["rule_set"].(map[string]any)
 	if rules["version"] != 8.0 || rules["effective_from"] != "2022-11-10T16:00:00Z" || rules["shorten"] != nil || published["approver"] != "li" {
 		t.Errorf("%v", published)

@@ -21,7 +21,8 @@ type Search struct {
 
 const whyPartial = "the other carrier's visits or a day's key were missing, or two venues had one code: approve it again later, and ask the person for their contacts"
 
-func (o *options) tellSearch(ctx context.Context, out *term.Output, op placesapi.Operation[placesapi.Search]) error {
+// printSearch sends an operation, and prints the search in its response.
+func (o *options) printSearch(ctx context.Context, out *term.Output, op placesapi.Operation[placesapi.Search]) error {
 	s, err := askPlaces(ctx, o, op)
 	if err != nil {
 		return err
@@ -63,7 +64,7 @@ type askSearch struct {
 func (c *askSearch) Run(ctx context.Context, out *term.Output) error {
 	body := placesapi.RequestSearchRequest{Metres: c.Metres, Source: c.Source}
 	body.Person, body.Document = c.identify(c.Who)
-	return c.tellSearch(ctx, out, placesapi.RequestSearch(body).Replicated(replicationWait))
+	return c.printSearch(ctx, out, placesapi.RequestSearch(body).Replicated(replicationWait))
 }
 
 type approveSearch struct {
@@ -72,7 +73,7 @@ type approveSearch struct {
 }
 
 func (c *approveSearch) Run(ctx context.Context, out *term.Output) error {
-	return c.tellSearch(ctx, out, placesapi.ApproveSearch(c.Search, placesapi.ApproveSearchRequest{}).Replicated(replicationWait))
+	return c.printSearch(ctx, out, placesapi.ApproveSearch(c.Search, placesapi.ApproveSearchRequest{}).Replicated(replicationWait))
 }
 
 type showSearch struct {
@@ -82,7 +83,7 @@ type showSearch struct {
 
 func (c *showSearch) Run(ctx context.Context, out *term.Output) error {
 	if c.Search != "" {
-		return c.tellSearch(ctx, out, placesapi.ShowSearch(c.Search))
+		return c.printSearch(ctx, out, placesapi.ShowSearch(c.Search))
 	}
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
@@ -91,7 +92,7 @@ func (c *showSearch) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		for _, s := range page.Searches {
-			rows = append(rows, []string{s.Search, s.State, s.Source, inChina(s.At), s.Operator, s.Approver})
+			rows = append(rows, []string{s.Search, s.State, s.Source, localTime(s.At), s.Operator, s.Approver})
 		}
 		after = page.Next
 	}

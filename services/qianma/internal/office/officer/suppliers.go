@@ -44,7 +44,7 @@ func (c *listSuppliers) Run(ctx context.Context, out *term.Output) error {
 		if s.Waiting != "" {
 			state += "; list " + s.Waiting + " is not approved"
 		}
-		rows = append(rows, []string{s.Kind, s.ID, s.Name.Zh, cmp.Or(s.Source, "-"), timeOrDash(s.AsOf), inChina(s.DueAt), state})
+		rows = append(rows, []string{s.Kind, s.ID, s.Name.Zh, cmp.Or(s.Source, "-"), timeOrDash(s.AsOf), localTime(s.DueAt), state})
 	}
 	out.Table([]string{"KIND", "ID", "NAME", "OFFICE", "DATA AS OF", "NEXT DUE", "STATE"}, rows)
 	return nil
@@ -105,7 +105,7 @@ func (c *nothingNew) Run(ctx context.Context, out *term.Output) error {
 // Delivery says that a supplier has handed in a list, or had nothing new.
 type Delivery = displayapi.Delivery
 
-// NewDelivery reads the flags of one. asOf may be empty.
+// NewDelivery builds a delivery from its flags. asOf may be empty.
 func NewDelivery(supplier, asOf, operator string) (d Delivery, err error) {
 	d = Delivery{Supplier: supplier, Operator: operator}
 	if asOf != "" {
@@ -123,7 +123,7 @@ func timeFlag(flag, text string) (string, error) {
 	return at.Format(time.RFC3339Nano), nil
 }
 
-// CheckDelivery fails where Deliver would, and changes nothing.
+// CheckDelivery is a dry run of Deliver.
 func (c *Client) CheckDelivery(ctx context.Context, d Delivery) error {
 	_, err := displayapi.CheckDelivery(d).Try(ctx, c.api)
 	return err

@@ -31,8 +31,8 @@ func askPlaces[T any](ctx context.Context, o *options, op placesapi.Operation[T]
 	return op.Try(ctx, places)
 }
 
-// tellPlaces makes a write, and says how safe it is.
-func (o *options) tellPlaces(ctx context.Context, out *term.Output, op placesapi.Operation[placesapi.Written], done string) error {
+// writePlaces sends a write to places and prints done, with a warning if the write is not yet replicated.
+func (o *options) writePlaces(ctx context.Context, out *term.Output, op placesapi.Operation[placesapi.Written], done string) error {
 	got, err := askPlaces(ctx, o, op.Replicated(replicationWait))
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ type showTrips struct {
 }
 
 func (c *showTrips) Run(ctx context.Context, out *term.Output) error {
-	if _, err := identity.ParsePerson(c.Person); err != nil { // no document's number gets into an address
+	if _, err := identity.ParsePerson(c.Person); err != nil { // keep document numbers out of URLs
 		return err
 	}
 	got, err := askPlaces(ctx, &c.options, placesapi.ShowTrips(placesapi.ShowTripsParams{Person: c.Person}))
@@ -94,7 +94,7 @@ type disputeTrips struct {
 }
 
 func (c *disputeTrips) Run(ctx context.Context, out *term.Output) error {
-	return c.tellPlaces(ctx, out, placesapi.DisputeTrips(placesapi.DisputeTripsRequest{Person: c.Person, City: c.City}), "marked as disputed")
+	return c.writePlaces(ctx, out, placesapi.DisputeTrips(placesapi.DisputeTripsRequest{Person: c.Person, City: c.City}), "marked as disputed")
 }
 
 type tripSources struct{ options }

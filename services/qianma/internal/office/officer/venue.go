@@ -110,5 +110,5 @@ type endVenue struct {
 }
 
 func (c *endVenue) Run(ctx context.Context, out *term.Output) error {
-	return c.tellPlaces(ctx, out, placesapi.EndPoster(placesapi.EndPosterRequest{Division: c.Division, Venue: c.Venue, Until: c.Until}), "the poster has ended")
+	return c.writePlaces(ctx, out, placesapi.EndPoster(placesapi.EndPosterRequest{Division: c.Division, Venue: c.Venue, Until: c.Until}), "the poster has ended")
 }

@@ -15,13 +15,13 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// A group is watched by whoever has its table: the province stores nothing of it. The last
-// answers lie beside the table under masked numbers, and each round is compared with them.
+// `qianma code check --changed` watches a group locally: the province does not store the group. The previous
+// answers are kept beside the table, with masked numbers, and each run is compared with them.
 
-// nextRound is behind the name of a file with answers while the next ones are gathered.
-const nextRound = ".next"
+// pendingSuffix marks a file of answers that is still being written.
+const pendingSuffix = ".next"
 
-// cells of a row of answers.
+// The columns of a file of answers.
 const (
 	cellRow = iota
 	cellNumber
@@ -32,7 +32,8 @@ const (
 
 var changeHead = []string{"row", "number", "was", "colour", "level", "because", "remark"}
 
-// answersOf reads a file of answers, by row. nil: there is none.
+// answersOf reads a file of answers, including its header, keyed by row number. It returns nil if the file
+// does not exist.
 func answersOf(path string) (map[string][]string, error) {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -56,31 +57,32 @@ func answersOf(path string) (map[string][]string, error) {
 	}
 }
 
-// changes is the file that says who differs from the round before.
+// changes returns the path of the file that lists the changed answers.
 func (c *Check) changes() string { return strings.TrimSuffix(c.Out, ".csv") + ".changes.csv" }
 
-// turnRound puts the new answers in the place of the last ones, and tells who has changed.
-func (c *Check) turnRound(next string, before map[string][]string, out *term.Output) error {
+// reportChanges writes and prints the differences between before and the answers in the file next. That file
+// then replaces the previous answers.
+func (c *Check) reportChanges(next string, before map[string][]string, out *term.Output) error {
 	now, err := answersOf(next)
 	if err != nil {
 		return err
 	}
 	var rows [][]string
-	turns := map[string]int{}
+	transitions := map[string]int{}
 	for n := 1; n < len(now); n++ {
-		is := now[strconv.Itoa(n)]
-		if is == nil {
+		current := now[strconv.Itoa(n)]
+		if current == nil {
 			continue
 		}
-		was := before[is[cellRow]]
-		if was == nil || was[cellNumber] != is[cellNumber] {
-			was = make([]string, len(is)) // somebody new
+		previous := before[current[cellRow]]
+		if previous == nil || previous[cellNumber] != current[cellNumber] {
+			previous = make([]string, len(current)) // a new member
 		}
-		if was[cellColour] == is[cellColour] && was[cellLevel] == is[cellLevel] && was[cellBecause] == is[cellBecause] {
+		if previous[cellColour] == current[cellColour] && previous[cellLevel] == current[cellLevel] && previous[cellBecause] == current[cellBecause] {
 			continue
 		}
-		rows = append(rows, []string{is[cellRow], is[cellNumber], was[cellColour], is[cellColour], is[cellLevel], is[cellBecause], is[len(is)-1]})
-		turns[cmp.Or(was[cellColour], "new")+" -> "+cmp.Or(is[cellColour], "no answer")]++
+		rows = append(rows, []string{current[cellRow], current[cellNumber], previous[cellColour], current[cellColour], current[cellLevel], current[cellBecause], current[len(current)-1]})
+		transitions[cmp.Or(previous[cellColour], "new")+" -> "+cmp.Or(current[cellColour], "no answer")]++
 	}
 	changes := c.changes()
 	f, err := os.OpenFile(changes, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -88,14 +90,14 @@ func (c *Check) turnRound(next string, before map[string][]string, out *term.Out
 		return err
 	}
 	if err = errors.Join(writeTable(f, changeHead, rows), f.Close()); err != nil {
-		return err // the last answers stay, so that the next round tells these changes
+		return err // keep the previous answers, so that the next run reports these changes
 	}
 	if err := os.Rename(next, c.Out); err != nil {
 		return err
 	}
 	out.Printf("%d of %d have changed: %s\n", len(rows), len(now)-1, changes)
-	for _, turn := range slices.Sorted(maps.Keys(turns)) {
-		out.Printf("%6d %s\n", turns[turn], turn)
+	for _, transition := range slices.Sorted(maps.Keys(transitions)) {
+		out.Printf("%6d %s\n", transitions[transition], transition)
 	}
 	return nil
 }

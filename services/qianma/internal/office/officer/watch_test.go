@@ -67,7 +67,7 @@ func TestAWatchedGroupTellsWhoHasChanged(t *testing.T) {
 	// The next round is cut short behind the red member, who is green again by the one after it.
 	red = -1
 	cut := strings.Join(strings.SplitAfter(second, "\n")[:3], "")
-	if err := os.WriteFile(answers+nextRound, []byte(cut+"3,52"), 0o600); err != nil {
+	if err := os.WriteFile(answers+pendingSuffix, []byte(cut+"3,52"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if third := run(); strings.Count(third, ",green,") != 3 {

@@ -32,7 +32,7 @@ type check struct {
 	Lang     string               `help:"The language of the workbook: ${enum}." enum:"zh,en" default:"zh"`
 }
 
-// Run asks about every child. The workbook takes the place of an earlier one when it is whole.
+// Run checks every child. The new workbook replaces an earlier workbook only when it is complete.
 func (c *check) Run(ctx context.Context, out *term.Output) error {
 	opt, err := c.Reading.Options(nil, sheet.Pupils)
 	if err != nil {
@@ -56,7 +56,7 @@ func (c *check) Run(ctx context.Context, out *term.Output) error {
 	}
 	w := &checker{check: c, api: api, counts: map[schedule.Status]int{}}
 	if err := w.write(ctx, file); err != nil {
-		if _, missing := os.Stat(c.Out); missing == nil {
+		if _, statErr := os.Stat(c.Out); statErr == nil {
 			fmt.Fprintf(out.Err, "there are no new answers: those in %s are of an earlier check\n", c.Out)
 		}
 		return err
@@ -76,19 +76,19 @@ func sameFile(a os.FileInfo, path string) bool {
 	return err == nil && os.SameFile(a, b)
 }
 
-// checker gathers rows until there are enough to ask about.
+// checker buffers rows, and checks them in batches.
 type checker struct {
 	*check
 	api     *client.Client
 	book    *workbook.Writer
-	width   int // of the list
+	width   int // the number of columns in the class list
 	courses []schedule.Course
 	rows    []sheet.Row
-	listed  map[pupil]int // in how many rows
+	listed  map[pupil]int // the number of rows that name each pupil
 	counts  map[schedule.Status]int
 }
 
-func (c *checker) say(n schedule.Name) string {
+func (c *checker) localize(n schedule.Name) string {
 	if c.Lang == "en" {
 		return n.EN
 	}
@@ -128,10 +128,10 @@ func (c *checker) fill(ctx context.Context, file *sheet.File) error {
 	}
 	c.width = len(head)
 	for _, n := range headers {
-		head = append(head, c.say(n))
+		head = append(head, c.localize(n))
 	}
 	for _, course := range c.courses {
-		head = append(head, c.say(course.Name))
+		head = append(head, c.localize(course.Name))
 	}
 	if err := c.book.Write(head); err != nil {
 		return err
@@ -151,39 +151,40 @@ func (c *checker) fill(ctx context.Context, file *sheet.File) error {
 		if c.rows = append(c.rows, r); len(c.rows) < schedule.MaxChecked {
 			return nil
 		}
-		return c.ask(ctx)
+		return c.flush(ctx)
 	})
 	if err != nil {
 		return err
 	}
-	return c.ask(ctx)
+	return c.flush(ctx)
 }
 
 const codeNumberRepeated = "number_repeated"
 
-// pupil is whom a row names.
+// pupil identifies the child in a row.
 type pupil struct {
 	Person   string
 	Document struct{ Kind, Number, Country string }
 }
 
 func pupilOf(r sheet.Row) (p pupil) {
-	_ = json.Unmarshal(r.JSON, &p) // the reader wrote it
+	_ = json.Unmarshal(r.JSON, &p) // the parser produced this JSON
 	return p
 }
 
-// refusal is the answer to a row that is not asked about; nil: it is.
+// refusal returns the answer for a row that is rejected locally, or nil if the row can be sent.
 func (c *checker) refusal(r sheet.Row) *schedule.Checked {
 	switch {
 	case r.Reject != nil:
 		return &schedule.Checked{Code: cmp.Or(r.Reject.Field, r.Reject.Code), Message: r.Reject.Message, Fix: r.Reject.Fix}
-	case c.listed[pupilOf(r)] > 1: // one child's doses would answer for another
+	case c.listed[pupilOf(r)] > 1: // one child's doses could be reported for another child
 		return &schedule.Checked{Code: codeNumberRepeated, Message: "several rows have this number", Fix: "list each child once, with its own number"}
 	}
 	return nil
 }
 
-func (c *checker) ask(ctx context.Context) error {
+// flush checks the buffered rows, and writes them to the workbook.
+func (c *checker) flush(ctx context.Context) error {
 	var asked []json.RawMessage
 	for _, r := range c.rows {
 		if c.refusal(r) == nil {
@@ -214,28 +215,29 @@ func (c *checker) ask(ctx context.Context) error {
 	return nil
 }
 
-func (c *checker) cells(a *schedule.Checked, by string) []string {
+// cells returns the answer's columns. basis names the schedule and the day of the evaluation.
+func (c *checker) cells(a *schedule.Checked, basis string) []string {
 	if a.Result == refused {
 		why := a.Message + "; " + a.Fix
-		return []string{c.say(statuses[refused]), "", c.say(schedule.Name{ZH: cmp.Or(refusals[a.Code], otherRefusal), EN: why})}
+		return []string{c.localize(statuses[refused]), "", c.localize(schedule.Name{ZH: cmp.Or(refusals[a.Code], otherRefusal), EN: why})}
 	}
-	var lacking, said []string
+	var lacking, notes []string
 	states := make([]string, len(c.courses))
 	for _, s := range a.Courses {
 		if s.Status.Lacks() && a.Result == schedule.Lacking {
-			lacking = append(lacking, c.say(s.Name)+fmt.Sprintf(c.say(schedule.Name{ZH: "（第 %d 剂起）", EN: " (from dose %d)"}), s.Dose))
-		} else if s.Status.Lacks() { // what is in doubt is not told as missing
+			lacking = append(lacking, c.localize(s.Name)+fmt.Sprintf(c.localize(schedule.Name{ZH: "（第 %d 剂起）", EN: " (from dose %d)"}), s.Dose))
+		} else if s.Status.Lacks() { // do not report a doubtful course as missing
 			s.Status = schedule.Unknown
 		}
 		if i := slices.IndexFunc(c.courses, func(x schedule.Course) bool { return x.ID == s.Course }); i >= 0 {
-			states[i] = c.say(statuses[s.Status])
+			states[i] = c.localize(statuses[s.Status])
 		}
 	}
 	for _, code := range a.Remarks {
-		said = append(said, cmp.Or(c.say(remarks[code]), code))
+		notes = append(notes, cmp.Or(c.localize(remarks[code]), code))
 	}
-	if len(said) == 0 && slices.Contains(states, c.say(statuses[schedule.Unknown])) {
-		said = append(said, c.say(unsettled))
+	if len(notes) == 0 && slices.Contains(states, c.localize(statuses[schedule.Unknown])) {
+		notes = append(notes, c.localize(unsettled))
 	}
-	return append([]string{c.say(statuses[a.Result]), strings.Join(lacking, "; "), strings.Join(said, "; "), by}, states...)
+	return append([]string{c.localize(statuses[a.Result]), strings.Join(lacking, "; "), strings.Join(notes, "; "), basis}, states...)
 }

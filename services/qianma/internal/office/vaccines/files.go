@@ -17,7 +17,7 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// readFile reads a file that is to join a catalogue.
+// readFile parses a schedule file, and checks that it can be added to the catalogue.
 func readFile(path string, to *schedule.Catalogue) (*schedule.File, error) {
 	in, err := os.Open(path)
 	if err != nil {
@@ -25,7 +25,7 @@ func readFile(path string, to *schedule.Catalogue) (*schedule.File, error) {
 	}
 	defer in.Close()
 	raw, err := io.ReadAll(io.LimitReader(in, schedule.MaxFile+1))
-	if err == nil && len(raw) <= schedule.MaxFile { // Parse refuses a longer one
+	if err == nil && len(raw) <= schedule.MaxFile { // Parse refuses a longer file
 		raw, err = sheet.DecodeText(raw)
 	}
 	if err != nil {
@@ -68,17 +68,17 @@ func (c *publish) Run(ctx context.Context, out *term.Output) error {
 		return nil
 	}
 	body := displayapi.PublishScheduleRequest{File: f.Bytes(), Operator: c.Operator, Approver: c.Approver}
-	a, err := api.Try(ctx, displayapi.PublishSchedule(body).Replicated(5*time.Second).Request())
-	var got displayapi.Written
+	response, err := api.Try(ctx, displayapi.PublishSchedule(body).Replicated(5*time.Second).Request())
+	var written displayapi.Written
 	if err == nil {
-		err = a.Decode(&got)
+		err = response.Decode(&written)
 	}
 	if err != nil {
 		return err
 	}
-	defer province.WarnUnshared(out.Err, a)
-	if len(got.Rows) > 0 {
-		out.Printf("%s\n  %s\n", got.Rows[0].Message, got.Rows[0].Fix)
+	defer province.WarnUnshared(out.Err, response)
+	if len(written.Rows) > 0 {
+		out.Printf("%s\n  %s\n", written.Rows[0].Message, written.Rows[0].Fix)
 	} else {
 		out.Println("it is in force")
 	}

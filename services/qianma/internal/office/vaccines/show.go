@@ -14,8 +14,8 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// asking are the flags of a question about one person.
-type asking struct {
+// queryFlags are the flags of a query about one person.
+type queryFlags struct {
 	AsOf      string   `help:"The day to evaluate; default: today." placeholder:"DAY"`
 	Condition []string `help:"A code of the person's history that the schedule names, such as a contraindication. Repeatable." placeholder:"CODE"`
 	JSON      bool     `help:"Print the answer as JSON."`
@@ -23,7 +23,7 @@ type asking struct {
 
 type show struct {
 	options
-	asking
+	queryFlags
 	Who      string `arg:"" name:"number" help:"The number of a document, or a person: p_…"`
 	Kind     string `help:"The kind of the document." default:"resident"`
 	Country  string `help:"Of a passport, three letters."`
@@ -49,8 +49,9 @@ func (c *show) Run(ctx context.Context, out *term.Output) error {
 	return c.print(out, &r)
 }
 
+// judge evaluates the doses on the command line, without a province.
 type judge struct {
-	asking
+	queryFlags
 	Doses    []string `arg:"" optional:"" name:"dose" help:"DAY=PRODUCT, such as 2021-06-14=03 or 2021-06-14=麻腮风." sep:"none"`
 	Born     string   `help:"The birth date." required:"" placeholder:"DAY"`
 	Schedule string   `help:"A file; default: the national schedule that ships." type:"existingfile" placeholder:"FILE"`
@@ -119,7 +120,7 @@ func dayOf(what, text string) (schedule.Day, error) {
 
 func spaced(s schedule.Status) string { return strings.ReplaceAll(string(s), "_", " ") }
 
-func (c *asking) print(out *term.Output, r *schedule.Report) error {
+func (c *queryFlags) print(out *term.Output, r *schedule.Report) error {
 	if c.JSON {
 		return out.JSON(r)
 	}

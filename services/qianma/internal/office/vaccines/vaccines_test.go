@@ -27,7 +27,7 @@ func write(t *testing.T, name string, content []byte) string {
 
 func TestACaseIsJudgedWithoutAProvince(t *testing.T) {
 	var said bytes.Buffer
-	c := judge{asking: asking{AsOf: "2021-03-01"}, Born: "2020-01-10", Schedule: write(t, "us.json", schedule.Example), Doses: []string{"2021-01-10=21", "2021-02-06=03"}}
+	c := judge{queryFlags: queryFlags{AsOf: "2021-03-01"}, Born: "2020-01-10", Schedule: write(t, "us.json", schedule.Example), Doses: []string{"2021-01-10=21", "2021-02-06=03"}}
 	if err := c.Run(term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "live vaccine") || !strings.Contains(said.String(), "2021-03-06") {
 		t.Errorf("%v\n%s", err, &said)
 	}
