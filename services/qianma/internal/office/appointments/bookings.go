@@ -121,7 +121,8 @@ func (c *bookingList) Run(ctx context.Context, out *term.Output) error {
 	for _, t := range held.Bookings {
 		printBooking(out, t)
 	}
-	if warnIfStale(out, held.Stale); len(held.Bookings) == 0 {
+	warnIfStale(out, held.Stale)
+	if len(held.Bookings) == 0 {
 		out.Println("no booking")
 	}
 	return nil

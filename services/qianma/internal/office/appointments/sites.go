@@ -94,7 +94,9 @@ func (c *siteList) Run(ctx context.Context, out *term.Output) error {
 		if err != nil {
 			return err
 		}
-		sites, after = append(sites, slices.DeleteFunc(page.Sites, func(s nucleicapi.PublicSite) bool { return c.Open && !s.Open })...), page.Next
+		matching := slices.DeleteFunc(page.Sites, func(s nucleicapi.PublicSite) bool { return c.Open && !s.Open })
+		sites = append(sites, matching...)
+		after = page.Next
 	}
 	slices.SortStableFunc(sites, func(a, b nucleicapi.PublicSite) int { return cmp.Compare(metres(a), metres(b)) })
 	var rows [][]string
@@ -135,7 +137,8 @@ func (c *siteSlots) Run(ctx context.Context, out *term.Output) error {
 	for _, s := range got.Slots {
 		rows = append(rows, []string{minute(s.Start), fmt.Sprint(s.Free), fmt.Sprint(s.Booked)})
 	}
-	if out.Table([]string{"START", "FREE", "BOOKED"}, rows); len(got.Paused) > 0 {
+	out.Table([]string{"START", "FREE", "BOOKED"}, rows)
+	if len(got.Paused) > 0 {
 		out.Println("not on sale after a restore: " + strings.Join(got.Paused, ", "))
 	}
 	return nil

@@ -190,7 +190,11 @@ func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
 	if s.Doses != nil {
 		out.Printf("  doses     %d\n", s.Doses.Count)
 	}
-	out.Printf("  data      from %s%s", strings.ReplaceAll(s.Data.Source, "_", " "), map[bool]string{true: ", STALE"}[s.Data.Stale])
+	stale := ""
+	if s.Data.Stale {
+		stale = ", STALE"
+	}
+	out.Printf("  data      from %s%s", strings.ReplaceAll(s.Data.Source, "_", " "), stale)
 	for _, name := range province.Carriers {
 		if d, ok := s.Data.Carriers[name]; ok && d.Age != nil {
 			out.Printf(", %s %.1f s old", name, *d.Age)

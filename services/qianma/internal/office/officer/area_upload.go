@@ -158,7 +158,8 @@ func (r *areaRequest) submit(ctx context.Context, out *term.Output, display *Cli
 			out.Printf("%s: %s\n  %s\n", r.rows[row.Row], row.Message, row.Fix)
 		}
 	}
-	if out.Printf("%d %s\n", got.Accepted, outcome); next != "" {
+	out.Printf("%d %s\n", got.Accepted, outcome)
+	if next != "" {
 		out.Printf("  %s\n", next)
 	}
 	if got.Rejected > 0 {

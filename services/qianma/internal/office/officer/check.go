@@ -155,7 +155,8 @@ func (c *checker) print(ctx context.Context, table *sheet.File, to io.Writer) er
 func (c *checker) add(ctx context.Context, r *sheet.Row) error {
 	kept := *r
 	kept.Cells = nil
-	if c.rows = append(c.rows, kept); len(c.rows) < batch {
+	c.rows = append(c.rows, kept)
+	if len(c.rows) < batch {
 		return ctx.Err()
 	}
 	return c.flush(ctx)

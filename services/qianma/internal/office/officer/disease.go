@@ -53,9 +53,10 @@ func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	for i := 0; i < len(trial.Changes) && trial.Edition > 1; i++ {
-		change := trial.Changes[i]
-		out.Printf("%s: %s → %s\n", change.Path, cmp.Or(change.From, "-"), cmp.Or(change.To, "-"))
+	if trial.Edition > 1 {
+		for _, change := range trial.Changes {
+			out.Printf("%s: %s → %s\n", change.Path, cmp.Or(change.From, "-"), cmp.Or(change.To, "-"))
+		}
 	}
 	out.Println(strings.Join(trial.WhatIf.Lines(), "\n"))
 	done := fmt.Sprintf("%s is published as version %d", trial.Disease, trial.Edition)
@@ -87,7 +88,11 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	var notes []string
 	for _, d := range all.Diseases {
-		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), localTime(d.PublishedAt), map[bool]string{true: "in force", false: "none"}[d.Outbreak], d.Name.Zh})
+		outbreak := "none"
+		if d.Outbreak {
+			outbreak = "in force"
+		}
+		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), localTime(d.PublishedAt), outbreak, d.Name.Zh})
 		if d.Contested {
 			notes = append(notes, d.ID+": the other carrier published another version during a partition, which does not count; publish what is wanted again")
 		}

@@ -60,7 +60,8 @@ func (c *Client) exportDay(ctx context.Context, peer string, to io.Writer) (day 
 			_, writeErr := fmt.Fprintln(to, base64.StdEncoding.EncodeToString(line))
 			err = cmp.Or(err, writeErr)
 		}
-		switch rows += got.Rows; {
+		rows += got.Rows
+		switch {
 		case err != nil || body.Digest != "":
 			return got.Day, rows, err
 		case got.Next != "":
@@ -100,7 +101,8 @@ func (c *importDay) Run(ctx context.Context, out *term.Output) error {
 	out.Printf("imported the file of %s from %s\n", got.Day, got.Peer)
 	refused := 0
 	for _, result := range slices.Sorted(maps.Keys(got.Results)) {
-		if out.Printf("  %s: %d\n", result, got.Results[result]); result != "taken" && result != "ended" && result != "no_outbreak" {
+		out.Printf("  %s: %d\n", result, got.Results[result])
+		if result != "taken" && result != "ended" && result != "no_outbreak" {
 			refused += got.Results[result]
 		}
 	}
@@ -129,7 +131,8 @@ func (c *Client) importDay(ctx context.Context, path string, check bool) (last d
 	lines.Buffer(nil, maxLine)
 	for more := lines.Scan(); more; {
 		line, err := base64.StdEncoding.Strict().DecodeString(lines.Text())
-		if more = lines.Scan(); err != nil || errors.Is(lines.Err(), bufio.ErrTooLong) {
+		more = lines.Scan()
+		if err != nil || errors.Is(lines.Err(), bufio.ErrTooLong) {
 			return last, errNoDayFile
 		}
 		body := displayapi.ImportDayRequest{Line: line, Check: check}
@@ -138,7 +141,8 @@ func (c *Client) importDay(ctx context.Context, path string, check bool) (last d
 		}
 		sum.Write(line)
 		got, err := displayapi.ImportDay(body).Try(ctx, c.api)
-		if err != nil || last.Peer != "" && last.Peer != got.Peer {
+		peerChanged := last.Peer != "" && last.Peer != got.Peer
+		if err != nil || peerChanged {
 			return last, cmp.Or[error](lines.Err(), err, errNoDayFile)
 		}
 		for result, n := range got.Results {
@@ -146,7 +150,8 @@ func (c *Client) importDay(ctx context.Context, path string, check bool) (last d
 		}
 		last = got
 	}
-	if last.Results = results; last.Peer == "" {
+	last.Results = results
+	if last.Peer == "" {
 		return last, errNoDayFile
 	}
 	return last, nil

@@ -67,14 +67,17 @@ func (c *Client) sumPages(ctx context.Context, pageAfter func(cursor string) cli
 		if err != nil {
 			return nil, err
 		}
-		total.People, total.AsOf, total.suppressed = total.People+page.People, min(cmp.Or(total.AsOf, page.AsOf), page.AsOf), page.Least > 0
+		total.People += page.People
+		total.AsOf = min(cmp.Or(total.AsOf, page.AsOf), page.AsOf) // the oldest page's time
+		total.suppressed = page.Least > 0
 		for colour, n := range page.Colours {
 			total.Colours[colour] += n
 		}
 		for _, x := range append(page.Figures, page.Turned...) {
 			n := x.People
 			x.People = 0
-			if counts[x] += n; x.Colour != "" {
+			counts[x] += n
+			if x.Colour != "" {
 				total.Colours[x.Colour] += n
 			}
 		}
@@ -143,6 +146,12 @@ func (s *sum) print(out *term.Output, form string, least int, head []string, cel
 		head[i] = strings.ToUpper(head[i])
 	}
 	out.Table(head, rows)
+	s.printTotals(out, least, hidden)
+	return nil
+}
+
+// printTotals prints the line below the table. hidden has the number of hidden rows of each colour.
+func (s *sum) printTotals(out *term.Output, least int, hidden map[string]int) {
 	out.Printf("\n%d people as of %s", s.People, s.AsOf)
 	switch {
 	case s.suppressed && least > 1:
@@ -160,5 +169,4 @@ func (s *sum) print(out *term.Output, form string, least int, head []string, cel
 		}
 	}
 	out.Println(strings.TrimSuffix(": "+strings.Join(totals, ", "), ": "))
-	return nil
 }

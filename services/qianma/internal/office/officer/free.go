@@ -95,13 +95,7 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if c.List != "" {
-		defer func() {
-			for _, other := range client.printRelatedLists(ctx, out, c.List).HandedOver {
-				if other.State != "withdrawn" && !other.Lapsed {
-					printNotFreed(out, other)
-				}
-			}
-		}()
+		defer client.printStillRestricted(ctx, out, c.List)
 	}
 	if c.List == "" && c.Reference != "" {
 		defer out.Println("  people whom a list has handed over stand under their county's reference, and are not among these")
@@ -125,4 +119,13 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 		return fmt.Errorf("%d people could not be freed; they are named above", len(result.Failed))
 	}
 	return nil
+}
+
+// printStillRestricted prints the related lists that a release by list does not affect.
+func (c *Client) printStillRestricted(ctx context.Context, out *term.Output, list string) {
+	for _, other := range c.printRelatedLists(ctx, out, list).HandedOver {
+		if other.State != "withdrawn" && !other.Lapsed {
+			printNotFreed(out, other)
+		}
+	}
 }

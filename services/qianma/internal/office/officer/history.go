@@ -61,6 +61,18 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 		}
 		return writeTable(out.Out, []string{"at", "as_of", "division", "what", "reason", "count"}, rows)
 	}
+	rows := p.textRows()
+	out.Table(slices.Concat([]string{"AT", "DIVISION"}, columns), rows)
+	if len(rows) == 0 {
+		out.Println("nothing was counted in this time")
+		return nil
+	}
+	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, localTime(p.Rows[len(p.Rows)-1].AsOf))
+	return nil
+}
+
+// textRows returns a row for each time and division, summed over all reasons.
+func (p *historyResponse) textRows() [][]string {
 	var rows [][]string
 	for _, r := range p.Rows {
 		sums := map[string]map[string]int{}
@@ -82,13 +94,7 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 			rows = append(rows, row)
 		}
 	}
-	out.Table(slices.Concat([]string{"AT", "DIVISION"}, columns), rows)
-	if len(rows) == 0 {
-		out.Println("nothing was counted in this time")
-		return nil
-	}
-	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, localTime(p.Rows[len(p.Rows)-1].AsOf))
-	return nil
+	return rows
 }
 
 // localTime formats an RFC 3339 time in China's zone. It returns other text unchanged.

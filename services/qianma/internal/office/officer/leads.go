@@ -46,49 +46,8 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	s := &leadSender{client: client, out: out}
-	firstLine := map[[2]string]int{} // by telephone and name
-	err = file.Each(func(r sheet.Row) error {
-		if notLead := file.NoLead(&r); notLead != nil && (r.Reject == nil || notLead.Omitted) {
-			r.Reject = notLead
-		}
-		if r.Reject != nil && r.Reject.Omitted {
-			out.Printf("  line %d is omitted: %s\n", r.Line, r.Reject.Message)
-			return ctx.Err()
-		}
-		if r.Reject != nil {
-			s.reject(r.Line, r.Reject.Message+"; "+r.Reject.Fix)
-			return ctx.Err()
-		}
-		var row struct {
-			displayapi.Lead
-			Reason string // compared with the list's reason, and not sent
-		}
-		row.Urgency = c.Urgency
-		if err := json.Unmarshal(r.JSON, &row); err != nil { // the row's own fields override the flag
-			return err
-		}
-		if own := row.Reason; own != "" && reason != "" && own != reason {
-			s.reject(r.Line, fmt.Sprintf("the row says %s, and whoever is found gets the list's reason, %s; send it to a list of its own reason", own, reason))
-			return ctx.Err()
-		}
-		if sheet.OrdersMore(reason, file.Listed(&r)) || file.NamesGraverColour(&r, reason) {
-			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next version\n", r.Line)
-		}
-		if phone, all := listrows.Telephone(phoneCell(file, &r)); all != "" {
-			row.Phone, row.Note = phone, strings.TrimSpace(all+" "+row.Note)
-		}
-		if key := [2]string{row.Phone, row.Name}; firstLine[key] == 0 {
-			firstLine[key] = r.Line
-		} else {
-			out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, firstLine[key])
-		}
-		s.rows, s.lines = append(s.rows, row.Lead), append(s.lines, r.Line)
-		if len(s.rows) < batch {
-			return ctx.Err()
-		}
-		return s.send(ctx)
-	})
+	s := &leadSender{client: client, out: out, reason: reason, urgency: c.Urgency, firstLine: map[[2]string]int{}}
+	err = file.Each(func(r sheet.Row) error { return s.add(ctx, file, r) })
 	if err == nil {
 		err = s.send(ctx)
 	}
@@ -125,10 +84,56 @@ func printNotes(to io.Writer, file *sheet.File) {
 type leadSender struct {
 	client                    *Client
 	out                       *term.Output
+	reason                    string            // the list's reason
+	urgency                   string            // for rows that have none
+	firstLine                 map[[2]string]int // by telephone and name
 	rows                      []displayapi.Lead
 	lines                     []int
 	accepted, known, rejected int
 	unshared                  strings.Builder // the warning that one carrier alone holds leads
+}
+
+// add validates and buffers a row, and sends the batch when it is full.
+func (s *leadSender) add(ctx context.Context, file *sheet.File, r sheet.Row) error {
+	if notLead := file.NoLead(&r); notLead != nil && (r.Reject == nil || notLead.Omitted) {
+		r.Reject = notLead
+	}
+	if r.Reject != nil && r.Reject.Omitted {
+		s.out.Printf("  line %d is omitted: %s\n", r.Line, r.Reject.Message)
+		return ctx.Err()
+	}
+	if r.Reject != nil {
+		s.reject(r.Line, r.Reject.Message+"; "+r.Reject.Fix)
+		return ctx.Err()
+	}
+	var row struct {
+		displayapi.Lead
+		Reason string // compared with the list's reason, and not sent
+	}
+	row.Urgency = s.urgency
+	if err := json.Unmarshal(r.JSON, &row); err != nil { // the row's own fields override the flag
+		return err
+	}
+	if own := row.Reason; own != "" && s.reason != "" && own != s.reason {
+		s.reject(r.Line, fmt.Sprintf("the row says %s, and whoever is found gets the list's reason, %s; send it to a list of its own reason", own, s.reason))
+		return ctx.Err()
+	}
+	if sheet.OrdersMore(s.reason, file.Listed(&r)) || file.NamesGraverColour(&r, s.reason) {
+		s.out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next version\n", r.Line)
+	}
+	if phone, all := listrows.Telephone(phoneCell(file, &r)); all != "" {
+		row.Phone, row.Note = phone, strings.TrimSpace(all+" "+row.Note)
+	}
+	if key := [2]string{row.Phone, row.Name}; s.firstLine[key] == 0 {
+		s.firstLine[key] = r.Line
+	} else {
+		s.out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, s.firstLine[key])
+	}
+	s.rows, s.lines = append(s.rows, row.Lead), append(s.lines, r.Line)
+	if len(s.rows) < batch {
+		return ctx.Err()
+	}
+	return s.send(ctx)
 }
 
 func (s *leadSender) reject(line int, why string) {

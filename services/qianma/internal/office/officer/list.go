@@ -126,7 +126,8 @@ func (c *Client) lists(ctx context.Context, state string) ([]json.RawMessage, er
 			Next  string
 		}
 		err := displayapi.ShowLists(params).TryInto(ctx, c.api, &page)
-		if all = append(all, page.Lists...); err != nil || page.Next == "" {
+		all = append(all, page.Lists...)
+		if err != nil || page.Next == "" {
 			return all, err
 		}
 		params.After = page.Next
@@ -186,6 +187,12 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	if l.Lapsed || slices.ContainsFunc(l.HandedOver, func(other displayapi.RelatedList) bool { return other.Lapsed }) {
 		out.Printf("  %s: send the file again\n", out.Paint(term.Warn, "a list that nobody approved within seven days restricts nobody"))
 	}
+	printNextStep(out, l)
+	return nil
+}
+
+// printNextStep prints how to approve a waiting list, or why there is nothing to approve.
+func printNextStep(out *term.Output, l displayapi.List) {
 	switch {
 	case l.AllHandedOver:
 		out.Println("  everybody on it lives in another county: nothing waits for an approver of this office")
@@ -205,7 +212,6 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		}
 		out.Printf("  it waits until a second person puts it in force: qianma list approve %s --rows %d %s\n", l.List, l.Rows, who)
 	}
-	return nil
 }
 
 type rowsOfList struct {
@@ -233,7 +239,8 @@ func (c *rowsOfList) Run(ctx context.Context, out *term.Output) error {
 		for _, r := range page.Rows {
 			out.Printf("%s\n", r)
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return nil
 		}
 	}

@@ -56,7 +56,8 @@ func (c *measureFlags) sendTable(ctx context.Context, out *term.Output, kind she
 	total := refused + len(rows)
 	for chunk := range slices.Chunk(rows, batch) {
 		n, err := sendMeasures(ctx, out, display, batchOf(chunk), done, chunk)
-		if refused += n; err != nil {
+		refused += n
+		if err != nil {
 			return err
 		}
 	}

@@ -79,7 +79,8 @@ func (c *listOutbreaks) Run(ctx context.Context, out *term.Output) error {
 			rows = append(rows, []string{"", "by " + d.Source, d.Act, timeOrDash(d.At), timeOrDash(d.Until), d.Reason})
 		}
 	}
-	if out.Table([]string{"DISEASE", "DIVISION", "STATE", "FROM", "UNTIL", "REASON"}, rows); got.Stale {
+	out.Table([]string{"DISEASE", "DIVISION", "STATE", "FROM", "UNTIL", "REASON"}, rows)
+	if got.Stale {
 		out.Println(staleWarning)
 	}
 	return nil

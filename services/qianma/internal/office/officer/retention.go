@@ -47,7 +47,8 @@ func (c *showRetention) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	if k.print(out); len(k.Policies)+k.Erasures > 0 {
+	k.print(out)
+	if len(k.Policies)+k.Erasures > 0 {
 		printSweeps(out, status.Gather(ctx, p).Groups)
 	}
 	if k.Orders == 0 {

@@ -79,29 +79,7 @@ var errExcused = problem.New(problem.Invalid, "an excuse is for 1 to 1,000 peopl
 // error.
 func (c *excuseRound) people(out *term.Output) (rows []displayapi.Excuse, err error) {
 	if c.File != "" {
-		opt, err := c.Reading.Options(nil, sheet.Excuses)
-		if err != nil {
-			return nil, err
-		}
-		file, err := sheet.Open(c.File, sheet.Excuses, opt)
-		if err != nil {
-			return nil, err
-		}
-		defer printNotes(out.Err, file)
-		err = file.EachOfRoster(func(r sheet.Row) error {
-			if r.Reject != nil && r.Reject.Omitted {
-				out.Printf("line %d is omitted: %s\n", r.Line, r.Reject.Message)
-				return nil
-			}
-			if r.Reject != nil {
-				return problem.New(problem.Invalid, fmt.Sprintf("line %d: %s; nothing was sent", r.Line, r.Reject.Message), r.Reject.Fix)
-			}
-			if rows = append(rows, displayapi.Excuse{}); len(rows) > batch {
-				return errExcused
-			}
-			return json.Unmarshal(r.JSON, &rows[len(rows)-1])
-		})
-		if err != nil {
+		if rows, err = c.readFile(out); err != nil {
 			return nil, err
 		}
 	}
@@ -113,6 +91,33 @@ func (c *excuseRound) people(out *term.Output) (rows []displayapi.Excuse, err er
 		return nil, errExcused
 	}
 	return rows, nil
+}
+
+func (c *excuseRound) readFile(out *term.Output) (rows []displayapi.Excuse, err error) {
+	opt, err := c.Reading.Options(nil, sheet.Excuses)
+	if err != nil {
+		return nil, err
+	}
+	file, err := sheet.Open(c.File, sheet.Excuses, opt)
+	if err != nil {
+		return nil, err
+	}
+	defer printNotes(out.Err, file)
+	err = file.EachOfRoster(func(r sheet.Row) error {
+		if r.Reject != nil && r.Reject.Omitted {
+			out.Printf("line %d is omitted: %s\n", r.Line, r.Reject.Message)
+			return nil
+		}
+		if r.Reject != nil {
+			return problem.New(problem.Invalid, fmt.Sprintf("line %d: %s; nothing was sent", r.Line, r.Reject.Message), r.Reject.Fix)
+		}
+		rows = append(rows, displayapi.Excuse{})
+		if len(rows) > batch {
+			return errExcused
+		}
+		return json.Unmarshal(r.JSON, &rows[len(rows)-1])
+	})
+	return rows, err
 }
 
 func (c *excuseRound) Run(ctx context.Context, out *term.Output) error {
@@ -142,7 +147,8 @@ func (c *excuseRound) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	out.Printf("%d %s, %d excused before, %d refused\n", written.Accepted, outcome, written.Duplicate, written.Rejected)
-	if fmt.Fprint(out.Out, next); written.Rejected > 0 {
+	fmt.Fprint(out.Out, next)
+	if written.Rejected > 0 {
 		return problem.New(problem.Invalid, "some rows were refused", "fix those that are named above, and send them alone")
 	}
 	return nil

@@ -36,7 +36,8 @@ func readTurnout(pageAfter func(cursor string) (displayapi.Turnout, error)) (*di
 			}
 			all.Counts[place] = counts
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return all, nil
 		}
 	}
@@ -126,6 +127,17 @@ func (c *missedRound) Run(ctx context.Context, out *term.Output) error {
 	if err := c.print(out, t); err != nil || c.Names {
 		return err
 	}
+	printMissed(out, t)
+	t.List.Operator = c.Operator
+	if c.List {
+		return display.listMissed(ctx, out, t)
+	}
+	out.Println("nothing was changed: --list puts them on a list")
+	return nil
+}
+
+// printMissed prints how many people missed the round, and whose records could not be read.
+func printMissed(out *term.Output, t *displayapi.Turnout) {
 	elsewhere := 0
 	for _, counts := range t.Counts {
 		elsewhere += counts["listed"]
@@ -138,11 +150,6 @@ func (c *missedRound) Run(ctx context.Context, out *term.Output) error {
 	for _, p := range slices.Compact(t.Unread) {
 		out.Printf("not all about %s can be read, which holds up a waiting list's approval; excuse them if it lasts\n", p.Person)
 	}
-	if t.List.Operator = c.Operator; c.List {
-		return display.listMissed(ctx, out, t)
-	}
-	out.Println("nothing was changed: --list puts them on a list")
-	return nil
 }
 
 // listMissed updates the round's list so that it has exactly the people who missed the round.

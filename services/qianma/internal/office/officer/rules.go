@@ -248,13 +248,7 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 	if err := json.Unmarshal(raw, &draft); err != nil {
 		return problem.New(problem.Malformed, "the draft is not JSON", "begin with: qianma rules show in-force")
 	}
-	version := 0
-	for _, rs := range all {
-		var known struct{ Version int }
-		if json.Unmarshal(rs.RuleSet, &known) == nil {
-			version = max(version, known.Version)
-		}
-	}
+	version := latestVersion(all)
 	if addTestInterval(draft) {
 		out.Printf("the draft has no measures.spacetime.hours_apart: using %d hours between a contact's tests\n", defaultHoursApart)
 	}
@@ -266,6 +260,17 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("published as version %d, in force from %s on", version+1, localTime(begins.Format(time.RFC3339))))
+}
+
+func latestVersion(all []ruleSet) int {
+	version := 0
+	for _, rs := range all {
+		var known struct{ Version int }
+		if json.Unmarshal(rs.RuleSet, &known) == nil {
+			version = max(version, known.Version)
+		}
+	}
+	return version
 }
 
 type takeBack struct {
@@ -289,7 +294,9 @@ func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 		at := slices.IndexFunc(all, func(rs ruleSet) bool {
-			return rs.Ref == c.RuleSet && slices.Contains([]string{localTime(rs.EffectiveFrom), withoutZone(rs.EffectiveFrom), rs.EffectiveFrom}, c.From) && (rs.State == "in_force" || rs.State == "scheduled")
+			startForms := []string{localTime(rs.EffectiveFrom), withoutZone(rs.EffectiveFrom), rs.EffectiveFrom}
+			revertible := rs.State == "in_force" || rs.State == "scheduled"
+			return rs.Ref == c.RuleSet && slices.Contains(startForms, c.From) && revertible
 		})
 		if at < 0 {
 			return problem.New(problem.NotFound, "no rule set of that version and start is in force or scheduled", "look at: qianma rules show")

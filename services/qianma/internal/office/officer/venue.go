@@ -37,7 +37,8 @@ func (c *listVenues) read(ctx context.Context) (all []placesapi.Venue, err error
 	params := placesapi.ListVenuesParams{Division: c.Division, Q: c.Text}
 	for {
 		page, err := askPlaces(ctx, &c.options, placesapi.ListVenues(params))
-		if all = append(all, page.Venues...); err != nil || page.Next == "" {
+		all = append(all, page.Venues...)
+		if err != nil || page.Next == "" {
 			return all, err
 		}
 		params.After = page.Next
@@ -75,8 +76,12 @@ const posterPage = `<section style="text-align:center;font:16pt sans-serif;break
 
 func (c *venuePosters) Run(ctx context.Context, out *term.Output) error {
 	all, err := c.read(ctx)
-	if all = slices.DeleteFunc(all, func(v placesapi.Venue) bool { return v.Poster == "" }); err != nil || len(all) == 0 {
-		return cmp.Or[error](err, problem.New(problem.NotFound, "no such venue has a poster", "look with qianma venue list, or register it with qianma upload venues"))
+	if err != nil {
+		return err
+	}
+	all = slices.DeleteFunc(all, func(v placesapi.Venue) bool { return v.Poster == "" })
+	if len(all) == 0 {
+		return problem.New(problem.NotFound, "no such venue has a poster", "look with qianma venue list, or register it with qianma upload venues")
 	}
 	p, err := c.Find(ctx)
 	if err != nil {

@@ -67,6 +67,27 @@ func (c *Check) reportChanges(next string, before map[string][]string, out *term
 	if err != nil {
 		return err
 	}
+	rows, transitions := diffAnswers(before, now)
+	changes := c.changes()
+	f, err := os.OpenFile(changes, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	if err = errors.Join(writeTable(f, changeHead, rows), f.Close()); err != nil {
+		return err // keep the previous answers, so that the next run reports these changes
+	}
+	if err := os.Rename(next, c.Out); err != nil {
+		return err
+	}
+	out.Printf("%d of %d have changed: %s\n", len(rows), len(now)-1, changes)
+	for _, transition := range slices.Sorted(maps.Keys(transitions)) {
+		out.Printf("%6d %s\n", transitions[transition], transition)
+	}
+	return nil
+}
+
+// diffAnswers returns a row for each changed answer, and counts the transitions, such as "green -> red".
+func diffAnswers(before, now map[string][]string) ([][]string, map[string]int) {
 	var rows [][]string
 	transitions := map[string]int{}
 	for n := 1; n < len(now); n++ {
@@ -84,20 +105,5 @@ func (c *Check) reportChanges(next string, before map[string][]string, out *term
 		rows = append(rows, []string{current[cellRow], current[cellNumber], previous[cellColour], current[cellColour], current[cellLevel], current[cellBecause], current[len(current)-1]})
 		transitions[cmp.Or(previous[cellColour], "new")+" -> "+cmp.Or(current[cellColour], "no answer")]++
 	}
-	changes := c.changes()
-	f, err := os.OpenFile(changes, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	if err = errors.Join(writeTable(f, changeHead, rows), f.Close()); err != nil {
-		return err // keep the previous answers, so that the next run reports these changes
-	}
-	if err := os.Rename(next, c.Out); err != nil {
-		return err
-	}
-	out.Printf("%d of %d have changed: %s\n", len(rows), len(now)-1, changes)
-	for _, transition := range slices.Sorted(maps.Keys(transitions)) {
-		out.Printf("%6d %s\n", transitions[transition], transition)
-	}
-	return nil
+	return rows, transitions
 }

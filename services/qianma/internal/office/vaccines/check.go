@@ -122,18 +122,7 @@ func (c *checker) write(ctx context.Context, file *sheet.File) (err error) {
 
 // fill writes the list's own columns, and the answers beside them.
 func (c *checker) fill(ctx context.Context, file *sheet.File) error {
-	head := slices.Clone(file.Summary().Header)
-	if head == nil {
-		head = []string{"JSON"}
-	}
-	c.width = len(head)
-	for _, n := range headers {
-		head = append(head, c.localize(n))
-	}
-	for _, course := range c.courses {
-		head = append(head, c.localize(course.Name))
-	}
-	if err := c.book.Write(head); err != nil {
+	if err := c.writeHeader(file); err != nil {
 		return err
 	}
 	c.listed = map[pupil]int{}
@@ -148,7 +137,8 @@ func (c *checker) fill(ctx context.Context, file *sheet.File) error {
 	}
 	err = file.Each(func(r sheet.Row) error {
 		r.Cells = slices.Concat(r.Cells, make([]string, c.width))[:c.width]
-		if c.rows = append(c.rows, r); len(c.rows) < schedule.MaxChecked {
+		c.rows = append(c.rows, r)
+		if len(c.rows) < schedule.MaxChecked {
 			return nil
 		}
 		return c.flush(ctx)
@@ -157,6 +147,22 @@ func (c *checker) fill(ctx context.Context, file *sheet.File) error {
 		return err
 	}
 	return c.flush(ctx)
+}
+
+// writeHeader writes the first row, and sets c.width.
+func (c *checker) writeHeader(file *sheet.File) error {
+	head := slices.Clone(file.Summary().Header)
+	if head == nil {
+		head = []string{"JSON"}
+	}
+	c.width = len(head)
+	for _, n := range headers {
+		head = append(head, c.localize(n))
+	}
+	for _, course := range c.courses {
+		head = append(head, c.localize(course.Name))
+	}
+	return c.book.Write(head)
 }
 
 const codeNumberRepeated = "number_repeated"

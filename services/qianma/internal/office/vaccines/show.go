@@ -128,28 +128,7 @@ func (c *queryFlags) print(out *term.Output, r *schedule.Report) error {
 	for _, code := range r.Remarks {
 		out.Println(remarks[code].EN)
 	}
-	var doses, courses [][]string
-	for _, d := range r.Doses {
-		why := []string{strings.ReplaceAll(d.Reason, "_", " ")}
-		for _, x := range d.Diseases {
-			if x.Status != d.Status {
-				why = append(why, x.Disease+": "+spaced(x.Status))
-			}
-		}
-		doses = append(doses, []string{d.Day.String(), d.Vaccine, term.Line(d.Name.ZH), spaced(d.Status), strings.Trim(strings.Join(why, "; "), "; "), d.Fact})
-	}
-	for _, s := range r.Courses {
-		row := []string{s.Course, term.Line(s.Name.ZH), spaced(s.Status), "", "", "", ""}
-		if s.NeedsClinic() {
-			row[2] += "; a clinic decides"
-		}
-		if n := s.Next; n != nil {
-			if row[3], row[4], row[5] = fmt.Sprint(n.Dose), n.Earliest.String(), n.Recommended.String(); n.Latest != nil {
-				row[6] = n.Latest.String()
-			}
-		}
-		courses = append(courses, row)
-	}
+	doses, courses := doseRows(r), courseRows(r)
 	if len(doses) > 0 {
 		out.Println()
 		out.Table([]string{"DAY", "VACCINE", "NAME", "DOSE IS", "BECAUSE", "FACT"}, doses)
@@ -159,4 +138,35 @@ func (c *queryFlags) print(out *term.Output, r *schedule.Report) error {
 		out.Table([]string{"COURSE", "NAME", "STATE", ">NEXT DOSE", "EARLIEST", "RECOMMENDED", "LATEST"}, courses)
 	}
 	return nil
+}
+
+func doseRows(r *schedule.Report) (doses [][]string) {
+	for _, d := range r.Doses {
+		why := []string{strings.ReplaceAll(d.Reason, "_", " ")}
+		for _, x := range d.Diseases {
+			if x.Status != d.Status {
+				why = append(why, x.Disease+": "+spaced(x.Status))
+			}
+		}
+		doses = append(doses, []string{d.Day.String(), d.Vaccine, term.Line(d.Name.ZH), spaced(d.Status), strings.Trim(strings.Join(why, "; "), "; "), d.Fact})
+	}
+	return doses
+}
+
+func courseRows(r *schedule.Report) (courses [][]string) {
+	for _, s := range r.Courses {
+		state := spaced(s.Status)
+		if s.NeedsClinic() {
+			state += "; a clinic decides"
+		}
+		var dose, earliest, recommended, latest string
+		if n := s.Next; n != nil {
+			dose, earliest, recommended = fmt.Sprint(n.Dose), n.Earliest.String(), n.Recommended.String()
+			if n.Latest != nil {
+				latest = n.Latest.String()
+			}
+		}
+		courses = append(courses, []string{s.Course, term.Line(s.Name.ZH), state, dose, earliest, recommended, latest})
+	}
+	return courses
 }
