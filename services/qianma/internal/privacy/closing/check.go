@@ -14,7 +14,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// check reads files alone. The keys never come from the certificate: anybody can sign with their own.
+// check verifies a certificate offline. The keys never come from the certificate, because anybody can sign
+// with a key of their own.
 func (c *Command) check(out *term.Output) error {
 	keys := cmp.Or(c.Keys, filepath.Join(province.Layout(c.Data).Secrets(), access.IssuersFile))
 	trust, err := teardown.ReadTrust(keys)
@@ -44,12 +45,12 @@ func (c *Command) check(out *term.Output) error {
 	out.Printf("valid: signed by %s with the keys of %s; no host is missing\n", province.And(province.Carriers), keys)
 	describe(out, cert)
 	for _, r := range ended {
-		out.Printf("%s deleted its audit logs at %s\n", r.Host, inChina(r.At))
+		out.Printf("%s deleted its audit logs at %s\n", r.Host, localTime(r.At))
 	}
 	return nil
 }
 
-func inChina(t time.Time) string { return term.Minute(t) }
+func localTime(t time.Time) string { return term.Minute(t) }
 
 func describe(out *term.Output, c *teardown.Certificate) {
 	m := &c.Mandate
@@ -63,7 +64,7 @@ func describe(out *term.Output, c *teardown.Certificate) {
 		}
 	}
 	for _, r := range c.Receipts {
-		out.Printf("%s deleted %d files by %s, and keeps its audit logs until %s\n", r.Host, r.Files, inChina(r.At), inChina(r.AuditUntil))
+		out.Printf("%s deleted %d files by %s, and keeps its audit logs until %s\n", r.Host, r.Files, localTime(r.At), localTime(r.AuditUntil))
 		if r.Foreign > 0 {
 			out.Printf("%s %s left %d files or folders that are not Qianma's\n", out.Paint(term.Warn, "exception:"), r.Host, r.Foreign)
 		}
@@ -80,7 +81,7 @@ func describe(out *term.Output, c *teardown.Certificate) {
 
 func describeOrder(out *term.Output, w *displaypb.Warrant) {
 	o := &w.Order
-	out.Printf("%s and %s ordered %s closed, as proposed at %s, with a wait of %s: %q\n", o.Operator, o.Approver, w.Province, inChina(o.At), time.Duration(o.WaitSeconds)*time.Second, o.Reason)
+	out.Printf("%s and %s ordered %s closed, as proposed at %s, with a wait of %s: %q\n", o.Operator, o.Approver, w.Province, localTime(o.At), time.Duration(o.WaitSeconds)*time.Second, o.Reason)
 	if o.DosesTo == "" {
 		out.Println("doses: destroyed by this order")
 	} else {

@@ -23,16 +23,16 @@ import (
 
 func recipientOf(key string) (age.Recipient, error) {
 	all, err := age.ParseRecipients(strings.NewReader(key))
-	if err != nil || len(all) != 1 { // the cause quotes what was typed, which may be a private key
+	if err != nil || len(all) != 1 { // do not wrap err: it quotes the input, which may be a private key
 		return nil, problem.New(problem.Invalid, "the key for the doses is no recipient of age", "order it with what age-keygen -y KEY-FILE prints: age1…")
 	}
 	return all[0], nil
 }
 
-// facts visits every fact of vaccine. It may be called again.
+// facts iterates over every fact of the vaccine subsystem. It may be called more than once.
 type facts func(visit func(fact []byte) error) error
 
-// writeDoses writes an encrypted ZIP archive. Doses name pseudonyms alone, so their key goes with them.
+// writeDoses writes an encrypted ZIP archive. Doses have only pseudonyms, so the archive includes person.key.
 func writeDoses(w io.Writer, recipient string, personKey []byte, all facts) (rows int, err error) {
 	to, err := recipientOf(recipient)
 	if err != nil {
@@ -54,7 +54,7 @@ func writeDoses(w io.Writer, recipient string, personKey []byte, all facts) (row
 		rows, err = writeTable(csv.NewWriter(file), all)
 	}
 	if err != nil {
-		return 0, err // unfinished, it does not decrypt
+		return 0, err // an archive that is not closed cannot be decrypted
 	}
 	return rows, errors.Join(archive.Close(), encrypted.Close())
 }
@@ -74,7 +74,7 @@ func writeTable(table *csv.Writer, all facts) (rows int, err error) {
 		}
 		f, err := vaccinepb.Decode(raw)
 		r := vaccinepb.Record{ID: vaccinepb.IDOf(raw), Fact: f}
-		if err != nil || f.Given() == nil || !a.stands(r) {
+		if err != nil || f.Given() == nil || !a.isInEffect(r) {
 			return err
 		}
 		rows++
@@ -86,7 +86,7 @@ func writeTable(table *csv.Writer, all facts) (rows int, err error) {
 	return rows, errors.Join(err, table.Error())
 }
 
-// amendments are what takes doses back.
+// amendments are the corrections and erasures that can void doses.
 type amendments struct {
 	corrections map[vaccinepb.Person][]vaccinepb.Record
 	erasedUntil map[vaccinepb.Person]int64
@@ -106,7 +106,7 @@ func (a amendments) add(raw []byte) error {
 	return err
 }
 
-func (a amendments) stands(dose vaccinepb.Record) bool {
+func (a amendments) isInEffect(dose vaccinepb.Record) bool {
 	p := dose.Fact.PersonOf()
 	records := append(slices.Clip(a.corrections[p]), dose)
 	if dose.Fact.Time() <= a.erasedUntil[p] {

@@ -25,7 +25,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// checkExport finds a file for the doses that replaces nobody's, and is not destroyed with the rest.
+// checkExport chooses and validates the file for the doses. The file must not replace an unrelated file, or
+// lie in a directory that will be destroyed.
 func (j *job) checkExport(order *displaypb.ClosingOrder) error {
 	file := cmp.Or(j.Doses, j.journal.Doses)
 	switch {
@@ -41,7 +42,7 @@ func (j *job) checkExport(order *displaypb.ClosingOrder) error {
 		return problem.Wrap(err, problem.Invalid, file+" cannot be written", "name a file in a folder of yours with --doses")
 	}
 	file = filepath.Join(string(dir), filepath.Base(file))
-	if err := j.outlives(file); err != nil {
+	if err := j.checkOutsideHosts(file); err != nil {
 		return err
 	}
 	if _, err := os.Lstat(file); err == nil && file != j.journal.Doses {
@@ -52,8 +53,8 @@ func (j *job) checkExport(order *displaypb.ClosingOrder) error {
 	return err
 }
 
-// outlives refuses a file that may be destroyed with the rest.
-func (j *job) outlives(file string) error {
+// checkOutsideHosts returns an error if file is in a directory that will be destroyed.
+func (j *job) checkOutsideHosts(file string) error {
 	for _, h := range j.hosts {
 		here, _ := province.At(h.folder) // empty, unless the host is this machine
 		if rel, err := filepath.Rel(string(here), file); err == nil && filepath.IsLocal(rel) {
@@ -87,11 +88,12 @@ func (j *job) export(ctx context.Context, m *teardown.Mandate) (*teardown.Export
 	if err = errors.Join(err, f.Sync(), f.Close(), teardown.SyncDir(filepath.Dir(f.Name()))); err != nil {
 		return nil, err
 	}
-	return &teardown.Export{Rows: rows, SHA256: hex.EncodeToString(sum.Sum(nil))}, j.nothingSince(ctx, calls, m.Marks)
+	return &teardown.Export{Rows: rows, SHA256: hex.EncodeToString(sum.Sum(nil))}, j.checkNoNewDoses(ctx, calls, m.Marks)
 }
 
-// nothingSince fails if a dose lies behind the marks. The carriers' votes go on, and may.
-func (j *job) nothingSince(ctx context.Context, calls member.Calls, marks map[string]teardown.Mark) error {
+// checkNoNewDoses returns an error if vaccine has facts after the marks, other than the carriers' retention
+// votes.
+func (j *job) checkNoNewDoses(ctx context.Context, calls member.Calls, marks map[string]teardown.Mark) error {
 	now, err := j.settle(ctx, j.Wait)
 	if err != nil {
 		return err
@@ -107,15 +109,15 @@ func (j *job) nothingSince(ctx context.Context, calls member.Calls, marks map[st
 // readBytes is how much of a chain is asked for at a time.
 const readBytes = 4 << 20
 
-// readVaccine visits the facts of vaccine up to some marks, and after others. The running digest
-// shows that none is left out.
+// readVaccine visits the facts of vaccine between the marks after and upTo. It verifies the running digest, so
+// that no fact can be missing.
 func (j *job) readVaccine(ctx context.Context, calls member.Calls, upTo, after map[string]teardown.Mark, visit func([]byte) error) error {
 	for _, name := range slices.Sorted(maps.Keys(upTo)) {
 		o, err := fact.ParseOrigin(name)
 		if err != nil {
 			return err
 		}
-		digest, _ := hex.DecodeString(after[name].Digest) // Follows refuses a wrong one
+		digest, _ := hex.DecodeString(after[name].Digest) // Follows rejects a wrong digest
 		at := fact.Mark{Seq: after[name].Seq}
 		copy(at.Digest[:], digest)
 		for o.Subsystem == catalog.Vaccine && at.Seq < upTo[name].Seq {

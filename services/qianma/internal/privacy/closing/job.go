@@ -21,20 +21,19 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// ownName is what the certificate calls the directory that the province is run from. No host can
-// have that name.
+// ownName is the certificate's name for the local data directory. It is not a valid host name.
 const ownName = "(data directory)"
 
-// job is one run in a data directory.
+// job is one run of `qianma close` in a data directory.
 type job struct {
 	*Command
 	out      *term.Output
 	topology *topology.Topology
 	dir      *teardown.Directory
-	hosts    []*host // the own directory is the last
+	hosts    []*host // the local directory comes last
 	journal  journal
 
-	turn, taken io.Closer // keep other runs out; keep supervisors and apply out
+	runLock, dirLock io.Closer // runLock excludes other runs; dirLock excludes supervisors and qianma apply
 }
 
 type host struct {
@@ -45,7 +44,7 @@ type host struct {
 }
 
 func (c *Command) open(out *term.Output) (_ *job, err error) {
-	if c.elsewhere() {
+	if c.usesEndpoints() {
 		return nil, problem.New(problem.Invalid, "a province is closed from its data directory", "use --data DIR")
 	}
 	j := &job{Command: c, out: out}
@@ -60,20 +59,20 @@ func (c *Command) open(out *term.Output) (_ *job, err error) {
 		_, err := control.NewClient(string(l)).Do(ctx, process, control.Restart)
 		return err
 	}}
-	turn, err := os.Open(string(l))
+	runLock, err := os.Open(string(l))
 	if err != nil {
 		return nil, err
 	}
-	if err := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		return nil, errors.Join(problem.Wrap(err, problem.Conflict, "another qianma close is at work in "+c.Data, "wait for its end"), turn.Close())
+	if err := syscall.Flock(int(runLock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		return nil, errors.Join(problem.Wrap(err, problem.Conflict, "another qianma close is at work in "+c.Data, "wait for its end"), runLock.Close())
 	}
-	j.turn = turn
+	j.runLock = runLock
 	return j, nil
 }
 
 func (j *job) close() {
-	if j.turn.Close(); j.taken != nil {
-		j.taken.Close()
+	if j.runLock.Close(); j.dirLock != nil {
+		j.dirLock.Close()
 	}
 }
 
@@ -97,22 +96,22 @@ func (j *job) findHosts() error {
 		j.hosts = append(j.hosts, &host{Host: teardown.Remote{Client: f.Host(h.Name)}, ClosingHost: displaypb.ClosingHost{Name: h.Name, Processes: h.Processes}, folder: h.Folder})
 	}
 	j.hosts = append(j.hosts, own)
-	return j.take()
+	return j.lockDirectory()
 }
 
-func (j *job) take() error {
-	if j.taken != nil {
+func (j *job) lockDirectory() error {
+	if j.dirLock != nil {
 		return nil
 	}
 	lock, err := j.dir.Take()
 	if err != nil {
 		return problem.Wrap(err, problem.Conflict, j.Data+" is in use by qianma apply or a supervisor", "repeat the command when that has ended")
 	}
-	j.taken = lock
+	j.dirLock = lock
 	return nil
 }
 
-// stop ends what runs in the own directory, and its supervisor, which would make new keys.
+// stop ends the processes of the local directory, and their supervisor, which would create new keys.
 func (j *job) stop(ctx context.Context) error {
 	hosts, err := j.dir.Hosts()
 	if err == nil && hosts == nil {
@@ -122,16 +121,16 @@ func (j *job) stop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(until(ctx, stopMax, j.take), teardown.Stopped(j.dir.Layout, j.topology))
+	return errors.Join(retry(ctx, stopMax, j.lockDirectory), teardown.Stopped(j.dir.Layout, j.topology))
 }
 
 const (
-	stopMax = 3 * time.Minute
-	pace    = 250 * time.Millisecond
+	stopMax       = 3 * time.Minute
+	retryInterval = 250 * time.Millisecond
 )
 
-// until tries again until it works or the time is over.
-func until(ctx context.Context, limit time.Duration, try func() error) error {
+// retry calls try until it succeeds or limit has passed, and returns the last error.
+func retry(ctx context.Context, limit time.Duration, try func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
@@ -142,24 +141,24 @@ func until(ctx context.Context, limit time.Duration, try func() error) error {
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(pace):
+		case <-time.After(retryInterval):
 		}
 	}
 }
 
-// each asks hosts at once. Its error names all that failed.
-func each(hosts []*host, do func(i int, h *host) error) (err error) {
-	faults := make([]error, len(hosts))
+// eachHost calls do for all hosts concurrently. Its error names every host that failed.
+func eachHost(hosts []*host, do func(i int, h *host) error) (err error) {
+	errs := make([]error, len(hosts))
 	var wg sync.WaitGroup
 	for i, h := range hosts {
-		wg.Go(func() { faults[i] = within("host "+h.Name+": ", do(i, h), "") })
+		wg.Go(func() { errs[i] = within("host "+h.Name+": ", do(i, h), "") })
 	}
 	wg.Wait()
-	for _, fault := range faults {
+	for _, hostErr := range errs {
 		if err == nil {
-			err = fault
-		} else if fault != nil {
-			err = within("", err, "; "+problem.From(fault).Message)
+			err = hostErr
+		} else if hostErr != nil {
+			err = within("", err, "; "+problem.From(hostErr).Message)
 		}
 	}
 	return err

@@ -16,7 +16,7 @@ import (
 
 const journalFile = "journal.json"
 
-// journal is what a repeated run has to know once processes and keys are gone.
+// journal is the state that a resumed run needs after the processes and keys are gone.
 type journal struct {
 	Mandate  *teardown.Mandate           `json:"mandate"`
 	Doses    string                      `json:"doses"` // the export's file, which a repeated run may replace
@@ -34,7 +34,8 @@ type place struct {
 
 func (j *job) save() error { return teardown.Save(j.dir.Closing(journalFile), &j.journal) }
 
-// openJournal finds the backups, and what lies out of reach. It keeps what an earlier run was told.
+// openJournal records the backups, and the copies that the command cannot delete. It keeps the places and
+// attestations of an earlier run.
 func (j *job) openJournal(ctx context.Context, order *displaypb.ClosingOrder) (err error) {
 	n, l := &j.journal, j.dir.Layout
 	places := slices.Concat(order.Backups, j.places())
@@ -72,11 +73,11 @@ func (j *job) openJournal(ctx context.Context, order *displaypb.ClosingOrder) (e
 	return j.amend(ctx, places)
 }
 
-// amend adds places, and what the flags state.
+// amend adds places of backups to the journal, and applies --removed and --attest.
 func (j *job) amend(ctx context.Context, places []string) error {
 	n := &j.journal
 	for i, p := range n.Places {
-		if _, counted := n.Deleted[p.Place]; p.Destroyed && !counted { // by a build that counted only beforehand
+		if _, counted := n.Deleted[p.Place]; p.Destroyed && !counted { // an earlier build counted backups only before deleting them
 			n.noteDeleted(&n.Places[i], p.Inventory)
 		}
 	}
@@ -91,9 +92,9 @@ func (j *job) amend(ctx context.Context, places []string) error {
 		}
 		if i < 0 {
 			n.Places = append(n.Places, place{Inventory: found})
-		} else if p := &n.Places[i]; found.Files > 0 { // another disk at the same place, or a mirror has put them back
+		} else if p := &n.Places[i]; found.Files > 0 { // another disk is mounted there, or a mirror has restored the backups
 			p.Backups, p.Files, p.Destroyed = p.Backups+found.Backups, p.Files+found.Files, false
-			for k, o := range n.Outside { // what was stated of the place was not about these
+			for k, o := range n.Outside { // earlier attestations do not cover these backups
 				if kind, _, _ := strings.Cut(o.Subject, ":"); o.Subject == subjectAt(kind, where) {
 					n.Outside[k].AttestedBy = ""
 				}
@@ -116,6 +117,7 @@ func (j *job) amend(ctx context.Context, places []string) error {
 	return nil
 }
 
+// note records a copy that the command cannot delete, unless the subject is already recorded.
 func (n *journal) note(subject, what string) {
 	if !slices.ContainsFunc(n.Outside, func(o teardown.Outside) bool { return o.Subject == subject }) {
 		n.Outside = append(n.Outside, teardown.Outside{Subject: subject, What: what})
@@ -124,7 +126,7 @@ func (n *journal) note(subject, what string) {
 
 func subjectAt(kind, where string) string { return kind + ":" + strings.ToValidUTF8(where, "?") }
 
-// notePlace notes what outlasts the deletion of a place's backups.
+// notePlace records the copies that remain after a place's backups are deleted.
 func (n *journal) notePlace(found backup.Inventory) {
 	if found.Foreign {
 		n.note(subjectAt("beside", found.Place), "other files or folders there, which stay and may be copies of backups")
@@ -135,7 +137,7 @@ func (n *journal) notePlace(found backup.Inventory) {
 	}
 }
 
-// noteDeleted counts what a place had when it was emptied.
+// noteDeleted marks a place as destroyed, and counts the backups that were deleted there.
 func (n *journal) noteDeleted(p *place, found backup.Inventory) {
 	if n.Deleted == nil {
 		n.Deleted = map[string]teardown.Place{}

@@ -29,7 +29,7 @@ const (
 	codePreserved problem.Code = "closing_preserved"
 )
 
-// ask asks a display of a carrier; "": of any.
+// ask sends a request to a display of the carrier, or of any carrier if it is empty, and decodes the response.
 func (c *Command) ask(ctx context.Context, carrier string, request client.Request, out any) error {
 	p, err := c.Find(ctx)
 	if err != nil {
@@ -42,7 +42,7 @@ func (c *Command) ask(ctx context.Context, carrier string, request client.Reques
 	return res.Decode(out)
 }
 
-// places are those of --backup, under names that hold in any working directory.
+// places returns the values of --backup, with local paths made absolute.
 func (c *Command) places() []string {
 	all := []string{}
 	for _, place := range c.Backup {
@@ -74,7 +74,7 @@ func (c *Command) order(ctx context.Context, out *term.Output) error {
 	return err
 }
 
-// checkOrder finds now what would else be found after the wait.
+// checkOrder validates the flags now, so that mistakes do not surface only after the waiting time.
 func (c *Command) checkOrder(ctx context.Context) error {
 	if c.After != 0 && c.After < time.Second {
 		return problem.New(problem.Invalid, c.After.String()+" is no waiting time", "write it as --after 72h")
@@ -86,8 +86,8 @@ func (c *Command) checkOrder(ctx context.Context) error {
 		return err
 	}
 	owner, err := backup.OwnerOf(province.Layout(c.Data))
-	if err != nil || c.elsewhere() {
-		return nil // the places are another machine's
+	if err != nil || c.usesEndpoints() {
+		return nil // the places are on another machine
 	}
 	for _, place := range c.places() {
 		if _, err := owner.Survey(ctx, place); err != nil {
@@ -97,42 +97,43 @@ func (c *Command) checkOrder(ctx context.Context) error {
 	return nil
 }
 
-func (c *Command) elsewhere() bool { return c.Endpoints != "" || len(c.Endpoint) > 0 }
+func (c *Command) usesEndpoints() bool { return c.Endpoints != "" || len(c.Endpoint) > 0 }
 
-// callOff tells both carriers, which may be cut apart. One that takes it is enough.
+// callOff sends the cancellation to both carriers, because they may be partitioned. One success is enough.
 func (c *Command) callOff(ctx context.Context, out *term.Output) error {
 	var failed, unordered error
-	taken := false
+	accepted := false
 	for _, carrier := range province.Carriers {
 		switch err := c.ask(ctx, carrier, displayapi.CallClosingOff(displayapi.CallClosingOffRequest{}).Request(), nil); {
 		case err == nil:
-			taken = true
+			accepted = true
 		case problem.Is(err, codeUnordered):
 			unordered = err
 		default:
 			failed = within(carrier+": ", err, "")
 		}
 	}
-	if !taken {
+	if !accepted {
 		return cmp.Or(failed, unordered)
 	}
 	out.Println("cancelled: nothing is destroyed without a new order and a new wait")
 	return nil
 }
 
-// warrant asks both carriers for the warrant of an order. For "" they judge, and sign nothing.
+// warrant collects both carriers' signatures on the warrant for an order. If order is empty, the carriers only
+// validate the request, and sign nothing.
 func (c *Command) warrant(ctx context.Context, order string, hosts []displaypb.ClosingHost) (*displaypb.Warrant, error) {
 	sign := displayapi.SignClosingWarrant(displayapi.SignClosingWarrantRequest{Order: order, Hosts: hosts})
-	var all *displaypb.Warrant
+	var merged *displaypb.Warrant
 	for _, carrier := range province.Carriers {
 		w := &displaypb.Warrant{Signatures: map[string][]byte{}}
 		if err := c.ask(ctx, carrier, sign.Request(), w); err != nil {
 			return nil, within(carrier+": ", err, "")
 		}
-		if all = cmp.Or(all, w); !bytes.Equal(all.Text(), w.Text()) {
+		if merged = cmp.Or(merged, w); !bytes.Equal(merged.Text(), w.Text()) {
 			return nil, problem.New(problem.Conflict, "the carriers differ about the order", "try again when qianma verify says that they are equal")
 		}
-		maps.Copy(all.Signatures, w.Signatures)
+		maps.Copy(merged.Signatures, w.Signatures)
 	}
-	return all, nil
+	return merged, nil
 }

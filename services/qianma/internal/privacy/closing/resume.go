@@ -19,16 +19,16 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// resume looks again for what may have changed since a run was interrupted, perhaps days ago.
+// resume repeats the checks whose result may have changed since a run was interrupted, perhaps days ago.
 func (j *job) resume(ctx context.Context) error {
 	if j.journal.Mandate == nil {
 		return problem.New(problem.Conflict, "the closing has begun, and "+j.dir.Closing(journalFile)+" does not tell of it", "go on from the data directory that it began in")
 	}
 	if !j.Yes {
-		return j.sayClosed()
+		return j.printClosed()
 	}
 	for _, carrier := range province.Carriers {
-		if err := j.nothingPreserved(ctx, carrier); err != nil {
+		if err := j.checkNoPreservation(ctx, carrier); err != nil {
 			return err
 		}
 	}
@@ -37,14 +37,14 @@ func (j *job) resume(ctx context.Context) error {
 		return err
 	}
 	if needsExport && j.unfinished() { // amend may have found more backups
-		if err := j.exportIsSafe(); err != nil {
+		if err := j.verifyExport(); err != nil {
 			return err
 		}
 	}
 	return j.save()
 }
 
-func (j *job) sayClosed() error {
+func (j *job) printClosed() error {
 	if len(j.Backup)+len(j.Attest)+len(j.Removed) > 0 {
 		return problem.New(problem.Invalid, "--backup, --attest and --removed now count only with --yes", "add it")
 	}
@@ -59,10 +59,11 @@ func (j *job) unfinished() bool {
 	return len(j.journal.Receipts) < len(j.hosts) || slices.ContainsFunc(j.journal.Places, func(p place) bool { return !p.Destroyed })
 }
 
-// nothingPreserved takes a carrier's silence for a no only if all hosts of its displays are closed.
-func (j *job) nothingPreserved(ctx context.Context, carrier string) error {
+// checkNoPreservation returns an error if the carrier has a preservation order. An unreachable carrier passes
+// only if all hosts of its displays are closed, or if somebody attests that there is no order.
+func (j *job) checkNoPreservation(ctx context.Context, carrier string) error {
 	c := Command{Flags: j.Flags}
-	if j.dir.IsClosed() { // such a directory leads no command to the province
+	if j.dir.IsClosed() { // a closed directory no longer supplies endpoints and access tokens by default
 		c.Endpoints, c.Pass = j.dir.Endpoints(), cmp.Or(c.Pass, access.PassFile(j.Data, access.Operator))
 	}
 	var left []*host
@@ -87,10 +88,11 @@ func (j *job) nothingPreserved(ctx context.Context, carrier string) error {
 	return nil
 }
 
-// exportIsSafe keeps the last stores and backups while they may have the only copy of the doses.
-func (j *job) exportIsSafe() error {
+// verifyExport checks the export's digest. If the export is lost, the remaining stores and backups may have
+// the only copy of the doses.
+func (j *job) verifyExport() error {
 	export, file := j.journal.Mandate.Doses, cmp.Or(j.Doses, j.journal.Doses)
-	if err := j.outlives(file); err != nil {
+	if err := j.checkOutsideHosts(file); err != nil {
 		return err
 	}
 	sum := sha256.New()
@@ -106,11 +108,11 @@ func (j *job) exportIsSafe() error {
 	return nil
 }
 
-// attested reports whether this run was told who states something, which the certificate then has.
+// attested reports whether --attest names the subject. If so, it records the subject for the certificate.
 func (j *job) attested(subject, what string) bool {
-	_, told := j.Attest[subject]
-	if told {
+	_, ok := j.Attest[subject]
+	if ok {
 		j.journal.note(subject, what)
 	}
-	return told
+	return ok
 }

@@ -20,8 +20,8 @@ import (
 // certificateFile is in the directory closing.
 const certificateFile = "certificate.json"
 
-// run begins anew, with every check, until some host has begun to destroy. From then on it goes
-// by the journal.
+// run closes the province. Until a host has begun to destroy data, each run starts over with all checks. After
+// that, a run resumes from the journal.
 func (j *job) run(ctx context.Context) error {
 	if err := j.findHosts(); err != nil {
 		return err
@@ -29,14 +29,14 @@ func (j *job) run(ctx context.Context) error {
 	if _, err := teardown.Load(j.dir.Closing(journalFile), &j.journal); err != nil {
 		return err
 	}
-	away := j.gatherOffers(ctx)
+	offerErr := j.gatherOffers(ctx)
 	resumed := j.dir.IsClosed() || len(j.journal.Receipts) > 0 || slices.ContainsFunc(j.hosts, func(h *host) bool { return h.closed })
 	var err error
 	switch {
 	case resumed:
 		err = j.resume(ctx)
-	case away != nil:
-		err = away
+	case offerErr != nil:
+		err = offerErr
 	default:
 		err = j.begin(ctx)
 	}
@@ -51,7 +51,7 @@ func (j *job) run(ctx context.Context) error {
 
 func (j *job) gatherOffers(ctx context.Context) error {
 	offers := make([]teardown.Offer, len(j.hosts))
-	err := each(j.hosts, func(i int, h *host) (err error) {
+	err := eachHost(j.hosts, func(i int, h *host) (err error) {
 		offers[i], err = h.Offer(ctx)
 		return err
 	})
@@ -63,7 +63,7 @@ func (j *job) gatherOffers(ctx context.Context) error {
 	return err
 }
 
-// begin looks for every reason to refuse. With --yes it then gets the warrant, and fixes the mandate.
+// begin runs all checks. With --yes, it then obtains the warrant and creates the mandate.
 func (j *job) begin(ctx context.Context) error {
 	// A copy of a data directory still leads to the processes of the original.
 	if p, err := province.Find(j.Data); err != nil || len(j.hosts) == 1 && p.Data != string(j.dir.Layout) {
@@ -94,12 +94,12 @@ func (j *job) begin(ctx context.Context) error {
 		return err
 	}
 	j.out.Println("both carriers have signed the warrant; uploads end now")
-	return j.fix(ctx, w)
+	return j.createMandate(ctx, w)
 }
 
-// fix ends the uploads, and notes what the province holds then.
-func (j *job) fix(ctx context.Context, w *displaypb.Warrant) (err error) {
-	if err := each(j.hosts, func(_ int, h *host) error { return h.Freeze(ctx, w) }); err != nil {
+// createMandate freezes uploads, records the final marks, exports the doses, and saves the mandate.
+func (j *job) createMandate(ctx context.Context, w *displaypb.Warrant) (err error) {
+	if err := eachHost(j.hosts, func(_ int, h *host) error { return h.Freeze(ctx, w) }); err != nil {
 		return err
 	}
 	m := &teardown.Mandate{Warrant: *w, At: time.Now().UTC()}
@@ -112,8 +112,8 @@ func (j *job) fix(ctx context.Context, w *displaypb.Warrant) (err error) {
 		}
 		j.out.Printf("%d doses are in %s, for %s\n", m.Doses.Rows, j.journal.Doses, w.Order.DosesTo)
 	}
-	// The export may have taken hours, in which a preservation order came or a host went.
-	if err := each(j.hosts, func(_ int, h *host) error { _, err := h.Offer(ctx); return err }); err != nil {
+	// The export may have taken hours, so check again for unreachable hosts and new preservation orders.
+	if err := eachHost(j.hosts, func(_ int, h *host) error { _, err := h.Offer(ctx); return err }); err != nil {
 		return err
 	}
 	if _, err := j.warrant(ctx, w.Order.ID, w.Hosts); err != nil {
@@ -123,13 +123,14 @@ func (j *job) fix(ctx context.Context, w *displaypb.Warrant) (err error) {
 	return j.save()
 }
 
-// settle returns the marks that all replicas hold. Processes get some time to be ready.
-func (j *job) settle(ctx context.Context, patience time.Duration) (map[string]teardown.Mark, error) {
+// settle waits up to readyTimeout for all processes to be ready, and returns the marks on which all replicas
+// agree.
+func (j *job) settle(ctx context.Context, readyTimeout time.Duration) (map[string]teardown.Mark, error) {
 	p, err := province.Find(j.Data)
 	if err != nil {
 		return nil, err
 	}
-	if err := until(ctx, patience, func() error { return whole(status.Insist(ctx, p)) }); err != nil {
+	if err := retry(ctx, readyTimeout, func() error { return checkHealthy(status.Insist(ctx, p)) }); err != nil {
 		return nil, err
 	}
 	r := equal.Settle(ctx, p, j.Wait)
@@ -143,17 +144,17 @@ func (j *job) settle(ctx context.Context, patience time.Duration) (map[string]te
 	return marks, nil
 }
 
-// whole refuses a province that may lack facts, or whose processes may not obey a freeze.
-func whole(r status.Report) error {
-	var away []string
+// checkHealthy returns an error if the province may lack facts, or if a process may not obey a freeze.
+func checkHealthy(r status.Report) error {
+	var unready []string
 	for _, p := range r.Processes {
 		if !p.Ready || slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Leader == "" }) {
-			away = append(away, p.Name)
+			unready = append(unready, p.Name)
 		}
 	}
 	switch what, fix := r.Incomplete(); {
-	case len(away) > 0:
-		return problem.New(problem.Unavailable, "not ready: "+strings.Join(away, ", "), "bring them back; qianma status says why they are unreachable")
+	case len(unready) > 0:
+		return problem.New(problem.Unavailable, "not ready: "+strings.Join(unready, ", "), "bring them back; qianma status says why they are unreachable")
 	case r.Supervisor == nil:
 		return problem.New(problem.Unavailable, "no supervisor keeps the processes", "start it with qianma up")
 	case r.Upgrading:
@@ -164,8 +165,8 @@ func whole(r status.Report) error {
 	return nil
 }
 
-// destroy takes the own directory after the hosts, and the backups last, when no timer can write
-// another. A repeated run does not let one lost host keep the rest from going.
+// destroy deletes the data on the hosts, then the local directory, and finally the backups, when no timer can
+// write a new backup. A resumed run continues past a failed host.
 func (j *job) destroy(ctx context.Context, resumed bool) error {
 	last := len(j.hosts) - 1
 	failed := j.destroyHosts(ctx, j.hosts[:last])
@@ -183,7 +184,8 @@ func (j *job) destroy(ctx context.Context, resumed bool) error {
 	return failed
 }
 
-// destroyPlace looks at a place again: another disk may be mounted there by now.
+// destroyPlace deletes a place's backups. It surveys the place again, because another disk may be mounted
+// there.
 func (j *job) destroyPlace(ctx context.Context, p *place) error {
 	n := &j.journal
 	found, err := n.Owner.Survey(ctx, p.Place)
@@ -200,13 +202,13 @@ func (j *job) destroyPlace(ctx context.Context, p *place) error {
 
 func (j *job) destroyHosts(ctx context.Context, hosts []*host) error {
 	receipts := make([]*teardown.Receipt, len(hosts))
-	err := each(hosts, func(i int, h *host) error {
+	err := eachHost(hosts, func(i int, h *host) error {
 		r, err := h.Destroy(ctx, j.journal.Mandate)
 		if err == nil {
 			receipts[i] = &r
 		}
 		if _, done := j.journal.Receipts[h.Name]; done && problem.Is(err, control.NotRunning) {
-			return nil // it was switched off since
+			return nil // the host was switched off after it gave its receipt
 		}
 		return err
 	})
@@ -218,11 +220,11 @@ func (j *job) destroyHosts(ctx context.Context, hosts []*host) error {
 	return cmp.Or(j.save(), err)
 }
 
-// certify needs one host of each carrier.
+// certify has the certificate signed, and saves it. One reachable host of each carrier is enough.
 func (j *job) certify(ctx context.Context) error {
 	c := j.journal.certificate()
 	signatures := make([]map[string][]byte, len(j.hosts))
-	unsigned := each(j.hosts, func(i int, h *host) (err error) {
+	signErr := eachHost(j.hosts, func(i int, h *host) (err error) {
 		signatures[i], err = h.Sign(ctx, c)
 		return err
 	})
@@ -235,7 +237,7 @@ func (j *job) certify(ctx context.Context) error {
 		err = trust.Verify(c)
 	}
 	if err != nil {
-		return within("the data is destroyed, and this run could not have the certificate signed: ", cmp.Or(unsigned, err), "")
+		return within("the data is destroyed, and this run could not have the certificate signed: ", cmp.Or(signErr, err), "")
 	}
 	if err := teardown.Save(j.dir.Closing(certificateFile), c); err != nil {
 		return err

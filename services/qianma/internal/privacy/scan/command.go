@@ -37,17 +37,17 @@ type Report struct {
 	Searched Searched `json:"searched"`
 }
 
-// Searched is all that a verdict is about.
+// Searched describes the scope of a scan.
 type Searched struct {
 	Data       string   `json:"data"`
 	Backups    []string `json:"backups,omitempty"`
 	Pseudonyms int      `json:"pseudonyms"`
 	Numbers    int      `json:"numbers"`
 	Tubes      int      `json:"tubes"`
-	DayKeys    int      `json:"day_keys"` // under which trips and visits were searched
+	DayKeys    int      `json:"day_keys"` // the keys with which trips and visits were searched
 }
 
-// Found says how often a file has somebody, who is named by their line alone.
+// Found counts the matches of a target in a file. The target is identified only by its line in the input.
 type Found struct {
 	Line  int    `json:"line"`
 	As    Kind   `json:"as"`
@@ -55,7 +55,7 @@ type Found struct {
 	Times int    `json:"times"`
 }
 
-// Unread is a file that may hold more than was seen.
+// Unread is a file that could not be searched completely.
 type Unread struct {
 	File string `json:"file"`
 	Why  string `json:"why"`
@@ -109,7 +109,7 @@ func (c *Command) scan(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	w := newWalker(wanted, c.File)
-	for _, dir := range c.Backups { // first, since one may lie in the data directory
+	for _, dir := range c.Backups { // backups come first, because their folder may be inside the data directory
 		pieces, err := backup.NewOpener(dir, l, c.Key)
 		if err != nil {
 			return nil, err
@@ -139,11 +139,12 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// personKey refuses a key other than the directory's: nobody would be found by it.
+// personKey returns the path of the key for pseudonyms. It refuses a key that differs from the directory's
+// key, because a scan with that key would find nobody.
 func (c *Command) personKey(l province.Layout) (string, error) {
 	path := filepath.Join(l.Secrets(), "person.key")
-	own, missing := os.ReadFile(path)
-	if named, err := os.ReadFile(c.PersonKey); missing == nil && err == nil && !bytes.EqualFold(bytes.TrimSpace(own), bytes.TrimSpace(named)) {
+	own, ownErr := os.ReadFile(path)
+	if named, err := os.ReadFile(c.PersonKey); ownErr == nil && err == nil && !bytes.EqualFold(bytes.TrimSpace(own), bytes.TrimSpace(named)) {
 		return "", problem.New(problem.Conflict, c.PersonKey+" is not the key of the province in "+c.Data, "leave --person-key out")
 	}
 	return cmp.Or(c.PersonKey, path), nil

@@ -23,9 +23,9 @@ import (
 )
 
 const (
-	windowBytes = 256 << 10 // of a plain file are searched at a time
-	wholeMax    = 1 << 30   // of a file that is unpacked in memory
-	depthMax    = 4         // of archives in archives
+	windowBytes = 256 << 10 // how much of a plain file is searched at a time
+	wholeMax    = 1 << 30   // the largest file that is unpacked in memory
+	depthMax    = 4         // the deepest nesting of archives
 )
 
 var (
@@ -41,16 +41,16 @@ var (
 	walName = regexp.MustCompile(`^[0-9]{6,15}\.log$`) // a segment of the audit log has 16 digits
 )
 
-// file is the search of one.
+// file is the state of the search of one file.
 type file struct {
 	path    string
 	size    int64
 	wanted  *targets
 	pieces  *backup.Opener // nil outside a folder of backups
-	audit   bool
+	audit   bool           // hits count as being in an audit log
 	hits    map[hit]int
-	spelled map[int]bool // lines that typed or wide has found
-	fault   error
+	spelled map[int]bool // the targets, by line, that the methods typed and wide have found
+	fault   error        // why the file was not searched completely
 }
 
 type hit struct {
@@ -65,16 +65,17 @@ func (f *file) read() error {
 	}
 	defer in.Close()
 	f.spelled = map[int]bool{}
-	f.plain([]byte(f.path))
-	err = f.content(f.path, in, 0)
+	f.searchBytes([]byte(f.path))
+	err = f.searchContent(f.path, in, 0)
 	for line := range f.spelled {
 		f.hits[hit{line, Copy}] = max(1, f.hits[hit{line, Copy}])
 	}
 	return cmp.Or(err, f.fault)
 }
 
-// content searches a file, or a part of an archive, by what its name and first bytes say it is.
-func (f *file) content(path string, r io.Reader, depth int) error {
+// searchContent searches a file or a member of an archive. It detects the format from the name and the first
+// bytes.
+func (f *file) searchContent(path string, r io.Reader, depth int) error {
 	in := bufio.NewReaderSize(r, windowBytes)
 	head, err := in.Peek(512)
 	if err != nil && err != io.EOF {
@@ -88,33 +89,33 @@ func (f *file) content(path string, r io.Reader, depth int) error {
 	case depth > depthMax:
 		return errLarge
 	case strings.HasSuffix(name, ".sst"):
-		unpack = f.table
+		unpack = f.searchTable
 	case walName.MatchString(name):
-		unpack = f.wal
+		unpack = f.searchWAL
 	case strings.HasPrefix(name, "MANIFEST-"):
-		unpack = f.manifest
+		unpack = f.searchManifest
 	case strings.HasSuffix(name, ".blk") && strings.Contains(path, "_js_"):
-		unpack = f.natsLog
+		unpack = f.searchNATSLog
 	case name == "proposals" || name == "proposals.new":
 		unpack = f.proposalLines
 	case upload.IsSpooled(path):
-		unpack = func(raw []byte) error { return upload.Unseal(path, raw, f.plain) }
+		unpack = func(raw []byte) error { return upload.Unseal(path, raw, f.searchBytes) }
 	case begins("age-encryption.org/"):
-		unpack = f.piece
+		unpack = f.searchBackupPiece
 	case begins("PK\x03\x04"):
-		unpack = func(raw []byte) error { return cmp.Or(f.zip(raw, depth+1), errForeign) }
+		unpack = func(raw []byte) error { return cmp.Or(f.searchZip(raw, depth+1), errForeign) }
 	case begins("\x1f\x8b\x08"):
-		return cmp.Or(f.gzip(path, in, depth+1), errForeign)
+		return cmp.Or(f.searchGzip(path, in, depth+1), errForeign)
 	case len(head) == 512 && string(head[257:262]) == "ustar":
-		return cmp.Or(f.tar(in, depth+1), errForeign)
+		return cmp.Or(f.searchTar(in, depth+1), errForeign)
 	case slices.ContainsFunc(foreign, begins):
-		return cmp.Or(f.stream(in, false), errForeign)
-	case strings.HasSuffix(name, ".blk"): // whole: a proposal may be longer than a window
-		unpack = func(raw []byte) error { f.plain(raw); return nil }
-	case name == "ledger" && begins(`{"run":`): // of a load run, in whichever folder that was given
-		return f.stream(in, true)
+		return cmp.Or(f.searchStream(in, false), errForeign)
+	case strings.HasSuffix(name, ".blk"): // read it whole, because a proposal may be longer than a window
+		unpack = func(raw []byte) error { f.searchBytes(raw); return nil }
+	case name == "ledger" && begins(`{"run":`): // the ledger of a load run, which may be in any folder
+		return f.searchStream(in, true)
 	default:
-		return f.stream(in, ownBinary.MatchString(path) || begins("\x7fELF") && ownProgram.MatchString(path))
+		return f.searchStream(in, ownBinary.MatchString(path) || begins("\x7fELF") && ownProgram.MatchString(path))
 	}
 	raw, err := io.ReadAll(io.LimitReader(in, wholeMax))
 	if len(raw) == wholeMax {
@@ -123,9 +124,10 @@ func (f *file) content(path string, r io.Reader, depth int) error {
 	return cmp.Or(err, unpack(raw))
 }
 
-// stream searches in windows that overlap, so that each text is seen with what stands around it.
-// Unless the format is Qianma's own, all of it has to be text.
-func (f *file) stream(in *bufio.Reader, own bool) error {
+// searchStream searches in overlapping windows, so that each match is seen with its context. Only matches that
+// start in p[from:to] count, so no match counts twice. Unless the format is Qianma's own, the content must be
+// text.
+func (f *file) searchStream(in *bufio.Reader, ownFormat bool) error {
 	const overlap = 16 << 10
 	for from := 0; ; from = overlap {
 		p, err := in.Peek(windowBytes)
@@ -133,16 +135,16 @@ func (f *file) stream(in *bufio.Reader, own bool) error {
 		if err == nil {
 			to -= overlap
 		}
-		if !own && f.fault == nil && !isText(p, from, to) {
+		if !ownFormat && f.fault == nil && !isText(p, from, to) {
 			f.fault = errForeign
 		}
-		if !own && f.fault == nil {
+		if !ownFormat && f.fault == nil {
 			f.wide(p)
 		}
 		f.typed(p)
 		f.wanted.find(p, func(line, at, end int) {
 			if at >= from && at < to {
-				f.note(line, inTombstone(p, at, end))
+				f.countHit(line, inTombstone(p, at, end))
 			}
 		})
 		if err == io.EOF {
@@ -150,21 +152,21 @@ func (f *file) stream(in *bufio.Reader, own bool) error {
 		} else if err != nil {
 			return err
 		}
-		_, _ = in.Discard(len(p) - 2*overlap) // they are in the buffer
+		_, _ = in.Discard(len(p) - 2*overlap) // cannot fail: the bytes are buffered
 	}
 }
 
-func (f *file) plain(p []byte) {
+func (f *file) searchBytes(p []byte) {
 	f.proposals(p)
 	f.typed(p)
-	f.wanted.find(p, func(line, at, end int) { f.note(line, inTombstone(p, at, end)) })
+	f.wanted.find(p, func(line, at, end int) { f.countHit(line, inTombstone(p, at, end)) })
 }
 
-func (f *file) keys(p []byte) {
-	f.wanted.find(p, func(line, at, _ int) { f.note(line, isTombstoneKey(p[:at])) })
+func (f *file) searchKeys(p []byte) {
+	f.wanted.find(p, func(line, at, _ int) { f.countHit(line, isTombstoneKey(p[:at])) })
 }
 
-func (f *file) note(line int, tombstone bool) {
+func (f *file) countHit(line int, tombstone bool) {
 	switch {
 	case f.audit:
 		f.hits[hit{line, Audit}]++
@@ -175,19 +177,20 @@ func (f *file) note(line int, tombstone bool) {
 	}
 }
 
-func (f *file) piece(raw []byte) (err error) {
+func (f *file) searchBackupPiece(raw []byte) (err error) {
 	if f.pieces == nil {
 		return errEncrypted
 	}
 	defer func(was bool) { f.audit = was }(f.audit)
 	raw, f.audit, err = f.pieces.Open(raw)
-	f.plain(raw)
+	f.searchBytes(raw)
 	return err
 }
 
-// natsLog searches the raft log of a stream with several copies. A large message stands there as
-// length(4) type(1) operation(1) and its s2. Every place is tried, so that cut entries count too.
-func (f *file) natsLog(raw []byte) error {
+// searchNATSLog searches the raft log of a replicated stream. A large message is stored as length(4) type(1)
+// operation(1), followed by its s2-compressed body. Every offset is tried, so that entries around a truncated
+// entry are found too.
+func (f *file) searchNATSLog(raw []byte) error {
 	const head, smallest, largest = 6, 8 << 10, 16 << 20
 	var message []byte
 	read := 0
@@ -202,39 +205,39 @@ func (f *file) natsLog(raw []byte) error {
 		}
 		message = slices.Grow(message, n)
 		if whole, err := s2.Decode(message[:n], raw[at+head:end]); err == nil {
-			f.plain(raw[read:at])
-			f.plain(whole)
+			f.searchBytes(raw[read:at])
+			f.searchBytes(whole)
 			read, at = end, end-1
 		}
 	}
-	f.plain(raw[read:])
+	f.searchBytes(raw[read:])
 	return nil
 }
 
-func (f *file) gzip(path string, r io.Reader, depth int) error {
+func (f *file) searchGzip(path string, r io.Reader, depth int) error {
 	z, err := gzip.NewReader(r)
 	if err != nil {
 		return err
 	}
-	f.plain([]byte(z.Name + "\n" + z.Comment))
-	return f.content(strings.TrimSuffix(path, ".gz"), z, depth)
+	f.searchBytes([]byte(z.Name + "\n" + z.Comment))
+	return f.searchContent(strings.TrimSuffix(path, ".gz"), z, depth)
 }
 
-func (f *file) tar(r *bufio.Reader, depth int) (fault error) {
+func (f *file) searchTar(r *bufio.Reader, depth int) (fault error) {
 	for archive := tar.NewReader(r); ; {
 		part, err := archive.Next()
 		if err == io.EOF {
-			return cmp.Or(fault, f.afterTar(r, depth))
+			return cmp.Or(fault, f.searchAfterTar(r, depth))
 		} else if err != nil {
 			return err
 		}
-		f.plain([]byte(part.Name + "\n" + part.Linkname))
-		fault = cmp.Or(fault, f.content(f.path+"/"+part.Name, archive, depth))
+		f.searchBytes([]byte(part.Name + "\n" + part.Linkname))
+		fault = cmp.Or(fault, f.searchContent(f.path+"/"+part.Name, archive, depth))
 	}
 }
 
-// afterTar searches what follows an archive's padding, such as another that was appended.
-func (f *file) afterTar(r *bufio.Reader, depth int) error {
+// searchAfterTar searches the data after an archive's padding, such as an appended archive.
+func (f *file) searchAfterTar(r *bufio.Reader, depth int) error {
 	for {
 		switch next, err := r.Peek(1); {
 		case err == io.EOF:
@@ -242,23 +245,23 @@ func (f *file) afterTar(r *bufio.Reader, depth int) error {
 		case err != nil:
 			return err
 		case next[0] != 0:
-			return f.content(f.path, r, depth)
+			return f.searchContent(f.path, r, depth)
 		}
-		_, _ = r.Discard(1) // it is in the buffer
+		_, _ = r.Discard(1) // cannot fail: the byte is buffered
 	}
 }
 
-func (f *file) zip(raw []byte, depth int) error {
+func (f *file) searchZip(raw []byte, depth int) error {
 	archive, fault := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
 	if fault != nil {
 		return fault
 	}
-	f.plain([]byte(archive.Comment))
+	f.searchBytes([]byte(archive.Comment))
 	for _, part := range archive.File {
-		f.plain([]byte(part.Name + "\n" + part.Comment))
+		f.searchBytes([]byte(part.Name + "\n" + part.Comment))
 		r, err := part.Open()
 		if err == nil {
-			err = cmp.Or(f.content(f.path+"/"+part.Name, r, depth), r.Close())
+			err = cmp.Or(f.searchContent(f.path+"/"+part.Name, r, depth), r.Close())
 		}
 		fault = cmp.Or(fault, err)
 	}

@@ -25,8 +25,8 @@ var (
 	errManifest = errors.New("the manifest is damaged or half written")
 )
 
-// tableOptions read the tables of every store. A middle store's order is that of the others,
-// under another name.
+// tableOptions returns options that can read the tables of every store. The middle store uses the default key
+// order under another name.
 func tableOptions() sstable.ReaderOptions {
 	middle := *pebble.DefaultComparer
 	middle.Name = "qianma.middlestore.v1"
@@ -36,22 +36,23 @@ func tableOptions() sstable.ReaderOptions {
 	}
 }
 
-// row searches a key and its value. A packed roster needs no more: its pseudonyms stand whole.
-func (f *file) row(key, value []byte) error {
-	f.keys(key)
+// searchRow searches a key and its value. A packed roster needs no decoding, because it stores pseudonyms
+// verbatim.
+func (f *file) searchRow(key, value []byte) error {
+	f.searchKeys(key)
 	unpacked, err := state.Unpack(key, value)
 	if err != nil {
 		unpacked = value
 	}
-	f.plain(unpacked)
+	f.searchBytes(unpacked)
 	return err
 }
 
-// table searches every version of every key, deleted or not, and the bounds of deleted ranges.
-func (f *file) table(raw []byte) (fault error) {
+// searchTable searches every version of every key, deleted or not, and the bounds of deleted ranges.
+func (f *file) searchTable(raw []byte) (fault error) {
 	defer func() {
 		if recover() != nil || fault != nil { // Pebble panics at a layout that it does not know
-			f.plain(raw)
+			f.searchBytes(raw)
 			fault = errTable
 		}
 	}()
@@ -66,11 +67,11 @@ func (f *file) table(raw []byte) (fault error) {
 	}
 	for kv := rows.First(); kv != nil; kv = rows.Next() {
 		value, _, err := kv.Value(nil)
-		fault = cmp.Or(fault, err, f.row(kv.K.UserKey, value))
+		fault = cmp.Or(fault, err, f.searchRow(kv.K.UserKey, value))
 	}
 	return cmp.Or(fault, rows.Error(), rows.Close(),
-		f.spans(r.NewRawRangeDelIter(context.Background(), sstable.NoFragmentTransforms, sstable.NoReadEnv)),
-		f.spans(r.NewRawRangeKeyIter(context.Background(), sstable.NoFragmentTransforms, sstable.NoReadEnv)))
+		f.searchSpans(r.NewRawRangeDelIter(context.Background(), sstable.NoFragmentTransforms, sstable.NoReadEnv)),
+		f.searchSpans(r.NewRawRangeKeyIter(context.Background(), sstable.NoFragmentTransforms, sstable.NoReadEnv)))
 }
 
 type spanIterator interface {
@@ -79,20 +80,21 @@ type spanIterator interface {
 	Close()
 }
 
-func (f *file) spans(it spanIterator, err error) error {
+func (f *file) searchSpans(it spanIterator, err error) error {
 	if it == nil || err != nil {
 		return err
 	}
 	defer it.Close()
 	s, err := it.First()
 	for ; s != nil; s, err = it.Next() {
-		f.keys(s.Start)
-		f.keys(s.End)
+		f.searchKeys(s.Start)
+		f.searchKeys(s.End)
 	}
 	return err
 }
 
-func (f *file) wal(raw []byte) (fault error) {
+// searchWAL searches the batches of a write-ahead log, and the remnants of overwritten batches.
+func (f *file) searchWAL(raw []byte) (fault error) {
 	batches, remnants := raftlog.Batches(raw)
 	for _, b := range batches {
 		for rows := batchrepr.Read(b); len(rows) > 0; {
@@ -101,18 +103,18 @@ func (f *file) wal(raw []byte) (fault error) {
 				remnants = append(remnants, b)
 				break
 			}
-			fault = cmp.Or(fault, f.row(key, value))
+			fault = cmp.Or(fault, f.searchRow(key, value))
 		}
 	}
 	size := 0
 	for _, p := range remnants {
-		f.plain(p)
+		f.searchBytes(p)
 		size += len(p)
 	}
 	f.typed(raw) // a remnant as short as padding is in neither list
 	f.wanted.find(raw, func(line, _, _ int) {
 		if f.hits[hit{line, Copy}]+f.hits[hit{line, Tombstone}] == 0 {
-			f.note(line, false)
+			f.countHit(line, false)
 		}
 	})
 	if size > 0 {
@@ -121,8 +123,8 @@ func (f *file) wal(raw []byte) (fault error) {
 	return fault
 }
 
-// manifest searches the first and last keys of the tables that it lists, or once listed.
-func (f *file) manifest(raw []byte) error {
+// searchManifest searches the first and last keys of all current and former tables.
+func (f *file) searchManifest(raw []byte) error {
 	for records := record.NewReader(bytes.NewReader(raw), 0); ; {
 		r, err := records.Next()
 		if err == io.EOF {
@@ -133,9 +135,9 @@ func (f *file) manifest(raw []byte) error {
 			edit, err = io.ReadAll(r)
 		}
 		if err != nil {
-			f.keys(raw)
+			f.searchKeys(raw)
 			return errManifest
 		}
-		f.keys(edit)
+		f.searchKeys(edit)
 	}
 }

@@ -37,7 +37,7 @@ func (f *file) proposals(p []byte) {
 		} else if rows, err := f.wanted.vault.Open(made.KeyID, made.Sealed, []byte(made.Proposal)); err != nil {
 			f.fault = errProposal
 		} else {
-			f.plain(rows)
+			f.searchBytes(rows)
 		}
 	}
 }
@@ -46,7 +46,7 @@ var rowInLine = regexp.MustCompile(`"command":"([^"]+)`)
 
 // proposalLines searches the proposals of release 0.2, whose rows are in base64. That hides a number, though no pseudonym.
 func (f *file) proposalLines(raw []byte) error {
-	f.plain(raw)
+	f.searchBytes(raw)
 	for _, found := range rowInLine.FindAllSubmatch(raw, -1) {
 		row, _ := base64.StdEncoding.DecodeString(string(found[1])) // of a line that was cut, the beginning
 		f.typed(row)

@@ -16,7 +16,7 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-// Bounds of a text that is looked for. A shorter one is in any large file by chance.
+// Bounds on the length of a search text. A shorter text would occur in any large file by chance.
 const (
 	textMin = 6
 	textMax = 255
@@ -24,15 +24,15 @@ const (
 
 // targets finds any number of texts in one pass.
 type targets struct {
-	lines   map[string][]int // of the file of targets, by text
-	lengths []int            // of the texts
-	begins  [1 << 18]uint64  // a bit for the hash of each text's first bytes
+	lines        map[string][]int // for each text, the input lines that it came from
+	lengths      []int            // the distinct lengths of the texts
+	prefixFilter [1 << 18]uint64  // a bitset, indexed by hashOf each text
 
 	people   map[int]identity.Person // by line
 	searched Searched
 
-	numbers *targets   // of documents alone; nil: there is none
-	vault   *seal.Ring // opens proposals; nil: its key is not here
+	numbers *targets   // only the document numbers; nil if there are none
+	vault   *seal.Ring // decrypts proposals; nil if the key is not on this machine
 }
 
 func readTargets(path, personKey string) (*targets, error) {
@@ -71,7 +71,8 @@ func readTargets(path, personKey string) (*targets, error) {
 	return t, nil
 }
 
-// documentOf refuses a number alone that is mistyped or of another kind: as a resident's it would be found nowhere.
+// documentOf parses "NUMBER" or "KIND NUMBER [COUNTRY]". It refuses a bare number that is mistyped or is not a
+// resident's number, because a scan for it would wrongly find nothing.
 func documentOf(words []string) (identity.Document, bool) {
 	d := identity.Document{Kind: identity.Resident, Number: words[0]}
 	if len(words) > 1 {
@@ -80,11 +81,11 @@ func documentOf(words []string) (identity.Document, bool) {
 	if strings.ContainsAny(d.Country, "0123456789") { // a second number, which Normalize would drop
 		return d, false
 	}
-	d, odd, err := d.Normalize()
-	return d, err == nil && (len(words) > 1 || odd&(identity.OtherKind|identity.CheckDigit) == 0)
+	d, anomalies, err := d.Normalize()
+	return d, err == nil && (len(words) > 1 || anomalies&(identity.OtherKind|identity.CheckDigit) == 0)
 }
 
-// addPerson adds a pseudonym in every spelling. Inside base64 it may begin at any of three places.
+// addPerson adds every encoding of a pseudonym. Inside base64, it may have any of three alignments.
 func (t *targets) addPerson(line int, p identity.Person) {
 	if t.people == nil {
 		t.people = map[int]identity.Person{}
@@ -108,16 +109,17 @@ func (t *targets) add(line int, texts ...string) {
 			t.lengths = append(t.lengths, len(text))
 		}
 		h := hashOf([]byte(text))
-		t.begins[h/64] |= 1 << (h % 64)
+		t.prefixFilter[h/64] |= 1 << (h % 64)
 	}
 }
 
+// hashOf returns a 24-bit multiplicative hash of the first four bytes.
 func hashOf(p []byte) uint32 { return binary.LittleEndian.Uint32(p) * 0x9e3779b1 >> 8 }
 
-// find calls fn for each text that p holds from at up to end.
+// find calls fn for each match p[at:end], with the input line of the target.
 func (t *targets) find(p []byte, fn func(line, at, end int)) {
 	for at := 0; at+textMin <= len(p); at++ {
-		if h := hashOf(p[at:]); t.begins[h/64]&(1<<(h%64)) == 0 {
+		if h := hashOf(p[at:]); t.prefixFilter[h/64]&(1<<(h%64)) == 0 {
 			continue
 		}
 		for _, n := range t.lengths {

@@ -15,8 +15,8 @@ import (
 	"qianma/services/qianma/internal/backup"
 )
 
-// A running store moves keys from files that go to files that are half written. So a directory
-// in which that is met is listed again, after a pause that doubles.
+// A running store moves keys from files that it deletes to files that it is still writing. A directory with
+// such files is therefore listed again, with exponential backoff.
 const (
 	listings   = 7
 	firstPause = 10 * time.Millisecond
@@ -27,7 +27,7 @@ var errMoving = errors.New("files went on being replaced while they were read: s
 // walker searches each file once.
 type walker struct {
 	wanted  *targets
-	visited map[string]bool // by paths without links
+	visited map[string]bool // by path, with symbolic links resolved
 	files   map[string]*file
 }
 
@@ -36,58 +36,59 @@ func newWalker(wanted *targets, skip string) *walker {
 	return &walker{wanted, map[string]bool{skip: true}, map[string]*file{}}
 }
 
-// search reads a file or a directory, following links. It reports whether a second look may see more.
-func (w *walker) search(ctx context.Context, path string, pieces *backup.Opener) (again bool) {
-	real, err := filepath.EvalSymlinks(path)
+// search searches a file or a directory, following links. It reports whether a retry may find more.
+func (w *walker) search(ctx context.Context, path string, pieces *backup.Opener) (retry bool) {
+	resolved, err := filepath.EvalSymlinks(path)
 	var info fs.FileInfo
 	if err == nil {
-		info, err = os.Stat(real)
+		info, err = os.Stat(resolved)
 	}
-	if ctx.Err() != nil || err == nil && w.visited[real] {
+	if ctx.Err() != nil || err == nil && w.visited[resolved] {
 		return false
 	}
 	f := &file{path: path, wanted: w.wanted, pieces: pieces, audit: isAudit(path), hits: map[hit]int{}}
 	switch {
 	case err != nil:
 	case info.IsDir():
-		w.visited[real] = true
-		for _, line := range w.wanted.named(filepath.Base(path)) { // it may have no file whose path shows that
+		w.visited[resolved] = true
+		for _, line := range w.wanted.named(filepath.Base(path)) { // the directory's own name may match, even if it is empty
 			f.hits[hit{line, Copy}] = 1
 		}
-		if err = w.directory(ctx, path, pieces); err == nil && len(f.hits) == 0 {
+		if err = w.searchDirectory(ctx, path, pieces); err == nil && len(f.hits) == 0 {
 			return false
 		}
 	case !info.Mode().IsRegular():
 		return false
 	default:
 		f.size, err = info.Size(), f.read()
-		w.visited[real] = err == nil
+		w.visited[resolved] = err == nil
 	}
-	if _, gone := os.Lstat(path); errors.Is(gone, fs.ErrNotExist) && err != nil {
+	if _, statErr := os.Lstat(path); errors.Is(statErr, fs.ErrNotExist) && err != nil {
 		delete(w.files, path)
 		return true
 	}
-	last := w.files[path]
+	previous := w.files[path]
 	f.fault, w.files[path] = err, f
-	return err != nil && (last == nil || filepath.Ext(path) == ".sst")
+	return err != nil && (previous == nil || filepath.Ext(path) == ".sst")
 }
 
-func (w *walker) directory(ctx context.Context, dir string, pieces *backup.Opener) error {
-	var faulty []string
+// searchDirectory searches all entries, and retries those that vanished or could not be read.
+func (w *walker) searchDirectory(ctx context.Context, dir string, pieces *backup.Opener) error {
+	var toRetry []string
 	for n := range listings {
 		entries, err := os.ReadDir(dir)
-		paths := faulty
+		paths := toRetry
 		for _, e := range entries {
 			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
 		slices.Sort(paths)
-		faulty = slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return !w.search(ctx, path, pieces) })
-		if len(faulty) == 0 || err != nil {
+		toRetry = slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return !w.search(ctx, path, pieces) })
+		if len(toRetry) == 0 || err != nil {
 			return err
 		}
 		<-time.After(firstPause << n)
 	}
-	if slices.ContainsFunc(faulty, func(path string) bool { return w.files[path] == nil }) {
+	if slices.ContainsFunc(toRetry, func(path string) bool { return w.files[path] == nil }) {
 		return errMoving
 	}
 	return nil

@@ -23,18 +23,18 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Format is that of the certificate. Signatures are of the JSON of these types, so a field that
-// is added must be left out where it is zero.
+// Format is the version of the certificate. Signatures cover the JSON of these types, so a new field must be
+// omitted when it is zero.
 const Format = 1
 
-// Unproved is the code of a warrant, receipt or certificate that does not hold.
+// Unproved is the error code for a warrant, receipt or certificate that fails verification.
 const Unproved problem.Code = "closing_unproved"
 
 func unproved(what string) error {
 	return problem.New(Unproved, what, "use the files as qianma close wrote them, and the keys of the same province")
 }
 
-// Mandate is the warrant, and what was fixed before the processes stopped.
+// Mandate is the warrant, with the province's final state before its processes stopped.
 type Mandate struct {
 	Warrant displaypb.Warrant `json:"warrant"`
 	At      time.Time         `json:"at"`
@@ -42,7 +42,7 @@ type Mandate struct {
 	Doses   *Export           `json:"doses,omitempty"`
 }
 
-// Mark is how far every holder held an origin.
+// Mark is the position in an origin's log that all replicas had reached.
 type Mark struct {
 	Seq    uint64 `json:"seq"`
 	Digest string `json:"digest"`
@@ -54,7 +54,7 @@ type Export struct {
 	SHA256 string `json:"sha256"`
 }
 
-// Digest is what receipts name the mandate by.
+// Digest identifies the mandate in receipts.
 func (m *Mandate) Digest() string {
 	sum := sha256.Sum256(text("mandate", m))
 	return hex.EncodeToString(sum[:])
@@ -69,7 +69,7 @@ const (
 	Audit Step = "audit" // audit logs, and the keys that the closing itself needed
 )
 
-// Receipt is a directory's word that it has taken a step.
+// Receipt is a directory's signed statement that it has completed a step.
 type Receipt struct {
 	Host       string    `json:"host"`
 	Step       Step      `json:"step"`
@@ -77,7 +77,7 @@ type Receipt struct {
 	At         time.Time `json:"at"`
 	Files      int       `json:"files"`
 	Bytes      int64     `json:"bytes"`
-	Keys       []string  `json:"keys,omitempty"` // the files of keys among them
+	Keys       []string  `json:"keys,omitempty"` // the deleted key files
 	Foreign    int       `json:"foreign"`        // entries that are not Qianma's, and were left
 	AuditUntil time.Time `json:"audit_until,omitzero"`
 	Signature  []byte    `json:"signature,omitempty"`
@@ -95,11 +95,11 @@ type Place struct {
 	Files   int    `json:"files"`
 }
 
-// Outside is a copy of data or keys that no command reaches.
+// Outside is a copy of data or keys that no command can delete.
 type Outside struct {
 	Subject    string `json:"subject"`
 	What       string `json:"what"`
-	AttestedBy string `json:"attested_by,omitempty"` // who says that it is gone; empty: it is an exception
+	AttestedBy string `json:"attested_by,omitempty"` // who attests that the copy is destroyed; if empty, the copy is an exception
 }
 
 // Certificate is what an auditor checks.
@@ -117,8 +117,9 @@ func (c Certificate) text() []byte {
 	return text("certificate", c)
 }
 
+// text returns the bytes that are signed or hashed for a document.
 func text(kind string, v any) []byte {
-	raw, _ := json.Marshal(v) // these types hold nothing that JSON cannot
+	raw, _ := json.Marshal(v) // these types always marshal
 	return append([]byte(kind+"\n"), raw...)
 }
 
@@ -134,7 +135,7 @@ func ReadTrust(path string) (Trust, error) {
 	return set.Keys, nil
 }
 
-func (t Trust) signed(what string, text []byte, signatures map[string][]byte) error {
+func (t Trust) verifySignatures(what string, text []byte, signatures map[string][]byte) error {
 	for _, carrier := range province.Carriers {
 		if !access.Stated(t, carrier, text, signatures[carrier]) {
 			return unproved(carrier + " has not signed this " + what)
@@ -146,7 +147,7 @@ func (t Trust) signed(what string, text []byte, signatures map[string][]byte) er
 	return nil
 }
 
-func (m *Mandate) keepsDoses() error {
+func (m *Mandate) checkExported() error {
 	if m.Warrant.Order.DosesTo != "" && m.Doses == nil {
 		return unproved("the order keeps the doses, and they were not exported")
 	}
@@ -159,16 +160,16 @@ func (t Trust) Verify(c *Certificate) error {
 		return unproved("the certificate is of a format that this build does not know")
 	}
 	m := &c.Mandate
-	if err := t.signed("warrant", m.Warrant.Text(), m.Warrant.Signatures); err != nil {
+	if err := t.verifySignatures("warrant", m.Warrant.Text(), m.Warrant.Signatures); err != nil {
 		return err
 	}
-	if err := errors.Join(m.keepsDoses(), m.Answered(Data, c.Receipts)); err != nil {
+	if err := errors.Join(m.checkExported(), m.Answered(Data, c.Receipts)); err != nil {
 		return err
 	}
-	return t.signed("certificate", c.text(), c.Signatures)
+	return t.verifySignatures("certificate", c.text(), c.Signatures)
 }
 
-// Answered checks that these are the receipts of a step, one of each host.
+// Answered verifies that receipts has exactly one signed receipt for the step from each host.
 func (m *Mandate) Answered(step Step, receipts []Receipt) error {
 	for _, h := range m.Warrant.Hosts {
 		i := slices.IndexFunc(receipts, func(r Receipt) bool { return r.Host == h.Name && r.Step == step })

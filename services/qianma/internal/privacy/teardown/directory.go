@@ -23,7 +23,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Host takes the steps of a closing, in this order: a Directory, or a Remote one.
+// Host performs the steps of a closing, in this order. Directory and Remote implement it.
 type Host interface {
 	// Offer fails if Destroy would refuse the directory's files. It deletes nothing.
 	Offer(context.Context) (Offer, error)
@@ -35,7 +35,7 @@ type Host interface {
 	Sign(context.Context, *Certificate) (map[string][]byte, error)
 }
 
-// Offer is how a directory stands.
+// Offer describes a directory before it is destroyed.
 type Offer struct {
 	Key     string   `json:"key"`
 	Closed  bool     `json:"closed"`
@@ -59,7 +59,8 @@ type Directory struct {
 	Stop func(context.Context) error
 }
 
-// key signs this directory's receipts, and is in no other. It is made at the first offer.
+// key returns the key that signs this directory's receipts. The first offer creates it, and it never leaves
+// the directory.
 func (d *Directory) key() (private ed25519.PrivateKey, public string, err error) {
 	seed := make([]byte, ed25519.SeedSize)
 	found, err := Load(d.Closing(keyFile), &seed)
@@ -92,13 +93,13 @@ func (d *Directory) Trust() (Trust, error) {
 	return ReadTrust(filepath.Join(d.Secrets(), access.IssuersFile))
 }
 
-// nameIn is what a warrant that both carriers have signed calls this directory.
+// nameIn verifies a warrant, and returns this directory's name in it.
 func (d *Directory) nameIn(w *displaypb.Warrant) (string, error) {
 	trust, err := d.Trust()
 	if err != nil {
 		return "", err
 	}
-	if err := trust.signed("warrant", w.Text(), w.Signatures); err != nil {
+	if err := trust.verifySignatures("warrant", w.Text(), w.Signatures); err != nil {
 		return "", err
 	}
 	_, public, err := d.key()
@@ -112,8 +113,8 @@ func (d *Directory) nameIn(w *displaypb.Warrant) (string, error) {
 	return w.Hosts[i].Name, nil
 }
 
-// Freeze implements Host. The restart leaves no request that could still be acknowledged. Display
-// goes on, so that a preservation order can be given to the last.
+// Freeze implements Host. Restarting a process ensures that no pending request is acknowledged later. Display
+// keeps running, so that a preservation order can still be given.
 func (d *Directory) Freeze(ctx context.Context, w *displaypb.Warrant) error {
 	if _, err := d.nameIn(w); err != nil {
 		return err
@@ -141,24 +142,25 @@ func (d *Directory) Destroy(ctx context.Context, m *Mandate) (Receipt, error) {
 	if err != nil {
 		return Receipt{}, err
 	}
-	if err := m.keepsDoses(); err != nil {
+	if err := m.checkExported(); err != nil {
 		return Receipt{}, err
 	}
 	if d.IsClosed() {
-		err = d.closedBy(m)
+		err = d.checkMandate(m)
 	} else {
 		err = Save(d.Mandate(), m)
 	}
 	if err != nil {
 		return Receipt{}, err
 	}
-	// The latest of three clocks, so that one which is behind does not shorten the audit's period.
+	// Use the latest of three clocks, so that a slow clock cannot shorten the retention of the audit logs.
 	due := m.Warrant.Order.At.Add(time.Duration(m.Warrant.Order.WaitSeconds) * time.Second)
 	from := slices.MaxFunc([]time.Time{d.Clock.Now(), m.At, due}, time.Time.Compare)
-	return d.take(ctx, Receipt{Host: name, Step: Data, Mandate: m.Digest(), AuditUntil: from.UTC().AddDate(0, 0, m.Warrant.AuditDays)})
+	return d.runStep(ctx, Receipt{Host: name, Step: Data, Mandate: m.Digest(), AuditUntil: from.UTC().AddDate(0, 0, m.Warrant.AuditDays)})
 }
 
-func (d *Directory) closedBy(m *Mandate) error {
+// checkMandate returns an error unless the directory was closed with the mandate m.
+func (d *Directory) checkMandate(m *Mandate) error {
 	var own Mandate
 	if _, err := Load(d.Mandate(), &own); err != nil || own.Digest() == m.Digest() {
 		return err
@@ -169,9 +171,9 @@ func (d *Directory) closedBy(m *Mandate) error {
 // ReceiptFile is where the directory keeps the receipt of a step.
 func (d *Directory) ReceiptFile(step Step) string { return d.Closing(string(step) + "-receipt.json") }
 
-// take takes the step of a receipt. The counts are stored first and signed last, so an
-// interruption loses none, and a signature means that the files are gone.
-func (d *Directory) take(ctx context.Context, r Receipt) (Receipt, error) {
+// runStep deletes the files of r.Step, and completes the receipt. It saves the counts before deleting, so that
+// an interruption cannot lose them. It signs last, so that a signature means that the files are gone.
+func (d *Directory) runStep(ctx context.Context, r Receipt) (Receipt, error) {
 	dir, file := string(d.Layout), d.ReceiptFile(r.Step)
 	if err := d.Stop(ctx); err != nil {
 		return r, err
@@ -208,7 +210,7 @@ func (d *Directory) take(ctx context.Context, r Receipt) (Receipt, error) {
 
 // Sign implements Host.
 func (d *Directory) Sign(_ context.Context, c *Certificate) (map[string][]byte, error) {
-	if err := errors.Join(d.closedBy(&c.Mandate), c.Mandate.Answered(Data, c.Receipts)); err != nil {
+	if err := errors.Join(d.checkMandate(&c.Mandate), c.Mandate.Answered(Data, c.Receipts)); err != nil {
 		return nil, err
 	}
 	signatures := map[string][]byte{}
@@ -241,7 +243,7 @@ func (d *Directory) EndAudit(ctx context.Context, today string) (Receipt, error)
 	case now.Before(first.AuditUntil):
 		return Receipt{}, problem.New(problem.Conflict, "it is too early: the audit logs stay until "+term.Time(first.AuditUntil)+"; nothing was deleted", "repeat it then")
 	}
-	r, err := d.take(ctx, Receipt{Host: first.Host, Step: Audit, Mandate: first.Mandate})
+	r, err := d.runStep(ctx, Receipt{Host: first.Host, Step: Audit, Mandate: first.Mandate})
 	if err != nil {
 		return r, err
 	}
@@ -250,10 +252,10 @@ func (d *Directory) EndAudit(ctx context.Context, today string) (Receipt, error)
 			return r, err
 		}
 	}
-	return r, unlessGone(os.Remove(d.Closing(keyFile)))
+	return r, ignoreNotExist(os.Remove(d.Closing(keyFile)))
 }
 
-// Stopped fails while a process of the directory runs, also one that no supervisor keeps.
+// Stopped returns an error while any process of the directory runs, with or without a supervisor.
 func Stopped(l province.Layout, t *topology.Topology) error {
 	running, err := supervise.Find(province.Configs(l, t))
 	for name := range running {

@@ -16,14 +16,14 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// fate is what becomes of an entry of a data directory, with all below it.
+// fate says when an entry of a data directory, with everything below it, is deleted.
 type fate uint8
 
 const (
 	foreign   fate = iota // not Qianma's
 	stays                 // neither personal nor secret
-	withData              // goes in the first step
-	withAudit             // goes in the second
+	withData              // deleted in the step Data
+	withAudit             // deleted in the step Audit
 	mixed                 // a directory whose entries have fates of their own
 )
 
@@ -67,11 +67,12 @@ func compilePaths(patterns []string) *regexp.Regexp {
 	return regexp.MustCompile("^" + words.Replace(group(patterns)) + "$")
 }
 
-// folders have names so common that a file of one is somebody else's.
+// folders matches Qianma's directories that have common names. A regular file with such a name is not
+// Qianma's.
 var folders = anyOf(`CARRIER|spool|hosts|monitoring|drills|load|operator|control|logs|restored`)
 
 func fateOf(dir, name string, d fs.DirEntry) fate {
-	if name == "lost+found" { // what a repair of the disk has put there may be of a store
+	if name == "lost+found" { // if it is not empty, it may hold fragments of a store
 		if found, _ := os.ReadDir(filepath.Join(dir, name)); len(found) == 0 {
 			return stays
 		}
@@ -89,23 +90,23 @@ func fateOf(dir, name string, d fs.DirEntry) fate {
 
 // inventory is what a step finds in a directory.
 type inventory struct {
-	doomed  []string // files and whole directories
-	files   int
-	bytes   int64
-	keys    []string
-	foreign []string
+	toDelete []string // files and whole directories
+	files    int
+	bytes    int64
+	keys     []string
+	foreign  []string
 }
 
-// survey refuses a symbolic link where there should be data: what it leads to may be a
-// stranger's, and would else outlive a receipt that calls it gone.
+// survey lists the entries that a step deletes. It refuses a symbolic link in place of data: the target may
+// belong to somebody else, and leaving it would make the receipt false.
 func survey(dir string, step Step) (inv inventory, err error) {
-	inside := map[string]fate{} // of the directories that go whole
+	inherited := map[string]fate{} // the fates of the directories that are deleted whole
 	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
-			return unlessGone(err)
+			return ignoreNotExist(err)
 		}
-		f, below := inside[path.Dir(name)]
-		if !below {
+		f, hasParentFate := inherited[path.Dir(name)]
+		if !hasParentFate {
 			f = fateOf(dir, name, d)
 		}
 		switch {
@@ -120,13 +121,13 @@ func survey(dir string, step Step) (inv inventory, err error) {
 		case f == mixed:
 			return nil
 		case d.IsDir():
-			inside[name] = f
+			inherited[name] = f
 		}
 		if f == withAudit && step != Audit {
 			return nil
 		}
-		if !below {
-			inv.doomed = append(inv.doomed, name)
+		if !hasParentFate {
+			inv.toDelete = append(inv.toDelete, name)
 		}
 		return inv.count(name, d)
 	})
@@ -136,7 +137,7 @@ func survey(dir string, step Step) (inv inventory, err error) {
 func (inv *inventory) count(name string, d fs.DirEntry) error {
 	info, err := d.Info()
 	if err != nil || d.IsDir() {
-		return unlessGone(err)
+		return ignoreNotExist(err)
 	}
 	inv.files++
 	inv.bytes += info.Size()
@@ -146,8 +147,8 @@ func (inv *inventory) count(name string, d fs.DirEntry) error {
 	return nil
 }
 
-// unlessGone passes over what a running process has just deleted.
-func unlessGone(err error) error {
+// ignoreNotExist drops the error for a file that a running process has just deleted.
+func ignoreNotExist(err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -161,17 +162,17 @@ func skip(d fs.DirEntry) error {
 	return nil
 }
 
-// remove deletes what is doomed, durably. A mount point stays, empty.
+// remove durably deletes inv.toDelete. A mount point is only emptied.
 func (inv *inventory) remove(dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	for _, name := range inv.doomed {
+	for _, name := range inv.toDelete {
 		changed := path.Dir(name)
 		if err := root.RemoveAll(name); err != nil {
-			if left, unread := fs.ReadDir(root.FS(), name); unread != nil || len(left) > 0 {
+			if left, readErr := fs.ReadDir(root.FS(), name); readErr != nil || len(left) > 0 {
 				return err
 			}
 			changed = name

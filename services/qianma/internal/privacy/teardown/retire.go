@@ -15,6 +15,6 @@ func Retire(dir, process string) error {
 	if err != nil {
 		return err
 	}
-	inv.doomed = slices.DeleteFunc(inv.doomed, func(name string) bool { return !stores().MatchString(name) || path.Base(path.Dir(name)) != process })
+	inv.toDelete = slices.DeleteFunc(inv.toDelete, func(name string) bool { return !stores().MatchString(name) || path.Base(path.Dir(name)) != process })
 	return inv.remove(dir)
 }
