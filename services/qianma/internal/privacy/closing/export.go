@@ -117,27 +117,43 @@ func (j *job) readVaccine(ctx context.Context, calls member.Calls, upTo, after m
 		if err != nil {
 			return err
 		}
+		if o.Subsystem != catalog.Vaccine {
+			continue
+		}
 		digest, _ := hex.DecodeString(after[name].Digest) // Follows rejects a wrong digest
 		at := fact.Mark{Seq: after[name].Seq}
 		copy(at.Digest[:], digest)
-		for o.Subsystem == catalog.Vaccine && at.Seq < upTo[name].Seq {
+		for at.Seq < upTo[name].Seq {
 			blocks, err := j.blocks(ctx, calls, member.Facts{Shard: int(o.Shard), Origin: name, After: at.Seq, Bytes: readBytes})
 			if err != nil {
 				return err
 			}
-			for i := range blocks {
-				b := blocks[i].After(at)
-				if err := b.Follows(at); err != nil {
-					return err
-				}
-				damaged := b.Facts(func(_ uint64, raw []byte) bool { err = visit(raw); return err == nil })
-				if at = b.Mark(); err != nil || damaged != nil {
-					return cmp.Or(err, damaged)
-				}
+			if at, err = visitBlocks(blocks, at, visit); err != nil {
+				return err
 			}
 		}
 	}
 	return nil
+}
+
+// visitBlocks verifies that the blocks continue from at, visits their facts, and returns the new position.
+func visitBlocks(blocks []fact.Block, at fact.Mark, visit func([]byte) error) (fact.Mark, error) {
+	for i := range blocks {
+		b := blocks[i].After(at)
+		if err := b.Follows(at); err != nil {
+			return at, err
+		}
+		var visitErr error
+		decodeErr := b.Facts(func(_ uint64, raw []byte) bool {
+			visitErr = visit(raw)
+			return visitErr == nil
+		})
+		at = b.Mark()
+		if err := cmp.Or(visitErr, decodeErr); err != nil {
+			return at, err
+		}
+	}
+	return at, nil
 }
 
 func (j *job) blocks(ctx context.Context, calls member.Calls, q member.Facts) (blocks []fact.Block, err error) {

@@ -71,7 +71,8 @@ func (c *Command) open(out *term.Output) (_ *job, err error) {
 }
 
 func (j *job) close() {
-	if j.runLock.Close(); j.dirLock != nil {
+	j.runLock.Close()
+	if j.dirLock != nil {
 		j.dirLock.Close()
 	}
 }

@@ -82,34 +82,48 @@ func (j *job) amend(ctx context.Context, places []string) error {
 		}
 	}
 	for _, where := range places {
-		i := slices.IndexFunc(n.Places, func(p place) bool { return p.Place == where })
-		if i >= 0 && !n.Places[i].Destroyed {
-			continue
-		}
-		found, err := n.Owner.Survey(ctx, where)
-		if err != nil {
+		if err := n.addPlace(ctx, where); err != nil {
 			return err
 		}
-		if i < 0 {
-			n.Places = append(n.Places, place{Inventory: found})
-		} else if p := &n.Places[i]; found.Files > 0 { // another disk is mounted there, or a mirror has restored the backups
-			p.Backups, p.Files, p.Destroyed = p.Backups+found.Backups, p.Files+found.Files, false
-			for k, o := range n.Outside { // earlier attestations do not cover these backups
-				if kind, _, _ := strings.Cut(o.Subject, ":"); o.Subject == subjectAt(kind, where) {
-					n.Outside[k].AttestedBy = ""
-				}
-			}
-		}
-		n.notePlace(found)
 	}
 	n.noteRemoved(j.Removed)
+	return n.attest(j.Attest)
+}
+
+// addPlace surveys a place that is new or was already emptied, and schedules its backups for deletion.
+func (n *journal) addPlace(ctx context.Context, where string) error {
+	i := slices.IndexFunc(n.Places, func(p place) bool { return p.Place == where })
+	if i >= 0 && !n.Places[i].Destroyed {
+		return nil
+	}
+	found, err := n.Owner.Survey(ctx, where)
+	if err != nil {
+		return err
+	}
+	if i < 0 {
+		n.Places = append(n.Places, place{Inventory: found})
+	} else if p := &n.Places[i]; found.Files > 0 { // another disk is mounted there, or a mirror has restored the backups
+		p.Backups, p.Files, p.Destroyed = p.Backups+found.Backups, p.Files+found.Files, false
+		for k, o := range n.Outside { // earlier attestations do not cover these backups
+			if kind, _, _ := strings.Cut(o.Subject, ":"); o.Subject == subjectAt(kind, where) {
+				n.Outside[k].AttestedBy = ""
+			}
+		}
+	}
+	n.notePlace(found)
+	return nil
+}
+
+// attest records who attests each subject.
+func (n *journal) attest(attestations map[string]string) error {
 	var subjects []string
 	for _, o := range n.Outside {
 		subjects = append(subjects, o.Subject)
 	}
-	for subject, who := range j.Attest {
+	for subject, who := range attestations {
 		i := slices.Index(subjects, subject)
-		if who = strings.ToValidUTF8(strings.TrimSpace(who), "?"); i < 0 || who == "" {
+		who = strings.ToValidUTF8(strings.TrimSpace(who), "?")
+		if i < 0 || who == "" {
 			return problem.New(problem.Invalid, "--attest "+subject+" names no subject, or nobody", "write SUBJECT=WHO, with one of: "+strings.Join(subjects, ", "))
 		}
 		n.Outside[i].AttestedBy = who

@@ -79,7 +79,9 @@ func (c *Command) checkOrder(ctx context.Context) error {
 	if c.After != 0 && c.After < time.Second {
 		return problem.New(problem.Invalid, c.After.String()+" is no waiting time", "write it as --after 72h")
 	}
-	if c.DestroyDoses != (c.DosesTo == "") || c.DestroyDoses != (c.DosesKey == "") {
+	destroys := c.DestroyDoses && c.DosesTo == "" && c.DosesKey == ""
+	exports := !c.DestroyDoses && c.DosesTo != "" && c.DosesKey != ""
+	if !destroys && !exports {
 		return problem.New(problem.Invalid, "the order has to say what becomes of the vaccination records", "give either --doses-to NAME with --doses-key AGE1…, or --destroy-doses")
 	}
 	if _, err := recipientOf(c.DosesKey); err != nil && !c.DestroyDoses {
@@ -130,7 +132,8 @@ func (c *Command) warrant(ctx context.Context, order string, hosts []displaypb.C
 		if err := c.ask(ctx, carrier, sign.Request(), w); err != nil {
 			return nil, within(carrier+": ", err, "")
 		}
-		if merged = cmp.Or(merged, w); !bytes.Equal(merged.Text(), w.Text()) {
+		merged = cmp.Or(merged, w)
+		if !bytes.Equal(merged.Text(), w.Text()) {
 			return nil, problem.New(problem.Conflict, "the carriers differ about the order", "try again when qianma verify says that they are equal")
 		}
 		maps.Copy(merged.Signatures, w.Signatures)

@@ -77,11 +77,16 @@ func (j *job) checkNoPreservation(ctx context.Context, carrier string) error {
 		return nil
 	}
 	var s displaypb.ClosingStatus
-	switch err, subject := c.ask(ctx, carrier, displayapi.ShowClosing().Request(), &s), "preservation:"+carrier; {
-	case s.Preserved > 0:
+	err := c.ask(ctx, carrier, displayapi.ShowClosing().Request(), &s)
+	if s.Preserved > 0 {
 		return problem.New(codePreserved, "a preservation order was given or proposed at "+carrier+" since the closing began", "hand its records over, then lift it: qianma retention show")
-	case err == nil || !slices.ContainsFunc(left, func(h *host) bool { return !h.closed }):
-	case !j.attested(subject, "no preservation order was given at that carrier, which could not be asked"):
+	}
+	allClosed := !slices.ContainsFunc(left, func(h *host) bool { return !h.closed })
+	if err == nil || allClosed {
+		return nil
+	}
+	subject := "preservation:" + carrier
+	if !j.attested(subject, "no preservation order was given at that carrier, which could not be asked") {
 		return problem.Wrap(err, problem.Unavailable, carrier+" cannot be asked for preservation orders: "+problem.From(err).Message,
 			"bring its display back, and give an operator's --pass; if it is lost, say who states that there is none: --attest "+subject+"=WHO")
 	}

@@ -56,7 +56,8 @@ func (j *job) gatherOffers(ctx context.Context) error {
 		return err
 	})
 	for i, h := range j.hosts {
-		if h.Key, h.closed = offers[i].Key, offers[i].Closed; len(offers[i].Foreign) > 0 {
+		h.Key, h.closed = offers[i].Key, offers[i].Closed
+		if len(offers[i].Foreign) > 0 {
 			j.out.Printf("%s keeps what is not Qianma's: %q\n", h.Name, offers[i].Foreign)
 		}
 	}
@@ -65,9 +66,13 @@ func (j *job) gatherOffers(ctx context.Context) error {
 
 // begin runs all checks. With --yes, it then obtains the warrant and creates the mandate.
 func (j *job) begin(ctx context.Context) error {
+	p, err := province.Find(j.Data)
+	if err != nil {
+		return err
+	}
 	// A copy of a data directory still leads to the processes of the original.
-	if p, err := province.Find(j.Data); err != nil || len(j.hosts) == 1 && p.Data != string(j.dir.Layout) {
-		return cmp.Or[error](err, problem.New(problem.Conflict, "the province does not run from "+j.Data, "name its own directory with --data"))
+	if len(j.hosts) == 1 && p.Data != string(j.dir.Layout) {
+		return problem.New(problem.Conflict, "the province does not run from "+j.Data, "name its own directory with --data")
 	}
 	var hosts []displaypb.ClosingHost
 	for _, h := range j.hosts {

@@ -53,17 +53,23 @@ func readTargets(path, personKey string) (*targets, error) {
 		}
 		if p, err := identity.ParsePerson(strings.TrimSpace(line)); err == nil {
 			t.addPerson(i+1, p)
-		} else if len(words) == 2 && words[0] == "tube" && len(words[1]) >= textMin && len(words[1]) <= textMax {
+			continue
+		}
+		if len(words) == 2 && words[0] == "tube" && len(words[1]) >= textMin && len(words[1]) <= textMax {
 			t.add(i+1, words[1], strings.ToUpper(words[1]))
 			t.searched.Tubes++
-		} else if d, ok := documentOf(words); !ok {
-			return nil, problem.New(problem.Invalid, fmt.Sprintf("line %d of %s names no person and no tube, or several, has a wrong check digit, or lacks the kind of its document", i+1, path), fix)
-		} else if h, err := hasher(); err != nil {
-			return nil, problem.Wrap(err, problem.NotFound, "the key that makes pseudonyms cannot be read at "+personKey, "name it with --person-key, or list pseudonyms")
-		} else {
-			t.addPerson(i+1, h.Person(d))
-			t.addNumber(i+1, d)
+			continue
 		}
+		d, ok := documentOf(words)
+		if !ok {
+			return nil, problem.New(problem.Invalid, fmt.Sprintf("line %d of %s names no person and no tube, or several, has a wrong check digit, or lacks the kind of its document", i+1, path), fix)
+		}
+		h, err := hasher()
+		if err != nil {
+			return nil, problem.Wrap(err, problem.NotFound, "the key that makes pseudonyms cannot be read at "+personKey, "name it with --person-key, or list pseudonyms")
+		}
+		t.addPerson(i+1, h.Person(d))
+		t.addNumber(i+1, d)
 	}
 	if len(t.lines) == 0 {
 		return nil, problem.New(problem.Invalid, path+" names nobody", fix)

@@ -63,6 +63,13 @@ func (w *walker) search(ctx context.Context, path string, pieces *backup.Opener)
 		f.size, err = info.Size(), f.read()
 		w.visited[resolved] = err == nil
 	}
+	return w.record(f, err)
+}
+
+// record stores the result of a search, and reports whether to retry. A file that vanished is retried, as is
+// a table that may be half written. Any other failure is retried once.
+func (w *walker) record(f *file, err error) (retry bool) {
+	path := f.path
 	if _, statErr := os.Lstat(path); errors.Is(statErr, fs.ErrNotExist) && err != nil {
 		delete(w.files, path)
 		return true
@@ -82,7 +89,12 @@ func (w *walker) searchDirectory(ctx context.Context, dir string, pieces *backup
 			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
 		slices.Sort(paths)
-		toRetry = slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return !w.search(ctx, path, pieces) })
+		toRetry = nil
+		for _, path := range slices.Compact(paths) {
+			if w.search(ctx, path, pieces) {
+				toRetry = append(toRetry, path)
+			}
+		}
 		if len(toRetry) == 0 || err != nil {
 			return err
 		}

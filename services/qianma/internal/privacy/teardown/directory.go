@@ -193,11 +193,15 @@ func (d *Directory) runStep(ctx context.Context, r Receipt) (Receipt, error) {
 	if err := inv.remove(dir); err != nil {
 		return r, err
 	}
-	if inv, err = survey(dir, r.Step); err == nil && inv.files > 0 {
-		err = problem.New(problem.Conflict, "something still writes into "+dir, "stop it, such as an upload that watches a folder, and repeat the command")
-	}
-	if err != nil || r.Signature != nil && (r.Foreign == len(inv.foreign) || r.Step == Audit) {
+	if inv, err = survey(dir, r.Step); err != nil {
 		return r, err
+	}
+	if inv.files > 0 {
+		return r, problem.New(problem.Conflict, "something still writes into "+dir, "stop it, such as an upload that watches a folder, and repeat the command")
+	}
+	upToDate := r.Foreign == len(inv.foreign) || r.Step == Audit
+	if r.Signature != nil && upToDate { // an earlier run signed the receipt
+		return r, nil
 	}
 	key, _, err := d.key()
 	if err != nil {
