@@ -17,7 +17,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// approvalFlags are those of every command about proposals.
+// approvalFlags are the flags of every command about proposals.
 type approvalFlags struct {
 	province.Flags
 	Rules bool `help:"It is about rule sets or the retention policy: use an operator's access token."`
@@ -25,21 +25,21 @@ type approvalFlags struct {
 
 // approvals asks the subsystems that keep proposals. Nucleic accepts the same requests as display.
 type approvals struct {
-	*house
+	*connection
 	subsystems []string
 }
 
 func (f approvalFlags) open(ctx context.Context, as access.Role) (*approvals, error) {
-	keepers := []string{"display", "nucleic"}
+	candidates := []string{"display", "nucleic"}
 	if f.Rules {
-		as, keepers = access.Operator, keepers[:1]
+		as, candidates = access.Operator, candidates[:1]
 	}
 	h, err := open(ctx, f.Flags, as)
 	if err != nil {
 		return nil, err
 	}
-	a := &approvals{house: h}
-	for _, subsystem := range keepers {
+	a := &approvals{connection: h}
+	for _, subsystem := range candidates {
 		for _, endpoints := range h.province.Carriers {
 			if len(endpoints[subsystem]) > 0 {
 				a.subsystems = append(a.subsystems, subsystem)
@@ -48,7 +48,7 @@ func (f approvalFlags) open(ctx context.Context, as access.Role) (*approvals, er
 		}
 	}
 	if a.subsystems == nil {
-		a.subsystems = keepers[:1] // asking it says what is missing
+		a.subsystems = candidates[:1] // the request then fails with an error that names the missing endpoint
 	}
 	return a, nil
 }
@@ -93,9 +93,9 @@ type waitingCommand struct {
 }
 
 func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
-	as, none := access.Approver, "nothing waits"
+	as, emptyMessage := access.Approver, "nothing waits"
 	if c.Mine {
-		as, none = access.Officer, "you have proposed nothing in the last 30 days"
+		as, emptyMessage = access.Officer, "you have proposed nothing in the last 30 days"
 	}
 	a, err := c.open(ctx, as)
 	if err != nil {
@@ -103,24 +103,25 @@ func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	shown, absent := 0, []error{}
 	for _, subsystem := range a.subsystems {
-		n, failed := a.list(ctx, out, subsystem, c.Mine)
+		n, listErr := a.list(ctx, out, subsystem, c.Mine)
 		// A subsystem may be of an older release, or have no proposals for the caller's role.
-		if shown += n; hasStatus(failed, http.StatusNotFound) || hasStatus(failed, http.StatusForbidden) {
-			absent = append(absent, failed)
+		if shown += n; hasStatus(listErr, http.StatusNotFound) || hasStatus(listErr, http.StatusForbidden) {
+			absent = append(absent, listErr)
 		} else {
-			err = cmp.Or(err, failed)
+			err = cmp.Or(err, listErr)
 		}
 	}
 	if len(absent) == len(a.subsystems) {
 		return absent[0]
 	}
 	if shown == 0 && err == nil {
-		out.Println(none)
+		out.Println(emptyMessage)
 	}
 	return err
 }
 
-// list prints a subsystem's proposals, those that wait with their first page of full rows.
+// list prints a subsystem's proposals. Unless mine is set, a waiting proposal is shown with its first page of
+// rows.
 func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string, mine bool) (shown int, err error) {
 	params := displayapi.ShowProposalsParams{Mine: mine}
 	for {
@@ -153,8 +154,9 @@ func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string
 	}
 }
 
-// addNames asks display who the people of a proposal about a tube are: nucleic keeps no names, and a
-// masked number only from a correction. The first row of somebody who stays a pseudonym says why.
+// addNames fetches from display the names and numbers of the people in a proposal of nucleic. Nucleic stores
+// no names, and has a masked number only from a correction. If a person cannot be named, their first row gets
+// an explanation.
 func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal) {
 	var persons []string
 	for _, row := range p.Facts {
@@ -163,13 +165,13 @@ func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal)
 	if subsystem != "nucleic" || len(persons) == 0 {
 		return
 	}
-	var told struct{ People []proposedRow }
+	var response struct{ People []proposedRow }
 	why := "no name or number is held, since a swab keeps none: ask the site who it was, by tube and time"
-	if displayapi.ShowNames(displayapi.ShowNamesRequest{Persons: persons}).TryInto(ctx, a.client(""), &told) != nil {
+	if displayapi.ShowNames(displayapi.ShowNamesRequest{Persons: persons}).TryInto(ctx, a.client(""), &response) != nil {
 		why = "display did not tell this pass the name and number: look again, or ask the site who it was"
 	}
 	known := map[string]proposedRow{}
-	for _, who := range told.People {
+	for _, who := range response.People {
 		known[who.Person] = who
 	}
 	seen := map[string]bool{"": true}
@@ -220,26 +222,26 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 // decide sends a decision, and waits a moment for both carriers to hold it.
-func (f approvalFlags) decide(ctx context.Context, decision displayapi.DecideProposalRequest) (told client.Receipt, response *client.Response, err error) {
+func (f approvalFlags) decide(ctx context.Context, decision displayapi.DecideProposalRequest) (receipt client.Receipt, response *client.Response, err error) {
 	a, err := f.open(ctx, access.Approver)
 	if err != nil {
-		return told, nil, err
+		return receipt, nil, err
 	}
 	_, response, err = a.find(ctx, displayapi.DecideProposal(decision).Replicated(2*time.Second).Request())
 	if err == nil {
-		err = response.Decode(&told)
+		err = response.Decode(&receipt)
 	}
-	return told, response, err
+	return receipt, response, err
 }
 
-// end withdraws or refuses a proposal, and says so, or what the province remarks instead.
+// end withdraws or refuses a proposal. It prints the server's remark, if any, and otherwise done.
 func (f approvalFlags) end(ctx context.Context, out *term.Output, done string, decision displayapi.DecideProposalRequest) error {
-	told, _, err := f.decide(ctx, decision)
+	receipt, _, err := f.decide(ctx, decision)
 	if err != nil {
 		return err
 	}
-	if len(told.Rows) > 0 {
-		done = told.Rows[0].Message + "\n  " + told.Rows[0].Fix
+	if len(receipt.Rows) > 0 {
+		done = receipt.Rows[0].Message + "\n  " + receipt.Rows[0].Fix
 	}
 	out.Println(done)
 	return nil
@@ -256,22 +258,22 @@ func (c *approveCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.Withdraw {
 		return c.end(ctx, out, "withdrawn", decision)
 	}
-	told, response, err := c.decide(ctx, decision)
+	receipt, response, err := c.decide(ctx, decision)
 	if err != nil {
 		return err
 	}
 	defer province.WarnUnshared(out.Err, response)
-	return printApproved(out, told)
+	return printApproved(out, receipt)
 }
 
-// printApproved says what became of an approval's rows. It fails if any is not in force.
-func printApproved(out *term.Output, told client.Receipt) error {
-	out.Printf("approved: %d accepted, %d held before, %d rejected\n", told.Accepted, told.Duplicate, told.Rejected)
-	for _, row := range told.Rows {
+// printApproved prints the outcome of an approval's rows. It returns an error if any row was rejected.
+func printApproved(out *term.Output, receipt client.Receipt) error {
+	out.Printf("approved: %d accepted, %d held before, %d rejected\n", receipt.Accepted, receipt.Duplicate, receipt.Rejected)
+	for _, row := range receipt.Rows {
 		out.Printf("  row %d, %s: %s (%s)\n", row.Row+1, row.Status, row.Message, row.Code)
 	}
-	if told.Rejected > 0 {
-		return problem.New(problem.Invalid, fmt.Sprintf("%d of the approved rows were refused, and are not in force", told.Rejected), "have them corrected and proposed again")
+	if receipt.Rejected > 0 {
+		return problem.New(problem.Invalid, fmt.Sprintf("%d of the approved rows were refused, and are not in force", receipt.Rejected), "have them corrected and proposed again")
 	}
 	return nil
 }

@@ -12,19 +12,19 @@ import (
 // askMax bounds a request to one process.
 const askMax = 15 * time.Second
 
-// house asks a province's processes, one after the other until one answers.
-type house struct {
+// connection asks a province's processes, one after the other until one answers.
+type connection struct {
 	province *province.Province
 	as       []access.Role
 	timeout  time.Duration
 }
 
-func open(ctx context.Context, f province.Flags, as ...access.Role) (*house, error) {
+func open(ctx context.Context, f province.Flags, as ...access.Role) (*connection, error) {
 	p, err := f.Find(ctx)
-	return &house{p, as, askMax}, err
+	return &connection{p, as, askMax}, err
 }
 
 // client returns a client for a carrier; "": for any.
-func (h *house) client(carrier string) *client.Client {
+func (h *connection) client(carrier string) *client.Client {
 	return h.province.API(carrier, h.timeout, h.as...)
 }

@@ -21,7 +21,7 @@ func (r *swabRules) colourOf(finding string) string {
 		"positive": r.Positive.Level, "pool_positive": r.PoolPositive.Level, "conflict": r.Conflict.Level, "inconclusive": r.Inconclusive.Level,
 		"negative": "green", "none": cmp.Or(r.Unproven, "green"),
 	}[finding]
-	return graded(cmp.Or(r.Display[level].Colour, level, "unknown"), level)
+	return colourWithLevel(cmp.Or(r.Display[level].Colour, level, "unknown"), level)
 }
 
 // addColours asks display what the rules in force give the findings of a proposal about a tube:
@@ -40,7 +40,7 @@ func (a *approvals) addColours(ctx context.Context, p *proposal) {
 	for _, set := range told.Sets {
 		for i := range p.Facts {
 			if row := &p.Facts[i]; set.Active && row.FindingTo != "" {
-				row.bySwab = turn(set.Rules.colourOf(row.FindingFrom), set.Rules.colourOf(row.FindingTo))
+				row.bySwab = transition(set.Rules.colourOf(row.FindingFrom), set.Rules.colourOf(row.FindingTo))
 			}
 		}
 	}

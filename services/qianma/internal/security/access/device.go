@@ -17,7 +17,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// device is the file with a device's key, which never leaves it.
+// device is the content of a device's key file. The key never leaves the device.
 type device struct {
 	Grant string `json:"grant"`
 	Seed  []byte `json:"seed"`
@@ -35,41 +35,41 @@ type enrolCommand struct {
 	Out  string `required:"" help:"Directory for the key and the access token." type:"path" placeholder:"DIR"`
 }
 
-// Run writes the key before the code is used up: a code counts once. After a run that got no
-// answer, the next goes on with that key.
+// Run saves the key before it redeems the one-time code. If the response is lost, the next run continues with
+// the same key.
 func (c *enrolCommand) Run(ctx context.Context, out *term.Output) error {
 	h, err := open(ctx, c.Flags)
 	if err != nil {
 		return err
 	}
 	c.Code = access.FullCode(c.Code)
-	key, earlier, err := deviceKey(c.Out, c.Code[:min(len(c.Code), 16)])
+	key, reused, err := deviceKey(c.Out, c.Code[:min(len(c.Code), 16)])
 	if err != nil {
 		return err
 	}
-	if earlier && (&passCommand{c.Flags, c.Out}).Run(ctx, out) == nil {
+	if reused && (&passCommand{c.Flags, c.Out}).Run(ctx, out) == nil {
 		return nil
 	}
 	body := nodeapi.EnrolRequest{Code: c.Code, Key: access.KeyText(key.Public().(ed25519.PublicKey))}
-	told, err := nodeapi.Enrol(body).Try(ctx, h.client(""))
+	response, err := nodeapi.Enrol(body).Try(ctx, h.client(""))
 	if err != nil {
-		if !earlier && problem.From(err).Side() == problem.Client {
-			_ = os.Remove(filepath.Join(c.Out, deviceFile)) // the code does not count: nothing is bound to the key
+		if !reused && problem.From(err).Side() == problem.Client {
+			_ = os.Remove(filepath.Join(c.Out, deviceFile)) // the code was refused, so nothing is bound to the key
 		}
 		return err
 	}
-	return write(out, c.Out, told.Pass)
+	return savePass(out, c.Out, response.Pass)
 }
 
-// deviceKey writes a new key for a grant, or reads the one of an earlier run that got no pass.
-func deviceKey(dir, grant string) (key ed25519.PrivateKey, earlier bool, err error) {
+// deviceKey creates a key for a grant, or reuses the key of an earlier run that got no access token.
+func deviceKey(dir, grant string) (key ed25519.PrivateKey, reused bool, err error) {
 	path := filepath.Join(dir, deviceFile)
 	if raw, err := os.ReadFile(path); !errors.Is(err, os.ErrNotExist) {
-		var held device
-		if _, err := os.Stat(filepath.Join(dir, passFile)); err == nil || json.Unmarshal(raw, &held) != nil || held.Grant != grant || len(held.Seed) != ed25519.SeedSize {
+		var saved device
+		if _, err := os.Stat(filepath.Join(dir, passFile)); err == nil || json.Unmarshal(raw, &saved) != nil || saved.Grant != grant || len(saved.Seed) != ed25519.SeedSize {
 			return nil, false, problem.New(problem.Conflict, "this directory has the key of a device already", "name another with --out")
 		}
-		return ed25519.NewKeyFromSeed(held.Seed), true, nil
+		return ed25519.NewKeyFromSeed(saved.Seed), true, nil
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, false, err
@@ -84,7 +84,7 @@ func deviceKey(dir, grant string) (key ed25519.PrivateKey, earlier bool, err err
 	return key, false, os.WriteFile(path, raw, 0o600)
 }
 
-func write(out *term.Output, dir, pass string) error {
+func savePass(out *term.Output, dir, pass string) error {
 	path := filepath.Join(dir, passFile)
 	if err := atomicfile.Replace(path, []byte(pass), 0o600); err != nil {
 		return err
@@ -111,5 +111,5 @@ func (c *passCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	return write(out, c.Dir, pass)
+	return savePass(out, c.Dir, pass)
 }

@@ -33,7 +33,7 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 // list prints the grants that a query finds.
-func (h *house) list(ctx context.Context, out *term.Output, params nodeapi.ShowGrantsParams) error {
+func (h *connection) list(ctx context.Context, out *term.Output, params nodeapi.ShowGrantsParams) error {
 	params.Limit = desk.MaxPage
 	var rows [][]string
 	for {
@@ -57,7 +57,7 @@ func (h *house) list(ctx context.Context, out *term.Output, params nodeapi.ShowG
 	}
 }
 
-// state is that of a grant in words. A process of release 0.2 sends no State.
+// state describes a grant's state. A process of release 0.2 sends no State.
 func state(g access.Grant) string {
 	switch {
 	case g.State == access.Refused:
@@ -96,22 +96,22 @@ func (c *grantCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	wish := nodeapi.GrantRequest{Principal: c.Principal, Roles: c.Role, Division: c.Division, NewDivision: c.NewDivision, Unit: c.Unit, Persons: c.Person, Days: c.Days, Code: access.NewCode()}
-	told, err := nodeapi.Grant(wish).Try(ctx, h.client(""))
+	request := nodeapi.GrantRequest{Principal: c.Principal, Roles: c.Role, Division: c.Division, NewDivision: c.NewDivision, Unit: c.Unit, Persons: c.Person, Days: c.Days, Code: access.NewCode()}
+	response, err := nodeapi.Grant(request).Try(ctx, h.client(""))
 	if err != nil {
 		return err
 	}
-	out.Println("grant  " + told.Grant)
-	out.Println("code   " + told.Code)
-	if told.Waits {
-		out.Println("it waits for another operator, for seven days: qianma access confirm " + told.Grant + " --pass FILE")
+	out.Println("grant  " + response.Grant)
+	out.Println("code   " + response.Code)
+	if response.Waits {
+		out.Println("it waits for another operator, for seven days: qianma access confirm " + response.Grant + " --pass FILE")
 		out.Println("where there is none yet, the data directory's pass grants the first two: qianma access grant NAME --role operator")
 	}
-	out.Println("on the device, within a day: qianma access enrol " + told.Code + " --endpoints FILE --out DIR")
+	out.Println("on the device, within a day: qianma access enrol " + response.Code + " --endpoints FILE --out DIR")
 	for _, role := range c.Role {
 		if page, ok := pageOf[role]; ok {
-			out.Println("or type on the page " + page + ": " + access.ShortCode(told.Code))
-			return c.Link.printLink(out, origin+page+"#code="+access.ShortCode(told.Code))
+			out.Println("or type on the page " + page + ": " + access.ShortCode(response.Code))
+			return c.Link.printLink(out, origin+page+"#code="+access.ShortCode(response.Code))
 		}
 	}
 	return nil
@@ -141,8 +141,8 @@ type revokeCommand struct {
 	NoGrant bool   `help:"The principal has access tokens without a grant, such as a citizen who signed in at the provider."`
 }
 
-// Run tells each carrier itself, so that a cut between them delays neither. It fails where
-// no process of a carrier has heard.
+// Run sends the revocation to each carrier, so that a partition delays neither. It returns an error if a
+// carrier is unreachable and some of its processes lack the revocation.
 func (c *revokeCommand) Run(ctx context.Context, out *term.Output) error {
 	h, err := open(ctx, c.Flags)
 	if err != nil {

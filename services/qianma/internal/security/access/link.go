@@ -25,18 +25,18 @@ type linkFlags struct {
 }
 
 // origin is where browsers find the pages.
-func (f *linkFlags) origin(ctx context.Context, h *house) (string, error) {
+func (f *linkFlags) origin(ctx context.Context, h *connection) (string, error) {
 	if f.Address != nil {
 		if f.Address.Host == "" {
 			return "", problem.New(problem.Invalid, "--address is no URL", "write it as https://code.example")
 		}
 		return f.Address.Scheme + "://" + f.Address.Host, nil
 	}
-	var told node.DoorsAnswer
-	if err := nodeapi.ShowDoors().TryInto(ctx, h.client(""), &told); err != nil {
+	var response node.DoorsAnswer
+	if err := nodeapi.ShowDoors().TryInto(ctx, h.client(""), &response); err != nil {
 		return "", err
 	}
-	for _, d := range told.Doors {
+	for _, d := range response.Doors {
 		if u, err := url.Parse(d.URL); err == nil && d.Subsystem == "display" {
 			return u.Scheme + "://" + u.Host, nil
 		}
@@ -56,7 +56,7 @@ func (f *linkFlags) printLink(out *term.Output, link string) error {
 
 // drawQR draws two modules in each character, for a terminal with light text on a dark ground.
 func drawQR(text string) (string, error) {
-	const quiet = 4
+	const quiet = 4 // the width of the quiet zone, in modules
 	code, err := qr.Encode(text, qr.M, qr.Auto)
 	if err != nil {
 		return "", err

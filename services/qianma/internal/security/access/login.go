@@ -22,7 +22,7 @@ type loginCommand struct {
 
 // Bounds of a sign-in.
 const (
-	signInMax   = 10 * time.Minute // somebody looks for a telephone
+	signInMax   = 10 * time.Minute // long enough to fetch a phone for a second factor
 	providerMax = 20 * time.Second
 )
 
@@ -43,23 +43,23 @@ func (c *loginCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	out.Println("sign in with a browser on this machine: " + a.URL)
-	code, err := comesBack(ctx, l, a.State)
+	code, err := awaitRedirect(ctx, l, a.State)
 	if err != nil {
 		return err
 	}
 	body := nodeapi.FinishSignInRequest{State: a.State, Nonce: a.Nonce, Verifier: a.Verifier, Redirect: a.Redirect, Code: code, Role: c.Role}
-	told, err := nodeapi.FinishSignIn(body).Try(ctx, h.client(""))
+	response, err := nodeapi.FinishSignIn(body).Try(ctx, h.client(""))
 	if err != nil {
 		return err
 	}
 	if err := os.MkdirAll(c.Out, 0o700); err != nil {
 		return err
 	}
-	return write(out, c.Out, told.Pass)
+	return savePass(out, c.Out, response.Pass)
 }
 
-// comesBack waits for the browser, which brings the provider's code.
-func comesBack(ctx context.Context, l net.Listener, state string) (string, error) {
+// awaitRedirect waits for the provider to redirect the browser, and returns the authorization code.
+func awaitRedirect(ctx context.Context, l net.Listener, state string) (string, error) {
 	codes := make(chan string, 1)
 	s := &http.Server{ReadHeaderTimeout: providerMax, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		q := r.URL.Query()
@@ -78,7 +78,7 @@ func comesBack(ctx context.Context, l net.Listener, state string) (string, error
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		defer cancel()
-		_ = s.Shutdown(ctx) // the browser gets its page
+		_ = s.Shutdown(ctx) // let the response reach the browser
 	}()
 	select {
 	case code := <-codes:
@@ -111,16 +111,16 @@ func (c *emergencyCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	body := nodeapi.EmergencyAccessRequest{Principal: c.Principal, Role: c.Role, Reason: c.Reason, Request: c.Confirm}
-	told, err := nodeapi.EmergencyAccess(body).Try(ctx, h.client(""))
+	response, err := nodeapi.EmergencyAccess(body).Try(ctx, h.client(""))
 	if err != nil {
 		return err
 	}
 	if c.Principal != "" {
-		out.Println("another operator, within 15 minutes: qianma access emergency --out DIR --confirm " + told.Request)
+		out.Println("another operator, within 15 minutes: qianma access emergency --out DIR --confirm " + response.Request)
 		return nil
 	}
 	if err := os.MkdirAll(c.Out, 0o700); err != nil {
 		return err
 	}
-	return write(out, c.Out, told.Pass)
+	return savePass(out, c.Out, response.Pass)
 }

@@ -10,7 +10,7 @@ import (
 	"qianma/services/qianma/internal/cli/whatif"
 )
 
-// proposal is what a subsystem says of one, with a page of its rows.
+// proposal is a subsystem's description of a proposal, with one page of its rows.
 type proposal struct {
 	Proposal, By, At, Until, State, Reason, Outdated, Next string
 	Scopes                                                 []string
@@ -64,12 +64,12 @@ type proposedRow struct {
 	WhatIf *whatif.Disease `json:"what_if"`
 
 	nameless string // why a person of the row is shown by pseudonym alone
-	bySwab   string // from which colour to which the findings lead
+	bySwab   string // the change of colour that the swab's findings alone would cause
 }
 
-// printHead says whose a proposal is, where it stands, and what its rows come to.
+// printHead prints a proposal's author, state and totals.
 func (p *proposal) printHead(out *term.Output) {
-	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, local(p.At), p.Count, strings.Join(p.Scopes, " "), p.standing())
+	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, localTime(p.At), p.Count, strings.Join(p.Scopes, " "), p.standing())
 	if p.ByRevoked {
 		out.Printf("  %s\n", out.Paint(term.Bad, p.By+" has been revoked since"))
 	}
@@ -84,7 +84,7 @@ func (p *proposal) printHead(out *term.Output) {
 		if t.Marked > 0 {
 			marked = out.Paint(term.Warn, fmt.Sprintf(", %d beyond the rules", t.Marked))
 		}
-		out.Printf("  in all: %d %s%s\n", t.Count, words(t.Kind, t.Level, t.Reason), marked)
+		out.Printf("  in all: %d %s%s\n", t.Count, joinWords(t.Kind, t.Level, t.Reason), marked)
 	}
 }
 
@@ -106,12 +106,12 @@ func (p *proposal) standing() string {
 		}
 		return "approved by " + p.ApprovedBy + " at one carrier, and " + ended + " at the other: the approval " + outcome
 	case "waiting", "": // release 0.2 names no state
-		return "waits until " + local(p.Until)
+		return "waits until " + localTime(p.Until)
 	}
 	return p.State
 }
 
-// exceptions counts the rows of an approval that were not plainly taken.
+// exceptions describes how many approved rows got a remark or were rejected.
 func (p *proposal) exceptions() (text string) {
 	if p.Remarked > 0 {
 		text = fmt.Sprintf(", with remarks on %d of its rows", p.Remarked)
@@ -122,7 +122,7 @@ func (p *proposal) exceptions() (text string) {
 	return text
 }
 
-// consequences are those of the kinds whose rows show no colour.
+// consequences explains the effect of each kind of row that shows no change of colour.
 var consequences = map[string]string{
 	"retention_policy":  "older records are deleted for good; approve it only if the date above is right",
 	"preservation_lift": "what this order alone kept is deleted for good",
@@ -139,21 +139,21 @@ var consequences = map[string]string{
 
 func (p *proposal) printRows(out *term.Output) {
 	for _, r := range p.Facts {
-		who := words(r.Name, r.Number, r.Person, turn(graded(r.ColourFrom, r.LevelFrom), graded(r.ColourTo, r.LevelTo)))
-		other := named("and", words(r.OtherName, r.OtherNumber, r.Other, turn(graded(r.OtherFrom, r.OtherLevelFrom), graded(r.OtherTo, r.OtherLevelTo))))
+		who := joinWords(r.Name, r.Number, r.Person, transition(colourWithLevel(r.ColourFrom, r.LevelFrom), colourWithLevel(r.ColourTo, r.LevelTo)))
+		other := labelled("and", joinWords(r.OtherName, r.OtherNumber, r.Other, transition(colourWithLevel(r.OtherFrom, r.OtherLevelFrom), colourWithLevel(r.OtherTo, r.OtherLevelTo))))
 		marks := ""
 		if len(r.Marks) > 0 {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
 		}
-		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, named("takes back", r.TakesBack), r.List, who, other), words(r.terms(), out.Paint(term.Warn, consequences[r.Kind]), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
+		out.Printf("  %s: %s\n", joinWords(r.Kind, r.RuleSet, labelled("takes back", r.TakesBack), r.List, who, other), joinWords(r.terms(), out.Paint(term.Warn, consequences[r.Kind]), marks, out.Paint(term.Bad, labelled("refused:", r.Rejected))))
 		if r.Message != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, "at its approval: "+r.Message+" ("+cmp.Or(r.Rejected, r.Remark)+")"))
 		}
 		for _, d := range r.Also {
-			out.Printf("    also %s\n", words(d.Name, d.Number, d.Person, turn(graded(d.ColourFrom, d.LevelFrom), graded(d.ColourTo, d.LevelTo))))
+			out.Printf("    also %s\n", joinWords(d.Name, d.Number, d.Person, transition(colourWithLevel(d.ColourFrom, d.LevelFrom), colourWithLevel(d.ColourTo, d.LevelTo))))
 		}
 		if r.SampledAt != "" {
-			out.Printf("    swabbed %s\n", words(named("at site", r.Source), "on", local(r.SampledAt)))
+			out.Printf("    swabbed %s\n", joinWords(labelled("at site", r.Source), "on", localTime(r.SampledAt)))
 		}
 		if r.nameless != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, r.nameless))
@@ -162,20 +162,20 @@ func (p *proposal) printRows(out *term.Output) {
 			out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
 		}
 		for _, shared := range r.Shared {
-			out.Printf("    on these documents, before or after: %s\n", words(shared.terms(), named("of", shared.Source)))
+			out.Printf("    on these documents, before or after: %s\n", joinWords(shared.terms(), labelled("of", shared.Source)))
 		}
 		for _, lifted := range r.Lifts {
-			out.Printf("    ends %s\n", words(lifted.terms(), named("of", lifted.Source)))
+			out.Printf("    ends %s\n", joinWords(lifted.terms(), labelled("of", lifted.Source)))
 		}
 		if r.ReplacesOther {
 			out.Printf("    %s\n", out.Paint(term.Warn, "it replaces a restriction of another reason or case: another reference keeps both"))
 		}
 		for _, left := range r.Remains {
-			out.Printf("    %s\n", out.Paint(term.Warn, words("leaves", left.terms(), named("of", left.Source))))
+			out.Printf("    %s\n", out.Paint(term.Warn, joinWords("leaves", left.terms(), labelled("of", left.Source))))
 		}
 		for _, c := range r.Changes {
 			if c.Path != "takes_back" || r.TakesBack == "" {
-				out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(local(c.From), "-"), cmp.Or(local(c.To), "-")))
+				out.Printf("    %s: %s\n", c.Path, transition(cmp.Or(localTime(c.From), "-"), cmp.Or(localTime(c.To), "-")))
 			}
 		}
 		if r.WhatIf != nil {
@@ -193,7 +193,7 @@ func (p *proposal) printRows(out *term.Output) {
 	}
 }
 
-// terms are what a row orders, why, and for how long.
+// terms describes what a row orders, why, and for how long.
 func (r *proposedRow) terms() string {
 	evidence, negatives, lifts, scope := "", "", "", ""
 	if r.Evidence != "" {
@@ -204,7 +204,7 @@ func (r *proposedRow) terms() string {
 		if r.HoursApart > 0 {
 			negatives += fmt.Sprintf(" %d hours apart", r.HoursApart)
 		}
-		if negatives = words(negatives, named("swabbed after", local(r.NegativesAfter))); r.PoolsCount {
+		if negatives = joinWords(negatives, labelled("swabbed after", localTime(r.NegativesAfter))); r.PoolsCount {
 			negatives += " (pools count)"
 		}
 	}
@@ -214,37 +214,39 @@ func (r *proposedRow) terms() string {
 	if r.Scope != "province" {
 		scope = r.Scope
 	}
-	return words(r.Disease, r.Level, named("grade", r.Grade), r.Reason, evidence, named("tube", r.Tube), named("reference", r.Reference), named("in", scope),
-		named("last contact before", local(r.LastContact)), named("from", local(r.From)), named("until", local(r.Until)), negatives, named("lifts", lifts))
+	return joinWords(r.Disease, r.Level, labelled("grade", r.Grade), r.Reason, evidence, labelled("tube", r.Tube), labelled("reference", r.Reference), labelled("in", scope),
+		labelled("last contact before", localTime(r.LastContact)), labelled("from", localTime(r.From)), labelled("until", localTime(r.Until)), negatives, labelled("lifts", lifts))
 }
 
-// words joins those that are not empty.
-func words(all ...string) string { return strings.Join(strings.Fields(strings.Join(all, " ")), " ") }
+// joinWords joins the non-empty strings with single spaces.
+func joinWords(all ...string) string {
+	return strings.Join(strings.Fields(strings.Join(all, " ")), " ")
+}
 
-func named(name, value string) string {
+func labelled(name, value string) string {
 	if value == "" {
 		return ""
 	}
 	return name + " " + value
 }
 
-func turn(from, to string) string {
+func transition(from, to string) string {
 	if from == "" {
 		return ""
 	}
 	return from + " → " + to
 }
 
-// graded is a colour, with the risk level where that has another name.
-func graded(colour, level string) string {
+// colourWithLevel returns the colour, followed by the risk level if that has a different name.
+func colourWithLevel(colour, level string) string {
 	if level == "" || level == colour {
 		return colour
 	}
 	return colour + " (" + level + ")"
 }
 
-// local is a time of an answer in the province's zone.
-func local(text string) string {
+// localTime formats an RFC 3339 time in the province's zone. It returns other text unchanged.
+func localTime(text string) string {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		return text

@@ -37,13 +37,13 @@ func (c *slipCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	told, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: c.Document.document()}).Try(ctx, h.client(""))
+	response, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: c.Document.document()}).Try(ctx, h.client(""))
 	if err != nil {
 		return err
 	}
-	out.Println("slip   " + told.Slip)
-	out.Println("until  " + told.Until)
-	return c.Link.printLink(out, origin+"/#slip="+told.Slip+"&person="+told.Person)
+	out.Println("slip   " + response.Slip)
+	out.Println("until  " + response.Until)
+	return c.Link.printLink(out, origin+"/#slip="+response.Slip+"&person="+response.Person)
 }
 
 type sessionsCommand struct {
@@ -64,29 +64,29 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.End != "" {
 		ending := displayapi.EndSessionsRequest{Person: who.Person, Session: c.End}
 		if c.End == "all" {
-			ending.Session = "others" // an officer has none of them
+			ending.Session = "others" // none of the sessions is the officer's own, so this ends all
 		}
-		told, err := displayapi.EndSessions(ending).Try(ctx, h.client(""))
+		response, err := displayapi.EndSessions(ending).Try(ctx, h.client(""))
 		if err != nil {
 			return err
 		}
-		out.Println(fmt.Sprintf("ended: %d", told.Ended))
-		if told.Unconfirmed {
+		out.Println(fmt.Sprintf("ended: %d", response.Ended))
+		if response.Unconfirmed {
 			out.Println("  the other carrier has not confirmed it, and a lost phone may still show codes there: repeat this when both are in touch")
 		}
 	}
-	told, err := displayapi.ShowSessions(displayapi.ShowSessionsParams{Person: who.Person}).Try(ctx, h.client(""))
+	response, err := displayapi.ShowSessions(displayapi.ShowSessionsParams{Person: who.Person}).Try(ctx, h.client(""))
 	if err != nil {
 		return err
 	}
-	out.Println(fmt.Sprintf("sessions: %d", len(told.Sessions)+told.More))
-	for _, s := range told.Sessions {
+	out.Println(fmt.Sprintf("sessions: %d", len(response.Sessions)+response.More))
+	for _, s := range response.Sessions {
 		out.Println(fmt.Sprintf("%s  %s  %-9s  %s %s", s.Session, s.At, s.Platform, s.Proof, s.Issuer))
 	}
-	if told.More > 0 {
-		out.Println(fmt.Sprintf("  and %d older ones, which --end all ends too", told.More))
+	if response.More > 0 {
+		out.Println(fmt.Sprintf("  and %d older ones, which --end all ends too", response.More))
 	}
-	if told.Unconfirmed {
+	if response.Unconfirmed {
 		out.Println("  the other carrier is not in touch, and may have more")
 	}
 	return nil

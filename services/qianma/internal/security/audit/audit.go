@@ -1,5 +1,5 @@
-// Package audit is `qianma audit`: who looked at whom, who was refused, who granted and
-// approved; and the proof that nobody changed what was written down.
+// Package audit is `qianma audit`. It searches and exports the audit logs, and verifies that they have not
+// been altered.
 package audit
 
 import (
@@ -69,7 +69,7 @@ func open(ctx context.Context, f province.Flags) (*searcher, error) {
 	return &searcher{p.API("", askMax, access.Auditor)}, nil
 }
 
-// search is the answer to GET /v1/audit.
+// search returns the body of GET /v1/audit.
 func (h *searcher) search(ctx context.Context, q nodeapi.SearchAuditParams) ([]byte, error) {
 	search := nodeapi.SearchAudit(q)
 	if q.Person != "" { // only a display knows which documents are joined
@@ -90,7 +90,7 @@ type answer struct {
 	Next    string
 	Persons []string
 	Silent  []string
-	Missing []audit.Gap // nil: the process does not say
+	Missing []audit.Gap // nil from a process of release 0.2
 }
 
 func (c *searchCommand) show(out *term.Output, raw []byte) error {
@@ -98,33 +98,33 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		out.Println(string(raw))
 		return nil
 	}
-	var told answer
-	if err := json.Unmarshal(raw, &told); err != nil {
+	var result answer
+	if err := json.Unmarshal(raw, &result); err != nil {
 		return err
 	}
-	for _, e := range told.Entries {
-		what := []string{term.Time(e.At), e.By, e.Did, e.Person, e.Why}
+	for _, e := range result.Entries {
+		fields := []string{term.Time(e.At), e.By, e.Did, e.Person, e.Why}
 		if e.Code != "" {
-			what = append(what, e.Code)
+			fields = append(fields, e.Code)
 		}
 		if e.Count > 1 {
-			what = append(what, fmt.Sprintf("%d times", e.Count))
+			fields = append(fields, fmt.Sprintf("%d times", e.Count))
 		}
-		out.Println(strings.Join(strings.Fields(strings.Join(what, " ")), " "))
+		out.Println(strings.Join(strings.Fields(strings.Join(fields, " ")), " "))
 	}
-	for _, gap := range told.gaps() {
+	for _, gap := range result.gaps() {
 		out.Println(describe(gap))
 	}
-	if c.Person != "" && told.Persons == nil {
+	if c.Person != "" && result.Persons == nil {
 		out.Println("no display has said which documents are joined to this one: entries under those are missing")
 	}
-	if told.Next != "" {
-		out.Println("the list is cut here; for older entries add: --before " + told.Next)
+	if result.Next != "" {
+		out.Println("the list is cut here; for older entries add: --before " + result.Next)
 	}
 	return nil
 }
 
-// gaps is what may be missing. A process of release 0.2 names the silent processes alone.
+// gaps returns the parts of the logs that may be missing. Release 0.2 reports only unreachable processes.
 func (a *answer) gaps() []audit.Gap {
 	if a.Missing == nil {
 		return audit.Gaps(audit.Query{}, a.Silent, nil)

@@ -33,6 +33,7 @@ type report struct {
 	faults int
 }
 
+// add prints the result for a log with n entries, of which the first from have expired.
 func (r *report) add(name string, from, n int64, fault string, marks []audit.Mark) {
 	if fault != "" {
 		r.faults++
@@ -52,21 +53,21 @@ func (r *report) add(name string, from, n int64, fault string, marks []audit.Mar
 
 // expiredOf is how many entries of the log in a directory have expired.
 func expiredOf(dir string) int64 {
-	c, _ := audit.ReadCut(dir) // Verify says why there is none
+	c, _ := audit.ReadCut(dir) // Verify reports the error
 	return c.Size
 }
 
-// Run reads the files of a data directory, whether or not the province runs; those of several
-// hosts it reads through their supervisors.
+// Run verifies the logs in a data directory, whether or not the province is running. It reads the logs on
+// other hosts through their supervisors.
 func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	r := &report{out: out}
 	hosts, err := fleet.Open(province.Layout(c.Data))
 	switch {
 	case err != nil:
 	case hosts != nil:
-		err = c.remote(ctx, hosts, r)
+		err = c.verifyRemote(ctx, hosts, r)
 	default:
-		err = c.local(r)
+		err = c.verifyLocal(r)
 	}
 	if err == nil && r.faults > 0 {
 		err = problem.New(problem.Conflict, fmt.Sprintf("%d audit logs are changed, missing or out of reach", r.faults),
@@ -75,12 +76,14 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	return err
 }
 
-// of keeps the marks of one log among those of a process.
-func of(log audit.Mark, marks []audit.Mark) []audit.Mark {
+// marksOfLog returns the marks that belong to one log. A process has had several logs if its disk was
+// replaced.
+func marksOfLog(log audit.Mark, marks []audit.Mark) []audit.Mark {
 	return slices.DeleteFunc(slices.Clone(marks), func(m audit.Mark) bool { return m.First != log.First })
 }
 
-// glob is filepath.Glob below the data directory, whose own name is no pattern.
+// glob is filepath.Glob below the data directory. Special characters in the directory's own name are not
+// expanded.
 func (c *verifyCommand) glob(pattern string) []string {
 	names, _ := fs.Glob(os.DirFS(c.Data), pattern) // the patterns are well-formed
 	for i := range names {
@@ -89,7 +92,7 @@ func (c *verifyCommand) glob(pattern string) []string {
 	return names
 }
 
-func (c *verifyCommand) local(r *report) error {
+func (c *verifyCommand) verifyLocal(r *report) error {
 	dirs, marks := map[string]string{}, map[string][]audit.Mark{}
 	for _, dir := range c.glob("*/*/" + localstate.AuditDir) {
 		dirs[filepath.Base(filepath.Dir(dir))] = dir
@@ -114,19 +117,19 @@ func (c *verifyCommand) local(r *report) error {
 			marks[m.Log] = append(marks[m.Log], m)
 		}
 	}
-	copies, err := c.copies(r, marks)
+	copies, err := c.verifyCopies(r, marks)
 	if err != nil {
 		return err
 	}
 	for name := range marks {
 		if dirs[name] == "" && c.belongsHere(name) {
-			dirs[name] = filepath.Join(c.Data, name, localstate.AuditDir) // there is none
+			dirs[name] = filepath.Join(c.Data, name, localstate.AuditDir) // a path that does not exist, so the log is reported as missing
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(dirs)) {
 		if slices.Contains(c.Replaced, name) {
-			own, _ := audit.MarkOf(dirs[name]) // Verify says why there is none
-			marks[name] = of(own, marks[name])
+			own, _ := audit.MarkOf(dirs[name]) // Verify reports the error
+			marks[name] = marksOfLog(own, marks[name])
 		}
 		n, fault, err := audit.Verify(dirs[name], marks[name])
 		if err != nil {
@@ -140,16 +143,16 @@ func (c *verifyCommand) local(r *report) error {
 	return nil
 }
 
-// copies verifies the copies, and adds their marks to those that the logs are held against.
-// It returns the good ones in words, by process.
-func (c *verifyCommand) copies(r *report, marks map[string][]audit.Mark) (map[string][]string, error) {
+// verifyCopies verifies the copies of logs, and adds their marks to marks. It returns descriptions of the
+// valid copies, by process.
+func (c *verifyCommand) verifyCopies(r *report, marks map[string][]audit.Mark) (map[string][]string, error) {
 	good := map[string][]string{}
 	for _, dir := range c.glob("*/*/" + audit.CopiesDir + "/*/*") {
 		name := audit.ProcessOf(filepath.Base(filepath.Dir(dir)))
-		m, _ := audit.MarkOf(dir) // Verify says why there is none
-		seen := of(m, marks[name])
+		m, _ := audit.MarkOf(dir) // Verify reports the error
+		seen := marksOfLog(m, marks[name])
 		for i := range seen {
-			if seen[i].Size > m.Size { // a copy may lag: such a mark speaks of the cut alone
+			if seen[i].Size > m.Size { // a copy may lag, so a later mark only verifies where expired entries were cut
 				seen[i].Size, seen[i].Hash = m.Size, m.Hash
 			}
 		}
@@ -185,13 +188,13 @@ func (c *verifyCommand) belongsHere(name string) bool {
 	return ok
 }
 
-// remote holds each host's logs against the marks on the others.
-func (c *verifyCommand) remote(ctx context.Context, hosts *fleet.Fleet, r *report) error {
+// verifyRemote verifies each host's logs against the marks on the other hosts.
+func (c *verifyCommand) verifyRemote(ctx context.Context, hosts *fleet.Fleet, r *report) error {
 	t, err := topology.Load(province.Layout(c.Data).Topology())
 	if err != nil {
 		return err
 	}
-	// All marks before any log, which then has at least what they saw.
+	// Read all marks before any log, so that each log is at least as long as its marks.
 	var logs []remoteLog
 	marks := map[string][]audit.Mark{}
 	for _, p := range t.Processes {
@@ -213,7 +216,7 @@ func (c *verifyCommand) remote(ctx context.Context, hosts *fleet.Fleet, r *repor
 		seen := marks[log.process]
 		own, fault, err := log.verify(ctx, seen)
 		if err == nil && fault != "" && slices.Contains(c.Replaced, log.process) {
-			seen = of(own, seen)
+			seen = marksOfLog(own, seen)
 			own, fault, err = log.verify(ctx, seen)
 		}
 		if err != nil {
@@ -240,7 +243,7 @@ type remoteLog struct {
 // readMax bounds the reading of one file.
 const readMax = 2 * time.Minute
 
-// read returns a file without a last line that is being written.
+// read returns a file's content, without an incomplete last line.
 func (l remoteLog) read(ctx context.Context, name string) (all []byte, err error) {
 	host, err := l.hosts.HostOf(l.process)
 	if err != nil {

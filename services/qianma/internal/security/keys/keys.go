@@ -1,5 +1,4 @@
-// Package keys is `qianma keys`: which keys sign passes and seal names, and how they are
-// changed.
+// Package keys is `qianma keys`. It lists and rotates the keys that sign access tokens and encrypt names.
 package keys
 
 import (
@@ -71,7 +70,7 @@ func (c *listCommand) Run(out *term.Output) error {
 	return nil
 }
 
-// rings are the keys that seal, newest and older ones.
+// rings are the files of encryption keys. Each holds the current key and the older keys.
 var rings = []struct{ file, what string }{{"contact.key", "names"}, {upload.KeyFile, "rows that wait in the spool"}}
 
 type rotateCommand struct {
@@ -115,7 +114,7 @@ func (c *rotateCommand) Run(ctx context.Context, out *term.Output) error {
 		return c.await(ctx, k, out)
 	case c.Distrust:
 		return err
-	default: // nothing gets in that should not
+	default: // the old key is still trusted, so late delivery is harmless
 		out.Println("note: " + problem.From(err).Message + "\n" + problem.From(err).Fix)
 		return nil
 	}
@@ -124,11 +123,11 @@ func (c *rotateCommand) Run(ctx context.Context, out *term.Output) error {
 // awaitMax is how long running processes get to read the new keys, which they do each second.
 const awaitMax = 10 * time.Second
 
-// await returns when every process that answers accepts a pass of the key that was made last.
+// await returns when every reachable process accepts an access token signed with the newest key.
 func (c *rotateCommand) await(ctx context.Context, k province.Keeper, out *term.Output) error {
 	p, err := province.Find(c.Data)
 	if err != nil {
-		return nil // it has never run
+		return nil // the province has never run
 	}
 	keys, err := access.OpenKeys(k.Secrets(), cmp.Or(c.Carrier, province.Carriers[len(province.Carriers)-1]))
 	if err != nil {
@@ -161,7 +160,7 @@ func (c *rotateCommand) await(ctx context.Context, k province.Keeper, out *term.
 	return nil
 }
 
-// accepts reports whether a process knows the pass, or cannot be asked.
+// accepts reports whether a process accepts the access token. An unreachable process counts as accepting.
 func accepts(ctx context.Context, api *client.Client, subsystem string) bool {
 	self, err := nodeapi.ShowAccess().At(subsystem).Try(ctx, api)
 	return ctx.Err() == nil && (self.Principal != "" || err != nil && !problem.Is(err, problem.PassIssuer))

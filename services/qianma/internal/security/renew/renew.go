@@ -1,6 +1,5 @@
-// Package renew is `qianma renew`: what `qianma up` does by itself while it runs,
-// for provinces whose processes something else keeps, and what an operator may
-// want at once, because a key has become known.
+// Package renew is `qianma renew`. It renews certificates and keys, as a running `qianma up` does
+// automatically. Operators use it when another supervisor runs the processes, or when a key is compromised.
 package renew
 
 import (
@@ -34,7 +33,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	k.All = c.All
-	if err := c.step(out, k); err != nil {
+	if err := c.rotateRequested(out, k); err != nil {
 		return err
 	}
 	done, err := k.Renew(t)
@@ -50,8 +49,8 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return err
 }
 
-// step does what is not due by itself.
-func (c *Command) step(out *term.Output, k province.Keeper) error {
+// rotateRequested applies --token-keys and --authority.
+func (c *Command) rotateRequested(out *term.Output, k province.Keeper) error {
 	if c.TokenKeys {
 		for _, carrier := range province.Carriers {
 			if err := k.Locked(func() error { return token.Replace(k.Secrets(), carrier, time.Now()) }); err != nil {
