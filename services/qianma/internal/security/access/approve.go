@@ -104,8 +104,9 @@ func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
 	shown, absent := 0, []error{}
 	for _, subsystem := range a.subsystems {
 		n, listErr := a.list(ctx, out, subsystem, c.Mine)
+		shown += n
 		// A subsystem may be of an older release, or have no proposals for the caller's role.
-		if shown += n; hasStatus(listErr, http.StatusNotFound) || hasStatus(listErr, http.StatusForbidden) {
+		if hasStatus(listErr, http.StatusNotFound) || hasStatus(listErr, http.StatusForbidden) {
 			absent = append(absent, listErr)
 		} else {
 			err = cmp.Or(err, listErr)
@@ -133,25 +134,35 @@ func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string
 			return shown, err
 		}
 		for _, p := range page.Proposals {
-			var full proposal
-			if p.State == "waiting" && !mine {
-				if err := proposalPage(p.Proposal, "").At(subsystem).TryInto(ctx, a.client(""), &full); err != nil {
-					return shown, err
-				}
-				p = full
-			}
-			a.addNames(ctx, subsystem, &p)
-			a.addColours(ctx, &p)
-			p.printHead(out)
-			if p.printRows(out); p.Next != "" || full.Proposal == "" && p.Count > len(p.Facts) {
-				out.Printf("  all rows: qianma access proposal %s\n", p.Proposal)
+			if err := a.printProposal(ctx, out, subsystem, p, mine); err != nil {
+				return shown, err
 			}
 			shown++
 		}
-		if params.After = page.Next; page.Next == "" {
+		params.After = page.Next
+		if page.Next == "" {
 			return shown, nil
 		}
 	}
+}
+
+func (a *approvals) printProposal(ctx context.Context, out *term.Output, subsystem string, p proposal, mine bool) error {
+	var full proposal
+	if p.State == "waiting" && !mine {
+		if err := proposalPage(p.Proposal, "").At(subsystem).TryInto(ctx, a.client(""), &full); err != nil {
+			return err
+		}
+		p = full
+	}
+	a.addNames(ctx, subsystem, &p)
+	a.addColours(ctx, &p)
+	p.printHead(out)
+	p.printRows(out)
+	isPartialSummary := full.Proposal == "" && p.Count > len(p.Facts)
+	if p.Next != "" || isPartialSummary {
+		out.Printf("  all rows: qianma access proposal %s\n", p.Proposal)
+	}
+	return nil
 }
 
 // addNames fetches from display the names and numbers of the people in a proposal of nucleic. Nucleic stores
@@ -179,7 +190,9 @@ func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal)
 		r := &p.Facts[i]
 		r.Name, r.Number = known[r.Person].Name, cmp.Or(known[r.Person].Number, r.Number)
 		r.OtherName, r.OtherNumber = known[r.Other].Name, cmp.Or(known[r.Other].Number, r.OtherNumber)
-		if !seen[r.Person] && r.Name+r.Number == "" || !seen[r.Other] && r.OtherName+r.OtherNumber == "" {
+		personUnnamed := !seen[r.Person] && r.Name == "" && r.Number == ""
+		otherUnnamed := !seen[r.Other] && r.OtherName == "" && r.OtherNumber == ""
+		if personUnnamed || otherUnnamed {
 			r.nameless = why
 		}
 		seen[r.Person], seen[r.Other] = true, true
@@ -211,12 +224,14 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 	a.addNames(ctx, subsystem, &p)
 	a.addColours(ctx, &p)
 	p.printHead(out)
-	for p.printRows(out); p.Next != ""; p.printRows(out) {
+	p.printRows(out)
+	for p.Next != "" {
 		next := proposalPage(c.Proposal, p.Next).At(subsystem)
 		p = proposal{}
 		if err := next.TryInto(ctx, a.client(""), &p); err != nil {
 			return err
 		}
+		p.printRows(out)
 	}
 	return nil
 }

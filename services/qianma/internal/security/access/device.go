@@ -66,7 +66,10 @@ func deviceKey(dir, grant string) (key ed25519.PrivateKey, reused bool, err erro
 	path := filepath.Join(dir, deviceFile)
 	if raw, err := os.ReadFile(path); !errors.Is(err, os.ErrNotExist) {
 		var saved device
-		if _, err := os.Stat(filepath.Join(dir, passFile)); err == nil || json.Unmarshal(raw, &saved) != nil || saved.Grant != grant || len(saved.Seed) != ed25519.SeedSize {
+		_, statErr := os.Stat(filepath.Join(dir, passFile))
+		enrolled := statErr == nil
+		sameGrant := json.Unmarshal(raw, &saved) == nil && saved.Grant == grant && len(saved.Seed) == ed25519.SeedSize
+		if enrolled || !sameGrant {
 			return nil, false, problem.New(problem.Conflict, "this directory has the key of a device already", "name another with --out")
 		}
 		return ed25519.NewKeyFromSeed(saved.Seed), true, nil

@@ -153,16 +153,33 @@ func (c *revokeCommand) Run(ctx context.Context, out *term.Output) error {
 	carriers := h.province.Names()
 	for _, carrier := range carriers {
 		got, err := nodeapi.Revoke(nodeapi.RevokeRequest{What: c.What, Reason: c.Reason, NoGrant: c.NoGrant}).Try(ctx, h.client(carrier))
-		if failures = append(failures, err); err == nil {
+		failures = append(failures, err)
+		if err == nil {
 			answers = append(answers, got)
 		}
 	}
 	switch {
 	case len(answers) == 0:
-		return failures[max(0, slices.IndexFunc(failures, func(err error) bool { return problem.From(err).Side() == problem.Client }))]
+		// Prefer a refusal of the request to the error of an unreachable carrier.
+		if i := slices.IndexFunc(failures, func(err error) bool { return problem.From(err).Side() == problem.Client }); i >= 0 {
+			return failures[i]
+		}
+		return failures[0]
 	case !slices.ContainsFunc(answers, func(a nodeapi.RevokeResponse) bool { return !a.Unknown }):
 		return desk.ErrNoGrant
 	}
+	missing := printRevoked(out, answers)
+	for i, carrier := range carriers {
+		if failures[i] != nil && slices.ContainsFunc(missing, func(name string) bool { return strings.HasPrefix(name, carrier+"-") }) {
+			err = errors.Join(err, problem.New(problem.Unavailable, "the revocation stands, but "+carrier+" was not told: "+problem.From(failures[i]).Message,
+				"repeat this from a machine that reaches "+carrier+", or wait until the carriers meet"))
+		}
+	}
+	return err
+}
+
+// printRevoked prints how many processes have the revocation. It returns the processes that no carrier reached.
+func printRevoked(out *term.Output, answers []nodeapi.RevokeResponse) []string {
 	all, missing := answers[0].With+1+len(answers[0].Missing), answers[0].Missing
 	for _, a := range answers[1:] {
 		missing = slices.DeleteFunc(missing, func(name string) bool { return !slices.Contains(a.Missing, name) })
@@ -172,11 +189,5 @@ func (c *revokeCommand) Run(ctx context.Context, out *term.Output) error {
 		out.Println("not heard yet: " + strings.Join(missing, ", "))
 		out.Println("those that are cut off accept its passes until they reach one that has heard")
 	}
-	for i, carrier := range carriers {
-		if failures[i] != nil && slices.ContainsFunc(missing, func(name string) bool { return strings.HasPrefix(name, carrier+"-") }) {
-			err = errors.Join(err, problem.New(problem.Unavailable, "the revocation stands, but "+carrier+" was not told: "+problem.From(failures[i]).Message,
-				"repeat this from a machine that reaches "+carrier+", or wait until the carriers meet"))
-		}
-	}
-	return err
+	return missing
 }

@@ -103,7 +103,9 @@ type emergencyCommand struct {
 }
 
 func (c *emergencyCommand) Run(ctx context.Context, out *term.Output) error {
-	if (c.Principal == "") == (c.Confirm == "") || (c.Out == "") != (c.Confirm == "") {
+	requests := c.Principal != "" && c.Confirm == "" && c.Out == ""
+	confirms := c.Principal == "" && c.Confirm != "" && c.Out != ""
+	if !requests && !confirms {
 		return problem.New(problem.Invalid, "it is not clear which of the two operators you are", "the first names the person and a --reason; the second sends --confirm REQUEST --out DIR")
 	}
 	h, err := open(ctx, c.Flags, access.Operator)

@@ -139,57 +139,79 @@ var consequences = map[string]string{
 
 func (p *proposal) printRows(out *term.Output) {
 	for _, r := range p.Facts {
-		who := joinWords(r.Name, r.Number, r.Person, transition(colourWithLevel(r.ColourFrom, r.LevelFrom), colourWithLevel(r.ColourTo, r.LevelTo)))
-		other := labelled("and", joinWords(r.OtherName, r.OtherNumber, r.Other, transition(colourWithLevel(r.OtherFrom, r.OtherLevelFrom), colourWithLevel(r.OtherTo, r.OtherLevelTo))))
-		marks := ""
-		if len(r.Marks) > 0 {
-			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
-		}
-		out.Printf("  %s: %s\n", joinWords(r.Kind, r.RuleSet, labelled("takes back", r.TakesBack), r.List, who, other), joinWords(r.terms(), out.Paint(term.Warn, consequences[r.Kind]), marks, out.Paint(term.Bad, labelled("refused:", r.Rejected))))
-		if r.Message != "" {
-			out.Printf("    %s\n", out.Paint(term.Warn, "at its approval: "+r.Message+" ("+cmp.Or(r.Rejected, r.Remark)+")"))
-		}
-		for _, d := range r.Also {
-			out.Printf("    also %s\n", joinWords(d.Name, d.Number, d.Person, transition(colourWithLevel(d.ColourFrom, d.LevelFrom), colourWithLevel(d.ColourTo, d.LevelTo))))
-		}
-		if r.SampledAt != "" {
-			out.Printf("    swabbed %s\n", joinWords(labelled("at site", r.Source), "on", localTime(r.SampledAt)))
-		}
-		if r.nameless != "" {
-			out.Printf("    %s\n", out.Paint(term.Warn, r.nameless))
-		}
-		if r.Doubtful {
-			out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
-		}
-		for _, shared := range r.Shared {
-			out.Printf("    on these documents, before or after: %s\n", joinWords(shared.terms(), labelled("of", shared.Source)))
-		}
-		for _, lifted := range r.Lifts {
-			out.Printf("    ends %s\n", joinWords(lifted.terms(), labelled("of", lifted.Source)))
-		}
-		if r.ReplacesOther {
-			out.Printf("    %s\n", out.Paint(term.Warn, "it replaces a restriction of another reason or case: another reference keeps both"))
-		}
-		for _, left := range r.Remains {
-			out.Printf("    %s\n", out.Paint(term.Warn, joinWords("leaves", left.terms(), labelled("of", left.Source))))
-		}
-		for _, c := range r.Changes {
-			if c.Path != "takes_back" || r.TakesBack == "" {
-				out.Printf("    %s: %s\n", c.Path, transition(cmp.Or(localTime(c.From), "-"), cmp.Or(localTime(c.To), "-")))
-			}
-		}
-		if r.WhatIf != nil {
-			out.Printf("    %s\n", out.Paint(term.Warn, strings.Join(r.WhatIf.Lines(), "; ")))
-		}
-		if r.CallsOff != "" {
-			out.Printf("    %s\n", out.Paint(term.Warn, "cancels "+r.CallsOff+", which is scheduled: none of its changes begins"))
-		}
-		if r.ReplacedBy != "" {
-			out.Printf("    %s\n", out.Paint(term.Warn, r.ReplacedBy+" is scheduled and replaces all of these rules: these changes end then, unless it has them too"))
-		}
+		r.printSummary(out)
+		r.printPeople(out)
+		r.printRestrictions(out)
+		r.printRuleChanges(out)
 		if r.bySwab != "" {
 			out.Printf("    by this swab alone: %s\n", r.bySwab)
 		}
+	}
+}
+
+// printSummary prints the row's main line, and any remark from its approval.
+func (r *proposedRow) printSummary(out *term.Output) {
+	who := joinWords(r.Name, r.Number, r.Person, transition(colourWithLevel(r.ColourFrom, r.LevelFrom), colourWithLevel(r.ColourTo, r.LevelTo)))
+	other := labelled("and", joinWords(r.OtherName, r.OtherNumber, r.Other, transition(colourWithLevel(r.OtherFrom, r.OtherLevelFrom), colourWithLevel(r.OtherTo, r.OtherLevelTo))))
+	marks := ""
+	if len(r.Marks) > 0 {
+		marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
+	}
+	subject := joinWords(r.Kind, r.RuleSet, labelled("takes back", r.TakesBack), r.List, who, other)
+	effect := joinWords(r.terms(), out.Paint(term.Warn, consequences[r.Kind]), marks, out.Paint(term.Bad, labelled("refused:", r.Rejected)))
+	out.Printf("  %s: %s\n", subject, effect)
+	if r.Message != "" {
+		out.Printf("    %s\n", out.Paint(term.Warn, "at its approval: "+r.Message+" ("+cmp.Or(r.Rejected, r.Remark)+")"))
+	}
+}
+
+// printPeople prints the details that help to identify the affected people.
+func (r *proposedRow) printPeople(out *term.Output) {
+	for _, d := range r.Also {
+		out.Printf("    also %s\n", joinWords(d.Name, d.Number, d.Person, transition(colourWithLevel(d.ColourFrom, d.LevelFrom), colourWithLevel(d.ColourTo, d.LevelTo))))
+	}
+	if r.SampledAt != "" {
+		out.Printf("    swabbed %s\n", joinWords(labelled("at site", r.Source), "on", localTime(r.SampledAt)))
+	}
+	if r.nameless != "" {
+		out.Printf("    %s\n", out.Paint(term.Warn, r.nameless))
+	}
+	if r.Doubtful {
+		out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
+	}
+}
+
+// printRestrictions prints the existing restrictions that the row shares, ends, replaces or leaves.
+func (r *proposedRow) printRestrictions(out *term.Output) {
+	for _, shared := range r.Shared {
+		out.Printf("    on these documents, before or after: %s\n", joinWords(shared.terms(), labelled("of", shared.Source)))
+	}
+	for _, lifted := range r.Lifts {
+		out.Printf("    ends %s\n", joinWords(lifted.terms(), labelled("of", lifted.Source)))
+	}
+	if r.ReplacesOther {
+		out.Printf("    %s\n", out.Paint(term.Warn, "it replaces a restriction of another reason or case: another reference keeps both"))
+	}
+	for _, left := range r.Remains {
+		out.Printf("    %s\n", out.Paint(term.Warn, joinWords("leaves", left.terms(), labelled("of", left.Source))))
+	}
+}
+
+// printRuleChanges prints the changed fields, their predicted effect, and conflicts with scheduled rule sets.
+func (r *proposedRow) printRuleChanges(out *term.Output) {
+	for _, c := range r.Changes {
+		if c.Path != "takes_back" || r.TakesBack == "" {
+			out.Printf("    %s: %s\n", c.Path, transition(cmp.Or(localTime(c.From), "-"), cmp.Or(localTime(c.To), "-")))
+		}
+	}
+	if r.WhatIf != nil {
+		out.Printf("    %s\n", out.Paint(term.Warn, strings.Join(r.WhatIf.Lines(), "; ")))
+	}
+	if r.CallsOff != "" {
+		out.Printf("    %s\n", out.Paint(term.Warn, "cancels "+r.CallsOff+", which is scheduled: none of its changes begins"))
+	}
+	if r.ReplacedBy != "" {
+		out.Printf("    %s\n", out.Paint(term.Warn, r.ReplacedBy+" is scheduled and replaces all of these rules: these changes end then, unless it has them too"))
 	}
 }
 
@@ -204,7 +226,8 @@ func (r *proposedRow) terms() string {
 		if r.HoursApart > 0 {
 			negatives += fmt.Sprintf(" %d hours apart", r.HoursApart)
 		}
-		if negatives = joinWords(negatives, labelled("swabbed after", localTime(r.NegativesAfter))); r.PoolsCount {
+		negatives = joinWords(negatives, labelled("swabbed after", localTime(r.NegativesAfter)))
+		if r.PoolsCount {
 			negatives += " (pools count)"
 		}
 	}

@@ -93,18 +93,7 @@ func (c *verifyCommand) glob(pattern string) []string {
 }
 
 func (c *verifyCommand) verifyLocal(r *report) error {
-	dirs, marks := map[string]string{}, map[string][]audit.Mark{}
-	for _, dir := range c.glob("*/*/" + localstate.AuditDir) {
-		dirs[filepath.Base(filepath.Dir(dir))] = dir
-	}
-	for _, carrier := range province.Carriers { // a process that has ever run has records
-		for _, file := range c.glob(carrier + "/*/" + localstate.Records) {
-			// A restore of release 0.2 gave records to backbones too, which keep no log.
-			if name := filepath.Base(filepath.Dir(file)); slices.Contains(province.Nodes(), province.SubsystemOf(name)) {
-				dirs[name] = filepath.Join(filepath.Dir(file), localstate.AuditDir)
-			}
-		}
-	}
+	dirs, marks := c.findLogs(), map[string][]audit.Mark{}
 	if len(dirs) == 0 {
 		return problem.New(problem.NotFound, "there is no audit log in "+c.Data, "name the data directory of a province with --data")
 	}
@@ -141,6 +130,23 @@ func (c *verifyCommand) verifyLocal(r *report) error {
 		r.add(name, expiredOf(dirs[name]), n, fault, marks[name])
 	}
 	return nil
+}
+
+// findLogs returns, by process, the directories that have or should have an audit log.
+func (c *verifyCommand) findLogs() map[string]string {
+	dirs := map[string]string{}
+	for _, dir := range c.glob("*/*/" + localstate.AuditDir) {
+		dirs[filepath.Base(filepath.Dir(dir))] = dir
+	}
+	for _, carrier := range province.Carriers { // a process that has ever run has records
+		for _, file := range c.glob(carrier + "/*/" + localstate.Records) {
+			// A restore of release 0.2 gave records to backbones too, which keep no log.
+			if name := filepath.Base(filepath.Dir(file)); slices.Contains(province.Nodes(), province.SubsystemOf(name)) {
+				dirs[name] = filepath.Join(filepath.Dir(file), localstate.AuditDir)
+			}
+		}
+	}
+	return dirs
 }
 
 // verifyCopies verifies the copies of logs, and adds their marks to marks. It returns descriptions of the
@@ -195,23 +201,7 @@ func (c *verifyCommand) verifyRemote(ctx context.Context, hosts *fleet.Fleet, r 
 		return err
 	}
 	// Read all marks before any log, so that each log is at least as long as its marks.
-	var logs []remoteLog
-	marks := map[string][]audit.Mark{}
-	for _, p := range t.Processes {
-		if p.Node == "" {
-			continue
-		}
-		log := remoteLog{hosts, p.Name}
-		raw, err := log.read(ctx, localstate.Witnessed)
-		if err != nil {
-			r.add(p.Name, 0, 0, "out of reach: "+problem.From(err).Message, nil)
-			continue
-		}
-		logs = append(logs, log)
-		for _, m := range audit.ParseMarks(raw) {
-			marks[m.Log] = append(marks[m.Log], m)
-		}
-	}
+	logs, marks := readRemoteMarks(ctx, hosts, t, r)
 	for _, log := range logs {
 		seen := marks[log.process]
 		own, fault, err := log.verify(ctx, seen)
@@ -234,6 +224,29 @@ func (c *verifyCommand) verifyRemote(ctx context.Context, hosts *fleet.Fleet, r 
 	return ctx.Err()
 }
 
+// readRemoteMarks returns the reachable logs, and all their marks by the process that they describe. It reports
+// unreachable processes to r.
+func readRemoteMarks(ctx context.Context, hosts *fleet.Fleet, t *topology.Topology, r *report) ([]remoteLog, map[string][]audit.Mark) {
+	var logs []remoteLog
+	marks := map[string][]audit.Mark{}
+	for _, p := range t.Processes {
+		if p.Node == "" {
+			continue
+		}
+		log := remoteLog{hosts, p.Name}
+		raw, err := log.read(ctx, localstate.Witnessed)
+		if err != nil {
+			r.add(p.Name, 0, 0, "out of reach: "+problem.From(err).Message, nil)
+			continue
+		}
+		logs = append(logs, log)
+		for _, m := range audit.ParseMarks(raw) {
+			marks[m.Log] = append(marks[m.Log], m)
+		}
+	}
+	return logs, marks
+}
+
 // remoteLog is the log of a process on another host.
 type remoteLog struct {
 	hosts   *fleet.Fleet
@@ -253,7 +266,8 @@ func (l remoteLog) read(ctx context.Context, name string) (all []byte, err error
 	defer cancel()
 	for {
 		raw, err := host.LocalState(ctx, l.process, name, int64(len(all)))
-		if all = append(all, raw...); err != nil || len(raw) < localstate.Chunk {
+		all = append(all, raw...)
+		if err != nil || len(raw) < localstate.Chunk {
 			return all[:bytes.LastIndexByte(all, '\n')+1], err
 		}
 	}

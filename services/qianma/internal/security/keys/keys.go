@@ -51,8 +51,13 @@ func (c *listCommand) Run(out *term.Output) error {
 		}
 		out.Println(fmt.Sprintf("%s  %-8s since %s  %s", i.ID, i.Carrier, term.Time(i.Since), state))
 	}
+	return printRings(out, k.Secrets())
+}
+
+// printRings lists the encryption keys.
+func printRings(out *term.Output, secrets string) error {
 	for _, r := range rings {
-		ring, err := seal.Load(filepath.Join(k.Secrets(), r.file))
+		ring, err := seal.Load(filepath.Join(secrets, r.file))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // nothing was sealed yet
 		}
@@ -98,6 +103,11 @@ func (c *rotateCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.Names {
 		return k.Locked(func() error { return rotateRings(k.Secrets(), hosts != nil, out) })
 	}
+	return c.rotateIssuers(ctx, k, out)
+}
+
+// rotateIssuers replaces the keys that sign access tokens, and delivers the new keys to the hosts.
+func (c *rotateCommand) rotateIssuers(ctx context.Context, k province.Keeper, out *term.Output) error {
 	for _, carrier := range province.Carriers {
 		if c.Carrier == "" || c.Carrier == carrier {
 			if err := k.RotateIssuer(carrier, c.Distrust); err != nil {
@@ -146,12 +156,8 @@ func (c *rotateCommand) await(ctx context.Context, k province.Keeper, out *term.
 					Endpoints: client.Endpoints{carrier: {subsystem: {url}}}, HTTP: p.Client(nil), Timeout: time.Second,
 					Pass: func(context.Context, *client.Client) (string, error) { return pass, nil },
 				}
-				for !accepts(ctx, api, subsystem) {
-					select {
-					case <-time.After(100 * time.Millisecond):
-					case <-ctx.Done():
-						return problem.New(problem.Unavailable, "the keys are rotated, but "+url+" has not read them", "see its log, and restart it")
-					}
+				if err := awaitProcess(ctx, api, subsystem, url); err != nil {
+					return err
 				}
 			}
 		}
@@ -160,10 +166,23 @@ func (c *rotateCommand) await(ctx context.Context, k province.Keeper, out *term.
 	return nil
 }
 
+// awaitProcess polls the process at url until it accepts api's access token.
+func awaitProcess(ctx context.Context, api *client.Client, subsystem, url string) error {
+	for !accepts(ctx, api, subsystem) {
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case <-ctx.Done():
+			return problem.New(problem.Unavailable, "the keys are rotated, but "+url+" has not read them", "see its log, and restart it")
+		}
+	}
+	return nil
+}
+
 // accepts reports whether a process accepts the access token. An unreachable process counts as accepting.
 func accepts(ctx context.Context, api *client.Client, subsystem string) bool {
 	self, err := nodeapi.ShowAccess().At(subsystem).Try(ctx, api)
-	return ctx.Err() == nil && (self.Principal != "" || err != nil && !problem.Is(err, problem.PassIssuer))
+	unreachable := err != nil && !problem.Is(err, problem.PassIssuer)
+	return ctx.Err() == nil && (self.Principal != "" || unreachable)
 }
 
 func rotateRings(secrets string, onHosts bool, out *term.Output) error {

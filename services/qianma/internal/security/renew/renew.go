@@ -65,20 +65,23 @@ func (c *Command) rotateRequested(out *term.Output, k province.Keeper) error {
 	if k.Insecure {
 		return problem.New(problem.Unsupported, "this province has no CA: its links are plain text", "leave --authority out")
 	}
-	return k.Locked(func() error {
-		a, err := pki.LoadAuthority(k.CA())
-		if err != nil {
-			return err
+	return k.Locked(func() error { return c.rotateAuthority(k) })
+}
+
+// rotateAuthority performs the step of --authority. The caller must hold k's lock.
+func (c *Command) rotateAuthority(k province.Keeper) error {
+	a, err := pki.LoadAuthority(k.CA())
+	if err != nil {
+		return err
+	}
+	switch c.Authority {
+	case "trust":
+		return a.Announce()
+	case "issue":
+		if err := a.TakeOver(); err != nil {
+			return problem.Wrap(err, problem.Conflict, "there is no next CA that could issue", "make it with --authority trust, and give everybody the time to know it")
 		}
-		switch c.Authority {
-		case "trust":
-			return a.Announce()
-		case "issue":
-			if err := a.TakeOver(); err != nil {
-				return problem.Wrap(err, problem.Conflict, "there is no next CA that could issue", "make it with --authority trust, and give everybody the time to know it")
-			}
-			return nil
-		}
-		return a.Retire()
-	})
+		return nil
+	}
+	return a.Retire()
 }
