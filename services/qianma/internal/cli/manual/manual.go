@@ -1,6 +1,5 @@
-// Package manual writes what a system shows of a command before it runs: its page of
-// the manual, and the words that a shell completes. Both are read off the command
-// line's own model, so they name what is there.
+// Package manual generates the man page, the Markdown reference and shell completions. All are derived from
+// kong's model of the command line, so they cannot go out of date.
 package manual
 
 import (
@@ -26,7 +25,7 @@ var shells = map[string]string{
 	"fish": "complete -c qianma -a '(qianma complete -- (commandline -opc)[2..] (commandline -ct) 2>/dev/null)'\n",
 }
 
-// Run writes it.
+// Run prints the requested reference or completion script.
 func (c *Command) Run(out *term.Output, k *kong.Kong) error {
 	switch c.Kind {
 	case "man":
@@ -39,12 +38,12 @@ func (c *Command) Run(out *term.Output, k *kong.Kong) error {
 	return nil
 }
 
-// Complete is what a shell runs at the press of a key.
+// Complete is `qianma complete`, which the completion scripts call.
 type Complete struct {
 	Words []string `arg:"" optional:"" passthrough:""`
 }
 
-// Run prints the words that may stand in place of the last one.
+// Run prints the completions of the last word.
 func (c *Complete) Run(out *term.Output, k *kong.Kong) error {
 	words := c.Words
 	if len(words) > 0 && words[0] == "--" {
@@ -56,34 +55,34 @@ func (c *Complete) Run(out *term.Output, k *kong.Kong) error {
 	return nil
 }
 
-// candidates follows the words down the commands.
-func candidates(at *kong.Node, words []string) (out []string) {
+// candidates returns the completions of the last word: the values of an enum flag, flags, or subcommands.
+func candidates(command *kong.Node, words []string) (out []string) {
 	last := ""
 	if len(words) > 0 {
 		last, words = words[len(words)-1], words[:len(words)-1]
 	}
 	var flags []*kong.Flag
 	for _, w := range append([]string{""}, words...) {
-		for _, c := range at.Children {
+		for _, c := range command.Children {
 			if c.Name == w {
-				at = c
+				command = c
 			}
 		}
 	}
-	for n := at; n != nil; n = n.Parent {
+	for n := command; n != nil; n = n.Parent {
 		flags = append(flags, n.Flags...)
 	}
-	if at.DefaultCmd != nil {
-		flags = append(flags, at.DefaultCmd.Flags...)
+	if command.DefaultCmd != nil {
+		flags = append(flags, command.DefaultCmd.Flags...)
 	}
-	if len(words) > 0 { // the value of a flag with a few of them
+	if len(words) > 0 { // the previous word may be an enum flag
 		for _, f := range flags {
 			if "--"+f.Name == words[len(words)-1] && f.Enum != "" {
-				return starting(strings.Split(f.Enum, ","), last)
+				return withPrefix(strings.Split(f.Enum, ","), last)
 			}
 		}
 	}
-	for _, c := range at.Children {
+	for _, c := range command.Children {
 		if !c.Hidden && !strings.HasPrefix(last, "-") {
 			out = append(out, c.Name)
 		}
@@ -93,34 +92,34 @@ func candidates(at *kong.Node, words []string) (out []string) {
 			out = append(out, "--"+f.Name)
 		}
 	}
-	return starting(out, last)
+	return withPrefix(out, last)
 }
 
-func starting(words []string, with string) []string {
-	words = slices.DeleteFunc(words, func(w string) bool { return w == "" || !strings.HasPrefix(w, with) })
+func withPrefix(words []string, prefix string) []string {
+	words = slices.DeleteFunc(words, func(w string) bool { return w == "" || !strings.HasPrefix(w, prefix) })
 	slices.Sort(words)
 	return slices.Compact(words)
 }
 
 // page writes a page of the manual (man(7)).
 func page(w io.Writer, root *kong.Node) {
-	fmt.Fprintf(w, ".TH QIANMA 1\n.SH NAME\nqianma \\- %s\n.SH SYNOPSIS\n.B qianma\n.I command\n[flags]\n.SH COMMANDS\n", text(strings.ToLower(root.Help[:1])+strings.TrimSuffix(root.Help[1:], ".")))
+	fmt.Fprintf(w, ".TH QIANMA 1\n.SH NAME\nqianma \\- %s\n.SH SYNOPSIS\n.B qianma\n.I command\n[flags]\n.SH COMMANDS\n", escapeTroff(strings.ToLower(root.Help[:1])+strings.TrimSuffix(root.Help[1:], ".")))
 	for _, c := range root.Leaves(true) {
-		fmt.Fprintf(w, ".SS %s\n%s\n", text(strings.TrimPrefix(c.Summary(), "qianma ")), text(c.Help))
+		fmt.Fprintf(w, ".SS %s\n%s\n", escapeTroff(strings.TrimPrefix(c.Summary(), "qianma ")), escapeTroff(c.Help))
 		for _, p := range c.Positional {
-			fmt.Fprintf(w, ".TP\n.I %s\n%s\n", text(p.Name), text(p.Help))
+			fmt.Fprintf(w, ".TP\n.I %s\n%s\n", escapeTroff(p.Name), escapeTroff(p.Help))
 		}
 		for _, f := range c.Flags {
 			if !f.Hidden {
-				fmt.Fprintf(w, ".TP\n.B %s\n%s\n", text(f.String()), text(f.Help))
+				fmt.Fprintf(w, ".TP\n.B %s\n%s\n", escapeTroff(f.String()), escapeTroff(f.Help))
 			}
 		}
 	}
 	fmt.Fprint(w, ".SH FILES\n.TP\n.I /var/lib/qianma\ndata of a host\n")
 }
 
-// text is a line that troff takes as it stands.
-func text(s string) string {
+// escapeTroff returns s as one line that troff prints literally.
+func escapeTroff(s string) string {
 	s = strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n", " ").Replace(s)
 	if strings.HasPrefix(s, ".") || strings.HasPrefix(s, "'") {
 		return `\&` + s

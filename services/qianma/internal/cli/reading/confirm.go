@@ -75,7 +75,7 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 			return f.Options, err
 		}
 	} else if !confirmed {
-		d.say("to keep these answers, add --confirm; to change one, add --answer QUESTION=ANSWER")
+		d.printLine("to keep these answers, add --confirm; to change one, add --answer QUESTION=ANSWER")
 	}
 	if confirmed || c.IsGiven() {
 		f.Options.Profile = d.survey.Profile
@@ -85,12 +85,13 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 	}
 	target = cmp.Or(target, c.pathOf(d.survey.Profile.Name))
 	if err = saveProfile(target, d.survey.Profile); err == nil {
-		d.say("the profile is saved: " + target)
+		d.printLine("the profile is saved: " + target)
 	}
 	return f.Options, err
 }
 
-// dialogue is the survey of one file under the answers so far. It writes to standard error, which leaves standard output to the report.
+// dialogue holds the answers so far, and the survey of the file under those answers. It writes to standard
+// error, because standard output is for the report.
 type dialogue struct {
 	out     *term.Output
 	file    File
@@ -98,7 +99,7 @@ type dialogue struct {
 	survey  *profile.Survey
 }
 
-func (d *dialogue) say(line string) { fmt.Fprintln(d.out.Err, line) }
+func (d *dialogue) printLine(line string) { fmt.Fprintln(d.out.Err, line) }
 
 // answer adds QUESTION=ANSWER pairs, and surveys the file again. Once a survey exists, QUESTION may be a question's
 // number, so numbers work at the prompt but not in --answer. After an error the dialogue is unchanged.
@@ -151,10 +152,10 @@ func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed 
 			if d.survey.Refusal == "" {
 				return true, nil
 			}
-			d.say("the file cannot be read yet: " + d.survey.Refusal)
+			d.printLine("the file cannot be read yet: " + d.survey.Refusal)
 		default:
 			if err := d.answer([]string{line}); err != nil {
-				d.say(err.Error())
+				d.printLine(err.Error())
 			} else if d.survey == nil {
 				return false, nil
 			} else {
@@ -185,7 +186,7 @@ func (d *dialogue) show() {
 		}
 	}
 	if len(rows) > 0 {
-		d.say(strings.Join(append(d.out.Lines([]string{"#", "QUESTION", "ANSWER", "IN THE FILE"}, rows), legends...), "\n"))
+		d.printLine(strings.Join(append(d.out.Lines([]string{"#", "QUESTION", "ANSWER", "IN THE FILE"}, rows), legends...), "\n"))
 	}
 }
 

@@ -1,5 +1,5 @@
-// Package reading has the flags of every command that reads tables: they say what a file
-// itself does not, and settle what it leaves in doubt.
+// Package reading has the flags of every command that reads tables. They supply values that a file lacks, and
+// resolve ambiguous columns.
 package reading
 
 import (
@@ -21,8 +21,8 @@ type Flags struct {
 	Hidden  sheet.Hidden `help:"Rows and worksheets that are hidden, filtered out or struck through: read them, or skip them; default: each such row is rejected." enum:",read,skip" default:"" placeholder:"read|skip"`
 }
 
-// Options are what the flags say of files of some kinds. shared has the values that the
-// command's own flags give to fields; empty ones are left out.
+// Options converts the flags to reading options, and validates --set against kinds. shared has the values that
+// the command's own flags give to fields. Empty values are ignored.
 func (f *Flags) Options(shared map[string]string, kinds ...sheet.Kind) (sheet.Options, error) {
 	opt := sheet.Options{Columns: map[string]string{}, Hidden: f.Hidden}
 	for field, value := range shared {
@@ -39,7 +39,7 @@ func (f *Flags) Options(shared map[string]string, kinds ...sheet.Kind) (sheet.Op
 	if err := readPairs(f.Column, "--column", "HEADER=FIELD", opt.Columns); err != nil {
 		return opt, err
 	}
-	if len(f.Set) == 0 { // an option that is not given is no part of an upload's identity
+	if len(f.Set) == 0 { // leave Set nil, so that it does not affect the upload's identity
 		return opt, nil
 	}
 	opt.Set = map[string]string{}
@@ -49,7 +49,7 @@ func (f *Flags) Options(shared map[string]string, kinds ...sheet.Kind) (sheet.Op
 	return opt, opt.Check(kinds...)
 }
 
-// readColumns adds what a file of --columns says.
+// readColumns loads the file of --columns, which is a profile or a map from headers to fields.
 func readColumns(path string, opt *sheet.Options) error {
 	if path == "" {
 		return nil
@@ -68,7 +68,7 @@ func readColumns(path string, opt *sheet.Options) error {
 	return nil
 }
 
-// readPairs adds what a repeated flag says.
+// readPairs parses the NAME=VALUE pairs of a repeated flag into to. flag and form are used in errors.
 func readPairs(pairs []string, flag, form string, to map[string]string) error {
 	seen := map[string]bool{}
 	for _, pair := range pairs {

@@ -17,7 +17,7 @@ type Store struct {
 	Profiles string `help:"Folder of the profiles that were confirmed here; default: DATA/spool/profiles." type:"path" placeholder:"DIR"`
 }
 
-// Within gives the store its default place in a data directory.
+// Within sets the default folder, inside the data directory, unless --profiles is given.
 func (s *Store) Within(data string) {
 	s.Profiles = cmp.Or(s.Profiles, filepath.Join(data, "spool", "profiles"))
 }

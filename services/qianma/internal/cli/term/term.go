@@ -1,9 +1,9 @@
-// Package term writes for people: aligned tables, colours where they can be
-// seen, and a block of lines that is painted again in place.
+// Package term formats output for terminals: aligned tables, colours, and blocks of lines that are redrawn in
+// place.
 //
-// Colour goes to terminals only and honours NO_COLOR; what a colour says is
-// always said in words too. Widths are those of a terminal's cells, so Chinese
-// text stays in its columns. Whatever else is printed is only shown, never obeyed (text.go).
+// Colour is used only on terminals, honours NO_COLOR, and never carries information alone. Widths are measured
+// in terminal cells, so that Chinese text stays aligned. Control sequences in printed text are neutralized
+// (text.go).
 package term
 
 import (
@@ -18,15 +18,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Output is where a command writes: what was asked for to Out, what happens
-// meanwhile to Err. It is for one goroutine at a time.
+// Output is where a command writes: results to Out, and progress and warnings to Err. It is not safe for
+// concurrent use.
 type Output struct {
 	Out, Err io.Writer
 	// TTY says that Out is a terminal: lines may be painted again.
 	TTY bool
 	// Colour says that Out shows colours.
 	Colour  bool
-	painted int
+	painted int // the number of lines of the last Repaint
 }
 
 // New returns an Output over the two writers, each with a Filter.
@@ -58,8 +58,8 @@ func (o *Output) Width() int {
 // Println writes a line to Out.
 func (o *Output) Println(a ...any) { fmt.Fprintln(o.Out, a...) }
 
-// Printf writes to Out. A string among the values becomes a Line, so that only the format begins
-// lines; the format "%s" alone prints a whole document.
+// Printf writes to Out. String arguments pass through Line, so that only the format can start a new line. As
+// an exception, the format "%s" prints a whole document.
 func (o *Output) Printf(format string, a ...any) {
 	values := slices.Clone(a)
 	for i, v := range values {
@@ -77,7 +77,7 @@ func (o *Output) JSON(v any) error {
 	return enc.Encode(v)
 }
 
-// Tone is what a colour means here.
+// Tone is the meaning of a colour.
 type Tone int
 
 // The tones.
@@ -101,8 +101,7 @@ func (o *Output) Paint(t Tone, s string) string {
 	return tone + codes[t] + s + tone + "0m"
 }
 
-// Repaint writes the lines over those of the call before; without a terminal
-// it writes nothing.
+// Repaint overwrites the lines of the previous call. It writes nothing unless Out is a terminal.
 func (o *Output) Repaint(lines []string) {
 	if !o.TTY {
 		return
@@ -115,7 +114,7 @@ func (o *Output) Repaint(lines []string) {
 	for _, line := range lines {
 		b.WriteString("\r\x1b[2K" + string(harmless([]byte(Clip(Line(line), width-1)))) + "\n")
 	}
-	// A block that shrank leaves nothing of the longer one below it.
+	// Erase the rest of the screen, in case the block has shrunk.
 	b.WriteString("\x1b[J")
 	o.painted = len(lines)
 	_, _ = io.WriteString(unfiltered(o.Out), b.String())
@@ -124,8 +123,7 @@ func (o *Output) Repaint(lines []string) {
 // Keep leaves what was painted on the screen; the next Repaint begins below.
 func (o *Output) Keep() { o.painted = 0 }
 
-// Table writes rows in columns. Columns whose head begins with '>' stand to the
-// right.
+// Table writes rows in columns. A column whose header begins with '>' is right-aligned.
 func (o *Output) Table(head []string, rows [][]string) {
 	for _, line := range o.Lines(head, rows) {
 		fmt.Fprintln(o.Out, line)
@@ -167,13 +165,13 @@ func (o *Output) Lines(head []string, rows [][]string) []string {
 	return lines
 }
 
-// Cells is how many cells of a terminal the text takes: escape sequences none,
-// East Asian wide characters two.
+// Cells returns the width of s in terminal cells. Escape sequences take none, and East Asian wide characters
+// two.
 func Cells(s string) int {
 	n := 0
 	for i := 0; i < len(s); {
 		if s[i] == 0x1b {
-			i += escape(s[i:])
+			i += escapeLen(s[i:])
 			continue
 		}
 		r, size := utf8.DecodeRuneInString(s[i:])
@@ -192,7 +190,7 @@ func Clip(s string, n int) string {
 	used := 0
 	for i := 0; i < len(s); {
 		if s[i] == 0x1b {
-			w := escape(s[i:])
+			w := escapeLen(s[i:])
 			b.WriteString(s[i : i+w])
 			i += w
 			continue
@@ -206,14 +204,15 @@ func Clip(s string, n int) string {
 	return b.String() + "…"
 }
 
-// escape is the length of the sequence at the front of s.
-func escape(s string) int {
+// escapeLen returns the length of the escape sequence at the start of s.
+func escapeLen(s string) int {
 	if i := strings.IndexByte(s, 'm'); i > 0 {
 		return i + 1
 	}
 	return 1
 }
 
+// cell returns the width of r in terminal cells.
 func cell(r rune) int {
 	wide := r >= 0x1100 && (r <= 0x115f || r >= 0x2e80 && r <= 0xa4cf || r >= 0xac00 && r <= 0xd7a3 ||
 		r >= 0xf900 && r <= 0xfaff || r >= 0xfe30 && r <= 0xfe6f || r >= 0xff00 && r <= 0xff60 ||

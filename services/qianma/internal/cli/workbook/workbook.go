@@ -1,6 +1,5 @@
-// Package workbook writes tables of text as .xlsx files. Rows go to disk as they come,
-// so memory does not grow with them; what looks like a number, a day or a formula stays
-// the text that it is.
+// Package workbook writes tables of text as .xlsx files. Rows are streamed to disk, so memory use stays
+// constant. All cells are text, even if they look like numbers, dates or formulas.
 package workbook
 
 import (
@@ -11,29 +10,28 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// Writer writes one workbook: a header, and rows below it. Rows that a sheet has no
-// room for go to a next one, under the same header.
+// Writer writes one workbook with a header and rows. When a sheet is full, it starts another with the same
+// header.
 type Writer struct {
-	file  *os.File
-	book  *excelize.File
-	sheet *excelize.StreamWriter
-	temp  string
-	text  int // the style of text cells
-	rows  int // on the sheet
-	head  []string
-	count int // of sheets
+	file      *os.File
+	book      *excelize.File
+	sheet     *excelize.StreamWriter
+	temp      string
+	textStyle int
+	rows      int // rows on the current sheet
+	head      []string
+	sheets    int
 }
 
 // textFormat is the number format "@": what is typed into such a cell stays as it is.
 const textFormat = 49
 
-// New writes into file, and closes it at the end. temp is a directory, of nobody else,
-// for what is not there yet; "": the system's. Nothing is left in it when the process is
-// killed.
+// New returns a Writer for file, which Close closes. temp is a private directory for temporary files, which
+// are unlinked early so that a crash leaves nothing there. If temp is empty, the system's directory is used.
 func New(file *os.File, temp string) (*Writer, error) {
 	w := &Writer{file: file, temp: temp, book: excelize.NewFile(excelize.Options{TmpDir: temp})}
 	var err error
-	w.text, err = w.book.NewStyle(&excelize.Style{NumFmt: textFormat})
+	w.textStyle, err = w.book.NewStyle(&excelize.Style{NumFmt: textFormat})
 	return w, err
 }
 
@@ -43,19 +41,19 @@ func (w *Writer) Write(cells []string) error {
 		w.head = cells
 	}
 	if w.sheet == nil || w.rows == excelize.TotalRows {
-		if err := w.next(); err != nil {
+		if err := w.startSheet(); err != nil {
 			return err
 		}
-		if w.count > 1 {
-			if err := w.put(w.head); err != nil {
+		if w.sheets > 1 {
+			if err := w.writeRow(w.head); err != nil {
 				return err
 			}
 		}
 	}
-	return w.put(cells)
+	return w.writeRow(cells)
 }
 
-func (w *Writer) put(cells []string) error {
+func (w *Writer) writeRow(cells []string) error {
 	w.rows++
 	at, err := excelize.CoordinatesToCellName(1, w.rows)
 	if err != nil {
@@ -63,19 +61,19 @@ func (w *Writer) put(cells []string) error {
 	}
 	row := make([]any, len(cells))
 	for i, cell := range cells {
-		row[i] = excelize.Cell{StyleID: w.text, Value: cell}
+		row[i] = excelize.Cell{StyleID: w.textStyle, Value: cell}
 	}
-	if err := w.sheet.SetRow(at, row); err != nil || w.rows%unnamed != 0 || w.temp == "" {
+	if err := w.sheet.SetRow(at, row); err != nil || w.rows%unlinkEvery != 0 || w.temp == "" {
 		return err
 	}
-	return w.unname()
+	return w.unlinkTempFiles()
 }
 
-// unnamed is after how many rows the names of new temporary files are taken away.
-const unnamed = 500
+// unlinkEvery is the number of rows between calls of unlinkTempFiles.
+const unlinkEvery = 500
 
-// unname takes the names of excelize's temporary files away: it holds them open.
-func (w *Writer) unname() error {
+// unlinkTempFiles unlinks excelize's temporary files. Excelize keeps them open, and so can still use them.
+func (w *Writer) unlinkTempFiles() error {
 	left, err := filepath.Glob(filepath.Join(w.temp, "excelize-*"))
 	for _, path := range left {
 		err = errors.Join(err, os.Remove(path))
@@ -83,16 +81,16 @@ func (w *Writer) unname() error {
 	return err
 }
 
-// next begins a sheet; a workbook opens with an empty one.
-func (w *Writer) next() error {
+// startSheet flushes the current sheet, if any, and starts the next.
+func (w *Writer) startSheet() error {
 	if w.sheet != nil {
 		if err := w.sheet.Flush(); err != nil {
 			return err
 		}
 	}
-	w.count++
+	w.sheets++
 	w.rows = 0
-	name := "Sheet" + string(rune('0'+w.count))
+	name := "Sheet" + string(rune('0'+w.sheets))
 	if _, err := w.book.NewSheet(name); err != nil {
 		return err
 	}
