@@ -61,20 +61,8 @@ func candidates(command *kong.Node, words []string) (out []string) {
 	if len(words) > 0 {
 		last, words = words[len(words)-1], words[:len(words)-1]
 	}
-	var flags []*kong.Flag
-	for _, w := range append([]string{""}, words...) {
-		for _, c := range command.Children {
-			if c.Name == w {
-				command = c
-			}
-		}
-	}
-	for n := command; n != nil; n = n.Parent {
-		flags = append(flags, n.Flags...)
-	}
-	if command.DefaultCmd != nil {
-		flags = append(flags, command.DefaultCmd.Flags...)
-	}
+	command = findCommand(command, words)
+	flags := flagsInScope(command)
 	if len(words) > 0 { // the previous word may be an enum flag
 		for _, f := range flags {
 			if "--"+f.Name == words[len(words)-1] && f.Enum != "" {
@@ -93,6 +81,29 @@ func candidates(command *kong.Node, words []string) (out []string) {
 		}
 	}
 	return withPrefix(out, last)
+}
+
+// findCommand descends from command through the words that name subcommands.
+func findCommand(command *kong.Node, words []string) *kong.Node {
+	for _, w := range append([]string{""}, words...) {
+		for _, c := range command.Children {
+			if c.Name == w {
+				command = c
+			}
+		}
+	}
+	return command
+}
+
+// flagsInScope returns the flags of a command, of its ancestors and of its default subcommand.
+func flagsInScope(command *kong.Node) (flags []*kong.Flag) {
+	for n := command; n != nil; n = n.Parent {
+		flags = append(flags, n.Flags...)
+	}
+	if command.DefaultCmd != nil {
+		flags = append(flags, command.DefaultCmd.Flags...)
+	}
+	return flags
 }
 
 func withPrefix(words []string, prefix string) []string {

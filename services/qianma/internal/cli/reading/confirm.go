@@ -70,7 +70,8 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 		return f.Options, nil
 	}
 	confirmed := c.Confirm || c.SaveProfile != ""
-	if d.show(); keyboard != nil {
+	d.show()
+	if keyboard != nil {
 		if confirmed, err = d.ask(ctx, bufio.NewScanner(keyboard)); err != nil {
 			return f.Options, err
 		}
@@ -131,16 +132,9 @@ func (d *dialogue) answer(pairs []string) error {
 func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed bool, err error) {
 	for {
 		fmt.Fprint(d.out.Err, "y: confirm; NUMBER=ANSWER: change; n: go on without confirming; q: quit > ")
-		typed := make(chan bool, 1)
-		go func() { typed <- keyboard.Scan() }() // a read of the terminal cannot be cancelled; it ends with the process
-		line := "q"
-		select {
-		case <-ctx.Done():
-			return false, ctx.Err()
-		case ok := <-typed:
-			if ok {
-				line = strings.TrimSpace(keyboard.Text())
-			}
+		line, err := readLine(ctx, keyboard)
+		if err != nil {
+			return false, err
 		}
 		switch strings.ToLower(line) {
 		case "":
@@ -162,6 +156,21 @@ func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed 
 				d.show()
 			}
 		}
+	}
+}
+
+// readLine returns the next line of input, or "q" at the end of the input.
+func readLine(ctx context.Context, keyboard *bufio.Scanner) (string, error) {
+	typed := make(chan bool, 1)
+	go func() { typed <- keyboard.Scan() }() // a read of the terminal cannot be cancelled; it ends with the process
+	select {
+	case <-ctx.Done():
+		return "", ctx.Err()
+	case ok := <-typed:
+		if !ok {
+			return "q", nil
+		}
+		return strings.TrimSpace(keyboard.Text()), nil
 	}
 }
 

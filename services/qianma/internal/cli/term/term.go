@@ -196,7 +196,8 @@ func Clip(s string, n int) string {
 			continue
 		}
 		r, size := utf8.DecodeRuneInString(s[i:])
-		if used += cell(r); used < n {
+		used += cell(r)
+		if used < n {
 			b.WriteString(s[i : i+size])
 		}
 		i += size
@@ -214,10 +215,15 @@ func escapeLen(s string) int {
 
 // cell returns the width of r in terminal cells.
 func cell(r rune) int {
-	wide := r >= 0x1100 && (r <= 0x115f || r >= 0x2e80 && r <= 0xa4cf || r >= 0xac00 && r <= 0xd7a3 ||
-		r >= 0xf900 && r <= 0xfaff || r >= 0xfe30 && r <= 0xfe6f || r >= 0xff00 && r <= 0xff60 ||
-		r >= 0xffe0 && r <= 0xffe6 || r >= 0x20000 && r <= 0x3fffd)
-	if wide {
+	switch {
+	case r >= 0x1100 && r <= 0x115f, // Hangul Jamo
+		r >= 0x2e80 && r <= 0xa4cf,   // CJK radicals to Yi
+		r >= 0xac00 && r <= 0xd7a3,   // Hangul syllables
+		r >= 0xf900 && r <= 0xfaff,   // CJK compatibility ideographs
+		r >= 0xfe30 && r <= 0xfe6f,   // CJK compatibility and small forms
+		r >= 0xff00 && r <= 0xff60,   // fullwidth forms
+		r >= 0xffe0 && r <= 0xffe6,   // fullwidth signs
+		r >= 0x20000 && r <= 0x3fffd: // supplementary ideographs
 		return 2
 	}
 	return 1

@@ -63,8 +63,11 @@ func (w *Writer) writeRow(cells []string) error {
 	for i, cell := range cells {
 		row[i] = excelize.Cell{StyleID: w.textStyle, Value: cell}
 	}
-	if err := w.sheet.SetRow(at, row); err != nil || w.rows%unlinkEvery != 0 || w.temp == "" {
+	if err := w.sheet.SetRow(at, row); err != nil {
 		return err
+	}
+	if w.temp == "" || w.rows%unlinkEvery != 0 {
+		return nil
 	}
 	return w.unlinkTempFiles()
 }
