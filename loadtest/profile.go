@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/loadtest/internal/crash"
 	"qianma/services/client"
 )
@@ -37,6 +38,8 @@ func (c *RunCommand) profileProcesses(ctx context.Context, s System) func() {
 	if c.Unmetered {
 		return wg.Wait
 	}
+	transport := &http.Transport{TLSClientConfig: s.Endpoints.TLS(), DisableKeepAlives: true}
+	sre := &http.Client{Transport: s.Endpoints.Passes().Transport(transport, access.SRE)}
 	for carrier, subsystems := range s.Endpoints.Carriers {
 		for subsystem, bases := range subsystems {
 			for i, base := range bases {
@@ -44,7 +47,7 @@ func (c *RunCommand) profileProcesses(ctx context.Context, s System) func() {
 				url := fmt.Sprintf("%s/debug/pprof/profile?seconds=%d", base, int(length.Seconds()))
 				wg.Go(func() {
 					defer crash.Guard()
-					fetchProfile(ctx, url, path, wait, length+30*time.Second)
+					fetchProfile(ctx, sre, url, path, wait, length+30*time.Second)
 				})
 			}
 		}
@@ -78,13 +81,13 @@ func profileSelf(ctx context.Context, path string, wait, length time.Duration) {
 	}
 }
 
-func fetchProfile(ctx context.Context, url, path string, wait, limit time.Duration) {
+func fetchProfile(ctx context.Context, sre *http.Client, url, path string, wait, limit time.Duration) {
 	if !sleep(ctx, wait) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if res, err := client.Send(ctx, http.DefaultClient, url, client.Request{}); err == nil && os.WriteFile(path, res.Body, 0o666) != nil {
+	if res, err := client.Send(ctx, sre, url, client.Request{}); err == nil && os.WriteFile(path, res.Body, 0o666) != nil {
 		_ = os.Remove(path)
 	}
 }
