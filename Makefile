@@ -379,7 +379,7 @@ bench-compare: ## micro-benchmarks of BASE=<revision> and of this tree, compared
 	@GOFLAGS="$$GOFLAGS $(OPTIMISE)" loadtest/bench-compare
 
 .PHONY: profile
-profile: ## measure services/province.pgo anew, which optimises builds; four minutes
+profile: build ## measure services/province.pgo anew, which optimises builds; four minutes
 	@services/profile
 
 .PHONY: bench-audit
