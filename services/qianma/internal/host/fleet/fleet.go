@@ -146,15 +146,12 @@ func unreached(h province.Host, s control.Selector) (out []control.Process) {
 // DoEach applies a verb on every host that has processes of the selector.
 func (f *Fleet) DoEach(ctx context.Context, s control.Selector, v control.Verb) ([]control.Process, error) {
 	answers := make([][]control.Process, len(f.Hosts))
-	asked := false
-	for _, h := range f.Hosts {
-		asked = asked || len(unreached(h, s)) > 0
-	}
+	asked := slices.ContainsFunc(f.Hosts, func(h province.Host) bool { return runsAny(h, s) })
 	if !asked {
 		return nil, problem.New(problem.NotFound, "no process matches "+s.String(), "qianma processes lists names, carriers and subsystems")
 	}
 	err := f.each(func(i int, h province.Host, c *control.Client) (err error) {
-		if len(unreached(h, s)) > 0 {
+		if runsAny(h, s) {
 			answers[i], err = c.DoEach(ctx, s, v)
 		}
 		return err
@@ -162,10 +159,15 @@ func (f *Fleet) DoEach(ctx context.Context, s control.Selector, v control.Verb) 
 	return slices.Concat(answers...), err
 }
 
+// runsAny reports whether the selector matches a process of the host.
+func runsAny(h province.Host, s control.Selector) bool {
+	return slices.ContainsFunc(h.Processes, func(name string) bool { return s.Match(name, h.Carrier, province.SubsystemOf(name)) })
+}
+
 func (f *Fleet) holds(s control.Selector, do func(c *control.Client) ([]control.Hold, error)) ([]control.Hold, error) {
 	answers := make([][]control.Hold, len(f.Hosts))
 	err := f.each(func(i int, h province.Host, c *control.Client) (err error) {
-		if len(unreached(h, s)) > 0 {
+		if runsAny(h, s) {
 			answers[i], err = do(c)
 		}
 		return err

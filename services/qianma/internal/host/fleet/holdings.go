@@ -84,6 +84,11 @@ func Judge(ctx context.Context, l province.Layout, hosts []Holding) error {
 	if l.Restoring() || slices.ContainsFunc(hosts, func(h Holding) bool { return h.Answers }) {
 		return ctx.Err()
 	}
+	return refuseForeignCA(ctx, l, hosts)
+}
+
+// refuseForeignCA fails if a supervisor presents a certificate that no CA of this directory has signed.
+func refuseForeignCA(ctx context.Context, l province.Layout, hosts []Holding) error {
 	foreign := make([]string, len(hosts))
 	var wg sync.WaitGroup
 	for i, h := range hosts {

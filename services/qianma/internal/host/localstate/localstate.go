@@ -80,7 +80,9 @@ const Chunk = 2 << 20
 // Read returns Records, Witnessed or a segment from an offset on. A file that is not there is empty.
 func Read(dir, name string, offset int64) ([]byte, error) {
 	parent, base := filepath.Split(name)
-	if known := name == Records || name == Witnessed || parent == AuditDir+"/" && IsSegment(base); !known || offset < 0 {
+	isSegment := parent == AuditDir+"/" && IsSegment(base)
+	known := name == Records || name == Witnessed || isSegment
+	if !known || offset < 0 {
 		return nil, problem.New(problem.Invalid, "a backup holds no such part of a process's files", "use the same release of qianma on all machines")
 	}
 	f, err := os.Open(filepath.Join(dir, name))

@@ -171,7 +171,8 @@ func (k *keeper) start(ctx context.Context) error {
 		if k.child == nil && k.restarts > tries {
 			failed = problem.New(problem.Unavailable, k.spec.Name+" "+k.reason, "look at "+k.spec.Log)
 		}
-		return k.child != nil && k.child != old || failed != nil
+		started := k.child != nil && k.child != old
+		return started || failed != nil
 	})
 	return errors.Join(err, failed)
 }

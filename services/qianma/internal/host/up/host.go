@@ -188,15 +188,7 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	if t.IsClosed() {
 		k.log.Info("the province was closed: no process starts")
 	}
-	gone := false
-	select {
-	case <-desk.delivered:
-		again = true
-	case <-k.leave:
-		gone = true
-	case <-desk.shutdown:
-	case <-ctx.Done():
-	}
+	again, gone := k.awaitEvent(ctx, desk)
 	cancel()
 	work.Wait()
 	stop()
@@ -213,6 +205,20 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	}
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyStopping)
 	return false, s.Close(context.Background())
+}
+
+// awaitEvent blocks until a delivery arrives, a signal asks the supervisor to exit without stopping its
+// processes, or the host shuts down. Both results are false for a shutdown.
+func (k *housekeeper) awaitEvent(ctx context.Context, d *desk) (delivered, signalled bool) {
+	select {
+	case <-d.delivered:
+		return true, false
+	case <-k.leave:
+		return false, true
+	case <-d.shutdown:
+	case <-ctx.Done():
+	}
+	return false, false
 }
 
 // errLeft ends a supervisor that gave its processes up. It is a failure, so that the
@@ -337,14 +343,7 @@ func (d *desk) handler() http.Handler {
 	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, _ *http.Request) {
 		supervise.Answer(w, doctor.Look(d.t.Layout, d.processes()), nil)
 	})
-	mux.HandleFunc("GET /logs/{name}", func(w http.ResponseWriter, r *http.Request) {
-		name := r.PathValue("name")
-		if name != "supervisor" && !slices.Contains(d.t.Host.Processes, name) {
-			supervise.Answer(w, nil, problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names"))
-			return
-		}
-		supervise.Answer(w, control.Tail(filepath.Join(d.t.Logs(), name+".log")), nil)
-	})
+	mux.HandleFunc("GET /logs/{name}", d.serveLog)
 	mux.HandleFunc("GET /state/{name}", func(w http.ResponseWriter, r *http.Request) {
 		v, err := localState(d.t, r.PathValue("name"), r.URL.Query())
 		supervise.Answer(w, v, err)
@@ -352,24 +351,7 @@ func (d *desk) handler() http.Handler {
 	mux.HandleFunc("PUT /builds/{build}", func(w http.ResponseWriter, r *http.Request) {
 		supervise.Answer(w, struct{}{}, d.t.Unpack(r.Context(), r.PathValue("build"), r.Body))
 	})
-	mux.HandleFunc("POST /processes/{name}/build/{build}", func(w http.ResponseWriter, r *http.Request) {
-		name := r.PathValue("name")
-		err := problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names")
-		if !slices.Contains(d.t.Host.Processes, name) {
-			supervise.Answer(w, nil, err)
-			return
-		}
-		if err := d.t.Run(name, r.PathValue("build"), d.bin); err != nil {
-			supervise.Answer(w, nil, err)
-			return
-		}
-		verb := control.Restart
-		if p, ok := d.t.Topology.Find(name); ok && !d.t.Stale(p) {
-			verb = control.Start // it runs that very program
-		}
-		p, failed := d.s.Do(r.Context(), name, verb)
-		supervise.Answer(w, p, failed)
-	})
+	mux.HandleFunc("POST /processes/{name}/build/{build}", d.serveUseBuild)
 	mux.HandleFunc("DELETE /stores/{name}", func(w http.ResponseWriter, r *http.Request) {
 		supervise.Answer(w, struct{}{}, d.empty(r.Context(), r.PathValue("name")))
 	})
@@ -384,26 +366,61 @@ func (d *desk) handler() http.Handler {
 		f, err := province.Layout(d.t.Layout.Parcel()).Fingerprints()
 		supervise.Answer(w, f, err)
 	})
-	mux.HandleFunc("DELETE /parcel", func(w http.ResponseWriter, _ *http.Request) {
-		err := os.Remove(d.t.Layout.Parcel())
-		supervise.Answer(w, struct{}{}, err)
-		if err == nil {
-			signalOnce(d.shutdown)
-		}
-	})
-	mux.HandleFunc("PUT /parcels/{digest}", func(w http.ResponseWriter, r *http.Request) {
-		err := province.Receive(string(d.t.Layout), r.PathValue("digest"), r.Body)
-		supervise.Answer(w, struct{}{}, err)
-		if err == nil {
-			signalOnce(d.delivered)
-		}
-	})
+	mux.HandleFunc("DELETE /parcel", d.serveDismiss)
+	mux.HandleFunc("PUT /parcels/{digest}", d.serveDelivery)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet {
 			d.log.Info("asked for "+r.Method+" "+r.URL.Path, "from", r.RemoteAddr)
 		}
 		mux.ServeHTTP(w, r)
 	})
+}
+
+func (d *desk) serveLog(w http.ResponseWriter, r *http.Request) {
+	name := r.PathValue("name")
+	if name != "supervisor" && !slices.Contains(d.t.Host.Processes, name) {
+		supervise.Answer(w, nil, problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names"))
+		return
+	}
+	supervise.Answer(w, control.Tail(filepath.Join(d.t.Logs(), name+".log")), nil)
+}
+
+// serveUseBuild switches a process to another build, and restarts the process if its files have changed.
+func (d *desk) serveUseBuild(w http.ResponseWriter, r *http.Request) {
+	name := r.PathValue("name")
+	err := problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names")
+	if !slices.Contains(d.t.Host.Processes, name) {
+		supervise.Answer(w, nil, err)
+		return
+	}
+	if err := d.t.Run(name, r.PathValue("build"), d.bin); err != nil {
+		supervise.Answer(w, nil, err)
+		return
+	}
+	verb := control.Restart
+	if p, ok := d.t.Topology.Find(name); ok && !d.t.Stale(p) {
+		verb = control.Start // it runs that very program
+	}
+	p, failed := d.s.Do(r.Context(), name, verb)
+	supervise.Answer(w, p, failed)
+}
+
+// serveDismiss removes the parcel, so that nothing starts at the next boot, and shuts the host down.
+func (d *desk) serveDismiss(w http.ResponseWriter, _ *http.Request) {
+	err := os.Remove(d.t.Layout.Parcel())
+	supervise.Answer(w, struct{}{}, err)
+	if err == nil {
+		signalOnce(d.shutdown)
+	}
+}
+
+// serveDelivery stores a new parcel, and makes the supervisor reload.
+func (d *desk) serveDelivery(w http.ResponseWriter, r *http.Request) {
+	err := province.Receive(string(d.t.Layout), r.PathValue("digest"), r.Body)
+	supervise.Answer(w, struct{}{}, err)
+	if err == nil {
+		signalOnce(d.delivered)
+	}
 }
 
 // empty has a backbone begin anew. What it holds is a way for facts, and never the only

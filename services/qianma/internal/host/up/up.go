@@ -235,15 +235,7 @@ func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home
 	serving.Go(func() { _ = server.Serve(listener) })
 
 	scene := newScene(out, events, began)
-	if home.Moved {
-		scene.say("the remembered ports were taken by others: the province has moved to new ones")
-	}
-	if len(home.Gained) > 0 {
-		scene.say("the province gains " + province.And(home.Gained))
-	}
-	if len(home.Postponed) > 0 {
-		scene.say("parts of the province run: it gains " + province.And(home.Postponed) + " after qianma down and qianma up")
-	}
+	announceChanges(scene, home)
 	var starting sync.WaitGroup
 	starting.Go(func() { _ = s.Start(ctx) })
 	starting.Go(func() { renew(ctx, home, log.Logger) })
@@ -255,6 +247,19 @@ func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home
 	_ = server.Close()
 	serving.Wait()
 	return errors.Join(err, province.Dismantle(home.Layout))
+}
+
+// announceChanges prints how opening the data directory has changed the province's ports and subsystems.
+func announceChanges(scene *scene, home *province.Home) {
+	if home.Moved {
+		scene.say("the remembered ports were taken by others: the province has moved to new ones")
+	}
+	if len(home.Gained) > 0 {
+		scene.say("the province gains " + province.And(home.Gained))
+	}
+	if len(home.Postponed) > 0 {
+		scene.say("parts of the province run: it gains " + province.And(home.Postponed) + " after qianma down and qianma up")
+	}
 }
 
 // close stops everything in order. A second signal ends the patience: what is
@@ -277,9 +282,11 @@ func (c *Command) close(s *supervise.Supervisor, scene *scene) error {
 func stopOrder() string {
 	var stages []string
 	for stage := catalog.StageLast; stage > 0; stage-- {
-		stages = append(stages, province.And(slices.DeleteFunc(catalog.Names(), func(s string) bool {
-			return province.Stage(s) != stage || catalog.Of(s).Optional && !catalog.Of(s).Default
-		})))
+		names := slices.DeleteFunc(catalog.Names(), func(s string) bool {
+			offByDefault := catalog.Of(s).Optional && !catalog.Of(s).Default
+			return province.Stage(s) != stage || offByDefault
+		})
+		stages = append(stages, province.And(names))
 	}
 	return strings.Join(stages, ", then ")
 }
