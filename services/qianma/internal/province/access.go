@@ -45,10 +45,10 @@ func (k Keeper) passes(now time.Time, all bool) error {
 	for _, r := range access.AllRoles() {
 		path := access.PassFile(string(k.Layout), r)
 		life := access.RolesOf(r).Life()
-		if raw, err := os.ReadFile(path); err == nil && !all && keys.Signed(string(raw)) {
-			if ends, err := access.PassEnds(string(raw)); err == nil && ends.Sub(now) > life/2 && ends.Sub(now) <= life {
-				continue
-			}
+		raw, err := os.ReadFile(path)
+		reusable := err == nil && !all && keys.Signed(string(raw))
+		if reusable && isFresh(string(raw), life, now) {
+			continue
 		}
 		c := access.Caller{Principal: access.LocalPrincipal(r), Roles: access.RolesOf(r)}
 		if r == access.Citizen {
@@ -63,6 +63,13 @@ func (k Keeper) passes(now time.Time, all bool) error {
 		}
 	}
 	return k.monitoring()
+}
+
+// isFresh reports whether an access token is in the first half of its lifetime.
+func isFresh(token string, life time.Duration, now time.Time) bool {
+	expiry, err := access.PassEnds(token)
+	left := expiry.Sub(now)
+	return err == nil && left > life/2 && left <= life
 }
 
 // Monitoring is the folder of what Prometheus needs from an enforcing province.

@@ -80,6 +80,11 @@ func (l Layout) Unpack(ctx context.Context, build string, r io.Reader) error {
 	if err := l.share(fresh, programs); err != nil {
 		return err
 	}
+	return l.installBuild(fresh, build, programs)
+}
+
+// installBuild renames an unpacked directory to the build's name. If the build exists, it adds the missing programs.
+func (l Layout) installBuild(fresh, build string, programs []string) error {
 	dir := filepath.Join(l.Builds(), build)
 	if err := os.Rename(fresh, dir); !errors.Is(err, os.ErrExist) {
 		return err

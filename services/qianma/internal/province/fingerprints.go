@@ -58,7 +58,8 @@ func FingerprintsOf(file func(name string) []byte) Fingerprints {
 	var issuers struct{ Keys []access.Issuer }
 	if json.Unmarshal(file(access.IssuersFile), &issuers) == nil {
 		for _, i := range issuers.Keys {
-			if f.Passes = append(f.Passes, i.ID); i.Distrusted {
+			f.Passes = append(f.Passes, i.ID)
+			if i.Distrusted {
 				f.Distrusted = append(f.Distrusted, i.ID)
 			}
 		}
@@ -70,6 +71,12 @@ func FingerprintsOf(file func(name string) []byte) Fingerprints {
 			}
 		}
 	}
+	f.addSigners(file)
+	return f
+}
+
+// addSigners records the key with which each carrier signs access tokens and QR tokens.
+func (f *Fingerprints) addSigners(file func(name string) []byte) {
 	for _, carrier := range Carriers {
 		var issuer struct{ Kid string }
 		if name := access.IssuerFile(carrier); json.Unmarshal(file(name), &issuer) == nil {
@@ -80,7 +87,6 @@ func FingerprintsOf(file func(name string) []byte) Fingerprints {
 			f.Signers[name] = hex.EncodeToString(token.NewEdSigner(ed25519.NewKeyFromSeed(signer.Seed)).KeyID())
 		}
 	}
-	return f
 }
 
 // Fingerprinted reports whether Fingerprints tell of a file among the secrets.
@@ -99,15 +105,17 @@ func (f Fingerprints) Lacks(other Fingerprints) (files []string) {
 	lacks := func(have, want []string) bool {
 		return slices.ContainsFunc(want, func(id string) bool { return !slices.Contains(have, id) })
 	}
-	for name, lacking := range map[string]bool{
-		"person.key":       other.Person != "" && f.Person != other.Person,
-		nameKey:            lacks(f.Names, other.Names),
-		access.IssuersFile: lacks(f.Passes, other.Passes) || lacks(f.Distrusted, other.Distrusted),
-		token.KeySetFile:   lacks(f.Tokens, other.Tokens),
-	} {
-		if lacking {
-			files = append(files, name)
-		}
+	if other.Person != "" && f.Person != other.Person {
+		files = append(files, "person.key")
+	}
+	if lacks(f.Names, other.Names) {
+		files = append(files, nameKey)
+	}
+	if lacks(f.Passes, other.Passes) || lacks(f.Distrusted, other.Distrusted) {
+		files = append(files, access.IssuersFile)
+	}
+	if lacks(f.Tokens, other.Tokens) {
+		files = append(files, token.KeySetFile)
 	}
 	order := slices.Concat(f.Passes, f.Tokens)
 	for name, id := range other.Signers {

@@ -177,7 +177,8 @@ func (h *Home) address(running func(map[string]string) (map[string]bool, error))
 		taken = h.stranger(old, ours)
 	}
 	if err == nil && taken == "" {
-		if h.Topology = old; len(h.Gained) > 0 {
+		h.Topology = old
+		if len(h.Gained) > 0 {
 			return old.Save(h.Layout.Topology())
 		}
 		return nil

@@ -174,6 +174,12 @@ func (p Plan) validate() error {
 			return bad("carrier "+c+" has no NATS or no etcd", "give both for every carrier: --nats "+c+"=nats://host:4222 --etcd "+c+"=https://host:2379")
 		}
 	}
+	return p.validateSubsystems()
+}
+
+// validateSubsystems validates the optional subsystems and the numbers of shards.
+func (p Plan) validateSubsystems() error {
+	bad := func(message, fix string) error { return problem.New(problem.Invalid, message, fix) }
 	for _, s := range p.With {
 		if !catalog.Of(s).Optional {
 			return bad(s+" is no optional subsystem", "--with takes "+And(catalog.Optional()))
@@ -273,6 +279,12 @@ func nextPlan(l Layout, w Wish) (Plan, error) {
 	if err := p.meets(w); err != nil {
 		return p, err
 	}
+	p.update(w)
+	return p, p.validate()
+}
+
+// update applies the requested settings that may change after the province has been created.
+func (p *Plan) update(w Wish) {
 	p.Division, p.Access = cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
 	p.Grants, p.With = cmp.Or(w.Grants, p.Grants), union(p.With, w.With)
 	if w.Proxies != nil {
@@ -285,7 +297,6 @@ func nextPlan(l Layout, w Wish) (Plan, error) {
 		p.Traces = *w.Traces
 	}
 	p.NATS, p.Etcd, p.Memory = overlay(p.NATS, w.NATS), overlay(p.Etcd, w.Etcd), overlay(p.Memory, w.Memory)
-	return p, p.validate()
 }
 
 // overlay returns settings with the named entries in place of the former ones.

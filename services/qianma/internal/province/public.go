@@ -36,12 +36,7 @@ func savePublic(l Layout, t *topology.Topology, sharedNames []string) error {
 	if err != nil {
 		return err
 	}
-	var codesOnly []string
-	for _, h := range hosts {
-		if len(h.Serves) > 0 && !slices.Contains(h.Serves, "office") {
-			codesOnly = append(codesOnly, h.Processes...)
-		}
-	}
+	codesOnly := codesOnlyProcesses(hosts)
 	err = replaceJSON(Layout(l.Public()).Endpoints(), outside)
 	for _, carrier := range t.Carriers {
 		upstreams, locations := nginxIncludes(t, carrier, codesOnly, sharedNames)
@@ -55,6 +50,17 @@ func savePublic(l Layout, t *topology.Topology, sharedNames []string) error {
 		}
 	}
 	return err
+}
+
+// codesOnlyProcesses returns the processes of the hosts whose display does not serve the office.
+func codesOnlyProcesses(hosts []Host) []string {
+	var codesOnly []string
+	for _, h := range hosts {
+		if len(h.Serves) > 0 && !slices.Contains(h.Serves, "office") {
+			codesOnly = append(codesOnly, h.Processes...)
+		}
+	}
+	return codesOnly
 }
 
 // keepalive keeps a worker's connections to an upstream open: each new connection costs the
@@ -85,7 +91,8 @@ func nginxIncludes(t *topology.Topology, carrier string, codesOnly, sharedNames 
 	}
 	all := t.Select("", "display")
 	up.WriteString(shippedUpstreams(carrier, all, t.Select("", "codeserver")))
-	if office := slices.DeleteFunc(slices.Clone(all), func(p topology.Process) bool { return slices.Contains(codesOnly, p.Name) }); len(office) < len(all) {
+	office := slices.DeleteFunc(slices.Clone(all), func(p topology.Process) bool { return slices.Contains(codesOnly, p.Name) })
+	if len(office) < len(all) {
 		up.WriteString(upstream(carrier+"-office", carrier, office))
 		fmt.Fprintf(&loc, "location ~ %s { proxy_pass https://qianma-displays; }\n", phonePaths)
 		fmt.Fprintf(&loc, "location /v1/ { proxy_pass https://qianma-%s-office; }\n", carrier)

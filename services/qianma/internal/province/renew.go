@@ -77,31 +77,37 @@ func (k Keeper) Renew(t *topology.Topology) (done []string, err error) {
 // Shared renews the authority and the token keys, or makes them.
 func (k Keeper) Shared() (done []string, err error) {
 	err = k.Locked(func() error {
-		for _, carrier := range Carriers {
-			did, err := token.Renew(k.Secrets(), carrier, k.clock().Now())
-			if err != nil {
-				return fmt.Errorf("the token key of %s: %w", carrier, err)
-			}
-			if did != "" {
-				done = append(done, did)
-			}
-		}
-		more, err := k.issuers()
-		if done = append(done, more...); err != nil {
-			return fmt.Errorf("the issuers of passes: %w", err)
-		}
-		if k.Insecure {
-			return nil
-		}
-		a, err := k.authority()
-		if err != nil {
-			return err
-		}
-		did, err := a.Tend()
-		done = append(done, did...)
-		return errors.Join(err, k.monitoring())
+		done, err = k.renewSharedLocked()
+		return err
 	})
 	return done, err
+}
+
+func (k Keeper) renewSharedLocked() (done []string, err error) {
+	for _, carrier := range Carriers {
+		did, err := token.Renew(k.Secrets(), carrier, k.clock().Now())
+		if err != nil {
+			return done, fmt.Errorf("the token key of %s: %w", carrier, err)
+		}
+		if did != "" {
+			done = append(done, did)
+		}
+	}
+	more, err := k.issuers()
+	done = append(done, more...)
+	if err != nil {
+		return done, fmt.Errorf("the issuers of passes: %w", err)
+	}
+	if k.Insecure {
+		return done, nil
+	}
+	a, err := k.authority()
+	if err != nil {
+		return done, err
+	}
+	did, err := a.Tend()
+	done = append(done, did...)
+	return done, errors.Join(err, k.monitoring())
 }
 
 // Process renews the certificate of a process if that is due, and says why it

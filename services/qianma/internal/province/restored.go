@@ -100,32 +100,33 @@ const seedBytes = parcelBytes * 3 / 4
 // seed packs the floor, the records, and those audit logs of a host's processes that fit.
 func (p *packer) seed(from localstate.Seed, host Host) {
 	room := int64(seedBytes)
-	pack := func(paths ...string) {
-		size := int64(0)
-		for _, path := range paths {
-			info, err := os.Stat(path)
-			if err != nil {
-				return
-			}
-			size += info.Size()
-		}
-		if size > room {
-			return
-		}
-		room -= size
-		for _, path := range paths {
-			rel, _ := filepath.Rel(string(from), path)
-			p.copy(filepath.Join(seedDir, rel), path, 0o600)
-		}
-	}
-	pack(from.Floor())
-	pack(from.Records())
+	room -= p.packIfFits(from, room, from.Floor())
+	room -= p.packIfFits(from, room, from.Records())
 	for _, name := range host.Processes {
 		files, _ := os.ReadDir(from.Audit(name))
 		var paths []string
 		for _, f := range files {
 			paths = append(paths, filepath.Join(from.Audit(name), f.Name()))
 		}
-		pack(paths...)
+		room -= p.packIfFits(from, room, paths...)
 	}
+}
+
+// packIfFits packs the files if all of them exist and fit into room. It returns the number of bytes packed.
+func (p *packer) packIfFits(from localstate.Seed, room int64, paths ...string) (size int64) {
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		if err != nil {
+			return 0
+		}
+		size += info.Size()
+	}
+	if size > room {
+		return 0
+	}
+	for _, path := range paths {
+		rel, _ := filepath.Rel(string(from), path)
+		p.copy(filepath.Join(seedDir, rel), path, 0o600)
+	}
+	return size
 }

@@ -205,17 +205,17 @@ func (k Keeper) supervisors() (done []string, err error) {
 	if len(hosts) == 0 || err != nil {
 		return nil, err
 	}
-	note := func(name, why string, failed error) {
-		if err = errors.Join(err, failed); failed == nil && why != "" {
-			done = append(done, name+" has a new certificate")
-		}
-	}
-	_, why, failed := k.certify(k.Operator(), OperatorName, "127.0.0.1")
-	note(OperatorName, why, failed)
+	type subject struct{ dir, name, address string }
+	subjects := []subject{{k.Operator(), OperatorName, "127.0.0.1"}}
 	for _, host := range hosts {
-		name := SupervisorName(host.Name)
-		_, why, failed := k.certify(k.Control(host.Name), name, host.Address)
-		note(name, why, failed)
+		subjects = append(subjects, subject{k.Control(host.Name), SupervisorName(host.Name), host.Address})
+	}
+	for _, s := range subjects {
+		_, why, certErr := k.certify(s.dir, s.name, s.address)
+		if certErr == nil && why != "" {
+			done = append(done, s.name+" has a new certificate")
+		}
+		err = errors.Join(err, certErr)
 	}
 	return done, err
 }
@@ -315,7 +315,8 @@ func (h *Home) secretsOf(host Host) map[string]bool {
 			optional = append(signin.Files(filepath.Join(h.Secrets(), signin.File)), pki.HTTPSCert, pki.HTTPSKey)
 		}
 		for _, key := range s.Keys {
-			need[key], optional = true, append(optional, seal.OldKeys(key))
+			need[key] = true
+			optional = append(optional, seal.OldKeys(key))
 		}
 		if s.SignsTokens {
 			need[token.KeySetFile], need[token.PrivateFile(p.Carrier)] = true, true

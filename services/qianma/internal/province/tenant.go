@@ -266,6 +266,11 @@ func Receive(dir, digest string, r io.Reader) error {
 	if err := l.suits(fresh); err != nil {
 		return err
 	}
+	return l.activateParcel(fresh, name)
+}
+
+// activateParcel atomically points the parcel link at an unpacked directory, and removes older parcels.
+func (l Layout) activateParcel(fresh, name string) error {
 	kept := l.join("parcels", name)
 	if err := os.Rename(fresh, kept); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
