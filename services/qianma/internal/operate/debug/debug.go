@@ -92,34 +92,44 @@ func (b *bundle) province(ctx context.Context, p *province.Province) {
 	}
 	hosts, err := fleet.Open(l)
 	if err != nil || hosts == nil {
-		b.json("doctor.json", doctor.Look(l, t.Processes))
-		for _, proc := range t.Processes {
-			b.add("logs/"+proc.Name+".log", control.Tail(l.Log(proc)))
-			b.file("processes/"+proc.Name+"/config.json", l.Config(proc))
-			b.add("processes/"+proc.Name+"/goroutines.txt", b.page(ctx, proc.Base()+"/debug/pprof/goroutine?debug=1"))
-		}
-		b.add("logs/supervisor.log", control.Tail(l.SupervisorLog()))
+		b.addLocal(ctx, l, t)
 		return
 	}
 	b.file("hosts.json", l.HostsFile())
 	for _, h := range hosts.Hosts {
-		for _, name := range h.Processes {
-			proc, _ := t.Find(name)
-			b.file("processes/"+name+"/config.json", province.Layout(filepath.Join(l.HostFolder(h.Name), "parcel")).Config(proc))
-		}
-		found, err := hosts.Host(h.Name).Doctor(ctx)
+		b.addHost(ctx, l, t, h, hosts.Host(h.Name))
+	}
+}
+
+// addLocal adds the files of a province that runs on this machine.
+func (b *bundle) addLocal(ctx context.Context, l province.Layout, t *topology.Topology) {
+	b.json("doctor.json", doctor.Look(l, t.Processes))
+	for _, proc := range t.Processes {
+		b.add("logs/"+proc.Name+".log", control.Tail(l.Log(proc)))
+		b.file("processes/"+proc.Name+"/config.json", l.Config(proc))
+		b.add("processes/"+proc.Name+"/goroutines.txt", b.page(ctx, proc.Base()+"/debug/pprof/goroutine?debug=1"))
+	}
+	b.add("logs/supervisor.log", control.Tail(l.SupervisorLog()))
+}
+
+// addHost adds the configuration, the doctor's findings and the logs of one host.
+func (b *bundle) addHost(ctx context.Context, l province.Layout, t *topology.Topology, h province.Host, supervisor *control.Client) {
+	for _, name := range h.Processes {
+		proc, _ := t.Find(name)
+		b.file("processes/"+name+"/config.json", province.Layout(filepath.Join(l.HostFolder(h.Name), "parcel")).Config(proc))
+	}
+	found, err := supervisor.Doctor(ctx)
+	if err != nil {
+		b.add("hosts/"+h.Name+"/silent.txt", err.Error())
+		return
+	}
+	b.json("hosts/"+h.Name+"/doctor.json", found)
+	for _, name := range append([]string{"supervisor"}, h.Processes...) {
+		text, err := supervisor.Log(ctx, name)
 		if err != nil {
-			b.add("hosts/"+h.Name+"/silent.txt", err.Error())
-			continue
+			text = err.Error()
 		}
-		b.json("hosts/"+h.Name+"/doctor.json", found)
-		for _, name := range append([]string{"supervisor"}, h.Processes...) {
-			text, err := hosts.Host(h.Name).Log(ctx, name)
-			if err != nil {
-				text = err.Error()
-			}
-			b.add("hosts/"+h.Name+"/"+name+".log", text)
-		}
+		b.add("hosts/"+h.Name+"/"+name+".log", text)
 	}
 }
 

@@ -119,7 +119,9 @@ func growth(was []sample, now sample, period time.Duration) (daily float64, over
 	used := func(s sample) int64 { return cmp.Or(s.Size, now.Size) - s.Free }
 	from := was[0]
 	for _, s := range was {
-		if now.At.Sub(s.At) >= apart && (now.At.Sub(from.At) >= period+apart || used(s) < used(from)) {
+		oldEnough := now.At.Sub(s.At) >= apart
+		baselineTooOld := now.At.Sub(from.At) >= period+apart
+		if oldEnough && (baselineTooOld || used(s) < used(from)) {
 			from = s
 		}
 	}

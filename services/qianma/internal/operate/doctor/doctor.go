@@ -60,17 +60,25 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	} else {
 		for _, h := range f.Hosts {
 			order = append(order, h.Name)
-			if found[h.Name], err = f.Host(h.Name).Doctor(ctx); err != nil {
-				p := problem.From(err)
-				found[h.Name] = []control.Finding{{Check: "host", Level: control.Bad, What: p.Message, Fix: p.Fix}}
-			} else if now, err := f.Host(h.Name).Host(ctx); err == nil {
-				found[h.Name] = append(found[h.Name], apartFrom(time.Until(now.Time))...)
-			}
+			found[h.Name] = checkHost(ctx, f.Host(h.Name))
 		}
 	}
 	found[""] = append(found[""], whole(ctx, l)...)
 	addRetention(ctx, l, found)
 	return c.show(out, order, found)
+}
+
+// checkHost asks a supervisor to examine its machine, and compares the host's clock with ours.
+func checkHost(ctx context.Context, supervisor *control.Client) []control.Finding {
+	findings, err := supervisor.Doctor(ctx)
+	if err != nil {
+		p := problem.From(err)
+		return []control.Finding{finding("host", control.Bad, p.Message, p.Fix)}
+	}
+	if host, err := supervisor.Host(ctx); err == nil {
+		findings = append(findings, apartFrom(time.Until(host.Time))...)
+	}
+	return findings
 }
 
 // whole has the processes say whether they have the province's facts, and whether they reach a
@@ -102,7 +110,8 @@ func shards(r status.Report) (out []control.Finding) {
 			continue
 		}
 		voters := strings.Join(g.Voters, ", ")
-		switch placed++; {
+		placed++
+		switch {
 		case g.Spare() < 0: // none serves without a leader, so a count would call those that run lost
 			out = append(out, finding("shards", control.Bad, g.String()+" has no majority among "+voters+", and takes no uploads", "start those that are down"))
 		case len(g.Serving) < len(g.Voters):

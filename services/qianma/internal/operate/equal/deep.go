@@ -80,18 +80,14 @@ type process struct {
 	err    error
 }
 
+// gather pins snapshots until all processes have pinned the same facts or the deadline passes, and then fetches their checksums.
 func gather(ctx context.Context, calls member.Calls, names []string, deadline time.Time) []process {
 	all := make([]process, len(names))
-	each := func(ask func(p *process)) {
-		var wg sync.WaitGroup
-		for i := range all {
-			all[i].name = names[i]
-			wg.Go(func() { ask(&all[i]) })
-		}
-		wg.Wait()
+	for i, name := range names {
+		all[i].name = name
 	}
 	for {
-		each(func(p *process) { p.pinned, p.err = checksum.Pin(ctx, calls, p.name) })
+		inParallel(all, func(p *process) { p.pinned, p.err = checksum.Pin(ctx, calls, p.name) })
 		if level(all) || time.Now().After(deadline) || ctx.Err() != nil {
 			break
 		}
@@ -100,12 +96,21 @@ func gather(ctx context.Context, calls member.Calls, names []string, deadline ti
 		case <-time.After(askAgain):
 		}
 	}
-	each(func(p *process) {
+	inParallel(all, func(p *process) {
 		if p.err == nil {
 			p.sums, p.err = p.pinned.Sum(ctx, calls, p.name)
 		}
 	})
 	return all
+}
+
+// inParallel calls fn for all processes concurrently, and waits.
+func inParallel(all []process, fn func(p *process)) {
+	var wg sync.WaitGroup
+	for i := range all {
+		wg.Go(func() { fn(&all[i]) })
+	}
+	wg.Wait()
 }
 
 // shard is the number of the i-th shard that the process has pinned.
@@ -124,7 +129,9 @@ func level(all []process) bool {
 			return false
 		}
 		for i, basis := range p.pinned.Shards {
-			if other, seen := first[p.shard(i)]; basis.Sweeping || seen && other != basis {
+			other, seen := first[p.shard(i)]
+			differs := seen && other != basis
+			if basis.Sweeping || differs {
 				return false
 			}
 			first[p.shard(i)] = basis

@@ -81,7 +81,9 @@ type answer struct {
 
 // owes reports whether a holder should have an origin; a is nil where it is silent.
 func (h Holder) owes(a *answer, origin string) bool {
-	if o, err := fact.ParseOrigin(origin); err == nil && a != nil && int(o.Shard) < len(a.Holders) && !slices.Contains(a.Holders[o.Shard], a.Process) {
+	o, err := fact.ParseOrigin(origin)
+	placed := err == nil && a != nil && int(o.Shard) < len(a.Holders)
+	if placed && !slices.Contains(a.Holders[o.Shard], a.Process) {
 		return false
 	}
 	return slices.Contains(h.Subsystems, subsystem(origin))
@@ -104,7 +106,8 @@ func check(ctx context.Context, client *http.Client, holders []Holder) (Report, 
 			a, err := ask(ctx, client, h)
 			mu.Lock()
 			defer mu.Unlock()
-			if answers[i] = a; err != nil {
+			answers[i] = a
+			if err != nil {
 				r.Unreachable[h.Name] = err.Error()
 			}
 		})

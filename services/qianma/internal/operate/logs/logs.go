@@ -55,7 +55,17 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	entries, err := r.next(ctx)
 	entries = c.filter(entries)
 	show(out, entries[uint(len(entries))-min(c.Lines, uint(len(entries))):])
-	for told := ""; c.Follow; {
+	if !c.Follow {
+		return err
+	}
+	return c.follow(ctx, out, r, err)
+}
+
+// follow prints new entries until ctx ends. err is the error of the previous read. A repeated error is printed once.
+func (c *Command) follow(ctx context.Context, out *term.Output, r *reader, err error) error {
+	var entries []entry
+	told := ""
+	for {
 		if err != nil && err.Error() != told {
 			told = err.Error()
 			fmt.Fprintln(out.Err, "qianma:", problem.From(err).Message)
@@ -68,7 +78,6 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		entries, err = r.next(ctx)
 		show(out, c.filter(entries))
 	}
-	return err
 }
 
 func (c *Command) filter(entries []entry) []entry {

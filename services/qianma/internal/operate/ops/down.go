@@ -38,18 +38,8 @@ func (c *Down) Run(ctx context.Context, out *term.Output) error {
 		out.Printf("stopping every process on %d hosts; their supervisors stay: qianma start --all\n", len(hosts.Hosts))
 		return hosts.Shutdown(ctx)
 	}
-	if err = cl.Shutdown(ctx); errors.Is(err, syscall.ECONNRESET) {
-		err = cl.Shutdown(ctx) // it was killed while we spoke: now it is known to be gone
-	}
-	switch {
-	case problem.Is(err, control.NotRunning):
-	case err != nil:
+	if err := stopSupervisor(ctx, out, cl); err != nil {
 		return err
-	default:
-		out.Println("asked the supervisor to stop everything")
-		if err := gone(ctx, out, cl); err != nil {
-			return err
-		}
 	}
 	l, err := province.At(c.Data)
 	if err != nil {
@@ -64,6 +54,25 @@ func (c *Down) Run(ctx context.Context, out *term.Output) error {
 	}
 	if left == 0 {
 		out.Println("nothing of this province runs any more")
+	}
+	return nil
+}
+
+// stopSupervisor asks the local supervisor, if there is one, to stop all processes, and waits until it has exited.
+func stopSupervisor(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
+	err := cl.Shutdown(ctx)
+	if errors.Is(err, syscall.ECONNRESET) {
+		err = cl.Shutdown(ctx) // it was killed while we spoke: now it is known to be gone
+	}
+	switch {
+	case problem.Is(err, control.NotRunning):
+	case err != nil:
+		return err
+	default:
+		out.Println("asked the supervisor to stop everything")
+		if err := gone(ctx, out, cl); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -48,7 +48,8 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	}
 	for _, l := range losses { // shards may lie on different hosts: one that is refused holds up no other
 		failed := c.recover(ctx, out, w, l)
-		if err = cmp.Or(err, failed); failed != nil && len(losses) > 1 {
+		err = cmp.Or(err, failed)
+		if failed != nil && len(losses) > 1 {
 			out.Printf("%s at %s, shard %d, is not recovered: %s\n", l.Subsystem, l.Carrier, l.Shard, problem.From(failed).Message)
 		}
 	}
@@ -59,7 +60,9 @@ func (c *Command) find(ctx context.Context, w *world.World) (out []world.Loss, e
 	known, replicated := false, w.Topology.Replicated()
 	for _, carrier := range w.Topology.Carriers {
 		for _, subsystem := range replicated {
-			if c.Carrier != "" && c.Carrier != carrier || c.Subsystem != "" && c.Subsystem != subsystem {
+			otherCarrier := c.Carrier != "" && c.Carrier != carrier
+			otherSubsystem := c.Subsystem != "" && c.Subsystem != subsystem
+			if otherCarrier || otherSubsystem {
 				continue
 			}
 			known = true

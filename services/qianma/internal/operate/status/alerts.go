@@ -36,7 +36,8 @@ func alertsOf(processes []Process, monitors []monitor.Report) []Alert {
 		for _, a := range own {
 			k := slices.IndexFunc(all, func(known Alert) bool { return known.Name == a.Name && known.Firing == a.Firing })
 			if k < 0 {
-				k, all = len(all), append(all, Alert{a.Name, a.Severity, a.Firing, a.Since, nil, "docs/alerts.md#" + strings.ToLower(a.Name)})
+				k = len(all)
+				all = append(all, Alert{Name: a.Name, Severity: a.Severity, Firing: a.Firing, Since: a.Since, Runbook: "docs/alerts.md#" + strings.ToLower(a.Name)})
 			}
 			if a.Since.Before(all[k].Since) {
 				all[k].Since = a.Since

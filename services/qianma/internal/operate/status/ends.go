@@ -36,7 +36,8 @@ func newEnd(what, of string, at, now time.Time) End {
 		days--
 	}
 	// Certificates for browsers may last less than lateDays in all.
-	return End{what, of, at, days, days < badDays || days < lateDays && what != pki.HTTPSCert}
+	late := days < badDays || (days < lateDays && what != pki.HTTPSCert)
+	return End{What: what, Of: of, At: at, Days: days, Late: late}
 }
 
 // readEnds takes what a process says of its certificate and keys. Its own time

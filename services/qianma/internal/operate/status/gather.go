@@ -345,7 +345,9 @@ func (p *Process) readStatus() {
 	if json.Unmarshal(p.Status, &v) == nil {
 		p.Name, p.Version, p.alarms, p.replicas = cmp.Or(v.Process, p.Name), v.Version, v.Alarms, v.Shards
 		for _, s := range v.Shards {
-			p.upgrading = p.upgrading || s.Format < s.FormatKnown && s.Applied > 0 // an empty replica has no format yet
+			if s.Format < s.FormatKnown && s.Applied > 0 { // an empty replica has no format yet
+				p.upgrading = true
+			}
 		}
 	}
 	if b := new(Backbone); p.Subsystem == "backbone" && json.Unmarshal(p.Status, b) == nil {
@@ -405,16 +407,7 @@ func readChecks(body []byte) []Check {
 
 // weigh compares what the processes hold, and judges the whole.
 func (r *Report) weigh() {
-	newest := map[string]uint64{}
-	for _, p := range r.Processes {
-		for o, m := range p.Marks {
-			newest[o] = max(newest[o], m.Seq)
-		}
-	}
-	for o, seq := range newest {
-		r.Origins = append(r.Origins, r.origin(o, seq))
-	}
-	slices.SortFunc(r.Origins, func(a, b Origin) int { return cmp.Compare(a.Origin, b.Origin) })
+	r.compareOrigins()
 	r.sound = true
 	behind := false
 	for i := range r.Processes {
@@ -431,10 +424,26 @@ func (r *Report) weigh() {
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
 	r.Missing, r.Groups = r.missing(), r.ByShard()
-	if len(r.Breakers)+len(r.Away)+len(r.Missing)+len(r.stopped())+len(r.Halted()) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
+	faults := len(r.Breakers) + len(r.Away) + len(r.Missing) + len(r.stopped()) + len(r.Halted())
+	expiresSoon := slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays })
+	if faults > 0 || r.Restoring || expiresSoon {
 		r.sound = false
 	}
 	r.Healthy = r.sound && !behind
+}
+
+// compareOrigins fills in Origins, and each process's Lag.
+func (r *Report) compareOrigins() {
+	newest := map[string]uint64{}
+	for _, p := range r.Processes {
+		for o, m := range p.Marks {
+			newest[o] = max(newest[o], m.Seq)
+		}
+	}
+	for o, seq := range newest {
+		r.Origins = append(r.Origins, r.origin(o, seq))
+	}
+	slices.SortFunc(r.Origins, func(a, b Origin) int { return cmp.Compare(a.Origin, b.Origin) })
 }
 
 // Current is Gather for a province that may be written to: somebody is always behind then,
@@ -449,7 +458,9 @@ func Current(ctx context.Context, p *province.Province) Report {
 			return r
 		}
 		r = Gather(ctx, p)
-		r.Healthy = r.Healthy || r.sound && r.has(before)
+		if r.sound && r.has(before) {
+			r.Healthy = true
+		}
 	}
 	return r
 }

@@ -78,15 +78,17 @@ func (r *Report) cluster(carrier, subsystem string) []Process {
 func (r *Report) ByShard() (out []Group) {
 	seen := map[[2]string]bool{}
 	for _, p := range r.Processes {
-		if key := [2]string{p.Carrier, p.Subsystem}; !seen[key] && catalog.Of(p.Subsystem).Kind == catalog.Raft {
-			seen[key] = true
-			all := r.cluster(p.Carrier, p.Subsystem)
-			holders, placed := holdersOf(all)
-			for shard, names := range holders {
-				g := Group{Carrier: p.Carrier, Subsystem: p.Subsystem, Shard: shard, Placed: placed, Holders: names}
-				g.hear(all)
-				out = append(out, g)
-			}
+		key := [2]string{p.Carrier, p.Subsystem}
+		if seen[key] || catalog.Of(p.Subsystem).Kind != catalog.Raft {
+			continue
+		}
+		seen[key] = true
+		all := r.cluster(p.Carrier, p.Subsystem)
+		holders, placed := holdersOf(all)
+		for shard, names := range holders {
+			g := Group{Carrier: p.Carrier, Subsystem: p.Subsystem, Shard: shard, Placed: placed, Holders: names}
+			g.hear(all)
+			out = append(out, g)
 		}
 	}
 	return out
@@ -100,7 +102,8 @@ func holdersOf(cluster []Process) (holders [][]string, placed bool) {
 		if p.Placement != nil {
 			return p.Placement, true
 		}
-		if shards = max(shards, len(p.Shards)); !p.Nonvoter {
+		shards = max(shards, len(p.Shards))
+		if !p.Nonvoter {
 			voters = append(voters, p.Name)
 		}
 	}
@@ -136,7 +139,8 @@ func (g *Group) hear(cluster []Process) {
 	if g.Voters == nil {
 		g.Voters = g.Holders
 	}
-	g.Serving = without(g.Voters, without(g.Voters, up))
+	down := without(g.Voters, up)
+	g.Serving = without(g.Voters, down)
 }
 
 // owes reports whether the process should hold an origin.
@@ -166,27 +170,34 @@ func groups(out *term.Output, r Report) []string {
 		if !g.Placed {
 			continue
 		}
-		numbers := func(names ...string) string {
-			return strings.ReplaceAll(strings.Join(slices.Sorted(slices.Values(names)), ","), g.Carrier+"-"+g.Subsystem+"-", "")
-		}
-		var notes []string
-		for i, names := range [][]string{without(g.Voters, g.Serving), g.Joining(), g.Leaving()} {
-			if len(names) > 0 {
-				notes = append(notes, []string{"not serving: ", "joining: ", "leaving: "}[i]+numbers(names...))
-			}
-		}
-		if g.Waits != "" {
-			notes = append(notes, g.Waits)
-		}
-		spare := fmt.Sprint(g.Spare())
-		if g.Spare() < 0 {
-			spare = out.Paint(term.Bad, "no majority")
-		}
-		rows = append(rows, []string{fmt.Sprintf("%s/%s/%d", g.Carrier, g.Subsystem, g.Shard), numbers(g.Voters...), cmp.Or(numbers(g.Leader), "-"), spare,
-			out.Paint(term.Warn, strings.Join(notes, "; "))})
+		rows = append(rows, groupRow(out, g))
 	}
 	if rows == nil {
 		return nil
 	}
 	return append([]string{""}, out.Lines([]string{"SHARD", "VOTERS", "LEADER", ">MAY STOP", "NOTE"}, rows)...)
+}
+
+func groupRow(out *term.Output, g Group) []string {
+	numbers := func(names ...string) string {
+		return strings.ReplaceAll(strings.Join(slices.Sorted(slices.Values(names)), ","), g.Carrier+"-"+g.Subsystem+"-", "")
+	}
+	var notes []string
+	addNote := func(label string, names []string) {
+		if len(names) > 0 {
+			notes = append(notes, label+numbers(names...))
+		}
+	}
+	addNote("not serving: ", without(g.Voters, g.Serving))
+	addNote("joining: ", g.Joining())
+	addNote("leaving: ", g.Leaving())
+	if g.Waits != "" {
+		notes = append(notes, g.Waits)
+	}
+	spare := fmt.Sprint(g.Spare())
+	if g.Spare() < 0 {
+		spare = out.Paint(term.Bad, "no majority")
+	}
+	return []string{fmt.Sprintf("%s/%s/%d", g.Carrier, g.Subsystem, g.Shard), numbers(g.Voters...), cmp.Or(numbers(g.Leader), "-"), spare,
+		out.Paint(term.Warn, strings.Join(notes, "; "))}
 }
