@@ -107,18 +107,7 @@ func (j *job) run(ctx context.Context) error {
 		return err
 	}
 	if j.Folders {
-		if err := j.warnUnseen(); err != nil {
-			return err
-		}
-		j.begun = true
-		if err := j.remember(); err != nil {
-			return err
-		}
-		if err := j.write(); err != nil {
-			return err
-		}
-		j.out.Printf("a folder for each host is in %s: run its install.sh there, as root, then qianma apply\n", filepath.Join(j.Data, "hosts"))
-		return nil
+		return j.writeFoldersOnly()
 	}
 	if err := j.enact(ctx); err != nil {
 		return err
@@ -129,6 +118,22 @@ func (j *job) run(ctx context.Context) error {
 		}
 	}
 	return j.conclude(ctx)
+}
+
+// writeFoldersOnly implements --folders: it writes each host's folder and changes no host.
+func (j *job) writeFoldersOnly() error {
+	if err := j.warnUnseen(); err != nil {
+		return err
+	}
+	j.begun = true
+	if err := j.remember(); err != nil {
+		return err
+	}
+	if err := j.write(); err != nil {
+		return err
+	}
+	j.out.Printf("a folder for each host is in %s: run its install.sh there, as root, then qianma apply\n", filepath.Join(j.Data, "hosts"))
+	return nil
 }
 
 // dismissParting applies the file once more, now that those who leave hold no shard.

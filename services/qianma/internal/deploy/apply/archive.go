@@ -57,12 +57,14 @@ func (a archive) fetch(ctx context.Context, host *control.Client, process string
 }
 
 func fetchSegment(ctx context.Context, host *control.Client, process, file string) error {
-	for all := []byte{}; ; {
+	all := []byte{}
+	for {
 		raw, err := host.LocalState(ctx, process, path.Join(localstate.AuditDir, filepath.Base(file)), int64(len(all)))
 		if err != nil {
 			return err
 		}
-		if all = append(all, raw...); len(raw) < localstate.Chunk {
+		all = append(all, raw...)
+		if len(raw) < localstate.Chunk {
 			return province.Replace(file, all, 0o600)
 		}
 	}

@@ -134,7 +134,9 @@ func (j *job) note(text string) {
 func (j *job) deliver(ctx context.Context) error {
 	var left []string
 	for _, h := range j.site.Hosts {
-		if _, answers := j.answer(h); !answers && j.parts(h) || j.skips(h) {
+		_, answers := j.answer(h)
+		goneAlready := !answers && j.parts(h)
+		if goneAlready || j.skips(h) {
 			continue
 		}
 		if err := j.host(ctx, h); problem.Is(err, control.NotRunning) {
@@ -174,8 +176,9 @@ func (j *job) host(ctx context.Context, h province.Host) error {
 	}
 	c := j.fleet.Host(h.Name)
 	now, err := c.Host(ctx)
+	needsInstall := j.Package != "" || (problem.Is(err, control.NotRunning) && !j.Unattended)
 	switch {
-	case j.Package != "" && h.SSH != "", problem.Is(err, control.NotRunning) && h.SSH != "" && !j.Unattended:
+	case needsInstall && h.SSH != "":
 		j.out.Println(h.Name + ": installing it over ssh")
 		err = j.install(ctx, h)
 	case err == nil:
@@ -216,18 +219,7 @@ func (j *job) takenUp(ctx context.Context, h province.Host, digest string) error
 func (j *job) gather(ctx context.Context) error {
 	told := ""
 	return j.until(ctx, j.Wait, func(r status.Report) error {
-		var waits []string
-		why := ""
-		for _, p := range r.Processes {
-			if p.Ready || slices.Contains(j.parting, p.Name) || j.isPending(r, p) {
-				continue
-			}
-			waits = append(waits, p.Name)
-			why = cmp.Or(why, trouble(p))
-			if p.Answers && votes(p.Subsystem) {
-				j.admit(ctx, p.Name)
-			}
-		}
+		waits, why := j.admitUnready(ctx, r)
 		if len(waits) == 0 {
 			return nil
 		}
@@ -242,6 +234,24 @@ func (j *job) gather(ctx context.Context) error {
 		}
 		return problem.New(problem.Unavailable, list(waits)+" did not become ready in time"+why, "qianma status says more; apply again when it is fixed")
 	})
+}
+
+// admitUnready tries to add the unready replicas to their raft groups. It returns all processes that apply
+// still waits for, and the first known reason.
+func (j *job) admitUnready(ctx context.Context, r status.Report) ([]string, string) {
+	var waits []string
+	why := ""
+	for _, p := range r.Processes {
+		if p.Ready || slices.Contains(j.parting, p.Name) || j.isPending(r, p) {
+			continue
+		}
+		waits = append(waits, p.Name)
+		why = cmp.Or(why, trouble(p))
+		if p.Answers && votes(p.Subsystem) {
+			j.admit(ctx, p.Name)
+		}
+	}
+	return waits, why
 }
 
 // trouble is why a process is not ready, as far as that is known.
@@ -272,11 +282,15 @@ func (j *job) admit(ctx context.Context, name string) {
 	if _, placed := w.Topology.Placement(p.Carrier, p.Subsystem); placed || len(w.Leaders(ctx, p.Carrier, p.Subsystem)) < w.Topology.ShardsOf(p.Subsystem) {
 		return // placed groups take their holders in by themselves
 	}
-	switch done, err := w.Votes(ctx, name); {
-	case err != nil || done || w.ChangeMember(ctx, name, true) != nil:
-	case p.Nonvoter:
+	if done, err := w.Votes(ctx, name); err != nil || done {
+		return
+	}
+	if err := w.ChangeMember(ctx, name, true); err != nil {
+		return
+	}
+	if p.Nonvoter {
 		j.out.Println(name + " follows without a vote")
-	default:
+	} else {
 		j.out.Println(name + " votes")
 	}
 }

@@ -56,7 +56,8 @@ func (c change) needsPerson() bool {
 func (d *draft) add(host string, c change) {
 	i := slices.IndexFunc(d.changes, func(o change) bool { return o.Kind == c.Kind && o.What == c.What })
 	if i < 0 {
-		i, d.changes = len(d.changes), append(d.changes, c)
+		i = len(d.changes)
+		d.changes = append(d.changes, c)
 	}
 	if !slices.Contains(d.changes[i].Hosts, host) {
 		d.changes[i].Hosts = append(d.changes[i].Hosts, host)
@@ -73,35 +74,45 @@ func (d *draft) compare(pack string, unattended bool) {
 		if !slices.ContainsFunc(d.before, func(old province.Host) bool { return machineOf(old) == machineOf(h) }) {
 			continue
 		}
-		a, answers := d.answer(h)
-		has := a.manifest
-		if has == nil {
-			has = d.folderOf(h, a)
-		}
-		if d.answers != nil && !answers {
-			d.add(h.Name, change{Kind: kindSilent, Sign: "?", What: "no supervisor answers; compared by the folder that was written last, and yet to be installed or started"})
-		}
-		if !unattended {
-			d.compareStates(h, a.states)
-		}
-		restarts := d.compareParcel(h, has, placed)
-		if restarts = slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
-			return !slices.Contains(restarts, name) && !slices.Contains(mustRestart(a.Host, d.seen), name)
-		}); len(restarts) > 0 && answers && !unattended {
-			d.add(h.Name, change{Kind: kindRestart, Sign: "~", What: "restarts " + list(restarts) + ", one at a time"})
-		}
+		d.compareHost(h, placed, unattended)
 	}
 	if pack != "" {
-		for _, h := range d.site.Hosts {
-			what := "gets the package " + filepath.Base(pack) + "; processes whose programs it replaces restart"
-			if h.SSH == "" {
-				what = "gets the package " + filepath.Base(pack) + " when you run install.sh of its folder: the file names no ssh"
-			}
-			d.add(h.Name, change{Kind: kindPackage, Sign: "+", What: what})
-		}
+		d.addPackageChanges(pack)
 	}
 	order := []kind{kindHost, kindShard, kindSetting, kindPackage, kindDelivery, kindStart, kindRestart, kindFailing, kindSilent}
 	slices.SortStableFunc(d.changes, func(a, b change) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
+}
+
+// compareHost lists the deliveries, starts and restarts of a host that stays in the province.
+func (d *draft) compareHost(h province.Host, placed, unattended bool) {
+	a, answers := d.answer(h)
+	has := a.manifest
+	if has == nil {
+		has = d.folderOf(h, a)
+	}
+	if d.answers != nil && !answers {
+		d.add(h.Name, change{Kind: kindSilent, Sign: "?", What: "no supervisor answers; compared by the folder that was written last, and yet to be installed or started"})
+	}
+	if !unattended {
+		d.compareStates(h, a.states)
+	}
+	restarts := d.compareParcel(h, has, placed)
+	restarts = slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
+		return !slices.Contains(restarts, name) && !slices.Contains(mustRestart(a.Host, d.seen), name)
+	})
+	if len(restarts) > 0 && answers && !unattended {
+		d.add(h.Name, change{Kind: kindRestart, Sign: "~", What: "restarts " + list(restarts) + ", one at a time"})
+	}
+}
+
+func (d *draft) addPackageChanges(pack string) {
+	for _, h := range d.site.Hosts {
+		what := "gets the package " + filepath.Base(pack) + "; processes whose programs it replaces restart"
+		if h.SSH == "" {
+			what = "gets the package " + filepath.Base(pack) + " when you run install.sh of its folder: the file names no ssh"
+		}
+		d.add(h.Name, change{Kind: kindPackage, Sign: "+", What: what})
+	}
 }
 
 // compareStates lists the processes of a host that should run and do not. Apply asks before it
@@ -152,7 +163,8 @@ func (d *draft) comparePlaces() {
 	}
 	for _, old := range slices.Backward(d.machines()) {
 		last, _ := named(d.before, old.Name)
-		confirm := !d.former.Agreed || machineOf(last) == machineOf(old) && slices.Equal(last.Processes, old.Processes)
+		isLatest := machineOf(last) == machineOf(old) && slices.Equal(last.Processes, old.Processes)
+		confirm := isLatest || !d.former.Agreed // an earlier run may have confirmed the older changes
 		h, stays := named(d.site.Hosts, old.Name)
 		if !stays {
 			note("-", old.Name, "leaves the province with "+list(old.Processes)+storesGo, confirm)
@@ -185,23 +197,15 @@ func named(hosts []province.Host, name string) (province.Host, bool) {
 func (d *draft) compareParcel(h province.Host, has province.Manifest, placed bool) (restarts []string) {
 	var l province.Layout
 	wants := d.home.Manifest(h)
-	told := map[string]bool{"processes": true} // fields that the configurations only repeat
-	for _, name := range []string{l.Plan(), l.HostFile()} {
-		for _, c := range differences(has[name].Settings, wants[name].Settings) {
-			if c.Setting != "processes" {
-				d.add(h.Name, c)
-			}
-			field, _, _ := strings.Cut(c.Setting, ".")
-			told[field] = true
-		}
-	}
+	told := d.compareSettings(h, has, wants)
 	var keys, gone []string
 	for _, name := range union(has, wants) {
 		switch {
 		case has[name].Digest == wants[name].Digest, name == l.Plan(), name == l.HostFile(), name == l.Endpoints():
 		case name == l.Topology():
 			restarts = append(restarts, d.cannotReload(h, has[name].Settings)...)
-			if !d.compareListings(h, has[name].Settings, told["access"]) && !placed && has[name].Digest != "" {
+			listed := d.compareListings(h, has[name].Settings, told["access"])
+			if !listed && !placed && has[name].Digest != "" {
 				d.add(h.Name, change{Kind: kindHost, Sign: "~", What: "gets the list of processes as it is now"})
 			}
 		case has[name].Settings != nil && wants[name].Settings != nil:
@@ -223,6 +227,23 @@ func (d *draft) compareParcel(h province.Host, has province.Manifest, placed boo
 	d.addFiles(h.Name, "gets other files: ", keys)
 	d.addFiles(h.Name, "is delivered these no more: ", gone)
 	return restarts
+}
+
+// compareSettings lists the changes to the province's and the host's settings. It returns the fields that
+// need not be listed again for each process.
+func (d *draft) compareSettings(h province.Host, has, wants province.Manifest) map[string]bool {
+	var l province.Layout
+	told := map[string]bool{"processes": true} // fields that the configurations only repeat
+	for _, name := range []string{l.Plan(), l.HostFile()} {
+		for _, c := range differences(has[name].Settings, wants[name].Settings) {
+			if c.Setting != "processes" {
+				d.add(h.Name, c)
+			}
+			field, _, _ := strings.Cut(c.Setting, ".")
+			told[field] = true
+		}
+	}
+	return told
 }
 
 // cannotReload are the processes of a host that take the next topology only by a restart.

@@ -89,23 +89,15 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	if err := d.read(l); err != nil {
 		return nil, err
 	}
-	known := map[string]string{}
-	for _, h := range d.before {
-		known[h.DNS] = h.Address
-	}
 	var err error
-	if d.notes, err = f.Resolve(ctx, net.DefaultResolver.LookupNetIP, known); err != nil {
+	if d.notes, err = f.Resolve(ctx, net.DefaultResolver.LookupNetIP, d.knownAddresses()); err != nil {
 		return nil, err
 	}
 	d.includeDefaults()
 	if !o.folders || len(d.missing()) > 0 {
 		d.ask(ctx, l)
 	}
-	hosts := map[string]control.Host{} // a silent one counts as one that can run nothing new
-	for _, h := range d.before {
-		hosts[h.Name] = d.answers[machineOf(h)].Host
-	}
-	if err := d.postpone(hosts, o.unattended); err != nil {
+	if err := d.postpone(d.hostReports(), o.unattended); err != nil {
 		return nil, err
 	}
 	if f.Shards, err = shardsOf(f, l); err != nil {
@@ -125,12 +117,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	if err := d.refuseOlderBuilds(); err != nil {
 		return nil, err
 	}
-	if f.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
-		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
-	}
-	if err := signin.Check(filepath.Join(l.Secrets(), signin.File)); err != nil {
-		d.notes = append(d.notes, "nobody can sign in at the provider: "+problem.From(err).Message+"; "+problem.From(err).Fix)
-	}
+	d.noteAccessProblems(l)
 	if o.folders {
 		d.answers = nil // folders are compared with folders
 	}
@@ -142,6 +129,34 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	d.compare(s.Package, o.unattended)
 	d.notes = append(f.Notes(), d.notes...)
 	return d, d.keepParting()
+}
+
+// knownAddresses returns the address to which each DNS name resolved in the previous run.
+func (d *draft) knownAddresses() map[string]string {
+	known := map[string]string{}
+	for _, h := range d.before {
+		known[h.DNS] = h.Address
+	}
+	return known
+}
+
+// hostReports returns what each known host has reported, by name.
+func (d *draft) hostReports() map[string]control.Host {
+	hosts := map[string]control.Host{} // a silent one counts as one that can run nothing new
+	for _, h := range d.before {
+		hosts[h.Name] = d.answers[machineOf(h)].Host
+	}
+	return hosts
+}
+
+// noteAccessProblems warns if a restored province admits everybody, or if provider.json is invalid.
+func (d *draft) noteAccessProblems(l province.Layout) {
+	if d.file.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
+		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
+	}
+	if err := signin.Check(filepath.Join(l.Secrets(), signin.File)); err != nil {
+		d.notes = append(d.notes, "nobody can sign in at the provider: "+problem.From(err).Message+"; "+problem.From(err).Fix)
+	}
 }
 
 // read takes in what the directory has of the province.
@@ -183,27 +198,37 @@ func (d *draft) ask(ctx context.Context, l province.Layout) {
 	var wg sync.WaitGroup
 	for _, h := range d.machines() {
 		wg.Go(func() {
-			c, err := fleet.Client(l, h)
-			if err != nil {
-				return // apply writes the operator's certificate anew
-			}
-			host, err := c.Host(ctx)
-			if err != nil || host.Folder != "" && host.Folder != h.Folder {
+			a, ok := queryHost(ctx, l, h)
+			if !ok {
 				return
 			}
-			a := answer{Host: host, clockOff: time.Until(host.Time)}
-			r, err := c.Processes(ctx, control.Selector{})
-			if err != nil {
-				return // half an answer would pass for a host on which all is well
-			}
-			has := fleet.Ask(ctx, h, c)
-			a.states, a.manifest, a.keys = r.Processes, has.Manifest, has.Keys
 			mu.Lock()
 			defer mu.Unlock()
 			d.answers[machineOf(h)] = a
 		})
 	}
 	wg.Wait()
+}
+
+// queryHost asks a supervisor for its host's state, and reports whether the supervisor responded.
+func queryHost(ctx context.Context, l province.Layout, h province.Host) (answer, bool) {
+	c, err := fleet.Client(l, h)
+	if err != nil {
+		return answer{}, false // apply writes the operator's certificate anew
+	}
+	host, err := c.Host(ctx)
+	otherFolder := host.Folder != "" && host.Folder != h.Folder
+	if err != nil || otherFolder {
+		return answer{}, false
+	}
+	a := answer{Host: host, clockOff: time.Until(host.Time)}
+	r, err := c.Processes(ctx, control.Selector{})
+	if err != nil {
+		return answer{}, false // half an answer would pass for a host on which all is well
+	}
+	has := fleet.Ask(ctx, h, c)
+	a.states, a.manifest, a.keys = r.Processes, has.Manifest, has.Keys
+	return a, true
 }
 
 // wanted is the site that the file describes. One that is restored keeps the backup's access mode and rule for grants.
@@ -219,7 +244,12 @@ func (d *draft) wanted(restored bool) province.Site {
 		mode, grants = cmp.Or(mode, string(access.Enforce)), cmp.Or(grants, access.TwoOperators)
 	}
 	return province.Site{
-		Wish:   province.Wish{With: f.With, Name: f.Province, Division: f.Division, Access: mode, Grants: grants, Proxies: append([]string{}, f.Proxies...), Names: append([]string{}, f.Names...), Traces: &province.Traces{To: f.Traces, Ratio: f.Ratio}, Shards: f.Shards, Backbone: backbones, NATS: f.NATS, Etcd: f.Etcd},
+		Wish: province.Wish{
+			Name: f.Province, Division: f.Division, Access: mode, Grants: grants,
+			Proxies: append([]string{}, f.Proxies...), Names: append([]string{}, f.Names...), // nil would keep the old values
+			Traces: &province.Traces{To: f.Traces, Ratio: f.Ratio},
+			With:   f.With, Shards: f.Shards, Backbone: backbones, NATS: f.NATS, Etcd: f.Etcd,
+		},
 		Drills: f.Drills, LogLevel: f.LogLevel, Memory: f.Memory, LastKnownMiB: f.LastKnown, Topology: t, Hosts: hosts,
 	}
 }

@@ -172,28 +172,39 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 			moved = append(moved, old)
 		}
 	}
-	cost := without(lost, without(j.former.unchecked(), j.taken())) // those are in no group that goes on
-	if j.Lost {                                                     // whoever is gone already costs a group nothing
-		cost = slices.DeleteFunc(cost, func(name string) bool { return !answers(name) })
-	}
-	if err = oneAtATime(moved); err == nil && !j.Lost {
-		err = orphaned(r, j.site.Topology.Replicated(), j.leaves)
-	}
-	if err == nil && len(cost) > 0 {
-		err = j.until(ctx, min(j.Wait, steadyMax), func(r status.Report) error { return risk(j.former.groups(r), cost...) })
-	}
-	if err == nil {
-		err = j.refusePromotion(r)
-	}
-	if err == nil {
-		saved := slices.DeleteFunc(j.taken(), func(name string) bool { return j.Lost && !answers(name) })
-		err = j.until(ctx, min(j.Wait, steadyMax), unshared(saved))
-	}
+	err = j.checkRemoval(ctx, r, lost, moved, answers)
 	if !j.Lost && problem.Is(err, Risk) && !slices.ContainsFunc(lost, answers) {
 		p := problem.From(err)
 		err = problem.Wrap(err, Risk, p.Message, p.Fix+"; if the machines that do not answer are gone for good, with their disks, add --lost")
 	}
 	return true, err
+}
+
+// checkRemoval fails if removing the lost processes and replacing the moved hosts would cost a quorum,
+// or the only copy of a fact.
+func (j *job) checkRemoval(ctx context.Context, r status.Report, lost []string, moved []province.Host, answers func(string) bool) error {
+	if err := oneAtATime(moved); err != nil {
+		return err
+	}
+	// Unchecked replicas that an earlier run dropped belong to no remaining group.
+	voters := without(lost, without(j.former.unchecked(), j.taken()))
+	if j.Lost { // removing a dead voter costs its group nothing
+		voters = slices.DeleteFunc(voters, func(name string) bool { return !answers(name) })
+	} else if err := orphaned(r, j.site.Topology.Replicated(), j.leaves); err != nil {
+		return err
+	}
+	wait := min(j.Wait, steadyMax)
+	if len(voters) > 0 {
+		keepsQuorum := func(r status.Report) error { return risk(j.former.groups(r), voters...) }
+		if err := j.until(ctx, wait, keepsQuorum); err != nil {
+			return err
+		}
+	}
+	if err := j.refusePromotion(r); err != nil {
+		return err
+	}
+	toReplicate := slices.DeleteFunc(j.taken(), func(name string) bool { return j.Lost && !answers(name) })
+	return j.until(ctx, wait, unshared(toReplicate))
 }
 
 // steadyMax is how long a group may take to elect a leader after a host was lost.
@@ -232,7 +243,9 @@ func oneAtATime(moved []province.Host) error {
 func (d *departure) stop(ctx context.Context, old province.Host) error {
 	for _, name := range old.Processes {
 		subsystem := province.SubsystemOf(name)
-		if _, placed := d.site.Topology.Placement(old.Carrier, subsystem); d.leaves(name) && votes(subsystem) && !placed && !d.endsGroup(old.Carrier, subsystem) {
+		_, placed := d.site.Topology.Placement(old.Carrier, subsystem)
+		leavesGroup := d.leaves(name) && votes(subsystem) && !placed
+		if leavesGroup && !d.endsGroup(old.Carrier, subsystem) {
 			if err := d.removeVote(ctx, old, name); err != nil {
 				return fmt.Errorf("the vote of %s: %w", name, err)
 			}

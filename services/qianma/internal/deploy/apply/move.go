@@ -112,10 +112,13 @@ func (m mover) settle(ctx context.Context, s shift) error {
 		if len(pending) == 0 {
 			return nil
 		}
-		if shard := slices.Min(slices.Collect(maps.Keys(pending))); time.Since(began) > m.Wait {
-			return problem.New(problem.Unavailable, fmt.Sprintf("shard %d of %s has not moved in time: %s", shard, &s, pending[shard]),
+		shard := slices.Min(slices.Collect(maps.Keys(pending)))
+		why := pending[shard]
+		if time.Since(began) > m.Wait {
+			return problem.New(problem.Unavailable, fmt.Sprintf("shard %d of %s has not moved in time: %s", shard, &s, why),
 				"it goes on by itself, as qianma status shows; apply again for the rest, with a longer --wait for large shards")
-		} else if why := pending[shard]; why != told && time.Since(began) > quietMove {
+		}
+		if why != told && time.Since(began) > quietMove {
 			told = why
 			m.out.Printf("shard %d of %s waits: %s\n", shard, &s, why)
 		}
@@ -131,16 +134,24 @@ func (m mover) settle(ctx context.Context, s shift) error {
 // should not.
 func (m mover) revote(ctx context.Context) error {
 	return m.until(ctx, m.Wait, func(r status.Report) error {
-		for _, wrong := range []func(*status.Group) []string{(*status.Group).Joining, (*status.Group).Leaving} {
-			for _, g := range r.Groups {
-				for _, name := range wrong(&g) {
-					if !g.Placed && !m.leaves(name) {
-						m.admit(ctx, name)
-						return problem.New(problem.Unavailable, "the vote of "+name+" has not changed in time", "qianma status says why; apply again when it is fixed")
-					}
-				}
-			}
+		names := m.pendingVoteChanges(r)
+		if len(names) == 0 {
+			return nil
 		}
-		return nil
+		m.admit(ctx, names[0])
+		return problem.New(problem.Unavailable, "the vote of "+names[0]+" has not changed in time", "qianma status says why; apply again when it is fixed")
 	})
+}
+
+// pendingVoteChanges returns the remaining members of unplaced groups that must gain a vote, followed by
+// the members that must lose their vote.
+func (m mover) pendingVoteChanges(r status.Report) []string {
+	var promote, demote []string
+	for _, g := range r.Groups {
+		if !g.Placed {
+			promote = append(promote, g.Joining()...)
+			demote = append(demote, g.Leaving()...)
+		}
+	}
+	return slices.DeleteFunc(slices.Concat(promote, demote), m.leaves)
 }

@@ -18,8 +18,8 @@ const spare = "spare"
 // remembered is the package that hosts were given last, so that a machine that is new
 // gets it too; "": there is none.
 func remembered(l province.Layout) string {
-	for _, path := range packages(l.Package()) {
-		return path
+	if paths := packages(l.Package()); len(paths) > 0 {
+		return paths[0]
 	}
 	return ""
 }

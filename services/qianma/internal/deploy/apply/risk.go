@@ -20,7 +20,8 @@ const Risk problem.Code = "quorum_at_risk"
 func risk(r status.Report, taken ...string) error {
 	for _, g := range r.ByShard() {
 		others, rest := without(g.Voters, taken), without(g.Serving, taken)
-		if len(others) == len(g.Voters) || len(g.Voters) == 1 || len(rest) > len(g.Voters)/2 {
+		unaffected, keepsQuorum := len(others) == len(g.Voters), len(rest) > len(g.Voters)/2
+		if unaffected || keepsQuorum || len(g.Voters) == 1 {
 			continue
 		}
 		away := without(others, rest)
@@ -77,13 +78,22 @@ func unshared(taken []string, alsoGone ...string) func(status.Report) error {
 			if goals[name] == nil {
 				goals[name] = p.Marks
 			}
-			for origin, goal := range goals[name] {
-				if goal.Seq > 0 && !slices.ContainsFunc(stay, func(o status.Process) bool { return o.Marks[origin].Seq >= goal.Seq }) {
-					return problem.New(Risk, name+" has facts that no process that stays is seen to have; nothing was changed",
-						"change one carrier at a time, when the other runs and qianma verify says equal")
-				}
+			if !holdAll(stay, goals[name]) {
+				return problem.New(Risk, name+" has facts that no process that stays is seen to have; nothing was changed",
+					"change one carrier at a time, when the other runs and qianma verify says equal")
 			}
 		}
 		return nil
 	}
+}
+
+// holdAll reports whether each watermark has been reached by at least one of the processes.
+func holdAll(processes []status.Process, goals status.Marks) bool {
+	for origin, goal := range goals {
+		reached := func(p status.Process) bool { return p.Marks[origin].Seq >= goal.Seq }
+		if goal.Seq > 0 && !slices.ContainsFunc(processes, reached) {
+			return false
+		}
+	}
+	return true
 }

@@ -82,21 +82,29 @@ func (d *draft) placeShards(o options) {
 	for _, carrier := range t.Carriers {
 		for _, subsystem := range t.Replicated() {
 			if s, placed := d.shiftOf(carrier, subsystem); placed {
-				gone := without(topology.Names(d.old.Select(carrier, subsystem)), topology.Names(t.Select(carrier, subsystem)))
-				if len(s.from[0]) == 0 || len(s.moves()) > 0 && d.empty(s, o) {
-					if unheard := slices.DeleteFunc(gone, func(name string) bool { return d.seen().Find(name).Answers }); len(unheard) > 0 && !o.lost {
-						d.notes = append(d.notes, s.String()+" was never seen to run, so no shard is moved. If it does run, "+d.leaveUnchecked(unheard))
-					}
-					s.from, gone = s.to, nil
-				}
-				if !o.moved {
-					d.parting = append(d.parting, gone...)
-				}
-				t.Place(carrier, subsystem, s.from)
-				d.shifts = append(d.shifts, s)
+				d.addRebalance(s, o)
 			}
 		}
 	}
+}
+
+// addRebalance records a cluster's moves and departing processes. A cluster without data starts at its target placement.
+func (d *draft) addRebalance(s shift, o options) {
+	t := d.site.Topology
+	gone := without(topology.Names(d.old.Select(s.carrier, s.subsystem)), topology.Names(t.Select(s.carrier, s.subsystem)))
+	nothingToMove := len(s.from[0]) == 0 || (len(s.moves()) > 0 && d.empty(s, o))
+	if nothingToMove {
+		unheard := slices.DeleteFunc(gone, func(name string) bool { return d.seen().Find(name).Answers })
+		if len(unheard) > 0 && !o.lost {
+			d.notes = append(d.notes, s.String()+" was never seen to run, so no shard is moved. If it does run, "+d.leaveUnchecked(unheard))
+		}
+		s.from, gone = s.to, nil
+	}
+	if !o.moved {
+		d.parting = append(d.parting, gone...)
+	}
+	t.Place(s.carrier, s.subsystem, s.from)
+	d.shifts = append(d.shifts, s)
 }
 
 // shiftOf plans one cluster. It gets its first map when it has more hosts than a shard has
@@ -113,7 +121,9 @@ func (d *draft) shiftOf(carrier, subsystem string) (s shift, placed bool) {
 		nodes = append(nodes, placement.Node{Name: p.Name, Rack: d.runs(p.Name).Rack})
 	}
 	replicas := d.file.ReplicasOn(len(nodes), len(s.from[0]))
-	if !inventory.Placeable(subsystem) || !placed && len(nodes) <= replicas && (len(s.from) == 1 || len(nodes) <= max(1, len(had))) {
+	spreadsLeaders := len(s.from) != 1 && len(nodes) > max(1, len(had))
+	needsPlacement := placed || len(nodes) > replicas || spreadsLeaders
+	if !inventory.Placeable(subsystem) || !needsPlacement {
 		return s, false
 	}
 	s.to = placement.Place(nodes, replicas, s.from)
@@ -130,7 +140,9 @@ func (d *draft) empty(s shift, o options) bool {
 	}
 	return !slices.ContainsFunc(d.seen().Processes, func(p status.Process) bool {
 		untold := p.Marks == nil && d.seen().Supervisor != nil && p.State != string(control.Unreached) // its host is there, with its disk
-		return p.Carrier == s.carrier && p.Subsystem == s.subsystem && (untold || slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Applied > 0 }))
+		hasData := slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Applied > 0 })
+		inCluster := p.Carrier == s.carrier && p.Subsystem == s.subsystem
+		return inCluster && (untold || hasData)
 	})
 }
 
@@ -200,7 +212,8 @@ func (d *draft) weaknesses(s shift) (notes []string) {
 		in := map[string]int{}
 		for _, name := range names {
 			rack := d.runs(name).Rack
-			if in[rack]++; rack != "" && in[rack] == len(names)/2+1 {
+			in[rack]++
+			if rack != "" && in[rack] == len(names)/2+1 {
 				crowded[rack] = append(crowded[rack], shard)
 			}
 		}
@@ -219,7 +232,9 @@ func (d *draft) weaknesses(s shift) (notes []string) {
 func (d *draft) refuseOlderBuilds() error {
 	nonvoter := func(p topology.Process) bool { return p.Nonvoter }
 	t := d.site.Topology
-	if len(t.Placements) == len(d.old.Placements) && (!slices.ContainsFunc(t.Processes, nonvoter) || slices.ContainsFunc(d.old.Processes, nonvoter)) {
+	firstPlacement := len(t.Placements) != len(d.old.Placements)
+	firstNonvoter := slices.ContainsFunc(t.Processes, nonvoter) && !slices.ContainsFunc(d.old.Processes, nonvoter)
+	if !firstPlacement && !firstNonvoter {
 		return nil
 	}
 	if r := d.seen(); r.Upgrading || slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.ReadsTopologyOnce() }) {
@@ -239,7 +254,8 @@ func (d *draft) keepParting() error {
 		i := slices.IndexFunc(d.site.Hosts, func(h province.Host) bool { return h.Name == old.Name || h.Address == old.Address })
 		if i < 0 {
 			old.Processes, old.Serves = nil, nil
-			i, d.site.Hosts = len(d.site.Hosts), append(d.site.Hosts, old)
+			i = len(d.site.Hosts)
+			d.site.Hosts = append(d.site.Hosts, old)
 		}
 		h := &d.site.Hosts[i]
 		if machineOf(*h) != machineOf(old) || h.Carrier != old.Carrier {

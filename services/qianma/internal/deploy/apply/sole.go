@@ -44,11 +44,13 @@ func (j *job) unseen() (names []string) {
 	for _, p := range j.old.Processes {
 		listed.Processes = append(listed.Processes, status.Process{Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem, Nonvoter: p.Nonvoter})
 	}
-	_, neverRan := os.Stat(string(j.held()))
+	_, err := os.Stat(string(j.held()))
+	hasRun := err == nil
 	for _, name := range soles(listed, j.taken()) {
 		r := j.seen()
-		allOff := r.Supervisor == nil && neverRan == nil && j.leaves(name) // a name that stays may keep its disk
-		if r.Find(name).Answers || !j.Lost && (hasHost(*r, name) || allOff) {
+		allOff := r.Supervisor == nil && hasRun && j.leaves(name) // a name that stays may keep its disk
+		diskRemains := !j.Lost && (hasHost(*r, name) || allOff)
+		if r.Find(name).Answers || diskRemains {
 			names = append(names, name)
 		}
 	}
@@ -99,9 +101,10 @@ const takesToTheEnd = " is of an earlier release, and takes uploads until it sto
 // all that they acknowledged. After a failure they take writes again.
 func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error) {
 	names := slices.DeleteFunc(slices.Clone(d.soles), func(name string) bool { return !slices.Contains(d.loses(old), name) || !d.report.Find(name).Answers })
-	if _, answers := d.answer(old); len(names) == 0 {
+	if len(names) == 0 {
 		return nil
-	} else if !answers {
+	}
+	if _, answers := d.answer(old); !answers {
 		return problem.New(Risk, list(names)+" would go on taking uploads: no supervisor answers on "+old.Name, "start the service qianma there, then apply again")
 	}
 	var sealed []string
@@ -114,13 +117,21 @@ func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error
 		_, err := member.Seal{For: sealMax}.Ask(ctx, d.calls, name)
 		if problem.Is(err, problem.Unsupported) {
 			d.note(name + takesToTheEnd)
-		} else if sealed = append(sealed, name); err != nil {
+			continue
+		}
+		sealed = append(sealed, name)
+		if err != nil {
 			return err
 		}
 	}
 	if err := d.until(ctx, min(d.Wait/2, steadyMax), unshared(names, d.gone...)); err != nil {
 		return err
 	}
+	return d.stopSealed(ctx, old, sealed)
+}
+
+// stopSealed stops each process after confirming that it has refused writes without interruption.
+func (d *departure) stopSealed(ctx context.Context, old province.Host, sealed []string) error {
 	host, err := fleet.Client(province.Layout(d.Data), old)
 	if err != nil {
 		return err

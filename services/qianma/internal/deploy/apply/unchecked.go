@@ -78,7 +78,11 @@ func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology
 	from.Topology.Processes = []topology.Process{p}
 	calls := from.Calls()
 	defer calls.Close()
-	for err = d.fetchFacts(ctx, from, calls, p.Name); err != nil; err = d.fetchFacts(ctx, from, calls, p.Name) {
+	for {
+		err := d.fetchFacts(ctx, from, calls, p.Name)
+		if err == nil {
+			break
+		}
 		select {
 		case <-time.After(pace):
 		case <-ctx.Done():
@@ -118,7 +122,8 @@ func (d *departure) fetchFacts(ctx context.Context, from *world.World, calls mem
 func (d *departure) goesOn(name string) bool {
 	now, listed := d.world.Topology.Find(name)
 	succeeds := slices.ContainsFunc(d.former.Unchecked, func(p topology.Process) bool { return p.Name == name && p.Node != now.Node })
-	return listed && (!slices.Contains(d.gone, name) || succeeds && !slices.Contains(d.taken(), name))
+	successorStays := succeeds && !slices.Contains(d.taken(), name)
+	return listed && (!slices.Contains(d.gone, name) || successorStays)
 }
 
 // fetchBytes is about how much one call carries.
@@ -130,14 +135,7 @@ func (d *departure) fetchChain(ctx context.Context, calls member.Calls, name, or
 	if err != nil || goal == 0 {
 		return err
 	}
-	to, at := "", uint64(0)
-	for _, carrier := range d.world.Topology.Carriers {
-		if leader := d.world.Leader(ctx, carrier, o.Subsystem, int(o.Shard)); d.goesOn(leader) {
-			if m, err := d.world.Marks(ctx, leader); err == nil && m.Origins[origin].Seq >= at {
-				to, at = leader, m.Origins[origin].Seq
-			}
-		}
-	}
+	to, at := d.furthestLeader(ctx, o, origin)
 	if to == "" {
 		return problem.New(problem.Unavailable, "no process that stays leads "+o.Subsystem, "start one")
 	}
@@ -152,4 +150,18 @@ func (d *departure) fetchChain(ctx context.Context, calls member.Calls, name, or
 		at = blocks[len(blocks)-1].Last()
 	}
 	return nil
+}
+
+// furthestLeader returns the remaining leader that has the most facts of an origin, and its sequence number.
+// The name is empty if no such leader responds.
+func (d *departure) furthestLeader(ctx context.Context, o fact.Origin, origin string) (string, uint64) {
+	to, at := "", uint64(0)
+	for _, carrier := range d.world.Topology.Carriers {
+		if leader := d.world.Leader(ctx, carrier, o.Subsystem, int(o.Shard)); d.goesOn(leader) {
+			if m, err := d.world.Marks(ctx, leader); err == nil && m.Origins[origin].Seq >= at {
+				to, at = leader, m.Origins[origin].Seq
+			}
+		}
+	}
+	return to, at
 }

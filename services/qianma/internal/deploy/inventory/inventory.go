@@ -122,7 +122,8 @@ func Parse(name string, raw []byte) (*File, error) {
 	d.KnownFields(true)
 	if err := d.Decode(f); err != nil && !errors.Is(err, io.EOF) {
 		misreadings, whole := misread(err)
-		if more = append(more, misreadings...); !whole {
+		more = append(more, misreadings...)
+		if !whole {
 			return nil, refuse(name, more)
 		}
 	}
@@ -176,13 +177,21 @@ func (f *File) fill() {
 		}
 	}
 	for _, h := range f.Hosts {
-		all := len(h.Runs) == 0
-		for _, s := range catalog.With(f.With...) {
-			switch {
-			case s.Kind == catalog.Transport && f.External():
-			case all, s.Added() && !f.Places(s.Name) && slices.Contains(h.Runs, s.Beside):
-				h.Runs = append(h.Runs, s.Name)
-			}
+		f.addImpliedSubsystems(h)
+	}
+}
+
+// addImpliedSubsystems completes a host's runs. A host without runs gets all subsystems. A subsystem from
+// a later release that the file places nowhere runs wherever its catalog.Subsystem.Beside runs.
+func (f *File) addImpliedSubsystems(h *Host) {
+	all := len(h.Runs) == 0
+	for _, s := range catalog.With(f.With...) {
+		if s.Kind == catalog.Transport && f.External() {
+			continue
+		}
+		implied := s.Added() && !f.Places(s.Name) && slices.Contains(h.Runs, s.Beside)
+		if all || implied {
+			h.Runs = append(h.Runs, s.Name)
 		}
 	}
 }

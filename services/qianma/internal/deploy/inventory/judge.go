@@ -195,12 +195,15 @@ func (j *judge) serves(f *File) {
 			j.say(at, name+" runs no display", "take serves out, or add display to runs")
 		case !slices.Contains(h.Serves, "codes") || slices.ContainsFunc(h.Serves, func(s string) bool { return s != "codes" && s != "office" }):
 			j.say(at, "a display cannot serve ["+strings.Join(h.Serves, ", ")+"]", "write [codes], or leave serves out for codes and office")
-		case !slices.ContainsFunc(f.Running(h.Carrier, "display"), func(other string) bool {
-			return len(f.Hosts[other].Serves) == 0 || slices.Contains(f.Hosts[other].Serves, "office")
-		}):
+		case !slices.ContainsFunc(f.Running(h.Carrier, "display"), f.hostServesOffice):
 			j.say(at, "no display of "+h.Carrier+" serves the office", "leave serves out on one of its hosts")
 		}
 	}
+}
+
+func (f *File) hostServesOffice(name string) bool {
+	serves := f.Hosts[name].Serves
+	return len(serves) == 0 || slices.Contains(serves, "office")
 }
 
 func (j *judge) servers(f *File) {

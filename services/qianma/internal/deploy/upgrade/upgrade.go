@@ -102,7 +102,9 @@ func read(r status.Report) (groups []group, silent []string) {
 		var says struct {
 			Shards []struct{ Shard, Format, FormatKnown uint32 } `json:"shards"`
 		}
-		if json.Unmarshal(p.Status, &says) != nil || len(says.Shards) == 0 && p.Placement == nil {
+		err := json.Unmarshal(p.Status, &says)
+		lacksShards := len(says.Shards) == 0 && p.Placement == nil // with a placement, a process may hold no shard
+		if err != nil || lacksShards {
 			silent = append(silent, p.Name)
 			continue
 		}
@@ -124,18 +126,24 @@ func read(r status.Report) (groups []group, silent []string) {
 				g.behind = append(g.behind, m.process)
 			}
 		}
-		switch g.Subsystem {
-		case catalog.Nucleic:
-			g.behind = append(g.behind, olderStores(r, g.Carrier, catalog.MiddleStore)...)
-		case catalog.Display:
-			g.behind = append(g.behind, olderStores(r, g.Carrier, catalog.CodeServer)...)
-		}
+		g.behind = append(g.behind, olderReaders(r, g.Group)...)
 		groups = append(groups, *g)
 	}
 	slices.SortFunc(groups, func(a, b group) int {
 		return cmp.Or(cmp.Compare(a.Carrier, b.Carrier), cmp.Compare(a.Subsystem, b.Subsystem), cmp.Compare(a.Shard, b.Shard))
 	})
 	return groups, silent
+}
+
+// olderReaders returns the read models that consume a group's facts and run an older release.
+func olderReaders(r status.Report, g world.Group) []string {
+	switch g.Subsystem {
+	case catalog.Nucleic:
+		return olderStores(r, g.Carrier, catalog.MiddleStore)
+	case catalog.Display:
+		return olderStores(r, g.Carrier, catalog.CodeServer)
+	}
+	return nil
 }
 
 // olderStores are a carrier's middle stores or code servers of an earlier release than some replica's. They would
