@@ -58,7 +58,7 @@ func openBucket(ctx context.Context, where string) (*bucket, error) {
 		prefix += "/"
 	}
 	u, err := url.Parse(cmp.Or(os.Getenv(endpointVar), endpointOf))
-	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "" || u.User != nil {
+	if err != nil || !isServerURL(u) {
 		return nil, problem.New(problem.Invalid, endpointVar+" is no address of a server", "write it as https://HOST:PORT")
 	}
 	who, err := account()
@@ -82,6 +82,12 @@ func openBucket(ctx context.Context, where string) (*bucket, error) {
 		return nil, problem.New(problem.Invalid, "the address of the backups names no bucket", "write s3://BUCKET/PREFIX")
 	}
 	return &bucket{ctx, c, tr, name, prefix, bucketTimeout}, nil
+}
+
+// isServerURL reports whether u is an HTTP or HTTPS URL without a path or credentials.
+func isServerURL(u *url.URL) bool {
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	return isHTTP && u.Host != "" && strings.Trim(u.Path, "/") == "" && u.User == nil
 }
 
 // addressing is whether the bucket is named in the host or in the path. The library knows

@@ -48,8 +48,10 @@ func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (
 	w := pieceWriter{f: t.f, to: t.to, full: cmp.Or(t.pieceBytes, pieceFull)}
 	for i, p := range parts {
 		small := p.Bytes < int64(w.full/(pieceFull/pieceSmall))
-		beside := i > 0 && parts[i-1].changed || i+1 < len(parts) && parts[i+1].changed
-		if p.changed || small && beside && !p.ahead {
+		previousChanged := i > 0 && parts[i-1].changed
+		nextChanged := i+1 < len(parts) && parts[i+1].changed
+		merge := small && !p.ahead && (previousChanged || nextChanged)
+		if p.changed || merge {
 			err = t.copy(ctx, o, p, &w)
 		} else {
 			err = w.keep(p.Piece)
@@ -74,7 +76,9 @@ func (t *taker) parts(ctx context.Context, o fact.Origin, have Chain, h holders)
 		if t.votes.Now > 0 && !t.choose(ctx, o, &p, swept) {
 			t.unfollowed = append(t.unfollowed, o.String())
 		}
-		t.lacking = t.lacking || p.ahead && p.First <= h.mark.Seq
+		if p.ahead && p.First <= h.mark.Seq {
+			t.lacking = true
+		}
 		p.ahead = p.ahead || p.Last > h.mark.Seq
 		parts = append(parts, p)
 	}
@@ -117,7 +121,8 @@ func (t *taker) stream(ctx context.Context, o fact.Origin, p Piece, from []strin
 			return errOtherHistory(err)
 		}
 		b := upTo(blocks[0].After(at), end)
-		if at = b.Mark(); at.Seq >= end.Seq && at != end {
+		at = b.Mark()
+		if at.Seq >= end.Seq && at != end {
 			return errOtherHistory(nil)
 		}
 		if err := fn(&b); err != nil {

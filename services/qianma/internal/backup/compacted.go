@@ -28,9 +28,13 @@ const unweighed = math.MaxInt64
 func (c *Contents) weight() int64 { return cmp.Or(c.Weight, unweighed) }
 
 func (c *Contents) add(b *fact.Block) {
-	c.Weight, c.Gone, c.Compacted = max(c.Weight, 1), c.Gone+uint64(b.Count), c.Compacted || b.Compacted()
+	c.Weight = max(c.Weight, 1)
+	c.Compacted = c.Compacted || b.Compacted()
+	c.Gone += uint64(b.Count)                      // the facts that remain are subtracted below
 	_ = b.Facts(func(_ uint64, fact []byte) bool { // Decode has walked the body
-		if c.Gone--; !retention.Is(fact) || !namesNobody(fact) {
+		c.Gone--
+		weightless := retention.Is(fact) && namesNobody(fact)
+		if !weightless {
 			c.Weight += int64(len(fact))
 		}
 		return true
@@ -91,11 +95,11 @@ func (t *taker) choose(ctx context.Context, o fact.Origin, p *part, all []compac
 		}
 		version := c.version(&p.Piece)
 		if known[version] == 0 {
-			var has Contents
-			if t.stream(ctx, o, p.Piece, []string{c.process}, func(b *fact.Block) error { has.add(b); return nil }) != nil {
+			weight, err := t.weighAt(ctx, o, p.Piece, c.process)
+			if err != nil {
 				continue
 			}
-			known[version] = has.Weight
+			known[version] = weight
 		}
 		if version != "" {
 			p.Versions[version] = known[version]
@@ -106,8 +110,20 @@ func (t *taker) choose(ctx context.Context, o fact.Origin, p *part, all []compac
 		return false
 	}
 	least := slices.Min(slices.Collect(maps.Keys(byWeight)))
-	p.sources, p.changed, p.ahead = byWeight[least], p.changed || least < p.weight(), least > p.weight()
+	p.sources = byWeight[least]
+	p.changed = p.changed || least < p.weight()
+	p.ahead = least > p.weight()
 	return true
+}
+
+// weighAt reads a chunk's range from one replica, and returns the weight of the facts that remain there.
+func (t *taker) weighAt(ctx context.Context, o fact.Origin, p Piece, process string) (int64, error) {
+	var contents Contents
+	err := t.stream(ctx, o, p, []string{process}, func(b *fact.Block) error {
+		contents.add(b)
+		return nil
+	})
+	return contents.Weight, err
 }
 
 // wasSwept proves that the province has votes. A display that is filling gets its policy long before the newest of them.

@@ -46,13 +46,7 @@ func (t *taker) compareHosts() {
 				unknown = append(unknown, p.Name)
 			}
 		}
-		for name, f := range h.Manifest {
-			if dir, base := path.Split(name); dir == "secrets/" && !province.Fingerprinted(base) {
-				if raw, err := os.ReadFile(filepath.Join(l.Secrets(), base)); err != nil || !f.Holds(raw) {
-					other = append(other, base)
-				}
-			}
-		}
+		other = append(other, differingSecrets(l, h)...)
 	}
 	all := func(names []string) string { slices.Sort(names); return province.And(slices.Compact(names)) }
 	if len(untold) > 0 {
@@ -64,6 +58,19 @@ func (t *taker) compareHosts() {
 	if len(other) > 0 {
 		t.doubt("hosts have another " + all(other) + " than this directory and this backup: see qianma plan")
 	}
+}
+
+// differingSecrets returns the host's secrets that the data directory lacks or has with other contents.
+// It skips key files, which are compared by fingerprint.
+func differingSecrets(l province.Layout, h fleet.Holding) (names []string) {
+	for name, f := range h.Manifest {
+		if dir, base := path.Split(name); dir == "secrets/" && !province.Fingerprinted(base) {
+			if raw, err := os.ReadFile(filepath.Join(l.Secrets(), base)); err != nil || !f.Holds(raw) {
+				names = append(names, base)
+			}
+		}
+	}
+	return names
 }
 
 // plan is the directory's settings, unless every host that says so runs with others.
@@ -100,7 +107,8 @@ func (t *taker) compareHeld(b *Backup) error {
 			lacking = append(lacking, name)
 		}
 	}
-	if slices.Sort(lacking); len(lacking) > 0 {
+	if len(lacking) > 0 {
+		slices.Sort(lacking)
 		t.doubt("the province has had facts of " + province.And(lacking) + " that are not in this backup: see qianma status")
 	}
 	return err

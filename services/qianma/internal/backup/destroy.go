@@ -77,17 +77,23 @@ func (o Owner) Survey(ctx context.Context, where string) (Inventory, error) {
 
 // hasForeign reports whether Destroy would leave anything that a backup has not made.
 func (f folder) hasForeign() (found bool, err error) {
-	foreign := func(name string) bool { return !ownFile.MatchString(name) && name != tombstoneFile && name != ".lock" }
 	if b, ok := f.place.(*bucket); ok {
-		return b.contains(foreign)
+		return b.contains(isForeign)
 	}
 	err = fs.WalkDir(os.DirFS(f.String()), ".", func(name string, d fs.DirEntry, unread error) error {
-		if found = unread != nil && name != "lost+found" || !d.IsDir() && foreign(name); found {
+		unreadable := unread != nil && name != "lost+found"
+		if unreadable || (!d.IsDir() && isForeign(name)) {
+			found = true
 			return fs.SkipAll
 		}
 		return nil
 	})
 	return found, err
+}
+
+// isForeign reports whether no backup command writes a file of this name.
+func isForeign(name string) bool {
+	return !ownFile.MatchString(name) && name != tombstoneFile && name != ".lock"
 }
 
 // Destroy deletes the backups of a place, and no other file. It may be repeated.

@@ -107,19 +107,26 @@ func (c *Restore) erase(ctx context.Context, out *term.Output, w *world.World, a
 		if c.Subsystem != "" && c.Subsystem != subsystem {
 			continue
 		}
-		for until := time.Now().Add(c.Wait); ; <-time.After(200 * time.Millisecond) {
-			err := eraseAt(ctx, calls, w.Topology.Select("", subsystem), all)
-			if err == nil {
-				break
-			}
-			if ctx.Err() != nil || time.Now().After(until) {
-				return problem.Wrap(err, problem.Unavailable, subsystem+" does not take the backup's erasures, so no fact was restored: "+problem.From(err).Message,
-					"qianma status says why; then restore again")
-			}
+		if err := c.eraseWithRetry(ctx, calls, w, subsystem, all); err != nil {
+			return err
 		}
 	}
 	out.Printf("erasures applied before any fact: %d\n", len(all))
 	return nil
+}
+
+// eraseWithRetry sends the erasures to a subsystem until a process accepts them or --wait is over.
+func (c *Restore) eraseWithRetry(ctx context.Context, calls member.Calls, w *world.World, subsystem string, all []retention.Erasure) error {
+	for until := time.Now().Add(c.Wait); ; <-time.After(200 * time.Millisecond) {
+		err := eraseAt(ctx, calls, w.Topology.Select("", subsystem), all)
+		if err == nil {
+			return nil
+		}
+		if ctx.Err() != nil || time.Now().After(until) {
+			return problem.Wrap(err, problem.Unavailable, subsystem+" does not take the backup's erasures, so no fact was restored: "+problem.From(err).Message,
+				"qianma status says why; then restore again")
+		}
+	}
 }
 
 // eraseAt tells all processes, and needs one: whoever is away gets them from the others.
@@ -131,7 +138,8 @@ func eraseAt(ctx context.Context, calls member.Calls, processes []topology.Proce
 			for some := range slices.Chunk(all, erasuresPerCall) {
 				ctx, cancel := context.WithTimeout(ctx, askMax)
 				faults[i] = member.Erase(ctx, calls, p.Name, some)
-				if cancel(); faults[i] != nil {
+				cancel()
+				if faults[i] != nil {
 					return
 				}
 			}

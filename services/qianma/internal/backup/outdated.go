@@ -76,7 +76,8 @@ func (t *taker) askVotes(ctx context.Context, last *Backup) {
 			continue
 		}
 		told = told || r.Now != 0
-		if r.Now > t.votes.Now || r.Now == t.votes.Now && r.Stalled == 0 {
+		sameButNotStalled := r.Now == t.votes.Now && r.Stalled == 0
+		if r.Now > t.votes.Now || sameButNotStalled {
 			t.votes = r
 		}
 	}
@@ -105,8 +106,14 @@ func (t *taker) date(b, last *Backup) error {
 	now = cmp.Or(now, b.Taken.UnixMilli())
 	b.Retention.Now, b.Retention.Unordered, b.Retention.Surveyed = now, t.votes.Unordered, t.surveyed
 	t.dateErasures(&b.Retention, &last.Retention)
+	t.markOutdated(b, last, names, now)
+	return nil
+}
+
+// markOutdated records in b which of the named earlier backups hold deleted records, and since when.
+func (t *taker) markOutdated(b, last *Backup, names []string, now int64) {
 	if len(names) == 0 {
-		return nil
+		return
 	}
 	for _, o := range last.Retention.Outdated {
 		if o.UpTo >= names[0] {
@@ -114,7 +121,7 @@ func (t *taker) date(b, last *Backup) error {
 		}
 	}
 	if b.Retention.Unordered && (last.Retention.Unordered || last.Retention.Now == 0) {
-		return nil
+		return
 	}
 	since := min(cmp.Or(last.Retention.Now, last.Taken.UnixMilli()), now)
 	if t.swept || last.Retention.Unordered { // the first ordered sweep may have run while the last backup was taken
@@ -123,16 +130,18 @@ func (t *taker) date(b, last *Backup) error {
 	if len(t.unfollowed) > 0 {
 		b.Retention.Unfollowed = min(cmp.Or(last.Retention.Unfollowed, since), now)
 	}
-	return nil
 }
 
 // dateErasures has a province without a policy be Unordered again, once its erasures are carried out.
 func (t *taker) dateErasures(r, last *Forgetting) {
-	if r.Erasing = t.votes.Erasing; r.Erasing == 0 {
+	r.Erasing = t.votes.Erasing
+	if r.Erasing == 0 {
 		return
 	}
-	changed, hindered := r.Erasing != last.Erasing, t.doubted || t.votes.Stalled != 0 || len(t.unfollowed) > 0
-	if r.ErasingSince = min(last.ErasingSince, r.Now); changed || hindered && !last.Unordered {
+	changed := r.Erasing != last.Erasing
+	hindered := t.doubted || t.votes.Stalled != 0 || len(t.unfollowed) > 0
+	r.ErasingSince = min(last.ErasingSince, r.Now)
+	if changed || (hindered && !last.Unordered) {
 		r.ErasingSince = r.Now
 	}
 	if next := r.ErasingSince + retention.Day; last.Now < next && next <= r.Now {
@@ -198,7 +207,8 @@ func (t *taker) overdue(out *term.Output, r *Forgetting, failed error) error {
 		left = append(left, fmt.Sprintf("%d of the earlier backups, up to %s, should be gone", len(late), late[len(late)-1]))
 		fixes = append(fixes, "see to the notes above, or remove the .json of each once --verify passes")
 	}
-	if i := slices.IndexFunc(r.Outdated, func(o Outdated) bool { return o.UpTo > due && len(names) > 0 && o.UpTo >= names[0] }); i >= 0 {
+	inGracePeriod := func(o Outdated) bool { return o.UpTo > due && len(names) > 0 && o.UpTo >= names[0] }
+	if i := slices.IndexFunc(r.Outdated, inGracePeriod); i >= 0 {
 		out.Println("note: the backups up to " + r.Outdated[i].UpTo + " hold what the province has deleted, and go after " +
 			term.Time(time.UnixMilli(r.Outdated[i].After+grace)) + ", whatever key they are under")
 	}

@@ -57,7 +57,12 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 		id, erases := grantOf(line)
 		return erased[id] && !erases
 	})
-	for part := range slices.Chunk(kept, recordsPerPiece) {
+	return t.writeRecords(b, kept)
+}
+
+// writeRecords stores the lines in chunks, and notes for each chunk the line that expires last.
+func (t *taker) writeRecords(b *Backup, lines []string) error {
+	for part := range slices.Chunk(lines, recordsPerPiece) {
 		blob, err := t.f.put([]byte(strings.Join(part, "")), t.to)
 		if err != nil {
 			return err

@@ -126,11 +126,8 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if err := province.Layout(c.Data).RefuseClosed(); err != nil {
 		return err
 	}
-	if replicated := catalog.OfKind(catalog.Raft); c.Subsystem != "" && !slices.Contains(replicated, c.Subsystem) {
-		return problem.New(problem.Invalid, "there are no facts of "+c.Subsystem, "facts are of "+strings.Join(replicated, ", "))
-	}
-	if c.Carrier != "" && !slices.Contains(province.Carriers, c.Carrier) {
-		return problem.New(problem.Invalid, "there is no carrier "+c.Carrier, "the carriers are "+province.And(province.Carriers))
+	if err := c.checkSelection(); err != nil {
+		return err
 	}
 	shards, err := parseShards(c.Shards)
 	if err != nil {
@@ -171,6 +168,23 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 		out.Println("not given back:\n  " + strings.Join(b.omissions(), "\n  "))
 		return nil
 	}
+	return c.restoreRunning(ctx, out, b, erasures)
+}
+
+// checkSelection validates --subsystem and --carrier.
+func (c *Restore) checkSelection() error {
+	if replicated := catalog.OfKind(catalog.Raft); c.Subsystem != "" && !slices.Contains(replicated, c.Subsystem) {
+		return problem.New(problem.Invalid, "there are no facts of "+c.Subsystem, "facts are of "+strings.Join(replicated, ", "))
+	}
+	if c.Carrier != "" && !slices.Contains(province.Carriers, c.Carrier) {
+		return problem.New(problem.Invalid, "there is no carrier "+c.Carrier, "the carriers are "+province.And(province.Carriers))
+	}
+	return nil
+}
+
+// restoreRunning is the second phase of a restore: it loads the backup into a running province.
+func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opened, erasures []retention.Erasure) error {
+	l, f := province.Layout(c.Data), b.f
 	if err := b.checkFloor(l.Seed()); err != nil {
 		return err
 	}
@@ -227,52 +241,88 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 	pool := w.Calls()
 	defer pool.Close()
 	pick := func(o fact.Origin) bool { return c.Subsystem == "" || o.Subsystem == c.Subsystem }
-	var restored, repeats uint64
-	mayPause := false // also without fresh facts: an interrupted run may have brought them
-	give := func(blocks []fact.Block) error {
-		for len(blocks) > 0 {
-			o, n, size := blocks[0].Origin, 0, 0
-			for n < len(blocks) && (n == 0 || size+len(blocks[n].Body) < handBytes) {
-				size += blockHead + len(blocks[n].Body)
-				n++
-			}
-			fresh, err := c.hand(ctx, w, pool, o, blocks[:n], b.pause(o))
-			if err != nil {
-				return err
-			}
-			for _, block := range blocks[:n] {
-				var has Contents
-				if has.add(&block); fresh {
-					restored += uint64(block.Count) - has.Gone
-				} else {
-					repeats += uint64(block.Count) - has.Gone
-				}
-			}
-			blocks, mayPause = blocks[n:], mayPause || b.pause(o) != 0
-		}
-		return nil
-	}
-	err := walk(f, b, id, pick, func(o fact.Origin, blocks []fact.Block) error {
-		parts, err := b.cut.Split(o, blocks)
-		for i := 0; i < len(parts) && err == nil; i++ {
-			err = give(parts[i])
-		}
-		return err
-	})
-	out.Printf("%d facts restored, %d were there already\n", restored, repeats)
-	if restored+repeats > b.Facts() {
-		out.Printf("the backup has %d: a fact that several shards now hold counts once for each\n", b.Facts())
-	}
-	if mayPause {
-		out.Println("preservation orders and policies since " + term.Time(b.Taken) + " are not in this backup" +
-			"\n  repeat the orders and liftings that the province lacks; qianma retention show says whether the restore has paused deletion" +
-			"\n  if it has, nothing more expires until the policy is published again: qianma retention publish" +
-			"\n  where there is no policy, publish the empty one, " + `{"days":{}}`)
-	}
+	loader := &factLoader{command: c, world: w, calls: pool, backup: b}
+	err := walk(f, b, id, pick, func(o fact.Origin, blocks []fact.Block) error { return loader.load(ctx, o, blocks) })
+	loader.printSummary(out)
 	if err == nil {
 		out.Println("the other replicas take them from there: qianma verify --wait 10m says when all are equal")
 	}
 	return err
+}
+
+// factLoader sends a backup's facts to the leaders of their groups, and counts them.
+type factLoader struct {
+	command *Restore
+	world   *world.World
+	calls   member.Calls
+	backup  *Backup
+
+	restored, repeats uint64
+	mayPause          bool // expiry may be paused; also set without new facts, which an interrupted run may have sent
+}
+
+// load splits an origin's blocks among the new shards, and sends them in batches.
+func (l *factLoader) load(ctx context.Context, o fact.Origin, blocks []fact.Block) error {
+	parts, err := l.backup.cut.Split(o, blocks)
+	if err != nil {
+		return err
+	}
+	for _, rest := range parts {
+		for len(rest) > 0 {
+			n := batchLen(rest)
+			if err := l.send(ctx, rest[:n]); err != nil {
+				return err
+			}
+			rest = rest[n:]
+		}
+	}
+	return nil
+}
+
+// batchLen returns how many leading blocks fit into one call. The first block always fits.
+func batchLen(blocks []fact.Block) int {
+	size := 0
+	for n, b := range blocks {
+		if n > 0 && size+len(b.Body) >= handBytes {
+			return n
+		}
+		size += blockHead + len(b.Body)
+	}
+	return len(blocks)
+}
+
+func (l *factLoader) send(ctx context.Context, batch []fact.Block) error {
+	origin := batch[0].Origin
+	pause := l.backup.pause(origin)
+	fresh, err := l.command.hand(ctx, l.world, l.calls, origin, batch, pause)
+	if err != nil {
+		return err
+	}
+	for _, block := range batch {
+		var contents Contents
+		contents.add(&block)
+		facts := uint64(block.Count) - contents.Gone
+		if fresh {
+			l.restored += facts
+		} else {
+			l.repeats += facts
+		}
+	}
+	l.mayPause = l.mayPause || pause != 0
+	return nil
+}
+
+func (l *factLoader) printSummary(out *term.Output) {
+	out.Printf("%d facts restored, %d were there already\n", l.restored, l.repeats)
+	if l.restored+l.repeats > l.backup.Facts() {
+		out.Printf("the backup has %d: a fact that several shards now hold counts once for each\n", l.backup.Facts())
+	}
+	if l.mayPause {
+		out.Println("preservation orders and policies since " + term.Time(l.backup.Taken) + " are not in this backup" +
+			"\n  repeat the orders and liftings that the province lacks; qianma retention show says whether the restore has paused deletion" +
+			"\n  if it has, nothing more expires until the policy is published again: qianma retention publish" +
+			"\n  where there is no policy, publish the empty one, " + `{"days":{}}`)
+	}
 }
 
 // hand gives facts to whoever leads the group. fresh is false when it held them all.
@@ -298,7 +348,8 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 			if err = handTo(ctx, calls, leader, blocks, pause); err == nil {
 				return true, nil
 			}
-			if !problem.Is(err, problem.Unavailable) && !problem.Is(err, problem.Overloaded) && !problem.Is(err, problem.Unknown) {
+			retryable := problem.Is(err, problem.Unavailable) || problem.Is(err, problem.Overloaded) || problem.Is(err, problem.Unknown)
+			if !retryable {
 				return false, err
 			}
 		}
@@ -312,7 +363,9 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 
 // pause is what has to go before the facts of an origin; 0: they have no say in what is deleted.
 func (b *Backup) pause(o fact.Origin) retention.Restore {
-	if o.Subsystem != catalog.Governor || o.Shard != 0 || b.Retention.Now == 0 && b.Retention.Surveyed == 0 {
+	governsRetention := o.Subsystem == catalog.Governor && o.Shard == 0
+	mayDelete := b.Retention.Now != 0 || b.Retention.Surveyed != 0
+	if !governsRetention || !mayDelete {
 		return 0
 	}
 	return retention.Restore(max(b.Taken.UnixMilli(), b.Retention.Surveyed, b.Retention.Now)) // the clock of who took it may be behind

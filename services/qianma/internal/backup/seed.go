@@ -83,6 +83,19 @@ func (o *opened) seed(l province.Layout) error {
 	if err := o.writeFloor(s); err != nil {
 		return err
 	}
+	if err := o.seedLocalState(s); err != nil {
+		return err
+	}
+	for name, raw := range o.secrets {
+		if err := province.Replace(filepath.Join(l.Secrets(), name), raw, 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// seedLocalState writes the access records, the audit logs and the witness records into the seed.
+func (o *opened) seedLocalState(s localstate.Seed) error {
 	var records []byte
 	for _, b := range o.Records {
 		raw, err := o.f.decrypt(b.File, o.id)
@@ -104,11 +117,6 @@ func (o *opened) seed(l province.Layout) error {
 	}
 	for process, marks := range o.Witnessed {
 		if err := errors.Join(os.MkdirAll(s.Audit(process), 0o700), province.Replace(filepath.Join(s.Audit(process), audit.MarksFile), marks, 0o600)); err != nil {
-			return err
-		}
-	}
-	for name, raw := range o.secrets {
-		if err := province.Replace(filepath.Join(l.Secrets(), name), raw, 0o600); err != nil {
 			return err
 		}
 	}
@@ -218,7 +226,7 @@ func (o *opened) differences(now province.Plan) (all []string) {
 	if o.Settings.File == "" { // the backup knows the name alone
 		now.Division, now.Grants, now.Names, now.Proxies = "", "", nil, nil
 	}
-	for _, s := range [][3]string{
+	for _, s := range []struct{ name, backup, here string }{
 		{"name", o.Plan.Name, now.Name},
 		{"access", o.Plan.Access, cmp.Or(now.Access, string(access.Observe))},
 		{"grants", cmp.Or(o.Plan.Grants, access.OneOperator), cmp.Or(now.Grants, access.OneOperator)},
@@ -226,8 +234,8 @@ func (o *opened) differences(now province.Plan) (all []string) {
 		{"names", strings.Join(o.Plan.Names, ", "), strings.Join(now.Names, ", ")},
 		{"proxies", strings.Join(o.Plan.Proxies, ", "), strings.Join(now.Proxies, ", ")},
 	} {
-		if s[1] != s[2] {
-			all = append(all, fmt.Sprintf("%s is %q here, and %q by the backup", s[0], s[2], s[1]))
+		if s.backup != s.here {
+			all = append(all, fmt.Sprintf("%s is %q here, and %q by the backup", s.name, s.here, s.backup))
 		}
 	}
 	return all
@@ -238,7 +246,9 @@ func (o *opened) differences(now province.Plan) (all []string) {
 func (o *opened) otherSecrets(l province.Layout) (names []string) {
 	lasting := append([]string{access.IssuersFile}, catalog.Keys()...)
 	for _, name := range slices.Sorted(maps.Keys(o.secrets)) {
-		if now, err := os.ReadFile(filepath.Join(l.Secrets(), name)); err != nil || slices.Contains(lasting, name) && !bytes.Equal(now, o.secrets[name]) {
+		contents, err := os.ReadFile(filepath.Join(l.Secrets(), name))
+		differs := slices.Contains(lasting, name) && !bytes.Equal(contents, o.secrets[name])
+		if err != nil || differs {
 			names = append(names, name)
 		}
 	}
@@ -289,7 +299,25 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 	if names := o.otherSecrets(l); len(names) > 0 {
 		out.Println("note: these secrets are not the backup's, and stay as they are: " + province.And(names))
 	}
-	from, err := openFiles(l)
+	if err := o.archiveMissingLogs(ctx, out, w); err != nil {
+		return err
+	}
+	if err := o.keysKept(l); err != nil {
+		return err
+	}
+	// Processes that began with the seed have all records that count. For others a revocation
+	// that is not taken is one that was not restored.
+	if err := o.handRecords(ctx, w); problem.Is(err, problem.Conflict) && l.Restoring() {
+		out.Println("note: " + problem.From(err).Message + ": " + problem.From(err).Fix)
+	} else if err != nil {
+		return err
+	}
+	return os.RemoveAll(string(l.Seed()))
+}
+
+// archiveMissingLogs unpacks the audit logs that their processes lack into the data directory's archive.
+func (o *opened) archiveMissingLogs(ctx context.Context, out *term.Output, w *world.World) error {
+	from, err := openFiles(province.Layout(w.Data))
 	if err != nil {
 		return err
 	}
@@ -307,15 +335,5 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 		}
 		out.Println("note: " + log.Process + " does not have an audit log of the backup, so searches miss it: it is in " + dir)
 	}
-	if err := o.keysKept(l); err != nil {
-		return err
-	}
-	// Processes that began with the seed have all records that count. For others a revocation
-	// that is not taken is one that was not restored.
-	if err := o.handRecords(ctx, w); problem.Is(err, problem.Conflict) && l.Restoring() {
-		out.Println("note: " + problem.From(err).Message + ": " + problem.From(err).Fix)
-	} else if err != nil {
-		return err
-	}
-	return os.RemoveAll(string(l.Seed()))
+	return nil
 }

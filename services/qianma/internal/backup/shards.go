@@ -79,7 +79,9 @@ func (t *taker) leaveOldShards(b, last *Backup, found map[string]holders) error 
 		return refusal
 	}
 	for name, seq := range cut.Marks(last.counts()) {
-		if _, old := last.Origins[name]; (!old || cut.Divides(name)) && found[name].mark.Seq < seq {
+		_, existed := last.Origins[name]
+		resharded := !existed || cut.Divides(name)
+		if resharded && found[name].mark.Seq < seq {
 			return refusal
 		}
 	}

@@ -153,7 +153,8 @@ func readSwept(chunk func(offset int64) ([]byte, error)) ([]byte, error) {
 func readLines(chunk func(offset int64) ([]byte, error)) (all []byte, err error) {
 	for {
 		raw, err := chunk(int64(len(all)))
-		if all = append(all, raw...); err != nil || len(raw) < localstate.Chunk {
+		all = append(all, raw...)
+		if err != nil || len(raw) < localstate.Chunk {
 			return all[:bytes.LastIndexByte(all, '\n')+1], err
 		}
 	}
@@ -180,28 +181,9 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 		s.Hosts = append(s.Hosts, province.Host{Name: h.Name, Carrier: h.Carrier, Processes: h.Processes})
 	}
 	// All marks before any log: a mark of entries that the backup lacks would show them as removed.
-	var answer []topology.Process
-	var silent []string
-	records := map[string]bool{}
-	for _, p := range nodes(t.w.Topology) {
-		var raw []byte
-		if s.Witnessed[p.Name], err = from.lines(ctx, p, localstate.Witnessed); err == nil {
-			raw, err = from.lines(ctx, p, localstate.Records)
-		}
-		if err != nil && (from.fleet == nil || ctx.Err() != nil) {
-			return err
-		}
-		if err != nil {
-			silent = append(silent, p.Name)
-			continue
-		}
-		answer = append(answer, p)
-		for line := range strings.Lines(string(raw)) {
-			records[line] = true
-		}
-	}
-	if len(silent) > 0 {
-		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are unreachable or of release 0.2: "+province.And(silent))
+	answer, records, err := t.readRecords(ctx, from, s.Witnessed)
+	if err != nil {
+		return err
 	}
 	if err := signedByKnownKeys(l, records); err != nil {
 		return err
@@ -217,6 +199,34 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 		b.Settings, err = t.f.put(raw, t.to)
 	}
 	return err
+}
+
+// readRecords reads each process's witness records into witnessed. It returns the processes whose files
+// could be read, and the union of their access records.
+func (t *taker) readRecords(ctx context.Context, from files, witnessed map[string][]byte) (answer []topology.Process, records map[string]bool, err error) {
+	var silent []string
+	records = map[string]bool{}
+	for _, p := range nodes(t.w.Topology) {
+		var raw []byte
+		if witnessed[p.Name], err = from.lines(ctx, p, localstate.Witnessed); err == nil {
+			raw, err = from.lines(ctx, p, localstate.Records)
+		}
+		if err != nil && (from.fleet == nil || ctx.Err() != nil) {
+			return nil, nil, err
+		}
+		if err != nil {
+			silent = append(silent, p.Name)
+			continue
+		}
+		answer = append(answer, p)
+		for line := range strings.Lines(string(raw)) {
+			records[line] = true
+		}
+	}
+	if len(silent) > 0 {
+		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are unreachable or of release 0.2: "+province.And(silent))
+	}
+	return answer, records, nil
 }
 
 // audit copies the segments that have changed, and keeps the logs that were not read now.
@@ -238,19 +248,20 @@ func (t *taker) audit(ctx context.Context, from files, answer []topology.Process
 		if x.First == "" {
 			continue
 		}
-		log, err := t.copyLog(p.Name, x, have, func(name string) ([]byte, error) { return from.lines(ctx, p, name) })
-		if err == nil && t.votes.Audit > 0 { // segments that expired meanwhile were read as empty
-			if x, err = from.index(ctx, p); x.First == log.First {
-				log.Cut = x.Cut
-				maps.DeleteFunc(log.Segments, func(name string, _ Segment) bool { return x.Cut.Drops(name) })
-			}
-		}
+		log, err := t.copyLiveLog(ctx, from, p, x, have)
 		if err != nil {
 			return err
 		}
-		t.swept = t.swept || have.First != "" && log.Cut.Size > have.Cut.Size
+		if have.First != "" && log.Cut.Size > have.Cut.Size {
+			t.swept = true
+		}
 		b.Audit = append(b.Audit, log)
 	}
+	return t.keepEarlierLogs(b, earlier)
+}
+
+// keepEarlierLogs adds the logs that no process has provided: the unexpired earlier logs, and the archive.
+func (t *taker) keepEarlierLogs(b *Backup, earlier []AuditLog) error {
 	for _, l := range earlier {
 		for name, s := range l.Segments {
 			s.Until = cmp.Or(s.Until, t.votes.Now)
@@ -271,6 +282,18 @@ func (t *taker) audit(ctx context.Context, from files, answer []topology.Process
 		}
 	}
 	return nil
+}
+
+// copyLiveLog copies the audit log of a process, which may expire segments during the copy.
+func (t *taker) copyLiveLog(ctx context.Context, from files, p topology.Process, x localstate.Index, have AuditLog) (AuditLog, error) {
+	log, err := t.copyLog(p.Name, x, have, func(name string) ([]byte, error) { return from.lines(ctx, p, name) })
+	if err == nil && t.votes.Audit > 0 { // segments that expired meanwhile were read as empty
+		if x, err = from.index(ctx, p); x.First == log.First {
+			log.Cut = x.Cut
+			maps.DeleteFunc(log.Segments, func(name string, _ Segment) bool { return x.Cut.Drops(name) })
+		}
+	}
+	return log, err
 }
 
 // holds reports whether a backup has all entries of a log that have not expired.

@@ -49,6 +49,11 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	case c.Verify:
 		return c.verify(out, f)
 	}
+	return c.takeAndPrune(ctx, out, f)
+}
+
+// takeAndPrune takes a backup into the folder, and then removes the backups that are no longer wanted.
+func (c *Command) takeAndPrune(ctx context.Context, out *term.Output, f folder) error {
 	if err := province.Layout(c.Data).RefuseClosed(); err != nil {
 		return err
 	}
@@ -183,15 +188,8 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	if err := t.leaveOldShards(b, last, found); err != nil {
 		return nil, err
 	}
-	for name := range last.Origins {
-		if _, held := found[name]; !held {
-			found[name] = holders{} // nobody holds it any more: the backup does
-		}
-	}
-	for name, h := range found {
-		if b.Origins[name], err = t.chain(ctx, name, last.Origins[name], h); err != nil {
-			return nil, fmt.Errorf("facts of %s: %w", name, err)
-		}
+	if err := t.copyFacts(ctx, b, last, found); err != nil {
+		return nil, err
 	}
 	if err := t.compareRestore(b, found); err != nil {
 		return nil, err
@@ -203,6 +201,21 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 		return nil, err
 	}
 	return b, t.date(b, last)
+}
+
+// copyFacts fills in b.Origins, for every origin that a replica or the last backup has.
+func (t *taker) copyFacts(ctx context.Context, b, last *Backup, found map[string]holders) (err error) {
+	for name := range last.Origins {
+		if _, held := found[name]; !held {
+			found[name] = holders{} // nobody holds it any more: the backup does
+		}
+	}
+	for name, h := range found {
+		if b.Origins[name], err = t.chain(ctx, name, last.Origins[name], h); err != nil {
+			return fmt.Errorf("facts of %s: %w", name, err)
+		}
+	}
+	return nil
 }
 
 // buildOn finds out which pieces of the last backup need not be copied again.
@@ -321,40 +334,48 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 	found := map[string]holders{}
 	t.answered = map[string]bool{}
 	for _, s := range t.w.Topology.Replicated() {
-		answered := map[string]bool{} // by carrier
-		told := map[string]world.Marks{}
-		var refused *client.Error
-		for _, p := range t.w.Topology.Select("", s) {
-			m, err := t.w.Marks(ctx, p.Name)
-			if err != nil {
-				if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden) {
-					refused = e
-				}
-				continue
-			}
-			answered[p.Carrier], t.answered[p.Name], told[p.Name] = true, true, m
-			for o, mark := range m.Origins {
-				h := found[o]
-				h.add(p.Name, mark)
-				found[o] = h
-			}
-		}
-		if len(answered) == 0 && refused != nil {
-			return nil, problem.New(problem.Conflict, "the processes of "+s+" refuse the access token of this data directory: "+refused.Error(), "if keys were rotated here, run qianma apply; else name the current directory with --data")
-		}
-		if len(answered) == 0 {
-			return nil, problem.New(problem.Unavailable, "no process of "+s+" answers: a backup would lack its facts", "start it, then take the backup again")
-		}
-		if shards := t.w.Unheard("", s, told); shards != nil {
-			return nil, problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+s+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
-		}
-		for _, carrier := range t.w.Topology.Carriers {
-			if !answered[carrier] {
-				t.notes = append(t.notes, "no process of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
-			} else if shards := t.w.Unheard(carrier, s, told); shards != nil {
-				t.notes = append(t.notes, "no holder of "+world.ShardWords(shards)+" of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
-			}
+		if err := t.surveySubsystem(ctx, s, found); err != nil {
+			return nil, err
 		}
 	}
 	return found, nil
+}
+
+// surveySubsystem adds the watermarks of subsystem s to found, and notes the carriers that do not respond.
+func (t *taker) surveySubsystem(ctx context.Context, s string, found map[string]holders) error {
+	answered := map[string]bool{} // by carrier
+	told := map[string]world.Marks{}
+	var refused *client.Error
+	for _, p := range t.w.Topology.Select("", s) {
+		m, err := t.w.Marks(ctx, p.Name)
+		if err != nil {
+			if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden) {
+				refused = e
+			}
+			continue
+		}
+		answered[p.Carrier], t.answered[p.Name], told[p.Name] = true, true, m
+		for o, mark := range m.Origins {
+			h := found[o]
+			h.add(p.Name, mark)
+			found[o] = h
+		}
+	}
+	if len(answered) == 0 && refused != nil {
+		return problem.New(problem.Conflict, "the processes of "+s+" refuse the access token of this data directory: "+refused.Error(), "if keys were rotated here, run qianma apply; else name the current directory with --data")
+	}
+	if len(answered) == 0 {
+		return problem.New(problem.Unavailable, "no process of "+s+" answers: a backup would lack its facts", "start it, then take the backup again")
+	}
+	if shards := t.w.Unheard("", s, told); shards != nil {
+		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+s+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
+	}
+	for _, carrier := range t.w.Topology.Carriers {
+		if !answered[carrier] {
+			t.notes = append(t.notes, "no process of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
+		} else if shards := t.w.Unheard(carrier, s, told); shards != nil {
+			t.notes = append(t.notes, "no holder of "+world.ShardWords(shards)+" of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
+		}
+	}
+	return nil
 }
