@@ -15,11 +15,11 @@ import (
 	"qianma/cluster/problem"
 )
 
-// NotRunning is the code of the problem that there is no supervisor.
+// NotRunning is the error code for a supervisor that is absent or unreachable.
 const NotRunning problem.Code = "supervisor_not_running"
 
-// answerMax bounds what is read of an answer.
-const answerMax = 4 << 20
+// maxResponseBytes limits the size of a response.
+const maxResponseBytes = 4 << 20
 
 // Client talks to the supervisor of one data directory, on this machine or another.
 // It is safe for concurrent use and holds no connection between calls.
@@ -34,34 +34,34 @@ func NewClient(data string) *Client {
 	return newClient(data, "start it with: qianma up --data "+data, func(ctx context.Context) (net.Conn, error) { return dial(ctx, data) })
 }
 
-// remoteDial bounds how long a host may take to be reached.
-const remoteDial = 10 * time.Second
+// dialTimeout limits connecting to a host.
+const dialTimeout = 10 * time.Second
 
 // NewRemote returns a client of the supervisor of a host, which listens on an address
 // and asks for an operator's certificate.
 func NewRemote(host, addr string, t *tls.Config) *Client {
 	return newClient("host "+host+" ("+addr+")", "start the service qianma there, or replace the host", func(ctx context.Context) (net.Conn, error) {
-		ctx, cancel := context.WithTimeout(ctx, remoteDial)
+		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 		defer cancel()
 		c, err := (&tls.Dialer{Config: t}).DialContext(ctx, "tcp", addr)
 		if err != nil {
-			return nil, &unreached{err}
+			return nil, &dialError{err}
 		}
 		return c, nil
 	})
 }
 
-// unreached is a host whose supervisor nobody got hold of.
-type unreached struct{ error }
+// dialError wraps a failure to connect to a host's supervisor.
+type dialError struct{ error }
 
-func (u *unreached) Unwrap() error { return u.error }
+func (u *dialError) Unwrap() error { return u.error }
 
 func newClient(where, start string, dial func(context.Context) (net.Conn, error)) *Client {
 	t := &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) }}
 	return &Client{where: where, start: start, http: &http.Client{Transport: t}}
 }
 
-// Processes returns what the supervisor sees, of the processes picked.
+// Processes returns the state of the selected processes.
 func (c *Client) Processes(ctx context.Context, s Selector) (Report, error) {
 	q := url.Values{}
 	for name, value := range map[string]string{"name": s.Name, "carrier": s.Carrier, "subsystem": s.Subsystem} {
@@ -81,7 +81,7 @@ func (c *Client) Do(ctx context.Context, name string, v Verb) (Process, error) {
 	return p, err
 }
 
-// DoEach applies the verb to all processes picked, at once.
+// DoEach applies the verb to all selected processes concurrently.
 func (c *Client) DoEach(ctx context.Context, s Selector, v Verb) ([]Process, error) {
 	var r Report
 	err := c.call(ctx, http.MethodPost, "/each/"+string(v), s, &r)
@@ -91,11 +91,10 @@ func (c *Client) DoEach(ctx context.Context, s Selector, v Verb) ([]Process, err
 // HoldRequest is the body of POST /hold.
 type HoldRequest struct {
 	Selector
-	For string `json:"for,omitempty"` // duration after which it lets go; empty: never
+	For string `json:"for,omitempty"` // duration of the hold; empty means unlimited
 }
 
-// Hold keeps the processes picked from being started after they die; d bounds
-// the hold, 0: until Release.
+// Hold suspends automatic restarts of the selected processes for d, or until Release if d is 0.
 func (c *Client) Hold(ctx context.Context, s Selector, d time.Duration) ([]Hold, error) {
 	req := HoldRequest{Selector: s}
 	if d > 0 {
@@ -113,8 +112,7 @@ func (c *Client) Release(ctx context.Context, s Selector) ([]Hold, error) {
 	return r.Holds, err
 }
 
-// Shutdown asks the supervisor to stop everything and leave. It returns when
-// the request is taken, not when it is done.
+// Shutdown asks the supervisor to stop all processes and exit. It does not wait for the shutdown.
 func (c *Client) Shutdown(ctx context.Context) error {
 	return c.call(ctx, http.MethodPost, "/shutdown", nil, nil)
 }
@@ -138,10 +136,10 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader, 
 	}
 	res, err := c.http.Do(req)
 	if err != nil {
-		return c.explain(err)
+		return c.wrapDialError(err)
 	}
 	defer res.Body.Close()
-	raw, err := io.ReadAll(io.LimitReader(res.Body, answerMax))
+	raw, err := io.ReadAll(io.LimitReader(res.Body, maxResponseBytes))
 	if err != nil {
 		return err
 	}
@@ -154,15 +152,15 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader, 
 	return json.Unmarshal(raw, out)
 }
 
-func (c *Client) explain(err error) error {
-	var u *unreached
+func (c *Client) wrapDialError(err error) error {
+	var u *dialError
 	if absent(err) || errors.As(err, &u) {
 		return problem.Wrap(err, NotRunning, "no supervisor runs on "+c.where, c.start)
 	}
 	return err
 }
 
-// Fault is a problem as the control socket writes it.
+// Fault is the JSON body of an error response.
 type Fault struct {
 	Code    problem.Code `json:"code"`
 	Message string       `json:"message"`

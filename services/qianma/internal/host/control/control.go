@@ -1,9 +1,7 @@
-// Package control is the wire between a province's supervisor and the
-// commands that talk to it: JSON over HTTP over the unix socket
-// data/control.sock. Who may open the socket file may command the province.
+// Package control is the API between a supervisor and the commands: JSON over HTTP on the Unix socket
+// data/control.sock. Any user who can open the socket can control the province.
 //
-// It promises stable field names and that every call ends within its context.
-// It knows nothing of how processes are kept; package supervise does.
+// Field names are stable, and every call honours its context. Package supervise implements the server.
 package control
 
 import (
@@ -13,7 +11,7 @@ import (
 	"time"
 )
 
-// State is where a process stands with its supervisor.
+// State is the lifecycle state of a supervised process.
 type State string
 
 // The states of a process.
@@ -25,13 +23,13 @@ const (
 	Paused   State = "paused"   // stopped by a signal (SIGSTOP), not by us
 	Backoff  State = "backoff"  // died; will be started again
 	Held     State = "held"     // died; a hold keeps it down
-	Stopping State = "stopping" // asked to leave
-	Stopped  State = "stopped"  // down because somebody asked for it
+	Stopping State = "stopping" // has been sent SIGTERM
+	Stopped  State = "stopped"  // stopped on request
 
 	Unreached State = "unreached" // its host does not answer: nothing is known
 )
 
-// Running reports whether there is a process behind the state.
+// Running reports whether an operating-system process exists in this state.
 func (s State) Running() bool {
 	return s == Starting || s == Ready || s == Unready || s == Paused || s == Stopping
 }
@@ -84,11 +82,10 @@ func (s Selector) String() string {
 	return s.Subsystem + "@" + s.Carrier
 }
 
-// Hold keeps the processes it picks from being started after they die.
+// Hold suspends automatic restarts of the selected processes.
 type Hold struct {
 	Selector
-	// Until is when the hold lets go by itself, so that a drill that dies
-	// leaves no hold behind; zero: never.
+	// Until is when the hold expires, so that a crashed drill leaves no hold behind. Zero means never.
 	Until time.Time `json:"until,omitzero"`
 }
 
@@ -102,24 +99,23 @@ type Report struct {
 	Processes []Process `json:"processes"`
 }
 
-// Verb is what can be done to a process.
+// Verb is an action on a process.
 type Verb string
 
 // The verbs.
 const (
 	Kill    Verb = "kill"    // SIGKILL; it is started again unless held
-	Stop    Verb = "stop"    // asked to leave; stays down until started
+	Stop    Verb = "stop"    // SIGTERM; stays down until started
 	Start   Verb = "start"   // start what is stopped, held or waiting, now
 	Restart Verb = "restart" // stop, then start
 	Pause   Verb = "pause"   // SIGSTOP
 	Resume  Verb = "resume"  // SIGCONT
 )
 
-// Verbs lists them all.
+// Verbs lists all verbs.
 var Verbs = []Verb{Kill, Stop, Start, Restart, Pause, Resume}
 
-// Sort puts processes in the order people read them: by carrier as given,
-// then subsystem, then name.
+// Sort orders processes by carrier, subsystem and name.
 func Sort(ps []Process) {
 	slices.SortFunc(ps, func(a, b Process) int {
 		return cmp.Or(strings.Compare(a.Carrier, b.Carrier), strings.Compare(a.Subsystem, b.Subsystem), strings.Compare(a.Name, b.Name))

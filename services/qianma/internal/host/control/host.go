@@ -11,59 +11,57 @@ import (
 	"qianma/services/qianma/internal/host/localstate"
 )
 
-// Host is what the supervisor of one host of several says of it: GET /host.
+// Host is a supervisor's response to GET /host.
 type Host struct {
 	Name     string    `json:"name"`
 	Province string    `json:"province"`
-	Folder   string    `json:"folder,omitempty"` // as it was delivered; a supervisor of release 0.2 does not say
+	Folder   string    `json:"folder,omitempty"` // the data directory; empty from release 0.2
 	Version  string    `json:"version"`          // of the supervisor
 	Time     time.Time `json:"time"`             // by the host's clock
-	Parcel   string    `json:"parcel"`           // digest of what was delivered last
-	Stale    []string  `json:"stale"`            // processes that run with older files than those
-	// Reload are those of Stale that need no restart if they read their topology again, as all do
-	// since release 0.3. It is nil from an earlier supervisor.
+	Parcel   string    `json:"parcel"`           // digest of the last delivered files
+	Stale    []string  `json:"stale"`            // processes that started before their files changed
+	// Reload lists the stale processes that only need to reload the topology, which they do without a restart. It is
+	// nil from supervisors before release 0.3.
 	Reload []string `json:"reload"`
-	// Builds are what processes run when they are started: process -> build.
+	// Builds maps each process to the build that it runs at its next start.
 	Builds map[string]string `json:"builds"`
-	// Subsystems are those that the supervisor can run; one of release 0.2 does not say.
+	// Subsystems lists the subsystems that the supervisor can run. It is empty from release 0.2.
 	Subsystems []string `json:"subsystems,omitempty"`
-	// Disk is that of its folder; a supervisor of release 0.3 does not say.
+	// Disk is the usage of the disk that holds Folder. It is zero from release 0.3.
 	Disk Disk `json:"disk,omitzero"`
 }
 
-// Host asks how a host is. A supervisor of one machine has no such answer.
+// Host returns the host's state. The supervisor of `qianma up` does not serve this route.
 func (c *Client) Host(ctx context.Context) (Host, error) {
 	var h Host
 	err := c.call(ctx, http.MethodGet, "/host", nil, &h)
 	return h, err
 }
 
-// Deliver sends a parcel. The supervisor takes it up and starts anew; its processes
-// go on.
+// Deliver sends a parcel: a tar archive of the host's configuration, certificates and secrets. The supervisor
+// reloads, and its processes keep running.
 func (c *Client) Deliver(ctx context.Context, digest string, parcel io.Reader) error {
 	return c.send(ctx, http.MethodPut, "/parcels/"+url.PathEscape(digest), parcel, nil)
 }
 
-// Manifest reads into a province.Manifest what the host was delivered last. A supervisor of
-// release 0.2 has no such answer.
+// Manifest decodes the province.Manifest of the last delivered parcel. Release 0.2 does not serve this route.
 func (c *Client) Manifest(ctx context.Context, into any) error {
 	return c.call(ctx, http.MethodGet, "/parcel", nil, into)
 }
 
-// Keys reads into province.Fingerprints which keys the host was delivered last. A supervisor
-// of an earlier release has no such answer.
+// Keys decodes the province.Fingerprints of the last delivered parcel. Earlier releases do not serve this route.
 func (c *Client) Keys(ctx context.Context, into any) error {
 	return c.call(ctx, http.MethodGet, "/keys", nil, into)
 }
 
-// Finding is what a look at a machine found.
+// Finding is the result of one check of `qianma doctor`.
 type Finding struct {
 	Check string `json:"check"` // disk, clock, ports…
 	Level string `json:"level"` // ok, note, bad
 	What  string `json:"what"`
 	Fix   string `json:"fix,omitempty"`
 
-	// Full is when a disk that grows will be.
+	// Full is when the disk is expected to fill up.
 	Full time.Time `json:"full,omitzero"`
 }
 
@@ -74,7 +72,7 @@ const (
 	Bad  = "bad"  // trouble now, or soon
 )
 
-// Doctor has a host's supervisor look at its machine.
+// Doctor runs the checks of `qianma doctor` on the host.
 func (c *Client) Doctor(ctx context.Context) ([]Finding, error) {
 	var out []Finding
 	err := c.call(ctx, http.MethodGet, "/doctor", nil, &out)
@@ -103,8 +101,7 @@ func (c *Client) LocalState(ctx context.Context, process, file string, offset in
 	return raw, err
 }
 
-// Dismiss ends a host's part in the province: everything stops, and does not start again
-// with the machine. Its data stays.
+// Dismiss removes the host from the province. Its processes stop and do not start at the next boot. Its data stays.
 func (c *Client) Dismiss(ctx context.Context) error {
 	return c.call(ctx, http.MethodDelete, "/parcel", nil, nil)
 }
@@ -114,18 +111,18 @@ func (c *Client) Send(ctx context.Context, build string, programs io.Reader) err
 	return c.send(ctx, http.MethodPut, "/builds/"+url.PathEscape(build), programs, nil)
 }
 
-// Use starts a process anew with another build, which the host has.
+// Use restarts a process with another build, which must already be on the host.
 func (c *Client) Use(ctx context.Context, process, build string) error {
 	return c.call(ctx, http.MethodPost, "/processes/"+url.PathEscape(process)+"/build/"+url.PathEscape(build), nil, nil)
 }
 
-// Empty has a backbone begin with an empty store. No other process may be emptied: what
-// they hold is the truth.
+// Empty restarts a backbone with an empty store. Other processes are refused, because their data may be the only
+// copy.
 func (c *Client) Empty(ctx context.Context, process string) error {
 	return c.call(ctx, http.MethodDelete, "/stores/"+url.PathEscape(process), nil, nil)
 }
 
-// Retire deletes the stores of a process that has left the province. One that runs is refused.
+// Retire deletes the stores of a removed process. It fails unless the process is stopped.
 func (c *Client) Retire(ctx context.Context, process string) error {
 	return c.call(ctx, http.MethodDelete, "/retired/"+url.PathEscape(process), nil, nil)
 }

@@ -1,7 +1,6 @@
-// Package fake is a daemon for tests: it listens, answers /readyz, keeps a
-// file in its data directory, and does what it is told over HTTP, such as
-// leaving with an exit code. A test binary becomes one when it is started as
-// `<name> --config FILE`; see Main.
+// Package fake is a daemon for tests. It serves /readyz, writes a file to its data directory, and accepts commands
+// over HTTP, such as to exit. A test binary becomes this daemon when it is started as `<name> --config FILE`; see
+// Main.
 package fake
 
 import (
@@ -23,11 +22,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// OrderFile is the environment variable that names a file to which every
-// daemon that is asked to leave adds its name.
+// OrderFile is the environment variable that names a file to which each daemon appends its name on SIGTERM.
 const OrderFile = "QIANMA_FAKE_ORDER"
 
-// ownerVariable is the environment variable that names the test everything belongs to.
+// ownerVariable is the environment variable with the PID of the test process.
 const ownerVariable = "QIANMA_FAKE_OWNER"
 
 // Own makes this process the owner of every fake daemon started from now on: a
@@ -58,7 +56,7 @@ type Config struct {
 	Name  string `json:"name"`
 	Dir   string `json:"dir"`
 	HTTP  string `json:"http"`
-	Crash string `json:"crash"` // last words of a daemon that cannot start
+	Crash string `json:"crash"` // if set, the daemon fails to start with this message
 }
 
 // Main runs a fake daemon and ends the process if that is what it was started
@@ -87,7 +85,7 @@ func run(path string) error {
 	if c.Crash != "" {
 		return errors.New(c.Crash)
 	}
-	if err := born(c.Dir); err != nil {
+	if err := markDirectory(c.Dir); err != nil {
 		return err
 	}
 	l, err := net.Listen("tcp", c.HTTP)
@@ -97,7 +95,7 @@ func run(path string) error {
 	d := &daemon{c: c, term: make(chan os.Signal, 1)}
 	signal.Notify(d.term, syscall.SIGTERM)
 	server := &http.Server{Handler: d.handler()}
-	go d.leave(server)
+	go d.exitOnSignal(server)
 	fmt.Println(c.Name, "listens")
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return err
@@ -105,9 +103,8 @@ func run(path string) error {
 	return nil
 }
 
-// born leaves a word in an empty data directory that tells this life of it
-// from the next.
-func born(dir string) error {
+// markDirectory writes a random ID to an empty data directory, so that tests can detect that it was recreated.
+func markDirectory(dir string) error {
 	path := filepath.Join(dir, "born")
 	if _, err := os.Stat(path); err == nil {
 		return nil
@@ -116,15 +113,15 @@ func born(dir string) error {
 }
 
 type daemon struct {
-	c        Config
-	term     chan os.Signal
-	unready  atomic.Bool
-	stubborn atomic.Bool
+	c             Config
+	term          chan os.Signal
+	unready       atomic.Bool
+	ignoreSIGTERM atomic.Bool
 }
 
-func (d *daemon) leave(server *http.Server) {
+func (d *daemon) exitOnSignal(server *http.Server) {
 	for range d.term {
-		if d.stubborn.Load() {
+		if d.ignoreSIGTERM.Load() {
 			continue
 		}
 		if path := os.Getenv(OrderFile); path != "" {
@@ -149,7 +146,7 @@ func (d *daemon) handler() http.Handler {
 	})
 	mux.HandleFunc("POST /fake/unready", func(http.ResponseWriter, *http.Request) { d.unready.Store(true) })
 	mux.HandleFunc("POST /fake/ready", func(http.ResponseWriter, *http.Request) { d.unready.Store(false) })
-	mux.HandleFunc("POST /fake/stubborn", func(http.ResponseWriter, *http.Request) { d.stubborn.Store(true) })
+	mux.HandleFunc("POST /fake/stubborn", func(http.ResponseWriter, *http.Request) { d.ignoreSIGTERM.Store(true) })
 	mux.HandleFunc("POST /fake/exit", func(_ http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(os.Stderr, r.FormValue("words"))
 		code, _ := strconv.Atoi(r.FormValue("code"))

@@ -1,8 +1,7 @@
-// Package fleet is whoever keeps the processes of a province: the one supervisor of
-// this machine, or one on each of the province's hosts, as if they were one.
+// Package fleet gives one interface to a province's supervisors: either the local supervisor, or one on each host.
 //
-// It promises that a host that does not answer holds up nobody for longer than its
-// time, and that its processes are reported as unreached, never as missing.
+// An unreachable host delays a call only until its timeout. Its processes are reported as control.Unreached, never
+// omitted.
 package fleet
 
 import (
@@ -18,7 +17,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Supervisor is what can be asked of whoever keeps processes.
+// Supervisor controls processes. Both *control.Client and *Fleet implement it.
 type Supervisor interface {
 	Processes(ctx context.Context, s control.Selector) (control.Report, error)
 	DoEach(ctx context.Context, s control.Selector, v control.Verb) ([]control.Process, error)
@@ -27,7 +26,7 @@ type Supervisor interface {
 	Shutdown(ctx context.Context) error
 }
 
-// Find returns who keeps the processes of the province in a data directory.
+// Find returns the Supervisor for the province in a data directory.
 func Find(data string) (Supervisor, error) {
 	f, err := Open(province.Layout(data))
 	if err != nil || f != nil {
@@ -57,7 +56,7 @@ func Open(l province.Layout) (*Fleet, error) {
 	return f, nil
 }
 
-// Client speaks to the supervisor of one machine, as the operator of a directory.
+// Client returns a client for a host's supervisor that authenticates with the directory's operator certificate.
 func Client(l province.Layout, h province.Host) (*control.Client, error) {
 	t, err := pki.ClientOf(l.OperatorFiles(), province.SupervisorName(h.Name))
 	if err != nil {
@@ -79,51 +78,51 @@ func (f *Fleet) HostOf(process string) (*control.Client, error) {
 // Host is the supervisor of one host; nil when there is none of that name.
 func (f *Fleet) Host(name string) *control.Client { return f.clients[name] }
 
-// each asks all hosts at once.
-func (f *Fleet) each(do func(i int, h province.Host, c *control.Client) error) error {
-	faults := make([]error, len(f.Hosts))
+// forEachHost calls do for all hosts concurrently, and joins the errors.
+func (f *Fleet) forEachHost(do func(i int, h province.Host, c *control.Client) error) error {
+	errs := make([]error, len(f.Hosts))
 	var wg sync.WaitGroup
 	for i, h := range f.Hosts {
-		wg.Go(func() { faults[i] = do(i, h, f.clients[h.Name]) })
+		wg.Go(func() { errs[i] = do(i, h, f.clients[h.Name]) })
 	}
 	wg.Wait()
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// lookMax bounds how long a host may take to say what it sees.
-const lookMax = 20 * time.Second
+// queryTimeout limits a query of all hosts.
+const queryTimeout = 20 * time.Second
 
-// Processes is what all hosts see. It fails only when none answers.
+// Processes merges the reports of all hosts. It fails only if no host responds.
 func (f *Fleet) Processes(ctx context.Context, s control.Selector) (control.Report, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookMax)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	reports := make([]control.Report, len(f.Hosts))
-	silent := make([]bool, len(f.Hosts))
-	err := f.each(func(i int, h province.Host, c *control.Client) (err error) {
+	unreachable := make([]bool, len(f.Hosts))
+	err := f.forEachHost(func(i int, h province.Host, c *control.Client) (err error) {
 		if reports[i], err = c.Processes(ctx, s); err != nil {
-			silent[i] = true
-			reports[i].Processes = unreached(h, s)
+			unreachable[i] = true
+			reports[i].Processes = unreachableProcesses(h, s)
 		}
 		return err
 	})
-	if !slices.Contains(silent, false) {
+	if !slices.Contains(unreachable, false) {
 		return control.Report{}, err
 	}
 	var out control.Report
 	for i, r := range reports {
-		if !silent[i] {
+		if !unreachable[i] {
 			out.Province = r.Province
 			if out.Since.IsZero() || r.Since.Before(out.Since) {
 				out.Since = r.Since
 			}
 		}
 		out.Processes = append(out.Processes, r.Processes...)
-		out.Holds = merge(out.Holds, r.Holds)
+		out.Holds = mergeHolds(out.Holds, r.Holds)
 	}
 	return out, nil
 }
 
-func merge(all, more []control.Hold) []control.Hold {
+func mergeHolds(all, more []control.Hold) []control.Hold {
 	for _, h := range more {
 		if !slices.Contains(all, h) {
 			all = append(all, h)
@@ -132,8 +131,8 @@ func merge(all, more []control.Hold) []control.Hold {
 	return all
 }
 
-// unreached are the processes of a host that does not answer.
-func unreached(h province.Host, s control.Selector) (out []control.Process) {
+// unreachableProcesses returns placeholders for the selected processes of an unreachable host.
+func unreachableProcesses(h province.Host, s control.Selector) (out []control.Process) {
 	for _, name := range h.Processes {
 		subsystem := province.SubsystemOf(name)
 		if s.Match(name, h.Carrier, subsystem) {
@@ -146,11 +145,11 @@ func unreached(h province.Host, s control.Selector) (out []control.Process) {
 // DoEach applies a verb on every host that has processes of the selector.
 func (f *Fleet) DoEach(ctx context.Context, s control.Selector, v control.Verb) ([]control.Process, error) {
 	answers := make([][]control.Process, len(f.Hosts))
-	asked := slices.ContainsFunc(f.Hosts, func(h province.Host) bool { return runsAny(h, s) })
-	if !asked {
+	matched := slices.ContainsFunc(f.Hosts, func(h province.Host) bool { return runsAny(h, s) })
+	if !matched {
 		return nil, problem.New(problem.NotFound, "no process matches "+s.String(), "qianma processes lists names, carriers and subsystems")
 	}
-	err := f.each(func(i int, h province.Host, c *control.Client) (err error) {
+	err := f.forEachHost(func(i int, h province.Host, c *control.Client) (err error) {
 		if runsAny(h, s) {
 			answers[i], err = c.DoEach(ctx, s, v)
 		}
@@ -164,9 +163,10 @@ func runsAny(h province.Host, s control.Selector) bool {
 	return slices.ContainsFunc(h.Processes, func(name string) bool { return s.Match(name, h.Carrier, province.SubsystemOf(name)) })
 }
 
-func (f *Fleet) holds(s control.Selector, do func(c *control.Client) ([]control.Hold, error)) ([]control.Hold, error) {
+// updateHolds calls do on every host with a selected process, and merges the resulting holds.
+func (f *Fleet) updateHolds(s control.Selector, do func(c *control.Client) ([]control.Hold, error)) ([]control.Hold, error) {
 	answers := make([][]control.Hold, len(f.Hosts))
-	err := f.each(func(i int, h province.Host, c *control.Client) (err error) {
+	err := f.forEachHost(func(i int, h province.Host, c *control.Client) (err error) {
 		if runsAny(h, s) {
 			answers[i], err = do(c)
 		}
@@ -174,23 +174,22 @@ func (f *Fleet) holds(s control.Selector, do func(c *control.Client) ([]control.
 	})
 	var out []control.Hold
 	for _, a := range answers {
-		out = merge(out, a)
+		out = mergeHolds(out, a)
 	}
 	return out, err
 }
 
 // Hold keeps processes from being started after they die, on every host.
 func (f *Fleet) Hold(ctx context.Context, s control.Selector, d time.Duration) ([]control.Hold, error) {
-	return f.holds(s, func(c *control.Client) ([]control.Hold, error) { return c.Hold(ctx, s, d) })
+	return f.updateHolds(s, func(c *control.Client) ([]control.Hold, error) { return c.Hold(ctx, s, d) })
 }
 
 // Release ends holds on every host.
 func (f *Fleet) Release(ctx context.Context, s control.Selector) ([]control.Hold, error) {
-	return f.holds(s, func(c *control.Client) ([]control.Hold, error) { return c.Release(ctx, s) })
+	return f.updateHolds(s, func(c *control.Client) ([]control.Hold, error) { return c.Release(ctx, s) })
 }
 
-// Shutdown stops every process of the province, doors before cellars. The hosts'
-// supervisors stay, to start them again.
+// Shutdown stops all processes in stages, front ends before stores. The supervisors keep running.
 func (f *Fleet) Shutdown(ctx context.Context) error {
 	var err error
 	for stage := province.StageLast; stage >= 0; stage-- {
@@ -206,23 +205,23 @@ func (f *Fleet) Shutdown(ctx context.Context) error {
 	return err
 }
 
-// Look asks every host how it is; one that does not answer has an error instead.
+// Look returns the state of each reachable host and the error of each unreachable host, by name.
 func (f *Fleet) Look(ctx context.Context) (map[string]control.Host, map[string]error) {
-	ctx, cancel := context.WithTimeout(ctx, lookMax)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	answers := make([]control.Host, len(f.Hosts))
-	faults := make([]error, len(f.Hosts))
-	_ = f.each(func(i int, _ province.Host, c *control.Client) error {
-		answers[i], faults[i] = c.Host(ctx)
+	errs := make([]error, len(f.Hosts))
+	_ = f.forEachHost(func(i int, _ province.Host, c *control.Client) error {
+		answers[i], errs[i] = c.Host(ctx)
 		return nil
 	})
-	hosts, silent := map[string]control.Host{}, map[string]error{}
+	hosts, unreachable := map[string]control.Host{}, map[string]error{}
 	for i, h := range f.Hosts {
-		if faults[i] != nil {
-			silent[h.Name] = faults[i]
+		if errs[i] != nil {
+			unreachable[h.Name] = errs[i]
 		} else {
 			hosts[h.Name] = answers[i]
 		}
 	}
-	return hosts, silent
+	return hosts, unreachable
 }

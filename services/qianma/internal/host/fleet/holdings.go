@@ -17,34 +17,34 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Holding is what a host says that it was delivered.
+// Holding describes the keys and files that a host has received.
 type Holding struct {
 	province.Host
 	Answers  bool
-	Keys     *province.Fingerprints // nil: it does not say, as a supervisor of an earlier release
-	Manifest province.Manifest      // likewise
+	Keys     *province.Fingerprints // nil if not reported, as by earlier releases
+	Manifest province.Manifest      // nil if not reported
 }
 
-// Ask has a host that answers say what it was delivered.
+// Ask fetches the key fingerprints and the manifest of a reachable host.
 func Ask(ctx context.Context, h province.Host, c *control.Client) Holding {
-	has := Holding{Host: h, Answers: true}
-	if c.Keys(ctx, &has.Keys) != nil {
-		has.Keys = nil
+	holding := Holding{Host: h, Answers: true}
+	if c.Keys(ctx, &holding.Keys) != nil {
+		holding.Keys = nil
 	}
-	if c.Manifest(ctx, &has.Manifest) != nil {
-		has.Manifest = nil
+	if c.Manifest(ctx, &holding.Manifest) != nil {
+		holding.Manifest = nil
 	}
-	return has
+	return holding
 }
 
-// Current asks all hosts of a data directory what they hold, and has Judge compare it. Whoever
-// copies or changes keys or settings calls it first. A province of one machine has no hosts.
+// Current fetches every host's Holding, and validates the data directory with Judge. Call it before copying or
+// changing keys or settings. It returns nil for a single-machine province.
 func Current(ctx context.Context, l province.Layout) ([]Holding, error) {
 	hosts, err := l.Hosts()
 	if err != nil || hosts == nil {
 		return nil, err
 	}
-	asking, cancel := context.WithTimeout(ctx, lookMax)
+	asking, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	all := make([]Holding, len(hosts))
 	var wg sync.WaitGroup
@@ -64,8 +64,8 @@ func Current(ctx context.Context, l province.Layout) ([]Holding, error) {
 	return all, Judge(ctx, l, all)
 }
 
-// Judge refuses a data directory that is older than the running province, or of another one.
-// One that is ahead of the hosts, until the next apply, passes.
+// Judge fails if the data directory is older than the running province, or belongs to another province. A directory
+// with changes that are not applied yet is accepted.
 func Judge(ctx context.Context, l province.Layout, hosts []Holding) error {
 	own, err := l.Fingerprints()
 	if err != nil {
@@ -79,8 +79,8 @@ func Judge(ctx context.Context, l province.Layout, hosts []Holding) error {
 			return err
 		}
 	}
-	// A host that missed a change of the authority is installed again, and so are those of a
-	// restored province. Each then judges the keys of its delivery itself.
+	// Some hosts may have another CA: those that missed a CA rotation, and those of a restored province. They are
+	// reinstalled, and then validate the delivered keys themselves.
 	if l.Restoring() || slices.ContainsFunc(hosts, func(h Holding) bool { return h.Answers }) {
 		return ctx.Err()
 	}
@@ -93,7 +93,7 @@ func refuseForeignCA(ctx context.Context, l province.Layout, hosts []Holding) er
 	var wg sync.WaitGroup
 	for i, h := range hosts {
 		wg.Go(func() {
-			if cert := certificateOf(ctx, h.Host); cert != nil && !issued(l, cert) {
+			if cert := certificateOf(ctx, h.Host); cert != nil && !signedByOwnCA(l, cert) {
 				foreign[i] = h.Name
 			}
 		})
@@ -106,13 +106,13 @@ func refuseForeignCA(ctx context.Context, l province.Layout, hosts []Holding) er
 		"name the directory that the province is run from with --data; if it is lost, qianma restore a backup into a new one; for a new province, stop the hosts and empty their folders")
 }
 
-// peekMax bounds how long a host that has not answered may take to show its certificate.
-const peekMax = 3 * time.Second
+// handshakeTimeout limits certificateOf.
+const handshakeTimeout = 3 * time.Second
 
-// certificateOf is what a supervisor at a host's address shows; nil: there is none. The
-// handshake ends there, so nothing is sent to somebody unproved.
+// certificateOf returns the certificate of the supervisor at a host's address, or nil. It aborts the handshake, so
+// no request reaches the unverified peer.
 func certificateOf(ctx context.Context, h province.Host) (cert *x509.Certificate) {
-	ctx, cancel := context.WithTimeout(ctx, peekMax)
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	d := tls.Dialer{Config: &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true, VerifyConnection: func(cs tls.ConnectionState) error {
 		if pki.PeerName(cs) != "" {
@@ -124,8 +124,8 @@ func certificateOf(ctx context.Context, h province.Host) (cert *x509.Certificate
 	return cert
 }
 
-// issued reports whether an authority of the directory signed a certificate, which may have ended.
-func issued(l province.Layout, cert *x509.Certificate) bool {
+// signedByOwnCA reports whether a CA of the directory has signed cert. It ignores expiry.
+func signedByOwnCA(l province.Layout, cert *x509.Certificate) bool {
 	rest, _ := os.ReadFile(l.OperatorFiles().CA) // a new directory has none
 	for {
 		var block *pem.Block

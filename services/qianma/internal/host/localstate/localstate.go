@@ -1,9 +1,8 @@
-// Package localstate knows the files that a process keeps beside its replica and that no
-// fact brings back: its audit log, what it witnessed of other logs, and the records of
-// grants and revocations. A backup reads them while the process runs; a restore puts them
-// in place before its first start.
+// Package localstate handles the files of a process that replication cannot rebuild: its audit log, its witness
+// records of other logs, and the records of grants and revocations. A backup reads these files while the process
+// runs. A restore installs them before its first start.
 //
-// It reads no other file of a process, and replaces none that is there.
+// The package reads no other files, and never overwrites a file.
 package localstate
 
 import (
@@ -29,7 +28,7 @@ const (
 	Witnessed = AuditDir + "/" + audit.MarksFile
 )
 
-// ArchiveDir is the directory of a data directory with the audit logs that no process has: restored ones, and those of processes that have left.
+// ArchiveDir is the subdirectory of a data directory for audit logs without a process, after a restore or a removal.
 const ArchiveDir = "audit-archive"
 
 var segmentName = regexp.MustCompile(`^[0-9]{16}\.log$`)
@@ -74,7 +73,7 @@ func ReadIndex(dir string) (Index, error) {
 	return x, nil
 }
 
-// Chunk is the most that one Read returns.
+// Chunk is the maximum number of bytes that Read returns.
 const Chunk = 2 << 20
 
 // Read returns Records, Witnessed or a segment from an offset on. A file that is not there is empty.
@@ -96,7 +95,7 @@ func Read(dir, name string, offset int64) ([]byte, error) {
 	return io.ReadAll(io.NewSectionReader(f, offset, Chunk))
 }
 
-// Seed is a directory with what a restore holds ready for processes that have never run.
+// Seed is the directory in which a restore stages files for processes that have not started yet.
 type Seed string
 
 // Records is the file that every process begins with.
@@ -108,12 +107,12 @@ func (s Seed) Floor() string { return filepath.Join(string(s), displaypb.Restore
 // Audit is the directory with the audit log of a process.
 func (s Seed) Audit(process string) string { return filepath.Join(string(s), AuditDir, process) }
 
-// Move gives a process that does not run what it lacks of the seed, and takes its log out of that.
-func (s Seed) Move(process, dir string) error { return s.give(process, dir, os.Rename) }
+// Move installs the staged files that a stopped process lacks. The audit log is moved out of the seed.
+func (s Seed) Move(process, dir string) error { return s.install(process, dir, os.Rename) }
 
-// Copy is Move of a seed that must stay as it is.
+// Copy is like Move, but leaves the seed unchanged.
 func (s Seed) Copy(process, dir string) error {
-	return s.give(process, dir, func(from, to string) error {
+	return s.install(process, dir, func(from, to string) error {
 		part := to + ".part"
 		if err := errors.Join(os.RemoveAll(part), os.Mkdir(part, 0o700), os.CopyFS(part, os.DirFS(from))); err != nil {
 			return err
@@ -122,9 +121,9 @@ func (s Seed) Copy(process, dir string) error {
 	})
 }
 
-func (s Seed) give(process, dir string, transfer func(from, to string) error) error {
-	if strings.Contains(process, "-"+catalog.Backbone+"-") { // it reads no records, so it would never delete one
-		if left := filepath.Join(dir, Records); !missing(left) { // by a restore of release 0.2
+func (s Seed) install(process, dir string, transfer func(from, to string) error) error {
+	if strings.Contains(process, "-"+catalog.Backbone+"-") { // a backbone reads no records, so it would never expire them
+		if left := filepath.Join(dir, Records); !missing(left) { // left by a restore of release 0.2
 			return os.Remove(left)
 		}
 		return nil

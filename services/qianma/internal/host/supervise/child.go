@@ -16,7 +16,7 @@ import (
 	"qianma/cluster/footprint"
 )
 
-// child is a running process: one that we started, or one that we adopted.
+// child is a running process that the supervisor has started or adopted.
 type child struct {
 	Identity
 	started time.Time
@@ -35,8 +35,8 @@ type child struct {
 // each wakes a processor for itself alone.
 const timerSlack = time.Millisecond
 
-// spawn starts a process that outlives us if it must: a session of its own,
-// nothing on its standard input, its output straight into the log file.
+// spawn starts a process that can outlive the supervisor: it gets its own session, and writes directly to its log
+// file.
 func spawn(spec *Spec) (*child, error) {
 	log, err := os.OpenFile(spec.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o640)
 	if err != nil {
@@ -62,13 +62,13 @@ func spawn(spec *Spec) (*child, error) {
 	}
 	go func() {
 		defer close(c.gone)
-		c.exit, c.left = describe(cmd.Wait(), cmd.ProcessState)
+		c.exit, c.left = describeExit(cmd.Wait(), cmd.ProcessState)
 	}()
 	return c, nil
 }
 
-// describe says in words how a child of ours ended.
-func describe(err error, s *os.ProcessState) (words string, left bool) {
+// describeExit describes how a child ended, and reports whether it exited without being killed by a signal.
+func describeExit(err error, s *os.ProcessState) (reason string, exited bool) {
 	if s == nil {
 		return fmt.Sprintf("could not be waited for: %v", err), false
 	}
@@ -78,8 +78,8 @@ func describe(err error, s *os.ProcessState) (words string, left bool) {
 	return fmt.Sprintf("left with exit code %d", s.ExitCode()), true
 }
 
-// adopt takes over a process that an earlier supervisor started. Its exit
-// code goes to whoever inherited it, so only the fact of its end is known.
+// adopt takes over a process that an earlier supervisor started. We are not its parent, so we cannot learn its exit
+// code.
 func adopt(ctx context.Context, id Identity) (*child, error) {
 	p, err := id.open()
 	if err != nil {
@@ -93,17 +93,17 @@ func adopt(ctx context.Context, id Identity) (*child, error) {
 	return c, nil
 }
 
-// pollEvery is how often a process is looked for where the kernel does not tell of its end.
+// pollEvery is the interval for checking that a process is alive when pidfd is unavailable.
 const pollEvery = 100 * time.Millisecond
 
-// await returns when the process has ended, or ctx. Linux before 5.3 has no pidfd, and
-// one before 5.10 none that does not block: there /proc is read instead.
+// await blocks until the process exits or ctx ends. It polls /proc on Linux before 5.10, which has no non-blocking
+// pidfd.
 func (id Identity) await(ctx context.Context, watch func(pid int) (pidfd, error)) {
 	if fd, err := watch(id.PID); err == nil {
 		defer fd.Close()
 		defer context.AfterFunc(ctx, func() { fd.Close() })()
-		if id.Alive() { // the pid may have changed hands before we watched it
-			fd.readable()
+		if id.Alive() { // the PID may have been reused before the pidfd was opened
+			fd.waitReadable()
 		}
 	}
 	for tick := time.Tick(pollEvery); id.Alive(); {
@@ -126,8 +126,8 @@ func watch(pid int) (pidfd, error) {
 	return pidfd{os.NewFile(uintptr(fd), "pidfd")}, nil
 }
 
-// readable blocks until the process has ended or the file is closed.
-func (f pidfd) readable() {
+// waitReadable blocks until the process has ended or the file is closed.
+func (f pidfd) waitReadable() {
 	raw, err := f.SyscallConn()
 	if err != nil {
 		return
@@ -143,7 +143,7 @@ func (f pidfd) readable() {
 func (c *child) signal(sig syscall.Signal) error {
 	err := c.process.Signal(sig)
 	select {
-	case <-c.gone: // our handle on it may be given back already
+	case <-c.gone: // the handle may have been released, so err is meaningless
 		return nil
 	default:
 	}

@@ -12,32 +12,32 @@ import (
 	"qianma/services/qianma/internal/host/control"
 )
 
-// keeper keeps one process. Its goroutine alone starts the process and sees it
-// end; verbs change what is wanted, send signals, and wait for the facts.
+// keeper supervises one process. Only its goroutine starts the process and observes the exit. Verbs change the
+// desired state, send signals, and wait for that goroutine.
 type keeper struct {
 	s    *Supervisor
 	spec Spec
-	wake chan struct{} // capacity 1: something that due looks at has changed
+	wake chan struct{} // capacity 1; signals that decide may give another result
 
-	mu        sync.Mutex // protects the fields below
-	wanted    bool
-	stopped   bool // somebody has stopped it: only a verb starts it again
-	atOnce    bool // the next start waits for nothing
-	launching bool // between the decision to start and the process or the failure
-	asked     bool // the running process was asked to leave: its end is no death
-	died      bool // since somebody last started it: holds apply
-	notBefore time.Time
-	fails     int // deaths in a row without a steady time between
-	restarts  int
-	state     control.State
-	since     time.Time
-	reason    string
-	ahead     *time.Duration // its time when it was last asked, from this machine's; nil: it did not say
-	child     *child
-	dir       os.FileInfo // of the data directory the process was started on
-	sample    usage
-	sampled   time.Time
-	cores     float64
+	mu           sync.Mutex // protects the fields below
+	wanted       bool
+	stopped      bool // stopped on request; only a verb starts it again
+	startNow     bool // the next start ignores holds and backoff
+	launching    bool // a start is in progress
+	exitExpected bool // the process was asked to stop, so its exit is not a crash
+	died         bool // crashed since the last explicit start, so holds apply
+	notBefore    time.Time
+	fails        int // consecutive crashes, reset after Tuning.Steady
+	restarts     int
+	state        control.State
+	since        time.Time
+	reason       string
+	clockOffset  *time.Duration // the process's clock minus ours at the last probe; nil if unknown
+	child        *child
+	dir          os.FileInfo // of the data directory the process was started on
+	sample       usage
+	sampled      time.Time
+	cores        float64
 }
 
 func newKeeper(s *Supervisor, spec Spec) *keeper {
@@ -48,19 +48,19 @@ func newKeeper(s *Supervisor, spec Spec) *keeper {
 	return k
 }
 
-func (k *keeper) poke() {
+func (k *keeper) notify() {
 	select {
 	case k.wake <- struct{}{}:
 	default:
 	}
 }
 
-// begin makes a process wanted, unless somebody has stopped it.
-func (k *keeper) begin() {
+// enable marks the process as wanted, unless it was stopped on request.
+func (k *keeper) enable() {
 	k.mu.Lock()
 	k.wanted = k.wanted || !k.stopped
 	k.mu.Unlock()
-	k.poke()
+	k.notify()
 }
 
 // adopt takes over the process if it runs.
@@ -74,27 +74,27 @@ func (k *keeper) adopt(running map[string]Identity) {
 		return // it ended while we looked
 	}
 	k.wanted = true
-	k.enter(c)
-	k.say(slog.LevelInfo, fmt.Sprintf("runs already (pid %d): adopted", c.PID))
+	k.setChild(c)
+	k.logEvent(slog.LevelInfo, fmt.Sprintf("runs already (pid %d): adopted", c.PID))
 }
 
-// run is the keeper's life.
+// run starts and restarts the process until the supervisor closes.
 func (k *keeper) run() {
 	if c := k.current(); c != nil {
-		k.attend(c)
+		k.monitor(c)
 	}
-	for k.due() {
+	for k.awaitStart() {
 		c, err := k.launch()
 		if err != nil {
-			k.down("cannot be started: " + err.Error())
+			k.scheduleRestart("cannot be started: " + err.Error())
 			continue
 		}
-		k.attend(c)
+		k.monitor(c)
 	}
 }
 
-// due blocks until the process should be started; false: never again.
-func (k *keeper) due() bool {
+// awaitStart blocks until the process should be started. It returns false once the supervisor closes.
+func (k *keeper) awaitStart() bool {
 	for k.s.ctx.Err() == nil {
 		start, wait := k.decide()
 		if start {
@@ -113,8 +113,8 @@ func (k *keeper) due() bool {
 	return false
 }
 
-// decide says whether to start now, and if not, after how long to ask again (0:
-// only when woken).
+// decide reports whether to start the process now. If not, wait is the time until the next decision, or 0 to wait
+// for notify.
 func (k *keeper) decide() (start bool, wait time.Duration) {
 	held, until := k.s.held(k.spec)
 	now := k.s.clock.Now()
@@ -123,20 +123,20 @@ func (k *keeper) decide() (start bool, wait time.Duration) {
 	switch {
 	case !k.wanted:
 		if k.state != control.Pending || k.stopped {
-			k.enterLocked(control.Stopped)
+			k.setStateLocked(control.Stopped)
 		}
 		return false, 0
-	case k.atOnce:
+	case k.startNow:
 		k.launching = true
 		return true, 0
 	case k.died && held:
-		k.enterLocked(control.Held)
+		k.setStateLocked(control.Held)
 		if until.IsZero() {
 			return false, 0
 		}
 		return false, max(time.Millisecond, until.Sub(now))
 	case now.Before(k.notBefore):
-		k.enterLocked(control.Backoff)
+		k.setStateLocked(control.Backoff)
 		return false, k.notBefore.Sub(now)
 	}
 	k.launching = true
@@ -146,7 +146,7 @@ func (k *keeper) decide() (start bool, wait time.Duration) {
 // launch prepares and starts the process.
 func (k *keeper) launch() (*child, error) {
 	k.mu.Lock()
-	k.atOnce, k.asked = false, false
+	k.startNow, k.exitExpected = false, false
 	k.mu.Unlock()
 	if k.spec.Prepare != nil {
 		if err := k.spec.Prepare(); err != nil {
@@ -157,12 +157,12 @@ func (k *keeper) launch() (*child, error) {
 	if err != nil {
 		return nil, err
 	}
-	k.enter(c)
+	k.setChild(c)
 	return c, nil
 }
 
-// enter notes the process that now runs.
-func (k *keeper) enter(c *child) {
+// setChild records a started or adopted process, and applies its resource limits.
+func (k *keeper) setChild(c *child) {
 	dir, _ := os.Stat(k.spec.Dir)
 	if k.spec.MemoryLimit != nil {
 		c.memoryLimit = k.spec.MemoryLimit()
@@ -172,59 +172,59 @@ func (k *keeper) enter(c *child) {
 	defer k.mu.Unlock()
 	k.child, k.dir, k.sample, k.cores = c, dir, usage{}, 0
 	k.launching = false
-	k.atOnce = false // whoever asked while it was being started has it now
-	k.enterLocked(control.Starting)
+	k.startNow = false // this start also satisfies requests made during the launch
+	k.setStateLocked(control.Starting)
 }
 
-// enterLocked moves to a state; the first moment in it is kept.
-func (k *keeper) enterLocked(state control.State) {
+// setStateLocked changes the state. Setting the same state again keeps its timestamp.
+func (k *keeper) setStateLocked(state control.State) {
 	if k.state == state {
 		return
 	}
 	k.state, k.since = state, k.s.clock.Now()
-	k.s.change()
+	k.s.broadcastChange()
 }
 
-// attend watches the process until it ends, and judges its end.
-func (k *keeper) attend(c *child) {
+// monitor probes the process until it exits, and then handles the exit.
+func (k *keeper) monitor(c *child) {
 	var probe sync.WaitGroup
 	probe.Go(func() { k.probe(c) })
 	defer probe.Wait()
 	select {
 	case <-c.gone:
-		if k.s.ctx.Err() == nil { // else we let go of it, and have not seen its end
-			k.ended(c)
+		if k.s.ctx.Err() == nil { // otherwise the supervisor has stopped watching, and the process may still run
+			k.handleExit(c)
 		}
 	case <-k.s.ctx.Done():
 	}
 }
 
-// ended judges the end of a process: what was asked for is no death.
-func (k *keeper) ended(c *child) {
+// handleExit records an exit. An exit that was not requested counts as a crash.
+func (k *keeper) handleExit(c *child) {
 	k.mu.Lock()
-	asked, reason := k.asked || !k.wanted, cmp.Or(c.killedFor, c.exit)
+	exitExpected, reason := k.exitExpected || !k.wanted, cmp.Or(c.killedFor, c.exit)
 	steady := k.s.clock.Now().Sub(c.started) >= k.s.tune.Steady
 	if steady {
 		k.fails = 0
 	}
-	if asked {
-		k.child, k.reason, k.asked = nil, "", false
-		k.enterLocked(control.Stopped)
+	if exitExpected {
+		k.child, k.reason, k.exitExpected = nil, "", false
+		k.setStateLocked(control.Stopped)
 	}
 	k.mu.Unlock()
 	_ = c.process.Release()
-	if asked {
-		k.say(slog.LevelInfo, "stopped")
+	if exitExpected {
+		k.logEvent(slog.LevelInfo, "stopped")
 		return
 	}
-	if last := lastWords(k.spec.Log); c.left && last != "" {
+	if last := crashMessage(k.spec.Log); c.left && last != "" {
 		reason += ": " + last
 	}
-	k.down(reason)
+	k.scheduleRestart(reason)
 }
 
-// down notes a death, or a start that failed, and sets the next try.
-func (k *keeper) down(reason string) {
+// scheduleRestart records a crash or a failed start, and sets the time of the next attempt.
+func (k *keeper) scheduleRestart(reason string) {
 	held, _ := k.s.held(k.spec)
 	k.mu.Lock()
 	wait := backoff(k.fails, k.s.tune.BackoffMin, k.s.tune.BackoffMax, rand.Float64())
@@ -236,15 +236,14 @@ func (k *keeper) down(reason string) {
 	if held {
 		state, next = control.Held, "a hold keeps it down"
 	}
-	k.enterLocked(state)
-	k.s.change() // also when it was in this state before: a try has failed
+	k.setStateLocked(state)
+	k.s.broadcastChange() // waiters must see the failed attempt even if the state is unchanged
 	k.mu.Unlock()
-	k.say(slog.LevelWarn, reason+"; "+next)
+	k.logEvent(slog.LevelWarn, reason+"; "+next)
 }
 
-// backoff is how long to wait after n deaths in a row before this one: doubled
-// each time up to a bound, then spread by a quarter to either side (r in
-// [0,1)), so that what died together does not come back together.
+// backoff returns the delay after n earlier consecutive crashes. It doubles from least up to most. The random r in
+// [0,1) adds ±25% jitter, so that processes that crash together do not restart together.
 func backoff(n int, least, most time.Duration, r float64) time.Duration {
 	wait := most
 	if n < 30 && least<<n < most {
@@ -259,7 +258,7 @@ func (k *keeper) current() *child {
 	return k.child
 }
 
-// snapshot is the process as strangers see it.
+// snapshot returns the process's state for the control API.
 func (k *keeper) snapshot() control.Process {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -281,6 +280,6 @@ func (k *keeper) snapshot() control.Process {
 	return p
 }
 
-func (k *keeper) say(level slog.Level, text string) {
+func (k *keeper) logEvent(level slog.Level, text string) {
 	k.s.log.Log(k.s.ctx, level, k.spec.Name+" "+text, "process", k.spec.Name)
 }

@@ -22,7 +22,7 @@ func (k *keeper) confine(c *child) {
 		return
 	}
 	if err := tree.Place(c.PID, k.spec.Name, cgroup.Limits{MemoryBytes: c.memoryLimit, CPUWeight: cpuWeight(k.spec.Nice)}); err != nil {
-		k.say(slog.LevelWarn, "runs without the limits of its cgroup: "+err.Error())
+		k.logEvent(slog.LevelWarn, "runs without the limits of its cgroup: "+err.Error())
 	}
 }
 

@@ -11,8 +11,7 @@ import (
 	"time"
 )
 
-// Identity names one life of a process: the pid and the tick it began in. A
-// pid alone comes back; the pair does not until the machine restarts.
+// Identity identifies a process by its PID and start time. PIDs are reused, but the pair is unique until a reboot.
 type Identity struct {
 	PID   int
 	Ticks uint64 // since boot
@@ -52,7 +51,7 @@ func inspect(pid int) (usage, error) {
 	}, nil
 }
 
-// Alive reports whether that very process still runs.
+// Alive reports whether this process, and not a later process with its PID, is running.
 func (id Identity) Alive() bool {
 	u, err := inspect(id.PID)
 	return err == nil && u.Ticks == id.Ticks && !u.zombie
@@ -72,10 +71,9 @@ func (id Identity) Started() time.Time {
 	return time.Now().Add(-time.Duration(age * float64(time.Second)))
 }
 
-// Find returns the running processes that were started as `<program> ... --config
-// <file>` for one of the files given (absolute path -> name), by name. More
-// than one process for a name cannot come from a supervisor; the eldest wins,
-// because the younger cannot have opened the data directory.
+// Find returns, by name, the running processes whose command line ends in `--config FILE`. configs maps each
+// absolute FILE to a name. If several processes match, Find returns the oldest, because the others cannot have
+// opened the data directory.
 func Find(configs map[string]string) (map[string]Identity, error) {
 	dir, err := os.Open("/proc")
 	if err != nil {
@@ -104,8 +102,7 @@ func Find(configs map[string]string) (map[string]Identity, error) {
 	return found, err
 }
 
-// configOf returns the file that a process of ours was started with; "" for
-// strangers and for what has ended.
+// configOf returns a process's final --config argument, or "" if it has none or has exited.
 func configOf(pid int) string {
 	raw, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cmdline")
 	if err != nil {
@@ -119,7 +116,7 @@ func configOf(pid int) string {
 	return args[n-1]
 }
 
-// Signal sends sig to that very process, or reports os.ErrProcessDone.
+// Signal sends sig to the process. It returns os.ErrProcessDone if the process has exited.
 func (id Identity) Signal(sig os.Signal) error {
 	p, err := id.open()
 	if err != nil {
@@ -128,8 +125,7 @@ func (id Identity) Signal(sig os.Signal) error {
 	return errors.Join(p.Signal(sig), p.Release())
 }
 
-// open takes a handle on the process. The handle is taken first and the
-// identity checked after, so a pid that changed hands in between is noticed.
+// open returns a handle on the process. It checks the identity after taking the handle, to detect a reused PID.
 func (id Identity) open() (*os.Process, error) {
 	p, err := os.FindProcess(id.PID)
 	if err != nil {

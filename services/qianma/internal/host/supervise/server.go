@@ -16,18 +16,17 @@ const (
 	verbMax = 60 * time.Second // no call takes longer
 )
 
-// Handler answers the control socket. shutdown is called when somebody asks
-// for the province to be taken down; it must not block.
+// Handler serves the control API. It calls shutdown, which must not block, for POST /shutdown.
 func (s *Supervisor) Handler(shutdown func()) http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /processes", answer(func(r *http.Request) (any, error) {
+	mux.HandleFunc("GET /processes", jsonHandler(func(r *http.Request) (any, error) {
 		q := r.URL.Query()
 		return s.Report(control.Selector{Name: q.Get("name"), Carrier: q.Get("carrier"), Subsystem: q.Get("subsystem")}), nil
 	}))
-	mux.HandleFunc("POST /processes/{name}/{verb}", answer(func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /processes/{name}/{verb}", jsonHandler(func(r *http.Request) (any, error) {
 		return s.Do(r.Context(), r.PathValue("name"), control.Verb(r.PathValue("verb")))
 	}))
-	mux.HandleFunc("POST /each/{verb}", answer(func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /each/{verb}", jsonHandler(func(r *http.Request) (any, error) {
 		var sel control.Selector
 		if err := decode(r, &sel); err != nil {
 			return nil, err
@@ -35,15 +34,15 @@ func (s *Supervisor) Handler(shutdown func()) http.Handler {
 		ps, err := s.DoEach(r.Context(), sel, control.Verb(r.PathValue("verb")))
 		return control.Report{Processes: ps}, err
 	}))
-	mux.HandleFunc("POST /hold", answer(s.serveHold))
-	mux.HandleFunc("POST /release", answer(func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /hold", jsonHandler(s.serveHold))
+	mux.HandleFunc("POST /release", jsonHandler(func(r *http.Request) (any, error) {
 		var sel control.Selector
 		if err := decode(r, &sel); err != nil {
 			return nil, err
 		}
 		return control.Report{Holds: s.Release(sel)}, nil
 	}))
-	mux.HandleFunc("POST /shutdown", answer(func(*http.Request) (any, error) {
+	mux.HandleFunc("POST /shutdown", jsonHandler(func(*http.Request) (any, error) {
 		shutdown()
 		return struct{}{}, nil
 	}))
@@ -77,7 +76,7 @@ func decode(r *http.Request, v any) error {
 	return nil
 }
 
-func answer(fn func(r *http.Request) (any, error)) http.HandlerFunc {
+func jsonHandler(fn func(r *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), verbMax)
 		defer cancel()
@@ -86,14 +85,14 @@ func answer(fn func(r *http.Request) (any, error)) http.HandlerFunc {
 	}
 }
 
-// Answer writes an answer, or the problem in its place, as control.Client reads it.
+// Answer writes v as JSON, or a control.Fault if err is not nil.
 func Answer(w http.ResponseWriter, v any, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	if err != nil {
 		p := problem.From(err)
 		w.WriteHeader(p.Status())
 		v = control.Fault{Code: p.Code, Message: p.Message, Fix: p.Fix}
-		if p.Code == problem.Internal { // the socket is for who runs the province: no need to hide the cause
+		if p.Code == problem.Internal { // only operators reach this API, so the cause is not hidden
 			v = control.Fault{Code: p.Code, Message: err.Error(), Fix: "look at the supervisor's log"}
 		}
 	}

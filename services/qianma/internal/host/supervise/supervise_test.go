@@ -131,7 +131,7 @@ func (h *house) known(pid int) {
 func (h *house) eventually(name string, what string, holds func(control.Process) bool) control.Process {
 	h.Helper()
 	var p control.Process
-	if err := h.until(h.bounded(), func() bool { p = h.find(name).snapshot(); return holds(p) }); err != nil {
+	if err := h.waitFor(h.bounded(), func() bool { p = h.find(name).snapshot(); return holds(p) }); err != nil {
 		h.Fatalf("%s never %s; it is %+v; said:\n%s", name, what, p, h.said)
 	}
 	return p
@@ -207,11 +207,11 @@ func TestLastWordsStandUntilTheNextOnes(t *testing.T) {
 	k := newKeeper(build(t, "unicom-nucleic-1").open(Config{}).Supervisor, Spec{})
 	c := new(child)
 	k.child, k.state, k.reason = c, control.Starting, "left with exit code 1: store_resized"
-	k.mark(c, health{reason: silentYet})
+	k.recordProbe(c, health{reason: notListening})
 	if k.reason != "left with exit code 1: store_resized" {
 		t.Errorf("reason %q", k.reason)
 	}
-	k.mark(c, health{reason: "no leader is known"})
+	k.recordProbe(c, health{reason: "no leader is known"})
 	if k.reason != "no leader is known" {
 		t.Errorf("reason %q of one that speaks", k.reason)
 	}
@@ -252,7 +252,7 @@ func TestAStartUnderWayIsNotOwedTwice(t *testing.T) {
 			go func() { asked <- k.start(h.bounded()) }()
 			for owed := false; !owed; { // until the request has been taken
 				k.mu.Lock()
-				owed = k.atOnce
+				owed = k.startNow
 				k.mu.Unlock()
 				time.Sleep(time.Millisecond)
 			}

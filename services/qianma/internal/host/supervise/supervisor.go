@@ -17,39 +17,38 @@ import (
 	"qianma/services/qianma/internal/host/control"
 )
 
-// Spec is a process to keep.
+// Spec describes a process to supervise.
 type Spec struct {
 	Name       string
 	Carrier    string
 	Subsystem  string
 	Path       string   // program
 	Args       []string // before --config
-	ConfigFile string   // absolute; handed over as --config, last, and how the process is known again
+	ConfigFile string   // absolute; passed last, as --config, which lets Find recognise the process
 	Dir        string   // its data directory; when it is deleted the process is started again, empty
 	Log        string   // file for its output
 	HTTP       string   // host:port where /readyz answers
 	Stage      int      // stages stop from the highest to the lowest
-	Early      bool     // is ready before those that are not early start; among the early, by stage
+	Early      bool     // starts before the other processes, in the order of Stage
 	Wrap       []string // command that the program is started under, e.g. in a network namespace
 	Env        []string // added to ours
-	Nice       int      // how many steps it gives way where processors or memory are short
+	Nice       int      // niceness, for both CPU and the OOM killer
 	Idle       bool     // stays down until somebody starts it
 	// Prepare makes everything the process needs on disk. It runs before every
 	// start and must be safe to repeat.
 	Prepare func() error
-	// MemoryLimit is asked when the process has been started or adopted: above how many bytes
-	// it is killed. With nil or 0 there is no limit.
+	// MemoryLimit returns the number of bytes above which the process is killed. It is called after each start or
+	// adoption. Nil or 0 means no limit.
 	MemoryLimit func() int64
 }
 
-// Tuning bounds the supervisor's waits. The zero value is made whole by
-// defaults.
+// Tuning holds the supervisor's timeouts and limits. Zero fields get defaults.
 type Tuning struct {
-	BackoffMin time.Duration // before the first restart: long enough for who deletes a directory after a kill to be done; 0: 1 s
-	BackoffMax time.Duration // between restarts of what keeps dying; 0: 15 s
-	Steady     time.Duration // up this long, a process starts again from BackoffMin; 0: 10 s
-	Grace      time.Duration // between asking to leave and SIGKILL; 0: 15 s
-	FirstWait  time.Duration // how long others wait for what is early to be ready; 0: 20 s
+	BackoffMin time.Duration // first restart delay, which leaves time to delete a directory after a kill; 0: 1 s
+	BackoffMax time.Duration // longest restart delay; 0: 15 s
+	Steady     time.Duration // uptime after which the backoff is reset; 0: 10 s
+	Grace      time.Duration // between SIGTERM and SIGKILL; 0: 15 s
+	FirstWait  time.Duration // longest wait for Early processes to be ready; 0: 20 s
 	ProbeFast  time.Duration // between /readyz while not ready; 0: 100 ms
 	ProbeSlow  time.Duration // between /readyz once ready; 0: 2 s
 	Tick       time.Duration // between looks at directories, logs and CPU; 0: 1 s
@@ -57,7 +56,7 @@ type Tuning struct {
 	LogKeep    int           // rotated logs kept for a process; 0: 2
 }
 
-func (t Tuning) whole() Tuning {
+func (t Tuning) withDefaults() Tuning {
 	t.BackoffMin = cmp.Or(t.BackoffMin, time.Second)
 	t.BackoffMax = cmp.Or(t.BackoffMax, 15*time.Second)
 	t.Steady = cmp.Or(t.Steady, 10*time.Second)
@@ -71,21 +70,21 @@ func (t Tuning) whole() Tuning {
 	return t
 }
 
-// Config is what a supervisor is told.
+// Config configures a Supervisor.
 type Config struct {
 	Province  string
 	Specs     []Spec
 	NoRestart bool         // begin with a hold on everything
-	Logger    *slog.Logger // what happened to whom; nil: nowhere
+	Logger    *slog.Logger // receives process events; nil discards them
 	Clock     clock.Clock  // nil: the machine's
-	// Time hears what time it is for the processes that are kept; nil: nobody does.
+	// Time, if not nil, receives the clock offsets of the supervised processes.
 	Time   *clock.Common
 	Tuning Tuning
 	// Cgroup is an enabled tree in which each process gets a subgroup; empty: none.
 	Cgroup cgroup.Tree
 }
 
-// Supervisor keeps processes. It is safe for concurrent use.
+// Supervisor starts, monitors and restarts processes. It is safe for concurrent use.
 type Supervisor struct {
 	cfg     Config
 	clock   clock.Clock
@@ -94,7 +93,7 @@ type Supervisor struct {
 	since   time.Time
 	keepers []*keeper
 	http    *http.Client
-	ctx     context.Context // ends when nothing is kept any more
+	ctx     context.Context // cancelled by Close and Leave
 	cancel  context.CancelFunc
 	wg      sync.WaitGroup
 	closed  sync.Once
@@ -105,15 +104,14 @@ type Supervisor struct {
 	changed chan struct{}
 }
 
-// Open takes charge: it adopts the processes that already run, and starts
-// nothing until Start. Only one supervisor may be open on a data directory;
-// the caller holds the lock.
+// Open adopts the processes that are already running, and starts no others until Start. The caller must hold the
+// data directory's lock.
 func Open(cfg Config) (*Supervisor, error) {
 	running, err := Find(configs(cfg.Specs))
 	if err != nil {
 		return nil, err
 	}
-	s := &Supervisor{cfg: cfg, clock: cfg.Clock, log: cfg.Logger, tune: cfg.Tuning.whole(), changed: make(chan struct{})}
+	s := &Supervisor{cfg: cfg, clock: cfg.Clock, log: cfg.Logger, tune: cfg.Tuning.withDefaults(), changed: make(chan struct{})}
 	if s.clock == nil {
 		s.clock = clock.Real
 	}
@@ -145,29 +143,28 @@ func configs(specs []Spec) map[string]string {
 	return m
 }
 
-// Start starts everything that is not idle or stopped: first what is early, stage by
-// stage, each when the one before is ready or has had its time; then the rest at
-// once. It returns when all have been told; use Wait for readiness.
+// Start starts all processes that are neither idle nor stopped. Early processes go first, stage by stage, for at
+// most Tuning.FirstWait. Start does not wait for the remaining processes; use Wait for that.
 func (s *Supervisor) Start(ctx context.Context) error {
 	bounded, cancel := context.WithTimeout(ctx, s.tune.FirstWait)
 	defer cancel()
 	stages := s.stages()
 	slices.Reverse(stages)
 	for _, stage := range stages {
-		now := func(k *keeper) bool { return k.spec.Early && k.spec.Stage == stage }
-		s.want(now)
-		if err := s.Wait(bounded, func(p control.Process) bool { return now(s.find(p.Name)) }); err != nil && ctx.Err() != nil {
+		inStage := func(k *keeper) bool { return k.spec.Early && k.spec.Stage == stage }
+		s.enableMatching(inStage)
+		if err := s.Wait(bounded, func(p control.Process) bool { return inStage(s.find(p.Name)) }); err != nil && ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}
-	s.want(func(*keeper) bool { return true })
+	s.enableMatching(func(*keeper) bool { return true })
 	return nil
 }
 
-func (s *Supervisor) want(pick func(*keeper) bool) {
+func (s *Supervisor) enableMatching(pick func(*keeper) bool) {
 	for _, k := range s.keepers {
 		if pick(k) && !k.spec.Idle {
-			k.begin()
+			k.enable()
 		}
 	}
 }
@@ -175,7 +172,7 @@ func (s *Supervisor) want(pick func(*keeper) bool) {
 // Wait blocks until every process that is picked and wanted is ready, or ctx
 // ends. A nil pick picks all.
 func (s *Supervisor) Wait(ctx context.Context, pick func(control.Process) bool) error {
-	return s.until(ctx, func() bool {
+	return s.waitFor(ctx, func() bool {
 		for _, p := range s.List() {
 			if (pick == nil || pick(p)) && p.State != control.Ready && p.State != control.Stopped {
 				return false
@@ -185,8 +182,8 @@ func (s *Supervisor) Wait(ctx context.Context, pick func(control.Process) bool) 
 	})
 }
 
-// until blocks until the condition holds. It is tried after every change.
-func (s *Supervisor) until(ctx context.Context, holds func() bool) error {
+// waitFor blocks until the condition holds or ctx ends. It checks again after every state change.
+func (s *Supervisor) waitFor(ctx context.Context, holds func() bool) error {
 	for {
 		changed := s.Changed()
 		if holds() {
@@ -207,7 +204,7 @@ func (s *Supervisor) Changed() <-chan struct{} {
 	return s.changed
 }
 
-func (s *Supervisor) change() {
+func (s *Supervisor) broadcastChange() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.changed)
@@ -223,7 +220,7 @@ func (s *Supervisor) List() []control.Process {
 	return out
 }
 
-// Report is List and what stands over it.
+// Report returns the selected processes, with the supervisor's own state and holds.
 func (s *Supervisor) Report(sel control.Selector) control.Report {
 	ps := slices.DeleteFunc(s.List(), func(p control.Process) bool {
 		return !sel.Match(p.Name, p.Carrier, p.Subsystem)
@@ -232,7 +229,7 @@ func (s *Supervisor) Report(sel control.Selector) control.Report {
 	defer s.mu.Unlock()
 	return control.Report{
 		Province: s.cfg.Province, PID: os.Getpid(), Since: s.since, Closing: s.closing,
-		Holds: s.holdsNow(), Processes: ps,
+		Holds: s.activeHoldsLocked(), Processes: ps,
 	}
 }
 
@@ -272,7 +269,7 @@ func (s *Supervisor) Close(ctx context.Context) error {
 	return err
 }
 
-// Leave gives the processes up, which go on running, for another supervisor to adopt.
+// Leave stops supervising. The processes keep running, for another supervisor to adopt.
 func (s *Supervisor) Leave() {
 	s.closed.Do(func() {
 		s.cancel()
@@ -281,7 +278,7 @@ func (s *Supervisor) Leave() {
 	s.wg.Wait()
 }
 
-// stages are the numbers in use, highest first.
+// stages returns the stage numbers in use, highest first.
 func (s *Supervisor) stages() []int {
 	var out []int
 	for _, k := range s.keepers {
@@ -295,16 +292,16 @@ func (s *Supervisor) stages() []int {
 
 func (s *Supervisor) stopStage(ctx context.Context, stage int) error {
 	var wg sync.WaitGroup
-	faults := make([]error, len(s.keepers))
+	errs := make([]error, len(s.keepers))
 	for i, k := range s.keepers {
 		if k.spec.Stage == stage {
 			wg.Go(func() {
 				if err := k.stop(ctx); err != nil {
-					faults[i] = fmt.Errorf("%s: %w", k.spec.Name, err)
+					errs[i] = fmt.Errorf("%s: %w", k.spec.Name, err)
 				}
 			})
 		}
 	}
 	wg.Wait()
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

@@ -16,19 +16,19 @@ import (
 func TestTheProcessesTimeIsHeard(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	s := &Supervisor{ctx: t.Context(), http: &http.Client{}, cfg: Config{Time: clock.NewCommon(clock.Real)}}
-	for i, ahead := range []time.Duration{year, year, year, 0} {
+	for i, clockOffset := range []time.Duration{year, year, year, 0} {
 		p := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set(timeHeader, time.Now().Add(ahead).Format(time.RFC3339Nano))
+			w.Header().Set(timeHeader, time.Now().Add(clockOffset).Format(time.RFC3339Nano))
 		}))
 		defer p.Close()
 		k := newKeeper(&Supervisor{clock: clock.Real}, Spec{})
-		k.ahead = s.ask(strings.TrimPrefix(p.URL, "http://")).ahead
+		k.clockOffset = s.checkReady(strings.TrimPrefix(p.URL, "http://")).clockOffset
 		if i < 3 {
 			k.state = control.Ready
 		}
 		s.keepers = append(s.keepers, k)
 	}
-	s.hearTime()
+	s.updateCommonClock()
 	if d := time.Until(s.cfg.Time.Now()) - year; d.Abs() > time.Minute {
 		t.Errorf("off by %s", d)
 	}

@@ -12,11 +12,10 @@ import (
 	"qianma/services/qianma/internal/host/control"
 )
 
-// killMax is how long a killed process may take to be gone.
-const killMax = 10 * time.Second
+// killTimeout limits the wait for a killed process to exit.
+const killTimeout = 10 * time.Second
 
-// Do applies a verb to one process and returns when the system shows that it
-// was done, or with an error when ctx ended first.
+// Do applies a verb to one process, and waits until the verb has taken effect or ctx ends.
 func (s *Supervisor) Do(ctx context.Context, name string, v control.Verb) (control.Process, error) {
 	k := s.find(name)
 	if k == nil {
@@ -32,17 +31,17 @@ func (s *Supervisor) DoEach(ctx context.Context, sel control.Selector, v control
 	if len(picked) == 0 {
 		return nil, problem.New(problem.NotFound, "no process matches "+sel.String(), "qianma processes lists names, carriers and subsystems")
 	}
-	faults := make([]error, len(picked))
+	errs := make([]error, len(picked))
 	var wg sync.WaitGroup
 	for i, k := range picked {
-		wg.Go(func() { faults[i] = s.apply(ctx, k, v) })
+		wg.Go(func() { errs[i] = s.apply(ctx, k, v) })
 	}
 	wg.Wait()
 	out := make([]control.Process, len(picked))
 	for i, k := range picked {
 		out[i] = k.snapshot()
 	}
-	return out, errors.Join(faults...)
+	return out, errors.Join(errs...)
 }
 
 func (s *Supervisor) apply(ctx context.Context, k *keeper, v control.Verb) error {
@@ -56,14 +55,14 @@ func (s *Supervisor) apply(ctx context.Context, k *keeper, v control.Verb) error
 	case control.Restart:
 		return k.restart(ctx)
 	case control.Pause:
-		return k.freeze(ctx, syscall.SIGSTOP, true)
+		return k.setPaused(ctx, syscall.SIGSTOP, true)
 	case control.Resume:
-		return k.freeze(ctx, syscall.SIGCONT, false)
+		return k.setPaused(ctx, syscall.SIGCONT, false)
 	}
 	return problem.New(problem.Unsupported, "there is no verb "+string(v), "use kill, stop, start, restart, pause or resume")
 }
 
-// kill ends the process as a crash would. What is down already is fine.
+// kill sends SIGKILL, which counts as a crash. It does nothing if the process is not running.
 func (k *keeper) kill(ctx context.Context) error {
 	c := k.current()
 	if c == nil {
@@ -72,61 +71,59 @@ func (k *keeper) kill(ctx context.Context) error {
 	if err := c.signal(syscall.SIGKILL); err != nil {
 		return err
 	}
-	return k.settled(ctx, c)
+	return k.awaitExit(ctx, c)
 }
 
-// stop asks the process to leave, and makes it when it does not or when ctx
-// ends first. It stays down until it is started.
+// stop terminates the process, and keeps it down until it is started explicitly.
 func (k *keeper) stop(ctx context.Context) error {
 	k.mu.Lock()
-	k.wanted, k.atOnce, k.stopped = false, false, true
+	k.wanted, k.startNow, k.stopped = false, false, true
 	k.mu.Unlock()
-	k.poke()
-	c := k.settle(true)
+	k.notify()
+	c := k.awaitLaunch(true)
 	if c == nil {
 		return nil
 	}
-	return k.leave(ctx, c)
+	return k.terminate(ctx, c)
 }
 
-// restart is stop and start in one, without the wait of a death.
+// restart stops the process and starts it again without backoff.
 func (k *keeper) restart(ctx context.Context) error {
-	if c := k.settle(true); c != nil {
-		if err := k.leave(ctx, c); err != nil {
+	if c := k.awaitLaunch(true); c != nil {
+		if err := k.terminate(ctx, c); err != nil {
 			return err
 		}
 	}
 	return k.start(ctx)
 }
 
-// settle waits out a start that is under way, which is bounded by the time it
-// takes to write a few files and fork, and returns the process that runs; when
-// asked is true its end will be no death.
-func (k *keeper) settle(asked bool) *child {
+// awaitLaunch waits for a start in progress, which only writes a few files and forks. It returns the running
+// process, or nil. With exitExpected, the process's next exit does not count as a crash.
+func (k *keeper) awaitLaunch(exitExpected bool) *child {
 	var c *child
-	_ = k.s.until(k.s.ctx, func() bool {
+	_ = k.s.waitFor(k.s.ctx, func() bool {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		if k.launching {
 			return false
 		}
 		c = k.child
-		if asked && c != nil {
-			k.asked = true
+		if exitExpected && c != nil {
+			k.exitExpected = true
 		}
 		return true
 	})
 	return c
 }
 
-// leave asks, waits, insists, and returns when the process has gone.
-func (k *keeper) leave(ctx context.Context, c *child) error {
+// terminate sends SIGTERM, and SIGKILL after the grace period or when ctx ends. It waits for the exit.
+func (k *keeper) terminate(ctx context.Context, c *child) error {
 	k.mu.Lock()
 	if k.child == c {
-		k.enterLocked(control.Stopping)
+		k.setStateLocked(control.Stopping)
 	}
 	k.mu.Unlock()
-	// One that is paused would only read the request when resumed.
+	// A paused process handles SIGTERM only after SIGCONT.
 	if err := errors.Join(c.signal(syscall.SIGTERM), c.signal(syscall.SIGCONT)); err != nil {
 		return err
 	}
@@ -139,17 +136,17 @@ func (k *keeper) leave(ctx context.Context, c *child) error {
 	}
 	// A killed process is gone as soon as the kernel has torn it down; only a
 	// disk that hangs can hold it longer than this.
-	bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), killMax)
+	bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout)
 	defer cancel()
-	return k.settled(bounded, c)
+	return k.awaitExit(bounded, c)
 }
 
-// settled waits until the process has gone and its keeper has seen it.
-func (k *keeper) settled(ctx context.Context, c *child) error {
-	return k.s.until(ctx, func() bool { return k.current() != c })
+// awaitExit waits until the keeper has observed the exit of c.
+func (k *keeper) awaitExit(ctx context.Context, c *child) error {
+	return k.s.waitFor(ctx, func() bool { return k.current() != c })
 }
 
-// start starts the process now, whatever kept it down, and returns when it runs.
+// start starts the process regardless of holds and backoff, and waits until it runs or has failed.
 func (k *keeper) start(ctx context.Context) error {
 	if k.s.isClosing() {
 		return problem.New(problem.Unavailable, "the province is being taken down", "wait, then: qianma up")
@@ -160,25 +157,25 @@ func (k *keeper) start(ctx context.Context) error {
 		k.mu.Unlock()
 		return nil
 	}
-	k.wanted, k.atOnce, k.died, k.fails = true, true, false, 0
-	tries := k.restarts
+	k.wanted, k.startNow, k.died, k.fails = true, true, false, 0
+	restartsBefore := k.restarts
 	k.mu.Unlock()
-	k.poke()
-	var failed error
-	err := k.s.until(ctx, func() bool {
+	k.notify()
+	var startErr error
+	err := k.s.waitFor(ctx, func() bool {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		if k.child == nil && k.restarts > tries {
-			failed = problem.New(problem.Unavailable, k.spec.Name+" "+k.reason, "look at "+k.spec.Log)
+		if k.child == nil && k.restarts > restartsBefore {
+			startErr = problem.New(problem.Unavailable, k.spec.Name+" "+k.reason, "look at "+k.spec.Log)
 		}
 		started := k.child != nil && k.child != old
-		return started || failed != nil
+		return started || startErr != nil
 	})
-	return errors.Join(err, failed)
+	return errors.Join(err, startErr)
 }
 
-// freeze pauses or resumes, and returns when /proc shows it.
-func (k *keeper) freeze(ctx context.Context, sig syscall.Signal, stopped bool) error {
+// setPaused sends SIGSTOP or SIGCONT, and waits until /proc shows the new state.
+func (k *keeper) setPaused(ctx context.Context, sig syscall.Signal, stopped bool) error {
 	c := k.current()
 	if c == nil {
 		return problem.New(problem.Unavailable, k.spec.Name+" does not run", "start it first: qianma start "+k.spec.Name)
@@ -189,7 +186,7 @@ func (k *keeper) freeze(ctx context.Context, sig syscall.Signal, stopped bool) e
 	for {
 		u, err := inspect(c.PID)
 		if err != nil || u.Ticks != c.Ticks || u.stopped == stopped {
-			k.s.change()
+			k.s.broadcastChange()
 			return nil
 		}
 		select {
@@ -202,8 +199,7 @@ func (k *keeper) freeze(ctx context.Context, sig syscall.Signal, stopped bool) e
 	}
 }
 
-// Hold keeps the processes picked down after they die, for d or, when d is 0,
-// until Release. What runs goes on running.
+// Hold suspends automatic restarts of the selected processes for d, or until Release if d is 0.
 func (s *Supervisor) Hold(sel control.Selector, d time.Duration) []control.Hold {
 	h := control.Hold{Selector: sel}
 	if d > 0 {
@@ -217,8 +213,8 @@ func (s *Supervisor) Hold(sel control.Selector, d time.Duration) []control.Hold 
 	return s.wakeAll()
 }
 
-// Release ends every hold on nothing but what the selector picks; the empty
-// selector ends them all. What died meanwhile is started.
+// Release ends the holds that the selector covers entirely; the empty selector covers all. Processes that crashed
+// during these holds are restarted.
 func (s *Supervisor) Release(sel control.Selector) []control.Hold {
 	s.mu.Lock()
 	s.holds = slices.DeleteFunc(s.holds, func(h control.Hold) bool { return s.covers(sel, h.Selector) })
@@ -239,15 +235,15 @@ func (s *Supervisor) covers(a, b control.Selector) bool {
 
 func (s *Supervisor) wakeAll() []control.Hold {
 	for _, k := range s.keepers {
-		k.poke()
+		k.notify()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.holdsNow()
+	return s.activeHoldsLocked()
 }
 
-// holdsNow drops what has run out. The caller holds the lock.
-func (s *Supervisor) holdsNow() []control.Hold {
+// activeHoldsLocked drops the expired holds, and returns the others.
+func (s *Supervisor) activeHoldsLocked() []control.Hold {
 	now := s.clock.Now()
 	s.holds = slices.DeleteFunc(s.holds, func(h control.Hold) bool {
 		return !h.Until.IsZero() && !now.Before(h.Until)
@@ -255,12 +251,12 @@ func (s *Supervisor) holdsNow() []control.Hold {
 	return slices.Clone(s.holds)
 }
 
-// held reports whether a hold is on the process, and when the next one of a
-// bounded kind runs out (zero: never by itself).
+// held reports whether a hold applies to the process. until is the earliest expiry of such a hold, or zero if none
+// expires.
 func (s *Supervisor) held(spec Spec) (held bool, until time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, h := range s.holdsNow() {
+	for _, h := range s.activeHoldsLocked() {
 		if !h.Match(spec.Name, spec.Carrier, spec.Subsystem) {
 			continue
 		}

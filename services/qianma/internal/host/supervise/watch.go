@@ -16,12 +16,11 @@ import (
 	"qianma/services/qianma/internal/host/control"
 )
 
-// probe asks the process whether it is ready for as long as it runs: often
-// until it says yes, then seldom.
+// probe polls /readyz while the process runs, at a longer interval once it is ready.
 func (k *keeper) probe(c *child) {
 	for {
-		h := k.s.ask(k.spec.HTTP)
-		k.mark(c, h)
+		h := k.s.checkReady(k.spec.HTTP)
+		k.recordProbe(c, h)
 		wait := k.s.tune.ProbeFast
 		if h.ready {
 			wait = k.s.tune.ProbeSlow
@@ -36,40 +35,40 @@ func (k *keeper) probe(c *child) {
 	}
 }
 
-// mark notes the answer of a probe of that process.
-func (k *keeper) mark(c *child, h health) {
+// recordProbe updates the state from a probe of c, unless c has been replaced or is stopping.
+func (k *keeper) recordProbe(c *child, h health) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.child != c || k.state == control.Stopping {
 		return
 	}
-	k.ahead = h.ahead
+	k.clockOffset = h.clockOffset
 	switch {
 	case h.ready:
 		k.reason = ""
-		k.enterLocked(control.Ready)
+		k.setStateLocked(control.Ready)
 	case k.state == control.Ready:
 		k.reason = h.reason
-		k.enterLocked(control.Unready)
-	case h.reason == silentYet && k.reason != "":
-		// Why it went down last says more, of one that never gets as far.
+		k.setStateLocked(control.Unready)
+	case h.reason == notListening && k.reason != "":
+		// Keep the reason for the last crash, which explains more if the process never starts to listen.
 	default:
 		k.reason = h.reason
 	}
 }
 
-// silentYet is said of a process that has only just been started.
-const silentYet = "does not listen yet"
+// notListening is the reason shown for a process that refuses connections.
+const notListening = "does not listen yet"
 
-// health is what a process says to a probe.
+// health is the result of a probe.
 type health struct {
-	ready  bool
-	reason string         // why it is not
-	ahead  *time.Duration // its time, from this machine's clock; nil: it did not say
+	ready       bool
+	reason      string         // why the process is not ready
+	clockOffset *time.Duration // the process's clock minus ours; nil if unknown
 }
 
-// ask reads /readyz; when the answer is no it says why, as far as is known.
-func (s *Supervisor) ask(addr string) health {
+// checkReady requests /readyz at addr.
+func (s *Supervisor) checkReady(addr string) health {
 	req, err := http.NewRequestWithContext(s.ctx, http.MethodGet, "http://"+addr+"/readyz", nil)
 	if err != nil {
 		return health{reason: err.Error()}
@@ -77,7 +76,7 @@ func (s *Supervisor) ask(addr string) health {
 	res, err := s.http.Do(req)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return health{reason: silentYet}
+		return health{reason: notListening}
 	case errors.Is(err, context.DeadlineExceeded) || os.IsTimeout(err):
 		return health{reason: "does not answer"}
 	case err != nil:
@@ -85,12 +84,12 @@ func (s *Supervisor) ask(addr string) health {
 	}
 	defer res.Body.Close()
 	h := health{ready: res.StatusCode == http.StatusOK}
-	if told, err := time.Parse(time.RFC3339Nano, res.Header.Get(timeHeader)); err == nil {
-		ahead := told.Sub(time.Now().Round(0)) // by the wall: that is what it told
-		h.ahead = &ahead
+	if reported, err := time.Parse(time.RFC3339Nano, res.Header.Get(timeHeader)); err == nil {
+		clockOffset := reported.Sub(time.Now().Round(0)) // Round(0) drops the monotonic reading
+		h.clockOffset = &clockOffset
 	}
 	if body, _ := io.ReadAll(io.LimitReader(res.Body, 4<<10)); !h.ready {
-		h.reason = clip(complaints(string(body)), 200)
+		h.reason = clip(failedChecks(string(body)), 200)
 	}
 	return h
 }
@@ -98,25 +97,25 @@ func (s *Supervisor) ask(addr string) health {
 // timeHeader is where a process says what time it is (cluster/web).
 const timeHeader = "Qianma-Time"
 
-// hearTime has the common clock hear what time it is for the processes that are
-// ready: what ends for them is renewed by it, whatever this machine's clock says.
-func (s *Supervisor) hearTime() {
+// updateCommonClock passes the clock offsets of the ready processes to Config.Time. Certificates and keys are
+// renewed by that time, even if this machine's clock is wrong.
+func (s *Supervisor) updateCommonClock() {
 	if s.cfg.Time == nil {
 		return
 	}
-	var ahead []time.Duration
+	var offsets []time.Duration
 	for _, k := range s.keepers {
 		k.mu.Lock()
-		if k.state == control.Ready && k.ahead != nil {
-			ahead = append(ahead, *k.ahead)
+		if k.state == control.Ready && k.clockOffset != nil {
+			offsets = append(offsets, *k.clockOffset)
 		}
 		k.mu.Unlock()
 	}
-	s.cfg.Time.Hear(ahead)
+	s.cfg.Time.Hear(offsets)
 }
 
-// complaints are the checks that failed: the lines that begin with "[-]".
-func complaints(body string) string {
+// failedChecks joins the lines of a /readyz response that begin with "[-]".
+func failedChecks(body string) string {
 	var bad []string
 	for line := range strings.Lines(body) {
 		if why, failed := strings.CutPrefix(line, "[-]"); failed {
@@ -129,8 +128,7 @@ func complaints(body string) string {
 	return strings.Join(bad, "; ")
 }
 
-// housekeeping looks after what nobody asks about: directories that vanish,
-// logs that grow, CPU that is used.
+// housekeeping periodically checks data directories, samples CPU, enforces memory limits and rotates logs.
 func (s *Supervisor) housekeeping() {
 	for {
 		select {
@@ -138,13 +136,13 @@ func (s *Supervisor) housekeeping() {
 		case <-s.ctx.Done():
 			return
 		}
-		s.hearTime()
+		s.updateCommonClock()
 		for _, k := range s.keepers {
 			k.checkDir()
-			k.measure()
+			k.sampleUsage()
 			k.enforceMemoryLimit()
 			if err := rotate(k.spec.Log, s.tune.LogMax, s.tune.LogKeep); err != nil {
-				k.say(slog.LevelWarn, "has a log that cannot be rotated: "+err.Error())
+				k.logEvent(slog.LevelWarn, "has a log that cannot be rotated: "+err.Error())
 			}
 		}
 	}
@@ -165,12 +163,12 @@ func (k *keeper) checkDir() {
 	if !lost {
 		return
 	}
-	k.say(slog.LevelWarn, "lost its data directory while it ran: killed, to start again with an empty one")
+	k.logEvent(slog.LevelWarn, "lost its data directory while it ran: killed, to start again with an empty one")
 	_ = c.signal(syscall.SIGKILL)
 }
 
-// measure updates the cores used since the last look.
-func (k *keeper) measure() {
+// sampleUsage updates the moving average of the process's CPU usage.
+func (k *keeper) sampleUsage() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.child == nil {
@@ -188,12 +186,11 @@ func (k *keeper) measure() {
 	k.sample, k.sampled = u, now
 }
 
-// rotate keeps a log within its bound. The file is copied and cut, because the
-// process holds it open and must not be asked to open another; a line written
-// in the instant between the two can be lost, which a log may be.
-func rotate(path string, most int64, keep int) error {
+// rotate copies and truncates a log that has reached its size limit. Renaming would not work, because the process
+// keeps the file open. A line written between the two steps may be lost.
+func rotate(path string, limit int64, keep int) error {
 	info, err := os.Stat(path)
-	if err != nil || info.Size() < most {
+	if err != nil || info.Size() < limit {
 		return nil
 	}
 	name := func(i int) string { return fmt.Sprintf("%s.%d", path, i) }
@@ -222,9 +219,8 @@ func copyFile(from, to string) error {
 	return errors.Join(err, out.Close())
 }
 
-// lastWords is what a process said last, for the one line that tells of its
-// end: the panic if there is one in the tail of its log, else the last line.
-func lastWords(path string) string {
+// crashMessage returns the panic message in the tail of a log, or else the log's last line.
+func crashMessage(path string) string {
 	f, err := os.Open(path)
 	if err != nil {
 		return ""
@@ -235,18 +231,18 @@ func lastWords(path string) string {
 		_, _ = f.Seek(-tail, io.SeekEnd)
 	}
 	raw, _ := io.ReadAll(io.LimitReader(f, tail))
-	words := raw[bytes.LastIndexByte(bytes.TrimRight(raw, "\n"), '\n')+1:]
+	message := raw[bytes.LastIndexByte(bytes.TrimRight(raw, "\n"), '\n')+1:]
 	for _, sign := range []string{"\npanic: ", "\nfatal error: "} {
 		if i := bytes.LastIndex(raw, []byte(sign)); i >= 0 {
-			words, _, _ = bytes.Cut(raw[i+1:], []byte("\n"))
+			message, _, _ = bytes.Cut(raw[i+1:], []byte("\n"))
 		}
 	}
-	return clip(strings.TrimSpace(string(words)), 240)
+	return clip(strings.TrimSpace(string(message)), 240)
 }
 
-func clip(s string, most int) string {
-	if len(s) <= most {
+func clip(s string, limit int) string {
+	if len(s) <= limit {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
+	return strings.ToValidUTF8(s[:limit], "") + "…"
 }

@@ -10,7 +10,7 @@ import (
 
 // directory is this host's part in `qianma close`. The supervisor outlives its processes, to
 // answer a repeated command and to hand out the audit logs.
-func (d *desk) directory() *teardown.Directory {
+func (d *hostAPI) directory() *teardown.Directory {
 	return &teardown.Directory{
 		Layout: d.t.Layout, Clock: clock.Real, Processes: d.processes(),
 		Restart: func(ctx context.Context, process string) error {

@@ -20,24 +20,23 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// detach leaves a supervisor behind in a session of its own, and watches over
-// its control socket until the province is ready.
+// detach starts the supervisor in the background, and polls its control socket until the province is ready.
 func (c *Command) detach(ctx context.Context, out *term.Output, data string) error {
 	l := province.Layout(data)
 	if err := os.MkdirAll(l.Logs(), 0o755); err != nil {
 		return err
 	}
-	words := l.SupervisorLog() + ".out"
-	cmd, err := background(words)
+	outputFile := l.SupervisorLog() + ".out"
+	cmd, err := startInBackground(outputFile)
 	if err != nil {
 		return err
 	}
-	left := make(chan error, 1)
-	go func() { left <- cmd.Wait() }()
-	if err := c.follow(ctx, out, data, cmd.Process.Pid, left); err != nil {
-		var early *leftEarly
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
+	if err := c.follow(ctx, out, data, cmd.Process.Pid, exited); err != nil {
+		var early *earlyExitError
 		if errors.As(err, &early) {
-			raw, _ := os.ReadFile(words)
+			raw, _ := os.ReadFile(outputFile)
 			fmt.Fprint(out.Err, string(raw))
 		}
 		return err
@@ -45,19 +44,18 @@ func (c *Command) detach(ctx context.Context, out *term.Output, data string) err
 	return nil
 }
 
-// background starts this very command again, without a terminal.
-func background(words string) (*exec.Cmd, error) {
+// startInBackground runs the current command again in a new session, with its output in outputFile.
+func startInBackground(outputFile string) (*exec.Cmd, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	f, err := os.Create(words)
+	f, err := os.Create(outputFile)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	// Files that whoever started us left open, such as a lock, are not ours to keep. An
-	// old kernel that cannot do this passes them on.
+	// Do not pass on inherited descriptors, such as the caller's locks. Old kernels lack this call.
 	_ = unix.CloseRange(3, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC)
 	cmd := exec.Command(self, append(slices.Clone(os.Args[1:]), "--background")...)
 	cmd.Args[0] = os.Args[0]
@@ -66,40 +64,39 @@ func background(words string) (*exec.Cmd, error) {
 	return cmd, cmd.Start()
 }
 
-// leftEarly is a supervisor that ended before its province was ready. It has
-// said why.
-type leftEarly struct{ code int }
+// earlyExitError means that the supervisor exited before the province was ready. The reason is in its output file.
+type earlyExitError struct{ code int }
 
-func (e *leftEarly) Error() string { return "the supervisor left before the province was ready" }
+func (e *earlyExitError) Error() string { return "the supervisor left before the province was ready" }
 
 // ExitCode is the supervisor's own.
-func (e *leftEarly) ExitCode() int { return max(1, e.code) }
+func (e *earlyExitError) ExitCode() int { return max(1, e.code) }
 
 // follow shows the progress of the supervisor with that pid.
-func (c *Command) follow(ctx context.Context, out *term.Output, data string, pid int, left <-chan error) error {
+func (c *Command) follow(ctx context.Context, out *term.Output, data string, pid int, exited <-chan error) error {
 	cl := control.NewClient(data)
-	s := newScene(out, nil, time.Now())
-	late := time.After(c.Wait)
+	s := newConsole(out, nil, time.Now())
+	timeout := time.After(c.Wait)
 	for {
 		r, err := cl.Processes(ctx, control.Selector{})
 		if err == nil && r.PID == pid {
 			s.progress(r)
 			if allReady(r) {
 				s.clear()
-				s.welcome(r, province.Layout(data))
+				s.printEndpoints(r, province.Layout(data))
 				return nil
 			}
 		}
 		select {
-		case <-time.After(beat):
-		case err := <-left:
+		case <-time.After(refreshInterval):
+		case err := <-exited:
 			s.clear()
 			var exit *exec.ExitError
 			if errors.As(err, &exit) {
-				return &leftEarly{exit.ExitCode()}
+				return &earlyExitError{exit.ExitCode()}
 			}
-			return &leftEarly{}
-		case <-late:
+			return &earlyExitError{}
+		case <-timeout:
 			s.clear()
 			return notReady(r)
 		case <-ctx.Done():
@@ -109,16 +106,16 @@ func (c *Command) follow(ctx context.Context, out *term.Output, data string, pid
 	}
 }
 
-// notReady says what is not ready, and why.
+// notReady returns an error that lists the unready processes and their reasons.
 func notReady(r control.Report) error {
-	var who []string
+	var unready []string
 	for _, p := range r.Processes {
 		if p.State != control.Ready && p.State != control.Stopped {
-			who = append(who, strings.TrimSuffix(fmt.Sprintf("%s is %s: %s", p.Name, p.State, p.Reason), ": "))
+			unready = append(unready, strings.TrimSuffix(fmt.Sprintf("%s is %s: %s", p.Name, p.State, p.Reason), ": "))
 		}
 	}
-	if len(who) == 0 {
+	if len(unready) == 0 {
 		return problem.New(problem.Unavailable, "the supervisor does not answer", "look at logs/supervisor.log in the data directory")
 	}
-	return problem.New(problem.Unavailable, fmt.Sprintf("not ready in time: %s", strings.Join(who, "; ")), "look at the logs of these processes, in logs/ of the data directory")
+	return problem.New(problem.Unavailable, fmt.Sprintf("not ready in time: %s", strings.Join(unready, "; ")), "look at the logs of these processes, in logs/ of the data directory")
 }

@@ -32,9 +32,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Host is `qianma host`: the supervisor of one host of a province that stands on
-// several. It keeps the processes that were delivered to it, and is commanded over the
-// network by whoever shows an operator's certificate.
+// Host is `qianma host`, the supervisor of one host in a deployed province. It runs the processes named in the
+// host's parcel, and accepts remote commands from clients with an operator certificate.
 type Host struct {
 	Data   string `help:"Data directory of the host." default:"/var/lib/qianma" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
 	Take   string `help:"Take up the delivery in this folder, and leave." placeholder:"DIR" type:"path"`
@@ -50,7 +49,7 @@ type Host struct {
 // Run implements the command.
 func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error {
 	if c.Take != "" {
-		return c.take(ctx)
+		return c.installParcel(ctx)
 	}
 	if c.ReleaseCgroups {
 		releaseCgroups()
@@ -71,21 +70,21 @@ func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error
 		return err
 	}
 	defer log.Close()
-	telling, silence := context.WithCancel(context.Background())
-	var teller sync.WaitGroup
-	teller.Go(func() { newScene(out, events, time.Now()).untilEnd(telling) })
-	defer teller.Wait()
-	defer silence()
+	printCtx, stopPrinting := context.WithCancel(context.Background())
+	var printer sync.WaitGroup
+	printer.Go(func() { newConsole(out, events, time.Now()).untilEnd(printCtx) })
+	defer printer.Wait()
+	defer stopPrinting()
 	leave := make(chan os.Signal, 1)
 	signal.Notify(leave, syscall.SIGUSR1)
 	defer signal.Stop(leave)
-	k := &housekeeper{bin: c.Bin, data: c.Data, version: string(version), log: log.Logger, leave: leave, stopped: map[string]bool{}}
+	k := &hostRunner{bin: c.Bin, data: c.Data, version: string(version), log: log.Logger, leave: leave, stopped: map[string]bool{}}
 	if c.Cgroups {
 		k.cgroup = enableCgroups(k.log)
 		defer releaseCgroups() // the unit does so too, unless a downgrade has replaced it
 	}
 	for {
-		if again, err := k.keep(ctx); !again || err != nil {
+		if reload, err := k.superviseParcel(ctx); !reload || err != nil {
 			return err
 		}
 	}
@@ -94,9 +93,8 @@ func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error
 // Version is the build, as --version says it.
 type Version string
 
-// take hands a delivery to the supervisor that runs here, or leaves it for the one
-// that will.
-func (c *Host) take(ctx context.Context) error {
+// installParcel sends a parcel to the local supervisor, or stores the parcel if no supervisor is running.
+func (c *Host) installParcel(ctx context.Context) error {
 	digest, err := province.Digest(c.Take)
 	if err != nil {
 		return problem.Wrap(err, problem.NotFound, "there is no delivery in "+c.Take, "name the folder parcel that qianma apply wrote for this host")
@@ -112,27 +110,27 @@ func (c *Host) take(ctx context.Context) error {
 	return err
 }
 
-// detach leaves the supervisor behind, in a session of its own.
+// detach starts the supervisor in the background, and waits until it responds.
 func (c *Host) detach(ctx context.Context) error {
 	l := province.Layout(c.Data)
 	if err := os.MkdirAll(l.Logs(), 0o755); err != nil {
 		return err
 	}
-	words := l.SupervisorLog() + ".out"
-	cmd, err := background(words)
+	outputFile := l.SupervisorLog() + ".out"
+	cmd, err := startInBackground(outputFile)
 	if err != nil {
 		return err
 	}
-	left := make(chan error, 1)
-	go func() { left <- cmd.Wait() }()
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
 	for {
 		if r, err := control.NewClient(c.Data).Processes(ctx, control.Selector{}); err == nil && r.PID == cmd.Process.Pid {
 			return nil
 		}
 		select {
-		case <-time.After(beat):
-		case <-left:
-			raw, _ := os.ReadFile(words)
+		case <-time.After(refreshInterval):
+		case <-exited:
+			raw, _ := os.ReadFile(outputFile)
 			return problem.New(problem.Unavailable, "the supervisor left: "+strings.TrimSpace(string(raw)), "look at "+l.SupervisorLog())
 		case <-ctx.Done():
 			return ctx.Err()
@@ -140,21 +138,21 @@ func (c *Host) detach(ctx context.Context) error {
 	}
 }
 
-// housekeeper keeps the processes of a host from one delivery to the next.
-type housekeeper struct {
+// hostRunner holds the state that lasts from one delivery to the next.
+type hostRunner struct {
 	bin, data, version string
 	log                *slog.Logger
 	cgroup             cgroup.Tree
 	leave              <-chan os.Signal
-	stopped            map[string]bool // processes that somebody stopped: a delivery starts none
+	stopped            map[string]bool // processes stopped on request, which a delivery must not start
 }
 
-// goodbye is how long calls under way may take when a delivery comes in.
-const goodbye = 10 * time.Second
+// drainTimeout limits the wait for requests in progress when the control servers stop.
+const drainTimeout = 10 * time.Second
 
-// keep opens what was delivered and keeps its processes. again is true when there is
-// a new delivery: the processes go on meanwhile.
-func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
+// superviseParcel supervises the processes of the current parcel. It returns reload = true when a new parcel has
+// arrived, and leaves the processes running in that case.
+func (k *hostRunner) superviseParcel(ctx context.Context) (reload bool, err error) {
 	t, err := province.OpenTenant(k.data)
 	if err != nil {
 		return false, err
@@ -168,18 +166,18 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	desk := &desk{t: t, s: s, bin: k.bin, version: k.version, log: k.log, delivered: make(chan struct{}, 1), shutdown: make(chan struct{}, 1)}
-	stop, err := desk.open()
+	api := &hostAPI{t: t, s: s, bin: k.bin, version: k.version, log: k.log, delivered: make(chan struct{}, 1), shutdown: make(chan struct{}, 1)}
+	stop, err := api.open()
 	if err != nil {
 		s.Leave()
 		return false, err
 	}
 	starting, cancel := context.WithCancel(ctx)
 	var work sync.WaitGroup
-	work.Go(func() { doctor.Watch(starting, t.Layout, desk.processes()) })
+	work.Go(func() { doctor.Watch(starting, t.Layout, api.processes()) })
 	work.Go(func() {
 		for _, stray := range strays {
-			_, _ = s.Do(starting, stray.Name, control.Stop) // its trouble stands in the log
+			_, _ = s.Do(starting, stray.Name, control.Stop) // failures are logged
 		}
 		_ = s.Start(starting)
 	})
@@ -188,20 +186,20 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	if t.IsClosed() {
 		k.log.Info("the province was closed: no process starts")
 	}
-	again, gone := k.awaitEvent(ctx, desk)
+	reload, handOver := k.awaitEvent(ctx, api)
 	cancel()
 	work.Wait()
 	stop()
-	if len(desk.shutdown) > 0 { // it came beside a delivery, and was answered too
-		again, gone = false, false
+	if len(api.shutdown) > 0 { // an acknowledged shutdown overrides a concurrent delivery or signal
+		reload, handOver = false, false
 	}
-	if again || gone {
-		k.remember(s)
+	if reload || handOver {
+		k.rememberStopped(s)
 		s.Leave()
-		if gone {
+		if handOver {
 			err = errLeft
 		}
-		return again, err
+		return reload, err
 	}
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyStopping)
 	return false, s.Close(context.Background())
@@ -209,7 +207,7 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 
 // awaitEvent blocks until a delivery arrives, a signal asks the supervisor to exit without stopping its
 // processes, or the host shuts down. Both results are false for a shutdown.
-func (k *housekeeper) awaitEvent(ctx context.Context, d *desk) (delivered, signalled bool) {
+func (k *hostRunner) awaitEvent(ctx context.Context, d *hostAPI) (delivered, signalled bool) {
 	select {
 	case <-d.delivered:
 		return true, false
@@ -221,19 +219,19 @@ func (k *housekeeper) awaitEvent(ctx context.Context, d *desk) (delivered, signa
 	return false, false
 }
 
-// errLeft ends a supervisor that gave its processes up. It is a failure, so that the
-// service manager starts the next one, which may be of a newer package.
+// errLeft is returned when the supervisor exits and leaves its processes running. The failure makes systemd start a
+// new supervisor, possibly from a newer package.
 var errLeft = problem.New(problem.Unavailable, "left the processes running, for the next supervisor", "start it, if nothing does: qianma host")
 
-// remember notes what somebody stopped.
-func (k *housekeeper) remember(s *supervise.Supervisor) {
+// rememberStopped records the stopped processes for the next reload.
+func (k *hostRunner) rememberStopped(s *supervise.Supervisor) {
 	k.stopped = map[string]bool{}
 	for _, p := range s.List() {
 		k.stopped[p.Name] = p.State == control.Stopped
 	}
 }
 
-func (k *housekeeper) specs(t *province.Tenant) (out []supervise.Spec) {
+func (k *hostRunner) specs(t *province.Tenant) (out []supervise.Spec) {
 	for _, name := range t.Host.Processes {
 		p, ok := t.Topology.Find(name)
 		if !ok {
@@ -242,15 +240,15 @@ func (k *housekeeper) specs(t *province.Tenant) (out []supervise.Spec) {
 		s := spec(t.Layout, p)
 		s.Path = t.Program(name)
 		s.Idle = k.stopped[name] || t.IsClosed()
-		s.Env = []string{"NOTIFY_SOCKET="} // that is ours
+		s.Env = []string{"NOTIFY_SOCKET="} // only the supervisor may notify systemd
 		s.Prepare = func() error { return t.Prepare(p, k.bin) }
 		out = append(out, s)
 	}
 	return out
 }
 
-// strays are processes that run here and were delivered no more.
-func (k *housekeeper) strays(t *province.Tenant) (out []supervise.Spec, err error) {
+// strays returns specs for the running processes that the parcel no longer lists.
+func (k *hostRunner) strays(t *province.Tenant) (out []supervise.Spec, err error) {
 	dirs, err := filepath.Glob(filepath.Join(string(t.Layout), "*", "*-*-*"))
 	if err != nil {
 		return nil, err
@@ -274,9 +272,8 @@ func (k *housekeeper) strays(t *province.Tenant) (out []supervise.Spec, err erro
 	return out, err
 }
 
-// desk is where a host's supervisor is commanded: its socket on the host, and the
-// network for operators.
-type desk struct {
+// hostAPI serves the control API, on the local socket and over mutual TLS.
+type hostAPI struct {
 	t         *province.Tenant
 	s         *supervise.Supervisor
 	bin       string
@@ -287,7 +284,7 @@ type desk struct {
 }
 
 // open serves until stop is called.
-func (d *desk) open() (stop func(), err error) {
+func (d *hostAPI) open() (stop func(), err error) {
 	local, err := control.Listen(string(d.t.Layout))
 	if err != nil {
 		return nil, err
@@ -304,13 +301,13 @@ func (d *desk) open() (stop func(), err error) {
 	handler := d.handler()
 	servers := []*http.Server{
 		{Handler: handler, ReadHeaderTimeout: 5 * time.Second},
-		{Handler: operators(handler), ReadHeaderTimeout: 5 * time.Second, TLSConfig: config, ErrorLog: slog.NewLogLogger(d.log.Handler(), slog.LevelDebug)},
+		{Handler: requireOperator(handler), ReadHeaderTimeout: 5 * time.Second, TLSConfig: config, ErrorLog: slog.NewLogLogger(d.log.Handler(), slog.LevelDebug)},
 	}
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = servers[0].Serve(local) })
 	serving.Go(func() { _ = servers[1].ServeTLS(remote, "", "") })
 	return func() {
-		ctx, cancel := context.WithTimeout(context.Background(), goodbye)
+		ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 		defer cancel()
 		for _, s := range servers {
 			if s.Shutdown(ctx) != nil {
@@ -322,9 +319,9 @@ func (d *desk) open() (stop func(), err error) {
 	}, nil
 }
 
-// operators lets in who shows an operator's certificate. The processes of the province
-// have certificates of the same authority, and command nobody.
-func operators(next http.Handler) http.Handler {
+// requireOperator rejects clients without the operator's certificate. Checking the CA is not enough, because it also
+// signs the processes' certificates.
+func requireOperator(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if name := pki.PeerName(*r.TLS); name != province.OperatorName {
 			supervise.Answer(w, nil, problem.New(problem.Unauthenticated, fmt.Sprintf("%q is no operator", name), "use the certificate in the directory operator, which qianma apply makes"))
@@ -334,12 +331,12 @@ func operators(next http.Handler) http.Handler {
 	})
 }
 
-func (d *desk) handler() http.Handler {
+func (d *hostAPI) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", d.s.Handler(func() { signalOnce(d.shutdown) }))
 	mux.Handle("/closing/", teardown.Handler(d.directory()))
 	d.serveMishaps(mux)
-	mux.HandleFunc("GET /host", func(w http.ResponseWriter, _ *http.Request) { supervise.Answer(w, d.look(), nil) })
+	mux.HandleFunc("GET /host", func(w http.ResponseWriter, _ *http.Request) { supervise.Answer(w, d.hostState(), nil) })
 	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, _ *http.Request) {
 		supervise.Answer(w, doctor.Look(d.t.Layout, d.processes()), nil)
 	})
@@ -353,7 +350,7 @@ func (d *desk) handler() http.Handler {
 	})
 	mux.HandleFunc("POST /processes/{name}/build/{build}", d.serveUseBuild)
 	mux.HandleFunc("DELETE /stores/{name}", func(w http.ResponseWriter, r *http.Request) {
-		supervise.Answer(w, struct{}{}, d.empty(r.Context(), r.PathValue("name")))
+		supervise.Answer(w, struct{}{}, d.resetBackbone(r.Context(), r.PathValue("name")))
 	})
 	mux.HandleFunc("DELETE /retired/{name}", func(w http.ResponseWriter, r *http.Request) {
 		supervise.Answer(w, struct{}{}, d.retire(r.PathValue("name")))
@@ -376,7 +373,7 @@ func (d *desk) handler() http.Handler {
 	})
 }
 
-func (d *desk) serveLog(w http.ResponseWriter, r *http.Request) {
+func (d *hostAPI) serveLog(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("name")
 	if name != "supervisor" && !slices.Contains(d.t.Host.Processes, name) {
 		supervise.Answer(w, nil, problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names"))
@@ -386,7 +383,7 @@ func (d *desk) serveLog(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveUseBuild switches a process to another build, and restarts the process if its files have changed.
-func (d *desk) serveUseBuild(w http.ResponseWriter, r *http.Request) {
+func (d *hostAPI) serveUseBuild(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("name")
 	err := problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names")
 	if !slices.Contains(d.t.Host.Processes, name) {
@@ -406,7 +403,7 @@ func (d *desk) serveUseBuild(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveDismiss removes the parcel, so that nothing starts at the next boot, and shuts the host down.
-func (d *desk) serveDismiss(w http.ResponseWriter, _ *http.Request) {
+func (d *hostAPI) serveDismiss(w http.ResponseWriter, _ *http.Request) {
 	err := os.Remove(d.t.Layout.Parcel())
 	supervise.Answer(w, struct{}{}, err)
 	if err == nil {
@@ -415,7 +412,7 @@ func (d *desk) serveDismiss(w http.ResponseWriter, _ *http.Request) {
 }
 
 // serveDelivery stores a new parcel, and makes the supervisor reload.
-func (d *desk) serveDelivery(w http.ResponseWriter, r *http.Request) {
+func (d *hostAPI) serveDelivery(w http.ResponseWriter, r *http.Request) {
 	err := province.Receive(string(d.t.Layout), r.PathValue("digest"), r.Body)
 	supervise.Answer(w, struct{}{}, err)
 	if err == nil {
@@ -423,9 +420,9 @@ func (d *desk) serveDelivery(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// empty has a backbone begin anew. What it holds is a way for facts, and never the only
-// place where they are.
-func (d *desk) empty(ctx context.Context, name string) error {
+// resetBackbone restarts a backbone with an empty store. A backbone only transports facts, and never has their only
+// copy.
+func (d *hostAPI) resetBackbone(ctx context.Context, name string) error {
 	p, ok := d.t.Topology.Find(name)
 	if !ok || !slices.Contains(d.t.Host.Processes, name) {
 		return problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names")
@@ -444,7 +441,7 @@ func (d *desk) empty(ctx context.Context, name string) error {
 }
 
 // retire answers control.Client.Retire.
-func (d *desk) retire(name string) error {
+func (d *hostAPI) retire(name string) error {
 	if slices.ContainsFunc(d.s.List(), func(p control.Process) bool { return p.Name == name && p.State != control.Stopped }) {
 		return problem.New(problem.Conflict, name+" is not stopped, and keeps its stores", "take it out of province.yaml, then qianma apply")
 	}
@@ -458,8 +455,8 @@ func signalOnce(c chan<- struct{}) {
 	}
 }
 
-// processes are those of this host.
-func (d *desk) processes() (out []topology.Process) {
+// processes returns this host's processes.
+func (d *hostAPI) processes() (out []topology.Process) {
 	for _, name := range d.t.Host.Processes {
 		if p, ok := d.t.Topology.Find(name); ok {
 			out = append(out, p)
@@ -468,7 +465,7 @@ func (d *desk) processes() (out []topology.Process) {
 	return out
 }
 
-func (d *desk) look() control.Host {
+func (d *hostAPI) hostState() control.Host {
 	h := control.Host{Name: d.t.Host.Name, Folder: d.t.Host.Folder, Province: d.t.Topology.Province, Version: d.version, Time: time.Now(), Parcel: d.t.Parcel, Builds: map[string]string{}, Subsystems: catalog.Names(), Reload: []string{}}
 	h.Disk = control.DiskOf(string(d.t.Layout))
 	for _, p := range d.s.List() {

@@ -17,7 +17,7 @@ const orderBytesMax = 64 << 10
 
 // serveMishaps lets a drill give, list and withdraw the orders of this host's processes.
 // The supervisor does it because an order, such as a full disk, can keep its process down.
-func (d *desk) serveMishaps(mux *http.ServeMux) {
+func (d *hostAPI) serveMishaps(mux *http.ServeMux) {
 	handle := func(pattern string, do func(r *http.Request, p topology.Process, dir string) (any, error)) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			p, known := d.t.Topology.Find(r.PathValue("name"))
@@ -42,7 +42,7 @@ func (d *desk) serveMishaps(mux *http.ServeMux) {
 	})
 }
 
-func (d *desk) giveOrder(r *http.Request, p topology.Process, dir string) (any, error) {
+func (d *hostAPI) giveOrder(r *http.Request, p topology.Process, dir string) (any, error) {
 	var config struct{ Drills bool }
 	raw, err := os.ReadFile(d.t.Config(p))
 	if err != nil {

@@ -69,7 +69,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if c.Detach && !c.Background {
 		return c.detach(ctx, out, c.Data)
 	}
-	w, err := c.wish()
+	w, err := c.requestedSettings()
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return c.run(ctx, out, home)
 }
 
-// running tells which processes are left from an earlier supervisor.
+// running returns the names of the processes that an earlier supervisor has left running.
 func running(configs map[string]string) (map[string]bool, error) {
 	found, err := supervise.Find(configs)
 	m := map[string]bool{}
@@ -91,7 +91,7 @@ func running(configs map[string]string) (map[string]bool, error) {
 	return m, err
 }
 
-// findPrograms finds the folder of the daemons: that of this binary, if none is named.
+// findPrograms checks that bin contains all daemons, and returns it. The default is this executable's directory.
 func findPrograms(bin string, with ...string) (string, error) {
 	if bin == "" {
 		self, err := os.Executable()
@@ -109,7 +109,7 @@ func findPrograms(bin string, with ...string) (string, error) {
 	return bin, nil
 }
 
-func (c *Command) wish() (province.Wish, error) {
+func (c *Command) requestedSettings() (province.Wish, error) {
 	nats, err := byCarrier(c.NATS)
 	if err != nil {
 		return province.Wish{}, err
@@ -135,7 +135,7 @@ func (c *Command) wish() (province.Wish, error) {
 		With: c.With, Memory: c.Memory, Traces: traces, NATS: nats, Etcd: etcd, Host: c.Host, NetNS: c.NetNS}, nil
 }
 
-// byCarrier reads [CARRIER=]URL; a URL without a carrier is everyone's.
+// byCarrier parses [CARRIER=]URL values. A URL without a carrier applies to both carriers.
 func byCarrier(urls []string) (map[string][]string, error) {
 	if len(urls) == 0 {
 		return nil, nil
@@ -157,7 +157,7 @@ func byCarrier(urls []string) (map[string][]string, error) {
 	return m, nil
 }
 
-// specs are the processes to keep.
+// specs returns the processes to supervise.
 func (c *Command) specs(home *province.Home) []supervise.Spec {
 	var out []supervise.Spec
 	for _, p := range home.Topology.Processes {
@@ -191,7 +191,7 @@ func (c *Command) spec(home *province.Home, p topology.Process) supervise.Spec {
 	return s
 }
 
-// spec is how a process of a data directory is kept, wherever that lies.
+// spec returns the part of a process's Spec that `qianma up` and `qianma host` share.
 func spec(l province.Layout, p topology.Process) supervise.Spec {
 	s := catalog.Of(p.Subsystem)
 	return supervise.Spec{
@@ -201,9 +201,8 @@ func spec(l province.Layout, p topology.Process) supervise.Spec {
 	}
 }
 
-// run keeps the province until ctx ends or somebody asks for its end. Parts
-// close in the reverse order of their opening: the control socket last, so
-// that whoever asked can watch the end.
+// run supervises the province until ctx ends or a shutdown is requested. The control socket closes last, so that the
+// client can watch the shutdown.
 func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home) error {
 	began := time.Now()
 	log, events, err := openLog(home.SupervisorLog())
@@ -224,7 +223,7 @@ func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home
 	if err != nil {
 		return errors.Join(err, listener.Close())
 	}
-	// Whoever reads what we print may leave (up | head): that is no reason to.
+	// Keep running if standard output is closed, as in `qianma up | head`.
 	pipe := make(chan os.Signal, 1)
 	signal.Notify(pipe, syscall.SIGPIPE)
 	defer signal.Stop(pipe)
@@ -234,47 +233,46 @@ func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = server.Serve(listener) })
 
-	scene := newScene(out, events, began)
-	announceChanges(scene, home)
+	console := newConsole(out, events, began)
+	announceChanges(console, home)
 	var starting sync.WaitGroup
 	starting.Go(func() { _ = s.Start(ctx) })
 	starting.Go(func() { renew(ctx, home, log.Logger) })
 	starting.Go(func() { doctor.Watch(ctx, home.Layout, home.Topology.Processes) })
-	scene.untilReady(ctx, func() control.Report { return s.Report(control.Selector{}) }, s.Changed, c.Wait, home.Layout)
-	scene.untilEnd(ctx)
+	console.untilReady(ctx, func() control.Report { return s.Report(control.Selector{}) }, s.Changed, c.Wait, home.Layout)
+	console.untilEnd(ctx)
 	starting.Wait()
-	err = c.close(s, scene)
+	err = c.close(s, console)
 	_ = server.Close()
 	serving.Wait()
 	return errors.Join(err, province.Dismantle(home.Layout))
 }
 
 // announceChanges prints how opening the data directory has changed the province's ports and subsystems.
-func announceChanges(scene *scene, home *province.Home) {
+func announceChanges(console *console, home *province.Home) {
 	if home.Moved {
-		scene.say("the remembered ports were taken by others: the province has moved to new ones")
+		console.printEvent("the remembered ports were taken by others: the province has moved to new ones")
 	}
 	if len(home.Gained) > 0 {
-		scene.say("the province gains " + province.And(home.Gained))
+		console.printEvent("the province gains " + province.And(home.Gained))
 	}
 	if len(home.Postponed) > 0 {
-		scene.say("parts of the province run: it gains " + province.And(home.Postponed) + " after qianma down and qianma up")
+		console.printEvent("parts of the province run: it gains " + province.And(home.Postponed) + " after qianma down and qianma up")
 	}
 }
 
-// close stops everything in order. A second signal ends the patience: what is
-// left is killed.
-func (c *Command) close(s *supervise.Supervisor, scene *scene) error {
-	scene.say("stopping: " + stopOrder() + " (again Ctrl-C kills)")
-	patient, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+// close stops all processes in stages. A second signal kills the remaining processes.
+func (c *Command) close(s *supervise.Supervisor, console *console) error {
+	console.printEvent("stopping: " + stopOrder() + " (again Ctrl-C kills)")
+	graceful, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	done := make(chan error, 1)
-	go func() { done <- s.Close(patient) }()
-	err := scene.untilClosed(done)
+	go func() { done <- s.Close(graceful) }()
+	err := console.untilClosed(done)
 	if err != nil {
 		return fmt.Errorf("not everything stopped in order: %w", err)
 	}
-	scene.say("stopped")
+	console.printEvent("stopped")
 	return nil
 }
 

@@ -14,22 +14,22 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// scene shows a province coming up, running and going down. On a terminal it
-// paints one block in place; elsewhere it writes a plain line for each fact.
-type scene struct {
+// console shows the progress of a start or shutdown. On a terminal it repaints a status block in place. Otherwise it
+// prints one line for each event.
+type console struct {
 	out    *term.Output
 	events <-chan string
 	began  time.Time
-	ready  map[string]bool // told already
+	ready  map[string]bool // processes already reported as ready
 	block  []string
 }
 
-func newScene(out *term.Output, events <-chan string, began time.Time) *scene {
-	return &scene{out: out, events: events, began: began, ready: map[string]bool{}}
+func newConsole(out *term.Output, events <-chan string, began time.Time) *console {
+	return &console{out: out, events: events, began: began, ready: map[string]bool{}}
 }
 
-// say writes a line that stays, above what is painted.
-func (s *scene) say(line string) {
+// printEvent prints a permanent line above the status block.
+func (s *console) printEvent(line string) {
 	line = s.out.Paint(term.Faint, time.Now().Format("15:04:05Z07:00")) + "  " + line
 	if !s.out.TTY || len(s.block) == 0 {
 		s.out.Println(line)
@@ -40,31 +40,31 @@ func (s *scene) say(line string) {
 	s.out.Repaint(s.block)
 }
 
-// beat is how often the clock on the screen moves.
-const beat = 200 * time.Millisecond
+// refreshInterval is how often the status block is repainted.
+const refreshInterval = 200 * time.Millisecond
 
 // untilReady shows progress until every wanted process is ready, the wait is
 // over, or ctx ends.
-func (s *scene) untilReady(ctx context.Context, report func() control.Report, changed func() <-chan struct{}, wait time.Duration, home province.Layout) {
-	late := time.After(wait)
+func (s *console) untilReady(ctx context.Context, report func() control.Report, changed func() <-chan struct{}, wait time.Duration, home province.Layout) {
+	timeout := time.After(wait)
 	for {
 		change := changed()
 		r := report()
 		s.progress(r)
 		if allReady(r) {
 			s.clear()
-			s.welcome(r, home)
+			s.printEndpoints(r, home)
 			return
 		}
 		select {
 		case <-change:
 		case line := <-s.events:
-			s.say(line)
-		case <-time.After(beat):
-		case <-late:
+			s.printEvent(line)
+		case <-time.After(refreshInterval):
+		case <-timeout:
 			s.clear()
-			s.say(notReady(report()).Error())
-			s.say("it is kept running, and whatever becomes ready counts: qianma status looks at it")
+			s.printEvent(notReady(report()).Error())
+			s.printEvent("it is kept running, and whatever becomes ready counts: qianma status looks at it")
 			return
 		case <-ctx.Done():
 			s.clear()
@@ -73,42 +73,42 @@ func (s *scene) untilReady(ctx context.Context, report func() control.Report, ch
 	}
 }
 
-// untilEnd tells what happens until ctx ends.
-func (s *scene) untilEnd(ctx context.Context) {
+// untilEnd prints events until ctx ends.
+func (s *console) untilEnd(ctx context.Context) {
 	for {
 		select {
 		case line := <-s.events:
-			s.say(line)
+			s.printEvent(line)
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// untilClosed tells what happens until everything has stopped.
-func (s *scene) untilClosed(done <-chan error) error {
+// untilClosed prints events until done yields the result of the shutdown.
+func (s *console) untilClosed(done <-chan error) error {
 	for {
 		select {
 		case line := <-s.events:
-			s.say(line)
+			s.printEvent(line)
 		case err := <-done:
 			for len(s.events) > 0 {
-				s.say(<-s.events)
+				s.printEvent(<-s.events)
 			}
 			return err
 		}
 	}
 }
 
-func (s *scene) clear() {
+func (s *console) clear() {
 	if len(s.block) > 0 {
 		s.out.Repaint(nil)
 		s.block = nil
 	}
 }
 
-// progress shows how far things are.
-func (s *scene) progress(r control.Report) {
+// progress repaints the status block or, without a terminal, prints the processes that have become ready.
+func (s *console) progress(r control.Report) {
 	for _, p := range r.Processes {
 		if p.State == control.Ready && !s.ready[p.Name] {
 			s.ready[p.Name] = true
@@ -118,13 +118,13 @@ func (s *scene) progress(r control.Report) {
 		}
 	}
 	if s.out.TTY {
-		s.block = s.picture(r)
+		s.block = s.statusBlock(r)
 		s.out.Repaint(s.block)
 	}
 }
 
-// picture is one line for each carrier, and one for what is being waited for.
-func (s *scene) picture(r control.Report) []string {
+// statusBlock returns one line for each carrier, and a line with the first unready process.
+func (s *console) statusBlock(r control.Report) []string {
 	var rows [][]string
 	for _, carrier := range province.Carriers {
 		row := []string{s.out.Paint(term.Bold, carrier)}
@@ -144,8 +144,8 @@ func (s *scene) picture(r control.Report) []string {
 	return append(lines, s.out.Paint(term.Faint, fmt.Sprintf("%5.1fs  %s", time.Since(s.began).Seconds(), waits)))
 }
 
-// gauge is "nucleic ●●○": words and shapes say what the colour says.
-func (s *scene) gauge(ps []control.Process, carrier, subsystem string) string {
+// gauge returns a text such as "nucleic ●●○", with one dot for each process. It is readable without colour.
+func (s *console) gauge(ps []control.Process, carrier, subsystem string) string {
 	var dots strings.Builder
 	ready, all := 0, 0
 	for _, p := range ps {
@@ -179,8 +179,8 @@ func allReady(r control.Report) bool {
 	})
 }
 
-// welcome is the table of endpoints.
-func (s *scene) welcome(r control.Report, home province.Layout) {
+// printEndpoints prints the endpoints, the pages and the next commands.
+func (s *console) printEndpoints(r control.Report, home province.Layout) {
 	n := 0
 	for _, p := range r.Processes {
 		if p.State == control.Ready {
@@ -206,17 +206,16 @@ func (s *scene) welcome(r control.Report, home province.Layout) {
 	if exposed(home, r) {
 		s.out.Printf("\n%s: other machines reach these ports, and nobody is refused: qianma up --access enforce requires access tokens\n", s.out.Paint(term.Warn, "warning"))
 	}
-	s.pages(r)
-	stop := typed("down", home)
-	if s.events != nil { // this very command keeps the province
+	s.printPages(r)
+	stop := commandLine("down", home)
+	if s.events != nil { // the supervisor runs in the foreground
 		stop = "Ctrl-C, or " + stop
 	}
-	s.out.Printf("\nendpoints  %s\nlogs       %s\nlook       %s\nstop       %s\n\n", home.Endpoints(), home.Logs(), typed("status", home), stop)
+	s.out.Printf("\nendpoints  %s\nlogs       %s\nlook       %s\nstop       %s\n\n", home.Endpoints(), home.Logs(), commandLine("status", home), stop)
 }
 
-// pages says where a browser finds what each kind of user works with. Every display has
-// them all.
-func (s *scene) pages(r control.Report) {
+// printPages prints the URL of each kind of user's page. Any display serves all pages.
+func (s *console) printPages(r control.Report) {
 	i := slices.IndexFunc(r.Processes, func(p control.Process) bool { return p.Subsystem == "display" && p.State == control.Ready })
 	if i < 0 {
 		return
@@ -229,8 +228,8 @@ func (s *scene) pages(r control.Report) {
 	s.out.Table([]string{"PAGE FOR", "IN A BROWSER"}, rows)
 }
 
-// typed is a command as it can be typed where this one was.
-func typed(verb string, home province.Layout) string {
+// commandLine returns a command for this province that works in the current directory.
+func commandLine(verb string, home province.Layout) string {
 	command := os.Args[0] + " " + verb
 	if usual, err := filepath.Abs("data"); err != nil || string(home) != usual {
 		command += " --data " + string(home)
