@@ -10,9 +10,9 @@ import (
 	"qianma/cluster/access"
 )
 
-// issuers makes the carriers' keys that sign passes, where they are missing, and the
-// passes that qianma sends by itself: one a role, for whoever may read the secrets.
-func (k Keeper) issuers() (done []string, err error) {
+// ensureIssuers creates each carrier's key for signing access tokens, if it is missing, and renews the local tokens.
+// It returns a message for each new key.
+func (k Keeper) ensureIssuers() (done []string, err error) {
 	now, fresh := k.clock().Now(), false
 	for _, carrier := range Carriers {
 		made, err := access.EnsureIssuer(k.Secrets(), carrier, now)
@@ -24,12 +24,12 @@ func (k Keeper) issuers() (done []string, err error) {
 			fresh = true
 		}
 	}
-	return done, k.passes(now, fresh)
+	return done, k.renewAccessTokens(now, fresh)
 }
 
-// passes writes those that are missing, have less than half of their time left, or bear another
-// key than the one that signs. all makes every one anew.
-func (k Keeper) passes(now time.Time, all bool) error {
+// renewAccessTokens writes the access token that commands use for each role. It keeps a fresh token that the current
+// key has signed, unless all is set.
+func (k Keeper) renewAccessTokens(now time.Time, all bool) error {
 	dir := filepath.Join(k.Secrets(), access.PassesDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -62,7 +62,7 @@ func (k Keeper) passes(now time.Time, all bool) error {
 			return err
 		}
 	}
-	return k.monitoring()
+	return k.writeMonitoringFiles()
 }
 
 // isFresh reports whether an access token is in the first half of its lifetime.
@@ -72,12 +72,12 @@ func isFresh(token string, life time.Duration, now time.Time) bool {
 	return err == nil && left > life/2 && left <= life
 }
 
-// Monitoring is the folder of what Prometheus needs from an enforcing province.
+// Monitoring is the directory with the files that Prometheus needs to scrape an enforcing province.
 func (l Layout) Monitoring() string { return l.join("monitoring") }
 
-// monitoring copies the pass for metrics and the authority there. Its files are readable by
-// the folder's group, also those that replace them.
-func (k Keeper) monitoring() error {
+// writeMonitoringFiles copies the metrics token and the CA certificate to Monitoring. The setgid bit keeps replaced
+// files readable by the directory's group.
+func (k Keeper) writeMonitoringFiles() error {
 	dir := k.Monitoring()
 	err := os.Mkdir(dir, 0o750)
 	if err == nil {
@@ -96,8 +96,8 @@ func (k Keeper) monitoring() error {
 	return err
 }
 
-// Passes are what the flags have requests carry: one that is named, or those of the
-// province's data directory. A bare URL gets none: it may be anybody's.
+// Passes returns the access tokens for requests: the --pass file, or else the data directory's tokens. The
+// directory's tokens are never sent to explicit endpoints, which could be any server.
 func (f Flags) Passes() *access.Passes {
 	p := &access.Passes{File: f.Pass, Authority: Layout(f.Data).authority()}
 	if f.Pass != "" || len(f.Endpoint) > 0 || f.Endpoints != "" {
@@ -106,7 +106,7 @@ func (f Flags) Passes() *access.Passes {
 	return PassesIn(f.Data)
 }
 
-// PassesIn are those of a data directory.
+// PassesIn returns the access tokens of a data directory, which are renewed on demand.
 func PassesIn(data string) *access.Passes {
 	return &access.Passes{Data: data, Fresh: func() error {
 		k, _, err := OpenKeeper(data)
@@ -116,15 +116,15 @@ func PassesIn(data string) *access.Passes {
 		if _, err := os.Stat(filepath.Join(k.Secrets(), access.IssuerFile(Carriers[0]))); err != nil {
 			return err
 		}
-		return k.Locked(func() error { return k.passes(k.clock().Now(), false) })
+		return k.Locked(func() error { return k.renewAccessTokens(k.clock().Now(), false) })
 	}}
 }
 
-// RotateIssuer has a carrier sign passes with a new key from now on. With distrust no
-// pass counts that its old keys signed.
+// RotateIssuer gives a carrier a new key for signing access tokens. With distrust, tokens signed by its old keys
+// become invalid.
 func (k Keeper) RotateIssuer(carrier string, distrust bool) error {
 	return k.Locked(func() error {
 		now := k.clock().Now()
-		return errors.Join(access.RotateIssuer(k.Secrets(), carrier, now, distrust), k.passes(now, true))
+		return errors.Join(access.RotateIssuer(k.Secrets(), carrier, now, distrust), k.renewAccessTokens(now, true))
 	})
 }

@@ -15,7 +15,7 @@ func TestPrometheusHasAPassAllYear(t *testing.T) {
 	defer h.Close()
 	const day = 24 * time.Hour
 	for _, now := range []time.Time{time.Now(), time.Now().Add(200 * day)} {
-		must(t, h.keeper().passes(now, false))
+		must(t, h.keeper().renewAccessTokens(now, false))
 		raw, err := os.ReadFile(filepath.Join(h.Monitoring(), "metrics.pass"))
 		must(t, err)
 		if ends, err := access.PassEnds(string(raw)); err != nil || ends.Sub(now) < 364*day {
@@ -35,7 +35,7 @@ func TestPassesFollowKeysThatWereCopiedIn(t *testing.T) {
 	h := open(t, t.TempDir(), Wish{})
 	defer h.Close()
 	must(t, access.RotateIssuer(h.Secrets(), Carriers[0], time.Now(), true))
-	must(t, h.keeper().passes(time.Now(), false))
+	must(t, h.keeper().renewAccessTokens(time.Now(), false))
 	keys, err := access.OpenKeys(h.Secrets(), Carriers[0])
 	must(t, err)
 	if raw, err := os.ReadFile(filepath.Join(h.Monitoring(), "metrics.pass")); err != nil || !keys.Signed(string(raw)) {

@@ -21,7 +21,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Bounds of a package, and of how long a program may take to say its version.
+// Limits on a program's size, and on the time that its --version may take.
 const (
 	programMax = 512 << 20
 	versionMax = 30 * time.Second
@@ -29,7 +29,7 @@ const (
 
 var buildName = regexp.MustCompile(`^qianma-[0-9A-Za-z][0-9A-Za-z.+_-]{0,80}$`)
 
-// BuildOf is the build in a package of `make package`: the name of its folder.
+// BuildOf returns the build name of an archive from `make package`, which is its top-level directory.
 func BuildOf(file string) (string, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -48,8 +48,8 @@ func BuildOf(file string) (string, error) {
 	return "", problem.Wrap(err, problem.Malformed, file+" is no package of programs", "use the .tar.gz that make package writes")
 }
 
-// Unpack takes the daemons out of a package into a folder of their own, and has each
-// say its version: one that does not run on this machine is refused.
+// Unpack extracts a package's daemons into the build's directory. It runs each daemon with --version, to reject a
+// build that does not work on this machine.
 func (l Layout) Unpack(ctx context.Context, build string, r io.Reader) error {
 	if !buildName.MatchString(build) {
 		return problem.New(problem.Invalid, "a build cannot be called that", "use the .tar.gz that make package writes")
@@ -57,12 +57,12 @@ func (l Layout) Unpack(ctx context.Context, build string, r io.Reader) error {
 	if err := os.MkdirAll(l.Builds(), 0o700); err != nil {
 		return err
 	}
-	fresh, err := os.MkdirTemp(l.Builds(), ".new-")
+	staging, err := os.MkdirTemp(l.Builds(), ".new-")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(fresh)
-	packed, err := daemons(r, func(program string, r io.Reader) error { return unpackFile(filepath.Join(fresh, program), r, 0o755) })
+	defer os.RemoveAll(staging)
+	packed, err := forEachDaemon(r, func(program string, r io.Reader) error { return unpackFile(filepath.Join(staging, program), r, 0o755) })
 	if err != nil {
 		return problem.Wrap(err, problem.Malformed, "the package was cut short or is none", "send it again")
 	}
@@ -73,41 +73,41 @@ func (l Layout) Unpack(ctx context.Context, build string, r io.Reader) error {
 		}
 	}
 	for _, program := range programs {
-		if err := tryOut(ctx, filepath.Join(fresh, program)); err != nil {
+		if err := checkRunnable(ctx, filepath.Join(staging, program)); err != nil {
 			return problem.Wrap(err, problem.Invalid, program+" of "+build+" does not run on this machine", "build the package for its processor")
 		}
 	}
-	if err := l.share(fresh, programs); err != nil {
+	if err := l.linkUnchanged(staging, programs); err != nil {
 		return err
 	}
-	return l.installBuild(fresh, build, programs)
+	return l.installBuild(staging, build, programs)
 }
 
 // installBuild renames an unpacked directory to the build's name. If the build exists, it adds the missing programs.
-func (l Layout) installBuild(fresh, build string, programs []string) error {
+func (l Layout) installBuild(staging, build string, programs []string) error {
 	dir := filepath.Join(l.Builds(), build)
-	if err := os.Rename(fresh, dir); !errors.Is(err, os.ErrExist) {
+	if err := os.Rename(staging, dir); !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	for _, program := range programs { // an older supervisor took only the programs that it knew
-		if err := os.Link(filepath.Join(fresh, program), filepath.Join(dir, program)); err != nil && !errors.Is(err, os.ErrExist) {
+		if err := os.Link(filepath.Join(staging, program), filepath.Join(dir, program)); err != nil && !errors.Is(err, os.ErrExist) {
 			return err
 		}
 	}
 	return nil
 }
 
-// share has a new build use the files of the others for programs that are the same: a
-// process that goes from one to the other need not be started anew.
-func (l Layout) share(fresh string, programs []string) error {
+// linkUnchanged replaces programs with hard links to identical programs of other builds. A process whose program is
+// unchanged then needs no restart.
+func (l Layout) linkUnchanged(staging string, programs []string) error {
 	for _, program := range programs {
-		mine := filepath.Join(fresh, program)
+		mine := filepath.Join(staging, program)
 		others, err := filepath.Glob(filepath.Join(l.Builds(), "qianma-*", program))
 		if err != nil {
 			return err
 		}
 		for _, other := range others {
-			if !alike(mine, other) {
+			if !sameContents(mine, other) {
 				continue
 			}
 			if err := errors.Join(os.Remove(mine), os.Link(other, mine)); err != nil {
@@ -119,8 +119,8 @@ func (l Layout) share(fresh string, programs []string) error {
 	return nil
 }
 
-// alike reports whether two files have the same contents.
-func alike(a, b string) bool {
+// sameContents reports whether two files have the same contents.
+func sameContents(a, b string) bool {
 	one, err := os.Stat(a)
 	if err != nil {
 		return false
@@ -148,7 +148,7 @@ func digest(path string) (sum [sha256.Size]byte, err error) {
 	return [sha256.Size]byte(h.Sum(nil)), err
 }
 
-func tryOut(ctx context.Context, program string) error {
+func checkRunnable(ctx context.Context, program string) error {
 	ctx, cancel := context.WithTimeout(ctx, versionMax)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, program, "--version").CombinedOutput()
@@ -165,15 +165,15 @@ func SubsystemsIn(file string) ([]string, error) {
 		return nil, err
 	}
 	defer f.Close()
-	packed, err := daemons(f, func(string, io.Reader) error { return nil })
+	packed, err := forEachDaemon(f, func(string, io.Reader) error { return nil })
 	if err != nil {
 		return nil, problem.Wrap(err, problem.Malformed, file+" was cut short or is no package", "use the .tar.gz that make package writes")
 	}
 	return packed, nil
 }
 
-// daemons calls each for the daemons in lib/qianma of a package, and returns their subsystems.
-func daemons(r io.Reader, each func(program string, r io.Reader) error) (subsystems []string, err error) {
+// forEachDaemon calls each for every daemon in a package's lib/qianma, and returns their subsystems.
+func forEachDaemon(r io.Reader, each func(program string, r io.Reader) error) (subsystems []string, err error) {
 	z, err := gzip.NewReader(r)
 	if err != nil {
 		return nil, err
@@ -201,11 +201,10 @@ func daemons(r io.Reader, each func(program string, r io.Reader) error) (subsyst
 	}
 }
 
-// Installed stands for the programs that were installed beside the supervisor, where a
-// build is named.
+// Installed is the build name for the programs that are installed next to the supervisor.
 const Installed = "installed"
 
-// Run has a process run a build from its next start on.
+// Run selects the build for a process's next start.
 func (t *Tenant) Run(name, build, bin string) error {
 	dir := filepath.Join(t.Builds(), build)
 	if build == Installed {
@@ -220,7 +219,7 @@ func (t *Tenant) Run(name, build, bin string) error {
 	return t.Point(name, program)
 }
 
-// Runs is the build that a process runs when it starts.
+// Runs returns the build that a process will run at its next start.
 func (t *Tenant) Runs(name string) string {
 	program, err := os.Readlink(t.Program(name))
 	if err != nil || filepath.Dir(filepath.Dir(program)) != t.Builds() {

@@ -12,10 +12,10 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Closed is the code of the problem that a directory is of a province that was closed.
+// Closed is the error code for the data directory of a closed province.
 const Closed problem.Code = "province_closed"
 
-// Closing is a file of `qianma close`; "" is their directory.
+// Closing returns the path of a file that `qianma close` writes. An empty name gives the directory.
 func (l Layout) Closing(name string) string { return l.join("closing", name) }
 
 // Mandate is the file that makes a directory closed. It is written before anything is destroyed.
@@ -36,8 +36,8 @@ func (l Layout) RefuseClosed() error {
 		"qianma close finishes what was interrupted, and names the certificate; a new province needs another directory")
 }
 
-// reopen reads what the supervisor of a closed host needs, until its audit logs have ended.
-func (t *Tenant) reopen() (err error) {
+// loadClosed loads the host and topology of a closed province, whose supervisor runs until the audit logs expire.
+func (t *Tenant) loadClosed() (err error) {
 	if t.Host, err = readHost(t.Layout.Parcel()); err != nil {
 		return t.RefuseClosed()
 	}
@@ -45,7 +45,7 @@ func (t *Tenant) reopen() (err error) {
 	return err
 }
 
-// Take keeps supervisors and `qianma apply` out of the directory, also of a closed one.
+// Take locks the directory against supervisors and `qianma apply`. It also works on a closed directory.
 func (l Layout) Take() (io.Closer, error) { return takeLock(l.Lock()) }
 
 func (l Layout) removedFile() string { return l.join("removed.json") }
@@ -65,12 +65,12 @@ func (l Layout) Removed() (disks []string, err error) {
 	return disks, nil
 }
 
-// noteRemoved remembers the hosts that the directory had, and that are not among these.
-func (l Layout) noteRemoved(now []Host) error {
+// noteRemoved updates removed.json: it adds the hosts that were removed, and drops the hosts that are current.
+func (l Layout) noteRemoved(current []Host) error {
 	disk := func(h Host) string { return h.Name + "@" + h.Address + ":" + h.Folder }
 	known, err := l.Removed()
-	before, unread := l.Hosts()
-	if err := errors.Join(err, unread); err != nil {
+	before, hostsErr := l.Hosts()
+	if err := errors.Join(err, hostsErr); err != nil {
 		return err
 	}
 	all := slices.Clone(known)
@@ -79,7 +79,7 @@ func (l Layout) noteRemoved(now []Host) error {
 			all = append(all, disk(h))
 		}
 	}
-	all = slices.DeleteFunc(all, func(d string) bool { return slices.ContainsFunc(now, func(h Host) bool { return disk(h) == d }) })
+	all = slices.DeleteFunc(all, func(d string) bool { return slices.ContainsFunc(current, func(h Host) bool { return disk(h) == d }) })
 	if slices.Equal(all, known) {
 		return nil
 	}

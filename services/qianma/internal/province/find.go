@@ -20,11 +20,10 @@ import (
 	"qianma/services/qianma/internal/api/nodeapi"
 )
 
-// Subsystems in the order people read them.
+// Subsystems lists all subsystems in display order.
 var Subsystems = catalog.Names()
 
-// Nodes are the subsystems that hold facts and answer the routes of access and audit, in
-// the order in which a command asks them: those that face the public first.
+// Nodes returns the subsystems that store facts and serve the access and audit routes, front ends first.
 func Nodes() []string {
 	names := catalog.OfKind(catalog.Raft, catalog.ReadModel)
 	slices.SortStableFunc(names, func(a, b string) int { return Stage(b) - Stage(a) })
@@ -46,19 +45,20 @@ type Province struct {
 	Data     string                         `json:"data"` // its data directory; "" when it is not on this machine
 	Carriers map[string]map[string][]string `json:"carriers"`
 
-	// Authority is the province's, in PEM: whoever asks over HTTPS trusts it.
+	// Authority is the province's CA certificate in PEM, for HTTPS clients.
 	Authority string `json:"authority,omitempty"`
 
-	Passes *access.Passes `json:"-"` // what requests carry; nil: nothing
+	Passes *access.Passes `json:"-"` // access tokens for requests; may be nil
 }
 
-// Client asks the province, with its passes; as: always with that role's.
+// Client returns an HTTP client that sends the province's access tokens. If a role is given, it always sends that
+// role's token.
 func (p *Province) Client(next http.RoundTripper, as ...access.Role) *http.Client {
 	return &http.Client{Transport: p.Passes.Transport(next, as...)}
 }
 
-// API is Client with failover: it asks node after node, each for the timeout at most. A
-// carrier that is named is the only one asked.
+// API returns a client that fails over between nodes, with a timeout for each attempt. A non-empty carrier limits it
+// to that carrier.
 func (p *Province) API(carrier string, timeout time.Duration, as ...access.Role) *client.Client {
 	endpoints := p.Carriers
 	if carrier != "" {
@@ -67,7 +67,7 @@ func (p *Province) API(carrier string, timeout time.Duration, as ...access.Role)
 	return &client.Client{Endpoints: endpoints, Prefer: Carriers[0], HTTP: p.Client(nil, as...), Timeout: timeout}
 }
 
-// Flags are how every command is told which province it means.
+// Flags select the province on which a command acts.
 type Flags struct {
 	Data      string   `help:"Data directory of the province." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
 	Endpoints string   `help:"File of endpoints (endpoints.json of 'qianma up'), instead of a data directory." placeholder:"FILE" type:"path" env:"QIANMA_ENDPOINTS"`
@@ -75,8 +75,7 @@ type Flags struct {
 	Endpoint  []string `help:"One endpoint, instead of a data directory: URL, or CARRIER/SUBSYSTEM=URL. Repeatable." placeholder:"URL" sep:"none"`
 }
 
-// Find returns the province that the flags name. Only bare URLs cause a
-// request, to learn whose they are.
+// Find returns the selected province. It makes requests only to identify bare --endpoint URLs.
 func (f Flags) Find(ctx context.Context) (*Province, error) {
 	p, err := f.find(ctx)
 	if err == nil {
@@ -106,8 +105,7 @@ func (f Flags) find(ctx context.Context) (*Province, error) {
 	return Find(f.Data)
 }
 
-// Find returns the province of a data directory, whether or not it runs, with the passes
-// that lie there.
+// Find returns the province of a data directory, with its access tokens. The province need not be running.
 func Find(data string) (*Province, error) {
 	if err := Layout(data).RefuseClosed(); err != nil {
 		return nil, err
@@ -195,7 +193,7 @@ func fromURLs(ctx context.Context, passes *access.Passes, endpoints []string) (*
 		if !named || strings.Contains(whose, ":") {
 			url = e
 			var err error
-			if whose, err = whoIs(ctx, passes, url); err != nil {
+			if whose, err = identifyEndpoint(ctx, passes, url); err != nil {
 				return nil, err
 			}
 		}
@@ -208,9 +206,9 @@ func fromURLs(ctx context.Context, passes *access.Passes, endpoints []string) (*
 	return p, nil
 }
 
-// whoIs asks a daemon for its name ("unicom-nucleic-1") and returns
+// identifyEndpoint asks a daemon for its name ("unicom-nucleic-1") and returns
 // "unicom/nucleic".
-func whoIs(ctx context.Context, passes *access.Passes, url string) (string, error) {
+func identifyEndpoint(ctx context.Context, passes *access.Passes, url string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	var who struct {
@@ -226,7 +224,7 @@ func whoIs(ctx context.Context, passes *access.Passes, url string) (string, erro
 	return part[0] + "/" + part[1], nil
 }
 
-// saveEndpoints writes the file that Find reads, and the one that Prometheus does.
+// saveEndpoints writes endpoints.json, the Prometheus targets and the public directory.
 func saveEndpoints(l Layout, t *topology.Topology, sharedNames []string) error {
 	hosts, err := l.Hosts()
 	if err != nil {
@@ -235,13 +233,13 @@ func saveEndpoints(l Layout, t *topology.Topology, sharedNames []string) error {
 	return errors.Join(replaceJSON(l.Endpoints(), endpoints(l, t, l.authority())), replaceJSON(l.Targets(), targets(t, hosts)), savePublic(l, t, sharedNames))
 }
 
-// target is a process as Prometheus finds it in a file.
+// target is an entry of Prometheus's file-based service discovery.
 type target struct {
 	Targets []string          `json:"targets"`
 	Labels  map[string]string `json:"labels"`
 }
 
-// targets are all processes, with the labels that alerts and the board use.
+// targets returns all processes, with the labels that the alerts and the dashboard use.
 func targets(t *topology.Topology, hosts []Host) (out []target) {
 	for _, p := range t.Processes {
 		labels := map[string]string{"carrier": p.Carrier, "subsystem": p.Subsystem, "process": p.Name}
@@ -258,7 +256,7 @@ func targets(t *topology.Topology, hosts []Host) (out []target) {
 	return out
 }
 
-// authority is what whoever asks over HTTPS trusts; "" where there is none.
+// authority returns the CA certificate in PEM, or "" if there is none.
 func (l Layout) authority() string {
 	raw, _ := os.ReadFile(filepath.Join(l.CA(), "ca.pem")) // an --insecure province has none
 	return string(raw)

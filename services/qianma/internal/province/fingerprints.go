@@ -18,20 +18,20 @@ import (
 	"qianma/display/token"
 )
 
-// Fingerprints say which keys a folder of secrets has, and give nothing of them away. Rotations
-// only add keys, so a folder that lacks one of another is older than that, or of another province.
+// Fingerprints identify the keys in a secrets directory without revealing them. Rotation only adds keys. So if
+// directory A lacks a key of directory B, A is older than B or belongs to another province.
 type Fingerprints struct {
 	Person     string            `json:"person,omitempty"`
 	Names      []string          `json:"names,omitempty"`
 	Passes     []string          `json:"passes,omitempty"`     // the oldest first
-	Distrusted []string          `json:"distrusted,omitempty"` // of those
-	Tokens     []string          `json:"tokens,omitempty"`     // that have not ended, the oldest first
+	Distrusted []string          `json:"distrusted,omitempty"` // a subset of Passes
+	Tokens     []string          `json:"tokens,omitempty"`     // unexpired QR token keys, the oldest first
 	Signers    map[string]string `json:"signers,omitempty"`    // the key of Passes or Tokens in each private file
 }
 
 const nameKey = "contact.key"
 
-// Fingerprints are those of a directory's secrets. A file that is not there has no keys.
+// Fingerprints returns the fingerprints of the directory's secrets. A missing file has no keys.
 func (l Layout) Fingerprints() (Fingerprints, error) {
 	var failed error
 	f := FingerprintsOf(func(name string) []byte {
@@ -44,7 +44,7 @@ func (l Layout) Fingerprints() (Fingerprints, error) {
 	return f, failed
 }
 
-// FingerprintsOf are those of secrets by their files' names. A damaged file has no keys.
+// FingerprintsOf returns the fingerprints of the secrets that file reads by name. A damaged file has no keys.
 func FingerprintsOf(file func(name string) []byte) Fingerprints {
 	f := Fingerprints{Signers: map[string]string{}}
 	if key := bytes.TrimSpace(file("person.key")); len(key) > 0 {
@@ -89,7 +89,8 @@ func (f *Fingerprints) addSigners(file func(name string) []byte) {
 	}
 }
 
-// Fingerprinted reports whether Fingerprints tell of a file among the secrets.
+// Fingerprinted reports whether Fingerprints covers a file. It finds out by recording which files FingerprintsOf
+// reads.
 func Fingerprinted(name string) (read bool) {
 	FingerprintsOf(func(file string) []byte { read = read || file == name; return nil })
 	return read || name == OldNames
@@ -100,7 +101,7 @@ func fingerprint(key []byte) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// Lacks names the files in which f lacks a key of another, or has an earlier one sign.
+// Lacks returns the files in which f lacks a key of other, or signs with an older key than other does.
 func (f Fingerprints) Lacks(other Fingerprints) (files []string) {
 	lacks := func(have, want []string) bool {
 		return slices.ContainsFunc(want, func(id string) bool { return !slices.Contains(have, id) })
@@ -127,7 +128,7 @@ func (f Fingerprints) Lacks(other Fingerprints) (files []string) {
 	return files
 }
 
-// Covers refuses a data directory, or a delivery from one, that lacks keys of a host.
+// Covers returns an error if f lacks a key that the host has.
 func (f Fingerprints) Covers(host Host, has Fingerprints) error {
 	files := f.Lacks(has)
 	switch {
@@ -142,27 +143,27 @@ func (f Fingerprints) Covers(host Host, has Fingerprints) error {
 			"repeat any keys rotate that was run in it, and try again; to restore an older backup there, stop the host and empty "+host.Folder)
 }
 
-// keepsKeys refuses a parcel that would take keys from the host. One without a file is for processes
-// that do not read it, or of an earlier release.
-func (l Layout) keepsKeys(host Host, fresh Layout) error {
-	was, unread := Layout(l.Parcel()).Fingerprints()
-	is, err := fresh.Fingerprints()
-	if err := errors.Join(unread, err); err != nil {
+// checkKeysKept rejects a parcel that would remove keys from the host. A file may be absent altogether: then the
+// host's processes do not read it, or the parcel is from an earlier release.
+func (l Layout) checkKeysKept(host Host, fresh Layout) error {
+	current, readErr := Layout(l.Parcel()).Fingerprints()
+	incoming, err := fresh.Fingerprints()
+	if err := errors.Join(readErr, err); err != nil {
 		return err
 	}
-	without := func(name string) bool { _, err := os.Stat(filepath.Join(fresh.Secrets(), name)); return err != nil }
-	if without("person.key") {
-		was.Person = ""
+	absent := func(name string) bool { _, err := os.Stat(filepath.Join(fresh.Secrets(), name)); return err != nil }
+	if absent("person.key") {
+		current.Person = ""
 	}
-	if without(nameKey) {
-		was.Names = nil
+	if absent(nameKey) {
+		current.Names = nil
 	}
-	if without(access.IssuersFile) {
-		was.Passes, was.Distrusted = nil, nil
+	if absent(access.IssuersFile) {
+		current.Passes, current.Distrusted = nil, nil
 	}
-	if without(token.KeySetFile) {
-		was.Tokens = nil
+	if absent(token.KeySetFile) {
+		current.Tokens = nil
 	}
 	host.Folder = string(l)
-	return is.Covers(host, was)
+	return incoming.Covers(host, current)
 }

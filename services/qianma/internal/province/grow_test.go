@@ -72,7 +72,7 @@ func TestAProvinceThatRunsGainsNothingYet(t *testing.T) {
 	was := open(t, t.TempDir(), Wish{})
 	catalogtest.Add(t)
 	h := &Home{Plan: was.Plan}
-	h.grow(was.Topology, true)
+	h.addSubsystems(was.Topology, true)
 	if was.Topology.Runs(catalogtest.Name) || !slices.Equal(h.Postponed, []string{catalogtest.Name}) {
 		t.Errorf("gained %v, postponed %v", h.Gained, h.Postponed)
 	}

@@ -34,7 +34,7 @@ func (l Layout) ShareHeld() error {
 		if len(files) == 0 {
 			err = errors.Join(err, os.RemoveAll(p.dir))
 		} else {
-			err = errors.Join(err, p.err, p.sweep())
+			err = errors.Join(err, p.err, p.removeObsolete())
 		}
 	}
 	return err

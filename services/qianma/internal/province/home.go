@@ -22,15 +22,14 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Home is a data directory opened by the one who runs the province. No two can
-// have it open.
+// Home is a province's data directory, opened exclusively by the command that runs the province.
 type Home struct {
 	Layout
 	Plan     Plan
 	Topology *topology.Topology
 	Moved    bool // the remembered ports were taken: everything has new addresses
-	// Gained are the subsystems of this build that the province did not have until now.
-	// Postponed are those that it gains when it comes up with none of its processes running.
+	// Gained lists the subsystems that were added when the directory was opened. Postponed lists the subsystems that
+	// cannot be added until all processes have been stopped.
 	Gained, Postponed []string
 
 	// Clock is what time it is in the province; nil: the machine's. It is set
@@ -44,12 +43,11 @@ type Home struct {
 	site  *Site // nil: one machine
 }
 
-// AlreadyRuns is the code of the problem that somebody has the home open.
+// AlreadyRuns is the error code for a data directory that another process has locked.
 const AlreadyRuns problem.Code = "already_runs"
 
-// OpenHome opens the data directory, and makes what is missing in it: plan,
-// addresses, authority, secrets. running tells whether a process of that
-// configuration file still runs from before: its ports are not probed.
+// OpenHome locks the data directory, and creates its plan, addresses, CA and secrets if they are missing. running
+// reports which processes are still running, by configuration file; their ports are not probed.
 func OpenHome(dir string, w Wish, running func(configs map[string]string) (map[string]bool, error)) (*Home, error) {
 	layout, err := Make(dir)
 	if err != nil {
@@ -59,13 +57,13 @@ func OpenHome(dir string, w Wish, running func(configs map[string]string) (map[s
 	if h.lock, err = takeLock(layout.Lock()); err != nil {
 		return nil, err
 	}
-	if err := h.fill(w, running); err != nil {
+	if err := h.initialize(w, running); err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
 	return h, nil
 }
 
-// Make is At, of a data directory that is made if it is not there, and was not closed.
+// Make creates the data directory if necessary, and resolves it with At. It rejects a closed province.
 func Make(dir string) (Layout, error) {
 	if err := Layout(dir).RefuseClosed(); err != nil {
 		return "", err
@@ -76,8 +74,8 @@ func Make(dir string) (Layout, error) {
 	return At(dir)
 }
 
-// At resolves the name of a data directory that is there, because processes
-// are known by the absolute name of their configuration.
+// At resolves an existing data directory to its canonical path, because processes are recognised by the path of
+// their configuration.
 func At(dir string) (Layout, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
@@ -87,7 +85,7 @@ func At(dir string) (Layout, error) {
 	return Layout(abs), err
 }
 
-// takeLock takes the directory for this process, until it ends.
+// takeLock locks a file without blocking, and writes our PID into it.
 func takeLock(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
@@ -111,7 +109,7 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-// Close lets another open the home. It is safe to call twice.
+// Close releases the ports and the lock. It is safe to call twice.
 func (h *Home) Close() error {
 	err := h.block.Close()
 	if h.lock != nil {
@@ -121,7 +119,7 @@ func (h *Home) Close() error {
 	return err
 }
 
-func (h *Home) fill(w Wish, running func(map[string]string) (map[string]bool, error)) error {
+func (h *Home) initialize(w Wish, running func(map[string]string) (map[string]bool, error)) error {
 	err := h.keepsPersonKey()
 	if err != nil {
 		return err
@@ -137,10 +135,10 @@ func (h *Home) fill(w Wish, running func(map[string]string) (map[string]bool, er
 	if err := os.Chmod(h.Secrets(), 0o700); err != nil {
 		return err
 	}
-	if err := h.address(running); err != nil {
+	if err := h.assignPorts(running); err != nil {
 		return err
 	}
-	if err := h.separate(); err != nil {
+	if err := h.createNamespaces(); err != nil {
 		return err
 	}
 	if err := h.makeSecrets(); err != nil {
@@ -152,15 +150,15 @@ func (h *Home) fill(w Wish, running func(map[string]string) (map[string]bool, er
 	if err := saveEndpoints(h.Layout, h.Topology, h.Plan.Names); err != nil {
 		return err
 	}
-	return h.tie()
+	return h.writeLinks()
 }
 
-// address finds the ports: the remembered ones if they are free or ours, else
-// a new block.
-func (h *Home) address(running func(map[string]string) (map[string]bool, error)) error {
+// assignPorts keeps the saved ports unless another program uses any of them. In that case it moves the province to a
+// new block.
+func (h *Home) assignPorts(running func(map[string]string) (map[string]bool, error)) error {
 	old, err := topology.Load(h.Layout.Topology())
 	if errors.Is(err, os.ErrNotExist) {
-		return h.move()
+		return h.moveToFreePorts()
 	}
 	if err != nil {
 		return err
@@ -172,9 +170,9 @@ func (h *Home) address(running func(map[string]string) (map[string]bool, error))
 	h.block, err = claim(blockOf(old))
 	taken := ""
 	if err == nil {
-		h.settle(blockOf(old))
-		h.grow(old, len(ours) > 0)
-		taken = h.stranger(old, ours)
+		h.planNamespaces(blockOf(old))
+		h.addSubsystems(old, len(ours) > 0)
+		taken = h.firstConflict(old, ours)
 	}
 	if err == nil && taken == "" {
 		h.Topology = old
@@ -188,26 +186,26 @@ func (h *Home) address(running func(map[string]string) (map[string]bool, error))
 			"free the port, or stop what runs with qianma down and start again: everything then moves to other ports")
 	}
 	h.Moved = true
-	return errors.Join(h.block.Close(), h.move())
+	return errors.Join(h.block.Close(), h.moveToFreePorts())
 }
 
-// grow gives a province the subsystems that were added since it was made. Processes that
-// run have read the former topology, and would refuse the new ones.
-func (h *Home) grow(t *topology.Topology, running bool) {
+// addSubsystems adds the subsystems that the topology lacks. It postpones them while processes are running, because
+// those have read the old topology and would reject the new peers.
+func (h *Home) addSubsystems(t *topology.Topology, running bool) {
 	if running {
-		h.Postponed = h.Plan.lacks(t)
+		h.Postponed = h.Plan.missingSubsystems(t)
 		return
 	}
-	h.Gained = h.Plan.complete(t, blockOf(t), h.host)
+	h.Gained = h.Plan.addMissingProcesses(t, blockOf(t), h.host)
 }
 
-// move lays the province out on a block of free ports.
-func (h *Home) move() error {
+// moveToFreePorts lays the province out on a block of free ports.
+func (h *Home) moveToFreePorts() error {
 	var err error
 	if h.block, err = findBlock(string(h.Layout), h.unused); err != nil {
 		return err
 	}
-	h.settle(h.block.First)
+	h.planNamespaces(h.block.First)
 	h.Topology = h.Plan.layOut(h.block.First, h.host)
 	return h.Topology.Save(h.Layout.Topology())
 }
@@ -222,9 +220,9 @@ func Configs(l Layout, t *topology.Topology) map[string]string {
 	return m
 }
 
-// stranger returns the first address that somebody else listens on; "" for
-// none. Addresses in another network namespace cannot be tried from here.
-func (h *Home) stranger(t *topology.Topology, ours map[string]bool) string {
+// firstConflict returns the first address that another program listens on, or "". It cannot probe addresses in other
+// network namespaces.
+func (h *Home) firstConflict(t *topology.Topology, ours map[string]bool) string {
 	if len(ours) == 0 && h.wire != nil && h.wire.Busy(context.Background()) {
 		return h.wire.Ends[0].NetNS
 	}
@@ -241,7 +239,7 @@ func (h *Home) stranger(t *topology.Topology, ours map[string]bool) string {
 	return ""
 }
 
-// addresses are all that a process listens on.
+// addresses returns all addresses that a process listens on.
 func addresses(p topology.Process) []string {
 	all := []string{p.HTTP, p.Node, p.NATS, p.Leaf, p.Cluster, p.Etcd, p.EtcdPeer}
 	return slices.DeleteFunc(all, func(a string) bool { return a == "" })
@@ -260,8 +258,8 @@ func blockOf(t *topology.Topology) int {
 	return least
 }
 
-// makeSecrets makes the keys that all processes of a kind share and that must
-// outlive every carrier: without person.key nobody's results are found again.
+// makeSecrets creates the missing keys that both carriers share. These keys must never be lost: without person.key,
+// no stored result can be found.
 func (h *Home) makeSecrets() error {
 	for _, name := range catalog.Keys() {
 		path := filepath.Join(h.Secrets(), name)

@@ -10,27 +10,26 @@ import (
 	"qianma/cluster/topology"
 )
 
-// LinksName is the process that carries the links of a province whose links are
-// proxied.
+// LinksName is the name of the proxy process that --links proxied puts between all other processes.
 const LinksName = "links"
 
-// Links is the file that says how processes reach one another when the links
-// are proxied; it is the configuration of the process that carries them.
+// Links is the path of the proxy's configuration.
 func (l Layout) Links() string { return l.join("links.json") }
 
-// Links is how processes reach one another; nil when they do so directly.
+// Links returns the proxy's configuration, or nil if processes connect directly.
 func (h *Home) Links() *link.Config { return h.links }
 
-// tie lays out the links behind the ports of the processes.
-func (h *Home) tie() error {
+// writeLinks writes the proxy's configuration, if links are proxied.
+func (h *Home) writeLinks() error {
 	if h.Plan.Links != Proxied {
 		return nil
 	}
-	h.links = layLinks(h.Topology)
+	h.links = planLinks(h.Topology)
 	return replaceJSON(h.Layout.Links(), h.links)
 }
 
-func layLinks(t *topology.Topology) *link.Config {
+// planLinks gives every listener a proxy port. These ports follow the processes' own ports.
+func planLinks(t *topology.Topology) *link.Config {
 	next := blockOf(t)
 	for _, p := range t.Processes {
 		next += len(addresses(p))
@@ -44,16 +43,16 @@ func layLinks(t *topology.Topology) *link.Config {
 		c.Callers[callerIP(t, p)] = p.Name
 		c.Ends[p.Name] = link.End{Carrier: p.Carrier, Subsystem: p.Subsystem}
 		for _, l := range listeners(p) {
-			c.Links = append(c.Links, link.Link{To: p.Name, Kind: l.kind, Target: l.addr, Listen: addr(), From: usual(t, p, l.kind)})
+			c.Links = append(c.Links, link.Link{To: p.Name, Kind: l.kind, Target: l.addr, Listen: addr(), From: defaultCaller(t, p, l.kind)})
 		}
 	}
 	return c
 }
 
-// usual is who calls a listener when the address does not tell: another
-// carrier's backbone dials leaf listeners; only processes of the same carrier
-// dial its NATS and etcd, and any of them stands for the carrier.
-func usual(t *topology.Topology, p topology.Process, kind string) string {
+// defaultCaller returns the caller to assume if the source address identifies none. Leaf listeners are dialled by
+// the other carrier's backbone. NATS and etcd are dialled only within a carrier, so its first backbone represents
+// the caller.
+func defaultCaller(t *topology.Topology, p topology.Process, kind string) string {
 	carrier := p.Carrier
 	if kind == "leaf" {
 		carrier = slices.Concat(t.Others(p.Carrier), []string{p.Carrier})[0]
@@ -63,9 +62,8 @@ func usual(t *topology.Topology, p topology.Process, kind string) string {
 
 type listener struct{ kind, addr string }
 
-// listeners are what other processes dial and a link stands before. The public
-// API is not among them, nor are the backbones' own clusters: a carrier's
-// backbones stand side by side.
+// listeners returns the listeners that are proxied. The public API and the traffic among one carrier's backbones are
+// not proxied.
 func listeners(p topology.Process) []listener {
 	all := []listener{{"node", p.Node}, {"nats", p.NATS}, {"leaf", p.Leaf}, {"etcd", p.Etcd}}
 	return slices.DeleteFunc(all, func(l listener) bool { return l.addr == "" })
@@ -77,8 +75,8 @@ func callerIP(t *topology.Topology, p topology.Process) string {
 	return fmt.Sprintf("127.7.%d.%d", slices.Index(t.Carriers, p.Carrier)+1, slices.Index(Subsystems, p.Subsystem)*10+p.Ordinal)
 }
 
-// dial is where others reach that listener of a process.
-func (h *Home) dial(p topology.Process, kind string) string {
+// dialAddress returns the address at which other processes reach a listener of p.
+func (h *Home) dialAddress(p topology.Process, kind string) string {
 	if h.links != nil {
 		for _, l := range h.links.Links {
 			if l.To == p.Name && l.Kind == kind {
@@ -94,8 +92,7 @@ func (h *Home) dial(p topology.Process, kind string) string {
 	return ""
 }
 
-// via is where one process finds every other: nodes at their node listener,
-// backbones (of the other carrier) at the one for leaf links.
+// via maps every other process to the proxy address of its node listener or, for a backbone, its leaf listener.
 func (h *Home) via(self topology.Process) map[string]string {
 	if h.links == nil {
 		return nil

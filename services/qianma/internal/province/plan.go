@@ -42,24 +42,24 @@ const (
 	Namespaces = "namespaces" // by their own addresses, each carrier in a network namespace of its own, with a line between them on which faults can be put on packets
 )
 
-// Plan is how a province was made. It is fixed from then on: its stores are cut
-// to it.
+// Plan holds a province's settings. Unless a field says otherwise, it is fixed at creation, because the stores
+// depend on it.
 type Plan struct {
 	Name     string         `json:"name"`
-	Backbone int            `json:"backbone"` // per carrier: 1 or 3; 0 when NATS and etcd are somebody else's
+	Backbone int            `json:"backbone"` // per carrier: 1 or 3; 0 with external NATS and etcd
 	Shards   map[string]int `json:"shards"`
 	Insecure bool           `json:"insecure"`
 	NoDrills bool           `json:"no_drills,omitempty"` // drills cannot break processes from inside
 	Links    string         `json:"links"`
-	Division string         `json:"division,omitempty"` // the province's own; it and Access may change
+	Division string         `json:"division,omitempty"` // GB/T 2260 code; Division and Access may change
 	Access   string         `json:"access,omitempty"`   // of callers without a valid access token: observe or enforce; empty: observe
 	Grants   string         `json:"grants,omitempty"`   // one-operator or two-operators; empty: one; may change
-	Proxies  []string       `json:"proxies,omitempty"`  // machines in front that end TLS; may change
-	Names    []string       `json:"names,omitempty"`    // that the province is asked by; may change
+	Proxies  []string       `json:"proxies,omitempty"`  // proxies that terminate TLS; may change
+	Names    []string       `json:"names,omitempty"`    // host names that clients use; may change
 	Traces   Traces         `json:"traces,omitzero"`    // may change
 	With     []string       `json:"with,omitempty"`     // optional subsystems; more may be asked for
 	Memory   map[string]int `json:"memory,omitempty"`   // MiB by subsystem, of a province on one machine; may change
-	// Somebody else's NATS and etcd, by carrier; their addresses may change.
+	// External NATS and etcd servers, by carrier. Their addresses may change.
 	NATS map[string][]string `json:"nats,omitempty"`
 	Etcd map[string][]string `json:"etcd,omitempty"`
 	// Host is the address a carrier's processes listen on; empty: 127.0.0.1.
@@ -68,13 +68,13 @@ type Plan struct {
 	NetNS map[string]string `json:"netns,omitempty"`
 }
 
-// Traces says where spans of single tubes go; zero: there are none.
+// Traces configures the tracing of tubes. The zero value disables it.
 type Traces struct {
 	To    string  `json:"to"`              // a collector that takes OTLP over HTTP
 	Ratio float64 `json:"ratio,omitempty"` // share of tubes; 0: as the daemons have it
 }
 
-// Validate refuses what no daemon could send to.
+// Validate checks the ratio and the collector's URL.
 func (t Traces) Validate() error {
 	u, err := url.Parse(t.To)
 	switch {
@@ -86,7 +86,7 @@ func (t Traces) Validate() error {
 	return nil
 }
 
-// Wish is what somebody asks of a plan; zero fields ask for nothing.
+// Wish holds the settings that a user has requested. A zero field keeps the current or default value.
 type Wish struct {
 	Name     string
 	Backbone int
@@ -99,7 +99,7 @@ type Wish struct {
 	Grants   string
 	Proxies  []string // nil: as they are
 	Names    []string // nil: as they are
-	With     []string // beside those that it has
+	With     []string // added to the current subsystems
 	Traces   *Traces  // nil: as they are
 	Memory   map[string]int
 	NATS     map[string][]string
@@ -108,11 +108,11 @@ type Wish struct {
 	NetNS    map[string]string
 }
 
-// guizhou is the province that is made where no other is named.
+// guizhou is the default name of a province.
 const guizhou = "guizhou"
 
-// fresh is the plan of a new province.
-func (w Wish) fresh() (Plan, error) {
+// newPlan returns the validated plan for a new province.
+func (w Wish) newPlan() (Plan, error) {
 	p := Plan{Name: w.Name, Backbone: w.Backbone, Shards: map[string]int{}, Insecure: w.Insecure, NoDrills: w.NoDrills, Links: w.Links,
 		NATS: w.NATS, Etcd: w.Etcd, Host: w.Host, NetNS: w.NetNS}
 	if p.Name == "" {
@@ -202,9 +202,8 @@ func union(a, b []string) []string {
 
 func (p Plan) external() bool { return len(p.NATS) > 0 || len(p.Etcd) > 0 }
 
-// meets reports the first thing in which a plan that is fixed differs from
-// what is asked.
-func (p Plan) meets(w Wish) error {
+// checkFixedSettings returns an error for the first requested setting that differs from a fixed setting.
+func (p Plan) checkFixedSettings(w Wish) error {
 	differs := func(what, is, asked string) error {
 		return problem.New(problem.Invalid, fmt.Sprintf("this province was made with %s %s, not %s", what, is, asked),
 			"leave the flag out, or make another province with another --data")
@@ -237,7 +236,7 @@ func (p Plan) meets(w Wish) error {
 	return nil
 }
 
-// ReadPlan is how the province of a data directory was made.
+// ReadPlan reads the settings of the province in the directory.
 func (l Layout) ReadPlan() (p Plan, err error) {
 	raw, err := os.ReadFile(l.Plan())
 	if err != nil {
@@ -249,7 +248,7 @@ func (l Layout) ReadPlan() (p Plan, err error) {
 	return p, nil
 }
 
-// loadPlan returns the plan of a data directory, made now if there is none.
+// loadPlan applies the requested settings with nextPlan, and saves the plan if it has changed.
 func loadPlan(l Layout, w Wish) (Plan, error) {
 	p, err := nextPlan(l, w)
 	if err != nil {
@@ -261,7 +260,7 @@ func loadPlan(l Layout, w Wish) (Plan, error) {
 	return p, replaceJSON(l.Plan(), p)
 }
 
-// nextPlan is the plan of a data directory with a wish granted. It writes nothing.
+// nextPlan returns the directory's plan with the requested settings applied, or a new plan. It writes nothing.
 func nextPlan(l Layout, w Wish) (Plan, error) {
 	p, err := l.ReadPlan()
 	if errors.Is(err, os.ErrNotExist) {
@@ -269,14 +268,14 @@ func nextPlan(l Layout, w Wish) (Plan, error) {
 		if err != nil {
 			return Plan{}, err
 		}
-		p, err := w.or(was).fresh()
-		return p, cmp.Or(err, was.restoresInto(p.Shards))
+		p, err := w.withDefaults(was).newPlan()
+		return p, cmp.Or(err, was.checkRestoreShards(p.Shards))
 	}
 	if err != nil {
 		return Plan{}, err
 	}
 	p.Shards = p.shardsWith(l, w)
-	if err := p.meets(w); err != nil {
+	if err := p.checkFixedSettings(w); err != nil {
 		return p, err
 	}
 	p.update(w)
@@ -299,19 +298,19 @@ func (p *Plan) update(w Wish) {
 	p.NATS, p.Etcd, p.Memory = overlay(p.NATS, w.NATS), overlay(p.Etcd, w.Etcd), overlay(p.Memory, w.Memory)
 }
 
-// overlay returns settings with the named entries in place of the former ones.
-func overlay[V any](was, named map[string]V) map[string]V {
-	if len(named) == 0 {
-		return was
+// overlay returns base with overrides applied. It modifies neither map.
+func overlay[V any](base, overrides map[string]V) map[string]V {
+	if len(overrides) == 0 {
+		return base
 	}
-	now := map[string]V{}
-	maps.Copy(now, was)
-	maps.Copy(now, named)
-	return now
+	merged := map[string]V{}
+	maps.Copy(merged, base)
+	maps.Copy(merged, overrides)
+	return merged
 }
 
-// shardsWith is the plan's shards with those that are asked for subsystems which the province
-// has yet to gain: only then are theirs fixed.
+// shardsWith returns the plan's shard counts, plus the requested counts of subsystems that are not running yet. A
+// count becomes fixed when its subsystem is added.
 func (p Plan) shardsWith(l Layout, w Wish) map[string]int {
 	shards := map[string]int{}
 	maps.Copy(shards, p.Shards)
@@ -327,18 +326,18 @@ func (p Plan) shardsWith(l Layout, w Wish) map[string]int {
 // layOut gives every process its ports in the block that begins at first.
 func (p Plan) layOut(first int, host func(carrier string) string) *topology.Topology {
 	t := &topology.Topology{Province: p.Name, Carriers: Carriers}
-	p.complete(t, first, host)
+	p.addMissingProcesses(t, first, host)
 	return t
 }
 
-// complete adds the processes of the subsystems that a topology lacks, on the ports that
-// follow those in use, and returns these subsystems. Nothing that is there moves.
-func (p Plan) complete(t *topology.Topology, first int, host func(carrier string) string) (added []string) {
+// addMissingProcesses adds processes for the subsystems that the topology lacks, and returns these subsystems.
+// Existing processes keep their ports.
+func (p Plan) addMissingProcesses(t *topology.Topology, first int, host func(carrier string) string) (added []string) {
 	next := first
 	for _, proc := range t.Processes {
 		next += len(addresses(proc))
 	}
-	added, t.Shards = p.lacks(t), p.Shards
+	added, t.Shards = p.missingSubsystems(t), p.Shards
 	for _, carrier := range Carriers {
 		for _, subsystem := range added {
 			for i := range p.count(subsystem) {
@@ -353,12 +352,12 @@ func (p Plan) complete(t *topology.Topology, first int, host func(carrier string
 	return added
 }
 
-// lacks lists the subsystems of this build that the plan has and a topology has not.
-func (p Plan) lacks(t *topology.Topology) []string {
+// missingSubsystems returns the subsystems that the plan requires and the topology lacks.
+func (p Plan) missingSubsystems(t *topology.Topology) []string {
 	return slices.DeleteFunc(catalog.Names(), func(s string) bool { return p.count(s) == 0 || t.Runs(s) })
 }
 
-// Listen gives a process the ports of its subsystem, from the first on.
+// Listen assigns consecutive ports to a process, starting at first.
 func Listen(p *topology.Process, ip string, first int) {
 	at := func(i int) string { return net.JoinHostPort(ip, strconv.Itoa(first+i)) }
 	p.HTTP = at(0)
@@ -369,7 +368,7 @@ func Listen(p *topology.Process, ip string, first int) {
 	p.Node = at(1)
 }
 
-// ProcessName is how a process is called in the whole province.
+// ProcessName returns a process's unique name, such as unicom-nucleic-1.
 func ProcessName(carrier, subsystem string, ordinal int) string {
 	return fmt.Sprintf("%s-%s-%d", carrier, subsystem, ordinal)
 }
@@ -407,8 +406,7 @@ func replaceJSON(path string, v any) error {
 	return Replace(path, append(raw, '\n'), 0o644)
 }
 
-// Replace writes the file so that a crash leaves the old one or the new one.
-// Bytes that are there already are left alone.
+// Replace writes a file atomically, unless it already has these contents.
 func Replace(path string, raw []byte, mode os.FileMode) error {
 	if old, err := os.ReadFile(path); err == nil && slices.Equal(old, raw) {
 		return nil

@@ -12,18 +12,16 @@ import (
 	"qianma/cluster/problem"
 )
 
-// Ports come in blocks below the range that the kernel hands out to outgoing
-// connections, so that a restarted daemon never finds its port lent to a
-// stranger's connection.
+// Ports are allocated in blocks below the ephemeral range, so that no outgoing connection can take the port of a
+// daemon that is restarting.
 const (
 	blockSize = 256
 	portFirst = 10240
 	portEnd   = 32768 // excluded; where Linux begins to hand out ports by default
 )
 
-// Block is a claimed run of ports. The claim is a name in the kernel's table of
-// abstract sockets: it reaches exactly as far as the ports do (the network
-// namespace) and vanishes with the process that holds it.
+// Block is a reserved range of ports. The reservation is an abstract Unix socket: like the ports, it is scoped to
+// the network namespace, and it is released when the process exits.
 type Block struct {
 	First int
 	claim net.Listener
@@ -54,7 +52,7 @@ func claim(first int) (*Block, error) {
 // findBlock claims a block that nobody uses. Where the search begins depends on
 // the seed, so that provinces that start together try different blocks first.
 func findBlock(seed string, unused func(first int) bool) (*Block, error) {
-	end := firstLent()
+	end := firstEphemeralPort()
 	count := (end - portFirst) / blockSize
 	h := fnv.New32a()
 	h.Write([]byte(seed))
@@ -73,15 +71,14 @@ func findBlock(seed string, unused func(first int) bool) (*Block, error) {
 		"stop another province or what else listens there")
 }
 
-// firstLent is the first port that the kernel lends to outgoing connections.
-func firstLent() int {
+// firstEphemeralPort returns the upper bound for port blocks: normally the start of the kernel's ephemeral range.
+func firstEphemeralPort() int {
 	raw, err := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range")
 	if err != nil {
 		return portEnd
 	}
 	low, err := strconv.Atoi(strings.Fields(string(raw) + " x")[0])
-	// A machine that lends nearly everything leaves no room below: then any
-	// port is as good as another, and the probe decides.
+	// If the ephemeral range leaves too little room below it, use the default range and rely on probing.
 	if err != nil || low < portFirst+8*blockSize {
 		return portEnd
 	}

@@ -11,14 +11,12 @@ import (
 	"qianma/cluster/topology"
 )
 
-// procs is how many processors one of the two dozen processes of a machine
-// may use at once. More than a share of them each costs the province more in
-// threads that wake to look for work than it gains.
+// procs returns GOMAXPROCS for each of the two dozen processes on one machine. With more, idle threads that look for
+// work would cost more than the parallelism gains.
 func procs() int { return max(1, runtime.NumCPU()/4) }
 
-// Prepare makes what a process needs before it starts: directory, certificate,
-// configuration. What is there and good stays; a process whose directory was
-// deleted gets an empty one, under the same authority and name.
+// Prepare creates a process's directory, certificate and configuration, and keeps those that are valid. A process
+// whose directory was deleted starts empty, with the same name and CA.
 func (h *Home) Prepare(p topology.Process) error {
 	if err := h.RefuseClosed(); err != nil {
 		return err
@@ -46,12 +44,12 @@ func (h *Home) certify(p topology.Process) (pki.Files, error) {
 	return files, err
 }
 
-// keeper keeps what ends.
+// keeper returns the Keeper that renews this directory's certificates and keys.
 func (h *Home) keeper() Keeper {
 	return Keeper{Layout: h.Layout, Insecure: h.Plan.Insecure, Clock: h.Clock}
 }
 
-// Renew renews what is due, of the whole province, and says what it did.
+// Renew renews the certificates and keys that are due, and returns a message for each.
 func (h *Home) Renew() ([]string, error) { return h.keeper().Renew(h.Topology) }
 
 func (h *Home) config(p topology.Process, files pki.Files) config {
@@ -63,7 +61,7 @@ func (h *Home) config(p topology.Process, files pki.Files) config {
 		CA: files.CA, Cert: files.Cert, Key: files.Key, Insecure: h.Plan.Insecure,
 		NATS: h.nats(p.Carrier), Etcd: h.etcd(p.Carrier),
 		Names: h.Plan.Names, Via: h.via(p), MemoryMiB: cmp.Or(h.Plan.Memory[p.Subsystem], s.MemoryMiB), Procs: procs(),
-		Drills: !h.Plan.NoDrills && p.Subsystem != "backbone", // a backbone is other people's code: it has no such points
+		Drills: !h.Plan.NoDrills && p.Subsystem != "backbone", // NATS and etcd have no fault-injection points
 	}
 	c.Access, c.Grants, c.Proxies, c.Division = h.Plan.Access, h.Plan.Grants, h.Plan.Proxies, h.Plan.Division
 	if h.wire != nil { // this machine, as the carriers' namespaces see it
@@ -89,7 +87,7 @@ func (h *Home) nats(carrier string) []string {
 	}
 	var out []string
 	for _, b := range h.Topology.Select(carrier, "backbone") {
-		out = append(out, scheme+h.dial(b, "nats"))
+		out = append(out, scheme+h.dialAddress(b, "nats"))
 	}
 	return out
 }
@@ -105,7 +103,7 @@ func (h *Home) etcd(carrier string) []string {
 	}
 	var out []string
 	for _, b := range h.Topology.Select(carrier, "backbone") {
-		out = append(out, scheme+h.dial(b, "etcd"))
+		out = append(out, scheme+h.dialAddress(b, "etcd"))
 	}
 	return out
 }

@@ -13,12 +13,12 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Public is the folder of what machines outside the province are given: endpoints.json with
-// the public addresses, and for each carrier behind a proxy what its nginx includes.
+// Public is the directory of files for machines outside the province: endpoints.json with the public addresses, and
+// each carrier's nginx includes.
 func (l Layout) Public() string { return l.join("public") }
 
-// savePublic writes that folder anew. A province without public addresses has none.
-// Both carriers' proxies also answer to sharedNames.
+// savePublic recreates the Public directory, or removes it if the province has no public addresses. Both carriers'
+// proxies also serve sharedNames.
 func savePublic(l Layout, t *topology.Topology, sharedNames []string) error {
 	if err := os.RemoveAll(l.Public()); err != nil || !t.HasPublic() {
 		return err
@@ -67,13 +67,13 @@ func codesOnlyProcesses(hosts []Host) []string {
 // process a TLS handshake, and a burst must not bring hundreds of them.
 const keepalive = "keepalive 512; keepalive_requests 1000000;"
 
-// phonePaths are those below /v1/ that a display for codes alone is sent. One that is left out
-// goes to the others, which serve everything.
+// phonePaths matches the API paths that a codes-only display may receive. All other paths go to the displays that
+// serve everything.
 const phonePaths = `^/v1/(opening|code|code\.png|codes/batch|verify|keys|vaccinations|persons/resolve|doors|(citizens|declarations|sessions|access)(/.*)?)$`
 
-// nginxIncludes gives each process of a carrier the path of its public address, and all
-// other paths to the displays: the carrier's own, or the other's when none of them answers.
-// The office's paths go to no process of codesOnly. Both texts are empty where the carrier is not behind a proxy.
+// nginxIncludes returns a carrier's nginx configuration, or empty strings if the carrier has no proxy. Each process
+// gets the path of its public URL. Other paths go to the carrier's displays, with the other carrier's displays as
+// backups. Office paths never go to a process in codesOnly.
 func nginxIncludes(t *topology.Topology, carrier string, codesOnly, sharedNames []string) (upstreams, locations string) {
 	var up, loc strings.Builder
 	name := ""
@@ -120,7 +120,7 @@ func hasCarrier(processes []topology.Process, carrier string) bool {
 	return slices.ContainsFunc(processes, func(p topology.Process) bool { return p.Carrier == carrier })
 }
 
-// upstream has the processes of a carrier, and the others for when none of them answers.
+// upstream returns an nginx upstream block in which the other carrier's processes are backups.
 func upstream(name, carrier string, processes []topology.Process) string {
 	text := "upstream qianma-" + name + " {\n"
 	own := hasCarrier(processes, carrier)
@@ -128,7 +128,7 @@ func upstream(name, carrier string, processes []topology.Process) string {
 		backup := ""
 		if p.Carrier != carrier && own {
 			backup = " backup"
-			if name == "displays" { // the last resort: else one timeout each would leave nginx nobody to ask
+			if name == "displays" { // never mark the last resort as failed, or nginx could be left without any server
 				backup = " max_fails=0 backup"
 			}
 		}

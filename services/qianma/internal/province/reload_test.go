@@ -22,7 +22,7 @@ func TestTheTopologyOfAStartIsReadAgain(t *testing.T) {
 		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
 		must(t, os.WriteFile(path, []byte(text), 0o600))
 	}
-	basis, err := h.basis(p, file)
+	basis, err := h.startupDigest(p, file)
 	must(t, err)
 	must(t, os.WriteFile(h.started(p.Name), []byte(basis), 0o600))
 	h.Topology, err = topology.Load(file)

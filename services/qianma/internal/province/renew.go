@@ -15,9 +15,8 @@ import (
 	"qianma/display/token"
 )
 
-// Keeper renews what ends in a data directory: the authority, the certificates
-// it issued, and the carriers' token keys. Processes take up new files by
-// themselves. Several keepers may be at work on one directory.
+// Keeper renews a data directory's CA, certificates and token keys. Processes reload these files by themselves.
+// Several Keepers may use one directory concurrently.
 type Keeper struct {
 	Layout
 	Insecure bool        // there is no authority
@@ -25,10 +24,9 @@ type Keeper struct {
 	All      bool        // renew also what is not due
 }
 
-// OpenKeeper is the keeper of a province that was made in a data directory,
-// whether or not it runs, and the processes it looks after.
+// OpenKeeper returns the Keeper and topology of an existing province, which need not be running.
 func OpenKeeper(data string) (Keeper, *topology.Topology, error) {
-	nothing := func(err error) (Keeper, *topology.Topology, error) {
+	notFound := func(err error) (Keeper, *topology.Topology, error) {
 		return Keeper{}, nil, problem.Wrap(err, problem.NotFound, "there is no province in "+data,
 			"name its directory with --data: certificates are issued where the key of the authority lies")
 	}
@@ -37,21 +35,20 @@ func OpenKeeper(data string) (Keeper, *topology.Topology, error) {
 	}
 	l, err := At(data)
 	if err != nil {
-		return nothing(err)
+		return notFound(err)
 	}
 	t, err := topology.Load(l.Topology())
 	if err != nil {
-		return nothing(err)
+		return notFound(err)
 	}
 	if _, err := os.Stat(l.Plan()); err != nil {
-		return nothing(err)
+		return notFound(err)
 	}
 	plan, err := loadPlan(l, Wish{})
 	return Keeper{Layout: l, Insecure: plan.Insecure}, t, err
 }
 
-// Renew renews what is due, and says what it did. What cannot be renewed does not
-// keep the rest from it.
+// Renew renews the certificates and keys that are due, and returns a message for each. It continues after a failure.
 func (k Keeper) Renew(t *topology.Topology) (done []string, err error) {
 	done, err = k.Shared()
 	if k.Insecure {
@@ -61,20 +58,20 @@ func (k Keeper) Renew(t *topology.Topology) (done []string, err error) {
 		if _, statErr := os.Stat(k.Layout.Process(p)); errors.Is(statErr, os.ErrNotExist) {
 			continue // it has never run here, or its directory was deleted and will be made anew
 		}
-		_, why, failed := k.Process(p)
-		if why != "" && failed == nil {
+		_, why, renewErr := k.Process(p)
+		if why != "" && renewErr == nil {
 			done = append(done, p.Name+" has a new certificate")
 		}
-		err = errors.Join(err, failed)
+		err = errors.Join(err, renewErr)
 	}
-	for _, rest := range []func() ([]string, error){k.supervisors, k.strangers} {
-		more, failed := rest()
-		done, err = append(done, more...), errors.Join(err, failed)
+	for _, renew := range []func() ([]string, error){k.renewControlCertificates, k.strangers} {
+		more, renewErr := renew()
+		done, err = append(done, more...), errors.Join(err, renewErr)
 	}
 	return done, err
 }
 
-// Shared renews the authority and the token keys, or makes them.
+// Shared creates or renews the CA and the token keys.
 func (k Keeper) Shared() (done []string, err error) {
 	err = k.Locked(func() error {
 		done, err = k.renewSharedLocked()
@@ -93,7 +90,7 @@ func (k Keeper) renewSharedLocked() (done []string, err error) {
 			done = append(done, did)
 		}
 	}
-	more, err := k.issuers()
+	more, err := k.ensureIssuers()
 	done = append(done, more...)
 	if err != nil {
 		return done, fmt.Errorf("the issuers of passes: %w", err)
@@ -107,11 +104,10 @@ func (k Keeper) renewSharedLocked() (done []string, err error) {
 	}
 	did, err := a.Tend()
 	done = append(done, did...)
-	return done, errors.Join(err, k.monitoring())
+	return done, errors.Join(err, k.writeMonitoringFiles())
 }
 
-// Process renews the certificate of a process if that is due, and says why it
-// was; "": it was not.
+// Process renews a process's certificate if it is due. why is the reason, or "" if the certificate was kept.
 func (k Keeper) Process(p topology.Process) (f pki.Files, why string, err error) {
 	host, _, err := net.SplitHostPort(p.HTTP)
 	if err != nil {
@@ -121,8 +117,8 @@ func (k Keeper) Process(p topology.Process) (f pki.Files, why string, err error)
 	return k.certify(filepath.Join(k.Layout.Process(p), "tls"), p.Name, host, "127.0.0.1", "localhost")
 }
 
-// certify issues a certificate into dir if the one there is not good for the
-// first host, or has not much time left.
+// certify issues a certificate into dir, unless the existing certificate is valid for hosts[0] and not close to
+// expiry.
 func (k Keeper) certify(dir, name string, hosts ...string) (f pki.Files, why string, err error) {
 	return k.issue((*pki.Authority).Issue, dir, name, hosts)
 }
@@ -164,7 +160,7 @@ func (k Keeper) clock() clock.Clock {
 	return k.Clock
 }
 
-// authority opens the authority as it is now: another may have replaced it.
+// authority loads or creates the CA. The CA is not cached, because another process may replace it.
 func (k Keeper) authority() (*pki.Authority, error) {
 	a, err := pki.LoadAuthority(k.CA())
 	if errors.Is(err, os.ErrNotExist) {
@@ -177,7 +173,7 @@ func (k Keeper) authority() (*pki.Authority, error) {
 	return a, nil
 }
 
-// Locked has nobody else change keys meanwhile, in this process or another.
+// Locked calls change while holding the file lock that serialises all changes to keys.
 func (k Keeper) Locked(change func() error) error {
 	for _, dir := range []string{k.CA(), k.Secrets()} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {

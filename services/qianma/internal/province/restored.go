@@ -15,27 +15,27 @@ import (
 
 const seedDir = "restored"
 
-// Seed is what a restore holds ready for the first start, until the facts are back too.
+// Seed is the directory in which a restore stages files. It exists until the restore has finished.
 func (l Layout) Seed() localstate.Seed { return localstate.Seed(l.join(seedDir)) }
 
-// Inherit has the province that is yet to be made here begin with the settings of another.
+// Inherit stores a backup's settings as the defaults for the province that will be created here.
 func (l Layout) Inherit(p Plan) error { return replaceJSON(Layout(l.Seed()).Plan(), p) }
 
-// InheritHosts has hosts that keep their names keep those of their processes too.
+// InheritHosts stores a backup's hosts, so that a host with the same name gets the same process names.
 func (l Layout) InheritHosts(hosts []Host) error {
 	return replaceJSON(Layout(l.Seed()).HostsFile(), hosts)
 }
 
-// InheritedHosts are those that InheritHosts left.
+// InheritedHosts returns the hosts that InheritHosts stored.
 func (l Layout) InheritedHosts() ([]Host, error) { return Layout(l.Seed()).Hosts() }
 
-// Restoring reports whether the province that is yet to be made here inherits its settings.
+// Restoring reports whether a restore into the directory is unfinished.
 func (l Layout) Restoring() bool {
-	p, _ := l.inherited() // one that cannot be read fails the start
+	p, _ := l.inherited() // an unreadable plan is reported at startup
 	return p.Name != ""
 }
 
-// inherited is the plan that Inherit left; the zero one where there is none.
+// inherited returns the plan that Inherit stored, or the zero Plan.
 func (l Layout) inherited() (Plan, error) {
 	p, err := Layout(l.Seed()).ReadPlan()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -44,9 +44,9 @@ func (l Layout) inherited() (Plan, error) {
 	return p, err
 }
 
-// or takes what a wish leaves open from a plan, except what belongs to the place where
-// that ran: addresses, links, and somebody else's NATS and etcd.
-func (w Wish) or(p Plan) Wish {
+// withDefaults fills the unset fields of w from p. It skips the settings that depend on the old location: addresses,
+// links, and external NATS and etcd.
+func (w Wish) withDefaults(p Plan) Wish {
 	w.Name, w.Division, w.Access = cmp.Or(w.Name, p.Name), cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
 	w.Grants, w.With = cmp.Or(w.Grants, p.Grants), union(w.With, p.With)
 	w.NoDrills, w.Traces = w.NoDrills || p.NoDrills, cmp.Or(w.Traces, &p.Traces)
@@ -66,25 +66,27 @@ func (w Wish) or(p Plan) Wish {
 	return w
 }
 
-// InheritedShards are the numbers of shards of the restore that was begun here; nil: none was.
+// InheritedShards returns the shard counts of the unfinished restore, or nil.
 func (l Layout) InheritedShards() (map[string]int, error) {
 	p, err := l.inherited()
 	return p.Shards, err
 }
 
-// fitsBackup refuses hosts whose shards could not take the facts that are to be restored.
-func (h *Home) fitsBackup() error {
+// checkFitsBackup fails if the topology lacks a subsystem of the backup that is being restored, or has other shard
+// counts.
+func (h *Home) checkFitsBackup() error {
 	was, err := h.inherited()
 	for _, s := range was.With {
 		if !h.Topology.Runs(s) {
 			return problem.New(problem.Conflict, "the backup has "+s+", and the file does not ask for it", "write with: ["+s+"]")
 		}
 	}
-	return cmp.Or(err, was.restoresInto(h.Topology.Shards))
+	return cmp.Or(err, was.checkRestoreShards(h.Topology.Shards))
 }
 
-// restoresInto refuses other shards than those of an inherited plan: displays wait for their chains.
-func (p Plan) restoresInto(shards map[string]int) error {
+// checkRestoreShards fails if shards differs from an inherited plan. Displays would wait for origins that never
+// arrive.
+func (p Plan) checkRestoreShards(shards map[string]int) error {
 	for s, n := range p.Shards {
 		if is := max(1, shards[s]); is != n {
 			return problem.New(problem.Conflict, fmt.Sprintf("the backup is being restored into %d shards of %s, and the province would have %d", n, s, is),
@@ -94,7 +96,7 @@ func (p Plan) restoresInto(shards map[string]int) error {
 	return nil
 }
 
-// seedBytes is how much of a seed a parcel carries. The restore says what did not arrive.
+// seedBytes limits the seed files in a parcel. The restore reports the audit logs that were left out.
 const seedBytes = parcelBytes * 3 / 4
 
 // seed packs the floor, the records, and those audit logs of a host's processes that fit.

@@ -21,7 +21,7 @@ import (
 	"qianma/display/token"
 )
 
-// Host is one machine of a province that stands on several.
+// Host is one machine of a deployed province.
 type Host struct {
 	Name       string   `json:"name"`
 	Carrier    string   `json:"carrier"`
@@ -49,8 +49,7 @@ type Site struct {
 	Hosts        []Host
 }
 
-// Files of a province on several hosts, in the directory that it is run from; the
-// rest is as in a province of one machine.
+// Files in the control machine's data directory, in addition to the files of a single-machine province.
 func (l Layout) HostsFile() string          { return l.join("hosts.json") }
 func (l Layout) HostFolder(h string) string { return l.join("hosts", h) }
 func (l Layout) Operator() string           { return l.join("operator") }
@@ -63,14 +62,13 @@ func (l Layout) Control(h string) string    { return l.join("control", h) } // t
 func (l Layout) Program(name string) string { return l.join("programs", name) }
 func (l Layout) Builds() string             { return l.join("builds") }
 
-// OperatorName is who may command the supervisors of hosts, as certificates have it.
+// OperatorName is the certificate name that supervisors accept commands from.
 const OperatorName = "operator"
 
-// SupervisorName is a host's supervisor, as its certificate has it.
+// SupervisorName returns the certificate name of a host's supervisor.
 func SupervisorName(host string) string { return "host-" + host }
 
-// Hosts are the machines that the province of a directory stands on; none for a
-// province of one machine.
+// Hosts returns the hosts of a deployed province, or nil for a single-machine province.
 func (l Layout) Hosts() ([]Host, error) {
 	raw, err := os.ReadFile(l.HostsFile())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -86,8 +84,7 @@ func (l Layout) Hosts() ([]Host, error) {
 	return hosts, nil
 }
 
-// LockSite opens the directory that a province on several hosts is run from. No process
-// lives there. Nobody else can have it open.
+// LockSite creates and locks the control machine's data directory.
 func LockSite(dir string) (io.Closer, error) {
 	layout, err := Make(dir)
 	if err != nil {
@@ -101,8 +98,7 @@ func LockSite(dir string) (io.Closer, error) {
 	return lock, err
 }
 
-// DraftSite is what a directory would hold with a site in it, or why the site cannot be
-// there. It writes nothing: Commit does.
+// DraftSite validates a site against the directory, and returns the resulting Home. Nothing is written until Commit.
 func DraftSite(dir string, s Site) (*Home, error) {
 	if err := Layout(dir).RefuseClosed(); err != nil {
 		return nil, err
@@ -126,7 +122,7 @@ func DraftSite(dir string, s Site) (*Home, error) {
 	if err := h.keepsPersonKey(); err != nil {
 		return nil, err
 	}
-	if err := h.fitsBackup(); err != nil {
+	if err := h.checkFitsBackup(); err != nil {
 		return nil, err
 	}
 	if err := h.checkHTTPS(); err != nil {
@@ -148,8 +144,8 @@ func DraftSite(dir string, s Site) (*Home, error) {
 // SetHosts replaces the hosts of a drafted site.
 func (h *Home) SetHosts(hosts []Host) { h.site.Hosts = hosts }
 
-// checkHTTPS refuses a certificate for browsers that processes cannot load: those that run would
-// go on with the former one, and no other would start.
+// checkHTTPS rejects an HTTPS certificate that cannot be loaded. Running processes would keep the old certificate,
+// but no process could start.
 func (l Layout) checkHTTPS() error {
 	cert, key := filepath.Join(l.Secrets(), pki.HTTPSCert), filepath.Join(l.Secrets(), pki.HTTPSKey)
 	if _, err := os.Stat(cert); errors.Is(err, fs.ErrNotExist) {
@@ -195,12 +191,12 @@ func (h *Home) Commit() error {
 			return err
 		}
 	}
-	_, err := h.keeper().supervisors()
+	_, err := h.keeper().renewControlCertificates()
 	return err
 }
 
-// supervisors renews the certificates of the hosts' supervisors and of the operator.
-func (k Keeper) supervisors() (done []string, err error) {
+// renewControlCertificates renews the certificates of the hosts' supervisors and of the operator.
+func (k Keeper) renewControlCertificates() (done []string, err error) {
 	hosts, err := k.Layout.Hosts()
 	if len(hosts) == 0 || err != nil {
 		return nil, err
@@ -220,25 +216,23 @@ func (k Keeper) supervisors() (done []string, err error) {
 	return done, err
 }
 
-// OperatorFiles prove to hosts that it is the operator who asks.
+// OperatorFiles returns the operator's client certificate, key and CA.
 func (l Layout) OperatorFiles() pki.Files {
 	return pki.Files{CA: filepath.Join(l.CA(), "ca.pem"), Cert: filepath.Join(l.Operator(), OperatorName+".pem"), Key: filepath.Join(l.Operator(), OperatorName+".key")}
 }
 
-// SupervisorFiles are those that a host's supervisor shows.
+// SupervisorFiles returns a supervisor's server certificate, key and CA.
 func (l Layout) SupervisorFiles(host string) pki.Files {
 	dir, name := l.Control(host), SupervisorName(host)
 	return pki.Files{CA: filepath.Join(l.CA(), "ca.pem"), Cert: filepath.Join(dir, name+".pem"), Key: filepath.Join(dir, name+".key")}
 }
 
-// Pack writes all that a host needs into a directory, laid out as the host's own
-// data directory: the configuration and certificates of its processes, and of the
-// secrets those that its processes read. What is there and right is left alone, what
-// does not belong there is removed.
+// Pack writes a host's parcel into dir: the configuration, certificates and secrets that its processes need, laid
+// out like the host's data directory. Pack skips unchanged files, and removes obsolete files.
 func (h *Home) Pack(host Host, dir string) error {
 	p := &packer{dir: dir, packed: Manifest{}}
 	h.pack(p, host)
-	return errors.Join(p.err, p.sweep())
+	return errors.Join(p.err, p.removeObsolete())
 }
 
 // Manifest describes what Pack would write. Keys and certificates that Commit has yet to
@@ -277,8 +271,7 @@ func (h *Home) pack(p *packer, host Host) {
 	p.seed(h.Seed(), host)
 }
 
-// configAt is the configuration of a process that lives in another directory, on a
-// machine that it shares with a few others.
+// configAt returns a process's configuration for a host whose data directory is at.
 func (h *Home) configAt(at Layout, p topology.Process, files pki.Files) config {
 	there := *h
 	there.Layout = at
@@ -303,7 +296,7 @@ func (h *Home) configAt(at Layout, p topology.Process, files pki.Files) config {
 // the first rotation.
 var OldNames = seal.OldKeys("contact.key")
 
-// secretsOf are the files among the secrets that the processes of a host read.
+// secretsOf returns the names of the secret files that a host's processes read.
 func (h *Home) secretsOf(host Host) map[string]bool {
 	need := map[string]bool{access.IssuersFile: true}
 	for _, name := range host.Processes {
@@ -330,7 +323,7 @@ func (h *Home) secretsOf(host Host) map[string]bool {
 	return need
 }
 
-// packer writes a tree and remembers what belongs to it.
+// packer writes the files of a parcel, and records them in a manifest.
 type packer struct {
 	dir    string // empty: nothing is written
 	packed Manifest
@@ -369,9 +362,9 @@ func (p *packer) pair(f pki.Files, dir string) {
 	p.copy(filepath.Join(dir, filepath.Base(f.Key)), f.Key, 0o600)
 }
 
-// sweep removes what an earlier packing left: a host keeps no secret that it has no
-// use for.
-func (p *packer) sweep() error {
+// removeObsolete deletes the files that were not packed this time, so that a host keeps no secret that it does not
+// need.
+func (p *packer) removeObsolete() error {
 	return filepath.WalkDir(p.dir, func(path string, d fs.DirEntry, err error) error {
 		rel, _ := filepath.Rel(p.dir, path)
 		if _, packed := p.packed[rel]; err != nil || d.IsDir() || packed {

@@ -17,9 +17,9 @@ import (
 	"qianma/cluster/topology"
 )
 
-// Tenant is the data directory of one host of several, opened by the host's
-// supervisor. What was delivered lies in a parcel, from which each file is put in its
-// place: a process whose directory was deleted finds its configuration again.
+// Tenant is a host's data directory, opened by the host's supervisor. The files that `qianma apply` delivers, called
+// the parcel, are kept separately and copied into place. So a process whose directory was deleted gets its
+// configuration back.
 type Tenant struct {
 	Layout
 	Host     Host
@@ -29,7 +29,7 @@ type Tenant struct {
 	lock *os.File
 }
 
-// OpenTenant opens a host's data directory and puts what was delivered in its place.
+// OpenTenant locks a host's data directory, and installs the files of the parcel.
 func OpenTenant(dir string) (*Tenant, error) {
 	l, err := At(dir)
 	if err != nil {
@@ -39,7 +39,7 @@ func OpenTenant(dir string) (*Tenant, error) {
 	if t.lock, err = takeLock(l.Lock()); err != nil {
 		return nil, err
 	}
-	if err := t.settle(); err != nil {
+	if err := t.installParcel(); err != nil {
 		return nil, errors.Join(err, t.Close())
 	}
 	return t, nil
@@ -49,13 +49,13 @@ func undelivered(err error, dir string) error {
 	return problem.Wrap(err, problem.NotFound, "nothing was delivered to "+dir, "run install.sh of this host's folder, which qianma apply writes")
 }
 
-// Close lets another open the directory.
+// Close releases the lock.
 func (t *Tenant) Close() error { return t.lock.Close() }
 
-func (t *Tenant) settle() error {
+func (t *Tenant) installParcel() error {
 	var err error
 	if t.IsClosed() {
-		return t.reopen()
+		return t.loadClosed()
 	}
 	if t.Host, err = readHost(t.Layout.Parcel()); err != nil {
 		return undelivered(err, string(t.Layout))
@@ -63,7 +63,7 @@ func (t *Tenant) settle() error {
 	if t.Parcel, err = Digest(t.Layout.Parcel()); err != nil {
 		return err
 	}
-	if err := errors.Join(t.place(""), t.withdraw("secrets"), t.withdraw("control")); err != nil {
+	if err := errors.Join(t.installFiles(""), t.removeUndelivered("secrets"), t.removeUndelivered("control")); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(t.Logs(), 0o755); err != nil {
@@ -73,8 +73,8 @@ func (t *Tenant) settle() error {
 	return err
 }
 
-// place copies what lies below a path of the parcel to where it is read.
-func (t *Tenant) place(below string) error {
+// installFiles copies a subtree of the parcel into the data directory.
+func (t *Tenant) installFiles(below string) error {
 	from, err := filepath.EvalSymlinks(t.Layout.Parcel())
 	if err != nil {
 		return err
@@ -103,8 +103,8 @@ func (t *Tenant) place(below string) error {
 	})
 }
 
-// withdraw removes the keys in a directory that are delivered no more.
-func (t *Tenant) withdraw(dir string) error {
+// removeUndelivered deletes the files under dir that the parcel no longer contains.
+func (t *Tenant) removeUndelivered(dir string) error {
 	return filepath.WalkDir(t.join(dir), func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
@@ -120,12 +120,12 @@ func (t *Tenant) withdraw(dir string) error {
 	})
 }
 
-// Prepare makes what a process needs before it starts, and notes with what it does.
+// Prepare installs a process's files before it starts, and records their digest for Stale.
 func (t *Tenant) Prepare(p topology.Process, bin string) error {
 	if err := t.RefuseClosed(); err != nil {
 		return err
 	}
-	if err := t.place(filepath.Join(p.Carrier, p.Name)); err != nil {
+	if err := t.installFiles(filepath.Join(p.Carrier, p.Name)); err != nil {
 		return err
 	}
 	// A seed that was too large for the parcel is brought by hand.
@@ -138,15 +138,15 @@ func (t *Tenant) Prepare(p topology.Process, bin string) error {
 			return err
 		}
 	}
-	now, err := t.basis(p, t.Layout.Topology())
-	with, unread := os.ReadFile(t.Layout.Topology())
-	if err := errors.Join(err, unread); err != nil {
+	digest, err := t.startupDigest(p, t.Layout.Topology())
+	rawTopology, readErr := os.ReadFile(t.Layout.Topology())
+	if err := errors.Join(err, readErr); err != nil {
 		return err
 	}
-	return errors.Join(Replace(t.startedWith(p.Name), with, 0o600), Replace(t.started(p.Name), []byte(now+"\n"), 0o600))
+	return errors.Join(Replace(t.startedWith(p.Name), rawTopology, 0o600), Replace(t.started(p.Name), []byte(digest+"\n"), 0o600))
 }
 
-// Point has a process run another program from its next start on.
+// Point atomically sets the symlink to the program that a process runs at its next start.
 func (t *Tenant) Point(name, program string) error {
 	link := t.Program(name)
 	if err := os.MkdirAll(filepath.Dir(link), 0o700); err != nil {
@@ -164,8 +164,7 @@ func (t *Tenant) Point(name, program string) error {
 
 func (t *Tenant) started(name string) string { return t.Program(name) + ".started" }
 
-// Stale reports whether a process would start with other files than it did: another
-// program, configuration or list of processes.
+// Stale reports whether a process's program, configuration or topology has changed since it started.
 func (t *Tenant) Stale(p topology.Process) bool { return t.staleWith(p, t.Layout.Topology()) }
 
 func (t *Tenant) staleWith(p topology.Process, topologyFile string) bool {
@@ -174,14 +173,14 @@ func (t *Tenant) staleWith(p topology.Process, topologyFile string) bool {
 		return true
 	}
 	if _, err := os.Stat(t.Program(p.Name)); errors.Is(err, fs.ErrNotExist) {
-		return true // its installation was removed: Prepare gives it the one that is there
+		return true // the build was removed; Prepare falls back to the installed program
 	}
-	now, err := t.basis(p, topologyFile)
+	now, err := t.startupDigest(p, topologyFile)
 	return err == nil && strings.TrimSpace(string(was)) != now
 }
 
-// basis is a digest of what a process reads at its start.
-func (t *Tenant) basis(p topology.Process, topologyFile string) (string, error) {
+// startupDigest hashes a process's configuration and topology, and its program's size and modification time.
+func (t *Tenant) startupDigest(p topology.Process, topologyFile string) (string, error) {
 	program, err := os.Stat(t.Program(p.Name))
 	if err != nil {
 		return "", err
@@ -207,7 +206,7 @@ func readHost(dir string) (Host, error) {
 	return h, json.Unmarshal(raw, &h)
 }
 
-// Digest names the contents of a directory: two that are equal have one name.
+// Digest hashes the names and contents of all files under dir.
 func Digest(dir string) (string, error) {
 	dir, err := filepath.EvalSymlinks(dir)
 	if err != nil {
@@ -242,9 +241,8 @@ func Send(w io.Writer, dir string) error {
 	return t.Close()
 }
 
-// Receive takes in a parcel for the host of a data directory, which need not be there
-// yet. The parcel counts when it is whole, by its digest, and for this host and
-// province.
+// Receive unpacks a parcel into a host's data directory, which it creates if necessary. The parcel takes effect only
+// if it matches the digest and is meant for this host and province.
 func Receive(dir, digest string, r io.Reader) error {
 	l, err := Make(dir)
 	if err != nil {
@@ -253,26 +251,26 @@ func Receive(dir, digest string, r io.Reader) error {
 	if err := os.MkdirAll(l.join("parcels"), 0o700); err != nil {
 		return err
 	}
-	fresh, err := os.MkdirTemp(l.join("parcels"), "new-")
+	staging, err := os.MkdirTemp(l.join("parcels"), "new-")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(fresh)
-	err = unpack(fresh, tar.NewReader(io.LimitReader(r, parcelBytes)))
-	name, failed := Digest(fresh)
-	if err = errors.Join(err, failed); err != nil || name != digest {
+	defer os.RemoveAll(staging)
+	err = unpack(staging, tar.NewReader(io.LimitReader(r, parcelBytes)))
+	name, digestErr := Digest(staging)
+	if err = errors.Join(err, digestErr); err != nil || name != digest {
 		return problem.Wrap(err, problem.Malformed, "the delivery was cut short or is none", "deliver it again: qianma apply")
 	}
-	if err := l.suits(fresh); err != nil {
+	if err := l.validateParcel(staging); err != nil {
 		return err
 	}
-	return l.activateParcel(fresh, name)
+	return l.activateParcel(staging, name)
 }
 
 // activateParcel atomically points the parcel link at an unpacked directory, and removes older parcels.
-func (l Layout) activateParcel(fresh, name string) error {
+func (l Layout) activateParcel(staging, name string) error {
 	kept := l.join("parcels", name)
-	if err := os.Rename(fresh, kept); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := os.Rename(staging, kept); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	next := l.join("parcels", "next")
@@ -285,18 +283,18 @@ func (l Layout) activateParcel(fresh, name string) error {
 	if err := os.Rename(next, l.Parcel()); err != nil {
 		return err
 	}
-	return l.forget(name)
+	return l.removeOldParcels(name)
 }
 
-// suits refuses what was meant for another host or province: its processes would join
-// groups that know them elsewhere.
-func (l Layout) suits(fresh string) error {
-	now, err := readHost(fresh)
-	if err != nil || now.Name == "" {
+// validateParcel rejects a parcel for another host or province. Its processes would join raft groups that know them
+// at other addresses.
+func (l Layout) validateParcel(staging string) error {
+	incoming, err := readHost(staging)
+	if err != nil || incoming.Name == "" {
 		return problem.Wrap(err, problem.Malformed, "the delivery names no host", "deliver what qianma apply writes")
 	}
-	if was, err := readHost(l.Parcel()); err == nil && was.Name != now.Name {
-		return problem.New(problem.Conflict, "this is host "+was.Name+", and the delivery is for "+now.Name, "check the addresses in province.yaml")
+	if was, err := readHost(l.Parcel()); err == nil && was.Name != incoming.Name {
+		return problem.New(problem.Conflict, "this is host "+was.Name+", and the delivery is for "+incoming.Name, "check the addresses in province.yaml")
 	}
 	province := func(dir string) string {
 		t, err := topology.Load(filepath.Join(dir, "topology.json"))
@@ -305,26 +303,26 @@ func (l Layout) suits(fresh string) error {
 		}
 		return t.Province
 	}
-	if was, is := province(l.Parcel()), province(fresh); was != "" && was != is {
-		return problem.New(problem.Conflict, "host "+now.Name+" belongs to the province "+was+", not to "+is, "check the addresses in province.yaml")
+	if was, is := province(l.Parcel()), province(staging); was != "" && was != is {
+		return problem.New(problem.Conflict, "host "+incoming.Name+" belongs to the province "+was+", not to "+is, "check the addresses in province.yaml")
 	}
-	if err := l.keepsKeys(now, Layout(fresh)); err != nil {
+	if err := l.checkKeysKept(incoming, Layout(staging)); err != nil {
 		return err
 	}
-	return l.keepsNames(now)
+	return l.checkNamesKept(incoming)
 }
 
-// keepsNames refuses to run a subsystem under another number. The process with the data would
-// be stopped, and an empty one would take the name of another host's.
-func (l Layout) keepsNames(now Host) error {
-	was, err := readHost(l.Parcel())
-	if err != nil || was.Carrier != now.Carrier {
+// checkNamesKept rejects a parcel that renumbers a process. The process with the data would stop, and an empty
+// process would take a name that belongs to another host.
+func (l Layout) checkNamesKept(incoming Host) error {
+	current, err := readHost(l.Parcel())
+	if err != nil || current.Carrier != incoming.Carrier {
 		return nil
 	}
-	for _, old := range was.Processes {
-		for _, name := range now.Processes {
+	for _, old := range current.Processes {
+		for _, name := range incoming.Processes {
 			if name != old && SubsystemOf(name) == SubsystemOf(old) {
-				return problem.New(problem.Conflict, "host "+now.Name+" has the data of "+old+", and this delivery would start an empty "+name+" in its place",
+				return problem.New(problem.Conflict, "host "+incoming.Name+" has the data of "+old+", and this delivery would start an empty "+name+" in its place",
 					"in hosts.json of the data directory, give each host the processes that host.json in its folder names, and apply again; if this host had left the province, stop it and empty "+string(l))
 			}
 		}
@@ -332,11 +330,11 @@ func (l Layout) keepsNames(now Host) error {
 	return nil
 }
 
-// forget removes former parcels: they hold keys.
-func (l Layout) forget(but string) error {
+// removeOldParcels deletes all other parcels, because they contain keys.
+func (l Layout) removeOldParcels(current string) error {
 	all, err := os.ReadDir(l.join("parcels"))
 	for _, d := range all {
-		if d.Name() != but {
+		if d.Name() != current {
 			err = errors.Join(err, os.RemoveAll(l.join("parcels", d.Name())))
 		}
 	}

@@ -10,21 +10,18 @@ import (
 	"qianma/chaos/wire"
 )
 
-// WireName is the process that carries the line between the carriers' network
-// namespaces, where the kernel cannot harm packets itself.
+// WireName is the name of the process that forwards packets between the carriers' network namespaces, if the kernel
+// cannot inject packet faults itself.
 const WireName = "wire"
 
-// Wire is the file that says how the carriers' namespaces are tied together;
-// it is the configuration of the process that carries the line.
+// Wire is the path of the configuration of the namespaces and the forwarding process.
 func (l Layout) Wire() string { return l.join("wire.json") }
 
-// Wire is how the carriers' namespaces are tied together; nil when there are
-// none that are ours.
+// Wire returns that configuration, or nil without --links namespaces.
 func (h *Home) Wire() *wire.Config { return h.wire }
 
-// settle takes the namespaces that go with a block of ports: whoever holds the
-// one holds the other.
-func (h *Home) settle(first int) {
+// planNamespaces derives the namespaces from a port block, so that reserving the block also reserves them.
+func (h *Home) planNamespaces(first int) {
 	if h.Plan.Links != Namespaces {
 		return
 	}
@@ -36,9 +33,8 @@ func planWire(owner string, first int) *wire.Config {
 	return wire.Plan((first-portFirst)/blockSize, [2]string{Carriers[0], Carriers[1]}, owner, control)
 }
 
-// unused reports whether nobody listens on a block of ports. Ports in a
-// namespace that was made for us cannot be tried from here; what matters there
-// is that nobody lives in it.
+// unused reports whether a port block is free. Ports in a namespace cannot be probed from here, so with --links
+// namespaces it checks that the namespaces have no processes.
 func (h *Home) unused(first int) bool {
 	if h.Plan.Links == Namespaces {
 		return !planWire("", first).Busy(context.Background())
@@ -51,8 +47,8 @@ func (h *Home) unused(first int) bool {
 	return h.Plan.Links != Proxied || firstTaken("127.0.0.1", first, first+blockSize) == 0 // where links listen
 }
 
-// separate makes the namespaces. What is there from before is kept.
-func (h *Home) separate() error {
+// createNamespaces creates the namespaces, or reuses existing namespaces.
+func (h *Home) createNamespaces() error {
 	if h.wire == nil {
 		return nil
 	}
@@ -84,8 +80,7 @@ func (h *Home) NetNS(carrier string) string {
 	return h.Plan.NetNS[carrier]
 }
 
-// Dismantle takes the namespaces of a province away in which nothing runs any
-// more.
+// Dismantle removes a province's network namespaces, unless processes still run in them.
 func Dismantle(l Layout) error {
 	c, err := wire.Load(l.Wire())
 	if errors.Is(err, os.ErrNotExist) {
