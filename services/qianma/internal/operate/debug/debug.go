@@ -1,7 +1,5 @@
-// Package debug gathers in one file what somebody needs who looks for a fault from
-// elsewhere: `qianma debug`. It promises that the file holds no person's data: no
-// secret is read, and document numbers, telephone numbers and pseudonyms are taken out
-// of whatever is, should one have got there.
+// Package debug implements `qianma debug`, which writes a support bundle. The bundle contains no personal data: no
+// secret is read, and document numbers, telephone numbers and pseudonyms are redacted from every file.
 package debug
 
 import (
@@ -48,8 +46,8 @@ func (c *Command) Run(ctx context.Context, out *term.Output) (err error) {
 	defer func() { err = errors.Join(err, f.Close()) }()
 	z := gzip.NewWriter(f)
 	b := &bundle{t: tar.NewWriter(z), http: p.Client(nil)}
-	b.http.Timeout = askMax
-	b.province(ctx, p)
+	b.http.Timeout = requestTimeout
+	b.addProvince(ctx, p)
 	if err := errors.Join(b.err, b.t.Close(), z.Close()); err != nil {
 		return err
 	}
@@ -57,25 +55,25 @@ func (c *Command) Run(ctx context.Context, out *term.Output) (err error) {
 	return nil
 }
 
-// Bounds of what is taken of one process.
+// Limits on each request to a process.
 const (
-	askMax  = 5 * time.Second
-	pageMax = 4 << 20
+	requestTimeout   = 5 * time.Second
+	maxResponseBytes = 4 << 20
 )
 
 type bundle struct {
 	t     *tar.Writer
 	http  *http.Client
 	files int
-	err   error // the first that kept the file from being written
+	err   error // once set, no more files are written
 }
 
-func (b *bundle) province(ctx context.Context, p *province.Province) {
+func (b *bundle) addProvince(ctx context.Context, p *province.Province) {
 	r := status.Gather(ctx, p)
-	b.json("status.json", r)
+	b.addJSON("status.json", r)
 	for _, process := range r.Processes {
 		for page, path := range map[string]string{"metrics.txt": "/metrics", "ready.txt": "/readyz?verbose"} {
-			b.add("processes/"+process.Name+"/"+page, b.page(ctx, process.URL+path))
+			b.add("processes/"+process.Name+"/"+page, b.fetch(ctx, process.URL+path))
 		}
 	}
 	if p.Data == "" {
@@ -86,16 +84,16 @@ func (b *bundle) province(ctx context.Context, p *province.Province) {
 	if err != nil {
 		return // endpoints of a province that is elsewhere
 	}
-	b.json("topology.json", t)
+	b.addJSON("topology.json", t)
 	if plan, err := l.ReadPlan(); err == nil {
-		b.json("province.json", plan)
+		b.addJSON("province.json", plan)
 	}
 	hosts, err := fleet.Open(l)
 	if err != nil || hosts == nil {
 		b.addLocal(ctx, l, t)
 		return
 	}
-	b.file("hosts.json", l.HostsFile())
+	b.addFile("hosts.json", l.HostsFile())
 	for _, h := range hosts.Hosts {
 		b.addHost(ctx, l, t, h, hosts.Host(h.Name))
 	}
@@ -103,11 +101,11 @@ func (b *bundle) province(ctx context.Context, p *province.Province) {
 
 // addLocal adds the files of a province that runs on this machine.
 func (b *bundle) addLocal(ctx context.Context, l province.Layout, t *topology.Topology) {
-	b.json("doctor.json", doctor.Look(l, t.Processes))
+	b.addJSON("doctor.json", doctor.Look(l, t.Processes))
 	for _, proc := range t.Processes {
 		b.add("logs/"+proc.Name+".log", control.Tail(l.Log(proc)))
-		b.file("processes/"+proc.Name+"/config.json", l.Config(proc))
-		b.add("processes/"+proc.Name+"/goroutines.txt", b.page(ctx, proc.Base()+"/debug/pprof/goroutine?debug=1"))
+		b.addFile("processes/"+proc.Name+"/config.json", l.Config(proc))
+		b.add("processes/"+proc.Name+"/goroutines.txt", b.fetch(ctx, proc.Base()+"/debug/pprof/goroutine?debug=1"))
 	}
 	b.add("logs/supervisor.log", control.Tail(l.SupervisorLog()))
 }
@@ -116,14 +114,14 @@ func (b *bundle) addLocal(ctx context.Context, l province.Layout, t *topology.To
 func (b *bundle) addHost(ctx context.Context, l province.Layout, t *topology.Topology, h province.Host, supervisor *control.Client) {
 	for _, name := range h.Processes {
 		proc, _ := t.Find(name)
-		b.file("processes/"+name+"/config.json", province.Layout(filepath.Join(l.HostFolder(h.Name), "parcel")).Config(proc))
+		b.addFile("processes/"+name+"/config.json", province.Layout(filepath.Join(l.HostFolder(h.Name), "parcel")).Config(proc))
 	}
 	found, err := supervisor.Doctor(ctx)
 	if err != nil {
 		b.add("hosts/"+h.Name+"/silent.txt", err.Error())
 		return
 	}
-	b.json("hosts/"+h.Name+"/doctor.json", found)
+	b.addJSON("hosts/"+h.Name+"/doctor.json", found)
 	for _, name := range append([]string{"supervisor"}, h.Processes...) {
 		text, err := supervisor.Log(ctx, name)
 		if err != nil {
@@ -133,17 +131,17 @@ func (b *bundle) addHost(ctx context.Context, l province.Layout, t *topology.Top
 	}
 }
 
-// page is what a process answers, or why it does not.
-func (b *bundle) page(ctx context.Context, url string) string {
+// fetch returns the response body, or the text of the error.
+func (b *bundle) fetch(ctx context.Context, url string) string {
 	res, err := client.Send(ctx, b.http, url, client.Request{})
 	if res == nil {
 		return fmt.Sprintf("%v (%v)", err, errors.Unwrap(err))
 	}
-	return string(res.Body[:min(len(res.Body), pageMax)])
+	return string(res.Body[:min(len(res.Body), maxResponseBytes)])
 }
 
-// file adds one of this machine, or why it cannot be read.
-func (b *bundle) file(name, path string) {
+// addFile adds a local file, or the text of the error.
+func (b *bundle) addFile(name, path string) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		raw = []byte(err.Error())
@@ -151,7 +149,7 @@ func (b *bundle) file(name, path string) {
 	b.add(name, string(raw))
 }
 
-func (b *bundle) json(name string, v any) {
+func (b *bundle) addJSON(name string, v any) {
 	raw, err := json.MarshalIndent(v, "", "  ")
 	b.err = errors.Join(b.err, err)
 	b.add(name, string(raw))
@@ -169,25 +167,24 @@ func (b *bundle) add(name, text string) {
 	}
 }
 
-// personal is what names a person: documents of every kind that the platform reads
-// (residents, permits, passports), telephones, and pseudonyms.
+// personal matches identity documents of all supported kinds, telephone numbers and pseudonyms.
 var personal = regexp.MustCompile(`(?i)\b(?:[1-9]\d{5}(?:19|20)\d{9}[\dX]|[1-9]\d{14}|1[3-9]\d{9}|[HMCEDGPS][A-Z]?\d{7,10}|\d{8}[A-Z]?\([\dA-Z]\)|p_[a-z2-7]{20,})\b`)
 
-// measure is a number with a point that is the value of a metric or the bound of a bucket.
-var measure = regexp.MustCompile(`(?m)(?:\ble="|\} |^[a-z_]+ )-?\d{1,10}\.\d+`)
+// metricValue matches a decimal number that is a metric's value or a histogram bucket's bound.
+var metricValue = regexp.MustCompile(`(?m)(?:\ble="|\} |^[a-z_]+ )-?\d{1,10}\.\d+`)
 
-// Clean takes out of a text what names a person, and the credentials in URLs. The digits behind
-// the point of a measure name nobody.
+// Clean redacts personal identifiers, and credentials in URLs. It keeps the fractional digits of metric values,
+// which can look like identifiers.
 func Clean(text string) string {
 	text = province.Redact(text)
 	var out strings.Builder
 	at := 0
-	for _, found := range measure.FindAllStringIndex(text, -1) {
+	for _, found := range metricValue.FindAllStringIndex(text, -1) {
 		point := strings.LastIndexByte(text[:found[1]], '.')
-		out.WriteString(personal.ReplaceAllString(text[at:point], takenOut) + text[point:found[1]])
+		out.WriteString(personal.ReplaceAllString(text[at:point], redacted) + text[point:found[1]])
 		at = found[1]
 	}
-	return out.String() + personal.ReplaceAllString(text[at:], takenOut)
+	return out.String() + personal.ReplaceAllString(text[at:], redacted)
 }
 
-const takenOut = "(taken out)"
+const redacted = "(taken out)"

@@ -24,32 +24,32 @@ type sample struct {
 	Size int64     `json:"size,omitempty"` // release 0.2 notes none
 }
 
-// Bounds of what is remembered, and of when a full disk is near.
+// Limits on the history of samples, and thresholds for the forecast.
 const (
 	samplesMax = 800       // more than a week
-	apart      = time.Hour // the least time from which a trend is read
+	trendMin   = time.Hour // the least time from which a trend is read
 	day        = 24 * time.Hour
 	soonDays   = 14
 	farDays    = 3650
 )
 
-// Watch notes each hour how full the disks are, until ctx ends, so that the first look finds a trend.
+// Watch samples disk usage every hour until ctx ends, so that the first `qianma doctor` can show a trend.
 func Watch(ctx context.Context, l province.Layout, processes []topology.Process) {
 	watch(ctx, l, processes, usageOf)
 }
 
 func watch(ctx context.Context, l province.Layout, processes []topology.Process, measure func(string) usage) {
-	for hourly := time.Tick(apart); ; {
+	for hourly := time.Tick(trendMin); ; {
 		select {
 		case now := <-hourly:
-			disks(l, processes, now, measure)
+			checkDisks(l, processes, now, measure)
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// usage is that of the file system of a directory.
+// usage describes the file system that holds a directory.
 type usage struct {
 	exists     bool
 	device     uint64
@@ -64,15 +64,15 @@ func usageOf(dir string) usage {
 	return usage{exists, st.Dev, int64(fs.Bavail) * fs.Bsize, int64(fs.Blocks-fs.Bfree+fs.Bavail) * fs.Bsize, err}
 }
 
-// disks examines the disk of the data directory, and each other one that a process lives on.
-func disks(l province.Layout, processes []topology.Process, now time.Time, measure func(string) usage) []control.Finding {
+// checkDisks checks the data directory's disk, and every other disk that holds a process's directory.
+func checkDisks(l province.Layout, processes []topology.Process, now time.Time, measure func(string) usage) []control.Finding {
 	first := measure(string(l))
-	out := disk(first, filepath.Join(string(l), "doctor.json"), now)
+	out := checkDisk(first, filepath.Join(string(l), "doctor.json"), now)
 	examined := map[uint64]bool{first.device: true}
 	for _, p := range processes {
 		if u := measure(l.Process(p)); u.exists && !examined[u.device] {
 			examined[u.device] = true
-			for _, f := range disk(u, filepath.Join(string(l), "doctor-"+p.Name+".json"), now) {
+			for _, f := range checkDisk(u, filepath.Join(string(l), "doctor-"+p.Name+".json"), now) {
 				f.What = "that of " + p.Name + ": " + f.What
 				out = append(out, f)
 			}
@@ -81,7 +81,7 @@ func disks(l province.Layout, processes []topology.Process, now time.Time, measu
 	return out
 }
 
-func disk(u usage, notes string, now time.Time) []control.Finding {
+func checkDisk(u usage, historyFile string, now time.Time) []control.Finding {
 	if u.err != nil {
 		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+u.err.Error(), "check the mount")}
 	}
@@ -94,48 +94,49 @@ func disk(u usage, notes string, now time.Time) []control.Finding {
 		f.Level, f.Fix = control.Note, "give the host a larger disk"
 	}
 	s := sample{now, free, size}
-	return []control.Finding{f, trend(remember(notes, s), s)}
+	return []control.Finding{f, trend(recordSample(historyFile, s), s)}
 }
 
-// remember adds a sample to those of before, and returns them. Those of a clock that was ahead are dropped.
-func remember(path string, s sample) []sample {
+// recordSample appends s to the history file, at most every 15 minutes, and returns the earlier samples. It drops
+// samples dated after s, which come from a wrong clock.
+func recordSample(path string, s sample) []sample {
 	var all []sample
 	if raw, err := os.ReadFile(path); err == nil && json.Unmarshal(raw, &all) != nil {
-		all = nil // what cannot be read is begun anew
+		all = nil // restart a corrupt history
 	}
 	all = slices.DeleteFunc(all, func(old sample) bool { return old.At.After(s.At) })
-	if n := len(all); n == 0 || s.At.Sub(all[n-1].At) >= apart/4 {
+	if n := len(all); n == 0 || s.At.Sub(all[n-1].At) >= trendMin/4 {
 		next := append(slices.Clone(all), s)
 		if raw, err := json.Marshal(next[max(0, len(next)-samplesMax):]); err == nil {
-			_ = province.Replace(path, raw, 0o600) // a full disk is told of anyway
+			_ = province.Replace(path, raw, 0o600) // a full disk is reported anyway
 		}
 	}
 	return all
 }
 
-// growth is the bytes a day since the disk was emptiest in a period, so that a clean-up hides nothing.
-// Without a sample in that period it goes by the last one before.
-func growth(was []sample, now sample, period time.Duration) (daily float64, over time.Duration) {
+// growth returns the bytes per day since the lowest usage in the period, so that a clean-up does not hide growth. If
+// the period has no sample, it uses the last earlier sample.
+func growth(history []sample, now sample, period time.Duration) (daily float64, over time.Duration) {
 	used := func(s sample) int64 { return cmp.Or(s.Size, now.Size) - s.Free }
-	from := was[0]
-	for _, s := range was {
-		oldEnough := now.At.Sub(s.At) >= apart
-		baselineTooOld := now.At.Sub(from.At) >= period+apart
-		if oldEnough && (baselineTooOld || used(s) < used(from)) {
-			from = s
+	baseline := history[0]
+	for _, s := range history {
+		oldEnough := now.At.Sub(s.At) >= trendMin
+		baselineTooOld := now.At.Sub(baseline.At) >= period+trendMin
+		if oldEnough && (baselineTooOld || used(s) < used(baseline)) {
+			baseline = s
 		}
 	}
-	over = now.At.Sub(from.At)
-	return float64(used(now)-used(from)) * 24 / over.Hours(), over
+	over = now.At.Sub(baseline.At)
+	return float64(used(now)-used(baseline)) * 24 / over.Hours(), over
 }
 
-// trend says when the disk will be full if it goes on as in the last week, or the last day if that is sooner.
-func trend(was []sample, now sample) control.Finding {
-	if len(was) == 0 || now.At.Sub(was[0].At) < apart {
+// trend forecasts when the disk will be full, from the last week's or the last day's growth, whichever is faster.
+func trend(history []sample, now sample) control.Finding {
+	if len(history) == 0 || now.At.Sub(history[0].At) < trendMin {
 		return finding("disk", control.Note, "cannot tell yet when it will be full: its growth was measured for less than an hour", "ask again tomorrow")
 	}
-	daily, over := growth(was, now, 7*day)
-	if lately, since := growth(was, now, day); lately > daily {
+	daily, over := growth(history, now, 7*day)
+	if lately, since := growth(history, now, day); lately > daily {
 		daily, over = lately, since
 	}
 	f := finding("disk", control.Fine, "", "")

@@ -48,8 +48,8 @@ func TestNotesAreRead(t *testing.T) {
 	if err := os.WriteFile(path, []byte(notes), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	remember(path, sample{noon, 7, 20})
-	if got := remember(path, sample{At: noon}); len(got) != 3 || got[0].Free != 9 || got[1].Size != 20 || got[2].Free != 7 {
+	recordSample(path, sample{noon, 7, 20})
+	if got := recordSample(path, sample{At: noon}); len(got) != 3 || got[0].Free != 9 || got[1].Size != 20 || got[2].Free != 7 {
 		t.Errorf("%+v", got)
 	}
 }
@@ -68,7 +68,7 @@ func TestEachDiskHasItsOwnTrend(t *testing.T) {
 		if err := os.MkdirAll(l.Process(all[0]), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		got := disks(l, all, time.Now(), steady)
+		got := checkDisks(l, all, time.Now(), steady)
 		if len(got) != 4 || !strings.Contains(got[1].What, "the last 2 h") || !strings.HasPrefix(got[3].What, "that of a: cannot tell yet") {
 			t.Errorf("%+v", got)
 		}

@@ -1,6 +1,5 @@
-// Package doctor looks at a machine as a province needs it: disk, clock, ports,
-// certificates, limits. Each finding says what to do. It changes nothing but files of
-// its own, where it notes how full each disk was, to tell when it will be full.
+// Package doctor checks a machine's disks, clock, ports, certificates and limits, and suggests a fix for each
+// problem. It only writes its own files, which hold the history of disk usage.
 package doctor
 
 import (
@@ -34,10 +33,10 @@ type Command struct {
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
-// ill is the exit code of a machine that has something bad.
-type ill struct{}
+// unhealthyError makes the command fail if a finding is control.Bad.
+type unhealthyError struct{}
 
-func (ill) Error() string { return "there is something to fix" }
+func (unhealthyError) Error() string { return "there is something to fix" }
 
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
@@ -63,7 +62,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 			found[h.Name] = checkHost(ctx, f.Host(h.Name))
 		}
 	}
-	found[""] = append(found[""], whole(ctx, l)...)
+	found[""] = append(found[""], checkProvince(ctx, l)...)
 	addRetention(ctx, l, found)
 	return c.show(out, order, found)
 }
@@ -76,14 +75,13 @@ func checkHost(ctx context.Context, supervisor *control.Client) []control.Findin
 		return []control.Finding{finding("host", control.Bad, p.Message, p.Fix)}
 	}
 	if host, err := supervisor.Host(ctx); err == nil {
-		findings = append(findings, apartFrom(time.Until(host.Time))...)
+		findings = append(findings, checkClockOffset(time.Until(host.Time))...)
 	}
 	return findings
 }
 
-// whole has the processes say whether they have the province's facts, and whether they reach a
-// NATS and etcd that are not the province's.
-func whole(ctx context.Context, l province.Layout) (out []control.Finding) {
+// checkProvince reports missing facts, degraded shards, and unreachable external NATS or etcd servers.
+func checkProvince(ctx context.Context, l province.Layout) (out []control.Finding) {
 	p, err := province.Find(string(l))
 	if err != nil {
 		return nil
@@ -92,7 +90,7 @@ func whole(ctx context.Context, l province.Layout) (out []control.Finding) {
 	if what, fix := r.Incomplete(); what != "" {
 		out = append(out, finding("facts", control.Bad, what, fix))
 	}
-	out = append(out, shards(r)...)
+	out = append(out, checkShards(r)...)
 	if plan, err := l.ReadPlan(); err != nil || len(plan.NATS) == 0 {
 		return out
 	}
@@ -102,8 +100,8 @@ func whole(ctx context.Context, l province.Layout) (out []control.Finding) {
 	return out
 }
 
-// shards finds the placed shards that have no majority, have lost a replica, or are moving.
-func shards(r status.Report) (out []control.Finding) {
+// checkShards finds the placed shards that have no majority, have lost a replica, or are moving.
+func checkShards(r status.Report) (out []control.Finding) {
 	placed := 0
 	for _, g := range r.Groups {
 		if !g.Placed {
@@ -112,7 +110,7 @@ func shards(r status.Report) (out []control.Finding) {
 		voters := strings.Join(g.Voters, ", ")
 		placed++
 		switch {
-		case g.Spare() < 0: // none serves without a leader, so a count would call those that run lost
+		case g.Spare() < 0: // without a leader no replica serves, so a count would be misleading
 			out = append(out, finding("shards", control.Bad, g.String()+" has no majority among "+voters+", and takes no uploads", "start those that are down"))
 		case len(g.Serving) < len(g.Voters):
 			serve := fmt.Sprintf("%s has %d of its replicas %s", &g, len(g.Serving), voters)
@@ -141,7 +139,7 @@ func (c *Command) show(out *term.Output, order []string, found map[string][]cont
 	for _, host := range order {
 		for _, f := range found[host] {
 			if f.Level == control.Bad {
-				err = ill{}
+				err = unhealthyError{}
 			}
 			all = append(all, row{host, f})
 			rows = append(rows, []string{host, f.Check, out.Paint(tones[f.Level], f.Level), strings.TrimSuffix(f.What+"; "+f.Fix, "; ")})
@@ -154,20 +152,20 @@ func (c *Command) show(out *term.Output, order []string, found map[string][]cont
 	return err
 }
 
-// Look examines this machine for the processes that live below a directory.
+// Look runs all checks of this machine, for the given processes.
 func Look(l province.Layout, processes []topology.Process) []control.Finding {
-	out := disks(l, processes, time.Now(), usageOf)
-	out = append(out, syncs(string(l)), clock(), kernel(), files(), pages(), lent(processes))
-	out = append(out, ports(processes)...)
-	return append(out, certificates(l, processes, time.Now()), secrets(l))
+	out := checkDisks(l, processes, time.Now(), usageOf)
+	out = append(out, checkFsync(string(l)), checkClock(), checkKernel(), checkFileLimit(), checkHugePages(), checkEphemeralRange(processes))
+	out = append(out, checkPorts(processes)...)
+	return append(out, checkCertificates(l, processes, time.Now()), checkSecrets(l))
 }
 
 func finding(check, level, what, fix string) control.Finding {
 	return control.Finding{Check: check, Level: level, What: what, Fix: fix}
 }
 
-// syncs writes and syncs a few times, as each acknowledgement does.
-func syncs(dir string) control.Finding {
+// checkFsync measures the latency of fsync, which every acknowledged write waits for.
+func checkFsync(dir string) control.Finding {
 	const times = 20
 	f, err := os.CreateTemp(dir, ".doctor-")
 	if err != nil {
@@ -194,7 +192,7 @@ func syncs(dir string) control.Finding {
 	return out
 }
 
-func clock() control.Finding {
+func checkClock() control.Finding {
 	var t unix.Timex
 	if _, err := unix.Adjtimex(&t); err != nil {
 		return finding("clock", control.Note, "the kernel does not say whether it is kept in time", "")
@@ -205,9 +203,9 @@ func clock() control.Finding {
 	return finding("clock", control.Fine, "kept in time", "")
 }
 
-// apartFrom says how far a host's clock is from that of the machine which asks; nothing where
-// it is near. From a minute on `qianma apply` changes nothing there.
-func apartFrom(off time.Duration) []control.Finding {
+// checkClockOffset reports an offset of five seconds or more between a host's clock and ours. `qianma apply` refuses
+// a host that is over a minute off.
+func checkClockOffset(off time.Duration) []control.Finding {
 	switch {
 	case off.Abs() < 5*time.Second:
 		return nil
@@ -217,8 +215,8 @@ func apartFrom(off time.Duration) []control.Finding {
 	return []control.Finding{finding("clock", control.Bad, off.Abs().Round(time.Second).String()+" off this machine's", "put it right: timedatectl set-ntp true")}
 }
 
-// kernel is a note before Linux 4.19, the oldest that the manual names.
-func kernel() control.Finding {
+// checkKernel warns about Linux before 4.19, the oldest supported version.
+func checkKernel() control.Finding {
 	raw, _ := os.ReadFile("/proc/sys/kernel/osrelease")
 	release := strings.TrimSpace(string(raw))
 	var major, minor int
@@ -228,7 +226,7 @@ func kernel() control.Finding {
 	return finding("kernel", control.Fine, "Linux "+release, "")
 }
 
-func files() control.Finding {
+func checkFileLimit() control.Finding {
 	var r syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &r); err != nil || r.Cur >= 65536 {
 		return finding("files", control.Fine, fmt.Sprintf("%d may be open at once", r.Cur), "")
@@ -236,7 +234,7 @@ func files() control.Finding {
 	return finding("files", control.Note, fmt.Sprintf("only %d may be open at once", r.Cur), "raise LimitNOFILE of the service, or ulimit -n, to 65536 or more")
 }
 
-func pages() control.Finding {
+func checkHugePages() control.Finding {
 	raw, err := os.ReadFile("/sys/kernel/mm/transparent_hugepage/enabled")
 	if err != nil || strings.Contains(string(raw), "[never]") {
 		return finding("huge pages", control.Note, "off: uploads cost more processor time", "echo madvise > /sys/kernel/mm/transparent_hugepage/enabled")
@@ -244,8 +242,8 @@ func pages() control.Finding {
 	return finding("huge pages", control.Fine, "offered on request", "")
 }
 
-// lent looks whether the kernel lends our ports to outgoing connections.
-func lent(processes []topology.Process) control.Finding {
+// checkEphemeralRange warns if a process's port lies in the kernel's range for outgoing connections.
+func checkEphemeralRange(processes []topology.Process) control.Finding {
 	raw, _ := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range")
 	low, high := 0, 0
 	if _, err := fmt.Sscan(string(raw), &low, &high); err != nil {
@@ -260,14 +258,14 @@ func lent(processes []topology.Process) control.Finding {
 	return finding("ports", control.Fine, "none is lent to others", "")
 }
 
-// ports finds out who has the port of a process that does not answer there.
-func ports(processes []topology.Process) (out []control.Finding) {
+// checkPorts reports HTTP addresses that another program uses, or that do not belong to this machine.
+func checkPorts(processes []topology.Process) (out []control.Finding) {
 	for _, p := range processes {
 		l, err := net.Listen("tcp", p.HTTP)
 		switch {
 		case err == nil:
 			l.Close() // the process is down: its supervisor says why
-		case errors.Is(err, syscall.EADDRINUSE) && !ours(p):
+		case errors.Is(err, syscall.EADDRINUSE) && !speaksHTTP(p):
 			out = append(out, finding("ports", control.Bad, p.HTTP+" of "+p.Name+" is taken by another program", "stop that program, or give the host another port in province.yaml"))
 		case !errors.Is(err, syscall.EADDRINUSE):
 			out = append(out, finding("ports", control.Bad, p.HTTP+" of "+p.Name+" is no address of this machine", "check the host's address in province.yaml"))
@@ -276,8 +274,8 @@ func ports(processes []topology.Process) (out []control.Finding) {
 	return out
 }
 
-// ours reports whether the process itself answers at its port.
-func ours(p topology.Process) bool {
+// speaksHTTP reports whether an HTTP server, presumably the process itself, responds at the process's port.
+func speaksHTTP(p topology.Process) bool {
 	c, err := net.DialTimeout("tcp", p.HTTP, time.Second)
 	if err != nil {
 		return false
@@ -290,10 +288,10 @@ func ours(p topology.Process) bool {
 	return strings.HasPrefix(string(head[:n]), "HTTP/1.")
 }
 
-// late is when a certificate should have been renewed long ago.
-const late = 60 * 24 * time.Hour
+// renewalOverdue is the remaining lifetime at which a certificate should long have been renewed.
+const renewalOverdue = 60 * 24 * time.Hour
 
-func certificates(l province.Layout, processes []topology.Process, now time.Time) control.Finding {
+func checkCertificates(l province.Layout, processes []topology.Process, now time.Time) control.Finding {
 	first, whose := time.Time{}, ""
 	for _, p := range processes {
 		at, err := pki.Expiry(pki.Files{Cert: filepath.Join(l.Process(p), "tls", p.Name+".pem")})
@@ -304,14 +302,14 @@ func certificates(l province.Layout, processes []topology.Process, now time.Time
 	switch {
 	case whose == "":
 		return finding("certificates", control.Note, "there are none here", "")
-	case first.Sub(now) < late:
+	case first.Sub(now) < renewalOverdue:
 		return finding("certificates", control.Bad, fmt.Sprintf("that of %s ends in %d days", whose, int(first.Sub(now).Hours()/24)), "qianma renew; with several hosts then qianma apply")
 	}
 	return finding("certificates", control.Fine, fmt.Sprintf("the first ends in %d days", int(first.Sub(now).Hours()/24)), "")
 }
 
-// secrets looks whether others on the machine may read them.
-func secrets(l province.Layout) control.Finding {
+// checkSecrets reports if other users have access to the secrets directory.
+func checkSecrets(l province.Layout) control.Finding {
 	info, err := os.Stat(l.Secrets())
 	if err == nil && info.Mode().Perm()&0o077 != 0 {
 		return finding("secrets", control.Bad, "others on this machine may read "+l.Secrets(), "chmod 700 "+l.Secrets())

@@ -24,7 +24,7 @@ func of(all []control.Finding, check string) (out []control.Finding) {
 
 func TestAClockThatIsApart(t *testing.T) {
 	for off, want := range map[time.Duration]string{time.Second: "", -20 * time.Second: control.Note, 5 * time.Minute: control.Bad, -5 * time.Minute: control.Bad} {
-		got := apartFrom(off)
+		got := checkClockOffset(off)
 		if want == "" && got != nil || want != "" && (len(got) != 1 || got[0].Level != want || strings.Contains(got[0].What, "-")) {
 			t.Errorf("%s off: %+v", off, got)
 		}
@@ -33,7 +33,7 @@ func TestAClockThatIsApart(t *testing.T) {
 
 func TestAShardWithoutAMajorityIsNotSaidToHaveNoReplica(t *testing.T) {
 	g := status.Group{Carrier: "unicom", Subsystem: "nucleic", Shard: 1, Placed: true, Voters: []string{"a", "b", "c"}}
-	got := shards(status.Report{Groups: []status.Group{g}})
+	got := checkShards(status.Report{Groups: []status.Group{g}})
 	if len(got) != 1 || got[0].Level != control.Bad || !strings.Contains(got[0].What, "shard 1 of nucleic at unicom has no majority among a, b, c") {
 		t.Errorf("found %+v", got)
 	}

@@ -13,11 +13,11 @@ import (
 
 const (
 	policyWait = 3 * time.Second
-	// sweptDays is how long after their period tests have left a disk.
+	// sweptDays is how long expired tests may remain on a disk.
 	sweptDays = 4
 )
 
-// addRetention adds what the policy means for the disks. A province that does not answer adds nothing.
+// addRetention adds findings on how the retention policy limits disk growth, if the province responds.
 func addRetention(ctx context.Context, l province.Layout, found map[string][]control.Finding) {
 	p, err := province.Find(string(l))
 	if err != nil {
@@ -45,13 +45,14 @@ func applyPolicy(k *officer.Keeping, now time.Time, found map[string][]control.F
 		add(control.Fine, fmt.Sprintf("tests are kept for %d days: at a steady rate they take no more room after %s", days, level.Format(time.DateOnly)), "")
 		for _, findings := range found {
 			for i := range findings {
-				qualify(&findings[i], level)
+				annotateForecast(&findings[i], level)
 			}
 		}
 	}
 }
 
-// plateau is the period of tests, and by when as many go each day as come; 0: they are kept.
+// plateau returns the retention period of tests, and the date from which as many tests expire as arrive. days is 0
+// if tests never expire.
 func plateau(k *officer.Keeping) (days int, level time.Time) {
 	for _, c := range k.Classes {
 		if c.Class == "tests" {
@@ -66,8 +67,9 @@ func plateau(k *officer.Keeping) (days int, level time.Time) {
 	return days, level.AddDate(0, 0, days+sweptDays)
 }
 
-// qualify says whether a disk fills before tests level off. A warning stays: it may be other data that grows.
-func qualify(f *control.Finding, level time.Time) {
+// annotateForecast adds whether the disk fills up before the plateau. It never removes a warning, because other data
+// may be growing.
+func annotateForecast(f *control.Finding, level time.Time) {
 	switch {
 	case f.Full.IsZero():
 	case f.Full.After(level):

@@ -28,7 +28,7 @@ type Command struct {
 	Deep   bool          `help:"Also read every store in full: recompute its hashes, and compare its facts and rows."`
 }
 
-// ErrNotEqual is the verdict as an exit code.
+// ErrNotEqual makes the command fail when replicas differ.
 var ErrNotEqual = errors.New("not equal")
 
 // Run prints the verdict; it fails with ErrNotEqual when replicas differ.
@@ -46,7 +46,7 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 	}
 	r := settle(ctx, p.Client(nil), holders(p), c.Wait)
 	if p.Data != "" && r.Equal {
-		if r.Missing, err = missing(province.Layout(p.Data), r); err != nil {
+		if r.Missing, err = missingOrigins(province.Layout(p.Data), r); err != nil {
 			return err
 		}
 	}
@@ -61,7 +61,7 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 		enc.SetIndent("", "  ")
 		err = enc.Encode(r)
 	} else {
-		err = print(out, r)
+		err = printReport(out, r)
 	}
 	if err == nil && !r.Equal {
 		return ErrNotEqual
@@ -88,8 +88,9 @@ func (c *Command) deep(ctx context.Context, deadline time.Time) (*Deep, error) {
 	return d, ctx.Err()
 }
 
-// missing are the origins of which the province has had more facts, or a restore is to bring more.
-func missing(l province.Layout, r Report) (origins []string, err error) {
+// missingOrigins returns the origins that have fewer facts than the data directory has recorded, or than an
+// unfinished restore expects.
+func missingOrigins(l province.Layout, r Report) (origins []string, err error) {
 	had, err := topology.HeldBeside(l.Topology()).Facts()
 	var floor map[string]uint64
 	if raw, unread := os.ReadFile(l.Seed().Floor()); unread == nil {
@@ -111,9 +112,10 @@ func Settle(ctx context.Context, p *province.Province, wait time.Duration) Repor
 	return settle(ctx, p.Client(nil), holders(p), wait)
 }
 
-// askAgain is how long to rest between two rounds.
-const askAgain = 250 * time.Millisecond
+// pollInterval is the pause between two comparisons.
+const pollInterval = 250 * time.Millisecond
 
+// settle compares watermarks until all are equal, a proof succeeds despite ongoing writes, or the wait is over.
 func settle(ctx context.Context, client *http.Client, holders []Holder, wait time.Duration) Report {
 	deadline := time.Now().Add(wait)
 	var p *proof
@@ -134,11 +136,12 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 		select {
 		case <-ctx.Done():
 			return r
-		case <-time.After(askAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
+// holders returns all processes that store facts.
 func holders(p *province.Province) []Holder {
 	var out []Holder
 	names := map[string]string{} // numbers have gaps where hosts have left
@@ -157,7 +160,7 @@ func holders(p *province.Province) []Holder {
 	return out
 }
 
-func print(out io.Writer, r Report) error {
+func printReport(out io.Writer, r Report) error {
 	switch {
 	case r.Deep == nil:
 		return printMarks(out, r)
@@ -178,7 +181,7 @@ func printMarks(out io.Writer, r Report) error {
 	fmt.Fprintf(out, "not equal: %d differences, %d of %d holders do not answer\n", len(r.Differences), len(r.Unreachable), r.Holders)
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	for _, d := range r.Differences {
-		fmt.Fprintf(w, "  %s\t%s\t%s\thas %d (%s)\tshould have %d (%s)\n", d.Process, d.Origin, d.What, d.Have.Seq, brief(d.Have.Digest), d.Want.Seq, brief(d.Want.Digest))
+		fmt.Fprintf(w, "  %s\t%s\t%s\thas %d (%s)\tshould have %d (%s)\n", d.Process, d.Origin, d.What, d.Have.Seq, shortDigest(d.Have.Digest), d.Want.Seq, shortDigest(d.Want.Digest))
 	}
 	for name, why := range r.Unreachable {
 		fmt.Fprintf(w, "  %s\t\t%s\n", name, why)
@@ -186,8 +189,8 @@ func printMarks(out io.Writer, r Report) error {
 	return w.Flush()
 }
 
-// brief is the part of a digest that people compare.
-func brief(digest string) string {
+// shortDigest abbreviates a digest for display.
+func shortDigest(digest string) string {
 	if digest == "" {
 		return "nothing"
 	}

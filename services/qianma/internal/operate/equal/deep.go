@@ -20,20 +20,20 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// Verdict is what the stored facts and rows come to.
+// Verdict is the result of a deep comparison.
 type Verdict string
 
-// A difference counts before what could not be compared.
+// Differs takes precedence over NotComparable.
 const (
 	Same          Verdict = "equal"
 	NotComparable Verdict = "not_comparable"
 	Differs       Verdict = "differs"
 )
 
-// Deep compares what holders have stored.
+// Deep is the result of comparing the stored facts and rows.
 type Deep struct {
 	Verdict Verdict `json:"verdict"`
-	// Facts and Rows are those of one holder of each store.
+	// Facts and Rows are totals over one replica of each store.
 	Facts       uint64    `json:"facts"`
 	Rows        uint64    `json:"rows"`
 	Differences []Finding `json:"differences,omitempty"`
@@ -42,15 +42,15 @@ type Deep struct {
 	Uneven []Finding `json:"uneven,omitempty"`
 }
 
-// Finding is said of one holder of a store: a subsystem, or one shard of it.
+// Finding describes a problem with one process's replica of a store. A store is a subsystem or one of its shards.
 type Finding struct {
 	Store   string `json:"store"`
 	Process string `json:"process"`
 	What    string `json:"what"`
 }
 
-// deep compares the processes of each subsystem. Until the deadline it waits for a moment at
-// which they are level; summing takes as long as it takes.
+// deep compares the processes of each subsystem. The deadline limits the wait for equal watermarks, but not the time
+// for computing checksums.
 func deep(ctx context.Context, calls member.Calls, subsystems map[string][]string, deadline time.Time) *Deep {
 	names := slices.Sorted(maps.Keys(subsystems))
 	asked := make([][]process, len(names))
@@ -72,7 +72,7 @@ func deep(ctx context.Context, calls member.Calls, subsystems map[string][]strin
 	return d
 }
 
-// process is what one has answered.
+// process holds the responses of one process.
 type process struct {
 	name   string
 	pinned checksum.Pinned
@@ -88,12 +88,12 @@ func gather(ctx context.Context, calls member.Calls, names []string, deadline ti
 	}
 	for {
 		inParallel(all, func(p *process) { p.pinned, p.err = checksum.Pin(ctx, calls, p.name) })
-		if level(all) || time.Now().After(deadline) || ctx.Err() != nil {
+		if pinnedAtSameFacts(all) || time.Now().After(deadline) || ctx.Err() != nil {
 			break
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(askAgain):
+		case <-time.After(pollInterval):
 		}
 	}
 	inParallel(all, func(p *process) {
@@ -121,8 +121,8 @@ func (p *process) shard(i int) int {
 	return i
 }
 
-// level reports whether all holders of each shard have pinned it at the same facts.
-func level(all []process) bool {
+// pinnedAtSameFacts reports whether all replicas of each shard have pinned the same facts, outside a sweep.
+func pinnedAtSameFacts(all []process) bool {
 	first := map[int]checksum.Basis{}
 	for _, p := range all {
 		if p.err != nil {
@@ -165,7 +165,7 @@ func (d *Deep) compare(subsystem string, all []process) {
 }
 
 func (d *Deep) compareShard(store string, all []snapshot) {
-	var sound []snapshot
+	var intact []snapshot
 	for _, s := range all {
 		switch {
 		case len(s.Damage) > 0:
@@ -173,32 +173,32 @@ func (d *Deep) compareShard(store string, all []snapshot) {
 		case s.Sweeping:
 			d.Uncompared = append(d.Uncompared, Finding{store, s.process, "is sweeping"})
 		default:
-			sound = append(sound, s)
+			intact = append(intact, s)
 		}
 	}
-	if len(sound) == 0 {
+	if len(intact) == 0 {
 		return
 	}
-	most := commonest(sound)
-	d.Facts, d.Rows = d.Facts+count(most.Facts), d.Rows+count(most.Rows)
+	reference := commonest(intact)
+	d.Facts, d.Rows = d.Facts+count(reference.Facts), d.Rows+count(reference.Rows)
 	var newer []snapshot
-	for _, s := range sound {
-		if why := s.apart(most); why != "" {
+	for _, s := range intact {
+		if why := s.whyIncomparable(reference); why != "" {
 			d.Uncompared = append(d.Uncompared, Finding{store, s.process, why})
 		}
 		if s.Newer != nil {
 			newer = append(newer, snapshot{s.process, s.Basis, checksum.Sums{Rows: s.Newer, Due: s.Due, Uneven: s.Uneven}})
 		}
 	}
-	d.compareSums(store, sound)
+	d.compareSums(store, intact)
 	d.compareSums(store, newer)
 }
 
-// compareSums holds each snapshot against the most common of those that it can be compared with.
+// compareSums compares each snapshot with the most common of the snapshots that are comparable to it.
 func (d *Deep) compareSums(store string, all []snapshot) {
 	for _, s := range all {
-		like := commonest(slices.DeleteFunc(slices.Clone(all), func(o snapshot) bool { return s.apart(o) != "" }))
-		for _, what := range s.differences(like) {
+		reference := commonest(slices.DeleteFunc(slices.Clone(all), func(o snapshot) bool { return s.whyIncomparable(o) != "" }))
+		for _, what := range s.differences(reference) {
 			if at := s.unevenBefore(store); at > 0 {
 				d.Uneven = append(d.Uneven, Finding{store, s.process, what + "; records before " + term.Time(time.UnixMilli(at)) + " may differ"})
 			} else {
@@ -208,7 +208,8 @@ func (d *Deep) compareSums(store string, all []snapshot) {
 	}
 }
 
-// unevenBefore is the time before which the holders of a store need not have the same; 0: they must.
+// unevenBefore returns the time before which retention may have left replicas with different records, or 0 if they
+// must be equal.
 func (s snapshot) unevenBefore(store string) int64 {
 	switch subsystem, _, _ := strings.Cut(store, "/"); subsystem {
 	case catalog.Vaccine: // doses do not expire
@@ -221,10 +222,11 @@ func (s snapshot) unevenBefore(store string) int64 {
 	return s.Uneven[retention.Tests]
 }
 
+// commonest returns the snapshot that the most other snapshots agree with.
 func commonest(all []snapshot) snapshot {
 	alike := func(s snapshot) (n int) {
 		for _, o := range all {
-			if s.apart(o) == "" && len(s.differences(o)) == 0 {
+			if s.whyIncomparable(o) == "" && len(s.differences(o)) == 0 {
 				n++
 			}
 		}
@@ -233,8 +235,8 @@ func commonest(all []snapshot) snapshot {
 	return slices.MaxFunc(all, func(a, b snapshot) int { return cmp.Compare(alike(a), alike(b)) })
 }
 
-// apart says why two snapshots need not hold the same; "": they must.
-func (s snapshot) apart(o snapshot) string {
+// whyIncomparable returns why two snapshots may legitimately differ, or "" if they must be equal.
+func (s snapshot) whyIncomparable(o snapshot) string {
 	switch {
 	case s.Marks != o.Marks:
 		return "was not level with " + o.process

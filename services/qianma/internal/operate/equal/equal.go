@@ -1,11 +1,8 @@
-// Package equal asks every replica of a province how far it holds each origin
-// and says whether they hold the same facts, or exactly what differs.
+// Package equal implements `qianma verify`, which checks that all replicas hold the same facts.
 //
-// Two holders with equal marks (sequence and running digest) hold equal facts;
-// that is what the digest is for. The package trusts no summary: it compares
-// the marks of every process that owes an origin, and a process that does not
-// answer makes the province not equal. What holders have made of their facts
-// is compared in deep.go.
+// Replicas with equal watermarks (sequence number and running digest) hold equal facts. The package compares the
+// watermarks of every process that should hold an origin. An unreachable process makes the result "not equal".
+// deep.go compares the rows that are derived from the facts.
 //
 // # Deep comparisons
 //
@@ -35,21 +32,20 @@ import (
 	"qianma/services/qianma/internal/api/nodeapi"
 )
 
-// Holder is a process that owes facts: the origins of the named subsystems, as far as it is to
-// hold their shards.
+// Holder is a process that should store the facts of some subsystems, for the shards that are placed on it.
 type Holder struct {
 	Name       string
 	URL        string
 	Subsystems []string
 }
 
-// Mark is how far a holder has got with an origin.
+// Mark is a holder's watermark for one origin.
 type Mark struct {
 	Seq    uint64 `json:"seq"`
 	Digest string `json:"digest"`
 }
 
-// Difference is one holder that does not hold what the furthest one does.
+// Difference describes a holder whose watermark differs from the highest watermark.
 type Difference struct {
 	Origin  string `json:"origin"`
 	Process string `json:"process"`
@@ -68,19 +64,19 @@ type Report struct {
 	Unreachable map[string]string `json:"unreachable"`
 	// Missing are origins of which the data directory knows more facts than any holder has.
 	Missing []string `json:"missing,omitempty"`
-	// Deep is there if it was asked for. Equal is then of both.
+	// Deep is set with --deep. Equal then covers both comparisons.
 	Deep *Deep `json:"deep,omitempty"`
 }
 
-// answer is what a process says of itself at GET /v1/marks.
-type answer struct {
+// marksResponse is the body of GET /v1/marks.
+type marksResponse struct {
 	Process string          `json:"process"`
 	Origins map[string]Mark `json:"origins"`
 	Holders [][]string      `json:"holders"` // of each shard, where they are placed
 }
 
-// owes reports whether a holder should have an origin; a is nil where it is silent.
-func (h Holder) owes(a *answer, origin string) bool {
+// shouldHold reports whether a holder should have an origin. a is nil if the holder is unreachable.
+func (h Holder) shouldHold(a *marksResponse, origin string) bool {
 	o, err := fact.ParseOrigin(origin)
 	placed := err == nil && a != nil && int(o.Shard) < len(a.Holders)
 	if placed && !slices.Contains(a.Holders[o.Shard], a.Process) {
@@ -89,21 +85,20 @@ func (h Holder) owes(a *answer, origin string) bool {
 	return slices.Contains(h.Subsystems, subsystem(origin))
 }
 
-// Check asks every holder once. While somebody writes, they are hardly ever equal at one
-// instant: see proof.
+// Check compares the holders once. During writes they are rarely equal at any instant; see proof.
 func Check(ctx context.Context, client *http.Client, holders []Holder) Report {
 	r, _ := check(ctx, client, holders)
 	return r
 }
 
-func check(ctx context.Context, client *http.Client, holders []Holder) (Report, []*answer) {
+func check(ctx context.Context, client *http.Client, holders []Holder) (Report, []*marksResponse) {
 	r := Report{Origins: map[string]Mark{}, Holders: len(holders), Unreachable: map[string]string{}}
-	answers := make([]*answer, len(holders))
+	answers := make([]*marksResponse, len(holders))
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for i, h := range holders {
 		wg.Go(func() {
-			a, err := ask(ctx, client, h)
+			a, err := fetchMarks(ctx, client, h)
 			mu.Lock()
 			defer mu.Unlock()
 			answers[i] = a
@@ -118,13 +113,13 @@ func check(ctx context.Context, client *http.Client, holders []Holder) (Report, 
 	return r, answers
 }
 
-// askLimit bounds one question.
-const askLimit = 5 * time.Second
+// requestTimeout limits one request.
+const requestTimeout = 5 * time.Second
 
-func ask(ctx context.Context, hc *http.Client, h Holder) (*answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+func fetchMarks(ctx context.Context, hc *http.Client, h Holder) (*marksResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	a := new(answer)
+	a := new(marksResponse)
 	switch res, err := client.Send(ctx, hc, h.URL, nodeapi.ShowMarks().Request()); {
 	case res == nil:
 		return nil, errors.New("does not answer")
@@ -136,7 +131,7 @@ func ask(ctx context.Context, hc *http.Client, h Holder) (*answer, error) {
 	return a, nil
 }
 
-func (r *Report) compare(holders []Holder, answers []*answer) {
+func (r *Report) compare(holders []Holder, answers []*marksResponse) {
 	for _, a := range answers {
 		if a == nil {
 			continue
@@ -155,15 +150,15 @@ func (r *Report) compare(holders []Holder, answers []*answer) {
 	sort.Strings(origins)
 	for _, o := range origins {
 		for i, h := range holders {
-			if answers[i] != nil && h.owes(answers[i], o) {
-				r.hold(o, h, answers[i].Origins[o])
+			if answers[i] != nil && h.shouldHold(answers[i], o) {
+				r.compareMark(o, h, answers[i].Origins[o])
 			}
 		}
 	}
 }
 
-// hold compares one holder's mark with the furthest.
-func (r *Report) hold(origin string, h Holder, have Mark) {
+// compareMark records a Difference if a holder's watermark is not the highest.
+func (r *Report) compareMark(origin string, h Holder, have Mark) {
 	want := r.Origins[origin]
 	d := Difference{Origin: origin, Process: h.Name, Have: have, Want: want}
 	switch {
@@ -177,7 +172,7 @@ func (r *Report) hold(origin string, h Holder, have Mark) {
 	r.Differences = append(r.Differences, d)
 }
 
-// subsystem is the second part of an origin.
+// subsystem returns the text between the first two slashes of an origin, or "".
 func subsystem(origin string) string {
 	slash := 0
 	for i, c := range origin {

@@ -31,10 +31,10 @@ func newProof(want map[string]Mark, holders []Holder) *proof {
 }
 
 // see takes in what the holders answered, and reports whether the proof is whole.
-func (p *proof) see(answers []*answer) bool {
+func (p *proof) see(answers []*marksResponse) bool {
 	for origin, want := range p.want {
 		for i, a := range answers {
-			if a == nil || a.Origins[origin].Seq < want.Seq || !p.holders[i].owes(a, origin) {
+			if a == nil || a.Origins[origin].Seq < want.Seq || !p.holders[i].shouldHold(a, origin) {
 				continue
 			}
 			at := sight{origin, a.Origins[origin]}
@@ -48,7 +48,7 @@ func (p *proof) see(answers []*answer) bool {
 	for origin, group := range p.joined {
 		one := -1
 		for i := range p.holders {
-			if !p.holders[i].owes(answers[i], origin) {
+			if !p.holders[i].shouldHold(answers[i], origin) {
 				continue
 			}
 			if one >= 0 && group[i] != one {

@@ -64,10 +64,10 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 // follow prints new entries until ctx ends. err is the error of the previous read. A repeated error is printed once.
 func (c *Command) follow(ctx context.Context, out *term.Output, r *reader, err error) error {
 	var entries []entry
-	told := ""
+	lastError := ""
 	for {
-		if err != nil && err.Error() != told {
-			told = err.Error()
+		if err != nil && err.Error() != lastError {
+			lastError = err.Error()
 			fmt.Fprintln(out.Err, "qianma:", problem.From(err).Message)
 		}
 		select {

@@ -19,8 +19,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Down stops a province: through its supervisor, or, when that is gone, by
-// asking the processes themselves in the same order.
+// Down is `qianma down`. It stops a province through its supervisor or, without a supervisor, by signalling the
+// processes.
 type Down struct {
 	province.Flags
 	Wait time.Duration `help:"How long to wait for all processes to end." default:"90s"`
@@ -45,7 +45,7 @@ func (c *Down) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	left, err := sweep(ctx, out, l)
+	left, err := stopOrphans(ctx, out, l)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (c *Down) Run(ctx context.Context, out *term.Output) error {
 func stopSupervisor(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
 	err := cl.Shutdown(ctx)
 	if errors.Is(err, syscall.ECONNRESET) {
-		err = cl.Shutdown(ctx) // it was killed while we spoke: now it is known to be gone
+		err = cl.Shutdown(ctx) // the supervisor died during the call; a second call reports NotRunning
 	}
 	switch {
 	case problem.Is(err, control.NotRunning):
@@ -70,16 +70,15 @@ func stopSupervisor(ctx context.Context, out *term.Output, cl fleet.Supervisor) 
 		return err
 	default:
 		out.Println("asked the supervisor to stop everything")
-		if err := gone(ctx, out, cl); err != nil {
+		if err := awaitShutdown(ctx, out, cl); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// gone waits until the supervisor has left, and tells how many it still waits
-// for.
-func gone(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
+// awaitShutdown waits for the supervisor to exit, and prints how many processes are still running.
+func awaitShutdown(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
 	last := -1
 	for {
 		r, err := cl.Processes(ctx, control.Selector{})
@@ -87,7 +86,7 @@ func gone(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
 			return nil
 		}
 		if err == nil {
-			if n := count(r.Processes); n != last {
+			if n := countRunning(r.Processes); n != last {
 				last = n
 				out.Printf("%d still run\n", n)
 			}
@@ -100,7 +99,7 @@ func gone(ctx context.Context, out *term.Output, cl fleet.Supervisor) error {
 	}
 }
 
-func count(ps []control.Process) int {
+func countRunning(ps []control.Process) int {
 	n := 0
 	for _, p := range ps {
 		if p.PID != 0 {
@@ -110,9 +109,8 @@ func count(ps []control.Process) int {
 	return n
 }
 
-// sweep stops the processes that no supervisor keeps, doors before cellar, and
-// returns how many are left.
-func sweep(ctx context.Context, out *term.Output, l province.Layout) (int, error) {
+// stopOrphans stops the unsupervised processes, front ends before stores, and returns how many remain.
+func stopOrphans(ctx context.Context, out *term.Output, l province.Layout) (int, error) {
 	t, err := topology.Load(l.Topology())
 	if err != nil {
 		return 0, err
@@ -125,7 +123,7 @@ func sweep(ctx context.Context, out *term.Output, l province.Layout) (int, error
 	for stage := province.StageLast; stage >= 0; stage-- {
 		ids := map[string]supervise.Identity{}
 		for name, id := range running {
-			subsystem := name // of the links, which are in no topology
+			subsystem := name // the proxy for links is not in the topology
 			if p, ok := t.Find(name); ok {
 				subsystem = p.Subsystem
 			}
@@ -133,7 +131,7 @@ func sweep(ctx context.Context, out *term.Output, l province.Layout) (int, error
 				ids[name] = id
 			}
 		}
-		if err := end(ctx, ids); err != nil {
+		if err := terminate(ctx, ids); err != nil {
 			return 0, err
 		}
 	}
@@ -141,16 +139,16 @@ func sweep(ctx context.Context, out *term.Output, l province.Layout) (int, error
 	return len(running), err
 }
 
-// patience is how long a process may take to leave before it is killed.
-const patience = 15 * time.Second
+// stopGrace is the time between SIGTERM and SIGKILL.
+const stopGrace = 15 * time.Second
 
-// end asks the processes to leave, and kills those that do not.
-func end(ctx context.Context, ids map[string]supervise.Identity) error {
+// terminate sends SIGTERM to the processes, and kills those that are alive after stopGrace.
+func terminate(ctx context.Context, ids map[string]supervise.Identity) error {
 	for _, id := range ids {
 		_ = id.Signal(syscall.SIGTERM)
 		_ = id.Signal(syscall.SIGCONT)
 	}
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(stopGrace)
 	for name, id := range ids {
 		for id.Alive() {
 			if time.Now().After(deadline) {

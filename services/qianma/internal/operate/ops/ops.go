@@ -21,9 +21,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// callMax bounds every call to the supervisor; it is a little more than the
-// supervisor allows itself.
-const callMax = 65 * time.Second
+// callTimeout is slightly longer than the supervisor's own timeout for a call.
+const callTimeout = 65 * time.Second
 
 // Pick chooses processes on the command line.
 type Pick struct {
@@ -34,8 +33,8 @@ type Pick struct {
 	All       bool     `help:"All processes."`
 }
 
-// selectors are what was picked; picking nothing is refused, because everything
-// is never meant by saying nothing.
+// selectors converts the flags to selectors. An empty selection is an error, so that no command affects all
+// processes by accident.
 func (p Pick) selectors() ([]control.Selector, error) {
 	if len(p.Names) == 0 && p.Carrier == "" && p.Subsystem == "" && !p.All {
 		return nil, problem.New(problem.Invalid, "no process was named", "name processes, or use --carrier, --subsystem or --all")
@@ -75,7 +74,7 @@ func (p Pick) Resolve(data string) (names []string, err error) {
 	return slices.Compact(names), nil
 }
 
-// client reaches whoever keeps the processes of the province that the flags name.
+// client returns the supervisor of the selected province.
 func client(f province.Flags) (fleet.Supervisor, error) {
 	data, err := DataOf(f)
 	if err != nil {
@@ -103,8 +102,8 @@ func DataOf(f province.Flags) (string, error) {
 	return data, nil
 }
 
-// act applies a verb to what was picked and prints what became of it.
-func act(ctx context.Context, out *term.Output, pick Pick, v control.Verb) error {
+// applyVerb applies a verb to the selected processes, and prints their new states.
+func applyVerb(ctx context.Context, out *term.Output, pick Pick, v control.Verb) error {
 	c, err := client(pick.Flags)
 	if err != nil {
 		return err
@@ -113,20 +112,20 @@ func act(ctx context.Context, out *term.Output, pick Pick, v control.Verb) error
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, callMax)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	var faults []error
+	var errs []error
 	for _, sel := range sels {
 		ps, err := c.DoEach(ctx, sel, v)
-		faults = append(faults, err)
+		errs = append(errs, err)
 		for _, p := range ps {
 			out.Printf("%s  %s\n", p.Name, Words(out, p))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// Words is a process's state as people read it.
+// Words formats a process's state, with the reason if it is not running.
 func Words(out *term.Output, p control.Process) string {
 	tone := map[control.State]term.Tone{
 		control.Ready: term.Good, control.Starting: term.Warn, control.Unready: term.Warn, control.Stopping: term.Warn,
@@ -149,15 +148,15 @@ type (
 		Pick
 		Hold bool `help:"Also keep them from being started again, until 'qianma release'."`
 	}
-	// Stop asks processes to leave; they stay down.
+	// Stop stops processes gracefully. They stay down.
 	Stop struct{ Pick }
-	// Start starts what is down, now.
+	// Start starts processes immediately.
 	Start struct{ Pick }
 	// Restart stops and starts.
 	Restart struct{ Pick }
 	// Pause freezes processes with SIGSTOP.
 	Pause struct{ Pick }
-	// Resume thaws them.
+	// Resume continues paused processes.
 	Resume struct{ Pick }
 )
 
@@ -168,36 +167,36 @@ func (c *Kill) Run(ctx context.Context, out *term.Output) error {
 			return err
 		}
 	}
-	return act(ctx, out, c.Pick, control.Kill)
+	return applyVerb(ctx, out, c.Pick, control.Kill)
 }
 
 // Run implements the command.
 func (c *Stop) Run(ctx context.Context, out *term.Output) error {
 	defer noteMajorities(ctx, out, c.Flags)
-	return act(ctx, out, c.Pick, control.Stop)
+	return applyVerb(ctx, out, c.Pick, control.Stop)
 }
 
 // Run implements the command.
 func (c *Start) Run(ctx context.Context, out *term.Output) error {
-	return act(ctx, out, c.Pick, control.Start)
+	return applyVerb(ctx, out, c.Pick, control.Start)
 }
 
 // Run implements the command.
 func (c *Restart) Run(ctx context.Context, out *term.Output) error {
-	return act(ctx, out, c.Pick, control.Restart)
+	return applyVerb(ctx, out, c.Pick, control.Restart)
 }
 
 // Run implements the command.
 func (c *Pause) Run(ctx context.Context, out *term.Output) error {
-	return act(ctx, out, c.Pick, control.Pause)
+	return applyVerb(ctx, out, c.Pick, control.Pause)
 }
 
 // Run implements the command.
 func (c *Resume) Run(ctx context.Context, out *term.Output) error {
-	return act(ctx, out, c.Pick, control.Resume)
+	return applyVerb(ctx, out, c.Pick, control.Resume)
 }
 
-// Hold keeps what dies from being started again.
+// Hold suspends automatic restarts.
 type Hold struct {
 	Pick
 	For time.Duration `help:"End the hold by itself after this time." placeholder:"DURATION"`
@@ -205,7 +204,7 @@ type Hold struct {
 
 // Run implements the command.
 func (c *Hold) Run(ctx context.Context, out *term.Output) error {
-	return holds(ctx, out, c.Pick, func(ctx context.Context, cl fleet.Supervisor, sel control.Selector) ([]control.Hold, error) {
+	return updateHolds(ctx, out, c.Pick, func(ctx context.Context, cl fleet.Supervisor, sel control.Selector) ([]control.Hold, error) {
 		return cl.Hold(ctx, sel, c.For)
 	})
 }
@@ -215,12 +214,13 @@ type Release struct{ Pick }
 
 // Run implements the command.
 func (c *Release) Run(ctx context.Context, out *term.Output) error {
-	return holds(ctx, out, c.Pick, func(ctx context.Context, cl fleet.Supervisor, sel control.Selector) ([]control.Hold, error) {
+	return updateHolds(ctx, out, c.Pick, func(ctx context.Context, cl fleet.Supervisor, sel control.Selector) ([]control.Hold, error) {
 		return cl.Release(ctx, sel)
 	})
 }
 
-func holds(ctx context.Context, out *term.Output, pick Pick,
+// updateHolds calls do for each selector, and prints the remaining holds.
+func updateHolds(ctx context.Context, out *term.Output, pick Pick,
 	do func(context.Context, fleet.Supervisor, control.Selector) ([]control.Hold, error)) error {
 	c, err := client(pick.Flags)
 	if err != nil {
@@ -230,7 +230,7 @@ func holds(ctx context.Context, out *term.Output, pick Pick,
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, callMax)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	var left []control.Hold
 	for _, sel := range sels {
@@ -257,7 +257,7 @@ func HoldWords(holds []control.Hold) string {
 	return s
 }
 
-// Processes lists what the supervisor keeps.
+// Processes lists the supervised processes.
 type Processes struct {
 	province.Flags
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
@@ -269,7 +269,7 @@ func (c *Processes) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, callMax)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	r, err := cl.Processes(ctx, control.Selector{})
 	if err != nil {
@@ -290,7 +290,7 @@ func (c *Processes) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// Count is a number in a table; nothing is a dash.
+// Count formats a number for a table, with a dash for zero.
 func Count[T ~int | ~int64 | ~uint64](n T) string {
 	if n == 0 {
 		return "-"
@@ -298,7 +298,7 @@ func Count[T ~int | ~int64 | ~uint64](n T) string {
 	return fmt.Sprint(n)
 }
 
-// Ago is how long ago a moment was, in the two units that matter.
+// Ago formats the time since t in at most two units, such as 3h05m.
 func Ago(t time.Time) string {
 	if t.IsZero() {
 		return "-"
@@ -315,7 +315,7 @@ func Ago(t time.Time) string {
 	return fmt.Sprintf("%dd%02dh", int(d.Hours())/24, int(d.Hours())%24)
 }
 
-// Mebibytes is a size in a table.
+// Mebibytes formats a byte count as rounded MiB, with a dash for zero.
 func Mebibytes(n int64) string {
 	if n == 0 {
 		return "-"

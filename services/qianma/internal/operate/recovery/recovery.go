@@ -38,7 +38,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	defer w.Close()
 	ctx, cancel := context.WithTimeout(ctx, c.Wait)
 	defer cancel()
-	losses, err := c.find(ctx, w)
+	losses, err := c.findLosses(ctx, w)
 	if err != nil {
 		return err
 	}
@@ -46,17 +46,18 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		out.Println("every group that answers has a leader: there is nothing to recover")
 		return nil
 	}
-	for _, l := range losses { // shards may lie on different hosts: one that is refused holds up no other
-		failed := c.recover(ctx, out, w, l)
-		err = cmp.Or(err, failed)
-		if failed != nil && len(losses) > 1 {
-			out.Printf("%s at %s, shard %d, is not recovered: %s\n", l.Subsystem, l.Carrier, l.Shard, problem.From(failed).Message)
+	for _, l := range losses { // shards are independent, so continue after a failure
+		recoverErr := c.recoverGroup(ctx, out, w, l)
+		err = cmp.Or(err, recoverErr)
+		if recoverErr != nil && len(losses) > 1 {
+			out.Printf("%s at %s, shard %d, is not recovered: %s\n", l.Subsystem, l.Carrier, l.Shard, problem.From(recoverErr).Message)
 		}
 	}
 	return err
 }
 
-func (c *Command) find(ctx context.Context, w *world.World) (out []world.Loss, err error) {
+// findLosses returns the selected groups that have lost most of their disks.
+func (c *Command) findLosses(ctx context.Context, w *world.World) (out []world.Loss, err error) {
 	known, replicated := false, w.Topology.Replicated()
 	for _, carrier := range w.Topology.Carriers {
 		for _, subsystem := range replicated {
@@ -80,8 +81,8 @@ func (c *Command) find(ctx context.Context, w *world.World) (out []world.Loss, e
 	return out, nil
 }
 
-// recover says what it does before it does it.
-func (c *Command) recover(ctx context.Context, out *term.Output, w *world.World, l world.Loss) error {
+// recoverGroup checks that a group can be recovered, prints the plan, and executes it unless --dry-run is set.
+func (c *Command) recoverGroup(ctx context.Context, out *term.Output, w *world.World, l world.Loss) error {
 	if err := w.Recover(ctx, l, member.Recover{Force: c.Force, Check: true}); err != nil {
 		return err
 	}
@@ -95,7 +96,7 @@ func (c *Command) recover(ctx context.Context, out *term.Output, w *world.World,
 	if err := w.Recover(ctx, l, member.Recover{Force: c.Force}); err != nil {
 		return err
 	}
-	if err := await(ctx, w, l); err != nil {
+	if err := awaitVoters(ctx, w, l); err != nil {
 		return err
 	}
 	out.Println("done: all of them vote")
@@ -115,8 +116,8 @@ func plan(l world.Loss) []string {
 	return lines
 }
 
-// await returns when every replica votes with the disk that it has now.
-func await(ctx context.Context, w *world.World, l world.Loss) error {
+// awaitVoters waits until every replica is a voter again.
+func awaitVoters(ctx context.Context, w *world.World, l world.Loss) error {
 	for {
 		votes := 0
 		members, err := w.Members(ctx, l)

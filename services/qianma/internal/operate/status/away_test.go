@@ -15,7 +15,7 @@ func TestServersThatAreAway(t *testing.T) {
 		says("c", "mobile", `{"broker": true, "registry": true, "broker_refusal": "no room"}`),
 		says("d", "mobile", `{}`),
 	}}
-	r.weigh()
+	r.evaluate()
 	const want = "[NATS of unicom is not reached by a, b: facts are pulled, about a second later " +
 		"etcd of unicom is not reached by b: addresses come from files " +
 		"NATS of mobile makes no streams (no room) for c: facts are pulled, about a second later]"

@@ -18,7 +18,7 @@ func (p *Process) askClosing(ctx context.Context, client *http.Client) {
 		return
 	}
 	var s displaypb.ClosingStatus
-	if code, body, _ := p.answer(ctx, client, displayapi.ShowClosing().Request().Path); code == http.StatusOK && json.Unmarshal(body, &s) == nil && s.Order != nil {
+	if code, body, _ := p.get(ctx, client, displayapi.ShowClosing().Request().Path); code == http.StatusOK && json.Unmarshal(body, &s) == nil && s.Order != nil {
 		p.closing = &s
 	}
 }

@@ -39,7 +39,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	}
 	for {
 		look := Current
-		if c.Watch { // whoever watches sees the next moment too
+		if c.Watch { // the next refresh shows whether replicas catch up
 			look = Gather
 		}
 		r := Survey(ctx, p, look(ctx, p))
@@ -63,7 +63,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 func (c *Command) show(out *term.Output, r Overview) error {
 	if c.Output == "json" {
 		enc := json.NewEncoder(out.Out)
-		if !c.Watch { // watched, each look is one line
+		if !c.Watch { // with --watch, each report is one line
 			enc.SetIndent("", "  ")
 		}
 		return enc.Encode(r)
@@ -82,7 +82,7 @@ func (c *Command) show(out *term.Output, r Overview) error {
 	return nil
 }
 
-// notices are the rare states that both views spell out.
+// notices returns the warnings that both the summary and --detail show.
 func notices(out *term.Output, r Report) []string {
 	lines := losses(out, r)
 	if what, fix := r.Incomplete(); what != "" {
@@ -103,22 +103,22 @@ func notices(out *term.Output, r Report) []string {
 	return lines
 }
 
-// Lines is the report in detail.
+// Lines formats the report for --detail.
 func Lines(out *term.Output, r Report) []string {
 	lines := append([]string{headline(out, r)}, notices(out, r)...)
 	for _, fault := range r.Halted() {
 		lines = append(lines, out.Paint(term.Bad, fault))
 	}
-	lines = append(append(lines, ""), processes(out, r)...)
-	lines = append(lines, groups(out, r)...)
+	lines = append(append(lines, ""), processTable(out, r)...)
+	lines = append(lines, groupTable(out, r)...)
 	if len(r.Origins) > 0 {
-		lines = append(append(lines, ""), origins(out, r)...)
+		lines = append(append(lines, ""), originTable(out, r)...)
 	}
 	if len(r.Breakers) > 0 {
-		lines = append(append(lines, ""), breakers(out, r)...)
+		lines = append(append(lines, ""), breakerTable(out, r)...)
 	}
 	if len(r.Ends) > 0 {
-		lines = append(append(lines, ""), ends(out, r)...)
+		lines = append(append(lines, ""), expiryTable(out, r)...)
 	}
 	return lines
 }
@@ -126,7 +126,7 @@ func Lines(out *term.Output, r Report) []string {
 func headline(out *term.Output, r Report) string {
 	ready, wanted := 0, 0
 	for _, p := range r.Processes {
-		if p.Ready || p.State != string(control.Stopped) { // one may be run by hand
+		if p.Ready || p.State != string(control.Stopped) { // a "stopped" process may have been started by hand
 			wanted++
 		}
 		if p.Ready {
@@ -137,7 +137,7 @@ func headline(out *term.Output, r Report) string {
 	if !r.Healthy {
 		verdict = out.Paint(term.Bad, "not healthy")
 	}
-	s := fmt.Sprintf("%s: %s, %d of %d processes ready", r.Province, verdict, ready, wanted) + alarm(out, r)
+	s := fmt.Sprintf("%s: %s, %d of %d processes ready", r.Province, verdict, ready, wanted) + expiryWarning(out, r)
 	switch {
 	case r.Hosts > 0 && r.Supervisor != nil:
 		s += fmt.Sprintf("; %d hosts", r.Hosts)
@@ -151,14 +151,14 @@ func headline(out *term.Output, r Report) string {
 	if r.Supervisor != nil && len(r.Supervisor.Holds) > 0 {
 		s += "; " + ops.HoldWords(r.Supervisor.Holds)
 	}
-	if builds := builds(r); builds != "" {
+	if builds := versionSummary(r); builds != "" {
 		s += "; " + builds
 	}
 	return s
 }
 
-// builds are what the processes run, most of them first.
-func builds(r Report) string {
+// versionSummary lists the running versions, the most common first.
+func versionSummary(r Report) string {
 	count := map[string]int{}
 	for _, p := range r.Processes {
 		if p.Version != "" {
@@ -176,19 +176,18 @@ func builds(r Report) string {
 	return strings.Join(names, ", ")
 }
 
-func processes(out *term.Output, r Report) []string {
+func processTable(out *term.Output, r Report) []string {
 	var rows [][]string
 	for _, p := range r.Processes {
 		rows = append(rows, []string{
 			p.Name, state(out, p), role(p), ops.Count(topTerm(p)), ops.Count(applied(p)), lag(out, p),
-			ops.Count(p.Restarts), ops.Ago(p.Started), ops.Mebibytes(p.RSS), cores(p), note(out, p),
+			ops.Count(p.Restarts), ops.Ago(p.Started), ops.Mebibytes(p.RSS), cores(p), problemNote(out, p),
 		})
 	}
 	return out.Lines([]string{"PROCESS", "STATE", "ROLE", ">TERM", ">APPLIED", ">LAG", ">RESTARTS", ">UP", ">MIB", ">CORES", "NOTE"}, rows)
 }
 
-// state is what the process says of itself where it answers, else what its
-// supervisor says.
+// state returns the process's own readiness if it responds, and otherwise its supervisor's view.
 func state(out *term.Output, p Process) string {
 	switch {
 	case p.Ready:
@@ -203,7 +202,7 @@ func state(out *term.Output, p Process) string {
 	return out.Paint(term.Bad, p.State)
 }
 
-// role is "leader", "follower", or, with several shards, those it leads.
+// role returns the raft role or, for a process with several shards, the shards that it leads.
 func role(p Process) string {
 	var leads []string
 	for _, s := range p.Shards {
@@ -263,8 +262,8 @@ func cores(p Process) string {
 	return fmt.Sprintf("%.2f", p.CPU)
 }
 
-// note is why a process is not as it should be.
-func note(out *term.Output, p Process) string {
+// problemNote returns a process's failed checks and alarms, or the reason why it is not ready.
+func problemNote(out *term.Output, p Process) string {
 	var bad []string
 	for _, c := range p.Checks {
 		if !c.OK {
@@ -272,9 +271,9 @@ func note(out *term.Output, p Process) string {
 		}
 	}
 	if p.Backbone != nil {
-		bad = append(bad, strain(p.Backbone)...)
+		bad = append(bad, backboneProblems(p.Backbone)...)
 	} else {
-		bad = append(bad, alarmed(p.alarms)...)
+		bad = append(bad, describeAlarms(p.alarms)...)
 	}
 	if len(bad) == 0 && !p.Ready && p.Reason != "" {
 		bad = []string{p.Reason}
@@ -282,29 +281,29 @@ func note(out *term.Output, p Process) string {
 	return out.Paint(term.Faint, strings.Join(bad, "; "))
 }
 
-// alarmed are the alarms of an etcd, in words.
-func alarmed(alarms []string) (bad []string) {
+// describeAlarms formats etcd's alarms.
+func describeAlarms(alarms []string) (bad []string) {
 	for _, alarm := range alarms {
 		bad = append(bad, "etcd's alarm: "+alarm)
 	}
 	return bad
 }
 
-// lineQuiet is two heartbeats of a backbone: one of three holds the line for
-// all, and what the others hear over it proves it.
-const lineQuiet = 10_000
+// linkSilenceMS is two backbone heartbeats. Only one of a carrier's three backbones is connected to the other
+// carrier, so the other two judge the link by its heartbeats.
+const linkSilenceMS = 10_000
 
-// strain is what a backbone is short of.
-func strain(b *Backbone) (bad []string) {
+// backboneProblems lists the problems of a backbone's NATS, etcd and links.
+func backboneProblems(b *Backbone) (bad []string) {
 	if !b.NATS.Running {
 		bad = append(bad, "no NATS")
 	}
 	if !b.Etcd.Ready {
 		bad = append(bad, "no etcd")
 	}
-	bad = append(bad, alarmed(b.Etcd.Alarms)...)
+	bad = append(bad, describeAlarms(b.Etcd.Alarms)...)
 	for _, l := range b.Links {
-		if !l.Connected && l.QuietMS > lineQuiet {
+		if !l.Connected && l.QuietMS > linkSilenceMS {
 			bad = append(bad, "no line to "+l.Other)
 		}
 	}
@@ -316,20 +315,20 @@ func strain(b *Backbone) (bad []string) {
 	return bad
 }
 
-func origins(out *term.Output, r Report) []string {
+func originTable(out *term.Output, r Report) []string {
 	var rows [][]string
 	for _, o := range r.Origins {
 		level := fmt.Sprintf("%d of %d", o.Level, o.Holders)
 		if o.Level < o.Holders {
 			level = out.Paint(term.Warn, level)
 		}
-		rows = append(rows, []string{o.Origin, fmt.Sprint(o.Newest), level, behind(o)})
+		rows = append(rows, []string{o.Origin, fmt.Sprint(o.Newest), level, describeLag(o)})
 	}
 	return out.Lines([]string{"ORIGIN", ">FACTS", ">HELD BY", "BEHIND"}, rows)
 }
 
-// behind names who lacks how many, the worst first.
-func behind(o Origin) string {
+// describeLag lists the lagging processes with their lag, the largest first.
+func describeLag(o Origin) string {
 	type lag struct {
 		name string
 		n    uint64
@@ -348,7 +347,7 @@ func behind(o Origin) string {
 	return strings.Join(out, ", ")
 }
 
-func breakers(out *term.Output, r Report) []string {
+func breakerTable(out *term.Output, r Report) []string {
 	var rows [][]string
 	for _, b := range r.Breakers {
 		rows = append(rows, []string{b.Process, b.Peer, b.Kind, out.Paint(term.Bad, b.State), b.Fallback})

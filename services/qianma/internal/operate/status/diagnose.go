@@ -146,7 +146,7 @@ func (o *Overview) diagnosePartition() {
 			continue
 		}
 		for _, l := range p.Backbone.Links {
-			if l.QuietMS > lineQuiet && !l.Connected {
+			if l.QuietMS > linkSilenceMS && !l.Connected {
 				isolated[p.Carrier] = true
 			}
 		}
@@ -215,7 +215,7 @@ func (o *Overview) diagnoseProcesses(carrier string) {
 	}
 	plain := new(term.Output)
 	for _, p := range unready {
-		o.report("not_ready", "%s is %s: %s", p.Name, state(plain, *p), cmp.Or(note(plain, *p), "see qianma logs "+p.Name))
+		o.report("not_ready", "%s is %s: %s", p.Name, state(plain, *p), cmp.Or(problemNote(plain, *p), "see qianma logs "+p.Name))
 	}
 }
 

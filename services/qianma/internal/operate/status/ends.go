@@ -13,17 +13,16 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// End is what has to be renewed before it ends: of each kind the one that ends
-// first. Renewal comes three months ahead by itself.
+// End is the expiry of a certificate or key. Automatic renewal happens three months earlier.
 type End struct {
 	What string    `json:"what"` // certificate, authority, token-key, https.pem
-	Of   string    `json:"of"`   // who has it
+	Of   string    `json:"of"`   // the owning process or server
 	At   time.Time `json:"at"`
-	Days int       `json:"days"` // left, by the time of who has it; negative: it is over
+	Days int       `json:"days"` // days left by the owner's clock; negative after expiry
 	Late bool      `json:"late"` // it should have been renewed long ago
 }
 
-// When an end is late, and when the province is no longer healthy for it.
+// With fewer than lateDays left, renewal is overdue. With fewer than badDays, the province is unhealthy.
 const (
 	lateDays = 60
 	badDays  = 14
@@ -40,9 +39,8 @@ func newEnd(what, of string, at, now time.Time) End {
 	return End{What: what, Of: of, At: at, Days: days, Late: late}
 }
 
-// readEnds takes what a process says of its certificate and keys. Its own time
-// counts, as it says it beside.
-func (p *Process) readEnds(now time.Time) (out []End) {
+// readExpiries returns the expiries in a process's status, measured by that process's clock.
+func (p *Process) readExpiries(now time.Time) (out []End) {
 	var v struct {
 		Ends []End `json:"ends"`
 	}
@@ -50,13 +48,13 @@ func (p *Process) readEnds(now time.Time) (out []End) {
 		return nil
 	}
 	for _, e := range v.Ends {
-		out = append(out, newEnd(e.What, p.Name, e.At, now.Add(p.ahead)))
+		out = append(out, newEnd(e.What, p.Name, e.At, now.Add(p.clockOffset)))
 	}
 	return out
 }
 
-// strangersEnds are those of servers that are not ours, where their files lie.
-func strangersEnds(p *province.Province, now time.Time) (out []End) {
+// externalExpiries returns the expiries of the certificates that the data directory has issued to external servers.
+func externalExpiries(p *province.Province, now time.Time) (out []End) {
 	if p.Data == "" {
 		return nil
 	}
@@ -64,7 +62,7 @@ func strangersEnds(p *province.Province, now time.Time) (out []End) {
 	if err != nil {
 		return nil
 	}
-	all, _ := l.Strangers() // what cannot be read cannot be told of
+	all, _ := l.Strangers() // an unreadable list yields no expiries
 	for _, s := range all {
 		if at, err := pki.Expiry(s.Files(l)); err == nil {
 			out = append(out, newEnd("certificate", s.Name, at, now))
@@ -75,7 +73,7 @@ func strangersEnds(p *province.Province, now time.Time) (out []End) {
 	return out
 }
 
-// soonest leaves the first end of each kind, the next one first.
+// soonest keeps the earliest expiry of each kind, sorted by date.
 func soonest(all []End) []End {
 	slices.SortFunc(all, func(a, b End) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Of, b.Of)) })
 	seen := map[string]bool{}
@@ -86,8 +84,8 @@ func soonest(all []End) []End {
 	})
 }
 
-// when says how long is left.
-func (e End) when() string {
+// timeLeft formats the remaining time.
+func (e End) timeLeft() string {
 	switch {
 	case e.Days < 0:
 		return "over"
@@ -97,10 +95,10 @@ func (e End) when() string {
 	return fmt.Sprintf("%d days", e.Days)
 }
 
-func ends(out *term.Output, r Report) []string {
+func expiryTable(out *term.Output, r Report) []string {
 	var rows [][]string
 	for _, e := range r.Ends {
-		when := e.when()
+		when := e.timeLeft()
 		if e.Late {
 			when = out.Paint(term.Bad, when)
 		}
@@ -109,8 +107,8 @@ func ends(out *term.Output, r Report) []string {
 	return out.Lines([]string{"TO BE RENEWED", "ENDS", "LEFT", "FIRST AT"}, rows)
 }
 
-// alarm is what the first line says of an end that comes too near.
-func alarm(out *term.Output, r Report) string {
+// expiryWarning returns the headline's warning about the first overdue renewal, or "".
+func expiryWarning(out *term.Output, r Report) string {
 	for _, e := range r.Ends {
 		if !e.Late {
 			continue
@@ -119,7 +117,7 @@ func alarm(out *term.Output, r Report) string {
 		if e.What == pki.HTTPSCert {
 			fix = "put a new one and its key into secrets/; with several hosts then qianma apply"
 		}
-		return "; " + out.Paint(term.Bad, fmt.Sprintf("the %s of %s should have been renewed (left: %s): %s", e.What, e.Of, e.when(), fix))
+		return "; " + out.Paint(term.Bad, fmt.Sprintf("the %s of %s should have been renewed (left: %s): %s", e.What, e.Of, e.timeLeft(), fix))
 	}
 	return ""
 }

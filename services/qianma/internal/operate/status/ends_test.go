@@ -48,7 +48,7 @@ func TestWhatEndsIsSaidLongBefore(t *testing.T) {
 func TestACertificateForBrowsersIsLateInItsLastTwoWeeks(t *testing.T) {
 	now := time.Now()
 	for days, late := range map[int]bool{30: false, 13: true} {
-		said := alarm(&term.Output{}, Report{Ends: []End{newEnd("https.pem", "a", now.AddDate(0, 0, days), now)}})
+		said := expiryWarning(&term.Output{}, Report{Ends: []End{newEnd("https.pem", "a", now.AddDate(0, 0, days), now)}})
 		if strings.Contains(said, "into secrets/") != late {
 			t.Errorf("%d days: %q", days, said)
 		}

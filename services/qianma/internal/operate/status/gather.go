@@ -1,11 +1,8 @@
-// Package status looks at a whole province and says how it is: every process
-// with its role, what it leads, how far it holds each origin, and which
-// breakers are not closed.
+// Package status reports the health of a province: each process's role and watermarks, and the circuit breakers that
+// are not closed.
 //
-// It promises an answer within a few seconds whatever is dead: it asks
-// everybody at once, waits for each only so long, and says of whom it heard
-// nothing. It works without a supervisor, and from elsewhere with nothing but
-// endpoints.
+// A report takes a few seconds even during an outage, because processes are queried concurrently and with a timeout.
+// The package also works without a supervisor, and remotely with only the endpoints.
 package status
 
 import (
@@ -30,11 +27,11 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Bounds of one look.
+// Limits on gathering a report.
 const (
-	askMax    = 2 * time.Second  // for one answer
-	insistMax = 20 * time.Second // for one answer, where a decision rests on it
-	askAtOnce = 16
+	requestTimeout = 2 * time.Second  // for one answer
+	insistTimeout  = 20 * time.Second // for one answer, where a decision rests on it
+	maxConcurrent  = 16
 )
 
 // Report is the state of all processes. Its fields are stable.
@@ -44,12 +41,12 @@ type Report struct {
 	At         time.Time   `json:"at"`
 	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no subsystem is wholly stopped, no shard is halted, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
-	Hosts      int         `json:"hosts,omitempty"` // machines that the province stands on; left out for one that runs here alone
+	Hosts      int         `json:"hosts,omitempty"` // number of hosts; omitted for a single-machine province
 	Processes  []Process   `json:"processes"`
 	Groups     []Group     `json:"groups"`
 	Origins    []Origin    `json:"origins"`
 	Breakers   []Breaker   `json:"breakers"`       // that are not closed
-	Away       []Away      `json:"away,omitempty"` // NATS and etcd of one's own that are not reached
+	Away       []Away      `json:"away,omitempty"` // unreachable external NATS and etcd servers
 	Losses     []Loss      `json:"losses,omitempty"`
 	Missing    []string    `json:"missing,omitempty"`   // subsystems that have had facts which nobody holds
 	Restoring  bool        `json:"restoring,omitempty"` // a restore into this directory is not finished
@@ -59,18 +56,18 @@ type Report struct {
 	// Closing is the order to close the province, while one stands.
 	Closing *displaypb.ClosingStatus `json:"closing,omitempty"`
 
-	sound bool              // healthy, but for who is behind
-	held  map[string]uint64 // facts that the directory has noted
+	healthyExceptLag bool              // Healthy, if replication lag is ignored
+	held             map[string]uint64 // facts that the directory has noted
 }
 
-// Supervisor is who keeps the processes; null when there is none.
+// Supervisor describes the supervisor. It is null in a report if no supervisor responds.
 type Supervisor struct {
 	PID   int            `json:"pid"` // 0: there is one on each host
 	Since time.Time      `json:"since"`
 	Holds []control.Hold `json:"holds"`
 }
 
-// Process is one process, as far as anybody knows.
+// Process combines what a process and its supervisor report.
 type Process struct {
 	Name      string    `json:"name"`
 	Carrier   string    `json:"carrier"`
@@ -89,7 +86,7 @@ type Process struct {
 	Version   string    `json:"version,omitempty"`
 	Shards    []Shard   `json:"shards,omitempty"`
 	Nonvoter  bool      `json:"nonvoter,omitempty"`
-	Lag       uint64    `json:"lag"` // facts that others hold and this one, which should, does not
+	Lag       uint64    `json:"lag"` // number of facts by which the process is behind
 	Marks     Marks     `json:"origins,omitempty"`
 	Backbone  *Backbone `json:"backbone,omitempty"` // what a backbone says of its servers
 	// Status is the process's own GET /v1/status, as it stands.
@@ -97,13 +94,13 @@ type Process struct {
 	// Placement has the holders of each shard of its cluster; nil: all hold everything.
 	Placement [][]string `json:"-"`
 
-	replicas  []replica
-	late      bool          // it neither answered nor refused the connection in time
-	refused   bool          // it does not accept the pass
-	unlisted  bool          // a supervisor knows it, and the topology does not
-	upgrading bool          // it reads a newer format than its groups write
-	ahead     time.Duration // its time, from this machine's
-	alarms    []string      // of the etcd that it uses
+	replicas    []replica
+	late        bool          // it neither answered nor refused the connection in time
+	refused     bool          // it does not accept the pass
+	unlisted    bool          // a supervisor knows it, and the topology does not
+	upgrading   bool          // it reads a newer format than its groups write
+	clockOffset time.Duration // the process's clock minus ours
+	alarms      []string      // of the etcd that it uses
 
 	closing *displaypb.ClosingStatus // as a display tells it
 }
@@ -115,7 +112,7 @@ type Check struct {
 	Detail string `json:"detail,omitempty"`
 }
 
-// Shard is what a process says of one replicated group.
+// Shard is a process's view of one raft group.
 type Shard struct {
 	Shard   int    `json:"shard"`
 	Role    string `json:"role"`
@@ -124,10 +121,10 @@ type Shard struct {
 	Applied uint64 `json:"applied"`
 }
 
-// Marks is how far a process holds each origin.
+// Marks holds a process's watermarks, by origin.
 type Marks map[string]Mark
 
-// Backbone is what a backbone says of its servers and of the line to others.
+// Backbone is the status of a backbone's NATS, etcd and links to the other carrier.
 type Backbone struct {
 	NATS struct {
 		Running bool `json:"running"`
@@ -154,12 +151,12 @@ type Mark struct {
 	Digest string `json:"digest"`
 }
 
-// Origin is one origin over all its holders.
+// Origin summarises the replication of one origin.
 type Origin struct {
 	Origin  string            `json:"origin"`
 	Newest  uint64            `json:"newest"`
 	Holders int               `json:"holders"` // that should hold it and answered
-	Level   int               `json:"level"`   // of those, how many hold everything
+	Level   int               `json:"level"`   // holders that are up to date
 	Lag     map[string]uint64 `json:"lag"`     // of the others, by process
 }
 
@@ -183,33 +180,33 @@ func (p *Process) ReadsTopologyOnce() bool {
 	return p.Version != "" && (!named || release == "0.1" || release == "0.2")
 }
 
-// Gather looks at the province once.
-func Gather(ctx context.Context, p *province.Province) Report { return gather(ctx, p, askMax) }
+// Gather queries all processes once.
+func Gather(ctx context.Context, p *province.Province) Report { return gather(ctx, p, requestTimeout) }
 
-// Insist is Gather for a caller that acts on who is down. Where a process is late, it looks
-// again and waits ten times as long.
+// Insist is like Gather, but if a process times out, it repeats the query with a longer timeout. Use it before
+// acting on which processes are down.
 func Insist(ctx context.Context, p *province.Province) Report {
 	r := Gather(ctx, p)
 	if slices.ContainsFunc(r.Processes, func(p Process) bool { return p.late }) {
-		return gather(ctx, p, insistMax)
+		return gather(ctx, p, insistTimeout)
 	}
 	return r
 }
 
 func gather(ctx context.Context, p *province.Province, timeout time.Duration) Report {
 	r := Report{Province: p.Name, Data: p.Data, At: time.Now()}
-	r.list(p)
-	r.supervised(ctx, p, timeout)
+	r.listProcesses(p)
+	r.addSupervisorState(ctx, p, timeout)
 	client := p.Client(&http.Transport{IdleConnTimeout: timeout}) // one TLS handshake with each process, which may be short of CPU
 	defer client.CloseIdleConnections()
 	client.Timeout = timeout
-	turn := make(chan struct{}, askAtOnce)
+	slots := make(chan struct{}, maxConcurrent)
 	var wg sync.WaitGroup
 	for i := range r.Processes {
 		wg.Go(func() {
-			turn <- struct{}{}
-			defer func() { <-turn }()
-			r.Processes[i].ask(ctx, client)
+			slots <- struct{}{}
+			defer func() { <-slots }()
+			r.Processes[i].query(ctx, client)
 			r.Processes[i].askClosing(ctx, client)
 		})
 	}
@@ -219,15 +216,15 @@ func gather(ctx context.Context, p *province.Province, timeout time.Duration) Re
 			r.Closing = proc.closing
 		}
 	}
-	r.Ends = strangersEnds(p, r.At)
+	r.Ends = externalExpiries(p, r.At)
 	r.readDirectory(p.Data)
-	r.weigh()
+	r.evaluate()
 	return r
 }
 
-// list names every process: from the topology where there is one, else from
+// listProcesses names every process: from the topology where there is one, else from
 // the endpoints.
-func (r *Report) list(p *province.Province) {
+func (r *Report) listProcesses(p *province.Province) {
 	if t, err := p.Topology(); err == nil && t != nil {
 		for _, proc := range t.Processes {
 			m, _ := t.Placement(proc.Carrier, proc.Subsystem)
@@ -244,8 +241,8 @@ func (r *Report) list(p *province.Province) {
 	}
 }
 
-// supervised adds what the supervisor knows; without one, what /proc shows.
-func (r *Report) supervised(ctx context.Context, p *province.Province, timeout time.Duration) {
+// addSupervisorState adds the supervisor's view of each process. Without a supervisor it reads /proc.
+func (r *Report) addSupervisorState(ctx context.Context, p *province.Province, timeout time.Duration) {
 	if p.Data == "" {
 		return
 	}
@@ -254,29 +251,29 @@ func (r *Report) supervised(ctx context.Context, p *province.Province, timeout t
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	keepers, err := fleet.Find(p.Data)
+	supervisor, err := fleet.Find(p.Data)
 	if err != nil {
 		return
 	}
-	hosts, several := keepers.(*fleet.Fleet)
-	if several {
+	hosts, deployed := supervisor.(*fleet.Fleet)
+	if deployed {
 		r.Hosts = len(hosts.Hosts)
 	}
-	if c, err := keepers.Processes(ctx, control.Selector{}); err == nil {
+	if c, err := supervisor.Processes(ctx, control.Selector{}); err == nil {
 		r.Supervisor = &Supervisor{PID: c.PID, Since: c.Since, Holds: c.Holds}
 		for _, s := range c.Processes {
-			r.kept(s)
+			r.addSupervised(s)
 		}
 		return
 	}
-	if !several {
-		r.unkept(p)
+	if !deployed {
+		r.addUnsupervised(p)
 	}
 }
 
-func (r *Report) kept(s control.Process) {
+func (r *Report) addSupervised(s control.Process) {
 	i := slices.IndexFunc(r.Processes, func(p Process) bool { return p.Name == s.Name })
-	if i < 0 { // the links of a province that are proxied stand in no topology
+	if i < 0 { // the proxy for links is not in the topology
 		i = len(r.Processes)
 		r.Processes = append(r.Processes, Process{Name: s.Name, Carrier: s.Carrier, Subsystem: s.Subsystem, URL: "http://" + s.HTTP, unlisted: true})
 	}
@@ -284,7 +281,7 @@ func (r *Report) kept(s control.Process) {
 	p.State, p.PID, p.Started, p.Restarts, p.RSS, p.CPU, p.Reason = string(s.State), s.PID, s.Started, s.Restarts, s.RSS, s.CPU, s.Reason
 }
 
-func (r *Report) unkept(p *province.Province) {
+func (r *Report) addUnsupervised(p *province.Province) {
 	t, err := p.Topology()
 	if err != nil {
 		return
@@ -306,13 +303,13 @@ func (r *Report) unkept(p *province.Province) {
 	}
 }
 
-// ask fills in what the process says of itself.
-func (p *Process) ask(ctx context.Context, client *http.Client) {
-	code, body, header := p.answer(ctx, client, "/readyz?verbose")
+// query fetches the process's readiness, watermarks and status.
+func (p *Process) query(ctx context.Context, client *http.Client) {
+	code, body, header := p.get(ctx, client, "/readyz?verbose")
 	p.Answers, p.Ready = code != 0, code == http.StatusOK
 	p.Checks = readChecks(body)
-	if told, err := time.Parse(time.RFC3339Nano, header.Get("Qianma-Time")); err == nil {
-		p.ahead = told.Sub(time.Now().Round(0))
+	if reported, err := time.Parse(time.RFC3339Nano, header.Get("Qianma-Time")); err == nil {
+		p.clockOffset = reported.Sub(time.Now().Round(0))
 	}
 	if !p.Answers {
 		if p.State == "" {
@@ -323,10 +320,10 @@ func (p *Process) ask(ctx context.Context, client *http.Client) {
 	if p.State == "" {
 		p.State = "running"
 	}
-	if code, body, _ := p.answer(ctx, client, nodeapi.ShowMarks().Request().Path); code == http.StatusOK {
+	if code, body, _ := p.get(ctx, client, nodeapi.ShowMarks().Request().Path); code == http.StatusOK {
 		p.readMarks(body)
 	}
-	code, body, _ = p.answer(ctx, client, nodeapi.ShowStatus().Request().Path)
+	code, body, _ = p.get(ctx, client, nodeapi.ShowStatus().Request().Path)
 	p.refused = code == http.StatusUnauthorized || code == http.StatusForbidden
 	if code == http.StatusOK && json.Valid(body) {
 		p.Status = body
@@ -334,7 +331,7 @@ func (p *Process) ask(ctx context.Context, client *http.Client) {
 	}
 }
 
-// readStatus takes from the process's own words what is shown beside others.
+// readStatus copies fields from the raw Status into p.
 func (p *Process) readStatus() {
 	var v struct {
 		Process string   `json:"process"`
@@ -374,8 +371,8 @@ func (p *Process) readMarks(body []byte) {
 	}
 }
 
-// answer asks the process for a path. The code is 0 when it did not answer.
-func (p *Process) answer(ctx context.Context, hc *http.Client, path string) (code int, body []byte, header http.Header) {
+// get requests a path from the process. code is 0 if there was no response.
+func (p *Process) get(ctx context.Context, hc *http.Client, path string) (code int, body []byte, header http.Header) {
 	res, err := client.Send(ctx, hc, p.URL, client.Request{Path: path})
 	if res == nil {
 		p.late = p.late || os.IsTimeout(errors.Unwrap(err))
@@ -405,20 +402,20 @@ func readChecks(body []byte) []Check {
 	return out
 }
 
-// weigh compares what the processes hold, and judges the whole.
-func (r *Report) weigh() {
+// evaluate derives the province-wide fields, including Healthy, from the processes.
+func (r *Report) evaluate() {
 	r.compareOrigins()
-	r.sound = true
+	r.healthyExceptLag = true
 	behind := false
 	for i := range r.Processes {
 		p := &r.Processes[i]
 		r.Breakers = append(r.Breakers, p.openBreakers()...)
 		r.Losses = append(r.Losses, p.losses()...)
 		r.Upgrading = r.Upgrading || p.upgrading
-		r.Ends = append(r.Ends, p.readEnds(r.At)...)
+		r.Ends = append(r.Ends, p.readExpiries(r.At)...)
 		behind = behind || p.Lag > 0
 		if p.State != string(control.Stopped) && !p.Ready {
-			r.sound = false
+			r.healthyExceptLag = false
 		}
 	}
 	r.Ends = soonest(r.Ends)
@@ -427,9 +424,9 @@ func (r *Report) weigh() {
 	faults := len(r.Breakers) + len(r.Away) + len(r.Missing) + len(r.stopped()) + len(r.Halted())
 	expiresSoon := slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays })
 	if faults > 0 || r.Restoring || expiresSoon {
-		r.sound = false
+		r.healthyExceptLag = false
 	}
-	r.Healthy = r.sound && !behind
+	r.Healthy = r.healthyExceptLag && !behind
 }
 
 // compareOrigins fills in Origins, and each process's Lag.
@@ -446,19 +443,19 @@ func (r *Report) compareOrigins() {
 	slices.SortFunc(r.Origins, func(a, b Origin) int { return cmp.Compare(a.Origin, b.Origin) })
 }
 
-// Current is Gather for a province that may be written to: somebody is always behind then,
-// which is no fault of theirs while they get what the others held a moment ago.
+// Current is like Gather, but tolerates the lag that ongoing writes cause. The province counts as healthy if all
+// replicas reach the first report's highest watermarks within catchUpTimeout.
 func Current(ctx context.Context, p *province.Province) Report {
 	r := Gather(ctx, p)
 	before := r.Origins
-	for until := time.Now().Add(keepUpMax); r.sound && !r.Healthy && time.Now().Before(until); {
+	for until := time.Now().Add(catchUpTimeout); r.healthyExceptLag && !r.Healthy && time.Now().Before(until); {
 		select {
-		case <-time.After(lookAgain):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return r
 		}
 		r = Gather(ctx, p)
-		if r.sound && r.has(before) {
+		if r.healthyExceptLag && r.caughtUpTo(before) {
 			r.Healthy = true
 		}
 	}
@@ -467,12 +464,12 @@ func Current(ctx context.Context, p *province.Province) Report {
 
 // Bounds of Current.
 const (
-	keepUpMax = 3 * time.Second
-	lookAgain = 200 * time.Millisecond
+	catchUpTimeout = 3 * time.Second
+	pollInterval   = 200 * time.Millisecond
 )
 
-// has reports whether everybody holds what somebody held before.
-func (r *Report) has(before []Origin) bool {
+// caughtUpTo reports whether every replica has reached the highest watermarks of an earlier report.
+func (r *Report) caughtUpTo(before []Origin) bool {
 	for _, was := range before {
 		for _, o := range r.Origins {
 			for _, lag := range o.Lag {
@@ -485,12 +482,12 @@ func (r *Report) has(before []Origin) bool {
 	return true
 }
 
-// origin compares all who should hold an origin, and adds to their lag.
+// origin compares the replicas of an origin, and adds to each process's Lag.
 func (r *Report) origin(name string, newest uint64) Origin {
 	o := Origin{Origin: name, Newest: newest, Lag: map[string]uint64{}}
 	for i := range r.Processes {
 		p := &r.Processes[i]
-		if p.Marks == nil || !p.owes(name) {
+		if p.Marks == nil || !p.shouldHold(name) {
 			continue
 		}
 		o.Holders++

@@ -25,7 +25,7 @@ func TestBehindWhileSomebodyWrites(t *testing.T) {
 	before := []Origin{{Origin: "u/nucleic/0/1", Newest: 100}}
 	for lag, want := range map[uint64]bool{0: true, 20: true, 21: false} {
 		r := Report{Origins: []Origin{{Origin: "u/nucleic/0/1", Newest: 120, Lag: map[string]uint64{"x": lag}}}}
-		if r.has(before) != want {
+		if r.caughtUpTo(before) != want {
 			t.Errorf("%d facts behind 120, of which 100 were there before: %v", lag, !want)
 		}
 	}

@@ -18,16 +18,16 @@ type Group struct {
 	Carrier   string    `json:"carrier"`
 	Subsystem string    `json:"subsystem"`
 	Shard     int       `json:"shard"`
-	Placed    bool      `json:"placed"`          // it lies on some of the subsystem's processes, by a map
-	Leader    string    `json:"leader"`          // "": none answers
-	Holders   []string  `json:"holders"`         // that should vote
-	Voters    []string  `json:"voters"`          // that do; the holders where no replica says
-	Serving   []string  `json:"serving"`         // of the voters
+	Placed    bool      `json:"placed"`          // a placement assigns the shard to a subset of the processes
+	Leader    string    `json:"leader"`          // empty if no leader responds
+	Holders   []string  `json:"holders"`         // intended voters
+	Voters    []string  `json:"voters"`          // actual voters; Holders if no replica reports them
+	Serving   []string  `json:"serving"`         // voters that are serving
 	Swept     time.Time `json:"swept,omitzero"`  // when its leader's last sweep ended
 	Waits     string    `json:"waits,omitempty"` // what a move waits for
 }
 
-// replica is what a process says in its status of a shard on its disk.
+// replica is a shard's entry in a process's status.
 type replica struct {
 	Shard               int
 	Role, Leader        string
@@ -45,7 +45,7 @@ func (g *Group) String() string {
 	return g.Subsystem + " at " + g.Carrier
 }
 
-// Spare is how many more voters may stop; negative: it has no majority.
+// Spare returns how many more voters may stop. It is negative if the group has no quorum.
 func (g *Group) Spare() int { return len(g.Serving) - len(g.Voters)/2 - 1 }
 
 // Joining are the holders that have no vote yet.
@@ -54,14 +54,14 @@ func (g *Group) Joining() []string { return without(g.Holders, g.Voters) }
 // Leaving are the voters that should have no vote.
 func (g *Group) Leaving() []string { return without(g.Voters, g.Holders) }
 
-// Moving reports whether a placed shard is not yet where its map has it.
+// Moving reports whether a placed shard's voters differ from its placement.
 func (g *Group) Moving() bool { return g.Placed && len(g.Joining())+len(g.Leaving()) > 0 }
 
 func without(all, those []string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(those, name) })
 }
 
-// Find is the process of a name; an empty one where there is none.
+// Find returns the named process, or an empty Process. It never returns nil.
 func (r *Report) Find(name string) *Process {
 	if i := slices.IndexFunc(r.Processes, func(p Process) bool { return p.Name == name }); i >= 0 {
 		return &r.Processes[i]
@@ -87,14 +87,14 @@ func (r *Report) ByShard() (out []Group) {
 		holders, placed := holdersOf(all)
 		for shard, names := range holders {
 			g := Group{Carrier: p.Carrier, Subsystem: p.Subsystem, Shard: shard, Placed: placed, Holders: names}
-			g.hear(all)
+			g.readReplicas(all)
 			out = append(out, g)
 		}
 	}
 	return out
 }
 
-// holdersOf is who should vote in each shard of a cluster.
+// holdersOf returns the intended voters of each shard of a cluster.
 func holdersOf(cluster []Process) (holders [][]string, placed bool) {
 	var voters []string
 	shards := 1
@@ -110,10 +110,10 @@ func holdersOf(cluster []Process) (holders [][]string, placed bool) {
 	return slices.Repeat([][]string{voters}, shards), false
 }
 
-// hear takes the group's members from the replica that is furthest.
-func (g *Group) hear(cluster []Process) {
+// readReplicas fills in the leader and the voters. The membership comes from the most advanced replica.
+func (g *Group) readReplicas(cluster []Process) {
 	var best replica
-	var led uint64
+	var leaderTerm uint64
 	var up []string
 	for _, p := range cluster {
 		var s replica
@@ -124,8 +124,8 @@ func (g *Group) hear(cluster []Process) {
 			best = s
 		}
 		g.Waits = cmp.Or(g.Waits, s.MoveWaits)
-		if s.Role == "leader" && s.Term >= led {
-			g.Leader, g.Swept, led = p.Name, s.Swept, s.Term
+		if s.Role == "leader" && s.Term >= leaderTerm {
+			g.Leader, g.Swept, leaderTerm = p.Name, s.Swept, s.Term
 		}
 		if p.Ready || g.Placed && s.Leader != "" { // another of its shards may lack a leader
 			up = append(up, p.Name)
@@ -143,8 +143,8 @@ func (g *Group) hear(cluster []Process) {
 	g.Serving = without(g.Voters, down)
 }
 
-// owes reports whether the process should hold an origin.
-func (p *Process) owes(origin string) bool {
+// shouldHold reports whether the process should hold an origin.
+func (p *Process) shouldHold(origin string) bool {
 	if part := strings.Split(origin, "/"); len(part) < 2 || !slices.Contains(catalog.Of(p.Subsystem).Holds(), part[1]) {
 		return false
 	}
@@ -152,8 +152,8 @@ func (p *Process) owes(origin string) bool {
 	return err != nil || int(o.Shard) >= len(p.Placement) || slices.Contains(p.Placement[o.Shard], p.Name)
 }
 
-// Halted says of each placed shard without a majority that it has none, unless its whole cluster
-// is down: processes that hold other shards may all be ready.
+// Halted returns a message for each placed shard without a quorum, unless its whole cluster is down. Readiness alone
+// would miss this, because the processes with other shards may all be ready.
 func (r *Report) Halted() (faults []string) {
 	for _, g := range r.Groups {
 		if g.Placed && g.Spare() < 0 && slices.ContainsFunc(r.cluster(g.Carrier, g.Subsystem), func(p Process) bool { return p.Answers }) {
@@ -163,8 +163,8 @@ func (r *Report) Halted() (faults []string) {
 	return faults
 }
 
-// groups is the table of placed shards. Processes go by their numbers.
-func groups(out *term.Output, r Report) []string {
+// groupTable formats the placed shards, with processes abbreviated to their numbers.
+func groupTable(out *term.Output, r Report) []string {
 	var rows [][]string
 	for _, g := range r.Groups {
 		if !g.Placed {

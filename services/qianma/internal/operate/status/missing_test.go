@@ -41,7 +41,7 @@ func TestMissingFactsAndUnfinishedRestores(t *testing.T) {
 		}
 		r := Report{Processes: []Process{{Subsystem: "display", Ready: true, Marks: Marks{origin: {Seq: c.holds}}, Status: []byte(`{"expected":{` + c.expected + `}}`)}}}
 		r.readDirectory(string(l))
-		r.weigh()
+		r.evaluate()
 		if what, _ := r.Incomplete(); !strings.Contains(what, c.want) || (what == "") != (c.want == "") || r.Healthy != (c.want == "") {
 			t.Errorf("%s: healthy: %t, %q", c.name, r.Healthy, what)
 		}

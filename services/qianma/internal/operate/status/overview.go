@@ -76,7 +76,7 @@ const (
 )
 
 // codeMax bounds the check of one carrier's codes, over all its displays.
-const codeMax = 3 * askMax
+const codeMax = 3 * requestTimeout
 
 // Survey completes a report. It asks each carrier for the code of a person who does not exist.
 func Survey(ctx context.Context, p *province.Province, r Report) Overview {
@@ -178,12 +178,12 @@ func (s *Service) rateTraffic() {
 // askMonitors returns the last minute of each process; an empty report where it gives none.
 func askMonitors(ctx context.Context, p *province.Province, processes []Process) []monitor.Report {
 	hc := p.Client(&http.Transport{DisableKeepAlives: true})
-	hc.Timeout = 2 * askMax
+	hc.Timeout = 2 * requestTimeout
 	reports := make([]monitor.Report, len(processes))
 	var wg sync.WaitGroup
 	for i, process := range processes {
 		if process.Answers {
-			after := time.Now().Add(process.ahead - time.Minute).UTC().Format(time.RFC3339)
+			after := time.Now().Add(process.clockOffset - time.Minute).UTC().Format(time.RFC3339)
 			wg.Go(func() {
 				_ = client.Call(ctx, hc, process.URL, nodeapi.ShowMonitor(nodeapi.ShowMonitorParams{After: after}).Request(), &reports[i])
 			})
@@ -195,7 +195,7 @@ func askMonitors(ctx context.Context, p *province.Province, processes []Process)
 
 func machines(ctx context.Context, p *province.Province, r Report) (out []Machine) {
 	if hosts, _ := fleet.Open(province.Layout(p.Data)); r.Hosts > 0 && hosts != nil {
-		ctx, cancel := context.WithTimeout(ctx, 2*askMax)
+		ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout)
 		defer cancel()
 		answers, _ := hosts.Look(ctx)
 		for _, h := range hosts.Hosts {

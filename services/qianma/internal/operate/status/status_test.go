@@ -166,7 +166,7 @@ func TestWhatMayBeStoppedInAHealthyProvince(t *testing.T) {
 		"but running: b":                      {Name: "b", Carrier: "unicom", Subsystem: "nucleic", State: "stopped", Answers: true, Ready: true},
 	} {
 		r := Report{Processes: []Process{ready, other, {Carrier: "unicom", Subsystem: "vaccine", State: "stopped", unlisted: true}}}
-		r.weigh()
+		r.evaluate()
 		if text := strings.Join(Lines(&term.Output{}, r), "\n"); r.Healthy != (want == "") || !strings.Contains(text, want) {
 			t.Errorf("want %q:\n%s", want, text)
 		}
