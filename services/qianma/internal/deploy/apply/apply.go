@@ -15,7 +15,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Source is the file and the directory that the province is run from.
+// Source holds the arguments that plan and apply share.
 type Source struct {
 	File    string `arg:"" optional:"" help:"The hosts of the province, and what they run." default:"province.yaml" type:"path"`
 	Data    string `help:"Directory that the province is run from: its CA, its secrets and a folder for each host." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
@@ -37,7 +37,7 @@ type differs struct{}
 func (differs) Error() string { return "apply would change something" }
 func (differs) ExitCode() int { return 3 }
 
-// Run shows what apply would do, and refuses what would cost a group its majority.
+// Run prints the changes that apply would make. It fails if they would cost a raft group its quorum.
 func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 	if c.Example {
 		out.Printf("%s", inventory.Example)
@@ -53,7 +53,7 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 		d.show(out)
 	}
 	if err == nil {
-		_, err = (&job{Command: &Command{Source: c.Source, Lost: c.Lost}, draft: d}).safe(ctx)
+		_, err = (&job{Command: &Command{Source: c.Source, Lost: c.Lost}, draft: d}).checkSafety(ctx)
 	}
 	if err == nil && c.ExitCode && len(d.changes) > 0 {
 		return differs{}
@@ -75,7 +75,7 @@ type Command struct {
 	begun bool // something has been changed
 }
 
-// Run implements the command. With JSON, what it does meanwhile goes to standard error.
+// Run implements the command. With -o json, progress goes to standard error.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	f, err := inventory.Load(c.File)
 	if err != nil {
@@ -103,30 +103,30 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 
 func (j *job) run(ctx context.Context) error {
 	j.show(j.out)
-	if err := j.allowed(); err != nil {
+	if err := j.confirmChanges(); err != nil {
 		return err
 	}
 	if j.Folders {
 		return j.writeFoldersOnly()
 	}
-	if err := j.enact(ctx); err != nil {
+	if err := j.execute(ctx); err != nil {
 		return err
 	}
-	if len(j.parting) > 0 {
-		if err := j.dismissParting(ctx); err != nil {
+	if len(j.draining) > 0 {
+		if err := j.removeDrained(ctx); err != nil {
 			return err
 		}
 	}
-	return j.conclude(ctx)
+	return j.verifyResult(ctx)
 }
 
 // writeFoldersOnly implements --folders: it writes each host's folder and changes no host.
 func (j *job) writeFoldersOnly() error {
-	if err := j.warnUnseen(); err != nil {
+	if err := j.warnSoleVoterRemoval(); err != nil {
 		return err
 	}
 	j.begun = true
-	if err := j.remember(); err != nil {
+	if err := j.savePendingRemovals(); err != nil {
 		return err
 	}
 	if err := j.write(); err != nil {
@@ -136,23 +136,23 @@ func (j *job) writeFoldersOnly() error {
 	return nil
 }
 
-// dismissParting applies the file once more, now that those who leave hold no shard.
-func (j *job) dismissParting(ctx context.Context) error {
+// removeDrained applies the file a second time, to remove the processes whose shards have now moved.
+func (j *job) removeDrained(ctx context.Context) error {
 	again := *j.Command
-	again.Package = "" // hosts have it
+	again.Package = "" // the first pass has installed it
 	d, err := again.draft(ctx, j.file, options{lost: j.Lost, moved: true})
 	if err != nil {
 		return err
 	}
-	d.stopped = nil // nobody has agreed to start what was stopped meanwhile
+	d.stopped = nil // the user has not confirmed starting processes that were stopped since
 	d.notes = j.notes
 	defer func() { j.notes = d.notes }()
-	return (&job{Command: &again, draft: d, out: j.out}).enact(ctx)
+	return (&job{Command: &again, draft: d, out: j.out}).execute(ctx)
 }
 
-// enact judges the draft against the running province, and carries it out.
-func (j *job) enact(ctx context.Context) error {
-	runs, err := j.safe(ctx)
+// execute checks the draft against the running province, and then applies it.
+func (j *job) execute(ctx context.Context) error {
+	runs, err := j.checkSafety(ctx)
 	if err != nil {
 		return err
 	}
@@ -163,17 +163,17 @@ func (j *job) enact(ctx context.Context) error {
 		return err
 	}
 	j.begun = true
-	if err := j.takeAway(ctx, runs); err != nil {
+	if err := j.executeRemovals(ctx, runs); err != nil {
 		return err
 	}
 	if err := j.write(); err != nil {
 		return err
 	}
-	return j.carryOut(ctx)
+	return j.reconcile(ctx)
 }
 
-// allowed refuses a timer all but deliveries, and asks a person before something is taken away or started.
-func (j *job) allowed() error {
+// confirmChanges limits --unattended to deliveries, and asks the user before processes are removed or started.
+func (j *job) confirmChanges() error {
 	if j.Unattended && (j.provider || slices.ContainsFunc(j.changes, change.needsPerson)) {
 		return problem.New(problem.Conflict, "--unattended only renews keys and certificates, and this would change hosts, processes, settings, provider.json or the package: nothing was delivered",
 			"look at the difference with qianma plan, then apply it without --unattended; --yes asks no questions")
@@ -192,5 +192,5 @@ func (j *job) allowed() error {
 	return nil
 }
 
-// list is names as a sentence has them.
+// list joins names with commas.
 func list(names []string) string { return strings.Join(names, ", ") }

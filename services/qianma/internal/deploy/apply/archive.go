@@ -22,13 +22,13 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// archive is the folder with the audit logs of processes that have left. Backups copy it, and
-// not what heirs hold.
+// archive is the directory with the audit logs of removed processes. Backups include it, but not the copies that
+// other processes hold.
 type archive string
 
 func (j *job) archive() archive { return archive(filepath.Join(j.Data, localstate.ArchiveDir)) }
 
-// fetch copies the log of a stopped process from its host. A repeat goes on where it was interrupted.
+// fetch copies a stopped process's audit log from its host. It resumes an interrupted copy.
 func (a archive) fetch(ctx context.Context, host *control.Client, process string) error {
 	x, err := host.AuditIndex(ctx, process)
 	if err != nil || x.First == "" {
@@ -45,7 +45,7 @@ func (a archive) fetch(ctx context.Context, host *control.Client, process string
 				return err
 			}
 		}
-		log, err := audit.Open(dir) // which adds the segment to the tree
+		log, err := audit.Open(dir) // opening the log adds the segment to its Merkle tree
 		if err == nil {
 			err = log.Close()
 		}
@@ -70,8 +70,8 @@ func fetchSegment(ctx context.Context, host *control.Client, process, file strin
 	}
 }
 
-// send gives an heir all logs of its subsystem, for searches: a dead process may have been the
-// heir of earlier ones.
+// send copies all archived logs of a subsystem to the process heir, so that searches find them. Older logs are
+// included, because the removed process may have held their copies.
 func (a archive) send(ctx context.Context, calls member.Calls, heir string) error {
 	deliver := func(b *audit.Batch) (p audit.Position, err error) {
 		raw, err := json.Marshal(b)
@@ -87,7 +87,7 @@ func (a archive) send(ctx context.Context, calls member.Calls, heir string) erro
 	for _, name := range names {
 		log, err := audit.Open(filepath.Join(string(a), name, localstate.AuditDir))
 		if errors.Is(err, audit.ErrDamaged) {
-			continue // whoever put it there has said so
+			continue // reported when the log was archived
 		}
 		if err != nil {
 			return err

@@ -47,12 +47,12 @@ const (
 
 func (c change) String() string { return c.Sign + " " + list(c.Hosts) + ": " + c.What }
 
-// needsPerson reports whether a timer has to refuse the change.
+// needsPerson reports whether --unattended must refuse the change.
 func (c change) needsPerson() bool {
 	return c.Kind == kindHost || c.Kind == kindShard || c.Kind == kindSetting || c.Kind == kindPackage
 }
 
-// add notes a change of a host. Hosts that change alike share a line.
+// add records a change to a host. Hosts with the same change share one entry.
 func (d *draft) add(host string, c change) {
 	i := slices.IndexFunc(d.changes, func(o change) bool { return o.Kind == c.Kind && o.What == c.What })
 	if i < 0 {
@@ -64,31 +64,30 @@ func (d *draft) add(host string, c change) {
 	}
 }
 
-// compare lists all that apply would do: hosts and processes first, then what each host that
-// stays would be delivered.
-func (d *draft) compare(pack string, unattended bool) {
-	d.comparePlaces()
+// compare fills in d.changes with everything that apply would do, sorted by kind.
+func (d *draft) compare(packageFile string, unattended bool) {
+	d.compareHosts()
 	d.compareShards()
-	placed := len(d.changes) > 0
+	topologyChanged := len(d.changes) > 0
 	for _, h := range d.site.Hosts {
 		if !slices.ContainsFunc(d.before, func(old province.Host) bool { return machineOf(old) == machineOf(h) }) {
 			continue
 		}
-		d.compareHost(h, placed, unattended)
+		d.compareHost(h, topologyChanged, unattended)
 	}
-	if pack != "" {
-		d.addPackageChanges(pack)
+	if packageFile != "" {
+		d.addPackageChanges(packageFile)
 	}
 	order := []kind{kindHost, kindShard, kindSetting, kindPackage, kindDelivery, kindStart, kindRestart, kindFailing, kindSilent}
 	slices.SortStableFunc(d.changes, func(a, b change) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
 }
 
 // compareHost lists the deliveries, starts and restarts of a host that stays in the province.
-func (d *draft) compareHost(h province.Host, placed, unattended bool) {
+func (d *draft) compareHost(h province.Host, topologyChanged, unattended bool) {
 	a, answers := d.answer(h)
-	has := a.manifest
-	if has == nil {
-		has = d.folderOf(h, a)
+	current := a.manifest
+	if current == nil {
+		current = d.lastWrittenManifest(h, a)
 	}
 	if d.answers != nil && !answers {
 		d.add(h.Name, change{Kind: kindSilent, Sign: "?", What: "no supervisor answers; compared by the folder that was written last, and yet to be installed or started"})
@@ -96,27 +95,27 @@ func (d *draft) compareHost(h province.Host, placed, unattended bool) {
 	if !unattended {
 		d.compareStates(h, a.states)
 	}
-	restarts := d.compareParcel(h, has, placed)
+	restarts := d.compareParcel(h, current, topologyChanged)
 	restarts = slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
-		return !slices.Contains(restarts, name) && !slices.Contains(mustRestart(a.Host, d.seen), name)
+		return !slices.Contains(restarts, name) && !slices.Contains(mustRestart(a.Host, d.initialStatus), name)
 	})
 	if len(restarts) > 0 && answers && !unattended {
 		d.add(h.Name, change{Kind: kindRestart, Sign: "~", What: "restarts " + list(restarts) + ", one at a time"})
 	}
 }
 
-func (d *draft) addPackageChanges(pack string) {
+func (d *draft) addPackageChanges(packageFile string) {
 	for _, h := range d.site.Hosts {
-		what := "gets the package " + filepath.Base(pack) + "; processes whose programs it replaces restart"
+		what := "gets the package " + filepath.Base(packageFile) + "; processes whose programs it replaces restart"
 		if h.SSH == "" {
-			what = "gets the package " + filepath.Base(pack) + " when you run install.sh of its folder: the file names no ssh"
+			what = "gets the package " + filepath.Base(packageFile) + " when you run install.sh of its folder: the file names no ssh"
 		}
 		d.add(h.Name, change{Kind: kindPackage, Sign: "+", What: what})
 	}
 }
 
-// compareStates lists the processes of a host that should run and do not. Apply asks before it
-// starts one: somebody may have stopped it for maintenance.
+// compareStates lists the processes that should be running but are not. Starting a process needs confirmation,
+// because it may have been stopped for maintenance.
 func (d *draft) compareStates(h province.Host, states []control.Process) {
 	var stopped []string
 	for _, p := range states {
@@ -136,25 +135,25 @@ func (d *draft) compareStates(h province.Host, states []control.Process) {
 	}
 }
 
-// folderOf stands in for a host that does not say what it has.
-func (d *draft) folderOf(h province.Host, a answer) province.Manifest {
+// lastWrittenManifest returns the manifest of the folder last written for a host that reports no manifest itself.
+func (d *draft) lastWrittenManifest(h province.Host, a answer) province.Manifest {
 	dir := filepath.Join(d.home.HostFolder(h.Name), "parcel")
 	if digest, err := province.Digest(dir); err == nil && a.Parcel != "" && a.Parcel != digest {
 		d.add(h.Name, change{Kind: kindDelivery, Sign: "~", What: "gets the folder that was written last"})
 	}
-	m, _ := province.ReadManifest(dir) // what cannot be read differs
+	m, _ := province.ReadManifest(dir) // unreadable files count as changed
 	return m
 }
 
 const storesGo = "; their stores are deleted where the carrier has other copies"
 
-// comparePlaces lists the hosts and processes that come, go or move.
-func (d *draft) comparePlaces() {
+// compareHosts lists the hosts and processes that are added, removed or moved.
+func (d *draft) compareHosts() {
 	note := func(sign, host, what string, confirm bool) {
 		d.add(host, change{Kind: kindHost, Sign: sign, What: what, Confirm: confirm})
 	}
 	for _, h := range d.site.Hosts {
-		old, known := named(d.before, h.Name)
+		old, known := findHost(d.before, h.Name)
 		if !known {
 			note("+", h.Name, h.Carrier+" at "+h.Address+", runs "+list(h.Processes), false)
 		} else if more := without(h.Processes, old.Processes); len(more) > 0 {
@@ -162,10 +161,10 @@ func (d *draft) comparePlaces() {
 		}
 	}
 	for _, old := range slices.Backward(d.machines()) {
-		last, _ := named(d.before, old.Name)
+		last, _ := findHost(d.before, old.Name)
 		isLatest := machineOf(last) == machineOf(old) && slices.Equal(last.Processes, old.Processes)
 		confirm := isLatest || !d.former.Agreed // an earlier run may have confirmed the older changes
-		h, stays := named(d.site.Hosts, old.Name)
+		h, stays := findHost(d.site.Hosts, old.Name)
 		if !stays {
 			note("-", old.Name, "leaves the province with "+list(old.Processes)+storesGo, confirm)
 			continue
@@ -184,81 +183,80 @@ func (d *draft) comparePlaces() {
 	}
 }
 
-func named(hosts []province.Host, name string) (province.Host, bool) {
+func findHost(hosts []province.Host, name string) (province.Host, bool) {
 	if i := slices.IndexFunc(hosts, func(h province.Host) bool { return h.Name == name }); i >= 0 {
 		return hosts[i], true
 	}
 	return province.Host{}, false
 }
 
-// compareParcel lists how what a host has differs from what it would get, and returns the
-// processes that read the difference only when they start. Every field of every file of settings
-// is compared, so a new setting needs no word here. placed says that hosts or processes change.
-func (d *draft) compareParcel(h province.Host, has province.Manifest, placed bool) (restarts []string) {
+// compareParcel lists the differences between a host's current and new parcels, and returns the processes that must
+// restart. Settings are compared as generic JSON, so a new setting needs no code here.
+func (d *draft) compareParcel(h province.Host, current province.Manifest, topologyChanged bool) (restarts []string) {
 	var l province.Layout
-	wants := d.home.Manifest(h)
-	told := d.compareSettings(h, has, wants)
-	var keys, gone []string
-	for _, name := range union(has, wants) {
+	desired := d.home.Manifest(h)
+	reported := d.compareSettings(h, current, desired)
+	var changed, removed []string
+	for _, name := range union(current, desired) {
 		switch {
-		case has[name].Digest == wants[name].Digest, name == l.Plan(), name == l.HostFile(), name == l.Endpoints():
+		case current[name].Digest == desired[name].Digest, name == l.Plan(), name == l.HostFile(), name == l.Endpoints():
 		case name == l.Topology():
-			restarts = append(restarts, d.cannotReload(h, has[name].Settings)...)
-			listed := d.compareListings(h, has[name].Settings, told["access"])
-			if !listed && !placed && has[name].Digest != "" {
+			restarts = append(restarts, d.cannotReload(h, current[name].Settings)...)
+			listed := d.compareTopology(h, current[name].Settings, reported["access"])
+			if !listed && !topologyChanged && current[name].Digest != "" {
 				d.add(h.Name, change{Kind: kindHost, Sign: "~", What: "gets the list of processes as it is now"})
 			}
-		case has[name].Settings != nil && wants[name].Settings != nil:
+		case current[name].Settings != nil && desired[name].Settings != nil:
 			process := path.Base(path.Dir(name))
 			restarts = append(slices.Clip(restarts), process)
-			for _, c := range differences(has[name].Settings, wants[name].Settings) {
-				if field, _, _ := strings.Cut(c.Setting, "."); !told[field] {
+			for _, c := range differences(current[name].Settings, desired[name].Settings) {
+				if field, _, _ := strings.Cut(c.Setting, "."); !reported[field] {
 					c.What = province.SubsystemOf(process) + "'s " + c.What
 					d.add(h.Name, c)
 				}
 			}
-		case wants[name].Digest == "":
-			gone = append(gone, name)
+		case desired[name].Digest == "":
+			removed = append(removed, name)
 		default:
-			keys = append(keys, name)
+			changed = append(changed, name)
 		}
 	}
-	d.provider = d.provider || slices.Contains(slices.Concat(keys, gone), path.Join("secrets", signin.File))
-	d.addFiles(h.Name, "gets other files: ", keys)
-	d.addFiles(h.Name, "is delivered these no more: ", gone)
+	d.provider = d.provider || slices.Contains(slices.Concat(changed, removed), path.Join("secrets", signin.File))
+	d.addFiles(h.Name, "gets other files: ", changed)
+	d.addFiles(h.Name, "is delivered these no more: ", removed)
 	return restarts
 }
 
 // compareSettings lists the changes to the province's and the host's settings. It returns the fields that
 // need not be listed again for each process.
-func (d *draft) compareSettings(h province.Host, has, wants province.Manifest) map[string]bool {
+func (d *draft) compareSettings(h province.Host, current, desired province.Manifest) map[string]bool {
 	var l province.Layout
-	told := map[string]bool{"processes": true} // fields that the configurations only repeat
+	reported := map[string]bool{"processes": true} // fields that the configurations only repeat
 	for _, name := range []string{l.Plan(), l.HostFile()} {
-		for _, c := range differences(has[name].Settings, wants[name].Settings) {
+		for _, c := range differences(current[name].Settings, desired[name].Settings) {
 			if c.Setting != "processes" {
 				d.add(h.Name, c)
 			}
 			field, _, _ := strings.Cut(c.Setting, ".")
-			told[field] = true
+			reported[field] = true
 		}
 	}
-	return told
+	return reported
 }
 
-// cannotReload are the processes of a host that take the next topology only by a restart.
-func (d *draft) cannotReload(h province.Host, has json.RawMessage) []string {
+// cannotReload returns the host's processes that need a restart to use the new topology.
+func (d *draft) cannotReload(h province.Host, current json.RawMessage) []string {
 	var old topology.Topology
-	if a, _ := d.answer(h); a.Reload == nil || json.Unmarshal(has, &old) != nil || !province.Reloadable(&old, d.site.Topology) {
+	if a, _ := d.answer(h); a.Reload == nil || json.Unmarshal(current, &old) != nil || !province.Reloadable(&old, d.site.Topology) {
 		return h.Processes
 	}
-	return mustRestart(control.Host{Stale: h.Processes, Reload: h.Processes}, d.seen)
+	return mustRestart(control.Host{Stale: h.Processes, Reload: h.Processes}, d.initialStatus)
 }
 
-// mustRestart are the stale processes of a host that do not read anew what has changed.
-func mustRestart(h control.Host, seen func() *status.Report) []string {
+// mustRestart returns the host's stale processes that cannot reload their changed files.
+func mustRestart(h control.Host, initialStatus func() *status.Report) []string {
 	return slices.DeleteFunc(slices.Clone(h.Stale), func(name string) bool {
-		return slices.Contains(h.Reload, name) && !seen().Find(name).ReadsTopologyOnce()
+		return slices.Contains(h.Reload, name) && !initialStatus().Find(name).ReadsTopologyOnce()
 	})
 }
 
@@ -272,15 +270,15 @@ func (d *draft) addFiles(host, what string, names []string) {
 	}
 }
 
-// compareListings lists how a host's processes stand otherwise in the topology than in the one
-// that it has, and reports whether any process of the province does. https follows from access.
-func (d *draft) compareListings(h province.Host, has json.RawMessage, accessChanges bool) (found bool) {
+// compareTopology lists the changes to the topology entries of a host's processes, and reports whether any entry or
+// the move rate has changed. It omits a change of https that results from a change of access.
+func (d *draft) compareTopology(h province.Host, current json.RawMessage, accessChanges bool) (found bool) {
 	var old topology.Topology
-	if json.Unmarshal(has, &old) != nil {
+	if json.Unmarshal(current, &old) != nil {
 		return false
 	}
 	rate := func(t *topology.Topology) json.RawMessage {
-		raw, _ := json.Marshal(topology.Topology{MoveMiB: t.MoveMiB}) // of a number
+		raw, _ := json.Marshal(topology.Topology{MoveMiB: t.MoveMiB}) // cannot fail
 		return raw
 	}
 	for _, c := range differences(rate(&old), rate(d.site.Topology)) {
@@ -293,7 +291,7 @@ func (d *draft) compareListings(h province.Host, has json.RawMessage, accessChan
 			continue
 		}
 		found = true
-		from, _ := json.Marshal(was) // of texts and numbers
+		from, _ := json.Marshal(was) // cannot fail
 		to, _ := json.Marshal(p)
 		for _, c := range differences(from, to) {
 			if slices.Contains(h.Processes, p.Name) && !(accessChanges && c.Setting == "https") {
@@ -308,7 +306,7 @@ func (d *draft) compareListings(h province.Host, has json.RawMessage, accessChan
 // filesShown is how many files a line names.
 const filesShown = 4
 
-// differences are the fields in which two JSON objects differ. A file that is not there has none.
+// differences returns a change for each field in which two JSON objects differ, or nil if either object is missing.
 func differences(from, to json.RawMessage) (out []change) {
 	if from == nil || to == nil {
 		return nil

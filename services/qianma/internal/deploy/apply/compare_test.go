@@ -136,7 +136,7 @@ func TestRiskCountsTheVotesThatThereAre(t *testing.T) {
 		for n, ready := range map[int]bool{1: true, 2: second, 4: false} {
 			r.Processes = append(r.Processes, status.Process{Name: name(n), Carrier: "unicom", Subsystem: "nucleic", Ready: ready})
 		}
-		if err := risk(f.groups(r), name(3)); (err == nil) != second {
+		if err := checkQuorum(f.withActualVoters(r), name(3)); (err == nil) != second {
 			t.Errorf("the second is ready: %t; %v", second, err)
 		}
 	}
@@ -157,7 +157,7 @@ func TestProcessesThatDoNotRunAreShown(t *testing.T) {
 		t.Fatalf("%v; to start: %v", d.changes, d.stopped)
 	}
 	j := &job{Command: &Command{}, draft: &d, out: term.New(t.Output(), t.Output())}
-	if err := j.allowed(); !problem.Is(err, problem.Invalid) {
+	if err := j.confirmChanges(); !problem.Is(err, problem.Invalid) {
 		t.Errorf("without --yes: %v", err)
 	}
 }

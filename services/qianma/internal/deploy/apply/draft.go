@@ -24,47 +24,48 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// draft is the province as the file wants it, beside the one that is. Making one changes nothing.
+// draft holds the desired and the current state of a province, and their differences. Building a draft changes
+// nothing.
 type draft struct {
 	file *inventory.File
 	site province.Site
 	home *province.Home
 
-	before  []province.Host // as they were written last
-	former  former          // as they were before that, while something is left to take away
-	backup  []province.Host // of a restored province that is yet to be written: those that the file has too
+	before  []province.Host // the hosts that the previous run wrote
+	former  former          // earlier hosts whose removal is unfinished
+	backup  []province.Host // during a restore: the backup's hosts that are also in the file
 	named   []province.Host // see everNamed
 	old     *topology.Topology
-	answers map[machine]answer // nil: nobody was asked
+	answers map[machine]answer // nil if the hosts were not queried
 
-	seen    func() *status.Report // the province before anything was changed
-	shifts  []shift               // of the clusters whose shards are placed
-	parting []string              // their processes that leave, once they hold nothing
+	initialStatus func() *status.Report // the province before anything was changed
+	rebalances    []rebalance           // one for each cluster with placed shards
+	draining      []string              // processes to remove once their shards have moved
 
 	stopped  []string // processes that apply starts
 	changes  []change
-	provider bool // a host would get another provider.json: a setting, though among the secrets
+	provider bool // provider.json changes; it is a setting, although it is stored with the secrets
 	notes    []string
 }
 
 // options are the flags of apply that bear on a draft.
 type options struct {
 	unattended, folders, lost bool
-	moved                     bool // shards have left the processes that are to go
+	moved                     bool // second pass: the draining processes hold no shards any more
 }
 
-// machine tells a host from another that has, or had, its name.
+// machine distinguishes the machines that have had the same host name.
 type machine struct{ name, control, folder string }
 
 func machineOf(h province.Host) machine { return machine{h.Name, h.Control, h.Folder} }
 
-// answer is what a host says of itself.
+// answer is the state that a host's supervisor has reported.
 type answer struct {
 	control.Host
 	clockOff time.Duration
 	states   []control.Process
-	manifest province.Manifest      // nil: its supervisor does not tell
-	keys     *province.Fingerprints // likewise
+	manifest province.Manifest      // nil if not reported
+	keys     *province.Fingerprints // nil if not reported
 }
 
 func (d *draft) answer(h province.Host) (answer, bool) {
@@ -85,7 +86,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, problem.New(problem.Invalid, s.Package+" is no package", "name the .deb, .rpm or .tar.gz that make package writes")
 	}
 	l := province.Layout(s.Data)
-	d := &draft{file: f, old: &topology.Topology{}, seen: sight(ctx, s.Data)}
+	d := &draft{file: f, old: &topology.Topology{}, initialStatus: lazyStatus(ctx, s.Data)}
 	if err := d.read(l); err != nil {
 		return nil, err
 	}
@@ -95,7 +96,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	}
 	d.includeDefaults()
 	if !o.folders || len(d.missing()) > 0 {
-		d.ask(ctx, l)
+		d.queryHosts(ctx, l)
 	}
 	if err := d.postpone(d.hostReports(), o.unattended); err != nil {
 		return nil, err
@@ -103,7 +104,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	if f.Shards, err = shardsOf(f, l); err != nil {
 		return nil, err
 	}
-	d.site = d.wanted(l.Restoring())
+	d.site = d.desiredSite(l.Restoring())
 	if d.home, err = province.DraftSite(s.Data, d.site); err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 			return nil, err
 		}
 	}
-	d.adoptMaps()
+	d.adoptPlacements()
 	d.placeShards(o)
 	if err := d.refuseOlderBuilds(); err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	}
 	d.compare(s.Package, o.unattended)
 	d.notes = append(f.Notes(), d.notes...)
-	return d, d.keepParting()
+	return d, d.keepDraining()
 }
 
 // knownAddresses returns the address to which each DNS name resolved in the previous run.
@@ -142,7 +143,7 @@ func (d *draft) knownAddresses() map[string]string {
 
 // hostReports returns what each known host has reported, by name.
 func (d *draft) hostReports() map[string]control.Host {
-	hosts := map[string]control.Host{} // a silent one counts as one that can run nothing new
+	hosts := map[string]control.Host{} // an unreachable host gets the zero value, and so supports no new subsystem
 	for _, h := range d.before {
 		hosts[h.Name] = d.answers[machineOf(h)].Host
 	}
@@ -159,7 +160,7 @@ func (d *draft) noteAccessProblems(l province.Layout) {
 	}
 }
 
-// read takes in what the directory has of the province.
+// read loads the province's current hosts and topology from the data directory.
 func (d *draft) read(l province.Layout) (err error) {
 	if d.before, err = l.Hosts(); err != nil {
 		return err
@@ -183,15 +184,15 @@ func (d *draft) read(l province.Layout) (err error) {
 	return err
 }
 
-// machines are all that may run something of the province, the newest last.
+// machines returns all hosts that may still run a process, the newest last.
 func (d *draft) machines() []province.Host { return slices.Concat(d.former.Hosts, d.before) }
 
-// askMax bounds how long a host may take to answer.
-const askMax = 20 * time.Second
+// queryTimeout limits queryHosts.
+const queryTimeout = 20 * time.Second
 
-// ask has all machines say at once what they have.
-func (d *draft) ask(ctx context.Context, l province.Layout) {
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+// queryHosts queries all machines concurrently, and fills in d.answers.
+func (d *draft) queryHosts(ctx context.Context, l province.Layout) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	d.answers = map[machine]answer{}
 	var mu sync.Mutex
@@ -224,15 +225,16 @@ func queryHost(ctx context.Context, l province.Layout, h province.Host) (answer,
 	a := answer{Host: host, clockOff: time.Until(host.Time)}
 	r, err := c.Processes(ctx, control.Selector{})
 	if err != nil {
-		return answer{}, false // half an answer would pass for a host on which all is well
+		return answer{}, false // without process states, the host would look healthy
 	}
 	has := fleet.Ask(ctx, h, c)
 	a.states, a.manifest, a.keys = r.Processes, has.Manifest, has.Keys
 	return a, true
 }
 
-// wanted is the site that the file describes. One that is restored keeps the backup's access mode and rule for grants.
-func (d *draft) wanted(restored bool) province.Site {
+// desiredSite returns the site that the file describes. Only a new province gets the default access mode and grant
+// policy; a restored province keeps the backup's.
+func (d *draft) desiredSite(restored bool) province.Site {
 	f := d.file
 	t, hosts := place(f, slices.Concat(d.named, d.backup, d.machines()))
 	backbones := 0

@@ -40,7 +40,7 @@ func (j *job) write() error {
 		return err
 	}
 	if j.Package != "" {
-		if err := keep(home.Package(), j.Package); err != nil {
+		if err := setPackage(home.Package(), j.Package); err != nil {
 			return err
 		}
 	}
@@ -56,12 +56,12 @@ func (j *job) write() error {
 		if err := province.Replace(filepath.Join(dir, "qianma.service"), []byte(serviceOf(h)), 0o644); err != nil {
 			return err
 		}
-		if err := j.enclose(dir); err != nil {
+		if err := j.addPackage(dir); err != nil {
 			return err
 		}
 	}
 	for _, old := range j.before {
-		if _, stays := named(j.site.Hosts, old.Name); !stays {
+		if _, stays := findHost(j.site.Hosts, old.Name); !stays {
 			if err := os.RemoveAll(home.HostFolder(old.Name)); err != nil {
 				return err
 			}

@@ -18,31 +18,31 @@ import (
 // departure keeps the audit logs of processes that leave their machines, and deletes their stores.
 type departure struct {
 	*job
-	world  *world.World
-	calls  *world.Calls
-	report status.Report   // taken before any process was stopped
-	gone   []string        // processes that leave or lose their disks, now or after their shards have moved
-	soles  []string        // processes whose departure now leaves a shard without a voter
-	handed map[string]bool // processes that have handed over their own audit logs
+	world      *world.World
+	calls      *world.Calls
+	report     status.Report   // taken before any process was stopped
+	gone       []string        // processes that leave or lose their disks, now or after their shards have moved
+	soleVoters []string        // processes whose departure now leaves a shard without a voter
+	handed     map[string]bool // processes that have handed over their own audit logs
 }
 
 // depart removes processes from the leaving hosts. Each step finishes on all hosts before the next begins.
 func (j *job) depart(ctx context.Context, leaving []province.Host) (err error) {
-	d := &departure{job: j, gone: slices.Clone(j.parting), handed: map[string]bool{}}
-	if d.report, err = j.look(ctx, status.Insist); err != nil {
+	d := &departure{job: j, gone: slices.Clone(j.draining), handed: map[string]bool{}}
+	if d.report, err = j.gatherStatus(ctx, status.Insist); err != nil {
 		return err
 	}
 	if d.world, err = world.Open(j.Data); err != nil {
 		return err
 	}
 	defer d.world.Close()
-	d.soles = soles(d.report, j.taken())
+	d.soleVoters = soleVoters(d.report, j.removedNow())
 	d.calls = d.world.Calls()
 	defer d.calls.Close()
 	for _, old := range leaving {
-		d.gone = append(d.gone, j.loses(old)...)
+		d.gone = append(d.gone, j.removedFrom(old)...)
 	}
-	for _, step := range []func(context.Context, province.Host) error{d.handOver, d.rescue, d.stopSoles, d.stop, d.clear, j.dismiss} {
+	for _, step := range []func(context.Context, province.Host) error{d.handOver, d.rescue, d.stopSoleVoters, d.stop, d.cleanUp, j.dismiss} {
 		for _, old := range leaving {
 			ctx, cancel := context.WithTimeout(ctx, j.Wait)
 			err := step(ctx, old)
@@ -74,7 +74,7 @@ func (d *departure) heirs(carrier, process string) []string {
 // handOver asks a host's departing processes to send their audit logs to processes that stay. An existing
 // copy of a log is not enough, because its holder may leave too.
 func (d *departure) handOver(ctx context.Context, old province.Host) error {
-	for _, name := range d.loses(old) {
+	for _, name := range d.removedFrom(old) {
 		staying := d.staying(old.Carrier, name)
 		if !keepsLog(name) || len(staying) == 0 || !d.report.Find(name).Answers {
 			continue
@@ -83,7 +83,7 @@ func (d *departure) handOver(ctx context.Context, old province.Host) error {
 		err := h.Ask(ctx, d.calls, name)
 		for ; err != nil && !problem.Is(err, problem.Unsupported); err = h.Ask(ctx, d.calls, name) { // a large log takes several calls
 			select {
-			case <-time.After(pace):
+			case <-time.After(pollInterval):
 			case <-ctx.Done():
 				return problem.Wrap(err, problem.Unavailable, name+" has not handed its audit logs to "+h.To+", and stays: "+problem.From(err).Message,
 					"see that both run; then apply again, with a longer --wait for large logs")
@@ -94,16 +94,16 @@ func (d *departure) handOver(ctx context.Context, old province.Host) error {
 	return nil
 }
 
-// clear saves the audit logs and deletes the stores of a host's stopped processes. A failure of either only
+// cleanUp saves the audit logs and deletes the stores of a host's stopped processes. A failure of either only
 // adds a note, because a broken disk may be the reason for removing the host.
-func (d *departure) clear(ctx context.Context, old province.Host) (err error) {
+func (d *departure) cleanUp(ctx context.Context, old province.Host) (err error) {
 	var host *control.Client // nil if the host is unreachable
 	if _, answers := d.answer(old); answers {
 		if host, err = fleet.Client(province.Layout(d.Data), old); err != nil {
 			return err
 		}
 	}
-	for _, name := range d.loses(old) {
+	for _, name := range d.removedFrom(old) {
 		if keepsLog(name) {
 			d.keepLog(ctx, host, old, name)
 		}
@@ -134,7 +134,7 @@ func (d *departure) keepLog(ctx context.Context, host *control.Client, old provi
 	sent := d.sendArchive(ctx, heirs)
 	saved := archived && sent
 	// If the process keeps its name, its next log marks the end of the old log's copy.
-	if saved || !d.leaves(name) || ctx.Err() != nil {
+	if saved || !d.isRemoved(name) || ctx.Err() != nil {
 		return
 	}
 	outcome := "name no gap"
@@ -191,7 +191,7 @@ func (d *departure) retire(ctx context.Context, host *control.Client, old provin
 	switch {
 	case host == nil:
 		return "its host does not answer; erase the disk"
-	case !d.leaves(name): // the new address or folder may lead to the same disk
+	case !d.isRemoved(name): // the new address or folder may lead to the same disk
 		return "delete it, unless the host goes on with that very disk"
 	case d.mayBeLastCopy(old, name):
 		return "it may be the last copy at " + old.Carrier + "; delete it when qianma status is healthy"

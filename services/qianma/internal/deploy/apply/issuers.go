@@ -21,8 +21,8 @@ import (
 // deliverIssuersMax bounds DeliverIssuers.
 const deliverIssuersMax = time.Minute
 
-// DeliverIssuers gives all hosts at once the directory's keys that sign passes, and nothing else.
-// The error names each host that is left with the former keys. A province of one machine has no hosts.
+// DeliverIssuers sends the keys that sign access tokens to all hosts concurrently, without any other change. The
+// error lists the hosts that still have the old keys. It does nothing for a single-machine province.
 func DeliverIssuers(ctx context.Context, data string) error {
 	hosts, err := fleet.Open(province.Layout(data))
 	if err != nil || hosts == nil {
@@ -38,24 +38,24 @@ func DeliverIssuers(ctx context.Context, data string) error {
 	j := &job{Command: &Command{Source: Source{Data: data}, Unattended: true, Wait: deliverIssuersMax}, out: term.New(io.Discard, io.Discard), fleet: hosts}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	var left []string
+	var failures []string
 	for _, h := range hosts.Hosts {
 		wg.Go(func() {
 			if err := j.deliverIssuers(ctx, h); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
-				left = append(left, h.Name+": "+problem.From(err).Message)
+				failures = append(failures, h.Name+": "+problem.From(err).Message)
 			}
 		})
 	}
 	wg.Wait()
-	if len(left) == 0 {
+	if len(failures) == 0 {
 		return nil
 	}
-	return problem.New(problem.Unavailable, "these hosts trust the old keys, and not the new ones:\n  "+strings.Join(left, "\n  "), "run qianma apply now")
+	return problem.New(problem.Unavailable, "these hosts trust the old keys, and not the new ones:\n  "+strings.Join(failures, "\n  "), "run qianma apply now")
 }
 
-// deliverIssuers puts the keys into a host's folder, and delivers that if the host has all the rest of it.
+// deliverIssuers copies the keys into a host's parcel. It delivers the parcel only if the keys are its only change.
 func (j *job) deliverIssuers(ctx context.Context, h province.Host) error {
 	l := province.Layout(j.Data)
 	parcel := province.Layout(filepath.Join(l.HostFolder(h.Name), "parcel"))
@@ -83,5 +83,5 @@ func (j *job) deliverIssuers(ctx context.Context, h province.Host) error {
 	if now.Parcel != before {
 		return problem.New(problem.Conflict, "its folder has other changes that were not applied yet", "")
 	}
-	return j.host(ctx, h)
+	return j.updateHost(ctx, h)
 }

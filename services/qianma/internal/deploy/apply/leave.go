@@ -20,14 +20,14 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// former is what a directory remembers when it is written while nothing can be taken away on
-// the hosts, as with --folders. The next apply that reaches them does that, and forgets it.
+// former records removals that could not be executed on the hosts, for example with --folders. The next apply that
+// reaches the hosts executes them, and deletes the record.
 type former struct {
-	Hosts  []province.Host `json:"hosts"`  // that have left or changed, as they were
-	Voters []string        `json:"voters"` // the processes that there were before the first of them did
-	Agreed bool            `json:"agreed"` // with --yes, each time
+	Hosts  []province.Host `json:"hosts"`  // the removed or changed hosts, before the change
+	Voters []string        `json:"voters"` // all processes before the first recorded change
+	Agreed bool            `json:"agreed"` // every recorded change was confirmed
 
-	Unchecked []topology.Process `json:"unchecked,omitempty"` // see leaveUnchecked
+	Unchecked []topology.Process `json:"unchecked,omitempty"` // see markUnchecked
 }
 
 func formerFile(l province.Layout) string { return filepath.Join(string(l), "former.json") }
@@ -46,8 +46,8 @@ func readFormer(l province.Layout) (f former, err error) {
 	return f, nil
 }
 
-// remember adds the hosts that lose something to the former ones.
-func (j *job) remember() error {
+// savePendingRemovals adds the hosts that lose processes to former.json.
+func (j *job) savePendingRemovals() error {
 	gone := slices.DeleteFunc(slices.Clone(j.before), func(old province.Host) bool { return !j.changed(old) })
 	if len(gone) == 0 {
 		return nil
@@ -67,7 +67,7 @@ func (j *job) remember() error {
 	return province.Replace(formerFile(province.Layout(j.Data)), append(raw, '\n'), 0o644)
 }
 
-func (j *job) forget() error {
+func (j *job) clearPendingRemovals() error {
 	j.former = former{}
 	if err := os.Remove(formerFile(province.Layout(j.Data))); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -75,100 +75,101 @@ func (j *job) forget() error {
 	return nil
 }
 
-// stays reports whether the file still has that very machine.
-func (d *draft) stays(old province.Host) bool {
-	_, ok := named(d.site.Hosts, old.Name)
-	return ok && !d.moves(old)
+// keepsMachine reports whether the file still has the host, with the same address and folder.
+func (d *draft) keepsMachine(old province.Host) bool {
+	_, ok := findHost(d.site.Hosts, old.Name)
+	return ok && !d.isReplaced(old)
 }
 
-func (d *draft) changed(old province.Host) bool { return !d.stays(old) || len(d.loses(old)) > 0 }
+func (d *draft) changed(old province.Host) bool {
+	return !d.keepsMachine(old) || len(d.removedFrom(old)) > 0
+}
 
-// moves reports whether a host's name goes to another disk.
-func (d *draft) moves(old province.Host) bool {
-	h, ok := named(d.site.Hosts, old.Name)
+// isReplaced reports whether the file gives a host another address or folder.
+func (d *draft) isReplaced(old province.Host) bool {
+	h, ok := findHost(d.site.Hosts, old.Name)
 	return ok && (h.Address != old.Address || h.Folder != old.Folder)
 }
 
-// loses are the processes of a machine that leave the province or lose their disk.
-func (d *draft) loses(old province.Host) []string {
-	if d.moves(old) {
+// removedFrom returns the processes of a machine that are removed or lose their disk.
+func (d *draft) removedFrom(old province.Host) []string {
+	if d.isReplaced(old) {
 		return old.Processes
 	}
-	h, _ := named(d.site.Hosts, old.Name)
+	h, _ := findHost(d.site.Hosts, old.Name)
 	return without(old.Processes, h.Processes)
 }
 
-// leaves reports whether the province has a process no more.
-func (d *draft) leaves(process string) bool {
+// isRemoved reports whether the new topology lacks a process.
+func (d *draft) isRemoved(process string) bool {
 	_, stays := d.site.Topology.Find(process)
 	return !stays
 }
 
-// leaving are the machines that lose something. Of a former one that is silent, only votes
-// can be left to take.
-func (j *job) leaving() (out []province.Host) {
+// hostsWithRemovals returns the machines that lose processes. For an unreachable host in former.json it lists only
+// the processes whose votes must be removed.
+func (j *job) hostsWithRemovals() (out []province.Host) {
 	for _, old := range j.former.Hosts {
 		if _, answers := j.answer(old); !answers {
-			old.Processes = slices.DeleteFunc(slices.Clone(old.Processes), func(name string) bool { return !j.leaves(name) })
+			old.Processes = slices.DeleteFunc(slices.Clone(old.Processes), func(name string) bool { return !j.isRemoved(name) })
 		}
 		out = append(out, old)
 	}
 	return slices.DeleteFunc(append(out, j.before...), func(old province.Host) bool { return len(old.Processes) == 0 || !j.changed(old) })
 }
 
-// takeAway ends what the file no longer has, as long as the province is known as it
-// was: votes first, then processes. Machines that were replaced are told to stop, if
-// they still can be told.
-func (j *job) takeAway(ctx context.Context, runs bool) error {
-	if leaving := j.leaving(); len(leaving) > 0 {
-		if !runs {
+// executeRemovals removes votes, then processes, then hosts. It runs before the new topology is written, while their
+// addresses are still known. If the province is not running, it saves the removals for later.
+func (j *job) executeRemovals(ctx context.Context, running bool) error {
+	if leaving := j.hostsWithRemovals(); len(leaving) > 0 {
+		if !running {
 			j.out.Println("no process answers: nothing is taken away on the hosts until they run")
-			return j.remember()
+			return j.savePendingRemovals()
 		}
 		if err := j.depart(ctx, leaving); err != nil {
 			return err
 		}
 	}
-	return j.forget()
+	return j.clearPendingRemovals()
 }
 
-// takeAwayRest takes away what had to wait until the hosts ran.
-func (j *job) takeAwayRest(ctx context.Context) error {
+// executePendingRemovals executes the removals that had to wait until the province was running.
+func (j *job) executePendingRemovals(ctx context.Context) error {
 	j.before = j.site.Hosts
-	runs, err := j.safe(ctx)
+	running, err := j.checkSafety(ctx)
 	if err != nil {
 		return err
 	}
-	return j.takeAway(ctx, runs)
+	return j.executeRemovals(ctx, running)
 }
 
-// safe refuses to take away what a group cannot do without. runs says that there is something
-// to take away and that processes answer. It changes nothing.
-func (j *job) safe(ctx context.Context) (runs bool, err error) {
-	leaving := j.leaving()
-	if len(leaving)+len(j.parting) == 0 {
+// checkSafety fails if the removals would cost a quorum or lose facts. It changes nothing. running reports that
+// there are removals and that some process responds.
+func (j *job) checkSafety(ctx context.Context) (running bool, err error) {
+	leaving := j.hostsWithRemovals()
+	if len(leaving)+len(j.draining) == 0 {
 		return false, nil
 	}
-	r, err := j.look(ctx, status.Insist)
+	r, err := j.gatherStatus(ctx, status.Insist)
 	if err != nil {
 		return false, err
 	}
 	if !slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.Answers }) {
-		return false, j.refuseUnseen()
+		return false, j.refuseSoleVoterRemoval()
 	}
 	answers := func(name string) bool {
 		return slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.Name == name && p.Answers })
 	}
-	if dead := slices.DeleteFunc(slices.Clone(j.parting), answers); len(dead) > 0 { // only a majority can replace them
-		if err := j.until(ctx, min(j.Wait, steadyMax), func(r status.Report) error { return stranded(r, dead) }); err != nil {
+	if dead := slices.DeleteFunc(slices.Clone(j.draining), answers); len(dead) > 0 { // only a majority can replace them
+		if err := j.waitFor(ctx, min(j.Wait, electionWait), func(r status.Report) error { return checkMovable(r, dead) }); err != nil {
 			return true, err
 		}
 	}
 	var lost []string
 	var moved []province.Host
 	for _, old := range leaving {
-		lost = append(lost, j.loses(old)...)
-		if j.moves(old) && (!j.Lost || slices.ContainsFunc(old.Processes, answers)) {
+		lost = append(lost, j.removedFrom(old)...)
+		if j.isReplaced(old) && (!j.Lost || slices.ContainsFunc(old.Processes, answers)) {
 			moved = append(moved, old)
 		}
 	}
@@ -183,36 +184,36 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 // checkRemoval fails if removing the lost processes and replacing the moved hosts would cost a quorum,
 // or the only copy of a fact.
 func (j *job) checkRemoval(ctx context.Context, r status.Report, lost []string, moved []province.Host, answers func(string) bool) error {
-	if err := oneAtATime(moved); err != nil {
+	if err := checkOnePerCarrier(moved); err != nil {
 		return err
 	}
 	// Unchecked replicas that an earlier run dropped belong to no remaining group.
-	voters := without(lost, without(j.former.unchecked(), j.taken()))
+	voters := without(lost, without(j.former.unchecked(), j.removedNow()))
 	if j.Lost { // removing a dead voter costs its group nothing
 		voters = slices.DeleteFunc(voters, func(name string) bool { return !answers(name) })
-	} else if err := orphaned(r, j.site.Topology.Replicated(), j.leaves); err != nil {
+	} else if err := checkSurvivor(r, j.site.Topology.Replicated(), j.isRemoved); err != nil {
 		return err
 	}
-	wait := min(j.Wait, steadyMax)
+	wait := min(j.Wait, electionWait)
 	if len(voters) > 0 {
-		keepsQuorum := func(r status.Report) error { return risk(j.former.groups(r), voters...) }
-		if err := j.until(ctx, wait, keepsQuorum); err != nil {
+		keepsQuorum := func(r status.Report) error { return checkQuorum(j.former.withActualVoters(r), voters...) }
+		if err := j.waitFor(ctx, wait, keepsQuorum); err != nil {
 			return err
 		}
 	}
 	if err := j.refusePromotion(r); err != nil {
 		return err
 	}
-	toReplicate := slices.DeleteFunc(j.taken(), func(name string) bool { return j.Lost && !answers(name) })
-	return j.until(ctx, wait, unshared(toReplicate))
+	toReplicate := slices.DeleteFunc(j.removedNow(), func(name string) bool { return j.Lost && !answers(name) })
+	return j.waitFor(ctx, wait, factsReplicated(toReplicate))
 }
 
-// steadyMax is how long a group may take to elect a leader after a host was lost.
-const steadyMax = 30 * time.Second
+// electionWait is how long a group may take to elect a leader after a host was lost.
+const electionWait = 30 * time.Second
 
-// groups is a report with the groups as they vote: with who has left and still has a vote, and
-// without who has come and has none yet.
-func (f former) groups(r status.Report) status.Report {
+// withActualVoters adjusts a report to the actual membership: it adds the removed processes that still vote, and
+// drops the new processes that do not vote yet.
+func (f former) withActualVoters(r status.Report) status.Report {
 	if f.Hosts == nil {
 		return r
 	}
@@ -227,8 +228,8 @@ func (f former) groups(r status.Report) status.Report {
 	return r
 }
 
-// oneAtATime refuses that two machines of a carrier begin with empty disks.
-func oneAtATime(moved []province.Host) error {
+// checkOnePerCarrier fails if two hosts of one carrier would be replaced together.
+func checkOnePerCarrier(moved []province.Host) error {
 	first := map[string]string{}
 	for _, h := range moved {
 		if other := first[h.Carrier]; other != "" && other != h.Name {
@@ -239,12 +240,12 @@ func oneAtATime(moved []province.Host) error {
 	return nil
 }
 
-// stop takes the votes of a machine's processes that leave for good, and stops those that it loses.
+// stop removes a machine's departing processes from their raft groups, and stops them.
 func (d *departure) stop(ctx context.Context, old province.Host) error {
 	for _, name := range old.Processes {
 		subsystem := province.SubsystemOf(name)
 		_, placed := d.site.Topology.Placement(old.Carrier, subsystem)
-		leavesGroup := d.leaves(name) && votes(subsystem) && !placed
+		leavesGroup := d.isRemoved(name) && usesRaft(subsystem) && !placed
 		if leavesGroup && !d.endsGroup(old.Carrier, subsystem) {
 			if err := d.removeVote(ctx, old, name); err != nil {
 				return fmt.Errorf("the vote of %s: %w", name, err)
@@ -258,7 +259,7 @@ func (d *departure) stop(ctx context.Context, old province.Host) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range d.loses(old) {
+	for _, name := range d.removedFrom(old) {
 		if _, err := c.Do(ctx, name, control.Stop); !ended(err) {
 			return err
 		}
@@ -266,12 +267,12 @@ func (d *departure) stop(ctx context.Context, old province.Host) error {
 	return nil
 }
 
-// endsGroup reports whether no voter of a cluster stays, who could take a vote.
+// endsGroup reports whether a cluster loses all its voters, so that no leader remains to change the membership.
 func (d *departure) endsGroup(carrier, subsystem string) bool {
 	ended := func(p topology.Process) bool {
 		return p.Carrier == carrier && p.Subsystem == subsystem && slices.Contains(d.gone, p.Name)
 	}
-	return slices.ContainsFunc(d.former.Unchecked, ended) || slices.ContainsFunc(d.soles, func(name string) bool {
+	return slices.ContainsFunc(d.former.Unchecked, ended) || slices.ContainsFunc(d.soleVoters, func(name string) bool {
 		p := d.report.Find(name)
 		return p.Carrier == carrier && p.Subsystem == subsystem
 	})
@@ -281,9 +282,9 @@ func ended(err error) bool {
 	return err == nil || problem.Is(err, control.NotRunning) || problem.Is(err, problem.NotFound)
 }
 
-// dismiss ends the supervisor of a machine that is no part of the province any more.
+// dismiss shuts down the supervisor of a removed or replaced machine.
 func (j *job) dismiss(ctx context.Context, old province.Host) error {
-	if _, answers := j.answer(old); !answers || j.stays(old) {
+	if _, answers := j.answer(old); !answers || j.keepsMachine(old) {
 		return nil
 	}
 	c, err := fleet.Client(province.Layout(j.Data), old)
@@ -293,7 +294,7 @@ func (j *job) dismiss(ctx context.Context, old province.Host) error {
 	if err := c.Dismiss(ctx); !ended(err) {
 		return err
 	}
-	for tick := time.Tick(pace / 2); ; <-tick { // until it is gone: the next one may need its port
+	for tick := time.Tick(pollInterval / 2); ; <-tick { // wait for the exit, because a new supervisor may need the port
 		if _, err := c.Host(ctx); err != nil {
 			break
 		}

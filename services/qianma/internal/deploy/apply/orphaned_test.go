@@ -12,7 +12,7 @@ import (
 func TestTheLastHoldersOfBothCarriersDoNotLeaveTogether(t *testing.T) {
 	r := status.Report{Processes: []status.Process{{Name: "u", Subsystem: "vaccine"}, {Name: "m", Subsystem: "vaccine"}}}
 	for _, gone := range [][]string{{"u"}, {"u", "m"}} {
-		err := orphaned(r, []string{"nucleic", "vaccine"}, func(name string) bool { return slices.Contains(gone, name) })
+		err := checkSurvivor(r, []string{"nucleic", "vaccine"}, func(name string) bool { return slices.Contains(gone, name) })
 		if problem.Is(err, Risk) != (len(gone) == 2) {
 			t.Errorf("without %v: %v", gone, err)
 		}
@@ -33,14 +33,14 @@ func TestASoleHolderStaysUntilOthersHaveItsFacts(t *testing.T) {
 		}
 	}
 	u := []string{"u"}
-	waiting := unshared(u)
+	waiting := factsReplicated(u)
 	judge(waiting, true, at("u", 5), at("m", 4))
 	judge(waiting, false, at("u", 9), at("m", 5)) // uploads go on
-	judge(unshared(u), false, at("u", 5), at("u2", 4))
+	judge(factsReplicated(u), false, at("u", 5), at("u2", 4))
 	reader := at("u2", 5)
 	reader.Nonvoter = true
-	judge(unshared(u), true, at("u", 5), reader, at("m", 4))
-	judge(unshared(u), true, silent(control.Stopped), at("m", 4))
-	judge(unshared(u), false, silent(control.Unreached), at("m", 4))
-	judge(unshared([]string{"u", "m"}), true, at("u", 5), at("m", 5))
+	judge(factsReplicated(u), true, at("u", 5), reader, at("m", 4))
+	judge(factsReplicated(u), true, silent(control.Stopped), at("m", 4))
+	judge(factsReplicated(u), false, silent(control.Unreached), at("m", 4))
+	judge(factsReplicated([]string{"u", "m"}), true, at("u", 5), at("m", 5))
 }

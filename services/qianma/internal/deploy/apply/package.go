@@ -12,12 +12,11 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// spare is where a host's folder has the package for a machine that has none yet.
-const spare = "spare"
+// spareDir is the subdirectory of a host's folder with the package for a machine that has no installation yet.
+const spareDir = "spare"
 
-// remembered is the package that hosts were given last, so that a machine that is new
-// gets it too; "": there is none.
-func remembered(l province.Layout) string {
+// lastPackage returns the path of the package that was applied last, or "". New machines get this package.
+func lastPackage(l province.Layout) string {
 	if paths := packages(l.Package()); len(paths) > 0 {
 		return paths[0]
 	}
@@ -39,25 +38,24 @@ func isPackage(name string) bool {
 	return slices.ContainsFunc([]string{".deb", ".rpm", ".tar.gz"}, func(kind string) bool { return strings.HasSuffix(name, kind) })
 }
 
-// enclose puts the package into a host's folder: one that is named is installed in any
-// case, and one that is remembered where there is none.
-func (j *job) enclose(dir string) error {
-	rest := ""
+// addPackage adds a package to a host's folder. install.sh always installs a package from --package, but installs
+// the last package only on a new machine.
+func (j *job) addPackage(dir string) error {
+	fallback := ""
 	if j.Package == "" {
-		rest = remembered(province.Layout(j.Data))
+		fallback = lastPackage(province.Layout(j.Data))
 	}
-	return errors.Join(keep(dir, j.Package), keep(filepath.Join(dir, spare), rest))
+	return errors.Join(setPackage(dir, j.Package), setPackage(filepath.Join(dir, spareDir), fallback))
 }
 
-// keep has a directory hold one package, or none, in place of those that are there. It
-// makes no second copy where the disk can do without.
-func keep(dir, file string) error {
+// setPackage makes file the only package in dir. An empty file name removes all packages.
+func setPackage(dir, file string) error {
 	next := filepath.Join(dir, ".next")
 	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if file != "" {
-		if err := errors.Join(os.MkdirAll(dir, 0o700), link(file, next)); err != nil {
+		if err := errors.Join(os.MkdirAll(dir, 0o700), linkOrCopy(file, next)); err != nil {
 			return err
 		}
 	}
@@ -72,7 +70,7 @@ func keep(dir, file string) error {
 	return os.Rename(next, filepath.Join(dir, filepath.Base(file)))
 }
 
-func link(from, to string) error {
+func linkOrCopy(from, to string) error {
 	if os.Link(from, to) == nil {
 		return nil
 	}

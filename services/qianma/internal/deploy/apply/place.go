@@ -14,9 +14,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// place gives every process a name, a host and its ports. Names stay with their hosts:
-// a process is known by its name, and whoever takes it over is filled by its peers. A
-// host that is new gets names that nobody has had.
+// place assigns every process a name, a host and ports. An existing host keeps its process names, even on a new
+// machine, whose processes then copy their data from their peers. A new host gets names that were never used.
 func place(f *inventory.File, before []province.Host) (*topology.Topology, []province.Host) {
 	t := &topology.Topology{Province: f.Province, Carriers: province.Carriers, Shards: f.Shards, MoveMiB: f.MoveMiB}
 	if t.Shards == nil {
@@ -36,7 +35,7 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 				if h.Carrier != carrier || !slices.Contains(f.Hosts[h.Name].Runs, subsystem) {
 					continue
 				}
-				n := names.of(h.Name, carrier, subsystem)
+				n := names.assign(h.Name, carrier, subsystem)
 				p := topology.Process{Name: province.ProcessName(carrier, subsystem, n), Carrier: carrier, Subsystem: subsystem, Ordinal: n, Nonvoter: f.Hosts[h.Name].Nonvoter(subsystem)}
 				province.Listen(&p, h.Address, f.Hosts[h.Name].Port+catalog.Of(subsystem).Port)
 				p.Public = f.PublicURL(h.Name, p)
@@ -48,8 +47,8 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 	return t, hosts
 }
 
-// everNamed are the processes that a directory has made certificates for, on hosts without a name.
-// A new process with such a name would pass for one that has lost its audit log.
+// everNamed returns all process names that the directory has issued certificates for, as one nameless host for each
+// carrier. These names must not be reused: the new process would seem to have lost its audit log.
 func everNamed(l province.Layout) (hosts []province.Host) {
 	for _, carrier := range province.Carriers {
 		names, _ := fs.Glob(os.DirFS(filepath.Join(string(l), carrier)), carrier+"-*-*") // the pattern is well-formed
@@ -58,7 +57,7 @@ func everNamed(l province.Layout) (hosts []province.Host) {
 	return hosts
 }
 
-// ordinals are the numbers that processes have had: by host, and the last of each kind.
+// ordinals tracks the process numbers in use: each host's number, and the highest number in each cluster.
 type ordinals struct {
 	host map[[3]string]int // host, carrier, subsystem
 	last map[[2]string]int // carrier, subsystem
@@ -76,7 +75,8 @@ func ordinalsOf(before []province.Host) ordinals {
 	return o
 }
 
-func (o ordinals) of(host, carrier, subsystem string) int {
+// assign returns the host's existing number for a subsystem, or allocates the next number.
+func (o ordinals) assign(host, carrier, subsystem string) int {
 	if n := o.host[[3]string{host, carrier, subsystem}]; n > 0 {
 		return n
 	}

@@ -22,8 +22,8 @@ type Replace struct {
 	Command
 }
 
-// Run writes the address into the file and applies it. A file that is refused is left as
-// it was.
+// Run writes the new address into the file, and applies it. If apply fails before changing anything, Run restores
+// the file.
 func (c *Replace) Run(ctx context.Context, out *term.Output) error {
 	raw, err := os.ReadFile(c.File)
 	if err != nil {
@@ -54,8 +54,8 @@ type Drain struct {
 	Undo bool   `help:"Start its processes again."`
 }
 
-// Run stops a host's processes, doors before cellars. Their votes stay: they are to come
-// back.
+// Run stops a host's processes, front ends before stores, or starts them with --undo. They remain voters, because
+// they are expected to return.
 func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 	f, err := fleet.Open(province.Layout(c.Data))
 	if err != nil {
@@ -72,11 +72,11 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 		if err != nil {
 			return err
 		}
-		if err := risk(status.Insist(ctx, p), host.Processes...); err != nil {
+		if err := checkQuorum(status.Insist(ctx, p), host.Processes...); err != nil {
 			return err
 		}
 	}
-	names := order(status.Report{}, slices.Clone(host.Processes))
+	names := restartOrder(status.Report{}, slices.Clone(host.Processes))
 	if !c.Undo {
 		slices.Reverse(names)
 	}

@@ -47,12 +47,12 @@ func (c *Restart) Run(ctx context.Context, out *term.Output) error {
 }
 
 func (j *job) rollingRestart(ctx context.Context, names []string) error {
-	r, err := j.look(ctx, status.Insist)
+	r, err := j.gatherStatus(ctx, status.Insist)
 	if err != nil {
 		return err
 	}
 	var unreachable, broken, serving []string
-	for _, name := range order(r, names) {
+	for _, name := range restartOrder(r, names) {
 		inQuorum := slices.ContainsFunc(r.Groups, func(g status.Group) bool { return slices.Contains(g.Serving, name) })
 		switch p := r.Find(name); {
 		case p.State == string(control.Unreached):
@@ -75,7 +75,7 @@ func (j *job) rollingRestart(ctx context.Context, names []string) error {
 		}
 	}
 	for _, name := range serving {
-		if err := j.restartSafely(ctx, name, min(j.Wait, steadyMax)); err != nil {
+		if err := j.restartSafely(ctx, name, min(j.Wait, electionWait)); err != nil {
 			return err
 		}
 	}
@@ -87,7 +87,7 @@ func (j *job) rollingRestart(ctx context.Context, names []string) error {
 
 // restartSafely restarts a process once the province can do without it, and waits until it serves again.
 func (j *job) restartSafely(ctx context.Context, name string, patience time.Duration) error {
-	if err := j.until(ctx, patience, func(r status.Report) error { return dispensable(r, name) }); err != nil {
+	if err := j.waitFor(ctx, patience, func(r status.Report) error { return checkDispensable(r, name) }); err != nil {
 		return err
 	}
 	if err := j.restart(ctx, name); err != nil {
@@ -96,8 +96,8 @@ func (j *job) restartSafely(ctx context.Context, name string, patience time.Dura
 	return j.awaitReady(ctx, name)
 }
 
-// dispensable returns an error if a quorum, or a whole subsystem, depends on a process.
-func dispensable(r status.Report, name string) error {
+// checkDispensable returns an error if a quorum, or a whole subsystem, depends on a process.
+func checkDispensable(r status.Report, name string) error {
 	p := r.Find(name)
 	standsIn := func(other status.Process) bool {
 		return other.Ready && other.Subsystem == p.Subsystem && other.Name != name
@@ -105,13 +105,13 @@ func dispensable(r status.Report, name string) error {
 	if p.Ready && !slices.ContainsFunc(r.Processes, standsIn) {
 		return problem.New(Risk, name+" is the only "+p.Subsystem+" process that serves", "bring another one back first")
 	}
-	return risk(r, name)
+	return checkQuorum(r, name)
 }
 
 // awaitReady waits until a process has caught up with its own carrier. In a partition it cannot get further.
 func (j *job) awaitReady(ctx context.Context, name string) error {
-	caughtUp := serves(name)
-	err := j.until(ctx, j.Wait, func(r status.Report) error {
+	caughtUp := readyAndCaughtUp(name)
+	err := j.waitFor(ctx, j.Wait, func(r status.Report) error {
 		r.Origins = slices.DeleteFunc(r.Origins, func(o status.Origin) bool { return !strings.HasPrefix(o.Origin, r.Find(name).Carrier+"/") })
 		return caughtUp(r)
 	})

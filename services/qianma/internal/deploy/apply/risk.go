@@ -9,36 +9,36 @@ import (
 	"qianma/services/qianma/internal/operate/status"
 )
 
-// votes reports whether the processes of a subsystem are in raft groups.
-func votes(subsystem string) bool { return catalog.Of(subsystem).Kind == catalog.Raft }
+// usesRaft reports whether the processes of a subsystem are in raft groups.
+func usesRaft(subsystem string) bool { return catalog.Of(subsystem).Kind == catalog.Raft }
 
 // Risk is the code of a step that would leave a group without its majority.
 const Risk problem.Code = "quorum_at_risk"
 
-// risk refuses to take processes away from a group that has no majority of ready
-// voters without them. A group of one has nobody to wait for.
-func risk(r status.Report, taken ...string) error {
+// checkQuorum fails if stopping the given processes would leave a group without a quorum of serving voters.
+// Single-voter groups are exempt, because waiting would not help them.
+func checkQuorum(r status.Report, removed ...string) error {
 	for _, g := range r.ByShard() {
-		others, rest := without(g.Voters, taken), without(g.Serving, taken)
-		unaffected, keepsQuorum := len(others) == len(g.Voters), len(rest) > len(g.Voters)/2
+		others, serving := without(g.Voters, removed), without(g.Serving, removed)
+		unaffected, keepsQuorum := len(others) == len(g.Voters), len(serving) > len(g.Voters)/2
 		if unaffected || keepsQuorum || len(g.Voters) == 1 {
 			continue
 		}
-		away := without(others, rest)
+		notServing := without(others, serving)
 		fix := "change one host at a time"
-		switch down := slices.DeleteFunc(slices.Clone(away), func(name string) bool { return r.Find(name).Late() }); {
+		switch down := slices.DeleteFunc(slices.Clone(notServing), func(name string) bool { return r.Find(name).Late() }); {
 		case len(down) > 0:
 			fix = "bring back first what is down (" + list(down) + "), then try again"
-		case len(away) > 0:
-			fix = "no answer came in time from " + list(away) + ": look at their machines and at the network, then try again"
+		case len(notServing) > 0:
+			fix = "no answer came in time from " + list(notServing) + ": look at their machines and at the network, then try again"
 		}
-		return problem.New(Risk, fmt.Sprintf("without %s, %s would have %d of %d replicas and take no uploads", list(without(g.Voters, others)), &g, len(rest), len(g.Voters)), fix)
+		return problem.New(Risk, fmt.Sprintf("without %s, %s would have %d of %d replicas and take no uploads", list(without(g.Voters, others)), &g, len(serving), len(g.Voters)), fix)
 	}
 	return nil
 }
 
-// stranded refuses to give up dead holders of a shard that has no majority to move with.
-func stranded(r status.Report, dead []string) error {
+// checkMovable fails if a shard with a dead voter has no quorum, because it cannot change its membership.
+func checkMovable(r status.Report, dead []string) error {
 	for _, g := range r.ByShard() {
 		if gone := without(g.Voters, without(g.Voters, dead)); gone != nil && g.Spare() < 0 {
 			return problem.New(Risk, fmt.Sprintf("%s cannot move off %s: it has no majority among %s", &g, list(gone), list(g.Voters)),
@@ -48,9 +48,9 @@ func stranded(r status.Report, dead []string) error {
 	return nil
 }
 
-// orphaned refuses to dismiss, at both carriers at once, all processes of a subsystem that goes
-// on. Where shards are not placed they stop before their successors start, which would begin empty.
-func orphaned(r status.Report, subsystems []string, leaves func(process string) bool) error {
+// checkSurvivor fails if all processes of a remaining subsystem would be removed at both carriers. Without placed
+// shards they stop before their successors start, so the successors would be empty.
+func checkSurvivor(r status.Report, subsystems []string, leaves func(process string) bool) error {
 	for _, subsystem := range subsystems {
 		has := func(p status.Process) bool { return p.Subsystem == subsystem }
 		stays := func(p status.Process) bool { return has(p) && !leaves(p.Name) }
@@ -61,16 +61,16 @@ func orphaned(r status.Report, subsystems []string, leaves func(process string) 
 	return nil
 }
 
-// unshared refuses to take away a shard's last voter at a carrier before a voter that stays has
-// all that it held when it was first heard: its successor is filled from the other carrier.
-// Of a dead machine nothing can be saved.
-func unshared(taken []string, alsoGone ...string) func(status.Report) error {
+// factsReplicated returns a condition for waitFor: for every sole voter in removed, some remaining voter has the
+// facts that the sole voter first reported. Its successor can only copy from the other carrier. Voters on dead
+// machines are skipped, because their facts cannot be saved.
+func factsReplicated(removed []string, alsoGone ...string) func(status.Report) error {
 	goals := map[string]status.Marks{}
 	return func(r status.Report) error {
-		for _, name := range soles(r, taken) {
+		for _, name := range soleVoters(r, removed) {
 			p := r.Find(name)
 			stay := slices.DeleteFunc(slices.Clone(r.Processes), func(o status.Process) bool {
-				return o.Subsystem != p.Subsystem || o.Nonvoter || slices.Contains(taken, o.Name) || slices.Contains(alsoGone, o.Name)
+				return o.Subsystem != p.Subsystem || o.Nonvoter || slices.Contains(removed, o.Name) || slices.Contains(alsoGone, o.Name)
 			})
 			if p.Marks == nil && (p.Answers || hasHost(r, name)) {
 				return problem.New(Risk, name+" does not answer, and may have facts that nobody else has; nothing was changed", "start it, then apply again")

@@ -33,7 +33,7 @@ func TestNoMajorityIsGivenAway(t *testing.T) {
 		{"the only one", report(1), []string{"unicom-nucleic-1"}, false},
 		{"of another group", report(3, 1, 2), []string{"mobile-nucleic-1"}, false},
 	} {
-		if err := risk(c.r, c.take...); problem.Is(err, Risk) != c.refuse {
+		if err := checkQuorum(c.r, c.take...); problem.Is(err, Risk) != c.refuse {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}

@@ -22,17 +22,17 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// shift takes the shards of one subsystem at one carrier from the holders that they have to
-// those that they should have.
-type shift struct {
+// rebalance is the change of placement of one subsystem at one carrier. from and to list each shard's holders, with
+// the preferred leader first.
+type rebalance struct {
 	carrier, subsystem string
 	from, to           [][]string
 }
 
-func (s *shift) String() string { return s.subsystem + " at " + s.carrier }
+func (s *rebalance) String() string { return s.subsystem + " at " + s.carrier }
 
-// moves are the shards that get other holders.
-func (s *shift) moves() (shards []int) {
+// moves returns the shards whose set of holders changes.
+func (s *rebalance) moves() (shards []int) {
 	for shard := range s.to {
 		if len(s.from[shard]) != len(s.to[shard]) || len(without(s.to[shard], s.from[shard])) > 0 {
 			shards = append(shards, shard)
@@ -41,7 +41,7 @@ func (s *shift) moves() (shards []int) {
 	return shards
 }
 
-// shardsOf are the numbers of shards: the file's, else those that the province or its backup has.
+// shardsOf returns the shard counts. The file overrides the counts of the existing province or its backup.
 func shardsOf(f *inventory.File, l province.Layout) (map[string]int, error) {
 	plan, err := l.ReadPlan()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -56,9 +56,9 @@ func shardsOf(f *inventory.File, l province.Layout) (map[string]int, error) {
 	return shards, err
 }
 
-// adoptMaps takes from the hosts any map that is newer than the directory's, which may be a copy:
-// processes refuse a version that they have passed.
-func (d *draft) adoptMaps() {
+// adoptPlacements takes newer placements from the hosts. The data directory may be an old copy, and processes reject
+// old placement versions.
+func (d *draft) adoptPlacements() {
 	for _, a := range d.answers {
 		var there topology.Topology
 		if json.Unmarshal(a.manifest[province.Layout("").Topology()].Settings, &there) != nil {
@@ -75,13 +75,13 @@ func (d *draft) adoptMaps() {
 	}
 }
 
-// placeShards gives the site the maps that apply begins with, and notes where they are to go.
+// placeShards sets the site's initial placements, and plans the moves to the target placements.
 func (d *draft) placeShards(o options) {
 	t := d.site.Topology
 	t.Placements = d.old.Placements
 	for _, carrier := range t.Carriers {
 		for _, subsystem := range t.Replicated() {
-			if s, placed := d.shiftOf(carrier, subsystem); placed {
+			if s, placed := d.planRebalance(carrier, subsystem); placed {
 				d.addRebalance(s, o)
 			}
 		}
@@ -89,36 +89,36 @@ func (d *draft) placeShards(o options) {
 }
 
 // addRebalance records a cluster's moves and departing processes. A cluster without data starts at its target placement.
-func (d *draft) addRebalance(s shift, o options) {
+func (d *draft) addRebalance(s rebalance, o options) {
 	t := d.site.Topology
 	gone := without(topology.Names(d.old.Select(s.carrier, s.subsystem)), topology.Names(t.Select(s.carrier, s.subsystem)))
-	nothingToMove := len(s.from[0]) == 0 || (len(s.moves()) > 0 && d.empty(s, o))
+	nothingToMove := len(s.from[0]) == 0 || (len(s.moves()) > 0 && d.hasNoData(s, o))
 	if nothingToMove {
-		unheard := slices.DeleteFunc(gone, func(name string) bool { return d.seen().Find(name).Answers })
-		if len(unheard) > 0 && !o.lost {
-			d.notes = append(d.notes, s.String()+" was never seen to run, so no shard is moved. If it does run, "+d.leaveUnchecked(unheard))
+		unreachable := slices.DeleteFunc(gone, func(name string) bool { return d.initialStatus().Find(name).Answers })
+		if len(unreachable) > 0 && !o.lost {
+			d.notes = append(d.notes, s.String()+" was never seen to run, so no shard is moved. If it does run, "+d.markUnchecked(unreachable))
 		}
 		s.from, gone = s.to, nil
 	}
 	if !o.moved {
-		d.parting = append(d.parting, gone...)
+		d.draining = append(d.draining, gone...)
 	}
 	t.Place(s.carrier, s.subsystem, s.from)
-	d.shifts = append(d.shifts, s)
+	d.rebalances = append(d.rebalances, s)
 }
 
-// shiftOf plans one cluster. It gets its first map when it has more hosts than a shard has
-// replicas, or gains hosts while it has several leaders to spread. Until then all hold everything.
-func (d *draft) shiftOf(carrier, subsystem string) (s shift, placed bool) {
+// planRebalance plans one cluster. A cluster gets its first placement when it has more hosts than replicas, or when
+// it has several shards and gains hosts. Until then every process holds every shard, and placed is false.
+func (d *draft) planRebalance(carrier, subsystem string) (s rebalance, placed bool) {
 	t, had := d.site.Topology, topology.Names(d.old.Select(carrier, subsystem))
-	s = shift{carrier: carrier, subsystem: subsystem, from: slices.Repeat([][]string{had}, t.ShardsOf(subsystem))}
+	s = rebalance{carrier: carrier, subsystem: subsystem, from: slices.Repeat([][]string{had}, t.ShardsOf(subsystem))}
 	m, placed := d.old.Placement(carrier, subsystem)
 	if placed {
 		s.from = m.Holders
 	}
 	var nodes []placement.Node
 	for _, p := range t.Select(carrier, subsystem) {
-		nodes = append(nodes, placement.Node{Name: p.Name, Rack: d.runs(p.Name).Rack})
+		nodes = append(nodes, placement.Node{Name: p.Name, Rack: d.hostRunning(p.Name).Rack})
 	}
 	replicas := d.file.ReplicasOn(len(nodes), len(s.from[0]))
 	spreadsLeaders := len(s.from) != 1 && len(nodes) > max(1, len(had))
@@ -130,24 +130,24 @@ func (d *draft) shiftOf(carrier, subsystem string) (s shift, placed bool) {
 	return s, true
 }
 
-// empty reports whether a cluster has nothing that could move: it has never formed, or is lost.
-func (d *draft) empty(s shift, o options) bool {
+// hasNoData reports whether a cluster has never formed, or has lost all its data.
+func (d *draft) hasNoData(s rebalance, o options) bool {
 	if _, placed := d.old.Placement(s.carrier, s.subsystem); !placed && !o.lost {
 		return false // an earlier release did not note that it has run
 	}
 	if _, err := os.Stat(string(topology.HeldBeside(d.home.Layout.Topology()))); err == nil && !o.lost {
 		return false
 	}
-	return !slices.ContainsFunc(d.seen().Processes, func(p status.Process) bool {
-		untold := p.Marks == nil && d.seen().Supervisor != nil && p.State != string(control.Unreached) // its host is there, with its disk
+	return !slices.ContainsFunc(d.initialStatus().Processes, func(p status.Process) bool {
+		mayHaveData := p.Marks == nil && d.initialStatus().Supervisor != nil && p.State != string(control.Unreached) // its host is there, with its disk
 		hasData := slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Applied > 0 })
 		inCluster := p.Carrier == s.carrier && p.Subsystem == s.subsystem
-		return inCluster && (untold || hasData)
+		return inCluster && (mayHaveData || hasData)
 	})
 }
 
-// runs is the host that runs a process, or ran it.
-func (d *draft) runs(process string) province.Host {
+// hostRunning returns the host that runs a process, or ran it before this change.
+func (d *draft) hostRunning(process string) province.Host {
 	for _, h := range slices.Concat(d.site.Hosts, d.before) {
 		if slices.Contains(h.Processes, process) {
 			return h
@@ -158,13 +158,13 @@ func (d *draft) runs(process string) province.Host {
 
 func (d *draft) hostsOf(processes []string) (names []string) {
 	for _, name := range processes {
-		names = append(names, d.runs(name).Name)
+		names = append(names, d.hostRunning(name).Name)
 	}
 	return names
 }
 
-// moveWords says what a move does, in hosts.
-func (d *draft) moveWords(s shift, shard int) (what string, hosts []string) {
+// describeMove returns a description of a shard's move, and the hosts involved.
+func (d *draft) describeMove(s rebalance, shard int) (what string, hosts []string) {
 	from, to := d.hostsOf(without(s.from[shard], s.to[shard])), d.hostsOf(without(s.to[shard], s.from[shard]))
 	switch what = fmt.Sprintf("shard %d of %s ", shard, &s); {
 	case from == nil:
@@ -177,43 +177,43 @@ func (d *draft) moveWords(s shift, shard int) (what string, hosts []string) {
 	return what, append(from, to...)
 }
 
-// compareShards lists the moves, those that are under way too.
+// compareShards lists the planned moves, and the moves in progress.
 func (d *draft) compareShards() {
-	for _, s := range d.shifts {
+	for _, s := range d.rebalances {
 		for _, shard := range s.moves() {
-			what, hosts := d.moveWords(s, shard)
+			what, hosts := d.describeMove(s, shard)
 			d.changes = append(d.changes, change{Kind: kindShard, Sign: "~", Hosts: hosts, What: what, Confirm: len(s.to[shard]) < len(s.from[shard])})
 		}
 		for shard, names := range s.to {
 			if names[0] != s.from[shard][0] && !slices.Contains(s.moves(), shard) {
-				d.add(d.runs(names[0]).Name, change{Kind: kindShard, Sign: "~", What: "leads other shards of " + s.String()})
+				d.add(d.hostRunning(names[0]).Name, change{Kind: kindShard, Sign: "~", What: "leads other shards of " + s.String()})
 			}
 		}
-		d.notes = append(d.notes, d.weaknesses(s)...)
+		d.notes = append(d.notes, d.placementWarnings(s)...)
 	}
 	if len(d.old.Placements) == 0 || len(d.answers) == 0 {
 		return
 	}
-	for _, g := range d.seen().Groups {
+	for _, g := range d.initialStatus().Groups {
 		if g.Moving() {
 			d.changes = append(d.changes, change{Kind: kindFailing, Sign: "?", Hosts: d.hostsOf(append(g.Leaving(), g.Joining()...)), What: g.String() + " is on its way: apply waits for it"})
 		}
 	}
 }
 
-// weaknesses are what the best placement on more than three hosts leaves to be desired.
-func (d *draft) weaknesses(s shift) (notes []string) {
+// placementWarnings warns about racks that hold a shard's majority, and about hosts without shards.
+func (d *draft) placementWarnings(s rebalance) (notes []string) {
 	all := topology.Names(d.site.Topology.Select(s.carrier, s.subsystem))
 	if len(all) <= topology.Copies {
-		return nil // the file has said it
+		return nil // inventory.File.Notes covers small clusters
 	}
 	crowded := map[string][]int{}
 	for shard, names := range s.to {
-		in := map[string]int{}
+		perRack := map[string]int{}
 		for _, name := range names {
-			rack := d.runs(name).Rack
-			in[rack]++
-			if rack != "" && in[rack] == len(names)/2+1 {
+			rack := d.hostRunning(name).Rack
+			perRack[rack]++
+			if rack != "" && perRack[rack] == len(names)/2+1 {
 				crowded[rack] = append(crowded[rack], shard)
 			}
 		}
@@ -227,8 +227,8 @@ func (d *draft) weaknesses(s shift) (notes []string) {
 	return notes
 }
 
-// refuseOlderBuilds refuses a first map, or a first display without a vote, while processes run
-// that know neither, or could be gone back to.
+// refuseOlderBuilds rejects the first placement or non-voting display while a build that supports neither is
+// running, or could be rolled back to.
 func (d *draft) refuseOlderBuilds() error {
 	nonvoter := func(p topology.Process) bool { return p.Nonvoter }
 	t := d.site.Topology
@@ -237,20 +237,19 @@ func (d *draft) refuseOlderBuilds() error {
 	if !firstPlacement && !firstNonvoter {
 		return nil
 	}
-	if r := d.seen(); r.Upgrading || slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.ReadsTopologyOnce() }) {
+	if r := d.initialStatus(); r.Upgrading || slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.ReadsTopologyOnce() }) {
 		return problem.New(problem.Conflict, "the file asks for placed shards or displays without a vote, and the province's upgrade to this release is not finished; nothing was changed",
 			"run qianma upgrade with its package, then qianma upgrade --finish, then apply again")
 	}
 	return nil
 }
 
-// keepParting puts the processes that leave a placed subsystem back into the site, with their
-// hosts: they stay until their shards have moved.
-func (d *draft) keepParting() error {
+// keepDraining adds the draining processes and their hosts back to the site, until their shards have moved.
+func (d *draft) keepDraining() error {
 	t := d.site.Topology
-	for _, name := range d.parting {
+	for _, name := range d.draining {
 		p, _ := d.old.Find(name)
-		old := d.runs(name)
+		old := d.hostRunning(name)
 		i := slices.IndexFunc(d.site.Hosts, func(h province.Host) bool { return h.Name == old.Name || h.Address == old.Address })
 		if i < 0 {
 			old.Processes, old.Serves = nil, nil
@@ -271,13 +270,13 @@ func (d *draft) keepParting() error {
 	return nil
 }
 
-// parts reports whether a host is in the site for its parting processes alone. It may be dead.
-func (d *draft) parts(h province.Host) bool {
-	return len(d.parting) > 0 && without(h.Processes, d.parting) == nil
+// isDraining reports whether a host has only draining processes. Such a host may be dead.
+func (d *draft) isDraining(h province.Host) bool {
+	return len(d.draining) > 0 && without(h.Processes, d.draining) == nil
 }
 
-// sight returns a function that looks at the province once, when it is first needed.
-func sight(ctx context.Context, data string) func() *status.Report {
+// lazyStatus returns a function that gathers the province's status on first use, and caches it.
+func lazyStatus(ctx context.Context, data string) func() *status.Report {
 	var r *status.Report
 	return func() *status.Report {
 		if r != nil {

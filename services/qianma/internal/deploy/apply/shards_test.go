@@ -102,7 +102,7 @@ func TestARestoredProvinceHasTheShardsOfItsBackup(t *testing.T) {
 func TestAFirstMapWaitsForTheUpgrade(t *testing.T) {
 	for i, r := range []status.Report{{Processes: []status.Process{{Version: "0.3+c0ffee1"}}}, {Processes: []status.Process{{Version: "0.2+c0ffee1"}}}, {Upgrading: true}} {
 		for _, next := range []topology.Topology{{Placements: []topology.Placement{{}}}, {Processes: []topology.Process{{Nonvoter: true}}}} {
-			d := draft{old: &topology.Topology{}, site: province.Site{Topology: &next}, seen: func() *status.Report { return &r }}
+			d := draft{old: &topology.Topology{}, site: province.Site{Topology: &next}, initialStatus: func() *status.Report { return &r }}
 			if err := d.refuseOlderBuilds(); (err != nil) != (i > 0) {
 				t.Errorf("%+v: %v", r, err)
 			}
@@ -114,8 +114,8 @@ func TestAFirstMapWaitsForTheUpgrade(t *testing.T) {
 func TestStoppedHoldersAreNotLost(t *testing.T) {
 	for state, want := range map[control.State]bool{control.Stopped: false, control.Unreached: true} {
 		r := &status.Report{Supervisor: &status.Supervisor{}, Processes: []status.Process{{State: string(state)}}}
-		d := draft{old: &topology.Topology{}, home: &province.Home{Layout: province.Layout(t.TempDir())}, seen: func() *status.Report { return r }}
-		if d.empty(shift{}, options{lost: true}) != want {
+		d := draft{old: &topology.Topology{}, home: &province.Home{Layout: province.Layout(t.TempDir())}, initialStatus: func() *status.Report { return r }}
+		if d.hasNoData(rebalance{}, options{lost: true}) != want {
 			t.Errorf("a holder that is %s counts as lost: %t", state, !want)
 		}
 	}
@@ -131,7 +131,7 @@ func TestRiskGoesByShard(t *testing.T) {
 		r.Processes = append(r.Processes, status.Process{Name: name, Subsystem: "display", Ready: true, Nonvoter: name >= "y"})
 	}
 	for taken, refuse := range map[string]bool{"ad": false, "de": true, "xyz": false, "vw": true} {
-		if err := risk(r, strings.Split(taken, "")...); problem.Is(err, Risk) != refuse {
+		if err := checkQuorum(r, strings.Split(taken, "")...); problem.Is(err, Risk) != refuse {
 			t.Errorf("without %s: %v", taken, err)
 		}
 	}

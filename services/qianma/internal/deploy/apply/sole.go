@@ -14,9 +14,9 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// soles are those of the taken processes that leave a shard without a voter. Their successors
-// begin empty, and get only what the other carrier has.
-func soles(r status.Report, taken []string) (names []string) {
+// soleVoters returns the processes in taken whose removal leaves a shard without a voter. Their successors start
+// empty, and get only the facts that the other carrier has.
+func soleVoters(r status.Report, taken []string) (names []string) {
 	for _, g := range r.ByShard() {
 		if without(g.Voters, taken) == nil {
 			names = append(names, without(g.Voters, names)...)
@@ -25,10 +25,11 @@ func soles(r status.Report, taken []string) (names []string) {
 	return names
 }
 
-// taken are the processes that this file takes off their disks, without those of earlier files.
-func (d *draft) taken() (names []string) {
+// removedNow returns the processes that this run removes from their disks, without the pending removals of earlier
+// runs.
+func (d *draft) removedNow() (names []string) {
 	for _, old := range d.before {
-		names = append(names, d.loses(old)...)
+		names = append(names, d.removedFrom(old)...)
 	}
 	return names
 }
@@ -38,17 +39,18 @@ func hasHost(r status.Report, name string) bool {
 	return r.Supervisor != nil && r.Find(name).State != string(control.Unreached)
 }
 
-// unseen are the sole holders that this file takes away, unless their disks are gone or never ran.
-func (j *job) unseen() (names []string) {
+// soleVotersWithData returns the sole voters that this run removes, unless their disks are lost or they have never
+// run.
+func (j *job) soleVotersWithData() (names []string) {
 	var listed status.Report
 	for _, p := range j.old.Processes {
 		listed.Processes = append(listed.Processes, status.Process{Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem, Nonvoter: p.Nonvoter})
 	}
 	_, err := os.Stat(string(j.held()))
 	hasRun := err == nil
-	for _, name := range soles(listed, j.taken()) {
-		r := j.seen()
-		allOff := r.Supervisor == nil && hasRun && j.leaves(name) // a name that stays may keep its disk
+	for _, name := range soleVoters(listed, j.removedNow()) {
+		r := j.initialStatus()
+		allOff := r.Supervisor == nil && hasRun && j.isRemoved(name) // a name that stays may keep its disk
 		diskRemains := !j.Lost && (hasHost(*r, name) || allOff)
 		if r.Find(name).Answers || diskRemains {
 			names = append(names, name)
@@ -57,31 +59,32 @@ func (j *job) unseen() (names []string) {
 	return names
 }
 
-// refuseUnseen keeps a sole holder in the directory while no process answers.
-func (j *job) refuseUnseen() error {
-	if names := j.unseen(); names != nil {
+// refuseSoleVoterRemoval fails if a sole voter would be removed. It is used when no process responds, so that
+// replication cannot be checked.
+func (j *job) refuseSoleVoterRemoval() error {
+	if names := j.soleVotersWithData(); names != nil {
 		return problem.New(Risk, names[0]+" is its carrier's only holder, and may have facts that nobody else has; nothing was changed",
 			"apply while the province runs; if its disk is gone for good, add --lost")
 	}
 	return nil
 }
 
-// warnUnseen lets --folders, which stops nobody, drop a sole holder.
-func (j *job) warnUnseen() error {
-	names := j.unseen()
+// warnSoleVoterRemoval allows --folders to drop a sole voter with a warning, because --folders stops no process.
+func (j *job) warnSoleVoterRemoval() error {
+	names := j.soleVotersWithData()
 	if names == nil {
 		return nil
 	}
-	if err := j.refusePromotion(*j.seen()); err != nil {
+	if err := j.refusePromotion(*j.initialStatus()); err != nil {
 		return err
 	}
-	j.note(j.leaveUnchecked(names))
+	j.note(j.markUnchecked(names))
 	return nil
 }
 
 // refusePromotion refuses to give a vote to a display whose group loses its only voter.
 func (j *job) refusePromotion(r status.Report) error {
-	for _, name := range soles(r, j.taken()) {
+	for _, name := range soleVoters(r, j.removedNow()) {
 		for _, p := range j.site.Topology.Select(r.Find(name).Carrier, province.SubsystemOf(name)) {
 			if !p.Nonvoter && r.Find(p.Name).Nonvoter {
 				return problem.New(Risk, "without "+name+", nobody can give "+p.Name+" its vote; nothing was changed",
@@ -93,14 +96,16 @@ func (j *job) refusePromotion(r status.Report) error {
 }
 
 // sealMax is for how long a sole holder refuses writes if apply is killed.
-const sealMax = 3 * steadyMax
+const sealMax = 3 * electionWait
 
-const takesToTheEnd = " is of an earlier release, and takes uploads until it stops: send those of the last minute again"
+const cannotSealNote = " is of an earlier release, and takes uploads until it stops: send those of the last minute again"
 
-// stopSoles has a machine's sole holders refuse writes, and stops them when the other carrier has
-// all that they acknowledged. After a failure they take writes again.
-func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error) {
-	names := slices.DeleteFunc(slices.Clone(d.soles), func(name string) bool { return !slices.Contains(d.loses(old), name) || !d.report.Find(name).Answers })
+// stopSoleVoters seals a machine's sole voters against writes, and stops them once the other carrier has all their
+// facts. On failure it unseals them.
+func (d *departure) stopSoleVoters(ctx context.Context, old province.Host) (err error) {
+	names := slices.DeleteFunc(slices.Clone(d.soleVoters), func(name string) bool {
+		return !slices.Contains(d.removedFrom(old), name) || !d.report.Find(name).Answers
+	})
 	if len(names) == 0 {
 		return nil
 	}
@@ -116,7 +121,7 @@ func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error
 	for _, name := range names {
 		_, err := member.Seal{For: sealMax}.Ask(ctx, d.calls, name)
 		if problem.Is(err, problem.Unsupported) {
-			d.note(name + takesToTheEnd)
+			d.note(name + cannotSealNote)
 			continue
 		}
 		sealed = append(sealed, name)
@@ -124,7 +129,7 @@ func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error
 			return err
 		}
 	}
-	if err := d.until(ctx, min(d.Wait/2, steadyMax), unshared(names, d.gone...)); err != nil {
+	if err := d.waitFor(ctx, min(d.Wait/2, electionWait), factsReplicated(names, d.gone...)); err != nil {
 		return err
 	}
 	return d.stopSealed(ctx, old, sealed)
@@ -151,6 +156,6 @@ func (d *departure) unseal(ctx context.Context, names []string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
 	for _, name := range names {
-		_, _ = member.Seal{}.Ask(ctx, d.calls, name) // it ends by itself too
+		_, _ = member.Seal{}.Ask(ctx, d.calls, name) // on failure, the seal expires after sealMax
 	}
 }

@@ -20,13 +20,13 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// What runs on a host. The words are ours alone: nothing from the file stands in them.
+// Scripts that run on a host. They contain no text from province.yaml, so they need no quoting.
 const (
-	probeThere  = `%s true && echo "time $(date +%%s)"`
-	unpackThere = `set -e; d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; tar -xzf - -C "$d"; %s sh "$d/install.sh"`
+	probeScript   = `%s true && echo "time $(date +%%s)"`
+	installScript = `set -e; d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; tar -xzf - -C "$d"; %s sh "$d/install.sh"`
 )
 
-// login is who logs in where.
+// login returns the SSH destination, as user@host.
 func login(h province.Host) string {
 	if strings.Contains(h.SSH, "@") {
 		return h.SSH
@@ -34,8 +34,8 @@ func login(h province.Host) string {
 	return h.SSH + "@" + cmp.Or(h.DNS, h.Address)
 }
 
-// wordsMax is how many of the last lines of ssh an error shows.
-const wordsMax = 10
+// errorLines is how many of the last lines of ssh an error shows.
+const errorLines = 10
 
 // ssh runs a script on a host, with sudo in place of its %s where the host asks for that.
 func (j *job) ssh(ctx context.Context, h province.Host, script string, stdin io.Reader) (string, error) {
@@ -56,40 +56,40 @@ func (j *job) ssh(ctx context.Context, h province.Host, script string, stdin io.
 	}
 	cmd := exec.CommandContext(ctx, args[0], append(args[1:], login(h), fmt.Sprintf(script, sudo))...)
 	cmd.Stdin = stdin
-	said, err := cmd.CombinedOutput()
+	output, err := cmd.CombinedOutput()
 	if err == nil {
-		return string(said), nil
+		return string(output), nil
 	}
-	lines := strings.Split(cmp.Or(strings.TrimSpace(string(said)), err.Error()), "\n")
-	words := strings.Join(lines[max(0, len(lines)-wordsMax):], "\n  ")
-	return "", problem.Wrap(ctx.Err(), problem.Unavailable, "host "+h.Name+" could not be installed as "+login(h)+":\n  "+words,
+	lines := strings.Split(cmp.Or(strings.TrimSpace(string(output)), err.Error()), "\n")
+	tail := strings.Join(lines[max(0, len(lines)-errorLines):], "\n  ")
+	return "", problem.Wrap(ctx.Err(), problem.Unavailable, "host "+h.Name+" could not be installed as "+login(h)+":\n  "+tail,
 		"try the login by hand; or write its folder with --folders, copy "+province.Layout(j.Data).HostFolder(h.Name)+" there and run its install.sh; then apply again")
 }
 
-var toldTime = regexp.MustCompile(`(?m)^time (\d+)`)
+var timeLine = regexp.MustCompile(`(?m)^time (\d+)`)
 
 // probe finds out whether a host could be installed: login, sudo and clock. It changes nothing there.
 func (j *job) probe(ctx context.Context, h province.Host) error {
 	asked := time.Now()
-	said, err := j.ssh(ctx, h, probeThere, nil)
-	told := toldTime.FindStringSubmatch(said)
-	if err != nil || told == nil { // a program that stands in for ssh may say nothing
+	output, err := j.ssh(ctx, h, probeScript, nil)
+	match := timeLine.FindStringSubmatch(output)
+	if err != nil || match == nil { // a program that stands in for ssh may say nothing
 		return err
 	}
-	seconds, err := strconv.ParseInt(told[1], 10, 64)
+	seconds, err := strconv.ParseInt(match[1], 10, 64)
 	if err != nil {
 		return err
 	}
-	there := time.Unix(seconds, 0) // at some moment of the login
-	return checkClock(h.Name, max(0, asked.Sub(there), time.Until(there)))
+	hostTime := time.Unix(seconds, 0) // at some moment of the login
+	return checkClock(h.Name, max(0, asked.Sub(hostTime), time.Until(hostTime)))
 }
 
 // install sends a host its folder and runs install.sh there.
 func (j *job) install(ctx context.Context, h province.Host) error {
 	folder, w := io.Pipe()
-	defer folder.Close() // ends the bundle if nobody read it to its end
+	defer folder.Close() // unblocks the writer if ssh exits early
 	go func() { w.CloseWithError(bundle(w, province.Layout(j.Data).HostFolder(h.Name))) }()
-	_, err := j.ssh(ctx, h, unpackThere, folder)
+	_, err := j.ssh(ctx, h, installScript, folder)
 	return err
 }
 

@@ -16,11 +16,11 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// A holder is unchecked if the directory has dropped it before others were seen to have its facts.
-// No process fetches them once the topology lacks it, so the apply that dismisses it does.
+// A replica is "unchecked" if it was dropped from the topology before its facts were seen elsewhere. No process
+// replicates from it any more, so the apply that stops it must copy its facts.
 
-// leaveUnchecked notes such holders, and returns the warning.
-func (d *draft) leaveUnchecked(names []string) string {
+// markUnchecked records replicas as unchecked, and returns a warning for the user.
+func (d *draft) markUnchecked(names []string) string {
 	for _, name := range names {
 		p, _ := d.old.Find(name)
 		d.former.Unchecked = append(d.former.Unchecked, p)
@@ -31,10 +31,10 @@ func (d *draft) leaveUnchecked(names []string) string {
 
 func (f former) unchecked() []string { return topology.Names(f.Unchecked) }
 
-// rescue gives the facts of a machine's unchecked holders to the province, and stops them.
+// rescue copies the facts of a machine's unchecked replicas to the province, and stops these replicas.
 func (d *departure) rescue(ctx context.Context, old province.Host) error {
 	for _, p := range d.former.Unchecked {
-		if !slices.Contains(d.loses(old), p.Name) || !listensOn(p, old) {
+		if !slices.Contains(d.removedFrom(old), p.Name) || !listensOn(p, old) {
 			continue
 		}
 		switch fetched, err := d.rescueOne(ctx, old, p); {
@@ -50,13 +50,14 @@ func (d *departure) rescue(ctx context.Context, old province.Host) error {
 	return nil
 }
 
-// listensOn tells apart the machines that a name has had.
+// listensOn reports whether p has the host's address. A process name alone may refer to several machines over time.
 func listensOn(p topology.Process, h province.Host) bool {
 	address, _, _ := net.SplitHostPort(p.Node)
 	return address == h.Address
 }
 
-// rescueOne returns no error where nobody is left to ask.
+// rescueOne starts a replica if necessary, copies its facts, and stops it. It returns false and no error if the host
+// has not reported the process.
 func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology.Process) (fetched bool, err error) {
 	a, _ := d.answer(old)
 	i := slices.IndexFunc(a.states, func(s control.Process) bool { return s.Name == p.Name })
@@ -84,7 +85,7 @@ func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology
 			break
 		}
 		select {
-		case <-time.After(pace):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return false, err
 		}
@@ -93,7 +94,7 @@ func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology
 	return err == nil, err
 }
 
-// fetchFacts has a process refuse writes, and hands on all that it has acknowledged.
+// fetchFacts seals a process against writes, and copies all its facts to the remaining leaders.
 func (d *departure) fetchFacts(ctx context.Context, from *world.World, calls member.Calls, name string) error {
 	seal := member.Seal{For: sealMax}
 	_, err := seal.Ask(ctx, calls, name)
@@ -111,25 +112,25 @@ func (d *departure) fetchFacts(ctx context.Context, from *world.World, calls mem
 		}
 	}
 	if older {
-		d.note(name + takesToTheEnd)
+		d.note(name + cannotSealNote)
 	} else if still, err := seal.Ask(ctx, calls, name); !still {
 		return problem.Wrap(err, Risk, "it may have taken uploads again", "apply again")
 	}
 	return nil
 }
 
-// goesOn reports whether a process stays, or has taken over an unchecked holder's name on another machine.
-func (d *departure) goesOn(name string) bool {
+// remains reports whether a process stays, or has taken over an unchecked replica's name on another machine.
+func (d *departure) remains(name string) bool {
 	now, listed := d.world.Topology.Find(name)
 	succeeds := slices.ContainsFunc(d.former.Unchecked, func(p topology.Process) bool { return p.Name == name && p.Node != now.Node })
-	successorStays := succeeds && !slices.Contains(d.taken(), name)
+	successorStays := succeeds && !slices.Contains(d.removedNow(), name)
 	return listed && (!slices.Contains(d.gone, name) || successorStays)
 }
 
-// fetchBytes is about how much one call carries.
+// fetchBytes is the approximate size of a batch of facts.
 const fetchBytes = 1 << 20
 
-// fetchChain brings a leader that stays as far as a holder is in one origin.
+// fetchChain copies an origin's facts, up to sequence number goal, from the named process to a remaining leader.
 func (d *departure) fetchChain(ctx context.Context, calls member.Calls, name, origin string, goal uint64) error {
 	o, err := fact.ParseOrigin(origin)
 	if err != nil || goal == 0 {
@@ -157,7 +158,7 @@ func (d *departure) fetchChain(ctx context.Context, calls member.Calls, name, or
 func (d *departure) furthestLeader(ctx context.Context, o fact.Origin, origin string) (string, uint64) {
 	to, at := "", uint64(0)
 	for _, carrier := range d.world.Topology.Carriers {
-		if leader := d.world.Leader(ctx, carrier, o.Subsystem, int(o.Shard)); d.goesOn(leader) {
+		if leader := d.world.Leader(ctx, carrier, o.Subsystem, int(o.Shard)); d.remains(leader) {
 			if m, err := d.world.Marks(ctx, leader); err == nil && m.Origins[origin].Seq >= at {
 				to, at = leader, m.Origins[origin].Seq
 			}

@@ -25,23 +25,23 @@ func (j *job) checkHosts(ctx context.Context) error {
 	if j.Unattended {
 		return nil
 	}
-	hosts := slices.DeleteFunc(slices.Clone(j.site.Hosts), j.parts)
-	logins := make([]error, len(hosts))
+	hosts := slices.DeleteFunc(slices.Clone(j.site.Hosts), j.isDraining)
+	loginErrs := make([]error, len(hosts))
 	var wg sync.WaitGroup
 	for i, h := range hosts {
 		_, answers := j.answer(h)
 		if install := !answers || j.Package != ""; install && h.SSH != "" {
-			wg.Go(func() { logins[i] = j.probe(ctx, h) })
+			wg.Go(func() { loginErrs[i] = j.probe(ctx, h) })
 		}
 	}
 	wg.Wait()
 	for i, h := range hosts {
-		switch err := logins[i]; {
+		switch err := loginErrs[i]; {
 		case h.SSH == "" && j.maySkip(h):
 			j.unreachable = append(j.unreachable, unreachableHost{h, "its supervisor does not answer"})
 		case problem.Is(err, problem.Unavailable) && j.maySkip(h):
-			said := strings.Split(problem.From(err).Message, "\n")
-			j.unreachable = append(j.unreachable, unreachableHost{h, strings.TrimSpace(said[len(said)-1])})
+			lines := strings.Split(problem.From(err).Message, "\n")
+			j.unreachable = append(j.unreachable, unreachableHost{h, strings.TrimSpace(lines[len(lines)-1])})
 		case err != nil:
 			return err
 		}
@@ -57,7 +57,7 @@ func (j *job) maySkip(h province.Host) bool {
 	if answers || !known || j.Lost {
 		return false
 	}
-	return slices.ContainsFunc(j.seen().Processes, func(p status.Process) bool { return p.Ready && votes(p.Subsystem) })
+	return slices.ContainsFunc(j.initialStatus().Processes, func(p status.Process) bool { return p.Ready && usesRaft(p.Subsystem) })
 }
 
 func (j *job) skips(h province.Host) bool {
@@ -82,10 +82,10 @@ func (j *job) applyToReachable(ctx context.Context) error {
 	if err := j.start(ctx); err != nil {
 		return err
 	}
-	if err := j.gather(ctx); err != nil {
+	if err := j.awaitAllReady(ctx); err != nil {
 		return err
 	}
-	stale, _, err := j.stale(ctx)
+	stale, _, err := j.staleProcesses(ctx)
 	if err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (j *job) applyToReachable(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, s := range j.shifts {
+	for _, s := range j.rebalances {
 		if len(s.moves()) > 0 {
 			pending = append(pending, "moving the shards of "+s.String())
 		}

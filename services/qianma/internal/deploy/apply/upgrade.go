@@ -18,9 +18,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Upgrade has every process of a province run the programs of a package, one at a time.
-// When one does not come up, or the replicas differ at the end, all go back to what they
-// ran. A run that was interrupted is repeated.
+// Upgrade restarts the processes with a package's programs, one at a time. It rolls back if a process does not come
+// up, or if the replicas differ at the end. An interrupted upgrade can be repeated.
 func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time.Duration) error {
 	build, err := province.BuildOf(file)
 	if err != nil {
@@ -34,7 +33,7 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 		return problem.New(problem.Unsupported, "the province in "+data+" runs the programs that lie beside qianma itself", "install the new ones, then qianma restart one process after another")
 	}
 	j := &job{Command: &Command{Source: Source{Data: data}, Wait: wait}, draft: &draft{}, out: out, fleet: f}
-	former, err := j.builds(ctx)
+	previous, err := j.currentBuilds(ctx)
 	if err != nil {
 		return err
 	}
@@ -43,10 +42,10 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 		return err
 	}
 	who := "all processes"
-	for _, name := range slices.Sorted(maps.Keys(former)) {
+	for _, name := range slices.Sorted(maps.Keys(previous)) {
 		if s := catalog.Of(province.SubsystemOf(name)); s.Added() && !slices.Contains(packed, s.Name) {
-			out.Printf("%s goes on with %s: %s has no %s\n", name, former[name], build, s.Program())
-			delete(former, name)
+			out.Printf("%s goes on with %s: %s has no %s\n", name, previous[name], build, s.Program())
+			delete(previous, name)
 			who = "all other processes"
 		}
 	}
@@ -55,7 +54,7 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 			return err
 		}
 	}
-	changed, err := j.use(ctx, former, build)
+	changed, err := j.rollOut(ctx, previous, build)
 	if err == nil {
 		err = (&equal.Command{Flags: province.Flags{Data: data}, Output: "text", Wait: wait}).Print(ctx, out.Out)
 		if errors.Is(err, equal.ErrNotEqual) {
@@ -63,19 +62,20 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 		}
 	}
 	if err != nil {
-		return j.back(ctx, former, changed, err)
+		return j.rollBack(ctx, previous, changed, err)
 	}
-	if err := keep(province.Layout(data).Package(), file); err != nil { // a machine that is new begins with it
+	if err := setPackage(province.Layout(data).Package(), file); err != nil { // for hosts that are added later
 		return err
 	}
 	out.Printf("%s run %s; they can go back to the older build until: qianma upgrade --finish\n", who, build)
 	return nil
 }
 
-// builds are what processes run now. A host that does not answer could not go back.
-func (j *job) builds(ctx context.Context) (map[string]string, error) {
-	hosts, silent := j.fleet.Look(ctx)
-	for _, err := range silent {
+// currentBuilds returns each process's build. It fails if a host is unreachable, because that host could not be
+// rolled back.
+func (j *job) currentBuilds(ctx context.Context) (map[string]string, error) {
+	hosts, unreachable := j.fleet.Look(ctx)
+	for _, err := range unreachable {
 		return nil, err
 	}
 	all := map[string]string{}
@@ -100,62 +100,61 @@ func (j *job) send(ctx context.Context, h province.Host, build, file string) err
 	return nil
 }
 
-// use starts one process after another with the build, and returns those that it
-// touched.
-func (j *job) use(ctx context.Context, former map[string]string, build string) (changed []string, err error) {
-	r, err := j.look(ctx, status.Gather)
+// rollOut restarts the processes with the build, one at a time. It returns the processes that it has changed, even
+// on failure.
+func (j *job) rollOut(ctx context.Context, previous map[string]string, build string) (changed []string, err error) {
+	r, err := j.gatherStatus(ctx, status.Gather)
 	if err != nil {
 		return nil, err
 	}
 	var names []string
-	for name, runs := range former {
+	for name, runs := range previous {
 		if runs != build {
 			names = append(names, name)
 		}
 	}
-	for _, name := range order(r, names) {
-		if err := j.until(ctx, j.Wait, func(r status.Report) error { return risk(r, name) }); err != nil {
+	for _, name := range restartOrder(r, names) {
+		if err := j.waitFor(ctx, j.Wait, func(r status.Report) error { return checkQuorum(r, name) }); err != nil {
 			return changed, err
 		}
 		j.out.Println(name + ": starting it with " + build)
 		changed = append(changed, name)
-		if err := j.with(ctx, name, build); err != nil {
+		if err := j.switchBuild(ctx, name, build); err != nil {
 			return changed, err
 		}
 	}
 	return changed, nil
 }
 
-// with starts a process with a build and waits until it serves.
-func (j *job) with(ctx context.Context, name, build string) error {
+// switchBuild starts a process with a build and waits until it serves.
+func (j *job) switchBuild(ctx context.Context, name, build string) error {
 	if err := j.hostOf(name).Use(ctx, name, build); err != nil {
 		return err
 	}
-	return j.until(ctx, j.Wait, serves(name))
+	return j.waitFor(ctx, j.Wait, readyAndCaughtUp(name))
 }
 
-// backMin is the least that a process is given to go back: a short --wait judges the new
-// build, not the old one.
-const backMin = 5 * time.Minute
+// rollbackWaitMin is the shortest wait for a process during a rollback. A short --wait applies only to the new
+// build.
+const rollbackWaitMin = 5 * time.Minute
 
-// back undoes an upgrade that went wrong, the last process first, also after somebody
-// has lost patience with it.
-func (j *job) back(ctx context.Context, former map[string]string, changed []string, why error) error {
-	ctx, j.Wait = context.WithoutCancel(ctx), max(j.Wait, backMin)
-	var faults []error
+// rollBack restores the previous builds in reverse order. It continues even if ctx is cancelled.
+func (j *job) rollBack(ctx context.Context, previous map[string]string, changed []string, cause error) error {
+	ctx, j.Wait = context.WithoutCancel(ctx), max(j.Wait, rollbackWaitMin)
+	var errs []error
 	for _, name := range slices.Backward(changed) {
-		j.out.Println(name + ": going back to " + former[name])
-		if err := j.with(ctx, name, former[name]); err != nil {
-			faults = append(faults, fmt.Errorf("%s did not come back: %w", name, err))
+		j.out.Println(name + ": going back to " + previous[name])
+		if err := j.switchBuild(ctx, name, previous[name]); err != nil {
+			errs = append(errs, fmt.Errorf("%s did not come back: %w", name, err))
 		}
 	}
-	if err := errors.Join(faults...); err != nil {
-		return errors.Join(why, err)
+	if err := errors.Join(errs...); err != nil {
+		return errors.Join(cause, err)
 	}
-	p := problem.From(why)
+	p := problem.From(cause)
 	message := p.Message
 	if p.Code == problem.Internal {
-		message = why.Error()
+		message = cause.Error()
 	}
-	return problem.Wrap(why, problem.Conflict, "the upgrade was undone: "+message, "qianma debug gathers what is needed to find out why; every process runs what it ran before")
+	return problem.Wrap(cause, problem.Conflict, "the upgrade was undone: "+message, "qianma debug gathers what is needed to find out why; every process runs what it ran before")
 }

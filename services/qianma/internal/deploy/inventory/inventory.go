@@ -1,10 +1,8 @@
-// Package inventory reads province.yaml: which hosts a province stands on, at which
-// carrier, and which subsystems each of them runs.
+// Package inventory parses province.yaml, which lists a province's hosts, their carriers and their subsystems.
 //
-// It promises to name every mistake of the file at once, each with its line, its
-// field and what to do, and to refuse what would be found out only when a host is
-// lost: an even number of voters, two hosts with one address, two carriers in one
-// rack. It reads a file, and nothing else until it is asked to look up the names in it.
+// Validation reports all mistakes at once, each with its line, field and fix. It also rejects layouts that would
+// fail only when a host is lost, such as an even number of voters or two carriers in one rack. Only Resolve uses the
+// network.
 package inventory
 
 import (
@@ -92,7 +90,7 @@ type Host struct {
 	DNS string `yaml:"-"` // the name that Resolve looked Address up by
 }
 
-// What a file that does not say gets.
+// Defaults for omitted fields.
 const (
 	DefaultFolder = "/var/lib/qianma"
 	DefaultPort   = 7100
@@ -100,7 +98,7 @@ const (
 	Ports = catalog.HostPorts
 )
 
-// Load reads the file and judges it.
+// Load reads and validates a file.
 func Load(path string) (*File, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
@@ -109,37 +107,37 @@ func Load(path string) (*File, error) {
 	return Parse(filepath.Base(path), raw)
 }
 
-// Parse reads a file's contents; name is how messages call it.
+// Parse parses and validates a file's contents. name is used in error messages.
 func Parse(name string, raw []byte) (*File, error) {
 	f := &File{Path: name, lines: map[string]int{}}
-	j := &judge{lines: f.lines, place: map[string]int{}}
-	root, more, err := document(raw)
+	v := &validator{lines: f.lines, place: map[string]int{}}
+	root, syntaxFaults, err := firstDocument(raw)
 	if err != nil {
-		return nil, refuse(name, []fault{plain(err.Error())})
+		return nil, validationError(name, []fault{translateYAMLError(err.Error())})
 	}
-	j.index(root, "")
+	v.index(root, "")
 	d := yaml.NewDecoder(bytes.NewReader(raw))
 	d.KnownFields(true)
 	if err := d.Decode(f); err != nil && !errors.Is(err, io.EOF) {
-		misreadings, whole := misread(err)
-		more = append(more, misreadings...)
-		if !whole {
-			return nil, refuse(name, more)
+		found, decodedAll := decodeFaults(err)
+		syntaxFaults = append(syntaxFaults, found...)
+		if !decodedAll {
+			return nil, validationError(name, syntaxFaults)
 		}
 	}
 	f.Order = slices.SortedFunc(maps.Keys(f.Hosts), func(a, b string) int {
-		return cmp.Or(cmp.Compare(j.place["hosts."+a], j.place["hosts."+b]), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(v.place["hosts."+a], v.place["hosts."+b]), cmp.Compare(a, b))
 	})
-	f.fill()
-	j.judge(f)
-	if faults := append(more, j.faults...); len(faults) > 0 {
-		return nil, refuse(name, faults)
+	f.applyDefaults()
+	v.validate(f)
+	if faults := append(syntaxFaults, v.faults...); len(faults) > 0 {
+		return nil, validationError(name, faults)
 	}
 	return f, nil
 }
 
-// document is the first document of a file. Another that says anything is a fault.
-func document(raw []byte) (root *yaml.Node, faults []fault, err error) {
+// firstDocument returns the first YAML document, and a fault for each further non-empty document.
+func firstDocument(raw []byte) (root *yaml.Node, faults []fault, err error) {
 	root = new(yaml.Node)
 	for d, first := yaml.NewDecoder(bytes.NewReader(raw)), true; ; first = false {
 		var doc yaml.Node
@@ -151,24 +149,24 @@ func document(raw []byte) (root *yaml.Node, faults []fault, err error) {
 		case first:
 			root = doc.Content[0]
 		case doc.Content[0].Tag != "!!null":
-			faults = append(faults, fault{line: doc.Line, what: "another document begins here", mend: "a file describes one province: take out the --- and what stands twice"})
+			faults = append(faults, fault{line: doc.Line, what: "another document begins here", fix: "a file describes one province: take out the --- and what stands twice"})
 		}
 	}
 }
 
-func (f *File) fill() {
-	or(&f.Folder, DefaultFolder)
-	or(&f.Port, DefaultPort)
+func (f *File) applyDefaults() {
+	setDefault(&f.Folder, DefaultFolder)
+	setDefault(&f.Port, DefaultPort)
 	for name, h := range f.Hosts {
 		if h == nil {
 			h = new(Host)
 			f.Hosts[name] = h
 		}
-		or(&h.Folder, f.Folder)
-		or(&h.Port, f.Port)
-		or(&h.SSH, f.SSH)
-		or(&h.SSHPort, f.SSHPort)
-		or(&h.Sudo, &f.Sudo)
+		setDefault(&h.Folder, f.Folder)
+		setDefault(&h.Port, f.Port)
+		setDefault(&h.SSH, f.SSH)
+		setDefault(&h.SSHPort, f.SSHPort)
+		setDefault(&h.Sudo, &f.Sudo)
 		f.placed = append(f.placed, h.Runs...)
 	}
 	for _, s := range catalog.Optional() {
@@ -212,7 +210,7 @@ func (f *File) Include(subsystem string) {
 // Places reports whether the file names a subsystem among those that some host runs.
 func (f *File) Places(subsystem string) bool { return slices.Contains(f.placed, subsystem) }
 
-// External reports whether NATS and etcd are servers of somebody else.
+// External reports whether the province uses external NATS and etcd servers.
 func (f *File) External() bool { return len(f.NATS)+len(f.Etcd) > 0 }
 
 // Running are the hosts of a carrier that run a subsystem, in the file's order.
@@ -225,7 +223,7 @@ func (f *File) Running(carrier, subsystem string) (out []string) {
 	return out
 }
 
-func or[T comparable](v *T, otherwise T) {
+func setDefault[T comparable](v *T, otherwise T) {
 	var zero T
 	if *v == zero {
 		*v = otherwise
@@ -234,9 +232,9 @@ func or[T comparable](v *T, otherwise T) {
 
 // fault is one mistake in the file.
 type fault struct {
-	line       int // 0: of the whole file
-	field      string
-	what, mend string
+	line      int // 0: of the whole file
+	field     string
+	what, fix string
 }
 
 func (f fault) String() string {
@@ -247,16 +245,16 @@ func (f fault) String() string {
 	if f.line > 0 {
 		s = "line " + strconv.Itoa(f.line) + ": " + s
 	}
-	if f.mend != "" {
-		s += "; " + f.mend
+	if f.fix != "" {
+		s += "; " + f.fix
 	}
 	return s
 }
 
-// refuse is every mistake as one problem.
-func refuse(name string, faults []fault) error {
+// validationError combines the faults into one error, sorted by line.
+func validationError(name string, faults []fault) error {
 	slices.SortStableFunc(faults, func(a, b fault) int { return a.line - b.line })
-	faults = slices.Compact(faults) // hosts share what the province says
+	faults = slices.Compact(faults) // a bad default is found once for each host that inherits it
 	var lines []string
 	for _, f := range faults {
 		lines = append(lines, f.String())
@@ -275,20 +273,21 @@ var (
 	twice   = regexp.MustCompile(`^mapping key "(.*)" already defined at line (\d+)$`)
 )
 
-// misread turns the decoder's words, which are for programmers, into ours. whole says that
-// the decoder went on behind each mistake, so that the rest of the file can be judged.
-func misread(err error) (out []fault, whole bool) {
+// decodeFaults converts a YAML error into faults. decodedAll reports that the decoder continued past every mistake,
+// so that the rest of the file can be validated.
+func decodeFaults(err error) (out []fault, decodedAll bool) {
 	var t *yaml.TypeError
 	if !errors.As(err, &t) {
-		return []fault{plain(err.Error())}, false
+		return []fault{translateYAMLError(err.Error())}, false
 	}
 	for _, text := range t.Errors {
-		out = append(out, plain(text))
+		out = append(out, translateYAMLError(text))
 	}
 	return out, !slices.ContainsFunc(t.Errors, func(text string) bool { return strings.Contains(text, "already defined") })
 }
 
-func plain(text string) fault {
+// translateYAMLError rewrites one of the decoder's messages for an operator.
+func translateYAMLError(text string) fault {
 	f := fault{what: strings.TrimPrefix(text, "yaml: ")}
 	if m := atLine.FindStringSubmatch(text); m != nil {
 		f.line, _ = strconv.Atoi(m[1])
@@ -299,13 +298,13 @@ func plain(text string) fault {
 		if m[2] == "Host" {
 			of, known = "a host", fields(reflect.TypeFor[Host]())
 		}
-		f.what, f.mend = "there is no field "+m[1], "the fields of "+of+" are "+strings.Join(known, ", ")
+		f.what, f.fix = "there is no field "+m[1], "the fields of "+of+" are "+strings.Join(known, ", ")
 	}
 	if m := badKind.FindStringSubmatch(f.what); m != nil {
-		f.what, f.mend = "a value of another kind is needed here than "+strings.TrimSpace(m[2]+" ("+m[1]+")"), "write "+kind(m[3])
+		f.what, f.fix = "a value of another kind is needed here than "+strings.TrimSpace(m[2]+" ("+m[1]+")"), "write "+describeType(m[3])
 	}
 	if m := twice.FindStringSubmatch(f.what); m != nil {
-		f.what, f.mend = m[1]+" stands twice; it is in line "+m[2]+" too", "keep one of them"
+		f.what, f.fix = m[1]+" stands twice; it is in line "+m[2]+" too", "keep one of them"
 	}
 	return f
 }
@@ -319,8 +318,8 @@ func fields(t reflect.Type) (out []string) {
 	return out
 }
 
-// kind is a Go type as a person writes it in YAML.
-func kind(t string) string {
+// describeType describes a Go type in YAML terms.
+func describeType(t string) string {
 	switch {
 	case t == "int":
 		return "a whole number"
@@ -336,7 +335,7 @@ func kind(t string) string {
 	return "a word"
 }
 
-// Readdress is the file's text with another address for a host, and all else as it was.
+// Readdress replaces a host's address in the file's text, and preserves all formatting and comments.
 func Readdress(raw []byte, host, address string) ([]byte, error) {
 	var root yaml.Node
 	if err := yaml.Unmarshal(raw, &root); err != nil || len(root.Content) == 0 {

@@ -36,21 +36,21 @@ func (f *File) origin(carrier string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(f.Public[carrier], "/"), ":443")
 }
 
-// public judges the public addresses. Pages use no others once there is one, so each
+// checkPublic judges the public addresses. Pages use no others once there is one, so each
 // carrier needs its own.
-func (j *judge) public(f *File) {
+func (v *validator) checkPublic(f *File) {
 	reached := map[string]bool{}
 	for carrier, origin := range f.Public {
 		reached[carrier] = true
 		switch {
 		case !slices.Contains(province.Carriers, carrier):
-			j.say("public."+carrier, fmt.Sprintf("there is no carrier %q", carrier), "write "+strings.Join(province.Carriers, " or "))
+			v.addFault("public."+carrier, fmt.Sprintf("there is no carrier %q", carrier), "write "+strings.Join(province.Carriers, " or "))
 		case !publicOrigin.MatchString(origin):
-			j.say("public."+carrier, fmt.Sprintf("%q is no public address", origin), "write https:// and a name in small letters, without a path, such as https://a.code.example")
+			v.addFault("public."+carrier, fmt.Sprintf("%q is no public address", origin), "write https:// and a name in small letters, without a path, such as https://a.code.example")
 		}
 	}
 	if first, second := f.origin(province.Carriers[0]), f.origin(province.Carriers[1]); first != "" && first == second {
-		j.say("public", "both carriers have one address, so a page could not change carrier", "give each carrier a name of its own, and list the name that they share under names")
+		v.addFault("public", "both carriers have one address, so a page could not change carrier", "give each carrier a name of its own, and list the name that they share under names")
 	}
 	for _, name := range f.Order {
 		h := f.Hosts[name]
@@ -58,15 +58,15 @@ func (j *judge) public(f *File) {
 		case h.Public == "":
 			continue
 		case !publicName.MatchString(h.Public):
-			j.say("hosts."+name+".public", fmt.Sprintf("%q is no host name", h.Public), "write a name in small letters that secrets/https.pem has, such as u1.code.example")
+			v.addFault("hosts."+name+".public", fmt.Sprintf("%q is no host name", h.Public), "write a name in small letters that secrets/https.pem has, such as u1.code.example")
 		case f.Public[h.Carrier] != "":
-			j.say("hosts."+name+".public", "its carrier is behind a proxy", "take this out, or public."+h.Carrier)
+			v.addFault("hosts."+name+".public", "its carrier is behind a proxy", "take this out, or public."+h.Carrier)
 		}
 		reached[h.Carrier] = true
 	}
 	for _, carrier := range province.Carriers {
 		if len(reached) > 0 && !reached[carrier] {
-			j.say("public", carrier+" has no public address, so pages could not change to it", "give one to each carrier, or to none")
+			v.addFault("public", carrier+" has no public address, so pages could not change to it", "give one to each carrier, or to none")
 		}
 	}
 }

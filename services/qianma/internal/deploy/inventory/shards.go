@@ -38,27 +38,27 @@ func (f *File) ReplicasOn(hosts, had int) int {
 	return (min(n, hosts) - 1) | 1
 }
 
-// replicas judges the fields that say who votes, and how fast that changes.
-func (j *judge) replicas(f *File) {
+// checkReplicas judges the fields that say who votes, and how fast that changes.
+func (v *validator) checkReplicas(f *File) {
 	if f.MoveMiB < 0 || f.MoveMiB > 100000 {
-		j.say("move_mib_per_s", fmt.Sprintf("a shard cannot move at %d MiB a second", f.MoveMiB), "write 1 to 100000, or leave it out")
+		v.addFault("move_mib_per_s", fmt.Sprintf("a shard cannot move at %d MiB a second", f.MoveMiB), "write 1 to 100000, or leave it out")
 	}
 	if f.Replicas != 0 && f.Replicas != 3 && f.Replicas != 5 {
-		j.say("replicas", fmt.Sprintf("a shard cannot have %d replicas at a carrier", f.Replicas), "write 3 or 5")
+		v.addFault("replicas", fmt.Sprintf("a shard cannot have %d replicas at a carrier", f.Replicas), "write 3 or 5")
 	}
 	for _, name := range f.Order {
 		if h := f.Hosts[name]; h.Votes != nil && !slices.Contains(h.Runs, catalog.Display) {
-			j.say("hosts."+name+".votes", name+" runs no display", "take votes out: whoever holds a shard of another subsystem votes on it")
+			v.addFault("hosts."+name+".votes", name+" runs no display", "take votes out: whoever holds a shard of another subsystem votes on it")
 		}
 	}
 }
 
 // even refuses an even number of voters.
-func (j *judge) even(carrier, subsystem string, hosts []string) {
+func (v *validator) even(carrier, subsystem string, hosts []string) {
 	n := len(hosts)
-	mend := fmt.Sprintf("let %d or %d hosts run %s", n-1, n+1, subsystem)
+	fix := fmt.Sprintf("let %d or %d hosts run %s", n-1, n+1, subsystem)
 	if subsystem == catalog.Display {
-		mend += ", or write votes: false on those that only add capacity"
+		fix += ", or write votes: false on those that only add capacity"
 	}
-	j.say("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d hosts of %s vote on %s (%s): an even number survives no more losses than one host less", n, carrier, subsystem, strings.Join(hosts, ", ")), mend)
+	v.addFault("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d hosts of %s vote on %s (%s): an even number survives no more losses than one host less", n, carrier, subsystem, strings.Join(hosts, ", ")), fix)
 }

@@ -1,5 +1,5 @@
-// Package upgrade is the command that shows how far a province is between two
-// releases, and that ends the time in which it can go back.
+// Package upgrade implements `qianma upgrade`. The command rolls out a build, shows each raft group's log format,
+// and with --finish raises the format, after which a rollback is impossible.
 //
 // --finish is refused while a middle store or code server runs an older release than the replicas.
 package upgrade
@@ -39,12 +39,12 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	groups, silent := read(status.Insist(ctx, p))
+	groups, unreachable := collectGroups(status.Insist(ctx, p))
 	if !c.Finish {
-		show(out, groups, silent)
+		show(out, groups, unreachable)
 		return nil
 	}
-	if err := ready(groups, silent); err != nil {
+	if err := checkCanFinish(groups, unreachable); err != nil {
 		return err
 	}
 	w, err := world.Open(c.Data)
@@ -63,7 +63,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// finish asks until the group has a leader that answers.
+// finish raises a group's format. It retries until a leader responds or ctx ends.
 func finish(ctx context.Context, w *world.World, g world.Group) error {
 	for {
 		err := w.FinishUpgrade(ctx, g)
@@ -77,52 +77,51 @@ func finish(ctx context.Context, w *world.World, g world.Group) error {
 	}
 }
 
-// group is what its members say of one raft group.
+// group is the upgrade state of one raft group.
 type group struct {
 	world.Group
-	format uint32   // of its log
-	known  uint32   // that every member reads
-	behind []string // read less than another process of the province
+	format uint32   // the format that the group writes
+	known  uint32   // the newest format that all members can read
+	behind []string // processes with an older build than the rest of the province
 }
 
-// read collects what the replicas say of their groups; silent are those that say
-// nothing.
-func read(r status.Report) (groups []group, silent []string) {
+// collectGroups returns the upgrade state of all groups, and the replicas that reported no status.
+func collectGroups(r status.Report) (groups []group, unreachable []string) {
 	type replica struct {
 		process string
 		known   uint32
 	}
-	at := map[world.Group]*group{}
+	byKey := map[world.Group]*group{}
 	members := map[world.Group][]replica{}
-	top := uint32(0)
+	newestKnown := uint32(0)
 	for _, p := range r.Processes {
 		if catalog.Of(p.Subsystem).Kind != catalog.Raft {
 			continue
 		}
-		var says struct {
+		var reported struct {
 			Shards []struct{ Shard, Format, FormatKnown uint32 } `json:"shards"`
 		}
-		err := json.Unmarshal(p.Status, &says)
-		lacksShards := len(says.Shards) == 0 && p.Placement == nil // with a placement, a process may hold no shard
+		err := json.Unmarshal(p.Status, &reported)
+		lacksShards := len(reported.Shards) == 0 && p.Placement == nil // with a placement, a process may hold no shard
 		if err != nil || lacksShards {
-			silent = append(silent, p.Name)
+			unreachable = append(unreachable, p.Name)
 			continue
 		}
-		for _, s := range says.Shards {
+		for _, s := range reported.Shards {
 			key := world.Group{Carrier: p.Carrier, Subsystem: p.Subsystem, Shard: int(s.Shard)}
-			if at[key] == nil {
-				at[key] = &group{Group: key}
+			if byKey[key] == nil {
+				byKey[key] = &group{Group: key}
 			}
-			at[key].format = max(at[key].format, s.Format)
+			byKey[key].format = max(byKey[key].format, s.Format)
 			members[key] = append(members[key], replica{p.Name, s.FormatKnown})
-			top = max(top, s.FormatKnown)
+			newestKnown = max(newestKnown, s.FormatKnown)
 		}
 	}
-	for key, g := range at {
-		g.known = top
+	for key, g := range byKey {
+		g.known = newestKnown
 		for _, m := range members[key] {
 			g.known = min(g.known, m.known)
-			if m.known < top {
+			if m.known < newestKnown {
 				g.behind = append(g.behind, m.process)
 			}
 		}
@@ -132,7 +131,7 @@ func read(r status.Report) (groups []group, silent []string) {
 	slices.SortFunc(groups, func(a, b group) int {
 		return cmp.Or(cmp.Compare(a.Carrier, b.Carrier), cmp.Compare(a.Subsystem, b.Subsystem), cmp.Compare(a.Shard, b.Shard))
 	})
-	return groups, silent
+	return groups, unreachable
 }
 
 // olderReaders returns the read models that consume a group's facts and run an older release.
@@ -146,8 +145,8 @@ func olderReaders(r status.Report, g world.Group) []string {
 	return nil
 }
 
-// olderStores are a carrier's middle stores or code servers of an earlier release than some replica's. They would
-// fold new facts without the fields that they do not know, and keep those rows.
+// olderStores returns a carrier's middle stores or code servers that run an older release than some replica. They
+// would apply new facts without the unknown fields, and keep the incomplete rows.
 func olderStores(r status.Report, carrier, subsystem string) (names []string) {
 	for _, store := range r.Processes {
 		newer := func(p status.Process) bool {
@@ -176,8 +175,8 @@ func newest(groups []group) (n uint32) {
 	return n
 }
 
-// ready refuses before anything is changed.
-func ready(groups []group, silent []string) error {
+// checkCanFinish fails unless all replicas respond and run the new build.
+func checkCanFinish(groups []group, unreachable []string) error {
 	var behind []string
 	for _, g := range groups {
 		behind = append(behind, g.behind...)
@@ -187,8 +186,8 @@ func ready(groups []group, silent []string) error {
 	switch {
 	case len(groups) == 0:
 		return problem.New(problem.Unavailable, "no process of the province answers; nothing was changed", "start it, then finish the upgrade")
-	case len(silent) > 0:
-		return problem.New(problem.Unavailable, strings.Join(silent, ", ")+" did not answer; nothing was changed", "start every process, then finish the upgrade")
+	case len(unreachable) > 0:
+		return problem.New(problem.Unavailable, strings.Join(unreachable, ", ")+" did not answer; nothing was changed", "start every process, then finish the upgrade")
 	case len(behind) > 0:
 		return problem.New(problem.Conflict, strings.Join(behind, ", ")+" run an older build, which could not read the new log; nothing was changed",
 			"start the new build there, then finish the upgrade")
@@ -196,12 +195,12 @@ func ready(groups []group, silent []string) error {
 	return nil
 }
 
-func show(out *term.Output, groups []group, silent []string) {
-	open := 0
+func show(out *term.Output, groups []group, unreachable []string) {
+	unfinished := 0
 	var rows [][]string
 	for _, g := range groups {
 		if g.format < newest(groups) {
-			open++
+			unfinished++
 		}
 		rows = append(rows, []string{g.Carrier, g.Subsystem, fmt.Sprint(g.Shard), fmt.Sprint(g.format), fmt.Sprint(g.known), strings.Join(g.behind, ", ")})
 	}
@@ -209,11 +208,11 @@ func show(out *term.Output, groups []group, silent []string) {
 		out.Println(line)
 	}
 	switch {
-	case len(silent) > 0:
-		out.Println("no answer from " + strings.Join(silent, ", "))
-	case len(groups) > 0 && open == 0:
+	case len(unreachable) > 0:
+		out.Println("no answer from " + strings.Join(unreachable, ", "))
+	case len(groups) > 0 && unfinished == 0:
 		out.Println("every group is at the newest format")
-	case ready(groups, silent) == nil:
-		out.Println(fmt.Sprintf("%d groups can still go back to the older build; end that with: qianma upgrade --finish", open))
+	case checkCanFinish(groups, unreachable) == nil:
+		out.Println(fmt.Sprintf("%d groups can still go back to the older build; end that with: qianma upgrade --finish", unfinished))
 	}
 }

@@ -31,8 +31,8 @@ func TestReady(t *testing.T) {
 		"one between":             {replica("c", 0, 1), problem.Conflict, []string{"c"}},
 		"a store that is not one": {status.Process{Name: "m", Subsystem: "middlestore"}, "", nil},
 	} {
-		groups, silent := read(status.Report{Processes: []status.Process{replica("a", 0, 2), replica("b", 0, 2), c.third}})
-		err := ready(groups, silent)
+		groups, silent := collectGroups(status.Report{Processes: []status.Process{replica("a", 0, 2), replica("b", 0, 2), c.third}})
+		err := checkCanFinish(groups, silent)
 		if len(groups) != 1 || !slices.Equal(groups[0].behind, c.behind) {
 			t.Errorf("%s: %+v", name, groups)
 		}
@@ -40,7 +40,7 @@ func TestReady(t *testing.T) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
 	}
-	if err := ready(read(status.Report{})); !problem.Is(err, problem.Unavailable) {
+	if err := checkCanFinish(collectGroups(status.Report{})); !problem.Is(err, problem.Unavailable) {
 		t.Errorf("a province that does not answer: %v", err)
 	}
 }
@@ -51,8 +51,8 @@ func TestAnOlderStoreIsNamed(t *testing.T) {
 	a.Version = "0.3+aaaaaaa"
 	for version, older := range map[string]bool{"c0ffee1": true, "0.2+c0ffee1": true, "0.3+bbbbbbb": false, "0.10+ccccccc": false} {
 		store := status.Process{Name: "m", Carrier: "unicom", Subsystem: "middlestore", Version: version}
-		groups, silent := read(status.Report{Processes: []status.Process{a, store}})
-		if err := ready(groups, silent); (err != nil) != older || slices.Contains(groups[0].behind, "m") != older {
+		groups, silent := collectGroups(status.Report{Processes: []status.Process{a, store}})
+		if err := checkCanFinish(groups, silent); (err != nil) != older || slices.Contains(groups[0].behind, "m") != older {
 			t.Errorf("%s: %v, %+v", version, err, groups)
 		}
 	}

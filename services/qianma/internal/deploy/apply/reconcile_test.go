@@ -25,7 +25,7 @@ func TestAWaitCutsNoLookShort(t *testing.T) {
 	}
 	j := &job{Command: &Command{Source: Source{Data: dir}}}
 	var seen []status.Process
-	err = j.until(t.Context(), 0, func(r status.Report) error { seen = r.Processes; return nil })
+	err = j.waitFor(t.Context(), 0, func(r status.Report) error { seen = r.Processes; return nil })
 	if err != nil || len(seen) != 1 || !seen[0].Ready {
 		t.Errorf("%+v (%v), want one process that is ready", seen, err)
 	}

@@ -21,7 +21,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// job carries a draft out.
+// job executes a draft.
 type job struct {
 	*Command
 	*draft
@@ -31,11 +31,11 @@ type job struct {
 	unreachable []unreachableHost // skipped by this run
 }
 
-// pace is between two looks at what is waited for.
-const pace = 200 * time.Millisecond
+// pollInterval is the pause between two checks of a condition.
+const pollInterval = 200 * time.Millisecond
 
-// look is the province as its processes show it now, by status.Gather or status.Insist.
-func (j *job) look(ctx context.Context, how func(context.Context, *province.Province) status.Report) (status.Report, error) {
+// gatherStatus returns the province's status. how is status.Gather or status.Insist.
+func (j *job) gatherStatus(ctx context.Context, how func(context.Context, *province.Province) status.Report) (status.Report, error) {
 	p, err := province.Find(j.Data)
 	if err != nil {
 		return status.Report{}, err
@@ -43,16 +43,15 @@ func (j *job) look(ctx context.Context, how func(context.Context, *province.Prov
 	return how(ctx, p), nil
 }
 
-// until looks at the province until done says so. The error is why it does not. The end of
-// the wait cuts no look short, and the last look insists: a process that has not been heard
-// yet is not down.
-func (j *job) until(ctx context.Context, wait time.Duration, done func(status.Report) error) error {
+// waitFor polls the status until done returns nil or the wait is over, and returns done's last error. The last poll
+// uses status.Insist, so that a slow process is not mistaken for a dead process.
+func (j *job) waitFor(ctx context.Context, wait time.Duration, done func(status.Report) error) error {
 	for end := time.Now().Add(wait); ; {
 		how, last := status.Gather, time.Now().After(end)
 		if last {
 			how = status.Insist
 		}
-		r, err := j.look(ctx, how)
+		r, err := j.gatherStatus(ctx, how)
 		if err != nil {
 			return err
 		}
@@ -63,16 +62,15 @@ func (j *job) until(ctx context.Context, wait time.Duration, done func(status.Re
 			return err
 		}
 		select {
-		case <-time.After(pace):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return err
 		}
 	}
 }
 
-// carryOut brings every host to its folder's contents, and every process to what it is
-// told there.
-func (j *job) carryOut(ctx context.Context) (err error) {
+// reconcile delivers the parcels, and then brings processes, votes and shards in line with them.
+func (j *job) reconcile(ctx context.Context) (err error) {
 	if j.fleet, err = fleet.Open(province.Layout(j.Data)); err != nil {
 		return err
 	}
@@ -83,7 +81,7 @@ func (j *job) carryOut(ctx context.Context) (err error) {
 		return j.applyToReachable(ctx)
 	}
 	if !j.Unattended {
-		for _, step := range []func(context.Context) error{j.start, j.revive, j.gather, j.takeAwayRest, mover{j}.revote, mover{j}.run, j.roll} {
+		for _, step := range []func(context.Context) error{j.start, j.restartAfterLoss, j.awaitAllReady, j.executePendingRemovals, mover{j}.updateVoters, mover{j}.run, j.restartStale} {
 			if err := step(ctx); err != nil {
 				return err
 			}
@@ -92,7 +90,7 @@ func (j *job) carryOut(ctx context.Context) (err error) {
 	return nil
 }
 
-// outcome claims no more than was done.
+// outcome returns the message for a successful run.
 func (j *job) outcome() string {
 	if j.Unattended {
 		return "all hosts have their keys and certificates, and --unattended does nothing else"
@@ -103,14 +101,14 @@ func (j *job) outcome() string {
 	return "all hosts are as in the file"
 }
 
-// conclude compares the replicas, and says what is left: facts that are missing, as before a restore, and servers of one's
-// own that are not reached. Neither is the file's to mend.
-func (j *job) conclude(ctx context.Context) error {
+// verifyResult compares the replicas. It also notes the problems that apply cannot fix: missing facts, and
+// unreachable external servers.
+func (j *job) verifyResult(ctx context.Context) error {
 	j.out.Println(j.outcome() + "; comparing what they hold")
 	if err := (&equal.Command{Flags: province.Flags{Data: j.Data}, Output: "text", Wait: j.Wait}).Print(ctx, j.out.Out); err != nil {
 		return err
 	}
-	r, err := j.look(ctx, status.Gather)
+	r, err := j.gatherStatus(ctx, status.Gather)
 	if err != nil {
 		return err
 	}
@@ -130,29 +128,29 @@ func (j *job) note(text string) {
 	j.out.Println("note: " + text)
 }
 
-// deliver gives every host its folder. A host that cannot be given it holds up no other.
+// deliver updates every host. It continues past hosts without a supervisor, and reports them at the end.
 func (j *job) deliver(ctx context.Context) error {
-	var left []string
+	var undelivered []string
 	for _, h := range j.site.Hosts {
 		_, answers := j.answer(h)
-		goneAlready := !answers && j.parts(h)
+		goneAlready := !answers && j.isDraining(h)
 		if goneAlready || j.skips(h) {
 			continue
 		}
-		if err := j.host(ctx, h); problem.Is(err, control.NotRunning) {
-			left = append(left, h.Name)
+		if err := j.updateHost(ctx, h); problem.Is(err, control.NotRunning) {
+			undelivered = append(undelivered, h.Name)
 		} else if err != nil {
 			return err
 		}
 	}
 	switch {
-	case len(left) == 0:
+	case len(undelivered) == 0:
 		return nil
 	case j.Unattended:
-		return problem.New(problem.Unavailable, "nothing was delivered to "+list(left)+": no supervisor answers there", "start the service qianma there, or run qianma apply")
+		return problem.New(problem.Unavailable, "nothing was delivered to "+list(undelivered)+": no supervisor answers there", "start the service qianma there, or run qianma apply")
 	}
-	return problem.New(problem.Unavailable, "no supervisor answers on "+list(left)+", and the file names no ssh for them",
-		"run install.sh of "+filepath.Join(j.Data, "hosts", left[0])+" there (and so on), then apply again: it goes on from here")
+	return problem.New(problem.Unavailable, "no supervisor answers on "+list(undelivered)+", and the file names no ssh for them",
+		"run install.sh of "+filepath.Join(j.Data, "hosts", undelivered[0])+" there (and so on), then apply again: it goes on from here")
 }
 
 // clockMax is how far a host's clock may be off. Processes agree on the time among
@@ -167,22 +165,22 @@ func checkClock(host string, off time.Duration) error {
 		"put it right there (timedatectl set-ntp true), then apply again")
 }
 
-// host brings one host up to date.
-func (j *job) host(ctx context.Context, h province.Host) error {
+// updateHost installs a host over SSH or sends it the parcel, and waits until the host uses the parcel.
+func (j *job) updateHost(ctx context.Context, h province.Host) error {
 	parcel := filepath.Join(province.Layout(j.Data).HostFolder(h.Name), "parcel")
 	digest, err := province.Digest(parcel)
 	if err != nil {
 		return err
 	}
 	c := j.fleet.Host(h.Name)
-	now, err := c.Host(ctx)
+	state, err := c.Host(ctx)
 	needsInstall := j.Package != "" || (problem.Is(err, control.NotRunning) && !j.Unattended)
 	switch {
 	case needsInstall && h.SSH != "":
 		j.out.Println(h.Name + ": installing it over ssh")
 		err = j.install(ctx, h)
 	case err == nil:
-		if err = checkClock(h.Name, time.Until(now.Time)); err != nil || now.Parcel == digest {
+		if err = checkClock(h.Name, time.Until(state.Time)); err != nil || state.Parcel == digest {
 			return err
 		}
 		j.out.Println(h.Name + ": delivering")
@@ -194,11 +192,11 @@ func (j *job) host(ctx context.Context, h province.Host) error {
 	if err != nil {
 		return err
 	}
-	return j.takenUp(ctx, h, digest)
+	return j.awaitParcel(ctx, h, digest)
 }
 
-// takenUp returns when the host's supervisor works with the delivery.
-func (j *job) takenUp(ctx context.Context, h province.Host, digest string) error {
+// awaitParcel waits until a host's supervisor reports the parcel's digest.
+func (j *job) awaitParcel(ctx context.Context, h province.Host, digest string) error {
 	ctx, cancel := context.WithTimeout(ctx, j.Wait)
 	defer cancel()
 	for {
@@ -207,7 +205,7 @@ func (j *job) takenUp(ctx context.Context, h province.Host, digest string) error
 			return nil
 		}
 		select {
-		case <-time.After(pace / 2):
+		case <-time.After(pollInterval / 2):
 		case <-ctx.Done():
 			return problem.Wrap(errors.Join(err, ctx.Err()), problem.Unavailable, "host "+h.Name+" has not taken up its delivery",
 				"look at "+filepath.Join(h.Folder, "logs", "supervisor.log")+" there; apply again when it is fixed")
@@ -215,47 +213,47 @@ func (j *job) takenUp(ctx context.Context, h province.Host, digest string) error
 	}
 }
 
-// gather waits until every process is ready. One that is in no group yet gets its vote.
-func (j *job) gather(ctx context.Context) error {
-	told := ""
-	return j.until(ctx, j.Wait, func(r status.Report) error {
-		waits, why := j.admitUnready(ctx, r)
-		if len(waits) == 0 {
+// awaitAllReady waits until all processes are ready, and meanwhile adds new replicas to their groups.
+func (j *job) awaitAllReady(ctx context.Context) error {
+	lastMessage := ""
+	return j.waitFor(ctx, j.Wait, func(r status.Report) error {
+		waiting, why := j.admitUnready(ctx, r)
+		if len(waiting) == 0 {
 			return nil
 		}
 		if j.Lost && len(r.Losses) > 0 {
 			if err := (&recovery.Command{Flags: province.Flags{Data: j.Data}, Wait: admitMax}).Run(ctx, j.out); err != nil {
-				why = "; " + problem.From(err).Message // it may pass: the other carrier takes in what only one disk has
+				why = "; " + problem.From(err).Message // may be temporary, until the other carrier has replicated the survivor's facts
 			}
 		}
-		if now := "waiting for " + list(waits); now != told {
-			told = now
-			j.out.Println(now)
+		if message := "waiting for " + list(waiting); message != lastMessage {
+			lastMessage = message
+			j.out.Println(message)
 		}
-		return problem.New(problem.Unavailable, list(waits)+" did not become ready in time"+why, "qianma status says more; apply again when it is fixed")
+		return problem.New(problem.Unavailable, list(waiting)+" did not become ready in time"+why, "qianma status says more; apply again when it is fixed")
 	})
 }
 
 // admitUnready tries to add the unready replicas to their raft groups. It returns all processes that apply
 // still waits for, and the first known reason.
 func (j *job) admitUnready(ctx context.Context, r status.Report) ([]string, string) {
-	var waits []string
+	var waiting []string
 	why := ""
 	for _, p := range r.Processes {
-		if p.Ready || slices.Contains(j.parting, p.Name) || j.isPending(r, p) {
+		if p.Ready || slices.Contains(j.draining, p.Name) || j.isPending(r, p) {
 			continue
 		}
-		waits = append(waits, p.Name)
-		why = cmp.Or(why, trouble(p))
-		if p.Answers && votes(p.Subsystem) {
+		waiting = append(waiting, p.Name)
+		why = cmp.Or(why, unreadyReason(p))
+		if p.Answers && usesRaft(p.Subsystem) {
 			j.admit(ctx, p.Name)
 		}
 	}
-	return waits, why
+	return waiting, why
 }
 
-// trouble is why a process is not ready, as far as that is known.
-func trouble(p status.Process) string {
+// unreadyReason returns why a process is not ready, as a suffix for a message, or "".
+func unreadyReason(p status.Process) string {
 	switch {
 	case p.State == string(control.Ready) && !p.Answers:
 		return "; " + p.Name + " serves on its host, and does not answer this machine: is its port open to it?"
@@ -265,11 +263,10 @@ func trouble(p status.Process) string {
 	return ""
 }
 
-// admitMax bounds one try to give a process its vote.
+// admitMax limits one attempt to change a group's membership.
 const admitMax = 20 * time.Second
 
-// admit gives a process a vote that its group, which works, does not know. Trouble is
-// no reason to stop: the process is asked about again.
+// admit adds a process to its raft groups, if they all have leaders. It ignores errors, because its callers retry.
 func (j *job) admit(ctx context.Context, name string) {
 	ctx, cancel := context.WithTimeout(ctx, admitMax)
 	defer cancel()
@@ -280,7 +277,7 @@ func (j *job) admit(ctx context.Context, name string) {
 	defer w.Close()
 	p, _ := w.Topology.Find(name)
 	if _, placed := w.Topology.Placement(p.Carrier, p.Subsystem); placed || len(w.Leaders(ctx, p.Carrier, p.Subsystem)) < w.Topology.ShardsOf(p.Subsystem) {
-		return // placed groups take their holders in by themselves
+		return // placed groups change their own membership
 	}
 	if done, err := w.Votes(ctx, name); err != nil || done {
 		return
@@ -295,25 +292,25 @@ func (j *job) admit(ctx context.Context, name string) {
 	}
 }
 
-// stale are the processes that run with older files than they were given, beside the
-// province as it is.
-func (j *job) stale(ctx context.Context) (names []string, r status.Report, err error) {
+// staleProcesses returns the processes that need a restart to use their new files, in restart order, and the current
+// status.
+func (j *job) staleProcesses(ctx context.Context) (names []string, r status.Report, err error) {
 	hosts, silent := j.fleet.Look(ctx)
-	if r, err = j.look(ctx, status.Gather); err != nil {
+	if r, err = j.gatherStatus(ctx, status.Gather); err != nil {
 		return nil, r, err
 	}
 	for _, h := range j.site.Hosts {
-		if err := silent[h.Name]; err != nil && !j.parts(h) && !j.skips(h) {
+		if err := silent[h.Name]; err != nil && !j.isDraining(h) && !j.skips(h) {
 			return nil, r, fmt.Errorf("host %s: %w", h.Name, err)
 		}
-		names = append(names, without(mustRestart(hosts[h.Name], func() *status.Report { return &r }), j.parting)...)
+		names = append(names, without(mustRestart(hosts[h.Name], func() *status.Report { return &r }), j.draining)...)
 	}
-	return order(r, names), r, nil
+	return restartOrder(r, names), r, nil
 }
 
 // start starts the processes that were stopped.
 func (j *job) start(ctx context.Context) error {
-	for _, name := range order(status.Report{}, j.stopped) {
+	for _, name := range restartOrder(status.Report{}, j.stopped) {
 		j.out.Println(name + ": starting it")
 		if _, err := j.fleet.DoEach(ctx, control.Selector{Name: name}, control.Start); err != nil {
 			return err
@@ -322,14 +319,14 @@ func (j *job) start(ctx context.Context) error {
 	return nil
 }
 
-// revive starts anew what waits for lost machines at their former addresses. It serves
-// nobody, so nobody misses it. A backbone begins with an empty store: its etcd would go on
-// waiting for members that are gone.
-func (j *job) revive(ctx context.Context) error {
+// restartAfterLoss restarts, with --lost, the unready processes that still use the addresses of lost machines. They
+// serve no requests, so this is safe. A backbone is also emptied, or its etcd would keep waiting for the lost
+// members.
+func (j *job) restartAfterLoss(ctx context.Context) error {
 	if !j.Lost {
 		return nil
 	}
-	stale, r, err := j.stale(ctx)
+	stale, r, err := j.staleProcesses(ctx)
 	if err != nil {
 		return err
 	}
@@ -350,27 +347,26 @@ func (j *job) revive(ctx context.Context) error {
 	return nil
 }
 
-// hostOf is the supervisor that keeps a process.
+// hostOf returns the client for a process's supervisor.
 func (j *job) hostOf(process string) *control.Client {
 	i := slices.IndexFunc(j.fleet.Hosts, func(h province.Host) bool { return slices.Contains(h.Processes, process) })
 	return j.fleet.Host(j.fleet.Hosts[i].Name)
 }
 
-// roll starts processes anew that run with older files than they were given, one at a
-// time.
-func (j *job) roll(ctx context.Context) error {
-	stale, _, err := j.stale(ctx)
+// restartStale restarts the stale processes one at a time, without losing a quorum.
+func (j *job) restartStale(ctx context.Context) error {
+	stale, _, err := j.staleProcesses(ctx)
 	if err != nil {
 		return err
 	}
 	for _, name := range stale {
-		if err := j.until(ctx, j.Wait, func(r status.Report) error { return risk(r, name) }); err != nil {
+		if err := j.waitFor(ctx, j.Wait, func(r status.Report) error { return checkQuorum(r, name) }); err != nil {
 			return err
 		}
 		if err := j.restart(ctx, name); err != nil {
 			return err
 		}
-		if err := j.until(ctx, j.Wait, serves(name)); err != nil {
+		if err := j.waitFor(ctx, j.Wait, readyAndCaughtUp(name)); err != nil {
 			return err
 		}
 	}
@@ -383,8 +379,9 @@ func (j *job) restart(ctx context.Context, name string) error {
 	return err
 }
 
-// order puts leaders last, so that each group elects once, and doors behind cellars.
-func order(r status.Report, names []string) []string {
+// restartOrder sorts names in place: stores before front ends and, within a stage, leaders last, so that each group
+// holds only one election.
+func restartOrder(r status.Report, names []string) []string {
 	leads := map[string]int{}
 	for _, p := range r.Processes {
 		for _, s := range p.Shards {
@@ -399,9 +396,9 @@ func order(r status.Report, names []string) []string {
 	return names
 }
 
-// serves says why a process is not back at work: ready, with all that its peers held when
-// it was first looked at. While somebody writes it need not be as far as they are now.
-func serves(name string) func(status.Report) error {
+// readyAndCaughtUp returns a condition for waitFor: the process is ready, and has reached the highest watermarks of
+// the first report. The goal is fixed so that ongoing writes cannot keep the condition from holding.
+func readyAndCaughtUp(name string) func(status.Report) error {
 	var goal map[string]uint64
 	return func(r status.Report) error {
 		if goal == nil {
