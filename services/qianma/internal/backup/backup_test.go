@@ -95,9 +95,9 @@ func (t *trial) taker() (*taker, *Backup) {
 		t.Fatal(err)
 	}
 	k := &taker{f: t.f, to: to, calls: t.s}
-	last, err := k.last("x")
+	last, err := k.lastBackup("x")
 	if err == nil {
-		err = k.buildOn(last)
+		err = k.findReusable(last)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func (t *trial) backup() *Backup {
 	t.Helper()
 	k, last := t.taker()
 	b := &Backup{Format: format, Province: "x", Taken: time.Now(), Origins: map[string]Chain{}, Recipients: k.to.names}
-	c, err := k.chain(t.Context(), origin, last.Origins[origin], t.s.holders())
+	c, err := k.copyChain(t.Context(), origin, last.Origins[origin], t.s.holders())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -231,7 +231,7 @@ func TestSecretsOfNames(t *testing.T) {
 		var err error
 		k, _ := w.taker()
 		k.w = &world.World{Data: data, Topology: &topology.Topology{}}
-		if b.PersonKey, b.Secrets, err = k.secrets(); err != nil {
+		if b.PersonKey, b.Secrets, err = k.copySecrets(); err != nil {
 			t.Fatal(err)
 		}
 		got, err := secretsOf(w.f, b, w.id)
@@ -260,7 +260,7 @@ func TestAnotherHistoryIsRefused(t *testing.T) {
 	w.s = &store{}
 	w.s.grow(12)
 	k, _ := w.taker()
-	_, err := k.chain(t.Context(), origin, have, w.s.holders())
+	_, err := k.copyChain(t.Context(), origin, have, w.s.holders())
 	if !problem.Is(err, problem.Conflict) {
 		t.Errorf("another history: %v", err)
 	}

@@ -26,8 +26,8 @@ import (
 	"qianma/cluster/problem"
 )
 
-// bucket is a part of a bucket of S3, or of what speaks like it. Servers and credentials
-// are named by the variables that other programs know too.
+// bucket stores backups under a prefix of an S3-compatible bucket. It is configured by the standard AWS environment
+// variables.
 type bucket struct {
 	ctx       context.Context // of the command
 	client    *minio.Client
@@ -37,7 +37,7 @@ type bucket struct {
 	timeout   time.Duration // of reading, writing or removing one file, and of one list
 }
 
-// What is read of the environment.
+// Environment variables, and their defaults.
 const (
 	endpointVar      = "AWS_ENDPOINT_URL"
 	regionVar        = "AWS_REGION"
@@ -47,21 +47,21 @@ const (
 	keyVar           = "AWS_ACCESS_KEY_ID"
 	fileVar          = "AWS_SHARED_CREDENTIALS_FILE"
 	profileVar       = "AWS_PROFILE"
-	endpointOf       = "https://s3.amazonaws.com"
-	regionOf         = "us-east-1"
+	defaultEndpoint  = "https://s3.amazonaws.com"
+	defaultRegion    = "us-east-1"
 )
 
-// openBucket takes BUCKET/PREFIX. It asks nobody yet.
+// openBucket returns a client for BUCKET/PREFIX. It sends no request.
 func openBucket(ctx context.Context, where string) (*bucket, error) {
 	name, prefix, _ := strings.Cut(where, "/")
 	if prefix = strings.Trim(prefix, "/"); prefix != "" {
 		prefix += "/"
 	}
-	u, err := url.Parse(cmp.Or(os.Getenv(endpointVar), endpointOf))
+	u, err := url.Parse(cmp.Or(os.Getenv(endpointVar), defaultEndpoint))
 	if err != nil || !isServerURL(u) {
 		return nil, problem.New(problem.Invalid, endpointVar+" is no address of a server", "write it as https://HOST:PORT")
 	}
-	who, err := account()
+	creds, err := loadCredentials()
 	if err != nil {
 		return nil, err
 	}
@@ -73,8 +73,8 @@ func openBucket(ctx context.Context, where string) (*bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := minio.New(u.Host, &minio.Options{Creds: who, Secure: u.Scheme == "https", Transport: tr, BucketLookup: style,
-		Region: cmp.Or(os.Getenv(regionVar), os.Getenv(defaultRegionVar), regionOf), MaxRetries: tries})
+	c, err := minio.New(u.Host, &minio.Options{Creds: creds, Secure: u.Scheme == "https", Transport: tr, BucketLookup: style,
+		Region: cmp.Or(os.Getenv(regionVar), os.Getenv(defaultRegionVar), defaultRegion), MaxRetries: maxAttempts})
 	if err != nil {
 		return nil, problem.Wrap(err, problem.Invalid, "there can be no S3 at "+u.Host, "correct "+endpointVar)
 	}
@@ -90,8 +90,8 @@ func isServerURL(u *url.URL) bool {
 	return isHTTP && u.Host != "" && strings.Trim(u.Path, "/") == "" && u.User == nil
 }
 
-// addressing is whether the bucket is named in the host or in the path. The library knows
-// that Amazon, Google and Aliyun want the host; Tencent and Huawei do too.
+// addressing chooses between virtual-hosted and path-style URLs. The library detects that Amazon, Google and Aliyun
+// need virtual hosts, but not that Tencent and Huawei do.
 func addressing(host string) (minio.BucketLookupType, error) {
 	switch os.Getenv(styleVar) {
 	case "virtual":
@@ -107,7 +107,7 @@ func addressing(host string) (minio.BucketLookupType, error) {
 	return 0, problem.New(problem.Invalid, styleVar+" is no way to address a bucket", "write virtual, path or auto")
 }
 
-// transport trusts the authorities of the named file, or else those of the machine.
+// transport returns a transport that trusts the CAs in AWS_CA_BUNDLE, or else the system's CAs.
 func transport() (*http.Transport, error) {
 	tr, err := minio.DefaultTransport(true)
 	path := os.Getenv(authorityVar)
@@ -124,11 +124,11 @@ func transport() (*http.Transport, error) {
 // bucketTimeout ends a transfer that has stalled: a timer starts no backup while the last one runs.
 const bucketTimeout = 15 * time.Minute
 
-// tries is how often a request is sent that the server did not take.
-const tries = 5
+// maxAttempts limits the attempts of one request.
+const maxAttempts = 5
 
-// account is who asks: of the environment, or of a file that nobody else may read.
-func account() (*credentials.Credentials, error) {
+// loadCredentials reads credentials from the environment, or from a file that only its owner can read.
+func loadCredentials() (*credentials.Credentials, error) {
 	if os.Getenv(keyVar) != "" {
 		return credentials.NewEnvAWS(), nil
 	}
@@ -153,11 +153,11 @@ func (b *bucket) Read(name string) ([]byte, error) {
 	defer cancel()
 	o, err := b.client.GetObject(ctx, b.name, b.prefix+name, minio.GetObjectOptions{})
 	if err != nil {
-		return nil, b.fault(err)
+		return nil, b.translateError(err)
 	}
 	defer o.Close()
 	raw, err := io.ReadAll(o)
-	return raw, b.fault(err)
+	return raw, b.translateError(err)
 }
 
 // Write sends one whole body with Content-MD5, which the signature covers. Buckets with
@@ -167,13 +167,13 @@ func (b *bucket) Write(name string, raw []byte) error {
 	defer cancel()
 	_, err := b.client.PutObject(ctx, b.name, b.prefix+name, bytes.NewReader(raw), int64(len(raw)),
 		minio.PutObjectOptions{ContentType: "application/octet-stream", DisableMultipart: true, SendContentMd5: true, DisableContentSha256: true})
-	return b.fault(err)
+	return b.translateError(err)
 }
 
 func (b *bucket) Remove(name string) error {
 	ctx, cancel := context.WithTimeout(b.ctx, b.timeout)
 	defer cancel()
-	return b.fault(b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}))
+	return b.translateError(b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}))
 }
 
 func (b *bucket) List(dir string) ([]file, error) {
@@ -191,7 +191,7 @@ func withEitherListing[T any](b *bucket, options minio.ListObjectsOptions, list 
 		options.UseV1 = true
 		result, err = list(options)
 	}
-	return result, b.fault(err)
+	return result, b.translateError(err)
 }
 
 func (b *bucket) list(options minio.ListObjectsOptions) (out []file, err error) {
@@ -205,7 +205,7 @@ func (b *bucket) list(options minio.ListObjectsOptions) (out []file, err error) 
 			out = append(out, file{path.Base(o.Key), o.Size, o.LastModified})
 		}
 	}
-	return out, ctx.Err() // the library ends such a list as if it were whole
+	return out, ctx.Err() // the library reports no error when ctx truncates a listing
 }
 
 // contains reports whether the name of any file matches, at any depth. It skips empty files.
@@ -228,22 +228,22 @@ func (b *bucket) contains(matches func(name string) bool) (bool, error) {
 
 // versioned reports whether the server says that removed files may stay as versions.
 func (b *bucket) versioned() bool {
-	ctx, cancel := context.WithTimeout(b.ctx, askMax)
+	ctx, cancel := context.WithTimeout(b.ctx, requestTimeout)
 	defer cancel()
 	v, err := b.client.GetBucketVersioning(ctx, b.name)
 	return err == nil && (v.Enabled() || v.Suspended())
 }
 
-// Take lets others write too: a bucket has no lock that ends with its holder. Whoever
-// clears away leaves young pieces alone instead, which may be of a backup under way.
+// Take does nothing, because S3 has no lock that is released when its holder dies. Instead, pruning spares recent
+// chunks, which may belong to a running backup.
 func (b *bucket) Take() (io.Closer, error) { return io.NopCloser(nil), nil }
 
-const young = 24 * time.Hour
+const bucketGrace = 24 * time.Hour
 
-func (b *bucket) Grace() time.Duration { return young }
+func (b *bucket) Grace() time.Duration { return bucketGrace }
 
-// fault says whose fault it is, and never what was signed.
-func (b *bucket) fault(err error) error {
+// translateError converts an S3 error into a problem with a fix. The message never includes the signed request.
+func (b *bucket) translateError(err error) error {
 	if err == nil || b.ctx.Err() != nil {
 		return errors.Join(err, b.ctx.Err())
 	}
@@ -251,21 +251,21 @@ func (b *bucket) fault(err error) error {
 		return problem.Wrap(err, problem.Unauthenticated, "the certificate of the server of "+b.String()+" is not trusted",
 			"set "+authorityVar+" to a PEM file with its CA, and use a name in "+endpointVar+" that the certificate has")
 	}
-	var said minio.ErrorResponse
-	if !errors.As(err, &said) {
+	var response minio.ErrorResponse
+	if !errors.As(err, &response) {
 		return problem.Wrap(err, problem.Unavailable, "the server of "+b.String()+" does not answer", "look whether "+b.client.EndpointURL().Host+" is reached from here ("+endpointVar+"), then try again")
 	}
 	refuses := func(code problem.Code, fix string) error {
-		return problem.New(code, fmt.Sprintf("the server of %s refuses: %s", b, reason(said)), fix)
+		return problem.New(code, fmt.Sprintf("the server of %s refuses: %s", b, reason(response)), fix)
 	}
-	switch status := said.StatusCode; {
-	case said.Code == minio.NoSuchKey:
+	switch status := response.StatusCode; {
+	case response.Code == minio.NoSuchKey:
 		return fs.ErrNotExist
-	case said.Code == minio.NoSuchBucket:
+	case response.Code == minio.NoSuchBucket:
 		return problem.Wrap(err, problem.NotFound, "there is no bucket "+b.name, "make it, or name another one")
-	case wantsHost.MatchString(said.Code + " " + said.Message):
+	case wantsHost.MatchString(response.Code + " " + response.Message):
 		return refuses(problem.Invalid, "set "+styleVar+"=virtual, which puts the bucket into the host name")
-	case said.Code == "RequestTimeTooSkewed":
+	case response.Code == "RequestTimeTooSkewed":
 		return refuses(problem.Invalid, "set the clock of this machine")
 	case status == http.StatusForbidden || status == http.StatusUnauthorized:
 		return refuses(problem.Unauthenticated, "look at "+keyVar+", or at the file that "+fileVar+" names, and at the rights on the bucket; some servers need "+styleVar+"=virtual")
@@ -275,11 +275,11 @@ func (b *bucket) fault(err error) error {
 	return refuses(problem.Unavailable, "try again later")
 }
 
-// wantsHost is how servers say that they take no bucket in the path.
+// wantsHost matches the errors of servers that reject path-style URLs.
 var wantsHost = regexp.MustCompile(`(?i)path.?style|virtual.?host|SecondLevelDomain`)
 
-// reason is what a server said, as one line that is safe for a terminal.
-func reason(said minio.ErrorResponse) string {
-	words := strings.FieldsFunc(said.Code+": "+said.Message, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+// reason formats a server's error as one line that is safe for a terminal.
+func reason(response minio.ErrorResponse) string {
+	words := strings.FieldsFunc(response.Code+": "+response.Message, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
 	return fmt.Sprintf("%.300s", strings.Trim(strings.Join(words, " "), ": "))
 }

@@ -138,7 +138,7 @@ func TestBucket(t *testing.T) {
 	for _, c := range []struct {
 		old   time.Duration
 		files int // that are left: 2 lists, and pieces
-	}{{0, 2 + 5}, {2 * young, 2 + 2}} {
+	}{{0, 2 + 5}, {2 * bucketGrace, 2 + 2}} {
 		s.old = c.old
 		if _, err := w.f.prune(2, "", false); err != nil || len(s.files) != c.files {
 			t.Errorf("pieces %v old: %d files are left, want %d; %v", c.old, len(s.files), c.files, err)

@@ -14,37 +14,37 @@ import (
 	"qianma/cluster/retention"
 )
 
-// Sizes of pieces: one is closed when it is full, and one that is small is written anew with a
-// neighbour that has changed, so that hourly backups and sweeps do not leave a heap of crumbs.
+// A chunk is closed at pieceFull bytes. A chunk below pieceSmall is merged with a changed neighbour, so that hourly
+// backups and sweeps do not accumulate tiny files.
 const (
 	pieceFull  = 32 << 20
 	pieceSmall = 4 << 20
 	readBytes  = 4 << 20
 )
 
-// part is a piece of the last backup or, without a file, the facts that have come since.
+// part is a range of an origin: either a chunk of the last backup or, if File is empty, the facts since that backup.
 type part struct {
 	Piece
-	sources []string // the holders that have least left of it
-	changed bool     // it has to be copied
-	ahead   bool     // they have facts that the piece has lost, or do not have its range
+	sources []string // the replicas that have deleted the most from the range
+	changed bool     // the range must be copied
+	ahead   bool     // do not merge: the sources have facts that the chunk has dropped, or lack its range
 }
 
-// chain copies what is new of an origin, the pieces that cannot be built on, and those of which a
-// sweep has left less. The mark that the holders told is where it ends, whatever is written meanwhile.
-func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (Chain, error) {
+// copyChain backs up one origin. It copies new facts, and rewrites the chunks that cannot be reused or that a sweep
+// has shrunk. It stops at the surveyed watermark, regardless of later writes.
+func (t *taker) copyChain(ctx context.Context, name string, previous Chain, h holders) (Chain, error) {
 	switch {
-	case have.Seq > 0 && h.mark.Seq == have.Seq && h.mark.Digest != have.Digest:
-		return have, errOtherHistory(nil)
-	case h.mark.Seq < have.Seq && !t.reuse.hasAll(have.blobs()):
-		return have, problem.New(problem.Conflict, "the last backup has facts that the replicas lack, and its chunks are damaged or under another key",
+	case previous.Seq > 0 && h.mark.Seq == previous.Seq && h.mark.Digest != previous.Digest:
+		return previous, errOtherHistory(nil)
+	case h.mark.Seq < previous.Seq && !t.reuse.hasAll(previous.blobs()):
+		return previous, problem.New(problem.Conflict, "the last backup has facts that the replicas lack, and its chunks are damaged or under another key",
 			"restore it first; or begin a new folder, and keep this one")
 	}
 	o, err := fact.ParseOrigin(name)
 	if err != nil {
-		return have, err
+		return previous, err
 	}
-	parts := t.parts(ctx, o, have, h)
+	parts := t.planParts(ctx, o, previous, h)
 	w := pieceWriter{f: t.f, to: t.to, full: cmp.Or(t.pieceBytes, pieceFull)}
 	for i, p := range parts {
 		small := p.Bytes < int64(w.full/(pieceFull/pieceSmall))
@@ -52,29 +52,29 @@ func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (
 		nextChanged := i+1 < len(parts) && parts[i+1].changed
 		merge := small && !p.ahead && (previousChanged || nextChanged)
 		if p.changed || merge {
-			err = t.copy(ctx, o, p, &w)
+			err = t.copyPart(ctx, o, p, &w)
 		} else {
 			err = w.keep(p.Piece)
 		}
 		if err != nil {
-			return have, err
+			return previous, err
 		}
 	}
 	err = w.close()
 	return w.chain, err
 }
 
-// parts finds out what is to be copied of a chain, and from whom.
-func (t *taker) parts(ctx context.Context, o fact.Origin, have Chain, h holders) (parts []part) {
-	all := slices.Clone(have.Pieces)
-	if h.mark.Seq > have.Seq {
-		all = append(all, Piece{First: have.Seq + 1, Last: h.mark.Seq, Prev: have.Digest, Digest: h.mark.Digest})
+// planParts divides an origin into parts, and decides which parts to copy and from which replicas.
+func (t *taker) planParts(ctx context.Context, o fact.Origin, previous Chain, h holders) (parts []part) {
+	all := slices.Clone(previous.Pieces)
+	if h.mark.Seq > previous.Seq {
+		all = append(all, Piece{First: previous.Seq + 1, Last: h.mark.Seq, Prev: previous.Digest, Digest: h.mark.Digest})
 	}
 	swept := t.compactions(ctx, o, h)
 	for _, piece := range all {
 		p := part{Piece: piece, sources: h.names, changed: !t.reuse.hasAll(piece.blobs()), ahead: piece.Compacted}
-		if t.votes.Now > 0 && !t.choose(ctx, o, &p, swept) {
-			t.unfollowed = append(t.unfollowed, o.String())
+		if t.votes.Now > 0 && !t.chooseSources(ctx, o, &p, swept) {
+			t.unswept = append(t.unswept, o.String())
 		}
 		if p.ahead && p.First <= h.mark.Seq {
 			t.lacking = true
@@ -85,23 +85,24 @@ func (t *taker) parts(ctx context.Context, o fact.Origin, have Chain, h holders)
 	return parts
 }
 
-// copy reads a part into new pieces, and notes whether earlier backups have more of it.
-func (t *taker) copy(ctx context.Context, o fact.Origin, p part, w *pieceWriter) error {
-	var now Contents
+// copyPart writes a part into new chunks, and records whether earlier backups hold facts that have since been
+// deleted.
+func (t *taker) copyPart(ctx context.Context, o fact.Origin, p part, w *pieceWriter) error {
+	var copied Contents
 	err := t.stream(ctx, o, p.Piece, p.sources, func(b *fact.Block) error {
-		now.add(b)
+		copied.add(b)
 		return w.add(b)
 	})
 	if p.File == "" {
-		t.fresh += p.Last + 1 - p.First - now.Gone
-	} else if now.Compacted && now.weight() < p.weight() {
+		t.fresh += p.Last + 1 - p.First - copied.Gone
+	} else if copied.Compacted && copied.weight() < p.weight() {
 		t.swept = true
 	}
 	return err
 }
 
-// stream gives fn the blocks of exactly a piece's range. Compacted blocks are cut to fit: the piece
-// knows the digests at its ends.
+// stream calls fn for the blocks in exactly p's range. Compacted blocks are trimmed to the range, using the digests
+// that p has for both ends.
 func (t *taker) stream(ctx context.Context, o fact.Origin, p Piece, from []string, fn func(*fact.Block) error) error {
 	at, err := markOf(p.First-1, p.Prev)
 	if err != nil {
@@ -132,7 +133,7 @@ func (t *taker) stream(ctx context.Context, o fact.Origin, p Piece, from []strin
 	return nil
 }
 
-// upTo is the counterpart of fact.Block.After.
+// upTo trims a compacted block to end at m. It is the counterpart of fact.Block.After.
 func upTo(b fact.Block, m fact.Mark) fact.Block {
 	if !b.Compacted() || b.Last() <= m.Seq {
 		return b
@@ -151,20 +152,20 @@ func errOtherHistory(cause error) error {
 	return problem.Wrap(cause, problem.Conflict, "what the replicas hold does not follow on the backup", "compare the replicas with qianma verify; if they are equal, begin a new folder")
 }
 
-// read asks one holder after another.
+// read returns the blocks after a watermark, from the first replica that provides them.
 func (t *taker) read(ctx context.Context, o fact.Origin, at fact.Mark, from []string) ([]fact.Block, error) {
-	var faults []error
+	var errs []error
 	for _, process := range from {
 		blocks, err := member.Facts{Shard: int(o.Shard), Origin: o.String(), After: at.Seq, Bytes: readBytes}.Ask(ctx, t.calls, process)
 		if err == nil && len(blocks) > 0 {
 			return blocks, nil
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return nil, problem.Wrap(errors.Join(faults...), problem.Unavailable, "nobody hands out the facts behind "+fmt.Sprint(at.Seq), "qianma status says who is unreachable; then take the backup again")
+	return nil, problem.Wrap(errors.Join(errs...), problem.Unavailable, "nobody hands out the facts behind "+fmt.Sprint(at.Seq), "qianma status says who is unreachable; then take the backup again")
 }
 
-// pieceWriter makes a chain of blocks, and of pieces that stay.
+// pieceWriter builds a Chain from new blocks and reused chunks.
 type pieceWriter struct {
 	f     folder
 	to    recipients
@@ -172,7 +173,7 @@ type pieceWriter struct {
 	chain Chain
 
 	open           Piece
-	last           fact.Block // of it
+	last           fact.Block // the last block of the open chunk
 	body, erasures []byte
 }
 

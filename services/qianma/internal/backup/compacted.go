@@ -14,10 +14,11 @@ import (
 	"qianma/cluster/retention"
 )
 
-// Contents says how much is left of a range of facts, without the key and however it is cut into blocks.
+// Contents describes how much remains of a range of facts. It is stored unencrypted, and does not depend on block
+// boundaries.
 type Contents struct {
-	// Weight is one more than the bytes of the facts; 0 in lists that do not say. Sweeps only lower
-	// it. Votes that name nobody do not count: they are replaced daily, and outdate no backup.
+	// Weight is the size of the facts in bytes, plus 1 so that 0 means unknown. Sweeps can only lower it. Retention
+	// votes that name no person are not counted: they are replaced daily, and must not outdate a backup.
 	Weight    int64  `json:"weight,omitempty"`
 	Gone      uint64 `json:"gone,omitempty"` // facts that were removed
 	Compacted bool   `json:"compacted,omitempty"`
@@ -46,20 +47,20 @@ func namesNobody(fact []byte) bool {
 	return ok && len(v.Preserved) == 0
 }
 
-// compaction is where one holder has removed facts of an origin.
+// compaction lists the ranges of an origin from which one replica has deleted facts.
 type compaction struct {
 	process string
 	reach   uint64
 	ranges  []member.Range
 }
 
-// compactions asks every holder, also one that is behind: each carrier sweeps by itself.
+// compactions queries all replicas, including lagging replicas, because each carrier sweeps independently.
 func (t *taker) compactions(ctx context.Context, o fact.Origin, h holders) (all []compaction) {
 	if t.votes.Now == 0 {
 		return nil
 	}
 	for _, process := range slices.Sorted(maps.Keys(h.reach)) {
-		ctx, cancel := context.WithTimeout(ctx, askMax)
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		ranges, err := member.Compacted{Shard: int(o.Shard), Origin: o.String()}.Ask(ctx, t.calls, process)
 		cancel()
 		if err == nil {
@@ -69,7 +70,7 @@ func (t *taker) compactions(ctx context.Context, o fact.Origin, h holders) (all 
 	return all
 }
 
-// version names what the holder has of a piece's range; "": all of it.
+// version returns a hash of the replica's compacted ranges that overlap p, or "" if there are none.
 func (c *compaction) version(p *Piece) string {
 	from := sort.Search(len(c.ranges), func(i int) bool { return c.ranges[i].Last >= p.First })
 	to := sort.Search(len(c.ranges), func(i int) bool { return c.ranges[i].First > p.Last })
@@ -79,9 +80,9 @@ func (c *compaction) version(p *Piece) string {
 	return sum(fmt.Append(nil, c.ranges[from:to]))[:16]
 }
 
-// choose finds the holders that have least left of a part, and reports whether any told. Each
-// version is read once to be weighed, and is then known by the list.
-func (t *taker) choose(ctx context.Context, o fact.Origin, p *part, all []compaction) bool {
+// chooseSources selects the replicas that have deleted the most from a part, and reports whether there is any
+// source. A version is read only once to find its weight, which the manifest then caches.
+func (t *taker) chooseSources(ctx context.Context, o fact.Origin, p *part, all []compaction) bool {
 	known := map[string]int64{"": unweighed}
 	if !p.Compacted {
 		known[""] = p.weight()
@@ -126,7 +127,8 @@ func (t *taker) weighAt(ctx context.Context, o fact.Origin, p Piece, process str
 	return contents.Weight, err
 }
 
-// wasSwept proves that the province has votes. A display that is filling gets its policy long before the newest of them.
+// wasSwept reports whether any chunk is compacted. That proves that the province has retention votes, even if a
+// display that is still catching up has not reported them.
 func (b *Backup) wasSwept() bool {
 	for _, c := range b.Origins {
 		if slices.ContainsFunc(c.Pieces, func(p Piece) bool { return p.Compacted }) {

@@ -17,8 +17,9 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// current refuses a data directory that lacks keys of its hosts, and returns what they hold.
-func current(ctx context.Context, l province.Layout) ([]fleet.Holding, error) {
+// checkDirectoryCurrent fails if the data directory lacks keys that its hosts have. It returns the hosts' keys and
+// manifests.
+func checkDirectoryCurrent(ctx context.Context, l province.Layout) ([]fleet.Holding, error) {
 	hosts, err := fleet.Current(ctx, l)
 	if err == nil && hosts != nil {
 		_ = province.PassesIn(string(l)).Fresh() // keys may have been copied in; a pass that is refused is reported then
@@ -26,37 +27,38 @@ func current(ctx context.Context, l province.Layout) ([]fleet.Holding, error) {
 	return hosts, err
 }
 
-// doubt notes why a backup may lack what earlier ones have, which then all stay.
-func (t *taker) doubt(why string) {
-	t.notes, t.doubted = append(t.notes, why), true
+// markIncomplete notes why this backup may lack data that earlier backups have. No backup is then pruned.
+func (t *taker) markIncomplete(why string) {
+	t.notes, t.maybeIncomplete = append(t.notes, why), true
 }
 
-// compareHosts notes where the directory is not known to be what the hosts run.
+// compareHosts marks the backup as incomplete if the hosts' keys are unknown, or if their processes or secrets
+// differ from the data directory's.
 func (t *taker) compareHosts() {
 	l := province.Layout(t.w.Data)
-	var untold, unknown, other []string
+	var uncompared, unknown, differing []string
 	for _, h := range t.hosts {
 		if h.Keys == nil {
-			untold = append(untold, h.Name)
+			uncompared = append(uncompared, h.Name)
 		}
-		var there topology.Topology
-		_ = json.Unmarshal(h.Manifest[province.Layout("").Topology()].Settings, &there) // a silent host lists nobody
-		for _, p := range nodes(&there) {
+		var hostTopology topology.Topology
+		_ = json.Unmarshal(h.Manifest[province.Layout("").Topology()].Settings, &hostTopology) // an unreachable host yields an empty topology
+		for _, p := range nodes(&hostTopology) {
 			if _, known := t.w.Topology.Find(p.Name); !known {
 				unknown = append(unknown, p.Name)
 			}
 		}
-		other = append(other, differingSecrets(l, h)...)
+		differing = append(differing, differingSecrets(l, h)...)
 	}
-	all := func(names []string) string { slices.Sort(names); return province.And(slices.Compact(names)) }
-	if len(untold) > 0 {
-		t.doubt("this directory's keys were not compared with those of " + all(untold) + ", whose supervisors are unreachable or of an earlier release")
+	join := func(names []string) string { slices.Sort(names); return province.And(slices.Compact(names)) }
+	if len(uncompared) > 0 {
+		t.markIncomplete("this directory's keys were not compared with those of " + join(uncompared) + ", whose supervisors are unreachable or of an earlier release")
 	}
 	if len(unknown) > 0 {
-		t.doubt("hosts list " + all(unknown) + ", which this directory does not have, so their audit logs are not in this backup: see qianma plan")
+		t.markIncomplete("hosts list " + join(unknown) + ", which this directory does not have, so their audit logs are not in this backup: see qianma plan")
 	}
-	if len(other) > 0 {
-		t.doubt("hosts have another " + all(other) + " than this directory and this backup: see qianma plan")
+	if len(differing) > 0 {
+		t.markIncomplete("hosts have another " + join(differing) + " than this directory and this backup: see qianma plan")
 	}
 }
 
@@ -73,14 +75,15 @@ func differingSecrets(l province.Layout, h fleet.Holding) (names []string) {
 	return names
 }
 
-// plan is the directory's settings, unless every host that says so runs with others.
-func (t *taker) plan() (province.Plan, error) {
+// effectivePlan returns the directory's settings, or a host's settings if all hosts that report theirs differ from
+// the directory.
+func (t *taker) effectivePlan() (province.Plan, error) {
 	l := province.Layout(t.w.Data)
 	own, err := l.ReadPlan()
 	if err != nil {
 		return own, err
 	}
-	want, _ := json.Marshal(own) // of texts and numbers
+	want, _ := json.Marshal(own) // cannot fail
 	runs, names := own, []string{}
 	for _, h := range t.hosts {
 		var p province.Plan
@@ -109,13 +112,13 @@ func (t *taker) compareHeld(b *Backup) error {
 	}
 	if len(lacking) > 0 {
 		slices.Sort(lacking)
-		t.doubt("the province has had facts of " + province.And(lacking) + " that are not in this backup: see qianma status")
+		t.markIncomplete("the province has had facts of " + province.And(lacking) + " that are not in this backup: see qianma status")
 	}
 	return err
 }
 
-// compareRestore refuses a backup without the facts that a restored province still waits for:
-// one made from it would wait for nothing, and show all as green. It notes facts that the backup alone has.
+// compareRestore rejects a backup that lacks the facts of an unfinished restore. A province restored from that
+// backup would not wait for them, and would show everybody as green. It also notes facts that only the backup has.
 func (t *taker) compareRestore(b *Backup, found map[string]holders) error {
 	if err := b.checkFloor(province.Layout(t.w.Data).Seed()); problem.Is(err, problem.Conflict) {
 		return problem.New(problem.Conflict, "a restore of this province is not finished, and this backup would lack its facts", "run qianma restore again, then take the backup")
@@ -132,8 +135,8 @@ func (t *taker) compareRestore(b *Backup, found map[string]holders) error {
 	return nil
 }
 
-// noteHeld keeps on the control machine of which origins both carriers hold facts, for hosts
-// that are installed on empty disks.
+// noteHeld records on the control machine which origins have facts at both carriers, so that hosts installed on
+// empty disks know to expect them.
 func (t *taker) noteHeld(found map[string]holders) error {
 	if t.hosts == nil {
 		return nil
@@ -152,8 +155,8 @@ func (t *taker) noteHeld(found map[string]holders) error {
 	return province.Layout(t.w.Data).NoteHeld(shared...)
 }
 
-// unheard fails a backup for which no supervisor answered. It is kept, for its facts.
-func (t *taker) unheard() error {
+// checkSupervisorsReached fails if no supervisor responded. The backup is still kept, because it has the facts.
+func (t *taker) checkSupervisorsReached() error {
 	if t.hosts == nil || slices.ContainsFunc(t.hosts, func(h fleet.Holding) bool { return h.Answers }) {
 		return nil
 	}
@@ -161,8 +164,8 @@ func (t *taker) unheard() error {
 		"start the service qianma on the hosts, then take the backup again")
 }
 
-// keysKept fails a restore into a directory that lacks keys for the backup's names or passes.
-func (o *opened) keysKept(l province.Layout) error {
+// checkKeysPresent fails if the directory lacks keys that the backup's names or access tokens need.
+func (o *opened) checkKeysPresent(l province.Layout) error {
 	own, err := l.Fingerprints()
 	kept := province.FingerprintsOf(func(name string) []byte { return o.secrets[name] })
 	kept.Tokens, kept.Signers = nil, nil // no fact or record depends on them

@@ -25,19 +25,19 @@ func TestARestoreFailsWithoutTheBackupsKeys(t *testing.T) {
 		return o
 	}
 	first := backup()
-	check(t, first.seed(older), sealing.Rotate(filepath.Join(h.Secrets(), nameKey)), first.keysKept(h.Layout))
-	if err := backup().keysKept(older); !problem.Is(err, problem.Conflict) {
+	check(t, first.seed(older), sealing.Rotate(filepath.Join(h.Secrets(), nameKey)), first.checkKeysPresent(h.Layout))
+	if err := backup().checkKeysPresent(older); !problem.Is(err, problem.Conflict) {
 		t.Errorf("into a directory from before a rotation: %v", err)
 	}
 }
 
 func TestABackupThatNoSupervisorAnswersFails(t *testing.T) {
 	k := &taker{hosts: make([]fleet.Holding, 2)}
-	if err := k.unheard(); !problem.Is(err, problem.Unavailable) {
+	if err := k.checkSupervisorsReached(); !problem.Is(err, problem.Unavailable) {
 		t.Error(err)
 	}
 	k.hosts[1].Answers = true
-	check(t, k.unheard(), new(taker).unheard())
+	check(t, k.checkSupervisorsReached(), new(taker).checkSupervisorsReached())
 }
 
 func TestABackupNotesWhatBothCarriersHold(t *testing.T) {

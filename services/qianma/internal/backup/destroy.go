@@ -15,7 +15,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Owner tells a province's backups from those of another, also of one with the same name.
+// Owner identifies a province's backups, even among provinces with the same name.
 type Owner struct {
 	Province  string `json:"province"`
 	PersonKey string `json:"person_key"` // a digest
@@ -31,7 +31,7 @@ func OwnerOf(l province.Layout) (Owner, error) {
 	return Owner{plan.Name, sum(key)[:32]}, err
 }
 
-// Recipients are those of a data directory's own backup key, if it has one.
+// Recipients returns the public keys of the data directory's backup key, or nil if it has none.
 func Recipients(l province.Layout) ([]string, error) {
 	k, err := readKeys(l, "")
 	if problem.Is(err, problem.NotFound) {
@@ -40,7 +40,7 @@ func Recipients(l province.Layout) ([]string, error) {
 	return k.public(), err
 }
 
-// Inventory is what a place holds.
+// Inventory summarises the contents of a backup location.
 type Inventory struct {
 	Place      string   `json:"place"`
 	Backups    int      `json:"backups"`
@@ -50,17 +50,17 @@ type Inventory struct {
 	Foreign    bool     `json:"foreign,omitempty"`   // other files or folders lie there, which may be copies
 }
 
-// tombstoneFile tells a place whose backups were destroyed from a disk that is not mounted.
+// tombstoneFile distinguishes a location whose backups were destroyed from an unmounted disk.
 const tombstoneFile = "CLOSED"
 
 func (o Owner) tombstone() string {
 	return "qianma close destroyed the backups of " + o.Province + " (" + o.PersonKey + ") here.\n"
 }
 
-// ownFile matches what a backup writes, also one that was interrupted.
+// ownFile matches the files that a backup writes, including temporary files.
 var ownFile = regexp.MustCompile(`^(\d{8}T\d{6}(\.\d{3})?Z\.json|pieces/[0-9a-f]{64}|(pieces/)?\.new-\d+)$`)
 
-// Survey refuses a place that Destroy would refuse. It changes nothing.
+// Survey returns a location's inventory, or the error with which Destroy would refuse it. It changes nothing.
 func (o Owner) Survey(ctx context.Context, where string) (Inventory, error) {
 	f, err := openFolder(ctx, where)
 	if err != nil {
@@ -80,8 +80,8 @@ func (f folder) hasForeign() (found bool, err error) {
 	if b, ok := f.place.(*bucket); ok {
 		return b.contains(isForeign)
 	}
-	err = fs.WalkDir(os.DirFS(f.String()), ".", func(name string, d fs.DirEntry, unread error) error {
-		unreadable := unread != nil && name != "lost+found"
+	err = fs.WalkDir(os.DirFS(f.String()), ".", func(name string, d fs.DirEntry, walkErr error) error {
+		unreadable := walkErr != nil && name != "lost+found"
 		if unreadable || (!d.IsDir() && isForeign(name)) {
 			found = true
 			return fs.SkipAll
@@ -128,41 +128,42 @@ func (o Owner) Destroy(ctx context.Context, where string) error {
 	return err
 }
 
-func (o Owner) survey(f folder) (c Inventory, files []string, err error) {
+// survey checks that all backups in f belong to o, and returns the files to delete.
+func (o Owner) survey(f folder) (inventory Inventory, files []string, err error) {
 	if files, err = f.ownFiles(); err != nil {
-		return c, nil, err
+		return inventory, nil, err
 	}
-	c.Files = len(files)
+	inventory.Files = len(files)
 	for _, file := range files {
-		name, isList := strings.CutSuffix(file, ".json")
-		if !isList {
+		name, isManifest := strings.CutSuffix(file, ".json")
+		if !isManifest {
 			continue
 		}
 		switch b, err := f.load(name); {
 		case problem.Is(err, problem.Malformed):
 		case err != nil:
-			return c, nil, err
+			return inventory, nil, err
 		case (Owner{b.Province, b.PersonKey}) != o:
-			return c, nil, problem.New(problem.Conflict, f.String()+" has backups of another province: its name or its person key differs", "name the places of this province alone")
+			return inventory, nil, problem.New(problem.Conflict, f.String()+" has backups of another province: its name or its person key differs", "name the places of this province alone")
 		default:
-			c.Backups++
-			c.Recipients = append(c.Recipients, b.Recipients...)
+			inventory.Backups++
+			inventory.Recipients = append(inventory.Recipients, b.Recipients...)
 		}
 	}
-	slices.Sort(c.Recipients)
-	c.Recipients = slices.Compact(c.Recipients)
+	slices.Sort(inventory.Recipients)
+	inventory.Recipients = slices.Compact(inventory.Recipients)
 	switch note, err := f.Read(tombstoneFile); {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return c, nil, err
+		return inventory, nil, err
 	case err == nil && string(note) != o.tombstone():
-		return c, nil, problem.New(problem.Conflict, "the file "+tombstoneFile+" in "+f.String()+" is not of this province", "check the name of the place; if it is right, move that file away")
-	case err != nil && c.Backups == 0:
-		return c, nil, problem.New(problem.NotFound, "there is no backup in "+f.String(), "mount it, or correct its name")
+		return inventory, nil, problem.New(problem.Conflict, "the file "+tombstoneFile+" in "+f.String()+" is not of this province", "check the name of the place; if it is right, move that file away")
+	case err != nil && inventory.Backups == 0:
+		return inventory, nil, problem.New(problem.NotFound, "there is no backup in "+f.String(), "mount it, or correct its name")
 	}
-	return c, files, nil
+	return inventory, files, nil
 }
 
-// ownFiles are the pieces, then the lists.
+// ownFiles returns the names of the chunks, followed by the manifests. It rejects symbolic links.
 func (f folder) ownFiles() (all []string, err error) {
 	for _, dir := range []string{pieces, ""} {
 		files, err := f.List(dir)

@@ -27,8 +27,8 @@ func (b *Backup) hasErasures() bool {
 	return false
 }
 
-// erasuresOf adds those of a backup to a set, as far as they can be read.
-func erasuresOf(f folder, b *Backup, id keyring, all map[retention.Erasure]bool) (failed error) {
+// collectErasures adds a backup's erasures to all. It continues past unreadable chunks, and returns the last error.
+func collectErasures(f folder, b *Backup, id keyring, all map[retention.Erasure]bool) (lastErr error) {
 	for _, c := range b.Origins {
 		for _, p := range c.Pieces {
 			if p.Erasures.File == "" {
@@ -36,7 +36,7 @@ func erasuresOf(f folder, b *Backup, id keyring, all map[retention.Erasure]bool)
 			}
 			raw, err := f.decrypt(p.Erasures.File, id)
 			if err != nil {
-				failed = err
+				lastErr = err
 			}
 			for len(raw) > 0 {
 				e, rest, ok := retention.CutErasure(raw)
@@ -47,10 +47,10 @@ func erasuresOf(f folder, b *Backup, id keyring, all map[retention.Erasure]bool)
 			}
 		}
 	}
-	return failed
+	return lastErr
 }
 
-// erasures are those of the newest backup of the folder, which has those of all before it.
+// erasures returns the erasures of the folder's newest readable backup, which include all earlier erasures.
 func (c *Restore) erasures(out *term.Output, o *opened) ([]retention.Erasure, error) {
 	names, err := o.f.names()
 	if err != nil {
@@ -59,29 +59,30 @@ func (c *Restore) erasures(out *term.Output, o *opened) ([]retention.Erasure, er
 	all := map[retention.Erasure]bool{}
 	for _, name := range slices.Backward(names) {
 		b, err := o.f.load(name)
-		noList := problem.Is(err, problem.Malformed)
+		badManifest := problem.Is(err, problem.Malformed)
 		if err == nil && b.PersonKey != o.PersonKey {
 			continue
 		}
 		if err == nil {
-			err = erasuresOf(o.f, b, o.id, all)
+			err = collectErasures(o.f, b, o.id, all)
 		}
 		if err == nil {
 			break
 		}
-		if !noList && !c.SkipUnreadErasures {
+		if !badManifest && !c.SkipUnreadErasures {
 			return nil, problem.Wrap(err, problem.Conflict, "the erasures of the backup "+name+" cannot be read, so erased people would return: "+problem.From(err).Message,
 				"put its key into the file of --key too; or add --skip-unread-erasures, and erase those people again")
 		}
 		out.Println("WARNING: the backup " + name + " cannot be read: erase again whoever was erased since the one before it")
 	}
-	return o.traced(all), nil
+	return o.markLaterErasures(all), nil
 }
 
-// traced marks the erasures that came after the backup: it may lack the swabs and doses that they took.
-func (o *opened) traced(all map[retention.Erasure]bool) []retention.Erasure {
+// markLaterErasures sets Traceless on the erasures that came after the backup, because the backup may lack the swabs
+// and doses that they deleted.
+func (o *opened) markLaterErasures(all map[retention.Erasure]bool) []retention.Erasure {
 	own, out := map[retention.Erasure]bool{}, map[retention.Erasure]bool{}
-	_ = erasuresOf(o.f, o.Backup, o.id, own) // one that cannot be read counts as later
+	_ = collectErasures(o.f, o.Backup, o.id, own) // an unreadable erasure counts as later
 	for e := range all {
 		e.Traceless = false // the backup's own marks come with its facts
 		marked := e
@@ -95,8 +96,8 @@ func (o *opened) traced(all map[retention.Erasure]bool) []retention.Erasure {
 // erasuresPerCall fit into one proposal.
 const erasuresPerCall = 1000
 
-// erase hands erasures to the province before any fact: in their chains they stand behind the
-// facts that they hide.
+// erase sends the erasures before any fact is restored. In their chains they follow the facts that they hide, so
+// erased people would otherwise reappear for a while.
 func (c *Restore) erase(ctx context.Context, out *term.Output, w *world.World, all []retention.Erasure) error {
 	if len(all) == 0 {
 		return nil
@@ -129,25 +130,26 @@ func (c *Restore) eraseWithRetry(ctx context.Context, calls member.Calls, w *wor
 	}
 }
 
-// eraseAt tells all processes, and needs one: whoever is away gets them from the others.
+// eraseAt sends the erasures to all processes, and succeeds if any process accepts them. The others get them by
+// replication.
 func eraseAt(ctx context.Context, calls member.Calls, processes []topology.Process, all []retention.Erasure) error {
-	faults := make([]error, len(processes))
+	errs := make([]error, len(processes))
 	var wg sync.WaitGroup
 	for i, p := range processes {
 		wg.Go(func() {
-			for some := range slices.Chunk(all, erasuresPerCall) {
-				ctx, cancel := context.WithTimeout(ctx, askMax)
-				faults[i] = member.Erase(ctx, calls, p.Name, some)
+			for batch := range slices.Chunk(all, erasuresPerCall) {
+				ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+				errs[i] = member.Erase(ctx, calls, p.Name, batch)
 				cancel()
-				if faults[i] != nil {
+				if errs[i] != nil {
 					return
 				}
 			}
 		})
 	}
 	wg.Wait()
-	if slices.Contains(faults, nil) {
+	if slices.Contains(errs, nil) {
 		return nil
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

@@ -15,19 +15,19 @@ import (
 	"qianma/services/qianma/internal/backup/reshard"
 )
 
-// format of a backup; a later build may write another. Format 1 has facts and their keys alone.
+// format is the version of the manifests that this build writes. Format 1 has only facts and their keys.
 const format = 2
 
-// Backup is one backup: a list of the pieces that it is of.
+// Backup is a backup's manifest. It lists the chunks that make up the backup.
 type Backup struct {
 	Format    int              `json:"format"`
 	Province  string           `json:"province"`
 	Taken     time.Time        `json:"taken"`
 	Shards    map[string]int   `json:"shards"`
-	PersonKey string           `json:"person_key"` // a digest: pseudonyms hang on the key
+	PersonKey string           `json:"person_key"` // digest of the key from which pseudonyms are derived
 	Secrets   string           `json:"secrets"`    // piece with the files of secrets/
 	Origins   map[string]Chain `json:"origins"`
-	// Recipients each open every piece. Release 0.2 named none.
+	// Recipients are the public keys to which every chunk is encrypted. Release 0.2 recorded none.
 	Recipients []string   `json:"recipients,omitempty"`
 	NameKeys   []string   `json:"name_keys,omitempty"` // ids of the keys that its facts may be sealed with
 	Settings   Blob       `json:"settings,omitzero"`
@@ -35,7 +35,7 @@ type Backup struct {
 	Audit      []AuditLog `json:"audit,omitempty"`
 	Retention  Forgetting `json:"retention,omitzero"`
 
-	cut reshard.Plan // of the restore that reads it
+	cut reshard.Plan // how a restore reshards the facts
 }
 
 // Chain is the facts of one origin.
@@ -45,13 +45,13 @@ type Chain struct {
 	Pieces []Piece `json:"pieces"`
 }
 
-// Blob is a file among the pieces.
+// Blob refers to an encrypted file in pieces/.
 type Blob struct {
 	File  string `json:"file"`  // SHA-256 of its contents
 	Bytes int64  `json:"bytes"` // on disk
 }
 
-// Piece is a file with facts that follow on those of the piece before.
+// Piece is a chunk with a consecutive range of an origin's facts.
 type Piece struct {
 	Blob
 	First  uint64 `json:"first"`
@@ -59,9 +59,9 @@ type Piece struct {
 	Prev   string `json:"prev"` // running digest before its first fact
 	Digest string `json:"digest"`
 	Contents
-	// Erasures has those among its facts once more, so that a restore can apply them first.
+	// Erasures is a second copy of the chunk's erasures, so that a restore can apply them first.
 	Erasures Blob `json:"erasures,omitzero"`
-	// Versions are the weights of its range at holders that have compacted it: see choose.
+	// Versions caches the range's weight at the replicas that have compacted it. See chooseSources.
 	Versions map[string]int64 `json:"versions,omitempty"`
 }
 
@@ -79,7 +79,7 @@ func (c Chain) blobs() (all []Blob) {
 	return all
 }
 
-// Facts is how many there are.
+// Facts returns the number of facts in the backup.
 func (b *Backup) Facts() (n uint64) {
 	for _, c := range b.Origins {
 		n += c.Seq
@@ -115,7 +115,7 @@ func (b *Backup) stateBlobs() (all []Blob) {
 	return all
 }
 
-// sealed is a backup as its file has it: a file that was cut or changed is noticed.
+// sealed is the file format of a manifest. The checksum detects truncation and corruption.
 type sealed struct {
 	Sum    string          `json:"sum"`
 	Backup json.RawMessage `json:"backup"`
@@ -123,10 +123,10 @@ type sealed struct {
 
 const nameFormat = "20060102T150405.000Z"
 
-// folder is where backups lie.
+// folder reads and writes manifests and chunks at a backup location.
 type folder struct{ place }
 
-// names of the backups, the eldest first.
+// names returns the names of the backups, oldest first.
 func (f folder) names() (all []string, err error) {
 	files, err := f.List("")
 	for _, at := range files {
@@ -165,8 +165,8 @@ func (f folder) load(name string) (*Backup, error) {
 	return b, nil
 }
 
-// save writes a backup, last of all: one that is not there yet is none. Its name sorts
-// after all others, also when the clock was set back.
+// save writes the manifest, which commits the backup and must come last. The name sorts after all other names, even
+// if the clock was set back.
 func (f folder) save(b *Backup) (name string, err error) {
 	all, err := f.names()
 	if err != nil {
@@ -203,7 +203,7 @@ func (f folder) put(plain []byte, to recipients) (Blob, error) {
 	return b, f.Write(pieceName(b.File), raw)
 }
 
-// decrypt reads what put was given.
+// decrypt reads, verifies and decrypts a chunk.
 func (f folder) decrypt(name string, id keyring) ([]byte, error) {
 	raw, err := f.get(name)
 	if err != nil {
@@ -212,7 +212,7 @@ func (f folder) decrypt(name string, id keyring) ([]byte, error) {
 	return unseal(raw, id)
 }
 
-// get reads a piece and holds it to its name.
+// get reads a chunk, and verifies that its SHA-256 equals its name.
 func (f folder) get(name string) ([]byte, error) {
 	raw, err := f.Read(pieceName(name))
 	if errors.Is(err, fs.ErrNotExist) || err == nil && sum(raw) != name {
@@ -222,8 +222,8 @@ func (f folder) get(name string) ([]byte, error) {
 	return raw, err
 }
 
-// ordered are a backup's origins by name, so that runs are alike.
-func (b *Backup) ordered() (out []string) {
+// sortedOrigins returns the names of the backup's origins, sorted.
+func (b *Backup) sortedOrigins() (out []string) {
 	for o := range b.Origins {
 		out = append(out, o)
 	}

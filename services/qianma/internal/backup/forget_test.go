@@ -45,12 +45,12 @@ func only(n uint64) func(uint64) bool { return func(seq uint64) bool { return se
 // years is a trial with holders that sweep, each by itself.
 type years struct {
 	*trial
-	up        map[string]*store
-	doubted   bool
-	stalled   int64
-	unordered bool
-	erasing   uint64
-	named     bool // the recipients are
+	up              map[string]*store
+	maybeIncomplete bool
+	stalled         int64
+	unordered       bool
+	erasing         uint64
+	named           bool // the recipients are
 }
 
 func beginYears(t *testing.T) *years {
@@ -91,19 +91,19 @@ func dayOf(n int) time.Time { return time.Date(2022, 1, 1+n, 12, 0, 0, 0, time.U
 func (y *years) on(day int) (*Backup, error) {
 	y.Helper()
 	k, last := y.taker()
-	k.calls, k.pieceBytes, k.doubted, k.votes.Now = y, 8<<10, y.doubted, dayOf(day).UnixMilli()
+	k.calls, k.pieceBytes, k.maybeIncomplete, k.votes.Now = y, 8<<10, y.maybeIncomplete, dayOf(day).UnixMilli()
 	k.votes.Stalled, k.votes.Unordered, k.votes.Erasing = y.stalled, y.unordered, y.erasing
 	h := holders{reach: map[string]uint64{}}
 	for name, s := range y.up {
 		h.mark, h.names = s.holders().mark, append(h.names, name)
 		h.reach[name] = h.mark.Seq
 	}
-	c, err := k.chain(y.Context(), origin, last.Origins[origin], h)
+	c, err := k.copyChain(y.Context(), origin, last.Origins[origin], h)
 	b := &Backup{Format: format, Province: "x", Taken: time.Now(), Origins: map[string]Chain{origin: c}, Recipients: k.to.names}
-	check(y.T, err, k.date(b, last))
+	check(y.T, err, k.recordRetention(b, last))
 	_, err = y.f.save(b)
 	check(y.T, err)
-	refused := k.clear(term.New(y.Output(), y.Output()), b, 0, !y.named)
+	refused := k.removeOldBackups(term.New(y.Output(), y.Output()), b, 0, !y.named)
 	_, err = y.read()
 	check(y.T, err)
 	return b, refused
@@ -233,7 +233,7 @@ func TestAnErasedGrantIsNotTakenForLost(t *testing.T) {
 	var old Records
 	check(t, json.Unmarshal([]byte(`{"last":"x","until":"2030-01-01T00:00:00Z","grant":"g"}`), &old))
 	line := "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"grant":"g","erases":true}`)) + ".\n"
-	if err := k.records(&b, &Backup{Records: []Records{old}}, map[string]bool{line: true}); err != nil || len(b.Records) != 1 {
+	if err := k.copyRecords(&b, &Backup{Records: []Records{old}}, map[string]bool{line: true}); err != nil || len(b.Records) != 1 {
 		t.Error(b.Records, err)
 	}
 }
@@ -245,7 +245,7 @@ func TestAStoppedProcessPutsNoErasedGrantIntoABackup(t *testing.T) {
 		return "e30." + base64.RawURLEncoding.EncodeToString([]byte(claims)) + ".\n"
 	}
 	stays := map[string]bool{line(`{"grant":"g"}`): false, line(`{"grant":"g","erases":true}`): true, line(`{"grant":"h"}`): true, line(`{"sub":"li"}`): true}
-	check(t, k.records(new(Backup), last, stays))
+	check(t, k.copyRecords(new(Backup), last, stays))
 	all, _ := y.plain()
 	for text, want := range stays {
 		if bytes.Contains(all, []byte(text)) != want {
@@ -266,7 +266,7 @@ func TestOutdatedBackupsGoOrAreNamed(t *testing.T) {
 		"the same key":              {func(*years) {}, false},
 		"a new key":                 {func(y *years) { y.id = newKey(t) }, false},
 		"a key that is not at hand": {func(y *years) { y.id, y.named = newKey(t), true }, true},
-		"doubt":                     {func(y *years) { y.doubted = true }, true},
+		"doubt":                     {func(y *years) { y.maybeIncomplete = true }, true},
 		"no right to remove":        {func(y *years) { y.f = folder{readOnly{y.f.place}} }, true},
 		"facts that nobody holds":   {func(y *years) { clear(y.up) }, true},
 	} {
@@ -319,7 +319,7 @@ func TestExpiryIsPausedBeforeAPolicyIsRestored(t *testing.T) {
 	}{{"display", 1, true}, {"display", 0, false}, {"nucleic", 1, false}} {
 		b, o, calls := &Backup{Taken: dayOf(0)}, fact.Origin{Carrier: "a", Subsystem: c.subsystem}, new(called)
 		b.Retention.Now = c.voted
-		check(t, handTo(t.Context(), calls, "a", []fact.Block{{Origin: o}}, b.pause(o)))
+		check(t, sendBlocks(t.Context(), calls, "a", []fact.Block{{Origin: o}}, b.pause(o)))
 		if (calls.methods[0] == member.MethodPause) != c.paused {
 			t.Errorf("%+v: %q", c, calls.methods)
 		}
@@ -345,7 +345,7 @@ func TestAnOlderBackupGetsTheNewestErasures(t *testing.T) {
 	old, block := &opened{Backup: y.good(0), f: y.f, id: y.id}, y.s.blocks[1]
 	y.add(erased.Fact())
 	y.s.sweep(9, func(seq uint64) bool { return seq < 4 })
-	check(t, sameHistory(t.Context(), y.s, "a", block), sameHistory(t.Context(), y.up["b"], "b", y.s.blocks[0]))
+	check(t, checkSameHistory(t.Context(), y.s, "a", block), checkSameHistory(t.Context(), y.up["b"], "b", y.s.blocks[0]))
 	newest := &opened{Backup: y.good(1), f: y.f, id: y.id}
 	var said strings.Builder
 	out := term.New(&said, &said)
@@ -393,7 +393,7 @@ func TestBackupsFollowTheAuditHorizon(t *testing.T) {
 		k, last := w.taker()
 		k.w, k.votes.Audit = &world.World{Data: string(h.Layout), Topology: h.Topology}, dayOf(c.horizon).UnixMilli()
 		b, dir := &Backup{Format: format, Province: "x", Recipients: k.to.names}, t.TempDir()
-		check(t, k.state(t.Context(), b, last))
+		check(t, k.copyLocalState(t.Context(), b, last))
 		_, err := w.f.save(b)
 		check(t, err, (&opened{f: w.f, id: w.id}).unpack(b.Audit[0], dir))
 		mark.Horizon = dayOf(c.cut)
@@ -416,7 +416,7 @@ func TestBackupOfRelease03AfterASweep(t *testing.T) {
 	id, failed := readKeys("", "testdata/0.3-swept/backup.key")
 	check(t, err, failed)
 	all := map[retention.Erasure]bool{}
-	check(t, walk(f, b, id, nil, nil), erasuresOf(f, b, id, all), (&opened{f: f, id: id}).unpack(b.Audit[0], dir))
+	check(t, walk(f, b, id, nil, nil), collectErasures(f, b, id, all), (&opened{f: f, id: id}).unpack(b.Audit[0], dir))
 	if b.Facts() != 3 || !all[erased] || b.Retention.due(dayOf(4).UnixMilli()) != "" || b.Retention.due(dayOf(5).UnixMilli()) == "" {
 		t.Errorf("%+v", b)
 	}
@@ -464,8 +464,8 @@ func TestACarriedPieceOfGrantsIsNotCalledForgotten(t *testing.T) {
 		last.Records = []Records{{Blob: Blob{File: "r"}, Last: "x", Until: dayOf(900)}}
 		b := &Backup{Origins: last.Origins}
 		b.Origins[origin].Pieces[0].Erasures.File = c.erasures
-		check(t, k.records(b, last, c.lines), k.date(b, last))
-		if err := k.overdue(term.New(t.Output(), t.Output()), &b.Retention, nil); problem.Is(err, NotForgotten) != c.fails {
+		check(t, k.copyRecords(b, last, c.lines), k.recordRetention(b, last))
+		if err := k.checkOverdue(term.New(t.Output(), t.Output()), &b.Retention, nil); problem.Is(err, NotForgotten) != c.fails {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -18,11 +18,11 @@ func TestOtherFactsOfTheSameNumber(t *testing.T) {
 	other := &store{}
 	other.grow(5)
 	k, last := w.taker()
-	if _, err := k.chain(t.Context(), origin, last.Origins[origin], other.holders()); !problem.Is(err, problem.Conflict) {
+	if _, err := k.copyChain(t.Context(), origin, last.Origins[origin], other.holders()); !problem.Is(err, problem.Conflict) {
 		t.Errorf("backup: %v", err)
 	}
-	check(t, sameHistory(t.Context(), w.s, "a", w.s.blocks[3]))
-	if err := sameHistory(t.Context(), other, "a", w.s.blocks[3]); !problem.Is(err, problem.Conflict) {
+	check(t, checkSameHistory(t.Context(), w.s, "a", w.s.blocks[3]))
+	if err := checkSameHistory(t.Context(), other, "a", w.s.blocks[3]); !problem.Is(err, problem.Conflict) {
 		t.Errorf("restore: %v", err)
 	}
 }

@@ -16,11 +16,10 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// KeyFile is where the key that opens backups lies, beside the authority's: in the
-// directory that the province is run from.
+// KeyFile returns the path of the backup key, which is stored next to the CA's key.
 func KeyFile(l province.Layout) string { return l.CA() + "/backup.key" }
 
-// keyring is a file with identities of age, of which any may open a piece.
+// keyring holds the age identities of a key file. Any of them may decrypt a chunk.
 type keyring struct {
 	text []byte
 	ids  []age.Identity
@@ -42,7 +41,7 @@ func readKeys(l province.Layout, named string) (k keyring, err error) {
 	return k, nil
 }
 
-// install makes these the keys of a data directory that has none.
+// install writes the keyring to KeyFile unless that file exists, and reports whether it did.
 func (k keyring) install(l province.Layout) (done bool, err error) {
 	if _, err := os.Stat(KeyFile(l)); !errors.Is(err, fs.ErrNotExist) {
 		return false, err
@@ -53,7 +52,7 @@ func (k keyring) install(l province.Layout) (done bool, err error) {
 	return true, province.Replace(KeyFile(l), k.text, 0o600)
 }
 
-// public are the recipients that the keys open for.
+// public returns the public keys of the identities.
 func (k keyring) public() (names []string) {
 	for _, id := range k.ids {
 		switch id := id.(type) {
@@ -66,7 +65,7 @@ func (k keyring) public() (names []string) {
 	return names
 }
 
-// recipients are whom a backup is encrypted to. Each opens it alone.
+// recipients are the public keys to which a backup is encrypted. Any one private key decrypts it.
 type recipients struct {
 	names []string // sorted
 	keys  []age.Recipient
@@ -88,9 +87,9 @@ func parseRecipients(names []string) (to recipients, err error) {
 	return to, nil
 }
 
-// chooseRecipients are the named ones, or else those of the province's own key. That is
-// made for the first backup only: the copy in the safe would not open what a second one
-// encrypts. What a list says is never used: whoever can write there could name themselves.
+// chooseRecipients returns the named recipients, or else the province's own key. That key is generated only for the
+// first backup, because the operator's saved copy could not decrypt backups under a second key. Recipients in a
+// manifest are never trusted: anyone who can write to the folder could add their own key.
 func chooseRecipients(l province.Layout, named []string, first bool) (to recipients, made bool, err error) {
 	if len(named) > 0 {
 		to, err = parseRecipients(named)

@@ -48,7 +48,7 @@ func TestWhatCannotBeCopiedAnewIsRefused(t *testing.T) {
 	w.id, w.s.blocks = newKey(t), w.s.blocks[:5]
 	k, last := w.taker()
 	for _, h := range []holders{w.s.holders(), {}} {
-		if _, err := k.chain(t.Context(), origin, last.Origins[origin], h); !problem.Is(err, problem.Conflict) {
+		if _, err := k.copyChain(t.Context(), origin, last.Origins[origin], h); !problem.Is(err, problem.Conflict) {
 			t.Errorf("replicas with %d facts: %v", h.mark.Seq, err)
 		}
 	}

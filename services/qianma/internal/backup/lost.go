@@ -61,7 +61,7 @@ func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *world.Wo
 }
 
 func expect(ctx context.Context, calls member.Calls, process string, subsystems []string, b *Backup) error {
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	for _, s := range subsystems {
 		if err := (member.Expect{Subsystem: s, Facts: b.counts()}).Tell(ctx, calls, process); err != nil {

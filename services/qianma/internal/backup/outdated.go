@@ -18,36 +18,38 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// NotForgotten is the code of a backup that is good, in a folder that still has what should be gone.
+// NotForgotten is the error code for a successful backup into a folder that still holds deleted records past their
+// deadline.
 const NotForgotten problem.Code = "backup_not_forgotten"
 
 // grace is how long backups may hold what the province has deleted. With votes twice a day and a
 // backup a day they are gone within the seven days that an erasure's receipt allows them.
 const grace = 5 * retention.Day
 
-// erasureTime is how long after an erasure a sweep may still be for that. Without a policy later ones
-// take only what expires by itself, which costs no backup.
+// erasureTime is how long after an erasure a sweep is attributed to that erasure. Without a retention policy, later
+// sweeps only delete records that expire by themselves, and do not outdate backups.
 const erasureTime = 14 * retention.Day
 
-// Forgetting is what a backup knows of retention. Times are the province's, in Unix milliseconds.
+// Forgetting is the retention state in a manifest. Times are Unix milliseconds by the province's clock.
 type Forgetting struct {
 	member.Retention
 	Outdated []Outdated `json:"outdated,omitempty"`
-	// Unfollowed is since when there are pieces of which no process tells what is left.
+	// Unfollowed is the time since which some chunks cannot follow sweeps, because no process reports on their
+	// range.
 	Unfollowed int64 `json:"unfollowed,omitempty"`
-	// ErasingSince is since when the sweeps have had their time for Erasing.
+	// ErasingSince is the start of the erasureTime for the current value of Erasing.
 	ErasingSince int64 `json:"erasing_since,omitempty"`
-	// Surveyed is when the ends of the chains were known, by the clock of Taken. No policy in them is later.
+	// Surveyed is when the watermarks were read, by the same clock as Taken. No policy in the backup is newer.
 	Surveyed int64 `json:"surveyed,omitempty"`
 }
 
-// Outdated says that the backups up to a name hold what was deleted after a time.
+// Outdated records that the backups up to the name UpTo hold records that were deleted after the time After.
 type Outdated struct {
 	UpTo  string `json:"up_to"`
 	After int64  `json:"after"`
 }
 
-// due is the name up to which backups have to be gone at a time; "": none.
+// due returns the name of the newest backup that must be removed by the given time, or "".
 func (f *Forgetting) due(at int64) (name string) {
 	for _, o := range f.Outdated {
 		if at-o.After >= grace {
@@ -57,39 +59,40 @@ func (f *Forgetting) due(at int64) (name string) {
 	return name
 }
 
-// askVotes finds the province's time. One that has lost its votes stays at that of the last backup.
-func (t *taker) askVotes(ctx context.Context, last *Backup) {
+// readRetention reads the retention state, including the province's time, from the displays. If the province has
+// lost its votes, the last backup's state is kept.
+func (t *taker) readRetention(ctx context.Context, last *Backup) {
 	t.surveyed = time.Now().UnixMilli()
-	failed, told := false, false // a display without votes may have been emptied, so it speaks for no other
+	failed, reported := false, false // a display without votes may have been emptied, so it does not count as a report
 	for _, p := range t.w.Topology.Select("", catalog.Governor) {
 		if !t.answered[p.Name] {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(ctx, askMax)
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		r, err := member.AskRetention(ctx, t.calls, p.Name)
 		cancel()
 		if problem.Is(err, problem.Unsupported) { // earlier releases delete nothing
-			err, told = nil, true
+			err, reported = nil, true
 		}
 		if err != nil {
 			failed = true
 			continue
 		}
-		told = told || r.Now != 0
+		reported = reported || r.Now != 0
 		sameButNotStalled := r.Now == t.votes.Now && r.Stalled == 0
 		if r.Now > t.votes.Now || sameButNotStalled {
 			t.votes = r
 		}
 	}
-	t.votesUnknown = failed && !told
+	t.votesUnknown = failed && !reported
 	if t.votes.Now == 0 {
 		t.votes.Now, t.votes.Unordered, t.votes.Erasing = last.Retention.Now, last.Retention.Unordered, last.Retention.Erasing
 	}
 }
 
-// date writes into a backup which earlier ones it outdates.
-func (t *taker) date(b, last *Backup) error {
-	if t.votesUnknown || b.wasSwept() { // its restore has to pause deletion all the same
+// recordRetention fills in b.Retention, including which earlier backups are outdated.
+func (t *taker) recordRetention(b, last *Backup) error {
+	if t.votesUnknown || b.wasSwept() { // a restore must pause deletion even without known votes
 		b.Retention.Surveyed = t.surveyed
 	}
 	now := t.votes.Now
@@ -105,7 +108,7 @@ func (t *taker) date(b, last *Backup) error {
 	}
 	now = cmp.Or(now, b.Taken.UnixMilli())
 	b.Retention.Now, b.Retention.Unordered, b.Retention.Surveyed = now, t.votes.Unordered, t.surveyed
-	t.dateErasures(&b.Retention, &last.Retention)
+	t.trackErasures(&b.Retention, &last.Retention)
 	t.markOutdated(b, last, names, now)
 	return nil
 }
@@ -127,19 +130,20 @@ func (t *taker) markOutdated(b, last *Backup, names []string, now int64) {
 	if t.swept || last.Retention.Unordered { // the first ordered sweep may have run while the last backup was taken
 		b.Retention.Outdated = append(b.Retention.Outdated, Outdated{names[len(names)-1], since})
 	}
-	if len(t.unfollowed) > 0 {
+	if len(t.unswept) > 0 {
 		b.Retention.Unfollowed = min(cmp.Or(last.Retention.Unfollowed, since), now)
 	}
 }
 
-// dateErasures has a province without a policy be Unordered again, once its erasures are carried out.
-func (t *taker) dateErasures(r, last *Forgetting) {
+// trackErasures sets Unordered again in a province without a policy, once erasureTime has passed. The period
+// restarts when Erasing changes, or while the backup cannot follow the sweeps.
+func (t *taker) trackErasures(r, last *Forgetting) {
 	r.Erasing = t.votes.Erasing
 	if r.Erasing == 0 {
 		return
 	}
 	changed := r.Erasing != last.Erasing
-	hindered := t.doubted || t.votes.Stalled != 0 || len(t.unfollowed) > 0
+	hindered := t.maybeIncomplete || t.votes.Stalled != 0 || len(t.unswept) > 0
 	r.ErasingSince = min(last.ErasingSince, r.Now)
 	if changed || (hindered && !last.Unordered) {
 		r.ErasingSince = r.Now
@@ -150,9 +154,9 @@ func (t *taker) dateErasures(r, last *Forgetting) {
 	r.Unordered = r.Now-r.ErasingSince >= erasureTime
 }
 
-// clear removes what --keep and retention ask for, after the backup b was saved. ownKey: the key
-// of the data directory opens it.
-func (t *taker) clear(out *term.Output, b *Backup, keep int, ownKey bool) error {
+// removeOldBackups prunes for --keep and for retention, after b has been saved. ownKey says that the data
+// directory's key decrypts b.
+func (t *taker) removeOldBackups(out *term.Output, b *Backup, keep int, ownKey bool) error {
 	r := &b.Retention
 	if keep == 0 && r.Now == 0 {
 		return nil
@@ -161,16 +165,16 @@ func (t *taker) clear(out *term.Output, b *Backup, keep int, ownKey bool) error 
 	if due != "" {
 		if have, err := t.f.reusable(b); err != nil || !have.hasAll(b.blobs()) {
 			out.Println("note: the new chunks cannot be read back: look at the disk or bucket")
-			t.doubted = true
+			t.maybeIncomplete = true
 		}
 	}
-	if t.lacking && len(t.unfollowed) > 0 {
+	if t.lacking && len(t.unswept) > 0 {
 		out.Println("WARNING: if an older backup was restored, this one lacks what came back with it after a sweep: begin a new folder")
-		t.doubted = true
+		t.maybeIncomplete = true
 	}
-	if t.doubted {
+	if t.maybeIncomplete {
 		out.Println("note: --keep removes nothing meanwhile: earlier backups may have what this one lacks")
-		return t.overdue(out, r, nil)
+		return t.checkOverdue(out, r, nil)
 	}
 	p, err := t.f.prune(cmp.Or(keep, math.MaxInt), due, ownKey)
 	for _, name := range p.spared {
@@ -188,15 +192,16 @@ func (t *taker) clear(out *term.Output, b *Backup, keep int, ownKey bool) error 
 	if s3, ok := t.f.place.(*bucket); ok && len(r.Outdated) > 0 && s3.versioned() {
 		out.Println("WARNING: the bucket keeps versions of removed files, with what the province has deleted: have a lifecycle rule expire them after a day")
 	}
-	return t.overdue(out, r, err)
+	return t.checkOverdue(out, r, err)
 }
 
-// overdue announces the next removal, and fails if the folder has what should be gone.
-func (t *taker) overdue(out *term.Output, r *Forgetting, failed error) error {
+// checkOverdue announces the next removal. It fails if the folder holds deleted records past their deadline, or if
+// removeErr is set.
+func (t *taker) checkOverdue(out *term.Output, r *Forgetting, removeErr error) error {
 	names, err := t.f.names()
-	var left, fixes []string
-	if failed = errors.Join(failed, err); failed != nil {
-		left, fixes = append(left, "files cannot be removed: "+failed.Error()), append(fixes, "let this user remove them")
+	var reasons, fixes []string
+	if removeErr = errors.Join(removeErr, err); removeErr != nil {
+		reasons, fixes = append(reasons, "files cannot be removed: "+removeErr.Error()), append(fixes, "let this user remove them")
 	}
 	due := r.due(max(r.Now, t.votes.Stalled))
 	if t.votes.Stalled != 0 {
@@ -204,7 +209,7 @@ func (t *taker) overdue(out *term.Output, r *Forgetting, failed error) error {
 	}
 	late := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name > due })
 	if len(late) > 0 {
-		left = append(left, fmt.Sprintf("%d of the earlier backups, up to %s, should be gone", len(late), late[len(late)-1]))
+		reasons = append(reasons, fmt.Sprintf("%d of the earlier backups, up to %s, should be gone", len(late), late[len(late)-1]))
 		fixes = append(fixes, "see to the notes above, or remove the .json of each once --verify passes")
 	}
 	inGracePeriod := func(o Outdated) bool { return o.UpTo > due && len(names) > 0 && o.UpTo >= names[0] }
@@ -213,16 +218,16 @@ func (t *taker) overdue(out *term.Output, r *Forgetting, failed error) error {
 			term.Time(time.UnixMilli(r.Outdated[i].After+grace)) + ", whatever key they are under")
 	}
 	if r.Unfollowed > 0 {
-		slices.Sort(t.unfollowed)
-		why := "no process holds some facts of " + province.And(slices.Compact(t.unfollowed)) + ", so no sweep reaches them"
+		slices.Sort(t.unswept)
+		why := "no process holds some facts of " + province.And(slices.Compact(t.unswept)) + ", so no sweep reaches them"
 		out.Println("note: " + why)
 		if r.Now-r.Unfollowed >= grace {
-			left, fixes = append(left, why), append(fixes, "restore the newest backup, or begin a new folder and delete this one")
+			reasons, fixes = append(reasons, why), append(fixes, "restore the newest backup, or begin a new folder and delete this one")
 		}
 	}
-	if len(left) == 0 {
+	if len(reasons) == 0 {
 		return nil
 	}
-	return problem.Wrap(failed, NotForgotten, "the backup was taken, but "+t.f.String()+" may still hold expired or erased records: "+strings.Join(left, "; "),
+	return problem.Wrap(removeErr, NotForgotten, "the backup was taken, but "+t.f.String()+" may still hold expired or erased records: "+strings.Join(reasons, "; "),
 		strings.Join(fixes, "; ")+"; then take a backup again")
 }

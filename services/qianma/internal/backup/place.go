@@ -20,8 +20,8 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// place keeps named files: a folder, or a part of a bucket. A file is there as a whole or
-// not at all. What is not there is fs.ErrNotExist.
+// place is a backup location: a local directory or a prefix in a bucket. Writes are atomic. Reading a missing file
+// returns fs.ErrNotExist.
 type place interface {
 	String() string
 	Read(name string) ([]byte, error)
@@ -29,9 +29,9 @@ type place interface {
 	Remove(name string) error
 	// List names the files of a directory ("" is the place itself), without those below it.
 	List(dir string) ([]file, error)
-	// Take has nobody else write here until it is closed, where a place can do so.
+	// Take locks the location against other writers, if the location supports locks.
 	Take() (io.Closer, error)
-	// Grace is how long a piece that no list names may be of a backup under way.
+	// Grace is how long an unreferenced chunk is kept, because it may belong to a running backup.
 	Grace() time.Duration
 }
 
@@ -41,10 +41,10 @@ type file struct {
 	changed time.Time
 }
 
-// scheme begins an address, also one that has lost a slash.
+// scheme matches a URL's scheme, even if only one slash follows.
 var scheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*:/`)
 
-// openFolder finds out what is meant: s3://BUCKET/PREFIX, or a path.
+// openFolder opens s3://BUCKET/PREFIX or a local path.
 func openFolder(ctx context.Context, where string) (folder, error) {
 	if rest, ok := strings.CutPrefix(where, "s3://"); ok {
 		b, err := openBucket(ctx, rest)
@@ -92,7 +92,7 @@ func (d directory) List(dir string) (out []file, err error) {
 
 func (d directory) Grace() time.Duration { return 0 }
 
-// Take makes the folder, but none above it: those are missing where a disk is not mounted.
+// Take creates and locks the directory. It does not create the parent, whose absence suggests an unmounted disk.
 func (d directory) Take() (io.Closer, error) {
 	parent := filepath.Dir(filepath.Clean(string(d)))
 	if _, err := os.Stat(parent); errors.Is(err, fs.ErrNotExist) {
@@ -111,7 +111,7 @@ func (d directory) Take() (io.Closer, error) {
 	return lock, nil
 }
 
-// pieces is the directory of the files that backups are of.
+// pieces is the subdirectory that holds the chunks.
 const pieces = "pieces"
 
 func pieceName(name string) string { return path.Join(pieces, cmp.Or(name, "none")) }

@@ -9,7 +9,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// stock is the pieces that a folder has, by name.
+// stock lists the chunks in a folder, by name.
 type stock map[string]file
 
 func (f folder) stock() (stock, error) {
@@ -21,7 +21,7 @@ func (f folder) stock() (stock, error) {
 	return s, err
 }
 
-// has reports whether a piece is there, with its size where that is known.
+// has reports whether a chunk exists and, if b.Bytes is known, has that size.
 func (s stock) has(b Blob) bool {
 	at, there := s[b.File]
 	return there && (b.Bytes == 0 || at.size == b.Bytes)
@@ -31,8 +31,8 @@ func (s stock) hasAll(all []Blob) bool {
 	return !slices.ContainsFunc(all, func(b Blob) bool { return !s.has(b) })
 }
 
-// reusable is the pieces of a backup that the next may build on. Those that were written
-// since it began are read and held to their digests; for older ones that is left to --verify.
+// reusable returns the chunks that the next backup may reuse. It verifies the digests of the chunks written since
+// the last backup began. Older chunks are left to --verify.
 func (f folder) reusable(last *Backup) (stock, error) {
 	s, err := f.stock()
 	if err != nil {
@@ -51,15 +51,15 @@ func (f folder) reusable(last *Backup) (stock, error) {
 	return s, nil
 }
 
-// timeGrain is how coarse a file's time may be.
+// timeGrain is the coarsest resolution of modification times.
 const timeGrain = 2 * time.Second
 
-// pruned is what became of older backups.
+// pruned is the result of prune.
 type pruned struct {
 	removed  int
-	outdated int      // of those, because they were due
-	spared   []string // each is the last that one of its keys opens
-	sole     []string // each is the last that has some audit log
+	outdated int      // how many of the removed backups were due
+	spared   []string // backups kept as the last under some key
+	sole     []string // backups kept as the last with some audit log
 }
 
 // prune removes all but the newest keep complete backups, and the pieces that no remaining backup needs.
@@ -162,7 +162,7 @@ func (f folder) planPrune(all []string, have stock, keep int, due string, ownKey
 	return p, nil
 }
 
-// openers are the recipients of a backup. Lists that name none count as of one unknown key.
+// openers returns a backup's recipients. A manifest without recipients counts as having one unknown key.
 func (b *Backup) openers() []string {
 	if len(b.Recipients) == 0 {
 		return []string{""}

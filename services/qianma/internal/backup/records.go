@@ -13,22 +13,21 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// Records is a piece with lines of grants and revocations. Processes drop a line only when it
-// has ended, so those that lack the one that ends last have lost records. That can be told
-// without the key that opens the piece.
+// Records is a chunk of grants and revocations, one on each line. Processes drop a line only after it expires. So if
+// they lack the unexpired line Last, they have lost records, which a backup can detect without decrypting the chunk.
 type Records struct {
 	Blob
-	Last  string    `json:"last"`            // digest of the line that ends last
-	Until time.Time `json:"until"`           // when it does
-	Grant string    `json:"grant,omitempty"` // that the line is of: an erasure removes it before its end
+	Last  string    `json:"last"`            // digest of the line that expires last
+	Until time.Time `json:"until"`           // that line's expiry
+	Grant string    `json:"grant,omitempty"` // that line's grant, whose erasure removes the line early
 }
 
-// recordsPerPiece are some 2 MiB: one call hands them to a process.
+// recordsPerPiece keeps a chunk to about 2 MiB, so that a restore can send it in one call.
 const recordsPerPiece = 4096
 
-// records copies the lines that the processes hold. Those of the last backup that they lack,
-// as on new disks that wait for a restore, stay.
-func (t *taker) records(b, last *Backup, lines map[string]bool) error {
+// copyRecords backs up the processes' access records. It also keeps the last backup's chunks whose records the
+// processes lack, as on new disks before a restore.
+func (t *taker) copyRecords(b, last *Backup, lines map[string]bool) error {
 	held, erased := map[string]bool{}, map[string]bool{}
 	for line := range lines {
 		held[sum([]byte(line))] = true
@@ -48,8 +47,8 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 	}
 	if len(b.Records) > 0 {
 		t.notes = append(t.notes, "no process showed some grants and revocations of the backup before, which stay in this one: qianma restore gives them back")
-		if len(erased) > 0 || b.hasErasures() { // whom such a piece names cannot be told without the key
-			t.unfollowed = append(t.unfollowed, "the grants")
+		if len(erased) > 0 || b.hasErasures() { // a kept chunk may name an erased person, which cannot be checked without the key
+			t.unswept = append(t.unswept, "the grants")
 		}
 	}
 	// A process that is stopped or cut off still has the lines of an erased grant.
@@ -79,7 +78,7 @@ func (t *taker) writeRecords(b *Backup, lines []string) error {
 	return nil
 }
 
-// grantOf is the grant that a record is of, if any, and whether it erases that.
+// grantOf returns the grant that a record refers to, if any, and whether the record erases that grant.
 func grantOf(line string) (id string, erases bool) {
 	var r struct {
 		Grant  string
@@ -93,9 +92,9 @@ func grantOf(line string) (id string, erases bool) {
 	return r.Grant, r.Erases
 }
 
-// signedByKnownKeys refuses a data directory that is older than a rotation. A province restored
-// from its backup could not verify the revocations since, and would let the revoked in.
-func signedByKnownKeys(l province.Layout, lines map[string]bool) error {
+// checkSigningKeys rejects a data directory from before a key rotation. A province restored from its backup could
+// not verify later revocations, and would admit revoked users.
+func checkSigningKeys(l province.Layout, lines map[string]bool) error {
 	if len(lines) == 0 {
 		return nil
 	}

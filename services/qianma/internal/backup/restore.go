@@ -23,10 +23,10 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// walk reads a backup through, piece by piece, and proves each fact by the running
-// digest, but for those of compacted blocks. fn gets the blocks in order per origin.
+// walk reads the origins that pick selects, and calls fn with each chunk's blocks in order. It verifies the running
+// digest, except within compacted blocks. pick and fn may be nil.
 func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(o fact.Origin, blocks []fact.Block) error) error {
-	for _, name := range b.ordered() {
+	for _, name := range b.sortedOrigins() {
 		o, err := fact.ParseOrigin(name)
 		if err != nil {
 			return err
@@ -36,7 +36,7 @@ func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(
 		}
 		var at fact.Mark
 		for _, p := range b.Origins[name].Pieces {
-			blocks, end, err := open(f, p, id, at)
+			blocks, end, err := readPiece(f, p, id, at)
 			if err != nil {
 				return fmt.Errorf("facts of %s: %w", name, err)
 			}
@@ -54,8 +54,8 @@ func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(
 	return nil
 }
 
-// open reads a piece that follows on what was read before.
-func open(f folder, p Piece, id keyring, at fact.Mark) (blocks []fact.Block, end fact.Mark, err error) {
+// readPiece decrypts a chunk, and verifies that its blocks continue from the watermark at.
+func readPiece(f folder, p Piece, id keyring, at fact.Mark) (blocks []fact.Block, end fact.Mark, err error) {
 	raw, err := f.decrypt(p.File, id)
 	if err != nil {
 		return nil, at, err
@@ -73,7 +73,7 @@ func open(f folder, p Piece, id keyring, at fact.Mark) (blocks []fact.Block, end
 	return blocks, at, nil
 }
 
-// verify reads the newest backup through.
+// verify reads and checks every chunk of the newest backup.
 func (c *Command) verify(out *term.Output, f folder) error {
 	b, err := openBackup(f, "", province.Layout(c.Data), c.Key)
 	if err != nil {
@@ -87,7 +87,7 @@ func (c *Command) verify(out *term.Output, f folder) error {
 			return err
 		}
 	}
-	if err := erasuresOf(f, b.Backup, b.id, map[retention.Erasure]bool{}); err != nil {
+	if err := collectErasures(f, b.Backup, b.id, map[retention.Erasure]bool{}); err != nil {
 		return err
 	}
 	out.Printf("whole: %d facts of %d origins, taken %s; each is what the replicas held\n", b.Facts(), len(b.Origins), b.Taken.UTC().Format(time.RFC3339))
@@ -121,7 +121,8 @@ type Restore struct {
 	SkipUnreadErasures bool `help:"Restore although erasures of the newest backup cannot be read. Those people may return, and have to be erased again."`
 }
 
-// Run implements the command.
+// Run implements the command. A restore into a new directory has two phases: the first run stages secrets and
+// settings, and the second run, after the province has started, loads the facts.
 func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if err := province.Layout(c.Data).RefuseClosed(); err != nil {
 		return err
@@ -147,23 +148,23 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	made, err := c.made(b.Backup)
+	exists, err := c.provinceExists(b.Backup)
 	if err == nil {
-		err = b.cutInto(shards, l, made)
+		err = b.planResharding(shards, l, exists)
 	}
-	if err == nil && !made {
+	if err == nil && !exists {
 		err = b.seed(l)
 	}
 	if err != nil {
 		return err
 	}
-	if put, err := b.id.install(l); err != nil {
+	if installed, err := b.id.install(l); err != nil {
 		return err
-	} else if put {
+	} else if installed {
 		out.Println("the key is now " + KeyFile(l) + ": it opens the next backups too")
 	}
-	if !made {
-		out.Println("the secrets of " + b.Province + " are in " + c.Data + "\n  now start the province there, and restore again: " + b.start(c.Data) +
+	if !exists {
+		out.Println("the secrets of " + b.Province + " are in " + c.Data + "\n  now start the province there, and restore again: " + b.upCommand(c.Data) +
 			"\n  until then it shows nobody as green")
 		out.Println("not given back:\n  " + strings.Join(b.omissions(), "\n  "))
 		return nil
@@ -188,7 +189,7 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 	if err := b.checkFloor(l.Seed()); err != nil {
 		return err
 	}
-	if _, err := current(ctx, l); err != nil {
+	if _, err := checkDirectoryCurrent(ctx, l); err != nil {
 		return err
 	}
 	w, err := world.Open(c.Data)
@@ -196,14 +197,14 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 		return err
 	}
 	defer w.Close()
-	if err := b.fits(w.Topology); err != nil {
+	if err := b.checkShardCounts(w.Topology); err != nil {
 		return err
 	}
 	if err := c.replaceLost(ctx, out, w, b.Backup); err != nil {
 		return err
 	}
 	if c.Subsystem == "" {
-		_ = b.handRecords(ctx, w) // revocations do not wait for the facts; finish hands them again, and reports
+		_ = b.sendRecords(ctx, w) // apply revocations early; finish sends them again and reports errors
 	}
 	if err := c.erase(ctx, out, w, erasures); err != nil {
 		return err
@@ -214,8 +215,8 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 	return b.finish(ctx, out, w)
 }
 
-// made reports whether the directory has a province already, which must be the backup's.
-func (c *Restore) made(b *Backup) (bool, error) {
+// provinceExists reports whether the directory has a province. It fails if the person key differs from the backup's.
+func (c *Restore) provinceExists(b *Backup) (bool, error) {
 	l := province.Layout(c.Data)
 	now, err := os.ReadFile(filepath.Join(l.Secrets(), "person.key"))
 	if err == nil && sum(now)[:32] != b.PersonKey {
@@ -231,11 +232,11 @@ func (c *Restore) made(b *Backup) (bool, error) {
 	return err == nil, err
 }
 
-// handBytes is about how much one call hands over.
-const handBytes = 4 << 20
+// batchBytes is the approximate size of a batch of facts.
+const batchBytes = 4 << 20
 
-// blockHead is about what a block takes beside its facts.
-const blockHead = 128
+// blockOverhead is the approximate size of a block without its facts.
+const blockOverhead = 128
 
 func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World, f folder, b *Backup, id keyring) error {
 	pool := w.Calls()
@@ -283,10 +284,10 @@ func (l *factLoader) load(ctx context.Context, o fact.Origin, blocks []fact.Bloc
 func batchLen(blocks []fact.Block) int {
 	size := 0
 	for n, b := range blocks {
-		if n > 0 && size+len(b.Body) >= handBytes {
+		if n > 0 && size+len(b.Body) >= batchBytes {
 			return n
 		}
-		size += blockHead + len(b.Body)
+		size += blockOverhead + len(b.Body)
 	}
 	return len(blocks)
 }
@@ -294,7 +295,7 @@ func batchLen(blocks []fact.Block) int {
 func (l *factLoader) send(ctx context.Context, batch []fact.Block) error {
 	origin := batch[0].Origin
 	pause := l.backup.pause(origin)
-	fresh, err := l.command.hand(ctx, l.world, l.calls, origin, batch, pause)
+	fresh, err := l.command.sendToLeader(ctx, l.world, l.calls, origin, batch, pause)
 	if err != nil {
 		return err
 	}
@@ -325,8 +326,9 @@ func (l *factLoader) printSummary(out *term.Output) {
 	}
 }
 
-// hand gives facts to whoever leads the group. fresh is false when it held them all.
-func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, o fact.Origin, blocks []fact.Block, pause retention.Restore) (fresh bool, err error) {
+// sendToLeader sends blocks to their group's leader at either carrier, and retries for --wait. fresh is false if the
+// leader already had them.
+func (c *Restore) sendToLeader(ctx context.Context, w *world.World, calls member.Calls, o fact.Origin, blocks []fact.Block, pause retention.Restore) (fresh bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, c.Wait)
 	defer cancel()
 	for {
@@ -338,14 +340,14 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 			if leader == "" {
 				continue
 			}
-			m, failed := w.Marks(ctx, leader)
-			if last := blocks[len(blocks)-1]; failed == nil && m.Origins[o.String()].Seq >= last.Last() {
-				if err = sameHistory(ctx, calls, leader, last); err == nil || problem.Is(err, problem.Conflict) {
+			m, marksErr := w.Marks(ctx, leader)
+			if last := blocks[len(blocks)-1]; marksErr == nil && m.Origins[o.String()].Seq >= last.Last() {
+				if err = checkSameHistory(ctx, calls, leader, last); err == nil || problem.Is(err, problem.Conflict) {
 					return false, err
 				}
 				continue
 			}
-			if err = handTo(ctx, calls, leader, blocks, pause); err == nil {
+			if err = sendBlocks(ctx, calls, leader, blocks, pause); err == nil {
 				return true, nil
 			}
 			retryable := problem.Is(err, problem.Unavailable) || problem.Is(err, problem.Overloaded) || problem.Is(err, problem.Unknown)
@@ -361,17 +363,18 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 	}
 }
 
-// pause is what has to go before the facts of an origin; 0: they have no say in what is deleted.
+// pause returns the marker that pauses expiry before an origin's facts are restored, or 0 if the origin does not
+// affect retention.
 func (b *Backup) pause(o fact.Origin) retention.Restore {
 	governsRetention := o.Subsystem == catalog.Governor && o.Shard == 0
 	mayDelete := b.Retention.Now != 0 || b.Retention.Surveyed != 0
 	if !governsRetention || !mayDelete {
 		return 0
 	}
-	return retention.Restore(max(b.Taken.UnixMilli(), b.Retention.Surveyed, b.Retention.Now)) // the clock of who took it may be behind
+	return retention.Restore(max(b.Taken.UnixMilli(), b.Retention.Surveyed, b.Retention.Now)) // the backup machine's clock may have been behind
 }
 
-func handTo(ctx context.Context, calls member.Calls, leader string, blocks []fact.Block, pause retention.Restore) error {
+func sendBlocks(ctx context.Context, calls member.Calls, leader string, blocks []fact.Block, pause retention.Restore) error {
 	if pause != 0 {
 		if err := member.PauseExpiry(ctx, calls, leader, pause); err != nil {
 			return err
@@ -380,9 +383,9 @@ func handTo(ctx context.Context, calls member.Calls, leader string, blocks []fac
 	return member.Restore(ctx, calls, leader, int(blocks[0].Origin.Shard), blocks)
 }
 
-// sameHistory proves that a process which is as far as a block holds that very block, and so by
-// its digest all before it. Numbers alone would take other facts at the same addresses for these.
-func sameHistory(ctx context.Context, calls member.Calls, process string, b fact.Block) error {
+// checkSameHistory verifies that a process has the same digest at the end of b, and therefore the same earlier
+// facts. Equal sequence numbers alone would not prove that.
+func checkSameHistory(ctx context.Context, calls member.Calls, process string, b fact.Block) error {
 	held, err := member.Facts{Shard: int(b.Origin.Shard), Origin: b.Origin.String(), After: b.Last() - 1, Bytes: 1}.Ask(ctx, calls, process)
 	switch {
 	case err != nil || len(held) == 0:

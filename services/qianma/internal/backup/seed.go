@@ -24,7 +24,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// opened is a backup with its key, and what is small of it read.
+// opened is a manifest with its key, and its decrypted settings and secrets.
 type opened struct {
 	*Backup
 	settings
@@ -33,8 +33,8 @@ type opened struct {
 	secrets map[string][]byte
 }
 
-// openBackup reads a backup; an empty name is the newest. One that has no settings is
-// taken for one of a province that enforces access: the other mistake would open it to all.
+// openBackup opens the named backup, or the newest if name is empty. A backup without settings is assumed to enforce
+// access, because the opposite mistake would admit everybody.
 func openBackup(f folder, name string, l province.Layout, keyFile string) (o *opened, err error) {
 	o = &opened{f: f}
 	if o.Backup, err = f.load(name); err != nil {
@@ -73,8 +73,8 @@ func (o *opened) checkNames() error {
 	return nil
 }
 
-// seed lays out what a new province begins with. Revocations and audit logs cannot wait
-// for the facts: processes judge passes and log from their first moment.
+// seed stages the files with which a new province starts. Revocations and audit logs cannot wait for the facts,
+// because processes check access tokens and write audit entries from the start.
 func (o *opened) seed(l province.Layout) error {
 	s := l.Seed()
 	if err := errors.Join(os.RemoveAll(string(s)), os.MkdirAll(string(s), 0o700), os.MkdirAll(l.Secrets(), 0o700), l.Inherit(o.Plan), l.InheritHosts(o.Hosts)); err != nil {
@@ -123,7 +123,7 @@ func (o *opened) seedLocalState(s localstate.Seed) error {
 	return nil
 }
 
-// writeFloor has the displays show no green until the backup's facts are there.
+// writeFloor writes the number of facts of each origin. Displays show no green code until they have that many.
 func (o *opened) writeFloor(s localstate.Seed) error {
 	raw, err := json.Marshal(o.counts())
 	if err != nil {
@@ -132,7 +132,7 @@ func (o *opened) writeFloor(s localstate.Seed) error {
 	return province.Replace(s.Floor(), raw, 0o600)
 }
 
-// checkFloor refuses a backup that cannot end the restore which was begun in a directory.
+// checkFloor fails if the backup has fewer facts than the directory's unfinished restore waits for.
 func (b *Backup) checkFloor(s localstate.Seed) error {
 	var floor map[string]uint64
 	raw, err := os.ReadFile(s.Floor())
@@ -152,8 +152,8 @@ func (b *Backup) checkFloor(s localstate.Seed) error {
 	return err
 }
 
-// unpack writes an audit log. Opening it after each segment builds its tree anew, which
-// the witnesses' marks then prove. One with a gap is left for `qianma audit verify` to report.
+// unpack writes an audit log to dir. Opening the log after each segment rebuilds its Merkle tree, which the witness
+// records can then verify. Gaps are left for `qianma audit verify` to report.
 func (o *opened) unpack(log AuditLog, dir string) error {
 	if err := log.Cut.Write(dir); err != nil {
 		return err
@@ -179,7 +179,7 @@ func (o *opened) unpack(log AuditLog, dir string) error {
 
 var plainWord = regexp.MustCompile(`^[\pL\pN_./-]+$`)
 
-// quote makes text one word of a shell.
+// quote quotes s for a shell.
 func quote(s string) string {
 	if plainWord.MatchString(s) {
 		return s
@@ -187,8 +187,9 @@ func quote(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-// start is the command that makes the province. The seed says the same, for whoever leaves flags out.
-func (o *opened) start(data string) string {
+// upCommand returns the command that creates the province. The seed has the same settings, in case the user omits
+// flags.
+func (o *opened) upCommand(data string) string {
 	s := "qianma up -d --data " + quote(data) + " --name " + quote(o.Province) + " --access " + quote(o.Plan.Access)
 	if o.Plan.Division != "" {
 		s += " --division " + quote(o.Plan.Division)
@@ -201,7 +202,7 @@ func (o *opened) start(data string) string {
 	return s + " (or qianma apply)"
 }
 
-// omissions are what a restore into a new directory cannot give back.
+// omissions lists what a restore into a new directory cannot recover.
 func (o *opened) omissions() []string {
 	all := []string{
 		"all since " + term.Time(o.Taken) + ": uploads, grants, revocations, the shutting out of lost phones and rotations of keys have to be repeated",
@@ -221,7 +222,7 @@ func (o *opened) omissions() []string {
 	return all
 }
 
-// differences are the settings in which a province is not the one that was backed up.
+// differences describes the settings in which the province differs from the backup.
 func (o *opened) differences(now province.Plan) (all []string) {
 	if o.Settings.File == "" { // the backup knows the name alone
 		now.Division, now.Grants, now.Names, now.Proxies = "", "", nil, nil
@@ -241,8 +242,8 @@ func (o *opened) differences(now province.Plan) (all []string) {
 	return all
 }
 
-// otherSecrets are the backup's secrets that a data directory lacks, and those with other contents
-// that facts and passes depend on. The rest, such as token keys, are replaced as time goes by.
+// otherSecrets returns the backup's secrets that the directory lacks, and the long-lived secrets that differ. Other
+// secrets, such as QR token keys, are expected to rotate.
 func (o *opened) otherSecrets(l province.Layout) (names []string) {
 	lasting := append([]string{access.IssuersFile}, catalog.Keys()...)
 	for _, name := range slices.Sorted(maps.Keys(o.secrets)) {
@@ -258,9 +259,9 @@ func (o *opened) otherSecrets(l province.Layout) (names []string) {
 // pushRecords is the call by which processes tell one another of grants and revocations.
 const pushRecords = "gossip.access.Push"
 
-// handRecords tells every process the grants and revocations, for those that began without
-// the seed. Whoever is away gets them from the others.
-func (o *opened) handRecords(ctx context.Context, w *world.World) error {
+// sendRecords sends the grants and revocations to all processes, in case they started without the seed. Unreachable
+// processes get them from their peers.
+func (o *opened) sendRecords(ctx context.Context, w *world.World) error {
 	calls := w.Calls()
 	defer calls.Close()
 	for _, b := range o.Records {
@@ -268,17 +269,17 @@ func (o *opened) handRecords(ctx context.Context, w *world.World) error {
 		if err != nil {
 			return err
 		}
-		taken := false
+		accepted := false
 		for _, p := range nodes(w.Topology) {
-			ctx, cancel := context.WithTimeout(ctx, askMax)
+			ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 			_, err = calls.Call(ctx, p.Name, pushRecords, raw)
 			cancel()
-			taken = taken || err == nil
+			accepted = accepted || err == nil
 		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if !taken {
+		if !accepted {
 			return problem.Wrap(err, problem.Conflict, "the facts are restored, but no process takes all grants and revocations of the backup",
 				"they count in a province of the same name and issuers: restore into a new directory")
 		}
@@ -286,7 +287,7 @@ func (o *opened) handRecords(ctx context.Context, w *world.World) error {
 	return nil
 }
 
-// finish gives a running province the rest, and says what it does not have.
+// finish restores audit logs and access records, notes differences from the backup, and removes the seed.
 func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) error {
 	l := province.Layout(w.Data)
 	plan, err := l.ReadPlan()
@@ -302,12 +303,12 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 	if err := o.archiveMissingLogs(ctx, out, w); err != nil {
 		return err
 	}
-	if err := o.keysKept(l); err != nil {
+	if err := o.checkKeysPresent(l); err != nil {
 		return err
 	}
-	// Processes that began with the seed have all records that count. For others a revocation
-	// that is not taken is one that was not restored.
-	if err := o.handRecords(ctx, w); problem.Is(err, problem.Conflict) && l.Restoring() {
+	// Processes that started with the seed already have all valid records, so a rejection is only a note. Otherwise
+	// it means that a revocation was not restored.
+	if err := o.sendRecords(ctx, w); problem.Is(err, problem.Conflict) && l.Restoring() {
 		out.Println("note: " + problem.From(err).Message + ": " + problem.From(err).Fix)
 	} else if err != nil {
 		return err
@@ -323,11 +324,11 @@ func (o *opened) archiveMissingLogs(ctx context.Context, out *term.Output, w *wo
 	}
 	for _, log := range o.Audit {
 		if p, ok := w.Topology.Find(log.Process); ok {
-			if x, err := from.index(ctx, p); err == nil && log.within(x) {
+			if x, err := from.index(ctx, p); err == nil && log.containedIn(x) {
 				continue
 			}
 		}
-		// A log that has begun takes no earlier entries. This place is one that `qianma audit verify` reads.
+		// Earlier entries cannot be inserted into a live log. `qianma audit verify` also reads the archive.
 		id := sum(fmt.Append(nil, log.First, log.index().Segments))[:8]
 		dir := filepath.Join(w.Data, localstate.ArchiveDir, log.Process+"-"+id, localstate.AuditDir)
 		if err := o.unpack(log, dir); err != nil {

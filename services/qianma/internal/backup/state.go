@@ -22,7 +22,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// settings is a piece with what is small, and copied whole each time.
+// settings is the chunk with small items, which every backup copies in full.
 type settings struct {
 	Plan      province.Plan     `json:"plan"`
 	Witnessed map[string][]byte `json:"witnessed"`       // by process: the marks of other audit logs
@@ -33,7 +33,7 @@ type settings struct {
 type AuditLog struct {
 	Process  string             `json:"process"`
 	First    string             `json:"first"`          // as localstate.Index has it
-	Lost     bool               `json:"lost,omitempty"` // the process has it no more: the backup does
+	Lost     bool               `json:"lost,omitempty"` // only the backup still has this log
 	Segments map[string]Segment `json:"segments"`
 	Cut      audit.Cut          `json:"cut,omitzero"`
 }
@@ -42,7 +42,7 @@ type AuditLog struct {
 type Segment struct {
 	Blob
 	Size  int64 `json:"size"`            // of its entries
-	Until int64 `json:"until,omitempty"` // time of the last, in Unix milliseconds; 0 in lists that do not say
+	Until int64 `json:"until,omitempty"` // time of the last entry, in Unix milliseconds; 0 if unknown
 }
 
 func (l AuditLog) blobs() (all []Blob) {
@@ -60,8 +60,8 @@ func (l AuditLog) index() localstate.Index {
 	return x
 }
 
-// within reports whether a process's log is this one, perhaps with more entries, or without expired ones.
-func (l AuditLog) within(x localstate.Index) bool {
+// containedIn reports whether x is the same log as l, and has all of l's unexpired entries.
+func (l AuditLog) containedIn(x localstate.Index) bool {
 	for name, s := range l.Segments {
 		if expired := x.Cut.Drops(name) && s.Until < x.Cut.Before.UnixMilli(); !expired && x.Segments[name] < s.Size {
 			return false
@@ -70,10 +70,10 @@ func (l AuditLog) within(x localstate.Index) bool {
 	return l.First == x.First
 }
 
-// follows is within, for a log that was cut no further than a horizon allows. That moves on while
-// a backup is taken.
-func (l AuditLog) follows(x localstate.Index, horizon int64) bool {
-	return l.within(x) && (x.Cut.Size <= l.Cut.Size || x.Cut.Before.UnixMilli() <= horizon+retention.Margin)
+// continuedBy is like containedIn, but also requires that x was truncated no further than the horizon. The margin
+// allows for the horizon advancing during a backup.
+func (l AuditLog) continuedBy(x localstate.Index, horizon int64) bool {
+	return l.containedIn(x) && (x.Cut.Size <= l.Cut.Size || x.Cut.Before.UnixMilli() <= horizon+retention.Margin)
 }
 
 // expired reports whether all entries are known to lie before a horizon.
@@ -98,8 +98,8 @@ func openFiles(l province.Layout) (files, error) {
 	return files{l, hosts}, err
 }
 
-// askMax bounds a request to a supervisor or a process.
-const askMax = 30 * time.Second
+// requestTimeout bounds a request to a supervisor or a process.
+const requestTimeout = 30 * time.Second
 
 func (f files) index(ctx context.Context, p topology.Process) (localstate.Index, error) {
 	if f.fleet == nil {
@@ -109,7 +109,7 @@ func (f files) index(ctx context.Context, p topology.Process) (localstate.Index,
 	if err != nil {
 		return localstate.Index{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	return host.AuditIndex(ctx, p.Name)
 }
@@ -122,7 +122,7 @@ func (f files) chunk(ctx context.Context, p topology.Process, name string, offse
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	return host.LocalState(ctx, p.Name, name, offset)
 }
@@ -136,8 +136,8 @@ func (f files) lines(ctx context.Context, p topology.Process, name string) ([]by
 	return readLines(chunk)
 }
 
-// readSwept is readLines for a file that is replaced hourly, and for an erasure. If that was between
-// two chunks, a second reading differs, and a third is whole.
+// readSwept is like readLines, for a file that sweeps replace hourly and after an erasure. A replacement between two
+// chunks would mix versions, so it reads again to detect that, and a third time if necessary.
 func readSwept(chunk func(offset int64) ([]byte, error)) ([]byte, error) {
 	chunks := 0
 	first, err := readLines(func(offset int64) ([]byte, error) { chunks++; return chunk(offset) })
@@ -165,33 +165,33 @@ func nodes(t *topology.Topology) []topology.Process {
 	return slices.DeleteFunc(slices.Clone(t.Processes), func(p topology.Process) bool { return p.Node == "" })
 }
 
-// state copies what is no fact: settings, grants and revocations, and the audit logs. A
-// host that is away does not keep the rest from being copied.
-func (t *taker) state(ctx context.Context, b, last *Backup) error {
+// copyLocalState backs up everything except facts: settings, access records and audit logs. It skips unreachable
+// hosts.
+func (t *taker) copyLocalState(ctx context.Context, b, last *Backup) error {
 	l := province.Layout(t.w.Data)
 	from, err := openFiles(l)
 	if err != nil {
 		return err
 	}
 	s := settings{Witnessed: map[string][]byte{}}
-	if s.Plan, err = t.plan(); err != nil {
+	if s.Plan, err = t.effectivePlan(); err != nil {
 		return err
 	}
 	for _, h := range t.hosts {
 		s.Hosts = append(s.Hosts, province.Host{Name: h.Name, Carrier: h.Carrier, Processes: h.Processes})
 	}
-	// All marks before any log: a mark of entries that the backup lacks would show them as removed.
-	answer, records, err := t.readRecords(ctx, from, s.Witnessed)
+	// Read all witness records before any log. A record of entries that the backup lacks would look like tampering.
+	reachable, records, err := t.readRecords(ctx, from, s.Witnessed)
 	if err != nil {
 		return err
 	}
-	if err := signedByKnownKeys(l, records); err != nil {
+	if err := checkSigningKeys(l, records); err != nil {
 		return err
 	}
-	if err := t.records(b, last, records); err != nil {
+	if err := t.copyRecords(b, last, records); err != nil {
 		return err
 	}
-	if err := t.audit(ctx, from, answer, b, last); err != nil {
+	if err := t.copyAuditLogs(ctx, from, reachable, b, last); err != nil {
 		return err
 	}
 	raw, err := json.Marshal(s)
@@ -203,8 +203,8 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 
 // readRecords reads each process's witness records into witnessed. It returns the processes whose files
 // could be read, and the union of their access records.
-func (t *taker) readRecords(ctx context.Context, from files, witnessed map[string][]byte) (answer []topology.Process, records map[string]bool, err error) {
-	var silent []string
+func (t *taker) readRecords(ctx context.Context, from files, witnessed map[string][]byte) (reachable []topology.Process, records map[string]bool, err error) {
+	var unreachable []string
 	records = map[string]bool{}
 	for _, p := range nodes(t.w.Topology) {
 		var raw []byte
@@ -215,32 +215,32 @@ func (t *taker) readRecords(ctx context.Context, from files, witnessed map[strin
 			return nil, nil, err
 		}
 		if err != nil {
-			silent = append(silent, p.Name)
+			unreachable = append(unreachable, p.Name)
 			continue
 		}
-		answer = append(answer, p)
+		reachable = append(reachable, p)
 		for line := range strings.Lines(string(raw)) {
 			records[line] = true
 		}
 	}
-	if len(silent) > 0 {
-		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are unreachable or of release 0.2: "+province.And(silent))
+	if len(unreachable) > 0 {
+		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are unreachable or of release 0.2: "+province.And(unreachable))
 	}
-	return answer, records, nil
+	return reachable, records, nil
 }
 
-// audit copies the segments that have changed, and keeps the logs that were not read now.
-func (t *taker) audit(ctx context.Context, from files, answer []topology.Process, b, last *Backup) error {
+// copyAuditLogs copies the changed segments of the reachable processes' logs, and carries the other logs forward.
+func (t *taker) copyAuditLogs(ctx context.Context, from files, reachable []topology.Process, b, last *Backup) error {
 	earlier := slices.Clone(last.Audit)
-	b.Retention.Audit = max(t.votes.Audit, last.Retention.Audit) // logs stay cut when the horizon goes back
-	for _, p := range answer {
+	b.Retention.Audit = max(t.votes.Audit, last.Retention.Audit) // truncation is not undone when the horizon moves back
+	for _, p := range reachable {
 		x, err := from.index(ctx, p)
 		if err != nil {
 			return err
 		}
-		var have AuditLog
-		if i := slices.IndexFunc(earlier, func(l AuditLog) bool { return l.Process == p.Name && l.follows(x, b.Retention.Audit) }); i >= 0 {
-			have, earlier = earlier[i], slices.Concat(earlier[:i], earlier[i+1:])
+		var previous AuditLog
+		if i := slices.IndexFunc(earlier, func(l AuditLog) bool { return l.Process == p.Name && l.continuedBy(x, b.Retention.Audit) }); i >= 0 {
+			previous, earlier = earlier[i], slices.Concat(earlier[:i], earlier[i+1:])
 		}
 		for i := range earlier {
 			earlier[i].Lost = earlier[i].Lost || earlier[i].Process == p.Name
@@ -248,11 +248,11 @@ func (t *taker) audit(ctx context.Context, from files, answer []topology.Process
 		if x.First == "" {
 			continue
 		}
-		log, err := t.copyLiveLog(ctx, from, p, x, have)
+		log, err := t.copyLiveLog(ctx, from, p, x, previous)
 		if err != nil {
 			return err
 		}
-		if have.First != "" && log.Cut.Size > have.Cut.Size {
+		if previous.First != "" && log.Cut.Size > previous.Cut.Size {
 			t.swept = true
 		}
 		b.Audit = append(b.Audit, log)
@@ -267,13 +267,13 @@ func (t *taker) keepEarlierLogs(b *Backup, earlier []AuditLog) error {
 			s.Until = cmp.Or(s.Until, t.votes.Now)
 			l.Segments[name] = s
 		}
-		if l.expired(t.votes.Audit) { // as a whole: it cannot be cut without the key
+		if l.expired(t.votes.Audit) { // drop the whole log, which cannot be truncated without the key
 			t.swept = true
 		} else if t.reuse.hasAll(l.blobs()) {
 			b.Audit = append(b.Audit, l)
 		}
 	}
-	if err := t.archive(b); err != nil {
+	if err := t.copyArchive(b); err != nil {
 		return err
 	}
 	for _, l := range earlier {
@@ -285,8 +285,8 @@ func (t *taker) keepEarlierLogs(b *Backup, earlier []AuditLog) error {
 }
 
 // copyLiveLog copies the audit log of a process, which may expire segments during the copy.
-func (t *taker) copyLiveLog(ctx context.Context, from files, p topology.Process, x localstate.Index, have AuditLog) (AuditLog, error) {
-	log, err := t.copyLog(p.Name, x, have, func(name string) ([]byte, error) { return from.lines(ctx, p, name) })
+func (t *taker) copyLiveLog(ctx context.Context, from files, p topology.Process, x localstate.Index, previous AuditLog) (AuditLog, error) {
+	log, err := t.copyLog(p.Name, x, previous, func(name string) ([]byte, error) { return from.lines(ctx, p, name) })
 	if err == nil && t.votes.Audit > 0 { // segments that expired meanwhile were read as empty
 		if x, err = from.index(ctx, p); x.First == log.First {
 			log.Cut = x.Cut
@@ -299,11 +299,11 @@ func (t *taker) copyLiveLog(ctx context.Context, from files, p topology.Process,
 // holds reports whether a backup has all entries of a log that have not expired.
 func (b *Backup) holds(l AuditLog) bool {
 	horizon := b.Retention.Audit
-	return l.expired(horizon) || slices.ContainsFunc(b.Audit, func(o AuditLog) bool { return o.Process == l.Process && l.follows(o.index(), horizon) })
+	return l.expired(horizon) || slices.ContainsFunc(b.Audit, func(o AuditLog) bool { return o.Process == l.Process && l.continuedBy(o.index(), horizon) })
 }
 
-// archive copies the logs that a restore could give to no process, unless the backup has them.
-func (t *taker) archive(b *Backup) error {
+// copyArchive backs up the logs in the data directory's audit archive that the backup does not have yet.
+func (t *taker) copyArchive(b *Backup) error {
 	root := filepath.Join(t.w.Data, localstate.ArchiveDir)
 	all, err := os.ReadDir(root)
 	if errors.Is(err, os.ErrNotExist) {
@@ -341,7 +341,7 @@ func (t *taker) archive(b *Backup) error {
 	return err
 }
 
-// expireArchived cuts a log that no process does, and removes it with its last entry.
+// expireArchived removes the expired entries of an archived log, and deletes the log once it is empty.
 func expireArchived(dir string, horizon int64) error {
 	if x, err := localstate.ReadIndex(dir); err != nil || x.First == "" || horizon == 0 {
 		return err
@@ -351,18 +351,18 @@ func expireArchived(dir string, horizon int64) error {
 		return err
 	}
 	err = l.Expire(time.UnixMilli(horizon))
-	m, failed := l.Mark("")
-	if err = errors.Join(err, failed, l.Close()); err != nil || m.Size > m.From {
+	m, markErr := l.Mark("")
+	if err = errors.Join(err, markErr, l.Close()); err != nil || m.Size > m.From {
 		return err
 	}
 	return os.RemoveAll(dir)
 }
 
-// copyLog copies the segments of a log that an earlier copy does not have as they are now.
-func (t *taker) copyLog(process string, x localstate.Index, have AuditLog, read func(name string) ([]byte, error)) (AuditLog, error) {
+// copyLog copies a log's segments, and reuses the unchanged segments of the previous copy.
+func (t *taker) copyLog(process string, x localstate.Index, previous AuditLog, read func(name string) ([]byte, error)) (AuditLog, error) {
 	log := AuditLog{Process: process, First: x.First, Cut: x.Cut, Segments: map[string]Segment{}}
 	for name, size := range x.Segments {
-		s, held := have.Segments[name]
+		s, held := previous.Segments[name]
 		if !held || s.Size != size || !t.reuse.has(s.Blob) {
 			raw, err := read(path.Join(localstate.AuditDir, name))
 			if err == nil {

@@ -62,8 +62,8 @@ func (t *trial) backupState(h *province.Home) *Backup {
 	k.w = &world.World{Data: string(h.Layout), Topology: h.Topology}
 	b := &Backup{Format: format, Province: "x", Taken: time.Now(), Shards: h.Plan.Shards, Recipients: k.to.names}
 	var err error
-	b.PersonKey, b.Secrets, err = k.secrets()
-	check(t.T, err, k.state(t.Context(), b, last))
+	b.PersonKey, b.Secrets, err = k.copySecrets()
+	check(t.T, err, k.copyLocalState(t.Context(), b, last))
 	_, err = t.f.save(b)
 	check(t.T, err)
 	return b
@@ -170,10 +170,10 @@ func TestLostDisksLoseNoRevocation(t *testing.T) {
 
 	w.id = newKey(t)
 	k, last := w.taker()
-	if err := k.records(&Backup{Taken: time.Now()}, last, nil); !problem.Is(err, problem.Conflict) {
+	if err := k.copyRecords(&Backup{Taken: time.Now()}, last, nil); !problem.Is(err, problem.Conflict) {
 		t.Errorf("records that only another key opens: %v", err)
 	}
-	check(t, k.records(&Backup{Taken: last.Records[0].Until}, last, nil)) // all have ended
+	check(t, k.copyRecords(&Backup{Taken: last.Records[0].Until}, last, nil)) // all have ended
 }
 
 func TestAnOlderDirectoryReplacesNoKeyForNames(t *testing.T) {
@@ -201,8 +201,8 @@ func TestAnOlderDirectoryTakesNoBackupOfNewerRevocations(t *testing.T) {
 		head := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"EdDSA","kid":"` + key.ID + `"}`))
 		lines[head+".e30.\n"] = true
 	}
-	check(t, signedByKnownKeys(h.Layout, lines))
-	if err := signedByKnownKeys(older, lines); !problem.Is(err, problem.Conflict) {
+	check(t, checkSigningKeys(h.Layout, lines))
+	if err := checkSigningKeys(older, lines); !problem.Is(err, problem.Conflict) {
 		t.Errorf("from before the rotation: %v", err)
 	}
 }

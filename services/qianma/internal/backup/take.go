@@ -62,7 +62,7 @@ func (c *Command) takeAndPrune(ctx context.Context, out *term.Output, f folder) 
 		return err
 	}
 	defer lock.Close()
-	hosts, err := current(ctx, province.Layout(c.Data))
+	hosts, err := checkDirectoryCurrent(ctx, province.Layout(c.Data))
 	if err != nil {
 		return err
 	}
@@ -75,11 +75,11 @@ func (c *Command) takeAndPrune(ctx context.Context, out *term.Output, f folder) 
 	if err != nil {
 		return err
 	}
-	to, made, err := chooseRecipients(province.Layout(c.Data), c.Recipient, len(earlier) == 0)
+	to, newKey, err := chooseRecipients(province.Layout(c.Data), c.Recipient, len(earlier) == 0)
 	if err != nil {
 		return err
 	}
-	if made {
+	if newKey {
 		out.Println("the key that opens backups was made: " + KeyFile(province.Layout(c.Data)) + "\n  keep a copy of it in a safe, apart from the backups: without it nobody can read them")
 	}
 	t := &taker{f: f, w: w, to: to, hosts: hosts}
@@ -95,11 +95,11 @@ func (c *Command) takeAndPrune(ctx context.Context, out *term.Output, f folder) 
 	for _, note := range t.notes {
 		out.Println("note: " + note)
 	}
-	if err := t.unheard(); err != nil {
-		return errors.Join(err, t.overdue(out, &b.Retention, nil))
+	if err := t.checkSupervisorsReached(); err != nil {
+		return errors.Join(err, t.checkOverdue(out, &b.Retention, nil))
 	}
-	unreported := c.report(takenMetric, b) // which must not keep old backups from going
-	return errors.Join(t.clear(out, b, c.Keep, len(c.Recipient) == 0), unreported)
+	metricErr := c.report(takenMetric, b) // a failure to write the metric must not prevent pruning
+	return errors.Join(t.removeOldBackups(out, b, c.Keep, len(c.Recipient) == 0), metricErr)
 }
 
 func list(out *term.Output, f folder) error {
@@ -128,7 +128,7 @@ func list(out *term.Output, f folder) error {
 	return nil
 }
 
-// taker takes one backup.
+// taker holds the state of a backup in progress.
 type taker struct {
 	f     folder
 	w     *world.World
@@ -136,32 +136,33 @@ type taker struct {
 	calls member.Calls
 	fresh uint64   // facts that no backup had
 	reuse stock    // pieces of the last backup that this one may build on
-	notes []string // for whoever takes it
+	notes []string // printed for the user
 
-	hosts   []fleet.Holding // nil: one machine
-	doubted bool            // earlier backups may have what this one lacks
+	hosts           []fleet.Holding // nil: one machine
+	maybeIncomplete bool            // earlier backups may have what this one lacks
 
 	pieceBytes int             // 0: pieceFull
-	answered   map[string]bool // processes that told their marks
+	answered   map[string]bool // processes that reported their watermarks
 	votes      member.Retention
 	surveyed   int64    // see Forgetting
 	swept      bool     // earlier backups have what the province has deleted
 	lacking    bool     // the processes may hold facts that a piece has lost
-	unfollowed []string // origins with a piece of which no process tells what is left
+	unswept    []string // origins with a chunk that cannot follow sweeps, because no process reports on its range
 
-	votesUnknown bool // a display has failed to tell them, and no other has any
+	votesUnknown bool // a display failed to report the votes, and no other display has any
 }
 
+// take writes all chunks, and returns the manifest without saving it.
 func (t *taker) take(ctx context.Context) (*Backup, error) {
 	pool := t.w.Calls()
 	defer pool.Close()
 	t.calls = pool
 	b := &Backup{Format: format, Province: t.w.Topology.Province, Taken: time.Now(), Shards: map[string]int{}, Origins: map[string]Chain{}, Recipients: t.to.names}
-	last, err := t.last(b.Province)
+	last, err := t.lastBackup(b.Province)
 	if err != nil {
 		return nil, err
 	}
-	if b.PersonKey, b.Secrets, err = t.secrets(); err != nil {
+	if b.PersonKey, b.Secrets, err = t.copySecrets(); err != nil {
 		return nil, err
 	}
 	if last.PersonKey != "" && last.PersonKey != b.PersonKey {
@@ -170,14 +171,14 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	if b.NameKeys, err = t.nameKeys(last); err != nil {
 		return nil, err
 	}
-	if err := t.buildOn(last); err != nil {
+	if err := t.findReusable(last); err != nil {
 		return nil, err
 	}
 	found, err := t.survey(ctx)
 	if err != nil {
 		return nil, err
 	}
-	t.askVotes(ctx, last)
+	t.readRetention(ctx, last)
 	t.compareHosts()
 	if err := t.noteHeld(found); err != nil {
 		t.notes = append(t.notes, "the hosts' folders were not told what the province holds: "+err.Error())
@@ -185,7 +186,7 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	for _, s := range t.w.Topology.Replicated() {
 		b.Shards[s] = t.w.Topology.ShardsOf(s)
 	}
-	if err := t.leaveOldShards(b, last, found); err != nil {
+	if err := t.dropReshardedChains(b, last, found); err != nil {
 		return nil, err
 	}
 	if err := t.copyFacts(ctx, b, last, found); err != nil {
@@ -197,29 +198,29 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	if err := t.compareHeld(b); err != nil {
 		return nil, err
 	}
-	if err := t.state(ctx, b, last); err != nil {
+	if err := t.copyLocalState(ctx, b, last); err != nil {
 		return nil, err
 	}
-	return b, t.date(b, last)
+	return b, t.recordRetention(b, last)
 }
 
 // copyFacts fills in b.Origins, for every origin that a replica or the last backup has.
 func (t *taker) copyFacts(ctx context.Context, b, last *Backup, found map[string]holders) (err error) {
 	for name := range last.Origins {
 		if _, held := found[name]; !held {
-			found[name] = holders{} // nobody holds it any more: the backup does
+			found[name] = holders{} // only the backup still has this origin
 		}
 	}
 	for name, h := range found {
-		if b.Origins[name], err = t.chain(ctx, name, last.Origins[name], h); err != nil {
+		if b.Origins[name], err = t.copyChain(ctx, name, last.Origins[name], h); err != nil {
 			return fmt.Errorf("facts of %s: %w", name, err)
 		}
 	}
 	return nil
 }
 
-// buildOn finds out which pieces of the last backup need not be copied again.
-func (t *taker) buildOn(last *Backup) (err error) {
+// findReusable finds out which pieces of the last backup need not be copied again.
+func (t *taker) findReusable(last *Backup) (err error) {
 	switch {
 	case last.Format == 0:
 	case len(last.Recipients) == 0:
@@ -234,8 +235,8 @@ func (t *taker) buildOn(last *Backup) (err error) {
 	return err
 }
 
-// last is the newest backup that can be read; an empty one where there is none.
-func (t *taker) last(provinceName string) (*Backup, error) {
+// lastBackup returns the newest readable manifest, or an empty manifest if there is none.
+func (t *taker) lastBackup(provinceName string) (*Backup, error) {
 	names, err := t.f.names()
 	if err != nil {
 		return nil, err
@@ -258,8 +259,9 @@ func (t *taker) needs(key string) bool {
 	return slices.ContainsFunc(catalog.All, func(s catalog.Subsystem) bool { return slices.Contains(s.Keys, key) && t.w.Topology.Runs(s.Name) })
 }
 
-// secrets copies the files of secrets/. Passes, in a directory below it, are issued anew.
-func (t *taker) secrets() (person, piece string, err error) {
+// copySecrets backs up the files in secrets/, and returns the person key's digest and the chunk's name. It skips the
+// subdirectory of access tokens, which are issued again after a restore.
+func (t *taker) copySecrets() (person, piece string, err error) {
 	dir := directory(province.Layout(t.w.Data).Secrets())
 	found, err := dir.List("")
 	if err != nil {
@@ -287,8 +289,8 @@ func (t *taker) secrets() (person, piece string, err error) {
 	return sum(all["person.key"])[:32], blob.File, err
 }
 
-// nameKeys are the ids of the keys that seal names. A data directory that lacks one of the last
-// backup is an older copy: its backup would keep facts without the key that opens them.
+// nameKeys returns the IDs of the keys that encrypt names. It fails if a key of the last backup is missing: the
+// directory is then an old copy, and the backup could not be decrypted in full.
 func (t *taker) nameKeys(last *Backup) ([]string, error) {
 	if !t.needs(nameKey) {
 		return nil, nil
@@ -307,11 +309,11 @@ func (t *taker) nameKeys(last *Backup) ([]string, error) {
 
 const nameKey = "contact.key"
 
-// holders are the processes that hold most of an origin.
+// holders are the processes with an origin's highest watermark.
 type holders struct {
 	mark  world.Mark
 	names []string
-	reach map[string]uint64 // how far each process is that holds any of it
+	reach map[string]uint64 // the sequence number of every process that has the origin
 }
 
 // add records a process's watermark. A process that is ahead of all others becomes the only holder.
@@ -341,12 +343,12 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 	return found, nil
 }
 
-// surveySubsystem adds the watermarks of subsystem s to found, and notes the carriers that do not respond.
-func (t *taker) surveySubsystem(ctx context.Context, s string, found map[string]holders) error {
+// surveySubsystem adds a subsystem's watermarks to found, and notes the carriers that do not respond.
+func (t *taker) surveySubsystem(ctx context.Context, subsystem string, found map[string]holders) error {
 	answered := map[string]bool{} // by carrier
-	told := map[string]world.Marks{}
+	marks := map[string]world.Marks{}
 	var refused *client.Error
-	for _, p := range t.w.Topology.Select("", s) {
+	for _, p := range t.w.Topology.Select("", subsystem) {
 		m, err := t.w.Marks(ctx, p.Name)
 		if err != nil {
 			if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden) {
@@ -354,7 +356,7 @@ func (t *taker) surveySubsystem(ctx context.Context, s string, found map[string]
 			}
 			continue
 		}
-		answered[p.Carrier], t.answered[p.Name], told[p.Name] = true, true, m
+		answered[p.Carrier], t.answered[p.Name], marks[p.Name] = true, true, m
 		for o, mark := range m.Origins {
 			h := found[o]
 			h.add(p.Name, mark)
@@ -362,19 +364,19 @@ func (t *taker) surveySubsystem(ctx context.Context, s string, found map[string]
 		}
 	}
 	if len(answered) == 0 && refused != nil {
-		return problem.New(problem.Conflict, "the processes of "+s+" refuse the access token of this data directory: "+refused.Error(), "if keys were rotated here, run qianma apply; else name the current directory with --data")
+		return problem.New(problem.Conflict, "the processes of "+subsystem+" refuse the access token of this data directory: "+refused.Error(), "if keys were rotated here, run qianma apply; else name the current directory with --data")
 	}
 	if len(answered) == 0 {
-		return problem.New(problem.Unavailable, "no process of "+s+" answers: a backup would lack its facts", "start it, then take the backup again")
+		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers: a backup would lack its facts", "start it, then take the backup again")
 	}
-	if shards := t.w.Unheard("", s, told); shards != nil {
-		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+s+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
+	if shards := t.w.Unheard("", subsystem, marks); shards != nil {
+		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
 	}
 	for _, carrier := range t.w.Topology.Carriers {
 		if !answered[carrier] {
-			t.notes = append(t.notes, "no process of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
-		} else if shards := t.w.Unheard(carrier, s, told); shards != nil {
-			t.notes = append(t.notes, "no holder of "+world.ShardWords(shards)+" of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
+			t.notes = append(t.notes, "no process of "+subsystem+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
+		} else if shards := t.w.Unheard(carrier, subsystem, marks); shards != nil {
+			t.notes = append(t.notes, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
 		}
 	}
 	return nil

@@ -47,8 +47,8 @@ func TestARestorePausesWhereTheVotesWereUnknown(t *testing.T) {
 		"no display runs":    {displays{}, false},
 	} {
 		k, b := c.asked.taker(t), &Backup{Taken: dayOf(0)}
-		k.askVotes(t.Context(), new(Backup))
-		check(t, k.date(b, new(Backup)))
+		k.readRetention(t.Context(), new(Backup))
+		check(t, k.recordRetention(b, new(Backup)))
 		if pauses := b.pause(fact.Origin{Subsystem: catalog.Governor}) != 0; pauses != c.pauses {
 			t.Errorf("%s: %+v", name, b.Retention)
 		}
@@ -58,8 +58,8 @@ func TestARestorePausesWhereTheVotesWereUnknown(t *testing.T) {
 func TestAPolicyPublishedDuringABackupEndsNoPause(t *testing.T) {
 	k, b, o := displays{"a": nil}.taker(t), &Backup{Taken: dayOf(0)}, fact.Origin{Subsystem: catalog.Governor}
 	published := time.Now().UnixMilli()
-	k.askVotes(t.Context(), new(Backup))
-	check(t, k.date(b, new(Backup)))
+	k.readRetention(t.Context(), new(Backup))
+	check(t, k.recordRetention(b, new(Backup)))
 	if !b.pause(o).Pauses(published) {
 		t.Errorf("expiry goes on after the restore of %+v", b.Retention)
 	}
@@ -75,8 +75,8 @@ func TestARestorePausesWhereADisplayWasStillFilling(t *testing.T) {
 	for _, swept := range []bool{false, true} {
 		pieces := []Piece{{Contents: Contents{Compacted: swept}}}
 		k, b := displays{"emptied": nil}.taker(t), &Backup{Taken: dayOf(0), Origins: map[string]Chain{o.String(): {Pieces: pieces}}}
-		k.askVotes(t.Context(), new(Backup))
-		check(t, k.date(b, new(Backup)))
+		k.readRetention(t.Context(), new(Backup))
+		check(t, k.recordRetention(b, new(Backup)))
 		if pauses := b.pause(o) != 0; pauses != swept {
 			t.Errorf("swept: %t, pauses: %t", swept, pauses)
 		}
