@@ -59,15 +59,24 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 		}
 		return p, nil
 	}
+	content, err := s.decrypt(id, rec.versions[p.version].KeyID, sealed)
+	if err != nil {
+		return nil, err
+	}
+	return p, s.decodeInto(p, content)
+}
+
+// decrypt returns the content of the proposal with the given id.
+func (s factSource) decrypt(id, keyID string, sealed []byte) (*displaypb.ProposalContent, error) {
 	var content displaypb.ProposalContent
-	raw, err := s.cfg.Vault.OpenBytes(id, rec.versions[p.version].KeyID, sealed)
+	raw, err := s.cfg.Vault.OpenBytes(id, keyID, sealed)
 	if err == nil {
 		err = content.Decode(raw)
 	}
 	if err != nil {
 		return nil, problem.Wrap(err, problem.Internal, "this process cannot open the proposal "+id, "try again at another process; if it stays, tell operations: the province's secrets differ")
 	}
-	return p, s.decodeInto(p, &content)
+	return &content, nil
 }
 
 // store commits a proposal. Its rows are encrypted, because even a withdrawn proposal stays in the log.
@@ -153,7 +162,8 @@ func (r *result) answer() *displaypb.ProposalAnswer {
 // outcomes returns the outcome of each row of an approved proposal, or nil if the proposal is not
 // approved or was undone. A list counts as one row.
 func (p *proposal) outcomes(cfg *Config) []web.Outcome {
-	if p.state != approved && p.state != contested || p.undone {
+	wasApproved := p.state == approved || p.state == contested
+	if !wasApproved || p.undone {
 		return nil
 	}
 	all := slices.Repeat([]web.Outcome{{Status: machine.Accepted}}, max(len(p.rows), 1))
@@ -222,17 +232,19 @@ func (s *Service) WaitingFor(ctx context.Context, role access.Role, includeCommi
 // instead.
 func EachApproved(ctx context.Context, s *Service, v machine.View, after int64, fn func(f displaypb.Body, at int64)) error {
 	for _, id := range stored.ProposalsSince(v, after-lifetime) {
-		if rec := recordOf(v, id); rec.made() != nil && rec.approval != nil && rec.approval.At > after {
-			p, err := factSource{s}.find(ctx, view{View: v}, id)
-			if err != nil {
-				return err
-			}
-			if len(p.facts) == 0 {
-				fn(rec.made(), rec.approval.At)
-			}
-			for _, f := range p.facts {
-				fn(f, rec.approval.At)
-			}
+		rec := recordOf(v, id)
+		if rec.made() == nil || rec.approval == nil || rec.approval.At <= after {
+			continue
+		}
+		p, err := factSource{s}.find(ctx, view{View: v}, id)
+		if err != nil {
+			return err
+		}
+		if len(p.facts) == 0 {
+			fn(rec.made(), rec.approval.At)
+		}
+		for _, f := range p.facts {
+			fn(f, rec.approval.At)
 		}
 	}
 	return nil

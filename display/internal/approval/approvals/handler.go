@@ -50,13 +50,13 @@ func (in *decisionInput) check() error {
 func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	var in decisionInput
 	o, err := web.WriteOptions(r)
-	if err == nil {
-		err = web.ReadJSON(r, &in)
-	}
-	if err == nil {
-		err = in.check()
-	}
 	if err != nil {
+		return err
+	}
+	if err := web.ReadJSON(r, &in); err != nil {
+		return err
+	}
+	if err := in.check(); err != nil {
 		return err
 	}
 	p, err := s.lookUp(r.Context(), in.Proposal)
@@ -68,36 +68,24 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	if o.HasKey {
 		d.key = o.Key
 	}
+	var res result
 	switch {
 	case p == nil:
 		return notWaiting(p)
 	case d.repeats(p) && !d.approve:
-		res, err := s.replayWithdrawal(r.Context(), o, p)
-		if err != nil {
-			return err
-		}
-		return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
+		res, err = s.replayWithdrawal(r.Context(), o, p)
 	case d.repeats(p):
-		res := s.replay(r.Context(), o, p)
-		return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
+		res = s.replay(r.Context(), o, p)
 	case p.state != waiting && !d.resumes(p):
 		return notWaiting(p)
-	case !in.Withdraw || !samePerson(d.by, p.by): // whoever proposed may withdraw
-		if err := s.authorize(r.Context(), visit, p, d.by); err != nil {
-			return err
+	default:
+		withdrawsOwn := in.Withdraw && samePerson(d.by, p.by)
+		if !withdrawsOwn {
+			if err := s.authorize(r.Context(), visit, p, d.by); err != nil {
+				return err
+			}
 		}
-	}
-	if d.approve && p.state == waiting {
-		p.announce(r.Context(), visit, &s.Acts)
-		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, p.premises(visit)), s.checkLeads(r.Context(), p)); err != nil {
-			return err
-		}
-	}
-	res, err := p.source.decide(r.Context(), o, p, d)
-	if res.decided {
-		s.Acts.Record(r.Context(), visit, d.auditText(p), p.facts, p.list)
-	} else if problem.Is(err, problem.Unknown) {
-		s.Acts.Record(r.Context(), visit, d.auditText(p)+outcomeUnknown, p.facts, p.list)
+		res, err = s.commitDecision(r.Context(), o, p, d)
 	}
 	if err != nil {
 		return err
@@ -105,10 +93,28 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
 }
 
+// commitDecision commits and audits an authorized decision. It refuses to approve an outdated proposal.
+func (s *Service) commitDecision(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
+	if d.approve && p.state == waiting {
+		p.announce(ctx, d.visit, &s.Acts)
+		if err := cmp.Or(s.cfg.Recheck(ctx, p.facts, p.premises(d.visit)), s.checkLeads(ctx, p)); err != nil {
+			return result{}, err
+		}
+	}
+	res, err := p.source.decide(ctx, o, p, d)
+	if res.decided {
+		s.Acts.Record(ctx, d.visit, d.auditText(p), p.facts, p.list)
+	} else if problem.Is(err, problem.Unknown) {
+		s.Acts.Record(ctx, d.visit, d.auditText(p)+outcomeUnknown, p.facts, p.list)
+	}
+	return res, err
+}
+
 // repeats reports whether d is a retry, with the same idempotency key, of the decision that ended p.
 // Lists and legacy proposals store no key, so for them any key matches.
 func (d *decision) repeats(p *proposal) bool {
-	if d.key == (displaypb.ID{}) || p.key != (displaypb.ID{}) && p.key != d.key {
+	otherKey := p.key != displaypb.ID{} && p.key != d.key
+	if d.key == (displaypb.ID{}) || otherKey {
 		return false
 	}
 	if d.approve {

@@ -35,14 +35,16 @@ func (s *Service) openLists(v view) []rules.List {
 	if changes != o.changes {
 		o.changes, o.since, o.settled = changes, now, false
 	}
-	if !o.settled {
-		o.lists, o.settled = nil, now-o.since >= settleTime
-		oldest, recent := s.now()-lifetime, s.now()-max(lifetime, ConflictsLast)
-		for _, l := range s.cfg.Heads.Select(v, func(h listindex.Head) bool { return h.Last >= recent }) {
-			waits := isUndecided(&l) && l.Opened.At > oldest
-			if waits || l.Overruled != nil {
-				o.lists = append(o.lists, l)
-			}
+	if o.settled {
+		return o.lists
+	}
+	o.lists = nil
+	o.settled = now-o.since >= settleTime
+	oldest, recent := s.now()-lifetime, s.now()-max(lifetime, ConflictsLast)
+	for _, l := range s.cfg.Heads.Select(v, func(h listindex.Head) bool { return h.Last >= recent }) {
+		waits := isUndecided(&l) && l.Opened.At > oldest
+		if waits || l.Overruled != nil {
+			o.lists = append(o.lists, l)
 		}
 	}
 	return o.lists
@@ -113,13 +115,14 @@ func (s listSource) find(ctx context.Context, v view, id string) (_ *proposal, e
 	if l.Opened == nil {
 		return nil, nil
 	}
-	if seen.Digest == 0 && l.Approved == nil && l.Withdrawn == nil {
+	if seen.Digest == 0 && isUndecided(&l) {
 		if shown, _, err = s.cfg.Lists.Census(ctx, list); err != nil {
 			return nil, err
 		}
 	}
 	p := listProposal(&l, shown)
-	if p.seen = seen; Lapsed(&l, s.now()) {
+	p.seen = seen
+	if Lapsed(&l, s.now()) {
 		p.state = expired
 	}
 	return p, nil
@@ -142,7 +145,8 @@ func listProposal(l *rules.List, seen Seen) *proposal {
 	case l.Overruled != nil:
 		p.state, p.approvedBy, p.withdrawnBy = contested, l.Approved.Approver, l.Overruled.Operator
 	case l.Approved != nil:
-		p.state, p.approvedBy, p.decidedAt, p.count = approved, l.Approved.Approver, l.Approved.At, cmp.Or(seen.People, int(l.Approved.Rows))
+		p.state, p.approvedBy, p.decidedAt = approved, l.Approved.Approver, l.Approved.At
+		p.count = cmp.Or(seen.People, int(l.Approved.Rows))
 	}
 	return p
 }

@@ -1,6 +1,7 @@
 package approvals
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/base32"
 	"net/http"
@@ -159,22 +160,11 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		if content.Effect, err = s.cfg.Preview.Effect(ctx, p.facts); err != nil {
 			return out, err
 		}
+		out.receipt, err = s.storeAndAudit(ctx, visit, id, content, &p)
 	} else if why := existing.outdated(ctx, visit, s.cfg.Recheck); why != nil {
 		return out, problem.New(why.Code, why.Message, "withdraw "+id+", which this request repeats, and send it again").With("proposal", id)
 	}
-	made := displaypb.ProposalMade{Proposal: id, By: access.Proven + visit.Caller.Principal, Office: visit.Home(), At: s.now()}
-	switch {
-	case existing != nil:
-	case s.usesFacts():
-		out.receipt, err = factSource{s}.store(ctx, made, content)
-	default:
-		err = gossipSource{s}.store(ctx, made, content)
-	}
-	if existing == nil && err == nil {
-		s.Acts.Record(ctx, visit, "proposed "+id, p.facts, p.list)
-	} else if problem.Is(err, problem.Unknown) {
-		s.Acts.Record(ctx, visit, "proposed "+id+outcomeUnknown, p.facts, p.list)
-	}
+
 	taken := web.Outcome{Status: machine.Duplicate} // a repeat of what was approved
 	if existing == nil || existing.state == waiting {
 		out.ID = id
@@ -187,6 +177,22 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 	}
 	s.cfg.Preview.Remark(ctx, intakeRows(rows), outcomes)
 	return out, err
+}
+
+// storeAndAudit stores a new proposal, and records it in the audit log. p is the decoded content.
+func (s *Service) storeAndAudit(ctx context.Context, visit *access.Visit, id string, content *displaypb.ProposalContent, p *proposal) (receipt machine.Receipt, err error) {
+	made := displaypb.ProposalMade{Proposal: id, By: access.Proven + visit.Caller.Principal, Office: visit.Home(), At: s.now()}
+	if s.usesFacts() {
+		receipt, err = factSource{s}.store(ctx, made, content)
+	} else {
+		err = gossipSource{s}.store(ctx, made, content)
+	}
+	if err == nil {
+		s.Acts.Record(ctx, visit, "proposed "+id, p.facts, p.list)
+	} else if problem.Is(err, problem.Unknown) {
+		s.Acts.Record(ctx, visit, "proposed "+id+outcomeUnknown, p.facts, p.list)
+	}
+	return receipt, err
 }
 
 // withDoubt adds a row's warning to the outcome "awaits approval". The approval will not repeat the warning.
@@ -253,8 +259,11 @@ func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRo
 	ctx := r.Context()
 	err = s.read(ctx, func(v view) (err error) {
 		for range maxRepeats {
-			if before, err = s.find(ctx, v, id); err != nil || before == nil || before.covers(web.Visit(r), rows, sent) {
+			if before, err = s.find(ctx, v, id); err != nil {
 				return err
+			}
+			if before == nil || before.covers(web.Visit(r), rows, sent) {
+				return nil
 			}
 			id = hashID([]byte(id))
 		}

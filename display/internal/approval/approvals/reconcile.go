@@ -65,11 +65,19 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 	defer v.Close()
 	now := s.now()
 	for id, at := range maps.Collect(indexDue.since(v, now-rules.MaxPeriod.Milliseconds())) { // retention may have deleted part of an older proposal
-		if age := now - at; age >= otherGrace || age >= ownGrace && recordOf(v, id).mayApply(s.cfg.Carrier) {
+		if s.isGraceOver(v, id, now-at) {
 			steps = append(steps, step{id, func(ctx context.Context) error { return s.complete(ctx, id) }})
 		}
 	}
 	return append(steps, gossipSource{s}.planCarryOver(v, now)...), nil
+}
+
+// isGraceOver reports whether this process may commit the rows of a proposal that was approved age milliseconds ago.
+func (s *Service) isGraceOver(r machine.Reader, id string, age int64) bool {
+	if age >= otherGrace {
+		return true
+	}
+	return age >= ownGrace && recordOf(r, id).mayApply(s.cfg.Carrier)
 }
 
 // mayApply reports whether the carrier may apply the proposal before otherGrace has passed. It may if it

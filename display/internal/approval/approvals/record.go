@@ -256,9 +256,9 @@ func judgeDecided(c *kinds.Command, f *displaypb.ProposalDecided) (machine.Statu
 
 func judgeApplied(c *kinds.Command, f *displaypb.ProposalApplied) (machine.Status, string) {
 	switch rec := recordOf(c, f.Proposal); {
-	case rec.approval == nil || f.Contested && !rec.contested():
+	case rec.approval == nil, f.Contested && !rec.contested():
 		return machine.Rejected, codeUnknown
-	case rec.restored || rec.applied != nil && !f.Contested:
+	case rec.restored, rec.applied != nil && !f.Contested:
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""

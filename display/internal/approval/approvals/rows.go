@@ -64,7 +64,9 @@ func (s *Service) decodeInto(p *proposal, content *displaypb.ProposalContent) er
 		if w, ok := f.(*displaypb.ListWithdrawn); ok {
 			p.list = w.List
 		}
-		p.undone = p.undone || p.state == contested && len(k.Restore(f)) > 0
+		if p.state == contested && !p.undone {
+			p.undone = len(k.Restore(f)) > 0
+		}
 		p.facts = append(p.facts, f)
 	}
 	return nil
@@ -78,11 +80,6 @@ func keyed(o web.Options, key, body string) web.Options {
 }
 
 // commitRows adds the approver's name to the proposed rows, and commits them.
-//
-// A row that was valid when proposed may be rejected now. If the rows form one decision (see
-// belongTogether), the others must then be rejected too. So commitRows first validates all such rows in a
-// dry run. It then commits the first row alone, because a concurrent request may still invalidate that
-// row, and commits the others only if the first succeeded.
 func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []displaypb.ProposedRow, approver string, at int64) (res result, err error) {
 	rows := make([]intake.Row, len(proposed))
 	for i, row := range proposed {
@@ -94,36 +91,57 @@ func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []disp
 			return res, err
 		}
 	}
-	defer func() {
-		if err == nil {
-			s.cfg.Preview.Remark(ctx, rows, res.outcomes)
-		}
-	}()
-	if !belongTogether(rows) {
+	if belongTogether(rows) {
+		res, err = s.commitTogether(ctx, o, rows)
+	} else {
 		res.receipts, res.outcomes, err = s.commitReviewed(ctx, o, rows)
+	}
+	if err != nil {
 		return res, err
 	}
+	s.cfg.Preview.Remark(ctx, rows, res.outcomes)
+	return res, nil
+}
+
+// commitTogether commits rows that form one decision.
+//
+// A row that was valid when proposed may be rejected now, and the other rows must then be rejected too. So
+// commitTogether first validates all rows in a dry run. It then commits the first row alone, because a
+// concurrent request may still invalidate that row, and commits the others only if the first succeeded.
+func (s *Service) commitTogether(ctx context.Context, o web.Options, rows []intake.Row) (res result, err error) {
 	if res.outcomes, err = s.judgeNow(ctx, rows); err != nil {
 		return res, err
 	}
-	if !slices.ContainsFunc(res.outcomes, rejected) {
-		var first []web.Outcome
-		if res.receipts, first, err = s.commitReviewed(ctx, o, rows[:1]); err != nil {
-			return res, err
-		}
+	if slices.ContainsFunc(res.outcomes, rejected) {
+		s.rejectRemaining(rows, res.outcomes)
+		return res, nil
+	}
+
+	var first []web.Outcome
+	if res.receipts, first, err = s.commitReviewed(ctx, o, rows[:1]); err != nil {
+		return res, err
+	}
+	if rejected(first[0]) {
 		res.outcomes[0] = first[0]
-		if !rejected(first[0]) {
-			o.Key = machine.KeyOf(string(o.Key[:]) + " and the lead") // must equal the key that release 0.2 uses
-			receipts, others, err := s.commitReviewed(ctx, o, rows[1:])
-			return result{receipts: append(res.receipts, receipts...), outcomes: append(first, others...)}, err
-		}
+		s.rejectRemaining(rows, res.outcomes)
+		return res, nil
 	}
+
+	o.Key = machine.KeyOf(string(o.Key[:]) + " and the lead") // must equal the key that release 0.2 uses
+	receipts, others, err := s.commitReviewed(ctx, o, rows[1:])
+	return result{receipts: append(res.receipts, receipts...), outcomes: append(first, others...)}, err
+}
+
+// rejectRemaining marks the valid rows of a failed decision as rejected. Duplicates keep their outcome.
+func (s *Service) rejectRemaining(rows []intake.Row, outcomes []web.Outcome) {
 	for i, row := range rows {
-		if _, k, err := s.decode(row.Command); err == nil && !rejected(res.outcomes[i]) && res.outcomes[i].Status != machine.Duplicate {
-			res.outcomes[i] = web.Outcome{Status: machine.Rejected, Code: cmp.Or(k.Depends, codeOtherRow)}
+		if rejected(outcomes[i]) || outcomes[i].Status == machine.Duplicate {
+			continue
+		}
+		if _, k, err := s.decode(row.Command); err == nil {
+			outcomes[i] = web.Outcome{Status: machine.Rejected, Code: cmp.Or(k.Depends, codeOtherRow)}
 		}
 	}
-	return res, nil
 }
 
 // belongTogether reports whether rows are one decision and not a batch: they are of several kinds,

@@ -86,7 +86,8 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 	totals := preview.Totals{}
 	for i, f := range p.facts {
 		row := s.cfg.Preview.Brief(f)
-		if totals.Add(&row); i < briefRows {
+		totals.Add(&row)
+		if i < briefRows {
 			out.Facts = append(out.Facts, row)
 		}
 	}
@@ -96,14 +97,21 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 		return out, nil
 	}
 	out.ByRevoked = v.RevokedSince(p.by, time.UnixMilli(p.at))
+	var err error
+	out.MayApprove, err = s.mayApprove(ctx, v, p)
+	return out, err
+}
+
+// mayApprove reports whether a waiting proposal belongs in the caller's inbox.
+func (s viewer) mayApprove(ctx context.Context, v *access.Visit, p *proposal) (bool, error) {
 	if !v.Caller.Roles.Has(p.role) || !coversOffices(v, p) || samePerson(p.by, v.Caller.Principal) {
-		return out, nil
+		return false, nil
 	}
-	took, err := listSource(s).tookPart(ctx, p, v.Caller)
-	if out.MayApprove = !took; errors.Is(err, core.ErrFilerUnknown) { // it stays in the inbox, and the approval says why it fails
+	conflicted, err := listSource(s).tookPart(ctx, p, v.Caller)
+	if errors.Is(err, core.ErrFilerUnknown) { // the proposal stays in the inbox, and its approval explains the failure
 		err = nil
 	}
-	return out, err
+	return !conflicted, err
 }
 
 // one is GET /v1/approvals/{proposal}: a proposal in any state, with a page of its full rows.
@@ -193,7 +201,8 @@ func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked
 		if i >= from && i-from < len(rows) {
 			row = &rows[i-from]
 		}
-		if row.Say(cmp.Or(o.Problem, s.refusal(o.Code))); o.Status == machine.Rejected {
+		row.Say(cmp.Or(o.Problem, s.refusal(o.Code)))
+		if o.Status == machine.Rejected {
 			row.Rejected = o.Code
 		} else {
 			row.Remark = o.Code
@@ -210,9 +219,26 @@ func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *sh
 	if err != nil {
 		return err
 	}
-	var people []displaypb.Person
-	tx, totals, withdrawal, last := s.cfg.Lookup(ctx), preview.Totals{}, p.facts != nil, ""
-	needsTotals := after == "" && !withdrawal
+	people, err := s.scanList(ctx, p, revisions, after, out)
+	if err != nil {
+		return err
+	}
+	if after != "" {
+		out.Facts = out.Facts[:0]
+	}
+	rows, err := s.cfg.Preview.List(ctx, p.list, people, revisions, p.facts, p.state == waiting)
+	out.Facts = append(out.Facts, rows...)
+	return err
+}
+
+// scanList returns a page of the people on p's list, and sets out.Next. For the first page of an approval it
+// reads the whole list, to set out.Totals.
+func (s viewer) scanList(ctx context.Context, p *proposal, revisions preview.Revisions, after string, out *shown) (people []displaypb.Person, err error) {
+	isWithdrawal := p.facts != nil
+	needsTotals := after == "" && !isWithdrawal
+	totals := preview.Totals{}
+	var last string // the cursor of the last person in people
+	tx := s.cfg.Lookup(ctx)
 	err = preview.EachPerson(ctx, s.cfg.Lists, tx, preview.ListsOf(p.list, p.facts), after, func(person displaypb.Person, place string) bool {
 		if len(people) < pageRows {
 			people, last = append(people, person), place
@@ -227,14 +253,10 @@ func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *sh
 		return needsTotals || out.Next == ""
 	})
 	if err := errors.Join(err, tx.Close()); err != nil {
-		return err
+		return nil, err
 	}
 	if needsTotals {
 		out.Totals = totals.Sorted()
-	} else if after != "" {
-		out.Facts = out.Facts[:0]
 	}
-	rows, err := s.cfg.Preview.List(ctx, p.list, people, revisions, p.facts, p.state == waiting)
-	out.Facts = append(out.Facts, rows...)
-	return err
+	return people, nil
 }

@@ -75,7 +75,9 @@ func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, statesStart bool) *probl
 	if !event.ByRule(f) {
 		return nil
 	}
-	if until := s.Office.Erased(f.Person); until == 0 || statesStart && f.From > until {
+	erasedUntil := s.Office.Erased(f.Person)
+	startsAfterErasure := statesStart && f.From > erasedUntil
+	if erasedUntil == 0 || startsAfterErasure {
 		return nil
 	}
 	first, err := s.firstShard()
@@ -102,18 +104,34 @@ func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, byPhone, byName identi
 	if err != nil || s.head.Erasures == 0 {
 		return false, err
 	}
-	had := func(who identity.Person, fits func(*rules.Task) bool) bool {
-		own, unread := s.ViewOf(who)
-		err = cmp.Or(err, unread)
-		return unread == nil && slices.ContainsFunc(s.listsOf(v, tableOf(list)), func(l rules.List) bool {
-			return fits(rules.TaskOf(own, l.ID, displaypb.Person(who)))
-		})
-	}
-	relative = had(byPhone, forget.IsErasedLead)
-	if had(byName, forget.IsErasedLead) || relative && !had(byName, func(t *rules.Task) bool { return t.Lead != nil }) {
+	phoneErased, phoneErr := s.hadTask(v, list, byPhone, forget.IsErasedLead)
+	nameErased, nameErr := s.hadTask(v, list, byName, forget.IsErasedLead)
+	err = cmp.Or(phoneErr, nameErr)
+	if nameErased {
 		return false, cmp.Or[error](err, errLeadErased)
 	}
-	return relative, err
+	if !phoneErased {
+		return false, err
+	}
+	knownByName, nameErr := s.hadTask(v, list, byName, func(t *rules.Task) bool { return t.Lead != nil })
+	if !knownByName {
+		return false, cmp.Or[error](err, nameErr, errLeadErased)
+	}
+	return true, err
+}
+
+// hadTask reports whether any list of list's table has a task about the person for which match is true.
+func (s *Snapshot) hadTask(first machine.Reader, list *displaypb.ListOpened, p identity.Person, match func(*rules.Task) bool) (bool, error) {
+	personShard, err := s.ViewOf(p)
+	if err != nil {
+		return false, err
+	}
+	for _, l := range s.listsOf(first, tableOf(list)) {
+		if match(rules.TaskOf(personShard, l.ID, displaypb.Person(p))) {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // firstShard returns a reader of the shard that stores erasures and lists. The first call also
@@ -148,7 +166,8 @@ func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
 	}
 	fits := func(h listindex.Head) bool {
 		other := tableOf(h.ListOpened)
-		return t.isFileOf(h.ListOpened) || other.office == t.office && other.reference == t.reference
+		sameReference := other.office == t.office && other.reference == t.reference
+		return sameReference || t.isFileOf(h.ListOpened)
 	}
 	found, own := s.Office.Lists.WithHanded(first, fits), map[displaypb.ID]bool{}
 	for _, l := range found {

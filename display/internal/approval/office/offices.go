@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
@@ -26,7 +27,8 @@ const provinceDigits = 2
 func (req *Request) Source(source *string) *problem.Problem {
 	office, bad := req.Visit.Office(*source)
 	if *source == "" && office == kinds.Province {
-		if office = req.Office.Division; req.Visit.Caller.Division != "" {
+		office = req.Office.Division
+		if req.Visit.Caller.Division != "" {
 			office = req.Visit.Caller.Division + "0000"
 		}
 	}
@@ -97,15 +99,20 @@ func (req *Request) authorize(rows []Row) error {
 		}
 		row.offices = append(row.offices, req.Offices...)
 		if at := slices.IndexFunc(row.offices, func(o string) bool { return !req.Visit.Covers(o) }); at >= 0 {
-			named := req.Visit.About
-			if row.fact != nil && row.fact.PersonOf() != (displaypb.Person{}) {
-				req.setSubject(&rest.Who{Person: identity.Person(row.fact.PersonOf()).String()})
-			}
-			row.Problem = req.checkCovers(row.offices[at])
-			req.Visit.About = named
+			req.refuseUncovered(row, row.offices[at])
 		}
 	}
 	return cmp.Or(tx.Close(), req.Err())
+}
+
+// refuseUncovered refuses a row whose office is outside the caller's territory. The audit entry names the row's person.
+func (req *Request) refuseUncovered(row *Row, office string) {
+	previous := req.Visit.About
+	if row.fact != nil && row.fact.PersonOf() != (displaypb.Person{}) {
+		req.setSubject(&rest.Who{Person: identity.Person(row.fact.PersonOf()).String()})
+	}
+	row.Problem = req.checkCovers(office)
+	req.Visit.About = previous
 }
 
 // checkCovers refuses a caller whose territory does not cover an office. The error names the office only to officers,
@@ -203,7 +210,8 @@ func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) b
 			counties, err = s.counties(p, nil, offices[0][:provinceDigits], s.LastSwabbed(p))
 		}
 	}
-	if s.Tx.Fail(err); s.SwabsUnknown {
+	s.Tx.Fail(err)
+	if s.SwabsUnknown {
 		s.Tx.Fail(ErrPlaceUnknown)
 	}
 	return len(counties) > 0 && !slices.ContainsFunc(counties, func(c string) bool { return Meets(offices, c) })
@@ -223,18 +231,7 @@ func Meets(offices []string, division string) bool {
 //
 // A county that the province does not have never ends the search. It comes last, so that its prefecture can still act.
 func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province string, swabbed []string) ([]string, error) {
-	var homes, others, unknown []string
-	add := func(to *[]string, divisions ...string) {
-		for _, division := range divisions {
-			switch county := core.County(division); {
-			case !rules.IsDivision(county) || !strings.HasPrefix(county, province):
-			case s.Office.Knows(county):
-				*to = append(*to, county)
-			default:
-				unknown = append(unknown, county)
-			}
-		}
-	}
+	found := countySet{office: s.Office, province: province}
 	since := s.RestrictedSince(p)
 	if s.Err() != nil {
 		return nil, s.Err()
@@ -244,29 +241,57 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 		if err != nil {
 			return nil, err
 		}
-		add(&homes, s.Office.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), since))
-		if add(&homes, swabbed...); len(homes) == 0 {
-			add(&homes, s.foundPositive(document)...)
+		found.add(s.Office.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), since))
+		found.add(swabbed...)
+		if len(found.known) == 0 {
+			found.add(s.foundPositive(document)...)
 		}
-		if len(homes) > 0 {
-			return append(homes, unknown...), nil
+		if len(found.known) == 0 {
+			s.addFallbackCounties(&found, v, document, doc)
 		}
-		for _, h := range s.StateOf(document).Held {
-			if core.InForce(&h, s.At) {
-				add(&others, h.Fact.Source)
-			}
-		}
-		kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(document))
-		storedDoc := &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(document)).Number}
-		if known, _, err := cmp.Or(doc, storedDoc).Normalize(); err == nil && known.Kind == identity.Resident {
-			add(&others, known.Number)
-		}
-		if len(others) > 0 {
-			return append(others, unknown...), nil
+		if len(found.known) > 0 {
+			return append(found.known, found.unknown...), nil
 		}
 		doc = nil // doc describes only the first document
 	}
-	return unknown, nil
+	return found.unknown, nil
+}
+
+// addFallbackCounties adds the offices that restrict a document, and the county in its resident number.
+// If doc is nil, it uses the stored number.
+func (s *Snapshot) addFallbackCounties(found *countySet, v machine.View, document identity.Person, doc *identity.Document) {
+	for _, h := range s.StateOf(document).Held {
+		if core.InForce(&h, s.At) {
+			found.add(h.Fact.Source)
+		}
+	}
+	kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(document))
+	storedDoc := &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(document)).Number}
+	if known, _, err := cmp.Or(doc, storedDoc).Normalize(); err == nil && known.Kind == identity.Resident {
+		found.add(known.Number)
+	}
+}
+
+// countySet collects counties with a province's prefix, separated by whether the province has them.
+type countySet struct {
+	office         *Office
+	province       string
+	known, unknown []string
+}
+
+// add adds the county of each division. It ignores invalid divisions, and those of other provinces.
+func (c *countySet) add(divisions ...string) {
+	for _, division := range divisions {
+		county := core.County(division)
+		if !rules.IsDivision(county) || !strings.HasPrefix(county, c.province) {
+			continue
+		}
+		if c.office.Knows(county) {
+			c.known = append(c.known, county)
+		} else {
+			c.unknown = append(c.unknown, county)
+		}
+	}
 }
 
 // ListedDivision returns the person's home from the first edition that states a home, or "". Each

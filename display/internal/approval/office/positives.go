@@ -66,7 +66,12 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 		if core.IsOutside(tube) {
 			all = matching(document, s.Outside(document), match)
 		}
-		found = append(found, slices.DeleteFunc(all, func(t Finding) bool { return t.Tube != tube || sampledAt != 0 && t.SampledAt != sampledAt })...)
+		for _, t := range all {
+			sameSampling := sampledAt == 0 || t.SampledAt == sampledAt
+			if t.Tube == tube && sameSampling {
+				found = append(found, t)
+			}
+		}
 	}
 	if len(found) == 0 {
 		return nil, err
@@ -97,14 +102,20 @@ func (s *Snapshot) Swabbed(p identity.Person, tests ...Finding) (divisions []str
 		own := slices.DeleteFunc(slices.Clone(swabs), func(swab pb.Swab) bool {
 			return swab.Tube != t.Tube || !slices.Contains(documents, identity.Person(swab.Person))
 		})
-		apart := func(swab pb.Swab) int64 { return max(swab.SampledAt-t.SampledAt, t.SampledAt-swab.SampledAt) } // a time may be corrected
 		for _, swab := range own {
-			if t.SampledAt == 0 || !slices.ContainsFunc(own, func(other pb.Swab) bool { return apart(other) < apart(swab) }) {
+			if t.SampledAt == 0 || isNearest(swab, own, t.SampledAt) {
 				divisions = append(divisions, swab.Division)
 			}
 		}
 	}
 	return divisions
+}
+
+// isNearest reports whether no swab in all was taken closer to the given time than swab. An exact match would
+// miss a swab whose time was corrected.
+func isNearest(swab pb.Swab, all []pb.Swab, at int64) bool {
+	distance := func(s pb.Swab) int64 { return max(s.SampledAt-at, at-s.SampledAt) }
+	return !slices.ContainsFunc(all, func(other pb.Swab) bool { return distance(other) < distance(swab) })
 }
 
 // foundPositive returns the divisions in which a document's positive tests were swabbed.

@@ -195,20 +195,11 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 		}
 	}
 	for _, person := range people {
-		for _, f := range revisions[person] {
-			s.revised = append(s.revised, displaypb.FactID(displaypb.Append(nil, f)))
-			if err := s.fold([]displaypb.Body{f}); err != nil {
-				return nil, err
-			}
+		if err := s.revise(revisions[person]); err != nil {
+			return nil, err
 		}
 		for _, f := range Listed(s.tx, lists[max(0, firstWith(s.tx, lists, person))], person, revisions) {
-			row := p.Brief(f)
-			if withdrawal {
-				row = Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{decisions.SummarizeRestriction(p.shortened(f))}}
-			} else {
-				row.Lifts, row.ReplacesOther = s.replaced(f, waits)
-			}
-			rows = append(rows, row)
+			rows = append(rows, s.listRow(f, withdrawal, waits))
 		}
 		if waits && (withdrawal || len(revisions[person]) > 0) {
 			rows = append(rows, s.changed(person)...)
@@ -216,6 +207,28 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 	}
 	s.addNamesAndColours(ctx, rows, waits)
 	return rows, nil
+}
+
+// revise applies revisions that the approval of a list would commit.
+func (s *scenario) revise(revisions []*displaypb.RowsRevised) error {
+	for _, f := range revisions {
+		s.revised = append(s.revised, displaypb.FactID(displaypb.Append(nil, f)))
+		if err := s.fold([]displaypb.Body{f}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// listRow returns the row for a restriction on a list that is being approved or withdrawn.
+func (s *scenario) listRow(f *displaypb.Restricted, withdrawal, waits bool) Row {
+	row := s.Brief(f)
+	if withdrawal {
+		lifted := decisions.SummarizeRestriction(s.shortened(f))
+		return Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{lifted}}
+	}
+	row.Lifts, row.ReplacesOther = s.replaced(f, waits)
+	return row
 }
 
 // Listed returns a list's restrictions for a person with the revisions applied, whether or not they are in force.
@@ -250,17 +263,27 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 			}
 		}
 	}
-	own := p.Codes.Interests(tx, c)
-	listed := func(person identity.Person) bool {
-		return firstWith(tx, ListsOf(list, facts), displaypb.Person(person)) >= 0
+	if own := p.Codes.Interests(tx, c); !concerns && len(own) > 0 {
+		concerns = p.isAboutAny(tx, own, facts, list)
 	}
-	named := func(f displaypb.Body) bool {
-		return slices.ContainsFunc(p.Brief(f).People(), func(person identity.Person) bool { return slices.Contains(own, person) })
+	return concerns, err
+}
+
+// isAboutAny reports whether the list or the facts name any of the people.
+func (p *Previewer) isAboutAny(tx *core.Tx, people []identity.Person, facts []displaypb.Body, list displaypb.ID) bool {
+	for _, person := range people {
+		if firstWith(tx, ListsOf(list, facts), displaypb.Person(person)) >= 0 {
+			return true
+		}
 	}
-	if concerns || len(own) == 0 {
-		return concerns, err
+	for _, f := range facts {
+		for _, person := range p.Brief(f).People() {
+			if slices.Contains(people, person) {
+				return true
+			}
+		}
 	}
-	return slices.ContainsFunc(own, listed) || slices.ContainsFunc(facts, named), err
+	return false
 }
 
 // scenario is the state as it would be after an approval.
@@ -386,11 +409,15 @@ func (s *scenario) ends(h *rules.Held) bool {
 // released returns the restrictions that a release names. For a waiting release it adds the restrictions that would end
 // with them, including those of linked documents that have no release of their own.
 func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Summary) {
+	isReleased := func(h *rules.Held) bool {
+		named := slices.ContainsFunc(f.Restrictions, h.Is)
+		return named || (waits && s.ends(h))
+	}
 	for i, p := range s.tx.Documents(identity.Person(f.Person)) {
-		if i == 0 || waits && !s.freed[displaypb.Person(p)] {
-			lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
-				return slices.ContainsFunc(f.Restrictions, h.Is) || waits && s.ends(h)
-			})...)
+		sameDocument := i == 0
+		releasedByLink := waits && !s.freed[displaypb.Person(p)]
+		if sameDocument || releasedByLink {
+			lifts = append(lifts, s.lifted(displaypb.Person(p), isReleased)...)
 		}
 	}
 	return lifts

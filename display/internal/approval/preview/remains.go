@@ -71,18 +71,7 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		if err != nil || outcomes[i].Status != machine.Accepted {
 			continue
 		}
-		unremarked := outcomes[i].Code == "" && outcomes[i].Problem == nil
-		if r, ok := f.(*displaypb.Restricted); ok && p.Codes.RuleSets.EndBy(r, now) <= now && unremarked {
-			outcomes[i].Code, outcomes[i].Problem = rest.CodeOutsidePeriod, errEnded
-		}
-		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
-			remarkJoined(&outcomes[i])
-		}
-		if outcomes[i].Problem == nil {
-			if said := p.Receipt(ctx, f); said != nil {
-				outcomes[i].Code, outcomes[i].Problem = string(said.Code), said
-			}
-		}
+		p.remarkFact(ctx, &outcomes[i], f, now)
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
 			people = append(people, identity.Person(f.PersonOf()))
@@ -102,14 +91,38 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 			if out.Code == "" {
 				out.Code = rest.CodeColourUnknown
 			}
-		case v.Level == colour.Green:
-		case out.Problem != nil:
-			out.Problem = out.Problem.With("level_after", v.Level.String())
-			out.Problem.Message += " (it does not free the person: after it " + describe(v) + ")"
-		case out.Code == "":
-			out.Code = rest.CodeStillRestricted
-			out.Problem = problem.New(rest.CodeStillRestricted, "it is in force, and the person is not free: "+describe(v), rest.Explain(out.Code).Fix)
+		case v.Level != colour.Green:
+			remarkStillRestricted(out, v)
 		}
+	}
+}
+
+// remarkFact adds the warnings that depend only on the row's own fact.
+func (p *Previewer) remarkFact(ctx context.Context, out *web.Outcome, f displaypb.Body, now int64) {
+	unremarked := out.Code == "" && out.Problem == nil
+	if r, ok := f.(*displaypb.Restricted); ok && p.Codes.RuleSets.EndBy(r, now) <= now && unremarked {
+		out.Code, out.Problem = rest.CodeOutsidePeriod, errEnded
+	}
+	if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
+		remarkJoined(out)
+	}
+	if out.Problem != nil {
+		return
+	}
+	if notice := p.Receipt(ctx, f); notice != nil {
+		out.Code, out.Problem = string(notice.Code), notice
+	}
+}
+
+// remarkStillRestricted warns that a row does not free its person, whose verdict afterwards is v.
+func remarkStillRestricted(out *web.Outcome, v *colour.Verdict) {
+	switch {
+	case out.Problem != nil:
+		out.Problem = out.Problem.With("level_after", v.Level.String())
+		out.Problem.Message += " (it does not free the person: after it " + describe(v) + ")"
+	case out.Code == "":
+		out.Code = rest.CodeStillRestricted
+		out.Problem = problem.New(rest.CodeStillRestricted, "it is in force, and the person is not free: "+describe(v), rest.Explain(out.Code).Fix)
 	}
 }
 
