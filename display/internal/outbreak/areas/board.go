@@ -88,7 +88,8 @@ const checkEvery = 1000 // milliseconds
 // Requests for health codes use it.
 func (b *Board) recent(now int64) *Reading {
 	checked, changes := b.checked.Load(), b.core.Changes.Shared.Load()
-	if (changes != b.changes.Load() || max(now-checked, checked-now) >= checkEvery) && b.mu.TryLock() {
+	due := changes != b.changes.Load() || max(now-checked, checked-now) >= checkEvery
+	if due && b.mu.TryLock() {
 		defer b.mu.Unlock()
 		b.checked.Store(now)
 		b.changes.Store(changes)
@@ -179,31 +180,34 @@ func townshipOf(division string) string {
 // citiesOf counts the areas of each city. The national list repeats the province's own areas, so a city that is
 // in both inputs gets the greater counts, not their sum.
 func citiesOf(national, own []displaypb.EditionPlace) []City {
-	all := map[string]City{}
-	for _, places := range [][]displaypb.EditionPlace{national, own} {
-		sums := map[string]City{}
-		for _, p := range places {
-			key := p.Province + p.City
-			c := sums[key]
-			c.Province, c.Name = p.Province, p.City
-			if len(p.Division) >= cityDigits {
-				c.Division = p.Division[:cityDigits] + "00"
-			}
-			if p.Grade == high {
-				c.High += p.Count
-			} else {
-				c.Medium += p.Count
-			}
-			sums[key] = c
-		}
-		for key, c := range sums {
-			total := max(c.High+c.Medium, all[key].High+all[key].Medium)
-			c.High = max(c.High, all[key].High)
-			c.Medium = total - c.High
-			all[key] = c
-		}
+	all := countByCity(national)
+	for key, c := range countByCity(own) {
+		total := max(c.High+c.Medium, all[key].High+all[key].Medium)
+		c.High = max(c.High, all[key].High)
+		c.Medium = total - c.High
+		all[key] = c
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b City) int { return cmp.Or(cmp.Compare(a.Province, b.Province), cmp.Compare(a.Name, b.Name)) })
+}
+
+// countByCity sums the areas of each grade, keyed by province and city.
+func countByCity(places []displaypb.EditionPlace) map[string]City {
+	sums := map[string]City{}
+	for _, p := range places {
+		key := p.Province + p.City
+		c := sums[key]
+		c.Province, c.Name = p.Province, p.City
+		if len(p.Division) >= cityDigits {
+			c.Division = p.Division[:cityDigits] + "00"
+		}
+		if p.Grade == high {
+			c.High += p.Count
+		} else {
+			c.Medium += p.Count
+		}
+		sums[key] = c
+	}
+	return sums
 }
 
 // Has reports whether a county or township of the province has an area in force that names it.

@@ -165,7 +165,11 @@ func (h handler) publish(req *office.Request, in *editionInput) error {
 			Province: p.Province, City: oneLine(p.City), County: oneLine(p.County), Grade: p.Grade, Count: p.Count, Division: p.Division, Words: strings.Join(p.Words, "\n"),
 		})
 	}
-	if err := h.ReadNewest(req.Context, shard, func(v machine.View) { current, _ := editionOf(v); f.Before = areasIn(current) }); err != nil {
+	err := h.ReadNewest(req.Context, shard, func(v machine.View) {
+		current, _ := editionOf(v)
+		f.Before = areasIn(current)
+	})
+	if err != nil {
 		return err
 	}
 	return h.submitOne(req, h.RowIn(shard, f))

@@ -62,7 +62,8 @@ func (h handler) answer(w http.ResponseWriter, r *http.Request, body func(*Readi
 		return err
 	}
 	set := h.RuleSets.Active(now)
-	head := Head{s.Edition, !set.Fresh(now, min(basis.AsOf, cmp.Or(basis.OthersAsOf, now))), set.AreaRefresh.Filled().Township}
+	asOf := min(basis.AsOf, cmp.Or(basis.OthersAsOf, now))
+	head := Head{Edition: s.Edition, Stale: !set.Fresh(now, asOf), Refresh: set.AreaRefresh.Filled().Township}
 	tag := `"` + displaypb.IDOf(fmt.Append(nil, s.digest, s.until, head.Stale, head.Refresh, r.URL.RequestURI())).String() + `"`
 	w.Header().Set("Etag", tag)
 	w.Header().Set("Cache-Control", "no-cache")
@@ -109,28 +110,46 @@ func (h handler) showAreas(w http.ResponseWriter, r *http.Request) error {
 	}
 	return h.answer(w, r, func(s *Reading, head Head) any {
 		out := page{Head: head}
-		for _, p := range s.Places {
-			if first && division+p.Division != "" && colour.Meet(cmp.Or(p.Division, p.Province), division) {
-				out.National = append(out.National, p)
-			}
+		if first {
+			out.National = s.nationalIn(division)
 		}
-		for _, a := range s.areas {
-			if synthetic.Hidden(a.Division, division) {
-				continue
-			}
-			onEarlierPage := bytes.Compare(a.id[:], after[:]) <= 0
-			if onEarlierPage || !colour.Meet(a.Division, division) {
-				continue
-			}
-			if !ended && a.isOver(s.from) {
-				continue
-			}
-			if len(out.Areas) == pageAreas {
-				out.Next = out.Areas[pageAreas-1].Area
-				break
-			}
-			out.Areas = append(out.Areas, a.shownAt(s.from))
-		}
+		out.Areas, out.Next = s.areasPage(division, after, ended)
 		return out
 	})
+}
+
+// nationalIn returns the places of the national list that overlap a division. If division is "", it omits the
+// places whose own division is unknown.
+func (s *Reading) nationalIn(division string) (places []Place) {
+	for _, p := range s.Places {
+		if division == "" && p.Division == "" {
+			continue
+		}
+		if colour.Meet(cmp.Or(p.Division, p.Province), division) {
+			places = append(places, p)
+		}
+	}
+	return places
+}
+
+// areasPage returns a page of the areas that overlap a division, and the cursor for the next page.
+// It includes the areas that are over only if ended is set.
+func (s *Reading) areasPage(division string, after displaypb.ID, ended bool) (areas []shown, next string) {
+	for _, a := range s.areas {
+		if synthetic.Hidden(a.Division, division) {
+			continue
+		}
+		onEarlierPage := bytes.Compare(a.id[:], after[:]) <= 0
+		if onEarlierPage || !colour.Meet(a.Division, division) {
+			continue
+		}
+		if !ended && a.isOver(s.from) {
+			continue
+		}
+		if len(areas) == pageAreas {
+			return areas, areas[pageAreas-1].Area
+		}
+		areas = append(areas, a.shownAt(s.from))
+	}
+	return areas, ""
 }

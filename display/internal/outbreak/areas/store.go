@@ -37,7 +37,9 @@ func stamp(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(a
 // and description). A repeated declaration therefore gets the same id, and a scan by id can skip old areas.
 func idOf(f *displaypb.AreaDeclared) displaypb.ID {
 	county := divisions.Code(f.Division).County()
-	id := displaypb.IDOf([]byte(county + strings.TrimRight(f.Division[len(county):], "0") + " " + strings.Join(strings.Fields(width.Fold.String(f.Words)), "")))
+	division := county + strings.TrimRight(f.Division[len(county):], "0")
+	description := strings.Join(strings.Fields(width.Fold.String(f.Words)), "")
+	id := displaypb.IDOf([]byte(division + " " + description))
 	copy(id[:], stamp(f.From))
 	return id
 }
@@ -97,8 +99,11 @@ func (a *area) settle() {
 	for _, d := range a.decisions {
 		if d.follows >= a.revision {
 			a.revision, a.grade, a.until = d.follows, d.grade, d.until
-		} else if a.until = max(a.until, d.until); d.grade == high {
-			a.grade = high
+		} else {
+			a.until = max(a.until, d.until)
+			if d.grade == high {
+				a.grade = high
+			}
 		}
 		a.revision++
 	}
@@ -128,8 +133,8 @@ func scan(r machine.Reader, start, end []byte) (all []*area) {
 			if a.AreaDeclared == nil {
 				a.AreaDeclared = f
 				all = append(all, a)
-			} else if a.Shape = cmp.Or(a.Shape, f.Shape); access.Above(f.Source, a.Source) {
-				a.Source = f.Source
+			} else {
+				a.mergeDeclaration(f)
 			}
 			a.decisions = append(a.decisions, decision{0, f.Grade, f.Until})
 		case *displaypb.AreaRegraded:
@@ -143,6 +148,14 @@ func scan(r machine.Reader, start, end []byte) (all []*area) {
 		a.settle()
 	}
 	return all
+}
+
+// mergeDeclaration merges a second declaration of the area. The first shape and the higher office win.
+func (a *area) mergeDeclaration(f *displaypb.AreaDeclared) {
+	a.Shape = cmp.Or(a.Shape, f.Shape)
+	if access.Above(f.Source, a.Source) {
+		a.Source = f.Source
+	}
 }
 
 // find returns the area with the given id, or nil.
@@ -179,6 +192,8 @@ func overlaps(r machine.Reader, id displaypb.ID, from, until int64) bool {
 // lifting, or it begins before an area that was lifted while in force.
 func revives(r machine.Reader, f *displaypb.AreaDeclared) bool {
 	return slices.ContainsFunc(othersAtPlace(r, idOf(f), f.From, f.Until), func(a *area) bool {
-		return f.At < a.lifted || f.From < a.From && a.From <= a.lifted
+		proposedBeforeLifting := f.At < a.lifted
+		beginsBeforeLiftedArea := f.From < a.From && a.From <= a.lifted
+		return proposedBeforeLifting || beginsBeforeLiftedArea
 	})
 }

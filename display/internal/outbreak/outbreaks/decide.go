@@ -138,36 +138,52 @@ func (h handler) decide(act string) func(*office.Request, *decision) error {
 			Reason: identity.MaskText(strings.Join(strings.Fields(in.Reason), " ")), Operator: in.Operator, Approver: in.Approver, At: req.At,
 		}
 		f.Source = cmp.Or(in.Source, f.Division)
-		switch {
-		case !rules.IsDivision(f.Division) || h.Division != "" && f.Division[:2] != h.Division[:2]:
-			return h.Explain(codeTerritory)
-		case act == ended && f.Until != 0:
-			return rest.Invalid("an outbreak ends when that is approved, and at no stated time", "leave until out")
-		case h.IsUnknown(shard):
-			return errCatchingUp
-		}
-		if bad := req.Visit.Over(f.Division); bad != nil {
-			return bad
-		}
-		if bad := req.Recipient(f.Division); bad != nil && act == declared {
-			return bad
-		}
-		var last *Outbreak
-		var touched bool
-		err := h.ReadNewest(req.Context, shard, func(v machine.View) {
-			touched = Touches(v, f.Disease, f.Division, req.At)
-			last, f.Follows = lastOf(v, f.Disease, f.Division)
-		})
-		if err != nil {
+		if err := h.checkRequest(req, f); err != nil {
 			return err
 		}
-		if act != declared && last != nil {
-			f.DeclaredAt = last.declaredAt()
-		}
-		alreadyEnded := last != nil && last.Ended
-		if act == ended && alreadyEnded && touched { // "duplicate" would suggest that no outbreak covers the division
-			return errOtherDivision
+		if err := h.followEarlier(req, f); err != nil {
+			return err
 		}
 		return h.submit(req, f)
 	}
+}
+
+// checkRequest checks a decision's division and end, and the caller's authority over the division.
+func (h handler) checkRequest(req *office.Request, f *displaypb.OutbreakDecided) error {
+	switch {
+	case !rules.IsDivision(f.Division), h.Division != "" && f.Division[:2] != h.Division[:2]:
+		return h.Explain(codeTerritory)
+	case f.Act == ended && f.Until != 0:
+		return rest.Invalid("an outbreak ends when that is approved, and at no stated time", "leave until out")
+	case h.IsUnknown(shard):
+		return errCatchingUp
+	}
+	if bad := req.Visit.Over(f.Division); bad != nil {
+		return bad
+	}
+	if bad := req.Recipient(f.Division); bad != nil && f.Act == declared {
+		return bad
+	}
+	return nil
+}
+
+// followEarlier sets f.Follows and f.DeclaredAt from the stored decisions about f's disease and division.
+func (h handler) followEarlier(req *office.Request, f *displaypb.OutbreakDecided) error {
+	var last *Outbreak
+	var touched bool
+	err := h.ReadNewest(req.Context, shard, func(v machine.View) {
+		touched = Touches(v, f.Disease, f.Division, req.At)
+		last, f.Follows = lastOf(v, f.Disease, f.Division)
+	})
+	if err != nil {
+		return err
+	}
+	if f.Act != declared && last != nil {
+		f.DeclaredAt = last.declaredAt()
+	}
+	alreadyEnded := last != nil && last.Ended
+	if f.Act == ended && alreadyEnded && touched { // "duplicate" would suggest that no outbreak covers the division
+		return errOtherDivision
+	}
+	return nil
 }

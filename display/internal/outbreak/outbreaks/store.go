@@ -93,7 +93,9 @@ type Disease struct {
 type Diseases []*Disease
 
 func readDiseases(r machine.Reader) (all Diseases) {
-	for _, editions := range runs(factsUnder[*displaypb.DiseasePublished](r, editionsPrefix), func(f *displaypb.DiseasePublished) string { return f.Disease }) {
+	facts := factsUnder[*displaypb.DiseasePublished](r, editionsPrefix)
+	byDisease := func(f *displaypb.DiseasePublished) string { return f.Disease }
+	for _, editions := range runs(facts, byDisease) {
 		slices.SortStableFunc(editions, func(a, b *displaypb.DiseasePublished) int {
 			return cmp.Or(cmp.Compare(a.Edition, b.Edition), cmp.Compare(a.At, b.At))
 		})
@@ -296,7 +298,9 @@ func readOutbreaks(r machine.Reader) (all []*Outbreak) {
 	if len(factsUnder[*displaypb.OutbreakDecided](r, decisionPrefix(disease.Covid, ""))) == 0 {
 		all = settle(disease.Covid, "", nil)
 	}
-	for _, facts := range runs(factsUnder[*displaypb.OutbreakDecided](r, decisionsPrefix), func(f *displaypb.OutbreakDecided) string { return f.Disease + " " + placeOf(f.Division) }) {
+	decisions := factsUnder[*displaypb.OutbreakDecided](r, decisionsPrefix)
+	byDiseaseAndPlace := func(f *displaypb.OutbreakDecided) string { return f.Disease + " " + placeOf(f.Division) }
+	for _, facts := range runs(decisions, byDiseaseAndPlace) {
 		all = append(all, settle(facts[0].Disease, facts[0].Division, facts)...)
 	}
 	return all

@@ -86,18 +86,7 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; GET /v1/rule-sets shows one that is in force")
 	}
 	rs.TakesBackFrom, rs.Digest = takesBackFrom, displaypb.IDOf(document)
-	if err := rs.Names(); err != nil {
-		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; /openapi.yaml lists the causes")
-	}
-	if later := h.RuleSets.Overtaking(rs, req.At); later != nil && req.Visit.Enforced() {
-		return problem.New(rules.CodeDocument, "the rule set would never be in force: "+later.Ref()+" holds instead, from "+rest.FormatTime(later.Begins())+" on",
-			"give it a later effective_from, such as now")
-	}
-	if old := h.RuleSets.Undone(rs); old != nil && req.Visit.Enforced() {
-		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or reverts",
-			"give it a later effective_from; if "+old.Ref()+" is a mistake, revert it first")
-	}
-	if err := h.checkRetention(req.Snapshot, rs); err != nil {
+	if err := h.validate(req, rs); err != nil {
 		return err
 	}
 	all, published, _, err := h.published(req.Context)
@@ -116,14 +105,33 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 	return req.Propose(append(rows, more...))
 }
 
+// validate checks a parsed rule set's names, its start, and its consistency with retention.
+func (h *Handler) validate(req *office.Request, rs *colour.RuleSet) error {
+	if err := rs.Names(); err != nil {
+		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; /openapi.yaml lists the causes")
+	}
+	if later := h.RuleSets.Overtaking(rs, req.At); later != nil && req.Visit.Enforced() {
+		return problem.New(rules.CodeDocument, "the rule set would never be in force: "+later.Ref()+" holds instead, from "+rest.FormatTime(later.Begins())+" on",
+			"give it a later effective_from, such as now")
+	}
+	if old := h.RuleSets.Undone(rs); old != nil && req.Visit.Enforced() {
+		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or reverts",
+			"give it a later effective_from; if "+old.Ref()+" is a mistake, revert it first")
+	}
+	return h.checkRetention(req.Snapshot, rs)
+}
+
 func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour.RuleSet, document jsontext.Value, by *publisher) office.Row {
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
 	}
 	if h.Version(rules.RuleSetShard) >= versionApprovedAt {
-		if f.TakesBackFrom = rs.TakesBackFrom; h.Awaits(f) {
-			f.ApprovedAt, f.Knew, f.Retracts = req.At, rulemerge.Knowing(known), rulemerge.Retracting(known, rs)
+		f.TakesBackFrom = rs.TakesBackFrom
+		if h.Awaits(f) {
+			f.ApprovedAt = req.At
+			f.Knew = rulemerge.Knowing(known)
+			f.Retracts = rulemerge.Retracting(known, rs)
 		}
 	}
 	return h.RowIn(rules.RuleSetShard, f)
@@ -134,7 +142,8 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, revert *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
 	sets := append(slices.Clone(published), revert)
 	for _, rs := range published { // in order of start, so that no cancellation restores a cancelled rule set
-		if rs.Begins() <= max(req.At, revert.Begins()) || colour.Active(sets, rs.Begins()) != rs || !rulemerge.Carries(published, rs, revert) {
+		scheduled := rs.Begins() > max(req.At, revert.Begins()) && colour.Active(sets, rs.Begins()) == rs
+		if !scheduled || !rulemerge.Carries(published, rs, revert) {
 			continue
 		}
 		var document jsontext.Value
@@ -146,7 +155,8 @@ func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, rev
 			return nil, err
 		}
 		cancellation.TakesBackFrom, cancellation.Digest = rs.Begins(), displaypb.IDOf(document)
-		sets, rows = append(sets, cancellation), append(rows, h.rowOf(req, sets, cancellation, document, by))
+		rows = append(rows, h.rowOf(req, sets, cancellation, document, by))
+		sets = append(sets, cancellation)
 	}
 	return rows, nil
 }
@@ -175,23 +185,9 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err := spreadStarts(all, sets); err != nil {
 		return err
 	}
-	named := slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool {
-		return rs.Ref() != in.RuleSet || rs.Begins() != rest.TimeOr(in.EffectiveFrom, rs.Begins()) || colour.Active(sets, max(req.At, rs.Begins())) != rs
-	})
-	if len(named) > 1 && req.Visit.Enforced() {
-		return rest.Invalid("each carrier has published a rule set "+in.RuleSet+", from "+rest.FormatTime(named[0].Begins())+" and from "+rest.FormatTime(named[1].Begins())+"; nothing was done",
-			"say which with effective_from, or --from of qianma rules take-back").With("cause", "contested")
-	}
-	var rs *colour.RuleSet
-	if len(named) > 0 {
-		rs = colour.Retraction(sets, named[0], req.At)
-	}
-	if rs == nil {
-		if current := replacing(sets, in.RuleSet, req.At); current != "" {
-			return rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is reverted",
-				"take back "+current+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is reverted too: that undoes its shorten. Then publish again what is still wanted")
-		}
-		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not reverted", "GET /v1/rule-sets lists them with their states")
+	rs, err := revertOf(req, sets, in)
+	if err != nil {
+		return err
 	}
 	document, err := json.Marshal(rs)
 	if err != nil {
@@ -200,16 +196,48 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	return h.publishSet(req, document, rs.TakesBackFrom, &in.publisher)
 }
 
+// revertOf returns the rule set whose publication reverts the rule set that the request names.
+func revertOf(req *office.Request, sets []*colour.RuleSet, in *takeBackInput) (*colour.RuleSet, error) {
+	var named []*colour.RuleSet // in force or scheduled
+	for _, rs := range sets {
+		matches := rs.Ref() == in.RuleSet && rs.Begins() == rest.TimeOr(in.EffectiveFrom, rs.Begins())
+		if matches && colour.Active(sets, max(req.At, rs.Begins())) == rs {
+			named = append(named, rs)
+		}
+	}
+	if len(named) > 1 && req.Visit.Enforced() {
+		return nil, rest.Invalid("each carrier has published a rule set "+in.RuleSet+", from "+rest.FormatTime(named[0].Begins())+" and from "+rest.FormatTime(named[1].Begins())+"; nothing was done",
+			"say which with effective_from, or --from of qianma rules take-back").With("cause", "contested")
+	}
+	if len(named) > 0 {
+		if rs := colour.Retraction(sets, named[0], req.At); rs != nil {
+			return rs, nil
+		}
+	}
+	if current := replacing(sets, in.RuleSet, req.At); current != "" {
+		return nil, rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is reverted",
+			"take back "+current+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is reverted too: that undoes its shorten. Then publish again what is still wanted")
+	}
+	return nil, rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not reverted", "GET /v1/rule-sets lists them with their states")
+}
+
 // replacing returns the reference of the rule set in force, if the rule set ref was in force earlier and has
 // not been reverted. Otherwise it returns "".
 func replacing(sets []*colour.RuleSet, ref string, now int64) string {
 	active := colour.Active(sets, now)
-	if active == nil || !slices.ContainsFunc(sets, func(rs *colour.RuleSet) bool {
-		return rs.Ref() == ref && rs != core.Builtin && rs.TakesBack == "" && rs.Begins() < active.Begins() && colour.Active(sets, rs.Begins()) == rs && !colour.Mistaken(sets, rs)
-	}) {
+	if active == nil {
 		return ""
 	}
-	return active.Ref()
+	for _, rs := range sets {
+		if rs.Ref() != ref || rs == core.Builtin || rs.TakesBack != "" {
+			continue
+		}
+		wasInForce := rs.Begins() < active.Begins() && colour.Active(sets, rs.Begins()) == rs
+		if wasInForce && !colour.Mistaken(sets, rs) {
+			return active.Ref()
+		}
+	}
+	return ""
 }
 
 // spreadStarts handles a rule set that was in force until another was published with the same, backdated start.
@@ -293,7 +321,8 @@ func (h *Handler) published(ctx context.Context) (all []publication, sets []*col
 		}
 	}
 	for i, m := range rulemerge.Merge(read) {
-		if sets = append(sets, m.RuleSet); m.RuleSet != read[i] {
+		sets = append(sets, m.RuleSet)
+		if m.RuleSet != read[i] {
 			p := &all[indexInAll[i]]
 			p.without, p.with = m.Without, m.With
 			p.Fact.Document, _ = json.Marshal(m.RuleSet) // it was read from JSON
@@ -323,18 +352,25 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 			shown[len(shown)-1].Changes = h.RuleSets.Changes(&p.Fact)
 		}
 	}
-	now, seen := h.Now(), map[displaypb.ID]bool{}
-	for i := range shown {
-		one := &shown[i]
-		if one.State = ruleSetPast; !seen[one.digest] { // both carriers may have published one document
-			one.State, one.Revives = stateOf(sets, one, now)
-		}
-		one.Active, seen[one.digest] = one.State == ruleSetActive, true
-	}
+	setStates(shown, sets, h.Now())
 	return web.WriteJSON(w, http.StatusOK, struct {
 		RuleSets []Answer `json:"rule_sets"`
 		Stale    bool     `json:"stale"`
 	}{shown, stale})
+}
+
+// setStates fills in the state of each answer. If both carriers published one document, the second copy is past.
+func setStates(answers []Answer, sets []*colour.RuleSet, now int64) {
+	seen := map[displaypb.ID]bool{}
+	for i := range answers {
+		a := &answers[i]
+		a.State = ruleSetPast
+		if !seen[a.digest] {
+			a.State, a.Revives = stateOf(sets, a, now)
+		}
+		a.Active = a.State == ruleSetActive
+		seen[a.digest] = true
+	}
 }
 
 func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) (state, revives string) {

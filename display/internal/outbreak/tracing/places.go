@@ -43,58 +43,86 @@ type TripsFrom = func(context.Context, *access.Caller, identity.Person) (string,
 
 // Methods returns the handlers of placespb's RPC methods, by method name.
 func Methods(o *office.Office, board *areas.Board, declared *outbreaks.Board, tripsFrom TripsFrom) map[string]Method {
-	method := func(answer func(context.Context, identity.Person) (any, error)) Method {
-		return func(ctx context.Context, request []byte) ([]byte, error) {
-			if o.AnyShard(o.IsUnknown) {
-				return nil, errBehind
-			}
-			var p identity.Person
-			copy(p[:], request)
-			out, err := answer(ctx, p)
-			if err != nil {
-				return nil, err
-			}
-			return json.Marshal(out)
-		}
-	}
+	s := &server{office: o, areas: board, outbreaks: declared, tripsFrom: tripsFrom}
 	return map[string]Method{
-		placespb.MethodTerms: method(func(context.Context, identity.Person) (any, error) {
-			t := o.RuleSets.Active(o.Now()).Trips
-			return placespb.Terms{Days: t.Days, NoStars: t.NoStars, Risks: board.Risks()}, nil
-		}),
-		placespb.MethodOutbreaks: method(func(context.Context, identity.Person) (any, error) {
-			r := declared.Recent(o.Now())
-			if r == nil {
-				return nil, errBehind
-			}
-			all, covid := r.Period, r.PeriodOf(disease.Covid)
-			return placespb.Outbreaks{From: all.From, Until: all.Until, Revision: all.Revision, CovidFrom: covid.From, CovidUntil: covid.Until}, nil
-		}),
-		placespb.MethodDocuments: method(func(_ context.Context, p identity.Person) (any, error) {
-			all, err := o.Documents(p)
-			return plain(all), err
-		}),
-		placespb.MethodCard: func(ctx context.Context, request []byte) ([]byte, error) {
-			var r placespb.Reader
-			if err := json.Unmarshal(request, &r); err != nil {
-				return nil, err
-			}
-			return method(func(ctx context.Context, p identity.Person) (any, error) {
-				from, unread := tripsFrom(ctx, &access.Caller{Principal: r.Principal, Roles: access.RolesOf(access.Citizen), Persons: r.Persons}, p)
-				all, err := o.Documents(p)
-				return placespb.Card{Documents: plain(all), From: from}, cmp.Or(err, unread)
-			})(ctx, r.Of[:])
-		},
-		placespb.MethodCase: method(func(ctx context.Context, p identity.Person) (any, error) {
-			snap := o.Open(ctx)
-			defer snap.Close()
-			c, err := caseOf(snap, p)
-			if r := declared.Recent(snap.At); r != nil {
-				c.NoCovid = !r.Any(snap.At, func(o *outbreaks.Outbreak) bool { return o.Disease == disease.Covid })
-			}
-			return c, err
-		}),
+		placespb.MethodTerms:     s.method(s.serveTerms),
+		placespb.MethodOutbreaks: s.method(s.serveOutbreaks),
+		placespb.MethodDocuments: s.method(s.serveDocuments),
+		placespb.MethodCase:      s.method(s.serveCase),
+		placespb.MethodCard:      s.serveCard,
 	}
+}
+
+// server holds what the RPC methods read.
+type server struct {
+	office    *office.Office
+	areas     *areas.Board
+	outbreaks *outbreaks.Board
+	tripsFrom TripsFrom
+}
+
+// method makes a Method whose request is a pseudonym, or empty, and whose response is JSON.
+func (s *server) method(serve func(context.Context, identity.Person) (any, error)) Method {
+	return func(ctx context.Context, request []byte) ([]byte, error) {
+		if s.office.AnyShard(s.office.IsUnknown) {
+			return nil, errBehind
+		}
+		var p identity.Person
+		copy(p[:], request)
+		out, err := serve(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(out)
+	}
+}
+
+func (s *server) serveTerms(context.Context, identity.Person) (any, error) {
+	t := s.office.RuleSets.Active(s.office.Now()).Trips
+	return placespb.Terms{Days: t.Days, NoStars: t.NoStars, Risks: s.areas.Risks()}, nil
+}
+
+func (s *server) serveOutbreaks(context.Context, identity.Person) (any, error) {
+	r := s.outbreaks.Recent(s.office.Now())
+	if r == nil {
+		return nil, errBehind
+	}
+	all, covid := r.Period, r.PeriodOf(disease.Covid)
+	return placespb.Outbreaks{From: all.From, Until: all.Until, Revision: all.Revision, CovidFrom: covid.From, CovidUntil: covid.Until}, nil
+}
+
+func (s *server) serveDocuments(_ context.Context, p identity.Person) (any, error) {
+	all, err := s.office.Documents(p)
+	return plain(all), err
+}
+
+func (s *server) serveCase(ctx context.Context, p identity.Person) (any, error) {
+	snap := s.office.Open(ctx)
+	defer snap.Close()
+	c, err := caseOf(snap, p)
+	if r := s.outbreaks.Recent(snap.At); r != nil {
+		c.NoCovid = !r.Any(snap.At, func(o *outbreaks.Outbreak) bool { return o.Disease == disease.Covid })
+	}
+	return c, err
+}
+
+// serveCard tells places whose trips a citizen's trip card shows, and from which day.
+func (s *server) serveCard(ctx context.Context, request []byte) ([]byte, error) {
+	var r placespb.Reader
+	if err := json.Unmarshal(request, &r); err != nil {
+		return nil, err
+	}
+	if s.office.AnyShard(s.office.IsUnknown) {
+		return nil, errBehind
+	}
+	p := identity.Person(r.Of)
+	caller := &access.Caller{Principal: r.Principal, Roles: access.RolesOf(access.Citizen), Persons: r.Persons}
+	from, fromErr := s.tripsFrom(ctx, caller, p)
+	all, err := s.office.Documents(p)
+	if err := cmp.Or(err, fromErr); err != nil {
+		return nil, err
+	}
+	return json.Marshal(placespb.Card{Documents: plain(all), From: from})
 }
 
 func plain(people []identity.Person) (all []placespb.Person) {
@@ -145,17 +173,24 @@ func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err erro
 	}
 	masked := snap.MaskedOf(p)
 	c = placespb.Case{SampledAt: swabs[i].SampledAt, ReportedAt: snap.At, Documents: plain(snap.Documents(p)), Name: strings.TrimSpace(masked.Name + " " + masked.Number)}
-	for _, t := range positives {
-		if core.IsOwn(&t) {
-			c.SampledAt, c.Positives = min(c.SampledAt, t.SampledAt), append(c.Positives, t.SampledAt)
-		}
-		if t.SampledAt >= first-retestWithin {
-			c.ReportedAt = min(c.ReportedAt, cmp.Or(t.ReportedAt, t.SampledAt))
-		}
-	}
+	addPositives(&c, positives, first)
 	if first < snap.At-caseLife {
 		c.SampledAt, c.ReportedAt = 0, 0
 	}
 	c.Counties, err = snap.CountiesOf(p, nil, swabs[i].Division)
 	return c, cmp.Or(err, snap.Err())
+}
+
+// addPositives adds the person's own positives to c, and moves c's times back to the first sign of the case.
+// first is when the first of those positives was sampled.
+func addPositives(c *placespb.Case, positives []middlestorepb.Tube, first int64) {
+	for _, t := range positives {
+		if core.IsOwn(&t) {
+			c.SampledAt = min(c.SampledAt, t.SampledAt)
+			c.Positives = append(c.Positives, t.SampledAt)
+		}
+		if t.SampledAt >= first-retestWithin {
+			c.ReportedAt = min(c.ReportedAt, cmp.Or(t.ReportedAt, t.SampledAt))
+		}
+	}
 }

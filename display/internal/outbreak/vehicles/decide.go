@@ -1,7 +1,6 @@
 package vehicles
 
 import (
-	"cmp"
 	"slices"
 
 	"qianma/cluster/identity"
@@ -37,8 +36,11 @@ func (a author) sign(req *office.Request, county string) (string, error) {
 // beginAct returns the pass in the request's path, and a fact for the act. The caller fills in who acts.
 func (h handler) beginAct(req *office.Request, act string) (p pass, f *displaypb.VehicleDecided, err error) {
 	id, _ := displaypb.ParseID(req.HTTP.PathValue("pass")) // no pass has the zero id
-	if err = h.ReadNewest(req.Context, shard, func(v machine.View) { p = passOf(v, id) }); err != nil || p.VehicleApplied == nil {
-		return p, nil, cmp.Or[error](err, h.Explain(codeUnknown))
+	if err = h.ReadNewest(req.Context, shard, func(v machine.View) { p = passOf(v, id) }); err != nil {
+		return p, nil, err
+	}
+	if p.VehicleApplied == nil {
+		return p, nil, h.Explain(codeUnknown)
 	}
 	return p, &displaypb.VehicleDecided{Pass: id, Crew: p.Crew, Until: p.Until, At: max(req.At, p.At), Act: act}, nil
 }
@@ -66,19 +68,25 @@ func (h handler) byCrew(act string) web.HandlerFunc {
 		if err != nil {
 			return err
 		}
-		for _, document := range req.Documents(person) {
-			place := p.member(document)
-			if place == 0 {
-				continue
-			}
-			// Linked documents may fill several places in the crew, and each place needs its own agreement.
-			alreadyAgreed := act == agreed && p.find(agreed, f.Member) != nil
-			if f.Member == 0 || alreadyAgreed {
-				f.Member = place
-			}
-		}
+		f.Member = p.actingMember(req.Documents(person), act)
 		return req.SubmitOne(h.RowIn(shard, f))
 	})
+}
+
+// actingMember returns the crew position for which the owner of the documents acts, or 0 if they are not in the
+// crew. Linked documents may fill several positions, and each position needs its own agreement.
+func (p pass) actingMember(documents []identity.Person, act string) (member uint32) {
+	for _, document := range documents {
+		position := p.member(document)
+		if position == 0 {
+			continue
+		}
+		alreadyAgreed := act == agreed && p.find(agreed, member) != nil
+		if member == 0 || alreadyAgreed {
+			member = position
+		}
+	}
+	return member
 }
 
 // byOffice begins an act of the deciding county.
@@ -115,8 +123,11 @@ func (h handler) approve(req *office.Request, in *author) error {
 		tx := h.Begin(req.Context)
 		conflicted := slices.ContainsFunc(h.Interests(tx, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
 		conflicted = conflicted || h.signedIn(tx, caller.Principal, f)
-		if err := tx.Close(); err != nil || conflicted {
-			return cmp.Or[error](err, h.Explain(codeOwn))
+		if err := tx.Close(); err != nil {
+			return err
+		}
+		if conflicted {
+			return h.Explain(codeOwn)
 		}
 	}
 	return h.submit(req, f)

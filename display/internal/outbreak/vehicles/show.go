@@ -128,7 +128,8 @@ func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 		all = slices.DeleteFunc(all, func(p pass) bool { return p.member(document) != 0 }) // avoids duplicates: the next line adds them again
 		all = append(all, passesOfMember(tx.Shard(shard), document)...)
 	}
-	return h.write(w, tx, slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) }), own, nil)
+	all = slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) })
+	return h.write(w, tx, all, own, nil)
 }
 
 // showOffice is GET /v1/vehicles/office.
@@ -139,7 +140,8 @@ func (h handler) showOffice(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	after, err := hex.DecodeString(q.Get("after"))
-	if err != nil || q.Get("division") != "" && !rules.IsDivision(division) {
+	invalidDivision := q.Get("division") != "" && !rules.IsDivision(division)
+	if err != nil || invalidDivision {
 		return rest.Invalid("division is no code, or after is not the next of an answer", "fix it, or leave it out")
 	}
 	limit, err := rest.Limit(q, pageSize)
