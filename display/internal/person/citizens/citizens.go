@@ -93,11 +93,8 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 // guardian's binding. Committing it again could undo a later change of address, or a correction.
 func (h *Handler) appliedElsewhere(req *office.Request, in *application, p identity.Person, at int64) (bool, error) {
 	person := displaypb.Person(p)
-	attempts, err := attemptSince(req, p, rest.TimeOr(in.At, at), at, func(shard machine.Reader, at int64) (applied bool) {
-		shard.Scan(stored.CitizenKey(person, at, displaypb.ID{}), stored.CitizenKey(person, at+1, displaypb.ID{}), func(_, _ []byte) bool {
-			applied = true
-			return false
-		})
+	attempts, err := attemptSince(req, p, rest.TimeOr(in.At, at), at, func(shard machine.Reader, at int64) bool {
+		applied := hasAppliedAt(shard, person, at)
 		if in.Guardian == nil {
 			return applied
 		}
@@ -105,6 +102,15 @@ func (h *Handler) appliedElsewhere(req *office.Request, in *application, p ident
 		return applied && stored.RecordOf(shard, person).WasBound(displaypb.Person(guardian))
 	})
 	return attempts.Elsewhere, err
+}
+
+// hasAppliedAt reports whether the person has an application with exactly the given time.
+func hasAppliedAt(shard machine.Reader, person displaypb.Person, at int64) (applied bool) {
+	shard.Scan(stored.CitizenKey(person, at, displaypb.ID{}), stored.CitizenKey(person, at+1, displaypb.ID{}), func(_, _ []byte) bool {
+		applied = true
+		return false
+	})
+	return applied
 }
 
 // MayApplyFor checks that an officer may enter an application for the person. An application determines
@@ -116,8 +122,11 @@ func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document)
 		return nil
 	}
 	home, err := req.HomeOf(p)
-	if err != nil || !roster.SameProvince(home, v.Home()) && req.RestrictedSince(p) == never {
+	if err != nil {
 		return err
+	}
+	if !roster.SameProvince(home, v.Home()) && req.RestrictedSince(p) == never {
+		return nil
 	}
 	return req.InCounty(p, doc)
 }
@@ -189,13 +198,16 @@ func (h *Handler) bindAfter(req *office.Request, child, guardian identity.Person
 		}
 		f := &displaypb.GuardianBound{Person: displaypb.Person(child), Guardian: displaypb.Person(guardian), At: req.At}
 		receipt, err := h.Intake.One(req.Context, web.Options{Ack: req.Options.Ack, Wait: req.Options.Wait}, h.RowOf(f).Row)
-		if err == nil && receipt.Rows[0].Status == machine.Rejected {
+		if err != nil {
+			return err
+		}
+		if receipt.Rows[0].Status == machine.Rejected {
 			return h.Explain(receipt.Rows[0].Code)
 		}
-		if err == nil && core.ByOfficer(req.Visit, child) {
+		if core.ByOfficer(req.Visit, child) {
 			req.Visit.Did("guardian bound", child, guardian)
 		}
-		return err
+		return nil
 	}
 }
 

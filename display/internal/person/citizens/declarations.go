@@ -50,11 +50,36 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 	if bad := h.ActFor(req.Visit, person); bad != nil {
 		return bad
 	}
+	f, err := h.declarationOf(req, in, person)
+	if err != nil {
+		return err
+	}
+	if f.Ill() && req.Visit.Enforced() && core.ByOfficer(req.Visit, person) {
+		return errNotOwn
+	}
+	f.Apart = f.Ill() && h.Version(h.ShardOf(person)) >= versionMarks
+	var slip core.Slip
+	if f.Ill() {
+		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
+			return err
+		}
+		if in.At.IsZero() {
+			if f.At, err = DateOnce(req, person, f.At); err != nil {
+				return err
+			}
+		}
+		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
+	}
+	return h.submitDeclaration(req, f, slip)
+}
+
+// declarationOf validates the body of a declaration, and converts it to a fact.
+func (h *Handler) declarationOf(req *office.Request, in *declareInput, person identity.Person) (*displaypb.Declared, error) {
 	if len(in.Declarant) > rules.MaxText {
-		return rest.Explain(rules.CodeText)
+		return nil, rest.Explain(rules.CodeText)
 	}
 	if in.Temperature < 0 || in.Temperature > 100 {
-		return rest.Explain(rest.CodeSymptoms)
+		return nil, rest.Explain(rest.CodeSymptoms)
 	}
 	f := &displaypb.Declared{
 		Person: displaypb.Person(person), At: rest.TimeOr(in.At, req.At), Temperature: uint32(math.Round(10 * in.Temperature)),
@@ -66,27 +91,17 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 	for _, name := range in.Symptoms {
 		s, ok := symptoms[name]
 		if !ok {
-			return rest.Explain(rest.CodeSymptoms)
+			return nil, rest.Explain(rest.CodeSymptoms)
 		}
 		f.Symptoms |= s
 	}
-	if f.Ill() && req.Visit.Enforced() && core.ByOfficer(req.Visit, person) {
-		return errNotOwn
-	}
-	f.Apart = f.Ill() && h.Version(h.ShardOf(person)) >= versionMarks
-	var slip core.Slip
-	if f.Ill() {
-		var err error
-		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
-			return err
-		}
-		if in.At.IsZero() {
-			if f.At, err = DateOnce(req, person, f.At); err != nil {
-				return err
-			}
-		}
-		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
-	}
+	return f, nil
+}
+
+// submitDeclaration commits and audits a declaration. For an illness that is declared on the person's own
+// device, it first records when that device signed in.
+func (h *Handler) submitDeclaration(req *office.Request, f *displaypb.Declared, slip core.Slip) error {
+	person := identity.Person(f.Person)
 	row := h.RowOf(f)
 	if f.Apart && slip.Device && core.Owns(req.Visit, person) {
 		detail := &displaypb.DeclarationDetailed{Person: f.Person, Declaration: displaypb.FactID(row.Command), SignedInAt: slip.UsedAt, At: f.At}
@@ -163,8 +178,12 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 		req.Offices = []string{req.Visit.Home()}
 	}
 	document := req.DocumentFact(person, in.Document)
-	person = under
-	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(person), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
+	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(under), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
+	return submitCorrection(req, row, under, target, document)
+}
+
+// submitCorrection commits the correction of the person's fact target, or proposes it if it needs approval.
+func submitCorrection(req *office.Request, row office.Row, person identity.Person, target displaypb.ID, document *displaypb.Documented) error {
 	shard, err := req.ViewOf(person)
 	if err != nil {
 		return err
@@ -174,15 +193,20 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 		if isDeclaration && stored.RecordOf(shard, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
 			return req.SubmitHeld(row)
 		}
-		isApplication := false
-		rules.EachApplication(shard, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) {
-			isApplication = isApplication || id == target
-		})
-		if isDeclaration || isApplication && req.RestrictedSince(person) != never {
+		isApplication := hasApplication(shard, person, target)
+		if isDeclaration || (isApplication && req.RestrictedSince(person) != never) {
 			return req.Propose([]office.Row{row}, document)
 		}
 	}
 	return req.SubmitOne(audited(req, row, "corrected", person))
+}
+
+// hasApplication reports whether target is the id of an application by the person.
+func hasApplication(shard machine.Reader, person identity.Person, target displaypb.ID) (found bool) {
+	rules.EachApplication(shard, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) {
+		found = found || id == target
+	})
+	return found
 }
 
 // documentWith returns the linked document that has the declaration or binding with the given id, and

@@ -77,10 +77,15 @@ func (h *Handler) join(req *office.Request, in *pair) error {
 	if h.Awaits(f) && isLinked(req, one, other) && isLinked(req, other, one) { // a second join would survive a pending parting of the first
 		return req.SubmitHeld(h.RowOf(f))
 	}
-	if h.Awaits(f) && slices.ContainsFunc(req.StateOf(identity.Person(one)).Joins, func(j rules.Join) bool { return j.Other == other && j.Parted }) {
+	if h.Awaits(f) && wasUnlinked(req, one, other) {
 		f.At = max(f.At, req.At) // otherwise f could be identical to the parted join, and have no effect
 	}
 	return h.submitBoth(req, in, one, other, f)
+}
+
+// wasUnlinked reports whether document's record has a parted join with other.
+func wasUnlinked(req *office.Request, document, other displaypb.Person) bool {
+	return slices.ContainsFunc(req.StateOf(identity.Person(document)).Joins, func(j rules.Join) bool { return j.Other == other && j.Parted })
 }
 
 // Recheck is the office.Check for a join. It refuses a join if an identical proposal has since been
@@ -157,13 +162,20 @@ func (h *Handler) submitBoth(req *office.Request, in *pair, one, other displaypb
 		return bad
 	}
 	answer := receipts[0]
-	answer.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
+	answer.Rows = []machine.Row{mergeOutcomes(outcomes)}
+	return req.WriteOne(answer)
+}
+
+// mergeOutcomes returns one result for a fact that was sent to several shards. The fact is rejected if any shard
+// rejected it, and a duplicate only if every shard had it.
+func mergeOutcomes(outcomes []web.Outcome) machine.Row {
+	merged := outcomes[0]
 	for _, out := range outcomes[1:] {
-		if out.Status == machine.Rejected || answer.Rows[0].Status == machine.Duplicate {
-			answer.Rows[0] = machine.Row{Status: out.Status, Code: out.Code}
+		if out.Status == machine.Rejected || merged.Status == machine.Duplicate {
+			merged = out
 		}
 	}
-	return req.WriteOne(answer)
+	return machine.Row{Status: merged.Status, Code: merged.Code}
 }
 
 // joinAnswer is the JSON form of a join.

@@ -110,9 +110,19 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if attempts.Elsewhere {
 		return req.SubmitOne(office.Held())
 	}
-	f, at, err := newestWithdrawal(req, person)
+	rows, err := h.withdrawalRows(req, person, slip, attempts)
 	if err != nil {
 		return err
+	}
+	return h.commitWithdrawals(req, person, slip, rows)
+}
+
+// withdrawalRows returns the row that withdraws the person's newest declaration, followed by a row for each repeat
+// of that declaration.
+func (h *Handler) withdrawalRows(req *office.Request, person identity.Person, slip core.Slip, attempts Attempts) ([]office.Row, error) {
+	f, at, err := newestWithdrawal(req, person)
+	if err != nil {
+		return nil, err
 	}
 	if attempts.First < req.At && at > attempts.First { // a retry must not withdraw a declaration made since the first attempt
 		f.Declaration = displaypb.ID{}
@@ -120,16 +130,19 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	ids := []displaypb.ID{f.Declaration}
 	if f.Declaration != (displaypb.ID{}) {
 		if ids, err = retractable(req, slip, f, at); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	var rows []office.Row
 	for _, id := range ids {
 		rows = append(rows, h.RowOf(&displaypb.DeclarationWithdrawn{Person: f.Person, Declaration: id, At: f.At}))
 	}
-	if err := req.Err(); err != nil {
-		return err
-	}
+	return rows, req.Err()
+}
+
+// commitWithdrawals commits the first row, and responds with its outcome. It commits the other rows only if the
+// first row is newly accepted.
+func (h *Handler) commitWithdrawals(req *office.Request, person identity.Person, slip core.Slip, rows []office.Row) error {
 	receipt, err := h.Intake.One(req.Context, req.Options, rows[0].Row)
 	if err != nil {
 		return err

@@ -121,7 +121,11 @@ func (h holder) newest(r getter, p displaypb.Person) *displaypb.Consented {
 // newestAmong is like newest, across several linked documents. Equal times are decided by the greater pseudonym.
 func (h holder) newestAmong(r getter, documents []identity.Person) (last *displaypb.Consented) {
 	for _, p := range documents {
-		if f := h.newest(r, displaypb.Person(p)); f != nil && (last == nil || cmp.Or(cmp.Compare(f.At, last.At), bytes.Compare(f.Person[:], last.Person[:])) > 0) {
+		f := h.newest(r, displaypb.Person(p))
+		if f == nil {
+			continue
+		}
+		if last == nil || cmp.Or(cmp.Compare(f.At, last.At), bytes.Compare(f.Person[:], last.Person[:])) > 0 {
 			last = f
 		}
 	}
@@ -177,8 +181,11 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 
 func fold(c kinds.Change, f *displaypb.Consented) {
 	h := holderOf(f)
-	if existing, ok := c.Tx.Get(h.key(f.Person)); ok && cmp.Or(cmp.Compare(f.At, decode(existing).At), bytes.Compare(c.Fact, existing)) <= 0 {
-		return
+	if existing, ok := c.Tx.Get(h.key(f.Person)); ok {
+		isNewer := cmp.Or(cmp.Compare(f.At, decode(existing).At), bytes.Compare(c.Fact, existing)) > 0
+		if !isNewer {
+			return
+		}
 	}
 	c.Tx.Set(h.key(f.Person), c.Fact)
 	c.Tx.Set(append(personPrefix(f.Person), h.prefix()[spaceBytes:]...), c.Fact)

@@ -49,31 +49,40 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 	if bad != nil {
 		return nil, false, bad
 	}
-	all := []holder{named(community, in.Community), named(group, in.Group), named(vaccines, in.Vaccines)}
-	if in.Guardian != nil {
-		g, _, bad := h.Identify(in.Guardian)
-		if bad != nil {
-			return nil, false, bad
-		}
-		all = append(all, holder{guardian, g.String()})
+	to, err := h.holderIn(in)
+	if err != nil {
+		return nil, false, err
 	}
-	all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" })
-	if len(all) != 1 {
-		return nil, false, h.Explain(codeInvalid)
-	}
-	f = &displaypb.Consented{Person: displaypb.Person(person), Role: all[0].role, Holder: all[0].name, At: req.At}
+	f = &displaypb.Consented{Person: displaypb.Person(person), Role: to.role, Holder: to.name, At: req.At}
 	if c := req.Visit.Caller; c != nil && !core.Owns(req.Visit, person) {
 		f.By = access.Proven + c.Principal
 	}
 	documents := req.Documents(person)
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
 		for _, document := range documents {
-			if was := all[0].newest(v, displaypb.Person(document)); was != nil {
+			if was := to.newest(v, displaypb.Person(document)); was != nil {
 				f.At, existed = max(f.At, was.At+1), true
 			}
 		}
 	})
 	return f, existed, cmp.Or(err, req.Err())
+}
+
+// holderIn returns the holder that a request names. The request must name exactly one holder.
+func (h *Handler) holderIn(in *parties) (holder, error) {
+	all := []holder{named(community, in.Community), named(group, in.Group), named(vaccines, in.Vaccines)}
+	if in.Guardian != nil {
+		g, _, bad := h.Identify(in.Guardian)
+		if bad != nil {
+			return holder{}, bad
+		}
+		all = append(all, holder{guardian, g.String()})
+	}
+	all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" })
+	if len(all) != 1 {
+		return holder{}, h.Explain(codeInvalid)
+	}
+	return all[0], nil
 }
 
 // mayDecide checks that the caller may give or end the consent f. The person may. Their guardian may,
@@ -99,6 +108,12 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 	if !f.Ended && mayBe(v.Caller, holderOf(f)) {
 		return errOwnConsent
 	}
+	return checkHomeOffice(req, person, doc)
+}
+
+// checkHomeOffice checks that the calling officer is within or above the person's home division.
+func checkHomeOffice(req *office.Request, person identity.Person, doc *identity.Document) error {
+	v := req.Visit
 	home, err := req.HomeOf(person)
 	if err == nil && home == "" {
 		return req.InCounty(person, doc)
@@ -150,21 +165,8 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if len(f.Evidence) > rules.MaxSentence { // before a guardian is bound
 		return h.Explain(rules.CodeText)
 	}
-	if in.Days < 0 || in.Days > maxDays {
-		return h.Explain(codeInvalid)
-	}
-	if in.Days == 0 {
-		in.Days = terms[f.Role].days
-	}
-	owner := tenureOf(req.Visit.Caller, holderOf(f))
-	f.Grant, f.At = owner.grant, max(f.At, owner.since) // not before the grant, whose time may be rounded or from another clock
-	if !waits(req, f) {
-		if f.At, err = citizens.DateOnce(req, person, f.At); err != nil {
-			return err
-		}
-	}
-	if in.Days > 0 {
-		f.Until = f.At + int64(in.Days)*day
+	if err := h.setTerm(req, f, in.Days); err != nil {
+		return err
 	}
 	if acts(f.Role) && !core.ByOfficer(req.Visit, person) { // the holder will be able to retract declarations
 		if err := h.mayHandOn(req, person); err != nil {
@@ -181,6 +183,28 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	return h.store(req, &in.parties, local, f)
 }
 
+// setTerm sets a consent's start, end and grant. If days is 0, the consent lasts as long as its role allows.
+func (h *Handler) setTerm(req *office.Request, f *displaypb.Consented, days int) (err error) {
+	if days < 0 || days > maxDays {
+		return h.Explain(codeInvalid)
+	}
+	if days == 0 {
+		days = terms[f.Role].days
+	}
+	owner := tenureOf(req.Visit.Caller, holderOf(f))
+	f.Grant = owner.grant
+	f.At = max(f.At, owner.since) // not before the grant, whose time may be rounded or from another clock
+	if !waits(req, f) {
+		if f.At, err = citizens.DateOnce(req, identity.Person(f.Person), f.At); err != nil {
+			return err
+		}
+	}
+	if days > 0 {
+		f.Until = f.At + int64(days)*day
+	}
+	return nil
+}
+
 // waits reports whether a consent needs an approver. The access mode is irrelevant, because the consent outlives a change of mode.
 func waits(req *office.Request, f *displaypb.Consented) bool {
 	return f.Role == guardian && req.Visit.Caller != nil && core.ByOfficer(req.Visit, identity.Person(f.Person))
@@ -188,7 +212,8 @@ func waits(req *office.Request, f *displaypb.Consented) bool {
 
 // store commits or proposes a consent that the caller may give.
 func (h *Handler) store(req *office.Request, in *parties, local *replica, f *displaypb.Consented) error {
-	defer h.lockLimits(f)()
+	unlock := h.lockLimits(f)
+	defer unlock()
 	person := identity.Person(f.Person)
 	lapsed, err := h.lapsedWith(req, local, f)
 	err = cmp.Or(err, h.checkLimits(req, local, f))

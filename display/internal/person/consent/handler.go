@@ -114,10 +114,17 @@ type tenure struct {
 }
 
 func tenureOf(c *access.Caller, to holder) (t tenure) {
-	if role, granted := map[string]access.Role{community: access.Community, group: access.Group, vaccines: access.Group}[to.role]; granted {
-		t.since = max(0, c.HeldSince(role, to.name).UnixMilli())
-		t.grant, t.others = c.HeldBy(role, to.name)
+	var role access.Role
+	switch to.role {
+	case community:
+		role = access.Community
+	case group, vaccines:
+		role = access.Group
+	default:
+		return tenure{}
 	}
+	t.since = max(0, c.HeldSince(role, to.name).UnixMilli())
+	t.grant, t.others = c.HeldBy(role, to.name)
 	return t
 }
 

@@ -33,7 +33,11 @@ func (h *Handler) under(req *office.Request, prefix []byte) (all []*displaypb.Co
 // cannot read grants or other shards.
 func (h *Handler) checkLimits(req *office.Request, local *replica, f *displaypb.Consented) error {
 	to, documents := holderOf(f), local.documents(identity.Person(f.Person))
-	for prefix, most := range map[string]int{string(to.prefix()): terms[f.Role].people, string(personPrefix(f.Person)): maxHolders} {
+	limits := map[string]int{ // by key prefix; 0 means no limit
+		string(to.prefix()):            terms[f.Role].people,
+		string(personPrefix(f.Person)): maxHolders,
+	}
+	for prefix, most := range limits {
 		if most == 0 {
 			continue
 		}

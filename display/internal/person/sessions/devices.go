@@ -141,9 +141,12 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 		return last, nil
 	}
 	read := ds.newest(ctx)
-	if as, err := ds.permit(read, d, p); err != nil {
+	as, err := ds.permit(read, d, p)
+	if err != nil {
 		return last, err
-	} else if slices.Contains(c.Persons, p.String()) && !slices.Contains(as.Persons, p.String()) {
+	}
+	lostSession := slices.Contains(c.Persons, p.String()) && !slices.Contains(as.Persons, p.String())
+	if lostSession {
 		return last, errEnded
 	}
 	for _, one := range []identity.Person{d.owner, p} {
@@ -166,8 +169,10 @@ func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first co
 	var vouched, child bool
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
 		for _, s := range live(r, displaypb.Person(p), d.id[:], ds.core.Now()) {
-			vouched, child = vouched || s.Proof == byProvider, child || s.Proof == byGuardian
-			if s.Proof != bySlip || first.UsedAt != 0 && first.UsedAt <= s.At {
+			vouched = vouched || s.Proof == byProvider
+			child = child || s.Proof == byGuardian
+			foundOlder := first.UsedAt != 0 && first.UsedAt <= s.At
+			if s.Proof != bySlip || foundOlder {
 				continue
 			}
 			first = core.Slip{UsedAt: s.At}

@@ -157,8 +157,11 @@ func live(r machine.Reader, p displaypb.Person, device []byte, now int64) (all [
 		return true
 	})
 	return slices.DeleteFunc(all, func(s session) bool {
-		_, gone := r.Get(key(p, ended, s.id[:]))
-		return gone || s.Slip != (displaypb.ID{}) && redeemer(r, p, s.Slip) != s.id
+		if _, hasEnded := r.Get(key(p, ended, s.id[:])); hasEnded {
+			return true
+		}
+		// If both carriers accepted one slip, only the earlier session is valid.
+		return s.Slip != (displaypb.ID{}) && redeemer(r, p, s.Slip) != s.id
 	})
 }
 

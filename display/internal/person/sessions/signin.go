@@ -59,23 +59,13 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	if bad != nil {
 		return d, p, bad
 	}
-	owner, read := p, h.newest(r.Context())
-	if in.Owner != "" {
-		if owner, err = identity.ParsePerson(in.Owner); err != nil {
-			return d, p, err
-		}
-	}
-	if d, err = deviceOf(owner, in.Secret); err != nil {
+	read := h.newest(r.Context())
+	if d, err = h.deviceFor(read, in, p); err != nil {
 		return d, p, err
 	}
-	if p != owner { // else a slip would be spent on a session that cannot count
-		if err := h.signedIn(read, d, owner); err != nil {
-			return d, p, err
-		}
-	}
-	child := h.childOf(owner, in.Document)
+	child := h.childOf(d.owner, in.Document)
 	if child {
-		if child, err = h.soleGuardian(read, owner, p); err != nil {
+		if child, err = h.soleGuardian(read, d.owner, p); err != nil {
 			return d, p, err
 		}
 	}
@@ -95,22 +85,8 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		return d, p, err
 	}
 	// Validate before committing, so that guessed slips never reach the raft log.
-	status, refusal := machine.Accepted, ""
-	behind := h.IsUnknown(h.ShardOf(p))
-	err = read(h.ShardOf(p), func(r machine.Reader) {
-		status, refusal = judgeOpening(r, f, now)
-		// The state machine cannot check revocations, because replicas learn of them at different times.
-		if slip := slipOf(r, f.Person, f.Slip); status == machine.Accepted && slip != nil && v.RevokedSince(slip.Issuer, time.UnixMilli(slip.At)) {
-			status, refusal = machine.Rejected, codeSlip
-		}
-	})
-	switch {
-	case err != nil || status == machine.Duplicate:
+	if isNew, err := h.precheck(read, v, f); err != nil || !isNew {
 		return d, p, err
-	case behind && (status == machine.Rejected || f.Proof == byGuardian): // the slip, or another guardian, may be yet to come
-		return d, p, errBehind
-	case status == machine.Rejected:
-		return d, p, h.Explain(refusal)
 	}
 	if _, err := h.commit(r.Context(), f); err != nil {
 		return d, p, err
@@ -119,6 +95,46 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	v.Caller = &caller // proved just now
 	v.Did("signed in by "+f.Proof, p)
 	return d, p, nil
+}
+
+// deviceFor returns the device on which p signs in. If somebody else owns the device, that owner must be signed
+// in: otherwise p's slip would be spent on a session that cannot be used.
+func (h *Handler) deviceFor(read reader, in *opening, p identity.Person) (d device, err error) {
+	owner := p
+	if in.Owner != "" {
+		if owner, err = identity.ParsePerson(in.Owner); err != nil {
+			return d, err
+		}
+	}
+	d, err = deviceOf(owner, in.Secret)
+	if err != nil || p == owner {
+		return d, err
+	}
+	return d, h.signedIn(read, d, owner)
+}
+
+// precheck validates a session without committing it. isNew is false for a retry.
+func (h *Handler) precheck(read reader, v *access.Visit, f *displaypb.SessionOpened) (isNew bool, err error) {
+	p := identity.Person(f.Person)
+	status, refusal := machine.Accepted, ""
+	behind := h.IsUnknown(h.ShardOf(p))
+	err = read(h.ShardOf(p), func(r machine.Reader) {
+		status, refusal = judgeOpening(r, f, f.At)
+		// The state machine cannot check revocations, because replicas learn of them at different times.
+		slip := slipOf(r, f.Person, f.Slip)
+		if status == machine.Accepted && slip != nil && v.RevokedSince(slip.Issuer, time.UnixMilli(slip.At)) {
+			status, refusal = machine.Rejected, codeSlip
+		}
+	})
+	switch {
+	case err != nil || status == machine.Duplicate:
+		return false, err
+	case behind && (status == machine.Rejected || f.Proof == byGuardian): // the slip, or another guardian, may be yet to come
+		return false, errBehind
+	case status == machine.Rejected:
+		return false, h.Explain(refusal)
+	}
+	return true, nil
 }
 
 // vouched reports whether the identity provider has just authenticated the person. A token from a grant or

@@ -64,22 +64,25 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 		return errBehind
 	}
 	out := listing{Sessions: []listed{}, Unconfirmed: !h.Alone() && !h.Linked()}
-	err = h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) {
-		all := live(v, displaypb.Person(p), nil, h.Now())
-		slices.SortStableFunc(all, func(a, b session) int { return cmp.Compare(b.At, a.At) })
-		out.More = max(0, len(all)-maxListed)
-		for _, s := range all[:min(len(all), maxListed)] {
-			one := listed{Session: s.id.String(), Current: s.Device == d.id, Platform: s.Platform, Proof: s.Proof, At: rest.FormatTime(s.At), Until: rest.FormatTime(s.Until)}
-			if slip := slipOf(v, s.Person, s.Slip); slip != nil {
-				one.Issuer = slip.Issuer
-			}
-			out.Sessions = append(out.Sessions, one)
-		}
-	})
+	err = h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { h.addSessions(&out, v, p, d) })
 	if err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// addSessions adds the person's newest sessions to out. d is the caller's device.
+func (h *Handler) addSessions(out *listing, v machine.View, p identity.Person, d device) {
+	all := live(v, displaypb.Person(p), nil, h.Now())
+	slices.SortStableFunc(all, func(a, b session) int { return cmp.Compare(b.At, a.At) })
+	out.More = max(0, len(all)-maxListed)
+	for _, s := range all[:min(len(all), maxListed)] {
+		one := listed{Session: s.id.String(), Current: s.Device == d.id, Platform: s.Platform, Proof: s.Proof, At: rest.FormatTime(s.At), Until: rest.FormatTime(s.Until)}
+		if slip := slipOf(v, s.Person, s.Slip); slip != nil {
+			one.Issuer = slip.Issuer
+		}
+		out.Sessions = append(out.Sessions, one)
+	}
 }
 
 // signOut is POST /v1/sessions/endings.
@@ -99,22 +102,27 @@ func (h *Handler) signOut(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	end, which := h.shutOut, d.others
-	if in.Session == "current" {
-		end, which = h.end, d.current
-	} else if in.Session != "others" {
-		id, err := displaypb.ParseID(in.Session)
-		if err != nil {
-			return problem.New(problem.Invalid, "it is not said which session ends", "send an id from GET /v1/sessions, or current, or others")
-		}
-		which = func(s session) bool { return s.id == id }
-	}
-	done, err := end(r, p, which)
+	done, err := h.endNamed(r, p, d, in.Session)
 	if err != nil {
 		return err
 	}
 	done.Doubtful = in.Doubtful()
 	return web.WriteJSON(w, http.StatusOK, &done)
+}
+
+// endNamed ends the sessions that name selects: "current", "others" or a session's id. d is the caller's device.
+func (h *Handler) endNamed(r *http.Request, p identity.Person, d device, name string) (ending, error) {
+	switch name {
+	case "current":
+		return h.end(r, p, d.current)
+	case "others":
+		return h.shutOut(r, p, d.others)
+	}
+	id, err := displaypb.ParseID(name)
+	if err != nil {
+		return ending{}, problem.New(problem.Invalid, "it is not said which session ends", "send an id from GET /v1/sessions, or current, or others")
+	}
+	return h.shutOut(r, p, func(s session) bool { return s.id == id })
 }
 
 func (d device) current(s session) bool { return s.Device == d.id }
@@ -159,7 +167,9 @@ func (h *Handler) end(r *http.Request, p identity.Person, selected func(session)
 		}
 		v.Did("ended session "+s.id.String(), p)
 		done.Ended++
-		done.Unconfirmed = done.Unconfirmed || hasOtherCarrier && !replicated
+		if hasOtherCarrier && !replicated {
+			done.Unconfirmed = true
+		}
 	}
 	return done, nil
 }
