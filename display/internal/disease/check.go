@@ -40,32 +40,33 @@ func (c *checker) want(ok bool, path, format string, args ...any) {
 // unknownMembers records a fault for every JSON member that File does not define. A strict decoder would report
 // only the first.
 func (c *checker) unknownMembers(document []byte) {
-	var walk func(value any, t reflect.Type, path string)
-	walk = func(value any, t reflect.Type, path string) {
-		if t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
-		items, _ := value.([]any)
-		for i, item := range items {
-			walk(item, t.Elem(), fmt.Sprint(path, i, "."))
-		}
-		object, _ := value.(map[string]any)
-		for _, name := range slices.Sorted(maps.Keys(object)) {
-			if t.Kind() == reflect.Map {
-				walk(object[name], t.Elem(), path+name+".")
-				continue
-			}
-			fields := reflect.VisibleFields(t)
-			i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("json"), ",")[0] == name })
-			c.want(i >= 0, path+name, "there is no such member")
-			if i >= 0 {
-				walk(object[name], fields[i].Type, path+name+".")
-			}
-		}
-	}
 	var all any
 	_ = json.Unmarshal(document, &all) // it was read as a File
-	walk(all, reflect.TypeFor[File](), "")
+	c.walk(all, reflect.TypeFor[File](), "")
+}
+
+// walk checks the members of a JSON value against the Go type t, recursively.
+func (c *checker) walk(value any, t reflect.Type, path string) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	items, _ := value.([]any)
+	for i, item := range items {
+		c.walk(item, t.Elem(), fmt.Sprint(path, i, "."))
+	}
+	object, _ := value.(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		if t.Kind() == reflect.Map {
+			c.walk(object[name], t.Elem(), path+name+".")
+			continue
+		}
+		fields := reflect.VisibleFields(t)
+		i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("json"), ",")[0] == name })
+		c.want(i >= 0, path+name, "there is no such member")
+		if i >= 0 {
+			c.walk(object[name], fields[i].Type, path+name+".")
+		}
+	}
 }
 
 func (c *checker) id(path, id string) {
@@ -98,7 +99,8 @@ func (c *checker) file(f *File) {
 		c.test(path, t)
 	}
 	_, has := f.Measures[CausePositive]
-	c.want(has || !slices.ContainsFunc(f.Tests, func(t Test) bool { return t.Positive == Infection }), "measures.positive", "a test finds an infection, so say what its positive asks for")
+	findsInfection := slices.ContainsFunc(f.Tests, func(t Test) bool { return t.Positive == Infection })
+	c.want(has || !findsInfection, "measures.positive", "a test finds an infection, so say what its positive asks for")
 	c.want(len(f.Measures) <= maxCauses, "measures", "want up to %d", maxCauses)
 	for _, cause := range slices.Sorted(maps.Keys(f.Measures)) {
 		c.measure(f, cause)
@@ -137,11 +139,13 @@ func (c *checker) measure(f *File, cause string) {
 	c.want(m.RiskLevel() >= colour.Yellow, path+".level", "want yellow, orange, red or purple")
 	c.want(m.Hours >= 1 && m.Hours <= MaxHours, path+".hours", "want 1 to %d", MaxHours)
 	c.want(!unvaccinated.MatchString(fold(cause+" "+m.Name.ZH+" "+m.Name.EN)), path, "a missing vaccination is no cause; exempt the vaccinated from the measure for contacts")
-	e := m.Ends
-	path += ".ends"
-	if e == nil {
-		return
+	if m.Ends != nil {
+		c.ending(f, cause, m.Ends, path+".ends")
 	}
+}
+
+// ending validates the tests that end the measure for a cause early.
+func (c *checker) ending(f *File, cause string, e *Ending, path string) {
 	c.want(cause != CauseRetest, path, "the retest itself ends this measure")
 	c.want(e.Times >= 1 && e.Times <= maxTimes, path+".times", "want 1 to %d", maxTimes)
 	c.want(e.HoursApart >= 0 && e.HoursApart <= MaxHours, path+".hours_apart", "want 0 to %d", MaxHours)

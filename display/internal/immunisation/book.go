@@ -76,7 +76,9 @@ func judge(c *kinds.Command, f *displaypb.SchedulePublished) (machine.Status, st
 	if bytes.Equal(current, value) {
 		return machine.Duplicate, ""
 	}
-	if all := storedFiles(c); !known && len(all) >= maxFiles || catalogueOf(all).Check(file) != nil {
+	all := storedFiles(c)
+	tooMany := !known && len(all) >= maxFiles
+	if tooMany || catalogueOf(all).Check(file) != nil {
 		return machine.Rejected, codeInvalid
 	}
 	return machine.Accepted, ""

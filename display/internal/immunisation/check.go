@@ -82,18 +82,12 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 	}
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	people, _, rowIndexes := l.remaining()
+	people, _, _ := l.remaining()
 	stale, err := h.gather(r.Context(), snap, people)
 	if err != nil {
 		return err
 	}
-	for i, p := range people {
-		if group && h.isAdult(p) {
-			l.refuse(rowIndexes[i], errAdult)
-		} else if !group && h.isElsewhere(snap, v, p) {
-			l.refuse(rowIndexes[i], errElsewhere)
-		}
-	}
+	h.refuseOutOfScope(snap, v, l, group)
 	if err := snap.Err(); err != nil {
 		return err
 	}
@@ -107,6 +101,18 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &schedule.Check{Schedule: t.ref(), AsOf: t.asOf, Rows: l.rows})
+}
+
+// refuseOutOfScope refuses adults if the caller is a group, and otherwise the people outside the caller's territory.
+func (h *handler) refuseOutOfScope(snap *office.Snapshot, v *access.Visit, l *roll, group bool) {
+	people, _, rowIndexes := l.remaining()
+	for i, p := range people {
+		if group && h.isAdult(p) {
+			l.refuse(rowIndexes[i], errAdult)
+		} else if !group && h.isElsewhere(snap, v, p) {
+			l.refuse(rowIndexes[i], errElsewhere)
+		}
+	}
 }
 
 func (h *handler) rollOf(rows []jsontext.Value) *roll {
@@ -190,11 +196,25 @@ func (t *terms) fillRow(row *schedule.Checked, p *person, stale bool) error {
 		row.Remarks = append(row.Remarks, remarkNoRecord) // a dose against rabies says nothing of the others
 		return nil
 	}
-	lacks, uncertain := false, false
-	if p.born().Add(adult) <= t.asOf && slices.ContainsFunc(e.Courses, func(s schedule.Standing) bool { return s.Status == schedule.AgedOut }) {
-		row.Remarks, uncertain = append(row.Remarks, remarkAdult), true // else a parent's number or a wrong year would appear up to date
+	agedOut := p.born().Add(adult) <= t.asOf && slices.ContainsFunc(e.Courses, func(s schedule.Standing) bool { return s.Status == schedule.AgedOut })
+	if agedOut { // a parent's number or a wrong year of birth must not appear up to date
+		row.Remarks = append(row.Remarks, remarkAdult)
 	}
-	for _, s := range e.Courses {
+	lacks, uncertain := addCourses(row, e.Courses)
+	switch {
+	case stale || p.doubtful:
+	case lacks:
+		row.Result = schedule.Lacking
+	case !uncertain && !agedOut:
+		row.Result = schedule.UpToDate
+	}
+	return nil
+}
+
+// addCourses adds each course's status to row. It reports whether any course lacks a dose, and whether any
+// status is unknown.
+func addCourses(row *schedule.Checked, courses []schedule.Standing) (lacks, uncertain bool) {
+	for _, s := range courses {
 		c := schedule.CheckedCourse{Course: s.Course, Name: s.Name, Status: s.Status}
 		if s.Status == schedule.NotYet && s.IsBehind() {
 			c.Status = schedule.Overdue
@@ -209,12 +229,5 @@ func (t *terms) fillRow(row *schedule.Checked, p *person, stale bool) error {
 		row.Courses = append(row.Courses, c)
 		uncertain = uncertain || c.Status == schedule.Unknown
 	}
-	switch {
-	case stale || p.doubtful:
-	case lacks:
-		row.Result = schedule.Lacking
-	case !uncertain:
-		row.Result = schedule.UpToDate
-	}
-	return nil
+	return lacks, uncertain
 }
