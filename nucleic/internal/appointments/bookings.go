@@ -62,15 +62,17 @@ func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	p, err := h.person(r, in.Who)
+	if err != nil {
+		return err
+	}
 	replaces, named := pb.ParseID(in.Replaces)
 	switch {
-	case err != nil:
-		return err
 	case len(in.Site) > rules.MaxID:
 		return booking.ErrUnlisted
 	case in.Replaces != "" && !named:
 		return booking.ErrUnknown
-	case !o.HasKey:
+	}
+	if !o.HasKey {
 		rand.Read(o.Key[:])
 	}
 	b := &pb.Booked{Person: p, Site: in.Site, Start: in.Start.UnixMilli(), Replaces: replaces}
@@ -93,23 +95,29 @@ func (h *Handler) advise(ctx context.Context, b *pb.Booked, refusal *problem.Pro
 	}
 	_, err := h.read(ctx, func(r machine.Reader) {
 		if site := booking.Site(r, b.Site); full && site != nil {
-			var next []string
-			slots, _ := booking.Slots(r, site, h.now())
-			for _, s := range slots {
-				if s.Start > b.Start && s.Free > 0 && len(next) < nextSlots {
-					next = append(next, sales.Local(s.Start).Format(time.RFC3339))
-				}
-			}
-			advised = refusal.With("next", strings.Join(next, ","))
-			if len(next) > 0 {
-				advised.Message += "; the next with one begins at " + next[0]
-			}
+			advised = h.withNextSlots(r, site, b, refusal)
 		} else if rival := booking.Rival(booking.Of(r, b.Person, 0), b); rival != nil {
 			advised = refusal.With("booking", rival.ID.String())
 		}
 	})
 	if err != nil {
 		return refusal
+	}
+	return advised
+}
+
+// withNextSlots returns a copy of refusal that lists the site's next free slots after b's slot.
+func (h *Handler) withNextSlots(r machine.Reader, site *pb.Site, b *pb.Booked, refusal *problem.Problem) *problem.Problem {
+	var next []string
+	slots, _ := booking.Slots(r, site, h.now())
+	for _, s := range slots {
+		if s.Start > b.Start && s.Free > 0 && len(next) < nextSlots {
+			next = append(next, sales.Local(s.Start).Format(time.RFC3339))
+		}
+	}
+	advised := refusal.With("next", strings.Join(next, ","))
+	if len(next) > 0 {
+		advised.Message += "; the next with one begins at " + next[0]
 	}
 	return advised
 }

@@ -74,35 +74,52 @@ type Count struct {
 // Counts sums the days from first to last, in order. It returns false if they have more than limit tests.
 // After a restore into another number of shards, two shards may count the same test, so Counts merges rows by digest.
 func Counts(shards []machine.Reader, first, last uint32, limit int) (out []Count, ok bool) {
-	type report struct {
-		of      *Count
-		outcome pb.Outcome
-		status  pb.Status
-		at      int64
-	}
 	var f pb.Fact
-	reports, sums := map[[pb.DigestSize]byte]report{}, map[Count]*Count{}
+	t := tally{reports: map[[pb.DigestSize]byte]talliedReport{}, sums: map[Count]*Count{}}
 	for _, r := range shards {
 		r.Scan(countKey(first, nil), countKey(last+1, nil), func(_, raw []byte) bool {
-			_, _ = f.Decode(raw) // as in decoded
-			m := &f.Counted
-			existing, seen := reports[[pb.DigestSize]byte(m.Digest)]
-			if !seen || later(m, &pb.Counted{Outcome: existing.outcome, Status: existing.status, ReportedAt: existing.at}) {
-				of := Count{Day: m.Day, Disease: string(m.Disease), Test: string(m.Test), Outcome: m.Outcome}
-				if sums[of] == nil {
-					sums[of] = new(of)
-				}
-				reports[[pb.DigestSize]byte(m.Digest)] = report{sums[of], m.Outcome, m.Status, m.ReportedAt}
-			}
-			return len(reports) <= limit
+			_, _ = f.Decode(raw) // Fold has validated the fact
+			t.add(&f.Counted)
+			return len(t.reports) <= limit
 		})
 	}
-	for _, r := range reports {
+	return t.finish(), len(t.reports) <= limit
+}
+
+// tally collects the latest report for each digest.
+type tally struct {
+	reports map[[pb.DigestSize]byte]talliedReport
+	sums    map[Count]*Count // a key's N is always 0
+}
+
+type talliedReport struct {
+	sum     *Count // the sum that the report adds to
+	outcome pb.Outcome
+	status  pb.Status
+	at      int64
+}
+
+func (t *tally) add(m *pb.Counted) {
+	digest := [pb.DigestSize]byte(m.Digest)
+	existing, seen := t.reports[digest]
+	if seen && !later(m, &pb.Counted{Outcome: existing.outcome, Status: existing.status, ReportedAt: existing.at}) {
+		return
+	}
+	key := Count{Day: m.Day, Disease: string(m.Disease), Test: string(m.Test), Outcome: m.Outcome}
+	if t.sums[key] == nil {
+		t.sums[key] = new(key)
+	}
+	t.reports[digest] = talliedReport{t.sums[key], m.Outcome, m.Status, m.ReportedAt}
+}
+
+// finish counts the reports that are not withdrawn, and returns the non-zero sums in order.
+func (t *tally) finish() (out []Count) {
+	for _, r := range t.reports {
 		if r.status != pb.StatusWithdrawn {
-			r.of.N++
+			r.sum.N++
 		}
 	}
-	for _, c := range sums {
+	for _, c := range t.sums {
 		if c.N > 0 {
 			out = append(out, *c)
 		}
@@ -110,7 +127,7 @@ func Counts(shards []machine.Reader, first, last uint32, limit int) (out []Count
 	slices.SortFunc(out, func(a, b Count) int {
 		return cmp.Or(cmp.Compare(a.Day, b.Day), cmp.Compare(a.Disease, b.Disease), cmp.Compare(a.Test, b.Test), cmp.Compare(a.Outcome, b.Outcome))
 	})
-	return out, len(reports) <= limit
+	return out
 }
 
 // CountResult counts a COVID-19 result. It returns false during an outbreak of COVID-19, or if the result lacks a time.

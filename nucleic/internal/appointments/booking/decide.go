@@ -159,7 +159,8 @@ func checkAndDate(bookings []*Record, b *pb.Booked) *problem.Problem {
 	if Rival(bookings, b) != nil {
 		return ErrBooked
 	}
-	if len(slices.DeleteFunc(slices.Clone(bookings), func(h *Record) bool { return dayIn(h.ID) != dayIn(b.ID) })) >= MaxChanges {
+	sameDay := slices.DeleteFunc(slices.Clone(bookings), func(h *Record) bool { return dayIn(h.ID) != dayIn(b.ID) })
+	if len(sameDay) >= MaxChanges {
 		return ErrChanges
 	}
 	return nil

@@ -28,8 +28,10 @@ func Fold(tx machine.Tx, raw []byte) {
 	case *pb.Opened:
 		tx.Set(key(tableLife, bytes64(f.Life)), nil)
 		tx.Set(key(tableOpened, bytes64(f.Life)), nil)
-		for d := Day(0); f.AfterLoss && d < DaysOnSale; d++ {
-			tx.Set(key(tablePaused, bytes16(DayOf(f.At)+d)), nil)
+		if f.AfterLoss {
+			for d := range Day(DaysOnSale) {
+				tx.Set(key(tablePaused, bytes16(DayOf(f.At)+d)), nil)
+			}
 		}
 	default:
 		for _, ref := range refsOf(f) {
@@ -100,12 +102,19 @@ func updateFacts(tx machine.Tx, ref Ref, raw []byte, add bool) {
 	}
 	after := recordOf(ref.ID, facts)
 	store(tx, ref.key(), row)
+	updateDerived(tx, ref, before, after)
+}
+
+// updateDerived updates the derived tables for a booking that has changed from before to after.
+func updateDerived(tx machine.Tx, ref Ref, before, after *Record) {
 	if before.ended != after.ended || !slices.Equal(before.seats, after.seats) { // an id has one slot
 		before.indexSeats(tx, false)
 		after.indexSeats(tx, true)
 	}
-	if waits := after.Live() && !after.confirmed; waits != (before.Live() && !before.confirmed) {
-		setFlag(tx, key(tableProvisional, ref.ID[:], ref.Person[:]), waits)
+	wasProvisional := before.Live() && !before.confirmed
+	isProvisional := after.Live() && !after.confirmed
+	if isProvisional != wasProvisional {
+		setFlag(tx, key(tableProvisional, ref.ID[:], ref.Person[:]), isProvisional)
 	}
 }
 
@@ -118,7 +127,8 @@ func (b *Record) indexSeats(tx machine.Tx, enter bool) {
 	slot, t := slotOf(&b.Booked), takenIn(tx, &b.Booked)
 	for _, seat := range b.seats {
 		setFlag(tx, key(tableHolder, slot, bytes16(seat), b.Person[:], b.ID[:]), enter)
-		if at, found := slices.BinarySearch(t, seat); enter {
+		at, found := slices.BinarySearch(t, seat)
+		if enter {
 			t = slices.Insert(t, at, seat)
 		} else if found {
 			t = slices.Delete(t, at, at+1)

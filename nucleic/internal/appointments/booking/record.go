@@ -58,7 +58,10 @@ func recordOf(id pb.ID, facts [][]byte) *Record {
 		case *pb.Booked:
 			if f.ID != id {
 				b.ended = true
-			} else if b.seats = append(b.seats, f.Seat); len(b.seats) == 1 || f.At > b.At {
+				continue
+			}
+			b.seats = append(b.seats, f.Seat)
+			if len(b.seats) == 1 || f.At > b.At {
 				b.Booked = *f
 			}
 		case *pb.Confirmed:
@@ -157,6 +160,17 @@ func At(r machine.Reader, site string, d Day, from []byte, limit int) (all []*Re
 		places = append(places, place)
 		return true
 	})
+	prefetch(r, refs)
+	for i, ref := range refs {
+		if b := Read(r, ref); b != nil && slices.Equal(places[i][startSize:], bytes16(b.Seat)) {
+			all = append(all, b)
+		}
+	}
+	return all, next
+}
+
+// prefetch loads the rows that Read and Record.State need for the given bookings.
+func prefetch(r machine.Reader, refs []Ref) {
 	machine.Prefetch(r, func(r machine.Reader) {
 		for _, ref := range refs {
 			if b := Read(r, ref); b != nil {
@@ -164,10 +178,4 @@ func At(r machine.Reader, site string, d Day, from []byte, limit int) (all []*Re
 			}
 		}
 	})
-	for i, ref := range refs {
-		if b := Read(r, ref); b != nil && slices.Equal(places[i][startSize:], bytes16(b.Seat)) {
-			all = append(all, b)
-		}
-	}
-	return all, next
 }

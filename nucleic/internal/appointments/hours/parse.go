@@ -71,6 +71,9 @@ const (
 	weekend  days = 0b1100000
 )
 
+// has reports whether the set contains a weekday, where 0 is Monday.
+func (set days) has(weekday int) bool { return set&(1<<weekday) != 0 }
+
 // rule gives a set of days their opening hours, or marks them as closed.
 type rule struct {
 	days   days // 0: none are named, so all
@@ -189,7 +192,10 @@ func (p *parser) span() (span, error) {
 
 func (p *parser) days() (set days) {
 	if m := p.take(namedDays); m != nil {
-		return []days{workdays, weekend}[slices.Index(m[1:], m[0])]
+		if m[1] != "" {
+			return workdays
+		}
+		return weekend
 	}
 	if m := p.take(dayRange); m != nil {
 		last := weekday(m[2])
@@ -232,7 +238,7 @@ func combine(rules []rule) (Week, error) {
 		}
 		given |= r.days
 		for d := range hours {
-			if r.days>>d&1 == 1 {
+			if r.days.has(d) {
 				hours[d] = r.spans
 			}
 		}
@@ -244,7 +250,7 @@ func combine(rules []rule) (Week, error) {
 		return nil, errDays
 	}
 	for d := range hours {
-		if shut>>d&1 == 1 {
+		if shut.has(d) {
 			hours[d] = nil
 		}
 	}

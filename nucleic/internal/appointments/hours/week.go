@@ -24,7 +24,8 @@ type Week []uint32
 
 func minuteOf(t time.Time) uint32 {
 	t = t.In(moment.Zone)
-	return uint32((int(t.Weekday())+6)%7*day + t.Hour()*60 + t.Minute())
+	daysSinceMonday := (int(t.Weekday()) + 6) % 7
+	return uint32(daysSinceMonday*day + t.Hour()*60 + t.Minute())
 }
 
 // At reports whether the place is open, and when that changes; the zero time if never.
@@ -75,7 +76,8 @@ func weekOf(days *[7][]span) (w Week) {
 		}
 	}
 	for m := range open {
-		if open[m] != (len(w)%2 == 1) {
+		wasOpen := len(w)%2 == 1
+		if open[m] != wasOpen {
 			w = append(w, uint32(m))
 		}
 	}

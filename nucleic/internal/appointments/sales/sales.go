@@ -109,10 +109,13 @@ func (s *Seller) Book(ctx context.Context, b *pb.Booked, beforeWait func()) (Tic
 			break
 		}
 		beforeWait()
-		if w, witnessErr := s.witness(ctx, carrier, nil); witnessErr == nil && w.Opened {
-			if err = s.call(ctx, commitWait, w.process, MethodSell, b, &t); err != nil && problem.From(err).Side() == problem.Server {
-				err = unknown(err)
-			}
+		w, witnessErr := s.witness(ctx, carrier, nil)
+		if witnessErr != nil || !w.Opened {
+			continue
+		}
+		err = s.call(ctx, commitWait, w.process, MethodSell, b, &t)
+		if err != nil && problem.From(err).Side() == problem.Server {
+			err = unknown(err)
 		}
 	}
 	if errors.Is(err, booking.ErrShareSold) {
@@ -143,12 +146,16 @@ func (s *Seller) sell(ctx context.Context, b *pb.Booked, beforeWait func()) (Tic
 	beforeWait()
 	ctx, cancel := context.WithTimeout(ctx, confirmWait)
 	defer cancel()
-	if len(s.Carriers) == 1 || s.Proposer.Await(ctx, receipt, machine.Replicated) == machine.Replicated {
-		if n, _ := s.confirm(ctx, life, []claim{t.claim}); n == 1 { // else Tend tries again
-			if confirmed, err := s.ticket(ctx, b); err == nil {
-				return confirmed, nil
-			}
-		}
+	// If any step below fails, the booking is reported as provisional, and Tend confirms it later.
+	replicated := len(s.Carriers) == 1 || s.Proposer.Await(ctx, receipt, machine.Replicated) == machine.Replicated
+	if !replicated {
+		return t, nil
+	}
+	if n, _ := s.confirm(ctx, life, []claim{t.claim}); n != 1 {
+		return t, nil
+	}
+	if confirmed, err := s.ticket(ctx, b); err == nil {
+		return confirmed, nil
 	}
 	return t, nil
 }

@@ -50,15 +50,12 @@ func (t *Tender) Tend(ctx context.Context) (used bool, err error) {
 // open commits an Opened fact for life, once this carrier has caught up with the others. If an earlier life is
 // gone and no opened carrier survived, confirmations may be lost, so the fact pauses the days on sale.
 func (t *Tender) open(ctx context.Context, life uint64) error {
-	var latest []testimony
-	for _, carrier := range t.others() {
-		w, err := t.witness(ctx, carrier, nil)
-		if err != nil {
-			return err
-		}
-		latest = append(latest, w)
+	latest, err := t.askOthers(ctx, nil)
+	if err != nil {
+		return err
 	}
-	if t.heardBy != life || !slices.EqualFunc(t.heard, latest, func(a, b testimony) bool { return a.Life == b.Life && a.Opened == b.Opened }) {
+	othersUnchanged := slices.EqualFunc(t.heard, latest, func(a, b testimony) bool { return a.Life == b.Life && a.Opened == b.Opened })
+	if t.heardBy != life || !othersUnchanged {
 		t.heard, t.heardBy = latest, life
 	}
 	living, survivor := []uint64{life}, false
@@ -70,13 +67,26 @@ func (t *Tender) open(ctx context.Context, life uint64) error {
 		survivor = survivor || w.Opened
 	}
 	f := &pb.Opened{Life: life}
-	err := t.read(ctx, true, func(r machine.Reader) {
-		f.AfterLoss = !survivor && slices.ContainsFunc(booking.Lives(r), func(l uint64) bool { return !slices.Contains(living, l) })
+	isLost := func(l uint64) bool { return !slices.Contains(living, l) }
+	err = t.read(ctx, true, func(r machine.Reader) {
+		f.AfterLoss = !survivor && slices.ContainsFunc(booking.Lives(r), isLost)
 	})
 	if err == nil {
 		_, err = t.commit(ctx, f)
 	}
 	return err
+}
+
+// askOthers calls MethodWitness at every other carrier. It fails if any carrier is unreachable.
+func (s *Seller) askOthers(ctx context.Context, claims []claim) (responses []testimony, err error) {
+	for _, carrier := range s.others() {
+		w, err := s.witness(ctx, carrier, claims)
+		if err != nil {
+			return nil, err
+		}
+		responses = append(responses, w)
+	}
+	return responses, nil
 }
 
 func (s *Seller) hasCaughtUp(marks map[string]uint64) bool {
@@ -91,20 +101,14 @@ func (s *Seller) hasCaughtUp(marks map[string]uint64) bool {
 
 // confirmAll tries to confirm every provisional booking from today on, except on paused days.
 func (s *Seller) confirmAll(ctx context.Context, life uint64) (stalled error) {
-	for after := (booking.Ref{}); ; {
+	var after booking.Ref
+	for {
 		var page []booking.Ref
 		var claims []claim
 		late := 0
 		err := s.read(ctx, false, func(r machine.Reader) {
 			page = booking.Unconfirmed(r, s.today(), after, pageClaims)
-			for _, ref := range page {
-				if b := booking.Read(r, ref); b != nil && b.State(r) == booking.Provisional && !booking.Paused(r, booking.DayOf(b.Start)) {
-					claims = append(claims, claim{ref, b.Seat})
-					if s.Clock.Now().Sub(Local(b.At)) > overdue {
-						late++
-					}
-				}
-			}
+			claims, late = s.claimsOf(r, page)
 		})
 		if err != nil {
 			return err
@@ -120,19 +124,30 @@ func (s *Seller) confirmAll(ctx context.Context, life uint64) (stalled error) {
 	}
 }
 
+// claimsOf returns a claim for each booking that can be confirmed, and counts the overdue claims.
+func (s *Seller) claimsOf(r machine.Reader, refs []booking.Ref) (claims []claim, late int) {
+	for _, ref := range refs {
+		b := booking.Read(r, ref)
+		if b == nil || b.State(r) != booking.Provisional || booking.Paused(r, booking.DayOf(b.Start)) {
+			continue
+		}
+		claims = append(claims, claim{ref, b.Seat})
+		if s.Clock.Now().Sub(Local(b.At)) > overdue {
+			late++
+		}
+	}
+	return claims, late
+}
+
 // confirm commits a Confirmed fact for each claim with which every other carrier agrees, and returns how many
 // are confirmed. The state machine makes the same check for this carrier.
 func (s *Seller) confirm(ctx context.Context, life uint64, claims []claim) (confirmed int, err error) {
 	if len(claims) == 0 {
 		return 0, nil
 	}
-	var witnesses []testimony
-	for _, carrier := range s.others() {
-		w, err := s.witness(ctx, carrier, claims)
-		if err != nil {
-			return 0, err
-		}
-		witnesses = append(witnesses, w)
+	witnesses, err := s.askOthers(ctx, claims)
+	if err != nil {
+		return 0, err
 	}
 	var commands [][]byte
 	for i, c := range claims {
