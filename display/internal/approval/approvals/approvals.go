@@ -35,10 +35,10 @@ const (
 	maxContent = 2 << 20
 )
 
-// Config is what a Service needs. No field may be left out.
+// Config holds the dependencies of a Service. Every field is required.
 type Config struct {
 	Carrier string
-	Kinds   *kinds.Table // all of display
+	Kinds   *kinds.Table // all of display's kinds of fact
 	Intake  *intake.Intake
 	Vault   *vault.Vault
 	Gossip  *legacyproposal.Gossip
@@ -61,11 +61,11 @@ type Config struct {
 	CheckNew func(context.Context, []displaypb.Body) error
 	// Moot reports whether the facts can no longer be approved. Inboxes omit such proposals.
 	Moot func(context.Context, []displaypb.Body) bool
-	// AcquireBulk waits for a turn among the requests that read many rows.
+	// AcquireBulk waits for a slot in the concurrency limit for requests that read many rows.
 	AcquireBulk func(context.Context) (release func(), err error)
 }
 
-// Service takes proposals and decisions.
+// Service stores proposals, and commits the decisions on them.
 type Service struct {
 	Acts AuditLog
 
@@ -91,7 +91,7 @@ type source interface {
 // view is a reader of Shard.
 type view struct {
 	machine.View
-	stale bool // no majority confirmed it
+	stale bool // no quorum confirmed that the view is current
 }
 
 // state is the status of a proposal.
@@ -145,7 +145,7 @@ type decision struct {
 
 // result is the outcome of a decision.
 type result struct {
-	decided  bool // the decision holds, whatever became of the rows
+	decided  bool // the decision is committed, even if its rows are not
 	receipts []machine.Receipt
 	outcomes []web.Outcome
 	applied  machine.Receipt // receipt of the ProposalApplied; zero if none was committed
@@ -219,10 +219,10 @@ func notWaiting(p *proposal) *problem.Problem {
 	if p == nil {
 		return problem.New(problem.NotFound, "no such proposal waits here", "GET /v1/approvals lists those that do; one made at the other carrier arrives within seconds")
 	}
-	return howEnded(p).With("cause", "proposal_ended")
+	return endedError(p).With("cause", "proposal_ended")
 }
 
-func howEnded(p *proposal) *problem.Problem {
+func endedError(p *proposal) *problem.Problem {
 	const look = "GET /v1/approvals lists those that wait"
 	switch {
 	case p.refused > 0:

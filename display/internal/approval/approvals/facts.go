@@ -92,7 +92,7 @@ func (s factSource) store(ctx context.Context, made displaypb.ProposalMade, cont
 func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
 	if s.cfg.Gossip.Get(p.id) != nil { // a process that has not seen the migration may be deciding the line
 		if err := gossipSource(s).claim(ctx, p, d); err != nil {
-			return result{}, lostTo(p, err)
+			return result{}, translateKeyReused(p, err)
 		}
 	}
 	now := s.now()
@@ -134,7 +134,7 @@ func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res 
 			return res, err
 		}
 	}
-	if res, err = s.commitRows(ctx, keyed(o, "rows of "+p.id, p.id), p.rows, p.approvedBy, p.decidedAt); err != nil {
+	if res, err = s.commitRows(ctx, withProposalKey(o, "rows of "+p.id, p.id), p.rows, p.approvedBy, p.decidedAt); err != nil {
 		return res, err
 	}
 	done := &displaypb.ProposalApplied{Proposal: p.id, At: p.decidedAt, Refused: res.refused(), Contested: p.state == contested, Answer: res.answer().Append(nil)}

@@ -96,7 +96,7 @@ func (s gossipSource) decide(ctx context.Context, o web.Options, p *proposal, d 
 		res.outcomes = resultOf(s.cfg.Remote.Unasked(machine.Receipt{})).outcomes
 	}
 	if err != nil {
-		return res, lostTo(p, err)
+		return res, translateKeyReused(p, err)
 	}
 	res.decided = true
 	return res, s.cfg.Gossip.Add(ctx, end)
@@ -106,9 +106,9 @@ func (s gossipSource) decide(ctx context.Context, o web.Options, p *proposal, d 
 // has the same key with another body.
 func decisionKey(o web.Options, p *proposal, d decision) web.Options {
 	if d.approve {
-		return keyed(o, "approval of "+p.id, p.id)
+		return withProposalKey(o, "approval of "+p.id, p.id)
 	}
-	return keyed(o, "approval of "+p.id, "withdrawal of "+p.id)
+	return withProposalKey(o, "approval of "+p.id, "withdrawal of "+p.id)
 }
 
 // claim reserves the decision's idempotency key. An approval and a withdrawal share that key, so
@@ -121,9 +121,9 @@ func (s gossipSource) claim(ctx context.Context, p *proposal, d decision) error 
 	return s.cfg.Intake.Proposer.Claim(ctx, o.Key, o.Body)
 }
 
-// lostTo translates problem.KeyReused, which means that another decision on p came first. It returns
+// translateKeyReused translates problem.KeyReused, which means that another decision on p came first. It returns
 // other errors unchanged.
-func lostTo(p *proposal, err error) error {
+func translateKeyReused(p *proposal, err error) error {
 	if problem.Is(err, problem.KeyReused) {
 		return notWaiting(p)
 	}

@@ -18,11 +18,11 @@ import (
 
 // Routes returns the package's endpoints. s may be nil if the handlers will not be called.
 func (s *Service) Routes() []web.Route {
-	who := access.Only(access.Approver, access.Operator, access.Officer)
+	staff := access.Only(access.Approver, access.Operator, access.Officer)
 	return []web.Route{
-		{Pattern: "POST /v1/approvals", Class: web.Normal, Access: who.Within(access.ScopeDivision).Strict(), Handler: s.decide},
-		{Pattern: "GET /v1/approvals", Class: web.Normal, Access: who.Strict(), Handler: viewer{s}.list},
-		{Pattern: "GET /v1/approvals/{proposal}", Class: web.Normal, Access: who.Within(access.ScopeDivision).Strict(), Handler: viewer{s}.one},
+		{Pattern: "POST /v1/approvals", Class: web.Normal, Access: staff.Within(access.ScopeDivision).Strict(), Handler: s.decide},
+		{Pattern: "GET /v1/approvals", Class: web.Normal, Access: staff.Strict(), Handler: viewer{s}.list},
+		{Pattern: "GET /v1/approvals/{proposal}", Class: web.Normal, Access: staff.Within(access.ScopeDivision).Strict(), Handler: viewer{s}.showProposal},
 	}
 }
 
@@ -96,7 +96,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 // commitDecision commits and audits an authorized decision. It refuses to approve an outdated proposal.
 func (s *Service) commitDecision(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
 	if d.approve && p.state == waiting {
-		p.announce(ctx, d.visit, &s.Acts)
+		p.auditIntent(ctx, d.visit, &s.Acts)
 		if err := cmp.Or(s.cfg.Recheck(ctx, p.facts, p.premises(d.visit)), s.checkLeads(ctx, p)); err != nil {
 			return result{}, err
 		}
@@ -123,20 +123,20 @@ func (d *decision) repeats(p *proposal) bool {
 	return p.state == withdrawn && p.withdrawnBy == d.by && p.reason == d.reason
 }
 
-// announce records an approval before it is committed: the process may die before it records the outcome.
-func (p *proposal) announce(ctx context.Context, v *access.Visit, log *AuditLog) {
+// auditIntent records an approval before it is committed: the process may die before it records the outcome.
+func (p *proposal) auditIntent(ctx context.Context, v *access.Visit, log *AuditLog) {
 	log.Record(ctx, v, "approving "+p.id+" of "+p.by, p.facts, p.list)
 }
 
 // auditText describes the decision for the audit log. It omits the reason, which may name people.
 func (d *decision) auditText(p *proposal) string {
-	did := "withdrawn "
+	verb := "withdrawn "
 	if d.approve {
-		did = "approved "
+		verb = "approved "
 	} else if d.reason != "" {
-		did = "refused "
+		verb = "refused "
 	}
-	return did + p.id + " of " + p.by
+	return verb + p.id + " of " + p.by
 }
 
 // samePerson reports whether two names belong to one person. It ignores differences in spelling, and the

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// pageSize is how many proposals one answer has at most.
+	// pageSize is the maximum number of proposals in a response.
 	pageSize = 500
-	// history is how far back a maker's own proposals are listed, in milliseconds.
+	// history is how far back a proposer's own proposals are listed, in milliseconds.
 	history = int64(30 * 24 * time.Hour / time.Millisecond)
 )
 
@@ -75,7 +75,7 @@ func (s viewer) list(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := page{Proposals: []shown{}}
 	if id := r.URL.Query().Get("proposal"); id != "" {
-		err = s.named(r, id, &out)
+		err = s.addByID(r, id, &out)
 	} else {
 		err = s.fillPage(r, q, &out)
 	}
@@ -85,8 +85,8 @@ func (s viewer) list(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// named adds the proposal with the given id to out, if it is waiting or contested and the caller may see it.
-func (s viewer) named(r *http.Request, id string, out *page) error {
+// addByID adds the proposal with the given id to out, if it is waiting or contested and the caller may see it.
+func (s viewer) addByID(r *http.Request, id string, out *page) error {
 	p, err := s.lookUp(r.Context(), id)
 	if err != nil || p == nil {
 		return err
@@ -95,11 +95,12 @@ func (s viewer) named(r *http.Request, id string, out *page) error {
 	if !open || !visible(web.Visit(r), p) {
 		return nil
 	}
-	one, err := s.full(r, p, "")
-	out.Proposals = append(out.Proposals, one)
+	entry, err := s.full(r, p, "")
+	out.Proposals = append(out.Proposals, entry)
 	return err
 }
 
+// fillPage adds up to q.limit proposals that the caller may see to out.
 func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 	ctx, visit := r.Context(), web.Visit(r)
 	release, err := s.cfg.AcquireBulk(ctx)
@@ -127,17 +128,17 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 			if !q.mine && !s.needsDecision(ctx, p) {
 				continue
 			}
-			if idle, err := s.isIdle(ctx, visit, p); err != nil {
+			if idle, err := s.changesNothing(ctx, visit, p); err != nil {
 				return err
 			} else if idle {
 				continue
 			}
-			one, err := s.brief(ctx, visit, p)
+			entry, err := s.brief(ctx, visit, p)
 			if err != nil {
 				return err
 			}
-			if one.MayApprove || !q.forMe {
-				out.Proposals = append(out.Proposals, one)
+			if entry.MayApprove || !q.forMe {
+				out.Proposals = append(out.Proposals, entry)
 			}
 		}
 		return nil
@@ -156,8 +157,8 @@ func (s viewer) needsDecision(ctx context.Context, p *proposal) bool {
 	return p.state == waiting && !s.cfg.Erased.HidesAll(p.facts) && !s.cfg.Moot(ctx, p.facts)
 }
 
-// isIdle reports whether a proposal waits, and its approval would decide nothing.
-func (s viewer) isIdle(ctx context.Context, v *access.Visit, p *proposal) (bool, error) {
+// changesNothing reports whether a proposal waits, and its approval would decide nothing.
+func (s viewer) changesNothing(ctx context.Context, v *access.Visit, p *proposal) (bool, error) {
 	if p.state != waiting || p.count != 0 {
 		return false, nil
 	}

@@ -68,12 +68,12 @@ func ListID(list displaypb.ID, seen Seen) string {
 	if seen.Digest != 0 {
 		raw = binary.BigEndian.AppendUint64(raw, uint64(seen.Digest))
 	}
-	return idPrefix + idText.EncodeToString(raw)
+	return idPrefix + idEncoding.EncodeToString(raw)
 }
 
 // parseListID reads what ListID wrote. The ids of other proposals are shorter.
 func parseListID(id string) (list displaypb.ID, seen Seen, ok bool) {
-	raw, err := idText.DecodeString(strings.TrimPrefix(id, idPrefix))
+	raw, err := idEncoding.DecodeString(strings.TrimPrefix(id, idPrefix))
 	if err != nil || len(raw) < len(list)+peopleBytes {
 		return list, seen, false
 	}
@@ -111,16 +111,16 @@ func (s listSource) find(ctx context.Context, v view, id string) (_ *proposal, e
 	if !ok {
 		return nil, nil
 	}
-	l, shown := rules.ListOf(v, list), seen
+	l, current := rules.ListOf(v, list), seen
 	if l.Opened == nil {
 		return nil, nil
 	}
 	if seen.Digest == 0 && isUndecided(&l) {
-		if shown, _, err = s.cfg.Lists.Census(ctx, list); err != nil {
+		if current, _, err = s.cfg.Lists.Census(ctx, list); err != nil {
 			return nil, err
 		}
 	}
-	p := listProposal(&l, shown)
+	p := listProposal(&l, current)
 	p.seen = seen
 	if Lapsed(&l, s.now()) {
 		p.state = expired
@@ -128,6 +128,7 @@ func (s listSource) find(ctx context.Context, v view, id string) (_ *proposal, e
 	return p, nil
 }
 
+// listProposal presents a list with the given content as a proposal.
 func listProposal(l *rules.List, seen Seen) *proposal {
 	f := l.Opened
 	p := &proposal{
@@ -184,25 +185,25 @@ func IsRefused(l *rules.List) bool {
 // /v1/approvals from a refusal.
 const listWithdrawal = "withdrawn before its approval"
 
-// tookPart reports whether a proposal is about the caller, or they sent rows of the list that it
+// hasConflictOfInterest reports whether a proposal is about the caller, or they sent rows of the list that it
 // puts in force.
-func (s listSource) tookPart(ctx context.Context, p *proposal, c *access.Caller) (bool, error) {
+func (s listSource) hasConflictOfInterest(ctx context.Context, p *proposal, c *access.Caller) (bool, error) {
 	concerned, err := s.cfg.Preview.Concerns(ctx, c, p.facts, p.list)
 	if concerned || err != nil || p.heading == nil {
 		return concerned, err
 	}
 	_, senders, err := s.cfg.Lists.Census(ctx, p.list)
-	return among(senders, c.Principal), err
+	return containsPerson(senders, c.Principal), err
 }
 
-func among(names []string, name string) bool {
+func containsPerson(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return samePerson(other, name) })
 }
 
 // approval returns the fact that puts p's list in force. It refuses an approver who sent any of the list's rows.
 func (s listSource) approval(ctx context.Context, p *proposal, d decision) (*displaypb.ListApproved, error) {
 	return s.cfg.Lists.Approval(ctx, p.list, p.seen, d.by, d.visit.Enforced(), func(senders []string) error {
-		if d.visit.Caller != nil && among(senders, d.by) {
+		if d.visit.Caller != nil && containsPerson(senders, d.by) {
 			return refuseOwn(d.visit)
 		}
 		return nil
@@ -250,7 +251,7 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 	d := decision{visit: visit, by: approver, approve: true}
 	f := l.Approved // if already approved, resubmit that fact: the state machine reports the duplicate
 	if f == nil {
-		p.announce(r.Context(), visit, &s.Acts)
+		p.auditIntent(r.Context(), visit, &s.Acts)
 		if f, err = (listSource{s}).approval(r.Context(), p, d); err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 	"qianma/display/rules"
 )
 
-// CodeAwaits is the code of a row that is taken, and waits for its approval.
+// CodeAwaits is the code of a row that is valid, and waits for its approval.
 const CodeAwaits = "awaits_approval"
 
 var errOnePerson = rules.Table().Explain(rules.CodeTwoPeople)
@@ -46,7 +46,7 @@ type Proposed struct {
 
 // Propose creates a proposal from the rows that would be accepted if approved now, and rejects the other rows.
 func (s *Service) Propose(r *http.Request, o web.Options, rows []Row) (Proposed, error) {
-	outcomes, err := s.judge(r, o, intakeRows(rows))
+	outcomes, err := s.validateRows(r, o, intakeRows(rows))
 	if err != nil {
 		return Proposed{}, err
 	}
@@ -55,7 +55,7 @@ func (s *Service) Propose(r *http.Request, o web.Options, rows []Row) (Proposed,
 
 // ProposeAll is Propose for rows that form a unit. If any row would be rejected, it returns that row's error.
 func (s *Service) ProposeAll(r *http.Request, o web.Options, rows []Row) (Proposed, error) {
-	outcomes, err := s.judge(r, o, intakeRows(rows))
+	outcomes, err := s.validateRows(r, o, intakeRows(rows))
 	if err != nil {
 		return Proposed{}, err
 	}
@@ -82,9 +82,9 @@ func (s *Service) Answer(w http.ResponseWriter, r *http.Request, o web.Options, 
 // anyApprover signs rows in a dry run. No principal has this name.
 const anyApprover = access.Proven + "(approver)"
 
-// repeated returns the outcomes of a retry whose rows were all approved under the same idempotency key, and otherwise nil.
+// retryOutcomes returns the outcomes of a retry whose rows were all approved under the same idempotency key, and otherwise nil.
 // Such rows must not be validated again, because they may now conflict with their own facts.
-func (s *Service) repeated(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
+func (s *Service) retryOutcomes(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
 	if !o.HasKey {
 		return nil, nil
 	}
@@ -111,16 +111,16 @@ func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
 	if !o.HasKey || !web.Visit(r).Waits() {
 		return false, nil
 	}
-	_, before, err := s.freeID(r, idOf(o, nil), nil, 0)
-	if err != nil || before == nil {
+	_, earlier, err := s.freeID(r, idOf(o, nil), nil, 0)
+	if err != nil || earlier == nil {
 		return false, err
 	}
-	return before.state == approved && before.refused == 0, nil
+	return earlier.state == approved && earlier.refused == 0, nil
 }
 
-// judge returns the outcomes that rows would have if they were approved now.
-func (s *Service) judge(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
-	outcomes, err := s.repeated(r, o, rows)
+// validateRows returns the outcomes that rows would have if they were approved now.
+func (s *Service) validateRows(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
+	outcomes, err := s.retryOutcomes(r, o, rows)
 	if err != nil || outcomes != nil {
 		return outcomes, err
 	}
@@ -129,11 +129,11 @@ func (s *Service) judge(r *http.Request, o web.Options, rows []intake.Row) ([]we
 		if rows[i].Problem != nil {
 			continue
 		}
-		if rows[i].Command, err = s.signed(rows[i].Command, anyApprover, 0); err != nil {
+		if rows[i].Command, err = s.withApprover(rows[i].Command, anyApprover, 0); err != nil {
 			return nil, err
 		}
 	}
-	return s.judgeNow(r.Context(), rows)
+	return s.dryRun(r.Context(), rows)
 }
 
 // propose stores the rows whose outcomes are not rejections, unless the request already has a proposal.
@@ -161,18 +161,18 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 			return out, err
 		}
 		out.receipt, err = s.storeAndAudit(ctx, visit, id, content, &p)
-	} else if why := existing.outdated(ctx, visit, s.cfg.Recheck); why != nil {
-		return out, problem.New(why.Code, why.Message, "withdraw "+id+", which this request repeats, and send it again").With("proposal", id)
+	} else if outdatedErr := existing.outdated(ctx, visit, s.cfg.Recheck); outdatedErr != nil {
+		return out, problem.New(outdatedErr.Code, outdatedErr.Message, "withdraw "+id+", which this request repeats, and send it again").With("proposal", id)
 	}
 
-	taken := web.Outcome{Status: machine.Duplicate} // a repeat of what was approved
+	validOutcome := web.Outcome{Status: machine.Duplicate} // the request repeats an approved proposal
 	if existing == nil || existing.state == waiting {
 		out.ID = id
-		taken = web.Outcome{Status: machine.Accepted, Code: CodeAwaits, Problem: awaits(id, p.role)}
+		validOutcome = web.Outcome{Status: machine.Accepted, Code: CodeAwaits, Problem: awaitsNotice(id, p.role)}
 	}
 	for i := range outcomes {
 		if !rejected(outcomes[i]) {
-			outcomes[i] = withDoubt(taken, rows[i].Doubt, s.cfg.Explain)
+			outcomes[i] = withWarning(validOutcome, rows[i].Doubt, s.cfg.Explain)
 		}
 	}
 	s.cfg.Preview.Remark(ctx, intakeRows(rows), outcomes)
@@ -195,8 +195,8 @@ func (s *Service) storeAndAudit(ctx context.Context, visit *access.Visit, id str
 	return receipt, err
 }
 
-// withDoubt adds a row's warning to the outcome "awaits approval". The approval will not repeat the warning.
-func withDoubt(out web.Outcome, doubt string, explain func(string) *problem.Problem) web.Outcome {
+// withWarning adds a row's warning to the outcome "awaits approval". The approval will not repeat the warning.
+func withWarning(out web.Outcome, doubt string, explain func(string) *problem.Problem) web.Outcome {
 	if out.Problem != nil && doubt != "" {
 		out.Problem = out.Problem.With("remark", doubt)
 		out.Problem.Message += " (" + explain(doubt).Message + ")"
@@ -204,8 +204,8 @@ func withDoubt(out web.Outcome, doubt string, explain func(string) *problem.Prob
 	return out
 }
 
-// awaits returns the notice that a row awaits approval, which says who can approve it.
-func awaits(id string, role access.Role) *problem.Problem {
+// awaitsNotice returns the notice that a row awaits approval, which says who can approve it.
+func awaitsNotice(id string, role access.Role) *problem.Problem {
 	fix := "have somebody with the role " + role.String() + " send POST /v1/approvals, or run: qianma access approve " + id
 	if role == access.Operator {
 		fix += " --rules"
@@ -229,7 +229,7 @@ func contentOf(rows []Row, outcomes []web.Outcome) (*displaypb.ProposalContent, 
 	return content, nil
 }
 
-var idText = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
+var idEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
 // idOf derives a proposal's id from the idempotency key and body, or else from the commands.
 // A retry with a key therefore gets the same id, although its timestamps differ.
@@ -244,10 +244,10 @@ func idOf(o web.Options, content *displaypb.ProposalContent) string {
 	return hashID(commands)
 }
 
-func hashID(of []byte) string {
+func hashID(data []byte) string {
 	const idBytes = 15 // shorter than any ListID
-	sum := sha256.Sum256(of)
-	return idPrefix + idText.EncodeToString(sum[:idBytes])
+	sum := sha256.Sum256(data)
+	return idPrefix + idEncoding.EncodeToString(sum[:idBytes])
 }
 
 // maxRepeats is how often the same request may be proposed anew.
@@ -255,21 +255,21 @@ const maxRepeats = 32
 
 // freeID returns the id for a request's proposal, and the existing proposal with that id, if any.
 // If an existing proposal does not cover the request, freeID tries the hash of the id.
-func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow, sent int) (_ string, before *proposal, err error) {
+func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow, sent int) (_ string, earlier *proposal, err error) {
 	ctx := r.Context()
 	err = s.read(ctx, func(v view) (err error) {
 		for range maxRepeats {
-			if before, err = s.find(ctx, v, id); err != nil {
+			if earlier, err = s.find(ctx, v, id); err != nil {
 				return err
 			}
-			if before == nil || before.covers(web.Visit(r), rows, sent) {
+			if earlier == nil || earlier.covers(web.Visit(r), rows, sent) {
 				return nil
 			}
 			id = hashID([]byte(id))
 		}
 		return problem.New(problem.Conflict, "the same request was proposed too often, and never approved", "send it under a new Idempotency-Key, or with another time")
 	})
-	return id, before, err
+	return id, earlier, err
 }
 
 // covers reports whether p is still the proposal for a retry that has these valid rows. The set of valid rows may have

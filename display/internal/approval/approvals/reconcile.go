@@ -49,12 +49,13 @@ func (s *Service) Reconcile(ctx context.Context) error {
 	return err
 }
 
-// step is one thing to do about a proposal. Any process may do it, and more than once.
+// step is an idempotent action on a proposal. Any process may run a step.
 type step struct {
 	proposal string
 	do       func(context.Context) error
 }
 
+// plan returns the steps that are due now.
 func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Intake.Wait)
 	defer cancel()
@@ -69,7 +70,7 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 			steps = append(steps, step{id, func(ctx context.Context) error { return s.complete(ctx, id) }})
 		}
 	}
-	return append(steps, gossipSource{s}.planCarryOver(v, now)...), nil
+	return append(steps, gossipSource{s}.planMigration(v, now)...), nil
 }
 
 // isGraceOver reports whether this process may commit the rows of a proposal that was approved age milliseconds ago.
@@ -106,27 +107,27 @@ func (s *Service) complete(ctx context.Context, id string) error {
 	return err
 }
 
-// planCarryOver returns the steps that migrate legacy lines to facts. It migrates waiting proposals, and
+// planMigration returns the steps that migrate legacy lines to facts. It migrates waiting proposals, and
 // decisions that were written as lines after their proposal had been migrated.
-func (s gossipSource) planCarryOver(v machine.Reader, now int64) (steps []step) {
+func (s gossipSource) planMigration(v machine.Reader, now int64) (steps []step) {
 	if s.cfg.Gossip.Lines == nil || s.cfg.Gossip.Lines.Lines() == 0 {
 		return nil
 	}
 	for _, l := range s.cfg.Gossip.List(now-lifetime+1, false) {
 		if recordOf(v, l.ID).made() == nil {
-			steps = append(steps, step{l.ID, func(ctx context.Context) error { return s.carryOver(ctx, l) }})
+			steps = append(steps, step{l.ID, func(ctx context.Context) error { return s.migrate(ctx, l) }})
 		}
 	}
 	for id := range maps.Collect(indexWaiting.since(v, now-lifetime+1)) {
 		if end := s.cfg.Gossip.End(id); end != nil {
 			made := recordOf(v, id).first
-			steps = append(steps, step{id, func(ctx context.Context) error { return s.carryOverEnd(ctx, end, made) }})
+			steps = append(steps, step{id, func(ctx context.Context) error { return s.migrateDecision(ctx, end, made) }})
 		}
 	}
 	return steps
 }
 
-func (s gossipSource) carryOver(ctx context.Context, l *legacyproposal.Line) error {
+func (s gossipSource) migrate(ctx context.Context, l *legacyproposal.Line) error {
 	made := displaypb.ProposalMade{Proposal: l.ID, By: l.By, At: l.At.UnixMilli(), Office: "province"}
 	if len(l.Scopes) == 1 && rules.IsDivision(l.Scopes[0]) {
 		made.Office = l.Scopes[0]
@@ -135,7 +136,7 @@ func (s gossipSource) carryOver(ctx context.Context, l *legacyproposal.Line) err
 	return err
 }
 
-func (s gossipSource) carryOverEnd(ctx context.Context, end *legacyproposal.Line, made displaypb.ID) error {
+func (s gossipSource) migrateDecision(ctx context.Context, end *legacyproposal.Line, made displaypb.ID) error {
 	facts := []displaypb.Body{&displaypb.ProposalDecided{Proposal: end.ID, Made: made, Approved: end.Ended == legacyproposal.Approved, By: access.Proven + end.By, At: s.now(), Carrier: s.cfg.Carrier, Reason: end.Reason}}
 	if end.Ended == legacyproposal.Approved { // such a line is written after the rows
 		facts = append(facts, &displaypb.ProposalApplied{Proposal: end.ID, At: s.now(), Refused: end.Refused, Answer: end.Answer})

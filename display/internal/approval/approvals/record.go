@@ -34,7 +34,7 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.ProposalMade) kinds.Lifetime {
 			return kinds.From(f.At).NeededUntil(f.At + kinds.ApprovalTime)
 		},
-		Judge:   judgeMade,
+		Judge:   validateMade,
 		Indexes: func(r machine.Reader, f *displaypb.ProposalMade) [][]byte { return recordOf(r, f.Proposal).indexKeys() },
 		Fold: func(c kinds.Change, f *displaypb.ProposalMade) {
 			c.Tx.Set(stored.ProposalContentKey(c.ID), f.Sealed)
@@ -48,7 +48,7 @@ var Kinds = []*kinds.Kind{
 		Since: versionProposals, About: kinds.Office, Signers: machine.SecondPerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.ProposalDecided) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
 		Mentions: func(f *displaypb.ProposalDecided) kinds.Mentions { return kinds.InTexts(&f.Reason) },
-		Judge:    judgeDecided,
+		Judge:    validateDecided,
 		Fold:     func(c kinds.Change, f *displaypb.ProposalDecided) { fold(c, f.Proposal, f) },
 		Refusals: []machine.Refusal{
 			{Code: codeUnknown, Message: "no such proposal is known here", Fix: "GET /v1/approvals lists those that wait"},
@@ -58,7 +58,7 @@ var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ProposalApplied]{
 		Since: versionProposals, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Lifetime: func(f *displaypb.ProposalApplied) kinds.Lifetime { return kinds.From(f.At).AsDependent() },
-		Judge:    judgeApplied,
+		Judge:    validateApplied,
 		Fold:     func(c kinds.Change, f *displaypb.ProposalApplied) { fold(c, f.Proposal, f) },
 		Refusals: []machine.Refusal{
 			{Code: codeOtherRow, Message: "a row that this one belongs with was refused, so this one is not in force either", Fix: "look at why that one was refused, and propose them again"},
@@ -105,8 +105,8 @@ func (x index) since(r machine.Reader, at int64) iter.Seq2[string, int64] {
 type record struct {
 	id         string
 	versions   map[displaypb.ID]*displaypb.ProposalMade
-	first      displaypb.ID               // the earliest of the versions: the one that is shown
-	approval   *displaypb.ProposalDecided // the earliest; nil: none
+	first      displaypb.ID               // the earliest version, which approvers see
+	approval   *displaypb.ProposalDecided // the earliest approval, or nil
 	withdrawal *displaypb.ProposalDecided
 	applied    *displaypb.ProposalApplied // if there are several, the fact with the fewest rejected rows
 	restored   bool                       // the facts that cancel a contested approval are committed
@@ -182,6 +182,7 @@ func (r *record) state(now int64) state {
 	return waiting
 }
 
+// indexKeys returns the proposal's key in each index that should contain it.
 func (r *record) indexKeys() (keys [][]byte) {
 	if r.made() == nil {
 		return nil
@@ -218,7 +219,7 @@ func isName(s string) bool { return !signer.Blank(s) && len(s) <= maxName }
 
 func isTime(c *kinds.Command, at int64) bool { return at > 0 && at <= c.Now+rules.Skew.Milliseconds() }
 
-func judgeMade(c *kinds.Command, f *displaypb.ProposalMade) (machine.Status, string) {
+func validateMade(c *kinds.Command, f *displaypb.ProposalMade) (machine.Status, string) {
 	switch {
 	case !strings.HasPrefix(f.Proposal, idPrefix) || !isName(f.By) || f.KeyID == "":
 		return machine.Rejected, rules.CodeText
@@ -234,7 +235,7 @@ func judgeMade(c *kinds.Command, f *displaypb.ProposalMade) (machine.Status, str
 	return machine.Accepted, ""
 }
 
-func judgeDecided(c *kinds.Command, f *displaypb.ProposalDecided) (machine.Status, string) {
+func validateDecided(c *kinds.Command, f *displaypb.ProposalDecided) (machine.Status, string) {
 	rec := recordOf(c, f.Proposal)
 	made, before := rec.versions[f.Made], cmp.Or(rec.approval, rec.withdrawal)
 	switch {
@@ -254,7 +255,7 @@ func judgeDecided(c *kinds.Command, f *displaypb.ProposalDecided) (machine.Statu
 	return machine.Accepted, ""
 }
 
-func judgeApplied(c *kinds.Command, f *displaypb.ProposalApplied) (machine.Status, string) {
+func validateApplied(c *kinds.Command, f *displaypb.ProposalApplied) (machine.Status, string) {
 	switch rec := recordOf(c, f.Proposal); {
 	case rec.approval == nil, f.Contested && !rec.contested():
 		return machine.Rejected, codeUnknown

@@ -30,9 +30,9 @@ func (s *Service) decode(command []byte) (displaypb.Body, *kinds.Kind, error) {
 	return f, k, nil
 }
 
-// signed returns a proposed command with the approver's name filled in, and the time of approval if the
+// withApprover returns a proposed command with the approver's name filled in, and the time of approval if the
 // fact has a field for it. Nothing else changes.
-func (s *Service) signed(command []byte, approver string, at int64) ([]byte, error) {
+func (s *Service) withApprover(command []byte, approver string, at int64) ([]byte, error) {
 	f, k, err := s.decode(command)
 	if err != nil {
 		return nil, err
@@ -72,9 +72,9 @@ func (s *Service) decodeInto(p *proposal, content *displaypb.ProposalContent) er
 	return nil
 }
 
-// keyed returns o with an idempotency key derived from the proposal, in place of the request's own key.
+// withProposalKey returns o with an idempotency key derived from the proposal, in place of the request's own key.
 // Whoever repeats an approval therefore gets the first response.
-func keyed(o web.Options, key, body string) web.Options {
+func withProposalKey(o web.Options, key, body string) web.Options {
 	o.HasKey, o.Caller, o.Key, o.Body = true, "", machine.KeyOf(key), displaypb.IDOf([]byte(body))
 	return o
 }
@@ -87,7 +87,7 @@ func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []disp
 		if rows[i].Shard >= s.cfg.Intake.Proposer.Shards() {
 			return res, errors.New("approvals: the proposal was made in a province with more shards")
 		}
-		if rows[i].Command, err = s.signed(row.Command, approver, at); err != nil {
+		if rows[i].Command, err = s.withApprover(row.Command, approver, at); err != nil {
 			return res, err
 		}
 	}
@@ -109,7 +109,7 @@ func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []disp
 // commitTogether first validates all rows in a dry run. It then commits the first row alone, because a
 // concurrent request may still invalidate that row, and commits the others only if the first succeeded.
 func (s *Service) commitTogether(ctx context.Context, o web.Options, rows []intake.Row) (res result, err error) {
-	if res.outcomes, err = s.judgeNow(ctx, rows); err != nil {
+	if res.outcomes, err = s.dryRun(ctx, rows); err != nil {
 		return res, err
 	}
 	if slices.ContainsFunc(res.outcomes, rejected) {
@@ -158,8 +158,8 @@ func belongTogether(rows []intake.Row) bool {
 	return len(kinds) > 1 || severalRuleSets || oneFactInTwoShards
 }
 
-// judgeNow is a dry run: it returns the outcomes that signed rows would have if they were committed now.
-func (s *Service) judgeNow(ctx context.Context, rows []intake.Row) ([]web.Outcome, error) {
+// dryRun is a dry run: it returns the outcomes that signed rows would have if they were committed now.
+func (s *Service) dryRun(ctx context.Context, rows []intake.Row) ([]web.Outcome, error) {
 	var version uint32 // rules version of the last opened shard; Judge creates a machine for each shard
 	open := func(ctx context.Context, shard int) (machine.View, error) {
 		v, _, err := s.cfg.Intake.View(ctx, shard)
@@ -192,13 +192,13 @@ func (s *Service) commitReviewed(ctx context.Context, o web.Options, rows []inta
 }
 
 // proposedRows returns the rows that have no Problem. If outcomes is not nil, it also omits the rejected rows.
-func proposedRows(rows []intake.Row, outcomes []web.Outcome) (good []displaypb.ProposedRow) {
+func proposedRows(rows []intake.Row, outcomes []web.Outcome) (valid []displaypb.ProposedRow) {
 	for i, row := range rows {
 		if row.Problem == nil && (outcomes == nil || !rejected(outcomes[i])) {
-			good = append(good, displaypb.ProposedRow{Shard: uint32(row.Shard), Command: row.Command})
+			valid = append(valid, displaypb.ProposedRow{Shard: uint32(row.Shard), Command: row.Command})
 		}
 	}
-	return good
+	return valid
 }
 
 // eachFact calls fn with every proposed fact, and with a lookup that opens each shard once.

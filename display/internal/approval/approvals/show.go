@@ -44,7 +44,7 @@ type shown struct {
 	Role       string          `json:"role"`
 	MayApprove bool            `json:"may_approve"`
 	ByRevoked  bool            `json:"by_revoked"`
-	Outdated   string          `json:"outdated,omitempty"` // why it cannot be approved
+	Outdated   string          `json:"outdated,omitempty"` // why the proposal cannot be approved
 
 	ApprovedBy  string     `json:"approved_by,omitempty"`
 	WithdrawnBy string     `json:"withdrawn_by,omitempty"`
@@ -53,7 +53,7 @@ type shown struct {
 	DecidedAt   kinds.Time `json:"decided_at,omitzero"`
 	Rejected    int        `json:"rejected,omitempty"` // number of rows rejected at approval
 	Remarked    int        `json:"remarked,omitempty"` // number of rows accepted with a warning
-	Undone      bool       `json:"undone,omitempty"`   // it is contested, and does not count
+	Undone      bool       `json:"undone,omitempty"`   // the proposal is contested, and its rows have no effect
 }
 
 var stateNames = [...]string{waiting: "waiting", committing: "approved", approved: "approved", withdrawn: "withdrawn", expired: "expired", contested: "contested"}
@@ -107,15 +107,15 @@ func (s viewer) mayApprove(ctx context.Context, v *access.Visit, p *proposal) (b
 	if !v.Caller.Roles.Has(p.role) || !coversOffices(v, p) || samePerson(p.by, v.Caller.Principal) {
 		return false, nil
 	}
-	conflicted, err := listSource(s).tookPart(ctx, p, v.Caller)
+	conflicted, err := listSource(s).hasConflictOfInterest(ctx, p, v.Caller)
 	if errors.Is(err, core.ErrFilerUnknown) { // the proposal stays in the inbox, and its approval explains the failure
 		err = nil
 	}
 	return !conflicted, err
 }
 
-// one is GET /v1/approvals/{proposal}: a proposal in any state, with a page of its full rows.
-func (s viewer) one(w http.ResponseWriter, r *http.Request) error {
+// showProposal is GET /v1/approvals/{proposal}: a proposal in any state, with a page of its full rows.
+func (s viewer) showProposal(w http.ResponseWriter, r *http.Request) error {
 	p, err := s.lookUp(r.Context(), r.PathValue("proposal"))
 	if err != nil {
 		return err
@@ -147,8 +147,8 @@ func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err
 		return out, err
 	}
 	if after == "" {
-		if why := p.outdated(ctx, visit, s.cfg.Recheck); why != nil {
-			out.Outdated = why.Message
+		if outdatedErr := p.outdated(ctx, visit, s.cfg.Recheck); outdatedErr != nil {
+			out.Outdated = outdatedErr.Message
 		}
 	}
 	if p.heading != nil && after == "" {
@@ -171,6 +171,7 @@ func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err
 	return out, err
 }
 
+// factRows sets out.Facts to a page of p's rows. after is the index of the page's first row.
 func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *shown) error {
 	from, err := strconv.Atoi(cmp.Or(after, "0"))
 	if err != nil || from < 0 || from > len(p.facts) {

@@ -81,13 +81,13 @@ func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, statesStart bool) *probl
 		return nil
 	}
 	first, err := s.firstShard()
-	own, unread := s.ViewOf(identity.Person(f.Person))
-	if err = cmp.Or(err, unread); err != nil {
+	own, readErr := s.ViewOf(identity.Person(f.Person))
+	if err = cmp.Or(err, readErr); err != nil {
 		return problem.From(err)
 	}
-	begun := *f
-	begun.At = f.From
-	if forget.RepeatsErased(own, retention.ErasureOf(first, f.Person), &begun, 0) {
+	datedAtStart := *f
+	datedAtStart.At = f.From
+	if forget.RepeatsErased(own, retention.ErasureOf(first, f.Person), &datedAtStart, 0) {
 		return errEventErased
 	}
 	return nil
@@ -164,14 +164,14 @@ func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
 	if found, ok := s.tables[t]; ok {
 		return found
 	}
-	fits := func(h listindex.Head) bool {
+	inTable := func(h listindex.Head) bool {
 		other := tableOf(h.ListOpened)
 		sameReference := other.office == t.office && other.reference == t.reference
 		return sameReference || t.isFileOf(h.ListOpened)
 	}
-	found, own := s.Office.Lists.WithHanded(first, fits), map[displaypb.ID]bool{}
+	found, own := s.Office.Lists.WithHanded(first, inTable), map[displaypb.ID]bool{}
 	for _, l := range found {
-		own[l.ID] = fits(listindex.Head{ListOpened: l.Opened})
+		own[l.ID] = inTable(listindex.Head{ListOpened: l.Opened})
 	}
 	s.tables[t] = slices.DeleteFunc(found, func(l rules.List) bool { return !own[l.ID] && !own[l.Opened.Parent] })
 	return s.tables[t]

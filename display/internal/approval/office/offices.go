@@ -136,11 +136,11 @@ func (req *Request) Concerns(p identity.Person, doc *identity.Document, source s
 	if len(counties) == 0 {
 		return false, err
 	}
-	own := slices.IndexFunc(counties, func(c string) bool { return access.Above(source, c) })
-	if own < 0 {
-		own = max(0, slices.IndexFunc(counties, req.Visit.Covers))
+	chosen := slices.IndexFunc(counties, func(c string) bool { return access.Above(source, c) })
+	if chosen < 0 {
+		chosen = max(0, slices.IndexFunc(counties, req.Visit.Covers))
 	}
-	county := counties[own]
+	county := counties[chosen]
 	if v := req.Visit; v.Enforced() && v.Caller != nil {
 		callerInCounty := access.Above(county, v.Home())
 		if callerInCounty && v.Over(county) != nil {
@@ -205,8 +205,8 @@ func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) b
 		return false
 	}
 	counties, err := s.counties(p, nil, offices[0][:provinceDigits], nil)
-	if v, unread := s.ViewOf(p); bySwab && len(counties) == 0 && cmp.Or(err, unread) == nil {
-		if _, _, _, named := rules.DocumentOf(v, displaypb.Person(p)); !named { // a proposal leaves the document that it named
+	if v, readErr := s.ViewOf(p); bySwab && len(counties) == 0 && cmp.Or(err, readErr) == nil {
+		if _, _, _, named := rules.DocumentOf(v, displaypb.Person(p)); !named { // a proposal that names a document also stores that document
 			counties, err = s.counties(p, nil, offices[0][:provinceDigits], s.LastSwabbed(p))
 		}
 	}
@@ -244,7 +244,7 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 		found.add(s.Office.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), since))
 		found.add(swabbed...)
 		if len(found.known) == 0 {
-			found.add(s.foundPositive(document)...)
+			found.add(s.positiveDivisions(document)...)
 		}
 		if len(found.known) == 0 {
 			s.addFallbackCounties(&found, v, document, doc)
@@ -301,7 +301,7 @@ func (s *Snapshot) ListedDivision(editions ...[]*rules.Held) (division string) {
 		if len(rows) == 0 || division != "" {
 			continue
 		}
-		if v, err := s.ViewOf(identity.Person(rows[0].Fact.Person)); err == nil { // the rows were read from it
+		if v, err := s.ViewOf(identity.Person(rows[0].Fact.Person)); err == nil { // the rows were read from this view
 			division = rules.RowDivision(v, rows[0])
 		}
 	}

@@ -91,11 +91,11 @@ func (s *Snapshot) Swabbed(p identity.Person, tests ...Finding) (divisions []str
 	if len(tests) == 0 {
 		return nil
 	}
-	asked := make([]pb.Positive, min(len(tests), pb.MaxSwabTubes))
-	for i := range asked {
-		asked[i].Tube = tests[i].Tube
+	tubes := make([]pb.Positive, min(len(tests), pb.MaxSwabTubes))
+	for i := range tubes {
+		tubes[i].Tube = tests[i].Tube
 	}
-	swabs, err := s.Office.Source.Swabs(s.Context, asked)
+	swabs, err := s.Office.Source.Swabs(s.Context, tubes)
 	s.SwabsUnknown = s.SwabsUnknown || err != nil
 	documents := s.Documents(p)
 	for _, t := range tests {
@@ -118,8 +118,8 @@ func isNearest(swab pb.Swab, all []pb.Swab, at int64) bool {
 	return !slices.ContainsFunc(all, func(other pb.Swab) bool { return distance(other) < distance(swab) })
 }
 
-// foundPositive returns the divisions in which a document's positive tests were swabbed.
-func (s *Snapshot) foundPositive(document identity.Person) []string {
+// positiveDivisions returns the divisions in which a document's positive tests were swabbed.
+func (s *Snapshot) positiveDivisions(document identity.Person) []string {
 	positives, known := s.findingsOf(document, s.At, func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive })
 	s.SwabsUnknown = s.SwabsUnknown || !known
 	return s.Swabbed(document, positives...)

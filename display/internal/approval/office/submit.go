@@ -15,12 +15,12 @@ import (
 )
 
 // SubmitOne commits or proposes a single row, and writes the response.
-func (req *Request) SubmitOne(one Row) error {
-	rows := []Row{one}
+func (req *Request) SubmitOne(single Row) error {
+	rows := []Row{single}
 	switch {
-	case one.IsHeld():
+	case single.IsHeld():
 		return req.Submit(rows)
-	case one.Awaits():
+	case single.Awaits():
 		return req.Propose(rows)
 	}
 	if err := req.authorize(rows); err != nil {
@@ -30,34 +30,34 @@ func (req *Request) SubmitOne(one Row) error {
 	if err != nil {
 		return err
 	}
-	if one.AllKnown && receipt.Rows[0].Code == rules.CodeNotHereYet { // a false warning: the unknown id names a reference, not a restriction
+	if single.AllKnown && receipt.Rows[0].Code == rules.CodeNotHereYet { // a false warning: the unknown id names a reference, not a restriction
 		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status}}
 	}
 	if receipt.Rows[0].Status != machine.Rejected {
 		req.Office.CommitDocuments(req.Context, rows)
 		req.record(rows, []web.Outcome{{Status: receipt.Rows[0].Status}})
 	}
-	if one.Confirm != nil {
-		if err := one.Confirm(&receipt); err != nil {
+	if single.Confirm != nil {
+		if err := single.Confirm(&receipt); err != nil {
 			return err
 		}
 	}
-	if one.Location != "" && receipt.Rows[0].Status != machine.Rejected {
-		req.Writer.Header().Set("Location", one.Location)
+	if single.Location != "" && receipt.Rows[0].Status != machine.Rejected {
+		req.Writer.Header().Set("Location", single.Location)
 	}
 	return req.WriteOne(receipt)
 }
 
 // CheckOne is a dry run of SubmitOne for a row that needs no approver. Only a duplicate gets a Location header.
-func (req *Request) CheckOne(one Row) error {
-	outcomes, err := req.Office.judgeBy(req.Context, req.Office.Version(one.Shard), []Row{one})
+func (req *Request) CheckOne(single Row) error {
+	outcomes, err := req.Office.dryRun(req.Context, req.Office.Version(single.Shard), []Row{single})
 	switch {
 	case err != nil:
 		return err
 	case outcomes[0].Status == machine.Rejected:
 		return req.Office.Explain(outcomes[0].Code)
 	case outcomes[0].Status == machine.Duplicate:
-		req.Writer.Header().Set("Location", one.Location)
+		req.Writer.Header().Set("Location", single.Location)
 	}
 	return web.WriteRows(req.Writer, nil, outcomes, req.Office.Explain)
 }
@@ -76,16 +76,16 @@ func (req *Request) Try(rows []Row) ([]web.Outcome, error) {
 			signed[i].Command = displaypb.Append(nil, f)
 		}
 	}
-	return req.Office.judgeBy(req.Context, req.Office.Version(approvals.Shard), signed)
+	return req.Office.dryRun(req.Context, req.Office.Version(approvals.Shard), signed)
 }
 
 // Judge validates rows against the current state, and commits nothing.
 func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
-	return o.judgeBy(ctx, 0, rows)
+	return o.dryRun(ctx, 0, rows)
 }
 
-// judgeBy is Judge under a rules version, which is raised to at least the newest version of package rules.
-func (o *Office) judgeBy(ctx context.Context, version uint32, rows []Row) ([]web.Outcome, error) {
+// dryRun is Judge under a rules version, which is raised to at least the newest version of package rules.
+func (o *Office) dryRun(ctx context.Context, version uint32, rows []Row) ([]web.Outcome, error) {
 	newest := func() machine.Machine {
 		m := forget.New(o.Kinds, nil)
 		m.UseRules(max(version, rules.New(nil).RulesNewest()))
@@ -98,8 +98,8 @@ func (o *Office) judgeBy(ctx context.Context, version uint32, rows []Row) ([]web
 }
 
 // SubmitHeld responds that a row is a duplicate, provided that the caller may submit the row.
-func (req *Request) SubmitHeld(one Row) error {
-	rows := []Row{one}
+func (req *Request) SubmitHeld(single Row) error {
+	rows := []Row{single}
 	if err := req.authorize(rows); err != nil {
 		return err
 	}
@@ -140,11 +140,11 @@ func (req *Request) Submit(rows []Row) error {
 // SendAll is Send, but also sends the extra rows in Row.More. If an extra row fails, its parent row reports the failure.
 func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, error) {
 	n := len(rows)
-	var places []int // places[i] is the index of the row whose More contains rows[n+i]
+	var parents []int // places[i] is the index of the row whose More contains rows[n+i]
 	for i := range n {
 		for _, more := range rows[i].More {
 			rows = append(rows, more)
-			places = append(places, i)
+			parents = append(parents, i)
 		}
 	}
 	p, receipts, err := req.Send(rows)
@@ -153,7 +153,7 @@ func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, 
 	}
 	for i, out := range p.Outcomes[n:] {
 		if out.Status != machine.Accepted && out.Status != machine.Duplicate {
-			p.Outcomes[places[i]] = out
+			p.Outcomes[parents[i]] = out
 		}
 	}
 	p.Outcomes = p.Outcomes[:n]

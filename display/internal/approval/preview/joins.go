@@ -65,25 +65,25 @@ func (s *scenario) addDocuments(ctx context.Context, row *Row) {
 // addReasons records in the row of a join or a parting which reasons a document gains and loses. It also
 // adds to r.Shared the reasons that are not listed there yet, such as tests and declarations.
 func (r *Row) addReasons(before, after *colour.Verdict) {
-	for _, ended := range lost(before, after) {
-		r.turns = append(r.turns, "-"+word(ended))
+	for _, ended := range lostReasons(before, after) {
+		r.reasonChanges = append(r.reasonChanges, "-"+word(ended))
 		if r.Kind == "join" { // the other document's tests or releases end the reason
 			r.Lifts = append(r.Lifts, ended)
 		}
 	}
-	for _, gained := range lost(after, before) {
-		r.turns = append(r.turns, "+"+word(gained))
+	for _, gained := range lostReasons(after, before) {
+		r.reasonChanges = append(r.reasonChanges, "+"+word(gained))
 	}
-	for _, one := range append(remainders(before), remainders(after)...) {
-		if !slices.ContainsFunc(r.Shared, func(s kinds.Summary) bool { return s.Reason == one.Reason }) {
-			r.Shared = append(r.Shared, kinds.Summary{Kind: "reason", Reason: one.Reason, Level: one.Level})
+	for _, remainder := range append(remainders(before), remainders(after)...) {
+		if !slices.ContainsFunc(r.Shared, func(s kinds.Summary) bool { return s.Reason == remainder.Reason }) {
+			r.Shared = append(r.Shared, kinds.Summary{Kind: "reason", Reason: remainder.Reason, Level: remainder.Level})
 		}
 	}
 }
 
-// lost returns the non-green reasons of the first verdict that the second verdict lacks, or has only with
+// lostReasons returns the non-green reasons of the first verdict that the second verdict lacks, or has only with
 // a lower level or an earlier end.
-func lost(from, to *colour.Verdict) (out []kinds.Summary) {
+func lostReasons(from, to *colour.Verdict) (out []kinds.Summary) {
 	for _, r := range from.Reasons {
 		kept := func(o colour.Reason) bool {
 			sameReason := o.Code == r.Code && o.Source == r.Source
@@ -120,7 +120,7 @@ func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string,
 	return strings.Join(all, " "), err
 }
 
-var errBlind = problem.New(problem.Unavailable, "no middle store answers, so it is not known which colours this would change; nothing was done", "approve it again in a moment")
+var errColoursUnknown = problem.New(problem.Unavailable, "no middle store answers, so it is not known which colours this would change; nothing was done", "approve it again in a moment")
 
 // Departs reports whether facts would now make a change that is missing from effect, an earlier result of
 // Effect. It fails while the risk levels cannot be computed.
@@ -130,7 +130,7 @@ func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect 
 	}
 	all, changed, err := p.effects(ctx, facts)
 	if slices.ContainsFunc(all, func(word string) bool { return strings.HasSuffix(word, "::") }) { // both levels are empty
-		err = errBlind
+		err = errColoursUnknown
 	}
 	shown := strings.Fields(effect)
 	return slices.ContainsFunc(changed, func(word string) bool { return !slices.Contains(shown, word) }), err
@@ -173,7 +173,7 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 			changed = append(changed, r.Person)
 		}
 	}
-	more = append(more, pair.turns...)
+	more = append(more, pair.reasonChanges...)
 	return append(all, more...), append(changed, more...), err
 }
 

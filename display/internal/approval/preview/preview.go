@@ -80,8 +80,8 @@ type Row struct {
 	// Also lists, for a pending link or unlinking of two documents, the other documents linked to either.
 	Also []Row `json:"also,omitempty"`
 	// Shared lists what restricts any of these documents, now or later, with or without the approval.
-	Shared []kinds.Summary `json:"shared,omitempty"`
-	turns  []string        // the reasons that the two documents gain or lose
+	Shared        []kinds.Summary `json:"shared,omitempty"`
+	reasonChanges []string        // the reasons that the two documents gain or lose
 
 	// Follows is set if the row is on a later edition, and changes as a side effect of the decision on the
 	// previewed list. It is the pseudonym under which the previewed list has the person.
@@ -95,7 +95,7 @@ type WhatIf struct {
 	Turned   []Turn `json:"turned"`
 }
 
-// Turn is how many people go from one colour and level to another.
+// Turn counts the people who change from one colour and level to another.
 type Turn struct {
 	From      string `json:"from"`
 	FromLevel string `json:"from_level"`
@@ -125,15 +125,15 @@ func (p *Previewer) Brief(f displaypb.Body) Row {
 }
 
 // Say sets the message that a row got at its approval.
-func (r *Row) Say(said *problem.Problem) {
-	r.Message, r.Details = said.Message, maps.Collect(said.Details)
+func (r *Row) Say(notice *problem.Problem) {
+	r.Message, r.Details = notice.Message, maps.Collect(notice.Details)
 }
 
 // shortened returns a copy of f with its end shortened by later rule sets.
 func (p *Previewer) shortened(f *displaypb.Restricted) *displaypb.Restricted {
-	left := *f
-	left.Until = p.Codes.RuleSets.EndBy(f, math.MaxInt64)
-	return &left
+	shorter := *f
+	shorter.Until = p.Codes.RuleSets.EndBy(f, math.MaxInt64)
+	return &shorter
 }
 
 // Facts returns full rows for the facts in page. all holds every fact of the proposal, including those in page.
@@ -252,8 +252,8 @@ func Listed(tx *core.Tx, list displaypb.ID, p displaypb.Person, revisions Revisi
 func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []displaypb.Body, list displaypb.ID) (concerns bool, err error) {
 	tx := p.Codes.Begin(ctx)
 	defer func() {
-		if failed := tx.Close(); failed != nil || concerns {
-			err = failed
+		if closeErr := tx.Close(); closeErr != nil || concerns {
+			err = closeErr
 		}
 	}()
 	for _, f := range facts {
@@ -263,8 +263,8 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 			}
 		}
 	}
-	if own := p.Codes.Interests(tx, c); !concerns && len(own) > 0 {
-		concerns = p.isAboutAny(tx, own, facts, list)
+	if interests := p.Codes.Interests(tx, c); !concerns && len(interests) > 0 {
+		concerns = p.isAboutAny(tx, interests, facts, list)
 	}
 	return concerns, err
 }
@@ -291,7 +291,7 @@ type scenario struct {
 	*Previewer
 	tx     *core.Tx
 	shards map[int]*overlay
-	freed  map[displaypb.Person]bool        // documents with a release
+	freed  map[displaypb.Person]bool        // the documents that have a proposed release
 	after  map[identity.Person][]rules.Held // cache for restrictionsAfter; cleared by fold
 
 	approved  displaypb.ID   // the list being approved, or zero
@@ -473,7 +473,7 @@ func (s *scenario) addNamesAndColours(ctx context.Context, rows []Row, waits boo
 
 func (r *Row) setColours(before, after colour.Verdict) {
 	r.ColourFrom, r.ColourTo, r.LevelFrom, r.LevelTo = before.Colour.String(), after.Colour.String(), before.Level.String(), after.Level.String()
-	if frees(r.Kind) {
+	if isReleasingKind(r.Kind) {
 		r.Remains = remainders(&after)
 	} else if r.isPair() {
 		r.addReasons(&before, &after)

@@ -17,8 +17,8 @@ import (
 	"qianma/display/internal/service/rest"
 )
 
-// frees reports whether rows with the given Summary.Kind are meant to free their person.
-func frees(kind string) bool {
+// isReleasingKind reports whether rows with the given Summary.Kind are meant to free their person.
+func isReleasingKind(kind string) bool {
 	return slices.Contains([]string{"release", "discharge", "appeal", "correction", "list_withdrawal", "measure_lift"}, kind)
 }
 
@@ -31,9 +31,9 @@ type Remainder struct {
 
 func remainders(v *colour.Verdict) (out []Remainder) {
 	for _, r := range v.Reasons {
-		one := Remainder{string(r.Code), r.Level.String(), r.Source}
-		if r.Level > colour.Green && !slices.Contains(out, one) {
-			out = append(out, one)
+		remainder := Remainder{string(r.Code), r.Level.String(), r.Source}
+		if r.Level > colour.Green && !slices.Contains(out, remainder) {
+			out = append(out, remainder)
 		}
 	}
 	return out
@@ -73,7 +73,7 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		}
 		p.remarkFact(ctx, &outcomes[i], f, now)
 		facts = append(facts, f)
-		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
+		if brief := p.Brief(f); isReleasingKind(brief.Kind) && brief.Person != "" {
 			people = append(people, identity.Person(f.PersonOf()))
 			freeing = append(freeing, &outcomes[i])
 		}
@@ -133,11 +133,11 @@ func (p *Previewer) remarkScheduled(out *web.Outcome, facts []displaypb.Body, no
 	if !ok {
 		return
 	}
-	var off []string
+	var cancelled []string
 	for _, rs := range core.RuleSetsOf(facts[1:]) {
-		off = append(off, rs.TakesBack)
+		cancelled = append(cancelled, rs.TakesBack)
 	}
-	if names := strings.Join(off, ", "); names != "" {
+	if names := strings.Join(cancelled, ", "); names != "" {
 		out.Problem = out.Problem.With("calls_off", names)
 		out.Problem.Message += " (it also calls off " + names + ", scheduled with a change that is taken back: publish again what is still wanted)"
 	}
@@ -146,7 +146,7 @@ func (p *Previewer) remarkScheduled(out *web.Outcome, facts []displaypb.Body, no
 		return
 	}
 	advice := "to keep this change, take " + next.Ref() + " back and publish it again with the change"
-	if own := core.RuleSetsOf(facts[:1]); len(own) > 0 && own[0].TakesBack != "" { // next would have been cancelled if it contained the reverted change
+	if proposed := core.RuleSetsOf(facts[:1]); len(proposed) > 0 && proposed[0].TakesBack != "" { // next would have been cancelled if it contained the reverted change
 		advice = "it has none of the changes that are taken back, and can stay"
 	}
 	out.Problem = out.Problem.With("replaced_by", next.Ref())
@@ -171,9 +171,9 @@ func (p *Previewer) staysJoined(ctx context.Context, f *displaypb.Parted) bool {
 
 func remarkJoined(out *web.Outcome) {
 	if out.Problem != nil {
-		said := *out.Problem // copy, because all rows of a proposal share this Problem
-		said.Message += " (it does not part the two: another join connects them)"
-		out.Problem = &said
+		extended := *out.Problem // copy, because all rows of a proposal share this Problem
+		extended.Message += " (it does not part the two: another join connects them)"
+		out.Problem = &extended
 	} else if out.Code == "" {
 		out.Code = rest.CodeStillJoined
 	}

@@ -26,7 +26,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 	for i, p := range s.tx.Documents(identity.Person(f.Person)) {
 		sameDocument := i == 0
 		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
-			if event.SameReference(&h.Fact, f) && s.ends(h) && !s.continued(h) {
+			if event.SameReference(&h.Fact, f) && s.ends(h) && !s.isContinued(h) {
 				dropsOther = true
 				return true
 			}
@@ -34,7 +34,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 				return false
 			}
 			milder := decisions.Milder(s.shortened(f), s.shortened(&h.Fact))
-			return milder && s.takesPlaceOf(row, h, sameDocument) && !s.stays(h)
+			return milder && s.takesPlaceOf(row, h, sameDocument) && !s.isKeptByList(h)
 		})...)
 	}
 	return lifts, dropsOther
@@ -53,10 +53,10 @@ func (s *scenario) takesPlaceOf(row, h *rules.Held, sameDocument bool) bool {
 	return sameDocument || references.Replaces(row, h)
 }
 
-// continued reports whether, after the approval, a later row has the reference, cause and case (evidence)
+// isContinued reports whether, after the approval, a later row has the reference, cause and case (evidence)
 // of the old restriction. If both come from lists, a row that names no case matches any case.
-func (s *scenario) continued(old *rules.Held) bool {
-	return s.brings(old, func(h rules.Held) bool {
+func (s *scenario) isContinued(old *rules.Held) bool {
+	return s.hasLaterRow(old, func(h rules.Held) bool {
 		switch {
 		case h.Fact.Cause != old.Fact.Cause:
 			return false
@@ -65,30 +65,30 @@ func (s *scenario) continued(old *rules.Held) bool {
 		case !h.IsListRow(), old.IsSingle(), event.OtherEpisode(&h.Fact, &old.Fact):
 			return false
 		}
-		return s.onlyTitled(&h) || s.onlyTitled(old)
+		return s.hasDefaultEvidence(&h) || s.hasDefaultEvidence(old)
 	})
 }
 
-// stays reports whether the list being approved has a row about the old restriction's event that is at
+// isKeptByList reports whether the list being approved has a row about the old restriction's event that is at
 // least as strict.
-func (s *scenario) stays(old *rules.Held) bool {
-	return s.approved != displaypb.ID{} && s.brings(old, func(h rules.Held) bool {
+func (s *scenario) isKeptByList(old *rules.Held) bool {
+	return s.approved != displaypb.ID{} && s.hasLaterRow(old, func(h rules.Held) bool {
 		return h.List == s.approved && event.Same(&h.Fact, true, &old.Fact) && !decisions.Milder(s.shortened(&h.Fact), s.shortened(&old.Fact))
 	})
 }
 
-// brings reports whether, after the approval, any linked document has a row that is later than old, has
-// the same reference, and satisfies fits.
-func (s *scenario) brings(old *rules.Held, fits func(rules.Held) bool) bool {
+// hasLaterRow reports whether, after the approval, any linked document has a row that is later than old, has
+// the same reference, and satisfies match.
+func (s *scenario) hasLaterRow(old *rules.Held, match func(rules.Held) bool) bool {
 	return slices.ContainsFunc(s.tx.Documents(identity.Person(old.Fact.Person)), func(p identity.Person) bool {
 		return slices.ContainsFunc(s.restrictionsAfter(p), func(h rules.Held) bool {
-			return h.Fact.At > old.Fact.At && event.SameReference(&h.Fact, &old.Fact) && fits(h)
+			return h.Fact.At > old.Fact.At && event.SameReference(&h.Fact, &old.Fact) && match(h)
 		})
 	})
 }
 
-// onlyTitled reports whether a row's evidence is just the default: its list's title or reference.
-func (s *scenario) onlyTitled(h *rules.Held) bool {
+// hasDefaultEvidence reports whether a row's evidence is just the default: its list's title or reference.
+func (s *scenario) hasDefaultEvidence(h *rules.Held) bool {
 	l := s.Opening(references.ListOf(h))
 	return l != nil && displaypb.SameText(h.Fact.Evidence, cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, ""))))
 }
