@@ -21,7 +21,7 @@ import (
 // Board caches the replica's areas in memory. It is safe for concurrent use.
 type Board struct {
 	core *core.Core
-	mu   sync.Mutex // held while they are read
+	mu   sync.Mutex // held while the areas are reloaded
 	last atomic.Pointer[Reading]
 
 	checked, changes atomic.Int64 // the time and core.Changes.Shared at recent's last check
@@ -37,9 +37,9 @@ func NewBoard(c *core.Core) *Board {
 // Reading is an immutable snapshot of the areas. It is valid in [from, until), during which no area begins or
 // ends.
 type Reading struct {
-	Edition *Edition // nil: there has been none
-	Cities  []City   // of the nation, that have an area in force
-	Places  []Place  // of the edition, unless it has lapsed
+	Edition *Edition // nil if no national list was uploaded
+	Cities  []City   // the cities, nationwide, that have an area in force
+	Places  []Place  // the places of the national list, unless the list has lapsed
 
 	digest      displaypb.ID
 	from, until int64
@@ -48,18 +48,18 @@ type Reading struct {
 	near        map[string]bool // the counties and townships with an area in force
 }
 
-// Edition says which national list is held.
+// Edition describes the stored national list.
 type Edition struct {
 	Published kinds.Time `json:"published"`
-	State     string     `json:"state"` // fresh, old, or lapsed: it counts no more
+	State     string     `json:"state"` // fresh, old, or lapsed (no longer used)
 	Areas     uint32     `json:"areas"`
 }
 
 // City is a prefecture, a municipality, or a county directly under its province.
 type City struct {
-	Province string `json:"province"` // its code
+	Province string `json:"province"` // the province's code
 	Name     string `json:"name"`
-	Division string `json:"division,omitempty"` // where it is known
+	Division string `json:"division,omitempty"` // empty if unknown
 	High     uint32 `json:"high"`
 	Medium   uint32 `json:"medium"`
 }
@@ -72,7 +72,7 @@ func (b *Board) Read() (*Reading, error) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.renew(b.core.Now())
+	return b.reload(b.core.Now())
 }
 
 // The lengths of the prefixes of a division's code: 520103 lies in province 52 and city 5201.
@@ -93,14 +93,14 @@ func (b *Board) recent(now int64) *Reading {
 		defer b.mu.Unlock()
 		b.checked.Store(now)
 		b.changes.Store(changes)
-		_, _ = b.renew(now) // after an error, the last reading stays in use
+		_, _ = b.reload(now) // after an error, the last reading stays in use
 	}
 	return b.last.Load()
 }
 
-// renew reloads the reading if the stored facts have changed or the reading's time span is over. The caller
+// reload reloads the reading if the stored facts have changed or the reading's time span is over. The caller
 // holds mu.
-func (b *Board) renew(now int64) (*Reading, error) {
+func (b *Board) reload(now int64) (*Reading, error) {
 	s := b.last.Load()
 	err := b.core.ReadLocal(shard, func(r machine.Reader) {
 		if digestOf(r) != s.digest || now < s.from || now >= s.until {

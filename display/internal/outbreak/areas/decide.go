@@ -91,7 +91,7 @@ func (h handler) submit(req *office.Request, rows []office.Row, send func([]offi
 	return send(rows)
 }
 
-// Change is what a regrade and a lifting both say.
+// Change holds the request fields that a regrade and a lifting share.
 type Change struct {
 	office.Signers
 	Reason   string `json:"reason"`
@@ -154,9 +154,9 @@ func (h handler) lift(req *office.Request, in *Change) error {
 		return h.submitOne(req, rows[0])
 	}
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
-		for _, twin := range othersAtPlace(v, a.id, a.From, a.until) {
-			if !twin.isOver(req.At) && req.Visit.Covers(twin.Source) {
-				rows = append(rows, rowOf(twin, twin.revision))
+		for _, overlapping := range othersAtPlace(v, a.id, a.From, a.until) {
+			if !overlapping.isOver(req.At) && req.Visit.Covers(overlapping.Source) {
+				rows = append(rows, rowOf(overlapping, overlapping.revision))
 			}
 		}
 	})

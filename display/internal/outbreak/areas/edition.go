@@ -33,7 +33,7 @@ const (
 
 var editionKind = kinds.Declare(kinds.Of[*displaypb.AreaEdition]{
 	Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-	Judge: judgeEdition, Fold: foldEdition, Summary: summarizeEdition,
+	Judge: validateEdition, Fold: foldEdition, Summary: summarizeEdition,
 	Approval: &kinds.Approval[*displaypb.AreaEdition]{
 		Role:    access.Approver,
 		Names:   func(f *displaypb.AreaEdition) (string, *string) { return f.Operator, &f.Approver },
@@ -53,7 +53,7 @@ func editionOf(r machine.Reader) (*displaypb.AreaEdition, displaypb.ID) {
 	if !ok {
 		return new(displaypb.AreaEdition), displaypb.ID{}
 	}
-	f, _ := displaypb.Decode(slices.Clone(raw)) // it was decoded before it was stored
+	f, _ := displaypb.Decode(slices.Clone(raw)) // the fact was validated before it was stored
 	return f.(*displaypb.AreaEdition), displaypb.IDOf(raw)
 }
 
@@ -79,7 +79,7 @@ func areasIn(f *displaypb.AreaEdition) (n uint32) {
 	return n
 }
 
-func isFaulty(p displaypb.EditionPlace) bool {
+func isInvalidPlace(p displaypb.EditionPlace) bool {
 	switch {
 	case !rules.IsDivision(p.Province) || p.Province[provinceDigits:] != "0000":
 		return true
@@ -94,13 +94,13 @@ func isFaulty(p displaypb.EditionPlace) bool {
 	return !isCityOrCounty || p.Division[:provinceDigits] != p.Province[:provinceDigits]
 }
 
-func judgeEdition(c *kinds.Command, f *displaypb.AreaEdition) (machine.Status, string) {
+func validateEdition(c *kinds.Command, f *displaypb.AreaEdition) (machine.Status, string) {
 	switch current, _ := editionOf(c); {
 	case !areNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
 	case f.Published <= 0 || f.Published > c.Now+hour:
 		return machine.Rejected, codeEdition
-	case len(f.Places) > placesMax || slices.ContainsFunc(f.Places, isFaulty):
+	case len(f.Places) > placesMax || slices.ContainsFunc(f.Places, isInvalidPlace):
 		return machine.Rejected, codeEdition
 	case f.Published == current.Published && slices.Equal(f.Places, current.Places):
 		return machine.Duplicate, ""
@@ -131,12 +131,12 @@ func summarizeEdition(f *displaypb.AreaEdition) kinds.Summary {
 
 // Place is the areas of one grade that an edition has in a county.
 type Place struct {
-	Province string   `json:"province"` // its code
+	Province string   `json:"province"` // the province's code
 	City     string   `json:"city"`
 	County   string   `json:"county"`
 	Grade    string   `json:"grade"`
 	Count    uint32   `json:"count"`
-	Division string   `json:"division,omitempty"` // of the county, else of the city; "": not known
+	Division string   `json:"division,omitempty"` // the county's code, or else the city's; empty if unknown
 	Words    []string `json:"words,omitempty"`
 }
 

@@ -22,9 +22,9 @@ type FileReader func(file []byte, set map[string]string) ([]byte, error)
 
 type handler struct {
 	*office.Office
-	board  *Board
-	reader FileReader
-	turn   chan struct{} // a file takes much memory: one at a time
+	board    *Board
+	reader   FileReader
+	fileSlot chan struct{} // a semaphore of size 1, because parsing a file takes much memory
 }
 
 // Contributor tells people whose home is near an area, and makes their phones refresh the code sooner.
@@ -83,17 +83,17 @@ func (h handler) readFile(w http.ResponseWriter, r *http.Request) error {
 		raw, _ := json.Marshal(columns) // they were read as JSON
 		set["columns"] = string(raw)
 	}
-	answer, err := h.readInTurn(file, set)
+	answer, err := h.readExclusively(file, set)
 	if err == nil {
 		web.WriteRaw(w, http.StatusOK, answer)
 	}
 	return err
 }
 
-func (h handler) readInTurn(file []byte, set map[string]string) ([]byte, error) {
+func (h handler) readExclusively(file []byte, set map[string]string) ([]byte, error) {
 	select {
-	case h.turn <- struct{}{}:
-		defer func() { <-h.turn }()
+	case h.fileSlot <- struct{}{}:
+		defer func() { <-h.fileSlot }()
 		return h.reader(file, set)
 	default:
 		return nil, problem.New(problem.Overloaded, "another file is being read here", "send it again in a moment").After(time.Second)

@@ -28,7 +28,7 @@ const (
 
 	lengthMax = 90 * day
 	aheadMax  = 7 * day
-	shownTime = 14 * day // after its end
+	shownTime = 14 * day // how long an area is listed after its end
 )
 
 // The grades. Official notices call the rest of a county "low risk", which is not stored as an area.
@@ -57,7 +57,7 @@ const (
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.AreaDeclared]{
 		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeDeclaration,
+		Judge: validateDeclaration,
 		Fold: func(c kinds.Change, f *displaypb.AreaDeclared) {
 			id := idOf(f)
 			c.Tx.Set(append(placePrefix(id), id[:stampSize]...), id[:])
@@ -89,7 +89,7 @@ var Kinds = []*kinds.Kind{
 	}),
 	kinds.Declare(kinds.Of[*displaypb.AreaRegraded]{
 		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeRegrade,
+		Judge: validateRegrade,
 		Fold:  func(c kinds.Change, f *displaypb.AreaRegraded) { fold(c, f.Area, f) },
 		Approval: &kinds.Approval[*displaypb.AreaRegraded]{
 			Role:    access.Approver,
@@ -106,7 +106,7 @@ var Kinds = []*kinds.Kind{
 	}),
 	kinds.Declare(kinds.Of[*displaypb.AreaLifted]{
 		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeLift,
+		Judge: validateLift,
 		Fold:  func(c kinds.Change, f *displaypb.AreaLifted) { fold(c, f.Area, f) },
 		Approval: &kinds.Approval[*displaypb.AreaLifted]{
 			Role:    access.Approver,
@@ -145,11 +145,11 @@ func areNames(operator, approver string) bool {
 
 func isGrade(s string) bool { return s == high || s == medium }
 
-func isTerm(from, until, now int64) bool {
+func isValidTerm(from, until, now int64) bool {
 	return from <= now+aheadMax && until > max(from, now) && until-from <= lengthMax
 }
 
-func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Status, string) {
+func validateDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Status, string) {
 	id := idOf(f)
 	switch existing := find(c, id); {
 	case !areNames(f.Operator, f.Approver):
@@ -166,7 +166,7 @@ func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Stat
 		return machine.Rejected, codeEnded
 	case existing != nil && existing.isRepeatedBy(f):
 		return machine.Duplicate, ""
-	case !isTerm(f.From, f.Until, c.Now):
+	case !isValidTerm(f.From, f.Until, c.Now):
 		return machine.Rejected, codeTimes
 	case existing != nil || overlaps(c, id, f.From, f.Until):
 		return machine.Rejected, codeExists
@@ -176,7 +176,7 @@ func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Stat
 	return machine.Accepted, ""
 }
 
-func judgeRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Status, string) {
+func validateRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Status, string) {
 	switch existing := find(c, f.Area); {
 	case !areNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
 		return machine.Rejected, rules.CodeText
@@ -190,7 +190,7 @@ func judgeRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Status, 
 		return machine.Duplicate, ""
 	case existing.revision != f.Follows || existing.Source != f.Source:
 		return machine.Rejected, codeChanged
-	case !isTerm(existing.From, f.Until, c.Now):
+	case !isValidTerm(existing.From, f.Until, c.Now):
 		return machine.Rejected, codeTimes
 	case f.Until > existing.until && overlaps(c, f.Area, existing.until, f.Until):
 		return machine.Rejected, codeExists
@@ -198,7 +198,7 @@ func judgeRegrade(c *kinds.Command, f *displaypb.AreaRegraded) (machine.Status, 
 	return machine.Accepted, ""
 }
 
-func judgeLift(c *kinds.Command, f *displaypb.AreaLifted) (machine.Status, string) {
+func validateLift(c *kinds.Command, f *displaypb.AreaLifted) (machine.Status, string) {
 	switch existing := find(c, f.Area); {
 	case !areNames(f.Operator, f.Approver) || !isText(f.Reason, rules.MaxSentence):
 		return machine.Rejected, rules.CodeText

@@ -53,9 +53,9 @@ type Head struct {
 	Refresh int64    `json:"refresh_near_s"`
 }
 
-// answer writes the result of body as JSON, or 304 if the caller's ETag is current. Displays that have the same
+// writeWithETag writes the result of body as JSON, or 304 if the caller's ETag is current. Displays that have the same
 // facts compute the same ETag.
-func (h handler) answer(w http.ResponseWriter, r *http.Request, body func(*Reading, Head) any) error {
+func (h handler) writeWithETag(w http.ResponseWriter, r *http.Request, body func(*Reading, Head) any) error {
 	now, basis := h.Now(), h.BasisOf(shard)
 	s, err := h.board.Read()
 	if err != nil {
@@ -75,14 +75,14 @@ func (h handler) answer(w http.ResponseWriter, r *http.Request, body func(*Readi
 	if err == nil {
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
-		_, _ = w.Write(raw) // the caller has gone
+		_, _ = w.Write(raw) // fails only if the client has disconnected
 	}
 	return err
 }
 
 // showCities is GET /v1/areas/cities.
 func (h handler) showCities(w http.ResponseWriter, r *http.Request) error {
-	return h.answer(w, r, func(s *Reading, head Head) any {
+	return h.writeWithETag(w, r, func(s *Reading, head Head) any {
 		return struct {
 			Head
 			Cities []City `json:"cities"`
@@ -100,20 +100,20 @@ type page struct {
 // showAreas is GET /v1/areas.
 func (h handler) showAreas(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	division, ended, first := cmp.Or(q.Get("division"), h.Division), q.Get("ended") == "true", q.Get("after") == ""
+	division, includeEnded, firstPage := cmp.Or(q.Get("division"), h.Division), q.Get("ended") == "true", q.Get("after") == ""
 	after, err := displaypb.ParseID(q.Get("after"))
 	switch {
 	case division != "" && !rules.IsDivision(division):
 		return rest.Explain(rules.CodeDivision)
-	case err != nil && !first:
+	case err != nil && !firstPage:
 		return rest.Invalid("after is not the next of an earlier answer", "begin without after, and then send each next as it came")
 	}
-	return h.answer(w, r, func(s *Reading, head Head) any {
+	return h.writeWithETag(w, r, func(s *Reading, head Head) any {
 		out := page{Head: head}
-		if first {
+		if firstPage {
 			out.National = s.nationalIn(division)
 		}
-		out.Areas, out.Next = s.areasPage(division, after, ended)
+		out.Areas, out.Next = s.areasPage(division, after, includeEnded)
 		return out
 	})
 }
@@ -133,8 +133,8 @@ func (s *Reading) nationalIn(division string) (places []Place) {
 }
 
 // areasPage returns a page of the areas that overlap a division, and the cursor for the next page.
-// It includes the areas that are over only if ended is set.
-func (s *Reading) areasPage(division string, after displaypb.ID, ended bool) (areas []shown, next string) {
+// It includes the areas that are over only if includeEnded is set.
+func (s *Reading) areasPage(division string, after displaypb.ID, includeEnded bool) (areas []shown, next string) {
 	for _, a := range s.areas {
 		if synthetic.Hidden(a.Division, division) {
 			continue
@@ -143,7 +143,7 @@ func (s *Reading) areasPage(division string, after displaypb.ID, ended bool) (ar
 		if onEarlierPage || !colour.Meet(a.Division, division) {
 			continue
 		}
-		if !ended && a.isOver(s.from) {
+		if !includeEnded && a.isOver(s.from) {
 			continue
 		}
 		if len(areas) == pageAreas {

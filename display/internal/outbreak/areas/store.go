@@ -22,7 +22,7 @@ import (
 //	'G' 'a' area, kind, id   -> AreaDeclared, AreaRegraded, AreaLifted
 //	'G' 'p' place, beginning -> area
 //	'G' 'e'                  -> the newest AreaEdition
-//	'G' 'd'                  -> the XOR of the ids of all those facts, which says whether to read them again
+//	'G' 'd'                  -> the XOR of the ids of all those facts, which invalidates the cached Reading
 var (
 	areaPrefix = []byte{stored.SpaceArea, 'a'}
 	editionKey = []byte{stored.SpaceArea, 'e'}
@@ -69,14 +69,14 @@ func fold(c kinds.Change, area displaypb.ID, f displaypb.Body) {
 	}
 }
 
-// area is a declaration with what has become of it. Nothing changes it once it is read.
+// area is a declaration with its regrades and lifting applied. It is immutable after scan returns it.
 type area struct {
 	*displaypb.AreaDeclared
 	id       displaypb.ID
 	revision uint32 // how many different declarations and regrades there are
 	grade    string
 	until    int64
-	lifted   int64 // 0: it was not
+	lifted   int64 // when the area was lifted, or 0
 
 	decisions []decision
 }
@@ -88,10 +88,10 @@ type decision struct {
 	until   int64
 }
 
-// settle computes the area's grade, end and revision from its decisions. A decision replaces the earlier
+// mergeDecisions computes the area's grade, end and revision from its decisions. A decision replaces the earlier
 // decisions only if it knew them all. Concurrent decisions are merged: the higher grade and the later end win.
 // The package comment has an example.
-func (a *area) settle() {
+func (a *area) mergeDecisions() {
 	slices.SortFunc(a.decisions, func(x, y decision) int {
 		return cmp.Or(cmp.Compare(x.follows, y.follows), cmp.Compare(x.grade, y.grade), cmp.Compare(x.until, y.until))
 	})
@@ -127,7 +127,7 @@ func scan(r machine.Reader, start, end []byte) (all []*area) {
 		if id := displaypb.ID(key[len(areaPrefix):]); id != a.id {
 			a = &area{id: id}
 		}
-		body, _ := displaypb.Decode(slices.Clone(value)) // it was decoded before it was stored
+		body, _ := displaypb.Decode(slices.Clone(value)) // the fact was validated before it was stored
 		switch f := body.(type) {
 		case *displaypb.AreaDeclared:
 			if a.AreaDeclared == nil {
@@ -145,7 +145,7 @@ func scan(r machine.Reader, start, end []byte) (all []*area) {
 		return true
 	})
 	for _, a := range all {
-		a.settle()
+		a.mergeDecisions()
 	}
 	return all
 }

@@ -18,7 +18,7 @@ type Reading struct {
 	Outbreaks []*Outbreak
 	Period    Period
 
-	open   []*Outbreak // those that no decision has ended
+	open   []*Outbreak // the outbreaks that no decision has ended
 	digest displaypb.ID
 }
 
@@ -46,7 +46,7 @@ func (b *Board) In(reader machine.Reader) *Reading {
 	r := &Reading{Diseases: readDiseases(reader), Outbreaks: readOutbreaks(reader), digest: digest}
 	r.Period = periodOf(r.Outbreaks)
 	r.open = slices.DeleteFunc(slices.Clone(r.Outbreaks), func(o *Outbreak) bool { return o.Ended })
-	if failed, ok := reader.(interface{ Err() error }); !ok || failed.Err() == nil {
+	if fallible, ok := reader.(interface{ Err() error }); !ok || fallible.Err() == nil {
 		b.last.Store(r)
 	}
 	return r
@@ -84,10 +84,10 @@ func (b *Board) Newest(ctx context.Context) (r *Reading, err error) {
 	return r, err
 }
 
-// Any reports whether fits returns true for any outbreak in force.
-func (r *Reading) Any(now int64, fits func(*Outbreak) bool) bool {
+// Any reports whether match returns true for any outbreak in force.
+func (r *Reading) Any(now int64, match func(*Outbreak) bool) bool {
 	for _, o := range r.open {
-		if o.InForce(now) && fits(o) {
+		if o.InForce(now) && match(o) {
 			return true
 		}
 	}

@@ -52,7 +52,7 @@ func TestDecisionsMeetAfterCuts(t *testing.T) {
 		tell := func(facts []*displaypb.OutbreakDecided) (held []*Outbreak, last *Outbreak) {
 			facts = slices.Clone(facts)
 			r.Shuffle(len(facts), func(i, j int) { facts[i], facts[j] = facts[j], facts[i] })
-			if held = settle(id, "520000", facts); len(held) == 0 {
+			if held = replayDecisions(id, "520000", facts); len(held) == 0 {
 				return nil, &Outbreak{}
 			}
 			for _, s := range spansOf(held)[id] {
@@ -107,7 +107,7 @@ func TestDecisionsMeetAfterCuts(t *testing.T) {
 
 func TestAnEndingNamesItsOutbreak(t *testing.T) {
 	end := &displaypb.OutbreakDecided{Act: ended, Follows: 3, At: 60, DeclaredAt: 10}
-	held := settle("measles", "520103", []*displaypb.OutbreakDecided{
+	held := replayDecisions("measles", "520103", []*displaypb.OutbreakDecided{
 		{Act: declared, At: 10, Until: 100},
 		{Act: ended, Follows: 1, At: 20, DeclaredAt: 10}, {Act: declared, Follows: 2, At: 30, Until: 200},
 		{Act: renewed, Follows: 1, At: 40, Until: 110, DeclaredAt: 10}, {Act: renewed, Follows: 2, At: 50, Until: 120, DeclaredAt: 10}, end, // behind a cut

@@ -79,7 +79,7 @@ func (d Drafts) Read(req *office.Request, in *Draft) (*disease.File, *Reading, e
 		return nil, nil, err
 	}
 	in.Disease = in.Disease.Clone()
-	_ = in.Disease.Canonicalize() // Parse refuses what is no JSON
+	_ = in.Disease.Canonicalize() // Parse reports invalid JSON
 	file, faults := disease.Parse(in.Disease, published.Diseases.Files())
 	if file != nil {
 		faults = append(faults, file.StrainFaults()...)

@@ -45,7 +45,7 @@ const (
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.DiseasePublished]{
 		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeEdition,
+		Judge: validateEdition,
 		Fold:  func(c kinds.Change, f *displaypb.DiseasePublished) { fold(c, editionPrefix(f.Disease)) },
 		Approval: &kinds.Approval[*displaypb.DiseasePublished]{
 			Role:    access.Operator,
@@ -62,7 +62,7 @@ var Kinds = []*kinds.Kind{
 	}),
 	kinds.Declare(kinds.Of[*displaypb.OutbreakDecided]{
 		Since: since, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-		Judge: judgeDecision,
+		Judge: validateDecision,
 		Fold:  func(c kinds.Change, f *displaypb.OutbreakDecided) { fold(c, decisionPrefix(f.Disease, f.Division)) },
 		Approval: &kinds.Approval[*displaypb.OutbreakDecided]{
 			Role:    access.Approver,
@@ -97,7 +97,7 @@ func areNames(operator, approver string) bool {
 	return !signer.Blank(operator) && max(len(operator), len(approver)) <= rules.MaxText
 }
 
-func judgeEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.Status, string) {
+func validateEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.Status, string) {
 	published := readDiseases(c)
 	file, faults := disease.Parse(f.Document, published.Files())
 	old := published.Find(f.Disease)
@@ -133,7 +133,7 @@ func checkDecision(c *kinds.Command, f *displaypb.OutbreakDecided) string {
 	return ""
 }
 
-func judgeDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.Status, string) {
+func validateDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.Status, string) {
 	if code := checkDecision(c, f); code != "" {
 		return machine.Rejected, code
 	}

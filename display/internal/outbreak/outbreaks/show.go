@@ -62,11 +62,11 @@ func (h handler) showDiseases(w http.ResponseWriter, _ *http.Request) error {
 	}
 	all := []shown{}
 	for _, d := range reading.Diseases {
-		one := shown{d.Disease, reading.NameOf(d.Disease), d.Edition, kinds.Time(d.At), reading.Any(h.Now(), func(o *Outbreak) bool { return o.Disease == d.Disease }), d.Contested, nil, d.Document}
+		entry := shown{d.Disease, reading.NameOf(d.Disease), d.Edition, kinds.Time(d.At), reading.Any(h.Now(), func(o *Outbreak) bool { return o.Disease == d.Disease }), d.Contested, nil, d.Document}
 		if d.File != nil {
-			_, one.Ambiguous = d.File.Unambiguous(reading.Diseases.Files())
+			_, entry.Ambiguous = d.File.Unambiguous(reading.Diseases.Files())
 		}
-		all = append(all, one)
+		all = append(all, entry)
 	}
 	return web.WriteJSON(w, http.StatusOK, map[string]any{"diseases": all, "stale": stale})
 }
@@ -76,7 +76,7 @@ type shownOutbreak struct {
 	Disease   string          `json:"disease"`
 	Name      colour.Text     `json:"name"`
 	Division  string          `json:"division"`
-	Place     string          `json:"place,omitempty"` // its name
+	Place     string          `json:"place,omitempty"` // the division's name
 	State     string          `json:"state"`
 	From      kinds.Time      `json:"from,omitzero"`
 	Until     kinds.Time      `json:"until,omitzero"`
@@ -104,25 +104,26 @@ func (h handler) outbreaks() (out shownOutbreaks, err error) {
 		return out, err
 	}
 	for _, o := range reading.Outbreaks {
-		one := shownOutbreak{o.Disease, reading.NameOf(o.Disease), cmp.Or(o.Division, h.Division), placeName(o.Division), "in_force", kinds.Time(o.From), kinds.Time(o.Until), []shownDecision{}}
+		entry := shownOutbreak{o.Disease, reading.NameOf(o.Disease), cmp.Or(o.Division, h.Division), placeName(o.Division), "in_force", kinds.Time(o.From), kinds.Time(o.Until), []shownDecision{}}
 		switch {
 		case o.Ended:
-			one.State = "ended"
+			entry.State = "ended"
 		case !o.InForce(h.Now()):
-			one.State = "lapsed"
+			entry.State = "lapsed"
 		case o.Until == unending:
-			one.Until = 0
+			entry.Until = 0
 		}
 		for _, f := range o.decisions {
-			one.Decisions = append(one.Decisions, shownDecision{f.Act, kinds.Time(f.At), kinds.Time(f.Until), f.Source, f.Reason})
+			entry.Decisions = append(entry.Decisions, shownDecision{f.Act, kinds.Time(f.At), kinds.Time(f.Until), f.Source, f.Reason})
 		}
-		out.Outbreaks = append(out.Outbreaks, one)
+		out.Outbreaks = append(out.Outbreaks, entry)
 	}
 	rank := map[string]int{"in_force": -1}
 	slices.SortStableFunc(out.Outbreaks, func(a, b shownOutbreak) int { return cmp.Or(rank[a.State]-rank[b.State], cmp.Compare(b.From, a.From)) })
 	return out, nil
 }
 
+// placeName returns a division's Chinese name from the table of divisions, whose lines begin "code,name,".
 func placeName(division string) string {
 	if division == "" {
 		return "全省"
@@ -182,12 +183,12 @@ func spansOf(all []*Outbreak) map[string][]span {
 		series[key] = append(series[key], o)
 	}
 	for _, o := range all {
-		one := span{o.id(o.From), o.From, o.Until, periodOf(series[[2]string{o.Disease, o.Division}]).Revision}
-		spans[o.Disease] = append(spans[o.Disease], one)
+		entry := span{o.id(o.From), o.From, o.Until, periodOf(series[[2]string{o.Disease, o.Division}]).Revision}
+		spans[o.Disease] = append(spans[o.Disease], entry)
 		for _, f := range o.decisions { // if both carriers declared it during a partition, nucleic may know either id
 			if f.Act == declared && f.At != o.From {
-				one.ID, one.From = o.id(f.At), min(f.At, o.Until)
-				spans[o.Disease] = append(spans[o.Disease], one)
+				entry.ID, entry.From = o.id(f.At), min(f.At, o.Until)
+				spans[o.Disease] = append(spans[o.Disease], entry)
 			}
 		}
 	}
@@ -197,7 +198,7 @@ func spansOf(all []*Outbreak) map[string][]span {
 // Tell serves the RPC by which nucleic learns which tests are published, and during which outbreaks it must
 // store their results.
 func (b *Board) Tell(context.Context, []byte) ([]byte, error) {
-	type told struct {
+	type publishedDisease struct {
 		ID          string         `json:"id"`
 		Name        colour.Text    `json:"name"`
 		PublishedAt int64          `json:"published_at"`
@@ -209,9 +210,9 @@ func (b *Board) Tell(context.Context, []byte) ([]byte, error) {
 		return nil, cmp.Or[error](err, errCatchingUp)
 	}
 	spans := spansOf(reading.Outbreaks)
-	var all []told
+	var all []publishedDisease
 	if !slices.ContainsFunc(spans[disease.Covid], func(s span) bool { return s.Until == unending }) {
-		all = append(all, told{ID: disease.Covid, Name: disease.CovidName, Outbreaks: spans[disease.Covid]})
+		all = append(all, publishedDisease{ID: disease.Covid, Name: disease.CovidName, Outbreaks: spans[disease.Covid]})
 	}
 	files := reading.Diseases.Files()
 	for _, d := range reading.Diseases {
@@ -219,9 +220,9 @@ func (b *Board) Tell(context.Context, []byte) ([]byte, error) {
 			return nil, errCatchingUp
 		}
 		tests, _ := d.File.Unambiguous(files)
-		all = append(all, told{d.Disease, d.File.Name, reading.changedAt(), tests, spans[d.Disease]})
+		all = append(all, publishedDisease{d.Disease, d.File.Name, reading.changedAt(), tests, spans[d.Disease]})
 	}
-	return json.Marshal(map[string][]told{"diseases": all})
+	return json.Marshal(map[string][]publishedDisease{"diseases": all})
 }
 
 // changedAt returns the time of the latest publication, plus a millisecond for each other edition. The value

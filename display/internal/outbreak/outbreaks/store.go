@@ -22,7 +22,7 @@ import (
 //
 //	'E' 'p' disease, 0, id           -> DiseasePublished
 //	'E' 'o' disease, 0, place, 0, id -> OutbreakDecided; the province's place is empty
-//	'E' 'd'                          -> the XOR of the ids of all those facts, which says whether to read them again
+//	'E' 'd'                          -> the XOR of the ids of all those facts, which invalidates the cached Reading
 var (
 	editionsPrefix  = []byte{stored.SpaceDisease, 'p'}
 	decisionsPrefix = []byte{stored.SpaceDisease, 'o'}
@@ -62,15 +62,15 @@ func fold(c kinds.Change, prefix []byte) {
 // factsUnder returns the facts under a key prefix, in key order.
 func factsUnder[F displaypb.Body](r machine.Reader, prefix []byte) (all []F) {
 	r.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
-		f, _ := displaypb.Decode(value) // it was decoded before it was stored
+		f, _ := displaypb.Decode(value) // the fact was validated before it was stored
 		all = append(all, f.(F))
 		return true
 	})
 	return all
 }
 
-// runs groups consecutive facts that have the same key.
-func runs[F any](facts []F, key func(F) string) (all [][]F) {
+// groupConsecutive groups consecutive facts that have the same key.
+func groupConsecutive[F any](facts []F, key func(F) string) (all [][]F) {
 	for i, f := range facts {
 		if i == 0 || key(f) != key(facts[i-1]) {
 			all = append(all, nil)
@@ -83,8 +83,8 @@ func runs[F any](facts []F, key func(F) string) (all [][]F) {
 // Disease is the edition in force: the edition with the highest number, and then the latest time.
 type Disease struct {
 	*displaypb.DiseasePublished
-	File      *disease.File // nil: this build cannot read it
-	Contested bool          // the other carrier has published something else, which this edition did not know
+	File      *disease.File // nil if this build cannot parse the file
+	Contested bool          // the other carrier concurrently published a different file
 
 	editions []*displaypb.DiseasePublished // all editions, by number and then time
 }
@@ -95,7 +95,7 @@ type Diseases []*Disease
 func readDiseases(r machine.Reader) (all Diseases) {
 	facts := factsUnder[*displaypb.DiseasePublished](r, editionsPrefix)
 	byDisease := func(f *displaypb.DiseasePublished) string { return f.Disease }
-	for _, editions := range runs(facts, byDisease) {
+	for _, editions := range groupConsecutive(facts, byDisease) {
 		slices.SortStableFunc(editions, func(a, b *displaypb.DiseasePublished) int {
 			return cmp.Or(cmp.Compare(a.Edition, b.Edition), cmp.Compare(a.At, b.At))
 		})
@@ -166,14 +166,14 @@ func (all Diseases) Before(id string, edition uint32) (document []byte) {
 	return document
 }
 
-// Outbreak is a disease in a division, from a declaration to its end. Nobody may change it.
+// Outbreak is a disease in a division, from a declaration to its end. Callers must not modify an Outbreak.
 type Outbreak struct {
 	Disease     string
 	Division    string // "": the province
 	From, Until int64
 	FirstFrom   int64  // the start of its series in this division: see grace
 	Ended       bool   // by a decision
-	Source      string // the highest office that has declared or renewed it; "": none has
+	Source      string // the highest office that has declared or renewed the outbreak, or ""
 
 	decisions []*displaypb.OutbreakDecided
 }
@@ -200,6 +200,7 @@ func sortDecisions(decisions []*displaypb.OutbreakDecided) {
 	slices.SortStableFunc(decisions, func(a, b *displaypb.OutbreakDecided) int {
 		return cmp.Or(cmp.Compare(a.Follows, b.Follows), cmp.Compare(rank[a.Act], rank[b.Act]), cmp.Compare(a.At, b.At))
 	})
+	// Fill each position i with the earliest remaining decision that knew at most i others.
 	for i := range decisions {
 		first := i
 		for j := i + 1; j < len(decisions) && int(decisions[j].Follows) <= i; j++ {
@@ -225,10 +226,10 @@ func (o *Outbreak) declaredAt() int64 {
 	return 1
 }
 
-// meantBy returns the outbreak that a renewal or an ending applies to: the newest outbreak with a declaration
+// targetOf returns the outbreak that a renewal or an ending applies to: the newest outbreak with a declaration
 // that f can have known and that matches f.DeclaredAt, if set. If no declaration matches, it returns the oldest
 // outbreak.
-func meantBy(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
+func targetOf(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
 	knew := func(d *displaypb.OutbreakDecided) bool {
 		named := f.DeclaredAt == 0 || f.DeclaredAt == d.At
 		return d.Act == declared && d.Follows < f.Follows && named
@@ -241,9 +242,9 @@ func meantBy(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
 	return all[0]
 }
 
-// settle replays the decisions about a disease and a division, and returns the outbreaks, oldest first.
+// replayDecisions replays the decisions about a disease and a division, and returns the outbreaks, oldest first.
 // Among concurrent decisions the later end wins, and an ending overrides every renewal.
-func settle(id, division string, decisions []*displaypb.OutbreakDecided) (all []*Outbreak) {
+func replayDecisions(id, division string, decisions []*displaypb.OutbreakDecided) (all []*Outbreak) {
 	sortDecisions(decisions)
 	o := &Outbreak{Ended: true}
 	if id == disease.Covid && placeOf(division) == "" {
@@ -260,7 +261,7 @@ func settle(id, division string, decisions []*displaypb.OutbreakDecided) (all []
 		}
 		target := o
 		if f.Act != declared && len(all) > 0 {
-			target = meantBy(f, all)
+			target = targetOf(f, all)
 		}
 		concurrent := int(f.Follows) < i
 		target.apply(f, concurrent)
@@ -288,7 +289,7 @@ func (o *Outbreak) apply(f *displaypb.OutbreakDecided, concurrent bool) {
 // lastOf returns the newest outbreak of a disease in a division, or nil, and the number of decisions about that disease and division.
 func lastOf(r machine.Reader, id, division string) (last *Outbreak, decisions uint32) {
 	facts := factsUnder[*displaypb.OutbreakDecided](r, decisionPrefix(id, division))
-	if all := settle(id, division, facts); len(all) > 0 {
+	if all := replayDecisions(id, division, facts); len(all) > 0 {
 		last = all[len(all)-1]
 	}
 	return last, uint32(len(facts))
@@ -296,12 +297,12 @@ func lastOf(r machine.Reader, id, division string) (last *Outbreak, decisions ui
 
 func readOutbreaks(r machine.Reader) (all []*Outbreak) {
 	if len(factsUnder[*displaypb.OutbreakDecided](r, decisionPrefix(disease.Covid, ""))) == 0 {
-		all = settle(disease.Covid, "", nil)
+		all = replayDecisions(disease.Covid, "", nil)
 	}
 	decisions := factsUnder[*displaypb.OutbreakDecided](r, decisionsPrefix)
 	byDiseaseAndPlace := func(f *displaypb.OutbreakDecided) string { return f.Disease + " " + placeOf(f.Division) }
-	for _, facts := range runs(decisions, byDiseaseAndPlace) {
-		all = append(all, settle(facts[0].Disease, facts[0].Division, facts)...)
+	for _, facts := range groupConsecutive(decisions, byDiseaseAndPlace) {
+		all = append(all, replayDecisions(facts[0].Disease, facts[0].Division, facts)...)
 	}
 	return all
 }

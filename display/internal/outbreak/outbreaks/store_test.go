@@ -26,7 +26,7 @@ func TestAnEndingSparesALaterDeclarationBehindACut(t *testing.T) {
 		"ended anew, a slow clock":    {facts{fact(ended, 1, 20, 0), fact(declared, 0, 30, 200), fact(ended, 3, 29, 0)}, 0},
 	} {
 		var until int64
-		for _, o := range settle("measles", "520103", append(facts{fact(declared, 0, 10, 100)}, c.decisions...)) {
+		for _, o := range replayDecisions("measles", "520103", append(facts{fact(declared, 0, 10, 100)}, c.decisions...)) {
 			if o.InForce(50) {
 				until = o.Until
 			}

@@ -36,16 +36,16 @@ func (h *Handler) publish(req *office.Request, in *publishInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
-	document, err := h.withoutOldTakingBack(in.RuleSet)
+	document, err := h.withoutCopiedRevert(in.RuleSet)
 	if err != nil {
 		return err
 	}
 	return h.publishSet(req, document, 0, &in.publisher)
 }
 
-// withoutOldTakingBack removes takes_back from a draft that was copied from an earlier revert. Otherwise the
+// withoutCopiedRevert removes takes_back from a draft that was copied from an earlier revert. Otherwise the
 // draft would count as a restored copy too, and reverting it would also revert the restored rules.
-func (h *Handler) withoutOldTakingBack(draft jsontext.Value) (jsontext.Value, error) {
+func (h *Handler) withoutCopiedRevert(draft jsontext.Value) (jsontext.Value, error) {
 	var fields map[string]json.RawMessage
 	rs, err := colour.ParseRuleSet(draft)
 	if err != nil || !h.RuleSets.RepeatsTakingBack(rs) || json.Unmarshal(draft, &fields) != nil {
@@ -55,7 +55,7 @@ func (h *Handler) withoutOldTakingBack(draft jsontext.Value) (jsontext.Value, er
 	return json.Marshal(fields)
 }
 
-// publisher is who publishes rules.
+// publisher holds the signers, office and time of a publication.
 type publisher struct {
 	Operator string   `json:"operator"`
 	Approver string   `json:"approver"`
@@ -78,7 +78,7 @@ func (by *publisher) sign(req *office.Request) error {
 // reverted rule set; otherwise it is 0.
 func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takesBackFrom int64, by *publisher) error {
 	document = document.Clone()
-	if err := document.Canonicalize(); err != nil { // one set of rules, one fact, however it was spaced
+	if err := document.Canonicalize(); err != nil { // so that formatting does not change the fact
 		return problem.New(problem.Malformed, "the rule set is not JSON", "see GET /v1/rule-sets for one that is")
 	}
 	rs, err := colour.ParseRuleSet(document)
@@ -98,11 +98,11 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 	if rs.TakesBack == "" || !rows[0].Awaits() {
 		return req.SubmitOne(rows[0])
 	}
-	more, err := h.callOffs(req, published, rs, by)
+	cancellations, err := h.cancellationRows(req, published, rs, by)
 	if err != nil {
 		return err
 	}
-	return req.Propose(append(rows, more...))
+	return req.Propose(append(rows, cancellations...))
 }
 
 // validate checks a parsed rule set's names, its start, and its consistency with retention.
@@ -121,6 +121,7 @@ func (h *Handler) validate(req *office.Request, rs *colour.RuleSet) error {
 	return h.checkRetention(req.Snapshot, rs)
 }
 
+// rowOf returns the row that publishes rs. known has the rule sets that this carrier knows.
 func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour.RuleSet, document jsontext.Value, by *publisher) office.Row {
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
@@ -137,9 +138,9 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 	return h.RowIn(rules.RuleSetShard, f)
 }
 
-// callOffs returns the rows that cancel each scheduled rule set which would bring back a change that revert
+// cancellationRows returns the rows that cancel each scheduled rule set which would bring back a change that revert
 // removes.
-func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, revert *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
+func (h *Handler) cancellationRows(req *office.Request, published []*colour.RuleSet, revert *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
 	sets := append(slices.Clone(published), revert)
 	for _, rs := range published { // in order of start, so that no cancellation restores a cancelled rule set
 		scheduled := rs.Begins() > max(req.At, revert.Begins()) && colour.Active(sets, rs.Begins()) == rs
@@ -161,15 +162,15 @@ func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, rev
 	return rows, nil
 }
 
-type takeBackInput struct {
+type revertInput struct {
 	RuleSet       string   `json:"rule_set"`
-	EffectiveFrom web.Time `json:"effective_from"` // tells those of a contested version apart
+	EffectiveFrom web.Time `json:"effective_from"` // selects among the rule sets of a contested version
 	publisher
 }
 
 // takeBack is POST /v1/rule-sets/withdrawal. It publishes the previous rules as a new version, which also
 // restores the terms that the reverted rule set shortened. No publication is ever removed.
-func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
+func (h *Handler) takeBack(req *office.Request, in *revertInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
@@ -197,7 +198,7 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 }
 
 // revertOf returns the rule set whose publication reverts the rule set that the request names.
-func revertOf(req *office.Request, sets []*colour.RuleSet, in *takeBackInput) (*colour.RuleSet, error) {
+func revertOf(req *office.Request, sets []*colour.RuleSet, in *revertInput) (*colour.RuleSet, error) {
 	var named []*colour.RuleSet // in force or scheduled
 	for _, rs := range sets {
 		matches := rs.Ref() == in.RuleSet && rs.Begins() == rest.TimeOr(in.EffectiveFrom, rs.Begins())
@@ -214,16 +215,16 @@ func revertOf(req *office.Request, sets []*colour.RuleSet, in *takeBackInput) (*
 			return rs, nil
 		}
 	}
-	if current := replacing(sets, in.RuleSet, req.At); current != "" {
+	if current := successorOf(sets, in.RuleSet, req.At); current != "" {
 		return nil, rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is reverted",
 			"take back "+current+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is reverted too: that undoes its shorten. Then publish again what is still wanted")
 	}
 	return nil, rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not reverted", "GET /v1/rule-sets lists them with their states")
 }
 
-// replacing returns the reference of the rule set in force, if the rule set ref was in force earlier and has
+// successorOf returns the reference of the rule set in force, if the rule set ref was in force earlier and has
 // not been reverted. Otherwise it returns "".
-func replacing(sets []*colour.RuleSet, ref string, now int64) string {
+func successorOf(sets []*colour.RuleSet, ref string, now int64) string {
 	active := colour.Active(sets, now)
 	if active == nil {
 		return ""
@@ -270,7 +271,7 @@ func spreadStarts(all []publication, sets []*colour.RuleSet) error {
 
 // Answer is a rule set with who published it.
 type Answer struct {
-	ID            string          `json:"id,omitempty"` // none: built in
+	ID            string          `json:"id,omitempty"` // empty for the built-in rule set
 	Ref           string          `json:"ref"`
 	EffectiveFrom string          `json:"effective_from"`
 	State         string          `json:"state"`
@@ -282,7 +283,7 @@ type Answer struct {
 	PublishedAt   string          `json:"published_at,omitempty"`
 	RuleSet       json.RawMessage `json:"rule_set"`
 
-	Revives string            `json:"revives,omitempty"` // a rule set that was taken back, and of which this has a change
+	Revives string            `json:"revives,omitempty"` // a reverted rule set whose change this rule set contains
 	Without string            `json:"without,omitempty"` // a rule set whose changes a merge removed from this rule set
 	With    string            `json:"with,omitempty"`    // a rule set whose changes a merge added
 	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
@@ -294,9 +295,9 @@ type Answer struct {
 const (
 	ruleSetActive    = "in_force"
 	ruleSetScheduled = "scheduled"
-	ruleSetPast      = "past"       // or another began at the same moment
-	ruleSetTakenBack = "taken_back" // it was a mistake
-	ruleSetUnknown   = "unknown"    // of a newer build: never in force here
+	ruleSetPast      = "past"       // replaced, possibly by a rule set with the same start
+	ruleSetTakenBack = "taken_back" // reverted as a mistake
+	ruleSetUnknown   = "unknown"    // only a newer build can parse the rule set
 )
 
 // publication is a rule set's fact, with the document that applies.
@@ -313,16 +314,16 @@ func (h *Handler) published(ctx context.Context) (all []publication, sets []*col
 	if err != nil {
 		return nil, nil, false, err
 	}
-	read, indexInAll := []*colour.RuleSet{core.Builtin}, []int{-1}
+	parsed, indexInAll := []*colour.RuleSet{core.Builtin}, []int{-1}
 	for i, p := range rules.RuleSets(v) {
 		all = append(all, publication{Published: p, digest: displaypb.IDOf(p.Fact.Document)})
 		if rs, err := core.RuleSetOf(&p.Fact); err == nil {
-			read, indexInAll = append(read, rs), append(indexInAll, i)
+			parsed, indexInAll = append(parsed, rs), append(indexInAll, i)
 		}
 	}
-	for i, m := range rulemerge.Merge(read) {
+	for i, m := range rulemerge.Merge(parsed) {
 		sets = append(sets, m.RuleSet)
-		if m.RuleSet != read[i] {
+		if m.RuleSet != parsed[i] {
 			p := &all[indexInAll[i]]
 			p.without, p.with = m.Without, m.With
 			p.Fact.Document, _ = json.Marshal(m.RuleSet) // it was read from JSON
@@ -331,7 +332,7 @@ func (h *Handler) published(ctx context.Context) (all []publication, sets []*col
 	return all, sets, stale, v.Close()
 }
 
-// showRuleSets is GET /v1/rule-sets: all there are, in the order in which they
+// showRuleSets is GET /v1/rule-sets. It lists all rule sets, in the order in which they
 // come into force.
 func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 	published, sets, stale, err := h.published(r.Context())

@@ -17,8 +17,8 @@ import (
 )
 
 var (
-	errFallen = problem.New("search_fallen", "the positive that this list's search rests on was retracted; nothing was approved", "refuse the list; another positive takes another search")
-	errGone   = problem.New("search_gone", "this list's search is not kept here, so its positive cannot be checked; nothing was approved",
+	errPositiveRetracted = problem.New("search_fallen", "the positive that this list's search rests on was retracted; nothing was approved", "refuse the list; another positive takes another search")
+	errSearchMissing     = problem.New("search_gone", "this list's search is not kept here, so its positive cannot be checked; nothing was approved",
 		"approve it at the other carrier; if the search is over 14 days old or lost, refuse the list")
 	errChanged = problem.New("search_changed", "the list has a row that its search no longer gives; nothing was approved", "refuse the list, and have its maker run qianma search list again")
 )
@@ -29,16 +29,16 @@ func Guard(o *office.Office, lists approvals.Lists, basis Method) approvals.List
 	if basis == nil {
 		return lists
 	}
-	return guarded{lists, o, basis}
+	return guardedLists{lists, o, basis}
 }
 
-type guarded struct {
+type guardedLists struct {
 	approvals.Lists
 	office *office.Office
 	basis  Method
 }
 
-func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
+func (g guardedLists) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
 	return g.Lists.Approval(ctx, id, seen, approver, enforced, func(senders []string) error {
 		if err := allow(senders); err != nil {
 			return err
@@ -47,7 +47,8 @@ func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.S
 	})
 }
 
-func (g guarded) check(ctx context.Context, id displaypb.ID) error {
+// check refuses a pending list whose contact search is no longer valid. Other lists pass.
+func (g guardedLists) check(ctx context.Context, id displaypb.ID) error {
 	l, err := g.office.NewestList(ctx, id)
 	if err != nil {
 		return err
@@ -62,7 +63,7 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 		return problem.New(problem.Unavailable, "places does not say which positive this list rests on; nothing was approved", "approve it at the other carrier, or again later")
 	}
 	if b.SampledAt == 0 {
-		return errGone
+		return errSearchMissing
 	}
 	if g.office.AnyShard(g.office.IsUnknown) {
 		return errBehind
@@ -74,7 +75,7 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 		return err
 	}
 	if !c.Stands(b.SampledAt) {
-		return errFallen
+		return errPositiveRetracted
 	}
 	return checkRows(snap, id, b.Left)
 }

@@ -33,12 +33,12 @@ const (
 	retestWithin = 3 * retention.Day
 )
 
-// Method answers a call.
+// Method is the handler of an RPC method.
 type Method = func(context.Context, []byte) ([]byte, error)
 
 var errBehind = problem.New(problem.Unavailable, "this display is catching up", "ask another")
 
-// TripsFrom gives placespb.Card.From.
+// TripsFrom returns the first day of a person's trips that the caller may see (placespb.Card.From).
 type TripsFrom = func(context.Context, *access.Caller, identity.Person) (string, error)
 
 // Methods returns the handlers of placespb's RPC methods, by method name.
@@ -93,7 +93,7 @@ func (s *server) serveOutbreaks(context.Context, identity.Person) (any, error) {
 
 func (s *server) serveDocuments(_ context.Context, p identity.Person) (any, error) {
 	all, err := s.office.Documents(p)
-	return plain(all), err
+	return toPlacesPeople(all), err
 }
 
 func (s *server) serveCase(ctx context.Context, p identity.Person) (any, error) {
@@ -122,10 +122,10 @@ func (s *server) serveCard(ctx context.Context, request []byte) ([]byte, error) 
 	if err := cmp.Or(err, fromErr); err != nil {
 		return nil, err
 	}
-	return json.Marshal(placespb.Card{Documents: plain(all), From: from})
+	return json.Marshal(placespb.Card{Documents: toPlacesPeople(all), From: from})
 }
 
-func plain(people []identity.Person) (all []placespb.Person) {
+func toPlacesPeople(people []identity.Person) (all []placespb.Person) {
 	for _, p := range people {
 		all = append(all, p)
 	}
@@ -172,7 +172,7 @@ func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err erro
 		return c, err
 	}
 	masked := snap.MaskedOf(p)
-	c = placespb.Case{SampledAt: swabs[i].SampledAt, ReportedAt: snap.At, Documents: plain(snap.Documents(p)), Name: strings.TrimSpace(masked.Name + " " + masked.Number)}
+	c = placespb.Case{SampledAt: swabs[i].SampledAt, ReportedAt: snap.At, Documents: toPlacesPeople(snap.Documents(p)), Name: strings.TrimSpace(masked.Name + " " + masked.Number)}
 	addPositives(&c, positives, first)
 	if first < snap.At-caseLife {
 		c.SampledAt, c.ReportedAt = 0, 0

@@ -54,7 +54,7 @@ type Haul struct {
 	Cargo       string `json:"cargo,omitempty"`
 }
 
-// sealed is what an application keeps encrypted.
+// sealed is the encrypted part of an application.
 type sealed struct {
 	Haul
 	Numbers []string `json:"numbers"` // of the crew's documents, masked
@@ -88,7 +88,7 @@ func (in *application) crew() []rest.Who {
 	return crew
 }
 
-// apply is POST /v1/vehicles. A driver who applies agrees.
+// apply is POST /v1/vehicles. A driver's own application counts as their agreement.
 func (h handler) apply(req *office.Request, in *application) error {
 	row, err := h.rowOf(req, in, false)
 	if err != nil {
@@ -97,8 +97,8 @@ func (h handler) apply(req *office.Request, in *application) error {
 	return req.SubmitOne(row)
 }
 
-// uploaded converts a row of POST /v1/vehicles/batch. An upload does not count as any crew member's agreement.
-func (h handler) uploaded(req *office.Request, in *application) office.Row {
+// uploadRow converts a row of POST /v1/vehicles/batch. An upload does not count as any crew member's agreement.
+func (h handler) uploadRow(req *office.Request, in *application) office.Row {
 	if bad := req.Source(&in.Source); bad != nil {
 		return office.Refused(bad)
 	}
@@ -111,7 +111,7 @@ func (h handler) uploaded(req *office.Request, in *application) office.Row {
 
 // preview is POST /v1/vehicles/check.
 func (h handler) preview(w http.ResponseWriter, r *http.Request) error {
-	req, rows, err := office.ReadBatch(h.Office, w, r, office.Bulk, h.uploaded)
+	req, rows, err := office.ReadBatch(h.Office, w, r, office.Bulk, h.uploadRow)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (h handler) factOf(req *office.Request, in *application) (f *displaypb.Vehi
 	return f, err
 }
 
-// dayStart returns the start of a day in China. For an invalid day it returns 0, which judgeApplied refuses.
+// dayStart returns the start of a day in China. For an invalid day it returns 0, which validateApplied refuses.
 func dayStart(day string) int64 {
 	at, _ := time.ParseInLocation(time.DateOnly, day, moment.Zone)
 	return max(at.UnixMilli(), 0)
@@ -196,7 +196,7 @@ func (in *Haul) normalize() error {
 	return nil
 }
 
-// officeOf is the county that decides: the origin, or the destination of what comes from another province.
+// officeOf returns the deciding county: the origin, or the destination if the origin is in another province.
 // An end in another province decides nothing, so its city is enough.
 func (h handler) officeOf(req *office.Request, in Haul) (county string, err error) {
 	if in.Origin == synthetic.County && in.Destination == synthetic.County {

@@ -122,7 +122,7 @@ func (h handler) approve(req *office.Request, in *author) error {
 	if caller := req.Visit.Caller; caller != nil {
 		tx := h.Begin(req.Context)
 		conflicted := slices.ContainsFunc(h.Interests(tx, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
-		conflicted = conflicted || h.signedIn(tx, caller.Principal, f)
+		conflicted = conflicted || h.mayHaveAgreedAsCrew(tx, caller.Principal, f)
 		if err := tx.Close(); err != nil {
 			return err
 		}
@@ -133,9 +133,9 @@ func (h handler) approve(req *office.Request, in *author) error {
 	return h.submit(req, f)
 }
 
-// signedIn reports whether a crew member may have agreed on a device that was signed in with a code from
+// mayHaveAgreedAsCrew reports whether a crew member may have agreed on a device that was signed in with a code from
 // issuer. The issuer could then have made the agreement, and must not also approve the pass.
-func (h handler) signedIn(tx *core.Tx, issuer string, f *displaypb.VehicleDecided) bool {
+func (h handler) mayHaveAgreedAsCrew(tx *core.Tx, issuer string, f *displaypb.VehicleDecided) bool {
 	for _, act := range passOf(tx.Shard(shard), f.Pass).acts {
 		if act.Act != agreed || act.Member == 0 || act.Operator != "" {
 			continue

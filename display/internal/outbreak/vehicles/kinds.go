@@ -35,7 +35,7 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.VehicleApplied) kinds.Lifetime {
 			return kinds.From(f.At).ErasedWithAny(f.Crew).NeededUntil(f.Until)
 		},
-		Judge: judgeApplied, Fold: foldApplied,
+		Judge: validateApplied, Fold: foldApplied,
 		Refusals: []machine.Refusal{
 			{Code: codeDates, Message: "the pass is not for 1 to 14 days, is over, or begins more than 14 days from now", Fix: "give its first and its last day, as 2022-04-20"},
 			{Code: codeCrew, Message: "the crew is not one to three different people", Fix: "name each once"},
@@ -48,7 +48,7 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.VehicleDecided) kinds.Lifetime {
 			return kinds.From(f.At).ErasedWithAny(f.Crew).NeededUntil(f.Until)
 		},
-		Judge: judgeDecided,
+		Judge: validateDecided,
 		Fold: func(c kinds.Change, f *displaypb.VehicleDecided) {
 			c.Tx.Set(key(tablePasses, f.Pass[:], c.ID[:]), c.Fact)
 		},
@@ -60,7 +60,7 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-func judgeApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Status, string) {
+func validateApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Status, string) {
 	existing := passOf(c, f.Pass)
 	switch n := len(f.Crew); {
 	case n == 0 || n > maxCrew || int(f.Member) > n:
@@ -91,7 +91,7 @@ func agreements(c *kinds.Command, person displaypb.ID) (n int) {
 	return n
 }
 
-func judgeDecided(c *kinds.Command, f *displaypb.VehicleDecided) (machine.Status, string) {
+func validateDecided(c *kinds.Command, f *displaypb.VehicleDecided) (machine.Status, string) {
 	p := passOf(c, f.Pass)
 	byOffice := f.Act == approved || f.Act == revoked
 	byCrew := f.Act == agreed || f.Act == withdrawn

@@ -21,7 +21,7 @@ import (
 
 const pageSize = 500
 
-// Answer is a pass. It says nothing of anybody's code.
+// Answer is the JSON form of a pass. It discloses no health code.
 type Answer struct {
 	Pass string `json:"pass"`
 	Haul
@@ -34,7 +34,7 @@ type Answer struct {
 	Token  string   `json:"token,omitempty"`
 }
 
-// Member is one of a crew.
+// Member is the JSON form of a crew member.
 type Member struct {
 	Number    string `json:"number"` // masked
 	Own       bool   `json:"own"`
@@ -74,9 +74,9 @@ func (p pass) answer(c *core.Core, tx *core.Tx, own []identity.Person) Answer {
 // Of returns a document's passes for its holder's data export, without the other crew members.
 func Of(c *core.Core, tx *core.Tx, document identity.Person) (all []Answer) {
 	for _, p := range passesOfMember(tx.Shard(shard), document) {
-		one := p.answer(c, tx, []identity.Person{document})
-		one.Crew = slices.DeleteFunc(one.Crew, func(m Member) bool { return !m.Own })
-		all = append(all, one)
+		entry := p.answer(c, tx, []identity.Person{document})
+		entry.Crew = slices.DeleteFunc(entry.Crew, func(m Member) bool { return !m.Own })
+		all = append(all, entry)
 	}
 	return all
 }
@@ -94,16 +94,16 @@ func (h handler) signToken(p pass, a Answer) (string, error) {
 	})
 }
 
-// write closes tx, and responds with the passes.
-func (h handler) write(w http.ResponseWriter, tx *core.Tx, all []pass, own []identity.Person, next []byte) (err error) {
+// writePasses closes tx, and responds with the passes.
+func (h handler) writePasses(w http.ResponseWriter, tx *core.Tx, all []pass, own []identity.Person, next []byte) (err error) {
 	out := page{[]Answer{}, hex.EncodeToString(next)}
 	for _, p := range all {
-		one := p.answer(h.Core, tx, own)
-		if one.State == approved && !h.IsUnknown(shard) { // else a revocation may be missing
-			one.Token, err = h.signToken(p, one)
+		entry := p.answer(h.Core, tx, own)
+		if entry.State == approved && !h.IsUnknown(shard) { // else a revocation may be missing
+			entry.Token, err = h.signToken(p, entry)
 			tx.Fail(err)
 		}
-		out.Passes = append(out.Passes, one)
+		out.Passes = append(out.Passes, entry)
 	}
 	if err := tx.Close(); err != nil {
 		return err
@@ -111,7 +111,7 @@ func (h handler) write(w http.ResponseWriter, tx *core.Tx, all []pass, own []ide
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// showOwn is GET /v1/vehicles. An officer sees those of their territory.
+// showOwn is GET /v1/vehicles. An officer sees only the passes of their territory.
 func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 	person, err := identity.ParsePerson(r.URL.Query().Get("person"))
 	if err != nil {
@@ -129,7 +129,7 @@ func (h handler) showOwn(w http.ResponseWriter, r *http.Request) error {
 		all = append(all, passesOfMember(tx.Shard(shard), document)...)
 	}
 	all = slices.DeleteFunc(all, func(p pass) bool { return core.ByOfficer(v, person) && !v.Covers(p.Office) })
-	return h.write(w, tx, all, own, nil)
+	return h.writePasses(w, tx, all, own, nil)
 }
 
 // showOffice is GET /v1/vehicles/office.
@@ -153,12 +153,12 @@ func (h handler) showOffice(w http.ResponseWriter, r *http.Request) error {
 	}
 	territory, tx := divisions.Code(division).Prefix(), h.Begin(r.Context())
 	if q.Get("pass") == "" {
-		all, next := indexed(tx.Shard(shard), key(tableByOffice, []byte(territory)), after, limit)
-		return h.write(w, tx, all, nil, next)
+		all, next := scanIndex(tx.Shard(shard), key(tableByOffice, []byte(territory)), after, limit)
+		return h.writePasses(w, tx, all, nil, next)
 	}
 	id, _ := displaypb.ParseID(q.Get("pass")) // no pass has the zero id
 	if p := passOf(tx.Shard(shard), id); p.VehicleApplied != nil && strings.HasPrefix(p.Office, territory) {
-		return h.write(w, tx, []pass{p}, nil, nil)
+		return h.writePasses(w, tx, []pass{p}, nil, nil)
 	}
-	return h.write(w, tx, nil, nil, nil)
+	return h.writePasses(w, tx, nil, nil, nil)
 }

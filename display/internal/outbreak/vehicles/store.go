@@ -56,14 +56,14 @@ func foldApplied(c kinds.Change, f *displaypb.VehicleApplied) {
 
 // pass is an application with its acts. The application also appears in acts, as the applicant's agreement.
 type pass struct {
-	*displaypb.VehicleApplied // nil: it is not held
+	*displaypb.VehicleApplied // nil if this replica lacks the application
 	acts                      []*displaypb.VehicleDecided
 }
 
 func passOf(r machine.Reader, id displaypb.ID) (p pass) {
 	prefix := key(tablePasses, id[:])
 	r.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
-		body, _ := displaypb.Decode(slices.Clone(fact)) // it was decoded before it was stored
+		body, _ := displaypb.Decode(slices.Clone(fact)) // the fact was validated before it was stored
 		switch f := body.(type) {
 		case *displaypb.VehicleApplied:
 			p.VehicleApplied = f
@@ -86,7 +86,7 @@ func (p pass) find(act string, member uint32) *displaypb.VehicleDecided {
 	return nil
 }
 
-// ending is the state of a pass that is over, else "".
+// ending returns the state of a pass that is over, or "" for any other pass.
 func (p pass) ending(now int64) string {
 	switch {
 	case p.find(revoked, 0) != nil:
@@ -119,9 +119,9 @@ func (p pass) member(document [16]byte) uint32 {
 	return uint32(slices.Index(p.Crew, displaypb.ID(document)) + 1)
 }
 
-// indexed returns up to limit passes from the index under prefix, starting at the cursor from. A limit of -1
+// scanIndex returns up to limit passes from the index under prefix, starting at the cursor from. A limit of -1
 // means all. next is the cursor for the following page, or nil after the last page.
-func indexed(r machine.Reader, prefix, from []byte, limit int) (all []pass, next []byte) {
+func scanIndex(r machine.Reader, prefix, from []byte, limit int) (all []pass, next []byte) {
 	var ids []displaypb.ID
 	r.Scan(slices.Concat(prefix, from), stored.After(prefix), func(k, _ []byte) bool {
 		// An index key ends with the pass's id and the fact's id.
@@ -144,7 +144,7 @@ func indexed(r machine.Reader, prefix, from []byte, limit int) (all []pass, next
 
 // passesOfMember returns all passes whose crew includes the document.
 func passesOfMember(r machine.Reader, document [16]byte) []pass {
-	all, _ := indexed(r, key(tableByCrew, document[:]), nil, -1)
+	all, _ := scanIndex(r, key(tableByCrew, document[:]), nil, -1)
 	return all
 }
 

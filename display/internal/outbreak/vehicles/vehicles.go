@@ -22,7 +22,7 @@ func Part(o *office.Office, codes *code.Handler) core.Part {
 	staff := func(roles ...access.Role) access.Rule { return access.Only(roles...).Within(access.ScopeDivision) }
 	return core.Part{Metrics: []prometheus.Collector{h.checks}, Routes: []web.Route{
 		{Pattern: "POST /v1/vehicles", Class: web.Normal, Access: core.ForPerson, Handler: office.Write(o, h.apply)},
-		{Pattern: "POST /v1/vehicles/batch", Class: web.Normal, Access: staff(access.Officer), Handler: office.Batch(o, office.Bulk, h.uploaded)},
+		{Pattern: "POST /v1/vehicles/batch", Class: web.Normal, Access: staff(access.Officer), Handler: office.Batch(o, office.Bulk, h.uploadRow)},
 		{Pattern: "POST /v1/vehicles/check", Class: web.Normal, Access: staff(access.Officer), Handler: h.preview},
 		{Pattern: "GET /v1/vehicles", Class: web.Normal, Access: core.ForPerson, Handler: h.showOwn},
 		{Pattern: "GET /v1/vehicles/office", Class: web.Normal, Access: staff(access.Officer, access.Approver), Handler: h.showOffice},

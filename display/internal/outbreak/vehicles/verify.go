@@ -16,7 +16,7 @@ import (
 	"qianma/display/token"
 )
 
-type question struct {
+type verifyInput struct {
 	Token          string `json:"token"`
 	Place          string `json:"place"`
 	NegativeWithin uint16 `json:"negative_within_h"` // the checkpoint's rule; 0: none
@@ -35,7 +35,7 @@ var (
 	crewAsked   = verdict{"ask", "crew_code"}
 	crewStopped = verdict{"stop", "crew_code"}
 
-	byGravity = []verdict{passes, untested, unknown, crewAsked, crewStopped}
+	bySeverity = []verdict{passes, untested, unknown, crewAsked, crewStopped}
 )
 
 type sheet struct {
@@ -50,7 +50,7 @@ type sheet struct {
 // verify is POST /v1/vehicles/verify. It is recorded in neither the audit log nor the log of gate lookups,
 // because those records would track the vehicle's movements.
 func (h handler) verify(w http.ResponseWriter, r *http.Request) error {
-	var in question
+	var in verifyInput
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
 	}
@@ -64,14 +64,14 @@ func (h handler) verify(w http.ResponseWriter, r *http.Request) error {
 	if v, bad := token.OpenVehicle(h.codes.Keys.At(h.Now()/1000).Set, in.Token); bad != nil {
 		out.verdict = verdict{"stop", string(bad.Reason)}
 	} else {
-		out.verdict, out.Sheet = h.judge(r.Context(), v, in), &sheet{v.Plate, v.Origin, v.Destination, dayOf(1000 * v.From), dayOf(1000*v.Until - 1), v.Crew}
+		out.verdict, out.Sheet = h.checkPass(r.Context(), v, in), &sheet{v.Plate, v.Origin, v.Destination, dayOf(1000 * v.From), dayOf(1000*v.Until - 1), v.Crew}
 	}
 	h.checks.WithLabelValues(out.Instruction).Inc()
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// judge checks that the pass is valid now, and returns the most severe verdict among the crew's codes.
-func (h handler) judge(ctx context.Context, v token.Vehicle, in question) verdict {
+// checkPass checks that the pass is valid now, and returns the most severe verdict among the crew's codes.
+func (h handler) checkPass(ctx context.Context, v token.Vehicle, in verifyInput) verdict {
 	var p pass
 	now, behind := h.Now(), h.IsUnknown(shard)
 	err := h.ReadLocal(shard, func(r machine.Reader) { p = passOf(r, v.Pass) })
@@ -89,20 +89,20 @@ func (h handler) judge(ctx context.Context, v token.Vehicle, in question) verdic
 	}
 	worst := 0
 	if slices.Contains(strings.Fields(v.Crew), "*") { // without a number, the guard cannot tell whose code was read
-		worst = slices.Index(byGravity, unknown)
+		worst = slices.Index(bySeverity, unknown)
 	}
 	for _, member := range p.Crew {
 		h.codes.Evaluate(ctx, identity.Person(member), func(c *code.Evaluation) {
 			if in.Place != "" {
 				c.Judge(now, h.Division, in.Place)
 			}
-			worst = max(worst, slices.Index(byGravity, in.verdictOn(c.Presence(colour.ZH))))
+			worst = max(worst, slices.Index(bySeverity, in.verdictOn(c.Presence(colour.ZH))))
 		})
 	}
-	return byGravity[worst]
+	return bySeverity[worst]
 }
 
-func (in question) verdictOn(c *code.Presence) verdict {
+func (in verifyInput) verdictOn(c *code.Presence) verdict {
 	switch {
 	case c.Instruction == "stop":
 		return crewStopped
