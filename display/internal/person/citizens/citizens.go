@@ -43,7 +43,7 @@ func (h *Handler) resolve(w http.ResponseWriter, r *http.Request) error {
 	}{p.String(), flags&identity.CheckDigit != 0, code.SealHolder(h.Vault, p, in.Document)})
 }
 
-// application is POST /v1/citizens: a person applies for a code.
+// application is the body of POST /v1/citizens, by which a person applies for a code.
 type application struct {
 	Document *identity.Document `json:"document"`
 	Name     string             `json:"name"`
@@ -82,9 +82,9 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 		if err != nil {
 			return err
 		}
-		row = confirmed(row, auditDevice(req, "applied", slip, person))
+		row = withConfirmStep(row, auditDevice(req, "applied", slip, person))
 	} else if core.ByOfficer(req.Visit, person) {
-		row = audited(req, row, "application entered", person)
+		row = withAudit(req, row, "application entered", person)
 	}
 	return req.SubmitOne(row)
 }
@@ -144,6 +144,7 @@ func appliedAt(req *office.Request, p identity.Person, stated web.Time) int64 {
 	return at
 }
 
+// application validates an application, and returns its row with the personal data encrypted.
 func (h *Handler) application(req *office.Request, in *application, person identity.Person, flags identity.Flags, at int64) office.Row {
 	name, phone := strings.TrimSpace(in.Name), strings.TrimSpace(in.Phone)
 	if name == "" || len(name) > rest.MaxName || len(phone) > rest.MaxPhone {
@@ -186,11 +187,11 @@ func (h *Handler) application(req *office.Request, in *application, person ident
 // bindAfter returns a function that binds the guardian after an application is accepted. The binding is
 // a separate fact, so that correcting the binding keeps the application.
 func (h *Handler) bindAfter(req *office.Request, child, guardian identity.Person) func(*machine.Receipt) error {
-	v, unread := req.ViewOf(child)
-	corrected := unread == nil && stored.RecordOf(v, displaypb.Person(child)).WasBound(displaypb.Person(guardian))
+	v, readErr := req.ViewOf(child)
+	corrected := readErr == nil && stored.RecordOf(v, displaypb.Person(child)).WasBound(displaypb.Person(guardian))
 	return func(application *machine.Receipt) error {
-		if unread != nil {
-			return unread
+		if readErr != nil {
+			return readErr
 		}
 		wouldUndoCorrection := application.Replayed && corrected
 		if application.Rows[0].Status == machine.Rejected || wouldUndoCorrection {
@@ -299,12 +300,12 @@ func (h *Handler) bind(req *office.Request, in *bindInput) error {
 		return err
 	}
 	f := &displaypb.GuardianBound{Person: displaypb.Person(child), Guardian: displaypb.Person(guardian), At: at, Operator: in.Operator}
-	return req.SubmitOne(audited(req, h.RowOf(f), "guardian bound", child, guardian))
+	return req.SubmitOne(withAudit(req, h.RowOf(f), "guardian bound", child, guardian))
 }
 
-// audited returns row with a Confirm step that audits the action for the given people, once the row is accepted.
-func audited(req *office.Request, row office.Row, action string, people ...identity.Person) office.Row {
-	return confirmed(row, func(receipt *machine.Receipt) error {
+// withAudit returns row with a Confirm step that audits the action for the given people, once the row is accepted.
+func withAudit(req *office.Request, row office.Row, action string, people ...identity.Person) office.Row {
+	return withConfirmStep(row, func(receipt *machine.Receipt) error {
 		if receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
 			req.Visit.Did(action, people...)
 		}
@@ -312,8 +313,8 @@ func audited(req *office.Request, row office.Row, action string, people ...ident
 	})
 }
 
-// confirmed returns row with step added before its existing Confirm function.
-func confirmed(row office.Row, step func(*machine.Receipt) error) office.Row {
+// withConfirmStep returns row with step added before its existing Confirm function.
+func withConfirmStep(row office.Row, step func(*machine.Receipt) error) office.Row {
 	next := row.Confirm
 	row.Confirm = func(receipt *machine.Receipt) error {
 		if err := step(receipt); err != nil || next == nil {

@@ -68,7 +68,7 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 				return err
 			}
 		}
-		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
+		f.At = max(f.At, slip.UsedAt) // otherwise the person's older devices could not retract the declaration
 	}
 	return h.submitDeclaration(req, f, slip)
 }
@@ -168,9 +168,9 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if bad := req.Source(&source); bad != nil {
 		return bad
 	}
-	under, declaration := documentWith(req, person, target)
-	if under != person && !declaration { // correcting a binding needs no approver, so require the county of the binding's own document
-		person, in.Document = under, nil
+	targetDocument, declaration := documentWith(req, person, target)
+	if targetDocument != person && !declaration { // correcting a binding needs no approver, so require the county of the binding's own document
+		person, in.Document = targetDocument, nil
 	}
 	if known, err := req.ConcernsDocument(person, in.Document, source); err != nil {
 		return err
@@ -178,8 +178,8 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 		req.Offices = []string{req.Visit.Home()}
 	}
 	document := req.DocumentFact(person, in.Document)
-	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(under), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
-	return submitCorrection(req, row, under, target, document)
+	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(targetDocument), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
+	return submitCorrection(req, row, targetDocument, target, document)
 }
 
 // submitCorrection commits the correction of the person's fact target, or proposes it if it needs approval.
@@ -198,7 +198,7 @@ func submitCorrection(req *office.Request, row office.Row, person identity.Perso
 			return req.Propose([]office.Row{row}, document)
 		}
 	}
-	return req.SubmitOne(audited(req, row, "corrected", person))
+	return req.SubmitOne(withAudit(req, row, "corrected", person))
 }
 
 // hasApplication reports whether target is the id of an application by the person.

@@ -64,9 +64,9 @@ func Attempt(req *office.Request, person identity.Person, at int64, succeeded fu
 
 // attemptSince is like Attempt, for a request whose earlier attempts may be dated as far back as earliest.
 func attemptSince(req *office.Request, person identity.Person, earliest, at int64, succeeded func(machine.Reader, int64) bool) (Attempts, error) {
-	o, all := req.Options, Attempts{First: at}
+	o, attempts := req.Options, Attempts{First: at}
 	if !o.HasKey || req.Office.Version(req.Office.ShardOf(person)) < versionMarks {
-		return all, nil
+		return attempts, nil
 	}
 	request := slices.Concat(o.Key[:], o.Body[:])
 	if c := req.Visit.Caller; c != nil {
@@ -75,35 +75,35 @@ func attemptSince(req *office.Request, person identity.Person, earliest, at int6
 	f := &displaypb.RequestDated{Person: displaypb.Person(person), Request: displaypb.IDOf(request), At: at, Carrier: req.Office.Carrier}
 	shard, err := req.ViewOf(person)
 	if err != nil {
-		return all, err
+		return attempts, err
 	}
-	var here, there []int64
+	var localTimes, remoteTimes []int64
 	from := datedKey(f, max(0, earliest-keyLife.Milliseconds()))
 	shard.Scan(from, datedKey(f, max(at, req.At)+keyLife.Milliseconds()), func(key, _ []byte) bool {
 		const timeBytes = 8 // the last field of a datedKey
-		then := int64(binary.BigEndian.Uint64(key[len(from)-timeBytes:]))
-		if len(here)+len(there) == 0 {
-			all.First = then
+		attemptAt := int64(binary.BigEndian.Uint64(key[len(from)-timeBytes:]))
+		if len(localTimes)+len(remoteTimes) == 0 {
+			attempts.First = attemptAt
 		}
 		if string(key[len(from):]) != f.Carrier {
-			there = append(there, then)
+			remoteTimes = append(remoteTimes, attemptAt)
 		} else {
-			here = append(here, then)
+			localTimes = append(localTimes, attemptAt)
 		}
 		return true
 	})
 	succeededAt := func(at int64) bool { return succeeded(shard, at) }
-	all.Here, all.Elsewhere = slices.ContainsFunc(here, succeededAt), slices.ContainsFunc(there, succeededAt)
-	if !all.Here && !all.Elsewhere && len(here) < maxAttempts {
-		f.At = max(at, all.First) // never before the first attempt, even if this clock is behind
+	attempts.Here, attempts.Elsewhere = slices.ContainsFunc(localTimes, succeededAt), slices.ContainsFunc(remoteTimes, succeededAt)
+	if !attempts.Here && !attempts.Elsewhere && len(localTimes) < maxAttempts {
+		f.At = max(at, attempts.First) // never before the first attempt, even if this clock is behind
 		_, err = req.Office.Intake.One(req.Context, web.Options{}, req.Office.RowOf(f).Row)
 	}
-	return all, err
+	return attempts, err
 }
 
 // DateOnce returns the time of the first attempt at a request. If this is the first attempt, it records
 // and returns the given time.
 func DateOnce(req *office.Request, person identity.Person, at int64) (int64, error) {
-	all, err := Attempt(req, person, at, func(machine.Reader, int64) bool { return true })
-	return all.First, err
+	attempts, err := Attempt(req, person, at, func(machine.Reader, int64) bool { return true })
+	return attempts.First, err
 }

@@ -36,7 +36,7 @@ const repeatWithin = 10 * time.Minute
 var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Lifetime: func(f *displaypb.DeclarationWithdrawn) kinds.Lifetime { return kinds.From(f.At) },
-	Judge:    judgeWithdrawal,
+	Judge:    validateWithdrawal,
 	Fold: func(c kinds.Change, f *displaypb.DeclarationWithdrawn) {
 		c.Tx.Set(withdrawalKey(f.Person, f.At), []byte{1})
 		rules.Withdraw(c.Tx, f.Person, f.Declaration)
@@ -55,30 +55,30 @@ func withdrawalKey(p displaypb.Person, at int64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte{stored.SpaceRequest}, p[:]...), uint64(at))
 }
 
-// withdrewLately reports whether the document has a withdrawal within withdrawalPause of the given time.
-func withdrewLately(r machine.Reader, p displaypb.Person, at int64) (lately bool) {
+// hasRecentWithdrawal reports whether the document has a withdrawal within withdrawalPause of the given time.
+func hasRecentWithdrawal(r machine.Reader, p displaypb.Person, at int64) (recent bool) {
 	pause := withdrawalPause.Milliseconds()
 	r.Scan(withdrawalKey(p, max(0, at-pause+1)), withdrawalKey(p, at+pause), func(_, _ []byte) bool {
-		lately = true
+		recent = true
 		return false
 	})
-	return lately
+	return recent
 }
 
-// isSameAct reports whether f belongs to the same request as a stored withdrawal. A request's withdrawals share a timestamp.
-func isSameAct(r machine.Reader, f *displaypb.DeclarationWithdrawn) bool {
+// isSameRequest reports whether f belongs to the same request as a stored withdrawal. A request's withdrawals share a timestamp.
+func isSameRequest(r machine.Reader, f *displaypb.DeclarationWithdrawn) bool {
 	_, exists := r.Get(withdrawalKey(f.Person, f.At))
 	return exists && f.Declaration != displaypb.ID{}
 }
 
-func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machine.Status, string) {
+func validateWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machine.Status, string) {
 	if skew := rules.Skew.Milliseconds(); f.At < c.Now-skew || f.At > c.Now+skew {
 		return machine.Rejected, rules.CodeTime
 	}
 	var s rules.State
 	s.Read(c.Reader, f.Person)
 	switch {
-	case withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
+	case hasRecentWithdrawal(c.Reader, f.Person, f.At) && !isSameRequest(c.Reader, f):
 		return machine.Rejected, codeOnceADay
 	case !slices.Contains(s.Ill, f.Declaration):
 		return machine.Rejected, codeNoDeclaration
@@ -174,41 +174,41 @@ func withdrewAt(req *office.Request, person identity.Person, at int64) bool {
 // document instead, so that its shard rejects the fact or recognises the idempotency key.
 func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
 	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
-	var lately *displaypb.DeclarationWithdrawn
-	chosenCounts := false
+	var recent *displaypb.DeclarationWithdrawn
+	chosenActive := false
 	for _, document := range req.Documents(person) {
 		v, err := req.ViewOf(document)
 		if err != nil {
 			return nil, 0, err
 		}
-		if withdrewLately(v, displaypb.Person(document), req.At) {
-			lately = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
+		if hasRecentWithdrawal(v, displaypb.Person(document), req.At) {
+			recent = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
 		}
 		s := req.StateOf(document)
 		for i, d := range s.Declarations[:len(s.Ill)] {
 			hours := int((req.At - d.At) / time.Hour.Milliseconds())
-			symptomsCount := d.Symptoms && hours < req.RuleSet.Symptoms.Hours
-			contactCounts := d.Contact && hours < req.RuleSet.Contact.Hours
-			counts := symptomsCount || contactCounts
-			preferred := counts
-			if counts == chosenCounts {
+			symptomsActive := d.Symptoms && hours < req.RuleSet.Symptoms.Hours
+			contactActive := d.Contact && hours < req.RuleSet.Contact.Hours
+			active := symptomsActive || contactActive
+			preferred := active
+			if active == chosenActive {
 				preferred = d.At >= at
 			}
 			if preferred {
 				f.Person, f.Declaration = displaypb.Person(document), s.Ill[i]
-				at, chosenCounts = d.At, counts
+				at, chosenActive = d.At, active
 			}
 		}
 	}
-	return cmp.Or(lately, f), at, nil
+	return cmp.Or(recent, f), at, nil
 }
 
 // repeatsOf returns the times of the earlier declarations that the given declaration repeats, as after a double tap.
 func repeatsOf(s *rules.State, id displaypb.ID) map[displaypb.ID]int64 {
 	repeats, newest := map[displaypb.ID]int64{}, slices.Index(s.Ill, id)
 	for i := range newest {
-		d, of := s.Declarations[i], s.Declarations[newest]
-		if d.Symptoms == of.Symptoms && d.Contact == of.Contact && of.At-d.At < repeatWithin.Milliseconds() {
+		d, latest := s.Declarations[i], s.Declarations[newest]
+		if d.Symptoms == latest.Symptoms && d.Contact == latest.Contact && latest.At-d.At < repeatWithin.Milliseconds() {
 			repeats[s.Ill[i]] = d.At
 		}
 	}

@@ -35,22 +35,22 @@ var terms = map[string]struct{ days, people int }{
 	vaccines:  {days: 30},
 }
 
-// acts reports whether the holders of a role act for a person. The others are groups.
-func acts(role string) bool { return role == guardian || role == community }
+// actsForPerson reports whether the holders of a role act for a person. The others are groups.
+func actsForPerson(role string) bool { return role == guardian || role == community }
 
 const (
 	day = int64(24 * time.Hour / time.Millisecond)
-	// maxHolders is how many consents of one person count at a time.
+	// maxHolders limits the active consents of one person.
 	maxHolders = 32
 )
 
 // Codes of refusals.
 const (
-	codeInvalid = "consent_invalid"
-	codeTooMany = "consent_limit"
-	codeMissing = "consent_missing"
-	codeNobody  = "holder_unknown"  // a warning
-	codeUnheard = "end_unconfirmed" // a warning
+	codeInvalid        = "consent_invalid"
+	codeTooMany        = "consent_limit"
+	codeMissing        = "consent_missing"
+	codeHolderUnknown  = "holder_unknown"  // a warning
+	codeEndUnconfirmed = "end_unconfirmed" // a warning
 )
 
 // Kinds are the kinds of fact of this package.
@@ -60,14 +60,14 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
 		return kinds.From(f.At).ErasedWith(kinds.PersonIn(f.Holder)).NeededUntil(f.At + kinds.ConsentTime).AsDependent()
 	},
 	Mentions: func(f *displaypb.Consented) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
-	Judge:    judge,
+	Judge:    validateConsent,
 	Fold:     fold,
 	Summary:  summarize,
 	Refusals: []machine.Refusal{
 		{Code: codeInvalid, Message: "the consent names no grantee or more than one, or lasts too long", Fix: "send one of guardian, community (for at most 90 days), group and vaccines (for at most 30 days)"},
 		{Code: codeTooMany, Message: "the community worker acts for 200 people already, or the person has given 32 consents", Fix: "end one that is no longer needed, with POST /v1/consents/end"},
-		{Code: codeNobody, Message: "the consent is stored, and nobody can use it: no community worker or group has a grant under this name", Fix: "check the spelling; if it is wrong, end this consent and give it again, else have an operator grant the role, and then give it again"},
-		{Code: codeUnheard, Message: "the ending is stored, and the other carrier could not be asked: a consent that it has counts there until the carriers meet, and then ends", Fix: "check the grantee's name, and look at GET /v1/consents when the carriers are connected"},
+		{Code: codeHolderUnknown, Message: "the consent is stored, and nobody can use it: no community worker or group has a grant under this name", Fix: "check the spelling; if it is wrong, end this consent and give it again, else have an operator grant the role, and then give it again"},
+		{Code: codeEndUnconfirmed, Message: "the ending is stored, and the other carrier could not be asked: a consent that it has counts there until the carriers meet, and then ends", Fix: "check the grantee's name, and look at GET /v1/consents when the carriers are connected"},
 		{Code: codeMissing, Message: "this person has given no such consent, or it has ended or still waits for an approver", Fix: "GET /v1/consents shows those that count; the person gives one with POST /v1/consents. One that waits is withdrawn by the officer who entered it"},
 	},
 })}
@@ -99,7 +99,7 @@ func (h holder) prefix() []byte {
 func (h holder) key(p displaypb.Person) []byte { return append(h.prefix(), p[:]...) }
 
 func decode(raw []byte) *displaypb.Consented {
-	f, _ := displaypb.Decode(raw) // it was decoded before it was stored
+	f, _ := displaypb.Decode(raw) // the fact was validated before it was stored
 	c, _ := f.(*displaypb.Consented)
 	return c
 }
@@ -132,24 +132,24 @@ func (h holder) newestAmong(r getter, documents []identity.Person) (last *displa
 	return last
 }
 
-// counts reports whether f is a consent that has neither ended nor expired. f may be nil.
-func counts(f *displaypb.Consented, now int64) bool {
+// isActive reports whether f is a consent that has neither ended nor expired. f may be nil.
+func isActive(f *displaypb.Consented, now int64) bool {
 	if f == nil || f.Ended {
 		return false
 	}
 	return f.Until == 0 || now < f.Until
 }
 
-// current returns up to limit consents with the key prefix that have neither ended nor expired. If after
+// scanActive returns up to limit consents with the key prefix that have neither ended nor expired. If after
 // is not nil, the scan starts behind the key prefix+after.
-func current(r machine.Reader, prefix, after []byte, now int64, limit int) (out []*displaypb.Consented) {
+func scanActive(r machine.Reader, prefix, after []byte, now int64, limit int) (out []*displaypb.Consented) {
 	start := prefix
 	if after != nil {
 		start = slices.Concat(prefix, after, []byte{0})
 	}
 	afterAllIDs := bytes.Repeat([]byte{0xff}, len(displaypb.ID{})+1)
 	r.Scan(start, slices.Concat(prefix, afterAllIDs), func(_, value []byte) bool {
-		if f := decode(value); counts(f, now) {
+		if f := decode(value); isActive(f, now) {
 			out = append(out, f)
 		}
 		return len(out) < limit
@@ -157,7 +157,7 @@ func current(r machine.Reader, prefix, after []byte, now int64, limit int) (out 
 	return out
 }
 
-func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
+func validateConsent(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 	t, known := terms[f.Role]
 	switch {
 	case f.Person == displaypb.Person{}:
@@ -169,8 +169,8 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 	case f.At <= 0 || f.At > c.Now+rules.Skew.Milliseconds():
 		return machine.Rejected, rules.CodeTime
 	}
-	switch was := holderOf(f).newest(c, f.Person); {
-	case was != nil && (*was == *f || was.At > f.At): // a retry, possibly after a newer decision
+	switch previous := holderOf(f).newest(c, f.Person); {
+	case previous != nil && (*previous == *f || previous.At > f.At): // a retry, possibly after a newer decision
 		return machine.Duplicate, ""
 	case f.Ended: // always accepted: the consent may not have arrived from the other carrier yet
 	case t.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(t.days)*day):

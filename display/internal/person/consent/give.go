@@ -39,7 +39,7 @@ type giveInput struct {
 	Evidence string `json:"evidence"`
 }
 
-// maxDays bounds what a request may ask for: until a newborn is of age.
+// maxDays is the longest term that a request may ask for: until a newborn is of age.
 const maxDays = 18 * 366
 
 // draft builds the consent between two parties, dated after their last consent. existed reports whether
@@ -49,19 +49,19 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 	if bad != nil {
 		return nil, false, bad
 	}
-	to, err := h.holderIn(in)
+	grantee, err := h.holderIn(in)
 	if err != nil {
 		return nil, false, err
 	}
-	f = &displaypb.Consented{Person: displaypb.Person(person), Role: to.role, Holder: to.name, At: req.At}
+	f = &displaypb.Consented{Person: displaypb.Person(person), Role: grantee.role, Holder: grantee.name, At: req.At}
 	if c := req.Visit.Caller; c != nil && !core.Owns(req.Visit, person) {
 		f.By = access.Proven + c.Principal
 	}
 	documents := req.Documents(person)
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
 		for _, document := range documents {
-			if was := to.newest(v, displaypb.Person(document)); was != nil {
-				f.At, existed = max(f.At, was.At+1), true
+			if previous := grantee.newest(v, displaypb.Person(document)); previous != nil {
+				f.At, existed = max(f.At, previous.At+1), true
 			}
 		}
 	})
@@ -70,7 +70,7 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 
 // holderIn returns the holder that a request names. The request must name exactly one holder.
 func (h *Handler) holderIn(in *parties) (holder, error) {
-	all := []holder{named(community, in.Community), named(group, in.Group), named(vaccines, in.Vaccines)}
+	all := []holder{namedHolder(community, in.Community), namedHolder(group, in.Group), namedHolder(vaccines, in.Vaccines)}
 	if in.Guardian != nil {
 		g, _, bad := h.Identify(in.Guardian)
 		if bad != nil {
@@ -78,7 +78,7 @@ func (h *Handler) holderIn(in *parties) (holder, error) {
 		}
 		all = append(all, holder{guardian, g.String()})
 	}
-	all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" })
+	all = slices.DeleteFunc(all, func(grantee holder) bool { return grantee.name == "" })
 	if len(all) != 1 {
 		return holder{}, h.Explain(codeInvalid)
 	}
@@ -105,7 +105,7 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 	if bad := asOfficer(v, person); bad != nil {
 		return bad
 	}
-	if !f.Ended && mayBe(v.Caller, holderOf(f)) {
+	if !f.Ended && mayBeCaller(v.Caller, holderOf(f)) {
 		return errOwnConsent
 	}
 	return checkHomeOffice(req, person, doc)
@@ -129,15 +129,15 @@ func checkHomeOffice(req *office.Request, person identity.Person, doc *identity.
 
 var errOwnConsent = problem.New(problem.ScopeForbidden, "nobody enters a consent to themselves", "have the person send it, or another officer")
 
-// mayBe reports whether the holder may be the caller, under this access token or another with the same name.
-func mayBe(c *access.Caller, to holder) bool {
+// mayBeCaller reports whether the holder may be the caller, under this access token or another with the same name.
+func mayBeCaller(c *access.Caller, grantee holder) bool {
 	switch {
-	case to == named(to.role, c.Principal):
+	case grantee == namedHolder(grantee.role, c.Principal):
 		return true
-	case !acts(to.role) && to == groupOf(c, to.role):
+	case !actsForPerson(grantee.role) && grantee == groupOf(c, grantee.role):
 		return true
 	}
-	return to.role == guardian && slices.Contains(c.Persons, to.name)
+	return grantee.role == guardian && slices.Contains(c.Persons, grantee.name)
 }
 
 // asOfficer refuses every caller but an officer. A citizen is told that the person is wrong, not the role.
@@ -148,7 +148,7 @@ func asOfficer(v *access.Visit, p identity.Person) *problem.Problem {
 	return v.As(access.Officer)
 }
 
-// give is POST /v1/consents. Giving it again renews it.
+// give is POST /v1/consents. Giving an existing consent renews that consent.
 func (h *Handler) give(req *office.Request, in *giveInput) error {
 	f, _, err := h.draft(req, &in.parties)
 	if err != nil {
@@ -168,8 +168,8 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if err := h.setTerm(req, f, in.Days); err != nil {
 		return err
 	}
-	if acts(f.Role) && !core.ByOfficer(req.Visit, person) { // the holder will be able to retract declarations
-		if err := h.mayHandOn(req, person); err != nil {
+	if actsForPerson(f.Role) && !core.ByOfficer(req.Visit, person) { // the holder will be able to retract declarations
+		if err := h.checkDelegable(req, person); err != nil {
 			return err
 		}
 	}
@@ -194,7 +194,7 @@ func (h *Handler) setTerm(req *office.Request, f *displaypb.Consented, days int)
 	owner := tenureOf(req.Visit.Caller, holderOf(f))
 	f.Grant = owner.grant
 	f.At = max(f.At, owner.since) // not before the grant, whose time may be rounded or from another clock
-	if !waits(req, f) {
+	if !needsApproval(req, f) {
 		if f.At, err = citizens.DateOnce(req, identity.Person(f.Person), f.At); err != nil {
 			return err
 		}
@@ -205,8 +205,8 @@ func (h *Handler) setTerm(req *office.Request, f *displaypb.Consented, days int)
 	return nil
 }
 
-// waits reports whether a consent needs an approver. The access mode is irrelevant, because the consent outlives a change of mode.
-func waits(req *office.Request, f *displaypb.Consented) bool {
+// needsApproval reports whether a consent needs an approver. The access mode is irrelevant, because the consent outlives a change of mode.
+func needsApproval(req *office.Request, f *displaypb.Consented) bool {
 	return f.Role == guardian && req.Visit.Caller != nil && core.ByOfficer(req.Visit, identity.Person(f.Person))
 }
 
@@ -226,7 +226,7 @@ func (h *Handler) store(req *office.Request, in *parties, local *replica, f *dis
 			return err
 		}
 	}
-	if waits(req, f) {
+	if needsApproval(req, f) {
 		return h.propose(req, in, f, bound)
 	}
 	if !bound {
@@ -236,14 +236,14 @@ func (h *Handler) store(req *office.Request, in *parties, local *replica, f *dis
 	}
 	remark := ""
 	if !granted(req.Visit, holderOf(f)) {
-		remark = codeNobody
+		remark = codeHolderUnknown
 	}
 	return h.submit(req, remark, f)
 }
 
-// mayHandOn checks that the caller could retract every declaration that colours the person's code.
+// checkDelegable checks that the caller could retract every declaration that colours the person's code.
 // Otherwise a consent would give its holder a right that the caller lacks.
-func (h *Handler) mayHandOn(req *office.Request, p identity.Person) error {
+func (h *Handler) checkDelegable(req *office.Request, p identity.Person) error {
 	var since int64
 	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { since = citizens.DeclaredSince(c, req.At) })
 	if since == math.MaxInt64 {
@@ -258,7 +258,7 @@ func (h *Handler) mayHandOn(req *office.Request, p identity.Person) error {
 func (h *Handler) end(req *office.Request, in *parties) error {
 	remark := ""
 	if !h.syncConsents(req.Context) {
-		remark = codeUnheard
+		remark = codeEndUnconfirmed
 	}
 	f, existed, err := h.draft(req, in)
 	if err != nil {
@@ -278,9 +278,9 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 	}
 	var all []*displaypb.Consented
 	for _, document := range req.Documents(identity.Person(f.Person)) {
-		one := *f
-		one.Person = displaypb.Person(document)
-		all = append(all, &one)
+		forDocument := *f
+		forDocument.Person = displaypb.Person(document)
+		all = append(all, &forDocument)
 	}
 	if err := req.Err(); err != nil {
 		return err
@@ -313,11 +313,11 @@ func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb
 	receipt := receipts[0]
 	for i, row := range receipt.Rows {
 		if row.Status == machine.Accepted && !receipt.Replayed {
-			did := "consent given: "
+			action := "consent given: "
 			if facts[i].Ended {
-				did = "consent ended: "
+				action = "consent ended: "
 			}
-			req.Visit.Did(did+facts[i].Role+citizens.OnDevice(req.Visit, slip), identity.Person(facts[i].Person))
+			req.Visit.Did(action+facts[i].Role+citizens.OnDevice(req.Visit, slip), identity.Person(facts[i].Person))
 		}
 	}
 	receipt.Rows = receipt.Rows[:1]
@@ -328,12 +328,12 @@ func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb
 }
 
 // granted reports whether somebody can act as a holder. A guardian needs no grant.
-func granted(v *access.Visit, to holder) bool {
-	switch to.role {
+func granted(v *access.Visit, grantee holder) bool {
+	switch grantee.role {
 	case community:
-		return v.Granted(access.Community, to.name, false)
+		return v.Granted(access.Community, grantee.name, false)
 	case group, vaccines:
-		return v.Granted(access.Group, to.name, true)
+		return v.Granted(access.Group, grantee.name, true)
 	}
 	return true
 }

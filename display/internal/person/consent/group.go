@@ -37,11 +37,11 @@ func (h *Handler) Pupils(r *http.Request, people []identity.Person) ([]bool, err
 func (h *Handler) members(r *http.Request, role string, people []identity.Person) ([]bool, error) {
 	caller, local, consented := web.Visit(r).Caller, h.replica(), make([]bool, len(people))
 	err := h.ReadNewest(r.Context(), shard, func(view machine.View) {
-		to := groupOf(caller, role)
-		owner := tenureOf(caller, to)
+		grantee := groupOf(caller, role)
+		owner := tenureOf(caller, grantee)
 		for i, p := range people {
-			f := to.newestAmong(view, local.documents(p))
-			consented[i] = local.backed(f) && owner.has(f)
+			f := grantee.newestAmong(view, local.documents(p))
+			consented[i] = local.isSupported(f) && owner.has(f)
 		}
 	})
 	return consented, cmp.Or(err, local.err)
@@ -50,7 +50,7 @@ func (h *Handler) members(r *http.Request, role string, people []identity.Person
 // checkGroup is POST /v1/groups/check: which of the people who consented to the caller's group
 // may pass.
 func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
-	rows, asked := []Checked{}, []identity.Person{}
+	rows, requested := []Checked{}, []identity.Person{}
 	err := web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
 		var who rest.Who
 		var p identity.Person
@@ -59,7 +59,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 			p, _, bad = h.Identify(&who)
 		}
 		rows = append(rows, Checked{Row: i, Doubtful: who.Doubtful()})
-		asked = append(asked, p)
+		requested = append(requested, p)
 		if bad != nil {
 			rows[i].refuse(bad)
 		}
@@ -70,15 +70,15 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	}
 	v, now := web.Visit(r), h.Now()
 	var members []identity.Person
-	var places []int // places[i] is the index of members[i] in rows
-	consented, err := h.members(r, group, asked)
+	var rowIndexes []int // places[i] is the index of members[i] in rows
+	consented, err := h.members(r, group, requested)
 	if err != nil {
 		return err
 	}
-	for i, p := range asked {
+	for i, p := range requested {
 		if rows[i].Code == "" && consented[i] {
 			members = append(members, p)
-			places = append(places, i)
+			rowIndexes = append(rowIndexes, i)
 		} else if rows[i].Code == "" {
 			rows[i].refuse(h.Explain(codeMissing))
 		}
@@ -89,7 +89,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	err = h.codes.EvaluateMany(r.Context(), members, now, func(i int, c *code.Evaluation) {
 		known := c.Known(h.codes, members[i]) // an unknown, mistyped number would otherwise pass as green
 		c.Judge(now, h.Division, "")
-		row := &rows[places[i]]
+		row := &rows[rowIndexes[i]]
 		row.Result = "ask"
 		if known && c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
 			row.Result, row.Stale = "pass", c.Verdict.Stale || c.Input.LastKnown

@@ -44,23 +44,23 @@ func summarize(f *displaypb.Consented) kinds.Summary {
 	return kinds.Summary{Kind: "guardian_consent", Person: identity.Person(f.Person).String(), Other: f.Holder, Evidence: f.Evidence, Until: kinds.Time(f.Until)}
 }
 
-// Recheck is the office.Check that a proposed consent would count.
+// Recheck is the office.Check that a proposed consent would still take effect.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.Consented)
 		if !ok {
 			continue
 		}
-		local, to, p := &replica{core: snap.Office.Core}, holderOf(f), identity.Person(f.Person)
+		local, grantee, p := &replica{core: snap.Office.Core}, holderOf(f), identity.Person(f.Person)
 		var last *displaypb.Consented
-		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) { last = to.newestAmong(v, local.documents(p)) })
+		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) { last = grantee.newestAmong(v, local.documents(p)) })
 		bound := len(facts) > 1 || slices.Contains(snap.StateOf(p).Guardians, bindingOf(f).Guardian) // a second fact is the proposed binding
 		switch {
 		case err != nil || local.err != nil:
 			return cmp.Or(err, local.err)
 		case last != nil && last.At >= f.At && *last != *f:
 			return office.Outdated("the consent to this guardian was ended or given anew")
-		case !counts(f, snap.At):
+		case !isActive(f, snap.At):
 			return office.Outdated("the days of the consent have passed")
 		case !bound:
 			return office.Outdated("the guardian's binding was corrected")
@@ -74,10 +74,12 @@ func (h *Handler) EndUnbound(req *office.Request, ward, guardianID identity.Pers
 	if slices.Contains(req.StateOf(ward).Guardians, displaypb.Person(guardianID)) {
 		return nil
 	}
-	var was *displaypb.Consented
-	err := h.ReadNewest(req.Context, shard, func(v machine.View) { was = holder{guardian, guardianID.String()}.newest(v, displaypb.Person(ward)) })
-	if err := cmp.Or(err, req.Err()); err != nil || !counts(was, req.At) {
+	var previous *displaypb.Consented
+	err := h.ReadNewest(req.Context, shard, func(v machine.View) {
+		previous = holder{guardian, guardianID.String()}.newest(v, displaypb.Person(ward))
+	})
+	if err := cmp.Or(err, req.Err()); err != nil || !isActive(previous, req.At) {
 		return err
 	}
-	return h.commit(req, h.RowIn(shard, endingOf(was)))
+	return h.commit(req, h.RowIn(shard, endingOf(previous)))
 }

@@ -36,8 +36,10 @@ func (h *Handler) Part() core.Part {
 	}}
 }
 
-// named returns the holder for a worker or a group. Names are case-insensitive.
-func named(role, name string) holder { return holder{role, strings.ToLower(strings.TrimSpace(name))} }
+// namedHolder returns the holder for a worker or a group. Names are case-insensitive.
+func namedHolder(role, name string) holder {
+	return holder{role, strings.ToLower(strings.TrimSpace(name))}
+}
 
 // holdersOf returns the holders whose consents the caller can use.
 func holdersOf(c *access.Caller) (out []holder) {
@@ -50,7 +52,7 @@ func holdersOf(c *access.Caller) (out []holder) {
 		}
 	}
 	if c.Roles.Has(access.Community) {
-		out = append(out, named(community, c.Principal))
+		out = append(out, namedHolder(community, c.Principal))
 	}
 	if c.Roles.Has(access.Group) {
 		out = append(out, groupOf(c, group), groupOf(c, vaccines))
@@ -61,9 +63,9 @@ func holdersOf(c *access.Caller) (out []holder) {
 // groupOf returns the caller's group as a holder. The group's name is the caller's unit, or else the principal.
 func groupOf(c *access.Caller, role string) holder {
 	if c.Unit == "" {
-		return named(role, c.Principal)
+		return namedHolder(role, c.Principal)
 	}
-	return named(role, c.Unit)
+	return namedHolder(role, c.Unit)
 }
 
 // replica reads consents, links and bindings from this process's local replicas. Its methods record a
@@ -75,7 +77,7 @@ type replica struct {
 
 func (h *Handler) replica() *replica { return &replica{core: h.Core} }
 
-func (r *replica) note(err error) {
+func (r *replica) recordErr(err error) {
 	if r.err == nil {
 		r.err = core.Unread(err)
 	}
@@ -83,22 +85,22 @@ func (r *replica) note(err error) {
 
 func (r *replica) Get(key []byte) ([]byte, bool) {
 	raw, ok, err := r.core.Proposer.Peek(shard, key)
-	r.note(err)
+	r.recordErr(err)
 	return raw, ok && err == nil
 }
 
 // documents returns p and its linked documents.
 func (r *replica) documents(p identity.Person) []identity.Person {
 	all, err := r.core.Documents(p)
-	r.note(err)
+	r.recordErr(err)
 	return all
 }
 
 // mandate returns the consent by which a caller acts for a person, or nil.
 func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
 	documents := r.documents(p)
-	for _, to := range holdersOf(c) {
-		if f := to.newestAmong(r, documents); acts(to.role) && r.backed(f) && tenureOf(c, to).has(f) {
+	for _, grantee := range holdersOf(c) {
+		if f := grantee.newestAmong(r, documents); actsForPerson(grantee.role) && r.isSupported(f) && tenureOf(c, grantee).has(f) {
 			return f
 		}
 	}
@@ -113,9 +115,9 @@ type tenure struct {
 	others []string // see access.Caller.HeldBy
 }
 
-func tenureOf(c *access.Caller, to holder) (t tenure) {
+func tenureOf(c *access.Caller, grantee holder) (t tenure) {
 	var role access.Role
-	switch to.role {
+	switch grantee.role {
 	case community:
 		role = access.Community
 	case group, vaccines:
@@ -123,8 +125,8 @@ func tenureOf(c *access.Caller, to holder) (t tenure) {
 	default:
 		return tenure{}
 	}
-	t.since = max(0, c.HeldSince(role, to.name).UnixMilli())
-	t.grant, t.others = c.HeldBy(role, to.name)
+	t.since = max(0, c.HeldSince(role, grantee.name).UnixMilli())
+	t.grant, t.others = c.HeldBy(role, grantee.name)
 	return t
 }
 
@@ -133,15 +135,15 @@ func (t tenure) has(f *displaypb.Consented) bool {
 	return f.At >= t.since && !slices.Contains(t.others, f.Grant)
 }
 
-// backed reports whether a consent, which may be nil, is active and has its prerequisite. A consent to a guardian
+// isSupported reports whether a consent, which may be nil, is active and has its prerequisite. A consent to a guardian
 // needs the guardian's binding. A consent given by a guardian needs the consent to that guardian.
-func (r *replica) backed(f *displaypb.Consented) bool {
-	if !counts(f, r.core.Now()) {
+func (r *replica) isSupported(f *displaypb.Consented) bool {
+	if !isActive(f, r.core.Now()) {
 		return false
 	}
 	p := identity.Person(f.Person)
 	if giver, ok := giverOf(f); ok {
-		return r.backed(giver.newestAmong(r, r.documents(p)))
+		return r.isSupported(giver.newestAmong(r, r.documents(p)))
 	}
 	return r.bound(holderOf(f), p)
 }
@@ -163,23 +165,23 @@ func giverOf(f *displaypb.Consented) (holder, bool) {
 	return holder{guardian, name}, err == nil && f.Role != guardian
 }
 
-// stands reports whether a consent is backed, and no later consent under a linked document supersedes it.
-func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
+// isCurrent reports whether a consent is supported, and no later consent under a linked document supersedes it.
+func (r *replica) isCurrent(consents getter, f *displaypb.Consented) bool {
 	last := holderOf(f).newestAmong(consents, r.documents(identity.Person(f.Person)))
-	return last != nil && last.Person == f.Person && r.backed(f)
+	return last != nil && last.Person == f.Person && r.isSupported(f)
 }
 
-// usable reports whether a consent stands, and belongs to the current owner of its holder's name.
+// usable reports whether a consent is current, and belongs to the current owner of its holder's name.
 func (r *replica) usable(c *access.Caller, f *displaypb.Consented) bool {
-	return tenureOf(c, holderOf(f)).has(f) && r.stands(r, f)
+	return tenureOf(c, holderOf(f)).has(f) && r.isCurrent(r, f)
 }
 
 // bound reports whether a holder needs no binding to a person, or has one.
-func (r *replica) bound(to holder, p identity.Person) bool {
-	if to.role != guardian {
+func (r *replica) bound(grantee holder, p identity.Person) bool {
+	if grantee.role != guardian {
 		return true
 	}
 	var s rules.State
-	r.note(s.Peek(r.core.Proposer, r.core.ShardOf(p), displaypb.Person(p)))
-	return slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return identity.Person(g).String() == to.name })
+	r.recordErr(s.Peek(r.core.Proposer, r.core.ShardOf(p), displaypb.Person(p)))
+	return slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return identity.Person(g).String() == grantee.name })
 }

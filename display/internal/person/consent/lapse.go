@@ -22,9 +22,9 @@ func (h *Handler) lockLimits(f *displaypb.Consented) (unlock func()) {
 	return mu.Unlock
 }
 
-// under returns the consents with a key prefix that have neither ended nor expired. The read is linearizable.
-func (h *Handler) under(req *office.Request, prefix []byte) (all []*displaypb.Consented, err error) {
-	err = h.ReadNewest(req.Context, shard, func(v machine.View) { all = current(v, prefix, nil, req.At, math.MaxInt) })
+// readActive returns the consents with a key prefix that have neither ended nor expired. The read is linearizable.
+func (h *Handler) readActive(req *office.Request, prefix []byte) (all []*displaypb.Consented, err error) {
+	err = h.ReadNewest(req.Context, shard, func(v machine.View) { all = scanActive(v, prefix, nil, req.At, math.MaxInt) })
 	return all, err
 }
 
@@ -32,27 +32,27 @@ func (h *Handler) under(req *office.Request, prefix []byte) (all []*displaypb.Co
 // consents count, as GET /v1/consents shows them. The state machine cannot make this check, because it
 // cannot read grants or other shards.
 func (h *Handler) checkLimits(req *office.Request, local *replica, f *displaypb.Consented) error {
-	to, documents := holderOf(f), local.documents(identity.Person(f.Person))
+	grantee, documents := holderOf(f), local.documents(identity.Person(f.Person))
 	limits := map[string]int{ // by key prefix; 0 means no limit
-		string(to.prefix()):            terms[f.Role].people,
+		string(grantee.prefix()):       terms[f.Role].people,
 		string(personPrefix(f.Person)): maxHolders,
 	}
-	for prefix, most := range limits {
-		if most == 0 {
+	for prefix, limit := range limits {
+		if limit == 0 {
 			continue
 		}
-		all, err := h.under(req, []byte(prefix))
+		all, err := h.readActive(req, []byte(prefix))
 		if err != nil {
 			return err
 		}
-		if len(all) < most {
+		if len(all) < limit {
 			continue
 		}
 		all = slices.DeleteFunc(all, func(o *displaypb.Consented) bool { return !local.usable(req.Visit.Caller, o) })
 		renews := slices.ContainsFunc(all, func(o *displaypb.Consented) bool {
-			return holderOf(o) == to && slices.Contains(documents, identity.Person(o.Person))
+			return holderOf(o) == grantee && slices.Contains(documents, identity.Person(o.Person))
 		})
-		if len(all) >= most && !renews {
+		if len(all) >= limit && !renews {
 			return h.Explain(codeTooMany)
 		}
 	}
@@ -67,12 +67,12 @@ func (h *Handler) lapsedWith(req *office.Request, local *replica, f *displaypb.C
 		return nil, nil
 	}
 	for _, document := range local.documents(identity.Person(f.Person)) {
-		all, err := h.under(req, personPrefix(displaypb.Person(document)))
+		all, err := h.readActive(req, personPrefix(displaypb.Person(document)))
 		if err != nil {
 			return nil, err
 		}
 		for _, o := range all {
-			if giver, ok := giverOf(o); ok && giver == holderOf(f) && !local.backed(o) {
+			if giver, ok := giverOf(o); ok && giver == holderOf(f) && !local.isSupported(o) {
 				endings = append(endings, endingOf(o))
 			}
 		}

@@ -35,14 +35,14 @@ func (Reader) Mandate(shared *core.Core, c *access.Caller, p identity.Person) (c
 // Wards returns the people for whom somebody acts, either as a community worker with the given name, or as a guardian
 // whose documents are in own. It ignores roles, because one person may have several access tokens.
 func (Reader) Wards(shared *core.Core, tx *core.Tx, name string, own []identity.Person) (wards []identity.Person) {
-	all := []holder{named(community, name)}
+	all := []holder{namedHolder(community, name)}
 	for _, p := range own {
 		all = append(all, holder{guardian, p.String()})
 	}
 	r, local := tx.Shard(shard), &replica{core: shared}
-	for _, to := range all {
-		for _, f := range current(r, to.prefix(), nil, shared.Now(), math.MaxInt) {
-			if local.stands(r, f) {
+	for _, grantee := range all {
+		for _, f := range scanActive(r, grantee.prefix(), nil, shared.Now(), math.MaxInt) {
+			if local.isCurrent(r, f) {
 				wards = append(wards, identity.Person(f.Person))
 			}
 		}

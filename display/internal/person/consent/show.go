@@ -56,8 +56,8 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 			prefixes = append(prefixes, personPrefix(displaypb.Person(document)))
 		}
 	} else {
-		for _, to := range holdersOf(v.Caller) {
-			prefixes = append(prefixes, to.prefix())
+		for _, grantee := range holdersOf(v.Caller) {
+			prefixes = append(prefixes, grantee.prefix())
 		}
 		if q.Has("after") {
 			last, err := identity.ParsePerson(q.Get("after"))
@@ -75,7 +75,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 	var found []*displaypb.Consented
 	err := h.ReadNewest(r.Context(), shard, func(view machine.View) {
 		for _, prefix := range prefixes {
-			found = append(found, current(view, prefix, after, snap.At, rest.PageRows+1)...)
+			found = append(found, scanActive(view, prefix, after, snap.At, rest.PageRows+1)...)
 		}
 	})
 	out := pageOf(snap, local, v, found, q.Has("person"))
@@ -119,20 +119,20 @@ func pageOf(snap *office.Snapshot, local *replica, v *access.Visit, found []*dis
 		if !local.usable(v.Caller, f) {
 			continue
 		}
-		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}
+		entry := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}
 		if end := local.endOf(f); end != 0 {
-			one.Until = rest.FormatTime(end)
+			entry.Until = rest.FormatTime(end)
 		}
 		if ofPerson {
-			one.By, one.Evidence, one.HolderUnknown = f.By, f.Evidence, !granted(v, holderOf(f))
+			entry.By, entry.Evidence, entry.HolderUnknown = f.By, f.Evidence, !granted(v, holderOf(f))
 		}
-		if acts(f.Role) {
-			one.Name = snap.MaskedOf(p).Name
+		if actsForPerson(f.Role) {
+			entry.Name = snap.MaskedOf(p).Name
 		}
 		if g, err := identity.ParsePerson(f.Holder); err == nil && f.Role == guardian {
-			one.HolderName = snap.MaskedOf(g).Name
+			entry.HolderName = snap.MaskedOf(g).Name
 		}
-		out.Consents = append(out.Consents, one)
+		out.Consents = append(out.Consents, entry)
 	}
 	return out
 }

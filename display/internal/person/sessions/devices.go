@@ -55,7 +55,7 @@ func (ds *Devices) newest(ctx context.Context) reader {
 func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
 	var all []session
 	shard := ds.core.ShardOf(p)
-	err := read(shard, func(r machine.Reader) { all = live(r, displaypb.Person(p), d.id[:], ds.core.Now()) })
+	err := read(shard, func(r machine.Reader) { all = liveSessions(r, displaypb.Person(p), d.id[:], ds.core.Now()) })
 	ok := slices.ContainsFunc(all, func(s session) bool { return s.Proof != byGuardian })
 	if err == nil && !ok && len(all) > 0 {
 		ok, err = ds.soleGuardian(read, d.owner, p)
@@ -79,8 +79,8 @@ func (ds *Devices) permit(read reader, d device, p identity.Person) (access.Call
 	}
 	err := ds.signedIn(read, d, p)
 	if err != nil {
-		if m, unread := ds.core.Delegation(&owner, p); m.Role != "" || unread != nil {
-			return owner, unread
+		if m, readErr := ds.core.Delegation(&owner, p); m.Role != "" || readErr != nil {
+			return owner, readErr
 		}
 	}
 	return d.caller(p), err
@@ -141,16 +141,16 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 		return last, nil
 	}
 	read := ds.newest(ctx)
-	as, err := ds.permit(read, d, p)
+	permitted, err := ds.permit(read, d, p)
 	if err != nil {
 		return last, err
 	}
-	lostSession := slices.Contains(c.Persons, p.String()) && !slices.Contains(as.Persons, p.String())
+	lostSession := slices.Contains(c.Persons, p.String()) && !slices.Contains(permitted.Persons, p.String())
 	if lostSession {
 		return last, errEnded
 	}
-	for _, one := range []identity.Person{d.owner, p} {
-		slip, err := ds.firstSlip(read, d, one)
+	for _, person := range []identity.Person{d.owner, p} {
+		slip, err := ds.firstSlip(read, d, person)
 		if err != nil {
 			return last, err
 		}
@@ -166,10 +166,10 @@ func (ds *Devices) lastSlip(ctx context.Context, c *access.Caller, p identity.Pe
 // has a session there that needed none. It takes the oldest so that a second slip does not make the
 // device count as newer than a device that signed in between the two.
 func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first core.Slip, err error) {
-	var vouched, child bool
+	var provenByProvider, child bool
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
-		for _, s := range live(r, displaypb.Person(p), d.id[:], ds.core.Now()) {
-			vouched = vouched || s.Proof == byProvider
+		for _, s := range liveSessions(r, displaypb.Person(p), d.id[:], ds.core.Now()) {
+			provenByProvider = provenByProvider || s.Proof == byProvider
 			child = child || s.Proof == byGuardian
 			foundOlder := first.UsedAt != 0 && first.UsedAt <= s.At
 			if s.Proof != bySlip || foundOlder {
@@ -184,7 +184,7 @@ func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first co
 	if err == nil && child {
 		child, err = ds.soleGuardian(read, d.owner, p)
 	}
-	if vouched || child {
+	if provenByProvider || child {
 		return core.Slip{}, err
 	}
 	return first, err
@@ -193,9 +193,9 @@ func (ds *Devices) firstSlip(read reader, d device, p identity.Person) (first co
 // soleGuardian reports whether a child has no guardian on record but a device's owner, under any
 // document of either.
 func (ds *Devices) soleGuardian(read reader, owner, child identity.Person) (bool, error) {
-	own, unread := ds.core.Documents(owner)
+	own, readErr := ds.core.Documents(owner)
 	documents, err := ds.core.Documents(child)
-	if err := cmp.Or(err, unread); err != nil {
+	if err := cmp.Or(err, readErr); err != nil {
 		return false, err
 	}
 	for _, p := range documents {
@@ -208,21 +208,21 @@ func (ds *Devices) soleGuardian(read reader, owner, child identity.Person) (bool
 	return true, nil
 }
 
-// granted is the response that carries a pass.
-type granted struct {
+// passResponse is the response that carries a pass.
+type passResponse struct {
 	Owner  string `json:"owner"`
 	Person string `json:"person"`
 	Pass   string `json:"pass"`
 	Holder string `json:"holder,omitempty"`
 }
 
-func (ds *Devices) writePass(w http.ResponseWriter, as access.Caller, d device, p identity.Person, holder string) error {
-	pass, err := ds.issue(as, passLife)
+func (ds *Devices) writePass(w http.ResponseWriter, permitted access.Caller, d device, p identity.Person, holder string) error {
+	pass, err := ds.issue(permitted, passLife)
 	if err != nil {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return web.WriteJSON(w, http.StatusOK, &granted{d.owner.String(), p.String(), pass, holder})
+	return web.WriteJSON(w, http.StatusOK, &passResponse{d.owner.String(), p.String(), pass, holder})
 }
 
 // renew is POST /v1/sessions/passes. Like showing a code, it reads only the local replica.
@@ -247,9 +247,9 @@ func (ds *Devices) renew(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	as, err := ds.admit(r.Context(), d, p)
+	permitted, err := ds.admit(r.Context(), d, p)
 	if err != nil {
 		return err
 	}
-	return ds.writePass(w, as, d, p, "")
+	return ds.writePass(w, permitted, d, p, "")
 }

@@ -17,9 +17,9 @@ import (
 // The keys of a person, in that person's shard. All are set once and never changed:
 //
 //	'i' person 's' slip, id            -> SlipIssued
-//	'i' person 'u' slip, time, session -> nothing; the first one has redeemed the slip
+//	'i' person 'u' slip, time, session -> nothing; the earliest session has redeemed the slip
 //	'i' person 'o' device, session     -> SessionOpened
-//	'i' person 'e' session             -> nothing; it has ended
+//	'i' person 'e' session             -> nothing; the session has ended
 var space = stored.SpaceSession
 
 const (
@@ -51,7 +51,7 @@ var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.SlipIssued]{
 		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Lifetime: func(f *displaypb.SlipIssued) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
-		Judge:    judgeSlip,
+		Judge:    validateSlip,
 		Fold: func(c kinds.Change, f *displaypb.SlipIssued) {
 			c.Tx.Set(key(f.Person, issued, f.Slip[:], c.ID[:]), c.Fact)
 		},
@@ -60,7 +60,7 @@ var Kinds = []*kinds.Kind{
 		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Lifetime: func(f *displaypb.SessionOpened) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 		Judge: func(c *kinds.Command, f *displaypb.SessionOpened) (machine.Status, string) {
-			return judgeOpening(c, f, c.Now)
+			return validateOpening(c, f, c.Now)
 		},
 		Fold: foldOpening,
 		Refusals: []machine.Refusal{{
@@ -73,12 +73,12 @@ var Kinds = []*kinds.Kind{
 		Lifetime: func(f *displaypb.SessionEnded) kinds.Lifetime {
 			return kinds.From(f.At).NeededUntil(f.At + kinds.SessionTime)
 		},
-		Judge: judgeEnding,
+		Judge: validateEnding,
 		Fold:  func(c kinds.Change, f *displaypb.SessionEnded) { c.Tx.Set(key(f.Person, ended, f.Session[:]), nil) },
 	}),
 }
 
-func judgeSlip(c *kinds.Command, f *displaypb.SlipIssued) (machine.Status, string) {
+func validateSlip(c *kinds.Command, f *displaypb.SlipIssued) (machine.Status, string) {
 	if f.Slip == (displaypb.ID{}) || f.Until <= f.At {
 		return machine.Rejected, rules.CodeMalformed
 	}
@@ -88,13 +88,13 @@ func judgeSlip(c *kinds.Command, f *displaypb.SlipIssued) (machine.Status, strin
 	return machine.Accepted, ""
 }
 
-// judgeOpening validates a new session. A slip works only once, but a retry from the device that used it
+// validateOpening validates a new session. A slip works only once, but a retry from the device that used it
 // is a duplicate and not an error, because the first response may have been lost.
-func judgeOpening(r machine.Reader, f *displaypb.SessionOpened, now int64) (machine.Status, string) {
+func validateOpening(r machine.Reader, f *displaypb.SessionOpened, now int64) (machine.Status, string) {
 	if f.Device == (displaypb.ID{}) || f.Until <= f.At {
 		return machine.Rejected, rules.CodeMalformed
 	}
-	if slices.ContainsFunc(live(r, f.Person, f.Device[:], now), func(s session) bool { return s.Slip == f.Slip && s.Proof == f.Proof }) {
+	if slices.ContainsFunc(liveSessions(r, f.Person, f.Device[:], now), func(s session) bool { return s.Slip == f.Slip && s.Proof == f.Proof }) {
 		return machine.Duplicate, ""
 	}
 	if f.Slip == (displaypb.ID{}) {
@@ -114,7 +114,7 @@ func foldOpening(c kinds.Change, f *displaypb.SessionOpened) {
 	}
 }
 
-func judgeEnding(c *kinds.Command, f *displaypb.SessionEnded) (machine.Status, string) {
+func validateEnding(c *kinds.Command, f *displaypb.SessionEnded) (machine.Status, string) {
 	if _, exists := c.Get(key(f.Person, ended, f.Session[:])); exists {
 		return machine.Duplicate, ""
 	}
@@ -147,8 +147,8 @@ type session struct {
 	id displaypb.ID
 }
 
-// live returns a person's valid sessions on a device, or on all devices if device is nil.
-func live(r machine.Reader, p displaypb.Person, device []byte, now int64) (all []session) {
+// liveSessions returns a person's valid sessions on a device, or on all devices if device is nil.
+func liveSessions(r machine.Reader, p displaypb.Person, device []byte, now int64) (all []session) {
 	scan(r, key(p, opened, device), func(id displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
 		if s, ok := f.(*displaypb.SessionOpened); ok && now < s.Until {

@@ -25,7 +25,7 @@ func TestASlipRedeemedAtBothCarriersOpensOneSession(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := live(state, p, nil, 50); len(got) != 1 || got[0].At != 2 {
+		if got := liveSessions(state, p, nil, 50); len(got) != 1 || got[0].At != 2 {
 			t.Errorf("the sessions are %v", got)
 		}
 		slices.Reverse(facts)

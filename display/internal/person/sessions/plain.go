@@ -23,7 +23,7 @@ const (
 // cookie holds the sessions of a browser without scripts. It is encoded as "SECRET.OWNER.PERSON…".
 type cookie struct {
 	secret string
-	people []identity.Person // the owner first; none: nobody is signed in
+	people []identity.Person // the owner first; empty if nobody is signed in
 }
 
 // readCookie returns the request's cookie and its device. Both are zero if the cookie is missing or
@@ -82,7 +82,7 @@ func (c cookie) redirect(w http.ResponseWriter, r *http.Request, index int) erro
 	return nil
 }
 
-// What the page says of a refusal.
+// The error messages of the page.
 var (
 	faultEnded = "本机的登录已结束，请凭新的登录条再次登录。This phone is no longer signed in: sign in with a new slip."
 	faultFull  = "本机最多保存五人。This phone keeps five people."
@@ -120,15 +120,15 @@ func (h *Handler) showPlain(w http.ResponseWriter, r *http.Request) error {
 	n, _ := strconv.Atoi(r.URL.Query().Get("n"))
 	page.Shown = min(max(n, 1), len(c.people))
 	page.Person = c.people[page.Shown-1]
-	as, err := h.permit(h.ReadLocal, d, page.Person)
+	permitted, err := h.permit(h.ReadLocal, d, page.Person)
 	if err != nil { // this replica may not have a session of a moment ago
-		as, err = h.permit(h.newest(r.Context()), d, page.Person)
+		permitted, err = h.permit(h.newest(r.Context()), d, page.Person)
 	}
 	if err != nil {
 		return h.refuse(w, r, c, err)
 	}
-	if v := web.Visit(r); !slices.Contains(as.Persons, page.Person.String()) {
-		v.Caller = &as // proved by the cookie
+	if v := web.Visit(r); !slices.Contains(permitted.Persons, page.Person.String()) {
+		v.Caller = &permitted // proved by the cookie
 		if bad := h.ActFor(v, page.Person); bad != nil {
 			return h.refuse(w, r, c, bad)
 		}
@@ -183,7 +183,7 @@ func (h *Handler) signOutPlain(w http.ResponseWriter, r *http.Request) error {
 	caller := d.caller(d.owner)
 	web.Visit(r).Caller = &caller // proved by the cookie
 	if form.Has("others") {
-		done, err := h.shutOut(r, d.owner, d.others)
+		done, err := h.endOnOtherDevices(r, d.owner, d.others)
 		if err != nil {
 			return h.refuse(w, r, c, err)
 		}

@@ -95,9 +95,9 @@ func (d device) caller(p identity.Person) access.Caller {
 // from a session.
 func deviceIn(c *access.Caller) (d device, ok bool) {
 	first, second, _ := strings.Cut(c.Principal, ".")
-	owner, noOwner := identity.ParsePerson(first)
-	id, noID := displaypb.ParseID(second)
-	return device{owner, id}, noID == nil && noOwner == nil
+	owner, ownerErr := identity.ParsePerson(first)
+	id, idErr := displaypb.ParseID(second)
+	return device{owner, id}, idErr == nil && ownerErr == nil
 }
 
 // replicaWait is how long a response waits for replication. The phone's next request may go to the other carrier.

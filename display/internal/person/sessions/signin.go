@@ -41,7 +41,7 @@ func (h *Handler) signIn(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	as, err := h.permit(h.newest(r.Context()), d, p)
+	permitted, err := h.permit(h.newest(r.Context()), d, p)
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (h *Handler) signIn(w http.ResponseWriter, r *http.Request) error {
 	if in.Document != nil {
 		holder = code.SealHolder(h.Vault, p, in.Document)
 	}
-	return h.writePass(w, as, d, p, holder)
+	return h.writePass(w, permitted, d, p, holder)
 }
 
 // open opens a session, and returns its device and person. It stores nothing for a retry, or if the
@@ -74,7 +74,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	switch {
 	case strings.TrimSpace(in.Slip) != "":
 		f.Proof, f.Slip = bySlip, slipDigest(p, in.Slip)
-	case h.vouched(v.Caller, p):
+	case h.provenByProvider(v.Caller, p):
 		f.Proof = byProvider
 	case child:
 		f.Proof = byGuardian
@@ -119,7 +119,7 @@ func (h *Handler) precheck(read reader, v *access.Visit, f *displaypb.SessionOpe
 	status, refusal := machine.Accepted, ""
 	behind := h.IsUnknown(h.ShardOf(p))
 	err = read(h.ShardOf(p), func(r machine.Reader) {
-		status, refusal = judgeOpening(r, f, f.At)
+		status, refusal = validateOpening(r, f, f.At)
 		// The state machine cannot check revocations, because replicas learn of them at different times.
 		slip := slipOf(r, f.Person, f.Slip)
 		if status == machine.Accepted && slip != nil && v.RevokedSince(slip.Issuer, time.UnixMilli(slip.At)) {
@@ -137,9 +137,9 @@ func (h *Handler) precheck(read reader, v *access.Visit, f *displaypb.SessionOpe
 	return true, nil
 }
 
-// vouched reports whether the identity provider has just authenticated the person. A token from a grant or
+// provenByProvider reports whether the identity provider has just authenticated the person. A token from a grant or
 // a session does not count, because the new session would outlive the token's revocation.
-func (h *Handler) vouched(c *access.Caller, p identity.Person) bool {
+func (h *Handler) provenByProvider(c *access.Caller, p identity.Person) bool {
 	if c == nil {
 		return false
 	}

@@ -29,10 +29,10 @@ func (h *Handler) admit(r *http.Request, p identity.Person) (device, error) {
 	return d, cmp.Or(h.signedIn(read, d, d.owner), h.signedIn(read, d, p))
 }
 
-// listed is a session as its person sees it.
-type listed struct {
+// listedSession is a session as its person sees it.
+type listedSession struct {
 	Session  string `json:"session"`
-	Current  bool   `json:"current"` // it is on the device that asks
+	Current  bool   `json:"current"` // the session is on the caller's device
 	Platform string `json:"platform"`
 	Proof    string `json:"proof"`
 	Issuer   string `json:"issuer,omitempty"` // of the slip
@@ -42,12 +42,12 @@ type listed struct {
 
 // listing is the response of GET /v1/sessions.
 type listing struct {
-	Sessions    []listed `json:"sessions"`
-	More        int      `json:"more,omitzero"`        // how many older ones there are
-	Unconfirmed bool     `json:"unconfirmed,omitzero"` // the other carrier may have others
+	Sessions    []listedSession `json:"sessions"`
+	More        int             `json:"more,omitzero"`        // the number of older sessions that are omitted
+	Unconfirmed bool            `json:"unconfirmed,omitzero"` // the other carrier may have more sessions
 }
 
-// maxListed bounds an answer. Ending all sessions takes the older ones too.
+// maxListed limits the sessions in a response. Ending all sessions also ends the unlisted sessions.
 const maxListed = 100
 
 // list is GET /v1/sessions.
@@ -63,7 +63,7 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 	if h.IsUnknown(h.ShardOf(p)) {
 		return errBehind
 	}
-	out := listing{Sessions: []listed{}, Unconfirmed: !h.Alone() && !h.Linked()}
+	out := listing{Sessions: []listedSession{}, Unconfirmed: !h.Alone() && !h.Linked()}
 	err = h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { h.addSessions(&out, v, p, d) })
 	if err != nil {
 		return err
@@ -73,15 +73,15 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 
 // addSessions adds the person's newest sessions to out. d is the caller's device.
 func (h *Handler) addSessions(out *listing, v machine.View, p identity.Person, d device) {
-	all := live(v, displaypb.Person(p), nil, h.Now())
+	all := liveSessions(v, displaypb.Person(p), nil, h.Now())
 	slices.SortStableFunc(all, func(a, b session) int { return cmp.Compare(b.At, a.At) })
 	out.More = max(0, len(all)-maxListed)
 	for _, s := range all[:min(len(all), maxListed)] {
-		one := listed{Session: s.id.String(), Current: s.Device == d.id, Platform: s.Platform, Proof: s.Proof, At: rest.FormatTime(s.At), Until: rest.FormatTime(s.Until)}
+		entry := listedSession{Session: s.id.String(), Current: s.Device == d.id, Platform: s.Platform, Proof: s.Proof, At: rest.FormatTime(s.At), Until: rest.FormatTime(s.Until)}
 		if slip := slipOf(v, s.Person, s.Slip); slip != nil {
-			one.Issuer = slip.Issuer
+			entry.Issuer = slip.Issuer
 		}
-		out.Sessions = append(out.Sessions, one)
+		out.Sessions = append(out.Sessions, entry)
 	}
 }
 
@@ -116,13 +116,13 @@ func (h *Handler) endNamed(r *http.Request, p identity.Person, d device, name st
 	case "current":
 		return h.end(r, p, d.current)
 	case "others":
-		return h.shutOut(r, p, d.others)
+		return h.endOnOtherDevices(r, p, d.others)
 	}
 	id, err := displaypb.ParseID(name)
 	if err != nil {
 		return ending{}, problem.New(problem.Invalid, "it is not said which session ends", "send an id from GET /v1/sessions, or current, or others")
 	}
-	return h.shutOut(r, p, func(s session) bool { return s.id == id })
+	return h.endOnOtherDevices(r, p, func(s session) bool { return s.id == id })
 }
 
 func (d device) current(s session) bool { return s.Device == d.id }
@@ -137,11 +137,11 @@ type ending struct {
 	Doubtful bool `json:"doubtful,omitzero"`
 }
 
-// shutOut is like end, for the sessions of other devices. If the replica is catching up, it ends the
+// endOnOtherDevices is like end, for the sessions of other devices. If the replica is catching up, it ends the
 // known sessions and then returns errBehind, because there may be more.
-func (h *Handler) shutOut(r *http.Request, p identity.Person, which func(session) bool) (ending, error) {
+func (h *Handler) endOnOtherDevices(r *http.Request, p identity.Person, match func(session) bool) (ending, error) {
 	behind := h.IsUnknown(h.ShardOf(p))
-	done, err := h.end(r, p, which)
+	done, err := h.end(r, p, match)
 	if err == nil && behind {
 		err = errBehind
 	}
@@ -151,7 +151,7 @@ func (h *Handler) shutOut(r *http.Request, p identity.Person, which func(session
 // end ends the person's sessions for which selected is true, in the caller's name.
 func (h *Handler) end(r *http.Request, p identity.Person, selected func(session) bool) (done ending, err error) {
 	var all []session
-	if err := h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { all = live(v, displaypb.Person(p), nil, h.Now()) }); err != nil {
+	if err := h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { all = liveSessions(v, displaypb.Person(p), nil, h.Now()) }); err != nil {
 		return done, err
 	}
 	v := web.Visit(r)

@@ -86,7 +86,7 @@ const maxOperator = 64
 
 // SignedInBy implements core.Sessions. Ended sessions count too, or an issuer could hide a session by
 // signing out.
-func (Reader) SignedInBy(tx *core.Tx, issuer string, p identity.Person, at int64) (is bool, err error) {
+func (Reader) SignedInBy(tx *core.Tx, issuer string, p identity.Person, at int64) (found bool, err error) {
 	r := tx.Reader(displaypb.Person(p))
 	var slips []displaypb.ID
 	scan(r, key(displaypb.Person(p), opened), func(_ displaypb.ID, fact []byte) bool {

@@ -47,23 +47,23 @@ func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.P
 // guardian also sees only the days after the consent was given.
 func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.Person) (string, error) {
 	var from int64
-	as := []string{p.String()}
+	pseudonyms := []string{p.String()}
 	if !slices.Contains(c.Persons, p.String()) {
 		m, err := ds.core.Delegation(c, p)
 		if err != nil {
 			return "", err
 		}
-		from, as = m.GivenAt, c.Persons
+		from, pseudonyms = m.GivenAt, c.Persons
 		if m.Role == "" {
 			from = never
 		}
 	}
-	for _, name := range as {
-		one, err := identity.ParsePerson(name)
+	for _, name := range pseudonyms {
+		person, err := identity.ParsePerson(name)
 		if err != nil {
 			return "", err
 		}
-		at, err := ds.TrailFrom(ctx, c, one)
+		at, err := ds.TrailFrom(ctx, c, person)
 		if err != nil {
 			return "", err
 		}
@@ -80,7 +80,7 @@ func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.P
 func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int64, child bool, err error) {
 	from = never
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
-		all, issuers := live(r, displaypb.Person(p), nil, ds.core.Now()), map[string]bool{}
+		all, issuers := liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), map[string]bool{}
 		for _, s := range all {
 			if d.others(s) {
 				continue
