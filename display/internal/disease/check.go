@@ -98,9 +98,9 @@ func (c *checker) file(f *File) {
 		c.want(f.Test(t.ID) == t, path+".id", "an earlier test is %q too", t.ID)
 		c.test(path, t)
 	}
-	_, has := f.Measures[CausePositive]
+	_, hasPositive := f.Measures[CausePositive]
 	findsInfection := slices.ContainsFunc(f.Tests, func(t Test) bool { return t.Positive == Infection })
-	c.want(has || !findsInfection, "measures.positive", "a test finds an infection, so say what its positive asks for")
+	c.want(hasPositive || !findsInfection, "measures.positive", "a test finds an infection, so say what its positive asks for")
 	c.want(len(f.Measures) <= maxCauses, "measures", "want up to %d", maxCauses)
 	for _, cause := range slices.Sorted(maps.Keys(f.Measures)) {
 		c.measure(f, cause)

@@ -72,7 +72,7 @@ const (
 	CauseRetest   = "retest"
 )
 
-// Measure is what a cause asks of a person.
+// Measure is the risk level, term and instruction that a cause imposes on a person.
 type Measure struct {
 	Name  colour.Text `json:"name,omitzero"`
 	Level string      `json:"level"`
@@ -81,7 +81,7 @@ type Measure struct {
 	Ends  *Ending     `json:"ends,omitempty"`
 }
 
-// Ending is which results end a measure before its term.
+// Ending describes the results that end a measure before its term.
 type Ending struct {
 	Tests      []string `json:"tests"`
 	Times      int      `json:"times"`

@@ -12,9 +12,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// spaced normalizes case and character width, drops punctuation, and puts one space between runs of Latin
+// normalizeWords normalizes case and character width, drops punctuation, and puts one space between runs of Latin
 // letters, digits and other letters. "HIV-1抗体" becomes "hiv 1 抗体".
-func spaced(s string) string {
+func normalizeWords(s string) string {
 	var b strings.Builder
 	const (
 		separator = iota
@@ -45,24 +45,24 @@ func spaced(s string) string {
 }
 
 // fold returns the form in which uploads match a test's codes and words. "Flu-A RNA" becomes "fluarna".
-func fold(s string) string { return strings.ReplaceAll(spaced(s), " ", "") }
+func fold(s string) string { return strings.ReplaceAll(normalizeWords(s), " ", "") }
 
 // subject recognises a group of diseases that no file may describe.
 type subject struct {
-	why      string
-	anywhere *regexp.Regexp // in a folded text
-	alone    *regexp.Regexp // abbreviations, which would be found inside other words
-	codes    []string       // of LOINC, folded
+	why       string
+	anywhere  *regexp.Regexp // in a folded text
+	wholeWord *regexp.Regexp // abbreviations, which would be found inside other words
+	codes     []string       // of LOINC, folded
 }
 
 func newSubject(why, anywhere, abbreviations, codes string) subject {
-	var alone []string
+	var wholeWord []string
 	for word := range strings.FieldsSeq(abbreviations) {
-		alone = append(alone, strings.Join(strings.Split(word, ""), " ?"))
+		wholeWord = append(wholeWord, strings.Join(strings.Split(word, ""), " ?"))
 	}
 	return subject{
 		why, regexp.MustCompile(strings.Join(strings.Fields(anywhere), "|")),
-		regexp.MustCompile(`\b(?:anti)?(?:` + strings.Join(alone, "|") + `)(?:ab|ag|dna|rna|pcr|ig[gm]|test)*\b`), strings.Fields(strings.ReplaceAll(codes, "-", "")),
+		regexp.MustCompile(`\b(?:anti)?(?:` + strings.Join(wholeWord, "|") + `)(?:ab|ag|dna|rna|pcr|ig[gm]|test)*\b`), strings.Fields(strings.ReplaceAll(codes, "-", "")),
 	}
 }
 
@@ -100,18 +100,18 @@ var reserved = sync.OnceValue(func() []subject {
 })
 
 var (
-	// namesNothing matches a folded word that any disease's test could have. In an upload most of them mean SARS-CoV-2.
-	namesNothing = regexp.MustCompile(`^(?:核酸|病毒|检[测验查]|结果|项目|抗[原体]|定[性量]|荧光|实时|[ne]?基因|[咽鼻]拭子|[单混][采检]|值|法|` +
+	// genericWord matches a folded word that any disease's test could have. In an upload most of them mean SARS-CoV-2.
+	genericWord = regexp.MustCompile(`^(?:核酸|病毒|检[测验查]|结果|项目|抗[原体]|定[性量]|荧光|实时|[ne]?基因|[咽鼻]拭子|[单混][采检]|值|法|` +
 		`nucleic|acid|vir(?:us|al)|test|result|anti(?:gen|body)|[ne]?gene|swab|value|rt|q?pcr|[rd]na|naa?t|ct|ig[gma])*$`)
 	unvaccinated = regexp.MustCompile(`(?:un|not|non|never|under)(?:vaccinated|immuni[sz]ed)|(?:no|miss(?:ed|ing)|without|overdue|refused)(?:vaccin|dose)|[未没不无拒漏][有绝]?(?:全程)?接?[种種]`)
 )
 
 // rejectReserved records a fault if text names a reserved subject.
 func (c *checker) rejectReserved(path, text string) {
-	words, folded := spaced(text), fold(text)
+	words, folded := normalizeWords(text), fold(text)
 	for _, s := range reserved() {
 		isCode := slices.Contains(s.codes, strings.TrimSuffix(strings.TrimPrefix(folded, "loinc"), "ln"))
-		c.want(!isCode && !s.anywhere.MatchString(folded) && !s.alone.MatchString(words), path, "%q: %s", text, s.why)
+		c.want(!isCode && !s.anywhere.MatchString(folded) && !s.wholeWord.MatchString(words), path, "%q: %s", text, s.why)
 	}
 }
 
@@ -143,7 +143,7 @@ func (c *checker) meanings(f *File, others []*File) {
 			}
 			c.rejectReserved(path, name)
 			c.want(isLine(name, maxText), path, "want lines of up to %d bytes", maxText)
-			c.want(!namesNothing.MatchString(fold(name)), path, "%q could be any disease's test; name the disease in it", name)
+			c.want(!genericWord.MatchString(fold(name)), path, "%q could be any disease's test; name the disease in it", name)
 			c.want(len(all[fold(name)]) == 1, path, "%q has two meanings: %s", name, strings.Join(all[fold(name)], " and "))
 		}
 	}
@@ -154,15 +154,15 @@ func (c *checker) meanings(f *File, others []*File) {
 // during a partition.
 func (f *File) Unambiguous(all []*File) (tests []Test, ambiguous []string) {
 	meanings := meaningsOf(all)
-	dropAmbiguous := func(names []string) (left []string) {
+	dropAmbiguous := func(names []string) (kept []string) {
 		for _, name := range names {
 			if len(meanings[fold(name)]) > 1 {
 				ambiguous = append(ambiguous, name)
 			} else {
-				left = append(left, name)
+				kept = append(kept, name)
 			}
 		}
-		return left
+		return kept
 	}
 	for _, t := range f.Tests {
 		t.Codes, t.Words = dropAmbiguous(t.Codes), dropAmbiguous(t.Words)

@@ -20,7 +20,7 @@ type Result struct {
 	Outcome         colour.Outcome
 	Sampled, Tested int64
 	Value           string
-	Home            string // the division by which an outbreak covers it; "": none does, and it colours nobody
+	Home            string // the division by which an outbreak covers the result; if empty, the result changes no colour
 	Office          string // the office that is responsible for the result
 }
 
@@ -80,11 +80,11 @@ func (f *File) Weigh(p Person, now int64) []colour.Reason {
 // addReason fills in r's text from the templates zh and en, and adds r to w.reasons. Of two reasons for the
 // same measure, it keeps the reason with the higher level, and then the later end.
 func (w *weighing) addReason(r colour.Reason, name colour.Text, zh, en string) {
-	civil := func(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }
-	in := func(l colour.Lang, text string) string {
-		return strings.NewReplacer("{disease}", w.Name.In(l), "{name}", name.In(l), "{since}", civil(r.Since), "{until}", civil(r.Until)).Replace(text)
+	formatTime := func(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }
+	render := func(l colour.Lang, text string) string {
+		return strings.NewReplacer("{disease}", w.Name.In(l), "{name}", name.In(l), "{since}", formatTime(r.Since), "{until}", formatTime(r.Until)).Replace(text)
 	}
-	r.Says, r.Other.Disease = &colour.Text{ZH: in(colour.ZH, "{disease}："+zh), EN: in(colour.EN, "{disease}: "+en)}, w.ID
+	r.Says, r.Other.Disease = &colour.Text{ZH: render(colour.ZH, "{disease}："+zh), EN: render(colour.EN, "{disease}: "+en)}, w.ID
 	same := slices.IndexFunc(w.reasons, func(o colour.Reason) bool { return o.Other.Cause != "" && o.Other.ID == r.Other.ID })
 	if same < 0 {
 		w.reasons = append(w.reasons, r)
@@ -166,12 +166,12 @@ func (w *weighing) mayBeOneStrain(r, x *Result) bool {
 	return a == b || a == "" || b == ""
 }
 
-// clears reports whether the swab taken at sampled rules out a strain, using only results for which good is
-// true. If strain is "", the swab must rule out the strain of every test for which asked is true.
-func (w *weighing) clears(sampled int64, strain string, good func(*Result) bool, asked func(Test) bool) bool {
-	has := func(strain string) bool {
+// rulesOut reports whether the swab taken at sampled rules out a strain, using only results for which qualifies is
+// true. If strain is "", the swab must rule out the strain of every test for which required is true.
+func (w *weighing) rulesOut(sampled int64, strain string, qualifies func(*Result) bool, required func(Test) bool) bool {
+	hasResultFor := func(strain string) bool {
 		return slices.ContainsFunc(w.Results, func(r Result) bool {
-			if r.Sampled != sampled || !good(&r) {
+			if r.Sampled != sampled || !qualifies(&r) {
 				return false
 			}
 			tested := w.strainOf(&r)
@@ -179,9 +179,9 @@ func (w *weighing) clears(sampled int64, strain string, good func(*Result) bool,
 		})
 	}
 	if strain != "" {
-		return has(strain)
+		return hasResultFor(strain)
 	}
-	return !slices.ContainsFunc(w.Tests, func(t Test) bool { return t.OnlyStrain() != "" && asked(t) && !has(t.OnlyStrain()) })
+	return !slices.ContainsFunc(w.Tests, func(t Test) bool { return t.OnlyStrain() != "" && required(t) && !hasResultFor(t.OnlyStrain()) })
 }
 
 func mayShowInfection(r *Result) bool {
@@ -247,8 +247,8 @@ func (w *weighing) retest(x *Result) (m Measure, zh, en string) {
 	return m, "{name}结果不确定，需重新采样，采样时间{since}", "{name} was inconclusive: test again, sampled {since}"
 }
 
-// standsFor reports whether r is an infection whose measure takes the place of the measure for x.
-func (w *weighing) standsFor(r, x *Result) bool {
+// supersedes reports whether r is an infection whose measure takes the place of the measure for x.
+func (w *weighing) supersedes(r, x *Result) bool {
 	switch {
 	case r.Home == "", !w.isInfected(r), !w.mayBeOneStrain(r, x):
 		return false
@@ -264,7 +264,7 @@ func (w *weighing) standsFor(r, x *Result) bool {
 // settled by a better test of the same swab.
 func (w *weighing) isSettled(x *Result) bool {
 	negative := func(r *Result) bool { return w.meaning(r) == Infection && w.isProvenNegative(r) }
-	asked := func(t Test) bool { return t.Positive == Infection && t.NegativeProves }
+	required := func(t Test) bool { return t.Positive == Infection && t.NegativeProves }
 	return slices.ContainsFunc(w.Results, func(r Result) bool {
 		switch {
 		case r.Sampled < x.Sampled:
@@ -272,8 +272,8 @@ func (w *weighing) isSettled(x *Result) bool {
 		case r.Sampled == x.Sampled && w.meaning(x) != Suspicion:
 			return false
 		}
-		ruledOut := negative(&r) && w.clears(r.Sampled, w.strainOf(x), negative, asked)
-		return ruledOut || w.standsFor(&r, x)
+		ruledOut := negative(&r) && w.rulesOut(r.Sampled, w.strainOf(x), negative, required)
+		return ruledOut || w.supersedes(&r, x)
 	})
 }
 
@@ -283,13 +283,13 @@ func (w *weighing) isSettled(x *Result) bool {
 // File.Reach could decide.
 func (w *weighing) isRecovery(x *Result, m Measure) bool {
 	follows := func(later, r *Result) bool {
-		return w.standsFor(r, later) && r.Sampled < later.Sampled && later.Sampled < r.Sampled+m.Term()
+		return w.supersedes(r, later) && r.Sampled < later.Sampled && later.Sampled < r.Sampled+m.Term()
 	}
 	isFirst := func(r *Result) bool {
 		return !slices.ContainsFunc(w.Results, func(o Result) bool { return follows(r, &o) })
 	}
-	return w.counts(m.Ends, x) && slices.ContainsFunc(w.Results, func(r Result) bool {
-		return follows(x, &r) && (!w.counts(m.Ends, &r) || isFirst(&r))
+	return w.countsTowardsEnd(m.Ends, x) && slices.ContainsFunc(w.Results, func(r Result) bool {
+		return follows(x, &r) && (!w.countsTowardsEnd(m.Ends, &r) || isFirst(&r))
 	})
 }
 
@@ -299,9 +299,9 @@ func (w *weighing) isEndedByTests(e *Ending, after int64, strain string) bool {
 	if e == nil {
 		return false
 	}
-	good := func(r *Result) bool { return w.counts(e, r) }
-	asked := func(t Test) bool { return slices.Contains(e.Tests, t.ID) }
-	showsInfection := func(r *Result) bool { return mayShowInfection(r) && w.meaning(r) == Infection && !good(r) }
+	qualifies := func(r *Result) bool { return w.countsTowardsEnd(e, r) }
+	required := func(t Test) bool { return slices.Contains(e.Tests, t.ID) }
+	showsInfection := func(r *Result) bool { return mayShowInfection(r) && w.meaning(r) == Infection && !qualifies(r) }
 	minGap := max(int64(e.HoursApart)*hour, 1)
 
 	count, lastCounted := 0, int64(0)
@@ -315,15 +315,15 @@ func (w *weighing) isEndedByTests(e *Ending, after int64, strain string) bool {
 			count = 0
 		case count > 0 && r.Sampled-lastCounted < minGap:
 			continue
-		case good(r) && w.clears(r.Sampled, strain, good, asked):
+		case qualifies(r) && w.rulesOut(r.Sampled, strain, qualifies, required):
 			count, lastCounted = count+1, r.Sampled
 		}
 	}
 	return count >= e.Times
 }
 
-// counts reports whether a result is one of those that an ending asks for.
-func (w *weighing) counts(e *Ending, r *Result) bool {
+// countsTowardsEnd reports whether a result counts towards ending a measure early.
+func (w *weighing) countsTowardsEnd(e *Ending, r *Result) bool {
 	if e == nil || !r.Single || !slices.Contains(e.Tests, r.Test) {
 		return false
 	}

@@ -48,7 +48,7 @@ func entryOf(raw []byte) (key, value []byte, f *schedule.File, err error) {
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.SchedulePublished]{
 	Since: 7, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
-	Judge: judge,
+	Judge: validatePublication,
 	Fold: func(c kinds.Change, f *displaypb.SchedulePublished) {
 		// Take the id and version from the fact, so that even a build that cannot parse the file stores it.
 		key, value := append([]byte{space}, f.Name...), append(binary.BigEndian.AppendUint32(nil, f.Version), f.File...)
@@ -67,7 +67,7 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.SchedulePublished]{
 	},
 })}
 
-func judge(c *kinds.Command, f *displaypb.SchedulePublished) (machine.Status, string) {
+func validatePublication(c *kinds.Command, f *displaypb.SchedulePublished) (machine.Status, string) {
 	key, value, file, err := entryOf(f.File)
 	if err != nil || file.ID != f.Name || file.Version != f.Version {
 		return machine.Rejected, codeInvalid
@@ -118,7 +118,7 @@ func catalogueOf(rawFiles [][]byte) *schedule.Catalogue {
 	return schedule.Shipped().With(files...)
 }
 
-// Book has the files in force. It is safe for concurrent use.
+// Book caches the schedule files in force. It is safe for concurrent use.
 type Book struct {
 	core *core.Core
 	last atomic.Pointer[edition]
@@ -192,8 +192,8 @@ func (b *Book) recent() *schedule.Catalogue {
 	return e.catalogue
 }
 
-// leastApart is the minimum number of days between two doses for both to count, even without a schedule.
-const leastApart = 24
+// minDaysApart is the minimum number of days between two doses for both to count, even without a schedule.
+const minDaysApart = 24
 
 // DosesAgainst returns the days of a person's doses against a disease other than COVID-19, ascending and at
 // least 24 days apart. p must come from a lookup that asked for immunisations. If a document gives the birth
@@ -230,7 +230,7 @@ func daysAgainst(catalogue *schedule.Catalogue, born *schedule.Day, all []schedu
 		if isDiscounted(verdicts[i], disease) || !catalogue.Covers(d.Product, disease) {
 			continue
 		}
-		if day := int32(d.Day); len(days) == 0 || day-days[len(days)-1] >= leastApart {
+		if day := int32(d.Day); len(days) == 0 || day-days[len(days)-1] >= minDaysApart {
 			days = append(days, day)
 		}
 	}

@@ -34,19 +34,19 @@ type class struct {
 	Rows     []jsontext.Value `json:"rows"`
 }
 
-// roll is the rows of a check: people[i] is nil where rows[i] is refused.
-type roll struct {
+// checklist is the rows of a check: people[i] is nil where rows[i] is refused.
+type checklist struct {
 	rows   []schedule.Checked
 	people []*person
 }
 
-func (l *roll) refuse(i int, why error) {
+func (l *checklist) refuse(i int, why error) {
 	bad := problem.From(why)
 	l.people[i], l.rows[i].Code, l.rows[i].Message, l.rows[i].Fix = nil, string(bad.Code), bad.Message, bad.Fix
 }
 
 // remaining returns the people who have not been refused, their pseudonyms, and their indexes in l.rows.
-func (l *roll) remaining() (people []*person, ids []identity.Person, rowIndexes []int) {
+func (l *checklist) remaining() (people []*person, ids []identity.Person, rowIndexes []int) {
 	for i, p := range l.people {
 		if p != nil {
 			people = append(people, p)
@@ -70,7 +70,7 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v, l := web.Visit(r), h.rollOf(in.Rows)
+	v, l := web.Visit(r), h.checklistOf(in.Rows)
 	group := v.Caller != nil && v.Caller.Roles.Has(access.Group) && !v.Caller.Roles.Has(access.Officer)
 	if group {
 		if t.asOf < h.today() {
@@ -104,19 +104,19 @@ func (h *handler) check(w http.ResponseWriter, r *http.Request) error {
 }
 
 // refuseOutOfScope refuses adults if the caller is a group, and otherwise the people outside the caller's territory.
-func (h *handler) refuseOutOfScope(snap *office.Snapshot, v *access.Visit, l *roll, group bool) {
+func (h *handler) refuseOutOfScope(snap *office.Snapshot, v *access.Visit, l *checklist, group bool) {
 	people, _, rowIndexes := l.remaining()
 	for i, p := range people {
 		if group && h.isAdult(p) {
 			l.refuse(rowIndexes[i], errAdult)
-		} else if !group && h.isElsewhere(snap, v, p) {
+		} else if !group && h.isOutsideTerritory(snap, v, p) {
 			l.refuse(rowIndexes[i], errElsewhere)
 		}
 	}
 }
 
-func (h *handler) rollOf(rows []jsontext.Value) *roll {
-	l := &roll{make([]schedule.Checked, len(rows)), make([]*person, len(rows))}
+func (h *handler) checklistOf(rows []jsontext.Value) *checklist {
+	l := &checklist{make([]schedule.Checked, len(rows)), make([]*person, len(rows))}
 	for i, raw := range rows {
 		var s subject
 		err := web.Decode(raw, &s)
@@ -131,11 +131,11 @@ func (h *handler) rollOf(rows []jsontext.Value) *roll {
 	return l
 }
 
-func (h *handler) refuseWithoutConsent(r *http.Request, l *roll) error {
+func (h *handler) refuseWithoutConsent(r *http.Request, l *checklist) error {
 	_, ids, rowIndexes := l.remaining()
 	consented, err := h.members(r, ids)
-	for i, yes := range consented {
-		if !yes {
+	for i, hasConsent := range consented {
+		if !hasConsent {
 			l.refuse(rowIndexes[i], errNoConsent)
 		}
 	}
@@ -152,18 +152,18 @@ func (h *handler) isAdult(p *person) bool {
 	return born != nil && born.Add(adult) <= h.today()
 }
 
-// isElsewhere reports whether a person is outside the caller's territory. The person's counties come from their
+// isOutsideTerritory reports whether a person is outside the caller's territory. The person's counties come from their
 // ID number, vaccination sites and home. A person with no county in this province is never outside.
-func (h *handler) isElsewhere(snap *office.Snapshot, v *access.Visit, p *person) bool {
+func (h *handler) isOutsideTerritory(snap *office.Snapshot, v *access.Visit, p *person) bool {
 	if v.Caller == nil || len(v.Caller.Division) <= 2 {
 		return false
 	}
 	places := []string{p.number}
 	for _, d := range p.doses {
-		places = append(places, d.Site) // its id begins with its county
+		places = append(places, d.Site) // a site's id begins with its county
 	}
 	for _, d := range p.documents {
-		if view, err := snap.ViewOf(d); err == nil { // gather has opened it
+		if view, err := snap.ViewOf(d); err == nil { // gather has opened the view
 			places = append(places, h.ResidenceAt(view, snap.StateOf(d), displaypb.Person(d), math.MaxInt64))
 		}
 	}

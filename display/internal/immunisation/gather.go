@@ -57,13 +57,13 @@ func parseDay(field, text string) (schedule.Day, error) {
 	return schedule.DayOf(t), nil
 }
 
-// subject is somebody who is asked about.
+// subject is a person as a request names them.
 type subject struct {
 	rest.Who
 	Born string `json:"born"`
 }
 
-// person is what is known of a subject, under all of their documents.
+// person holds a subject's birth date and doses, across all linked documents.
 type person struct {
 	id            identity.Person
 	documents     []identity.Person
@@ -115,7 +115,7 @@ func (p *person) setBirthFromStore(c *core.Core, r machine.Reader, document iden
 	}
 }
 
-var errAway = problem.New(problem.Unavailable, "vaccination records cannot be reached now, so nothing is known of them", "try again in a minute").After(5 * time.Second)
+var errUnreachable = problem.New(problem.Unavailable, "vaccination records cannot be reached now, so nothing is known of them", "try again in a minute").After(5 * time.Second)
 
 // gather adds the people's documents and doses, and reports whether the newest doses may be missing.
 func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*person) (stale bool, err error) {
@@ -136,18 +136,18 @@ func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*p
 	if err := snap.Err(); err != nil {
 		return false, err
 	}
-	for some := range slices.Chunk(ids, pb.MaxPersons) {
-		got, err := h.Source.Immunisations(ctx, some)
+	for chunk := range slices.Chunk(ids, pb.MaxPersons) {
+		got, err := h.Source.Immunisations(ctx, chunk)
 		if err != nil {
-			return false, cmp.Or(ctx.Err(), error(errAway))
+			return false, cmp.Or(ctx.Err(), error(errUnreachable))
 		}
 		stale = stale || h.isStale(got.Freshness)
-		for i := range some {
+		for i := range chunk {
 			p, found := owners[i], &got.Persons[i].Immunisations
 			p.doses = append(p.doses, found.Doses...)
 			p.truncated = p.truncated || found.Cut
 		}
-		owners = owners[len(some):]
+		owners = owners[len(chunk):]
 	}
 	for _, p := range people {
 		p.doses = slices.DeleteFunc(p.doses, func(d pb.Immunisation) bool { return d.Withdrawn })
@@ -157,16 +157,16 @@ func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*p
 }
 
 func (h *handler) isStale(all []pb.Freshness) bool {
-	now, heard := h.Now(), false
+	now, hasVaccineSource := h.Now(), false
 	for _, f := range all {
 		if f.Subsystem == "vaccine" {
-			heard = true
+			hasVaccineSource = true
 			if !h.RuleSets.Active(now).Fresh(now, min(f.AsOf, now)) {
 				return true
 			}
 		}
 	}
-	return !heard
+	return !hasVaccineSource
 }
 
 var errUnborn = problem.New(problem.Invalid, "the birth date is after the day that is asked about", "check born and as_of")
