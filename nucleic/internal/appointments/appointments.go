@@ -19,10 +19,10 @@ import (
 	"qianma/nucleic/internal/appointments/sales"
 )
 
-// pageSize is how many sites or bookings an answer has.
+// pageSize is the maximum number of sites or bookings in a response.
 const pageSize = 1000
 
-// Who is a person as a request names one.
+// Who names a person in a request, by pseudonym or by document.
 type Who struct {
 	Person   string             `json:"person"`
 	Document *identity.Document `json:"document"`
@@ -48,7 +48,7 @@ type Handler struct {
 	Log *slog.Logger
 
 	directory    directoryCache
-	unreadShards sync.Map // those whose openings could not be read last time
+	unreadShards sync.Map // the shards whose openings could not be read last time
 }
 
 // NewOutcomes makes the counter of a Handler.

@@ -65,11 +65,11 @@ func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	replaces, named := pb.ParseID(in.Replaces)
+	replaces, validID := pb.ParseID(in.Replaces)
 	switch {
 	case len(in.Site) > rules.MaxID:
 		return booking.ErrUnlisted
-	case in.Replaces != "" && !named:
+	case in.Replaces != "" && !validID:
 		return booking.ErrUnknown
 	}
 	if !o.HasKey {
@@ -80,30 +80,30 @@ func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
 	t, err := h.Seller.Book(r.Context(), b, o.Rest)
 	if err != nil {
 		h.Outcomes.WithLabelValues(string(problem.From(err).Code)).Inc()
-		return h.advise(r.Context(), b, problem.From(err))
+		return h.addRefusalDetails(r.Context(), b, problem.From(err))
 	}
 	h.Outcomes.WithLabelValues(string(t.State)).Inc()
 	return web.WriteJSON(w, http.StatusOK, t)
 }
 
-// advise adds details to a refusal: the next free slots if the slot is full, or the person's existing booking
+// addRefusalDetails adds details to a refusal: the next free slots if the slot is full, or the person's existing booking
 // on that day. If the read fails, it returns the refusal unchanged.
-func (h *Handler) advise(ctx context.Context, b *pb.Booked, refusal *problem.Problem) *problem.Problem {
-	full, advised := errors.Is(refusal, booking.ErrSlotFull), refusal
+func (h *Handler) addRefusalDetails(ctx context.Context, b *pb.Booked, refusal *problem.Problem) *problem.Problem {
+	full, detailed := errors.Is(refusal, booking.ErrSlotFull), refusal
 	if !full && !errors.Is(refusal, booking.ErrBooked) {
 		return refusal
 	}
 	_, err := h.read(ctx, func(r machine.Reader) {
 		if site := booking.Site(r, b.Site); full && site != nil {
-			advised = h.withNextSlots(r, site, b, refusal)
+			detailed = h.withNextSlots(r, site, b, refusal)
 		} else if rival := booking.Rival(booking.Of(r, b.Person, 0), b); rival != nil {
-			advised = refusal.With("booking", rival.ID.String())
+			detailed = refusal.With("booking", rival.ID.String())
 		}
 	})
 	if err != nil {
 		return refusal
 	}
-	return advised
+	return detailed
 }
 
 // withNextSlots returns a copy of refusal that lists the site's next free slots after b's slot.
@@ -115,11 +115,11 @@ func (h *Handler) withNextSlots(r machine.Reader, site *pb.Site, b *pb.Booked, r
 			next = append(next, sales.Local(s.Start).Format(time.RFC3339))
 		}
 	}
-	advised := refusal.With("next", strings.Join(next, ","))
+	detailed := refusal.With("next", strings.Join(next, ","))
 	if len(next) > 0 {
-		advised.Message += "; the next with one begins at " + next[0]
+		detailed.Message += "; the next with one begins at " + next[0]
 	}
-	return advised
+	return detailed
 }
 
 // cancel is POST /v1/bookings/cancel.

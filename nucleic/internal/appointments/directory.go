@@ -22,12 +22,12 @@ import (
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 )
 
-// The directory is cached for keptPerSite times the number of sites, up to keptMost. A small directory is cheap
+// The directory is cached for cacheTimePerSite times the number of sites, up to cacheTimeMax. A small directory is cheap
 // to read, and so is always fresh.
 const (
-	keptPerSite = time.Millisecond
-	keptMost    = 30 * time.Second
-	loadWait    = 10 * time.Second
+	cacheTimePerSite = time.Millisecond
+	cacheTimeMax     = 30 * time.Second
+	loadWait         = 10 * time.Second
 )
 
 // directory is an immutable snapshot of all sites that have opening hours.
@@ -75,7 +75,7 @@ func (h *Handler) loadDirectory(ctx context.Context) error {
 	}
 	h.applyOwnerDivisions(ctx, sites...)
 	d := newDirectory(sites, queues)
-	d.until = h.Clock.Elapsed() + min(keptMost, keptPerSite*time.Duration(len(sites)))
+	d.until = h.Clock.Elapsed() + min(cacheTimeMax, cacheTimePerSite*time.Duration(len(sites)))
 	h.directory.last.Store(d)
 	return nil
 }
@@ -86,22 +86,22 @@ func newDirectory(sites []*pb.Site, queues []*pb.Queue) *directory {
 	d := &directory{sites: map[string][]*pb.Site{}, queues: map[string]*pb.Queue{}}
 	points := map[string][]geo.Point{}
 	for _, s := range slices.DeleteFunc(sites, func(s *pb.Site) bool { return len(s.Week) == 0 }) {
-		in := countyOf(s.Division)
-		d.sites[in] = append(d.sites[in], s)
+		countyCode := countyOf(s.Division)
+		d.sites[countyCode] = append(d.sites[countyCode], s)
 		if p, known := pointOf(s); known {
-			points[in] = append(points[in], p)
+			points[countyCode] = append(points[countyCode], p)
 		}
 	}
-	for _, in := range slices.Sorted(maps.Keys(d.sites)) {
+	for _, countyCode := range slices.Sorted(maps.Keys(d.sites)) {
 		var middle geo.Point
-		if len(points[in]) > 0 {
-			middle = geo.Centre(points[in])
+		if len(points[countyCode]) > 0 {
+			middle = geo.Centre(points[countyCode])
 		}
 		radius := 0
-		for _, p := range points[in] {
+		for _, p := range points[countyCode] {
 			radius = max(radius, 1+int(middle.Metres(p)))
 		}
-		d.counties = append(d.counties, county{in, len(d.sites[in]), middle.Lat, middle.Lon, radius})
+		d.counties = append(d.counties, county{countyCode, len(d.sites[countyCode]), middle.Lat, middle.Lon, radius})
 	}
 	for _, q := range queues {
 		d.queues[q.Site] = q

@@ -23,8 +23,8 @@ func (x *Rules) digest(tube, who, disease, test []byte, at int64) []byte {
 	return sum[:]
 }
 
-// later reports whether m supersedes existing, which has the same digest.
-func later(m, existing *pb.Counted) bool {
+// supersedes reports whether m supersedes existing, which has the same digest.
+func supersedes(m, existing *pb.Counted) bool {
 	return cmp.Or(cmp.Compare(m.ReportedAt, existing.ReportedAt), cmp.Compare(m.Status, existing.Status),
 		cmp.Compare(m.Outcome.Gravity(), existing.Outcome.Gravity()), cmp.Compare(m.Outcome, existing.Outcome)) > 0
 }
@@ -46,7 +46,7 @@ func foldCount(tx machine.Tx, m *pb.Counted) {
 	}
 	if raw, ok := tx.Get(countKey(m.Day, m.Digest)); ok {
 		replaced := &decoded(raw).Counted
-		if later(replaced, m) {
+		if supersedes(replaced, m) {
 			m, replaced = replaced, m
 		}
 		tx.Set(replacedKey(replaced), replaced.AppendFact(nil))
@@ -102,7 +102,7 @@ type talliedReport struct {
 func (t *tally) add(m *pb.Counted) {
 	digest := [pb.DigestSize]byte(m.Digest)
 	existing, seen := t.reports[digest]
-	if seen && !later(m, &pb.Counted{Outcome: existing.outcome, Status: existing.status, ReportedAt: existing.at}) {
+	if seen && !supersedes(m, &pb.Counted{Outcome: existing.outcome, Status: existing.status, ReportedAt: existing.at}) {
 		return
 	}
 	key := Count{Day: m.Day, Disease: string(m.Disease), Test: string(m.Test), Outcome: m.Outcome}
@@ -159,14 +159,14 @@ func (x *Rules) CountSwab(r machine.Reader, now int64, s *pb.Registered) (_ mach
 
 // countSwab counts a swab. The digest omits the tube's mark if the swab is too old to get a finding in a later outbreak.
 func (x *Rules) countSwab(r machine.Reader, now int64, disease []byte, s *pb.Registered) machine.Decision {
-	plain := pb.Counted{Disease: bytes.Clone(disease), Day: pb.DayOf(s.SampledAt), Digest: x.digest(s.Tube, s.Person, disease, nil, s.SampledAt)}
-	marked := plain
+	unmarked := pb.Counted{Disease: bytes.Clone(disease), Day: pb.DayOf(s.SampledAt), Digest: x.digest(s.Tube, s.Person, disease, nil, s.SampledAt)}
+	marked := unmarked
 	marked.Digest = x.swabDigest(s.Tube, s.Person, disease, s.SampledAt)
 	switch {
-	case isCounted(r, &plain) || isCounted(r, &marked):
+	case isCounted(r, &unmarked) || isCounted(r, &marked):
 		return duplicate
 	case now-s.SampledAt > (pb.Grace + pb.Reach).Milliseconds():
-		return accepted(Counted, plain.AppendFact(nil))
+		return accepted(Counted, unmarked.AppendFact(nil))
 	}
 	return accepted(Counted, marked.AppendFact(nil))
 }

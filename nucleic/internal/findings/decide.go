@@ -95,7 +95,7 @@ func (x *Rules) DecideFound(q Request, m pb.Found) machine.Decision {
 		return rejected(tubeCrowded)
 	}
 	m.Division = swabbedIn(l, res.TestedAt)
-	return addAndJudge(q, l, &pb.Fact{Kind: pb.KindFound, Found: m})
+	return addAndDecide(q, l, &pb.Fact{Kind: pb.KindFound, Found: m})
 }
 
 func lacksTimes(res *pb.Resulted) bool { return res.TestedAt == 0 || res.ReportedAt == 0 }
@@ -161,20 +161,20 @@ func sameReport(a, b *pb.Resulted) bool {
 	return sameContent && sameTimes && bytes.Equal(a.Lab, b.Lab)
 }
 
-// addAndJudge adds a new finding to l, and decides by the finding's effect on the label.
-func addAndJudge(q Request, l *pb.Label, f *pb.Fact) machine.Decision {
+// addAndDecide adds a new finding to l, and decides by the finding's effect on the label.
+func addAndDecide(q Request, l *pb.Label, f *pb.Fact) machine.Decision {
 	m := &f.Found
 	ofOtherTests := func(_ *pb.Specimen, a *pb.Assay) bool {
 		return !m.SameTest(&pb.Found{Disease: a.Disease, Test: a.Test})
 	}
 	standingBefore := len(l.Standing(m))
-	graveBefore := countGrave(l, ofOtherTests)
+	restrictingBefore := countRestricting(l, ofOtherTests)
 	l.Add(f)
 	l.Settle()
 	standing, verdict, raw := l.Standing(m), l.VerdictOf(m), f.Append(nil)
 
 	// The finding's time can split a use of the label, and so detach a swab from another test's positive.
-	if q.Enforced && countGrave(l, ofOtherTests) < graveBefore {
+	if q.Enforced && countRestricting(l, ofOtherTests) < restrictingBefore {
 		return rejected(Stands)
 	}
 	if m.Result.Status == pb.StatusWithdrawn {
@@ -205,12 +205,12 @@ func addAndJudge(q Request, l *pb.Label, f *pb.Fact) machine.Decision {
 	return accepted("", raw)
 }
 
-// countGrave counts the assays that may restrict somebody and for which picks returns true.
-func countGrave(l *pb.Label, picks func(*pb.Specimen, *pb.Assay) bool) (n int) {
+// countRestricting counts the assays that may restrict somebody and for which include returns true.
+func countRestricting(l *pb.Label, include func(*pb.Specimen, *pb.Assay) bool) (n int) {
 	for i := range l.Swabs {
 		if s := &l.Swabs[i]; !s.Void {
 			for _, a := range l.Assays(s) {
-				if a.Grave() && picks(s, &a) {
+				if a.Grave() && include(s, &a) {
 					n++
 				}
 			}
@@ -225,7 +225,7 @@ func (x *Rules) Restricts(r machine.Reader, tube, person []byte) bool {
 		return false
 	}
 	ofPerson := func(s *pb.Specimen, _ *pb.Assay) bool { return bytes.Equal(s.Person, person) }
-	return countGrave(x.Label(r, tube), ofPerson) > 0
+	return countRestricting(x.Label(r, tube), ofPerson) > 0
 }
 
 // VoidsAlong reports whether voiding a COVID-19 swab also voids a swab that was uploaded for another disease.
@@ -334,7 +334,7 @@ func (x *Rules) DecideSampled(q Request, disease []byte, s pb.Registered) machin
 	}
 
 	fact := (&pb.Sampled{Tube: s.Tube, Disease: disease, Swab: s.Append(nil)}).AppendFact(nil)
-	code := misfit(&s, others)
+	code := checkFit(&s, others)
 	if code == "" {
 		return accepted("", fact)
 	}
@@ -353,8 +353,8 @@ func wasSentFor(l *pb.Label, disease []byte, s *pb.Registered) bool {
 	return ok && own.Rev() >= s.Rev()
 }
 
-// misfit returns the error code for adding s to a tube that holds others, or "" if s fits.
-func misfit(s *pb.Registered, others map[string]pb.Specimen) (code string) {
+// checkFit returns the error code for adding s to a tube that holds others, or "" if s fits.
+func checkFit(s *pb.Registered, others map[string]pb.Specimen) (code string) {
 	if len(others) >= s.Pool.Cap() {
 		return tubeFull
 	}
@@ -379,7 +379,7 @@ func (x *Rules) Misfit(q Request, s *pb.Registered) (code string) {
 	if _, again := others[string(s.Person)]; again || x.MayBeginUse(q.Reader, s, 0) {
 		return ""
 	}
-	return misfit(s, others)
+	return checkFit(s, others)
 }
 
 // HoldsOtherPool reports whether a swab for another disease contradicts the pool size of a tube's opening.

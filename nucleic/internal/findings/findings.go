@@ -17,7 +17,7 @@ import (
 //	D len disease outbreak   the newest Listed
 //	F len tube sum(fact)     a Found or a Sampled
 //	M day digest reported status outcome
-//	                         a Counted that a later one has replaced
+//	                         a Counted that a later Counted has replaced
 //	N day digest             the newest Counted; a Found is counted here too
 //	R day mark sum(fact)     a Counted that has a mark
 const (
@@ -70,7 +70,7 @@ type Rules struct {
 	// Plain returns a tube's swabs and results for COVID-19.
 	Plain func(r machine.Reader, tube []byte) *pb.Label
 
-	listing *Listing // nil: not read
+	listing *Listing // cached by Listing; nil after Reset
 }
 
 // Reset drops the cached listing.

@@ -31,9 +31,9 @@ func useAt(l *pb.Label, testedAt int64) (u use) {
 		spans = append(spans, pb.SpanOf(s.SampledAt))
 	}
 	uses := pb.AppendUses(nil, spans, testsOf(l))
-	k := max(pb.UseAt(uses, testedAt), 0)
+	testedUse := max(pb.UseAt(uses, testedAt), 0)
 	for i, s := range swabs {
-		if pb.UseAt(uses, s.SampledAt) == k && !pb.Stale(s.SampledAt, testedAt) {
+		if pb.UseAt(uses, s.SampledAt) == testedUse && !pb.Stale(s.SampledAt, testedAt) {
 			pauses := pb.Stale(s.SampledAt, u.last) && !bytes.Equal(s.Person, swabs[i-1].Person)
 			u = use{first: cmp.Or(u.first, s.SampledAt), last: s.SampledAt, paused: u.paused || pauses}
 		}
@@ -134,24 +134,24 @@ func (x *Rules) MayBeginUse(r machine.Reader, s *pb.Registered, firstHandledAt i
 	if s.Rev() > 1 || !usedBefore {
 		return false
 	}
-	mates := occupants(l, s.SampledAt)
-	if own, alreadyIn := mates[string(s.Person)]; alreadyIn && own.Pool != s.Pool {
+	tubeMates := occupants(l, s.SampledAt)
+	if own, alreadyIn := tubeMates[string(s.Person)]; alreadyIn && own.Pool != s.Pool {
 		return false
 	}
 	hasHistory := Holds(r, s.Tube) || len(l.Results) > 0
-	previousUseOver := hasHistory && !slices.ContainsFunc(slices.Collect(maps.Values(mates)), isOld)
+	previousUseOver := hasHistory && !slices.ContainsFunc(slices.Collect(maps.Values(tubeMates)), isOld)
 
-	maps.DeleteFunc(mates, func(person string, o pb.Specimen) bool { return isOld(o) || person == string(s.Person) })
+	maps.DeleteFunc(tubeMates, func(person string, o pb.Specimen) bool { return isOld(o) || person == string(s.Person) })
 	testedSince := slices.ContainsFunc(testsOf(l), func(t pb.Resulted) bool { return !pb.Stale(s.SampledAt, t.TestedAt) })
-	if testedSince || misfit(s, mates) != "" {
+	if testedSince || checkFit(s, tubeMates) != "" {
 		return false
 	}
 	return previousUseOver || x.mayLackRows(r, l, s.Tube, s.SampledAt)
 }
 
 // namesTest reports whether res has the lab and the testing time of a stored report, and so is about the same swab.
-func namesTest(res, kept *pb.Resulted) bool {
-	return kept.Status != pb.StatusWithdrawn && kept.TestedAt == res.TestedAt && bytes.Equal(kept.Lab, res.Lab)
+func namesTest(res, stored *pb.Resulted) bool {
+	return stored.Status != pb.StatusWithdrawn && stored.TestedAt == res.TestedAt && bytes.Equal(stored.Lab, res.Lab)
 }
 
 // HoldResult decides a COVID-19 result that cannot be stored because its label has gaps.
@@ -160,15 +160,15 @@ func (x *Rules) HoldResult(q Request, res *pb.Resulted) (_ machine.Decision, ok 
 	l, timed := x.Label(q.Reader, res.Tube), *res
 	timed.TestedAt = cmp.Or(res.TestedAt, res.ReportedAt, q.Now)
 	if len(x.Listing(q.Reader).Outbreaks[pb.COVID19]) > 0 {
-		kept := pb.Label{Swabs: l.Swabs}
+		stored := pb.Label{Swabs: l.Swabs}
 		for i := range l.Results {
-			kept.Found = append(kept.Found, *x.asFinding(&l.Results[i]))
+			stored.Found = append(stored.Found, *x.asFinding(&l.Results[i]))
 		}
-		if d, amended := x.decideIfAmended(q, &kept, x.asFinding(res)); amended {
+		if d, amended := x.decideIfAmended(q, &stored, x.asFinding(res)); amended {
 			return d, true
 		}
 	}
-	if slices.ContainsFunc(l.Results, func(kept pb.Resulted) bool { return namesTest(res, &kept) }) {
+	if slices.ContainsFunc(l.Results, func(stored pb.Resulted) bool { return namesTest(res, &stored) }) {
 		return machine.Decision{}, false
 	}
 	if code := x.checkGaps(q.Reader, l, pb.COVID19, &timed); code != "" {

@@ -71,21 +71,21 @@ func (x *Rules) DecideTwin(q Request, m *pb.Sampled) (_ machine.Decision, ok boo
 	return machine.Decision{}, false
 }
 
-// twinRest is the interval between scans of an unchanged shard. An outbreak can come into force without a write.
-const twinRest = time.Minute
+// twinScanInterval is the interval between scans of an unchanged shard. An outbreak can come into force without a write.
+const twinScanInterval = time.Minute
 
 // TwinCursor is the position of a leader's scan for missing twins.
 type TwinCursor struct {
 	from  []byte
-	asOf  int64     // of the shard when the pass began
-	began time.Time // zero: the pass has found something
+	asOf  int64     // the shard's time when the scan began
+	began time.Time // when the scan began; zero if the scan has found a missing twin
 }
 
 // Advance calls twins for the next part of the shard. If a full scan found nothing and the shard has not changed,
-// Advance does nothing until twinRest has passed.
+// Advance does nothing until twinScanInterval has passed.
 func (c *TwinCursor) Advance(asOf int64, now time.Time, twins func(from []byte) (commands [][]byte, next []byte)) (commands [][]byte) {
 	if c.from == nil {
-		if asOf == c.asOf && now.Sub(c.began).Abs() < twinRest {
+		if asOf == c.asOf && now.Sub(c.began).Abs() < twinScanInterval {
 			return nil
 		}
 		c.asOf, c.began = asOf, now

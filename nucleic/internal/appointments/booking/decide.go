@@ -20,7 +20,7 @@ func rejected(p *problem.Problem) machine.Decision {
 	return machine.Decision{Status: machine.Rejected, Code: string(p.Code)}
 }
 
-// Decide judges a command at a time in Unix milliseconds, and stamps the fact with it.
+// Decide validates a command, and stamps its fact with now, in Unix milliseconds.
 func Decide(r machine.Reader, now int64, command []byte) machine.Decision {
 	switch f := pb.Decode(command).(type) {
 	case *pb.Site:
@@ -63,11 +63,11 @@ func decideSite(r machine.Reader, now int64, f *pb.Site) machine.Decision {
 	return accepted(f)
 }
 
-// SameSite reports whether two rows tell the public the same.
+// SameSite reports whether two versions of a site have the same public fields.
 func SameSite(a, b *pb.Site) bool {
-	said := *a
-	said.Operator, said.At, said.Life = b.Operator, b.At, b.Life
-	return bytes.Equal(said.Append(nil), b.Append(nil))
+	normalized := *a
+	normalized.Operator, normalized.At, normalized.Life = b.Operator, b.At, b.Life
+	return bytes.Equal(normalized.Append(nil), b.Append(nil))
 }
 
 func decideQueue(r machine.Reader, now int64, f *pb.Queue) machine.Decision {
@@ -125,9 +125,9 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 // booking for the same slot cannot answer the request: it may have been cancelled at the other carrier, and
 // retries of the request would not find it.
 func Answers(bookings []*Record, b *pb.Booked) *Record {
-	for _, h := range bookings {
-		if h.ID == b.ID {
-			return h
+	for _, other := range bookings {
+		if other.ID == b.ID {
+			return other
 		}
 	}
 	return nil
@@ -135,9 +135,9 @@ func Answers(bookings []*Record, b *pb.Booked) *Record {
 
 // Rival returns another live booking on b's day that b does not replace, or nil.
 func Rival(bookings []*Record, b *pb.Booked) *Record {
-	for _, h := range bookings {
-		if h.Live() && dayIn(h.ID) == dayIn(b.ID) && h.ID != b.ID && h.ID != b.Replaces {
-			return h
+	for _, other := range bookings {
+		if other.Live() && dayIn(other.ID) == dayIn(b.ID) && other.ID != b.ID && other.ID != b.Replaces {
+			return other
 		}
 	}
 	return nil
@@ -147,7 +147,7 @@ func Rival(bookings []*Record, b *pb.Booked) *Record {
 // the replaced booking, so that an erasure cannot delete the move and leave the replaced booking.
 func checkAndDate(bookings []*Record, b *pb.Booked) *problem.Problem {
 	if b.Replaces != (pb.ID{}) {
-		old := slices.IndexFunc(bookings, func(h *Record) bool { return h.ID == b.Replaces })
+		old := slices.IndexFunc(bookings, func(other *Record) bool { return other.ID == b.Replaces })
 		if old < 0 {
 			return ErrUnknown
 		}
@@ -159,7 +159,7 @@ func checkAndDate(bookings []*Record, b *pb.Booked) *problem.Problem {
 	if Rival(bookings, b) != nil {
 		return ErrBooked
 	}
-	sameDay := slices.DeleteFunc(slices.Clone(bookings), func(h *Record) bool { return dayIn(h.ID) != dayIn(b.ID) })
+	sameDay := slices.DeleteFunc(slices.Clone(bookings), func(other *Record) bool { return dayIn(other.ID) != dayIn(b.ID) })
 	if len(sameDay) >= MaxChanges {
 		return ErrChanges
 	}
@@ -189,7 +189,7 @@ func decideCancelled(r machine.Reader, now int64, f *pb.Cancelled) machine.Decis
 	switch {
 	case b == nil || dayIn(f.ID) < DayOf(now):
 		return rejected(ErrUnknown)
-	case slices.ContainsFunc(Of(r, f.Person, 0), func(h *Record) bool { return h.Replaces == f.ID }):
+	case slices.ContainsFunc(Of(r, f.Person, 0), func(other *Record) bool { return other.Replaces == f.ID }):
 		return rejected(ErrEnded) // the person may still have a seat, also after a move to a day that is past
 	case b.ended:
 		return duplicate

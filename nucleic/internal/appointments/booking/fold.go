@@ -118,17 +118,17 @@ func updateDerived(tx machine.Tx, ref Ref, before, after *Record) {
 	}
 }
 
-// indexSeats adds a live booking to its slot's tables of holders and taken seats, or removes it if enter is
+// indexSeats adds a live booking to its slot's tables of holders and taken seats, or removes it if insert is
 // false.
-func (b *Record) indexSeats(tx machine.Tx, enter bool) {
+func (b *Record) indexSeats(tx machine.Tx, insert bool) {
 	if !b.Live() {
 		return
 	}
 	slot, t := slotOf(&b.Booked), takenIn(tx, &b.Booked)
 	for _, seat := range b.seats {
-		setFlag(tx, key(tableHolder, slot, bytes16(seat), b.Person[:], b.ID[:]), enter)
+		setFlag(tx, key(tableHolder, slot, bytes16(seat), b.Person[:], b.ID[:]), insert)
 		at, found := slices.BinarySearch(t, seat)
-		if enter {
+		if insert {
 			t = slices.Insert(t, at, seat)
 		} else if found {
 			t = slices.Delete(t, at, at+1)

@@ -18,7 +18,7 @@ type Ref struct {
 
 func (ref Ref) key() []byte { return key(tableBooking, ref.Person[:], ref.ID[:]) }
 
-// State is how a booking stands.
+// State is the status of a booking.
 type State string
 
 // The states.
@@ -29,11 +29,11 @@ const (
 	Cancelled   State = "cancelled" // or moved
 )
 
-// Record is what the facts of one booking say.
+// Record is a booking, computed from its facts.
 type Record struct {
 	pb.Booked // with the lowest seat that is confirmed, else the lowest
 
-	seats            []uint32 // none until a Booked is here
+	seats            []uint32 // empty until a Booked fact arrives
 	confirmed, ended bool
 }
 
@@ -85,7 +85,7 @@ func (b *Record) Ref() Ref { return Ref{b.Person, b.ID} }
 // Live reports whether the booking has a seat.
 func (b *Record) Live() bool { return len(b.seats) > 0 && !b.ended }
 
-// State reads how the booking stands.
+// State returns the booking's current state.
 func (b *Record) State(r machine.Reader) State {
 	switch {
 	case !b.Live():
@@ -98,12 +98,12 @@ func (b *Record) State(r machine.Reader) State {
 	return Provisional
 }
 
-// Alone reports whether the booking has a seat, and no other has it.
+// Alone reports whether the booking has the seat, and no other booking does.
 func (b *Record) Alone(r machine.Reader, seat uint32) bool {
 	return b.Live() && slices.Contains(b.seats, seat) && takenIn(r, &b.Booked).holders(seat) == 1
 }
 
-// Read returns a booking; nil if it is not here, or is erased.
+// Read returns a booking, or nil if the booking is unknown or erased.
 func Read(r machine.Reader, ref Ref) *Record {
 	row, _ := r.Get(ref.key())
 	if b := recordOf(ref.ID, factsOf(row)); b.At > retention.ErasedUntil(r, ref.Person) {
@@ -112,7 +112,7 @@ func Read(r machine.Reader, ref Ref) *Record {
 	return nil
 }
 
-// Of lists a person's bookings from a day on, by their days, with the ended ones.
+// Of returns a person's bookings from a day on, ordered by day. It includes ended bookings.
 func Of(r machine.Reader, p pb.Person, from Day) (all []*Record) {
 	erased := retention.ErasedUntil(r, p)
 	scan(r, key(tableBooking, p[:]), bytes16(from), func(id, row []byte) bool {

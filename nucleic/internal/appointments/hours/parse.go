@@ -47,23 +47,23 @@ var (
 // Punctuation is one of marks, with < and > for brackets.
 // For example, "周一至周五 8:00-12:00;周日休息" has the shape "DT;DC".
 const (
-	marks    = ",;&<>"
-	times    = `T(?:[,;&]?T)*`
-	openDays = `(?:D(?:[,&]?D)*E?|E)(?:,?` + times + `|<` + times + `>)`
-	listed   = `D(?:&D)*` // a comma may also end a clause: "9:00-17:00 周一至周五，周日休息"
-	shutDays = `(?:` + listed + `C|<` + listed + `C>)`
+	marks      = ",;&<>"
+	times      = `T(?:[,;&]?T)*`
+	openDays   = `(?:D(?:[,&]?D)*E?|E)(?:,?` + times + `|<` + times + `>)`
+	listed     = `D(?:&D)*` // a comma may also end a clause: "9:00-17:00 周一至周五，周日休息"
+	closedDays = `(?:` + listed + `C|<` + listed + `C>)`
 )
 
 // Parse accepts only these shapes.
 var (
-	daysFirst = regexp.MustCompile(`^(?:C|` + times + `(?:[,;]?` + shutDays + `)*|(?:(?:` + openDays + `|` + shutDays + `)[,;&]?)+)[,;]*$`)
-	daysLast  = regexp.MustCompile(`^(?:T` + listed + `|(?:T<` + listed + `>[,;&]?)+` + shutDays + `?)[,;]*$`)
+	daysFirst = regexp.MustCompile(`^(?:C|` + times + `(?:[,;]?` + closedDays + `)*|(?:(?:` + openDays + `|` + closedDays + `)[,;&]?)+)[,;]*$`)
+	daysLast  = regexp.MustCompile(`^(?:T` + listed + `|(?:T<` + listed + `>[,;&]?)+` + closedDays + `?)[,;]*$`)
 	weekLast  = regexp.MustCompile(`^` + times + `[,;]?(?:[DE]|<[DE]>)[,;]*$`) // if it names all days
 )
 
 var errDays = errors.New("it is not clear which hours are for which days; write the days before their hours, and ; between the parts")
 
-// days is a set; Monday is its lowest bit.
+// days is a bit set of weekdays. Monday is the lowest bit.
 type days uint8
 
 const (
@@ -76,14 +76,14 @@ func (set days) has(weekday int) bool { return set&(1<<weekday) != 0 }
 
 // rule gives a set of days their opening hours, or marks them as closed.
 type rule struct {
-	days   days // 0: none are named, so all
+	days   days // 0 if the text names no days, which means every day
 	spans  []span
 	closed bool
 }
 
 func (r *rule) isComplete() bool { return r.closed || len(r.spans) > 0 }
 
-// Parse reads a text such as "周一至周五：8：30一11:30；下午2点-5点". One that says "不对外" or "closed" is the empty Week.
+// Parse reads a text such as "周一至周五：8：30一11:30；下午2点-5点". A text that says "不对外" or "closed" is the empty Week.
 func Parse(text string) (Week, error) {
 	if len(text) > MaxText {
 		return nil, fmt.Errorf("they are longer than %d bytes", MaxText)
@@ -147,7 +147,7 @@ func (p *parser) step() (byte, error) {
 		return marks[slices.Index(m[1:], m[0])], nil
 	}
 	if p.take(everyDay) != nil {
-		p.addDays(0) // it adds none to "周一至周五每天"
+		p.addDays(0) // "every day" adds no days to "周一至周五每天"
 		return 'E', nil
 	}
 	if named := p.days(); named != 0 {
@@ -222,18 +222,18 @@ func weekday(text string) int {
 // whether the second rule adds to the first or replaces it.
 func combine(rules []rule) (Week, error) {
 	var hours [7][]span
-	var given, shut days
+	var given, closedOn days
 	for _, r := range rules {
 		if r.days == 0 {
 			r.days = workdays | weekend
 		}
 		switch {
 		case r.closed:
-			shut |= r.days
+			closedOn |= r.days
 			continue
 		case given&r.days != 0:
 			return nil, errors.New("a day is given hours twice")
-		case !rising(r.spans):
+		case !areAscending(r.spans):
 			return nil, errors.New("the times of a day overlap, or are not in order")
 		}
 		given |= r.days
@@ -243,21 +243,21 @@ func combine(rules []rule) (Week, error) {
 			}
 		}
 	}
-	if given == 0 && shut != workdays|weekend {
+	if given == 0 && closedOn != workdays|weekend {
 		return nil, errors.New("they say only when it is closed")
 	}
-	if given != 0 && given&^shut == 0 {
+	if given != 0 && given&^closedOn == 0 {
 		return nil, errDays
 	}
 	for d := range hours {
-		if shut.has(d) {
+		if closedOn.has(d) {
 			hours[d] = nil
 		}
 	}
 	return weekOf(&hours), nil
 }
 
-func rising(spans []span) bool {
+func areAscending(spans []span) bool {
 	for i := 1; i < len(spans); i++ {
 		if spans[i].from < spans[i-1].to {
 			return false

@@ -66,6 +66,7 @@ func (w Week) On(t time.Time) (spans []string) {
 // span is minutes after a day's midnight. It may end on the next day.
 type span struct{ from, to int }
 
+// weekOf marks every open minute, and returns the minutes at which the place opens or closes.
 func weekOf(days *[7][]span) (w Week) {
 	var open [week + 1]bool
 	for d, spans := range days {

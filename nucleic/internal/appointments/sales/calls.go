@@ -24,20 +24,20 @@ type claim struct {
 	Seat uint32
 }
 
-// testimony is a carrier's response to MethodWitness: its own state, and whether it agrees with each claim.
-type testimony struct {
+// witnessResponse is a carrier's response to MethodWitness: its own state, and whether it agrees with each claim.
+type witnessResponse struct {
 	Life   uint64
 	Opened bool
-	Marks  map[string]uint64 // how far it holds each origin
+	Marks  map[string]uint64 // the carrier's watermark for each origin
 	Alone  []bool            // for each claim: the carrier has the booking, and no other booking on its seat
 
 	process string
 }
 
-// Handlers answer the methods.
+// Handlers returns the RPC handlers, by method name.
 func (s *Seller) Handlers() map[string]rpc.Handler {
 	return map[string]rpc.Handler{
-		MethodWitness: handler(s.testify),
+		MethodWitness: handler(s.serveWitness),
 		MethodSell:    handler(func(ctx context.Context, b pb.Booked) (Ticket, error) { return s.sell(ctx, &b, func() {}) }),
 	}
 }
@@ -56,10 +56,10 @@ func handler[Q, A any](answer func(context.Context, Q) (A, error)) rpc.Handler {
 	}
 }
 
-func (s *Seller) call(ctx context.Context, wait time.Duration, process, method string, question, answer any) error {
+func (s *Seller) call(ctx context.Context, wait time.Duration, process, method string, request, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	raw, err := json.Marshal(question)
+	raw, err := json.Marshal(request)
 	if err == nil {
 		raw, err = s.Calls.Call(ctx, process, method, raw)
 	}
@@ -72,21 +72,21 @@ func (s *Seller) call(ctx context.Context, wait time.Duration, process, method s
 var errNoHolder = problem.New(problem.Unavailable, "no process that holds the bookings answers", "ask the other carrier, or come without a booking")
 
 // witness calls MethodWitness at a carrier. It tries the processes that have booking.Shard until one answers.
-func (s *Seller) witness(ctx context.Context, carrier string, claims []claim) (testimony, error) {
+func (s *Seller) witness(ctx context.Context, carrier string, claims []claim) (witnessResponse, error) {
 	holders, first := s.Holders(carrier), int(s.first.Load())
 	for i := range holders {
 		at := (first + i) % len(holders)
-		w := testimony{process: holders[at]}
+		w := witnessResponse{process: holders[at]}
 		if s.call(ctx, askWait, w.process, MethodWitness, claims, &w) == nil && len(w.Alone) == len(claims) {
 			s.first.Store(int64(at))
 			return w, nil
 		}
 	}
-	return testimony{}, errNoHolder
+	return witnessResponse{}, errNoHolder
 }
 
-// testify serves MethodWitness.
-func (s *Seller) testify(ctx context.Context, claims []claim) (w testimony, err error) {
+// serveWitness serves MethodWitness.
+func (s *Seller) serveWitness(ctx context.Context, claims []claim) (w witnessResponse, err error) {
 	own, hasShard := s.Replica.Own(booking.Shard)
 	if !hasShard {
 		return w, errNoHolder

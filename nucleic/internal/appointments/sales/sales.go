@@ -36,26 +36,26 @@ const (
 	askWait     = time.Second     // for one process
 )
 
-// Replica is what this process holds itself.
+// Replica gives the origins and watermarks of this process's local replicas.
 type Replica interface {
 	Own(shard int) (fact.Origin, bool)
 	Marks(shard int) map[fact.Origin]fact.Mark
 }
 
-// Seller is one process's part. It is safe for concurrent use.
+// Seller runs the protocol in one process. It is safe for concurrent use.
 type Seller struct {
 	Proposer machine.Proposer
 	Replica  Replica
 	Clock    clock.Clock
 	Calls    member.Calls
 	Carrier  string
-	Carriers []string // all, in the same order everywhere
+	Carriers []string // all carriers, in the same order in every process
 	// Holders names the processes of a carrier that hold booking.Shard.
 	Holders func(carrier string) []string
 
-	first atomic.Int64 // which holder answered last
-	apart atomic.Bool  // what Apart found last
-	askAt atomic.Int64 // when it asks again, by Clock.Elapsed
+	first atomic.Int64 // index of the holder that responded last, and is tried first
+	apart atomic.Bool  // the cached result of Apart
+	askAt atomic.Int64 // when that result expires, by Clock.Elapsed
 }
 
 func (s *Seller) others() []string {
@@ -88,7 +88,7 @@ func (s *Seller) propose(ctx context.Context, commands ...[]byte) (machine.Recei
 	return s.Proposer.Propose(ctx, booking.Shard, machine.Proposal{Commands: commands, Wait: commitWait})
 }
 
-// commit returns a refusal as an error.
+// commit commits one command, and returns a rejection as an error.
 func (s *Seller) commit(ctx context.Context, f pb.Body) (machine.Receipt, error) {
 	receipt, err := s.propose(ctx, booking.Wrap(f))
 	if err == nil && receipt.Rows[0].Status == machine.Rejected {
@@ -115,7 +115,7 @@ func (s *Seller) Book(ctx context.Context, b *pb.Booked, beforeWait func()) (Tic
 		}
 		err = s.call(ctx, commitWait, w.process, MethodSell, b, &t)
 		if err != nil && problem.From(err).Side() == problem.Server {
-			err = unknown(err)
+			err = outcomeUnknown(err)
 		}
 	}
 	if errors.Is(err, booking.ErrShareSold) {
@@ -126,10 +126,11 @@ func (s *Seller) Book(ctx context.Context, b *pb.Booked, beforeWait func()) (Tic
 
 var errOthersSeats = problem.New(booking.ErrSlotFull.Code, "the seats that are left in the slot are the other carrier's, which did not give one", booking.ErrSlotFull.Fix).With("cause", "other_carrier")
 
-func unknown(err error) error {
+func outcomeUnknown(err error) error {
 	return problem.Wrap(err, problem.Unknown, "it is not known what became of the booking", "send the same request again with the same Idempotency-Key")
 }
 
+// sell books a seat in this carrier's share, and tries to confirm the booking.
 func (s *Seller) sell(ctx context.Context, b *pb.Booked, beforeWait func()) (Ticket, error) {
 	life, err := s.Life(ctx)
 	if err != nil {
@@ -189,7 +190,7 @@ func (s *Seller) ticket(ctx context.Context, b *pb.Booked) (t Ticket, err error)
 		}
 	})
 	if err != nil || t.Booking == "" {
-		return t, unknown(err)
+		return t, outcomeUnknown(err)
 	}
 	return t, nil
 }

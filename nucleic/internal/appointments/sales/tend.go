@@ -26,10 +26,10 @@ var (
 // Tender does the background work of sales. One goroutine uses it, at the leader of booking.Shard.
 type Tender struct {
 	*Seller
-	// heard has the other carriers' first responses to the life heardBy, which is not opened yet. Their watermarks
+	// catchUpTargets has the other carriers' first responses to the life catchUpLife, which is not opened yet. Their watermarks
 	// are the target for catching up. Fresh watermarks might never be reached, because swabs keep arriving.
-	heard   []testimony
-	heardBy uint64
+	catchUpTargets []witnessResponse
+	catchUpLife    uint64
 }
 
 // Tend opens this carrier's sales if necessary, and otherwise confirms provisional bookings. used reports
@@ -54,12 +54,12 @@ func (t *Tender) open(ctx context.Context, life uint64) error {
 	if err != nil {
 		return err
 	}
-	othersUnchanged := slices.EqualFunc(t.heard, latest, func(a, b testimony) bool { return a.Life == b.Life && a.Opened == b.Opened })
-	if t.heardBy != life || !othersUnchanged {
-		t.heard, t.heardBy = latest, life
+	othersUnchanged := slices.EqualFunc(t.catchUpTargets, latest, func(a, b witnessResponse) bool { return a.Life == b.Life && a.Opened == b.Opened })
+	if t.catchUpLife != life || !othersUnchanged {
+		t.catchUpTargets, t.catchUpLife = latest, life
 	}
 	living, survivor := []uint64{life}, false
-	for _, w := range t.heard {
+	for _, w := range t.catchUpTargets {
 		if !t.hasCaughtUp(w.Marks) {
 			return errBehind
 		}
@@ -78,7 +78,7 @@ func (t *Tender) open(ctx context.Context, life uint64) error {
 }
 
 // askOthers calls MethodWitness at every other carrier. It fails if any carrier is unreachable.
-func (s *Seller) askOthers(ctx context.Context, claims []claim) (responses []testimony, err error) {
+func (s *Seller) askOthers(ctx context.Context, claims []claim) (responses []witnessResponse, err error) {
 	for _, carrier := range s.others() {
 		w, err := s.witness(ctx, carrier, claims)
 		if err != nil {
@@ -151,7 +151,7 @@ func (s *Seller) confirm(ctx context.Context, life uint64, claims []claim) (conf
 	}
 	var commands [][]byte
 	for i, c := range claims {
-		if !slices.ContainsFunc(witnesses, func(w testimony) bool { return !w.Alone[i] }) {
+		if !slices.ContainsFunc(witnesses, func(w witnessResponse) bool { return !w.Alone[i] }) {
 			commands = append(commands, booking.Wrap(&pb.Confirmed{Person: c.Person, ID: c.ID, Seat: c.Seat, Life: life}))
 		}
 	}
