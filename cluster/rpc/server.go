@@ -78,6 +78,7 @@ func NewServer(cfg ServerConfig) *Server {
 		grpc.MaxConcurrentStreams(maxHandling),
 		grpc.MaxHeaderListSize(16<<10),
 		grpc.StaticStreamWindowSize(streamWindow), grpc.StaticConnWindowSize(connWindow),
+		grpc.ReadBufferSize(readBufferBytes),
 		grpc.ConnectionTimeout(mux.HelloTimeout),
 		grpc.WaitForHandlers(true),
 		// The watch for dead peers is the caller's (see Pool): these only
@@ -96,6 +97,10 @@ const (
 	streamWindow = 2 << 20
 	connWindow   = 8 << 20
 )
+
+// readBufferBytes is small because TLS already buffers each record, so a larger buffer saves no
+// system call. Every connection keeps its buffer while idle, and a process has dozens of connections.
+const readBufferBytes = 2 << 10
 
 // Handle makes h answer the method. It may be called while serving; a method
 // has one handler, and a second one is a fault of the program.
