@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/synthetic"
 	pb "qianma/nucleic/nucleicpb"
 )
 
@@ -55,6 +56,9 @@ func foldCount(tx machine.Tx, m *pb.Counted) {
 }
 
 func (x *Rules) countReport(r machine.Reader, found *pb.Found) machine.Decision {
+	if res := &found.Result; synthetic.IsLabel(string(res.Tube)) {
+		return x.countSynthetic(r, res.Tube, res.Lab, res.TestedAt)
+	}
 	m := found.Counted()
 	if isCounted(r, m) {
 		return duplicate
@@ -159,6 +163,9 @@ func (x *Rules) CountSwab(r machine.Reader, now int64, s *pb.Registered) (_ mach
 
 // countSwab counts a swab. The digest omits the tube's mark if the swab is too old to get a finding in a later outbreak.
 func (x *Rules) countSwab(r machine.Reader, now int64, disease []byte, s *pb.Registered) machine.Decision {
+	if synthetic.IsLabel(string(s.Tube)) {
+		return x.countSynthetic(r, s.Tube, s.Person, s.SampledAt)
+	}
 	unmarked := pb.Counted{Disease: bytes.Clone(disease), Day: pb.DayOf(s.SampledAt), Digest: x.digest(s.Tube, s.Person, disease, nil, s.SampledAt)}
 	marked := unmarked
 	marked.Digest = x.swabDigest(s.Tube, s.Person, disease, s.SampledAt)
@@ -169,6 +176,16 @@ func (x *Rules) countSwab(r machine.Reader, now int64, disease []byte, s *pb.Reg
 		return accepted(Counted, unmarked.AppendFact(nil))
 	}
 	return accepted(Counted, marked.AppendFact(nil))
+}
+
+// countSynthetic accepts a swab or report of a drill or load test. It stores a withdrawn count, which costs
+// as much as a real count and adds to no sum. who is the person or the lab.
+func (x *Rules) countSynthetic(r machine.Reader, tube, who []byte, at int64) machine.Decision {
+	m := &pb.Counted{Day: pb.DayOf(at), Status: pb.StatusWithdrawn, Digest: x.digest(tube, who, nil, []byte("synthetic"), at)}
+	if isCounted(r, m) {
+		return duplicate
+	}
+	return accepted(Counted, m.AppendFact(nil))
 }
 
 // tubeMark returns the prefix that the digests of a tube's swabs share on one day.
