@@ -37,7 +37,8 @@ export RAPID_SEED ?= 1
 
 # What is shipped or measured is optimised by a profile of a province at work
 # (services/profile). That compiles every dependency once more.
-OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -gcflags=all=-dwarf=true
+# Without the trace page of gRPC, which nothing serves, the linker can drop unused methods: 5 MiB a process.
+OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -gcflags=all=-dwarf=true -tags=grpcnotrace
 
 # Where goroutines share state. Of these packages, .ci/race selects what runs under the
 # race detector; `make race RACE=./...` selects from all.
