@@ -283,3 +283,17 @@ func TestAnApprovedListReachesGatesWithoutASurvey(t *testing.T) {
 		t.Errorf("another county: %+v", other)
 	}
 }
+
+func TestAGateListHasNewRestrictionsWhileTheIndexIsBuilt(t *testing.T) {
+	h := NewDisplay(t, 4)
+	h.Surveyed(time.Minute)
+	list := h.OpenedList("G1")
+	h.Post("/v1/lists/rows/batch", "", fmt.Sprintf(`{"rows":[{"list":%q,"document":{"kind":"resident","number":%q},"division":"520103"}]}`, list, NumberHere))
+	h.Accept("/v1/lists/"+list+"/approval", `{"approver":"n18","rows":1}`)
+	if l := h.GateList("520103"); l.People != 1 || !l.Has("resident:"+NumberHere) {
+		t.Errorf("the county's list: %+v", l)
+	}
+	if other := h.GateList("520102"); other.People != 0 {
+		t.Errorf("another county's list: %+v", other)
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -124,9 +125,11 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 // countsFrom returns the earliest time from which tests count towards ending a restriction in force, or oldest if that is earlier.
 func countsFrom(s *rules.State, oldest, now int64) int64 {
 	for i := range s.Held {
-		if h := &s.Held[i]; h.Fact.Negatives > 0 && core.InForce(h, now) {
+		if h := &s.Held[i]; stored.EndsByTests(&h.Fact) && core.InForce(h, now) {
 			for e := new(core.EndingOf(&h.Fact)); e != nil; e = e.Or {
-				oldest = min(oldest, e.After)
+				if e.Negatives > 0 {
+					oldest = min(oldest, e.After)
+				}
 			}
 		}
 	}

@@ -5,10 +5,12 @@ import (
 	"context"
 	"iter"
 	"slices"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
@@ -213,17 +215,27 @@ func StandsOn(s *rules.State, h *rules.Held, list displaypb.ID) bool {
 	})
 }
 
-// Candidates yields the people whom a division may restrict or follow up, as of the newest facts. It
-// reads no records, and yields nobody while the index is being built.
-func (r *Roster) Candidates(division string) iter.Seq[identity.Person] {
+var errIndexing = problem.New(problem.Unavailable, "this display is still indexing who is restricted", "ask again in a minute, or ask another display").After(10 * time.Second)
+
+// Candidates yields the people whom a division may restrict or follow up, as of the newest facts. While the
+// index is being built, it yields everybody who has a record, and fails if there are more than Page records.
+func (r *Roster) Candidates(ctx context.Context, division string) (iter.Seq[identity.Person], error) {
 	concerns := func(t traits) bool {
 		imposedThere := core.NamesCounty(t.source) && colour.Meet(t.source, division)
 		return imposedThere || t.home == anywhere || colour.Meet(t.home, division)
 	}
 	if indexed := r.indexedInForce(identity.Person{}, concerns); indexed != nil {
-		return indexed
+		return indexed, nil
 	}
-	return func(func(identity.Person) bool) {}
+	var people []identity.Person
+	err := r.core.EachPerson(ctx, identity.Person{}, func(_ machine.View, p displaypb.Person, _ func(*rules.State)) bool {
+		people = append(people, identity.Person(p))
+		return len(people) <= Page
+	})
+	if len(people) > Page {
+		return nil, errIndexing
+	}
+	return slices.Values(people), err
 }
 
 // indexedInForce is indexed without the rows of lists that are pending or withdrawn.

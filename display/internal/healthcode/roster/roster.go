@@ -106,7 +106,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 // document, because that document may have such a restriction.
 func (r *Roster) readTests(ctx context.Context, records []Record) {
 	now := r.core.Now()
-	byTests := func(h rules.Held) bool { return h.Fact.Negatives > 0 && h.Fact.Until > now }
+	byTests := func(h rules.Held) bool { return stored.EndsByTests(&h.Fact) && h.Fact.Until > now }
 	var people []identity.Person
 	var indexes []int
 	for i := range records {

@@ -57,17 +57,17 @@ type findings struct {
 	listed  map[string][]displaypb.Person // the people on each division's offline restriction list
 	offices map[officeCause]int           // people whom an office restricts for a cause
 	unequal []Unequal
-	skipped int // people whose records panicked: any of them may be restricted, anywhere
+	skipped []identity.Person // people whose records panicked: any of them may be restricted, anywhere
 
 	groups map[uint64]*[displaypb.Purple + 1]uint32 // for unequal: restrictions by group and level, only during the pass
 	seed   maphash.Seed
 }
 
-// attempt calls take, which processes one person. If take panics, the person stays counted in s.skipped.
-func (s *findings) attempt(take func()) {
-	s.skipped++
+// attempt calls take, which processes one person. If take panics, the person stays in s.skipped.
+func (s *findings) attempt(p identity.Person, take func()) {
+	s.skipped = append(s.skipped, p)
 	take()
-	s.skipped--
+	s.skipped = s.skipped[:len(s.skipped)-1]
 }
 
 // addPerson adds a person's restrictions to the gates' lists, the tasks and the counts. It skips

@@ -2,6 +2,7 @@ package figures
 
 import (
 	"bytes"
+	"context"
 	"slices"
 	"time"
 
@@ -20,13 +21,17 @@ import (
 func comparePeople(a, b displaypb.Person) int { return bytes.Compare(a[:], b[:]) }
 
 // unlisted returns the people who may be restricted in a division and are not in listed, which is sorted.
-func (h *Handler) unlisted(division string, listed []displaypb.Person) (people []identity.Person) {
-	for p := range h.Roster.Candidates(division) {
+func (h *Handler) unlisted(ctx context.Context, division string, listed []displaypb.Person) (people []identity.Person, err error) {
+	candidates, err := h.Roster.Candidates(ctx, division)
+	if err != nil {
+		return nil, err
+	}
+	for p := range candidates {
 		if _, found := slices.BinarySearchFunc(listed, displaypb.Person(p), comparePeople); !found {
 			people = append(people, p)
 		}
 	}
-	return people
+	return people, nil
 }
 
 // checkCandidates adds to a draft those of its next candidates who belong on the list.

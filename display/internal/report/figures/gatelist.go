@@ -73,7 +73,7 @@ func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, erro
 	if final {
 		return previous, nil
 	}
-	draft, err := h.beginGateList(division)
+	draft, err := h.beginGateList(ctx, division)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func (h *Handler) gateListJob() jobs.Job {
 				return true, nil
 			}
 			if draft == nil {
-				if draft, err = h.beginGateList(division); err != nil { // the next request is told why
+				if draft, err = h.beginGateList(ctx, division); err != nil { // the next request is told why
 					h.gateLists.dequeue()
 				}
 				return false, err
@@ -138,7 +138,7 @@ type gateListDraft struct {
 
 // beginGateList gathers the people whom the survey has found restricted, those who are positive,
 // and those who may have been restricted since.
-func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
+func (h *Handler) beginGateList(ctx context.Context, division string) (*gateListDraft, error) {
 	whole := h.Tasks.KnowsPositives()
 	found := h.survey.result.Load()
 	if found == nil {
@@ -158,9 +158,14 @@ func (h *Handler) beginGateList(division string) (*gateListDraft, error) {
 	if len(people) > gateListMost {
 		return nil, problem.New(problem.TooLarge, "more than "+rest.People(gateListMost)+" are restricted there", "ask for the list of a smaller division")
 	}
-	candidates := h.unlisted(division, people)
+	candidates, err := h.unlisted(ctx, division, people)
+	if err != nil {
+		return nil, err
+	}
+	// A record that has failed the survey would fail the list too, so it counts as missing.
+	candidates = slices.DeleteFunc(candidates, func(p identity.Person) bool { return slices.Contains(found.skipped, p) })
 	checked := min(len(candidates), gateListMost-len(people))
-	missing := found.skipped + unread + len(candidates) - checked
+	missing := len(found.skipped) + unread + len(candidates) - checked
 	return &gateListDraft{
 		division: division, asOf: time.UnixMilli(found.asOf), whole: whole, people: people, missing: missing, builder: token.NewGateListBuilder(),
 		begunAt: h.Now(), candidates: candidates[:checked],

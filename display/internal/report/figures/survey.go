@@ -21,6 +21,7 @@ import (
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
 )
@@ -144,7 +145,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 	err := s.EachPerson(ctx, s.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 		mishap.InScan()
 		s.after, seen = identity.Person(p), seen+1
-		s.found.attempt(func() {
+		s.found.attempt(s.after, func() {
 			lists.Reset(s.Lists, true)
 			fill(&state)
 			for i := range state.Held {
@@ -167,7 +168,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			}
 			held := slices.DeleteFunc(state.Held, idle)
 			switch {
-			case travel.MayColour(state.Extra), paperreport.HasPositive(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
+			case travel.MayColour(state.Extra), paperreport.HasPositive(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return stored.EndsByTests(&h.Fact) || testDays(snap, &h) != nil }):
 				s.pending = append(s.pending, pendingPerson{s.after, slices.Clone(held), homes})
 			case len(held) > 0:
 				s.found.addPerson(snap, p, held, homes, nil)
@@ -213,7 +214,7 @@ func (s *surveyPass) readTests(ctx context.Context, snap *office.Snapshot) error
 	return s.Codes.EvaluateMany(ctx, people, now, func(_ int, c *code.Evaluation) {
 		one := s.pending[0]
 		s.pending = s.pending[1:]
-		s.found.attempt(func() {
+		s.found.attempt(one.person, func() {
 			c.Judge(now, s.Division, "")
 			s.found.addPerson(snap, displaypb.Person(one.person), one.held, one.homes, c.Input.Tests)
 			if !c.Input.Outbreaks.NoCovid && travel.Colours(c, s.midnight) { // a traveller may be anywhere

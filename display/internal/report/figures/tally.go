@@ -13,6 +13,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 )
 
@@ -124,7 +125,7 @@ func (m *measured) detach() {
 
 // needsTests reports whether tests may have ended something.
 func (m *measured) needsTests() bool {
-	byTests := func(h rules.Held) bool { return h.Fact.Negatives > 0 }
+	byTests := func(h rules.Held) bool { return stored.EndsByTests(&h.Fact) }
 	return slices.ContainsFunc(m.before, byTests) || slices.ContainsFunc(m.after, byTests)
 }
 
@@ -187,7 +188,7 @@ func (t *tally) gravest(held []rules.Held, tests []colour.Test, at int64) (worst
 
 // endedByTests reports whether the results that were reported by the given time had ended a restriction.
 func (t *tally) endedByTests(h *rules.Held, tests []colour.Test, at int64) bool {
-	if h.Fact.Negatives == 0 {
+	if !stored.EndsByTests(&h.Fact) {
 		return false
 	}
 	t.tests = t.tests[:0]
