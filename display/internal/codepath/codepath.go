@@ -110,6 +110,9 @@ func New(cfg Config) *Path {
 		p.Suppliers.Contributor(),
 		p.Measures.Contributor(),
 	)
+	if cfg.Keys != nil {
+		cfg.Keys.SetLogger(cfg.Core.Logger)
+	}
 	if s := p.Core.Source; s != nil {
 		s.Hide(func(person pb.PersonID) int64 { return p.Replica.Erased(displaypb.Person(person)) })
 		s.WantAssays(

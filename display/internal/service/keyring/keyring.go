@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"sync"
@@ -16,14 +17,16 @@ import (
 
 // Keyring has this carrier's private token key and every carrier's public keys, from a secrets directory.
 // While in use it checks the files every Pace seconds, so a rotation needs no restart. If the files cannot
-// be read, it keeps the previous keys.
+// be read, it keeps the previous keys and logs a warning.
 type Keyring struct {
 	dir, carrier string
 	current      atomic.Pointer[Keys]
 
-	mu    sync.Mutex
-	check atomic.Int64 // when the files were looked at last, Unix seconds
-	stamp [2]time.Time // modification times of the loaded files
+	mu      sync.Mutex
+	check   atomic.Int64 // when the files were looked at last, Unix seconds
+	stamp   [2]time.Time // modification times of the loaded files
+	log     *slog.Logger
+	failure string // of the last reload; empty if it succeeded
 }
 
 // Keys is one reading of the files.
@@ -40,7 +43,7 @@ const Pace = 5
 
 // Open reads the files of a secrets directory.
 func Open(dir, carrier string) (*Keyring, error) {
-	k := &Keyring{dir: dir, carrier: carrier}
+	k := &Keyring{dir: dir, carrier: carrier, log: slog.Default()}
 	return k, k.read()
 }
 
@@ -85,13 +88,31 @@ func (k *Keyring) read() error {
 	return nil
 }
 
+// SetLogger sets where failed reloads are logged.
+func (k *Keyring) SetLogger(log *slog.Logger) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.log = log
+}
+
+// reload reads the files, and logs each new failure once. The caller holds mu.
+func (k *Keyring) reload() {
+	switch err := k.read(); {
+	case err == nil:
+		k.failure = ""
+	case err.Error() != k.failure:
+		k.failure = err.Error()
+		k.log.Warn("the token keys cannot be reloaded, so the previous keys stay in use; fix the files before those keys expire", "error", err)
+	}
+}
+
 // At returns the current keys, after reloading the files if a check is due. unix is the current time in seconds.
 func (k *Keyring) At(unix int64) *Keys {
 	// If the clock was set back, check at once, rather than when it reaches the last check's time again.
 	if at := k.check.Load(); (unix >= at+Pace || unix < at) && k.mu.TryLock() {
 		defer k.mu.Unlock()
 		k.check.Store(unix)
-		_ = k.read() // on failure the old keys stay, and Check reports when they expire
+		k.reload()
 	}
 	return k.current.Load()
 }
