@@ -3,6 +3,7 @@ package serve
 import (
 	"context"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"time"
 
@@ -75,7 +76,7 @@ func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, 
 		var swabs []nucleicpb.Swab
 		answer, err := replicas[int(at)%len(replicas)].call(ctx, swabsTimeout, method, question)
 		if err == nil {
-			err = json.Unmarshal(answer, &swabs)
+			err = jsonv2.Unmarshal(answer, &swabs) // in one pass, where version 1 takes two
 		}
 		if err == nil {
 			return s.answerSwabs(swabs)
@@ -91,7 +92,7 @@ func (s *Server) swabs(ctx context.Context, raw []byte, method string) ([]byte, 
 
 // answerSwabs passes on what nucleic said. A void swab becomes a stray if it was scanned again, and is left out if not.
 func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
-	var out middlestorepb.SwabsResponse
+	out := middlestorepb.SwabsResponse{Swabs: make([]middlestorepb.Swab, 0, len(swabs))}
 	for _, m := range swabs {
 		if len(m.Person) != nucleicpb.PersonSize {
 			continue

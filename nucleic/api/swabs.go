@@ -12,17 +12,24 @@ import (
 
 var errSwabsUnknown = problem.New(problem.Unavailable, "this carrier may not have the swabs of these tubes yet", "ask the other carrier")
 
+// usualPool is about how many swabs a tube has.
+const usualPool = 10
+
 // Swabs answers nucleicpb.MethodSwabs. A tube without people ends their tasks, so a stale view does not say that.
 func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	var tubes []string
 	if json.Unmarshal(request, &tubes) != nil || len(tubes) > nucleicpb.MaxSwabTubes {
 		return nil, problem.New(problem.Malformed, "not a request of "+nucleicpb.MethodSwabs, "check that both processes run versions that belong together")
 	}
-	q, swabs := &query{api: a, ctx: ctx, views: map[int]machine.View{}}, []nucleicpb.Swab{}
+	q, swabs := &query{api: a, ctx: ctx, views: map[int]machine.View{}}, make([]nucleicpb.Swab, 0, usualPool*len(tubes))
 	q.prefetch(each(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
-	lacking := false
+	lacking, readers := false, map[int]machine.Reader{}
 	for _, code := range tubes {
-		t, ok := q.tube([]byte(code))
+		shard := a.shardOf([]byte(code))
+		if readers[shard] == nil {
+			readers[shard] = newSparseReader(q.view(shard))
+		}
+		t, ok := rules.ReadTube(readers[shard], []byte(code))
 		if lacking = lacking || !ok || len(t.Members) == 0; !ok {
 			continue
 		}

@@ -67,6 +67,7 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 			return (&life{exact: l.exact}).read(r, t, 0)
 		}
 	}
+	l.swabs = slices.Grow(l.swabs, len(t.members))
 	for _, m := range t.everybody() {
 		if m.Live {
 			l.swabs = append(l.swabs, m.Registered)

@@ -183,6 +183,7 @@ func (t *Tube) add(f *nucleicpb.Fact) {
 
 // everybody is the members with their whole registrations, in the order of their persons.
 func (t *tube) everybody() (out []Member) {
+	out = slices.Grow(out, len(t.members))
 	for _, place := range t.roster.appendOrder(nil) {
 		var m Member
 		person, stored, _ := t.roster[uint32(place):].first()
