@@ -154,3 +154,30 @@ func TestFollowUpsOutlastARestart(t *testing.T) {
 	g.Surveyed(30 * 24 * time.Hour)
 	want("after the restriction's end", 0, false)
 }
+
+// No job runs between the polls, so the cache of answers has to notice each change itself.
+func TestAPolledWorklistShowsChangesAtOnce(t *testing.T) {
+	g, _, task := WithTask(t, "pool")
+	poll := func(query string) tasks.Answer {
+		t.Helper()
+		var page struct{ Tasks []tasks.Answer }
+		if g.GetAs(Maker, "/v1/tasks"+query, &page); len(page.Tasks) != 1 {
+			t.Fatalf("%+v", page)
+		}
+		return page.Tasks[0]
+	}
+	if got := poll("?names=true"); got.Name == "" {
+		t.Errorf("with names: %+v", got)
+	}
+	if got := poll(""); got.Name != "" || got.Overdue || got.State != "open" {
+		t.Errorf("without names: %+v", got)
+	}
+	g.Later(3 * time.Hour)
+	if got := poll(""); !got.Overdue {
+		t.Errorf("after the deadline: %+v", got)
+	}
+	does(g, Maker, task, "claimed", Taken)
+	if got := poll(""); got.State != "claimed" {
+		t.Errorf("after a claim: %+v", got)
+	}
+}

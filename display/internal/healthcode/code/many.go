@@ -9,6 +9,8 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -64,16 +66,37 @@ func evaluateMany(ctx context.Context, h *Handler, tests lookup, people []identi
 		if err != nil {
 			return cmp.Or(ctx.Err(), errNoStore)
 		}
+		bases := h.shardBases()
 		for i := range part {
-			q := query{person: part[i]}
 			c.Rules, c.basis = rs, on
 			c.source = tests.accept(ctx, ids[i], source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
-			h.findState(ctx, c, &q, now)
+			h.findLocalState(c, part[i], bases)
+			h.findRest(ctx, c, part[i], nil, now)
 			fn(at+i, c)
 		}
 		at += len(part)
 	}
 	return nil
+}
+
+// shardBases returns the Basis of each shard, for a batch of reads.
+func (h *Handler) shardBases() []core.Basis {
+	bases := make([]core.Basis, h.Proposer.Shards())
+	for shard := range bases {
+		bases[shard] = h.BasisOf(shard)
+	}
+	return bases
+}
+
+// findLocalState loads a person's state from the local replica into c.
+func (h *Handler) findLocalState(c *Evaluation, p identity.Person, bases []core.Basis) {
+	shard := h.ShardOf(p)
+	c.lists.Reset(h.Lists, false)
+	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
+	c.basis, c.behind = c.basis.And(bases[shard]), false
+	if c.Unread = c.state.Peek(h.Proposer, shard, displaypb.Person(p)); c.Unread != nil {
+		c.basis = core.Basis{}
+	}
 }
 
 // EvaluateAll is like EvaluateMany for the next limit people of the province whose ids follow after. It

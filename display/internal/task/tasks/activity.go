@@ -26,6 +26,8 @@ type Activity struct {
 	// missedActs means that recent is incomplete, so any task may have had an act. missedInSurvey means
 	// that this happened after the latest survey began.
 	missedActs, missedInSurvey bool
+	// surveys counts the calls of end. While it stays the same, recent loses no act.
+	surveys int
 
 	unread core.Backlog[taskKey] // tasks that the board has yet to read
 
@@ -90,6 +92,16 @@ func (a *Activity) has(k taskKey) bool {
 	return ok || a.missedActs
 }
 
+// mark returns the present moment, for isQuietSince.
+func (a *Activity) mark() int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.surveys
+}
+
+// isQuietSince reports whether a task has certainly had no act since a call of mark.
+func (a *Activity) isQuietSince(k taskKey, mark int) bool { return !a.has(k) && a.mark() == mark }
+
 // begin must be called before a survey reads anything. The survey will see all acts so far, so begin marks
 // them for removal by end.
 func (a *Activity) begin() {
@@ -106,6 +118,7 @@ func (a *Activity) end() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.missedActs = a.missedInSurvey
+	a.surveys++
 	for k, since := range a.recent {
 		if !since {
 			delete(a.recent, k)

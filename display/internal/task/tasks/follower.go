@@ -33,6 +33,7 @@ type follower struct {
 	listing *listingOfAll
 	requeue *requeueOfAll
 	walker  walker
+	ruleSet string // name and version, as of the last step
 }
 
 // listingOfAll is the position in a paged listing of all positive reports. The follower needs such a
@@ -123,6 +124,7 @@ func (f *follower) step(ctx context.Context) (done bool, err error) {
 	if err := f.followRecords(); err != nil {
 		return false, err
 	}
+	f.followRuleSet()
 	if done, err = f.readNext(ctx); err != nil {
 		return false, err
 	}
@@ -256,6 +258,15 @@ func (f *follower) followRecords() error {
 	return f.markChanged(subjects)
 }
 
+// followRuleSet speeds up the walk under a new rule set, which may change how long any tube colours.
+func (f *follower) followRuleSet() {
+	active := f.reader.RuleSets.Active(f.reader.Now())
+	if ruleSet := fmt.Sprint(active.Name, " ", active.Version); ruleSet != f.ruleSet {
+		f.ruleSet = ruleSet
+		f.noteMissedChanges()
+	}
+}
+
 // markChanged schedules an immediate read of the tubes that depend on any of the subjects.
 func (f *follower) markChanged(subjects []uint32) error {
 	if tubes, _ := f.store.Size(); tubes == 0 {
@@ -296,12 +307,13 @@ func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 }
 
 // read brings the stored tasks of some tubes up to date.
-func (f *follower) read(ctx context.Context, names []string, wave bool) (err error) {
-	tubes := map[string]*taskstore.Tube{}
-	for _, name := range names {
-		if tubes[name], err = f.store.Tube(name); err != nil {
-			return err
-		}
+func (f *follower) read(ctx context.Context, names []string, wave bool) error {
+	if len(names) == 0 {
+		return nil
+	}
+	tubes, err := f.store.Tubes(names)
+	if err != nil {
+		return err
 	}
 	if err := f.reader.read(ctx, tubes, wave); err != nil {
 		return err

@@ -30,6 +30,7 @@ import (
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/restriction/lists"
 	"qianma/display/internal/task/taskstore"
+	"qianma/display/lru"
 	"qianma/display/rules"
 )
 
@@ -61,6 +62,7 @@ type Handler struct {
 	calls     calls
 	positives *follower
 	store     *taskstore.Store
+	answers   *lru.Map[displaypb.Person, *cachedAnswer]
 	surveyed  atomic.Int64 // Store.Opening at the start of the last complete survey
 	sources   []Source
 	listers   []Lister
@@ -69,6 +71,7 @@ type Handler struct {
 // New returns the handler. The caller must notify activity of acts and changed records.
 func New(l *lists.Handler, r *roster.Roster, codes *code.Handler, declared *outbreaks.Board, activity *Activity, store *taskstore.Store) *Handler {
 	h := &Handler{Office: l.Office, lists: l, roster: r, activity: activity, store: store, calls: calls{l.Office, store}}
+	h.answers = lru.New[displaypb.Person, *cachedAnswer](answerCacheBytes)
 	h.board = &board{office: l.Office, unread: &activity.unread, calls: h.calls}
 	h.positives = &follower{reader: &tubeReader{l.Office, codes}, store: store, declared: declared, activity: activity}
 	h.sources = []Source{conflicts{}, h.board, followUps{}}

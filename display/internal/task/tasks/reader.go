@@ -49,7 +49,8 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 	}
 	var asked []pb.Positive
 	readings := map[string]*reading{}
-	for name, tube := range tubes {
+	for _, name := range slices.Sorted(maps.Keys(tubes)) { // nucleic reads sorted tubes faster
+		tube := tubes[name]
 		asked = append(asked, pb.Positive{ReportedAt: tube.ReportedAt, Tube: name})
 		readings[name] = beginReading(tube, snap.At, tube.ReportedAt+reach+1)
 	}

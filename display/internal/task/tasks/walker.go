@@ -23,7 +23,7 @@ const (
 	watchedFor              = 5 * time.Minute
 	debtFactor              = 4
 
-	// idlePause separates batches while nobody asks for tasks and no change was missed.
+	// idlePause separates batches while no change was missed, if there is a wave or nobody asks for tasks.
 	idlePause = 10 * time.Second
 	// waveRest times the duration of a batch separates batches in a wave, so the walk takes 2% of a processor.
 	waveRest = 50
@@ -33,7 +33,10 @@ const (
 func (w *walker) due(now int64, wave bool) int {
 	batch, pause := idleBatch, idlePause
 	if now-w.askedAt.Load() < watchedFor.Milliseconds() {
-		batch, pause = watchedBatch, 0
+		batch = watchedBatch
+		if !wave {
+			pause = 0
+		}
 	}
 	if w.debt > 0 {
 		batch, pause = batch*debtFactor, 0

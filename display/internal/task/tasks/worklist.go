@@ -39,9 +39,10 @@ type Answer struct {
 	Name  string `json:"name,omitempty"`
 	Phone string `json:"phone,omitempty"`
 
-	task *Task
-	acts *rules.Task
-	due  int64
+	task    *Task
+	acts    *rules.Task
+	due     int64
+	encoded []byte // the exported fields as JSON, or nil
 }
 
 var taskStates = []string{"open", "claimed", "returned", "matched"}
@@ -65,6 +66,7 @@ type query struct {
 	after                       *Task // nil: from the first
 	limit                       int
 	names                       bool
+	mark                        int // Activity.mark before anything was read
 }
 
 func (q *query) selectsKind(kind string) bool { return q.kind == "" || q.kind == kind }
@@ -106,7 +108,11 @@ func (h *Handler) showTasks(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return web.WriteJSON(w, http.StatusOK, out)
+	raw, err := out.encode()
+	if err == nil {
+		web.WriteRaw(w, http.StatusOK, raw)
+	}
+	return err
 }
 
 // Today is the response of GET /v1/today: an office's open tasks and pending lists.
@@ -175,6 +181,7 @@ const (
 
 // worklist counts the tasks of a division, and reads those that are due first.
 func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
+	q.mark = h.activity.mark()
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	out, err := h.readPage(snap, q, q.limit+spareCandidates)
@@ -295,23 +302,40 @@ func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) ([]An
 	out := make([]Answer, 0, len(tasks))
 	for i := range tasks {
 		listed := &tasks[i]
-		task, acts, err := h.current(snap, taskKey{listed.About, listed.Person})
+		a, err := h.currentAnswer(snap, listed, q.mark)
 		if err != nil {
 			return nil, err
 		}
-		if task == nil {
+		if a == nil {
 			continue
 		}
-		if !rules.IsDivision(task.Division) {
-			task.Division = listed.Division
-		}
-		closed := acts.State == rules.TaskMatched || acts.DoneAt >= listed.Since
-		inState := q.state == "" || taskStates[acts.State] == q.state
-		if !closed && inState && colour.Within(task.Division, q.division) {
-			out = append(out, answerOf(listed, task, acts, snap.At))
+		closed := a.acts.State == rules.TaskMatched || a.acts.DoneAt >= listed.Since
+		inState := q.state == "" || a.State == q.state
+		if !closed && inState && colour.Within(a.Division, q.division) {
+			out = append(out, *a)
 		}
 	}
 	return h.withoutFreed(snap, out)
+}
+
+// currentAnswer returns a candidate's answer, or nil if the task no longer exists. The answer may be shared.
+func (h *Handler) currentAnswer(snap *office.Snapshot, listed *Task, mark int) (*Answer, error) {
+	if cached := h.cachedAnswerOf(snap, listed); cached != nil {
+		return cached, nil
+	}
+	located := h.locateCall(listed)
+	task, acts, err := h.current(snap, taskKey{listed.About, listed.Person})
+	if task == nil {
+		return nil, err
+	}
+	if err := snap.Err(); err != nil { // a failed read would be cached as a task without acts
+		return nil, err
+	}
+	if !rules.IsDivision(task.Division) {
+		task.Division = listed.Division
+	}
+	a := answerOf(listed, task, acts, snap.At)
+	return &a, h.cacheAnswer(&a, located, mark)
 }
 
 // withoutFreed removes the follow-ups of restrictions that tests have ended since the survey.
@@ -370,6 +394,7 @@ func (h *Handler) addNames(snap *office.Snapshot, v *access.Visit, tasks []Answe
 		if v.Caller == nil || !v.Covers(a.Division) {
 			continue
 		}
+		a.encoded = nil
 		details, _ := h.contactOf(snap, a.task, a.acts) // a task is listed even if its details cannot be decrypted
 		if a.Name = details.Masked(); a.acts.State == rules.TaskClaimed && a.acts.Operator == me {
 			a.Name, a.Phone = details.Name, details.Phone

@@ -2,14 +2,11 @@ package taskstore
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
-	"errors"
 	"maps"
 	"math"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/fxamacker/cbor/v2"
 
 	"qianma/display/displaypb"
@@ -105,22 +102,16 @@ func (s *Store) updateOwners(owners []Owner, change changeKeys) error {
 	return nil
 }
 
-func (s *Store) commitOwners(owners []Owner, change changeKeys) (err error) {
-	batch := s.db.NewBatch()
-	defer func() { err = errors.Join(err, batch.Close()) }()
+func (s *Store) commitOwners(owners []Owner, change changeKeys) error {
 	for _, owner := range owners {
-		if err := s.rewriteOwner(batch, owner, change); err != nil {
+		if err := s.rewriteOwner(owner, change); err != nil {
 			return err
 		}
 	}
-	if batch.Empty() {
-		return nil
-	}
-	s.unflushed += batch.Len()
-	return batch.Commit(pebble.NoSync)
+	return s.commitPending()
 }
 
-func (s *Store) rewriteOwner(batch *pebble.Batch, owner Owner, change changeKeys) error {
+func (s *Store) rewriteOwner(owner Owner, change changeKeys) error {
 	var before [][]byte
 	if _, err := get(s.db, owner.key(), &before); err != nil {
 		return err
@@ -129,11 +120,14 @@ func (s *Store) rewriteOwner(batch *pebble.Batch, owner Owner, change changeKeys
 	if slices.EqualFunc(before, after, bytes.Equal) {
 		return nil
 	}
+	s.reindex(before, after)
 	if len(after) == 0 {
-		return cmp.Or(batch.Delete(owner.key(), nil), s.reindex(batch, before, nil))
+		s.pending.delete(owner.key())
+		return nil
 	}
 	value, err := cbor.Marshal(after)
-	return cmp.Or(err, batch.Set(owner.key(), value, nil), s.reindex(batch, before, after))
+	s.pending.set(owner.key(), value)
+	return err
 }
 
 // FollowUpsOf returns the follow-ups of one owner.

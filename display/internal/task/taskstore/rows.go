@@ -134,7 +134,8 @@ func (t *Tube) indexKeys() [][]byte {
 	if t.Unread {
 		readAt = -max(t.ReportedAt, 1) // before all other tubes, and the newest report first
 	}
-	keys := [][]byte{append(appendTime([]byte{tagRead}, readAt), t.Name...)}
+	keys := make([][]byte, 0, 1+len(t.Subjects)+len(t.Tasks))
+	keys = append(keys, append(appendTime([]byte{tagRead}, readAt), t.Name...))
 	for _, subject := range t.Subjects {
 		keys = append(keys, append(subjectPrefix(subject), t.Name...))
 	}

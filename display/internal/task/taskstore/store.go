@@ -70,7 +70,8 @@ type Store struct {
 	opening   int64
 	header    header
 	queues    map[Queue]*counters
-	unflushed int // bytes
+	pending   writes // of the commit under way
+	unflushed int    // bytes
 	flushedAt time.Duration
 
 	subjects subjectFilter
@@ -163,6 +164,7 @@ func (s *Store) open() (err error) {
 		return err
 	}
 	s.opening++
+	s.pending = nil
 	s.header, s.unflushed, s.flushedAt = header{}, 0, s.cfg.Clock.Elapsed()
 	if _, err := get(s.db, []byte{tagHeader}, &s.header); err != nil {
 		return err

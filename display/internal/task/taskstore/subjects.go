@@ -81,40 +81,42 @@ type taskID struct {
 const cacheBytesPerLocated = 1 << 10
 
 // Locate finds a task, or returns nil. Tasks are cached, because every open office page asks for
-// the head of its worklist again and again.
+// the head of its worklist again and again. The same pointer is returned only while the task is unchanged.
 func (s *Store) Locate(about displaypb.ID, person displaypb.Person) (found *Located, err error) {
 	id := taskID{about, person}
 	err = s.use(func() (err error) {
-		if found = s.located[id]; found != nil {
-			return nil
+		if s.located[id] == nil {
+			err = s.cacheTubeOf(id)
 		}
-		if found, err = s.readTask(id); found == nil {
-			return err
-		}
-		if int64(len(s.located)) >= s.cfg.CacheBytes/cacheBytesPerLocated {
-			clear(s.located)
-		}
-		s.located[id] = found
-		return nil
+		found = s.located[id]
+		return err
 	})
 	return found, err
 }
 
-func (s *Store) readTask(id taskID) (*Located, error) {
+// cacheTubeOf caches all tasks of the tube that has a task, because a pool's people share a page.
+func (s *Store) cacheTubeOf(id taskID) error {
 	names, err := s.concerned(pb.PersonSubject(pb.PersonID(id.person)))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, name := range names {
 		var tube Tube
 		if _, err := get(s.db, tubeKey(name), &tube); err != nil {
-			return nil, err
+			return err
 		}
-		if task := tube.Find(id.about, id.person); task != nil {
-			return &Located{name, *task}, nil
+		if tube.Find(id.about, id.person) == nil {
+			continue
 		}
+		if int64(len(s.located)) >= s.cfg.CacheBytes/cacheBytesPerLocated {
+			clear(s.located)
+		}
+		for _, task := range tube.Tasks {
+			s.located[taskID{task.Position.About, task.Position.Person}] = &Located{name, task}
+		}
+		break
 	}
-	return nil, nil
+	return nil
 }
 
 // dropLocated takes a tube's tasks out of the cache. The tube may be nil.

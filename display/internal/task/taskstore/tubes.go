@@ -48,53 +48,66 @@ func (s *Store) Update(names []string, change func(name string, stored *Tube) *T
 	return nil
 }
 
-func (s *Store) commit(names []string, change func(string, *Tube) *Tube) (err error) {
-	batch := s.db.NewBatch()
-	defer func() { err = errors.Join(err, batch.Close()) }()
-	for _, name := range names {
-		if err := s.rewrite(batch, name, change); err != nil {
-			return err
-		}
-	}
-	if batch.Empty() {
-		return nil
-	}
-	value, err := cbor.Marshal(&s.header)
-	if err = cmp.Or(err, batch.Set([]byte{tagHeader}, value, nil)); err != nil {
+func (s *Store) commit(names []string, change func(string, *Tube) *Tube) error {
+	err := s.eachTube(names, func(name string, tube *Tube, encoded []byte) error { return s.rewrite(name, tube, encoded, change) })
+	if err != nil || len(s.pending) == 0 {
 		return err
 	}
-	s.unflushed += batch.Len()
-	return batch.Commit(pebble.NoSync)
-}
-
-// rewrite adds the change of one tube to a batch, and to the counters. After an error the store
-// has failed, so the counters need not be rolled back.
-func (s *Store) rewrite(batch *pebble.Batch, name string, change func(string, *Tube) *Tube) error {
-	var tube *Tube
-	var before cbor.RawMessage
-	found, err := get(s.db, tubeKey(name), &before)
-	if found && err == nil {
-		err = decoder.Unmarshal(before, &tube)
-	}
+	value, err := cbor.Marshal(&s.header)
 	if err != nil {
 		return err
 	}
+	s.pending.set([]byte{tagHeader}, value)
+	return s.commitPending()
+}
+
+// eachTube calls fn with each named tube and its encoding, or with nil for both. One iterator serves all
+// names, which is cheapest if they are sorted.
+func (s *Store) eachTube(names []string, fn func(name string, tube *Tube, encoded []byte) error) (err error) {
+	it, err := s.db.NewIter(nil)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, it.Close()) }()
+	for _, name := range names {
+		var tube *Tube
+		var encoded []byte
+		if it.SeekPrefixGE(tubeKey(name)) {
+			encoded = it.Value()
+			err = decoder.Unmarshal(encoded, &tube)
+		}
+		if err := cmp.Or(it.Error(), err); err != nil {
+			return err
+		}
+		if err := fn(name, tube, encoded); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rewrite adds the change of one tube to s.pending, and to the counters. After an error the store
+// has failed, so neither needs to be rolled back.
+func (s *Store) rewrite(name string, tube *Tube, before []byte, change func(string, *Tube) *Tube) error {
 	oldKeys := tube.indexKeys()
 	s.dropLocated(tube)
 	s.header.count(tube, -1)
 	tube = change(name, tube)
 	s.header.count(tube, +1)
 	if tube == nil {
-		if !found {
-			return nil
+		if before != nil {
+			s.pending.delete(tubeKey(name))
+			s.reindex(oldKeys, nil)
 		}
-		return cmp.Or(batch.Delete(tubeKey(name), nil), s.reindex(batch, oldKeys, nil))
+		return nil
 	}
 	after, err := cbor.Marshal(tube)
 	if err != nil || bytes.Equal(before, after) {
 		return err
 	}
-	return cmp.Or(batch.Set(tubeKey(name), after, nil), s.reindex(batch, oldKeys, tube.indexKeys()))
+	s.pending.set(tubeKey(name), after)
+	s.reindex(oldKeys, tube.indexKeys())
+	return nil
 }
 
 func (h *header) count(tube *Tube, delta int) {
@@ -108,20 +121,19 @@ func (h *header) count(tube *Tube, delta int) {
 }
 
 // reindex writes the difference between two sorted sets of keys.
-func (s *Store) reindex(batch *pebble.Batch, before, after [][]byte) (err error) {
+func (s *Store) reindex(before, after [][]byte) {
 	for _, key := range before {
 		if _, stays := slices.BinarySearchFunc(after, key, bytes.Compare); !stays {
-			err = cmp.Or(err, batch.Delete(key, nil))
+			s.pending.delete(key)
 			s.countKey(key, -1)
 		}
 	}
 	for _, key := range after {
 		if _, existed := slices.BinarySearchFunc(before, key, bytes.Compare); !existed {
-			err = cmp.Or(err, batch.Set(key, nil, nil))
+			s.pending.set(key, nil)
 			s.noteAdded(key)
 		}
 	}
-	return err
 }
 
 // noteAdded updates what is kept in memory about a new key's index.
@@ -143,6 +155,19 @@ func (s *Store) Tube(name string) (tube *Tube, err error) {
 		return err
 	})
 	return tube, err
+}
+
+// Tubes returns those of the named tubes that exist.
+func (s *Store) Tubes(names []string) (map[string]*Tube, error) {
+	tubes := make(map[string]*Tube, len(names))
+	return tubes, s.use(func() error {
+		return s.eachTube(slices.Sorted(slices.Values(names)), func(name string, tube *Tube, _ []byte) error {
+			if tube != nil {
+				tubes[name] = tube
+			}
+			return nil
+		})
+	})
 }
 
 // ToRead names up to limit tubes that are unread or whose NextRead has come. Unread tubes are first.
