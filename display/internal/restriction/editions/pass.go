@@ -121,7 +121,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // State.Waiting, where only their releases matter. withRemnants adds what row may still inherit from
 // withdrawn lists.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true, withdrawnUnapproved: p.office.Lists.Dropped}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.isHanded, Strict: said.Enforced, Statement: p.statement, stored: true, withdrawnUnapproved: p.office.Lists.Dropped}
 	if p.listed == nil || p.listedOn != row.List {
 		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0)), row.List
 	}
@@ -201,7 +201,7 @@ func (p *pass) firstInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 // unfollowing returns a later restriction of f's table that would have continued f, but that this
 // pass does not read again because it is another office's or not revisable. It may return nil.
 func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
-	t, row := Table{States: p.states, Handed: p.office.Lists.IsHanded}, &rules.Held{Fact: *f}
+	t, row := Table{States: p.states, Handed: p.isHanded}, &rules.Held{Fact: *f}
 	return p.firstInForce(func(h *rules.Held) bool {
 		if h.Fact.At <= f.At || !t.inSameTable(&h.Fact, f, false) {
 			return false

@@ -26,9 +26,10 @@ type Reviser struct {
 	office   *office.Office
 	tx       *core.Tx
 	now      int64
-	mistaken map[ruleSet]bool // cache: whether a rule set's defaults must be replaced
-	undone   []displaypb.ID   // the lists being withdrawn; empty for an approval
-	last     Revision         // cached result of Revise for lastOf
+	mistaken map[ruleSet]bool      // cache: whether a rule set's defaults must be replaced
+	handed   map[displaypb.ID]bool // cache of isHanded
+	undone   []displaypb.ID        // the lists being withdrawn; empty for an approval
+	last     Revision              // cached result of Revise for lastOf
 	lastOf   rowsOf
 }
 
@@ -39,7 +40,17 @@ type ruleSet struct {
 
 // NewReviser returns a Reviser that reads linked documents through tx.
 func NewReviser(o *office.Office, tx *core.Tx, now int64) *Reviser {
-	return &Reviser{office: o, tx: tx, now: now, mistaken: map[ruleSet]bool{}}
+	return &Reviser{office: o, tx: tx, now: now, mistaken: map[ruleSet]bool{}, handed: map[displaypb.ID]bool{}}
+}
+
+// isHanded is core.Lists.IsHanded, which would read a pending list again for every row.
+func (v *Reviser) isHanded(list displaypb.ID) bool {
+	handed, known := v.handed[list]
+	if !known {
+		handed = v.office.Lists.IsHanded(list)
+		v.handed[list] = handed
+	}
+	return handed
 }
 
 // Revision is the effect of a list's approval on one person's stored rows.

@@ -96,6 +96,7 @@ func (h listApprovals) Shown(ctx context.Context, v *access.Visit, id displaypb.
 func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(displaypb.Person, string) bool) error {
 	snap, seen, goOn := h.Open(ctx), map[displaypb.Person]bool{}, true
 	defer snap.Close()
+	snap.State.Lists = h.Lists.Batch()
 	l := h.Lists.Find(list, true)
 	takenOff := func(r rules.Row) bool { // for a withdrawn list, only its approval tells whether a removed row counted
 		if len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) > 0 {
