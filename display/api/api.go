@@ -63,6 +63,7 @@ import (
 	"qianma/display/internal/service/listfile"
 	"qianma/display/internal/service/pages"
 	"qianma/display/internal/service/remote"
+	"qianma/display/internal/service/scanpace"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/task/help"
 	"qianma/display/internal/task/tasks"
@@ -202,6 +203,9 @@ var degradingRoutes = []string{
 	"GET /plain", "POST /plain",
 }
 
+// scanRoutes evaluate up to everybody, page by page.
+var scanRoutes = []string{"POST /v1/rule-sets/what-if", "GET /v1/rounds/{round}/progress"}
+
 // routes are all routes. Those that this process does not serve say so with the status at which
 // every client goes on to the next.
 func (a *API) routes() []web.Route {
@@ -215,6 +219,9 @@ func (a *API) routes() []web.Route {
 		}
 		for _, r := range p.Routes {
 			r.Handler = a.path.Reads.Guard(r.Handler)
+			if a.HostIsBusy != nil && slices.Contains(scanRoutes, r.Pattern) {
+				r.Handler = scanpace.Wrap(r.Handler, a.Clock, a.HostIsBusy)
+			}
 			if strings.HasPrefix(r.Pattern, http.MethodPost) {
 				r.Handler = web.Lingering(r.Handler)
 			}

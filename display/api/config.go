@@ -92,6 +92,8 @@ type Config struct {
 	Tasks TaskStorage
 	// SweepFiles has jobs take what is erased or expired out of the looks, the tasks and the last-known copy.
 	SweepFiles bool
+	// HostIsBusy reports whether scans should slow down for the sake of codes. It may be nil.
+	HostIsBusy func() bool
 	// AskLooks calls TellLooks of every other display, and names those that did not answer.
 	// Nil: there is none.
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
