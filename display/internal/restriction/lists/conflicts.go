@@ -39,7 +39,6 @@ type conflictCensus func(context.Context, *rules.List) (milder, late int, err er
 type conflictFinder struct {
 	*core.Core
 	census conflictCensus
-	scans  map[displaypb.ID]conflictScan // of long lists; only the job uses it
 
 	mu    sync.Mutex
 	found map[displaypb.ID][]approvals.Conflict // by their lists
@@ -47,7 +46,7 @@ type conflictFinder struct {
 
 // newConflictFinder returns a finder that has found nothing yet.
 func newConflictFinder(c *core.Core, census conflictCensus) *conflictFinder {
-	return &conflictFinder{Core: c, census: census, scans: map[displaypb.ID]conflictScan{}, found: map[displaypb.ID][]approvals.Conflict{}}
+	return &conflictFinder{Core: c, census: census, found: map[displaypb.ID][]approvals.Conflict{}}
 }
 
 func (h *conflictFinder) set(list displaypb.ID, found []approvals.Conflict) {
@@ -84,7 +83,7 @@ func (h *conflictFinder) Job() jobs.Job {
 			if parent.Opened != nil {
 				others = slices.Concat(others, byReference[reference(&parent)])
 			}
-			found, err := h.recentConflictsOf(ctx, &left[0], parent.Withdrawn, others)
+			found, err := h.conflictsOf(ctx, &left[0], parent.Withdrawn, others)
 			if err != nil {
 				return false, err
 			}
