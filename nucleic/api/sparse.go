@@ -48,8 +48,11 @@ func (r *sparseReader) Get(key []byte) ([]byte, bool) {
 	return row.value, row.found
 }
 
-// Scan needs a range within one table.
 func (r *sparseReader) Scan(start, end []byte, fn func(key, value []byte) bool) {
+	if inOneTable := len(start) > 0 && len(end) > 0 && start[0] == end[0]; !inOneTable {
+		r.view.Scan(start, end, fn)
+		return
+	}
 	table := start[0]
 	if r.gaps[table].contains(start, end) {
 		return
