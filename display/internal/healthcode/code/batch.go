@@ -59,18 +59,13 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 	err := web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
 		one := BatchAnswer{Row: i}
 		var in member
-		bad := problem.From(web.Decode(raw, &in))
-		if bad == nil {
-			var p identity.Person
-			var flags identity.Flags
-			if p, flags, bad = h.Identify(&in.Who); bad == nil {
-				people = append(people, p)
-				indexes = append(indexes, i)
-				one.Doubtful = flags.Doubt() != ""
-			}
-		}
+		p, flags, bad := h.decodeMember(raw, &in)
 		if bad != nil {
 			one.Code, one.Message, one.Fix = string(bad.Code), bad.Message, bad.Fix
+		} else {
+			people = append(people, p)
+			indexes = append(indexes, i)
+			one.Doubtful = flags.Doubt() != ""
 		}
 		out.Codes = append(out.Codes, one)
 		was = append(was, in.Was)
@@ -94,6 +89,14 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 	out.Codes = slices.DeleteFunc(out.Codes, func(c BatchAnswer) bool { return was[c.Row].same(&c) })
 	out.Same = rows - len(out.Codes)
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// decodeMember decodes a row of the request into m, and identifies the row's person.
+func (h *Handler) decodeMember(raw []byte, m *member) (identity.Person, identity.Flags, *problem.Problem) {
+	if bad := problem.From(web.Decode(raw, m)); bad != nil {
+		return identity.Person{}, 0, bad
+	}
+	return h.Identify(&m.Who)
 }
 
 func (s *BatchAnswer) fill(c *Evaluation, now int64) {

@@ -82,6 +82,15 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 	h.saveLastKnown(c, q.person, &cached, now)
 	c.crowded, cached.madeAt = now-cached.madeAt < crowdWithin, now
 	h.cache.tokens.Put(q.person, cached, len(cached.text))
+	h.signOfflineIfWanted(c, q, now)
+	if q.place != "" {
+		c.judgeShown(now, h.Division, q.place)
+	}
+	return nil
+}
+
+// signOfflineIfWanted sets c.offline if the query asks for an offline token, or the phone's saved token is outdated.
+func (h *Handler) signOfflineIfWanted(c *Evaluation, q *query, now int64) {
 	c.offline = signed{}
 	wanted := q.offline
 	if q.opening != nil && !q.savesNone {
@@ -91,10 +100,6 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 	if wanted && !c.lacksData() { // without data the phone keeps the token that it has
 		c.offline = h.sign(token.Offline, c, q.person, now, h.openHolder(q, now/1000))
 	}
-	if q.place != "" {
-		c.judgeShown(now, h.Division, q.place)
-	}
-	return nil
 }
 
 // appendSeen appends the client's new value of seen, which covers both this response and what the client

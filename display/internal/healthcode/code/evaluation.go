@@ -81,11 +81,37 @@ var evaluations = sync.Pool{New: func() any { return new(Evaluation) }}
 
 // Judge builds c.Input from the loaded records, and evaluates it into c.Verdict.
 func (c *Evaluation) Judge(now int64, province, place string) {
+	c.resetInput(now)
+	c.addStatesToInput(province, place)
+	in := &c.Input
+	if c.Person != nil && in.Known {
+		c.addTestsToInput(now)
+	}
+	c.carriers = in.Carriers
+	c.Rules.Evaluate(in, &c.Verdict)
+	for i := range c.Verdict.Reasons {
+		if r := &c.Verdict.Reasons[i]; r.Source != "" && r.Other == nil { // a declaration has none
+			prolong(r, in)
+		}
+	}
+}
+
+// resetInput empties c.Input, reusing its slices, and records where the data came from and how current it is.
+func (c *Evaluation) resetInput(now int64) {
 	in := &c.Input
 	*in = colour.Input{
-		Now: now, Restrictions: in.Restrictions[:0], Declarations: c.state.Declarations, Tests: in.Tests[:0], Cut: in.Cut, Carriers: c.carriers[:0],
-		Known: c.source.Kind != source.None, LastKnown: c.source.Kind == source.LastKnown,
-		Behind: c.behind || c.source.Behind, RestrictionsAsOf: c.basis.AsOf, OthersAsOf: min(c.basis.OthersAsOf, now), Outbreaks: c.added.outbreaks,
+		Now:              now,
+		Restrictions:     in.Restrictions[:0],
+		Declarations:     c.state.Declarations,
+		Tests:            in.Tests[:0],
+		Cut:              in.Cut,
+		Carriers:         c.carriers[:0],
+		Known:            c.source.Kind != source.None,
+		LastKnown:        c.source.Kind == source.LastKnown,
+		Behind:           c.behind || c.source.Behind,
+		RestrictionsAsOf: c.basis.AsOf,
+		OthersAsOf:       min(c.basis.OthersAsOf, now),
+		Outbreaks:        c.added.outbreaks,
 	}
 	for i := range c.joined {
 		// An answer names only one source, so a linked document from the last-known copy marks the answer as behind.
@@ -94,30 +120,31 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 			in.Behind = true
 		}
 	}
+}
+
+// addStatesToInput adds the restrictions of all documents and contributors, and the linked documents' declarations.
+func (c *Evaluation) addStatesToInput(province, place string) {
+	in := &c.Input
 	in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.state, province, place)
 	for i := range c.others {
 		in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.others[i], province, place)
 		in.Declarations = append(in.Declarations, c.others[i].Declarations...)
 	}
 	in.Restrictions = append(in.Restrictions, c.added.restrictions...)
-	if c.Person != nil && in.Known {
-		in.Cut = in.Cut || c.Person.Cut
-		for i := range c.Person.Tubes {
-			t := &c.Person.Tubes[i]
-			in.Tests = append(in.Tests, core.TestOf(t))
-			in.Tests[i].Discharged = core.Discharged(t, c.discharged)
-		}
-		for i := range c.source.Batch.Freshness {
-			if f := &c.source.Batch.Freshness[i]; f.Subsystem == "nucleic" {
-				in.Carriers = append(in.Carriers, colour.Carrier{Name: f.Carrier, AsOf: min(c.testsAsOf(f), now)})
-			}
-		}
+}
+
+// addTestsToInput adds the person's tests, and the time up to which each carrier's tests are complete.
+func (c *Evaluation) addTestsToInput(now int64) {
+	in := &c.Input
+	in.Cut = in.Cut || c.Person.Cut
+	for i := range c.Person.Tubes {
+		t := &c.Person.Tubes[i]
+		in.Tests = append(in.Tests, core.TestOf(t))
+		in.Tests[i].Discharged = core.Discharged(t, c.discharged)
 	}
-	c.carriers = in.Carriers
-	c.Rules.Evaluate(in, &c.Verdict)
-	for i := range c.Verdict.Reasons {
-		if r := &c.Verdict.Reasons[i]; r.Source != "" && r.Other == nil { // a declaration has none
-			prolong(r, in)
+	for i := range c.source.Batch.Freshness {
+		if f := &c.source.Batch.Freshness[i]; f.Subsystem == "nucleic" {
+			in.Carriers = append(in.Carriers, colour.Carrier{Name: f.Carrier, AsOf: min(c.testsAsOf(f), now)})
 		}
 	}
 }

@@ -28,8 +28,12 @@ func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) 
 // Known reports whether the province has any record of p, including an application. Call it before Judge:
 // it sets c.applied, and makes the evaluation's Basis unknown if the read fails.
 func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
+	if c.known() {
+		return true
+	}
 	// An application is not in the person's record, and costs a scan.
-	if !c.known() && h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, c.applied = rules.Citizen(r, displaypb.Person(p)) }) != nil {
+	err := h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, c.applied = rules.Citizen(r, displaypb.Person(p)) })
+	if err != nil {
 		c.basis = core.Basis{}
 	}
 	return c.known()
@@ -49,8 +53,11 @@ func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query, now in
 // findRest is the last stage of find, after c has the person's own state. It adds linked documents, older
 // tests and the contributors' inputs.
 func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
-	c.Person, c.others, c.joined, c.further, c.Input.Cut, c.applied = c.source.Person, c.others[:0], nil, nil, false, false
-	c.Who, c.documents = p, nil
+	c.Who, c.Person = p, c.source.Person
+	// c is reused, so clear what the previous person has left.
+	c.others = c.others[:0]
+	c.documents, c.joined, c.further = nil, nil, nil
+	c.Input.Cut, c.applied = false, false
 	if len(c.state.Joins) > 0 {
 		c.documents = h.findJoined(ctx, c, p, seen)
 	}

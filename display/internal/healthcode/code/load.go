@@ -61,7 +61,9 @@ func restricts(r colour.Reason) bool {
 // Urgent reports whether a phone's saved code may show a lower risk than the person has now. facts is the
 // number of facts about the person that the saved code reflects. Urgent asks no other process.
 func (h *Handler) Urgent(p identity.Person, facts int) bool {
-	if last, ok := h.cache.tokens.Get(p); ok && !last.green || h.Source.HasFinding(pb.PersonID(p)) {
+	last, cached := h.cache.tokens.Get(p)
+	lastWasNotGreen := cached && !last.green
+	if lastWasNotGreen || h.Source.HasFinding(pb.PersonID(p)) {
 		return true
 	}
 	var lists core.ListReader
@@ -75,8 +77,11 @@ func (h *Handler) Urgent(p identity.Person, facts int) bool {
 		return lists.MayRestrict(&s, now) || hasMeasure(&s, now) ||
 			slices.ContainsFunc(s.Held, func(held rules.Held) bool { return core.InForce(&held, now) })
 	}
-	if urgent := s.Facts > facts || restricted(s); urgent || len(s.Joins) == 0 {
-		return urgent
+	if s.Facts > facts || restricted(s) {
+		return true
+	}
+	if len(s.Joins) == 0 {
+		return false
 	}
 	joined := h.Joined(p, &s, core.Basis{})
 	return slices.ContainsFunc(joined.States, restricted) ||

@@ -126,7 +126,10 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 	if err := h.render(ctx, c, &q, now); err != nil {
 		return err
 	}
-	v.Asked, v.Known, v.Colour, v.Word = true, c.known(), c.Verdict.Colour.String(), string(c.Rules.AppendWord(nil, &c.Verdict, colour.ZH))
+	v.Asked = true
+	v.Known = c.known()
+	v.Colour = c.Verdict.Colour.String()
+	v.Word = string(c.Rules.AppendWord(nil, &c.Verdict, colour.ZH))
 	v.At, v.Ends = civilTime(now), civilTime(1000*c.online.expires)
 	if v.Known && !v.Why {
 		v.Picture = template.URL(c.picture) // #nosec: made here, a PNG in base64
@@ -138,6 +141,17 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 		v.Private = slices.ContainsFunc(c.Verdict.Reasons, func(r colour.Reason) bool { return r.Other != nil })
 		c.Verdict.Conceal()
 	}
+	h.addPlainReasons(v, c)
+	return h.ReadLocal(h.ShardOf(v.Person), func(r machine.Reader) {
+		if f, _, ok := rules.Citizen(r, displaypb.Person(v.Person)); ok {
+			name, _ := h.Vault.Open(v.Person, f.KeyID, f.Sealed) // a code is shown without a name too
+			v.Who = name.Masked()
+		}
+	})
+}
+
+// addPlainReasons adds the sentences below the code: the reasons, the next steps, and the contributors' texts.
+func (h *Handler) addPlainReasons(v *plainView, c *Evaluation) {
 	for i := range c.Verdict.Reasons {
 		r := &c.Verdict.Reasons[i]
 		said := string(c.Rules.AppendText(nil, r, colour.ZH))
@@ -154,12 +168,6 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 			v.Reasons = append(v.Reasons, part.Plain(c)...)
 		}
 	}
-	return h.ReadLocal(h.ShardOf(v.Person), func(r machine.Reader) {
-		if f, _, ok := rules.Citizen(r, displaypb.Person(v.Person)); ok {
-			name, _ := h.Vault.Open(v.Person, f.KeyID, f.Sealed) // a code is shown without a name too
-			v.Who = name.Masked()
-		}
-	})
 }
 
 func civilTime(ms int64) string {

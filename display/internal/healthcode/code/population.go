@@ -76,31 +76,34 @@ func (r *population) next(ctx context.Context) (*resident, error) {
 	for {
 		tested := r.at < len(r.tested.Who) && bytes.Compare(r.tested.Who[r.at][:], r.until[:]) <= 0
 		local := len(r.local) > 0
-		if !tested && !local {
-			if r.until == lastPerson {
-				return nil, nil
-			}
-			if err := r.read(ctx); err != nil {
-				return nil, err
-			}
-			continue
+		if tested || local {
+			return r.takeLowest(tested, local), nil
 		}
-		first := -1 // which stream has the lowest id: the middle store (-1), the replica (1) or both (0)
-		if !tested {
-			first = 1
-		} else if local {
-			first = bytes.Compare(r.tested.Who[r.at][:], r.local[0].Person[:])
+		if r.until == lastPerson {
+			return nil, nil
 		}
-		r.one = resident{answer: source.Answer{Kind: r.kind, Person: &untested, Batch: &r.tested}}
-		if first >= 0 {
-			r.one.Entry, r.local = r.local[0], r.local[1:]
+		if err := r.read(ctx); err != nil {
+			return nil, err
 		}
-		if first <= 0 {
-			r.one.Person, r.one.answer.Person = displaypb.Person(r.tested.Who[r.at]), &r.tested.Persons[r.at]
-			r.at++
-		}
-		return &r.one, nil
 	}
+}
+
+// takeLowest consumes the person with the lowest id. tested and local say which streams have a person ready.
+func (r *population) takeLowest(tested, local bool) *resident {
+	if tested && local {
+		order := bytes.Compare(r.tested.Who[r.at][:], r.local[0].Person[:])
+		tested, local = order <= 0, order >= 0
+	}
+	r.one = resident{answer: source.Answer{Kind: r.kind, Person: &untested, Batch: &r.tested}}
+	if local {
+		r.one.Entry, r.local = r.local[0], r.local[1:]
+	}
+	if tested {
+		r.one.Person = displaypb.Person(r.tested.Who[r.at])
+		r.one.answer.Person = &r.tested.Persons[r.at]
+		r.at++
+	}
+	return &r.one
 }
 
 // read refills both streams, and advances r.until.
@@ -147,12 +150,16 @@ func (r *population) readLocal(end identity.Person) {
 func (r *population) evaluate(ctx context.Context, c *Evaluation, one *resident, now int64) bool {
 	h, person := r.h, identity.Person(one.Person)
 	c.source = one.answer
-	c.basis, c.behind, c.Unread = r.shards[h.ShardOf(person)].basis.And(r.shards[rules.RuleSetShard].basis), false, nil
+	c.basis = r.shards[h.ShardOf(person)].basis.And(r.shards[rules.RuleSetShard].basis)
+	c.behind, c.Unread = false, nil
 	c.lists.Reset(h.Lists, true)
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 	one.Fill(&c.state)
-	if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) { // a list that is not in force supplies no home either
-		if one.Division = ""; one.answer.Person == &untested && len(s.Declarations)+len(s.Joins)+len(s.Guardians)+len(s.Extra) == 0 {
+	if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) {
+		one.Division = "" // a list that is not in force supplies no home
+		hasTests := one.answer.Person != &untested
+		hasFacts := len(s.Declarations)+len(s.Joins)+len(s.Guardians)+len(s.Extra) > 0
+		if !hasTests && !hasFacts {
 			return false
 		}
 	}

@@ -88,16 +88,21 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		if out.Present, err = h.lookUp(r, p, in.Place); err != nil {
 			return err
 		}
-		if in.Token == "" { // Valid and Reason keep the values that existing clients expect
-			out.Message = "no token was sent, so valid and belongs say nothing of the person: present is their code"
-		} else if out.Valid && out.Present.Colour != out.Claims.Colour {
-			out.Message = "the code was " + out.Claims.Colour + " when this was issued; now it is " + out.Present.Colour
-		}
+		out.explainPresent(in.Token != "")
 	}
 	if neighbour != nil {
 		out.setNeighbour(neighbour, c.Colour)
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// explainPresent sets Message if a verifier could mistake the token's result for the person's current code.
+func (v *Verification) explainPresent(hasToken bool) {
+	if !hasToken { // Valid and Reason keep the values that existing clients expect
+		v.Message = "no token was sent, so valid and belongs say nothing of the person: present is their code"
+	} else if v.Valid && v.Present.Colour != v.Claims.Colour {
+		v.Message = "the code was " + v.Claims.Colour + " when this was issued; now it is " + v.Present.Colour
+	}
 }
 
 // lookUp returns the current code of p. Anybody may check a token, but a lookup needs the access token of a

@@ -156,17 +156,7 @@ func (l *log) extendIndex(path string) error {
 			return err
 		}
 	}
-	lines := bufio.NewReader(io.NewSectionReader(looks, old.covered, size-old.covered))
-	for offset := old.covered; err == nil; {
-		var line []byte
-		line, err = lines.ReadBytes('\n')
-		if _, rest, ok := bytes.Cut(line, []byte(`"person":"`)); ok {
-			person, _, _ := bytes.Cut(rest, []byte(`"`))
-			words = append(words, firstEntry(person)+uint64(offset))
-		}
-		offset += int64(len(line))
-	}
-	if err != io.EOF {
+	if words, err = appendEntries(words, looks, old.covered, size); err != nil {
 		return err
 	}
 	slices.Sort(words[headerWords:])
@@ -175,6 +165,26 @@ func (l *log) extendIndex(path string) error {
 		return err
 	}
 	return writeIndex(path+indexSuffix, words)
+}
+
+// appendEntries appends an index entry for each line of looks between the offsets from and to.
+func appendEntries(words []uint64, looks io.ReaderAt, from, to int64) ([]uint64, error) {
+	lines := bufio.NewReader(io.NewSectionReader(looks, from, to-from))
+	offset := from
+	for {
+		line, err := lines.ReadBytes('\n')
+		if err != nil && err != io.EOF {
+			return nil, err
+		}
+		if _, rest, ok := bytes.Cut(line, []byte(`"person":"`)); ok {
+			person, _, _ := bytes.Cut(rest, []byte(`"`))
+			words = append(words, firstEntry(person)+uint64(offset))
+		}
+		if err == io.EOF {
+			return words, nil
+		}
+		offset += int64(len(line))
+	}
 }
 
 func writeIndex(path string, words []uint64) error {

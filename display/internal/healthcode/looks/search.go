@@ -137,19 +137,24 @@ func (s *Service) Entries(ctx context.Context, c *access.Caller, q audit.Query) 
 			if withheld && q.By != "" {
 				continue
 			}
-			e := audit.Entry{At: x.At, Process: x.Process, By: x.Gate, Roles: []string{access.Gate.String()}, Did: "POST /v1/verify", Person: x.Person, Why: "looked up at a gate"}
-			if x.Booth {
-				e.Roles, e.Did, e.Why = []string{access.Booth.String()}, "POST /v1/booths/looks", "looked up at a booth"
-			}
-			if withheld {
-				e.By, e.Why = "", e.Why+", which is named once this device has signed in with slips of two issuers"
-			} else if x.Place != "" {
-				e.Why += " in " + x.Place
-			}
-			entries = append(entries, e)
+			entries = append(entries, x.auditEntry(withheld))
 		}
 	}
 	return entries, silent
+}
+
+// auditEntry converts a look. If withheld is set, the entry names neither the gate nor the place.
+func (x look) auditEntry(withheld bool) audit.Entry {
+	e := audit.Entry{At: x.At, Process: x.Process, By: x.Gate, Roles: []string{access.Gate.String()}, Did: "POST /v1/verify", Person: x.Person, Why: "looked up at a gate"}
+	if x.Booth {
+		e.Roles, e.Did, e.Why = []string{access.Booth.String()}, "POST /v1/booths/looks", "looked up at a booth"
+	}
+	if withheld {
+		e.By, e.Why = "", e.Why+", which is named once this device has signed in with slips of two issuers"
+	} else if x.Place != "" {
+		e.Why += " in " + x.Place
+	}
+	return e
 }
 
 // Count is how many looks a gate took on a day.

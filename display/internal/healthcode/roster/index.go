@@ -102,8 +102,10 @@ func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq
 		var fitted bool
 		var found []identity.Person
 		for b := first; b < r.core.Proposer.Shards()<<bucketBits; b++ {
-			for found = found[:0]; len(changed) > 0 && r.bucketOf(changed[0]) == b; changed = changed[1:] {
+			found = found[:0]
+			for len(changed) > 0 && r.bucketOf(changed[0]) == b {
 				found = append(found, changed[0])
+				changed = changed[1:]
 			}
 			for _, e := range buckets[b] {
 				if e.traits != last {
@@ -148,12 +150,15 @@ type build struct {
 }
 
 func (b *build) step(ctx context.Context) (done bool, err error) {
-	state, read, last, seen := b.core.NewState(), map[identity.Person][]entry{}, b.after, 0
+	state := b.core.NewState()
+	read := map[identity.Person][]entry{}
+	last, seen := b.after, 0
 	lists := b.core.Lists.Batch()
 	state.Lists = lists
 	err = b.core.EachPerson(ctx, b.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 		fill(&state)
-		if last = identity.Person(p); len(state.Held)+len(state.Waiting)+len(state.Otherwise)+len(state.TakenOff) > 0 {
+		last = identity.Person(p)
+		if len(state.Held)+len(state.Waiting)+len(state.Otherwise)+len(state.TakenOff) > 0 {
 			read[last] = b.entriesOf(v, lists, last, &state)
 		}
 		seen++
@@ -208,35 +213,55 @@ func (r *Roster) entriesOf(v machine.Reader, lists *core.ListBatch, p identity.P
 		rows = append(rows, h)
 	}
 	for _, h := range rows {
-		if h.Fact.Until <= now || h.ReleasedAt != 0 && len(s.Joins) == 0 {
+		released := h.ReleasedAt != 0 && len(s.Joins) == 0
+		if h.Fact.Until <= now || released {
 			continue
 		}
-		// The home is indexed only if it cannot change unnoticed. The index is not told when a linked
-		// document gets an application, or when a zone outside the list of divisions becomes known.
-		t := traitsOf(&h, anywhere)
-		if len(s.Joins) == 0 {
-			listed := true
-			note := func(division string) bool { listed = listed && access.IsListed(division); return true }
-			if home, _ := homeBy(r.core, note, v, s, &h); listed { // only reads of linked documents can fail
-				t.home = home
-			}
-		}
+		t := traitsOf(&h, r.stableHome(v, s, &h))
 		if list := cmp.Or(h.List, h.Matched); list == (displaypb.ID{}) {
 			t.table = ""
 		} else if opened := lists.Opening(list); opened != nil {
 			t.table = opened.Reference
 		}
-		i := slices.IndexFunc(out, func(e entry) bool { other := e.traits.Value(); other.list = t.list; return other == t })
-		if i < 0 {
-			out = append(out, entry{p, h.Fact.Until, unique.Make(t)})
-			continue
-		}
-		if out[i].traits.Value().list != t.list {
-			t.list = displaypb.ID{}
-		}
-		out[i] = entry{p, max(out[i].until, h.Fact.Until), unique.Make(t)}
+		out = addEntry(out, p, h.Fact.Until, t)
 	}
 	return out
+}
+
+// stableHome returns the person's home, or anywhere if the home could change unnoticed. The index is not told
+// when a linked document gets an application, or when a zone outside the list of divisions becomes known.
+func (r *Roster) stableHome(v machine.Reader, s *rules.State, h *rules.Held) string {
+	if len(s.Joins) > 0 {
+		return anywhere
+	}
+	allListed := true
+	check := func(division string) bool {
+		allListed = allListed && access.IsListed(division)
+		return true
+	}
+	home, _ := homeBy(r.core, check, v, s, h) // only reads of linked documents can fail
+	if !allListed {
+		return anywhere
+	}
+	return home
+}
+
+// addEntry adds a restriction to a person's entries. Restrictions whose traits differ at most in their list
+// share an entry.
+func addEntry(entries []entry, p identity.Person, until int64, t traits) []entry {
+	i := slices.IndexFunc(entries, func(e entry) bool {
+		other := e.traits.Value()
+		other.list = t.list
+		return other == t
+	})
+	if i < 0 {
+		return append(entries, entry{p, until, unique.Make(t)})
+	}
+	if entries[i].traits.Value().list != t.list {
+		t.list = displaypb.ID{}
+	}
+	entries[i] = entry{p, max(entries[i].until, until), unique.Make(t)}
+	return entries
 }
 
 // anywhere is a home or a table that fits every filter.
