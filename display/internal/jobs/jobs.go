@@ -190,7 +190,8 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		switch {
 		case err != nil:
 			r.failed(j, err, failures == 0)
-			failures, rest = failures+1, min(max(rest, retryPause), max(j.Every, retryPause))
+			failures++
+			rest = max(retryPause, min(rest, j.Every))
 		case done:
 			r.passes.WithLabelValues(j.Name).Inc()
 			return
@@ -220,7 +221,9 @@ func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	case part <= 0 || overloaded:
 		return at(j.Share)
 	}
-	return min(max(time.Duration(part*float64(j.Within))-took, at(MaxShare)), at(j.Share))
+	onSchedule := time.Duration(part*float64(j.Within)) - took
+	shortest, longest := at(MaxShare), at(j.Share)
+	return min(max(onSchedule, shortest), longest)
 }
 
 // panicked is the error for a recovered panic. It has the panic's type and stack, but not its value, which
@@ -247,23 +250,10 @@ func (r *Runner) failed(j *Job, err error, first bool) {
 // step runs one step in its own goroutine, and reports the step as stuck if it ignores its deadline. It
 // returns when the step returns, or within grace after ctx has ended.
 func (r *Runner) step(ctx context.Context, j *Job, step Step) (bool, error) {
-	type result struct {
-		done bool
-		err  error
-	}
 	bounded, cancel := context.WithTimeout(ctx, j.Deadline)
 	defer cancel()
-	ended := make(chan result, 1)
-	go func() {
-		var out result
-		defer func() {
-			if v := recover(); v != nil {
-				out.err = &panicked{fmt.Sprintf("%T", v), string(debug.Stack())}
-			}
-			ended <- out
-		}()
-		out.done, out.err = step(bounded)
-	}()
+	ended := make(chan stepResult, 1)
+	go runRecovering(bounded, step, ended)
 	select {
 	case out := <-ended:
 		return out.done, out.err
@@ -284,6 +274,23 @@ func (r *Runner) step(ctx context.Context, j *Job, step Step) (bool, error) {
 	case <-ctx.Done():
 		return false, ctx.Err()
 	}
+}
+
+type stepResult struct {
+	done bool
+	err  error
+}
+
+// runRecovering calls step and sends its result to ended. It turns a panic into an error.
+func runRecovering(ctx context.Context, step Step, ended chan<- stepResult) {
+	var out stepResult
+	defer func() {
+		if v := recover(); v != nil {
+			out.err = &panicked{fmt.Sprintf("%T", v), string(debug.Stack())}
+		}
+		ended <- out
+	}()
+	out.done, out.err = step(ctx)
 }
 
 // Sleep waits for d. It returns false if ctx ends first.

@@ -94,7 +94,8 @@ func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person
 		return Slip{}, nil
 	}
 	slip, err := c.SlipOf(ctx, v.Caller, p)
-	if slip.Since = slip.UsedAt; err != nil || Owns(v, p) {
+	slip.Since = slip.UsedAt
+	if err != nil || Owns(v, p) {
 		return slip, err
 	}
 	m, err := c.Delegation(v.Caller, p)

@@ -105,19 +105,26 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 		all = append(all, other.Held...)
 		// Waiting rows are included because a release outlasts the withdrawal of its edition.
 		for n, row := range slices.Concat(other.Held, other.Waiting) {
-			inForce, from := n < len(other.Held), max(row.Fact.From, 1)
-			for i := range s.Held {
-				h := &s.Held[i]
-				if inForce && references.Replaces(&row, h) && !l.isLegacyRow(&row) {
-					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
-				}
-				if inheritsRelease(h, &row) && !l.isLegacyRow(h) {
-					h.ReleasedAt, h.ReleasedBy = row.ReleasedAt, row.ReleasedBy
-				}
-			}
+			inForce := n < len(other.Held)
+			l.applyLinkedRow(s, &row, inForce)
 		}
 	}
 	s.SettleEvents(all)
+}
+
+// applyLinkedRow marks the restrictions of s that a linked document's row replaces or releases. Only a row
+// in force replaces anything.
+func (l *Lists) applyLinkedRow(s *rules.State, row *rules.Held, inForce bool) {
+	from := max(row.Fact.From, 1)
+	for i := range s.Held {
+		h := &s.Held[i]
+		if inForce && references.Replaces(row, h) && !l.isLegacyRow(row) {
+			h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
+		}
+		if inheritsRelease(h, row) && !l.isLegacyRow(h) {
+			h.ReleasedAt, h.ReleasedBy = row.ReleasedAt, row.ReleasedBy
+		}
+	}
 }
 
 // isLegacyRow reports whether h is on a list that was approved under release 0.2.

@@ -58,7 +58,8 @@ func (l list) approval(row rowset.Row) (_ *displaypb.ListApproved, known bool) {
 		switch {
 		case a == nil:
 		case a.Signed == displaypb.ID{} || row.ID == displaypb.ID{}: // without a set or an id, the times decide
-			if a == l.Approved && !row.Revises && row.At <= a.At && (row.WithdrawnAt == 0 || row.WithdrawnAt > a.At) {
+			listedAtApproval := row.At <= a.At && (row.WithdrawnAt == 0 || row.WithdrawnAt > a.At)
+			if a == l.Approved && !row.Revises && listedAtApproval {
 				return a, true
 			}
 		case l.signed[a.Signed] == nil:
@@ -133,14 +134,16 @@ type recount struct {
 
 // due reports whether the rows are to be counted.
 func (l *recount) due(now, folded int64) bool {
-	return now >= l.late || now >= l.soon && folded != l.folded
+	factsArrived := folded != l.folded
+	return now >= l.late || (factsArrived && now >= l.soon)
 }
 
 // schedule sets the times of the next count, after a count that lasted took. A fact becomes visible a
 // moment after it is folded, so a count that follows new facts is always repeated soon.
 func (l *recount) schedule(now, folded int64, took time.Duration) {
 	l.soon = now + max(listPace, 2*took.Milliseconds())
-	if l.late = l.soon; folded == l.folded {
+	l.late = l.soon
+	if folded == l.folded {
 		l.late = now + listRest
 	}
 	l.folded = folded
@@ -200,10 +203,13 @@ func (r *ListReader) InForce(id displaypb.ID, at int64) (approver string, ok boo
 // RowInForce implements rowset.Lists.
 func (r *ListReader) RowInForce(row rowset.Row) (approver string, ok bool) {
 	l := r.lists.Find(row.List, r.wait)
-	switch a, known := l.approval(row); {
+	a, known := l.approval(row)
+	waiting := l.Approved == nil && l.Opened != nil
+	omitted := a == nil && known
+	switch {
 	case row.Revises && a != nil && l.Withdrawn != nil:
 		return a.Approver, true
-	case l.Withdrawn != nil, l.Approved == nil && l.Opened != nil, a == nil && known: // certainly not in force
+	case l.Withdrawn != nil, waiting, omitted: // certainly not in force
 	case a != nil && l.whole:
 		return a.Approver, true
 	default:
@@ -288,8 +294,8 @@ func (l *Lists) Find(id displaypb.ID, wait bool) list {
 // withRows returns a decided list with its approved sets of rows, and with whether all those rows have
 // arrived. It loads missing sets and counts the rows if a count is due, and caches both results in d.
 func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
-	out, counts := d.with(found), found.Approved != nil && found.Withdrawn == nil
-	if (out.whole || !counts) && out.unloaded() == (displaypb.ID{}) {
+	out := d.with(found)
+	if !out.isArriving() && out.unloaded() == (displaypb.ID{}) {
 		return out
 	}
 	if wait {
@@ -298,17 +304,12 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
 		return out
 	}
 	defer d.mu.Unlock()
-	for out = d.with(found); out.unloaded() != (displaypb.ID{}); out = d.with(found) {
-		digest := out.unloaded()
-		var rows rowset.Set
-		if l.config.ReadLocal(rules.ListShard, func(v machine.Reader) { rows = rowset.Load(v, found.ID, digest) }) != nil || rows == nil {
-			return out
-		}
-		signed := signedRows{digest: rows}
-		maps.Copy(signed, out.signed)
-		d.signed.Store(&signed)
+	out, loaded := l.loadSets(d, found)
+	if !loaded {
+		return out
 	}
-	if now, folded := l.config.Now(), l.config.Changes.People.Load(); counts && !out.whole && d.due(now, folded) {
+	now, folded := l.config.Now(), l.config.Changes.People.Load()
+	if out.isArriving() && d.due(now, folded) {
 		began := l.config.Clock.Elapsed()
 		rows, err := l.count(out)
 		d.whole.Store(err == nil && rows >= int(found.Approved.Rows))
@@ -316,6 +317,29 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, wait bool) list {
 	}
 	return d.with(found)
 }
+
+// loadSets reads the approved sets of rows that d lacks, and returns the list with them. It returns false
+// if a set is unreadable or has not arrived. The caller holds d.mu.
+func (l *Lists) loadSets(d *decidedList, found *rules.List) (list, bool) {
+	for {
+		out := d.with(found)
+		digest := out.unloaded()
+		if digest == (displaypb.ID{}) {
+			return out, true
+		}
+		var rows rowset.Set
+		err := l.config.ReadLocal(rules.ListShard, func(v machine.Reader) { rows = rowset.Load(v, found.ID, digest) })
+		if err != nil || rows == nil {
+			return out, false
+		}
+		signed := signedRows{digest: rows}
+		maps.Copy(signed, out.signed)
+		d.signed.Store(&signed)
+	}
+}
+
+// isArriving reports whether the list is approved and not withdrawn, but its rows have not all been counted.
+func (l list) isArriving() bool { return l.Approved != nil && l.Withdrawn == nil && !l.whole }
 
 // evict drops, once a day, the lists that nobody has asked about for a week. They are read again as after a start.
 func (l *Lists) evict(now int64) {
@@ -345,8 +369,12 @@ func (l *Lists) StateOf(found *rules.List) string {
 // on them asks.
 func (l *Lists) warm() {
 	all := l.Newest() // what cannot be read now is read for the code that needs it
-	for began := l.config.Clock.Elapsed(); len(all) > 0 && l.config.Clock.Elapsed()-began < listWarm; all = all[1:] {
-		l.Find(all[0], true)
+	began := l.config.Clock.Elapsed()
+	for _, id := range all {
+		if l.config.Clock.Elapsed()-began >= listWarm {
+			return
+		}
+		l.Find(id, true)
 	}
 }
 
@@ -355,31 +383,37 @@ func (l *Lists) warm() {
 // There, a list that was approved over a day ago is taken as complete.
 func (l *Lists) count(found list) (rows int, err error) {
 	found.Second = nil
-	add := func(row rowset.Row) {
-		if found.Includes(row) {
-			rows++
-		}
-	}
 	for shard := 0; shard < l.config.Proposer.Shards() && err == nil; shard++ {
 		err = l.config.ReadLocal(shard, func(v machine.Reader) {
 			if found.Approved.At < l.config.Now()-retention.Day && retention.HeadOf(v).VotesSum != 0 {
 				rows = int(found.Approved.Rows)
 				return
 			}
-			if hiding, ok := v.(interface{ Unhidden() machine.Reader }); ok {
-				v = hiding.Unhidden()
-			}
-			rules.EachRow(v, found.ID, nil, func(r rules.Row) bool {
-				if r.Says {
-					add(rowset.Row{ID: r.ID, At: r.At})
-				}
-				return true
-			})
-			rowset.EachRevision(v, found.ID, add)
-			rowset.EachErased(v, found.ID, add)
+			rows += countInShard(v, found)
 		})
 	}
 	return rows, err
+}
+
+// countInShard returns how many of a list's approved rows one shard has.
+func countInShard(v machine.Reader, found list) (rows int) {
+	add := func(row rowset.Row) {
+		if found.Includes(row) {
+			rows++
+		}
+	}
+	if hiding, ok := v.(interface{ Unhidden() machine.Reader }); ok {
+		v = hiding.Unhidden()
+	}
+	rules.EachRow(v, found.ID, nil, func(r rules.Row) bool {
+		if r.Says {
+			add(rowset.Row{ID: r.ID, At: r.At})
+		}
+		return true
+	})
+	rowset.EachRevision(v, found.ID, add)
+	rowset.EachErased(v, found.ID, add)
+	return rows
 }
 
 // ReadShard calls fn with a view of a shard. It is either ReadLocal or the result of Newest.
@@ -426,10 +460,15 @@ func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person,
 	}
 	var newest int64
 	for i := range s.Held {
-		if h := &s.Held[i]; h.List != (displaypb.ID{}) && h.Fact.At > newest && (at == math.MaxInt64 || Began(s, h) <= at) {
-			if said := rules.RowDivision(r, h); NamesCounty(said) && c.Knows(said) {
-				division, newest = said, h.Fact.At
-			}
+		h := &s.Held[i]
+		if h.List == (displaypb.ID{}) || h.Fact.At <= newest {
+			continue
+		}
+		if at != math.MaxInt64 && Began(s, h) > at {
+			continue
+		}
+		if said := rules.RowDivision(r, h); NamesCounty(said) && c.Knows(said) {
+			division, newest = said, h.Fact.At
 		}
 	}
 	return division
@@ -472,20 +511,22 @@ const (
 // EachSent calls fn with every row of a list, without reading a person's record.
 func EachSent(c *Core, list displaypb.ID, read ReadShard, fn func(rules.Row, rowset.Row)) (err error) {
 	for shard := 0; shard < c.Proposer.Shards() && err == nil; shard++ {
-		err = read(shard, func(v machine.Reader) {
-			withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
-			// The first scan finds each person's last withdrawal, which also takes off their earlier rows.
-			rules.EachRow(v, list, nil, func(r rules.Row) bool {
-				if at := withdrawn[r.ID]; at > r.At {
-					off[r.Person] = max(off[r.Person], at)
-				}
-				return len(withdrawn) > 0
-			})
-			rules.EachRow(v, list, nil, func(r rules.Row) bool {
-				fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < off[r.Person]})
-				return true
-			})
-		})
+		err = read(shard, func(v machine.Reader) { eachSentInShard(v, list, fn) })
 	}
 	return err
+}
+
+func eachSentInShard(v machine.Reader, list displaypb.ID, fn func(rules.Row, rowset.Row)) {
+	withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
+	// The first scan finds each person's last withdrawal, which also takes off their earlier rows.
+	rules.EachRow(v, list, nil, func(r rules.Row) bool {
+		if at := withdrawn[r.ID]; at > r.At {
+			off[r.Person] = max(off[r.Person], at)
+		}
+		return len(withdrawn) > 0
+	})
+	rules.EachRow(v, list, nil, func(r rules.Row) bool {
+		fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < off[r.Person]})
+		return true
+	})
 }

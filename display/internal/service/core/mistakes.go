@@ -79,7 +79,9 @@ func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	}
 	read, cause := s.last.Load(), f.Cause.String()
 	sound := rulemerge.SoundBefore(read.sets, read.sets, cited).Restrictions[cause]
-	if level, lasts, _ := cited.For(cause); colour.Level(f.Level) != level || max(f.Until-f.From-lasts.Milliseconds(), lasts.Milliseconds()+f.From-f.Until) > RuleSlack {
+	level, lasts, _ := cited.For(cause)
+	excess := f.Until - f.From - lasts.Milliseconds()
+	if colour.Level(f.Level) != level || max(excess, -excess) > RuleSlack {
 		cited = read.asPublished(cited) // the row came before a merge
 	}
 	return sound != cited.Restrictions[cause]

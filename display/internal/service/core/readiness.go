@@ -75,12 +75,17 @@ func (c *Core) Ready() error {
 	if c.readiness.ready.Load() {
 		return nil
 	}
-	if !c.startupOver() || c.Clock.Elapsed()-c.readiness.at < FillLimit && c.AnyShard(c.CatchingUp) {
+	if !c.startupOver() || c.isFilling() {
 		return errors.New("which restrictions there are is not known yet")
 	}
 	c.readiness.warm.Do(c.Lists.warm)
 	c.readiness.ready.Store(true)
 	return nil
+}
+
+// isFilling reports whether a shard is catching up, and the process started less than FillLimit ago.
+func (c *Core) isFilling() bool {
+	return c.Clock.Elapsed()-c.readiness.at < FillLimit && c.AnyShard(c.CatchingUp)
 }
 
 // worthWaiting reports whether a shard is unknown now but may be known in a moment. It also starts and
@@ -108,7 +113,10 @@ func (c *Core) worthWaiting(shard int) bool {
 // replica no CPU to catch up with.
 func (c *Core) Await(ctx context.Context, shard int) {
 	unknown := func() bool {
-		return c.worthWaiting(shard) || shard != rules.RuleSetShard && c.worthWaiting(rules.RuleSetShard)
+		if c.worthWaiting(shard) {
+			return true
+		}
+		return shard != rules.RuleSetShard && c.worthWaiting(rules.RuleSetShard)
 	}
 	if !unknown() {
 		return

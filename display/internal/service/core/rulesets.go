@@ -63,7 +63,11 @@ func (s *RuleSets) EndBy(f *displaypb.Restricted, moment int64) int64 {
 func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
 	for _, rs := range s.last.Load().shortening {
 		came := max(rs.Begins(), rs.approvedAt) // a rule set has no effect before its approval, whatever start it states
-		for causes := decisions.CausesAt(f, came); causes != 0 && came <= moment; causes &= causes - 1 {
+		if came > moment {
+			continue
+		}
+		// causes is a bit set. Each iteration takes its lowest bit, and then clears that bit.
+		for causes := decisions.CausesAt(f, came); causes != 0; causes &= causes - 1 {
 			cause := displaypb.Cause(bits.TrailingZeros32(causes))
 			if end, ok := rs.Ends(cause.String(), rs.Begins()-1, f.From, rs.Begins()); ok && (at == 0 || end < at) {
 				at = end
@@ -221,16 +225,17 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 // RuleSetOf parses the rule set that a fact publishes, and attaches what its carrier knew and retracted.
 func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
 	rs, err := colour.ParseRuleSet(f.Document)
-	if err == nil {
-		rs.TakesBackFrom, rs.Digest, rs.Proposed = f.TakesBackFrom, displaypb.IDOf(f.Document), f.At
-		if marks := f.Knew; slices.Contains(marks, Builtin.Digest) { // every carrier knows Builtin, so this shows that Knew was recorded
-			rs.Missed = func(o *colour.RuleSet) bool { return !slices.Contains(marks, o.Digest) }
-		}
-		if marks := f.Retracts; len(marks) > 0 && rs.Missed != nil {
-			rs.Retracted = func(o *colour.RuleSet) bool { return slices.Contains(marks, o.Digest) }
-		}
+	if err != nil {
+		return rs, err
 	}
-	return rs, err
+	rs.TakesBackFrom, rs.Digest, rs.Proposed = f.TakesBackFrom, displaypb.IDOf(f.Document), f.At
+	if marks := f.Knew; slices.Contains(marks, Builtin.Digest) { // every carrier knows Builtin, so this shows that Knew was recorded
+		rs.Missed = func(o *colour.RuleSet) bool { return !slices.Contains(marks, o.Digest) }
+	}
+	if marks := f.Retracts; len(marks) > 0 && rs.Missed != nil {
+		rs.Retracted = func(o *colour.RuleSet) bool { return slices.Contains(marks, o.Digest) }
+	}
+	return rs, nil
 }
 
 // RuleSetsOf parses the rule sets among facts. It skips rule sets that this build cannot read.
@@ -367,7 +372,11 @@ func (s *RuleSets) read(now int64) *reading {
 // those rule sets.
 func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	parsed := r.byID
-	if len(parsed) == len(published) && !slices.ContainsFunc(published, func(p rules.Published) bool { _, ok := parsed[p.ID]; return !ok }) {
+	isNew := func(p rules.Published) bool {
+		_, ok := parsed[p.ID]
+		return !ok
+	}
+	if len(parsed) == len(published) && !slices.ContainsFunc(published, isNew) {
 		return
 	}
 	all, facts := []*colour.RuleSet{Builtin}, []*displaypb.RuleSetPublished{{}}
@@ -391,8 +400,14 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 			facts = append(facts, &p.Fact)
 		}
 	}
+	r.merge(all, facts)
+}
+
+// merge fills r with the merged form of the readable rule sets. facts[i] is the publication of all[i].
+func (r *reading) merge(all []*colour.RuleSet, facts []*displaypb.RuleSetPublished) {
 	for i, m := range rulemerge.Merge(all) {
-		r.sets, r.came[m.RuleSet] = append(r.sets, m.RuleSet), cmp.Or(facts[i].ApprovedAt, facts[i].At)
+		r.sets = append(r.sets, m.RuleSet)
+		r.came[m.RuleSet] = cmp.Or(facts[i].ApprovedAt, facts[i].At)
 		if m.RuleSet != all[i] {
 			r.unmerged[m.RuleSet] = all[i]
 		}

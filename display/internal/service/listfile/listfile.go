@@ -151,10 +151,13 @@ func (h handler) readFile(w http.ResponseWriter, r *http.Request) error {
 // Sent returns the file in a request's body. For a multipart form, it also returns the value for Options.Columns.
 func Sent(r *http.Request) (file []byte, columns map[string]string, err error) {
 	file, err = web.Body(r)
-	if kind, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); err == nil && kind == "multipart/form-data" {
+	if err != nil {
+		return file, nil, err
+	}
+	if kind, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind == "multipart/form-data" {
 		return readForm(file, params["boundary"])
 	}
-	return file, nil, err
+	return file, nil, nil
 }
 
 // maxChoices bounds the entries of Options.Columns.
@@ -176,23 +179,38 @@ func readForm(body []byte, boundary string) (file []byte, columns map[string]str
 			return nil, nil, errForm
 		}
 		name := part.FormName()
-		if parts[name] != nil || name != "file" && name != "columns" {
+		expected := name == "file" || name == "columns"
+		if !expected || parts[name] != nil {
 			return nil, nil, errForm
 		}
 		if parts[name], err = io.ReadAll(part); err != nil {
 			return nil, nil, errForm
 		}
 	}
-	columns = map[string]string{}
-	if parts["file"] == nil || parts["columns"] != nil && json.Unmarshal(parts["columns"], &columns) != nil || len(columns) > maxChoices {
+	if parts["file"] == nil {
 		return nil, nil, errForm
+	}
+	if columns, err = parseColumns(parts["columns"]); err != nil {
+		return nil, nil, err
+	}
+	return parts["file"], columns, nil
+}
+
+// parseColumns parses and validates the form's part "columns". raw is nil if the form has no such part.
+func parseColumns(raw []byte) (map[string]string, error) {
+	columns := map[string]string{}
+	if raw == nil {
+		return columns, nil
+	}
+	if json.Unmarshal(raw, &columns) != nil || len(columns) > maxChoices {
+		return nil, errForm
 	}
 	for _, field := range columns {
 		if strings.Contains(field, "=") {
-			return nil, nil, errForm
+			return nil, errForm
 		}
 	}
-	return parts["file"], columns, nil
+	return columns, nil
 }
 
 // answer parses a file, and returns the File as JSON.
