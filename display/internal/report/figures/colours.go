@@ -66,9 +66,8 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 		if byDay {
 			swabs.add(home, c.Input.Tests)
 		}
-		v := &c.Verdict
-		tests.observe(v)
-		count[Figure{Division: home, Colour: v.Colour.String(), Level: v.Level.String(), Reason: string(v.Reasons[0].Code), Nucleic: v.Status.String(), Dosed: c.Person != nil && c.Person.Doses.Count > 0}]++
+		tests.observe(&c.Verdict)
+		count[figureOf(home, c)]++
 	})
 	if err != nil {
 		return err
@@ -81,15 +80,31 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 	}{Least: shown.least(), Figures: []Figure{}, Days: swabs.sorted(shown)}
 	out.fill(pages, more, last, tests.limit(now))
 	for f, n := range count {
-		if f.People = n; n >= leastShown || shown.exact(f.Division) {
+		if n >= leastShown || shown.exact(f.Division) {
+			f.People = n
 			out.Figures = append(out.Figures, f)
 			out.People += n // only those shown, or the total would tell a small count
 		}
 	}
-	slices.SortFunc(out.Figures, func(a, b Figure) int {
-		return cmp.Or(strings.Compare(a.Division, b.Division), strings.Compare(a.Colour, b.Colour), strings.Compare(a.Reason, b.Reason), strings.Compare(a.Nucleic, b.Nucleic), strings.Compare(a.Level, b.Level), b.People-a.People)
-	})
+	slices.SortFunc(out.Figures, compareFigures)
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+func compareFigures(a, b Figure) int {
+	return cmp.Or(strings.Compare(a.Division, b.Division), strings.Compare(a.Colour, b.Colour), strings.Compare(a.Reason, b.Reason), strings.Compare(a.Nucleic, b.Nucleic), strings.Compare(a.Level, b.Level), b.People-a.People)
+}
+
+// figureOf returns the figure under which an evaluated person is counted. Its field People is zero.
+func figureOf(county string, c *code.Evaluation) Figure {
+	v := &c.Verdict
+	return Figure{
+		Division: county,
+		Colour:   v.Colour.String(),
+		Level:    v.Level.String(),
+		Reason:   string(v.Reasons[0].Code),
+		Nucleic:  v.Status.String(),
+		Dosed:    c.Person != nil && c.Person.Doses.Count > 0,
+	}
 }
 
 // Turn is how many people of a county a draft of the rules turns from one colour to
@@ -107,18 +122,9 @@ type Turn struct {
 // whatIf is POST /v1/rule-sets/what-if: what a draft would change if it were in force
 // now. It changes nothing.
 func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
-	var in struct {
-		RuleSet jsontext.Value `json:"rule_set"`
-	}
-	if err := web.ReadJSON(r, &in); err != nil {
-		return err
-	}
-	draft, err := colour.ParseRuleSet(in.RuleSet)
-	if err == nil {
-		err = draft.Names()
-	}
+	draft, err := readDraft(r)
 	if err != nil {
-		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; GET /v1/rule-sets shows one that is in force")
+		return err
 	}
 	after, err := h.cursorsOf(r).parse(r.URL.Query().Get("after"))
 	if err != nil {
@@ -139,32 +145,11 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	if draft.Reach() > active.Reach() {
 		longer = draft
 	}
-	var tests dataAge
 	shown := disclosureTo(web.Visit(r), true) // a trial is not published, so officers always get exact counts
-	count := map[Turn]int{}
-	var exact, others [colour.ShowRed + 1]int
+	t := trial{active: active, draft: draft, province: h.Division, now: now, shown: shown, changes: map[Turn]int{}}
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, now, func(who *rules.Entry, c *code.Evaluation) {
-		home, included := within.countyOf(who, c)
-		if !included {
-			return
-		}
-		v := &c.Verdict
-		c.Rules = active
-		c.Judge(now, h.Division, "")
-		tests.observe(v)
-		from, level := v.Colour, v.Level
-		if c.Rules = draft; c.Shorten(draft, now) {
-			c.Judge(now, h.Division, "")
-		} else { // the input is unchanged, and need not be built again
-			draft.Evaluate(&c.Input, v)
-		}
-		if shown.exact(home) {
-			exact[v.Colour]++
-		} else {
-			others[v.Colour]++
-		}
-		if v.Colour != from || v.Level != level {
-			count[Turn{Division: home, Reason: string(v.Reasons[0].Code), From: from.String(), FromLevel: level.String(), To: v.Colour.String(), ToLevel: v.Level.String()}]++
+		if home, included := within.countyOf(who, c); included {
+			t.add(home, c)
 		}
 	})
 	if err != nil {
@@ -175,16 +160,74 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 		Least   int            `json:"least,omitempty"`
 		Turned  []Turn         `json:"turned"`
 		Colours map[string]int `json:"colours"` // of everybody, under the draft
-	}{Least: shown.least(), Turned: shown.turns(count), Colours: map[string]int{}}
-	out.fill(h.cursorsOf(r), n == pagePeople, last, tests.limit(now))
-	for c := range exact {
-		if n := exact[c] + rounded(others[c]); n > 0 {
+	}{Least: shown.least(), Turned: shown.turns(t.changes), Colours: map[string]int{}}
+	out.fill(h.cursorsOf(r), n == pagePeople, last, t.tests.limit(now))
+	for c := range t.exact {
+		if n := t.exact[c] + rounded(t.others[c]); n > 0 {
 			out.Colours[colour.Colour(c).String()] = n
 			out.People += n // an exact total would tell what is rounded off
 		}
 	}
-	slices.SortFunc(out.Turned, func(a, b Turn) int {
-		return cmp.Or(strings.Compare(a.Division, b.Division), b.People-a.People, strings.Compare(a.Reason, b.Reason), strings.Compare(a.From+a.FromLevel, b.From+b.FromLevel), strings.Compare(a.ToLevel, b.ToLevel))
-	})
+	slices.SortFunc(out.Turned, compareTurns)
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// readDraft parses and validates the rule set in a request's body.
+func readDraft(r *http.Request) (*colour.RuleSet, error) {
+	var in struct {
+		RuleSet jsontext.Value `json:"rule_set"`
+	}
+	if err := web.ReadJSON(r, &in); err != nil {
+		return nil, err
+	}
+	draft, err := colour.ParseRuleSet(in.RuleSet)
+	if err == nil {
+		err = draft.Names()
+	}
+	if err != nil {
+		return nil, problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; GET /v1/rule-sets shows one that is in force")
+	}
+	return draft, nil
+}
+
+// trial compares people's colours under the active rule set and under a draft.
+type trial struct {
+	active, draft *colour.RuleSet
+	province      string
+	now           int64
+	shown         disclosure
+
+	tests   dataAge
+	changes map[Turn]int
+	// The people of each colour under the draft: in counties with exact counts, and in the other counties.
+	exact, others [colour.ShowRed + 1]int
+}
+
+// add evaluates a resident of the county home under both rule sets, and counts the result.
+func (t *trial) add(home string, c *code.Evaluation) {
+	v := &c.Verdict
+	c.Rules = t.active
+	c.Judge(t.now, t.province, "")
+	t.tests.observe(v)
+	from, level := v.Colour, v.Level
+
+	c.Rules = t.draft
+	if c.Shorten(t.draft, t.now) {
+		c.Judge(t.now, t.province, "")
+	} else { // the input is unchanged, and need not be built again
+		t.draft.Evaluate(&c.Input, v)
+	}
+
+	if t.shown.exact(home) {
+		t.exact[v.Colour]++
+	} else {
+		t.others[v.Colour]++
+	}
+	if v.Colour != from || v.Level != level {
+		t.changes[Turn{Division: home, Reason: string(v.Reasons[0].Code), From: from.String(), FromLevel: level.String(), To: v.Colour.String(), ToLevel: v.Level.String()}]++
+	}
+}
+
+func compareTurns(a, b Turn) int {
+	return cmp.Or(strings.Compare(a.Division, b.Division), b.People-a.People, strings.Compare(a.Reason, b.Reason), strings.Compare(a.From+a.FromLevel, b.From+b.FromLevel), strings.Compare(a.ToLevel, b.ToLevel))
 }

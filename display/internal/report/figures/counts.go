@@ -120,13 +120,16 @@ func (s *counts) minuteJobs() []jobs.Job {
 	}
 	return []jobs.Job{
 		{Name: "restore", Begin: jobs.Single(func(context.Context) error { s.restore(); return nil })},
-		{Name: "minutes", Every: time.Minute, Aligned: true, Begin: jobs.Single(func(context.Context) error {
-			if asOf, of := s.latest(); of != nil {
-				return s.Minutes.Add(s.Clock.Now(), time.UnixMilli(asOf), of)
-			}
-			return nil
-		})},
+		{Name: "minutes", Every: time.Minute, Aligned: true, Begin: jobs.Single(s.appendMinute)},
 	}
+}
+
+// appendMinute appends the latest counts to the history, if there are any.
+func (s *counts) appendMinute(context.Context) error {
+	if asOf, of := s.latest(); of != nil {
+		return s.Minutes.Add(s.Clock.Now(), time.UnixMilli(asOf), of)
+	}
+	return nil
 }
 
 // latest returns the last complete count, plus the survey's numbers of restricted people. The survey reads
@@ -196,24 +199,30 @@ func (s *counts) addPeople(ctx context.Context, into *counted, after identity.Pe
 			return
 		}
 		c.Judge(now, s.Division, "")
-		v := &c.Verdict
-		into.tests.observe(v)
-		found[count{Division: home, What: v.Colour.String(), Reason: string(v.Reasons[0].Code)}]++
-		also := func(what string, is bool) {
-			if is {
-				found[count{Division: home, What: what}]++
-			}
-		}
-		also(countApplied, who.Applied)
-		also(countSampled, slices.ContainsFunc(c.Input.Tests, func(t colour.Test) bool { return t.Province == "" && now-t.Sampled <= c.Rules.Reach().Milliseconds() }))
-		also(countWaiting, slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Code == colour.ResultPending }))
-		also(countPositive, v.Status == colour.StatusPositive)
-		also(countDosed, c.Person != nil && c.Person.Doses.Count > 0)
+		into.tests.observe(&c.Verdict)
+		countPerson(found, home, who, c, now)
 	})
 	for of, n := range found {
 		into.of[countName(of.Division, of.What, of.Reason)] += n
 	}
 	return last, n == countPeople, err
+}
+
+// countPerson counts an evaluated resident of the county home under their colour, and under each other
+// property that they have.
+func countPerson(found map[count]int, home string, who *rules.Entry, c *code.Evaluation, now int64) {
+	v := &c.Verdict
+	found[count{Division: home, What: v.Colour.String(), Reason: string(v.Reasons[0].Code)}]++
+	also := func(what string, is bool) {
+		if is {
+			found[count{Division: home, What: what}]++
+		}
+	}
+	also(countApplied, who.Applied)
+	also(countSampled, slices.ContainsFunc(c.Input.Tests, func(t colour.Test) bool { return t.Province == "" && now-t.Sampled <= c.Rules.Reach().Milliseconds() }))
+	also(countWaiting, slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Code == colour.ResultPending }))
+	also(countPositive, v.Status == colour.StatusPositive)
+	also(countDosed, c.Person != nil && c.Person.Doses.Count > 0)
 }
 
 // addAppeals adds the number of open appeals in each county.

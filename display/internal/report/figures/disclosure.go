@@ -35,7 +35,10 @@ func (d disclosure) least() int {
 }
 
 func (d disclosure) exact(division string) bool {
-	return d.least() == 0 || d.asked && d.visit.Covers(division)
+	if d.least() == 0 {
+		return true
+	}
+	return d.asked && d.visit.Covers(division)
 }
 
 // rounded rounds n down to a multiple of leastShown. Omitting small counts is not enough when counts
@@ -67,7 +70,8 @@ func (d disclosure) turns(counts map[Turn]int) []Turn {
 	}
 	out := []Turn{}
 	for t, n := range shown {
-		if t.People = n; n > 0 {
+		if n > 0 {
+			t.People = n
 			out = append(out, t)
 		}
 	}

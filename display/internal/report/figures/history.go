@@ -40,24 +40,31 @@ type span struct {
 }
 
 func spanOf(q url.Values, now time.Time) (s span, err error) {
-	s.until, s.step, s.division = now, time.Minute, q.Get("division")
-	read := func(name string, into *time.Time) {
-		if text := q.Get(name); text != "" && err == nil {
-			*into, err = calendar.Parse(text, calendar.Zone)
+	s.step, s.division = time.Minute, q.Get("division")
+	if s.until, err = parseTimeOr(q.Get("until"), now); err != nil {
+		return s, err
+	}
+	if s.from, err = parseTimeOr(q.Get("from"), s.until.Add(-historyUsual)); err != nil {
+		return s, err
+	}
+	if text := q.Get("step"); text != "" {
+		s.step, err = time.ParseDuration(text)
+		if err != nil || s.step < time.Minute || s.step > 31*24*time.Hour {
+			return s, rest.Invalid("the step is not one of a minute to a month", "send step=5m, or step=24h")
 		}
 	}
-	read("until", &s.until)
-	s.from = s.until.Add(-historyUsual)
-	read("from", &s.from)
-	if text := q.Get("step"); text != "" && err == nil {
-		if s.step, err = time.ParseDuration(text); err != nil || s.step < time.Minute || s.step > 31*24*time.Hour {
-			err = rest.Invalid("the step is not one of a minute to a month", "send step=5m, or step=24h")
-		}
+	if s.division != "" && !rules.IsDivision(s.division) {
+		return s, rest.Explain(rules.CodeDivision)
 	}
-	if err == nil && s.division != "" && !rules.IsDivision(s.division) {
-		err = rest.Explain(rules.CodeDivision)
+	return s, nil
+}
+
+// parseTimeOr parses a query's time, or returns fallback if text is empty.
+func parseTimeOr(text string, fallback time.Time) (time.Time, error) {
+	if text == "" {
+		return fallback, nil
 	}
-	return s, err
+	return calendar.Parse(text, calendar.Zone)
 }
 
 // showHistory is GET /v1/figures/history: what this process has counted, by the minute.
@@ -94,7 +101,8 @@ func (s *span) counts(all minutes.Counts, shown disclosure) []count {
 	sums := map[count]int{}
 	for name, n := range all {
 		c := countOf(name, 0)
-		if n = shown.count(c.Division, n); s.division == "" {
+		n = shown.count(c.Division, n)
+		if s.division == "" {
 			c.Division = ""
 		} else if c.Division == "" || !colour.Within(c.Division, s.division) {
 			continue

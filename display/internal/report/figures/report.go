@@ -46,10 +46,25 @@ type edition struct {
 }
 
 func (h *Handler) editionOf(q url.Values, c cursors) (e edition, err error) {
+	at, err := h.closingTime(q)
+	if err != nil {
+		return e, err
+	}
+	e.at, e.division = at.UnixMilli(), q.Get("division")
+	if e.division != "" && !rules.IsDivision(e.division) {
+		return e, rest.Explain(rules.CodeDivision)
+	}
+	e.cursors = c
+	e.after, err = c.parse(q.Get("after"))
+	return e, err
+}
+
+// closingTime returns the time in the parameter edition, or else when the clock last showed the closing hour.
+func (h *Handler) closingTime(q url.Values) (_ time.Time, err error) {
 	hour := editionHour
 	if s := q.Get("hour"); s != "" {
 		if hour, err = strconv.Atoi(s); err != nil || hour < 0 || hour > 23 {
-			return e, rest.Invalid("the hour is not one of a day", "send hour=0 to hour=23")
+			return time.Time{}, rest.Invalid("the hour is not one of a day", "send hour=0 to hour=23")
 		}
 	}
 	now := h.Clock.Now().In(calendar.Zone)
@@ -59,16 +74,10 @@ func (h *Handler) editionOf(q url.Values, c cursors) (e edition, err error) {
 	}
 	if s := q.Get("edition"); s != "" {
 		if at, err = time.Parse(time.RFC3339, s); err != nil || at.After(now) {
-			return e, rest.Invalid("the edition is not a time that has passed", "send edition as an earlier answer gives it, or hour alone for the newest")
+			return time.Time{}, rest.Invalid("the edition is not a time that has passed", "send edition as an earlier answer gives it, or hour alone for the newest")
 		}
 	}
-	e.at, e.division = at.UnixMilli(), q.Get("division")
-	if e.division != "" && !rules.IsDivision(e.division) {
-		return e, rest.Explain(rules.CodeDivision)
-	}
-	e.cursors = c
-	e.after, err = c.parse(q.Get("after"))
-	return e, err
+	return at, nil
 }
 
 // Lengths of division codes.
@@ -148,7 +157,8 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 		if !known {
 			return true
 		}
-		if seen++; seen == pagePeople {
+		seen++
+		if seen == pagePeople {
 			next = e.cursors.format(identity.Person(p))
 		}
 		var asked bool
@@ -194,30 +204,15 @@ func divisionOf(tx *core.Tx, documents []identity.Person) (division string) {
 
 // openWork counts the appeals and tasks that are open now, by responsible division and kind.
 func (h *Handler) openWork(ctx context.Context, e *edition) ([]Work, error) {
-	now, sums := h.Now(), map[[2]string]*Work{}
-	at := func(kind, division string) *Work {
-		line, asked := e.place(division)
-		if !asked {
-			return new(Work) // outside the report, so the count is discarded
-		}
-		key := [2]string{kind, line}
-		if sums[key] == nil {
-			sums[key] = &Work{Division: line, Kind: kind}
-		}
-		return sums[key]
-	}
+	now := h.Now()
+	sums := workSums{edition: e, lines: map[workKey]*Work{}}
 	for shard := range h.Proposer.Shards() {
 		v, _, err := h.Intake.View(ctx, shard)
 		if err != nil {
 			return nil, err
 		}
 		appeals.Each(v, displaypb.Person{}, func(x appeals.Appeal) bool {
-			if x.Closed == nil {
-				sum := at("appeals", x.Division)
-				if sum.Open++; now > x.Due() {
-					sum.Overdue++
-				}
-			}
+			sums.addAppeal(x, now)
 			return ctx.Err() == nil
 		})
 		if err := v.Close(); err != nil {
@@ -225,7 +220,7 @@ func (h *Handler) openWork(ctx context.Context, e *edition) ([]Work, error) {
 		}
 	}
 	err := h.Tasks.Count(ctx, now, func(kind, division string, n tasks.Count) {
-		sum := at(kind+"s", division)
+		sum := sums.of(kind+"s", division)
 		sum.Open += n.Open
 		sum.Overdue += n.Overdue
 		sum.Returned += n.Returned
@@ -233,12 +228,48 @@ func (h *Handler) openWork(ctx context.Context, e *edition) ([]Work, error) {
 	if err != nil {
 		return nil, err
 	}
+	return sums.sorted(), ctx.Err()
+}
+
+// workSums adds up open work by the lines of a report.
+type workSums struct {
+	edition *edition
+	lines   map[workKey]*Work
+}
+
+type workKey struct{ kind, division string }
+
+// of returns the sum to which a division's work of one kind is added.
+func (s workSums) of(kind, division string) *Work {
+	line, covered := s.edition.place(division)
+	if !covered {
+		return new(Work) // outside the report, so the count is discarded
+	}
+	key := workKey{kind, line}
+	if s.lines[key] == nil {
+		s.lines[key] = &Work{Division: line, Kind: kind}
+	}
+	return s.lines[key]
+}
+
+func (s workSums) addAppeal(a appeals.Appeal, now int64) {
+	if a.Closed != nil {
+		return
+	}
+	sum := s.of("appeals", a.Division)
+	sum.Open++
+	if now > a.Due() {
+		sum.Overdue++
+	}
+}
+
+func (s workSums) sorted() []Work {
 	out := []Work{}
-	for _, x := range sums {
+	for _, x := range s.lines {
 		out = append(out, *x)
 	}
 	slices.SortFunc(out, func(a, b Work) int {
 		return cmp.Or(strings.Compare(a.Division, b.Division), strings.Compare(a.Kind, b.Kind))
 	})
-	return out, ctx.Err()
+	return out
 }

@@ -63,9 +63,11 @@ func (s *counts) renew() jobs.Step {
 		failed := true // stays true after a panic
 		defer func() { s.failing.Store(failed) }()
 		own = own || !s.copyFromLeader(ctx)
-		if done = !own; own {
-			done, err = s.step(ctx)
+		if !own {
+			failed = false
+			return true, nil
 		}
+		done, err = s.step(ctx)
 		failed = err != nil
 		return done, err
 	}

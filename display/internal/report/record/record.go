@@ -157,10 +157,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	var tests roster.Tested
 	h.codes.Evaluate(r.Context(), person, func(c *code.Evaluation) {
 		out.Code, tests = c.Presence(lang), roster.TestedOf(c)
-		out.since, out.lapsed = c.Input.Now-c.Rules.Reach().Milliseconds(), map[swab]bool{}
-		for i, t := range c.Input.Tests {
-			out.lapsed[swab{c.Person.Tubes[i].Tube, t.Sampled}] = !c.Rules.Colours(c.Input.Tests, i, max(c.Input.Now, t.Sampled))
-		}
+		out.noteLapsed(c)
 	})
 	snap := h.Open(r.Context())
 	defer snap.Close()
@@ -190,6 +187,15 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
+// noteLapsed records which of the evaluation's swabs no longer colour the code.
+func (r *Record) noteLapsed(c *code.Evaluation) {
+	r.since = c.Input.Now - c.Rules.Reach().Milliseconds()
+	r.lapsed = map[swab]bool{}
+	for i, t := range c.Input.Tests {
+		r.lapsed[swab{c.Person.Tubes[i].Tube, t.Sampled}] = !c.Rules.Colours(c.Input.Tests, i, max(c.Input.Now, t.Sampled))
+	}
+}
+
 func (r *Record) add(at int64, under identity.Person, e Entry) {
 	e.at, e.At, e.Person = at, rest.FormatTime(at), under.String()
 	r.Entries = append(r.Entries, e)
@@ -203,13 +209,14 @@ func (r *Record) addDocument(snap *office.Snapshot, p identity.Person, tests ros
 	}
 	kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(p))
 	s := snap.StateOf(p)
-	var joined []string
-	for _, j := range s.Joins {
-		if other := identity.Person(j.Other).String(); !j.Parted && !slices.Contains(joined, other) {
-			joined = append(joined, other)
-		}
-	}
-	r.Documents = append(r.Documents, Document{p.String(), kind, joined, snap.MaskedOf(p), snap.Office.Residence(v, s, displaypb.Person(p)), bindings(stored.RecordOf(v, displaypb.Person(p)))})
+	r.Documents = append(r.Documents, Document{
+		Person:    p.String(),
+		Kind:      kind,
+		Joined:    directLinks(s),
+		Masked:    snap.MaskedOf(p),
+		Division:  snap.Office.Residence(v, s, displaypb.Person(p)),
+		Guardians: bindings(stored.RecordOf(v, displaypb.Person(p))),
+	})
 	for i := range s.Held {
 		one := restrictions.AnswerWithTests(&s.Held[i], tests, snap.At)
 		r.add(s.Held[i].Fact.At, p, Entry{Kind: "restriction", Restriction: &one})
@@ -230,26 +237,26 @@ func (r *Record) addDocument(snap *office.Snapshot, p identity.Person, tests ros
 	return nil
 }
 
+// directLinks returns the pseudonyms of the documents that are linked directly to the document of s.
+func directLinks(s *rules.State) (joined []string) {
+	for _, j := range s.Joins {
+		if other := identity.Person(j.Other).String(); !j.Parted && !slices.Contains(joined, other) {
+			joined = append(joined, other)
+		}
+	}
+	return joined
+}
+
 // addTestsAndDoses adds what the middle store holds under a document.
 func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, documents []identity.Person) {
 	got, ok := snap.Office.Source.Since(snap.Context, pb.PersonID(p), snap.At-reach.Milliseconds())
-	if r.Whole = r.Whole && ok && !got.Cut; !ok {
+	r.Whole = r.Whole && ok && !got.Cut
+	if !ok {
 		got = new(pb.Person)
 	}
 	outside := snap.Outside(p)
 	for _, t := range slices.Concat(got.Tubes, outside.Tubes) {
-		test := &Test{Tube: t.Tube, Pool: pb.PoolName(t.Pool), Outcome: t.Outcome.String(), ReportedAt: rest.OptionalTime(t.ReportedAt)}
-		if t.Conflict {
-			test.Outcome = "conflict"
-		}
-		test.Discharged = core.Discharged(&t, func(tube string, at int64, doubt uint32) bool {
-			return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
-		})
-		judged := core.TestOf(&t)
-		test.Province, test.Entered = judged.Province, judged.Entered
-		_, finding := core.AppealedAs(judged)
-		test.Lapsed = test.Discharged || finding && (t.SampledAt < r.since || r.lapsed[swab{t.Tube, t.SampledAt}])
-		r.add(t.SampledAt, p, Entry{Kind: "test", Test: test})
+		r.add(t.SampledAt, p, Entry{Kind: "test", Test: r.testOf(snap, t, documents)})
 	}
 	r.Whole = r.Whole && !got.AssaysCut
 	for _, a := range got.Assays {
@@ -259,4 +266,21 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		dose := code.DoseOf(d)
 		r.add(int64(d.Day)*(24*time.Hour).Milliseconds(), p, Entry{Kind: "dose", Dose: &dose})
 	}
+}
+
+// testOf converts a tube to its form in a record. A discharge under any of the documents counts.
+func (r *Record) testOf(snap *office.Snapshot, t pb.Tube, documents []identity.Person) *Test {
+	test := &Test{Tube: t.Tube, Pool: pb.PoolName(t.Pool), Outcome: t.Outcome.String(), ReportedAt: rest.OptionalTime(t.ReportedAt)}
+	if t.Conflict {
+		test.Outcome = "conflict"
+	}
+	test.Discharged = core.Discharged(&t, func(tube string, at int64, doubt uint32) bool {
+		return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
+	})
+	judged := core.TestOf(&t)
+	test.Province, test.Entered = judged.Province, judged.Entered
+	_, finding := core.AppealedAs(judged)
+	outdated := t.SampledAt < r.since || r.lapsed[swab{t.Tube, t.SampledAt}]
+	test.Lapsed = test.Discharged || (finding && outdated)
+	return test
 }
