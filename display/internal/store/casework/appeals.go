@@ -42,13 +42,24 @@ func (a *Appeal) computeState() {
 	})
 	a.Division, a.Since = a.Fact.Division, a.Fact.At
 	for i := range a.Answers {
-		if x := &a.Answers[i]; x.Outcome != displaypb.AppealHandedOn {
-			a.Closed = &a.Answers[max(i, slices.IndexFunc(a.Answers, func(y displaypb.AppealAnswered) bool { return y.Outcome == displaypb.AppealAccepted }))]
+		answer := &a.Answers[i]
+		if answer.Outcome != displaypb.AppealHandedOn {
+			a.Closed = cmp.Or(a.firstAcceptance(), answer)
 			return
-		} else if a.Division = x.Division; x.At > a.Since {
-			a.Since = x.At
+		}
+		a.Division = answer.Division
+		a.Since = max(a.Since, answer.At)
+	}
+}
+
+// firstAcceptance returns the first answer that accepts the appeal, or nil.
+func (a *Appeal) firstAcceptance() *displaypb.AppealAnswered {
+	for i := range a.Answers {
+		if a.Answers[i].Outcome == displaypb.AppealAccepted {
+			return &a.Answers[i]
 		}
 	}
+	return nil
 }
 
 // EachAppeal calls fn with each appeal of a person, until fn returns false. For the zero Person, it visits
@@ -68,23 +79,29 @@ func EachAppeal(r machine.Reader, person displaypb.Person, fn func(*Appeal) bool
 	}
 	r.Scan(start, end, func(key, value []byte) bool {
 		if id := displaypb.ID(key[secondIDOffset:]); id != a.ID {
-			if emit(); !more {
+			emit()
+			if !more {
 				return false
 			}
 			a = &Appeal{ID: id}
 		}
-		switch f, _ := displaypb.Decode(value); f := f.(type) {
-		case *displaypb.Appealed:
-			a.Fact = f
-		case *displaypb.AppealAnswered:
-			if f.Outcome != displaypb.AppealAccepted || !isContested(r, f) {
-				a.Answers = append(a.Answers, *f)
-			}
-		}
+		a.addFact(r, value)
 		return true
 	})
 	if more {
 		emit()
+	}
+}
+
+// addFact adds an encoded appeal or answer. It skips a contested acceptance.
+func (a *Appeal) addFact(r machine.Reader, fact []byte) {
+	switch f, _ := displaypb.Decode(fact); f := f.(type) {
+	case *displaypb.Appealed:
+		a.Fact = f
+	case *displaypb.AppealAnswered:
+		if f.Outcome != displaypb.AppealAccepted || !isContested(r, f) {
+			a.Answers = append(a.Answers, *f)
+		}
 	}
 }
 

@@ -129,7 +129,10 @@ func (t *Task) computeState() {
 // isFromFormerDivision reports whether an act was made in a division from which the task had already been
 // handed on. That can happen during a partition. Such acts are ignored, except for handovers and matches.
 func (t *Task) isFromFormerDivision(x *displaypb.FollowedUp) bool {
-	return t.handedOn && x.Act != displaypb.HandedOn && x.Act != displaypb.Matched && x.Division != "" && x.Division != t.Division
+	if !t.handedOn || x.Act == displaypb.HandedOn || x.Act == displaypb.Matched {
+		return false
+	}
+	return x.Division != "" && x.Division != t.Division
 }
 
 // TaskOf reads a task. It never returns nil: a task without facts is open.
@@ -156,7 +159,8 @@ func EachLead(r machine.Reader, list displaypb.ID, fn func(*Task) bool) {
 	prefix := append([]byte{stored.SpaceTask}, list[:]...)
 	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
 		if p := displaypb.Person(key[secondIDOffset:]); p != t.Person {
-			if emit(); !more {
+			emit()
+			if !more {
 				return false
 			}
 			t = &Task{Person: p, About: list}
@@ -182,7 +186,8 @@ func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 	case displaypb.Matched:
 		return t.State == TaskMatched && f.Match == t.Match
 	case displaypb.Done:
-		return t.State == TaskOpen && t.DoneAt != 0 && f.At-t.DoneAt <= Skew.Milliseconds() && t.Acts[len(t.Acts)-1].Operator == f.Operator // later it may be due again
+		justDone := t.DoneAt != 0 && f.At-t.DoneAt <= Skew.Milliseconds() // later the task may be due again
+		return t.State == TaskOpen && justDone && t.Acts[len(t.Acts)-1].Operator == f.Operator
 	}
 	raw := displaypb.Append(nil, f)
 	return slices.ContainsFunc(t.Acts, func(x displaypb.FollowedUp) bool { return bytes.Equal(displaypb.Append(nil, &x), raw) })
@@ -191,20 +196,27 @@ func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 // Refuses returns the error code for an act that the task's state does not allow, or "" if f is allowed.
 func (t *Task) Refuses(f *displaypb.FollowedUp, now int64) string {
 	ofLead := f.Act == displaypb.Returned || f.Act == displaypb.Matched
+	handsOn := f.Act == displaypb.HandedOn // allowed without a claim, and for a returned lead
+	claimedByOther := t.State == TaskClaimed && f.Operator != t.Operator
 	switch {
 	case ofLead && t.Lead == nil:
 		return CodeTaskUnknown
 	case t.Lead != nil && f.Act == displaypb.Done:
 		return CodeAct
-	case t.State == TaskMatched || t.State == TaskReturned && f.Act != displaypb.HandedOn:
+	case t.State == TaskMatched, t.State == TaskReturned && !handsOn:
 		return CodeTaskClosed
 	case len(t.Acts) >= MaxActs:
 		return CodeTooMany
-	case t.isFromFormerDivision(f), f.Act == displaypb.Claimed && t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts:
+	case t.isFromFormerDivision(f), f.Act == displaypb.Claimed && t.hasActiveClaim(now):
 		return CodeTaskTaken
 	case f.Act == displaypb.Claimed, f.Act == displaypb.TakenOver: // the handler has checked who may take over
-	case t.State == TaskClaimed && f.Operator != t.Operator, t.State == TaskOpen && f.Act != displaypb.HandedOn:
+	case claimedByOther, t.State == TaskOpen && !handsOn:
 		return CodeNotInCharge
 	}
 	return ""
+}
+
+// hasActiveClaim reports whether the task has a claim that still blocks other officers.
+func (t *Task) hasActiveClaim(now int64) bool {
+	return t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts
 }

@@ -62,7 +62,9 @@ func IsErasedLead(t *rules.Task) bool { return t.Match == erasedMatch }
 func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may bool) {
 	r = unhidden(r)
 	for e := range stored.RecordOf(r, p).All() {
-		may = may || e.Tag == stored.TagProposed && displaypb.ID(e.Value) == list
+		if e.Tag == stored.TagProposed && displaypb.ID(e.Value) == list {
+			may = true
+		}
 	}
 	rowset.EachErased(r, list, func(rowset.Row) { may = true })
 	return may
@@ -142,16 +144,22 @@ func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
 	case stored.SpaceKeeping:
 		return value, !h.isErasedOrder(value)
 	case stored.SpaceTask:
-		if isErasedTask(rules.TaskOf(h.raw, displaypb.ID(first), displaypb.Person(rest)), h.erased.covers) {
-			body, _ := displaypb.Decode(value) // it was decoded before it was stored
-			if f, ok := body.(*displaypb.FollowedUp); ok && f.Act == displaypb.Matched {
-				return anonymousMatch(f), true
-			}
-			return nil, false
-		}
-		return h.fact(value)
+		return h.taskRow(displaypb.ID(first), displaypb.Person(rest), value)
 	}
 	return nil, false // a table without a case here is hidden entirely
+}
+
+// taskRow implements row for a lead or an act. If the lead was matched to an erased person, only the match
+// is shown, without the person.
+func (h hiding) taskRow(about displaypb.ID, p displaypb.Person, value []byte) (_ []byte, shown bool) {
+	if !isErasedTask(rules.TaskOf(h.raw, about, p), h.erased.covers) {
+		return h.fact(value)
+	}
+	body, _ := displaypb.Decode(value) // it was decoded before it was stored
+	if f, ok := body.(*displaypb.FollowedUp); ok && f.Act == displaypb.Matched {
+		return anonymousMatch(f), true
+	}
+	return nil, false
 }
 
 // isErasedOrder reports whether a row is a finished preservation order of an erased person.

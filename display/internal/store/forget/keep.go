@@ -33,7 +33,7 @@ func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte
 		return fact
 	}
 	c.loadTask()
-	erased := c.erases(c.Lifetime) || c.task != nil && isErasedTask(c.task, c.erases)
+	erased := c.isErased()
 	switch made, _ := f.(*displaypb.ProposalMade); {
 	case c.preserves(c.Lifetime):
 		return fact
@@ -48,6 +48,14 @@ func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte
 	}
 	fact = withoutGuardian(fact, f, func(p displaypb.Person) bool { return t.Erases(k.Retention, p, c.At) })
 	return index.Redact(fact, m.gone(t, k.Retention, c.At))
+}
+
+// isErased reports whether an erasure covers the candidate, or the person to whom its lead was matched.
+func (c *candidate) isErased() bool {
+	if c.erases(c.Lifetime) {
+		return true
+	}
+	return c.task != nil && isErasedTask(c.task, c.erases)
 }
 
 // candidate is a fact that a sweep considers for deletion.
@@ -79,7 +87,10 @@ func (c *candidate) preserves(l kinds.Lifetime) bool {
 // stays reports whether a fact is kept regardless of other facts: it is preserved, or neither erased nor
 // expired. The result does not depend on stored rows, so it is the same at every point of a sweep.
 func (c *candidate) stays(l kinds.Lifetime) bool {
-	return c.preserves(l) || !c.erases(l) && !c.passed(l.Until)
+	if c.preserves(l) {
+		return true
+	}
+	return !c.erases(l) && !c.passed(l.Until)
 }
 
 // loadTask sets c.task if the candidate is a lead or an act. It also adds the matched person to the

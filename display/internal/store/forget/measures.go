@@ -104,7 +104,9 @@ func foldErased(c kinds.Change, f *displaypb.RowErased) {
 // or already swept. r reads the person's shard. stated is f's last contact or start. If it is 0, f is a
 // repeat only when it is sent within the erased row's term.
 func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricted, stated int64) bool {
-	r, digest, until := unhidden(r), eventOf(f, stated), int64(0)
+	r = unhidden(r)
+	digest := eventOf(f, stated)
+	var until int64 // the latest end of an erased row with the digest
 	for entry := range stored.RecordOf(r, f.Person).All() {
 		old, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
 		if !ok {
@@ -120,7 +122,9 @@ func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricte
 		until = max(until, timeIn(value))
 		return true
 	})
-	return until > f.At || until > 0 && stated != 0
+	withinTerm := until > f.At
+	sameDatedEvent := until > 0 && stated != 0
+	return withinTerm || sameDatedEvent
 }
 
 // RepeatsErasedMeasure reports whether body imposes a measure for another disease that was erased before. r

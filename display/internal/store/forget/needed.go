@@ -74,7 +74,10 @@ func (c *candidate) enteredStays(test displaypb.ReportedTest) bool {
 func (c *candidate) closes(measure displaypb.Body) bool {
 	release, _ := c.body.(*displaypb.Released)
 	f, _ := measure.(*displaypb.Restricted)
-	for level := displaypb.Yellow; release != nil && f != nil && level <= displaypb.Purple; level++ {
+	if release == nil || f == nil {
+		return false
+	}
+	for level := displaypb.Yellow; level <= displaypb.Purple; level++ {
 		for _, id := range decisions.ReferenceIDs(f.Source, f.Reference, level) {
 			if slices.Contains(release.Restrictions, id) {
 				return true
@@ -92,7 +95,8 @@ func (c *candidate) needed() bool {
 	case *displaypb.Documented, *displaypb.ContactListed:
 		return c.displacesPreserved()
 	case *displaypb.Consented: // a guardian's consent may never end, so the newest is kept as long as the binding
-		return kinds.PersonIn(f.Holder) != displaypb.Person{} && c.isStored() || c.displacesPreserved()
+		toGuardian := kinds.PersonIn(f.Holder) != displaypb.Person{}
+		return (toGuardian && c.isStored()) || c.displacesPreserved()
 	case *displaypb.DeclarationWithdrawn:
 		return c.targetStays(f.Declaration)
 	case *displaypb.Corrected:
@@ -122,8 +126,7 @@ func (c *candidate) needed() bool {
 	case *displaypb.AppealAnswered:
 		return c.appealStays(f.Appeal)
 	case *displaypb.Lead, *displaypb.FollowedUp:
-		return c.task.Lead != nil && c.stays(kinds.LifetimeOf(c.task.Lead)) ||
-			slices.ContainsFunc(c.task.Acts, func(x displaypb.FollowedUp) bool { return c.stays(kinds.LifetimeOf(&x)) })
+		return c.taskStays()
 	case *displaypb.ListOpened:
 		return c.listStays(displaypb.FactID(c.fact))
 	case *displaypb.ListApproved:
@@ -142,6 +145,14 @@ func (c *candidate) needed() bool {
 		return c.proposalIsStored(f.Proposal)
 	}
 	return false
+}
+
+// taskStays reports whether the lead or any act of the candidate's task stays.
+func (c *candidate) taskStays() bool {
+	if c.task.Lead != nil && c.stays(kinds.LifetimeOf(c.task.Lead)) {
+		return true
+	}
+	return slices.ContainsFunc(c.task.Acts, func(x displaypb.FollowedUp) bool { return c.stays(kinds.LifetimeOf(&x)) })
 }
 
 // targetStays reports whether id names a guardian's binding, or a declaration that is unexpired or preserved.
@@ -213,8 +224,10 @@ func (c *candidate) appealStays(id displaypb.ID) bool {
 func (c *candidate) listStays(id displaypb.ID) bool {
 	stays := func(l kinds.Lifetime) bool { return c.stays(l) || c.mayBePreserved(l) }
 	signed := rowset.SignedAt(c.r, id)
-	return signed != 0 && stays(kinds.LifetimeOf(&displaypb.RowsSigned{At: signed})) ||
-		c.anyFact(append([]byte{stored.SpaceList}, id[:]...), func(f displaypb.Body, _ []byte) bool { return stays(kinds.LifetimeOf(f)) })
+	if signed != 0 && stays(kinds.LifetimeOf(&displaypb.RowsSigned{At: signed})) {
+		return true
+	}
+	return c.anyFact(append([]byte{stored.SpaceList}, id[:]...), func(f displaypb.Body, _ []byte) bool { return stays(kinds.LifetimeOf(f)) })
 }
 
 // mayBePreserved reports whether anybody's measures are preserved during the lifetime l.

@@ -49,7 +49,7 @@ func hasKey(r machine.Reader, key []byte) bool {
 // keepProposal is Keep for a proposal that still has its rows.
 func (c *candidate) keepProposal(f *displaypb.ProposalMade) []byte {
 	id := displaypb.FactID(c.fact)
-	cleared := hasKey(c.r, clearedKey(id, true)) || hasKey(c.r, clearedKey(id, false)) && !c.isOpen()
+	cleared := c.isCleared(id)
 	switch {
 	case c.passed(c.Until) && (cleared || !c.mayBePreserved(c.Lifetime)):
 		return nil
@@ -60,9 +60,21 @@ func (c *candidate) keepProposal(f *displaypb.ProposalMade) []byte {
 	return c.fact
 }
 
+// isCleared reports whether a mark allows deleting the rows of the candidate, a proposal with the given id.
+func (c *candidate) isCleared(id displaypb.ID) bool {
+	if hasKey(c.r, clearedKey(id, true)) {
+		return true
+	}
+	return hasKey(c.r, clearedKey(id, false)) && !c.isOpen()
+}
+
 // isOpen reports whether the candidate, a proposal, may still be decided or applied at either carrier.
 func (c *candidate) isOpen() bool {
-	return c.t.At < c.At+retention.Day || c.t.At < c.At+legacyproposal.Lifetime.Milliseconds() && len(c.kind.Indexes(c.r, c.body)) > 0
+	if c.t.At < c.At+retention.Day {
+		return true
+	}
+	withinLifetime := c.t.At < c.At+legacyproposal.Lifetime.Milliseconds()
+	return withinLifetime && len(c.kind.Indexes(c.r, c.body)) > 0
 }
 
 // proposalsStep is how many keys one step reads.
@@ -73,43 +85,67 @@ const proposalsStep = 1000
 func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.Job {
 	return r.Job("sweep-proposals", func(t *retention.Terms) jobs.Step {
 		table := stored.ProposalPrefix("")[:2]
-		from, judge := table, &candidate{m: new(Machine).Keyed(hasher), t: t, kind: clearedKind}
-		return func(ctx context.Context) (done bool, err error) {
-			v, err := r.Proposer.View(ctx, firstShard, false)
-			if err != nil {
-				return false, err
-			}
-			var marks machine.Proposal
-			var next []byte
-			var unopened error
-			read := 0
-			judge.r = v
-			v.Scan(from, stored.After(table), func(key, value []byte) bool {
-				read++
-				if read > proposalsStep {
-					next = bytes.Clone(key)
-					return false
-				}
-				mark, err := judge.clearance(safe, displaypb.ID(key[len(key)-idSize:]), value)
-				unopened = errors.Join(unopened, err)
-				if mark != nil {
-					marks.Commands = append(marks.Commands, displaypb.Append(nil, mark))
-				}
-				return true
-			})
-			if err = v.Close(); err == nil && len(marks.Commands) > 0 {
-				_, err = r.Propose(ctx, firstShard, marks)
-			}
-			if err != nil {
-				return false, err
-			}
-			from = next
-			if next == nil {
-				from = stored.After(table)
-			}
-			return next == nil && unopened == nil, unopened
+		pass := &proposalsPass{
+			replica:   r,
+			vault:     safe,
+			candidate: &candidate{m: new(Machine).Keyed(hasher), t: t, kind: clearedKind},
+			from:      table,
+			end:       stored.After(table),
 		}
+		return pass.step
 	})
+}
+
+// proposalsPass is one pass of ProposalsJob over the table of proposals.
+type proposalsPass struct {
+	replica   Replica
+	vault     *vault.Vault
+	candidate *candidate // applies the sweep's terms
+	from, end []byte     // the keys that remain to be read
+}
+
+// step commits the marks for the next keys. It reports the proposals that it cannot decrypt, and moves past them.
+func (p *proposalsPass) step(ctx context.Context) (done bool, err error) {
+	v, err := p.replica.Proposer.View(ctx, firstShard, false)
+	if err != nil {
+		return false, err
+	}
+	marks, next, decryptErr := p.findMarks(v)
+	if err := v.Close(); err != nil {
+		return false, err
+	}
+	if len(marks) > 0 {
+		if _, err := p.replica.Propose(ctx, firstShard, machine.Proposal{Commands: marks}); err != nil {
+			return false, err
+		}
+	}
+	if next != nil {
+		p.from = next
+		return false, decryptErr
+	}
+	p.from = p.end
+	return decryptErr == nil, decryptErr
+}
+
+// findMarks reads up to proposalsStep keys, and returns the encoded marks that are due. next is the first
+// unread key, or nil at the end of the table. Both results are valid even if there is an error.
+func (p *proposalsPass) findMarks(r machine.Reader) (marks [][]byte, next []byte, decryptErr error) {
+	p.candidate.r = r
+	read := 0
+	r.Scan(p.from, p.end, func(key, value []byte) bool {
+		read++
+		if read > proposalsStep {
+			next = bytes.Clone(key)
+			return false
+		}
+		mark, err := p.candidate.clearance(p.vault, displaypb.ID(key[len(key)-idSize:]), value)
+		decryptErr = errors.Join(decryptErr, err)
+		if mark != nil {
+			marks = append(marks, displaypb.Append(nil, mark))
+		}
+		return true
+	})
+	return marks, next, decryptErr
 }
 
 // clearance returns the mark to commit for one fact of the table of proposals, or nil if no new mark is due.

@@ -74,7 +74,8 @@ func appendNormal(all []string, written string) []string {
 		}
 	}
 	add(identity.HKMacauPermit, written)
-	for at := 0; at == 0 || at+residentLength <= len(written); at++ {
+	lastStart := max(0, len(written)-residentLength) // a shorter number is tried whole
+	for at := 0; at <= lastStart; at++ {
 		add(identity.Resident, written[at:min(len(written), at+residentLength)])
 	}
 	return all

@@ -21,7 +21,8 @@ func Redact(fact []byte, gone func(identifier string) bool) []byte {
 		return fact
 	}
 	r := redactor{gone: gone}
-	if r.redactBody(body); !r.changed {
+	r.redactBody(body)
+	if !r.changed {
 		return fact
 	}
 	return displaypb.InPlaceOf(fact, body)
@@ -76,7 +77,8 @@ func (r *redactor) redactText(text *string) {
 		return
 	}
 	proposal, _, _ := strings.Cut(*text, " ")
-	if *text, r.changed = displaypb.Redacted(*text), true; strings.HasPrefix(proposal, "q_") && !r.mentionsErased(proposal) {
+	*text, r.changed = displaypb.Redacted(*text), true
+	if strings.HasPrefix(proposal, "q_") && !r.mentionsErased(proposal) {
 		*text = proposal + " " + *text
 	}
 }

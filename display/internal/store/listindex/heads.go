@@ -96,7 +96,10 @@ func (f Finder) indexed() (_ map[displaypb.ID]Head, ok bool) {
 	complete = complete || f.Read(rules.ListShard, x.scan) == nil
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.complete, x.shared = x.complete || complete && replaced == x.replaced, true
+	if complete && replaced == x.replaced {
+		x.complete = true
+	}
+	x.shared = true
 	return x.heads, x.complete
 }
 
@@ -136,21 +139,33 @@ func (f Finder) Since(at int64) (out []rules.List, err error) {
 // Lately returns the lists that were opened or decided at or after since, their children and parents, and
 // the other editions of all these. The newest list comes first.
 func (f Finder) Lately(since int64) (out []rules.List, err error) {
-	reference := func(h Head) [2]string { return [2]string{territory.Office(h.Source), h.Reference} }
 	err = f.Read(rules.ListShard, func(r machine.Reader) {
-		all, wanted := f.headsOf(r), map[[2]string]bool{}
-		for _, h := range all {
-			if h.ListOpened == nil || max(h.Last, all[h.Parent].Last) < since {
-				continue
-			}
-			wanted[reference(h)] = true
-			if parent := all[h.Parent]; parent.ListOpened != nil {
-				wanted[reference(parent)] = true
-			}
-		}
+		all := f.headsOf(r)
+		wanted := referencesSince(all, since)
 		out = read(r, pick(all, func(h Head) bool { return wanted[reference(h)] }))
 	})
 	return out, err
+}
+
+// referenceKey identifies the editions of one list.
+type referenceKey struct{ office, reference string }
+
+func reference(h Head) referenceKey { return referenceKey{territory.Office(h.Source), h.Reference} }
+
+// referencesSince returns the references of the lists that were opened or decided at or after since, and of
+// their children and parents.
+func referencesSince(all map[displaypb.ID]Head, since int64) map[referenceKey]bool {
+	wanted := map[referenceKey]bool{}
+	for _, h := range all {
+		if h.ListOpened == nil || max(h.Last, all[h.Parent].Last) < since {
+			continue
+		}
+		wanted[reference(h)] = true
+		if parent := all[h.Parent]; parent.ListOpened != nil {
+			wanted[reference(parent)] = true
+		}
+	}
+	return wanted
 }
 
 // Page is a run of consecutive lists, the newest first.

@@ -118,14 +118,7 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	}
 	without := restored.appliedTo(p)
 	if without == nil { // p's own changes are invalid without the retracted values
-		sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
-		for path := range s.changesOf(all, p) {
-			for mistaken := range restored {
-				if section(path) == section(mistaken) {
-					restored[path] = cmp.Or(sound[path], Builtin)
-				}
-			}
-		}
+		s.restoreDependent(restored, all, then, p)
 		without = cmp.Or(restored.appliedTo(p), p)
 	}
 	out.RuleSet = gained.whereFit(without)
@@ -136,6 +129,19 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 		out.With, out.Givers = "", nil
 	}
 	return out
+}
+
+// restoreDependent extends restored so that it also undoes p's own changes in the sections that it touches.
+// then has the rule sets of all that did not know p.
+func (s signed) restoreDependent(restored values, all, then []*colour.RuleSet, p *colour.RuleSet) {
+	sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
+	for path := range s.changesOf(all, p) {
+		for mistaken := range restored {
+			if section(path) == section(mistaken) {
+				restored[path] = cmp.Or(sound[path], Builtin)
+			}
+		}
+	}
 }
 
 // values maps each JSON path to the rule set that supplies its value.
