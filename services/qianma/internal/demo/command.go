@@ -56,19 +56,16 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err := fill(ctx, out, s, st, all); err != nil {
 		return err
 	}
-	enforced := plan.Access == string(access.Enforce)
+	return c.printGuide(ctx, out, s, all, plan.Access == string(access.Enforce))
+}
+
+// printGuide prints the demo's links and instructions, and writes its front page.
+func (c *Command) printGuide(ctx context.Context, out *term.Output, s *session, all []part, enforced bool) error {
 	front := &frontPage{GuestTube: guestTube, Enforced: enforced, Program: os.Args[0], Data: c.Data}
 	if err := printLinks(ctx, out, s, all, front); err != nil {
 		return err
 	}
-	for _, p := range all {
-		if p.note != nil {
-			text, err := p.note(ctx, s)
-			if out.Printf("%s", text); err != nil {
-				out.Printf("%s: %v\n", p.name, err)
-			}
-		}
-	}
+	printNotes(ctx, out, s, all)
 	if enforced {
 		out.Println("passes  end after an hour at the earliest; run the demo again for new links")
 	} else {
@@ -84,6 +81,20 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
+// printNotes prints each part's note. A note that fails is reported, and does not fail the demo.
+func printNotes(ctx context.Context, out *term.Output, s *session, all []part) {
+	for _, p := range all {
+		if p.note == nil {
+			continue
+		}
+		text, err := p.note(ctx, s)
+		out.Printf("%s", text)
+		if err != nil {
+			out.Printf("%s: %v\n", p.name, err)
+		}
+	}
+}
+
 // start brings the province up unless it runs, and returns its plan.
 func (c *Command) start(ctx context.Context, out *term.Output, division string) (province.Plan, error) {
 	_, err := control.NewClient(c.Data).Processes(ctx, control.Selector{})
@@ -95,10 +106,13 @@ func (c *Command) start(ctx context.Context, out *term.Output, division string) 
 		return province.Plan{}, err
 	}
 	plan, err := province.Layout(c.Data).ReadPlan()
-	if mode := cmp.Or(plan.Access, string(access.Observe)); err == nil && c.Access != "" && c.Access != mode {
-		err = problem.New(problem.Conflict, "the demo runs with --access "+mode, "stop it first: qianma down --data "+c.Data)
+	if err != nil {
+		return plan, err
 	}
-	return plan, err
+	if mode := cmp.Or(plan.Access, string(access.Observe)); c.Access != "" && c.Access != mode {
+		return plan, problem.New(problem.Conflict, "the demo runs with --access "+mode, "stop it first: qianma down --data "+c.Data)
+	}
+	return plan, nil
 }
 
 // up runs `qianma up`, which leaves its supervisor behind by repeating its own command line.

@@ -97,19 +97,24 @@ func travellersPart(there *session) part {
 // introduce has two provinces trust each other's cards.
 func introduce(ctx context.Context, here, there *session) error {
 	var ours, theirs json.RawMessage
-	card := func(s *session, zh, en string, into any) error {
-		body := displayapi.MakeCardRequest{Name: displayapi.Text{Zh: zh, En: en}, Telephone: phone(9_000_001)}
-		response, err := s.as(operator).Do(ctx, displayapi.MakeCard(body).Request())
-		if err != nil {
-			return err
-		}
-		return response.Decode(into)
-	}
-	trust := func(s *session, card []byte) error {
-		return s.decide(ctx, operator, secondOperator, displayapi.TrustPeer(displayapi.TrustPeerRequest{Card: string(card), Approver: secondOperator.Principal}))
-	}
-	if err := errors.Join(card(here, "贵州", "Guizhou", &ours), card(there, "天津", "Tianjin", &theirs)); err != nil {
+	err := errors.Join(here.makeCard(ctx, "贵州", "Guizhou", &ours), there.makeCard(ctx, "天津", "Tianjin", &theirs))
+	if err != nil {
 		return err
 	}
-	return errors.Join(trust(here, theirs), trust(there, ours))
+	return errors.Join(here.trustPeer(ctx, theirs), there.trustPeer(ctx, ours))
+}
+
+// makeCard creates the card by which peers know the province, under its Chinese and English names.
+func (s *session) makeCard(ctx context.Context, zh, en string, into any) error {
+	body := displayapi.MakeCardRequest{Name: displayapi.Text{Zh: zh, En: en}, Telephone: phone(9_000_001)}
+	response, err := s.as(operator).Do(ctx, displayapi.MakeCard(body).Request())
+	if err != nil {
+		return err
+	}
+	return response.Decode(into)
+}
+
+// trustPeer has two operators trust the province that a card describes.
+func (s *session) trustPeer(ctx context.Context, card []byte) error {
+	return s.decide(ctx, operator, secondOperator, displayapi.TrustPeer(displayapi.TrustPeerRequest{Card: string(card), Approver: secondOperator.Principal}))
 }

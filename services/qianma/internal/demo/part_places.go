@@ -44,12 +44,7 @@ func sendTrips(ctx context.Context, s *session) error {
 	if len(s.base.Endpoints[province.Carriers[0]][catalog.Places]) == 0 {
 		return errors.New("it runs without places: stop it first, with qianma down")
 	}
-	var stays []placesapi.Stay
-	for ago := range daykeys.Life {
-		if day := s.date(-ago); day > (daykeys.DayOf(time.Now().UnixMilli()) - daykeys.Life).String() {
-			stays = append(stays, placesapi.Stay{Document: s.parent.document, Day: day, City: cmp.Or(map[int]string{8: "成都", 9: "成都", 11: "昆明"}[ago], "贵阳"), Sim: "1500"})
-		}
-	}
+	stays := s.parentStays()
 	if s.isOld() {
 		return nil
 	}
@@ -66,6 +61,18 @@ func sendTrips(ctx context.Context, s *session) error {
 	return err
 }
 
+// parentStays returns the city that the parent was in, for each day that places still keeps.
+func (w *week) parentStays() (stays []placesapi.Stay) {
+	trips := map[int]string{8: "成都", 9: "成都", 11: "昆明"} // by days before the week's end
+	for ago := range daykeys.Life {
+		expired := daykeys.DayOf(time.Now().UnixMilli()) - daykeys.Life
+		if day := w.date(-ago); day > expired.String() {
+			stays = append(stays, placesapi.Stay{Document: w.parent.document, Day: day, City: cmp.Or(trips[ago], "贵阳"), Sim: "1500"})
+		}
+	}
+	return stays
+}
+
 func (s *session) innPoster(ctx context.Context) (string, error) {
 	got, err := placesapi.ListVenues(placesapi.ListVenuesParams{Q: "DEMO-INN"}).Try(ctx, s.as(officer).Client)
 	if err != nil || len(got.Venues) == 0 {
@@ -75,11 +82,15 @@ func (s *session) innPoster(ctx context.Context) (string, error) {
 }
 
 func sendVisits(ctx context.Context, s *session) error {
-	if _, err := s.as(officer).write(ctx, placesapi.AddVenues(placesapi.AddVenuesRequest{Rows: []placesapi.Venue{
+	venues := []placesapi.Venue{
 		{Division: "520111", Venue: "DEMO-INN", Name: "青禾客栈" + invented, Kind: "hotel", Until: s.date(365)},
 		{Division: "520111", Venue: "DEMO-CLINIC", Name: "青禾诊所" + invented, Kind: "clinic", Until: s.date(365)},
-	}})); err != nil || s.isOld() {
+	}
+	if _, err := s.as(officer).write(ctx, placesapi.AddVenues(placesapi.AddVenuesRequest{Rows: venues})); err != nil {
 		return err
+	}
+	if s.isOld() {
+		return nil
 	}
 	if err := s.checkIn(ctx, s.guest()); err != nil {
 		return err
@@ -100,9 +111,10 @@ func (s *session) checkIn(ctx context.Context, p *person) error {
 	if err != nil || held.Documents[0].Places.Visits > 0 {
 		return err
 	}
-	if _, err = phone.write(ctx, placesapi.SetConsent(placesapi.Consent{Person: who, Purpose: "venues", Agreed: true})); err == nil {
-		_, err = phone.write(ctx, placesapi.RecordVisit(placesapi.Visit{Person: who, Poster: poster}))
+	if _, err = phone.write(ctx, placesapi.SetConsent(placesapi.Consent{Person: who, Purpose: "venues", Agreed: true})); err != nil {
+		return err
 	}
+	_, err = phone.write(ctx, placesapi.RecordVisit(placesapi.Visit{Person: who, Poster: poster}))
 	return err
 }
 

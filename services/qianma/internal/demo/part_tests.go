@@ -3,6 +3,7 @@ package demo
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -93,31 +94,40 @@ func (w *week) boxes(at *site) (all []*box) {
 	}
 	for day := range days {
 		b := newBox(day, poolsHour)
-		var queue, retest []*person
-		for i, p := range at.people {
-			switch {
-			case day > caseDay && p == w.patient:
-			case day > caseDay && slices.Contains(w.contacts, p):
-				b.add(at, 1, []*person{p}, "negative")
-			case i < poolSize || rng.IntN(12) > 0:
-				queue = append(queue, p)
-			}
+		retest := w.sampleDay(b, at, day, rng)
+		if retest == nil {
+			continue
 		}
-		for pool := range slices.Chunk(queue, poolSize) {
-			outcome := "negative"
-			if day == caseDay && pool[0] == w.patient || day == lastDay && pool[0] == w.lastPool[0] {
-				outcome, retest = "positive", pool
-			}
-			b.add(at, poolSize, pool, outcome)
-		}
-		if retest != nil {
-			b = newBox(day, retestsHour)
-		}
+		b = newBox(day, retestsHour)
 		for _, p := range retest {
 			b.add(at, 1, []*person{p}, w.retested(day, p))
 		}
 	}
 	return all
+}
+
+// sampleDay fills a box with a site's tubes of one day, and returns the people of the positive pool, if any.
+func (w *week) sampleDay(b *box, at *site, day int, rng *rand.Rand) (retest []*person) {
+	var queue []*person
+	for i, p := range at.people {
+		switch {
+		case day > caseDay && p == w.patient:
+		case day > caseDay && slices.Contains(w.contacts, p):
+			b.add(at, 1, []*person{p}, "negative")
+		case i < poolSize || rng.IntN(12) > 0:
+			queue = append(queue, p)
+		}
+	}
+	for pool := range slices.Chunk(queue, poolSize) {
+		outcome := "negative"
+		isFirstPool := day == caseDay && pool[0] == w.patient
+		isLastPool := day == lastDay && pool[0] == w.lastPool[0]
+		if isFirstPool || isLastPool {
+			outcome, retest = "positive", pool
+		}
+		b.add(at, poolSize, pool, outcome)
+	}
+	return retest
 }
 
 // retested is the outcome of a single test after a positive pool.

@@ -99,9 +99,14 @@ func (u user) write(ctx context.Context, op operation) (location string, err err
 // proposal, which the second approves.
 func (s *session) decide(ctx context.Context, first, second access.Caller, op operation) error {
 	location, err := s.as(first).write(ctx, op)
-	if _, id, waits := strings.Cut(location, "?proposal="); waits && err == nil {
-		_, err = s.as(second).write(ctx, displayapi.DecideProposal(displayapi.DecideProposalRequest{Proposal: id}))
+	if err != nil {
+		return err
 	}
+	_, id, proposed := strings.Cut(location, "?proposal=")
+	if !proposed {
+		return nil
+	}
+	_, err = s.as(second).write(ctx, displayapi.DecideProposal(displayapi.DecideProposalRequest{Proposal: id}))
 	return err
 }
 
@@ -143,7 +148,8 @@ func each[T any](ctx context.Context, items []T, fn func(context.Context, T) err
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, concurrency)
 	for _, item := range items {
-		if slots <- struct{}{}; ctx.Err() != nil {
+		slots <- struct{}{}
+		if ctx.Err() != nil {
 			break
 		}
 		wg.Go(func() {

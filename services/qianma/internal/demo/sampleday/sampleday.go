@@ -80,20 +80,21 @@ func Write(dir string, plan Plan) (Summary, error) {
 		morning: morning(plan.Day),
 		taken:   make(map[string]struct{}, plan.People),
 	}
-	var err error
-	open := func(name string, header []string) *table {
-		t, e := newTable(filepath.Join(dir, name+plan.extension()), header, plan)
-		err = errors.Join(err, e)
-		return t
-	}
-	w.registrations = open("registrations", registrationHeader)
-	w.results = open("results", resultHeader)
-	w.doses = open("doses", doseHeader)
-	if err != nil {
+	if err := w.openTables(dir); err != nil {
 		return Summary{}, err
 	}
 	w.run()
 	return w.sum, errors.Join(w.registrations.close(), w.results.close(), w.doses.close())
+}
+
+// openTables creates the three files and writes their headers.
+func (w *writer) openTables(dir string) error {
+	extension := w.plan.extension()
+	var registrationsErr, resultsErr, dosesErr error
+	w.registrations, registrationsErr = newTable(filepath.Join(dir, "registrations"+extension), registrationHeader, w.plan)
+	w.results, resultsErr = newTable(filepath.Join(dir, "results"+extension), resultHeader, w.plan)
+	w.doses, dosesErr = newTable(filepath.Join(dir, "doses"+extension), doseHeader, w.plan)
+	return errors.Join(registrationsErr, resultsErr, dosesErr)
 }
 
 func morning(day time.Time) time.Time {
@@ -170,7 +171,8 @@ func (w *writer) fill(s site, queue [][]person) [][]person {
 		}
 		at = at.Add(time.Duration(8+w.rng.IntN(20)) * time.Second)
 		w.register(tube, pool, s, booth, at, queue[0][0])
-		if queue[0] = queue[0][1:]; len(queue[0]) == 0 {
+		queue[0] = queue[0][1:]
+		if len(queue[0]) == 0 {
 			queue = queue[1:]
 		}
 	}
