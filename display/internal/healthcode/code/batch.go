@@ -36,7 +36,7 @@ type member struct {
 	Was *lastAnswer `json:"was"`
 }
 
-// lastAnswer is what an answer said of a member.
+// lastAnswer is a member's row in the previous response.
 type lastAnswer struct {
 	Colour  string   `json:"colour"`
 	Level   string   `json:"level"`
@@ -51,23 +51,23 @@ func (s *lastAnswer) same(c *BatchAnswer) bool {
 func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 	out := struct {
 		Codes []BatchAnswer `json:"codes"`
-		Same  int           `json:"same,omitempty"` // rows that are left out: they are as they were
+		Same  int           `json:"same,omitempty"` // the number of rows omitted because they are unchanged
 	}{Codes: []BatchAnswer{}}
 	var was []*lastAnswer
 	var people []identity.Person
 	var indexes []int // for each of people, the index in out.Codes
 	err := web.EachRow(r, rest.MaxRows, func(i int, raw []byte) error {
-		one := BatchAnswer{Row: i}
+		row := BatchAnswer{Row: i}
 		var in member
 		p, flags, bad := h.decodeMember(raw, &in)
 		if bad != nil {
-			one.Code, one.Message, one.Fix = string(bad.Code), bad.Message, bad.Fix
+			row.Code, row.Message, row.Fix = string(bad.Code), bad.Message, bad.Fix
 		} else {
 			people = append(people, p)
 			indexes = append(indexes, i)
-			one.Doubtful = flags.Doubt() != ""
+			row.Doubtful = flags.Doubt() != ""
 		}
-		out.Codes = append(out.Codes, one)
+		out.Codes = append(out.Codes, row)
 		was = append(was, in.Was)
 		return nil
 	})

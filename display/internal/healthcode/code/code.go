@@ -12,23 +12,23 @@ import (
 )
 
 const (
-	// answerLife is how long a cached response is reused. New facts show within this time, and many
+	// answerTTL is how long a cached response is reused. New facts show within this time, and many
 	// simultaneous requests about one person cost one lookup.
-	answerLife = 300 // milliseconds
+	answerTTL = 300 // milliseconds
 	// crowdWithin limits the caching of responses that needed no lookup in a middle store. Such a response
 	// is cached only if the person's previous code was made within this time. Most people's codes are
 	// requested by one phone, twice a minute, and would never hit the cache.
 	crowdWithin = 1000 // milliseconds
-	// keepEvery is how often unchanged tests are saved to the last-known copy again, so that the copy stays
+	// resaveInterval is how often unchanged tests are saved to the last-known copy again, so that the copy stays
 	// recent enough to use.
-	keepEvery = 10 * 60 * 1000 // milliseconds
+	resaveInterval = 10 * 60 * 1000 // milliseconds
 )
 
 // render loads, evaluates and signs one code, and leaves the response in c.body. It fails only if the
 // request is cancelled or shed, or the client should ask another display.
 func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64) error {
 	h.find(ctx, c, q, now)
-	if err := h.conclude(ctx, c, q, now); err != nil {
+	if err := h.evaluateAndSign(ctx, c, q, now); err != nil {
 		return err
 	}
 	c.picture = ""
@@ -60,10 +60,10 @@ func (h *Handler) trace(c *Evaluation, asked int64) {
 	}
 }
 
-// conclude computes the verdict, signs the tokens, and updates the token cache and the last-known copy.
+// evaluateAndSign computes the verdict, signs the tokens, and updates the token cache and the last-known copy.
 // That is most of a code's cost, so it first waits for a slot, and does nothing if the request is cancelled
 // meanwhile.
-func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int64) error {
+func (h *Handler) evaluateAndSign(ctx context.Context, c *Evaluation, q *query, now int64) error {
 	select {
 	case h.slots <- struct{}{}:
 		defer func() { <-h.slots }()
@@ -71,7 +71,7 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 		return ctx.Err()
 	}
 	c.judgeShown(now, h.Division, "") // a token names no place, and is shown at any gate
-	if err := shedBlind(c, q); err != nil {
+	if err := shedIfDataMissing(c, q); err != nil {
 		return err
 	}
 	if err := h.refuseWithoutData(c, q); err != nil {
@@ -93,7 +93,7 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 func (h *Handler) signOfflineIfWanted(c *Evaluation, q *query, now int64) {
 	c.offline = signed{}
 	wanted := q.offline
-	if q.opening != nil && !q.savesNone {
+	if q.opening != nil && !q.declinesOffline {
 		c.offlineTag = c.tagOffline(q.holder)
 		wanted = c.offlineTag.replaces(q.saved)
 	}
@@ -113,9 +113,9 @@ func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	return appendSeen(dst, marks.Seen(before.marks, c.further), max(c.state.Facts, before.facts))
 }
 
-// cacheAnswer caches the response in c.body for answerLife.
+// cacheAnswer caches the response in c.body for answerTTL.
 func (h *Handler) cacheAnswer(c *Evaluation, p identity.Person, now int64) {
-	got := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerLife, seen: string(c.seen), facts: c.state.Facts}
+	got := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerTTL, seen: string(c.seen), facts: c.state.Facts}
 	if c.source.Batch != nil {
 		got.marks = c.source.Batch.Marks
 	}

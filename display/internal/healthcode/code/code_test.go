@@ -39,7 +39,7 @@ func TestWhoHasGoneCostsNothing(t *testing.T) {
 	h.slots <- struct{}{}
 	gone, leave := context.WithCancel(t.Context())
 	leave()
-	if err := h.conclude(gone, nil, nil, 0); !errors.Is(err, context.Canceled) {
+	if err := h.evaluateAndSign(gone, nil, nil, 0); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 	if len(h.slots) != 1 {

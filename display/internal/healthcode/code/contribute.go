@@ -54,9 +54,9 @@ func (c *Evaluation) RefreshWithin(seconds int64) { c.pace = min(c.pace, seconds
 // States yields the state of each of the person's documents, starting with the requested document.
 func (c *Evaluation) States() iter.Seq2[identity.Person, *rules.State] {
 	return func(yield func(identity.Person, *rules.State) bool) {
-		goOn := yield(c.Who, &c.state)
-		for i := 0; goOn && i < len(c.documents); i++ {
-			goOn = yield(c.documents[i], &c.others[i])
+		more := yield(c.Who, &c.state)
+		for i := 0; more && i < len(c.documents); i++ {
+			more = yield(c.documents[i], &c.others[i])
 		}
 	}
 }
@@ -75,7 +75,7 @@ func (c *Evaluation) AddRecords(p *pb.Person) {
 	if c.Person == nil {
 		return
 	}
-	if c.added.person == nil { // the source's may be shared
+	if c.added.person == nil { // copy first, because the source may share its value with other requests
 		c.added.person = new(pb.Person)
 		merge(c.added.person, c.Person)
 		c.Person = c.added.person

@@ -10,7 +10,7 @@
 //
 //   - find loads the inputs: the rule set and the person's record from the local replica, tests and doses
 //     from a middle store, and the same for each linked document. Each [Contributor] then adds its own.
-//   - conclude judges the inputs, which means that package colour computes a verdict, and signs the QR
+//   - evaluateAndSign has package colour compute a verdict from the inputs (Judge), and signs the QR
 //     token.
 //   - appendAnswer writes the JSON response.
 //

@@ -39,36 +39,36 @@ func (c *Evaluation) staleAtGate() bool { return c.Verdict.Stale || c.Unheard() 
 
 // Evaluation holds the inputs and the result of one code. Evaluations are pooled, so that a code needs few allocations.
 type Evaluation struct {
-	Who        identity.Person
-	Rules      *colour.RuleSet
-	source     source.Answer
-	state      rules.State
-	lists      core.ListReader
-	basis      core.Basis // of the rules, the state, the lists and the joined documents
-	behind     bool       // the client has seen a newer state, or older tests could not be fetched
-	Unread     error      // why the state of one of the documents could not be read
-	Input      colour.Input
-	Verdict    colour.Verdict
-	online     signed
-	offline    signed
-	offlineTag offlineTag // of offline, in an opening
-	picture    string
-	seen       []byte
-	carriers   []colour.Carrier
-	body       []byte
-	members    []byte            // that contributors add to the body
-	pace       int64             // seconds until the phone should refresh; contributors may lower it
-	Person     *pb.Person        // tests and doses: the source's, or those of joined documents too
-	others     []rules.State     // the states of the linked documents
-	documents  []identity.Person // the linked documents, in the order of others
-	added      contributed
-	joined     []source.Answer                     // the tests and doses of the linked documents
-	further    pb.Marks                            // watermarks of the lookups for linked documents and older tests
-	room       pb.Person                           // buffer for the source's answer
-	applied    bool                                // the person applied for a code; looked up only where nothing else is known of them
-	brief      pb.Person                           // buffer for what is saved in the last-known copy
-	crowded    bool                                // the person's code was made within crowdWithin before this one
-	reread     func(identity.Person, *rules.State) // during a Preview
+	Who         identity.Person
+	Rules       *colour.RuleSet
+	source      source.Answer
+	state       rules.State
+	lists       core.ListReader
+	basis       core.Basis // how current the rules, the state, the lists and the linked documents are
+	behind      bool       // the client has seen a newer state, or older tests could not be fetched
+	Unread      error      // why the state of one of the documents could not be read
+	Input       colour.Input
+	Verdict     colour.Verdict
+	online      signed
+	offline     signed
+	offlineTag  offlineTag // identifies the offline token in GET /v1/opening
+	picture     string
+	seen        []byte
+	carriers    []colour.Carrier
+	body        []byte
+	members     []byte            // JSON members that contributors add to the body
+	pace        int64             // seconds until the phone should refresh; contributors may lower it
+	Person      *pb.Person        // tests and doses: the source's, or those of joined documents too
+	others      []rules.State     // the states of the linked documents
+	documents   []identity.Person // the linked documents, in the order of others
+	added       contributed
+	joined      []source.Answer                     // the tests and doses of the linked documents
+	further     pb.Marks                            // watermarks of the lookups for linked documents and older tests
+	room        pb.Person                           // buffer for the source's answer
+	applied     bool                                // the person applied for a code; looked up only where nothing else is known of them
+	savedBuffer pb.Person                           // buffer for what is saved in the last-known copy
+	crowded     bool                                // the person's code was made within crowdWithin before this one
+	reread      func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
 }
 
 // signed is a token with its end, in Unix seconds.
@@ -90,7 +90,7 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 	c.carriers = in.Carriers
 	c.Rules.Evaluate(in, &c.Verdict)
 	for i := range c.Verdict.Reasons {
-		if r := &c.Verdict.Reasons[i]; r.Source != "" && r.Other == nil { // a declaration has none
+		if r := &c.Verdict.Reasons[i]; r.Source != "" && r.Other == nil { // a declaration has no source
 			prolong(r, in)
 		}
 	}
@@ -173,11 +173,11 @@ func extends(next *colour.Restriction, r *colour.Reason) bool {
 // Positives returns the individual and pooled positives that colour the evaluated code.
 func (c *Evaluation) Positives() (out []pb.Tube) {
 	for i, t := range c.Input.Tests {
-		why := colour.PoolPositive
+		reason := colour.PoolPositive
 		if t.Single {
-			why = colour.Positive
+			reason = colour.Positive
 		}
-		if t.Outcome == colour.OutcomePositive && !t.Discharged && slices.ContainsFunc(c.Verdict.Reasons, func(r colour.Reason) bool { return r.Code == why }) {
+		if t.Outcome == colour.OutcomePositive && !t.Discharged && slices.ContainsFunc(c.Verdict.Reasons, func(r colour.Reason) bool { return r.Code == reason }) {
 			out = append(out, c.Person.Tubes[i])
 		}
 	}
@@ -200,7 +200,7 @@ func (c *Evaluation) Shorten(draft *colour.RuleSet, now int64) (changed bool) {
 	if len(draft.Shorten) == 0 {
 		return false
 	}
-	ease := func(held []rules.Held) {
+	shorten := func(held []rules.Held) {
 		for i := range held {
 			h := &held[i]
 			if end, ok := draft.Ends(h.Fact.Cause.String(), h.Fact.At, h.Fact.From, now); ok && end < h.End() {
@@ -208,9 +208,9 @@ func (c *Evaluation) Shorten(draft *colour.RuleSet, now int64) (changed bool) {
 			}
 		}
 	}
-	ease(c.state.Held)
+	shorten(c.state.Held)
 	for i := range c.others {
-		ease(c.others[i].Held)
+		shorten(c.others[i].Held)
 	}
 	return changed
 }

@@ -75,9 +75,9 @@ func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) (core
 	b := h.BasisOf(shard)
 	err := s.Peek(h.Proposer, shard, displaypb.Person(q.person))
 	if err == nil && s.Facts < q.seen.facts {
-		sure, cancel := context.WithTimeout(ctx, seenWait)
+		bounded, cancel := context.WithTimeout(ctx, seenWait)
 		defer cancel()
-		if !h.ReadSeen(sure, s, q.person, &q.seen.facts) { // fall back to the local state
+		if !h.ReadSeen(bounded, s, q.person, &q.seen.facts) { // fall back to the local state
 			err = s.Peek(h.Proposer, shard, displaypb.Person(q.person))
 		}
 	}

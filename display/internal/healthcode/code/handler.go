@@ -26,11 +26,11 @@ type Handler struct {
 	contributors []Contributor
 	cache        *Cache
 	traces       *trace.Tracer // nil if tracing is off
-	slots        chan struct{} // semaphore for conclude
+	slots        chan struct{} // semaphore for evaluateAndSign
 	qr           chan struct{} // semaphore for drawing QR pictures, which is costly
 }
 
-// slotsPerProcessor limits the concurrent calls of conclude, for each processor. Without the limit, 500
+// slotsPerProcessor limits the concurrent calls of evaluateAndSign, for each processor. Without the limit, 500
 // codes that become ready together would delay all other goroutines by 100 ms. Those include the next
 // lookup in the middle store, which has a deadline, and the replica's messages to its peers.
 const slotsPerProcessor = 4

@@ -11,16 +11,16 @@ import (
 )
 
 // saveLastKnown writes a middle store's answer to the last-known copy, if it has changed or was last saved
-// over keepEvery ago. It records that in cached, along with whether the code is green.
+// over resaveInterval ago. It records that in cached, along with whether the code is green.
 func (h *Handler) saveLastKnown(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
 	cached.green = c.Verdict.Level == colour.Green
 	if !heard(c.source) {
 		return
 	}
-	if d := digest(c.source.Person); d != cached.kept || now-cached.keptAt > keepEvery {
+	if d := digest(c.source.Person); d != cached.kept || now-cached.keptAt > resaveInterval {
 		kept := c.source
 		if len(c.state.Held) == 0 && len(c.state.Joins) == 0 { // a restriction may need all negatives
-			kept.Person = deciding(kept.Person, &c.brief, now)
+			kept.Person = withDecidingTubes(kept.Person, &c.savedBuffer, now)
 		}
 		h.Source.Keep(pb.PersonID(p), &kept)
 		cached.kept, cached.keptAt = d, now
@@ -31,25 +31,25 @@ func (h *Handler) saveLastKnown(c *Evaluation, p identity.Person, cached *cached
 // were not requested when it was saved. If the evaluation uses such a copy, UnaskedAt returns the copy's
 // time, and otherwise 0. A middle store that is asked about other diseases always sets HasImmunisations.
 func (c *Evaluation) UnaskedAt() int64 {
-	of := func(a *source.Answer) int64 {
+	copiedAt := func(a *source.Answer) int64 {
 		if a.Kind != source.LastKnown || a.Person.HasImmunisations {
 			return 0
 		}
 		return a.Batch.AnsweredAt
 	}
-	at := of(&c.source)
+	at := copiedAt(&c.source)
 	for i := range c.joined {
-		at = max(at, of(&c.joined[i]))
+		at = max(at, copiedAt(&c.joined[i]))
 	}
 	return at
 }
 
-// deciding returns p with only the tubes that can decide a colour, using room as the buffer. Behind the
+// withDecidingTubes returns p with only the tubes that can decide a colour, stored in buffer. Behind the
 // newest negative, it drops swabs without a usable result, and the negatives that the newest outweighs. If
 // any tube has another outcome, it returns p whole, because the rules decide which negative settles that
 // tube.
-func deciding(p, room *pb.Person, now int64) *pb.Person {
-	tubes := room.Tubes[:0]
+func withDecidingTubes(p, buffer *pb.Person, now int64) *pb.Person {
+	tubes := buffer.Tubes[:0]
 	var newest *pb.Tube
 	for i := range p.Tubes {
 		switch t := &p.Tubes[i]; core.TestOf(t).Outcome {
@@ -69,10 +69,10 @@ func deciding(p, room *pb.Person, now int64) *pb.Person {
 		}
 		tubes = append(tubes, p.Tubes[i])
 	}
-	*room = pb.Person{Status: p.Status, Tubes: tubes, MoreTubes: p.MoreTubes || len(tubes) < len(p.Tubes), Doses: p.Doses, HasDoses: p.HasDoses, Cut: p.Cut}
-	room.Assays, room.AssaysCut = p.Assays, p.AssaysCut
-	room.Immunisations, room.HasImmunisations = p.Immunisations, p.HasImmunisations
-	return room
+	*buffer = pb.Person{Status: p.Status, Tubes: tubes, MoreTubes: p.MoreTubes || len(tubes) < len(p.Tubes), Doses: p.Doses, HasDoses: p.HasDoses, Cut: p.Cut}
+	buffer.Assays, buffer.AssaysCut = p.Assays, p.AssaysCut
+	buffer.Immunisations, buffer.HasImmunisations = p.Immunisations, p.HasImmunisations
+	return buffer
 }
 
 // outweighs reports whether the newer swab was also received and reported no earlier than the older swab. A

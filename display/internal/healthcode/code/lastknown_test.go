@@ -27,7 +27,7 @@ func TestWhatIsKeptGivesTheSameVerdict(t *testing.T) {
 			p.Tubes = append(p.Tubes, tube)
 		}
 		slices.SortFunc(p.Tubes, func(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
-		kept := deciding(&p, new(pb.Person), now)
+		kept := withDecidingTubes(&p, new(pb.Person), now)
 		dropped += len(p.Tubes) - len(kept.Tubes)
 		rules := *colour.Builtin()
 		rules.Validity.CountedFrom = []string{colour.FromSampled, colour.FromReceived, colour.FromReported}[rng.IntN(3)]

@@ -36,10 +36,10 @@ func (q *query) admit(r *http.Request, urgent func() bool) error {
 	return err
 }
 
-// shedBlind sheds an evaluated request if overload kept the middle stores from answering, and only for that
+// shedIfDataMissing sheds an evaluated request if overload kept the middle stores from answering, and only for that
 // reason the code is not green or is older than the phone's. The phone then shows its saved code. Showing
 // yellow instead would send a crowd to be tested.
-func shedBlind(c *Evaluation, q *query) error {
+func shedIfDataMissing(c *Evaluation, q *query) error {
 	v := &c.Verdict
 	useful := v.Level == colour.Green && !v.Blind && !c.Input.Behind
 	if q.admitted == nil || useful || !c.Unheard() || slices.ContainsFunc(v.Reasons, restricts) {

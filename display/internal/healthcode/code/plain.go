@@ -154,11 +154,11 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 func (h *Handler) addPlainReasons(v *plainView, c *Evaluation) {
 	for i := range c.Verdict.Reasons {
 		r := &c.Verdict.Reasons[i]
-		said := string(c.Rules.AppendText(nil, r, colour.ZH))
+		text := string(c.Rules.AppendText(nil, r, colour.ZH))
 		if o, ok := c.Rules.OfficeFor(r); ok {
-			said += " " + o.Name.ZH + " " + o.Telephone
+			text += " " + o.Name.ZH + " " + o.Telephone
 		}
-		v.Reasons = append(v.Reasons, said)
+		v.Reasons = append(v.Reasons, text)
 	}
 	for _, step := range steps.Next(&c.Input, &c.Verdict, colour.ZH) {
 		v.Reasons = append(v.Reasons, step.Text)

@@ -23,13 +23,13 @@ type population struct {
 	since  int64 // how far back tests are fetched
 	shards []shardView
 
-	tested pb.LookupResponse // the current page from a middle store
-	kind   source.Kind
-	at     int             // index of the next person in tested
-	whole  bool            // tested is the last page
-	local  []rules.Entry   // the next entries from the replica
-	until  identity.Person // both streams have been read up to this id
-	one    resident        // buffer for the result of next
+	tested   pb.LookupResponse // the current page from a middle store
+	kind     source.Kind
+	at       int             // index of the next person in tested
+	lastPage bool            // tested is the last page
+	local    []rules.Entry   // the next entries from the replica
+	until    identity.Person // both streams have been read up to this id
+	one      resident        // buffer for the result of next
 }
 
 // shardView is a view of a local shard, with its Basis at the time it was opened.
@@ -108,14 +108,14 @@ func (r *population) takeLowest(tested, local bool) *resident {
 
 // read refills both streams, and advances r.until.
 func (r *population) read(ctx context.Context) (err error) {
-	if r.at == len(r.tested.Who) && !r.whole {
+	if r.at == len(r.tested.Who) && !r.lastPage {
 		if r.kind, err = r.h.Source.People(ctx, pb.PersonID(r.until), r.h.PerLookup, r.since, &r.tested); err != nil {
 			return cmp.Or(ctx.Err(), errNoStore)
 		}
-		r.at, r.whole = 0, len(r.tested.Who) < r.h.PerLookup
+		r.at, r.lastPage = 0, len(r.tested.Who) < r.h.PerLookup
 	}
 	end := lastPerson
-	if !r.whole {
+	if !r.lastPage {
 		end = identity.Person(r.tested.Who[r.h.PerLookup-1])
 	}
 	r.readLocal(end)
@@ -138,6 +138,8 @@ func (r *population) readLocal(end identity.Person) {
 	}
 	if len(r.shards) > 1 {
 		slices.SortFunc(r.local, func(a, b rules.Entry) int { return bytes.Compare(a.Person[:], b.Person[:]) })
+		// A later shard may have lowered r.until, so drop the entries above it. The comparison treats an
+		// equal id as lower, which keeps that entry.
 		past, _ := slices.BinarySearchFunc(r.local, r.until, func(e rules.Entry, until identity.Person) int {
 			return cmp.Or(bytes.Compare(e.Person[:], until[:]), -1)
 		})

@@ -26,12 +26,12 @@ type query struct {
 	seenRaw string
 	seen    seen
 
-	opening   *openings  // nil: the request is no opening
-	saved     offlineTag // of the offline token that the phone holds
-	savesNone bool       // the client wants no offline token
+	opening         *openings  // nil unless the request is GET /v1/opening
+	saved           offlineTag // identifies the offline token that the phone holds
+	declinesOffline bool       // the client wants no offline token
 
 	admitted   *http.Request // set by admission control; if nil, the request is never shed
-	overloaded bool          // when it was admitted
+	overloaded bool          // the process was overloaded when it admitted the request
 }
 
 // isDefault reports whether the query has no options. Most queries have none, and only their responses are
@@ -134,11 +134,12 @@ func PersonOf(r *http.Request) (identity.Person, error) {
 	return q.person, nil
 }
 
+// set validates and stores a parameter other than person.
 func (q *query) set(name, value string) error {
 	if q.opening != nil {
 		switch name {
 		case "offline":
-			q.saved, q.savesNone = parseOfflineTag(value), value == "none"
+			q.saved, q.declinesOffline = parseOfflineTag(value), value == "none"
 			return nil
 		case "seen", "lang", "holder":
 		default:

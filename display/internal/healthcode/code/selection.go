@@ -18,7 +18,7 @@ import (
 type Selection struct {
 	County  string // people whom the CountyIndex does not link to it may be skipped
 	Selects func(*rules.Entry) bool
-	After   identity.Person // where the walk stands; zero: at the beginning
+	After   identity.Person // the last id that was read, or zero at the beginning
 
 	Scanned   int // entries so far, with seeks counted as entriesPerSeek
 	Evaluated int // people so far
@@ -40,10 +40,11 @@ func (s *Selection) PageFull(people int) bool {
 	return s.Evaluated+s.Scanned/entriesPerPerson >= people
 }
 
+// Costs and limits, measured in scanned entries.
 const (
-	entriesPerPerson = 25     // a page scans so many entries in place of evaluating one person
-	entriesPerSeek   = 15     // scanning so many entries costs as much as seeking a person in one shard
-	batchEntries     = 50_000 // a batch ends after so many, however few were selected
+	entriesPerPerson = 25     // the cost of evaluating one person
+	entriesPerSeek   = 15     // the cost of seeking a person in one shard
+	batchEntries     = 50_000 // the limit of a batch, however few people it has selected
 )
 
 // EvaluateSelected is EvaluateAll for the next batch of a selection.

@@ -60,10 +60,10 @@ func openIndex(looks *os.File) *index {
 		return &index{}
 	}
 	x := &index{file: file}
-	size, unsized := file.Seek(0, io.SeekEnd)
+	size, seekErr := file.Seek(0, io.SeekEnd)
 	x.covered, x.entries = int64(x.word(0)%(1<<offsetBits)), int(size/wordSize)-headerWords
-	sum, unread := checksum(looks, x.covered)
-	if sum != x.word(1) || errors.Join(unsized, unread, x.err) != nil {
+	sum, readErr := checksum(looks, x.covered)
+	if sum != x.word(1) || errors.Join(seekErr, readErr, x.err) != nil {
 		x.close()
 		return &index{}
 	}

@@ -69,7 +69,7 @@ func (l *log) add(x look) {
 	l.pending = append(l.pending, x)
 }
 
-// flush writes what is pending. What cannot be written is lost, and the error says so.
+// flush writes the pending looks. It drops the looks that it cannot write, and reports them in the error.
 func (l *log) flush() (err error) {
 	l.files.Lock()
 	defer l.files.Unlock()
@@ -80,8 +80,8 @@ func (l *log) flush() (err error) {
 	lines := map[string][]byte{}
 	for _, x := range pending {
 		path := l.path(dayOf(x.At), x.bucket)
-		raw, _ := json.Marshal(x) // strings and a time
-		// The line break stands first, so that a line that a crash cut short spoils no other.
+		raw, _ := json.Marshal(x) // cannot fail for strings and a time
+		// The line break comes first, so that a line truncated by a crash does not corrupt the next line.
 		lines[path] = append(append(lines[path], '\n'), raw...)
 	}
 	for path, raw := range lines {

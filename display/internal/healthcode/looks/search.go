@@ -104,7 +104,7 @@ func (x look) matches(q *audit.Query) bool {
 func (s *Service) askAll(ctx context.Context, q question) (all []answer, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, searchWait)
 	defer cancel()
-	raw, _ := json.Marshal(q) // strings, times and a number
+	raw, _ := json.Marshal(q) // cannot fail for strings, times and a number
 	own, err := s.Answer(ctx, raw)
 	answers, silent := s.cfg.AskOthers(ctx, raw)
 	if err != nil {
@@ -112,9 +112,9 @@ func (s *Service) askAll(ctx context.Context, q question) (all []answer, silent 
 		silent = append(silent, s.core.Name)
 	}
 	for _, raw := range append(answers, own) {
-		var one answer
-		if json.Unmarshal(raw, &one) == nil {
-			all = append(all, one)
+		var reply answer
+		if json.Unmarshal(raw, &reply) == nil {
+			all = append(all, reply)
 		}
 	}
 	slices.Sort(silent)
@@ -125,14 +125,14 @@ func (s *Service) askAll(ctx context.Context, q question) (all []answer, silent 
 // did not answer. The caller must ensure that only that person sees them. Looks before Config.TrailFrom
 // have neither gate nor place.
 func (s *Service) Entries(ctx context.Context, c *access.Caller, q audit.Query) (entries []audit.Entry, silent []string) {
-	p, malformed := identity.ParsePerson(q.Person)
+	p, parseErr := identity.ParsePerson(q.Person)
 	from, err := s.cfg.TrailFrom(ctx, c, p)
-	if malformed != nil || err != nil {
+	if parseErr != nil || err != nil {
 		return nil, []string{s.core.Name}
 	}
 	all, silent := s.askAll(ctx, question{Query: q})
-	for _, one := range all {
-		for _, x := range one.Looks {
+	for _, reply := range all {
+		for _, x := range reply.Looks {
 			withheld := x.At.UnixMilli() < from
 			if withheld && q.By != "" {
 				continue
@@ -172,8 +172,8 @@ func (s *Service) showCounts(w http.ResponseWriter, r *http.Request) error {
 	web.Visit(r).Did("counts of gates on " + day)
 	all, silent := s.askAll(r.Context(), question{Day: day})
 	sums := map[string]int{}
-	for _, one := range all {
-		for gate, n := range one.Counts {
+	for _, reply := range all {
+		for gate, n := range reply.Counts {
 			sums[gate] += n
 		}
 	}

@@ -98,8 +98,9 @@ func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq
 		if after != (identity.Person{}) {
 			first = r.bucketOf(after)
 		}
+		// Neighbouring entries often have the same traits, so the last result of fits is reused.
 		var last unique.Handle[traits]
-		var fitted bool
+		var lastFits bool
 		var found []identity.Person
 		for b := first; b < r.core.Proposer.Shards()<<bucketBits; b++ {
 			found = found[:0]
@@ -109,9 +110,9 @@ func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq
 			}
 			for _, e := range buckets[b] {
 				if e.traits != last {
-					last, fitted = e.traits, fits(e.traits.Value())
+					last, lastFits = e.traits, fits(e.traits.Value())
 				}
-				if fitted && e.until > now && (b > first || comparePeople(e.person, after) > 0) {
+				if lastFits && e.until > now && (b > first || comparePeople(e.person, after) > 0) {
 					found = append(found, e.person)
 				}
 			}

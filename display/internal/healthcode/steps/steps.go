@@ -37,7 +37,7 @@ func Next(in *colour.Input, v *colour.Verdict, lang colour.Lang) []Step {
 		}
 	}
 	if p.lastEnd != 0 {
-		p.add(Step{Code: "wait", Text: p.say(endsAt, civil(p.lastEnd)), Until: utc(p.lastEnd)})
+		p.add(Step{Code: "wait", Text: p.format(endsAt, localTime(p.lastEnd)), Until: utc(p.lastEnd)})
 	}
 	return p.steps
 }
@@ -57,24 +57,24 @@ func (p *plan) add(s Step) {
 	}
 }
 
-func (p *plan) say(text colour.Text, args ...any) string {
+func (p *plan) format(text colour.Text, args ...any) string {
 	return fmt.Sprintf(text.In(p.lang), args...)
 }
 
 func (p *plan) addReason(r *colour.Reason) {
 	if r.Other != nil || r.Says != nil { // of another disease, which may have been concealed
-		p.add(Step{Code: "see_reasons", Text: p.say(seeReasons)})
+		p.add(Step{Code: "see_reasons", Text: p.format(seeReasons)})
 		return
 	}
 	switch r.Code {
 	case colour.DataMissing, colour.DataTooOld, colour.TestsCut, colour.RestrictionsStale:
-		p.add(Step{Code: "show_document", Text: p.say(showDocument)})
+		p.add(Step{Code: "show_document", Text: p.format(showDocument)})
 	case colour.Positive:
-		p.add(Step{Code: "isolate", Text: p.say(isolate)})
+		p.add(Step{Code: "isolate", Text: p.format(isolate)})
 	case colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive:
 		p.addRetest(r.Since + 1)
 	case colour.NegativeExpired, colour.NeverTested, colour.NoResult, colour.InvalidSample, colour.ResultPending:
-		p.addTest(Step{Code: "test", Text: p.say(takeTest), Bookable: p.mayGoOut}, r.Since)
+		p.addTest(Step{Code: "test", Text: p.format(takeTest), Bookable: p.mayGoOut}, r.Since)
 	default:
 		p.addRestriction(r)
 	}
@@ -92,16 +92,16 @@ func (p *plan) pendingSwab(since int64) (swab colour.Test, ok bool) {
 // addRetest asks for a single test, unless the person has taken it and should now stay at home.
 func (p *plan) addRetest(since int64) {
 	if swab, ok := p.pendingSwab(since); ok && swab.Single {
-		p.add(Step{Code: "await_result", Text: p.say(awaitRetest)})
+		p.add(Step{Code: "await_result", Text: p.format(awaitRetest)})
 		return
 	}
-	p.add(Step{Code: "retest", Text: p.say(retest)})
+	p.add(Step{Code: "retest", Text: p.format(retest)})
 }
 
 // addTest adds a step that asks for a swab. If a swab that would count is at the lab, it says so first.
 func (p *plan) addTest(s Step, since int64) {
 	if _, ok := p.pendingSwab(since); ok {
-		p.add(Step{Code: "await_result", Text: p.say(awaitResult)})
+		p.add(Step{Code: "await_result", Text: p.format(awaitResult)})
 	}
 	p.add(s)
 }
@@ -121,15 +121,15 @@ func (p *plan) addRestriction(r *colour.Reason) {
 func (p *plan) addInstruction(r *colour.Reason) {
 	switch {
 	case r.Measure != nil:
-		p.add(Step{Code: "follow_order", Text: p.say(followOrder, r.Measure.Order.In(p.lang))})
+		p.add(Step{Code: "follow_order", Text: p.format(followOrder, r.Measure.Order.In(p.lang))})
 	case r.Level >= colour.Red:
-		p.add(Step{Code: "isolate", Text: p.say(isolate)})
+		p.add(Step{Code: "isolate", Text: p.format(isolate)})
 	}
 }
 
 func (p *plan) addTestsOf(r *colour.Reason) {
 	if r.TestBy != 0 {
-		p.add(Step{Code: "test", Text: p.say(testBy, civil(r.TestBy)), Bookable: p.mayGoOut, Until: utc(r.TestBy)})
+		p.add(Step{Code: "test", Text: p.format(testBy, localTime(r.TestBy)), Bookable: p.mayGoOut, Until: utc(r.TestBy)})
 	}
 	if !p.in.Known {
 		return
@@ -152,19 +152,19 @@ func (p *plan) addReleaseTests(held *colour.Restriction) {
 		return
 	}
 	s := Step{Code: "release_tests", Bookable: p.mayGoOut, TestsDone: progress.Done, TestsNeeded: progress.Needed}
-	s.Text = p.say(releaseTests, progress.Done, progress.Needed)
+	s.Text = p.format(releaseTests, progress.Done, progress.Needed)
 	if !progress.Pools {
-		s.Text += p.say(singleOnly)
+		s.Text += p.format(singleOnly)
 	}
 	if progress.NextFrom > p.in.Now {
 		// Rounded up: a swab at the minute that is shown must count.
 		s.From = utc(progress.NextFrom).Add(time.Minute - time.Millisecond).Truncate(time.Minute)
-		s.Text += p.say(nextFrom, civil(s.From.UnixMilli()))
+		s.Text += p.format(nextFrom, localTime(s.From.UnixMilli()))
 	}
 	p.addTest(s, progress.NextFrom)
 }
 
 func utc(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
-// civil names the day, not "tomorrow", because a phone shows a saved answer on later days too.
-func civil(ms int64) string { return time.UnixMilli(ms).In(moment.Zone).Format("01-02 15:04") }
+// localTime names the day, not "tomorrow", because a phone shows a saved answer on later days too.
+func localTime(ms int64) string { return time.UnixMilli(ms).In(moment.Zone).Format("01-02 15:04") }
