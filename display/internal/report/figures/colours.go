@@ -19,7 +19,7 @@ import (
 // page has the paging fields of a response that scans all people.
 type page struct {
 	People int    `json:"people"`         // in this answer
-	Next   string `json:"next,omitempty"` // for ?after=; none: these were the last
+	Next   string `json:"next,omitempty"` // the cursor for ?after=; empty on the last page
 	AsOf   string `json:"as_of"`
 }
 
@@ -83,7 +83,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 		if n >= leastShown || shown.exact(f.Division) {
 			f.People = n
 			out.Figures = append(out.Figures, f)
-			out.People += n // only those shown, or the total would tell a small count
+			out.People += n // including omitted figures in the total would reveal them
 		}
 	}
 	slices.SortFunc(out.Figures, compareFigures)
@@ -107,8 +107,7 @@ func figureOf(county string, c *code.Evaluation) Figure {
 	}
 }
 
-// Turn is how many people of a county a draft of the rules turns from one colour to
-// another.
+// Turn counts the people of a county whose colour or level a draft rule set would change in the same way.
 type Turn struct {
 	Division  string `json:"division"` // "": not known, or what is rounded off the counties
 	Reason    string `json:"reason"`   // the gravest under the draft
@@ -165,7 +164,7 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	for c := range t.exact {
 		if n := t.exact[c] + rounded(t.others[c]); n > 0 {
 			out.Colours[colour.Colour(c).String()] = n
-			out.People += n // an exact total would tell what is rounded off
+			out.People += n // an exact total would reveal the remainders
 		}
 	}
 	slices.SortFunc(out.Turned, compareTurns)

@@ -29,8 +29,8 @@ import (
 // each person's code, with the tests and doses of the middle stores.
 type count struct {
 	Division string `json:"division"`         // county; "": not known, or all together
-	What     string `json:"what"`             // for a colour, the highest-risk reason; for countRestricted, the level
-	Reason   string `json:"reason,omitempty"` // of a colour, the gravest; of who is restricted, the level
+	What     string `json:"what"`             // a colour, or one of the constants below
+	Reason   string `json:"reason,omitempty"` // for a colour, the highest-risk reason; for countRestricted, the level
 	Count    int    `json:"count"`
 }
 
@@ -213,16 +213,16 @@ func (s *counts) addPeople(ctx context.Context, into *counted, after identity.Pe
 func countPerson(found map[count]int, home string, who *rules.Entry, c *code.Evaluation, now int64) {
 	v := &c.Verdict
 	found[count{Division: home, What: v.Colour.String(), Reason: string(v.Reasons[0].Code)}]++
-	also := func(what string, is bool) {
+	countIf := func(what string, is bool) {
 		if is {
 			found[count{Division: home, What: what}]++
 		}
 	}
-	also(countApplied, who.Applied)
-	also(countSampled, slices.ContainsFunc(c.Input.Tests, func(t colour.Test) bool { return t.Province == "" && now-t.Sampled <= c.Rules.Reach().Milliseconds() }))
-	also(countWaiting, slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Code == colour.ResultPending }))
-	also(countPositive, v.Status == colour.StatusPositive)
-	also(countDosed, c.Person != nil && c.Person.Doses.Count > 0)
+	countIf(countApplied, who.Applied)
+	countIf(countSampled, slices.ContainsFunc(c.Input.Tests, func(t colour.Test) bool { return t.Province == "" && now-t.Sampled <= c.Rules.Reach().Milliseconds() }))
+	countIf(countWaiting, slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Code == colour.ResultPending }))
+	countIf(countPositive, v.Status == colour.StatusPositive)
+	countIf(countDosed, c.Person != nil && c.Person.Doses.Count > 0)
 }
 
 // addAppeals adds the number of open appeals in each county.
@@ -256,7 +256,7 @@ var countDesc = prometheus.NewDesc("qianma_display_figures", "People by county a
 // Describe implements prometheus.Collector.
 func (s *counts) Describe(to chan<- *prometheus.Desc) { to <- countDesc }
 
-// Collect implements prometheus.Collector. It tells what the last pass found.
+// Collect implements prometheus.Collector. It exports the last complete count.
 func (s *counts) Collect(to chan<- prometheus.Metric) {
 	result := s.result.Load()
 	if result == nil {

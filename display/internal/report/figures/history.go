@@ -21,8 +21,8 @@ import (
 
 // Bounds of GET /v1/figures/history.
 const (
-	historyUsual = time.Hour // the default period
-	historyMost  = 50_000    // counts in an answer
+	defaultHistoryPeriod = time.Hour
+	maxHistoryCounts     = 50_000
 )
 
 // HistoryRow has the counts of one minute.
@@ -39,12 +39,13 @@ type span struct {
 	division    string
 }
 
-func spanOf(q url.Values, now time.Time) (s span, err error) {
+// parseSpan parses and validates a query. The default is the last hour, minute by minute.
+func parseSpan(q url.Values, now time.Time) (s span, err error) {
 	s.step, s.division = time.Minute, q.Get("division")
 	if s.until, err = parseTimeOr(q.Get("until"), now); err != nil {
 		return s, err
 	}
-	if s.from, err = parseTimeOr(q.Get("from"), s.until.Add(-historyUsual)); err != nil {
+	if s.from, err = parseTimeOr(q.Get("from"), s.until.Add(-defaultHistoryPeriod)); err != nil {
 		return s, err
 	}
 	if text := q.Get("step"); text != "" {
@@ -69,7 +70,7 @@ func parseTimeOr(text string, fallback time.Time) (time.Time, error) {
 
 // showHistory is GET /v1/figures/history: what this process has counted, by the minute.
 func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
-	s, err := spanOf(r.URL.Query(), h.Clock.Now())
+	s, err := parseSpan(r.URL.Query(), h.Clock.Now())
 	if err != nil {
 		return err
 	}
@@ -83,13 +84,13 @@ func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 			row := HistoryRow{rest.FormatTime(m.At.UnixMilli()), rest.FormatTime(m.AsOf.UnixMilli()), s.counts(m.Counts, shown)}
 			out.Rows = append(out.Rows, row)
 			total += len(row.Counts)
-			return total <= historyMost && r.Context().Err() == nil
+			return total <= maxHistoryCounts && r.Context().Err() == nil
 		})
 	}
 	if err = cmp.Or(err, r.Context().Err()); err != nil {
 		return err
 	}
-	if total > historyMost {
+	if total > maxHistoryCounts {
 		return problem.New(problem.TooLarge, "the answer would have more than 50000 counts", "ask for fewer minutes, a greater step, or one county")
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)

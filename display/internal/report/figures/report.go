@@ -149,7 +149,7 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 	x := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division)
 	other, tx := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division), h.Begin(ctx)
 	defer func() { err = cmp.Or(err, tx.Close()) }()
-	var later []measured // people whose tests must be fetched first
+	var awaitingTests []measured // people whose tests must be fetched first
 	var people []identity.Person
 	seen := 0
 	err = h.EachPerson(ctx, e.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
@@ -172,7 +172,7 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 		switch {
 		case asked && m.needsTests():
 			m.detach()
-			later, people = append(later, m), append(people, identity.Person(p))
+			awaitingTests, people = append(awaitingTests, m), append(people, identity.Person(p))
 		case asked:
 			t.addPerson(&m, nil)
 		}
@@ -184,7 +184,7 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 	now := h.Now()
 	return next, h.Codes.EvaluateMany(ctx, people, now, func(i int, c *code.Evaluation) {
 		c.Judge(now, h.Division, "")
-		t.addPerson(&later[i], c.Input.Tests)
+		t.addPerson(&awaitingTests[i], c.Input.Tests)
 	})
 }
 

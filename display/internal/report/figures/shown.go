@@ -49,7 +49,7 @@ func (s shown) record(context.Context) error {
 
 // show is GET /v1/figures/shown: a sum for each step in which this process has counted.
 func (s shown) show(w http.ResponseWriter, r *http.Request) error {
-	asked, err := spanOf(r.URL.Query(), s.Clock.Now())
+	asked, err := parseSpan(r.URL.Query(), s.Clock.Now())
 	if err != nil {
 		return err
 	}

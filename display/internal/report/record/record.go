@@ -25,14 +25,14 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// reach is how far back tests are asked for.
-const reach = 180 * 24 * time.Hour
+// testLookback is how far back tests are asked for.
+const testLookback = 180 * 24 * time.Hour
 
 // Record is the response of GET /v1/record.
 type Record struct {
 	Person    string         `json:"person"`
 	Code      *code.Presence `json:"code"`
-	Documents []Document     `json:"documents"` // the one that was asked about first
+	Documents []Document     `json:"documents"` // the requested document comes first
 	Entries   []Entry        `json:"entries"`   // the newest first
 	// Whole is false if tests or doses are missing, because no middle store answered or its answer was truncated.
 	Whole bool `json:"whole"`
@@ -78,13 +78,13 @@ func bindings(rec stored.Record) (all []Binding) {
 type Entry struct {
 	At          string               `json:"at"`
 	Kind        string               `json:"kind"`
-	Person      string               `json:"person"` // under which document
+	Person      string               `json:"person"` // the document under which the entry is stored
 	Test        *Test                `json:"test,omitempty"`
 	Dose        *code.Dose           `json:"dose,omitempty"`
 	Declaration *Declaration         `json:"declaration,omitempty"`
 	Restriction *restrictions.Answer `json:"restriction,omitempty"`
 	Result      *Result              `json:"result,omitempty"`  // of another disease than COVID-19
-	Measure     *kinds.Summary       `json:"measure,omitempty"` // likewise: one that was imposed, or its lifting
+	Measure     *kinds.Summary       `json:"measure,omitempty"` // a measure for such a disease, or its lifting
 	Appeal      *appeals.Answer      `json:"appeal,omitempty"`
 
 	at int64
@@ -173,15 +173,15 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 			e.Result.Name = nameOf(h.board.Recent(snap.At), e.Result, lang)
 		}
 	}
-	made, err := appeals.Of(snap, web.Visit(r), person)
+	filed, err := appeals.Of(snap, web.Visit(r), person)
 	if err != nil {
 		return err
 	}
 	if err := snap.Err(); err != nil {
 		return err
 	}
-	for i := range made {
-		out.add(made[i].MadeAt, person, Entry{Kind: "appeal", Appeal: &made[i]})
+	for i := range filed {
+		out.add(filed[i].MadeAt, person, Entry{Kind: "appeal", Appeal: &filed[i]})
 	}
 	slices.SortStableFunc(out.Entries, func(a, b Entry) int { return cmp.Compare(b.at, a.at) })
 	return web.WriteJSON(w, http.StatusOK, out)
@@ -249,7 +249,7 @@ func directLinks(s *rules.State) (joined []string) {
 
 // addTestsAndDoses adds what the middle store holds under a document.
 func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, documents []identity.Person) {
-	got, ok := snap.Office.Source.Since(snap.Context, pb.PersonID(p), snap.At-reach.Milliseconds())
+	got, ok := snap.Office.Source.Since(snap.Context, pb.PersonID(p), snap.At-testLookback.Milliseconds())
 	r.Whole = r.Whole && ok && !got.Cut
 	if !ok {
 		got = new(pb.Person)
@@ -277,9 +277,9 @@ func (r *Record) testOf(snap *office.Snapshot, t pb.Tube, documents []identity.P
 	test.Discharged = core.Discharged(&t, func(tube string, at int64, doubt uint32) bool {
 		return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
 	})
-	judged := core.TestOf(&t)
-	test.Province, test.Entered = judged.Province, judged.Entered
-	_, finding := core.AppealedAs(judged)
+	input := core.TestOf(&t)
+	test.Province, test.Entered = input.Province, input.Entered
+	_, finding := core.AppealedAs(input)
 	outdated := t.SampledAt < r.since || r.lapsed[swab{t.Tube, t.SampledAt}]
 	test.Lapsed = test.Discharged || (finding && outdated)
 	return test
