@@ -198,13 +198,13 @@ func (h hiding) fact(fact []byte) (_ []byte, shown bool) {
 // record returns a person's record without the entries covered by the erasure of the person, a guardian or a linked document.
 func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 	own := h.erased(p)
-	var gone []displaypb.ID // ids of hidden entries; an entry sorts before the entries that refer to it
+	var hiddenIDs []displaypb.ID // ids of hidden entries; an entry sorts before the entries that refer to it
 	return rec.Without(func(e stored.Entry) bool {
 		erasure, id := own, displaypb.ID(e.Key[len(e.Key)-idSize:])
 		if e.Tag == stored.TagGuardian || e.Tag == stored.TagJoined {
 			erasure = erasure.With(h.erased(displaypb.Person(e.Value)))
 		}
-		if e.Tag == stored.TagParted && slices.Contains(gone, id) {
+		if e.Tag == stored.TagParted && slices.Contains(hiddenIDs, id) {
 			return true
 		}
 		if erasure.Until == 0 {
@@ -212,7 +212,7 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 		}
 		at, dated := h.timeOf(e)
 		if !dated {
-			return slices.Contains(gone, id)
+			return slices.Contains(hiddenIDs, id)
 		}
 		if !erasure.Covers(at, termOf(e)) {
 			return false
@@ -222,9 +222,9 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 			return false
 		}
 		if f, ok := stored.MeasureIn(e).(*displaypb.Restricted); ok {
-			gone = append(gone, rowset.Unsigned(*f))
+			hiddenIDs = append(hiddenIDs, rowset.Unsigned(*f))
 		}
-		gone = append(gone, id)
+		hiddenIDs = append(hiddenIDs, id)
 		return true
 	})
 }

@@ -84,7 +84,7 @@ const proposalsStep = 1000
 // expired, unless the proposal also names a preserved person.
 func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.Job {
 	return r.Job("sweep-proposals", func(t *retention.Terms) jobs.Step {
-		table := stored.ProposalPrefix("")[:2]
+		table := stored.ProposalPrefix("")[:2] // the bytes that all proposals' prefixes share
 		pass := &proposalsPass{
 			replica:   r,
 			vault:     safe,

@@ -112,10 +112,10 @@ func MentionsIn(body displaypb.Body) (all []string) {
 		n.Keys = append(n.Keys, *text)
 	}
 	if f, ok := body.(*displaypb.Proposed); ok {
-		var said displaypb.Statement
-		if said.Decode(f.Statement) == nil {
-			n.Facts = append(n.Facts, &said.Restriction)
-			for _, other := range said.Others {
+		var statement displaypb.Statement
+		if statement.Decode(f.Statement) == nil {
+			n.Facts = append(n.Facts, &statement.Restriction)
+			for _, other := range statement.Others {
 				n.Keys = append(n.Keys, other.Evidence)
 			}
 		}

@@ -90,16 +90,16 @@ func (r *redactor) redactFact(fact *[]byte) {
 }
 
 func (r *redactor) redactStatement(encoded *[]byte) {
-	var said displaypb.Statement
-	if said.Decode(*encoded) != nil {
+	var statement displaypb.Statement
+	if statement.Decode(*encoded) != nil {
 		return
 	}
 	own := redactor{gone: r.gone}
-	own.redactFact(&said.Restriction)
-	for i := range said.Others {
-		own.redactText(&said.Others[i].Evidence)
+	own.redactFact(&statement.Restriction)
+	for i := range statement.Others {
+		own.redactText(&statement.Others[i].Evidence)
 	}
 	if own.changed {
-		*encoded, r.changed = said.Append(nil), true
+		*encoded, r.changed = statement.Append(nil), true
 	}
 }

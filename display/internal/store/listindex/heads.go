@@ -195,8 +195,8 @@ func (f Finder) Pages(r machine.Reader, fits func(Head) bool, after string, unde
 		switch h, n := all[id], len(pages)-1; {
 		case !found:
 			found = id.String() == after
-		case undecided && h.Last > h.At:
-		case n < 0 || len(pages[n]) >= size<<n:
+		case undecided && h.Last > h.At: // skip a list that was approved or withdrawn
+		case n < 0 || len(pages[n]) >= size<<n: // there is no page yet, or the last page is full
 			pages = append(pages, Page{h.ListOpened})
 		default:
 			pages[n] = append(pages[n], h.ListOpened)
@@ -230,6 +230,7 @@ func Senders(r machine.Reader, of *displaypb.ListOpened) (all []*displaypb.ListO
 	return all
 }
 
+// pick returns the ids of the opened lists for which fits returns true, the newest first.
 func pick(all map[displaypb.ID]Head, fits func(Head) bool) (ids []displaypb.ID) {
 	for id, h := range all {
 		if h.ListOpened != nil && fits(h) {
@@ -242,6 +243,7 @@ func pick(all map[displaypb.ID]Head, fits func(Head) bool) (ids []displaypb.ID) 
 	return ids
 }
 
+// read returns the lists with the given ids, skipping those whose opening r does not have.
 func read(r machine.Reader, ids []displaypb.ID) (out []rules.List) {
 	for _, id := range ids {
 		if l := rules.ListOf(r, id); l.Opened != nil {

@@ -102,17 +102,17 @@ func SoftensUnseen(s *rules.State, h *rules.Held, now int64) bool {
 	}
 	for _, was := range editions(s, &h.Fact) {
 		switch at := was.Fact.At; {
-		case at >= h.Fact.At:
+		case at >= h.Fact.At: // h itself, or a later edition
 		case follows == 0, at < unseen:
 			return false
-		case at <= follows:
+		case at <= follows: // this edition was seen, so continue with what its own author saw
 			follows = was.Fact.Follows
-		default:
+		default: // this edition was not seen
 			unseen = at
-			graver := was.Fact
-			graver.Until = OwnEnd(was)
-			wouldStillRun := was.ReleasedAt == 0 && now < graver.Until
-			if was.ReplacedAt != 0 && wouldStillRun && decisions.Milder(&h.Fact, &graver) {
+			replaced := was.Fact
+			replaced.Until = OwnEnd(was)
+			wouldStillRun := was.ReleasedAt == 0 && now < replaced.Until
+			if was.ReplacedAt != 0 && wouldStillRun && decisions.Milder(&h.Fact, &replaced) {
 				return true
 			}
 		}

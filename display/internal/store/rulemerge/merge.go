@@ -51,19 +51,19 @@ type Merged struct {
 // Merge resolves concurrent publications: each value gets its last change that was not retracted.
 // all must be sorted by start, with Builtin first.
 func Merge(all []*colour.RuleSet) []Merged {
-	s, out := signed{}, make([]Merged, len(all))
+	s, out := signedChanges{}, make([]Merged, len(all))
 	for i, p := range all {
 		out[i] = s.merged(all, p)
 	}
 	return out
 }
 
-// signed holds the changes that the approver of each rule set was shown, each with the rule set that made it.
-type signed map[*colour.RuleSet]values
+// signedChanges holds the changes that the approver of each rule set was shown, each with the rule set that made it.
+type signedChanges map[*colour.RuleSet]values
 
 // changesOf returns the paths in which p differs from the preceding rules, as p's carrier had merged them. If p is to follow
 // scheduled rules, it was drafted from the rules in force, and the values that it merely kept belong to their original authors.
-func (s signed) changesOf(all []*colour.RuleSet, p *colour.RuleSet) values {
+func (s signedChanges) changesOf(all []*colour.RuleSet, p *colour.RuleSet) values {
 	if made, ok := s[p]; ok {
 		return made
 	}
@@ -71,7 +71,7 @@ func (s signed) changesOf(all []*colour.RuleSet, p *colour.RuleSet) values {
 	changesFrom := func(rs *colour.RuleSet) values {
 		before, changes := *s.merged(seen, rs).RuleSet, values{}
 		before.Shorten = nil
-		for _, c := range departures(&before, *p) {
+		for _, c := range valueDifferences(&before, *p) {
 			changes[c.Path] = p
 		}
 		return changes
@@ -91,7 +91,7 @@ func (s signed) changesOf(all []*colour.RuleSet, p *colour.RuleSet) values {
 }
 
 // merged merges p with its concurrent publications. It ignores publications that already knew p.
-func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
+func (s signedChanges) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	if !slices.ContainsFunc(all, p.Concurrent) || p.Begins() == p.TakesBackFrom { // the retraction of a scheduled rule set never takes effect itself
 		return Merged{RuleSet: p}
 	}
@@ -121,7 +121,7 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 		s.restoreDependent(restored, all, then, p)
 		without = cmp.Or(restored.appliedTo(p), p)
 	}
-	out.RuleSet = gained.whereFit(without)
+	out.RuleSet = gained.appliedWhereValid(without)
 	if without == p {
 		out.Without = ""
 	}
@@ -133,7 +133,7 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 
 // restoreDependent extends restored so that it also undoes p's own changes in the sections that it touches.
 // then has the rule sets of all that did not know p.
-func (s signed) restoreDependent(restored values, all, then []*colour.RuleSet, p *colour.RuleSet) {
+func (s signedChanges) restoreDependent(restored values, all, then []*colour.RuleSet, p *colour.RuleSet) {
 	sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
 	for path := range s.changesOf(all, p) {
 		for mistaken := range restored {
@@ -148,7 +148,7 @@ func (s signed) restoreDependent(restored values, all, then []*colour.RuleSet, p
 type values map[string]*colour.RuleSet
 
 // authors returns, for each path, the last unretracted rule set up to p that changed the path.
-func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
+func (s signedChanges) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
 	last := values{}
 	standing := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool {
 		makesChanges := o != Builtin && o.TakesBack == ""
@@ -210,8 +210,8 @@ func (v values) appliedTo(rs *colour.RuleSet) *colour.RuleSet {
 	return out
 }
 
-// whereFit applies the values to rs, skipping each section that would make rs invalid.
-func (v values) whereFit(rs *colour.RuleSet) *colour.RuleSet {
+// appliedWhereValid applies the values to rs, skipping each section that would make rs invalid.
+func (v values) appliedWhereValid(rs *colour.RuleSet) *colour.RuleSet {
 	if whole := v.appliedTo(rs); whole != nil {
 		return whole
 	}

@@ -33,9 +33,9 @@ func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change
 		if len(undone) > 0 {
 			mistake.Shorten = undone
 		}
-		mistaken = append(mistaken, departures(back, mistake)...)
+		mistaken = append(mistaken, valueDifferences(back, mistake)...)
 	}
-	return slices.DeleteFunc(departures(back, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
+	return slices.DeleteFunc(valueDifferences(back, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
 }
 
 // Revived returns the name of a retracted rule set whose change rs still has, because rs's carrier had missed
@@ -53,8 +53,8 @@ func Revived(sets []*colour.RuleSet, rs *colour.RuleSet) string {
 	return ""
 }
 
-// departures returns the differences between restored and rs, apart from name, version, start and retraction.
-func departures(restored *colour.RuleSet, rs colour.RuleSet) []jsondiff.Change {
+// valueDifferences returns the differences between restored and rs, apart from name, version, start and retraction.
+func valueDifferences(restored *colour.RuleSet, rs colour.RuleSet) []jsondiff.Change {
 	rs.Name, rs.Version, rs.EffectiveFrom, rs.TakesBack = restored.Name, restored.Version, restored.EffectiveFrom, restored.TakesBack
 	return Differences(restored, &rs)
 }
