@@ -189,7 +189,7 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		rest := r.rest(j, min(took, j.Deadline), j.progress()-before)
 		switch {
 		case err != nil:
-			r.failed(j, err, failures == 0)
+			r.recordFailure(j, err, failures == 0)
 			failures++
 			rest = max(retryPause, min(rest, j.Every))
 		case done:
@@ -226,14 +226,14 @@ func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	return min(max(onSchedule, shortest), longest)
 }
 
-// panicked is the error for a recovered panic. It has the panic's type and stack, but not its value, which
+// panicError is the error for a recovered panic. It has the panic's type and stack, but not its value, which
 // may contain personal data.
-type panicked struct{ kind, stack string }
+type panicError struct{ kind, stack string }
 
-func (p *panicked) Error() string { return "panic of type " + p.kind }
+func (p *panicError) Error() string { return "panic of type " + p.kind }
 
-func (r *Runner) failed(j *Job, err error, first bool) {
-	p, isPanic := errors.AsType[*panicked](err)
+func (r *Runner) recordFailure(j *Job, err error, first bool) {
+	p, isPanic := errors.AsType[*panicError](err)
 	cause := causeError
 	if isPanic {
 		cause = causePanic
@@ -286,7 +286,7 @@ func runRecovering(ctx context.Context, step Step, ended chan<- stepResult) {
 	var out stepResult
 	defer func() {
 		if v := recover(); v != nil {
-			out.err = &panicked{fmt.Sprintf("%T", v), string(debug.Stack())}
+			out.err = &panicError{fmt.Sprintf("%T", v), string(debug.Stack())}
 		}
 		ended <- out
 	}()

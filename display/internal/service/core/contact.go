@@ -72,9 +72,9 @@ func EachContact(r machine.Reader, p displaypb.Person, fn func(*displaypb.Contac
 // Contact returns a person's name, telephone and document number. Each comes from the given office's lists,
 // else from the person's application, else from any list.
 func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (out vault.Citizen, err error) {
-	fill := func(details vault.Citizen, failed error) {
+	fill := func(details vault.Citizen, readErr error) {
 		out.Name, out.Phone, out.Number = cmp.Or(out.Name, details.Name), cmp.Or(out.Phone, details.Phone), cmp.Or(out.Number, details.Number)
-		err = cmp.Or(err, failed)
+		err = cmp.Or(err, readErr)
 	}
 	if office != "" {
 		fill(c.ListedContact(r, p, office))

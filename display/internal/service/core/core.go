@@ -109,14 +109,14 @@ func (c *Core) EachPerson(ctx context.Context, after identity.Person, fn func(v 
 		first = c.ShardOf(after)
 	}
 	for shard := first; shard < c.Proposer.Shards(); shard, after = shard+1, (identity.Person{}) {
-		goOn := true
+		more := true
 		err := c.ReadNewest(ctx, shard, func(v machine.View) {
 			rules.EachPerson(v, displaypb.Person(after), func(p displaypb.Person, fill func(*rules.State)) bool {
-				goOn = c.ShardOf(identity.Person(p)) != shard || fn(v, p, fill) // a join leaves a record in the other document's shard too
-				return goOn && ctx.Err() == nil
+				more = c.ShardOf(identity.Person(p)) != shard || fn(v, p, fill) // a join leaves a record in the other document's shard too
+				return more && ctx.Err() == nil
 			})
 		})
-		if err != nil || !goOn {
+		if err != nil || !more {
 			return cmp.Or(err, ctx.Err())
 		}
 	}

@@ -76,17 +76,17 @@ func (c *Core) Filed(tx *Tx, caller *access.Caller, f *displaypb.Appealed) (bool
 	} else if guardian, err := identity.ParsePerson(owner); err == nil {
 		deviceOwners = []identity.Person{identity.Person(f.Person), guardian}
 	}
-	var unread error
+	var readErr error
 	for _, p := range deviceOwners {
 		signedIn, err := c.SignedInBy(tx, caller.Principal, p, f.At)
 		if signedIn {
 			return true, nil
 		}
-		unread = cmp.Or(unread, err)
+		readErr = cmp.Or(readErr, err)
 	}
 	if details.By == "" {
-		return false, unread
+		return false, readErr
 	}
 	isCaller := func(name string) bool { return strings.EqualFold(name, caller.Principal) }
-	return slices.ContainsFunc(strings.Fields(details.By), isCaller) || slices.Contains(caller.Persons, owner), unread
+	return slices.ContainsFunc(strings.Fields(details.By), isCaller) || slices.Contains(caller.Persons, owner), readErr
 }

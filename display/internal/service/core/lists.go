@@ -110,6 +110,7 @@ type decidedList struct {
 	recount
 }
 
+// with combines a list's facts with the cached state of its rows.
 func (d *decidedList) with(found *rules.List) list {
 	l := list{List: *found, whole: d.whole.Load()}
 	if signed := d.signed.Load(); signed != nil {
@@ -141,18 +142,18 @@ func (l *recount) due(now, folded int64) bool {
 // schedule sets the times of the next count, after a count that lasted took. A fact becomes visible a
 // moment after it is folded, so a count that follows new facts is always repeated soon.
 func (l *recount) schedule(now, folded int64, took time.Duration) {
-	l.soon = now + max(listPace, 2*took.Milliseconds())
+	l.soon = now + max(listReadInterval, 2*took.Milliseconds())
 	l.late = l.soon
 	if folded == l.folded {
-		l.late = now + listRest
+		l.late = now + listIdleInterval
 	}
 	l.folded = folded
 }
 
 const (
-	listPace = 100         // milliseconds between reads of a list, and between counts while facts arrive
-	listRest = 10 * 1000   // milliseconds between counts while no facts arrive
-	listWarm = time.Second // how long readiness waits for counts
+	listReadInterval = 100         // milliseconds between reads of a list, and between counts while facts arrive
+	listIdleInterval = 10 * 1000   // milliseconds between counts while no facts arrive
+	listWarmTimeout  = time.Second // how long readiness waits for counts
 )
 
 // InForce implements rules.Lists. It treats a list of unknown state as not in force, so colours must use a
@@ -273,7 +274,7 @@ func (l *Lists) Find(id displaypb.ID, wait bool) list {
 	now, changes := l.config.Now(), l.config.Changes.Shared.Load()
 	if cached, ok := l.decided.Load(id); ok {
 		d := cached.(*decidedList)
-		if last := d.last.Load(); last != nil && last.changes == changes && max(now-last.at, last.at-now) < listPace {
+		if last := d.last.Load(); last != nil && last.changes == changes && max(now-last.at, last.at-now) < listReadInterval {
 			return l.withRows(d, &last.List, wait)
 		}
 	}
@@ -368,10 +369,10 @@ func (l *Lists) StateOf(found *rules.List) string {
 // warm counts the newest lists ahead of the first codes. The others are counted when somebody
 // on them asks.
 func (l *Lists) warm() {
-	all := l.Newest() // what cannot be read now is read for the code that needs it
+	all := l.Newest() // a list that is unreadable now is read when a code needs it
 	began := l.config.Clock.Elapsed()
 	for _, id := range all {
-		if l.config.Clock.Elapsed()-began >= listWarm {
+		if l.config.Clock.Elapsed()-began >= listWarmTimeout {
 			return
 		}
 		l.Find(id, true)
@@ -467,8 +468,8 @@ func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person,
 		if at != math.MaxInt64 && Began(s, h) > at {
 			continue
 		}
-		if said := rules.RowDivision(r, h); NamesCounty(said) && c.Knows(said) {
-			division, newest = said, h.Fact.At
+		if stated := rules.RowDivision(r, h); NamesCounty(stated) && c.Knows(stated) {
+			division, newest = stated, h.Fact.At
 		}
 	}
 	return division
@@ -481,14 +482,14 @@ func (c *Core) EachRow(ctx context.Context, id displaypb.ID, after string, fn fu
 	from, _ := strconv.Atoi(first)
 	key, _ := hex.DecodeString(second)
 	for shard := max(from, 0); shard < c.Proposer.Shards(); shard, key = shard+1, nil {
-		goOn := true
+		more := true
 		err := c.ReadNewest(ctx, shard, func(v machine.View) {
 			rules.EachRow(v, id, key, func(r rules.Row) bool {
-				goOn = ctx.Err() == nil && fn(r, shard)
-				return goOn
+				more = ctx.Err() == nil && fn(r, shard)
+				return more
 			})
 		})
-		if err != nil || !goOn {
+		if err != nil || !more {
 			return cmp.Or(err, ctx.Err())
 		}
 	}
@@ -517,16 +518,16 @@ func EachSent(c *Core, list displaypb.ID, read ReadShard, fn func(rules.Row, row
 }
 
 func eachSentInShard(v machine.Reader, list displaypb.ID, fn func(rules.Row, rowset.Row)) {
-	withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
+	withdrawn, takenOffAt := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
 	// The first scan finds each person's last withdrawal, which also takes off their earlier rows.
 	rules.EachRow(v, list, nil, func(r rules.Row) bool {
 		if at := withdrawn[r.ID]; at > r.At {
-			off[r.Person] = max(off[r.Person], at)
+			takenOffAt[r.Person] = max(takenOffAt[r.Person], at)
 		}
 		return len(withdrawn) > 0
 	})
 	rules.EachRow(v, list, nil, func(r rules.Row) bool {
-		fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < off[r.Person]})
+		fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < takenOffAt[r.Person]})
 		return true
 	})
 }

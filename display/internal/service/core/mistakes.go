@@ -25,7 +25,7 @@ func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
 		return "" // it never begins
 	}
 	for _, back := range read.sets {
-		unseen := read.came[back] > made || (rs.Missed != nil && rs.Missed(back))
+		unseen := read.decidedAt[back] > made || (rs.Missed != nil && rs.Missed(back))
 		if unseen && rulemerge.Carries(read.sets, rs, back) {
 			return back.TakesBack
 		}
@@ -44,16 +44,16 @@ func (s *RuleSets) Defies(rs, back *colour.RuleSet) bool {
 // new to the row's event in states, the person's documents.
 func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, now int64) bool {
 	read := s.recent(now)
-	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.came[rs] > sent })
+	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.decidedAt[rs] > sent })
 	then, today := cmp.Or(colour.Active(known, sent), Builtin), cmp.Or(colour.Active(read.sets, now), Builtin)
 	level, lasts, _ := read.asPublished(then).For(f.Cause.String())
-	own, hasLevel := colour.Level(f.Level), colour.Level(f.Level) >= level // a column of colours may have raised it
+	rowLevel, hasLevel := colour.Level(f.Level), colour.Level(f.Level) >= level // a column of colours may have raised it
 	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
 	// stillDiffers clears hasLevel and hasTerm if rs would have given the same value, and reports whether
 	// either is left.
 	stillDiffers := func(rs *colour.RuleSet) bool {
 		otherLevel, otherLasts, _ := rs.For(f.Cause.String())
-		levelDiffers := otherLevel > own || (own == level && otherLevel != level)
+		levelDiffers := otherLevel > rowLevel || (rowLevel == level && otherLevel != level)
 		hasLevel = hasLevel && levelDiffers
 		hasTerm = hasTerm && otherLasts != lasts
 		return hasLevel || hasTerm

@@ -35,7 +35,7 @@ type reading struct {
 	published  []*colour.RuleSet // sets, before any merge
 	shortening []shortening
 	byID       map[displaypb.ID]*colour.RuleSet    // nil for a rule set that this build cannot read
-	came       map[*colour.RuleSet]int64           // when each was published, or approved if it waited; Unix ms
+	decidedAt  map[*colour.RuleSet]int64           // when each was published, or approved if it waited; Unix ms
 	unmerged   map[*colour.RuleSet]*colour.RuleSet // the published form of each rule set that a merge has changed
 	unreadable []displaypb.RuleSetPublished
 	basis      Basis
@@ -62,12 +62,12 @@ func (s *RuleSets) EndBy(f *displaypb.Restricted, moment int64) int64 {
 // shortenedBy returns the earliest end that the rule sets up to moment give f, or 0 if none shortens f.
 func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
 	for _, rs := range s.last.Load().shortening {
-		came := max(rs.Begins(), rs.approvedAt) // a rule set has no effect before its approval, whatever start it states
-		if came > moment {
+		effectiveAt := max(rs.Begins(), rs.approvedAt) // a rule set has no effect before its approval, whatever start it states
+		if effectiveAt > moment {
 			continue
 		}
 		// causes is a bit set. Each iteration takes its lowest bit, and then clears that bit.
-		for causes := decisions.CausesAt(f, came); causes != 0; causes &= causes - 1 {
+		for causes := decisions.CausesAt(f, effectiveAt); causes != 0; causes &= causes - 1 {
 			cause := displaypb.Cause(bits.TrailingZeros32(causes))
 			if end, ok := rs.Ends(cause.String(), rs.Begins()-1, f.From, rs.Begins()); ok && (at == 0 || end < at) {
 				at = end
@@ -77,8 +77,10 @@ func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64)
 	return at
 }
 
-const ruleSetPace = 1000 // milliseconds
+// ruleSetReadInterval is the time between periodic reads of the rule sets, in milliseconds.
+const ruleSetReadInterval = 1000
 
+// Builtin is the rule set that applies before any is published.
 var Builtin = rulemerge.Builtin
 
 func newRuleSets(c *Config) *RuleSets {
@@ -125,14 +127,14 @@ func (s *RuleSets) Refresh() { s.recent(s.config.Now()) }
 func (s *RuleSets) recent(now int64) *reading {
 	last := s.last.Load()
 	switch {
-	case !s.isFresh(last, now, 2*ruleSetPace):
+	case !s.isFresh(last, now, 2*ruleSetReadInterval):
 		s.mu.Lock()
-	case s.isFresh(last, now, ruleSetPace) || !s.mu.TryLock():
+	case s.isFresh(last, now, ruleSetReadInterval) || !s.mu.TryLock():
 		return last
 	}
 	defer s.mu.Unlock()
 	last = s.last.Load()
-	if s.isFresh(last, now, ruleSetPace) {
+	if s.isFresh(last, now, ruleSetReadInterval) {
 		return last
 	}
 	return s.read(now)
@@ -150,7 +152,7 @@ func (s *RuleSets) isFresh(r *reading, now, age int64) bool {
 // Named returns the rule set that was in force last.
 func (s *RuleSets) Named(name string, version uint32) *colour.RuleSet {
 	ref := RuleRef(name, version)
-	for range 2 {
+	for range 2 { // in the cache, and again after a refresh
 		named := slices.DeleteFunc(slices.Clone(s.last.Load().sets), func(rs *colour.RuleSet) bool { return rs.Ref() != ref })
 		if len(named) == 1 {
 			return named[0]
@@ -209,7 +211,7 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 	case proposed.Begins() > now && !in(proposed.Begins()):
 		return proposed.TakesBack, nil
 	case !in(from):
-		return "", nil // it is overtaken, or what it was to call off has begun
+		return "", nil // the proposal is superseded, or the rule set that it would cancel has begun
 	}
 	for _, rs := range sets {
 		if rs.Begins() <= from || colour.Active(sets, rs.Begins()) != rs {
@@ -381,7 +383,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	}
 	all, facts := []*colour.RuleSet{Builtin}, []*displaypb.RuleSetPublished{{}}
 	r.sets, r.unreadable, r.byID = nil, nil, make(map[displaypb.ID]*colour.RuleSet, len(published))
-	r.came, r.unmerged = make(map[*colour.RuleSet]int64, len(published)), map[*colour.RuleSet]*colour.RuleSet{}
+	r.decidedAt, r.unmerged = make(map[*colour.RuleSet]int64, len(published)), map[*colour.RuleSet]*colour.RuleSet{}
 	for i := range published {
 		p := &published[i]
 		rs, ok := parsed[p.ID]
@@ -407,7 +409,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 func (r *reading) merge(all []*colour.RuleSet, facts []*displaypb.RuleSetPublished) {
 	for i, m := range rulemerge.Merge(all) {
 		r.sets = append(r.sets, m.RuleSet)
-		r.came[m.RuleSet] = cmp.Or(facts[i].ApprovedAt, facts[i].At)
+		r.decidedAt[m.RuleSet] = cmp.Or(facts[i].ApprovedAt, facts[i].At)
 		if m.RuleSet != all[i] {
 			r.unmerged[m.RuleSet] = all[i]
 		}

@@ -110,17 +110,17 @@ type Lead struct {
 
 const (
 	codeUnreadable = "unreadable_file"
-	turnWait       = 10 * time.Second
+	acquireTimeout = 10 * time.Second
 )
 
 type handler struct {
-	read Reader
-	turn turn
+	read      Reader
+	semaphore semaphore
 }
 
 // Part returns the route that parses a list's file. If read is nil, the route answers 404.
 func Part(read Reader) core.Part {
-	h := handler{read, make(turn, 1)}
+	h := handler{read, make(semaphore, 1)}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/lists/file", Class: web.Normal, Access: access.Only(access.Officer), Handler: h.readFile},
 	}}
@@ -215,10 +215,10 @@ func parseColumns(raw []byte) (map[string]string, error) {
 
 // answer parses a file, and returns the File as JSON.
 func (h handler) answer(ctx context.Context, raw []byte, opt Options) ([]byte, error) {
-	if err := h.turn.take(ctx); err != nil {
+	if err := h.semaphore.acquire(ctx); err != nil {
 		return nil, err
 	}
-	defer h.turn.release()
+	defer h.semaphore.release()
 	file, err := h.read(raw, opt)
 	switch {
 	case problem.Is(err, problem.TooLarge):
@@ -240,14 +240,14 @@ func (h handler) answer(ctx context.Context, raw []byte, opt Options) ([]byte, e
 // the error names them.
 func unreadable(err error) *problem.Problem {
 	p := problem.New(codeUnreadable, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
-	var headless interface{ Columns() []string }
-	if errors.As(err, &headless) {
-		return p.With("columns", strings.Join(headless.Columns(), ","))
+	var missing interface{ Columns() []string }
+	if errors.As(err, &missing) {
+		return p.With("columns", strings.Join(missing.Columns(), ","))
 	}
-	var several interface{ Rivals() []string }
-	if errors.As(err, &several) {
+	var ambiguous interface{ Rivals() []string }
+	if errors.As(err, &ambiguous) {
 		p.Fix = "keep one of these columns"
-		return p.With("rivals", strings.Join(several.Rivals(), ","))
+		return p.With("rivals", strings.Join(ambiguous.Rivals(), ","))
 	}
 	return p
 }
@@ -259,12 +259,12 @@ func checkHidden(hidden string) error {
 	return nil
 }
 
-// turn is a semaphore that admits one file at a time, because parsing takes far more memory than any other
+// semaphore admits one file at a time, because parsing takes far more memory than any other
 // request.
-type turn chan struct{}
+type semaphore chan struct{}
 
-func (t turn) take(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, turnWait)
+func (t semaphore) acquire(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()
 	select {
 	case t <- struct{}{}:
@@ -274,4 +274,4 @@ func (t turn) take(ctx context.Context) error {
 	}
 }
 
-func (t turn) release() { <-t }
+func (t semaphore) release() { <-t }

@@ -33,14 +33,14 @@ type Senders interface {
 type senderHandler struct {
 	files     Senders
 	catalogue func() (*schedule.Catalogue, error)
-	turn      turn // separate from the lists' semaphore, so that a school never delays an officer
+	semaphore semaphore // separate from the lists' semaphore, so that a school never delays an officer
 }
 
 var errNoReader = problem.New(problem.NotFound, "this process reads no files", "use qianma upload")
 
 // SendersPart returns the routes for clinics and schools. If files is nil, they answer 404.
 func SendersPart(files Senders, catalogue func() (*schedule.Catalogue, error)) core.Part {
-	h := senderHandler{files, catalogue, make(turn, 1)}
+	h := senderHandler{files, catalogue, make(semaphore, 1)}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/immunisations/file", Class: web.Optional, Access: access.Only(access.Booth, access.Officer, access.Group), Handler: h.readFile},
 		{Pattern: "GET /v1/templates", Class: web.Optional, Access: access.Anyone, Handler: h.template},
@@ -74,12 +74,12 @@ func (h senderHandler) readFile(w http.ResponseWriter, r *http.Request) (err err
 }
 
 func (h senderHandler) answer(ctx context.Context, request VaccineRequest) ([]byte, error) {
-	if err := h.turn.take(ctx); err != nil {
+	if err := h.semaphore.acquire(ctx); err != nil {
 		return nil, err
 	}
-	defer h.turn.release()
+	defer h.semaphore.release()
 	answer, err := h.files.ReadVaccines(request)
-	if _, worded := errors.AsType[*problem.Problem](err); err != nil && !worded {
+	if _, isProblem := errors.AsType[*problem.Problem](err); err != nil && !isProblem {
 		return nil, unreadable(err)
 	}
 	return answer, err

@@ -90,13 +90,13 @@ func (h *Handler) showRuns(w http.ResponseWriter, _ *http.Request) error {
 func (h *Handler) showRun(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	reports, name := h.runs[q.Get("kind")], path.Join(q.Get("folder"), reportPage)
-	gone := problem.New(problem.NotFound, "there is no report of this run here", "look at GET /v1/runs: a report is on the machine that the run was made on")
+	notFound := problem.New(problem.NotFound, "there is no report of this run here", "look at GET /v1/runs: a report is on the machine that the run was made on")
 	if reports == nil || !fs.ValidPath(name) {
-		return gone
+		return notFound
 	}
 	f, err := reports.Open(name)
 	if err != nil {
-		return gone
+		return notFound
 	}
 	defer f.Close()
 	rest.GuardPage(w, "default-src 'none'; style-src 'unsafe-inline'; sandbox; frame-ancestors 'none'")
