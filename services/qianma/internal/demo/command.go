@@ -16,7 +16,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// provinceName is that of every demo. Pages know it, and say that what they show is invented.
+// provinceName is the name of every demo's province. Pages recognise the name, and mark their data as invented.
 const provinceName = "demo"
 
 // Command is `qianma demo`.
@@ -72,7 +72,7 @@ func (c *Command) printGuide(ctx context.Context, out *term.Output, s *session, 
 		out.Println("passes  the trip card and visits need the green phone's, which lasts an hour; searches need --access enforce, or qianma search")
 	}
 	out.Printf("look    %[1]s status --data %[2]s\nstop    %[1]s down --data %[2]s\nanew    stop it, remove that directory, and run the demo again\n", os.Args[0], c.Data)
-	front.Poster, _ = s.innPosterLink(ctx) // the note of the visits has reported a failure
+	front.Poster, _ = s.innPosterLink(ctx) // noteVisits has already reported any error
 	address, err := front.write()
 	if err != nil {
 		return fmt.Errorf("the demo's front page: %w", err)
@@ -115,7 +115,7 @@ func (c *Command) start(ctx context.Context, out *term.Output, division string) 
 	return plan, nil
 }
 
-// up runs `qianma up`, which leaves its supervisor behind by repeating its own command line.
+// up runs `qianma up` in a child process, because that command detaches by repeating its own command line.
 func (c *Command) up(ctx context.Context, out *term.Output, division string) error {
 	self, err := os.Executable()
 	if err != nil {

@@ -16,15 +16,15 @@ type link struct {
 	title, hint string
 	page        string
 	as          access.Caller
-	family      []*person // of a phone: whose code it shows, then whose it may show
+	family      []*person // for a phone: its owner, followed by the other people whose codes it may show
 }
 
-// phoneLink is titled with the colour that the code has when the link is printed.
+// phoneLink returns the link to a family's phone. link.resolve later adds the code's colour to the title.
 func phoneLink(hint string, family ...*person) link {
 	return link{title: "phone", hint: hint + "; ID " + family[0].document.Number, page: "/", as: caller("demo-phone", access.Citizen, ""), family: family}
 }
 
-// allLinks are those of the parts, phones first, and of the pages that need no data.
+// allLinks returns the parts' links, phones first, followed by the links to pages that need no data.
 func allLinks(w *week, parts []part) []link {
 	var phones, others []link
 	for _, p := range parts {
@@ -45,8 +45,8 @@ func allLinks(w *week, parts []part) []link {
 	})
 }
 
-// printLinks spreads the links to one page over the displays: a browser keeps one user for each
-// page of an address, and so has all of them open side by side. It adds them to the front page.
+// printLinks prints all links, and adds them to the front page. Links to the same page use different
+// displays, because a browser remembers only one user for each page of an address.
 func printLinks(ctx context.Context, out *term.Output, s *session, parts []part, front *frontPage) error {
 	var displays []string
 	for _, carrier := range province.Carriers {
@@ -76,7 +76,7 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 	return printSlip(ctx, out, s, displays[used["/"]%len(displays)])
 }
 
-// printSlip has a booth issue a slip. It counts once, so every run has its own.
+// printSlip issues and prints a sign-in code. A code works only once, so every run issues a new code.
 func printSlip(ctx context.Context, out *term.Output, s *session, origin string) error {
 	at := s.sites[7]
 	issued, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: at.people[0].document, Operator: nurse}).Do(ctx, s.as(at.booth()).Client)

@@ -74,7 +74,7 @@ func travellersPart(there *session) part {
 		name:    "peer",
 		summary: "Tianjin is trusted, and both have arrived from there",
 		send: func(ctx context.Context, here *session) error {
-			if err := introduce(ctx, here, there); err != nil {
+			if err := makePeers(ctx, here, there); err != nil {
 				return err
 			}
 			return each(ctx, []*person{localRed, confirmedCase}, func(ctx context.Context, p *person) error {
@@ -94,8 +94,8 @@ func travellersPart(there *session) part {
 	}
 }
 
-// introduce has two provinces trust each other's cards.
-func introduce(ctx context.Context, here, there *session) error {
+// makePeers has two provinces trust each other's cards.
+func makePeers(ctx context.Context, here, there *session) error {
 	var ours, theirs json.RawMessage
 	err := errors.Join(here.makeCard(ctx, "贵州", "Guizhou", &ours), there.makeCard(ctx, "天津", "Tianjin", &theirs))
 	if err != nil {

@@ -99,16 +99,16 @@ func sendVisits(ctx context.Context, s *session) error {
 	return upload(ctx, s.asAt(at, at.booth()).Register, []client.Registration{{Tube: guestTube, Pool: 1, Site: at.id, SampledAt: s.end, Document: s.guest().document, Operator: nurse}})
 }
 
-// checkIn has somebody agree and scan the inn's poster, unless their copy of their data counts a visit.
+// checkIn records a person's consent and visit to the inn, unless the export of their data already has a visit.
 func (s *session) checkIn(ctx context.Context, p *person) error {
-	poster, unread := s.innPoster(ctx)
+	poster, posterErr := s.innPoster(ctx)
 	who, err := s.pseudonym(ctx, p)
-	if err = cmp.Or(unread, err); err != nil {
+	if err = cmp.Or(posterErr, err); err != nil {
 		return err
 	}
 	phone := s.as(access.Caller{Principal: "demo-guest", Roles: access.RolesOf(access.Citizen), Persons: []string{who}})
-	held, err := displayapi.ExportPerson(displayapi.ExportPersonRequest{Person: who}).Do(ctx, phone.Client)
-	if err != nil || held.Documents[0].Places.Visits > 0 {
+	export, err := displayapi.ExportPerson(displayapi.ExportPersonRequest{Person: who}).Do(ctx, phone.Client)
+	if err != nil || export.Documents[0].Places.Visits > 0 {
 		return err
 	}
 	if _, err = phone.write(ctx, placesapi.SetConsent(placesapi.Consent{Person: who, Purpose: "venues", Agreed: true})); err != nil {
@@ -118,7 +118,7 @@ func (s *session) checkIn(ctx context.Context, p *person) error {
 	return err
 }
 
-// innPosterLink opens the inn's poster at the address of the parent's phone. It is "" if the poster has ended.
+// innPosterLink returns the URL that opens the inn's poster on the parent's phone, or "" if the poster has expired.
 func (s *session) innPosterLink(ctx context.Context) (string, error) {
 	poster, err := s.innPoster(ctx)
 	if poster == "" {

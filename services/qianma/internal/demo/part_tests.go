@@ -49,7 +49,7 @@ const (
 	retestsHour = 7
 )
 
-// What becomes of a box, from its first swab on.
+// The time between swabs, and the times of a box's stages after its first swab.
 const (
 	swabInterval  = 15 * time.Second
 	packedAfter   = 2 * time.Hour
@@ -58,7 +58,7 @@ const (
 	reportedAfter = 285 * time.Minute
 )
 
-// box is tubes that go to the lab together.
+// box is a set of tubes that go to the lab together.
 type box struct {
 	id      string
 	begun   time.Time
@@ -67,7 +67,7 @@ type box struct {
 	results []client.Result
 }
 
-// add fills a tube. Without an outcome the lab still owes its result.
+// add fills a tube. If outcome is empty, the tube gets no result.
 func (b *box) add(at *site, pool int, people []*person, outcome string) {
 	tube := fmt.Sprintf("%s-%02d", b.id, len(b.tubes)+1)
 	b.tubes = append(b.tubes, tube)
@@ -83,8 +83,8 @@ func (b *box) add(at *site, pool int, people []*person, outcome string) {
 	}
 }
 
-// boxes are a site's week. One in twelve stays away on any day. After caseDay the patient is in
-// hospital, and close contacts are tested singly.
+// boxes returns a site's boxes for the whole week. Each day, one person in twelve stays away. After
+// caseDay the patient is in hospital, and close contacts are tested singly.
 func (w *week) boxes(at *site) (all []*box) {
 	rng := random("tests " + at.id)
 	newBox := func(day, hour int) *box {
@@ -100,7 +100,7 @@ func (w *week) boxes(at *site) (all []*box) {
 		}
 		b = newBox(day, retestsHour)
 		for _, p := range retest {
-			b.add(at, 1, []*person{p}, w.retested(day, p))
+			b.add(at, 1, []*person{p}, w.retestOutcome(day, p))
 		}
 	}
 	return all
@@ -130,8 +130,8 @@ func (w *week) sampleDay(b *box, at *site, day int, rng *rand.Rand) (retest []*p
 	return retest
 }
 
-// retested is the outcome of a single test after a positive pool.
-func (w *week) retested(day int, p *person) string {
+// retestOutcome is the outcome of a single test after a positive pool.
+func (w *week) retestOutcome(day int, p *person) string {
 	switch {
 	case day == lastDay:
 		return ""

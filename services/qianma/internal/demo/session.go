@@ -15,7 +15,7 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
-// session sends to a demo's province in the name of its users. It is safe for concurrent use.
+// session sends requests to a demo's province on behalf of its users. It is safe for concurrent use.
 type session struct {
 	*week
 	base *client.Client
@@ -38,7 +38,7 @@ func caller(name string, role access.Role, division string) access.Caller {
 }
 
 // The users whom several parts need. The approver is the province's, and so can approve any list
-// that is made on the office's page. anyPhone stands for each person's own.
+// that is made on the office's page. anyPhone may act for every person.
 var (
 	officer  = caller("demo-officer", access.Officer, guiyang)
 	approver = caller("demo-approver", access.Approver, guizhou)
@@ -49,7 +49,7 @@ func (s *session) pass(c access.Caller) (string, error) {
 	return s.keys.Issue(provinceName, c, time.Now(), 0)
 }
 
-// user is a client with somebody's pass.
+// user is a client with somebody's access token.
 type user struct{ *client.Client }
 
 // as returns a user who asks the first carrier first.
@@ -92,11 +92,11 @@ func (u user) write(ctx context.Context, op operation) (location string, err err
 	if err := res.Decode(&receipt); err != nil {
 		return "", err
 	}
-	return res.Header.Get("Location"), allTaken(receipt)
+	return res.Header.Get("Location"), checkAccepted(receipt)
 }
 
-// decide sends to display what takes two people. Where access is enforced that makes a
-// proposal, which the second approves.
+// decide sends an operation that needs two people, as the caller first. If access is enforced, the
+// operation becomes a proposal, which the caller second approves.
 func (s *session) decide(ctx context.Context, first, second access.Caller, op operation) error {
 	location, err := s.as(first).write(ctx, op)
 	if err != nil {
@@ -110,7 +110,7 @@ func (s *session) decide(ctx context.Context, first, second access.Caller, op op
 	return err
 }
 
-// pseudonym is how the province names a person.
+// pseudonym looks up the id under which the province knows a person.
 func (s *session) pseudonym(ctx context.Context, p *person) (string, error) {
 	answer, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: p.document}).Do(ctx, s.as(anyPhone).Client)
 	return answer.Person, err
@@ -126,10 +126,10 @@ func upload[T any](ctx context.Context, send func(context.Context, ...T) (*clien
 	if err != nil {
 		return err
 	}
-	return allTaken(receipt)
+	return checkAccepted(receipt)
 }
 
-func allTaken(r client.Receipt) error {
+func checkAccepted(r client.Receipt) error {
 	for _, row := range r.Rows {
 		if row.Status != "accepted" {
 			return fmt.Errorf("row %d has the status %s: %s: %s", row.Row, row.Status, row.Code, row.Message)
@@ -138,7 +138,7 @@ func allTaken(r client.Receipt) error {
 	return nil
 }
 
-// concurrency is how many requests each has under way at most.
+// concurrency limits the simultaneous calls that the function each makes.
 const concurrency = 64
 
 // each calls fn for all items concurrently, and stops at the first error.

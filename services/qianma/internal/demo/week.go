@@ -48,24 +48,24 @@ type person struct {
 // site is a township's testing site.
 type site struct {
 	id, name, township, lab string
-	carrier                 int       // that its booth and its lab ask first
-	people                  []*person // as they queue; the first three are two parents and a child
+	carrier                 int       // index of the carrier that the site's booth and lab ask first
+	people                  []*person // in the order of the queue; the first three are two parents and a child
 }
 
 // regulars are the people of a site who come first every day, and so share a pool.
 func (s *site) regulars() []*person { return s.people[:poolSize] }
 
-// week is who there is, and who plays which role in the outbreak.
+// week holds the invented population, and the people who play a role in the outbreak.
 type week struct {
 	end   time.Time
 	sites []*site
 
 	patient   *person   // found on caseDay
-	firstPool []*person // the patient's; the others are retested and negative
-	contacts  []*person // of the patient
-	secondary []*person // contacts of those
+	firstPool []*person // the patient's pool; its other members are retested and negative
+	contacts  []*person // the patient's close contacts
+	secondary []*person // contacts of the close contacts
 	lastPool  []*person // positive on lastDay; no retest has a result yet
-	parent    *person   // whom none of it touches
+	parent    *person   // unaffected by the outbreak
 	child     *person
 }
 
@@ -87,8 +87,8 @@ func newWeek(end time.Time) *week {
 	return w
 }
 
-// addHousehold adds up to two adults and their children. Site and place in the queue are part
-// of a number, so no two are equal.
+// addHousehold adds up to two adults and their children. Document numbers are unique, because
+// the day of birth encodes the site, and the sequence number is the position in the queue.
 func (s *site) addHousehold(rng *rand.Rand, site, size, year int) {
 	first := len(s.people)
 	for i, name := range sampleday.HouseholdNames(rng, size) {
@@ -108,16 +108,16 @@ func (s *site) addHousehold(rng *rand.Rand, site, size, year int) {
 // phone is a telephone number that cannot be dialled.
 func phone(n int) string { return fmt.Sprintf("0001%07d", n) }
 
-// A day of the week is so many hours long until its end, which on lastDay is the week's: the
-// demo has fresh results whenever it is made.
+// dayLength is the time from a day's first swab to its end, in hours. lastDay ends at week.end, so a
+// new demo always has recent results.
 const dayLength = 12
 
-// at is so many hours after a day's first swab.
+// at returns the time that is the given hours after a day's first swab.
 func (w *week) at(day int, hours float64) time.Time {
 	return w.end.Add(time.Duration(((hours-dayLength)+24*float64(day-lastDay))*60) * time.Minute)
 }
 
-// random is a stream of its own for each purpose: a new part changes no other.
+// random returns a generator seeded by its purpose, so that adding a part does not change other parts' data.
 func random(purpose string) *rand.Rand {
 	h := fnv.New64a()
 	h.Write([]byte(purpose))

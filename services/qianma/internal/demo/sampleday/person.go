@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// person is one invented human being as a booth's desk writes them down.
+// person is an invented person's document and name, as a booth records them.
 type person struct {
 	kind, number, country, name string
 }
@@ -41,8 +41,8 @@ const (
 	noCentury  = "17"  // nobody alive was born in it
 )
 
-// newcomer invents a person whose document nobody else of the day has.
-func (w *writer) newcomer(surname string, i int) person {
+// uniquePerson invents a person whose document nobody else of the day has.
+func (w *writer) uniquePerson(surname string, i int) person {
 	for {
 		p := w.person(surname, i)
 		if _, taken := w.taken[p.number]; !taken {
@@ -61,22 +61,22 @@ func (w *writer) person(surname string, i int) person {
 	switch pick(w.rng, []string{resident, residence, foreign, passport}, []int{9720, 160, 40, 80}) {
 	case residence:
 		region := []string{"810000", "820000", "830000"}[w.rng.IntN(3)]
-		return person{residence, w.numbered(region, noCentury+w.birthday(i)[2:]), "", name}
+		return person{residence, w.documentNumber(region, noCentury+w.birthday(i)[2:]), "", name}
 	case foreign:
 		prefix := fmt.Sprintf("9%s%03d", noProvince, 1+w.rng.IntN(900))
-		return person{foreign, w.numbered(prefix, w.birthday(i)), "", "ALEX " + surname}
+		return person{foreign, w.documentNumber(prefix, w.birthday(i)), "", "ALEX " + surname}
 	case passport:
 		return person{passport, fmt.Sprintf("%c%08d", 'A'+rune(w.rng.IntN(26)), w.rng.IntN(100_000_000)), noCountry, "SAM " + surname}
 	}
-	number := w.numbered(counties[w.rng.IntN(len(counties))], w.birthday(i))
+	number := w.documentNumber(counties[w.rng.IntN(len(counties))], w.birthday(i))
 	if w.rng.IntN(500) == 0 {
 		number = number[:17] + string(wrongDigit(w.rng, number[17]))
 	}
 	return person{resident, number, "", name}
 }
 
-// numbered is an 18-digit number: division, birthday, sequence, check digit.
-func (w *writer) numbered(division, birthday string) string {
+// documentNumber returns an 18-digit number: division, birthday, sequence, check digit.
+func (w *writer) documentNumber(division, birthday string) string {
 	body := division + birthday + fmt.Sprintf("%03d", w.rng.IntN(1000))
 	return body + string(checkDigit(body))
 }

@@ -59,7 +59,7 @@ type Summary struct {
 }
 
 // Header names as Chinese lab systems print them; `qianma upload` reads these
-// and their English twins.
+// and their English equivalents.
 var (
 	registrationHeader = []string{"试管编号", "混采方式", "采样点", "证件类型", "证件号码", "签发国家", "姓名", "采样时间", "登记方式", "采样员", "设备"}
 	resultHeader       = []string{"试管编号", "检测机构", "版本", "结果", "接收时间", "检测时间", "报告时间", "方法", "审核人"}
@@ -112,18 +112,18 @@ type writer struct {
 	taken                         map[string]struct{} // document numbers
 }
 
-// run walks the people in households, household by household into the open
-// tube of their site: the way a neighbourhood queues.
+// run writes the whole day. At each site, a queue of households fills one tube after another. A few
+// results without a registration follow.
 func (w *writer) run() {
 	for w.sum.People < w.plan.People {
 		site := w.site()
 		queue := w.queue(min(400+w.rng.IntN(400), w.plan.People-w.sum.People))
 		for len(queue) > 0 {
-			queue = w.fill(site, queue)
+			queue = w.fillTube(site, queue)
 		}
 	}
 	for range w.plan.People/20_000 + 1 {
-		w.stray()
+		w.writeStrayResult()
 	}
 }
 
@@ -145,7 +145,7 @@ func (w *writer) queue(n int) [][]person {
 		home := make([]person, size)
 		surname := surnames[w.rng.IntN(len(surnames))]
 		for i := range home {
-			home[i] = w.newcomer(surname, i)
+			home[i] = w.uniquePerson(surname, i)
 		}
 		n -= size
 		w.sum.People += size
@@ -155,11 +155,11 @@ func (w *writer) queue(n int) [][]person {
 	return homes
 }
 
-// fill takes people from the queue into one tube and returns who still waits.
-func (w *writer) fill(s site, queue [][]person) [][]person {
+// fillTube takes people from the queue into one tube and returns who still waits.
+func (w *writer) fillTube(s site, queue [][]person) [][]person {
 	pool := pick(w.rng, []string{"20", "10", "5", "1", "household"}, []int{55, 30, 4, 5, 6})
 	capacity, err := strconv.Atoi(pool)
-	if err != nil {
+	if err != nil { // a household's tube
 		capacity = len(queue[0])
 	}
 	tube := w.nextTube(s.division)
@@ -189,13 +189,13 @@ func (w *writer) nextTube(division string) string {
 
 func (w *writer) register(tube, pool string, s site, booth int, at time.Time, p person) {
 	channel := pick(w.rng, []string{"扫码", "身份证", "手工", "离线"}, []int{70, 22, 6, 2})
-	w.registrations.row(tube, pool, s.id, p.kind, p.number, p.country, p.name, stamp(at), channel,
+	w.registrations.row(tube, pool, s.id, p.kind, p.number, p.country, p.name, formatTime(at), channel,
 		fmt.Sprintf("op-%s-%d", s.division[:6], booth), fmt.Sprintf("dev-%s-%d", s.id, booth))
 	w.sum.Registrations++
 	if p.kind == resident && p.number[17] != checkDigit(p.number[:17]) {
 		w.sum.BadCheckDigits++
 	}
-	w.inoculate(s, p)
+	w.writeDoses(s, p)
 }
 
 func (w *writer) result(tube string, sampled time.Time) {
@@ -210,19 +210,18 @@ func (w *writer) result(tube string, sampled time.Time) {
 	received := sampled.Add(time.Duration(40+w.rng.IntN(90)) * time.Minute)
 	tested := received.Add(time.Duration(100+w.rng.IntN(120)) * time.Minute)
 	reported := tested.Add(time.Duration(5+w.rng.IntN(40)) * time.Minute)
-	w.results.row(tube, "lab-"+synthetic.Prefecture, "1", outcome, stamp(received), stamp(tested), stamp(reported), "RT-PCR",
+	w.results.row(tube, "lab-"+synthetic.Prefecture, "1", outcome, formatTime(received), formatTime(tested), formatTime(reported), "RT-PCR",
 		"rev-"+strconv.Itoa(1+w.rng.IntN(30)))
 	w.sum.Results++
 }
 
-// stray is a result whose tube was never registered: a swab taken while the
-// desk forgot the person, the first of the seven gates where results get lost.
-func (w *writer) stray() {
+// writeStrayResult writes a result for a tube that was never registered, as when a booth forgets to record a swab.
+func (w *writer) writeStrayResult() {
 	w.result(w.nextTube(synthetic.County), w.morning)
 	w.sum.Stray++
 }
 
-func (w *writer) inoculate(s site, p person) {
+func (w *writer) writeDoses(s site, p person) {
 	product := pick(w.rng, []string{"BBIBP-CorV", "CoronaVac", "ZF2001", "Ad5-nCoV"}, []int{45, 38, 14, 3})
 	doses := pick(w.rng, []int{0, 1, 2, 3}, []int{8, 5, 30, 57})
 	day := w.morning.AddDate(0, -20, -w.rng.IntN(60))
@@ -234,7 +233,7 @@ func (w *writer) inoculate(s site, p person) {
 	}
 }
 
-func stamp(t time.Time) string { return t.Format("2006-01-02 15:04:05") }
+func formatTime(t time.Time) string { return t.Format("2006-01-02 15:04:05") }
 
 // pick draws one of the values by their weights.
 func pick[T any](rng *rand.Rand, values []T, weights []int) T {
@@ -306,7 +305,7 @@ func (t *table) text(gb18030 bool) error {
 	return nil
 }
 
-// row writes one record; close tells of a failure.
+// row writes one record; close returns the first error.
 func (t *table) row(cells ...string) {
 	if t.err == nil {
 		t.err = t.rows.Write(cells)
