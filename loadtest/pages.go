@@ -12,13 +12,16 @@ import (
 // pageConnections is how many connections to each node the page profiles open before a run.
 const pageConnections = 128
 
-// prepareDevices readies the target for a profile that imitates pages.
+// prepareDevices signs in the devices of a profile, and opens their connections.
 func (r *run) prepareDevices(ctx context.Context) error {
 	s := r.profile.Settings
+	target, ok := r.target.(*province.Target)
+	if ok && s.Profile == "display" {
+		return target.PreparePhones(ctx)
+	}
 	if !profiles.ImitatesPages(s.Profile) {
 		return nil
 	}
-	target, ok := r.target.(*province.Target)
 	if !ok {
 		return misuse{errors.New(s.Profile + " sends what Qianma's pages send: leave out --target, or use scan, batch or display")}
 	}

@@ -45,8 +45,6 @@ func (t *Target) Prepare(ctx context.Context, role access.Role, devices int) (er
 	}
 	used := []side{phones}
 	switch {
-	case t.cfg.Client.Reconnect:
-		return nil
 	case role == access.Booth && t.cfg.Pages == Pages03:
 		used = []side{booths, phones, confirmations}
 	case role == access.Booth:
@@ -54,7 +52,23 @@ func (t *Target) Prepare(ctx context.Context, role access.Role, devices int) (er
 	case role == access.RealName:
 		used = []side{displays}
 	}
-	for _, s := range used {
+	return t.connectAll(ctx, used...)
+}
+
+// PreparePhones completes the TLS handshakes of phones without a Device, if Scheme is "https".
+// Hundreds of handshakes would otherwise stall the first second of a run.
+func (t *Target) PreparePhones(ctx context.Context) error {
+	if t.cfg.Scheme != "https" {
+		return nil
+	}
+	return t.connectAll(ctx, phones)
+}
+
+func (t *Target) connectAll(ctx context.Context, sides ...side) error {
+	if t.cfg.Client.Reconnect {
+		return nil
+	}
+	for _, s := range sides {
 		for carrier, group := range t.groups[s] {
 			if err := t.connect(ctx, group); err != nil {
 				return fmt.Errorf("cannot connect to %s of %s: %w", asked[s], t.cfg.Carriers[carrier], err)

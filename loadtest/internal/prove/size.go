@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/loadtest"
-	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/december"
 	"qianma/loadtest/report"
 )
@@ -81,12 +79,25 @@ func (r *stepRun) loadResidents(ctx context.Context) error {
 type costs struct {
 	test, code load
 	idle       float64 // cores
-	busy       error   // why idle is not the use of a province at rest
 }
 
-// of is the servers' CPU for an operation of a run in µs, without idle use.
-func (c costs) of(l load) float64 {
-	return l.PartyCPU.Servers - 1e6*c.idle*l.DurationS/float64(max(1, l.Acked))
+// cpuLessIdle is the servers' CPU for an operation of a run in µs, less so many cores of idle use.
+func cpuLessIdle(l load, cores float64) float64 {
+	return l.PartyCPU.Servers - 1e6*cores*l.DurationS/float64(max(1, l.Acked))
+}
+
+// growth is the CPU of an operation in two provinces, in µs.
+//
+// A large province is never idle: it compacts, and counts its population every hour. That work slows
+// down under load by an unknown amount, so the operation's own cost is known only within bounds.
+type growth struct {
+	small float64
+	least float64 // in the large province, if the background work kept its pace
+	most  float64 // if the background work stopped
+}
+
+func growthOf(small, large load, smallIdle, largeIdle float64) growth {
+	return growth{small: cpuLessIdle(small, smallIdle), least: cpuLessIdle(large, largeIdle), most: cpuLessIdle(large, min(smallIdle, largeIdle))}
 }
 
 // coldCodes asks for the codes of people drawn evenly from a population. They need no sessions.
@@ -94,21 +105,9 @@ func (r *stepRun) coldCodes(ctx context.Context, people int, args ...any) (load,
 	return r.evenIfLate(r.load(ctx, "display", append(args, "--scheme", "https", "--connections", r.inFlight, "--cold", 1, "--people", people)...))
 }
 
-// awaitCompactions waits until the province is idle. After a large load the stores compact for
-// minutes, and subtracting that work as idle use would make any operation look cheap.
-func (r *stepRun) awaitCompactions(ctx context.Context) error {
-	return r.await(ctx, time.Second, commandMax, func() error {
-		busy, err := loadtest.Rest(ctx, loadtest.System{Processes: cost.Supervisor(r.data())}, false)
-		if busy != "" {
-			return errors.New("the province is still busy without load")
-		}
-		return err
-	})
-}
-
 func (r *stepRun) measureCosts(ctx context.Context, people int) (c costs, err error) {
-	if !r.trial {
-		c.busy = r.awaitCompactions(ctx)
+	if err = r.rest(ctx); err != nil {
+		return c, err
 	}
 	rate := min(r.rate, r.plain/20)                                                           // about half of capacity
 	if _, err = r.coldCodes(ctx, people, "--rate", rate, "--duration", r.probe); err != nil { // opens the stores' files
@@ -141,11 +140,8 @@ func (r *stepRun) costsAtSize(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if busy := cmp.Or(small.busy, large.busy); busy != nil {
-			return errors.Join(busy, r.killCodeServer(ctx))
-		}
-		r.record(testAtSize, r.judgeGrowth(testAtSize, large.of(large.test), small.of(small.test)).of(large.test))
-		code := r.judgeGrowth(codeAtSize, large.of(large.code), small.of(small.code)).showTests(large.code)
+		r.record(testAtSize, r.judgeGrowth(testAtSize, growthOf(small.test, large.test, small.idle, large.idle)).of(large.test))
+		code := r.judgeGrowth(codeAtSize, growthOf(small.code, large.code, small.idle, large.idle)).showTests(large.code)
 		if shed(large.code) || shed(small.code) {
 			code.verdict, code.text = notMeasured, code.text+"; too many codes were refused or old"
 		}
@@ -154,13 +150,20 @@ func (r *stepRun) costsAtSize(ctx context.Context) error {
 	})
 }
 
-func (s size) judgeGrowth(g *goal, large, small float64) measurement {
-	if min(large, small) <= 0 {
+// judgeGrowth gives a verdict only if both bounds lead to it.
+func (s size) judgeGrowth(g *goal, cpu growth) measurement {
+	if min(cpu.most, cpu.small) <= 0 {
 		return measurement{verdict: notMeasured, text: "the load used no more CPU than the idle province"}
 	}
-	ratio := large / small
-	return measurement{verdict: heldIf(g.meets(ratio)), value: ratio, text: fmt.Sprintf("%s times: %s µs with %s people, %s µs with %s",
-		g.ratio(ratio), whole(large), whole(float64(s.residents)), whole(small), whole(float64(s.baseline)))}
+	cpu.least = max(0, cpu.least)
+	least, most := cpu.least/cpu.small, cpu.most/cpu.small
+	m := measurement{verdict: heldIf(g.meets(most)), value: most}
+	m.text = fmt.Sprintf("%s to %s times: %s to %s µs with %s people, %s µs with %s", g.ratio(least), g.ratio(most),
+		whole(cpu.least), whole(cpu.most), whole(float64(s.residents)), whole(cpu.small), whole(float64(s.baseline)))
+	if g.meets(least) != g.meets(most) {
+		m.verdict, m.text = notMeasured, m.text+"; background work hides the answer, so let the province settle and run the step again"
+	}
+	return m
 }
 
 func (r *stepRun) killCodeServer(ctx context.Context) error {

@@ -70,3 +70,16 @@ func TestDecembersVerdicts(t *testing.T) {
 		}
 	}
 }
+
+func TestGrowthIsJudgedOnlyIfBothBoundsAgree(t *testing.T) {
+	for cpu, want := range map[growth]verdict{
+		{small: 100, least: 90, most: 140}:  held,
+		{small: 100, least: 160, most: 200}: missed,
+		{small: 100, least: 120, most: 200}: notMeasured,
+		{small: 0, least: 120, most: 140}:   notMeasured,
+	} {
+		if got := sizes["province"].judgeGrowth(codeAtSize, cpu); got.verdict != want {
+			t.Errorf("%+v: %v, want %v: %s", cpu, got.verdict, want, got.text)
+		}
+	}
+}
