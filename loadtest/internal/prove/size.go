@@ -77,8 +77,8 @@ func (r *stepRun) loadResidents(ctx context.Context) error {
 
 // costs are the runs whose CPU is compared between two provinces.
 type costs struct {
-	test, code load
-	idle       float64 // cores
+	test, code         load
+	testIdle, codeIdle float64 // cores in use just before each run
 }
 
 // cpuLessIdle is the servers' CPU for an operation of a run in µs, less so many cores of idle use.
@@ -113,10 +113,13 @@ func (r *stepRun) measureCosts(ctx context.Context, people int) (c costs, err er
 	if _, err = r.coldCodes(ctx, people, "--rate", rate, "--duration", r.probe); err != nil { // opens the stores' files
 		return c, err
 	}
-	if c.idle, err = r.idleUse(ctx); err != nil {
+	if c.codeIdle, err = r.idleUse(ctx); err != nil {
 		return c, err
 	}
 	if c.code, err = r.coldCodes(ctx, people, "--rate", rate, "--duration", r.length); err != nil {
+		return c, err
+	}
+	if c.testIdle, err = r.idleUse(ctx); err != nil {
 		return c, err
 	}
 	c.test, err = r.evenIfLate(r.pageLoad(ctx, "booth", "--rate", 2*rate, "--duration", r.length, "--positive", 0, "--watch=-1", "--shared"))
@@ -140,8 +143,8 @@ func (r *stepRun) costsAtSize(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.record(testAtSize, r.judgeGrowth(testAtSize, growthOf(small.test, large.test, small.idle, large.idle)).of(large.test))
-		code := r.judgeGrowth(codeAtSize, growthOf(small.code, large.code, small.idle, large.idle)).showTests(large.code)
+		r.record(testAtSize, r.judgeGrowth(testAtSize, growthOf(small.test, large.test, small.testIdle, large.testIdle)).of(large.test))
+		code := r.judgeGrowth(codeAtSize, growthOf(small.code, large.code, small.codeIdle, large.codeIdle)).showTests(large.code)
 		if shed(large.code) || shed(small.code) {
 			code.verdict, code.text = notMeasured, code.text+"; too many codes were refused or old"
 		}
