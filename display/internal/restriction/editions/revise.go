@@ -26,10 +26,10 @@ type Reviser struct {
 	office   *office.Office
 	tx       *core.Tx
 	now      int64
-	mistaken map[ruleSet]bool      // cache: whether a rule set's defaults must be replaced
-	handed   map[displaypb.ID]bool // cache of isHanded
-	undone   []displaypb.ID        // the lists being withdrawn; empty for an approval
-	last     Revision              // cached result of Revise for lastOf
+	mistaken map[ruleSet]bool // cache: whether a rule set's defaults must be replaced
+	lists    *core.ListBatch
+	undone   []displaypb.ID // the lists being withdrawn; empty for an approval
+	last     Revision       // cached result of Revise for lastOf
 	lastOf   rowsOf
 }
 
@@ -40,17 +40,13 @@ type ruleSet struct {
 
 // NewReviser returns a Reviser that reads linked documents through tx.
 func NewReviser(o *office.Office, tx *core.Tx, now int64) *Reviser {
-	return &Reviser{office: o, tx: tx, now: now, mistaken: map[ruleSet]bool{}, handed: map[displaypb.ID]bool{}}
+	return &Reviser{office: o, tx: tx, now: now, mistaken: map[ruleSet]bool{}, lists: o.Lists.Batch()}
 }
 
 // isHanded is core.Lists.IsHanded, which would read a pending list again for every row.
 func (v *Reviser) isHanded(list displaypb.ID) bool {
-	handed, known := v.handed[list]
-	if !known {
-		handed = v.office.Lists.IsHanded(list)
-		v.handed[list] = handed
-	}
-	return handed
+	opened := v.lists.Opening(list)
+	return opened != nil && opened.Parent != displaypb.ID{}
 }
 
 // Revision is the effect of a list's approval on one person's stored rows.

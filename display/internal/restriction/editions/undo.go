@@ -226,7 +226,7 @@ func (p *pass) moveWithdrawn() {
 
 // isWithdrawn reports whether h's list has been withdrawn, or is being withdrawn now.
 func (p *pass) isWithdrawn(h *rules.Held) bool {
-	return p.isUndone(h) || p.office.Lists.Undone(references.ListOf(h))
+	return p.isUndone(h) || p.lists.Undone(references.ListOf(h))
 }
 
 // followsUndone reports whether row continues or replaces a row on a list that is being withdrawn.
@@ -293,7 +293,7 @@ func clearTests(f *displaypb.Restricted) {
 func (p *pass) firstListed(old *rules.Held) int64 {
 	first := listedAt(old)
 	for _, h := range references.Rows(p.states) {
-		switch decided := h.Fact.Approver != "" || p.office.Lists.Undone(h.List); {
+		switch decided := h.Fact.Approver != "" || p.lists.Undone(h.List); {
 		case !event.SameReference(&h.Fact, &old.Fact):
 		case listedAt(&h) == old.Fact.From:
 			return old.Fact.From
