@@ -38,7 +38,8 @@ type conflictCensus func(context.Context, *rules.List) (milder, late int, err er
 // conflictFinder looks for conflicts. It is safe for concurrent use.
 type conflictFinder struct {
 	*core.Core
-	census conflictCensus
+	census       conflictCensus
+	nextLongScan time.Duration // by Clock.Elapsed; only the job uses it
 
 	mu    sync.Mutex
 	found map[displaypb.ID][]approvals.Conflict // by their lists
@@ -77,6 +78,7 @@ func (h *conflictFinder) Job() jobs.Job {
 				for _, l := range left {
 					byID[l.ID], byReference[reference(&l)] = l, append(byReference[reference(&l)], l)
 				}
+				left = h.dueLists(left)
 				return len(left) == 0, err
 			}
 			parent, others := byID[left[0].Opened.Parent], byReference[reference(&left[0])]
@@ -92,6 +94,21 @@ func (h *conflictFinder) Job() jobs.Job {
 			return len(left) == 0, nil
 		}
 	}}
+}
+
+// longListPause separates the scans of a list of more than longListRows. Each scan reads every row.
+const (
+	longListPause = time.Minute
+	longListRows  = 10_000
+)
+
+// dueLists returns the lists that a new pass scans. The other lists keep their conflicts.
+func (h *conflictFinder) dueLists(all []rules.List) []rules.List {
+	if now := h.Clock.Elapsed(); now >= h.nextLongScan {
+		h.nextLongScan = now + longListPause
+		return all
+	}
+	return slices.DeleteFunc(all, func(l rules.List) bool { return l.Approved != nil && l.Approved.Rows > longListRows })
 }
 
 // notTaken returns a conflict for the sending office if the handed-over list l was refused or has lapsed,
