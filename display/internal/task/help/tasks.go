@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"qianma/cluster/identity"
-	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/task/tasks"
@@ -27,20 +26,19 @@ func (x request) task() *tasks.Task {
 func (Source) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Task], error) {
 	var open []*tasks.Task
 	for shard := range snap.Office.Proposer.Shards() {
-		err := snap.Office.ReadNewest(snap.Context, shard, func(v machine.View) {
-			for _, x := range requestsSince(v, ofAll, snap.At-listedFor) {
-				c, t := x.task(), rules.TaskOf(v, x.id, x.Person)
-				c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
-				if t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
-					open = append(open, c)
-				}
-			}
-		})
+		v, err := snap.Tx.View(shard)
 		if err != nil {
 			return nil, err
 		}
+		for _, x := range requestsSince(v, ofAll, snap.At-listedFor) {
+			c, t := x.task(), rules.TaskOf(v, x.id, x.Person)
+			c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
+			if t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
+				open = append(open, c)
+			}
+		}
 	}
-	return slices.Values(open), nil
+	return slices.Values(open), snap.Err()
 }
 
 // Find implements tasks.Source.
