@@ -61,10 +61,8 @@ func Factory(w Watcher) func(shard int) machine.Machine {
 func (m *Rules) table() *kinds.Table { return cmp.Or(m.kinds, own) }
 
 // Sought implements machine.Seeker: every code asks for its person's record, and most
-// people have none. Every row of a list also asks for a home and a document number, which are mostly new.
-func (*Rules) Sought() []byte {
-	return []byte{stored.SpacePerson, stored.SpaceHome, stored.SpaceNumber}
-}
+// people have none.
+func (*Rules) Sought() []byte { return []byte{stored.SpacePerson} }
 
 // RulesNewest implements machine.Versioned.
 func (m *Rules) RulesNewest() uint32 { return m.table().Newest() }
