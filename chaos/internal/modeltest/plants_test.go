@@ -119,12 +119,12 @@ var plants = map[string][]overlay.Edit{
 		first("display/internal/restriction/editions/editions.go", "candidate := inherit(t.Sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
 	},
 	"an-edition-rests-on-the-one-before": {
-		first("display/internal/restriction/lists/rows.go", "level, term, _ := b.snap.RuleSet.For(in.Reason)",
-			"if known == isHeld {\nout = b.h.RowOf(&displaypb.Proposed{Person: f.Person, List: d.list.ID, At: f.At})\n}"),
-		unless("display/internal/restriction/lists/withdraw.go", "if rests"),
+		first("display/internal/restriction/lists/rows.go", "if status == rowIsNew {",
+			"if status == rowInForce {\nout = b.h.RowOf(&displaypb.Proposed{Person: f.Person, List: d.list.ID, At: f.At})\n}"),
+		unless("display/internal/restriction/lists/withdraw.go", "if depends"),
 	},
 	"an-appeal-lifts-what-came-later": {
-		{File: "display/internal/restriction/appeals/history.go", From: "return was.ID == h.ID ||", To: "return PLANTED || was.ID == h.ID ||"},
+		{File: "display/internal/restriction/appeals/history.go", From: "return appealedRow.ID == h.ID ||", To: "return PLANTED || appealedRow.ID == h.ID ||"},
 	},
 	"rules-that-were-called-off-return": {
 		{File: "display/colour/ruleset.go", From: "&& !calledOff(sets, rs)", To: "&& (PLANTED || !calledOff(sets, rs))"},
