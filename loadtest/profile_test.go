@@ -1,6 +1,7 @@
 package loadtest
 
 import (
+	"encoding/base64"
 	"encoding/pem"
 	"io"
 	"net/http"
@@ -15,8 +16,10 @@ import (
 
 func TestProfilesAreFetchedUnderAccessControl(t *testing.T) {
 	t.Parallel()
+	claims := base64.RawURLEncoding.EncodeToString([]byte(`{"exp":9999999999}`))
+	sreToken := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"EdDSA"}`)) + "." + claims + ".AAAA"
 	process := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Authorization") != "Bearer sre-token" {
+		if r.Header.Get("Authorization") != "Bearer "+sreToken {
 			w.WriteHeader(http.StatusUnauthorized)
 			return
 		}
@@ -32,7 +35,7 @@ func TestProfilesAreFetchedUnderAccessControl(t *testing.T) {
 	if err := os.MkdirAll(filepath.Dir(token), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(token, []byte("sre-token"), 0o600); err != nil {
+	if err := os.WriteFile(token, []byte(sreToken), 0o600); err != nil {
 		t.Fatal(err)
 	}
 
