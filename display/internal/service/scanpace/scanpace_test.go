@@ -38,3 +38,23 @@ func TestOnlyLaterPagesOnABusyHostWait(t *testing.T) {
 		}
 	})
 }
+
+func TestAPageRestsAfterEachBatchOnABusyHost(t *testing.T) {
+	const people, personTime = 3 * batchPeople, 10 * time.Microsecond
+	for busy, want := range map[bool]time.Duration{false: people * personTime, true: (1 + batchRestFactor) * people * personTime} {
+		synctest.Test(t, func(t *testing.T) {
+			page := Wrap(func(_ http.ResponseWriter, r *http.Request) error {
+				for range people {
+					time.Sleep(personTime)
+					From(r.Context()).Step(r.Context())
+				}
+				return nil
+			}, clock.Real, func() bool { return busy })
+			began := time.Now()
+			err := page(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil))
+			if took := time.Since(began); err != nil || took != want {
+				t.Errorf("busy %v: took %v on the test's clock, want %v: %v", busy, took, want, err)
+			}
+		})
+	}
+}
