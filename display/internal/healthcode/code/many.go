@@ -11,7 +11,6 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
-	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -111,9 +110,7 @@ func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit 
 	defer all.close()
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
-	pacer := scanpace.From(ctx)
 	for n < limit {
-		pacer.Step(ctx)
 		one, err := all.next(ctx)
 		if err != nil || one == nil {
 			return n, last, err

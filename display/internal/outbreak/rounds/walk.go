@@ -17,6 +17,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
+	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
 )
 
@@ -158,8 +159,13 @@ func (w *walk) run(ctx context.Context) (err error) {
 }
 
 func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
+	pacer := scanpace.From(ctx)
+	take := func(who *rules.Entry, e *code.Evaluation) {
+		pacer.Step(ctx)
+		w.take(who, e)
+	}
 	for seen := 0; seen < pagePeople && len(w.People) < rest.PageRows; seen += stepPeople {
-		n, last, err := w.codes.EvaluateAll(ctx, w.after, stepPeople, w.RuleSets.Active(w.now), w.now, w.take)
+		n, last, err := w.codes.EvaluateAll(ctx, w.after, stepPeople, w.RuleSets.Active(w.now), w.now, take)
 		if w.after = last; err != nil || n < stepPeople {
 			return true, err
 		}

@@ -13,6 +13,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/rest"
+	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
 )
 
@@ -146,7 +147,9 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	}
 	shown := disclosureTo(web.Visit(r), true) // a trial is not published, so officers always get exact counts
 	t := trial{active: active, draft: draft, province: h.Division, now: now, shown: shown, changes: map[Turn]int{}}
+	pacer := scanpace.From(r.Context())
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, now, func(who *rules.Entry, c *code.Evaluation) {
+		pacer.Step(r.Context())
 		if home, included := within.countyOf(who, c); included {
 			t.add(home, c)
 		}
