@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -284,7 +285,7 @@ func (e *earliest) add(c *Task) {
 }
 
 func (e *earliest) sorted() []Task {
-	slices.SortFunc(e.tasks, func(x, y Task) int { return x.compare(&y) })
+	slices.SortFunc(e.tasks, func(x, y Task) int { return cmp.Or(x.compare(&y), cmp.Compare(x.Kind, y.Kind)) })
 	return e.tasks[:min(len(e.tasks), e.most)]
 }
 
