@@ -109,6 +109,7 @@ func calm(o *pebble.Options) *scheduler {
 		o.L0CompactionThreshold = 4 // as Pebble would
 	}
 	s.pace.limit = int32(o.L0CompactionThreshold)
+	s.pace.memTableBytes = o.MemTableSize
 	o.Experimental.CompactionScheduler = s
 	o.CompactionConcurrencyRange = func() (int, int) { return 1, 1 }
 	o.FS = paced{o.FS, &s.pace}

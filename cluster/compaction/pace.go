@@ -41,8 +41,10 @@ type Pace struct {
 	closing atomic.Bool  // and so does who closes it
 	merging atomic.Bool  // Compact runs
 	waiting atomic.Int32 // callers of Hurry
-	queued  atomic.Bool  // the flush under way writes more than one memtable
+	queued  atomic.Bool  // the flush under way is a backlog
 	owed    atomic.Int32 // flushes since the first level was last compacted
+
+	memTableBytes uint64
 
 	dir     string
 	options *pebble.Options
@@ -97,7 +99,7 @@ func (p *Pace) listener() pebble.EventListener {
 	return pebble.EventListener{
 		WriteStallBegin: func(pebble.WriteStallBeginInfo) { p.stalled.Store(true) },
 		WriteStallEnd:   func() { p.stalled.Store(false) },
-		FlushBegin:      func(i pebble.FlushInfo) { p.queued.Store(i.Input > 1) },
+		FlushBegin:      func(i pebble.FlushInfo) { p.queued.Store(p.isBacklog(i)) },
 		FlushEnd:        func(pebble.FlushInfo) { p.owed.Add(1) },
 		CompactionBegin: func(i pebble.CompactionInfo) {
 			if len(i.Input) > 0 && i.Input[0].Level == 0 {
@@ -105,6 +107,12 @@ func (p *Pace) listener() pebble.EventListener {
 			}
 		},
 	}
+}
+
+// isBacklog reports whether a flush writes more than one full memtable. A store's first flush has several
+// inputs without being late, because Pebble starts with small memtables.
+func (p *Pace) isBacklog(i pebble.FlushInfo) bool {
+	return i.Input > 1 && i.InputBytes >= p.memTableBytes
 }
 
 // rest returns how long whoever writes a table of the category rests after a
