@@ -1,11 +1,3 @@
-// Prove measures the project's claims on this machine, each on a new province and beside a
-// plain Go server, and writes one page that says which of them held. It is `make prove`.
-//
-// The load is made by `qianma load` in a process of its own, so every figure has the report
-// of its run. A step that fails is reported as not measured, and the next one begins. The
-// province is taken down whatever ends a step, an interrupt included.
-//
-// See docs/testing/performance.md.
 package main
 
 import (
