@@ -74,7 +74,7 @@ func (m *Mirror) Close() (err error) {
 	for _, s := range m.shards {
 		s.end()
 		if s.fsm != nil {
-			err = errors.Join(err, s.fsm.Close(closePatience))
+			s.views.change(func() { err = errors.Join(err, s.fsm.Close(closePatience)) })
 		}
 	}
 	m.cache.Unref()
@@ -134,7 +134,7 @@ func (m *Mirror) shardOf(o fact.Origin) (*mirrorShard, error) {
 
 // View opens a reader of a shard as it is here; the caller closes it.
 func (m *Mirror) View(shard int) (machine.View, error) {
-	v, err := m.shards[shard].fsm.View()
+	v, err := m.shards[shard].views.take()
 	return v, closing(err)
 }
 
@@ -152,6 +152,7 @@ func (m *Mirror) Pin(shard int) (checksum.Snapshot, error) { return m.shards[sha
 type mirrorShard struct {
 	*shared
 	applying sync.Mutex
+	views    viewPool
 }
 
 func (s *mirrorShard) open() (err error) {
@@ -165,6 +166,7 @@ func (s *mirrorShard) open() (err error) {
 	if err != nil {
 		return err
 	}
+	s.views.open = s.fsm.View
 	// No other process reads this store, so it need not wait for an upgrade to finish.
 	if _, err := s.apply(state.KindLevel, s.fsm.Knows().Append(nil)); err != nil {
 		return err
@@ -192,7 +194,9 @@ func (s *mirrorShard) apply(kind state.Kind, payload []byte) (any, error) {
 	s.applying.Lock()
 	defer s.applying.Unlock()
 	header := s.fsm.Header(kind, s.cfg.Clock.Now().UnixNano(), 0)
-	answer := s.fsm.Apply(&raft.Log{Index: s.applied() + 1, Type: raft.LogCommand, Data: append(header.Append(nil), payload...)})
+	entry := &raft.Log{Index: s.applied() + 1, Type: raft.LogCommand, Data: append(header.Append(nil), payload...)}
+	var answer any
+	s.views.change(func() { answer = s.fsm.Apply(entry) })
 	if err, _ := answer.(error); errors.Is(err, state.ErrStopped) {
 		return nil, err
 	}

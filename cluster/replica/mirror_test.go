@@ -52,11 +52,24 @@ func TestAMirrorKeepsWhatAReplicaKeeps(t *testing.T) {
 		return all
 	}
 	m := open(disk)
+	hasFirstFact := func() bool {
+		v, err := m.View(0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer v.Close()
+		_, found := v.Get(toyCommand(1, "a"))
+		return found
+	}
+	before := hasFirstFact()
 	follow(m)
+	if before || !hasFirstFact() {
+		t.Error("views do not follow a fold")
+	}
 	home.leader().put(t, append(retentiontest.Votes(100, retention.Horizons{retention.Tests: 2}), retention.Erasure{Until: 99, Person: retention.Person{'c'}}.Fact())...)
 	home.sweptTo(o, "bd")
 	follow(m)
-	until(t, "the mirror has swept and purged", func() bool { return m.shards[0].fsm.Purged() > 0 })
+	until(t, "the mirror has swept and purged", func() bool { return !hasFirstFact() && m.shards[0].fsm.Purged() > 0 })
 
 	restarted := open(disk.CrashClone(vfs.CrashCloneCfg{}))
 	if got, want := sums(restarted.Pin), sums(home.leader().Pin); !reflect.DeepEqual(got, want) {

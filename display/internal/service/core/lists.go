@@ -459,6 +459,11 @@ func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person,
 	if division != "" {
 		return division
 	}
+	return c.ListedResidenceAt(r, s, at)
+}
+
+// ListedResidenceAt is ResidenceAt for a person whose applications name no home.
+func (c *Core) ListedResidenceAt(r machine.Reader, s *rules.State, at int64) (division string) {
 	var newest int64
 	for i := range s.Held {
 		h := &s.Held[i]

@@ -43,7 +43,7 @@ func At(c *core.Core, read Reader, all Documents, at int64) (best Home) {
 			}
 		})
 		if one.Division == "" && len(state.Held) > 0 {
-			one.Division = c.ResidenceAt(read(p), state, p, at)
+			one.Division = c.ListedResidenceAt(read(p), state, at)
 		}
 		if one.Division != "" && cmp.Or(cmp.Compare(one.Since, best.Since), bytes.Compare(one.Document[:], best.Document[:])) > 0 {
 			best = one
