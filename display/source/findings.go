@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	pb "qianma/middle-store/middlestorepb"
@@ -38,7 +39,8 @@ func findingsOf(p *pb.Person) (out []finding) {
 	for i := range p.Tubes {
 		t := &p.Tubes[i]
 		if t.Conflict || t.Outcome != pb.OutcomePending && t.Outcome != pb.OutcomeNegative && t.Outcome != pb.OutcomeInvalid {
-			out = append(out, finding{t.SampledAt, t.Outcome, t.Conflict, t.Findings})
+			// A decoded string shares its memory with the whole batch, which a finding outlives.
+			out = append(out, finding{t.SampledAt, t.Outcome, t.Conflict, strings.Clone(t.Findings)})
 		}
 	}
 	for i := range p.Assays {
