@@ -70,6 +70,7 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 	ctx, s.stop = context.WithCancel(context.Background())
 	s.work.Go(func() { s.facts.poll(ctx, s.tests.Source.Retire) })
 	s.work.Go(func() { s.handler.RunJobs(ctx) })
+	s.work.Go(func() { s.boundMemory(ctx, cache) })
 	return s, nil
 }
 

@@ -73,8 +73,23 @@ func (m *Map[K, V]) Put(p K, v V, bytes int) {
 	it.value, it.size = v, int64(bytes)+Overhead
 	s.size += it.size
 	s.front(it)
-	for s.size > s.bound && s.head.prev != &s.head {
-		s.remove(s.head.prev)
+	s.evict()
+}
+
+// Resizable is a Map of any type, for whoever divides memory between maps.
+type Resizable interface {
+	Bytes() int64
+	Resize(bound int64)
+}
+
+// Resize sets the bound in bytes, and evicts what exceeds it.
+func (m *Map[K, V]) Resize(bound int64) {
+	for i := range m.shards {
+		s := &m.shards[i]
+		s.mu.Lock()
+		s.bound = bound / shards
+		s.evict()
+		s.mu.Unlock()
 	}
 }
 
@@ -108,6 +123,12 @@ func (m *Map[K, V]) Bytes() (n int64) {
 		s.mu.Unlock()
 	}
 	return n
+}
+
+func (s *shard[K, V]) evict() {
+	for s.size > s.bound && s.head.prev != &s.head {
+		s.remove(s.head.prev)
+	}
 }
 
 func (s *shard[K, V]) front(it *item[K, V]) {

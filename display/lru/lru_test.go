@@ -60,3 +60,15 @@ func TestDropAndClear(t *testing.T) {
 		t.Fatal("nothing can be put after Clear")
 	}
 }
+
+func TestResizeEvictsAtOnce(t *testing.T) {
+	m := lru.New[[16]byte, int](0)
+	m.Resize(bound)
+	for n := range byte(3) {
+		m.Put(in(n), int(n), size)
+	}
+	m.Resize(bound / 3)
+	if _, ok := m.Get(in(2)); !ok || m.Bytes() != size+lru.Overhead {
+		t.Errorf("has the newest item: %v; holds %d bytes", ok, m.Bytes())
+	}
+}

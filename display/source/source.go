@@ -108,6 +108,9 @@ func (s *Source) Close() error {
 	return nil
 }
 
+// Answers returns the cache whose first bound is Config.StandingBytes.
+func (s *Source) Answers() lru.Resizable { return s.kept }
+
 // Retire replaces Config.Retired. The caller must not change the map afterwards.
 func (s *Source) Retire(origins map[uint64]bool) { s.retired.Store(&origins) }
 

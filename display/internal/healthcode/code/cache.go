@@ -59,6 +59,9 @@ func (c *Cache) answer(q *query, now int64) []byte {
 	return got.body
 }
 
+// Tokens returns the cache of tokens.
+func (c *Cache) Tokens() lru.Resizable { return c.tokens }
+
 // Drop forgets the answer about a person.
 func (c *Cache) Drop(p identity.Person) { c.answers.Drop(p) }
 

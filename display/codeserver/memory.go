@@ -1,0 +1,25 @@
+package codeserver
+
+import (
+	"context"
+	"time"
+
+	"qianma/cluster/footprint"
+	"qianma/display/internal/jobs"
+)
+
+const (
+	// budgetMinMiB leaves room for caches beside the two stores, with a million people on lists.
+	budgetMinMiB   = 256
+	budgetInterval = time.Second
+)
+
+// boundMemory keeps the process within its memory setting until the context ends. A wave of infections
+// fills the mirror's block cache, the lists' row ids and the remembered positives. The caches of
+// tokens and of middle-store answers shrink by as much.
+func (s *Service) boundMemory(ctx context.Context, cache *Cache) {
+	budget := footprint.NewBudget(max(s.Config.MemoryMiB, budgetMinMiB), cache.codes.Tokens(), s.tests.Source.Answers())
+	for jobs.Sleep(ctx, s.Clock, budgetInterval) {
+		budget.Adjust()
+	}
+}
