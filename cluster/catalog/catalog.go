@@ -59,6 +59,9 @@ var All = []Subsystem{
 		Name: CodeServer, Kind: ReadModel, Replicas: 1, Port: 34, Beside: Display, Stage: 4, MemoryMiB: 160,
 		Follows: []string{Display}, Keys: []string{"person.key", "contact.key"}, SignsTokens: true, Traced: true,
 		Optional: true, Default: true, Mirror: true,
+		// It outweighs the three displays that share its processors on a single machine. A lower
+		// weight for displays would also put their raft leaders behind every other program.
+		Nice: -4,
 	},
 }
 
@@ -103,7 +106,7 @@ type Subsystem struct {
 	// Stage is when it stops: the highest first, so callers before those they call.
 	Stage     int
 	MemoryMiB int      // soft limit of a process's heap
-	Nice      int      // how far it yields the processor to others on its machine
+	Nice      int      // how far it yields the processor to others on its machine; negative: it goes first
 	Follows   []string // subsystems whose facts it may read
 	// Keys are the files among the secrets that it reads. The province makes them, gives
 	// them to the hosts that run it, and backs them up.

@@ -12,7 +12,7 @@ import (
 
 // GiveWay has a process that was just started go behind others by so many steps
 // of niceness, each worth a fifth of its share, where processors are short. It
-// does what the kernel lets it.
+// does what the kernel lets it: negative steps need CAP_SYS_NICE or RLIMIT_NICE.
 //
 // A process with a session of its own is an autogroup of its own to most
 // kernels, and within it niceness means nothing: there it is the group that has

@@ -54,8 +54,8 @@ func spawn(spec *Spec) (*child, error) {
 	}
 	c := &child{process: cmd.Process, started: time.Now(), gone: make(chan struct{})}
 	c.PID = cmd.Process.Pid
-	if spec.Nice > 0 {
-		lowerPriority(c.PID, spec.Nice)
+	if spec.Nice != 0 {
+		setPriority(c.PID, spec.Nice)
 	}
 	if u, err := inspect(c.PID); err == nil {
 		c.Ticks = u.Ticks

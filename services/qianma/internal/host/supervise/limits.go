@@ -36,10 +36,10 @@ const oomScorePerStep, oomScoreMax = 50, 1000
 // renicing makes processes take turns, since the kernel limits how often a session's niceness is set.
 var renicing sync.Mutex
 
-// lowerPriority puts a new process behind those that serve codes, for CPU and for memory. It does
-// what the kernel permits.
-func lowerPriority(pid, steps int) {
-	if inherited, err := oomScore(pid); err == nil {
+// setPriority puts a new process behind others, for CPU and for memory. Negative steps put it ahead,
+// for CPU only. It does what the kernel permits.
+func setPriority(pid, steps int) {
+	if inherited, err := oomScore(pid); err == nil && steps > 0 {
 		score := min(inherited+steps*oomScorePerStep, oomScoreMax)
 		_ = os.WriteFile(oomScoreFile(pid), []byte(strconv.Itoa(score)), 0)
 	}

@@ -410,13 +410,14 @@ func TestAProcessAboveItsMemoryLimitIsRestarted(t *testing.T) {
 func TestEachProcessGetsACgroup(t *testing.T) {
 	h, tree := build(t, "unicom-display-1", "unicom-codeserver-1"), t.TempDir()
 	h.specs[0].Nice, h.specs[0].MemoryLimit = 3, func() int64 { return 4 << 30 }
+	h.specs[1].Nice = -4
 	h.up(Config{Cgroup: cgroup.Tree(tree)})
 	for file, want := range map[string]any{
 		"unicom-display-1/cgroup.procs":  h.find("unicom-display-1").snapshot().PID,
 		"unicom-display-1/memory.max":    int64(4 << 30),
 		"unicom-display-1/cpu.weight":    51,
 		"unicom-codeserver-1/memory.max": "max",
-		"unicom-codeserver-1/cpu.weight": 100,
+		"unicom-codeserver-1/cpu.weight": 244,
 	} {
 		if got, err := os.ReadFile(filepath.Join(tree, file)); string(got) != fmt.Sprint(want) {
 			t.Errorf("%s has %q (%v), want %v", file, got, err, want)
