@@ -86,6 +86,10 @@ func (c *City) document(person int) client.Document {
 	return client.Document{Kind: "resident", Number: string(c.people.AppendNumber(nil, uint32(person)))}
 }
 
+func (c *City) pseudonym(person int) identity.Person {
+	return c.hasher.Person(identity.Document{Kind: identity.Resident, Number: c.document(person).Number})
+}
+
 // Addresses lists the processes of a subsystem as host:port.
 func (c *City) Addresses(subsystem string) (all []string) {
 	carriers, _ := c.endpoints.Pick(nil) // all of them: no error
@@ -136,9 +140,8 @@ func (c caller) call(ctx context.Context, path string, body, out any) (*client.R
 
 // Colour asks one process for a person's code, once.
 func (c *City) Colour(ctx context.Context, address string, person int) (string, error) {
-	id := c.hasher.Person(identity.Document{Kind: identity.Resident, Number: c.document(person).Number})
 	var code struct{ Colour string }
-	err := c.as(access.Citizen, address).Get(ctx, "", "/v1/code?person="+id.String(), &code)
+	err := c.as(access.Citizen, address).Get(ctx, "", "/v1/code?person="+c.pseudonym(person).String(), &code)
 	return code.Colour, err
 }
 

@@ -3,6 +3,7 @@ package december
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -11,14 +12,17 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/cluster/fact"
 	"qianma/cluster/synthetic"
+	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 )
 
 const (
 	batchRows     = 1000
 	partPeople    = 200 * batchRows
-	uploaders     = 6
+	uploaders     = 12
 	listUploaders = 3
 )
 
@@ -30,7 +34,7 @@ func (c *City) bounds(part int) (first, end int) {
 }
 
 // write is call for a request whose rows must not be rejected.
-func (c caller) write(ctx context.Context, path string, body object) (*client.Response, error) {
+func (c caller) write(ctx context.Context, path string, body any) (*client.Response, error) {
 	var receipt client.Receipt
 	res, err := c.call(ctx, path, body, &receipt)
 	for _, row := range receipt.Rows {
@@ -51,32 +55,55 @@ func (c *City) Test(ctx context.Context, part int, at time.Time) error {
 	return uploads.Wait()
 }
 
+// testBatch uploads in the binary format, which stores the same facts as JSON at a fraction of the CPU.
 func (c *City) testBatch(ctx context.Context, first, end int, at time.Time) error {
-	type swab struct {
-		client.Registration
-		Division string `json:"division"`
-	}
-	var swabs []swab
-	var results []client.Result
-	for person := first; person < end; person++ {
-		pool := person / poolSize
-		tube, county := fmt.Sprintf("%sDEC%09d", synthetic.LabelPrefix, pool), counties[pool%len(counties)]
-		swabs = append(swabs, swab{client.Registration{Tube: tube, Pool: poolSize, Site: county + "-load", SampledAt: at, Document: c.document(person)}, county})
-		if person%poolSize != 0 {
-			continue
-		}
-		result := client.Result{Tube: tube, Lab: county + "-lab", Outcome: "negative", TestedAt: at, ReportedAt: at}
-		if isPositive(person) {
-			result.Outcome = "positive"
-		}
-		results = append(results, result)
-	}
+	swabs, results := c.encodeTests(first, end, at.UnixMilli())
 	address := c.nth(catalog.Nucleic, first/batchRows)
-	if _, err := c.as(access.Booth, address).write(ctx, "/v1/registrations/batch", object{"rows": swabs}); err != nil {
+	if _, err := c.uploader(access.Booth, address).write(ctx, "/v1/registrations/batch", swabs); err != nil {
 		return err
 	}
-	_, err := c.as(access.Lab, address).write(ctx, "/v1/results/batch", object{"rows": results})
+	_, err := c.uploader(access.Lab, address).write(ctx, "/v1/results/batch", results)
 	return err
+}
+
+// encodeTests returns the facts of some people's tests. The first person must begin a pool.
+func (c *City) encodeTests(first, end int, at int64) (swabs, results []byte) {
+	var scratch []byte
+	for ; first < end; first += poolSize {
+		pool := first / poolSize
+		tube, county := fmt.Appendf(nil, "%sDEC%09d", synthetic.LabelPrefix, pool), counties[pool%len(counties)]
+		swab := nucleicpb.Registered{Tube: tube, Pool: poolSize, Site: []byte(county + "-load"), Division: []byte(county), SampledAt: at, Channel: nucleicpb.ChannelIDCard}
+		for person := first; person < min(first+poolSize, end); person++ {
+			id := c.pseudonym(person)
+			swab.Person = id[:]
+			scratch = swab.AppendFact(scratch[:0])
+			swabs = fact.AppendFact(swabs, scratch)
+		}
+		result := nucleicpb.Resulted{Tube: tube, Lab: []byte(county + "-lab"), Revision: 1, Outcome: nucleicpb.OutcomeNegative, TestedAt: at, ReportedAt: at}
+		if isPositive(first) {
+			result.Outcome = nucleicpb.OutcomePositive
+		}
+		scratch = result.AppendFact(scratch[:0])
+		results = fact.AppendFact(results, scratch)
+	}
+	return swabs, results
+}
+
+// uploader is a caller whose request bodies are encoded facts.
+func (c *City) uploader(role access.Role, address string) caller {
+	uploader := c.as(role, address)
+	uploader.HTTP = &http.Client{Transport: factsTransport{c.http.Transport}}
+	return uploader
+}
+
+// factsTransport sets the media type of facts, since package client labels every body as JSON.
+type factsTransport struct{ next http.RoundTripper }
+
+// RoundTrip implements http.RoundTripper.
+func (t factsTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("Content-Type", web.Facts)
+	return t.next.RoundTrip(r)
 }
 
 // Seal puts a part's people of the sealed county on a new list, and has it approved.

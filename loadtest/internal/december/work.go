@@ -29,19 +29,22 @@ type Tally struct {
 }
 
 // Work keeps office pages open, repeats a what-if and a round's progress, and checks the colours
-// of random people at the code servers. It returns when ctx ends, or a scan fails.
+// of random people at the code servers. It returns when ctx ends, with the error of a scan that failed earlier.
 func (c *City) Work(ctx context.Context, desks int, t *Tally) error {
-	all, working := errgroup.WithContext(ctx)
+	var all errgroup.Group
 	for desk := range desks {
-		all.Go(func() error { c.keepPageOpen(working, desk, t); return nil })
+		all.Go(func() error { c.keepPageOpen(ctx, desk, t); return nil })
 	}
-	all.Go(func() error { c.checkColours(working, t); return nil })
-	all.Go(func() error { return c.repeatWhatIf(working, &t.WhatIfPages) })
-	all.Go(func() error { return c.repeatRound(working, &t.RoundPages) })
-	if err := all.Wait(); ctx.Err() == nil {
+	unlessEnded := func(err error) error {
+		if ctx.Err() != nil {
+			return nil
+		}
 		return err
 	}
-	return nil
+	all.Go(func() error { c.checkColours(ctx, t); return nil })
+	all.Go(func() error { return unlessEnded(c.repeatWhatIf(ctx, &t.WhatIfPages)) })
+	all.Go(func() error { return unlessEnded(c.repeatRound(ctx, &t.RoundPages)) })
+	return all.Wait()
 }
 
 // sleep reports whether ctx has lasted so long.

@@ -45,10 +45,10 @@ func (r *stepRun) december(ctx context.Context) error {
 		if err := r.awaitEqual(ctx); err != nil {
 			return err
 		}
-		for _, display := range city.Addresses(catalog.Display) {
-			if err := r.awaitTasks(ctx, city, display); err != nil {
-				return err
-			}
+		if err := r.awaitTasks(ctx, city, city.Addresses(catalog.Display)...); errors.Is(err, errStalled) {
+			r.note("the codes are measured although " + oneLine(err))
+		} else if err != nil {
+			return err
 		}
 		return errors.Join(r.codesInWave(ctx, city, k.Calm), r.killOffice(ctx, city))
 	})
@@ -65,28 +65,52 @@ func (r *stepRun) uploadWave(ctx context.Context, k *checkpoint, city *december.
 		{"testing everybody", city.Parts(), func(part int) error { return city.Test(ctx, part, k.Calm.Ended) }},
 		{"calling a round", 1, func(int) error { return city.CallRound(ctx) }},
 	} {
-		if err := k.resume(stage.name, stage.parts, r.say, stage.do); err != nil {
+		if err := k.resume(stage.name, stage.parts, r.say, r.withRetries(ctx, stage.do)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+const partTries = 3
+
+// withRetries repeats a part that fails, as resuming would, but without a restart of the province.
+func (r *stepRun) withRetries(ctx context.Context, do func(part int) error) func(part int) error {
+	return func(part int) error {
+		for try := 1; ; try++ {
+			err := do(part)
+			if err == nil || try == partTries || !pause(ctx, r.pause) {
+				return err
+			}
+			r.note(fmt.Sprintf("part %d was repeated: %s", part+1, oneLine(err)))
+		}
+	}
+}
+
 // cachedCodes is about how many people the caches of both code servers hold.
 const cachedCodes = 300_000
 
 // saturate asks for as many codes as are served until the code servers' caches are full, so that
-// their memory can be compared between two days. It returns the first run's rate, which the caches do not raise.
+// their memory can be compared between two days. It returns the rate of the first run after a short
+// warm-up, which opens the stores' files. The caches would raise the rate of later runs.
 func (r *stepRun) saturate(ctx context.Context) (capacity float64, err error) {
-	for r.codesServed < int64(min(r.residents, cachedCodes)) {
+	if err := r.settle(ctx); err != nil {
+		return 0, err
+	}
+	warmUp, err := r.coldCodes(ctx, r.residents, "--closed", r.inFlight, "--duration", r.probe)
+	if err != nil {
+		return 0, err
+	}
+	for served := warmUp.Acked; capacity == 0 || served < int64(min(r.residents, cachedCodes)); {
 		l, err := r.coldCodes(ctx, r.residents, "--closed", r.inFlight, "--duration", r.length)
 		if err != nil {
 			return 0, err
 		}
-		if l.Acked == 0 {
+		if l.AchievedPerS == 0 {
 			return 0, fmt.Errorf("no code was served: see %s", l.dir)
 		}
-		r.codesServed, capacity = r.codesServed+l.Acked, cmp.Or(capacity, l.AchievedPerS)
+		served, capacity = served+l.Acked, cmp.Or(capacity, l.AchievedPerS)
+		r.say("  filling the caches: %s codes, now %s/s", whole(float64(served)), whole(l.AchievedPerS))
 	}
 	return capacity, r.rest(ctx)
 }
@@ -120,10 +144,15 @@ func (r *stepRun) codesInWave(ctx context.Context, city *december.City, calm cal
 	go func() { stopped <- city.Work(working, r.desks, &work) }()
 	l, all, err := r.steadyCodes(ctx, calm.Rate)
 	stop()
-	if err = errors.Join(err, <-stopped); err != nil {
+	errScan := <-stopped
+	if err != nil {
 		return err
 	}
-	r.record(waveCodes, judgeWaveCodes(l, calm, &work))
+	codes := judgeWaveCodes(l, calm, &work)
+	if errScan != nil {
+		codes.verdict, codes.text = notMeasured, codes.text+"; a scan failed: "+oneLine(errScan)
+	}
+	r.record(waveCodes, codes)
 	r.record(waveColours, judgeColours(work.Wrong.Load(), work.Checked.Load()))
 	rss := largestRSS(all)[catalog.CodeServer]
 	ratio := float64(rss) / float64(calm.ServerRSS)
@@ -183,15 +212,40 @@ func judgeMemory(all []process) (m measurement) {
 	return m
 }
 
-func (r *stepRun) awaitTasks(ctx context.Context, city *december.City, display string) error {
-	want := city.Positives()
-	return r.await(ctx, time.Second, bulkMax, func() error {
-		open, complete, err := city.Tasks(ctx, display)
-		if err != nil || complete && open == want {
-			return err
+// taskCounter is implemented by december.City.
+type taskCounter interface {
+	Positives() int
+	Tasks(ctx context.Context, display string) (open int, complete bool, err error)
+}
+
+const stallMax = 3 * time.Minute
+
+var errStalled = fmt.Errorf("no task was added for %s", stallMax)
+
+// awaitTasks returns when each of the displays has a task for every positive person, or with errStalled.
+func (r *stepRun) awaitTasks(ctx context.Context, city taskCounter, displays ...string) error {
+	want, most, progressAt := city.Positives(), 0, time.Now()
+	var stalled error
+	err := r.await(ctx, time.Second, bulkMax, func() error {
+		var missing error
+		sum := 0
+		for _, display := range displays {
+			open, complete, err := city.Tasks(ctx, display)
+			if hasAll := complete && open == want; err == nil && !hasAll {
+				err = fmt.Errorf("the display at %s has %s of %s tasks", display, whole(float64(open)), whole(float64(want)))
+			}
+			sum, missing = sum+open, cmp.Or(missing, err)
 		}
-		return fmt.Errorf("the display at %s has %s of %s tasks", display, whole(float64(open)), whole(float64(want)))
+		if sum > most {
+			most, progressAt = sum, time.Now()
+		}
+		if missing != nil && time.Since(progressAt) > stallMax {
+			stalled = fmt.Errorf("%w: %w", errStalled, missing)
+			return nil
+		}
+		return missing
 	})
+	return cmp.Or(err, stalled)
 }
 
 // killOffice times how long a display takes to have its tasks, and then the gates' list, again.
@@ -204,10 +258,14 @@ func (r *stepRun) killOffice(ctx context.Context, city *december.City) error {
 	if _, err := r.command(ctx, "kill", display.Name); err != nil {
 		return err
 	}
-	if err := r.awaitTasks(ctx, city, display.HTTP); err != nil {
+	switch err := r.awaitTasks(ctx, city, display.HTTP); {
+	case err == nil:
+		r.record(waveTasks, judgeTime(waveTasks, time.Since(start), " for "+whole(float64(city.Positives()))+" tasks"))
+	case errors.Is(err, errStalled):
+		r.record(waveTasks, measurement{verdict: missed, value: time.Since(start).Seconds(), text: oneLine(err)})
+	default:
 		return err
 	}
-	r.record(waveTasks, judgeTime(waveTasks, time.Since(start), " for "+whole(float64(city.Positives()))+" tasks"))
 	want := city.Sealed()
 	return r.await(ctx, 2*time.Second, 2*commandMax, func() error {
 		people, bytes, err := city.GateList(ctx, display.HTTP)

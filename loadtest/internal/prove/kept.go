@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/loadtest"
+	"qianma/loadtest/cost"
 )
 
 // memoryMiB are the settings at full size. With them both carriers fit into 24 GiB.
@@ -149,6 +151,26 @@ func (r *stepRun) awaitEqual(ctx context.Context) error {
 		_, err := r.command(ctx, "verify", "--wait", time.Minute)
 		return err
 	})
+}
+
+const settleMax = 6 * time.Minute
+
+// settle is rest after a bulk upload, which the stores go on compacting for minutes.
+func (r *stepRun) settle(ctx context.Context) error {
+	if r.trial {
+		return r.rest(ctx)
+	}
+	busy := r.await(ctx, time.Second, settleMax, func() error {
+		note, err := loadtest.Rest(ctx, loadtest.System{Processes: cost.Supervisor(r.data())}, false)
+		if note != "" {
+			return errors.New("the province is busy with background work")
+		}
+		return err
+	})
+	if busy != nil && ctx.Err() == nil {
+		r.note(oneLine(busy))
+	}
+	return ctx.Err()
 }
 
 // process is a row of qianma processes.

@@ -28,8 +28,6 @@ type stepRun struct {
 	runs   int
 	inKept bool  // commands go to the kept province, and not to the step's own
 	route  []any // flags that send the load through the proxies
-
-	codesServed int64 // by saturate
 }
 
 // try measures the plain server, with nothing beside it, and then runs the step.

@@ -88,7 +88,7 @@ func cpuLessIdle(l load, cores float64) float64 {
 
 // growth is the CPU of an operation in two provinces, in µs.
 //
-// A large province is never idle: it compacts, and counts its population every hour. That work slows
+// A large province is seldom idle: it compacts its stores, and counts its population. That work slows
 // down under load by an unknown amount, so the operation's own cost is known only within bounds.
 type growth struct {
 	small float64
@@ -106,7 +106,7 @@ func (r *stepRun) coldCodes(ctx context.Context, people int, args ...any) (load,
 }
 
 func (r *stepRun) measureCosts(ctx context.Context, people int) (c costs, err error) {
-	if err = r.rest(ctx); err != nil {
+	if err = r.settle(ctx); err != nil {
 		return c, err
 	}
 	rate := min(r.rate, r.plain/20)                                                           // about half of capacity

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -82,4 +85,28 @@ func TestGrowthIsJudgedOnlyIfBothBoundsAgree(t *testing.T) {
 			t.Errorf("%+v: %v, want %v: %s", cpu, got.verdict, want, got.text)
 		}
 	}
+}
+
+// slowOffice adds a task a minute at each display, up to the display's limit.
+type slowOffice struct {
+	start  time.Time
+	limits map[string]int
+}
+
+func (slowOffice) Positives() int { return 10 }
+
+func (o slowOffice) Tasks(_ context.Context, display string) (int, bool, error) {
+	return min(int(time.Since(o.start).Minutes()), o.limits[display]), true, nil
+}
+
+func TestTasksAreAwaitedOnlyWhileTheyGrow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &stepRun{proof: &proof{log: io.Discard}}
+		for limit, want := range map[int]error{10: nil, 9: errStalled} {
+			office := slowOffice{time.Now(), map[string]int{"first": 10, "second": limit}}
+			if err := r.awaitTasks(t.Context(), office, "first", "second"); !errors.Is(err, want) {
+				t.Errorf("a display stops at %d tasks: got %v, want %v", limit, err, want)
+			}
+		}
+	})
 }
