@@ -15,6 +15,8 @@ import (
 type counter struct {
 	boundary int64
 	tasks    int
+	// No task is due from boundary until next, so the boundary moves that far without a read.
+	next int64
 }
 
 // counters has the two counters of a queue. They are not stored: the first Count after a start reads the
@@ -23,7 +25,8 @@ type counters struct{ listed, overdue counter }
 
 func (s *Store) countersOf(q Queue) *counters {
 	if s.queues[q] == nil {
-		s.queues[q] = &counters{listed: counter{boundary: math.MinInt64}, overdue: counter{boundary: math.MinInt64}}
+		unread := counter{boundary: math.MinInt64, next: math.MinInt64}
+		s.queues[q] = &counters{listed: unread, overdue: unread}
 	}
 	return s.queues[q]
 }
@@ -52,16 +55,33 @@ func (s *Store) countKey(key []byte, delta int) {
 	for _, c := range [...]*counter{&both.listed, &both.overdue} {
 		if due < c.boundary {
 			c.tasks += delta
+		} else {
+			c.next = min(c.next, due)
 		}
 	}
 }
 
 func (s *Store) moveBoundary(q Queue, c *counter, boundary int64) error {
-	first, end := min(c.boundary, boundary), max(c.boundary, boundary)
-	delta := cmp.Compare(boundary, c.boundary)
+	from := c.boundary
 	c.boundary = boundary
-	return scan(s.db, appendTime(q.prefix(), first), appendTime(q.prefix(), end), func([]byte) bool {
-		c.tasks += delta
+	if boundary < from {
+		return scan(s.db, appendTime(q.prefix(), boundary), appendTime(q.prefix(), from), func([]byte) bool {
+			c.tasks--
+			c.next = boundary
+			return true
+		})
+	}
+	if boundary <= c.next {
+		return nil
+	}
+	c.next = math.MaxInt64
+	prefix := slices.Clip(q.prefix())
+	return scan(s.db, appendTime(prefix, from), appendTime(prefix, math.MaxInt64), func(key []byte) bool {
+		if due := parseTime(key[len(prefix):]); due >= boundary {
+			c.next = due
+			return false
+		}
+		c.tasks++
 		return true
 	})
 }

@@ -13,7 +13,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// The rows. Values are CBOR, and indexes have none. Text within a key ends in a zero byte.
+// The rows. Tubes have their own encoding, other values are CBOR, and indexes have no values.
+// Text within a key ends in a zero byte.
 //
 //	'h'                                       -> header
 //	't' tube                                  -> Tube
@@ -51,7 +52,6 @@ type header struct {
 
 // Tube is a tube that was reported positive. Times are Unix milliseconds.
 type Tube struct {
-	_          struct{} `cbor:",toarray"`
 	Name       string
 	ReportedAt int64
 	ChangedAt  int64 // when the report, or the latest change to a subject, became known here
@@ -63,7 +63,6 @@ type Tube struct {
 
 // Task is the task of one person in a tube.
 type Task struct {
-	_ struct{} `cbor:",toarray"`
 	// Queue and Position place the task in the worklists, unless it is Closed.
 	Queue    Queue
 	Position Position
@@ -84,17 +83,15 @@ type Task struct {
 
 // Queue names the tasks of one division, kind and state.
 type Queue struct {
-	_        struct{} `cbor:",toarray"`
 	Division string
 	Kind     string
 	State    uint8
 
-	FollowUps bool `cbor:"-"` // the queue has follow-ups, and no tasks of tubes
+	FollowUps bool // the queue has follow-ups, and no tasks of tubes
 }
 
 // Position orders the tasks of a queue. Person and About identify a task.
 type Position struct {
-	_      struct{} `cbor:",toarray"`
 	Due    int64
 	Person displaypb.Person
 	About  displaypb.ID
@@ -102,13 +99,11 @@ type Position struct {
 
 // Pool counts the people of a positive pool.
 type Pool struct {
-	_                        struct{} `cbor:",toarray"`
 	People, Called, Retested int
 }
 
 // Acts sums up what officers did about a task.
 type Acts struct {
-	_        struct{} `cbor:",toarray"`
 	State    uint8
 	Division string
 	DoneAt   int64
@@ -125,6 +120,8 @@ func (t *Tube) Find(about displaypb.ID, person displaypb.Person) *Task {
 	return nil
 }
 
+const usualKeyBytes = 44
+
 // indexKeys returns the tube's keys in all indexes, sorted and distinct. A nil tube has none.
 func (t *Tube) indexKeys() [][]byte {
 	if t == nil {
@@ -135,17 +132,19 @@ func (t *Tube) indexKeys() [][]byte {
 		readAt = -max(t.ReportedAt, 1) // before all other tubes, and the newest report first
 	}
 	keys := make([][]byte, 0, 1+len(t.Subjects)+len(t.Tasks))
-	keys = append(keys, append(appendTime([]byte{tagRead}, readAt), t.Name...))
+	buffer := make([]byte, 0, usualKeyBytes*cap(keys))
+	add := func(key []byte) { keys, buffer = append(keys, slices.Clip(key)), key[len(key):] } // key was appended to buffer
+	add(append(appendTime(append(buffer, tagRead), readAt), t.Name...))
 	for _, subject := range t.Subjects {
-		keys = append(keys, append(subjectPrefix(subject), t.Name...))
+		add(append(appendSubject(buffer, subject), t.Name...))
 	}
 	for i := range t.Tasks {
 		task := &t.Tasks[i]
 		if own := pb.PersonSubject(pb.PersonID(task.Position.Person)); !slices.Contains(t.Subjects, own) {
-			keys = append(keys, append(subjectPrefix(own), t.Name...))
+			add(append(appendSubject(buffer, own), t.Name...))
 		}
 		if !task.Closed {
-			keys = append(keys, task.Queue.key(task.Position))
+			add(appendPosition(task.Queue.appendPrefix(buffer), task.Position))
 		}
 		for _, division := range task.Gates {
 			keys = append(keys, slices.Concat(gatePrefix(division), task.Position.Person[:], []byte(t.Name)))
@@ -157,24 +156,28 @@ func (t *Tube) indexKeys() [][]byte {
 
 func tubeKey(name string) []byte { return append([]byte{tagTube}, name...) }
 
-func subjectPrefix(subject uint32) []byte {
-	return binary.BigEndian.AppendUint32(append(make([]byte, 0, 32), tagSubject), subject)
+func appendSubject(key []byte, subject uint32) []byte {
+	return binary.BigEndian.AppendUint32(append(key, tagSubject), subject)
 }
 
 func parseSubject(key []byte) uint32 { return binary.BigEndian.Uint32(key[1:]) }
 
 func gatePrefix(division string) []byte { return appendText([]byte{tagGate}, division) }
 
-func (q Queue) prefix() []byte {
-	key := append(make([]byte, 0, 64), tagQueue)
+func (q Queue) prefix() []byte { return q.appendPrefix(make([]byte, 0, 64)) }
+
+func (q Queue) appendPrefix(key []byte) []byte {
+	tag := byte(tagQueue)
 	if q.FollowUps {
-		key[0] = tagFollowUp
+		tag = tagFollowUp
 	}
-	return append(appendText(appendText(key, q.Division), q.Kind), q.State)
+	return append(appendText(appendText(append(key, tag), q.Division), q.Kind), q.State)
 }
 
-func (q Queue) key(at Position) []byte {
-	return append(append(appendTime(q.prefix(), at.Due), at.Person[:]...), at.About[:]...)
+func (q Queue) key(at Position) []byte { return appendPosition(q.prefix(), at) }
+
+func appendPosition(key []byte, at Position) []byte {
+	return append(append(appendTime(key, at.Due), at.Person[:]...), at.About[:]...)
 }
 
 const (

@@ -16,6 +16,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"math"
 	"sync"
@@ -41,12 +42,15 @@ type Config struct {
 	Logger     *slog.Logger
 }
 
+// Format numbers the encoding of the rows. A store of another format is emptied.
+const Format = 2
+
 const (
-	storeFormat   = 1
-	memTableBytes = 8 << 20
-	minCacheBytes = 4 << 20
-	// maxUnflushedBytes bounds how far the writer gets ahead of the flushes that Pebble makes by itself.
-	maxUnflushedBytes = 3 * memTableBytes
+	minMemTableBytes = 8 << 20
+	maxMemTableBytes = 64 << 20
+	minCacheBytes    = 4 << 20
+	// maxUnflushedTables bounds how many memtables the writer gets ahead of the flushes that Pebble makes by itself.
+	maxUnflushedTables = 2
 	// flushInterval bounds what a crash loses.
 	flushInterval = time.Minute
 )
@@ -88,6 +92,11 @@ func New(cfg Config) *Store {
 	}
 	cfg.CacheBytes = max(cfg.CacheBytes, minCacheBytes)
 	return &Store{cfg: cfg}
+}
+
+// memTableBytes follows the size of the cache. A larger memtable means fewer compactions in a wave.
+func (s *Store) memTableBytes() int64 {
+	return min(max(s.cfg.CacheBytes*2/3, minMemTableBytes), maxMemTableBytes)
 }
 
 // use runs fn with the lock held. An error of fn is a failure of the store.
@@ -144,16 +153,19 @@ func (s *Store) open() (err error) {
 	if err := raftlog.MakeDir(s.cfg.FS, s.cfg.Dir); err != nil {
 		return err
 	}
-	numbers := format.Numbers{Format: storeFormat}
+	numbers := format.Numbers{Format: Format}
+	if has, marked, _ := format.Read(s.cfg.FS, s.cfg.Dir); marked && has != numbers { // Check reports an error of Read
+		return fmt.Errorf("the store has format %d, and this build uses format %d", has.Format, Format)
+	}
 	if err := format.Check(s.cfg.FS, s.cfg.Dir, numbers, func() (format.Numbers, error) { return numbers, nil }); err != nil {
 		return err
 	}
 	healthy, fail := context.WithCancelCause(context.Background())
 	s.healthy, s.failure = healthy, raftlog.NewFailure(s.cfg.Logger.With("store", "tasks"), fail)
-	cache := pebble.NewCache(s.cfg.CacheBytes + 2*memTableBytes) // Pebble charges memtables to the cache
+	cache := pebble.NewCache(s.cfg.CacheBytes + 2*s.memTableBytes()) // Pebble charges memtables to the cache
 	defer cache.Unref()
 	options := &pebble.Options{
-		FS: s.cfg.FS, Cache: cache, MemTableSize: memTableBytes, DisableWAL: true, MaxOpenFiles: 256,
+		FS: s.cfg.FS, Cache: cache, MemTableSize: uint64(s.memTableBytes()), DisableWAL: true, MaxOpenFiles: 256,
 		Logger: s.failure, EventListener: s.failure.Listener(),
 		// A write must not stall with the lock held. The writer waits in FlushIfDue instead.
 		MemTableStopWritesThreshold: math.MaxInt, L0StopWritesThreshold: math.MaxInt,
@@ -170,7 +182,8 @@ func (s *Store) open() (err error) {
 		return err
 	}
 	s.located, s.firstToRead = map[taskID]*Located{}, []byte{tagRead}
-	return cmp.Or(s.findQueues(), s.fillSubjects())
+	s.subjects = nil
+	return cmp.Or(s.findQueues(), s.growSubjects())
 }
 
 // FlushIfDue waits until all commits are on disk, if they are many or old. The writer calls it
@@ -182,7 +195,7 @@ func (s *Store) FlushIfDue() error {
 	err := s.use(func() error {
 		now := s.cfg.Clock.Elapsed()
 		old := s.unflushed > 0 && now-s.flushedAt >= flushInterval
-		if due = old || s.unflushed >= maxUnflushedBytes; due {
+		if due = old || int64(s.unflushed) >= maxUnflushedTables*s.memTableBytes(); due {
 			s.unflushed, s.flushedAt = 0, now
 		}
 		return nil

@@ -6,19 +6,22 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/fxamacker/cbor/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/format"
 	"qianma/display/displaypb"
+	pb "qianma/middle-store/middlestorepb"
 )
 
-func check(t *testing.T, errs ...error) {
+func check(t testing.TB, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
@@ -129,21 +132,99 @@ func TestADamagedStoreStartsEmpty(t *testing.T) {
 	}
 }
 
-// A change to this encoding needs a new storeFormat. Pseudonyms are plain bytes, which qianma scan finds.
-func TestTubesOfFormat1AreRead(t *testing.T) {
-	const sample = "876254310102f5038104818d83616164706f6f6c01830550010203c80000000000000000000000005006000000000000000000000000000000f4816162070861636164f5f409830a0b0c840161650d816166"
+// A change to this encoding needs a new Format. Pseudonyms are plain bytes, which qianma scan finds.
+func TestTubesOfFormat2AreRead(t *testing.T) {
+	const sample = "04543102040206020802026108706f6f6c020a010203c800000000000000000000000006000000000000000000000000000000000202620e1002630264020012141618020202651a020266"
 	person := displaypb.Person{1, 2, 3, 200}
 	want := Tube{Name: "T1", ReportedAt: 1, ChangedAt: 2, Unread: true, NextRead: 3, Subjects: []uint32{4}, Tasks: []Task{{
 		Queue: Queue{Division: "a", Kind: "pool", State: 1}, Position: Position{Due: 5, Person: person, About: displaypb.ID{6}}, Gates: []string{"b"},
 		SampledAt: 7, Since: 8, Home: "c", Lives: "d", Conflict: true, RetestFailedAt: 9, Pool: Pool{People: 10, Called: 11, Retested: 12},
 		Earlier: &Acts{State: 1, Division: "e", DoneAt: 13, HandedTo: []string{"f"}},
 	}}}
-	encoded, err := cbor.Marshal(want)
+	encoded, err := want.MarshalBinary()
 	if check(t, err); hex.EncodeToString(encoded) != sample || !bytes.Contains(encoded, person[:]) {
 		t.Fatalf("the encoding is %x", encoded)
 	}
 	var got Tube
-	if check(t, decoder.Unmarshal(encoded, &got)); !reflect.DeepEqual(got, want) {
+	if check(t, got.UnmarshalBinary(encoded)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
 	}
+	for size := range encoded {
+		if got.UnmarshalBinary(encoded[:size]) == nil {
+			t.Errorf("the first %d bytes were read as a tube", size)
+		}
+	}
+}
+
+func TestAStoreOfAnOlderFormatStartsEmpty(t *testing.T) {
+	s := openStore(t)
+	fs, older := s.cfg.FS, format.Numbers{Format: Format - 1}
+	check(t, put(s, "T1", &Tube{Name: "T1"}), s.Close(), fs.Remove(fs.PathJoin(s.cfg.Dir, format.File)))
+	check(t, format.Check(fs, s.cfg.Dir, older, func() (format.Numbers, error) { return older, nil }), s.Open())
+	if tubes, _ := s.Size(); tubes != 0 {
+		t.Errorf("%d tubes are left", tubes)
+	}
+}
+
+// addPools reports and then reads a batch of positive pools, as the follower does. It returns their subjects.
+func addPools(s *Store, r *rand.ChaCha8, batch int) (subjects []uint32, err error) {
+	const at = 1_670_000_000_000
+	names := make([]string, commitRows)
+	for i := range names {
+		names[i] = fmt.Sprintf("TUBE%012d", batch*len(names)+i)
+	}
+	report := func(name string, _ *Tube) *Tube { return &Tube{Name: name, ReportedAt: at, Unread: true} }
+	read := func(name string, tube *Tube) *Tube {
+		county := "52010" + name[len(name)-1:]
+		task := Task{Queue: Queue{Division: county, Kind: "pool"}, Position: Position{Due: at, About: displaypb.IDOf([]byte(name))}, SampledAt: at, Since: at, Home: county}
+		tube.Unread, tube.Subjects, tube.Tasks = false, []uint32{pb.TubeSubject(name)}, slices.Repeat([]Task{task}, 10)
+		for i := range tube.Tasks {
+			person := &tube.Tasks[i].Position.Person
+			_, _ = r.Read(person[:])
+			tube.Subjects = append(tube.Subjects, pb.PersonSubject(pb.PersonID(*person)))
+		}
+		subjects = append(subjects, tube.Subjects...)
+		return tube
+	}
+	err = errors.Join(s.Update(names, report), s.Update(names, read), s.FlushIfDue())
+	return subjects, err
+}
+
+func TestAGrownFilterKeepsItsSubjects(t *testing.T) {
+	s, r := openStore(t), rand.NewChaCha8([32]byte{})
+	first, err := addPools(s, r, 0)
+	check(t, err)
+	words := len(s.subjects)
+	second, err := addPools(s, r, 1)
+	check(t, err)
+	names, err := s.Concerned(slices.Concat(first, second))
+	if check(t, err); len(s.subjects) <= words || len(names) != len(first)+len(second) {
+		t.Errorf("%d of %d subjects are found in %d words", len(names), len(first)+len(second), len(s.subjects))
+	}
+}
+
+// BenchmarkWave stores 2,000 tasks in each iteration, beside the changed subjects of three times as many swabs.
+// It then restarts and counts them. -benchtime 1350x is a third of a city of 8 million.
+func BenchmarkWave(b *testing.B) {
+	s := New(Config{FS: vfs.Default, Dir: b.TempDir(), CacheBytes: 25 << 20, Clock: clock.Real, Logger: slog.New(slog.DiscardHandler)})
+	check(b, s.Open())
+	r, changed := rand.NewChaCha8([32]byte{}), make([]uint32, 6600)
+	for batch := 0; b.Loop(); batch++ {
+		for i := range changed {
+			changed[i] = uint32(r.Uint64())
+		}
+		_, errChanged := s.Concerned(changed)
+		_, err := addPools(s, r, batch)
+		check(b, errChanged, err)
+	}
+	b.ReportMetric(float64(s.db.Metrics().DiskSpaceUsage()>>20), "MiB")
+	check(b, s.Close())
+	began := clock.Real.Elapsed()
+	check(b, s.Open())
+	for q := range s.queues {
+		_, _, err := s.Count(q, math.MaxInt64, 0)
+		check(b, err)
+	}
+	b.ReportMetric((clock.Real.Elapsed() - began).Seconds(), "s/restart")
+	check(b, s.Close())
 }

@@ -9,19 +9,37 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// subjectFilter is a Bloom filter of the indexed subjects, with one bit for each: a subject is a hash
-// already. Every swab in the province changes a subject, and the filter spares nearly all of them a seek.
-// It forgets nothing until the store is opened again.
+// subjectFilter is a Bloom filter of the indexed subjects. Every swab in the province changes a subject, and
+// the filter spares nearly all of them a seek. A subject is a hash already, and sets three bits of one word.
+// The filter forgets nothing until it is built again.
 type subjectFilter []uint64
 
-func (f subjectFilter) word(subject uint32) *uint64 { return &f[int(subject/64)%len(f)] }
-func (f subjectFilter) add(subject uint32)          { *f.word(subject) |= 1 << (subject % 64) }
-func (f subjectFilter) lacks(subject uint32) bool   { return *f.word(subject)&(1<<(subject%64)) == 0 }
+func (f subjectFilter) word(subject uint32) *uint64 { return &f[uint64(subject)*uint64(len(f))>>32] }
+func (f subjectFilter) add(subject uint32)          { *f.word(subject) |= bitsOf(subject) }
+func (f subjectFilter) mayHave(subject uint32) bool { return bitsOf(subject)&^*f.word(subject) == 0 }
 
-// fillSubjects makes a filter of an eighth of the block cache's size.
-func (s *Store) fillSubjects() error {
+func bitsOf(subject uint32) uint64 {
+	mixed := subject * 0x9e3779b1 // the subjects of one word differ only in their low bits
+	return 1<<(mixed>>26) | 1<<(mixed>>20%64) | 1<<(mixed>>14%64)
+}
+
+const (
+	// With these many words for a pool's dozen subjects, the filter has under one false positive in a thousand.
+	filterWordsPerTube = 12
+	filterGrowth       = 4
+	minFilterWords     = 1 << 10
+)
+
+// growSubjects builds a larger filter if the tubes have outgrown it. The filter of a calm day fits into the
+// processor's cache, and that of a wave takes up to a quarter of the block cache's size.
+func (s *Store) growSubjects() error {
 	const wordBytes = 8
-	s.subjects = make(subjectFilter, s.cfg.CacheBytes/8/wordBytes)
+	most := int(s.cfg.CacheBytes / 4 / wordBytes)
+	needed := max(filterWordsPerTube*s.header.Tubes, minFilterWords)
+	if len(s.subjects) >= min(needed, most) {
+		return nil
+	}
+	s.subjects = make(subjectFilter, min(filterGrowth*needed, most))
 	return scan(s.db, []byte{tagSubject}, []byte{tagSubject + 1}, func(key []byte) bool {
 		s.subjects.add(parseSubject(key))
 		return true
@@ -47,14 +65,19 @@ func (s *Store) Concerned(subjects []uint32) (names []string, err error) {
 }
 
 func (s *Store) concerned(subjects ...uint32) (names []string, err error) {
-	wanted := slices.DeleteFunc(slices.Clone(subjects), s.subjects.lacks)
+	var wanted []uint32
+	for _, subject := range subjects {
+		if s.subjects.mayHave(subject) {
+			wanted = append(wanted, subject)
+		}
+	}
 	if len(wanted) == 0 {
 		return nil, nil
 	}
 	slices.Sort(wanted)
 	err = iterate(s.db, tagSubject, func(it *pebble.Iterator) {
 		for _, subject := range slices.Compact(wanted) {
-			prefix := subjectPrefix(subject)
+			prefix := appendSubject(nil, subject)
 			for ok := it.SeekGE(prefix); ok && parseSubject(it.Key()) == subject; ok = it.Next() {
 				names = append(names, string(it.Key()[len(prefix):]))
 			}
@@ -86,7 +109,7 @@ func (s *Store) Locate(about displaypb.ID, person displaypb.Person) (found *Loca
 	id := taskID{about, person}
 	err = s.use(func() (err error) {
 		if s.located[id] == nil {
-			err = s.cacheTubeOf(id)
+			err = s.cacheTask(id)
 		}
 		found = s.located[id]
 		return err
@@ -94,29 +117,32 @@ func (s *Store) Locate(about displaypb.ID, person displaypb.Person) (found *Loca
 	return found, err
 }
 
-// cacheTubeOf caches all tasks of the tube that has a task, because a pool's people share a page.
-func (s *Store) cacheTubeOf(id taskID) error {
+// cacheTask reads a task into the cache, if the task exists.
+func (s *Store) cacheTask(id taskID) error {
 	names, err := s.concerned(pb.PersonSubject(pb.PersonID(id.person)))
-	if err != nil {
+	if err != nil || len(names) == 0 {
 		return err
 	}
-	for _, name := range names {
-		var tube Tube
-		if _, err := get(s.db, tubeKey(name), &tube); err != nil {
-			return err
+	return s.eachTube(names, func(name string, tube *Tube, _ []byte) error {
+		if tube == nil {
+			return nil
 		}
-		if tube.Find(id.about, id.person) == nil {
-			continue
+		if task := tube.Find(id.about, id.person); task != nil {
+			s.evictLocated()
+			s.located[id] = &Located{name, *task}
 		}
-		if int64(len(s.located)) >= s.cfg.CacheBytes/cacheBytesPerLocated {
-			clear(s.located)
+		return nil
+	})
+}
+
+// evictLocated drops a random task if the cache is full.
+func (s *Store) evictLocated() {
+	for id := range s.located {
+		if int64(len(s.located)) < s.cfg.CacheBytes/cacheBytesPerLocated {
+			return
 		}
-		for _, task := range tube.Tasks {
-			s.located[taskID{task.Position.About, task.Position.Person}] = &Located{name, task}
-		}
-		break
+		delete(s.located, id)
 	}
-	return nil
 }
 
 // dropLocated takes a tube's tasks out of the cache. The tube may be nil.

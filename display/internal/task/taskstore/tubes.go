@@ -58,7 +58,7 @@ func (s *Store) commit(names []string, change func(string, *Tube) *Tube) error {
 		return err
 	}
 	s.pending.set([]byte{tagHeader}, value)
-	return s.commitPending()
+	return cmp.Or(s.commitPending(), s.growSubjects())
 }
 
 // eachTube calls fn with each named tube and its encoding, or with nil for both. One iterator serves all
@@ -74,7 +74,7 @@ func (s *Store) eachTube(names []string, fn func(name string, tube *Tube, encode
 		var encoded []byte
 		if it.SeekPrefixGE(tubeKey(name)) {
 			encoded = it.Value()
-			err = decoder.Unmarshal(encoded, &tube)
+			tube, err = decodeTube(encoded)
 		}
 		if err := cmp.Or(it.Error(), err); err != nil {
 			return err
@@ -88,26 +88,25 @@ func (s *Store) eachTube(names []string, fn func(name string, tube *Tube, encode
 
 // rewrite adds the change of one tube to s.pending, and to the counters. After an error the store
 // has failed, so neither needs to be rolled back.
-func (s *Store) rewrite(name string, tube *Tube, before []byte, change func(string, *Tube) *Tube) error {
-	oldKeys := tube.indexKeys()
-	s.dropLocated(tube)
-	s.header.count(tube, -1)
-	tube = change(name, tube)
-	s.header.count(tube, +1)
-	if tube == nil {
-		if before != nil {
-			s.pending.delete(tubeKey(name))
-			s.reindex(oldKeys, nil)
-		}
-		return nil
+func (s *Store) rewrite(name string, tube *Tube, before []byte, change func(string, *Tube) *Tube) (err error) {
+	var after []byte
+	if tube = change(name, tube); tube != nil {
+		after, err = tube.MarshalBinary()
 	}
-	after, err := cbor.Marshal(tube)
 	if err != nil || bytes.Equal(before, after) {
 		return err
 	}
-	s.pending.set(tubeKey(name), after)
-	s.reindex(oldKeys, tube.indexKeys())
-	return nil
+	if tube == nil {
+		s.pending.delete(tubeKey(name))
+	} else {
+		s.pending.set(tubeKey(name), after)
+	}
+	old, err := decodeTube(before) // again, because change may have modified its argument
+	s.dropLocated(old)
+	s.header.count(old, -1)
+	s.header.count(tube, +1)
+	s.reindex(old.indexKeys(), tube.indexKeys())
+	return err
 }
 
 func (h *header) count(tube *Tube, delta int) {
@@ -149,12 +148,9 @@ func (s *Store) noteAdded(key []byte) {
 }
 
 // Tube returns a tube, or nil.
-func (s *Store) Tube(name string) (tube *Tube, err error) {
-	err = s.use(func() error {
-		_, err := get(s.db, tubeKey(name), &tube)
-		return err
-	})
-	return tube, err
+func (s *Store) Tube(name string) (*Tube, error) {
+	tubes, err := s.Tubes([]string{name})
+	return tubes[name], err
 }
 
 // Tubes returns those of the named tubes that exist.

@@ -2,7 +2,6 @@ package taskstore
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"slices"
 
@@ -15,16 +14,30 @@ type writes []write
 
 type write struct {
 	key, value []byte
-	order      int32 // the last write of a key wins
 	deletes    bool
 }
 
 func (w *writes) set(key, value []byte) {
-	*w = append(*w, write{key: key, value: value, order: int32(len(*w))})
+	*w = append(*w, write{key: key, value: value})
 }
 
 func (w *writes) delete(key []byte) {
-	*w = append(*w, write{key: key, order: int32(len(*w)), deletes: true})
+	*w = append(*w, write{key: key, deletes: true})
+}
+
+// order returns the indexes of the writes, sorted by key. The last write of a key stays last.
+func (w writes) order() []int {
+	order := make([]int, len(w))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int {
+		if byKey := bytes.Compare(w[a].key, w[b].key); byKey != 0 {
+			return byKey
+		}
+		return a - b
+	})
+	return order
 }
 
 // commitPending commits s.pending atomically, and empties it.
@@ -32,10 +45,10 @@ func (s *Store) commitPending() (err error) {
 	if len(s.pending) == 0 {
 		return nil
 	}
-	slices.SortFunc(s.pending, func(a, b write) int { return cmp.Or(bytes.Compare(a.key, b.key), int(a.order-b.order)) })
 	batch := s.db.NewBatch()
 	defer func() { err = errors.Join(err, batch.Close()) }()
-	for _, w := range s.pending {
+	for _, i := range s.pending.order() {
+		w := &s.pending[i]
 		if w.deletes {
 			err = batch.Delete(w.key, nil)
 		} else {
