@@ -90,8 +90,24 @@ type extent struct {
 type account struct {
 	asked   time.Duration // when it was asked, as elapsed
 	head    *pb.LookupResponse
-	floor   uint64          // what was answered before this position may have changed since
-	changed []atomic.Uint64 // by subject: the position of its last change
+	floor   uint64 // what was answered before this position may have changed since
+	changed *lastChanges
+}
+
+// lastChanges has the position of each subject's last change. It has a lock rather than atomic slots, because
+// an atomic store waits for its cache miss, and every swab in the province causes a store.
+type lastChanges struct {
+	mu sync.RWMutex
+	at [slots]uint64
+}
+
+// add notes the subjects that have changed after a position, in order.
+func (c *lastChanges) add(after uint64, subjects []uint32) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i, subject := range subjects {
+		c.at[subject%slots] = after + uint64(i) + 1
+	}
 }
 
 func newStanding(ctx context.Context, cfg Config, t timing, peers []string, kept *lru.Map[pb.PersonID, record], met *meters) *standing {
@@ -127,8 +143,10 @@ func (s *standing) get(p pb.PersonID, want extent, person *pb.Person) (a Answer,
 // touched reports whether any of the subjects, or one that shares its number, has
 // changed behind a position.
 func (a *account) touched(subjects []uint32, position uint64) bool {
+	a.changed.mu.RLock()
+	defer a.changed.mu.RUnlock()
 	for _, subject := range subjects {
-		if a.changed[subject%slots].Load() > position {
+		if a.changed.at[subject%slots] > position {
 			return true
 		}
 	}
@@ -281,14 +299,12 @@ func (a *account) next(asked time.Duration, req pb.ChangesRequest, said *pb.Chan
 	n := &account{asked: asked, head: &said.Head, floor: said.Head.Position}
 	switch {
 	case a == nil || a.head.Epoch != said.Head.Epoch:
-		n.changed = make([]atomic.Uint64, slots) // positions of another run mean nothing
+		n.changed = new(lastChanges) // positions of another run mean nothing
 	case said.All(req):
 		n.changed = a.changed
 	default:
 		n.changed, n.floor = a.changed, a.floor
-		for i, subject := range said.Changed { // before anybody sees the new position
-			n.changed[subject%slots].Store(req.After + uint64(i) + 1)
-		}
+		n.changed.add(req.After, said.Changed) // before anybody sees the new position
 	}
 	return n
 }
