@@ -124,7 +124,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 			return n.BriefOf(ctx, catalog.Nucleic, p)
 		},
 
-		Tasks: tasks, Exchange: s.exchange(), RunsPlaces: s.runsPlaces, AskPlaces: s.askPlaces, AskBasis: s.askBasis,
+		Tasks: tasks, AskTubes: s.askTubes, Exchange: s.exchange(), RunsPlaces: s.runsPlaces, AskPlaces: s.askPlaces, AskBasis: s.askBasis,
 		LooksDir: filepath.Join(cfg.Dir, "looks"), HostIsBusy: scanpace.HostIsBusy, SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: read.Lists, AreaReader: read.Areas, SenderFiles: read.Senders,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Starting: level.Starting, DoorsVersion: n.DoorsVersion, Sync: level.Sync, Source: s.tests.Source,
 		Hasher: given.Hasher, Vault: given.Vault, Keys: given.Keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
@@ -144,6 +144,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	n.OnTopology(func(*topology.Topology) { s.proposals.Lines.SetPeers(s.peers()) })
 	s.api = door
 	s.answerPlaces()
+	s.answerTubes()
 	s.serveCheckpoints(level, retired)
 	n.Serve()
 	var ctx context.Context

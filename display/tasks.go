@@ -2,10 +2,12 @@ package display
 
 import (
 	"cmp"
+	"context"
 	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"qianma/cluster/rpc"
 	"qianma/display/api"
 )
 
@@ -17,4 +19,24 @@ func (s *Service) taskStorage(codesOnly bool) (api.TaskStorage, error) {
 		return storage, storage.FS.RemoveAll(storage.Dir)
 	}
 	return storage, nil
+}
+
+const methodTubes = "display.Tubes"
+
+func (s *Service) answerTubes() {
+	s.RPC.Permit(map[string]rpc.Callers{methodTubes: {Members: true}})
+	s.RPC.Handle(methodTubes, s.api.TellTubes)
+}
+
+// askTubes asks the leader of the first shard, which reads a wave's positive tubes for its carrier.
+func (s *Service) askTubes(ctx context.Context, request []byte) (reply []byte, ok bool) {
+	leader, self := s.Replica.Leader(0)
+	if self || leader == "" {
+		return nil, false
+	}
+	reply, err := s.Calls.Call(ctx, leader, methodTubes, request)
+	if err != nil {
+		s.Log.Info("the leader did not send the tasks of positive tubes; this display reads them by itself", "leader", leader, "error", err)
+	}
+	return reply, err == nil
 }

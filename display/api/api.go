@@ -101,6 +101,7 @@ type API struct {
 	looks    *looks.Service
 	exchange *exchanger.Service
 	tasks    *taskstore.Store
+	worklist *tasks.Handler
 	parts    []core.Part
 	runner   *jobs.Runner
 }
@@ -130,7 +131,7 @@ func New(c Config) *API {
 	}
 	listPart := lists.New(o, restricted, previewer)
 	taskStore := taskstore.New(taskstore.Config{FS: c.Tasks.FS, Dir: c.Tasks.Dir, CacheBytes: c.Tasks.CacheBytes, Clock: c.Clock, Logger: c.Logger})
-	taskPart := tasks.New(listPart, restricted, codes, declared, &c.Cache.activity, taskStore)
+	taskPart := tasks.New(listPart, restricted, codes, declared, &c.Cache.activity, taskStore, c.AskTubes)
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(tracing.Guard(o, listPart.ForApprovals(), c.AskBasis), o, codes, forRounds), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.Begin, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
@@ -145,7 +146,8 @@ func New(c Config) *API {
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell
-	taskPart.Add(help.Source{})
+	a.worklist = taskPart
+	taskPart.Add(help.Source{Open: &c.Cache.help})
 	taskPart.Add(diseases)
 	taskPart.Add(visitortask.Source{Book: book})
 	a.exchange = exchanger.New(o, codes, book, declared, &c.Cache.touched, c.Exchange)
@@ -164,7 +166,7 @@ func New(c Config) *API {
 		listfile.Part(c.ListReader),
 		listfile.SendersPart(c.SenderFiles, path.Schedules.Catalogue),
 		taskPart.Part(),
-		appeals.New(o, a.codes).Part(),
+		appeals.New(o, a.codes, &c.Cache.appeals).Part(),
 		consents.Part(),
 		immunisation.Part(o, path.Schedules, consents.Pupils),
 		record.Part(o, a.codes, declared),
@@ -269,6 +271,17 @@ func (a *API) TellCounts(context.Context, []byte) ([]byte, error) {
 		return nil, errCodesOnly
 	}
 	return a.figures.TellCounts()
+}
+
+// TellTubes answers another process's Config.AskTubes.
+func (a *API) TellTubes(ctx context.Context, request []byte) ([]byte, error) {
+	if a.CodesOnly {
+		return nil, errCodesOnly
+	}
+	if a.path.Overloaded() {
+		return nil, problem.New(problem.Unavailable, "this display is busy with codes", "read the tubes without it")
+	}
+	return a.worklist.TellTubes(ctx, request)
 }
 
 // TellLooks answers another process's Config.AskLooks.

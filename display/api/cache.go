@@ -5,6 +5,8 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/roster"
+	"qianma/display/internal/restriction/appeals"
+	"qianma/display/internal/service/caseload"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/countyindex"
 	"qianma/display/internal/store/listindex"
@@ -17,6 +19,8 @@ type Cache struct {
 	changes  core.Changes
 	codes    *code.Cache
 	activity tasks.Activity
+	appeals  caseload.Index[appeals.Appeal]
+	help     caseload.Index[*tasks.Task]
 	roster   roster.Index
 	heads    listindex.Index
 	counties countyindex.Index
@@ -32,6 +36,8 @@ func NewCache(answers, tokens int64) *Cache {
 
 // Touched implements rules.Watcher.
 func (c *Cache) Touched(p displaypb.Person) {
+	c.appeals.Touch(p)
+	c.help.Touch(p)
 	if p == (displaypb.Person{}) { // a rule set or a list: every answer may change
 		c.changes.Shared.Add(1)
 		c.codes.Clear()
@@ -60,6 +66,8 @@ func (c *Cache) Replaced() {
 	c.heads.Replaced()
 	c.counties.Replaced()
 	c.activity.Forget()
+	c.appeals.Touch(displaypb.Person{})
+	c.help.Touch(displaypb.Person{})
 	c.touched.Lose()
 	c.roster.Changed.Lose()
 	c.changes.People.Add(1)

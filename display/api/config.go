@@ -76,6 +76,9 @@ type Config struct {
 	// AskCounts calls TellCounts of the process that counts everybody for this carrier; ok is
 	// false where that is this one, or none answers. Nil: this one counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)
+	// AskTubes calls TellTubes of the process that reads a wave's positive tubes for this carrier. ok is
+	// as for AskCounts. Nil: this process reads all tubes.
+	AskTubes func(ctx context.Context, request []byte) (reply []byte, ok bool)
 	// Closing is what the warrant of `qianma close` needs. Zero: none is signed.
 	Closing Closing
 	// Exchange is what sending to other provinces needs. Zero: nothing is sent.
@@ -136,6 +139,7 @@ func (c *Config) fill() {
 	if c.Cache == nil {
 		c.Cache = NewCache(0, 0)
 		c.Cache.changes.Lists = nil // no machine tells it of them
+		c.Cache.appeals.Unwatched, c.Cache.help.Unwatched = true, true
 	}
 	if c.Version == nil {
 		newest := allKinds.Newest()

@@ -131,10 +131,15 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 // UpdateKnown is NotBehind for a person of whom this process has kept something, so that the copy
 // does not stay green. It remembers nobody else: a wave has more findings than memory has room for.
 func (s *Source) UpdateKnown(ctx context.Context, person pb.PersonID, a Answer) Answer {
-	if s.HasFinding(person) || s.lastKnown(person).Kind != None {
+	if s.HasKept(person) {
 		return s.NotBehind(ctx, person, a)
 	}
 	return s.hide(person, a)
+}
+
+// HasKept reports whether this process has a person's finding in memory, or their tests in the copy.
+func (s *Source) HasKept(person pb.PersonID) bool {
+	return s.HasFinding(person) || s.lastKnown(person).Kind != None
 }
 
 // note takes in the findings of a store's answer that is not behind t, or that they are corrected.

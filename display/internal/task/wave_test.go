@@ -24,6 +24,7 @@ type cursorStores struct {
 	changed   []uint32
 	swabs     map[string]pb.Swab
 	tubesRead int
+	marks     pb.Marks
 }
 
 func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte) ([]byte, error) {
@@ -34,6 +35,7 @@ func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte
 		resp := pb.PositivesResponse{
 			Resumed: req.Cursor.Epoch == 1, Positives: s.reports[req.Cursor.Reports:], Changed: s.changed[req.Cursor.Subjects:],
 			Cursor: pb.Cursor{Epoch: 1, Reports: uint64(len(s.reports)), Subjects: uint64(len(s.changed))},
+			Head:   pb.LookupResponse{Marks: s.marks},
 		}
 		return resp.Append(nil), err
 	case pb.MethodSwabs:
@@ -47,6 +49,16 @@ func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte
 		return resp.Append(nil), err
 	}
 	return s.Stores.Call(ctx, peer, method, raw)
+}
+
+func newCursorStores(t *testing.T, base *Enforced) (*cursorStores, *source.Source) {
+	middle := &cursorStores{Stores: base.Stores, swabs: map[string]pb.Swab{}}
+	src, err := source.Open(source.Config{Caller: middle, Own: []string{"own"}, Clock: Patient{Clock: clock.Real}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = src.Close() })
+	return middle, src
 }
 
 func oneOfMany(n int) identity.Person { return identity.Person{byte(n), byte(n >> 8), 15: 1} }
@@ -64,12 +76,7 @@ func (s *cursorStores) reportPositive(person int) pb.Tube {
 func TestTasksOfAWaveFollowChanges(t *testing.T) {
 	const positives = 1200
 	base := NewEnforced(t)
-	middle := &cursorStores{Stores: base.Stores, swabs: map[string]pb.Swab{}}
-	src, err := source.Open(source.Config{Caller: middle, Own: []string{"own"}, Clock: Patient{Clock: clock.Real}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = src.Close() })
+	middle, src := newCursorStores(t, base)
 	disk := api.TaskStorage{FS: vfs.NewMem(), Dir: "tasks"}
 	start := func(c *api.Config) { c.Source, c.Tasks, c.SweepFiles = src, disk, true }
 	g := base.Peer(start)
@@ -124,6 +131,60 @@ func TestTasksOfAWaveFollowChanges(t *testing.T) {
 		t.Errorf("%d tubes are kept beyond the rule set's reach", tubes)
 	}
 }
+
+// Two displays have a middle store each. The leader has read a wave before one of its positives is voided.
+func TestAWaveIsReadByOneDisplay(t *testing.T) {
+	const positives, walked = 1200, 20
+	for name, behind := range map[string]bool{"the leader's store has the void": false, "the leader's store is behind": true} {
+		t.Run(name, func(t *testing.T) {
+			base := NewEnforced(t)
+			leaders, leadersSource := newCursorStores(t, base)
+			own, ownSource := newCursorStores(t, base)
+			leader := base.Peer(func(c *api.Config) { c.Source, c.Clock = leadersSource, restless{c.Clock} })
+			g := base.Peer(func(c *api.Config) {
+				c.Source = ownSource
+				c.AskTubes = func(ctx context.Context, request []byte) ([]byte, bool) {
+					reply, err := leader.API.TellTubes(ctx, request)
+					return reply, err == nil
+				}
+			})
+			for i := range positives {
+				leaders.reportPositive(i + 1)
+				own.reportPositive(i + 1)
+			}
+			leader.MustPass("positives")
+			void := func(person int, at ...*cursorStores) {
+				base.Stores.Know(oneOfMany(person), pb.Person{})
+				for _, s := range at {
+					s.changed = append(s.changed, pb.TubeSubject(fmt.Sprintf("T%04d", person)))
+					s.marks = pb.Marks{{Origin: 7, Seq: uint64(len(s.changed))}}
+				}
+			}
+			wantOpen := func(want int) {
+				t.Helper()
+				g.MustPass("positives")
+				var got tasks.Count
+				if g.Decoded(Maker, "/v1/tasks?kind=positive&limit=1", &got); got.Open != want {
+					t.Fatalf("%d tasks, want %d", got.Open, want)
+				}
+			}
+			if void(positives, own); !behind {
+				void(positives, leaders)
+			}
+			wantOpen(positives - 1)
+			if copied := own.tubesRead <= walked; copied == behind {
+				t.Errorf("the other display read %d tubes", own.tubesRead)
+			}
+			void(positives-1, own)
+			wantOpen(positives - 2)
+		})
+	}
+}
+
+// restless is a clock whose pauses end at once.
+type restless struct{ clock.Clock }
+
+func (restless) After(time.Duration) <-chan time.Time { return time.After(0) }
 
 func TestFollowUpsOutlastARestart(t *testing.T) {
 	base := NewEnforced(t)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"qianma/cluster/intake"
+	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 )
@@ -31,23 +32,20 @@ type Conflict struct {
 // Task returns the id of the conflict's task.
 func (c Conflict) Task() displaypb.ID { return displaypb.IDOf([]byte(c.Proposal)) }
 
-// Conflicts returns the conflicts of the last 30 days, in no particular order.
-func (s *Service) Conflicts(ctx context.Context) (out []Conflict, err error) {
-	since := s.now() - ConflictsLast
-	out = slices.DeleteFunc(s.cfg.Lists.Conflicts(), func(c Conflict) bool { return c.At < since })
-	err = s.read(ctx, func(v view) error {
-		for _, l := range s.openLists(v) {
-			if l.Overruled != nil && max(l.Overruled.At, l.Approved.At) >= since {
-				id, _, _ := strings.Cut(l.Overruled.Evidence, " ")
-				out = append(out, Conflict{Proposal: id, Office: l.Opened.Source, At: max(l.Overruled.At, l.Approved.At)})
-			}
+// Conflicts returns the conflicts of the last 30 days, in no particular order. The view of Shard must be new.
+func (s *Service) Conflicts(shard machine.View) []Conflict {
+	v, since := view{View: shard}, s.now()-ConflictsLast
+	out := slices.DeleteFunc(s.cfg.Lists.Conflicts(), func(c Conflict) bool { return c.At < since })
+	for _, l := range s.openLists(v) {
+		if l.Overruled != nil && max(l.Overruled.At, l.Approved.At) >= since {
+			id, _, _ := strings.Cut(l.Overruled.Evidence, " ")
+			out = append(out, Conflict{Proposal: id, Office: l.Opened.Source, At: max(l.Overruled.At, l.Approved.At)})
 		}
-		for id, at := range maps.Collect(indexContested.since(v, since)) {
-			out = append(out, Conflict{Proposal: id, Office: recordOf(v, id).made().Office, At: at})
-		}
-		return nil
-	})
-	return out, err
+	}
+	for id, at := range maps.Collect(indexContested.since(v, since)) {
+		out = append(out, Conflict{Proposal: id, Office: recordOf(v, id).made().Office, At: at})
+	}
+	return out
 }
 
 // restore commits the facts that cancel a contested proposal's rows, for the kinds that declare such

@@ -72,12 +72,16 @@ func (s *Snapshot) ReadConflicts() error {
 	if s.Conflicts != nil {
 		return nil
 	}
-	all, err := s.Office.Approvals.Conflicts(s.Context)
+	if _, err := s.Tx.View(approvals.Shard); err != nil { // from here on, a local view has every acknowledged write
+		return err
+	}
+	v, err := s.Office.Proposer.View(s.Context, approvals.Shard, false)
 	if err != nil {
 		return err
 	}
+	defer v.Close()
 	s.Conflicts = map[displaypb.ID]approvals.Conflict{}
-	for _, c := range all {
+	for _, c := range s.Office.Approvals.Conflicts(v) {
 		s.Conflicts[c.Task()] = c
 	}
 	return nil

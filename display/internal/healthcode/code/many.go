@@ -41,6 +41,17 @@ func (h *Handler) EvaluateWave(ctx context.Context, people []identity.Person, no
 	return evaluateMany(ctx, h, lookup{waveBatch, h.Source.ManyInTurn, h.Source.UpdateKnown}, people, now, fn)
 }
 
+// UpdateLastKnown looks up those of the people whose tests this process has kept. It may modify people.
+func (h *Handler) UpdateLastKnown(ctx context.Context, people []identity.Person) error {
+	people = slices.DeleteFunc(people, func(p identity.Person) bool { return !h.Source.HasKept(pb.PersonID(p)) })
+	return h.EvaluateWave(ctx, people, h.Now(), func(int, *Evaluation) {})
+}
+
+// Covers reports whether the person's tests are certainly as new as marks.
+func (c *Evaluation) Covers(marks pb.Marks) bool {
+	return len(c.joined) == 0 && heard(c.source) && c.source.Batch.Marks.Covers(marks)
+}
+
 // errNoStore can also result from overload, so it has a Retry-After.
 var errNoStore error = problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be evaluated", "try again in a moment").After(time.Second)
 

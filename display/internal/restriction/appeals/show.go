@@ -14,6 +14,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
+	"qianma/display/internal/service/caseload"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/decisions"
@@ -73,7 +74,7 @@ func (h *Handler) showAppeals(w http.ResponseWriter, r *http.Request) error {
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	if q.Get("person") == "" {
-		out, err := queue(snap, v, q.Get("division"), q.Get("after"), q.Get("counts") == "true")
+		out, err := h.queue(snap, v, q.Get("division"), q.Get("after"), q.Get("counts") == "true")
 		if err != nil {
 			return err
 		}
@@ -135,7 +136,7 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 }
 
 // queue returns a page of a division's open appeals.
-func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyCounts bool) (*page, error) {
+func (h *Handler) queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyCounts bool) (*page, error) {
 	if bad := v.As(access.Officer, access.Approver); bad != nil {
 		return nil, bad
 	}
@@ -147,7 +148,7 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 	}
 	var open []Appeal
 	out := &page{Appeals: []Answer{}}
-	err := eachOpen(snap, division, func(a Appeal) {
+	err := h.eachOpen(snap, division, func(a Appeal) {
 		out.count(true, snap.At > a.Due())
 		if !onlyCounts && a.rank() > after {
 			open = append(open, a)
@@ -177,20 +178,24 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 }
 
 // eachOpen calls fn with each open appeal that is assigned to the division or to a lower division.
-func eachOpen(snap *office.Snapshot, division string, fn func(Appeal)) error {
-	visit := func(a Appeal) bool {
-		if a.Closed == nil && colour.Within(a.Division, division) && !synthetic.Hidden(a.Division, division) {
+func (h *Handler) eachOpen(snap *office.Snapshot, division string, fn func(Appeal)) error {
+	open, err := h.open.Within(snap.Context, h.Core, snap.Tx, division, readOpen)
+	for _, a := range open {
+		if !synthetic.Hidden(a.Division, division) {
 			fn(a)
 		}
-		return true
 	}
-	for shard := range snap.Office.Proposer.Shards() {
-		err := snap.Office.ReadNewest(snap.Context, shard, func(r machine.View) { Each(r, displaypb.Person{}, visit) })
-		if err != nil {
-			return err
+	return err
+}
+
+// readOpen is the caseload.Reader of appeals.
+func readOpen(shard machine.Reader, of displaypb.Person, add func(caseload.Case[Appeal])) {
+	Each(shard, of, func(a Appeal) bool {
+		if a.Closed == nil {
+			add(caseload.Case[Appeal]{Person: a.Fact.Person, Division: a.Division, Value: a})
 		}
-	}
-	return nil
+		return true
+	})
 }
 
 // rank returns an appeal's sort key, which is also the paging cursor. Open urgent appeals sort first, and

@@ -22,8 +22,16 @@ import (
 )
 
 // view returns a listView for the caller, and the lists that satisfy fits, newest first.
-func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (_ *listView, all []rules.List, err error) {
-	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
+func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (*listView, []rules.List, error) {
+	if err := h.ReadNewest(ctx, rules.ListShard, func(machine.View) {}); err != nil { // waits for acknowledged writes
+		return nil, nil, err
+	}
+	return h.localView(ctx, v, fits)
+}
+
+// localView is view without a wait for a quorum.
+func (h *Handler) localView(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (_ *listView, all []rules.List, err error) {
+	err = h.ReadLocal(rules.ListShard, func(v machine.Reader) {
 		all = h.Lists.WithHanded(v, func(l listindex.Head) bool { return fits(l.ListOpened) })
 	})
 	view := newListView(v, h.Now(), h.Lists, all, func(id displaypb.ID) (found bool, err error) {
@@ -84,9 +92,9 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Waiting returns up to limit pending lists of an office and of lower offices, newest first, and their
-// total number.
+// total number. It reads the local replica, so the caller must have waited for acknowledged writes.
 func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, limit int) (newest []Answer, count int, err error) {
-	view, all, err := h.view(ctx, v, func(l *displaypb.ListOpened) bool {
+	view, all, err := h.localView(ctx, v, func(l *displaypb.ListOpened) bool {
 		return access.Above(office, l.Source) && !synthetic.Hidden(l.Source, office) && !hasLapsed(v, &rules.List{Opened: l}, h.Now())
 	})
 	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !view.Awaited(&l) }), []Answer{}

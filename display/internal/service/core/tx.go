@@ -80,6 +80,13 @@ func (tx *Tx) View(shard int) (machine.View, error) {
 	return v, nil
 }
 
+// ViewAll opens the views of all shards.
+func (tx *Tx) ViewAll() {
+	for shard := range tx.core.Proposer.Shards() {
+		tx.Shard(shard)
+	}
+}
+
 // Shard is View with an empty reader in place of an error.
 func (tx *Tx) Shard(shard int) machine.Reader {
 	v, err := tx.View(shard)

@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"qianma/cluster/identity"
-	"qianma/display/colour"
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
+	"qianma/display/internal/service/caseload"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
 )
@@ -16,29 +18,34 @@ import (
 const kind = "help"
 
 // Source is the tasks.Source of requests for help.
-type Source struct{}
+type Source struct{ Open *caseload.Index[*tasks.Task] }
 
 func (x request) task() *tasks.Task {
 	return &tasks.Task{Kind: kind, About: x.id, Person: x.Person, Division: x.Division, Since: x.At, Due: x.due(), Details: &tasks.Details{Need: x.Need}}
 }
 
 // Tasks implements tasks.Source.
-func (Source) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Task], error) {
-	var open []*tasks.Task
-	for shard := range snap.Office.Proposer.Shards() {
-		v, err := snap.Tx.View(shard)
-		if err != nil {
-			return nil, err
+func (s Source) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks.Task], error) {
+	oldest := snap.At - listedFor
+	open, err := s.Open.Within(snap.Context, snap.Office.Core, snap.Tx, division, openSince(oldest))
+	return slices.Values(slices.DeleteFunc(open, func(task *tasks.Task) bool { return task.Since < oldest })), err
+}
+
+// openSince returns a reader of the requests that were made since a time, and are not done.
+func openSince(oldest int64) caseload.Reader[*tasks.Task] {
+	return func(shard machine.Reader, of displaypb.Person, add func(caseload.Case[*tasks.Task])) {
+		prefix := ofAll
+		if of != (displaypb.Person{}) {
+			prefix = ofPerson(of)
 		}
-		for _, x := range requestsSince(v, ofAll, snap.At-listedFor) {
-			c, t := x.task(), rules.TaskOf(v, x.id, x.Person)
-			c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
-			if t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
-				open = append(open, c)
+		for _, x := range requestsSince(shard, prefix, oldest) {
+			task, acts := x.task(), rules.TaskOf(shard, x.id, x.Person)
+			task.State, task.Division = acts.State, cmp.Or(acts.Division, task.Division)
+			if acts.DoneAt == 0 {
+				add(caseload.Case[*tasks.Task]{Person: x.Person, Division: task.Division, Value: task})
 			}
 		}
 	}
-	return slices.Values(open), snap.Err()
 }
 
 // Find implements tasks.Source.

@@ -3,9 +3,10 @@ package tasks
 import (
 	"encoding/json/v2"
 
-	"qianma/cluster/identity"
+	"qianma/cluster/retention"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/task/taskstore"
+	"qianma/display/rules"
 )
 
 // Every open office page asks for the head of its worklist every few seconds. In a wave, nearly all of those
@@ -22,29 +23,40 @@ const (
 type cachedAnswer struct {
 	answer  Answer
 	located *taskstore.Located
-	mark    int // Activity.mark before the acts were read
+	mark    cacheMark
+}
+
+// cacheMark says when an answer was read. A survey or an erasure outdates all cached answers.
+type cacheMark struct {
+	activity int // Activity.mark
+	erasures uint64
+}
+
+// beginPage opens all views of a new snapshot, so that acknowledged acts are noted, and returns its mark.
+func (h *Handler) beginPage(snap *office.Snapshot) (cacheMark, error) {
+	mark := cacheMark{activity: h.activity.mark()}
+	snap.Tx.ViewAll()
+	mark.erasures = retention.HeadOf(snap.Tx.Shard(rules.RuleSetShard)).ErasuresSum
+	return mark, snap.Err()
 }
 
 // cachedAnswerOf returns the answer for a candidate, or nil unless that is cached and still true.
-func (h *Handler) cachedAnswerOf(snap *office.Snapshot, listed *Task) *Answer {
+func (h *Handler) cachedAnswerOf(snap *office.Snapshot, listed *Task, mark cacheMark) *Answer {
 	cached, ok := h.answers.Get(listed.Person)
 	if !ok || cached.answer.due != listed.Due || cached.answer.Overdue != (snap.At > listed.Due) {
 		return nil
 	}
-	if _, err := snap.ViewOf(identity.Person(listed.Person)); err != nil { // waits until acknowledged acts are noted
+	if cached.mark != mark || !h.activity.isQuietSince(taskKey{listed.About, listed.Person}, mark.activity) {
 		return nil
 	}
-	if !h.activity.isQuietSince(taskKey{listed.About, listed.Person}, cached.mark) {
-		return nil
-	}
-	if h.locateCall(listed) != cached.located || listed.Since <= h.Erased(listed.Person) {
+	if h.locateCall(listed) != cached.located {
 		return nil
 	}
 	return &cached.answer
 }
 
 // cacheAnswer encodes and caches a, if it qualifies. located and mark must have been read before a.
-func (h *Handler) cacheAnswer(a *Answer, located *taskstore.Located, mark int) (err error) {
+func (h *Handler) cacheAnswer(a *Answer, located *taskstore.Located, mark cacheMark) (err error) {
 	if located == nil || len(a.acts.Acts) > 0 {
 		return nil
 	}

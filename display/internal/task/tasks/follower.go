@@ -21,19 +21,23 @@ import (
 // its subjects changes, and when time alone may change its tasks. A subject is the hash of a person or tube
 // on which the tasks depend. A slow round-robin walk over all tubes makes up for missed notifications.
 type follower struct {
-	reader   *tubeReader
-	store    *taskstore.Store
-	declared *outbreaks.Board
-	activity *Activity
+	reader    *tubeReader
+	store     *taskstore.Store
+	declared  *outbreaks.Board
+	activity  *Activity
+	askLeader AskLeader // may be nil
 
 	current  atomic.Bool // the store has every report, and the last step has not failed
 	caughtUp atomic.Bool // no tube was unread at some moment since current was last false
 
-	mu      sync.Mutex // held during a step, also of a sweep
+	mu      sync.Mutex // held during a step, also of a sweep, and while another display is answered
 	listing *listingOfAll
 	requeue *requeueOfAll
 	walker  walker
-	ruleSet string // name and version, as of the last step
+	ruleSet string   // name and version, as of the last step
+	marks   pb.Marks // how far the middle store has been followed
+
+	askLeaderFrom time.Duration // by Clock.Elapsed
 }
 
 // listingOfAll is the position in a paged listing of all positive reports. The follower needs such a
@@ -115,6 +119,21 @@ func (f *follower) step(ctx context.Context) (done bool, err error) {
 	if err := f.store.FlushIfDue(); err != nil {
 		return false, err
 	}
+	if ready, err := f.follow(ctx); !ready {
+		return false, err
+	}
+	if done, err = f.readNext(ctx); err != nil {
+		return false, err
+	}
+	f.current.Store(true)
+	if f.complete() {
+		f.caughtUp.Store(true)
+	}
+	return done, nil
+}
+
+// follow schedules the tubes that have changed. It must be called again until ready is true.
+func (f *follower) follow(ctx context.Context) (ready bool, err error) {
 	if ready, err := f.followOutbreaks(); !ready {
 		return false, err
 	}
@@ -125,14 +144,7 @@ func (f *follower) step(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	f.followRuleSet()
-	if done, err = f.readNext(ctx); err != nil {
-		return false, err
-	}
-	f.current.Store(true)
-	if f.complete() {
-		f.caughtUp.Store(true)
-	}
-	return done, nil
+	return true, nil
 }
 
 // followOutbreaks marks all tubes as unread when the outbreaks of COVID-19 have changed, since any
@@ -204,7 +216,7 @@ func (f *follower) followReports(ctx context.Context) (ready bool, err error) {
 	if !resp.Resumed || uint64(len(resp.Changed)) != changes {
 		f.noteMissedChanges()
 	}
-	progress.Cursor = resp.Cursor
+	progress.Cursor, f.marks = resp.Cursor, resp.Head.Marks
 	if !resp.Resumed {
 		progress.Cursor = f.continueListing(resp)
 	}
@@ -294,6 +306,11 @@ func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 	}
 	stored, _ := f.store.Size()
 	wave, room := stored > waveTubes, pb.MaxSwabTubes-len(names)
+	if wave {
+		if names, err = f.copyFromLeader(ctx, names); err != nil {
+			return false, err
+		}
+	}
 	if n := min(room, f.walker.due(now, wave)); n > 0 {
 		walked, err := f.walker.advance(f.store, n)
 		if err != nil {
@@ -315,7 +332,7 @@ func (f *follower) read(ctx context.Context, names []string, wave bool) error {
 	if err != nil {
 		return err
 	}
-	if err := f.reader.read(ctx, tubes, wave); err != nil {
+	if err := f.reader.read(ctx, tubes, f.marks, wave); err != nil {
 		return err
 	}
 	return f.store.Update(names, func(name string, _ *taskstore.Tube) *taskstore.Tube { return tubes[name] })

@@ -68,12 +68,12 @@ type Handler struct {
 	listers   []Lister
 }
 
-// New returns the handler. The caller must notify activity of acts and changed records.
-func New(l *lists.Handler, r *roster.Roster, codes *code.Handler, declared *outbreaks.Board, activity *Activity, store *taskstore.Store) *Handler {
+// New returns the handler. The caller must notify activity of acts and changed records. ask may be nil.
+func New(l *lists.Handler, r *roster.Roster, codes *code.Handler, declared *outbreaks.Board, activity *Activity, store *taskstore.Store, ask AskLeader) *Handler {
 	h := &Handler{Office: l.Office, lists: l, roster: r, activity: activity, store: store, calls: calls{l.Office, store}}
 	h.answers = lru.New[displaypb.Person, *cachedAnswer](answerCacheBytes)
 	h.board = &board{office: l.Office, unread: &activity.unread, calls: h.calls}
-	h.positives = &follower{reader: &tubeReader{l.Office, codes}, store: store, declared: declared, activity: activity}
+	h.positives = &follower{reader: &tubeReader{l.Office, codes}, store: store, declared: declared, activity: activity, askLeader: ask}
 	h.sources = []Source{conflicts{}, h.board, followUps{}}
 	return h
 }

@@ -28,6 +28,7 @@ type reading struct {
 	*taskstore.Tube
 	now      int64
 	first    bool                      // the tube was never read before
+	behind   bool                      // a middle store that answered may lack a change
 	pools    map[int64]*taskstore.Pool // by the time of the test, which distinguishes the samplings of a barcode
 	poolOf   map[taskKey]*taskstore.Pool
 	found    int // swabs whose person has a result from the tube
@@ -38,8 +39,9 @@ type reading struct {
 const freshFor = 20 * time.Second
 
 // read replaces the tasks of some tubes, and deletes from the map those that are too old to colour
-// anybody. wave says that the store has more than waveTubes.
-func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube, wave bool) error {
+// anybody. followed is how far the follower has heard of changes, and
+// wave says that the store has more than waveTubes.
+func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube, followed pb.Marks, wave bool) error {
 	snap := p.Open(ctx)
 	defer snap.Close()
 	reach := snap.RuleSet.Reach().Milliseconds()
@@ -47,6 +49,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 	if len(tubes) == 0 {
 		return nil
 	}
+	snap.Tx.ViewAll() // the follower hears of a changed record before the replica shows it
 	var asked []pb.Positive
 	readings := map[string]*reading{}
 	for _, name := range slices.Sorted(maps.Keys(tubes)) { // nucleic reads sorted tubes faster
@@ -73,6 +76,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		swab, r := &swabs[i], readings[swabs[i].Tube]
 		r.readAgainAt(swab.SampledAt + reach + 1)
 		r.watch(swab, e)
+		r.behind = r.behind || !e.Covers(followed)
 		task, err := p.taskOf(snap, swab, e, r)
 		failed = cmp.Or(failed, err)
 		if task != nil && task.Since > p.Erased(task.Position.Person) { // a middle store may not have the erasure yet
@@ -149,6 +153,7 @@ func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
 //   - The tube is not full. A late swab may still arrive, and would change no known subject.
 //   - The last change is recent, and may not have reached the store that answered. In a wave this is
 //     skipped for a new tube that has all its tasks, since the store evidently has the report.
+//     If the store is known to have the change, only nucleic may lack it, and one further read is enough.
 func (r *reading) finish(wave bool) {
 	for i := range r.Tasks {
 		task := &r.Tasks[i]
@@ -164,7 +169,7 @@ func (r *reading) finish(wave bool) {
 	mayBeBehind := age < freshFor.Milliseconds() && !confirmed
 	if mayBeBehind || r.found < r.capacity {
 		pause, growth := positivesPause.Milliseconds(), int64(3)
-		if wave {
+		if settled := !r.behind && r.found >= r.capacity; wave || settled {
 			pause, growth = freshFor.Milliseconds(), 10
 		}
 		for pause <= age {

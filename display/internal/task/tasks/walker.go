@@ -41,8 +41,8 @@ func (w *walker) due(now int64, wave bool) int {
 	if w.debt > 0 {
 		batch, pause = batch*debtFactor, 0
 	}
-	if wave {
-		pause = max(pause, waveRest*w.took)
+	if wave { // a larger batch would only make codes wait longer at the middle store
+		batch, pause = min(batch, watchedBatch), max(pause, waveRest*w.took)
 	}
 	if rested := time.Duration(now-w.walkedAt) * time.Millisecond; rested.Abs() < pause {
 		return 0

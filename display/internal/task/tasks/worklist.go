@@ -67,7 +67,7 @@ type query struct {
 	after                       *Task // nil: from the first
 	limit                       int
 	names                       bool
-	mark                        int // Activity.mark before anything was read
+	mark                        cacheMark
 }
 
 func (q *query) selectsKind(kind string) bool { return q.kind == "" || q.kind == kind }
@@ -181,11 +181,13 @@ const (
 )
 
 // worklist counts the tasks of a division, and reads those that are due first.
-func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
-	q.mark = h.activity.mark()
+func (h *Handler) worklist(r *http.Request, q *query) (out *worklist, err error) {
 	snap := h.Open(r.Context())
 	defer snap.Close()
-	out, err := h.readPage(snap, q, q.limit+spareCandidates)
+	if q.mark, err = h.beginPage(snap); err != nil {
+		return nil, err
+	}
+	out, err = h.readPage(snap, q, q.limit+spareCandidates)
 	if err == nil && out.Next != "" && len(out.Tasks) < q.limit {
 		out, err = h.readPage(snap, q, maxCandidates)
 	}
@@ -216,7 +218,7 @@ func (h *Handler) readPage(snap *office.Snapshot, q *query, candidates int) (*wo
 		if err != nil {
 			return nil, err
 		}
-		out.Tasks, read = append(out.Tasks, answers...), read+len(part)
+		out.Tasks, read = slices.Insert(answers, 0, out.Tasks...), read+len(part) // the first part is not copied
 	}
 	if read < len(due) {
 		last := &due[read-1]
@@ -320,8 +322,8 @@ func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) ([]An
 }
 
 // currentAnswer returns a candidate's answer, or nil if the task no longer exists. The answer may be shared.
-func (h *Handler) currentAnswer(snap *office.Snapshot, listed *Task, mark int) (*Answer, error) {
-	if cached := h.cachedAnswerOf(snap, listed); cached != nil {
+func (h *Handler) currentAnswer(snap *office.Snapshot, listed *Task, mark cacheMark) (*Answer, error) {
+	if cached := h.cachedAnswerOf(snap, listed, mark); cached != nil {
 		return cached, nil
 	}
 	located := h.locateCall(listed)
