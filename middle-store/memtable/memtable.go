@@ -88,11 +88,12 @@ func (t *Table) Commit() iter.Seq[[]byte] {
 	arena, added := t.arena, t.arena.sorted(t.pending)
 	t.pending, t.rows = t.pending[:0], t.rows+len(added)
 	if len(added) > 0 {
-		newest, n := added, len(t.runs)
-		for ; n > 0 && len(t.runs[n-1]) <= 2*len(newest); n-- {
-			newest = arena.merged(t.runs[n-1], newest)
+		size, n := len(added), len(t.runs)
+		for ; n > 0 && len(t.runs[n-1]) <= 2*size; n-- {
+			size += len(t.runs[n-1])
 		}
-		t.runs = append(t.runs[:n:n], newest) // a copy: views keep the runs that they have
+		runs := append(slices.Clip(t.runs), added) // a copy: views keep the runs that they have
+		t.runs = slices.Replace(runs, n, len(runs), arena.merged(runs[n:]))
 	}
 	return func(yield func([]byte) bool) {
 		for i := range added {
@@ -118,25 +119,21 @@ func (t *Table) Reset() {
 // All yields each row once, in key order.
 func (v View) All() iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
-		var all run
-		for _, r := range slices.Backward(v.runs) {
-			all = v.arena.merged(r, all)
-		}
-		all = slices.CompactFunc(all, func(x, y row) bool {
-			return x.hi == y.hi && x.lo == y.lo && bytes.Equal(v.arena.key(&x), v.arena.key(&y))
-		})
 		// Neighbours lie far apart in the arena. The keys are copied only to have them in the
 		// processor's cache: in a loop this short, the misses overlap.
-		var keys []byte
-		for some := range slices.Chunk(all, 64) {
+		var keys, last []byte
+		for some := range slices.Chunk(v.arena.merged(v.runs), 64) {
 			keys = keys[:0]
 			for i := range some {
 				keys = append(keys, v.arena.key(&some[i])...)
 			}
 			for i := range some {
-				if !yield(v.arena.key(&some[i]), v.arena.value(&some[i])) {
+				key := v.arena.key(&some[i])
+				repeated := last != nil && bytes.Equal(key, last)
+				if !repeated && !yield(key, v.arena.value(&some[i])) {
 					return
 				}
+				last = key
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package memtable
 import (
 	"bytes"
 	"math/bits"
+	"slices"
 )
 
 func (a arena) less(x, y *row) bool {
@@ -38,15 +39,28 @@ func (a arena) sortInto(out, scratch []row) {
 	}
 }
 
-// merged returns the rows of two runs as a new one, and changes neither.
-func (a arena) merged(x, y run) run {
-	out := make(run, len(x)+len(y))
-	a.merge(out, x, y)
-	return out
+// merged returns the rows of some runs as one run, and changes none of them. The result grows from
+// its end, shortest run first, so it is the only allocation.
+func (a arena) merged(runs []run) run {
+	if len(runs) == 1 {
+		return runs[0]
+	}
+	size := 0
+	for _, r := range runs {
+		size += len(r)
+	}
+	all := make(run, size)
+	var done run
+	for _, r := range slices.Backward(runs) {
+		out := all[size-len(done)-len(r):]
+		a.merge(out, r, done)
+		done = out
+	}
+	return all
 }
 
 // merge picks each row by arithmetic. People's keys are random, so a processor would
-// guess a branch wrong every second time.
+// guess a branch wrong every second time. y may be the end of out.
 func (a arena) merge(out, x, y run) {
 	i, j := 0, 0
 	for i < len(x) && j < len(y) {
