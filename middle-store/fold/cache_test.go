@@ -32,6 +32,24 @@ func (v version) ask(who int) (out middlestorepb.Person, seeks int) {
 	return out, seeks
 }
 
+// tubeWalker walks the rows of all tubes.
+type tubeWalker struct{ *iterator }
+
+func (w tubeWalker) SeekGE(key []byte) bool {
+	w.prefix, _ = fold.TubeRows()
+	at, _ := slices.BinarySearch(w.keys, string(key))
+	w.at = at - 1
+	return w.Next()
+}
+
+// cacheTubes reads all tubes into the cache, two at a time.
+func (v version) cacheTubes() {
+	r := fold.Reader{Tubes: v.tubes}
+	for next, _ := fold.TubeRows(); next != nil; {
+		_, next = r.CacheTubes(tubeWalker{v.rows.iterator()}, v.rows.iterator(), next, 2)
+	}
+}
+
 // change folds one fact as a store does, and returns the new rows.
 func change(t testing.TB, c *fold.TubeCache, before []entry, e entry, midway func(*mem)) *mem {
 	var subjects []uint32
@@ -64,6 +82,9 @@ func TestAnAnswerIsTheSameWithTheCache(t *testing.T) {
 				check(version{cache.View(), shown})
 			})
 			versions = append(versions, version{cache.View(), rows})
+			if rapid.Bool().Draw(rt, "fill") {
+				rapid.SampledFrom(versions).Draw(rt, "filler").cacheTubes()
+			}
 			check(rapid.SampledFrom(versions).Draw(rt, "reader"))
 			check(versions[len(versions)-1])
 		}

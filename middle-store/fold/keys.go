@@ -237,6 +237,9 @@ func (r *row) text() []byte { return r.take(int(r.byte())) }
 // PersonRows is the range of all rows about people.
 func PersonRows() (first, end []byte) { return []byte{tagPerson}, []byte{tagPerson + 1} }
 
+// TubeRows is the range of all rows about tubes.
+func TubeRows() (first, end []byte) { return []byte{tagTube}, []byte{tagTube + 1} }
+
 // PersonOf is whom a row about a person is about.
 func PersonOf(key []byte) []byte { return key[1 : 1+personSize] }
 

@@ -164,7 +164,7 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 	}
 	t.receptions.until(len(h.receptions))
 	t.rests.until(len(r.rests))
-	if f, ok := it.(failer); !ok || !f.Failed() {
+	if !hasFailed(it) {
 		r.toCache(text, &t)
 	}
 	return t

@@ -25,13 +25,15 @@
 //
 // A lookup costs one seek for the person, and little more for each test.
 //
-//   - Tubes are cached, in 73 bytes each and up to a fifth of `memory`. A tube enters the cache when its result
-//     is flushed or first read. It leaves when its rows or its box change, or to make room for a newer tube. A
-//     reused barcode, or a tube with a voided swab or several positive results, is always read from disk. The
-//     cache is empty after a restart.
-//   - A person's rows are compacted together, because each level with such rows costs a seek. The store does
-//     this when uploads pause and the newest level is an eighth of the store, or a quarter under a retention
-//     policy. It uses half a processor at most.
+//   - Tubes are cached, in 73 bytes each and up to a fifth of `memory`. A tube enters the cache when it is first
+//     read. It leaves when its rows or its box change, or to make room for a newer tube. A reused barcode, or a
+//     tube with a voided swab or several positive results, is always read from disk.
+//   - Levels are merged, because a lookup visits every level. The store rewrites a span of 256 MiB when an eighth
+//     of the span is above the last level, or a quarter under a retention policy.
+//   - The cache is filled by reading all tubes in key order, which needs no seek for a tube. The store does this
+//     after a start, and again when it has folded more facts than it had tubes.
+//
+// Merging and filling run only while uploads pause (quiet.go), and use half a processor at most.
 //
 // # Recovery
 //

@@ -5,12 +5,14 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"qianma/cluster/fact"
 	"qianma/middle-store/fold"
+	"qianma/middle-store/middlestorepb"
 )
 
 // Digest covers every row, key and value, in order.
@@ -46,6 +48,39 @@ func (s *Store) Digest() (d fact.Digest, rows int, err error) {
 // Compact settles all rows into the lowest level, as a long life does.
 func (s *Store) Compact() error {
 	return errors.Join(s.flushNow(), s.db.Compact(stdctx.Background(), []byte{0}, []byte{0xff}, false))
+}
+
+// Merge is a whole merge, in spans of the given size.
+func (s *Store) Merge(size uint64) error {
+	spans, err := s.planMerge(size)
+	for _, keys := range spans {
+		err = errors.Join(err, s.merge(stdctx.Background(), keys))
+	}
+	return err
+}
+
+// Levels is how many levels a lookup visits.
+func (s *Store) Levels() int { return s.db.Metrics().ReadAmp() }
+
+type seekCounter struct {
+	*rows
+	seeks *int
+}
+
+func (c seekCounter) Seek(prefix []byte) bool { *c.seeks++; return c.rows.Seek(prefix) }
+
+// CountSeeks looks up a person's tubes.
+func (s *Store) CountSeeks(t *testing.T, person []byte) (tubes []middlestorepb.Tube, seeks int) {
+	t.Helper()
+	_, err := s.read(func(r *fold.Reader, it *rows) error {
+		who := []middlestorepb.PersonID{middlestorepb.PersonID(person)}
+		r.Read(seekCounter{it, &seeks}, who, fold.Window{Tubes: 6}, func(_ int, p *middlestorepb.Person) { tubes = append(tubes, p.Tubes...) })
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tubes, seeks
 }
 
 // SetLayout makes the store look like one of another build.

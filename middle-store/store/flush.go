@@ -68,7 +68,7 @@ func (s *Store) flush() error {
 	s.frozen = memtable.View{}
 	s.show()
 	s.mu.Unlock()
-	return s.cacheTubes(frozen)
+	return nil
 }
 
 // writeRow puts a row, or its tombstone, into a table.

@@ -2,73 +2,79 @@ package store
 
 import (
 	"context"
-	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"qianma/cluster/retention"
-	"qianma/middle-store/fold"
-	"qianma/middle-store/memtable"
 )
 
-// A lookup seeks in each level that holds rows of its person, and the newest levels are
-// many. Their filters spare most seeks while those levels are a small part of the store.
-// After a mass test they are not, so the store merges them once the uploads have paused.
-
-// mergeShare: the newest levels are merged when they are one part in so many. It bounds
-// what a merge rewrites by a multiple of what was folded.
-const mergeShare = 8
-
-// mergeWhenQuiet looks four times a flush interval whether facts still arrive, until ctx ends.
-func (s *Store) mergeWhenQuiet(ctx context.Context) {
-	var before, merged uint64
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.cfg.Clock.After(s.cfg.FlushInterval / 4):
-		}
-		folded := s.Facts() // of earlier runs too: a restart may have interrupted their merge
-		if folded-before <= quietFacts && folded-merged >= uint64(s.cfg.MemTableBytes/rowBytes) {
-			merged = folded
-			if err := s.merge(ctx); err != nil && !errors.Is(err, context.Canceled) {
-				s.cfg.Logger.Warn("merging the newest levels", "err", err)
-			}
-		}
-		before = folded
-	}
-}
+// A lookup opens a table and checks its filter in every level, and seeks in each level that has rows of
+// its person or tube. Pebble by itself leaves about ten levels in a large store, counting those within
+// level 0. A merge moves their rows into the last level.
 
 const (
-	quietFacts = 1000 // between two looks
-	rowBytes   = 128  // of a memtable for each fact, at most
+	// mergeShare: a span is merged when one part in so many is above the last level. It bounds
+	// what a merge rewrites by a multiple of what was folded.
+	mergeShare = 8
+	// spanBytes of the last level are merged in one step. That bounds the extra disk space, and
+	// the work that a restart discards.
+	spanBytes = 256 << 20
 )
 
-func (s *Store) merge(ctx context.Context) error {
+// span is the keys from first to last.
+type span struct{ first, last []byte }
+
+// planMerge flushes the store, and divides all keys into spans with about size bytes in the last level.
+func (s *Store) planMerge(size uint64) ([]span, error) {
+	leave, err := s.enter()
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	if err := s.flushNow(); err != nil {
+		return nil, err
+	}
+	levels, err := s.db.SSTables()
+	if err != nil {
+		return nil, err
+	}
+	var spans []span
+	first, filled := []byte{0}, uint64(0)
+	for _, table := range levels[len(levels)-1] {
+		if filled += table.Size; filled >= size {
+			last := table.Largest.UserKey
+			spans = append(spans, span{first, last})
+			first, filled = slices.Concat(last, []byte{0}), 0
+		}
+	}
+	return append(spans, span{first, []byte{0xff}}), nil
+}
+
+// merge compacts a span into the last level, if enough of the span is above that level.
+func (s *Store) merge(ctx context.Context, keys span) error {
 	leave, err := s.enter()
 	if err != nil {
 		return err
 	}
 	defer leave()
-	if err := s.flushNow(); err != nil {
+	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(keys.first, keys.last), pebble.WithApproximateSpanBytes())
+	if err != nil {
 		return err
 	}
-	m, share := s.db.Metrics(), int64(mergeShare)
+	share := uint64(mergeShare)
 	if s.orders.agree(s.cfg.Shards).Horizons[retention.Tests] > 0 {
 		share /= 2 // what ordinary days bring is left to the next sweep, which merges too
 	}
-	if all := m.Total().TablesSize; m.Levels[0].TablesSize*share < all {
+	if above := bytesInSpan(levels[:len(levels)-1]); above*share <= bytesInSpan(levels) {
 		return nil
 	}
-	first, end := fold.PersonRows()
-	return s.pace.Compact(ctx, s.db, first, end)
+	return s.pace.Compact(ctx, s.db, keys.first, keys.last)
 }
 
-// cacheTubes reads the tubes that got a result into the cache: their people are about to look.
-func (s *Store) cacheTubes(flushed memtable.View) error {
-	_, err := s.readEntered(func(r *fold.Reader, it *rows) error {
-		for key := range flushed.All() {
-			r.CacheResulted(it, key)
-		}
-		return nil
-	})
-	return err
+func bytesInSpan(levels [][]pebble.SSTableInfo) (sum uint64) {
+	for _, table := range slices.Concat(levels...) {
+		sum += table.ApproximateSpanBytes
+	}
+	return sum
 }

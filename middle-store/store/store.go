@@ -167,7 +167,7 @@ func Open(cfg Config) (*Store, error) {
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(context.Background())
 	s.stopped.Go(func() { s.tend(ctx) })
-	s.stopped.Go(func() { s.mergeWhenQuiet(ctx) })
+	s.stopped.Go(func() { s.prepareWhenQuiet(ctx) })
 	s.stopped.Go(func() { s.sweepWhenDue(ctx) })
 	return s, nil
 }
@@ -463,10 +463,6 @@ func (s *Store) read(work func(*fold.Reader, *rows) error) (State, error) {
 		return State{}, err
 	}
 	defer leave()
-	return s.readEntered(work)
-}
-
-func (s *Store) readEntered(work func(*fold.Reader, *rows) error) (State, error) {
 	// Before the iterator, so that it can only be newer.
 	state, tubes := State{s.held.Load().marks, s.changes.epoch, s.changes.position()}, s.tubes.View()
 	it, err := s.newRows()
