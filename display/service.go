@@ -118,7 +118,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	s.minutes, s.shown = minutes.Open(filepath.Join(cfg.Dir, "figures")), minutes.Open(filepath.Join(cfg.Dir, "figures", "shown"))
 	level := n.WatchLevel()
 	door := api.New(api.Config{
-		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
+		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, HurryLeader: s.hurryLeader, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
 		Closing: api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		AskBookings: func(ctx context.Context, p identity.Person) ([]byte, error) {
 			return n.BriefOf(ctx, catalog.Nucleic, p)
@@ -130,8 +130,9 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 		Hasher: given.Hasher, Vault: given.Vault, Keys: given.Keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
 	})
 	door.Register(n.Web)
-	n.RPC.Permit(map[string]rpc.Callers{methodCounts: {Members: true}, methodLooks: {Kin: true}, methodDiseases: {Subsystems: []string{catalog.Nucleic}}})
+	n.RPC.Permit(map[string]rpc.Callers{methodCounts: {Members: true}, methodHurry: {Members: true}, methodLooks: {Kin: true}, methodDiseases: {Subsystems: []string{catalog.Nucleic}}})
 	n.RPC.Handle(methodCounts, door.TellCounts)
+	n.RPC.Handle(methodHurry, door.HurryCount)
 	n.RPC.Handle(methodLooks, door.TellLooks)
 	n.RPC.Handle(methodDiseases, door.TellDiseases)
 	n.RPC.Permit(map[string]rpc.Callers{schedule.MethodFiles: {Subsystems: []string{catalog.Vaccine}}})
@@ -155,6 +156,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 
 const (
 	methodCounts   = "display.Counts"
+	methodHurry    = "display.HurryCount"
 	methodLooks    = codepath.MethodLooks
 	methodDiseases = "display.diseases"
 )
@@ -201,6 +203,14 @@ func (s *Service) askCounts(ctx context.Context) ([]byte, bool) {
 	}
 	answer, err := s.Calls.Call(ctx, leader, methodCounts, nil)
 	return answer, err == nil
+}
+
+// hurryLeader tells the same leader that its count has readers. A failure only leaves the count slower
+// until the next read. Release 0.3 does not know the method, and always counts hourly.
+func (s *Service) hurryLeader(ctx context.Context) {
+	if leader, self := s.Replica.Leader(0); !self && leader != "" {
+		_, _ = s.Calls.Call(ctx, leader, methodHurry, nil)
+	}
 }
 
 // reports are the folders in a province's directory where the commands leave what drills

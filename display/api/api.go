@@ -143,7 +143,7 @@ func New(c Config) *API {
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger, path.Overloaded)}
-	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts})
+	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts, HurryLeader: c.HurryLeader})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell
 	a.worklist = taskPart
@@ -271,6 +271,15 @@ func (a *API) TellCounts(context.Context, []byte) ([]byte, error) {
 		return nil, errCodesOnly
 	}
 	return a.figures.TellCounts()
+}
+
+// HurryCount answers another process's Config.HurryLeader.
+func (a *API) HurryCount(context.Context, []byte) ([]byte, error) {
+	if a.CodesOnly {
+		return nil, errCodesOnly
+	}
+	a.figures.HurryCount()
+	return nil, nil
 }
 
 // TellTubes answers another process's Config.AskTubes.

@@ -76,6 +76,8 @@ type Config struct {
 	// AskCounts calls TellCounts of the process that counts everybody for this carrier; ok is
 	// false where that is this one, or none answers. Nil: this one counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)
+	// HurryLeader calls HurryCount of the same process. It may be nil.
+	HurryLeader func(context.Context)
 	// AskTubes calls TellTubes of the process that reads a wave's positive tubes for this carrier. ok is
 	// as for AskCounts. Nil: this process reads all tubes.
 	AskTubes func(ctx context.Context, request []byte) (reply []byte, ok bool)

@@ -41,6 +41,8 @@ type Job struct {
 	// Within is the target duration of a pass, and needs Progress. A pass that would take longer at its
 	// Share gets up to MaxShare, except while the process is overloaded.
 	Within time.Duration
+	// WithinNow replaces Within if the target can change during a pass. It is called between steps.
+	WithinNow func() time.Duration
 	// Progress is the part of the pass that is done, from 0 to 1. It is called between steps.
 	Progress func() float64
 	// Deadline ends the context of a step. 0: DefaultDeadline.
@@ -211,6 +213,13 @@ func (j *Job) progress() float64 {
 	return j.Progress()
 }
 
+func (j *Job) within() time.Duration {
+	if j.WithinNow == nil {
+		return j.Within
+	}
+	return j.WithinNow()
+}
+
 // rest returns the pause after a step that lasted took and completed the fraction part of its pass. It aims
 // to finish the pass in j.Within, at a share between j.Share and MaxShare.
 func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
@@ -221,7 +230,7 @@ func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	case part <= 0 || overloaded:
 		return at(j.Share)
 	}
-	onSchedule := time.Duration(part*float64(j.Within)) - took
+	onSchedule := time.Duration(part*float64(j.within())) - took
 	shortest, longest := at(MaxShare), at(j.Share)
 	return min(max(onSchedule, shortest), longest)
 }

@@ -91,6 +91,16 @@ func TestALongPassEndsWithinItsTime(t *testing.T) {
 	}
 }
 
+func TestAPassFollowsAChangingTarget(t *testing.T) {
+	r, target := NewRunner(clock.Real, slog.New(slog.DiscardHandler), func() bool { return false }), time.Duration(0)
+	j := &Job{Share: DefaultShare, WithinNow: func() time.Duration { return target }}
+	for _, target = range []time.Duration{24 * time.Hour, time.Hour} {
+		if got, want := r.rest(j, time.Second, 1.0/1024), target/1024-time.Second; got != want {
+			t.Errorf("within %v: a rest of %v, want %v", target, got, want)
+		}
+	}
+}
+
 // A pass meets a panic, an error and its deadline, and still takes each piece once.
 func TestAPassKeepsItsPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -47,6 +47,30 @@ func TestOneProcessCountsForItsCarrier(t *testing.T) {
 	}
 }
 
+// Goal: the count is hourly only while the history has readers, at whichever display.
+func TestReadersHurryTheCount(t *testing.T) {
+	leader, other := NewDisplay(t, 1), NewDisplay(t, 1)
+	other.API.Internals().Figures.AskCounts = func(ctx context.Context) ([]byte, bool) {
+		answer, err := leader.API.TellCounts(ctx, nil)
+		return answer, err == nil
+	}
+	other.API.Internals().Figures.HurryLeader = func(ctx context.Context) { _, _ = leader.API.HurryCount(ctx, nil) }
+	expect := func(when string, want time.Duration) {
+		t.Helper()
+		other.MustPass("count")
+		if got := leader.API.Internals().JobsNamed("count")[0].WithinNow(); got != want {
+			t.Errorf("%s: within %v, want %v", when, got, want)
+		}
+	}
+	expect("after a start", 24*time.Hour)
+	for _, h := range []*Display{leader, other} {
+		h.Get("/v1/figures/history")
+		expect("after a read", time.Hour)
+		leader.Clock.Advance(time.Hour)
+		expect("an hour later", 24*time.Hour)
+	}
+}
+
 func TestACountGoesOnWhereTheLeaderStopped(t *testing.T) {
 	const people = 4500
 	leader, other, alive := NewDisplay(t, 1), NewDisplay(t, 1), true

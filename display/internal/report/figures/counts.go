@@ -48,9 +48,10 @@ const (
 
 const (
 	countPeople = 2000 // people in one step, which takes about 100 ms
-	countShare  = 0.01 // of a processor, unless that would take longer than countWithin
-	countWithin = time.Hour
-	countLasts  = 6 * time.Hour // the greatest age at which a stored or interrupted count is reused
+	countShare  = 0.01 // of a processor, unless that would take longer than counts.within
+
+	countLasts   = 6 * time.Hour         // the greatest age of a row of the history that is restored
+	countResumes = 2 * countWithinUnread // the greatest age at which an interrupted count is continued
 )
 
 // counts is the background job that evaluates everybody, with its last result. The result omits counts
@@ -61,6 +62,7 @@ type counts struct {
 	result  atomic.Pointer[counted] // the last complete count, or nil
 	place   atomic.Pointer[place]   // the count under way, or nil
 	failing atomic.Bool             // the last step failed
+	demand  demand
 }
 
 // counted is the result of a count that began at asOf. The keys of its counts come from countName.
@@ -153,7 +155,7 @@ func (s *counts) latest() (asOf int64, of minutes.Counts) {
 	return asOf, of
 }
 
-// restore loads the last counts from the history, because a new count may take an hour after a start.
+// restore loads the last counts from the history, because a new count may take a day after a start.
 func (s *counts) restore() {
 	now, last := s.Clock.Now(), minutes.Row{}
 	err := s.Minutes.Each(now.Add(-countLasts), now.Add(time.Hour), time.Minute, func(r minutes.Row) bool { last = r; return true })

@@ -71,9 +71,12 @@
 //
 // # History
 //
-// Each carrier's leading display scans continuously. It uses 1% of a core, or up to half a core to finish
-// within an hour, and yields to codes. Other displays copy its progress each minute. `as_of` is the scan's
-// start, or the end of the test data if that is over a minute earlier.
+// Each carrier's leading display scans continuously. It uses 1% of a core, including its waits for the middle
+// stores, or up to half a core to finish in time, and yields to codes. A scan should finish within a day. For
+// an hour after a request for the history at any display of the carrier, it should finish within an hour.
+//
+// Other displays copy its progress each minute. `as_of` is the scan's start, or the end of the test data
+// if that is over a minute earlier.
 //
 // A display stores one row a minute in `figures`, about 1.5 MB a day and at most 8 MiB. Counts below 10 are
 // not stored. It has no rows for times when it was down.

@@ -74,6 +74,7 @@ func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	h.recordRead()
 	out := struct {
 		Least int          `json:"least"` // counts below this are left out
 		Rows  []HistoryRow `json:"rows"`

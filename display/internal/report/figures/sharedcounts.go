@@ -76,7 +76,7 @@ func (s *counts) renew() jobs.Step {
 // canResume reports whether an unfinished count is neither too old nor dated in the future.
 func (s *counts) canResume(at *place) bool {
 	age := s.Now() - at.AsOf
-	return 0 <= age && age <= countLasts.Milliseconds()
+	return 0 <= age && age <= countResumes.Milliseconds()
 }
 
 // copyFromLeader fetches the counting display's position, and its result if that is newer than the local
@@ -92,6 +92,7 @@ func (s *counts) copyFromLeader(ctx context.Context) bool {
 	if !reply.valid() {
 		return false
 	}
+	s.reportDemand(ctx)
 	s.place.Store(reply.Place)
 	if reply.Of != nil && s.isSupersededBy(reply.AsOf) {
 		s.result.Store(&counted{reply.AsOf, reply.Of, reply.Tests})
@@ -110,5 +111,5 @@ func (s *counts) isSupersededBy(asOf int64) bool {
 }
 
 func (s *counts) job() jobs.Job {
-	return jobs.Job{Name: "count", Every: surveyPause, Share: countShare, Within: countWithin, Progress: s.progress, Begin: s.renew}
+	return jobs.Job{Name: "count", Every: surveyPause, Share: countShare, WithinNow: s.within, Progress: s.progress, Begin: s.renew}
 }

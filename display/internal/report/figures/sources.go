@@ -27,6 +27,8 @@ type Config struct {
 	// AskCounts calls TellCounts on the display that counts for this carrier. ok is false if that is this
 	// process, or it does not answer. If AskCounts is nil, this process always counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)
+	// HurryLeader calls HurryCount on the same display. It may be nil.
+	HurryLeader func(context.Context)
 }
 
 // sources are what figures are made from.
