@@ -108,7 +108,7 @@ func (p *proxy) routes(processes map[string][]string) (upstreams, locations stri
 			_, address, _ := strings.Cut(url, "://")
 			upstreams += " server " + address + ";"
 		}
-		upstreams += " keepalive 512; keepalive_requests 1000000; }\n"
+		upstreams += " zone qianma_upstreams 8m; keepalive 512; keepalive_requests 1000000; }\n"
 	}
 	p.endpoints = map[string][]string{}
 	for subsystem, urls := range processes {

@@ -34,7 +34,8 @@ func TestTheSigningServerIsMetered(t *testing.T) {
 }
 
 // mockCarrier returns a data directory and a process of each subsystem. A process answers with its
-// name, the path and the body, and with the status that the query gives for its name.
+// name, the path and the body, and with the status that the query gives for its name. At /resumed it
+// says whether the TLS session was resumed, and closes the connection.
 func mockCarrier(t *testing.T) (data string, processes map[string][]string) {
 	data, processes = t.TempDir(), map[string][]string{}
 	dir := filepath.Join(data, "ca")
@@ -46,6 +47,11 @@ func mockCarrier(t *testing.T) (data string, processes map[string][]string) {
 	for _, name := range []string{"nucleic", "display", province.CodeServer} {
 		s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
+			if r.URL.Path == "/resumed" {
+				w.Header().Set("Connection", "close")
+				fmt.Fprint(w, r.TLS.DidResume)
+				return
+			}
 			if status, err := strconv.Atoi(r.URL.Query().Get(name)); err == nil {
 				w.WriteHeader(status)
 			}
@@ -98,5 +104,14 @@ func TestTheShippedProxyRoutesRequests(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: %q, want %q", path, got, want)
 		}
+	}
+	resumed := 0
+	for range 20 {
+		if post("/nucleic-1/resumed") == "true" {
+			resumed++
+		}
+	}
+	if resumed < 15 {
+		t.Errorf("%d of 20 connections to a process resumed a TLS session, want nearly all", resumed)
 	}
 }

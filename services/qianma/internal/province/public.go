@@ -65,7 +65,10 @@ func codesOnlyProcesses(hosts []Host) []string {
 
 // keepalive keeps a worker's connections to an upstream open: each new connection costs the
 // process a TLS handshake, and a burst must not bring hundreds of them.
-const keepalive = "keepalive 512; keepalive_requests 1000000;"
+//
+// The zone makes the remaining handshakes cheap. Without a zone, nginx resumes a TLS 1.2 session
+// only once, and every second connection needs a full handshake.
+const keepalive = "zone qianma_upstreams 8m; keepalive 512; keepalive_requests 1000000;"
 
 // phonePaths matches the API paths that a codes-only display may receive. All other paths go to the displays that
 // serve everything.
