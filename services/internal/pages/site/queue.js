@@ -3,9 +3,11 @@
 "use strict";
 
 const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
+// A booth sends a tube every 90 s or so. Retries after a few seconds would multiply an overload.
+const PAUSE_OVERLOADED = [30000, 60000, 120000];
 const AWAIT_REPLICATED = "ack=replicated&wait=2s";
 
-const backoff = (failures) => PAUSE[Math.min(failures, PAUSE.length - 1)] * (0.5 + Math.random());
+const backoff = (failures, pauses = PAUSE) => pauses[Math.min(failures, pauses.length - 1)] * (0.5 + Math.random());
 
 // An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, code, text, proposal, details, note}.
 // mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
@@ -90,7 +92,7 @@ const queue = {
       } catch (e) {
         queue.failed.set(next, performance.now());
         queue.fault = e.kind ? e : trouble("silent");
-        wait = Math.max(queue.fault.wait, backoff(queue.failures++));
+        wait = Math.max(queue.fault.wait, backoff(queue.failures++, e.code === "overloaded" ? PAUSE_OVERLOADED : PAUSE));
         if (e.kind === "busy") queue.notBefore = performance.now() + wait;
       }
       queue.changed();

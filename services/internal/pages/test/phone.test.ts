@@ -84,7 +84,9 @@ test("only a green code with an offline token holds back for a busy province", a
   assert.equal(holdBackFor(person), 0);
 });
 
-test("a refused phone that can wait doubles its wait until it is answered", async () => {
+test("a refused phone that can wait doubles its wait until it is answered", async (t) => {
+  let random = 0;
+  t.mock.method(Math, "random", () => random);
   const person = greenPerson();
   const secondsAfterRefusal = async () => {
     provide({ ask: () => Promise.reject({ kind: "busy", wait: 2000 }) });
@@ -97,6 +99,8 @@ test("a refused phone that can wait doubles its wait until it is answered", asyn
   await fetchCode(person);
   assert.equal(holdBackFor(person), 0);
   assert.equal(await secondsAfterRefusal(), 30);
+  random = 0.5;
+  assert.equal(await secondsAfterRefusal(), 150);
 });
 
 test("a contact who is asked to test is not also told that there is nothing to do", () => {

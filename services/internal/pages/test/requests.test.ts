@@ -69,3 +69,15 @@ test("a booth sends its stored rows under their old keys, and confirms stored re
   assert.equal(new URL(requests[0].url).searchParams.get("confirm"), "unicom/nucleic/0/1f:42");
   assert.equal(run("queue.entries.map((row) => row.state).join()"), "both,both,both,both,both");
 });
+
+test("a booth that is refused for overload sends no more requests than usual", async () => {
+  const { run, requests, clock } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  run(`const KEPT_ANYWAY = [], working = ask, refusedAt = [];
+    Math.random = () => 0.5;
+    ask = async () => { refusedAt.push(performance.now() / 1000); throw trouble("busy", { code: "overloaded" }, 1000); };
+    queue.entries = [{ id: "1", state: "here", subsystem: "nucleic", path: "/v1/registrations", due: 0, tried: true, body: {} }]`);
+  for (; clock.now < 450e3; clock.now += 1000) await run("queue.pump()");
+  assert.equal(run("refusedAt.join()"), "0,30,90,210,330");
+  await run("ask = working; queue.pump()");
+  assert.deepEqual([requests.length, run("queue.entries[0].state")], [1, "both"]);
+});

@@ -66,7 +66,9 @@ export async function fetchCode(person: Person): Promise<Answer> {
 function noteRefusal(retryAfter: number) {
   const earlierRefusals = Number(store.get("refusalsInARow") ?? 0);
   store.set("refusalsInARow", String(earlierRefusals + 1));
-  noteBusy(Math.max(retryAfter, MIN_BUSY_AFTER_REFUSAL * 2 ** earlierRefusals));
+  // Phones that were refused together must return over several refresh intervals, or they form the same crowd again.
+  const jitter = 1 + 3 * Math.random();
+  noteBusy(Math.max(retryAfter, MIN_BUSY_AFTER_REFUSAL * 2 ** earlierRefusals * jitter));
 }
 
 function noteBusy(milliseconds: number) {
