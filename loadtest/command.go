@@ -79,6 +79,7 @@ type Shape struct {
 	Wave     time.Duration `help:"Midnight: the time within which everybody refreshes once." default:"10s"`
 	Closed   int           `help:"Keep this many requests in flight instead of following a schedule. Latency objectives are then not checked."`
 	Pages    string        `help:"The release whose requests phone, booth and signin send: ${enum}." enum:"current,0.3" default:"current"`
+	HoldBack float64       `help:"Phones and booths hold back during an overload as the pages do, on a clock that is this many times as fast. 1: real time; 0: they never hold back." default:"0"`
 }
 
 // Reach is what a run is made against, and how.
@@ -231,7 +232,7 @@ func (s *Shape) settings() (profiles.Settings, error) {
 		Profile: s.Profile, Rate: s.Rate, Displays: s.Displays, Duration: s.Duration, Poisson: s.Poisson, Seed: s.Seed, Draw: s.Draw,
 		People: population.New(s.Seed, max(1, s.People)), Split: s.Split, Booths: s.Booths, Batch: s.Batch, Positive: s.Positive,
 		Skew: s.Zipf, Cold: s.Cold, Roam: s.Roam, Watches: s.Watch, Wave: s.Wave, Warm: s.Warm,
-		SingleSwabs: province.Pages(s.Pages) == province.Pages03,
+		SingleSwabs: province.Pages(s.Pages) == province.Pages03, HoldBack: s.HoldBack,
 	}
 	if out.Rate == 0 {
 		out.Rate = usual[s.Profile]

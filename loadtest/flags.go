@@ -75,6 +75,7 @@ func (s *Shape) Validate() error {
 	f.want(s.Wave > 0, "wave", s.Wave, above0)
 	f.want(s.Closed >= 0, "closed", s.Closed, notBelow0)
 	f.want(s.People >= 1 && s.People <= profiles.MostPeople, "people", s.People, fmt.Sprintf("from 1 to %d", profiles.MostPeople))
+	f.want(s.HoldBack == 0 || within(s.HoldBack, 1, 1000), "hold-back", s.HoldBack, "from 1 to 1000, or 0 for never")
 	s.texts(&f)
 	s.places(&f)
 	return f.err()
@@ -226,6 +227,7 @@ var users = map[string][]string{
 	"min-goodput": {"surge"},
 	"booths":      {"scan", "day", "surge", "booth", "gate"},
 	"pages":       {"phone", "booth", "signin"},
+	"hold-back":   {"phone", "booth"},
 	"positive":    slices.Concat(writers, []string{"booth"}),
 	"mix":         writers,
 	"ack":         writers,
@@ -246,6 +248,9 @@ func (s *Shape) unused(f *faults, was map[string]string) {
 		if who, ok := users[flag]; ok && !slices.Contains(who, s.Profile) {
 			f.add("--%s is %s: %s has no use for it, it is for %s", flag, was[flag], s.Profile, strings.Join(who, ", "))
 		}
+	}
+	if s.HoldBack > 0 {
+		f.want(s.Closed == 0 && s.Pages != "0.3", "hold-back", s.HoldBack, "0 with --closed or --pages 0.3")
 	}
 	if d, ok := was["duration"]; ok && loadsEverybody(s.Profile) {
 		f.add("--duration is %s: %s lasts until everybody is loaded, say --people", d, s.Profile)

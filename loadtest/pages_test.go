@@ -48,6 +48,8 @@ func TestPageProfilesSendTheirReleasesRequests(t *testing.T) {
 		{"booth" + forty, routes{"POST /v1/registrations/batch": 4}},
 		{"booth --pages 0.3" + forty, routes{"POST /v1/registrations": 80, "POST /v1/booths/looks": 40}},
 		{"phone" + forty, routes{"GET /v1/opening": 40}},
+		{"phone --hold-back 1" + forty, routes{"GET /v1/opening": 40}},
+		{"booth --hold-back 1" + forty, routes{"POST /v1/registrations/batch": 4}},
 		{"signin --pages 0.3", routes{"POST /v1/sessions": 40}},
 		{"phone --pages 0.3" + forty, routes{"GET /sw.js": 40, "GET /page/version": 40, "GET /v1/doors": 40, "POST /v1/sessions/passes": 40, "GET /v1/code": 40}},
 		{"gate --rate 40 --duration 1s", routes{"POST /v1/verify": 40}},

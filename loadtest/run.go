@@ -314,6 +314,9 @@ func (r *run) settings() map[string]any {
 		"quantum_ms": hist.Millis(cfg.Quantum), "patience_s": cfg.Patience.Seconds(), "tries": cfg.Tries, "closed": cfg.Closed,
 		"shared": r.o.Shared, "generators": max(1, r.o.Parts),
 	}
+	if s.HoldBack > 0 {
+		out["hold_back"] = s.HoldBack
+	}
 	if r.o.Command != "" {
 		out["command"] = r.o.Command
 	}

@@ -239,6 +239,7 @@ func (c *RunCommand) again() []string {
 	}
 	add("connections", strconv.Itoa(c.Connections))
 	add("pages", c.Pages)
+	add("hold-back", f(c.HoldBack))
 	add("scheme", c.Scheme)
 	flag("reconnect", c.Reconnect)
 	flag("shared", c.Shared)

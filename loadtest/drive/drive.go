@@ -371,6 +371,9 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 	case OK, Rejected, Dropped:
 		return 0, false
 	case Refused:
+		if op.HoldsBack && op.Overloaded() {
+			return 0, false
+		}
 		if !d.cfg.KeepRefused || op.shed() && !op.quiet {
 			return 0, false
 		}

@@ -72,6 +72,8 @@ type View struct {
 	Stale   bool
 	// Borrowed: no middle store of the carrier that was asked had a part in the code.
 	Borrowed bool
+	// RefreshAfter is when the phone should ask again. It is read only for an Op that holds back.
+	RefreshAfter time.Duration
 }
 
 // Op is one operation from its intention to its end. A target fills in the
@@ -90,6 +92,7 @@ type Op struct {
 	WantToken bool   // of a display
 	Device    uint32 // above 0: the phone, booth or gate whose page does this
 	SignIn    bool   // of a Verify: the person's phone opens its session
+	HoldsBack bool   // the profile, and not the driver, decides what follows a refusal for overload
 
 	Intended time.Duration // when it should have started, on the run's clock
 	First    time.Duration // when it was first handed to the network; 0: never
@@ -127,9 +130,12 @@ const KeptConflict = "conflict"
 // rows is how many rows the operation writes, or 1: what it weighs.
 func (o *Op) rows() int64 { return int64(max(1, len(o.Samples), len(o.Results))) }
 
+// Overloaded reports whether the operation was refused for overload.
+func (o *Op) Overloaded() bool { return o.Outcome == Refused && o.Code == "overloaded" }
+
 // shed reports whether a code was refused for overload. Its phone shows the saved one, and
 // does not ask again within the run.
-func (o *Op) shed() bool { return o.Kind == Display && o.Outcome == Refused && o.Code == "overloaded" }
+func (o *Op) shed() bool { return o.Kind == Display && o.Overloaded() }
 
 // toldToWait reports whether a page was refused for overload. It then asks nobody else.
 func (o *Op) toldToWait() bool { return o.Device > 0 && o.Code == "overloaded" }

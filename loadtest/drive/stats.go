@@ -141,7 +141,7 @@ func excused(op *Op) int64 {
 }
 
 // Units counts what the stream is about: tests, or displays. When a run has
-// drained, Asked = Acked + Failed + Unknown + Dropped.
+// drained, Asked = Acked + Failed + Unknown + Dropped + Held.
 type Units struct {
 	Asked   int64 `json:"asked"`   // by the schedule
 	Sent    int64 `json:"sent"`    // handed to the network
@@ -149,6 +149,8 @@ type Units struct {
 	Failed  int64 `json:"failed"`  // surely not done
 	Unknown int64 `json:"unknown"` // perhaps done
 	Dropped int64 `json:"dropped"` // never tried: a bound of the generator was met
+	// Held is what pages held back: refreshes that showed the saved code without a request, or tests still in a spool.
+	Held int64 `json:"held,omitempty"`
 }
 
 // Add adds another generator's counts.
@@ -159,6 +161,7 @@ func (u *Units) Add(o Units) {
 	u.Failed += o.Failed
 	u.Unknown += o.Unknown
 	u.Dropped += o.Dropped
+	u.Held += o.Held
 }
 
 // Count adds one operation that is a unit by itself.

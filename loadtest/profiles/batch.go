@@ -20,15 +20,23 @@ type batch struct {
 // linger is how long a result waits for company.
 const linger = 100 * time.Millisecond
 
-func (p *Profile) batch(plan schedule.Plan) *drive.Stream {
+func (p *Profile) batch(plan schedule.Plan) *drive.Stream { return p.newBatch(plan).s }
+
+func (p *Profile) newBatch(plan schedule.Plan) *batch {
 	n := len(p.shares)
 	w := &batch{p: p, held: make([][]*tube, n), timed: make([]bool, n)}
 	w.s = p.stream("tests", "tests", plan, p.Settings.Batch, w.arrive)
 	p.flushes = append(p.flushes, w.flush)
-	return w.s
+	return w
 }
 
 func (w *batch) arrive(s *drive.Stream, at time.Duration) {
+	op, tubes := w.fill(at)
+	w.p.d.Go(s, op, at, func(op *drive.Op) { w.registered(tubes, op) })
+}
+
+// fill swabs people for one request, and returns the request and its tubes.
+func (w *batch) fill(at time.Duration) (*drive.Op, []*tube) {
 	p := w.p
 	carrier := p.carrier()
 	op := p.d.Op(drive.RegisterBatch, carrier)
@@ -43,11 +51,11 @@ func (w *batch) arrive(s *drive.Stream, at time.Duration) {
 			}
 		}
 	}
-	p.d.Go(s, op, at, func(op *drive.Op) { w.registered(tubes, carrier, op) })
+	return op, tubes
 }
 
-func (w *batch) registered(tubes []*tube, carrier int, op *drive.Op) {
-	faults := faultsOf(op)
+func (w *batch) registered(tubes []*tube, op *drive.Op) {
+	carrier, faults := op.Home, faultsOf(op)
 	for i := range op.Samples {
 		w.p.registered(w.s, op, op.Samples[i].Test, faults[i])
 	}

@@ -31,11 +31,17 @@ func (p *Profile) booths(plan schedule.Plan) *drive.Stream {
 	if p.Settings.SingleSwabs {
 		return p.scan(plan)
 	}
+	if p.Settings.HoldBack > 0 {
+		return p.boothsHoldingBack(plan)
+	}
 	return p.batch(plan)
 }
 
 // openings is people who open their code: everybody once before anybody twice.
 func (p *Profile) openings(plan schedule.Plan) *drive.Stream {
+	if p.Settings.HoldBack > 0 {
+		return p.openingsHoldingBack(plan)
+	}
 	walk := population.NewWalk(p.Settings.People.N, p.Settings.Draw, p.part, p.parts)
 	return p.stream("openings", "openings", plan, 1, func(s *drive.Stream, at time.Duration) {
 		op := p.phone(walk.Next())

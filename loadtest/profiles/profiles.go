@@ -48,7 +48,8 @@ type Settings struct {
 	Warm     time.Duration // nobody's visibility is timed before
 	Wave     time.Duration // midnight: everybody refreshes within this; 0: 10 s
 
-	SingleSwabs bool // booth: a request for each person, as the page of 0.3 sends
+	SingleSwabs bool    // booth: a request for each person, as the page of 0.3 sends
+	HoldBack    float64 // phone and booth: pages hold back, on a clock that is so many times as fast; 0: they never do
 }
 
 // Names lists the profiles with what each is.

@@ -28,6 +28,9 @@ func (t *Target) judge(op *drive.Op) {
 	switch op.Kind {
 	case drive.Display:
 		op.View = readCode(c.Answer)
+		if op.HoldsBack {
+			op.View.RefreshAfter = time.Duration(number(field(c.Answer, "refresh_after_s"))) * time.Second
+		}
 		if op.WantToken {
 			op.Token = append(op.Token[:0], unquote(field(c.Answer, "token"))...)
 		}

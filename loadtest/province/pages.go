@@ -46,9 +46,9 @@ func (t *Target) Prepare(ctx context.Context, role access.Role, devices int) (er
 	used := []side{phones}
 	switch {
 	case role == access.Booth && t.cfg.Pages == Pages03:
-		used = []side{booths, phones, confirmations}
+		used = []side{booths, labs, phones, confirmations}
 	case role == access.Booth:
-		used = []side{booths}
+		used = []side{booths, labs}
 	case role == access.RealName:
 		used = []side{displays}
 	}
@@ -64,13 +64,20 @@ func (t *Target) PreparePhones(ctx context.Context) error {
 	return t.connectAll(ctx, phones)
 }
 
+// boothsPerLab is about how many requests booths send for each request of a lab.
+const boothsPerLab = 8
+
 func (t *Target) connectAll(ctx context.Context, sides ...side) error {
 	if t.cfg.Client.Reconnect {
 		return nil
 	}
 	for _, s := range sides {
+		perNode := cmp.Or(t.cfg.Client.PerNode, client.UsualPerNode)
+		if s == labs {
+			perNode = max(1, perNode/boothsPerLab)
+		}
 		for carrier, group := range t.groups[s] {
-			if err := t.connect(ctx, group); err != nil {
+			if err := t.connect(ctx, group, perNode); err != nil {
 				return fmt.Errorf("cannot connect to %s of %s: %w", asked[s], t.cfg.Carriers[carrier], err)
 			}
 		}
@@ -95,9 +102,9 @@ func (t *Target) devicePass(n uint32) string {
 // be opened again during the run.
 const handshakesMax = 32
 
-// connect opens all connections of a group. It fails only if no node answers.
-func (t *Target) connect(ctx context.Context, group *client.Group) error {
-	open := group.Nodes() * cmp.Or(t.cfg.Client.PerNode, client.UsualPerNode)
+// connect opens connections to each node of a group. It fails only if no node answers.
+func (t *Target) connect(ctx context.Context, group *client.Group, perNode int) error {
+	open := group.Nodes() * perNode
 	unsent, limit := open, handshakesMax
 	var failure error
 	answered := false

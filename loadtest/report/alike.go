@@ -164,7 +164,7 @@ func each(rs []*Result, of func(*Result) string) string {
 // each run, so that nobody is warm from the one before: it is none of them.
 var compared = strings.Fields(`rate closed displays_per_s plan poisson duration_s warm_s people split pools booths batch positive
 	zipf cold roam wave_s watches_per_s ack format ledger shared quantum_ms gather_ms spread connections_per_node workers
-	timeout_s patience_s tries`)
+	timeout_s patience_s tries hold_back`)
 
 // differences says what makes the two sides hard to compare.
 func differences(a, b []*Result) []string {

@@ -53,6 +53,9 @@ func (r *Result) pagesText(b *strings.Builder) {
 		routes = append(routes, count(r.Requests[route])+" "+route)
 	}
 	fmt.Fprintf(b, "the pages sent %s\n", strings.Join(routes, ", "))
+	if u := r.Main().Units; u.Held > 0 {
+		fmt.Fprintf(b, "the pages held back %s of %s %s\n", count(u.Held), count(u.Asked), r.Unit)
+	}
 	if r.Acked > 0 {
 		fmt.Fprintf(b, "CPU for each of %s %s: %s\n", count(r.Acked), r.Unit, r.PartyCPU)
 	}

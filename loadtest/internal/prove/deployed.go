@@ -65,8 +65,18 @@ func (r *stepRun) proxied(ctx context.Context) error {
 		return err
 	}
 	return r.withProxies(ctx, func() error {
-		return errors.Join(r.coldOpenings(ctx, proxiedCold), r.peak(ctx, proxiedTubes))
+		return errors.Join(r.coldOpenings(ctx, proxiedCold), r.connectProxies(ctx), r.peak(ctx, proxiedTubes))
 	})
+}
+
+// connectProxies has nginx open its connections to nucleic, as the generator does before a direct run.
+// nginx opens a connection only for a request that finds none idle.
+func (r *stepRun) connectProxies(ctx context.Context) error {
+	if _, err := r.pageLoad(ctx, "booth", "--closed", 2*r.inFlight, "--duration", r.pause, "--watch=-1", "--shared"); err != nil {
+		return err
+	}
+	r.catchUp(ctx)
+	return r.rest(ctx)
 }
 
 // signInPeople gives everybody seven tests and a session.
@@ -175,8 +185,9 @@ func (r *stepRun) nodesAskedBy(profile string) (nodes int, err error) {
 	return nodes, nil
 }
 
-// overload finds a profile's capacity, offers three times that, and then a third of it. No refused
-// request is repeated: the arrivals stand for all that the devices send.
+// overload finds a profile's capacity, offers three times that, and then a third of it. Nobody holds
+// back or repeats a request, as at the start of an overload, when no device has heard of it. A second
+// run offers the same load from pages that hold back.
 func (r *stepRun) overload(ctx context.Context, profile string, goals crowd) error {
 	args := []any{"--tries", 1, "--watch=-1", "--shared"}
 	if err := r.rest(ctx); err != nil {
@@ -205,7 +216,8 @@ func (r *stepRun) overload(ctx context.Context, profile string, goals crowd) err
 	if err != nil {
 		return err
 	}
-	l, err := r.evenIfLate(r.pageLoad(ctx, profile, append(args, "--plan", plan, "--connections", crowdConnections/nodes)...))
+	args = append(args, "--connections", crowdConnections/nodes)
+	l, err := r.evenIfLate(r.pageLoad(ctx, profile, append(args, "--plan", plan)...))
 	if err != nil {
 		return err
 	}
@@ -214,5 +226,28 @@ func (r *stepRun) overload(ctx context.Context, profile string, goals crowd) err
 	r.record(goals.served, m)
 	r.record(goals.wait, judgeWait(l, plan[:1].Arrivals()))
 	r.record(goals.recovery, judgeRecovery(l, r.length, plan.Duration()))
+	return r.holdingBack(ctx, profile, goals.holdingBack, capacity, append(args, "--plan", plan[:1]))
+}
+
+// sustainedOverload is the time that passes for the pages in a run in which they hold back.
+const sustainedOverload = 5 * time.Minute
+
+// holdingBack repeats an overload with pages that hold back.
+func (r *stepRun) holdingBack(ctx context.Context, profile string, g *goal, capacity float64, args []any) error {
+	if r.pages == "0.3" {
+		r.record(g, measurement{verdict: notMeasured, text: "the generator holds back only as the current pages do"})
+		return nil
+	}
+	if err := r.rest(ctx); err != nil {
+		return err
+	}
+	speed := sustainedOverload.Seconds() / r.length.Seconds()
+	l, err := r.evenIfLate(r.pageLoad(ctx, profile, append(args, "--hold-back", speed)...))
+	if err != nil {
+		return err
+	}
+	m := judgeHoldingBack(l, r.length, capacity)
+	m.figures = runFigures(l, r.plain, fmt.Sprintf("; the pages' clocks run %.0f times as fast", speed))
+	r.record(g, m)
 	return nil
 }

@@ -38,7 +38,7 @@ var (
 const peakRate = "10,000/s (a third of the plain server at most)"
 
 // crowd holds the goals of an overload. Phones and booths have the same targets.
-type crowd struct{ served, wait, recovery *goal }
+type crowd struct{ served, wait, recovery, holdingBack *goal }
 
 var phoneCrowd, boothCrowd = newCrowd("phones"), newCrowd("booths")
 
@@ -47,10 +47,12 @@ func newCrowd(devices string) crowd {
 		served:   &goal{name: "three times as many " + devices + " as fit: served", wanted: "0.90 of capacity", target: .9},
 		wait:     &goal{name: "meanwhile, the " + devices + "' wait for an answer or a refusal", wanted: "p99 1 s", target: 1000, atMost: true},
 		recovery: &goal{name: "after that, the " + devices + " are back to normal", wanted: "5 s", target: 5, atMost: true},
+
+		holdingBack: &goal{name: "five minutes of as many " + devices + " that hold back, sped up: served", wanted: "0.90 of capacity", target: .9},
 	}
 }
 
-func (c crowd) all() []*goal { return []*goal{c.served, c.wait, c.recovery} }
+func (c crowd) all() []*goal { return []*goal{c.served, c.wait, c.recovery, c.holdingBack} }
 
 // The goals by whose targets both crowds are judged.
 var served, wait, recovery = phoneCrowd.served, phoneCrowd.wait, phoneCrowd.recovery
@@ -282,14 +284,34 @@ func judgeServed(l load, overload time.Duration, capacity float64) measurement {
 	return m.showTests(l)
 }
 
+// judgeHoldingBack counts only what the servers answered, and no saved code or spooled test. It does not
+// judge the wait: a sped-up run has less time to build a queue.
+func judgeHoldingBack(l load, overload time.Duration, capacity float64) measurement {
+	m, t, units := judgeServed(l, overload, capacity), pageRequests(l), l.Main().Units
+	fate := "shown from a saved code without a request"
+	if l.Profile == "booth" {
+		fate = "left in spools"
+	}
+	m.text += fmt.Sprintf("; %s requests answered, %s refused, %s neither, p99 %s ms; %s of %s %s %s",
+		digits.Grouped(t.OK), digits.Grouped(t.Refused), digits.Grouped(t.Started-t.OK-t.Refused), whole(hist.Millis(t.Response.Quantile(.99))),
+		digits.Grouped(units.Held), digits.Grouped(units.Asked), l.Unit, fate)
+	if units.Dropped > 0 {
+		m.text += "; the generator dropped " + digits.Grouped(units.Dropped)
+	}
+	return m
+}
+
 // waits are those of a run's phones or booths, for answers and refusals.
-func waits(l load) *hist.Hist {
+func waits(l load) *hist.Hist { return pageRequests(l).Response }
+
+// pageRequests counts the requests of a run's phones or booths.
+func pageRequests(l load) *drive.Tally {
 	for _, kind := range []drive.Kind{drive.Display, drive.RegisterBatch, drive.Register} {
 		if t := l.Main().Kinds[kind.String()]; t != nil {
-			return t.Response
+			return t
 		}
 	}
-	return hist.New()
+	return drive.NewTally()
 }
 
 // waitP99 is the wait, in ms, that 1% of so many requests exceeded. Unlike the run's own p99 it
