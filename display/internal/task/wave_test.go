@@ -141,13 +141,7 @@ func TestAWaveIsReadByOneDisplay(t *testing.T) {
 			leaders, leadersSource := newCursorStores(t, base)
 			own, ownSource := newCursorStores(t, base)
 			leader := base.Peer(func(c *api.Config) { c.Source, c.Clock = leadersSource, restless{c.Clock} })
-			g := base.Peer(func(c *api.Config) {
-				c.Source = ownSource
-				c.AskTubes = func(ctx context.Context, request []byte) ([]byte, bool) {
-					reply, err := leader.API.TellTubes(ctx, request)
-					return reply, err == nil
-				}
-			})
+			g := ledBy(leader, base, ownSource)
 			for i := range positives {
 				leaders.reportPositive(i + 1)
 				own.reportPositive(i + 1)
@@ -179,6 +173,43 @@ func TestAWaveIsReadByOneDisplay(t *testing.T) {
 			wantOpen(positives - 2)
 		})
 	}
+}
+
+// The leader's nucleic gets the swabs of a wave half a minute after the reports.
+func TestLateSwabsOfAWaveAreReadByOneDisplay(t *testing.T) {
+	const positives, walked = 1200, 3 * 20
+	base := NewEnforced(t)
+	leaders, leadersSource := newCursorStores(t, base)
+	own, ownSource := newCursorStores(t, base)
+	leader := base.Peer(func(c *api.Config) { c.Source = leadersSource })
+	g := ledBy(leader, base, ownSource)
+	for i := range positives {
+		leaders.reportPositive(i + 1)
+		own.reportPositive(i + 1)
+	}
+	leaders.swabs = nil
+	leader.MustPass("positives")
+	for range 2 {
+		g.MustPass("positives")
+		g.Later(25 * time.Second)
+	}
+	leaders.swabs = own.swabs
+	g.MustPass("positives")
+	var got tasks.Count
+	if g.Decoded(Maker, "/v1/tasks?kind=positive&limit=1", &got); got.Open != positives || own.tubesRead > walked {
+		t.Errorf("%d tasks, and the other display read %d tubes", got.Open, own.tubesRead)
+	}
+}
+
+// ledBy returns a peer of base that asks leader for tasks.
+func ledBy(leader, base *Enforced, src *source.Source) *Enforced {
+	return base.Peer(func(c *api.Config) {
+		c.Source = src
+		c.AskTubes = func(ctx context.Context, request []byte) ([]byte, bool) {
+			reply, err := leader.API.TellTubes(ctx, request)
+			return reply, err == nil
+		}
+	})
 }
 
 // restless is a clock whose pauses end at once.

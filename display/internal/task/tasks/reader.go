@@ -27,7 +27,7 @@ type tubeReader struct {
 type reading struct {
 	*taskstore.Tube
 	now      int64
-	first    bool                      // the tube was never read before
+	first    bool                      // no read has found the tube's people before
 	behind   bool                      // a middle store that answered may lack a change
 	pools    map[int64]*taskstore.Pool // by the time of the test, which distinguishes the samplings of a barcode
 	poolOf   map[taskKey]*taskstore.Pool
@@ -91,7 +91,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 
 // beginReading empties a tube. Unless something changes, it is next read when it expires.
 func beginReading(tube *taskstore.Tube, now, expires int64) *reading {
-	r := &reading{Tube: tube, now: now, first: len(tube.Subjects) == 0, capacity: 1, pools: map[int64]*taskstore.Pool{}, poolOf: map[taskKey]*taskstore.Pool{}}
+	r := &reading{Tube: tube, now: now, first: len(tube.Subjects) <= 1, capacity: 1, pools: map[int64]*taskstore.Pool{}, poolOf: map[taskKey]*taskstore.Pool{}}
 	tube.Unread, tube.Tasks, tube.Subjects, tube.NextRead = false, nil, []uint32{pb.TubeSubject(tube.Name)}, expires
 	return r
 }
@@ -171,6 +171,9 @@ func (r *reading) finish(wave bool) {
 		pause, growth := positivesPause.Milliseconds(), int64(3)
 		if settled := !r.behind && r.found >= r.capacity; wave || settled {
 			pause, growth = freshFor.Milliseconds(), 10
+		}
+		if r.found == 0 { // nucleic is probably behind, and such a read costs little
+			growth = 2
 		}
 		for pause <= age {
 			pause *= growth

@@ -59,24 +59,24 @@ func (f *follower) premises() string {
 	return fmt.Sprintf("%d %q %q", taskstore.Format, f.ruleSet, f.store.Progress().Basis)
 }
 
-// copyFromLeader stores the leader's tasks for the unread tubes among names. It returns the names that are left to read.
+// copyFromLeader stores the leader's tasks for the new tubes among names. It returns the names that are left to read.
 func (f *follower) copyFromLeader(ctx context.Context, names []string) (left []string, err error) {
 	if f.askLeader == nil || f.reader.Clock.Elapsed() < f.askLeaderFrom {
 		return names, nil
 	}
-	unread, err := f.store.Tubes(names)
-	maps.DeleteFunc(unread, func(_ string, tube *taskstore.Tube) bool { return !tube.Unread })
-	if err != nil || len(unread) == 0 {
+	wanted, err := f.store.Tubes(names)
+	maps.DeleteFunc(wanted, func(_ string, tube *taskstore.Tube) bool { return !isNew(tube) })
+	if err != nil || len(wanted) == 0 {
 		return names, err
 	}
-	reply, ok := f.askForTubes(ctx, unread)
+	reply, ok := f.askForTubes(ctx, wanted)
 	if !ok {
 		f.askLeaderFrom = f.reader.Clock.Elapsed() + askLeaderPause
 		return names, nil
 	}
 	copies := map[string]*taskstore.Tube{}
 	for _, tube := range reply.Tubes {
-		own := unread[tube.Name]
+		own := wanted[tube.Name]
 		if own != nil && tube.ReportedAt >= own.ReportedAt && !slices.ContainsFunc(tube.Tasks, f.isErased) {
 			copies[tube.Name] = tube
 		}
@@ -89,6 +89,10 @@ func (f *follower) copyFromLeader(ctx context.Context, names []string) (left []s
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return copies[name] != nil }), nil
 }
+
+// isNew reports whether a tube's people are still to be found. Under load, a middle store often has the other
+// carrier's report before nucleic has the swabs, and the first read finds no subject but the tube itself.
+func isNew(tube *taskstore.Tube) bool { return tube.Unread || len(tube.Subjects) == 1 }
 
 func (f *follower) isErased(task taskstore.Task) bool {
 	return task.Since <= f.reader.Erased(task.Position.Person)
