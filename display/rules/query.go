@@ -320,9 +320,6 @@ func DivisionOf(r machine.Reader, p displaypb.Person) string {
 	if c, _, ok := Citizen(r, p); ok {
 		return c.Division
 	}
-	value, _ := r.Get(stored.HomeKey(p))
-	if len(value) < 8 {
-		return ""
-	}
-	return string(value[8:])
+	division, _ := stored.ListedHome(r, p)
+	return division
 }

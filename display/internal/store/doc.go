@@ -4,6 +4,7 @@
 //   - kinds declares a kind of fact: its validation, its rows and who approves it.
 //   - keyspace gives each table its key prefix.
 //   - readguard withholds an answer after a failed read.
+//   - readahead answers the lookups of a pass over many people from a few scans.
 //   - event infers whether two restrictions describe the same event.
 //   - territory gives offices and scopes one spelling.
 //   - stored builds the ids and keys of stored rows.

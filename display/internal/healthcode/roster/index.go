@@ -128,7 +128,7 @@ func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq
 
 // Job builds the index, and then keeps it up to date.
 func (r *Roster) Job() jobs.Job {
-	return jobs.Job{Name: "roster", Every: time.Second, Share: 0.25, Begin: func() jobs.Step {
+	return jobs.Job{Name: "roster", Every: time.Second, Share: 0.25, Urgent: true, Begin: func() jobs.Step {
 		x := r.index
 		x.mu.Lock()
 		defer x.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/event"
+	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 )
@@ -60,7 +61,8 @@ func (r *Record) Restricts(h *rules.Held, at int64) bool {
 // chunk is how many people's tests are asked for at once.
 const chunk = 256
 
-// Each calls fn with the record of each person, in their order, until fn returns false.
+// Each calls fn with the record of each person, in their order, until fn returns false. It is fastest if
+// the people are sorted.
 func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn func(*Record) bool) (err error) {
 	views := make([]machine.View, r.core.Proposer.Shards())
 	defer func() {
@@ -88,6 +90,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 			if views[shard], _, err = r.core.Intake.View(ctx, shard); err != nil {
 				return err
 			}
+			views[shard] = readahead.New(views[shard])
 		}
 		records = records[:len(records)+1] // reuses the buffers of an earlier record
 		rec := &records[len(records)-1]
@@ -147,10 +150,8 @@ func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string
 func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
 	office := h.Fact.Source
 	if h.List != (displaypb.ID{}) {
-		province := cmp.Or(c.Division, h.Fact.Source)
-		division := rules.RowDivision(r, h)
-		inProvince := SameProvince(division, province) || !rules.IsDivision(province)
-		if division != "" && knows(division) && inProvince {
+		division := rowDivision(r, s, h)
+		if division != "" && knows(division) && inProvince(c, division, office) {
 			if core.NamesCounty(division) {
 				return division, nil
 			}
@@ -161,6 +162,35 @@ func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.St
 		office = found
 	}
 	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), office)
+}
+
+// inProvince reports whether a division in an office's list lies in this province.
+func inProvince(c *core.Core, division, office string) bool {
+	province := cmp.Or(c.Division, office)
+	return SameProvince(division, province) || !rules.IsDivision(province)
+}
+
+// rowDivision is rules.RowDivision. Rows are stored by list, so a pass over people would read them in no
+// order. The address in a person's newest row is also stored by person, and is read from there.
+func rowDivision(r machine.Reader, s *rules.State, h *rules.Held) string {
+	if isNewestRow(s, h) {
+		if division, at := stored.ListedHome(r, h.Fact.Person); at == h.Fact.At {
+			return division
+		}
+	}
+	return rules.RowDivision(r, h)
+}
+
+// isNewestRow reports whether all of the person's other rows were sent before h.
+func isNewestRow(s *rules.State, h *rules.Held) bool {
+	for _, rows := range [...][]rules.Held{s.Held, s.Waiting, s.Otherwise, s.TakenOff} {
+		for i := range rows {
+			if other := &rows[i]; other.Row != h.Row && other.Fact.At >= h.Fact.At {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // narrowed returns inside if it lies within division, and otherwise division.

@@ -237,6 +237,13 @@ type Unequal struct {
 	group uint64
 }
 
+// group is what the restrictions of an Unequal have in common.
+type group struct {
+	source, reference, evidence string
+	cause                       displaypb.Cause
+	day                         calendar.Day
+}
+
 // maxUnequal limits the reported groups. More groups than this point to a faulty rule, not to individual
 // decisions.
 const maxUnequal = 1000
@@ -247,8 +254,7 @@ func (s *findings) addToGroup(h *rules.Held, p displaypb.Person) {
 	if f.Level > displaypb.Purple {
 		return
 	}
-	day := time.UnixMilli(f.At).In(calendar.Zone).Format(time.DateOnly)
-	key := maphash.String(s.seed, strings.Join([]string{f.Source, f.Reference, f.Cause.String(), displaypb.Redacted(f.Evidence), day}, "\x00"))
+	key := maphash.Comparable(s.seed, group{f.Source, f.Reference, displaypb.Redacted(f.Evidence), f.Cause, calendar.DayOf(f.At)})
 	levels := s.groups[key]
 	if levels == nil {
 		levels = new([displaypb.Purple + 1]uint32)
@@ -257,6 +263,7 @@ func (s *findings) addToGroup(h *rules.Held, p displaypb.Person) {
 	alike := levels[f.Level] > 0 || *levels == [displaypb.Purple + 1]uint32{}
 	levels[f.Level]++
 	if !alike && len(s.unequal) < maxUnequal && !slices.ContainsFunc(s.unequal, func(u Unequal) bool { return u.group == key }) {
+		day := time.UnixMilli(f.At).In(calendar.Zone).Format(time.DateOnly)
 		s.unequal = append(s.unequal, Unequal{Source: f.Source, Reference: f.Reference, Reason: f.Cause.String(), Evidence: f.Evidence, Day: day, Example: identity.Person(p).String(), group: key})
 	}
 }

@@ -2,7 +2,7 @@ package figures
 
 import (
 	"bytes"
-	"context"
+	"iter"
 	"slices"
 	"time"
 
@@ -15,23 +15,19 @@ import (
 	"qianma/display/rules"
 )
 
-// A survey takes twenty minutes in a wave, so a gate's list does not wait for it to find new
+// Surveys are twenty minutes apart in a wave, so a gate's list does not wait for them to find new
 // restrictions. The roster's index follows every change, and names the people whom the survey lacks.
 
 func comparePeople(a, b displaypb.Person) int { return bytes.Compare(a[:], b[:]) }
 
-// unlisted returns the people who may be restricted in a division and are not in listed, which is sorted.
-func (h *Handler) unlisted(ctx context.Context, division string, listed []displaypb.Person) (people []identity.Person, err error) {
-	candidates, err := h.Roster.Candidates(ctx, division)
-	if err != nil {
-		return nil, err
-	}
+// unlisted returns the candidates who are not in listed, which is sorted.
+func unlisted(candidates iter.Seq[identity.Person], listed []displaypb.Person) (people []identity.Person) {
 	for p := range candidates {
 		if _, found := slices.BinarySearchFunc(listed, displaypb.Person(p), comparePeople); !found {
 			people = append(people, p)
 		}
 	}
-	return people, nil
+	return people
 }
 
 // checkCandidates adds to a draft those of its next candidates who belong on the list.

@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/rest"
+	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 	"qianma/display/token"
 	"qianma/display/vault"
@@ -26,7 +27,7 @@ import (
 const (
 	gateListMost       = 2_000_000 // people: more than any county has, and what a browser can store
 	gateListInline     = 100_000   // people: a longer list is made by a job, and not within a request
-	gateListPart       = 500       // people whose documents are looked up between two rests
+	gateListPart       = 5000      // people whose documents are looked up between two rests
 	gateListRestFactor = 3         // after each part, rest this many times as long as the part took
 )
 
@@ -144,6 +145,10 @@ func (h *Handler) beginGateList(ctx context.Context, division string) (*gateList
 	if found == nil {
 		return nil, errUnknown
 	}
+	indexed, err := h.Roster.Candidates(ctx, division)
+	if err != nil {
+		return nil, err
+	}
 	people, unread, err := h.Tasks.Positives(division)
 	if err != nil {
 		return nil, err
@@ -158,12 +163,8 @@ func (h *Handler) beginGateList(ctx context.Context, division string) (*gateList
 	if len(people) > gateListMost {
 		return nil, problem.New(problem.TooLarge, "more than "+rest.People(gateListMost)+" are restricted there", "ask for the list of a smaller division")
 	}
-	candidates, err := h.unlisted(ctx, division, people)
-	if err != nil {
-		return nil, err
-	}
 	// A record that has failed the survey would fail the list too, so it counts as missing.
-	candidates = slices.DeleteFunc(candidates, func(p identity.Person) bool { return slices.Contains(found.skipped, p) })
+	candidates := slices.DeleteFunc(unlisted(indexed, people), func(p identity.Person) bool { return slices.Contains(found.skipped, p) })
 	checked := min(len(candidates), gateListMost-len(people))
 	missing := len(found.skipped) + unread + len(candidates) - checked
 	return &gateListDraft{
@@ -177,6 +178,7 @@ func (h *Handler) beginGateList(ctx context.Context, division string) (*gateList
 func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byte, error) {
 	snap := h.Open(ctx)
 	defer snap.Close()
+	snap.Tx.ReadAhead()
 	if err := h.checkCandidates(snap, d); err != nil {
 		return nil, err
 	}
@@ -214,9 +216,9 @@ func documentsOf(snap *office.Snapshot, p identity.Person) (out []string, err er
 	if err != nil {
 		return nil, err
 	}
-	snap.State.Read(v, displaypb.Person(p))
 	all := []identity.Person{p}
-	if len(snap.State.Joins) > 0 {
+	if stored.RecordOf(v, displaypb.Person(p)).Count(stored.TagJoined) > 0 {
+		snap.State.Read(v, displaypb.Person(p))
 		found := snap.Office.Joined(p, &snap.State, snap.Office.BasisOf(snap.Office.ShardOf(p)))
 		if !found.Basis.Known() {
 			return nil, errUnknown

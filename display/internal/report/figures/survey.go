@@ -40,11 +40,12 @@ type survey struct {
 }
 
 const (
-	surveyShare  = 0.03             // of a processor
-	surveyPause  = time.Minute      // between two passes
-	urgentSurvey = 10 * time.Second // the goal of a pass while gates wait for it
-	partRecords  = 200_000          // the most records in one step, which takes about 100 ms
-	firstWait    = 3 * time.Second  // of a request, for the first pass
+	surveyShare    = 0.03             // of a processor
+	surveyPause    = time.Minute      // between two passes
+	urgentSurvey   = 10 * time.Second // the goal of a pass while gates wait for it
+	partRecords    = 200_000          // the most records in one step, which takes about 100 ms
+	partRestricted = 5000             // the most restricted people in one step
+	firstWait      = 3 * time.Second  // of a request, for the first pass
 )
 
 func (s *survey) job() jobs.Job {
@@ -117,6 +118,7 @@ func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
 	}
 	snap := s.Open(ctx)
 	defer snap.Close()
+	snap.Tx.ReadAhead()
 	if len(s.pending) == 0 && !s.read {
 		if err := s.readRecords(ctx, snap); err != nil {
 			return false, err
@@ -175,7 +177,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			}
 			restricted += min(len(held), 1)
 		})
-		more = seen == partRecords || restricted == pagePeople
+		more = seen == partRecords || restricted == partRestricted
 		return !more
 	})
 	s.read = err == nil && !more

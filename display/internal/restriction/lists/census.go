@@ -102,7 +102,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 	at := h.decidedAt(l)
 	tx := h.Begin(ctx) // for reading linked documents
 	reviser := editions.NewReviser(h.Office, tx, at)
-	err = h.roster.Each(ctx, slices.Values(people), func(rec *roster.Record) bool {
+	err = h.roster.Each(ctx, slices.Values(h.roster.SortedAfter(people, identity.Person{})), func(rec *roster.Record) bool {
 		var revision editions.Revision
 		if isPending(l) {
 			revision = reviser.Revise(rec, l.ID)

@@ -13,6 +13,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/listindex"
+	"qianma/display/internal/store/readahead"
 	"qianma/display/rules"
 )
 
@@ -111,8 +112,9 @@ func (c *Core) EachPerson(ctx context.Context, after identity.Person, fn func(v 
 	for shard := first; shard < c.Proposer.Shards(); shard, after = shard+1, (identity.Person{}) {
 		more := true
 		err := c.ReadNewest(ctx, shard, func(v machine.View) {
+			ahead := readahead.New(v)
 			rules.EachPerson(v, displaypb.Person(after), func(p displaypb.Person, fill func(*rules.State)) bool {
-				more = c.ShardOf(identity.Person(p)) != shard || fn(v, p, fill) // a join leaves a record in the other document's shard too
+				more = c.ShardOf(identity.Person(p)) != shard || fn(ahead, p, fill) // a join leaves a record in the other document's shard too
 				return more && ctx.Err() == nil
 			})
 		})

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
+	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/readguard"
 	"qianma/display/rules"
 )
@@ -27,6 +28,7 @@ type Tx struct {
 	state   rules.State
 	err     error
 	openErr error // once a shard cannot be opened, no further shard is waited for
+	ahead   bool  // see ReadAhead
 }
 
 var _ kinds.Lookup = (*Tx)(nil)
@@ -36,6 +38,9 @@ func (c *Core) Begin(ctx context.Context) *Tx {
 	c.RuleSets.Refresh()
 	return &Tx{core: c, ctx: ctx, views: map[int]machine.View{}, state: c.NewState()}
 }
+
+// ReadAhead prepares a new transaction for reading many people in the order of their ids.
+func (tx *Tx) ReadAhead() { tx.ahead = true }
 
 // Close releases the shards and returns Err.
 func (tx *Tx) Close() error {
@@ -75,6 +80,9 @@ func (tx *Tx) View(shard int) (machine.View, error) {
 		tx.openErr = err
 		tx.Fail(err)
 		return nil, err
+	}
+	if tx.ahead {
+		v = readahead.New(v)
 	}
 	tx.views[shard] = v
 	return v, nil

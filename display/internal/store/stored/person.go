@@ -2,6 +2,7 @@ package stored
 
 import (
 	"bytes"
+	"encoding/binary"
 	"slices"
 
 	"qianma/cluster/machine"
@@ -17,6 +18,15 @@ func PersonKey(p displaypb.Person) []byte {
 func RecordOf(r machine.Reader, p displaypb.Person) Record {
 	raw, _ := r.Get(PersonKey(p))
 	return raw
+}
+
+// ListedHome returns the address and the time of a person's newest row that has an address, if any.
+func ListedHome(r machine.Reader, p displaypb.Person) (division string, at int64) {
+	value, _ := r.Get(HomeKey(p))
+	if len(value) < timeSize {
+		return "", 0
+	}
+	return string(value[timeSize:]), int64(binary.BigEndian.Uint64(value))
 }
 
 // Add adds an entry to a person's record.
