@@ -51,13 +51,14 @@ const (
 
 // findings is the result of one pass of the survey.
 type findings struct {
-	asOf    int64
-	tasks   *tasks.Survey                 // takes the people to be followed up
-	people  map[[2]string]int             // restricted, by county and level
-	listed  map[string][]displaypb.Person // the people on each division's offline restriction list
-	offices map[officeCause]int           // people whom an office restricts for a cause
-	unequal []Unequal
-	skipped []identity.Person // people whose records panicked: any of them may be restricted, anywhere
+	asOf       int64
+	restricted int                           // people with a restriction in force
+	tasks      *tasks.Survey                 // takes the people to be followed up
+	people     map[[2]string]int             // restricted, by county and level
+	listed     map[string][]displaypb.Person // the people on each division's offline restriction list
+	offices    map[officeCause]int           // people whom an office restricts for a cause
+	unequal    []Unequal
+	skipped    []identity.Person // people whose records panicked: any of them may be restricted, anywhere
 
 	groups map[uint64]*[displaypb.Purple + 1]uint32 // for unequal: restrictions by group and level, only during the pass
 	seed   maphash.Seed

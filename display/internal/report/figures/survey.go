@@ -27,8 +27,8 @@ import (
 )
 
 // survey is the background job that repeatedly reads all restricted people, for worklists, gates' lists,
-// metrics and alerts. It uses a small share of a processor, so that it does not delay codes. A pass over a
-// million restricted people takes about twenty minutes.
+// metrics and alerts. It uses a small share of a processor, so that it does not delay codes. With a million
+// restricted people, a pass begins every twenty minutes.
 type survey struct {
 	*sources
 	result  atomic.Pointer[findings]        // of the last complete pass, or nil
@@ -42,6 +42,7 @@ type survey struct {
 const (
 	surveyShare    = 0.03             // of a processor
 	surveyPause    = time.Minute      // between two passes
+	surveyRate     = 50_000           // restricted people a minute, averaged over passes and pauses
 	urgentSurvey   = 10 * time.Second // the goal of a pass while gates wait for it
 	partRecords    = 200_000          // the most records in one step, which takes about 100 ms
 	partRestricted = 5000             // the most restricted people in one step
@@ -102,7 +103,17 @@ type pendingPerson struct {
 	homes  []string // for each restriction
 }
 
+// isRecent reports whether a pass that began now would exceed surveyRate. No findings are recent after
+// midnight, when gates need a new list.
+func (s *findings) isRecent(now int64) bool {
+	period := time.Duration(s.restricted/surveyRate) * time.Minute
+	return s.asOf <= now && now < min(s.asOf+period.Milliseconds(), midnightAfter(s.asOf))
+}
+
 func (s *survey) begin() jobs.Step {
+	if last := s.result.Load(); last != nil && last.isRecent(s.Now()) && last.tasks.IsStored() {
+		return func(context.Context) (bool, error) { return true, nil }
+	}
 	found := &findings{asOf: s.Now(), tasks: s.Tasks.BeginSurvey(), people: map[[2]string]int{}, listed: map[string][]displaypb.Person{}, groups: map[uint64]*[displaypb.Purple + 1]uint32{}, seed: maphash.MakeSeed()}
 	return (&surveyPass{survey: s, found: found, midnight: midnightAfter(found.asOf)}).step
 }
@@ -180,6 +191,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 		more = seen == partRecords || restricted == partRestricted
 		return !more
 	})
+	s.found.restricted += restricted
 	s.read = err == nil && !more
 	s.reached.Store(new(s.after))
 	return err

@@ -96,19 +96,27 @@ func (h *conflictFinder) Job() jobs.Job {
 	}}
 }
 
-// longListPause separates the scans of a list of more than longListRows. Each scan reads every row.
+// A scan reads every row. So lists of more than longListRows are scanned together, at intervals
+// that grow with their rows, from a minute to an hour.
 const (
-	longListPause = time.Minute
-	longListRows  = 10_000
+	longListRows      = 10_000
+	longRowsPerMinute = 100_000
 )
 
 // dueLists returns the lists that a new pass scans. The other lists keep their conflicts.
 func (h *conflictFinder) dueLists(all []rules.List) []rules.List {
-	if now := h.Clock.Elapsed(); now >= h.nextLongScan {
-		h.nextLongScan = now + longListPause
-		return all
+	isLong := func(l rules.List) bool { return l.Approved != nil && l.Approved.Rows > longListRows }
+	now, rows := h.Clock.Elapsed(), 0
+	if now < h.nextLongScan {
+		return slices.DeleteFunc(all, isLong)
 	}
-	return slices.DeleteFunc(all, func(l rules.List) bool { return l.Approved != nil && l.Approved.Rows > longListRows })
+	for _, l := range all {
+		if isLong(l) {
+			rows += int(l.Approved.Rows)
+		}
+	}
+	h.nextLongScan = now + min(time.Duration(max(1, rows/longRowsPerMinute))*time.Minute, time.Hour)
+	return all
 }
 
 // notTaken returns a conflict for the sending office if the handed-over list l was refused or has lapsed,

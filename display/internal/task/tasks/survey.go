@@ -52,6 +52,9 @@ func (s *Survey) Finish() {
 	}
 }
 
+// IsStored reports whether the store still has all tasks of a finished survey.
+func (s *Survey) IsStored() bool { return !s.failed && s.h.knowsFollowUps() }
+
 func (s *Survey) commit(last taskstore.Owner) {
 	if err := s.h.store.ReplaceFollowUps(s.committed, last, s.found); err != nil {
 		s.failed = true // the store has logged the cause
