@@ -43,11 +43,22 @@ func (c *Cache) Touched(p displaypb.Person) {
 		c.codes.Clear()
 		return
 	}
+	c.Described(p)
+	c.roster.Touch(identity.Person(p))
+}
+
+// FirstRow implements rules.RowWatcher.
+func (c *Cache) FirstRow(row *displaypb.Proposed) {
+	c.Described(row.Person)
+	c.roster.AddFirstRow(row)
+}
+
+// Described implements rules.RowWatcher. It tells every part but the roster.
+func (c *Cache) Described(p displaypb.Person) {
 	c.changes.People.Add(1)
 	c.codes.Drop(identity.Person(p))
 	c.activity.Touch(p)
 	c.touched.Add(identity.Person(p))
-	c.roster.Changed.Add(identity.Person(p))
 }
 
 // Acted implements rules.Watcher.
@@ -69,7 +80,7 @@ func (c *Cache) Replaced() {
 	c.appeals.Touch(displaypb.Person{})
 	c.help.Touch(displaypb.Person{})
 	c.touched.Lose()
-	c.roster.Changed.Lose()
+	c.roster.Replaced()
 	c.changes.People.Add(1)
 	c.changes.Shared.Add(1)
 	c.codes.Clear()

@@ -61,8 +61,11 @@ func Factory(w Watcher) func(shard int) machine.Machine {
 func (m *Rules) table() *kinds.Table { return cmp.Or(m.kinds, own) }
 
 // Sought implements machine.Seeker: every code asks for its person's record, and most
-// people have none.
-func (*Rules) Sought() []byte { return []byte{stored.SpacePerson} }
+// people have none. Every row of a list asks for a home and a document number. Applications write
+// neither, so these tables have about as many people as have a record.
+func (*Rules) Sought() []byte {
+	return []byte{stored.SpacePerson, stored.SpaceHome, stored.SpaceNumber}
+}
 
 // RulesNewest implements machine.Versioned.
 func (m *Rules) RulesNewest() uint32 { return m.table().Newest() }
@@ -141,7 +144,7 @@ func (m *Rules) Fold(tx machine.Tx, fact []byte) error {
 	k.Apply(c, f)
 	switch k.About {
 	case kinds.Person:
-		c.Watcher.Touched(f.PersonOf())
+		tellPerson(c, f)
 	case kinds.Everybody:
 		c.Watcher.Touched(displaypb.Person{})
 	}

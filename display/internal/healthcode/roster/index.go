@@ -31,8 +31,7 @@ type Index struct {
 	buckets map[int][]entry // by bucketOf
 	built   bool
 
-	// Changed are the people whose records have changed since their entries were made.
-	Changed core.Backlog[identity.Person]
+	changes core.Backlog[change] // that the buckets do not show yet
 }
 
 // entry stands for all restrictions of a person that have the same traits.
@@ -57,7 +56,7 @@ func (r *Roster) bucketOf(p identity.Person) int {
 	return r.core.ShardOf(p)<<bucketBits | (int(p[0])<<8|int(p[1]))>>(16-bucketBits)
 }
 
-const bucketBits = 10
+const bucketBits = 12
 
 func (r *Roster) compare(a, b identity.Person) int {
 	if d := r.core.ShardOf(a) - r.core.ShardOf(b); d != 0 {
@@ -88,13 +87,13 @@ func (r *Roster) indexed(after identity.Person, fits func(traits) bool) iter.Seq
 	x, now := r.index, r.core.Now()
 	x.mu.RLock()
 	defer x.mu.RUnlock()
-	changed, whole := x.Changed.Pending()
+	changes, whole := x.changes.Pending()
 	if !whole || !x.built {
 		return nil
 	}
 	buckets := maps.Clone(x.buckets) // a bucket is appended to or replaced, and never overwritten
 	return func(yield func(identity.Person) bool) {
-		changed, first := r.SortedAfter(changed, after), 0
+		changed, first := r.SortedAfter(peopleOf(changes), after), 0
 		if after != (identity.Person{}) {
 			first = r.bucketOf(after)
 		}
@@ -132,11 +131,11 @@ func (r *Roster) Job() jobs.Job {
 		x := r.index
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		if _, whole := x.Changed.Pending(); whole && x.built {
+		if _, whole := x.changes.Pending(); whole && x.built {
 			return r.update
 		}
 		x.buckets, x.built = map[int][]entry{}, false
-		x.Changed.Begin()
+		x.changes.Begin()
 		return (&build{Roster: r}).step
 	}}
 }
@@ -169,39 +168,10 @@ func (b *build) step(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	b.after, done = last, seen < stepRecords
-	b.replace(read)
+	b.replace(read, nil)
 	b.index.mu.Lock()
 	defer b.index.mu.Unlock()
 	b.index.built = done
-	return done, nil
-}
-
-// update reads the records that have changed. They stay pending until their entries are replaced.
-func (r *Roster) update(ctx context.Context) (done bool, err error) {
-	changed, _ := r.index.Changed.Pending()
-	done, changed = len(changed) <= stepRecords, changed[:min(len(changed), stepRecords)]
-	shards, state, read := map[int][]identity.Person{}, r.core.NewState(), map[identity.Person][]entry{}
-	for _, p := range changed {
-		shards[r.core.ShardOf(p)] = append(shards[r.core.ShardOf(p)], p)
-	}
-	lists := r.core.Lists.Batch()
-	state.Lists = lists
-	for shard, people := range shards {
-		v, stale, err := r.core.Intake.View(ctx, shard) // linearizable, because a change is queued before it is visible
-		if err != nil {
-			return false, err
-		}
-		slices.SortFunc(people, comparePeople)
-		for _, p := range slices.Compact(people) { // a row, its document and its contact each report the person
-			state.Read(v, displaypb.Person(p))
-			read[p] = r.entriesOf(v, lists, p, &state)
-		}
-		if err := v.Close(); err != nil || stale {
-			return true, err
-		}
-	}
-	r.replace(read)
-	r.index.Changed.Done(len(changed))
 	return done, nil
 }
 
@@ -272,9 +242,9 @@ func traitsOf(h *rules.Held, home string) traits {
 	return traits{h.Fact.Source, h.Fact.Reference, home, anywhere, h.Fact.Cause, h.Fact.Level, h.List}
 }
 
-// replace replaces the entries of the given people, and drops expired entries from the same buckets. Only
-// the job calls it, so it can read the buckets without the lock.
-func (r *Roster) replace(read map[identity.Person][]entry) {
+// replace replaces the entries of the people who were read, adds the entries of others, and drops expired
+// entries from the same buckets. Only the job calls it, so it can read the buckets without the lock.
+func (r *Roster) replace(read map[identity.Person][]entry, added []entry) {
 	x, now, fresh := r.index, r.core.Now(), map[int][]entry{}
 	for p, entries := range read {
 		fresh[r.bucketOf(p)] = append(fresh[r.bucketOf(p)], entries...)
@@ -282,6 +252,11 @@ func (r *Roster) replace(read map[identity.Person][]entry) {
 	outdated := func(e entry) bool {
 		_, replaced := read[e.person]
 		return replaced || e.until <= now
+	}
+	for _, e := range added {
+		if b := r.bucketOf(e.person); !outdated(e) {
+			fresh[b] = append(fresh[b], e)
+		}
 	}
 	for b, entries := range fresh {
 		kept := x.buckets[b]

@@ -98,15 +98,19 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 	defer snap.Close()
 	snap.State.Lists = h.Lists.Batch()
 	l := h.Lists.Find(list, true)
-	takenOff := func(r rules.Row) bool { // for a withdrawn list, only its approval tells whether a removed row counted
-		if len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) > 0 {
+	hasRemovals := map[int]bool{}                   // by shard; without removals, no record has to be read
+	takenOff := func(r rules.Row, shard int) bool { // for a withdrawn list, only its approval tells whether a removed row counted
+		if _, known := hasRemovals[shard]; !known {
+			hasRemovals[shard] = len(rowset.Withdrawn(snap.Tx.Shard(shard), list)) > 0
+		}
+		if !hasRemovals[shard] || len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) > 0 {
 			return false
 		}
 		withdrawnAfterApproval := l.Approved != nil && l.Withdrawn != nil
 		return !withdrawnAfterApproval || l.Omits(rowset.Row{ID: r.ID, At: r.At})
 	}
 	err := h.EachRow(ctx, list, after, func(r rules.Row, shard int) bool {
-		if seen[r.Person] || r.Says && takenOff(r) {
+		if seen[r.Person] || r.Says && takenOff(r, shard) {
 			return true
 		}
 		seen[r.Person] = true

@@ -206,6 +206,7 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 // parseAll returns a draft and its person for each valid input, and stores refusals in b.rows. It fails only
 // on a server error.
 func (b *batch) parseAll(inputs map[int]*listrow.Input) (drafts []draft, people []identity.Person, _ *problem.Problem) {
+	drafts = make([]draft, 0, len(inputs))
 	for i := range b.rows {
 		if inputs[i] == nil {
 			continue

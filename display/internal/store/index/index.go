@@ -42,10 +42,10 @@ func Fold(tx machine.Tx, fact []byte) {
 	if kind, _, _ := protowire.ConsumeTag(fact); !slices.Contains(indexed, displaypb.Kind(kind)) {
 		return
 	}
-	id := displaypb.FactID(fact)
+	id := func() displaypb.ID { return displaypb.FactID(fact) } // most rows of lists need none
 	set := func(at int64, people ...displaypb.Person) {
 		for _, p := range people {
-			tx.Set(append(prefix(p), stored.OrderedKey(at, id)...), fact)
+			tx.Set(append(prefix(p), stored.OrderedKey(at, id())...), fact)
 		}
 	}
 	body, _ := displaypb.Decode(fact)

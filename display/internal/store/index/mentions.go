@@ -1,7 +1,7 @@
 package index
 
 import (
-	"hash/crc32"
+	"hash/maphash"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,10 +27,7 @@ var (
 // Identifiers returns the resident numbers, mobile numbers, passport and permit numbers and pseudonyms in a
 // text. They are in upper case, sorted and distinct.
 func Identifiers(text string) []string {
-	if text = width.Narrow.String(text); !mayIdentify(text) {
-		return nil
-	}
-	slot := &withoutIdentifiers[byte(crc32.ChecksumIEEE([]byte(text)))]
+	slot := &withoutIdentifiers[byte(maphash.String(slotSeed, text))]
 	if known := slot.Load(); known != nil && *known == text {
 		return nil
 	}
@@ -45,7 +42,12 @@ func Identifiers(text string) []string {
 // reference and title, and searching them costs more than storing the row.
 var withoutIdentifiers [256]atomic.Pointer[string]
 
+var slotSeed = maphash.MakeSeed()
+
 func findIdentifiers(text string) []string {
+	if text = width.Narrow.String(text); !mayIdentify(text) {
+		return nil
+	}
 	text = strings.ReplaceAll(strings.ToUpper(text), "×", "X")
 	all := identifier.FindAllString(text+"\n"+digitGap.ReplaceAllString(text, "$1$2"), -1)
 	for _, word := range otherNumber.FindAllString(text, -1) {
@@ -108,8 +110,10 @@ func EachMention(r machine.Reader, identifier string, fn func(displaypb.Body)) {
 // the field Person.
 func MentionsIn(body displaypb.Body) (all []string) {
 	n := kinds.MentionsOf(body)
-	for _, text := range slices.Concat(n.Texts, n.Words) {
-		n.Keys = append(n.Keys, *text)
+	for _, texts := range [...][]*string{n.Texts, n.Words} {
+		for _, text := range texts {
+			all = append(all, Identifiers(*text)...)
+		}
 	}
 	if f, ok := body.(*displaypb.Proposed); ok {
 		var statement displaypb.Statement

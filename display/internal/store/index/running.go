@@ -25,16 +25,17 @@ func runningKey(until int64) []byte {
 
 // foldRunning indexes, by their ends, the restrictions in a fact that tests can end or that may outlive
 // their list.
-func foldRunning(tx machine.Tx, body displaypb.Body, p displaypb.Person, id displaypb.ID) {
+func foldRunning(tx machine.Tx, body displaypb.Body, p displaypb.Person, factID func() displaypb.ID) {
 	if f, ok := body.(*displaypb.Restricted); ok {
 		if f.Negatives > 0 || f.Met != "" || f.Until+retention.Margin > f.At+OldRow {
+			id := factID()
 			tx.Set(slices.Concat(runningKey(f.Until), p[:], id[:]), []byte{1})
 		}
 		return
 	}
 	for _, inner := range kinds.MentionsOf(body).Facts {
 		if f, ok := stored.DecodeRestricted(*inner); ok {
-			foldRunning(tx, f, p, id)
+			foldRunning(tx, f, p, factID)
 		}
 	}
 }
