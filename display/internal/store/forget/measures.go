@@ -163,10 +163,10 @@ func wasSwept(r machine.Reader, digest displaypb.ID) (was bool) {
 	return was
 }
 
-// unhidden returns a reader that includes erased people if r is a view from Replica, and otherwise r.
+// unhidden returns a reader that includes erased people if r is or wraps a view from Replica, and otherwise r.
 func unhidden(r machine.Reader) machine.Reader {
-	if v, ok := r.(*view); ok {
-		return v.whole
+	if v, ok := r.(interface{ Unhidden() machine.Reader }); ok {
+		return v.Unhidden()
 	}
 	return r
 }
