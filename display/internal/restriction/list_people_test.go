@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
 )
@@ -163,4 +164,16 @@ func TestTimeIsCountedFromTheLastContact(t *testing.T) {
 	}
 	edition(h, 0, row)
 	edition(h, 1, contact(-40)+`,"reason":"confirmed"`)
+}
+
+func TestARowSaysThatItsContactCannotBeDecrypted(t *testing.T) {
+	g := NewEnforced(t)
+	list := g.WaitingList("G1")
+	g.Told(Maker, RowsPath, `"accepted":1`, "%s", RowsJSON(list, `,"name":"Wang","phone":"13800000000"`, Somebody(1)))
+	path := "/v1/lists/" + list + "/rows"
+	if said := g.Told(Maker, path, "13800000000", ""); strings.Contains(said, "contact_unreadable") {
+		t.Errorf("with the right key: %s", said)
+	}
+	withOtherKey := g.Peer(func(c *api.Config) { c.Vault = NewDisplay(t, 1).API.Vault })
+	withOtherKey.Told(Maker, path, `"contact_unreadable":true`, "")
 }

@@ -84,6 +84,9 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 	if err := cmp.Or(err, tx.Close()); err != nil {
 		return err
 	}
+	if slices.ContainsFunc(out.Rows, func(row RowAnswer) bool { return row.ContactUnreadable }) {
+		h.Logger.Error("contact details on a list cannot be decrypted; check that this process has the province's secrets", "list", l.ID.String())
+	}
 	if err := addEffects(r.Context(), h.preview, l.ID, out.Rows, revisions); err != nil {
 		return err
 	}
@@ -173,7 +176,8 @@ func (h *Handler) addContact(out *RowAnswer, v *access.Visit, rec *roster.Record
 	if v.Caller == nil || !v.Covers(source) {
 		return
 	}
-	contact, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // if decryption fails, show the row without these fields
+	contact, err := h.Contact(rec.Reader, displaypb.Person(rec.Person), source)
+	out.ContactUnreadable = err != nil // one such row must not hide the others from the approver
 	out.Name, out.Number = contact.Masked(), identity.MaskNumber(contact.Number)
 	if v.Caller.Roles.Has(access.Officer) {
 		out.Name, out.Phone = contact.Name, contact.Phone

@@ -24,7 +24,8 @@ function listPeople(l, id, query) {
     await redraw();
   });
   return pagedTable(`/v1/lists/${l.list}/rows`, query, "rows", { id, caption: ui.t("who"), empty: ui.t("nobody"), columns: [
-    column("", "who", (row) => personLink(row.person, row.name, row.number)), column("", "telephone", telephone),
+    column("", "who", (row) => personLink(row.person, row.name, row.number)),
+    column("", "telephone", (row) => row.contact_unreadable ? ui.tag("warn", ui.t("contactUnreadable")) : telephone(row)),
     column("", "effect", proposedEffect), column("", "cause", (row) => dotted(rowWhy(row), row.reference !== l.reference && row.reference)), column("", "period", rowPeriod),
     column("", "progress", (row) => ui.tag("", word("listStates", l.lapsed && row.state === "waiting" ? "lapsed" : row.state))),
     column("", "", (row) => l.state === "waiting" && row.restriction && isMe(l.operator) && takeOff(row)),
