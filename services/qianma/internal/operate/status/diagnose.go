@@ -73,7 +73,9 @@ func (o *Overview) diagnose() {
 		o.diagnoseProcesses(s.Carrier)
 	}
 	for _, e := range o.Ends {
-		if e.Days < badDays {
+		if e.Error != "" {
+			o.report("expiring", "a certificate may expire unnoticed, because the %s of %s cannot be read: see --detail", e.What, e.Of)
+		} else if e.Days < badDays {
 			o.report("expiring", "a certificate or key expires within %d days: see --detail, and run qianma renew", badDays)
 			break
 		}

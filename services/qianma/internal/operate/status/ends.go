@@ -15,11 +15,13 @@ import (
 
 // End is the expiry of a certificate or key. Automatic renewal happens three months earlier.
 type End struct {
-	What string    `json:"what"` // certificate, authority, token-key, https.pem
+	What string    `json:"what"` // certificate, authority, token-key, https.pem, issued.json
 	Of   string    `json:"of"`   // the owning process or server
 	At   time.Time `json:"at"`
 	Days int       `json:"days"` // days left by the owner's clock; negative after expiry
 	Late bool      `json:"late"` // it should have been renewed long ago
+
+	Error string `json:"error,omitempty"` // why the expiry is unknown; it then counts as due today
 }
 
 // With fewer than lateDays left, renewal is overdue. With fewer than badDays, the province is unhealthy.
@@ -62,22 +64,28 @@ func externalExpiries(p *province.Province, now time.Time) (out []End) {
 	if err != nil {
 		return nil
 	}
-	all, _ := l.Strangers() // an unreadable list yields no expiries
+	all, err := l.Strangers()
+	if err != nil {
+		return []End{{What: "issued.json", Of: l.CA(), Late: true, Error: err.Error()}}
+	}
 	for _, s := range all {
 		if at, err := pki.Expiry(s.Files(l)); err == nil {
 			out = append(out, newEnd("certificate", s.Name, at, now))
 		} else if !os.IsNotExist(err) {
-			out = append(out, End{What: "certificate", Of: s.Name + " (cannot be read)", Late: true})
+			out = append(out, End{What: "certificate", Of: s.Name, Late: true, Error: err.Error()})
 		}
 	}
 	return out
 }
 
-// soonest keeps the earliest expiry of each kind, sorted by date.
+// soonest keeps the earliest expiry of each kind, and all unknown expiries, sorted by date.
 func soonest(all []End) []End {
 	slices.SortFunc(all, func(a, b End) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Of, b.Of)) })
 	seen := map[string]bool{}
 	return slices.DeleteFunc(all, func(e End) bool {
+		if e.Error != "" {
+			return false
+		}
 		was := seen[e.What]
 		seen[e.What] = true
 		return was
@@ -98,11 +106,14 @@ func (e End) timeLeft() string {
 func expiryTable(out *term.Output, r Report) []string {
 	var rows [][]string
 	for _, e := range r.Ends {
-		when := e.timeLeft()
+		date, when := e.At.Format(time.DateOnly), e.timeLeft()
+		if e.Error != "" {
+			date, when = "unknown", "cannot be read"
+		}
 		if e.Late {
 			when = out.Paint(term.Bad, when)
 		}
-		rows = append(rows, []string{e.What, e.At.Format(time.DateOnly), when, e.Of})
+		rows = append(rows, []string{e.What, date, when, e.Of})
 	}
 	return out.Lines([]string{"TO BE RENEWED", "ENDS", "LEFT", "FIRST AT"}, rows)
 }
@@ -112,6 +123,9 @@ func expiryWarning(out *term.Output, r Report) string {
 	for _, e := range r.Ends {
 		if !e.Late {
 			continue
+		}
+		if e.Error != "" {
+			return "; " + out.Paint(term.Bad, fmt.Sprintf("the %s of %s cannot be read (%s): restore the file or its permissions", e.What, e.Of, e.Error))
 		}
 		fix := "qianma renew"
 		if e.What == pki.HTTPSCert {

@@ -3,6 +3,8 @@ package status
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -52,5 +54,23 @@ func TestACertificateForBrowsersIsLateInItsLastTwoWeeks(t *testing.T) {
 		if strings.Contains(said, "into secrets/") != late {
 			t.Errorf("%d days: %q", days, said)
 		}
+	}
+}
+
+func TestAnUnreadableListOfCertificatesIsReported(t *testing.T) {
+	p := &province.Province{Data: t.TempDir()}
+	if ends := externalExpiries(p, time.Now()); len(ends) != 0 {
+		t.Errorf("without a list: %+v", ends)
+	}
+	dir := province.Layout(p.Data).CA()
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "issued.json"), []byte("[{"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	said := expiryWarning(&term.Output{}, Report{Ends: soonest(externalExpiries(p, time.Now()))})
+	if !strings.Contains(said, "issued.json") || !strings.Contains(said, "cannot be read") {
+		t.Errorf("with a damaged list: %q", said)
 	}
 }
