@@ -69,6 +69,27 @@ func (x *index) read(at int, raw []byte) {
 	}
 }
 
+// readWritten is read for lines that Append has encoded. An approved list adds three lines for each
+// person, to the log and to every copy, so it parses only lines that have escapes.
+func (x *index) readWritten(at int, raw []byte) {
+	for line := range bytes.Lines(raw) {
+		var when time.Time
+		if bytes.IndexByte(line, '\\') < 0 && when.UnmarshalText(textAfter(line, `{"at":"`)) == nil {
+			x.note(uint32(at), when, string(textAfter(line, `,"by":"`)), string(textAfter(line, `,"person":"`)))
+		} else {
+			x.read(at, line)
+		}
+		at += len(line)
+	}
+}
+
+// textAfter returns what lies between an opening and the next quotation mark, or nil.
+func textAfter(line []byte, opening string) []byte {
+	_, rest, _ := bytes.Cut(line, []byte(opening))
+	text, _, _ := bytes.Cut(rest, []byte{'"'})
+	return text
+}
+
 // keyOf is what an index knows somebody by; 0: nobody.
 func keyOf(kind, name string) uint64 {
 	if name == "" {

@@ -142,7 +142,8 @@ func (l *Log) resume(raw []byte) error {
 
 // Append writes entries; they are on disk when it returns.
 func (l *Log) Append(entries []Entry) error {
-	var lines []byte
+	const usualLine = 384 // bytes
+	lines := make([]byte, 0, usualLine*len(entries))
 	for i := range entries {
 		raw, err := json.Marshal(&entries[i])
 		if err != nil {
@@ -195,7 +196,7 @@ func (l *Log) write(all []byte) error {
 	if _, err := l.tree.f.WriteAt(hashes, l.tree.offset(l.n)); err != nil {
 		return err
 	}
-	l.index.read(int(l.size), all)
+	l.index.readWritten(int(l.size), all)
 	l.edge, l.n, l.size = next, n, l.size+int64(len(all))
 	return l.tree.f.Sync()
 }
