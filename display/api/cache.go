@@ -36,9 +36,9 @@ func NewCache(answers, tokens int64) *Cache {
 
 // Touched implements rules.Watcher.
 func (c *Cache) Touched(p displaypb.Person) {
-	c.appeals.Touch(p)
-	c.help.Touch(p)
 	if p == (displaypb.Person{}) { // a rule set or a list: every answer may change
+		c.appeals.Touch(p)
+		c.help.Touch(p)
 		c.changes.Shared.Add(1)
 		c.codes.Clear()
 		return
@@ -58,6 +58,8 @@ func (c *Cache) Described(p displaypb.Person) {
 	c.changes.People.Add(1)
 	c.codes.Drop(identity.Person(p))
 	c.activity.Touch(p)
+	c.appeals.Touch(p)
+	c.help.Touch(p)
 	c.touched.Add(identity.Person(p))
 }
 
