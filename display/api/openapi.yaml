@@ -6761,6 +6761,9 @@ components:
               name: {type: string}
               number: {type: string, description: The masked document number.}
               phone: {type: string}
+              contact_unreadable:
+                type: boolean
+                description: This process cannot decrypt the name, number or telephone. Ask another display, and tell operations.
     Lead:
       type: object
       additionalProperties: false

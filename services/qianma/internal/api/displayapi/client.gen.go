@@ -878,10 +878,13 @@ type ListRows struct {
 		// ColourFrom The fields from here to `later` are present while the list awaits approval. See ProposedRow.
 		ColourFrom string `json:"colour_from,omitzero"`
 		ColourTo   string `json:"colour_to,omitzero"`
-		Division   string `json:"division,omitzero"`
-		Doubtful   bool   `json:"doubtful,omitzero"`
-		Evidence   string `json:"evidence,omitzero"`
-		From       string `json:"from,omitzero"`
+
+		// ContactUnreadable This process cannot decrypt the name, number or telephone. Ask another display, and tell operations.
+		ContactUnreadable bool   `json:"contact_unreadable,omitzero"`
+		Division          string `json:"division,omitzero"`
+		Doubtful          bool   `json:"doubtful,omitzero"`
+		Evidence          string `json:"evidence,omitzero"`
+		From              string `json:"from,omitzero"`
 
 		// HoursApart The minimum hours between the negative tests.
 		HoursApart  int    `json:"hours_apart,omitzero"`
