@@ -21,7 +21,7 @@ type RowAnswer struct {
 	Later       []preview.Row `json:"later,omitempty"` // the person's rows of later editions, as the approval changes them
 	Stays       []preview.Row `json:"stays,omitempty"` // restrictions of earlier editions that the list keeps beside it
 
-	ContactUnreadable bool `json:"contact_unreadable,omitempty"` // the name, number or telephone cannot be decrypted
+	ContactUnreadable bool `json:"contact_unreadable,omitzero"` // the name, number or telephone cannot be decrypted
 }
 
 // addEffects fills in what the approval of a pending list would do to each row's person. revisions must
