@@ -69,8 +69,8 @@ func (x *index) read(at int, raw []byte) {
 	}
 }
 
-// readWritten is read for lines that Append has encoded. An approved list adds three lines for each
-// person, to the log and to every copy, so it parses only lines that have escapes.
+// readWritten indexes lines that Append has encoded. Unlike read, it parses JSON only if a line has escapes.
+// Speed matters here: an approved list adds three lines for each person, to the log and to every copy.
 func (x *index) readWritten(at int, raw []byte) {
 	for line := range bytes.Lines(raw) {
 		var when time.Time

@@ -23,8 +23,8 @@ const (
 	goroutineBytes = 32 << 10
 )
 
-// Budget keeps a process within a size, by giving its caches only what the rest of the heap leaves.
-// If the rest alone outgrows the budget, the process grows towards the soft limit of Settle instead
+// Budget keeps a process within a size, by shrinking its caches as other live objects grow.
+// If those objects alone outgrow the budget, the process grows towards the soft limit of Settle instead
 // of collecting garbage continuously. A process has at most one Budget, used by one goroutine.
 type Budget struct {
 	bytes, softLimit int64

@@ -43,18 +43,20 @@ func (c *Cache) Touched(p displaypb.Person) {
 		c.codes.Clear()
 		return
 	}
-	c.Described(p)
+	c.touchExceptRoster(p)
 	c.roster.Touch(identity.Person(p))
 }
 
 // FirstRow implements rules.RowWatcher.
 func (c *Cache) FirstRow(row *displaypb.Proposed) {
-	c.Described(row.Person)
+	c.touchExceptRoster(row.Person)
 	c.roster.AddFirstRow(row)
 }
 
-// Described implements rules.RowWatcher. It tells every part but the roster.
-func (c *Cache) Described(p displaypb.Person) {
+// DetailsStored implements rules.RowWatcher. The roster indexes no such details.
+func (c *Cache) DetailsStored(p displaypb.Person) { c.touchExceptRoster(p) }
+
+func (c *Cache) touchExceptRoster(p displaypb.Person) {
 	c.changes.People.Add(1)
 	c.codes.Drop(identity.Person(p))
 	c.activity.Touch(p)

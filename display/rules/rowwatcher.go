@@ -6,13 +6,13 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// RowWatcher is a Watcher that is told enough about the facts of a list's upload to need no read of
-// the store. Its methods are called in place of Touched.
+// RowWatcher is an optional extension of Watcher. For the usual facts of an uploaded list, its methods are
+// called instead of Touched. They say what has changed, so the watcher need not read the person's record.
 type RowWatcher interface {
 	// FirstRow names a row of a person who has no other restriction, decision or linked document.
 	FirstRow(row *displaypb.Proposed)
-	// Described names a person whose document number or contact details were stored.
-	Described(p displaypb.Person)
+	// DetailsStored names a person whose document number or contact details were stored.
+	DetailsStored(p displaypb.Person)
 }
 
 // tellPerson tells the watcher of a folded fact about a person.
@@ -20,7 +20,7 @@ func tellPerson(c kinds.Change, f displaypb.Body) {
 	if w, ok := c.Watcher.(RowWatcher); ok {
 		switch f := f.(type) {
 		case *displaypb.Documented, *displaypb.ContactListed:
-			w.Described(f.PersonOf())
+			w.DetailsStored(f.PersonOf())
 			return
 		case *displaypb.Proposed:
 			if hasOnlyRow(stored.RecordOf(c.Tx, f.Person), c.ID) {

@@ -108,7 +108,7 @@ func (s *Source) Close() error {
 	return nil
 }
 
-// Answers returns the cache whose first bound is Config.StandingBytes.
+// Answers returns the cache of middle-store answers. Its initial bound is Config.StandingBytes.
 func (s *Source) Answers() lru.Resizable { return s.kept }
 
 // Retire replaces Config.Retired. The caller must not change the map afterwards.

@@ -41,7 +41,8 @@ func refusalWait(earlierRefusals int) time.Duration {
 	return refusalWaitMin << min(earlierRefusals, 10)
 }
 
-// inTurn makes enough pages to produce a rate if each acts once in an interval. The result returns the next page.
+// inTurn returns a function that yields pages round-robin. There are enough pages to produce rate if each
+// page acts once per interval.
 func inTurn[Page any](rate float64, interval time.Duration) func() *Page {
 	pages := make([]Page, max(1, int(math.Ceil(rate*interval.Seconds()))))
 	turn := -1
@@ -57,7 +58,7 @@ type phonePage struct {
 	refusals  int // in a row
 }
 
-// openingsHoldingBack is phones that skip refreshes after a refusal, or when an answer asks them to.
+// openingsHoldingBack models phones that skip refreshes after a refusal, or when an answer asks them to.
 func (p *Profile) openingsHoldingBack(plan schedule.Plan) *drive.Stream {
 	walk := population.NewWalk(p.Settings.People.N, p.Settings.Draw, p.part, p.parts)
 	next := inTurn[phonePage](plan.Peak(), p.runTime(refreshInterval))
@@ -99,7 +100,7 @@ type boothPage struct {
 	refusals int  // in a row
 }
 
-// boothsHoldingBack is booths that keep a refused tube and wait before they send again.
+// boothsHoldingBack models booths that keep a refused tube and wait before they send again.
 func (p *Profile) boothsHoldingBack(plan schedule.Plan) *drive.Stream {
 	w := p.newBatch(plan)
 	next := inTurn[boothPage](plan.Peak()/peakPool, p.runTime(tubeInterval))

@@ -3,10 +3,10 @@ package fold
 import "bytes"
 
 // CacheTubes reads up to limit tubes into the cache, starting at the key from. It returns their number, and
-// the key at which to continue, which is nil after the last tube. walk covers TubeRows, in the same version
-// of the store as it.
-func (r *Reader) CacheTubes(walk Walker, it Iterator, from []byte, limit int) (tubes int, next []byte) {
-	w := &tubeWalk{walk: walk, others: it, valid: walk.SeekGE(from)}
+// the key at which to continue, which is nil after the last tube. walk must cover TubeRows, and others
+// serves all other reads. Both must read the same version of the store.
+func (r *Reader) CacheTubes(walk Walker, others Iterator, from []byte, limit int) (tubes int, next []byte) {
+	w := &tubeWalk{walk: walk, others: others, valid: walk.SeekGE(from)}
 	for ; w.valid; tubes++ {
 		key := walk.Key()
 		w.tube = append(w.tube[:0], key[:Split(key)]...)
@@ -22,7 +22,7 @@ func (r *Reader) CacheTubes(walk Walker, it Iterator, from []byte, limit int) (t
 	return tubes, nil
 }
 
-// tubeWalk is an Iterator that finds the tube at which a walk stands without a seek.
+// tubeWalk is an Iterator that reads the current tube's rows from a sequential walk, which saves a seek.
 type tubeWalk struct {
 	entry           // of walk or others, whichever the last Seek chose
 	walk   Walker   // over all tubes

@@ -39,8 +39,8 @@ func (a arena) sortInto(out, scratch []row) {
 	}
 }
 
-// merged returns the rows of some runs as one run, and changes none of them. The result grows from
-// its end, shortest run first, so it is the only allocation.
+// merged returns the rows of some runs as one run, and changes none of them. It allocates only the result,
+// which it fills from the back, starting with the shortest run.
 func (a arena) merged(runs []run) run {
 	if len(runs) == 1 {
 		return runs[0]
@@ -60,7 +60,7 @@ func (a arena) merged(runs []run) run {
 }
 
 // merge picks each row by arithmetic. People's keys are random, so a processor would
-// guess a branch wrong every second time. y may be the end of out.
+// guess a branch wrong every second time. y may alias the tail of out.
 func (a arena) merge(out, x, y run) {
 	i, j := 0, 0
 	for i < len(x) && j < len(y) {

@@ -14,7 +14,7 @@ import (
 // level 0. A merge moves their rows into the last level.
 
 const (
-	// mergeShare: a span is merged when one part in so many is above the last level. It bounds
+	// A span is merged when more than 1/mergeShare of it is above the last level. That bounds
 	// what a merge rewrites by a multiple of what was folded.
 	mergeShare = 8
 	// spanBytes of the last level are merged in one step. That bounds the extra disk space, and

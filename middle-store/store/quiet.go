@@ -45,12 +45,12 @@ func (s *Store) prepareWhenQuiet(ctx context.Context) {
 type preparation struct {
 	s *Store
 
-	mergedAt uint64 // the store's facts when the last merge began
-	spans    []span // that this merge has yet to visit
+	factsAtMerge uint64 // Store.Facts when the last merge began
+	spans        []span // left to merge
 
-	cachedAt uint64 // the store's facts when the last pass over the tubes began
-	tubes    uint64 // that this pass has read
-	nextTube []byte // where this pass continues; nil if it has ended
+	factsAtFill uint64 // Store.Facts when the last pass over the tubes began
+	tubes       uint64 // read by this pass
+	nextTube    []byte // where this pass continues; nil if it has ended
 }
 
 // step does the next piece of work. done is true if there was none. A failed piece is not retried.
@@ -61,11 +61,11 @@ func (p *preparation) step(ctx context.Context) (done bool, err error) {
 		p.spans = p.spans[1:]
 	case p.nextTube != nil:
 		err = p.cacheTubes(ctx)
-	case facts-p.mergedAt > uint64(p.s.cfg.MemTableBytes/rowBytes):
-		p.mergedAt = facts
+	case facts-p.factsAtMerge > uint64(p.s.cfg.MemTableBytes/rowBytes):
+		p.factsAtMerge = facts
 		p.spans, err = p.s.planMerge(spanBytes)
-	case facts-p.cachedAt > p.tubes: // so that passes read about one tube for each new fact, at most
-		p.cachedAt, p.tubes = facts, 0
+	case facts-p.factsAtFill > p.tubes: // so that passes read about one tube for each new fact, at most
+		p.factsAtFill, p.tubes = facts, 0
 		p.nextTube, _ = fold.TubeRows()
 	default:
 		return true, nil

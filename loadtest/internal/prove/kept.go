@@ -155,7 +155,7 @@ func (r *stepRun) awaitEqual(ctx context.Context) error {
 
 const settleMax = 6 * time.Minute
 
-// settle is rest after a bulk upload, which the stores go on compacting for minutes.
+// settle waits up to settleMax for the province to be idle. After a bulk upload, stores compact for minutes.
 func (r *stepRun) settle(ctx context.Context) error {
 	if r.trial {
 		return r.rest(ctx)

@@ -32,7 +32,8 @@ type Conflict struct {
 // Task returns the id of the conflict's task.
 func (c Conflict) Task() displaypb.ID { return displaypb.IDOf([]byte(c.Proposal)) }
 
-// Conflicts returns the conflicts of the last 30 days, in no particular order. The view of Shard must be new.
+// Conflicts returns the conflicts of the last 30 days, in no particular order.
+// shard must be a freshly opened view of Shard, because lists read from it are cached as current.
 func (s *Service) Conflicts(shard machine.View) []Conflict {
 	v, since := view{View: shard}, s.now()-ConflictsLast
 	out := slices.DeleteFunc(s.cfg.Lists.Conflicts(), func(c Conflict) bool { return c.At < since })

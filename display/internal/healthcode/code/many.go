@@ -41,7 +41,8 @@ func (h *Handler) EvaluateWave(ctx context.Context, people []identity.Person, no
 	return evaluateMany(ctx, h, lookup{waveBatch, h.Source.ManyInTurn, h.Source.UpdateKnown}, people, now, fn)
 }
 
-// UpdateLastKnown looks up those of the people whose tests this process has kept. It may modify people.
+// UpdateLastKnown refreshes the tests that this process has kept for any of the people. It skips
+// everybody else, and may modify the slice.
 func (h *Handler) UpdateLastKnown(ctx context.Context, people []identity.Person) error {
 	people = slices.DeleteFunc(people, func(p identity.Person) bool { return !h.Source.HasKept(pb.PersonID(p)) })
 	return h.EvaluateWave(ctx, people, h.Now(), func(int, *Evaluation) {})

@@ -47,7 +47,7 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	lists, unread := r.core.Lists.Batch(), map[int][]identity.Person{}
 	var added []entry
 	for _, c := range changes {
-		if e, ok := r.statedEntry(c, lists); ok {
+		if e, ok := r.firstRowEntry(c, lists); ok {
 			added = append(added, e)
 		} else {
 			shard := r.core.ShardOf(c.person)
@@ -76,9 +76,9 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	return done, nil
 }
 
-// statedEntry returns what entriesOf would make of a first row. ok is false for any other change, and
-// if the row's address does not decide the person's home.
-func (r *Roster) statedEntry(c change, lists *core.ListBatch) (_ entry, ok bool) {
+// firstRowEntry returns the same entry as entriesOf, without reading the record. ok is false if c is not a
+// first row, or if the row's address does not decide the person's home.
+func (r *Roster) firstRowEntry(c change, lists *core.ListBatch) (_ entry, ok bool) {
 	if c.until == 0 {
 		return entry{}, false
 	}

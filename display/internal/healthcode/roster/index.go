@@ -31,7 +31,7 @@ type Index struct {
 	buckets map[int][]entry // by bucketOf
 	built   bool
 
-	changes core.Backlog[change] // that the buckets do not show yet
+	changes core.Backlog[change] // not yet applied to the buckets
 }
 
 // entry stands for all restrictions of a person that have the same traits.

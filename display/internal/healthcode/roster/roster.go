@@ -170,8 +170,8 @@ func inProvince(c *core.Core, division, office string) bool {
 	return SameProvince(division, province) || !rules.IsDivision(province)
 }
 
-// rowDivision is rules.RowDivision. Rows are stored by list, so a pass over people would read them in no
-// order. The address in a person's newest row is also stored by person, and is read from there.
+// rowDivision is a faster rules.RowDivision. Rows are stored by list, so a pass over people would read them in
+// random order. The address in a person's newest row is also stored by person, and is read from there.
 func rowDivision(r machine.Reader, s *rules.State, h *rules.Held) string {
 	if isNewestRow(s, h) {
 		if division, at := stored.ListedHome(r, h.Fact.Person); at == h.Fact.At {

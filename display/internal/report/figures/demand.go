@@ -13,13 +13,13 @@ const (
 	countWithinUnread = 24 * time.Hour
 )
 
-// demand records that the history has readers. Scrapes of the metrics do not count, because they never stop.
+// demand records that the history has readers. Scrapes of the metrics are ignored, because they never stop.
 type demand struct {
-	until      atomic.Int64 // the elapsed time at which the last read stops counting
+	until      atomic.Int64 // by Clock.Elapsed: when the hourly pace ends
 	unreported atomic.Bool  // a read at this display is not yet reported to the counting display
 }
 
-// HurryCount has the count run at its hourly pace for the next hour.
+// HurryCount makes the count run at its hourly pace for the next hour.
 func (h *Handler) HurryCount() {
 	h.counts.demand.until.Store(int64(h.Clock.Elapsed() + countWithinRead))
 }

@@ -103,8 +103,8 @@ type pendingPerson struct {
 	homes  []string // for each restriction
 }
 
-// isRecent reports whether a pass that began now would exceed surveyRate. No findings are recent after
-// midnight, when gates need a new list.
+// isRecent reports whether the next pass can still wait. Passes start a minute apart for every surveyRate
+// restricted people. The wait ends at midnight, when gates need a new list.
 func (s *findings) isRecent(now int64) bool {
 	period := time.Duration(s.restricted/surveyRate) * time.Minute
 	return s.asOf <= now && now < min(s.asOf+period.Milliseconds(), midnightAfter(s.asOf))

@@ -30,7 +30,8 @@ type Reader[T any] func(shard machine.Reader, of displaypb.Person, add func(Case
 const (
 	// maxChanged is the number of changed people above which the index reads all cases instead.
 	maxChanged = 4096
-	// rebuildAfter bounds how long the index lacks a change that a view without a quorum did not show yet.
+	// rebuildAfter bounds how long the index can miss a change. Without a quorum, update may read a
+	// touched person before the change is visible.
 	rebuildAfter = time.Minute
 )
 
@@ -41,7 +42,7 @@ type Index[T any] struct {
 
 	changesMu sync.Mutex // never held during a read, because the state machine takes it
 	changed   []displaypb.Person
-	whole     bool // changed names everybody whose cases are outdated
+	complete  bool // if false, changed may lack people, and all cases must be read
 
 	mu         sync.Mutex
 	builtAt    time.Duration
@@ -54,19 +55,19 @@ func (x *Index[T]) Touch(p displaypb.Person) {
 	x.changesMu.Lock()
 	defer x.changesMu.Unlock()
 	if p == (displaypb.Person{}) || len(x.changed) == maxChanged {
-		x.changed, x.whole = nil, false
+		x.changed, x.complete = nil, false
 	}
-	if x.whole {
+	if x.complete {
 		x.changed = append(x.changed, p)
 	}
 }
 
-func (x *Index[T]) takeChanged() (changed []displaypb.Person, whole bool) {
+func (x *Index[T]) takeChanged() (changed []displaypb.Person, complete bool) {
 	x.changesMu.Lock()
 	defer x.changesMu.Unlock()
-	changed, whole = x.changed, x.whole
-	x.changed, x.whole = nil, !x.Unwatched
-	return changed, whole
+	changed, complete = x.changed, x.complete
+	x.changed, x.complete = nil, !x.Unwatched
+	return changed, complete
 }
 
 // Within returns the cases of a division and its lower divisions, or all cases if division is empty. They
@@ -99,9 +100,9 @@ func (x *Index[T]) Within(ctx context.Context, c *core.Core, tx *core.Tx, divisi
 
 // update reads what has changed. It opens views of its own, because Touch is called before views show the change.
 func (x *Index[T]) update(ctx context.Context, c *core.Core, read Reader[T]) error {
-	changed, whole := x.takeChanged()
+	changed, complete := x.takeChanged()
 	now := c.Clock.Elapsed()
-	rebuild := !whole || now-x.builtAt > rebuildAfter
+	rebuild := !complete || now-x.builtAt > rebuildAfter
 	if !rebuild && len(changed) == 0 {
 		return nil
 	}

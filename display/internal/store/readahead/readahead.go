@@ -2,7 +2,7 @@
 //
 // A lookup searches every level of the store, and costs as much as scanning dozens of rows. So a View
 // scans a window of rows from the key that it is asked for, and answers the next lookups from that window.
-// Where keys are far apart or in no order, windows do not pay, and the View mostly asks the store directly.
+// Where keys are far apart or in no order, a window costs more than it saves, and the View mostly asks the store directly.
 //
 // A View returns what the underlying view would return, in any order of reads.
 package readahead
@@ -18,9 +18,9 @@ import (
 const (
 	windowRows    = 128
 	windowBytes   = 64 << 10
-	rowsPerLookup = 16  // a window pays if it answers one lookup for so many rows
-	directFirst   = 16  // lookups before a table's first window, so that small requests scan nothing
-	directAfter   = 512 // lookups after a window that did not pay
+	rowsPerLookup = 16  // a window is worthwhile if it answers one lookup for this many rows
+	directFirst   = 16  // direct lookups before a table's first window, so that small requests scan nothing
+	directAfter   = 512 // direct lookups after a window that was not worthwhile
 )
 
 // tables are read ahead. Tasks are not ordered by person, but few restrictions have any, so one window
@@ -111,7 +111,7 @@ func (v *View) windowAt(key []byte) *window {
 	if bytes.Compare(w.start, key) <= 0 && bytes.Compare(key, w.end) < 0 {
 		return w
 	}
-	if paid := w.hits*rowsPerLookup >= len(w.rows); !paid {
+	if worthwhile := w.hits*rowsPerLookup >= len(w.rows); !worthwhile {
 		*w = window{size: w.size, direct: directAfter}
 	}
 	if w.direct > 0 {
@@ -122,7 +122,7 @@ func (v *View) windowAt(key []byte) *window {
 	return w
 }
 
-// next reads the window that begins at a key. It allocates as much as w needed.
+// next reads the window that begins at a key. w only serves to estimate its size.
 func (w *window) next(r machine.Reader, start []byte) window {
 	next := window{start: bytes.Clone(start), end: []byte{start[0] + 1}, rows: make([]row, 0, len(w.rows))}
 	arena := make([]byte, 0, w.size+w.size/8)

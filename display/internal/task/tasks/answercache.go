@@ -32,7 +32,8 @@ type cacheMark struct {
 	erasures uint64
 }
 
-// beginPage opens all views of a new snapshot, so that acknowledged acts are noted, and returns its mark.
+// beginPage returns the mark of a new snapshot. It opens all views, which waits until Activity has
+// every acknowledged act.
 func (h *Handler) beginPage(snap *office.Snapshot) (cacheMark, error) {
 	mark := cacheMark{activity: h.activity.mark()}
 	snap.Tx.ViewAll()

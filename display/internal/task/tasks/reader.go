@@ -39,7 +39,7 @@ type reading struct {
 const freshFor = 20 * time.Second
 
 // read replaces the tasks of some tubes, and deletes from the map those that are too old to colour
-// anybody. followed is how far the follower has heard of changes, and
+// anybody. followed is the follower's position in the middle store's changes.
 // wave says that the store has more than waveTubes.
 func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube, followed pb.Marks, wave bool) error {
 	snap := p.Open(ctx)

@@ -20,8 +20,9 @@ import (
 // All displays of a carrier would find the same tasks in a tube. So in a wave only one display, the leader,
 // reads new tubes, and the others copy its tasks. A display that gets no answer reads by itself.
 //
-// Each display follows later changes by itself. It has ignored the earlier changes, because an unread tube
-// has no subjects. The leader therefore answers only after it has followed every change that the asker has.
+// A display applies later changes, such as a voided swab, to its copy by itself. It cannot do so for earlier
+// changes: it discarded them, because it did not yet know who was in the tube. The leader therefore answers
+// only after it has seen every change that the asking display has seen.
 
 // AskLeader calls TellTubes at the carrier's leader. ok is false if this display is the leader, or the call fails.
 type AskLeader func(ctx context.Context, request []byte) (reply []byte, ok bool)
@@ -54,7 +55,7 @@ var (
 	errOtherPremises   = problem.New(problem.Unavailable, "this display has other rules, outbreaks or another time than the caller", "read the tubes without it")
 )
 
-// premises names what the stored tasks of all tubes depend on.
+// premises identifies the store's format, the rule set and the outbreaks. Displays share tasks only if these are equal.
 func (f *follower) premises() string {
 	return fmt.Sprintf("%d %q %q", taskstore.Format, f.ruleSet, f.store.Progress().Basis)
 }
@@ -65,7 +66,7 @@ func (f *follower) copyFromLeader(ctx context.Context, names []string) (left []s
 		return names, nil
 	}
 	wanted, err := f.store.Tubes(names)
-	maps.DeleteFunc(wanted, func(_ string, tube *taskstore.Tube) bool { return !isNew(tube) })
+	maps.DeleteFunc(wanted, func(_ string, tube *taskstore.Tube) bool { return !needsPeople(tube) })
 	if err != nil || len(wanted) == 0 {
 		return names, err
 	}
@@ -90,9 +91,9 @@ func (f *follower) copyFromLeader(ctx context.Context, names []string) (left []s
 	return slices.DeleteFunc(names, func(name string) bool { return copies[name] != nil }), nil
 }
 
-// isNew reports whether a tube's people are still to be found. Under load, a middle store often has the other
+// needsPeople reports whether a tube's people are still to be found. Under load, a middle store often has the other
 // carrier's report before nucleic has the swabs, and the first read finds no subject but the tube itself.
-func isNew(tube *taskstore.Tube) bool { return tube.Unread || len(tube.Subjects) == 1 }
+func needsPeople(tube *taskstore.Tube) bool { return tube.Unread || len(tube.Subjects) == 1 }
 
 func (f *follower) isErased(task taskstore.Task) bool {
 	return task.Since <= f.reader.Erased(task.Position.Person)

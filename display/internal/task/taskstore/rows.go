@@ -133,7 +133,11 @@ func (t *Tube) indexKeys() [][]byte {
 	}
 	keys := make([][]byte, 0, 1+len(t.Subjects)+len(t.Tasks))
 	buffer := make([]byte, 0, usualKeyBytes*cap(keys))
-	add := func(key []byte) { keys, buffer = append(keys, slices.Clip(key)), key[len(key):] } // key was appended to buffer
+	// Keys share one allocation: each key is appended to buffer, which then moves past that key.
+	add := func(key []byte) {
+		keys = append(keys, slices.Clip(key))
+		buffer = key[len(key):]
+	}
 	add(append(appendTime(append(buffer, tagRead), readAt), t.Name...))
 	for _, subject := range t.Subjects {
 		add(append(appendSubject(buffer, subject), t.Name...))

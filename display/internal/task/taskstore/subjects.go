@@ -24,7 +24,7 @@ func bitsOf(subject uint32) uint64 {
 }
 
 const (
-	// With these many words for a pool's dozen subjects, the filter has under one false positive in a thousand.
+	// With this many words for a pool's dozen subjects, the filter has under one false positive in a thousand.
 	filterWordsPerTube = 12
 	filterGrowth       = 4
 	minFilterWords     = 1 << 10

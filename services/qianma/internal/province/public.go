@@ -63,12 +63,12 @@ func codesOnlyProcesses(hosts []Host) []string {
 	return codesOnly
 }
 
-// keepalive keeps a worker's connections to an upstream open: each new connection costs the
+// upstreamOptions keeps a worker's connections to an upstream open: each new connection costs the
 // process a TLS handshake, and a burst must not bring hundreds of them.
 //
 // The zone makes the remaining handshakes cheap. Without a zone, nginx resumes a TLS 1.2 session
 // only once, and every second connection needs a full handshake.
-const keepalive = "zone qianma_upstreams 8m; keepalive 512; keepalive_requests 1000000;"
+const upstreamOptions = "zone qianma_upstreams 8m; keepalive 512; keepalive_requests 1000000;"
 
 // phonePaths matches the API paths that a codes-only display may receive. All other paths go to the displays that
 // serve everything.
@@ -86,7 +86,7 @@ func nginxIncludes(t *topology.Topology, carrier string, codesOnly, sharedNames 
 			continue
 		}
 		name = u.Hostname()
-		fmt.Fprintf(&up, "upstream qianma-%s { server %s; %s }\n", p.Name, p.HTTP, keepalive)
+		fmt.Fprintf(&up, "upstream qianma-%s { server %s; %s }\n", p.Name, p.HTTP, upstreamOptions)
 		fmt.Fprintf(&loc, "location %s/ { proxy_pass https://qianma-%s/; }\n", u.Path, p.Name)
 	}
 	if name == "" {
@@ -137,5 +137,5 @@ func upstream(name, carrier string, processes []topology.Process) string {
 		}
 		text += fmt.Sprintf("    server %s fail_timeout=3s%s;\n", p.HTTP, backup)
 	}
-	return text + "    " + keepalive + "\n}\n"
+	return text + "    " + upstreamOptions + "\n}\n"
 }
