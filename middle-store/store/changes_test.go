@@ -122,3 +122,18 @@ func TestMarksAreNeverAheadOfTheChanges(t *testing.T) {
 		}
 	}
 }
+
+// A display reads a positive tube again when the tube is named, and so finds the late swab's person.
+func TestALateSwabNamesItsTube(t *testing.T) {
+	s := open(t, vfs.NewMem())
+	c := chainOf("unicom", fold.Nucleic)
+	mustFold(t, s, c.cut(registered(1, 1, noon), resulted(1, nucleicpb.OutcomePositive)))
+	if err := s.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	first, at := kept(t, s, 1)
+	mustFold(t, s, c.cut(registered(2, 1, noon)))
+	if since := changes(t, s, at.Epoch, at.Position); since.all || stands(&first, &since) {
+		t.Errorf("the changes %+v name none of %v", since, first.Subjects)
+	}
+}

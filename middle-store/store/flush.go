@@ -95,6 +95,7 @@ func (s *Store) freeze() (frozen memtable.View, dirty bool) {
 	s.table.Commit()
 	s.frozen, s.dirty = s.table.View(), false
 	s.table.Reset()
+	s.folder.Forget() // so that a late swab is reported as a change of its tube
 	select {
 	case <-s.full: // it was said of the memtable that ends here
 	default:

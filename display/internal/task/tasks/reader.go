@@ -150,7 +150,7 @@ func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
 // finish copies the pools' counts into the tasks. It then schedules further reads, at growing intervals, in
 // two cases:
 //
-//   - The tube is not full. A late swab may still arrive, and would change no known subject.
+//   - The tube is not full. Of the swabs between two flushes, a middle store reports only the first.
 //   - The last change is recent, and may not have reached the store that answered. In a wave this is
 //     skipped for a new tube that has all its tasks, since the store evidently has the report.
 //     If the store is known to have the change, only nucleic may lack it, and one further read is enough.
