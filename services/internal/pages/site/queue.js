@@ -21,7 +21,7 @@ const queue = {
   fault: null, // why nothing is sent at the moment
   changed: () => {},
   name: "", tab: newKey(),
-  db: null, busy: false, failures: 0, timer: 0,
+  db: null, busy: false, failures: 0, refusals: 0, timer: 0,
   notBefore: 0, // of performance.now(): a busy server is left alone until then, whatever is scanned
   failed: new WeakMap(), // when an entry last got no answer
 
@@ -88,11 +88,12 @@ const queue = {
       try {
         await queue.send(next);
         queue.fault = null;
-        queue.failures = 0;
+        queue.failures = queue.refusals = 0;
       } catch (e) {
         queue.failed.set(next, performance.now());
         queue.fault = e.kind ? e : trouble("silent");
-        wait = Math.max(queue.fault.wait, backoff(queue.failures++, e.code === "overloaded" ? PAUSE_OVERLOADED : PAUSE));
+        const pause = e.code === "overloaded" ? backoff(queue.refusals++, PAUSE_OVERLOADED) : backoff(queue.failures++);
+        wait = Math.max(queue.fault.wait, pause);
         if (e.kind === "busy") queue.notBefore = performance.now() + wait;
       }
       queue.changed();

@@ -74,6 +74,7 @@ test("a booth that is refused for overload sends no more requests than usual", a
   const { run, requests, clock } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
   run(`const KEPT_ANYWAY = [], working = ask, refusedAt = [];
     Math.random = () => 0.5;
+    queue.failures = 5; // an earlier outage does not lengthen the first wait
     ask = async () => { refusedAt.push(performance.now() / 1000); throw trouble("busy", { code: "overloaded" }, 1000); };
     queue.entries = [{ id: "1", state: "here", subsystem: "nucleic", path: "/v1/registrations", due: 0, tried: true, body: {} }]`);
   for (; clock.now < 450e3; clock.now += 1000) await run("queue.pump()");
