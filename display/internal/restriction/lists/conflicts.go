@@ -97,10 +97,11 @@ func (h *conflictFinder) Job() jobs.Job {
 }
 
 // A scan reads every row. So lists of more than longListRows are scanned together, at intervals
-// that grow with their rows, from a minute to an hour.
+// that grow with their rows, from a minute to longPauseMax.
 const (
 	longListRows      = 10_000
 	longRowsPerMinute = 100_000
+	longPauseMax      = 10 * time.Minute
 )
 
 // dueLists returns the lists that a new pass scans. The other lists keep their conflicts.
@@ -115,7 +116,7 @@ func (h *conflictFinder) dueLists(all []rules.List) []rules.List {
 			rows += int(l.Approved.Rows)
 		}
 	}
-	h.nextLongScan = now + min(time.Duration(max(1, rows/longRowsPerMinute))*time.Minute, time.Hour)
+	h.nextLongScan = now + min(time.Duration(max(1, rows/longRowsPerMinute))*time.Minute, longPauseMax)
 	return all
 }
 
