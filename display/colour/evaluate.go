@@ -169,7 +169,7 @@ func (rs *RuleSet) weighTests(in *Input, v *Verdict) {
 	if v.Decided != nil {
 		v.Hours = rs.hoursSince(v.Decided, in.Now)
 	}
-	proven := s.negative != nil && in.Now-s.negative.counted(rs.Validity.CountedFrom) < rs.ready.validity
+	proven := s.negative != nil && in.Now < rs.ValidUntil(s.negative)
 	least := rs.ready.unproven // what the lack of a negative that still counts asks for
 	if proven {
 		least = Green

@@ -46,6 +46,11 @@ func (t *Test) counted(from string) int64 {
 	return t.Sampled
 }
 
+// ValidUntil returns the first moment at which a negative test is no longer valid.
+func (rs *RuleSet) ValidUntil(t *Test) int64 {
+	return t.counted(rs.Validity.CountedFrom) + rs.ready.validity
+}
+
 // Status is what a person's tests come to.
 type Status uint8
 

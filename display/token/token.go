@@ -83,7 +83,7 @@ type Claims struct {
 	Issuer  string // carrier that signed; at most 16 bytes
 	Subject [SubjectSize]byte
 	Colour  Colour
-	Level   uint8 // internal risk level behind the colour: 1 green … 5 purple
+	Level   uint8 // read it with RiskLevel and TestValidFor
 	Issued  int64 // Unix seconds
 	Expires int64 // Unix seconds; the first second in which it no longer counts
 	AsOf    int64 // Unix seconds: how far the data behind the colour reached; 0: no data

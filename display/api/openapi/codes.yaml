@@ -466,6 +466,11 @@ components:
             tube_pool: {type: string, nullable: true, description: "1, 5, 10, 20 or household."}
             province: {type: string, description: "The province that performed the test, if it is not this province."}
             entered: {type: boolean, description: Two people in this province entered the test from a report.}
+            valid_until:
+              type: string
+              format: date-time
+              description: When the negative test expires under the rule set. It can be in the past.
+            pending_since: {type: string, format: date-time, description: "When the newest swab was taken, if it has no result yet."}
         doses:
           type: object
           nullable: true
@@ -626,12 +631,18 @@ components:
             negative_within_h:
               type: integer
               description: The same as in Presence, at the time of issue. Absent in tokens from release 0.2.
+            test_valid_for_h:
+              type: integer
+              description: >-
+                The test was valid at the time of issue, and stays valid for at least this many hours. Present only if
+                `negative_within_h` understates the validity.
             age_s: {type: integer, description: Seconds since the token was issued.}
     KeySet:
       type: object
       additionalProperties: false
       required: [keys]
       properties:
+        validity_hours: {type: integer, description: How long a negative test is valid under the rule set in force.}
         trusted:
           type: array
           description: The keys of trusted provinces, in the same format as `keys`. They never sign an offline restriction list.
@@ -691,6 +702,7 @@ components:
           description: >-
             A negative test was sampled within this many hours, in steps of two. 0 means no negative test within 124
             hours.
+        test_valid: {type: boolean, description: The person has a negative test that is valid under the rule set.}
     MemberCode:
       type: object
       additionalProperties: false

@@ -339,6 +339,7 @@ components:
         token: {type: string}
         place: {$ref: "common.yaml#/components/schemas/Division"}
         negative_within_h: {type: integer, minimum: 0, maximum: 65535}
+        valid_test: {type: boolean, description: Require a negative test that is valid under the rule set.}
     VehicleVerdict:
       type: object
       additionalProperties: false

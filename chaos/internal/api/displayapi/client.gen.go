@@ -133,6 +133,9 @@ type Answer struct {
 		Entered            bool `json:"entered,omitzero"`
 		HoursSinceSampling int  `json:"hours_since_sampling"`
 
+		// PendingSince When the newest swab was taken, if it has no result yet.
+		PendingSince string `json:"pending_since,omitzero"`
+
 		// Province The province that performed the test, if it is not this province.
 		Province   string `json:"province,omitzero"`
 		ReceivedAt Moment `json:"received_at"`
@@ -142,6 +145,9 @@ type Answer struct {
 
 		// TubePool 1, 5, 10, 20 or household.
 		TubePool string `json:"tube_pool"`
+
+		// ValidUntil When the negative test expires under the rule set. It can be in the past.
+		ValidUntil string `json:"valid_until,omitzero"`
 	} `json:"nucleic"`
 	OfflineExpiresAt string `json:"offline_expires_at,omitzero"`
 

@@ -98,6 +98,9 @@ type AnswerNucleic struct {
 	// test from a report.
 	Province string `json:"province,omitempty"`
 	Entered  bool   `json:"entered,omitempty"`
+	// ValidUntil is when a negative test expires. PendingSince is the time of a swab that awaits its result.
+	ValidUntil   string `json:"valid_until,omitempty"`
+	PendingSince string `json:"pending_since,omitempty"`
 }
 
 // AnswerDoses is the vaccination summary.
@@ -229,6 +232,12 @@ func (c *Evaluation) appendNucleic(b []byte, now int64) []byte {
 	}
 	if t.Entered {
 		b = append(b, `,"entered":true`...)
+	}
+	if until := c.validUntil(); until != 0 {
+		b = jsonout.Time(append(b, `,"valid_until":`...), until)
+	}
+	if since := c.pendingSince(); since != 0 {
+		b = jsonout.Time(append(b, `,"pending_since":`...), since)
 	}
 	return append(b, '}')
 }

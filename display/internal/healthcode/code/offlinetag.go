@@ -32,6 +32,9 @@ func (c *Evaluation) tagOffline(holder string) offlineTag {
 	content = append(content, byte(v.Level), byte(v.Colour), bit(v.Managed), bit(holder != ""))
 	content = append(content, c.Who[:]...)
 	content = binary.BigEndian.AppendUint64(content, uint64(c.negativeSampled()))
+	if c.statesValidity() {
+		content = binary.BigEndian.AppendUint64(content, uint64(c.validUntil()))
+	}
 	return offlineTag{issued: uint32(c.Input.Now / 1000), content: crc32.ChecksumIEEE(content), stale: c.staleAtGate()}
 }
 

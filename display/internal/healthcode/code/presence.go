@@ -18,6 +18,7 @@ type Presence struct {
 	Word            string         `json:"word"`
 	UnderManagement bool           `json:"under_management"`
 	NegativeWithin  int            `json:"negative_within_h"` // 0: no recent negative test
+	TestValid       bool           `json:"test_valid"`        // under the rule set in force
 	Stale           bool           `json:"stale"`
 	AsOf            *string        `json:"as_of"`
 	Reasons         []AnswerReason `json:"reasons"`
@@ -53,6 +54,7 @@ func (c *Evaluation) Presence(l colour.Lang) *Presence {
 		UnderManagement: v.Managed, Stale: c.staleAtGate(), AsOf: rest.OptionalTime(v.AsOf),
 	}
 	out.NegativeWithin, _ = c.negative().NegativeWithin()
+	out.TestValid = c.Input.Now < c.validUntil()
 	for i := range v.Reasons {
 		out.Reasons = append(out.Reasons, c.reason(&v.Reasons[i], l))
 	}

@@ -22,7 +22,7 @@ func content(c *Evaluation) (n uint32, flags token.Flags) {
 	if v.Managed {
 		flags |= token.Managed
 	}
-	return uint32(v.Level)<<16 | uint32(v.Colour)<<8 | uint32(flags), flags
+	return uint32(c.levelClaim())<<16 | uint32(v.Colour)<<8 | uint32(flags), flags
 }
 
 // negative returns the token flags for the age of the newest negative test, which a venue may require.
@@ -67,7 +67,7 @@ func (h *Handler) sign(kind token.Kind, c *Evaluation, p identity.Person, now in
 	_, flags := content(c)
 	issued := now / 1000
 	claims := token.Claims{
-		Kind: kind, Issuer: h.Carrier, Subject: token.Subject(p, issued), Colour: token.Colour(c.Verdict.Colour), Level: uint8(c.Verdict.Level),
+		Kind: kind, Issuer: h.Carrier, Subject: token.Subject(p, issued), Colour: token.Colour(c.Verdict.Colour), Level: c.levelClaim(),
 		Issued: issued, Expires: issued + int64(kind.Life()/time.Second), AsOf: c.Verdict.AsOf / 1000, Flags: flags, Holder: holder,
 	}
 	text, err := token.Sign(h.Keys.At(issued).Signer, claims)

@@ -1,6 +1,7 @@
 package gates
 
 import (
+	"encoding/json"
 	"errors"
 	"net/http"
 
@@ -51,6 +52,7 @@ type claims struct {
 	Stale           bool    `json:"stale"`
 	UnderManagement bool    `json:"under_management"`
 	NegativeWithin  *int    `json:"negative_within_h,omitempty"` // at the time of issue
+	TestValidFor    *int    `json:"test_valid_for_h,omitempty"`  // from the time of issue
 	IssuedAt        string  `json:"issued_at"`
 	ExpiresAt       string  `json:"expires_at"`
 	AsOf            *string `json:"as_of"`
@@ -148,14 +150,24 @@ func (h *handler) named(in *verifyRequest) (identity.Person, error) {
 
 func claimsOf(c *token.Claims, now int64) *claims {
 	out := &claims{
-		Kind: c.Kind.String(), Issuer: c.Issuer, Colour: c.Colour.String(), Level: colour.Level(c.Level).String(),
+		Kind: c.Kind.String(), Issuer: c.Issuer, Colour: c.Colour.String(), Level: colour.Level(c.RiskLevel()).String(),
 		Stale: c.Flags&token.Stale != 0, UnderManagement: c.Flags&token.Managed != 0,
 		IssuedAt: rest.FormatTime(1000 * c.Issued), ExpiresAt: rest.FormatTime(1000 * c.Expires), AsOf: rest.OptionalTime(1000 * c.AsOf), Age: max(0, now-c.Issued),
 	}
 	if hours, stated := c.Flags.NegativeWithin(); stated {
 		out.NegativeWithin = &hours
 	}
+	if hours, stated := c.TestValidFor(); stated {
+		out.TestValidFor = &hours
+	}
 	return out
+}
+
+// keysAnswer is the response of GET /v1/keys.
+type keysAnswer struct {
+	Keys          json.RawMessage `json:"keys"`
+	Trusted       json.RawMessage `json:"trusted,omitempty"`
+	ValidityHours int             `json:"validity_hours"`
 }
 
 // showKeys is GET /v1/keys: what a gate needs to check tokens with no network.
@@ -165,6 +177,10 @@ func (h *handler) showKeys(w http.ResponseWriter, _ *http.Request) error {
 	if err != nil {
 		return err
 	}
-	web.WriteRaw(w, http.StatusOK, published)
-	return nil
+	var out keysAnswer
+	if err := json.Unmarshal(published, &out); err != nil {
+		return err
+	}
+	out.ValidityHours = h.RuleSets.Active(now).Validity.Hours
+	return web.WriteJSON(w, http.StatusOK, &out)
 }

@@ -20,6 +20,7 @@ type verifyInput struct {
 	Token          string `json:"token"`
 	Place          string `json:"place"`
 	NegativeWithin uint16 `json:"negative_within_h"` // the checkpoint's rule; 0: none
+	ValidTest      bool   `json:"valid_test"`        // the checkpoint requires a test that is valid under the rule set
 }
 
 // verdict is the instruction for the guard. It does not disclose which crew member caused it.
@@ -110,6 +111,8 @@ func (in verifyInput) verdictOn(c *code.Presence) verdict {
 		return unknown
 	case c.Instruction != "pass" || c.UnderManagement:
 		return crewAsked
+	case in.ValidTest && !c.TestValid:
+		return untested
 	case in.NegativeWithin > 0 && (c.NegativeWithin == 0 || c.NegativeWithin > int(in.NegativeWithin)):
 		return untested
 	}

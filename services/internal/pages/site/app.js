@@ -110,9 +110,13 @@ function resetForms(p) {
 
 // refresh asks anew, shortly before the token ends and each phone at a moment of
 // its own. Whoever is refused waits longer each time: errors must not make a crowd ask more.
-async function refresh() {
+function refresh() {
   clearTimeout(timer);
-  const p = current();
+  return refreshPerson(current());
+}
+
+// refreshPerson fetches the code of any member of the family. It plans the next request only for the member who is shown.
+async function refreshPerson(p) {
   if (!p || document.hidden) return;
   const mine = ++asks, outdated = () => mine < answeredAsk[p.person];
   const late = setTimeout(() => { if (p === current() && !fault && !outdated()) { fault = { kind: "slow" }; show(); } }, 1000); // the saved code does not wait for the network
@@ -208,7 +212,7 @@ async function learnName(p) {
   Object.assign(p, { name: citizen ? citizen.name : "", applied: Boolean(citizen) });
   if (citizen && citizen.division) p.county = citizen.division.slice(0, 6);
   keep();
-  if (p === current()) show();
+  show();
 }
 
 function drop(p) {

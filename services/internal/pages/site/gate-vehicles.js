@@ -23,10 +23,11 @@ async function sheetOffline(text) {
 
 async function checkVehicle(token) {
   const t = T(), mine = checks;
+  const rule = followsProvince() ? { valid_test: true } : { negative_within_h: requiredHours() };
   let answer;
   shown = { claims: null, token: "", at: 0 };
   try {
-    answer = await (await ask("/v1/vehicles/verify", { body: { token, negative_within_h: Number($("rule").value) }, ...QUICK })).json();
+    answer = await (await ask("/v1/vehicles/verify", { body: { token, ...rule }, ...QUICK })).json();
   } catch (e) {
     if (mine !== checks) return;
     if (e.signedOut || /_forbidden$/.test(e.code)) return say("none", "", t.deviceTrouble, t.errors[e.code]);

@@ -16,7 +16,7 @@ let shown = { claims: null, token: "", at: 0 }; // the last code: its claims if 
 async function learnKeys() {
   try {
     const published = await (await ask("/v1/keys", { pass: "" })).json();
-    keys = { at: time.now(), keys: published.keys, trusted: published.trusted };
+    keys = { at: time.now(), keys: published.keys, trusted: published.trusted, validityHours: published.validity_hours || keys.validityHours };
     store.write("keys", keys);
   } catch (e) { /* those of last time serve; the page says how old they are */ }
   show();
@@ -27,6 +27,8 @@ function show() {
   const t = T();
   words(document);
   $("lang").value = lang;
+  $("ruleValid").textContent = spoken(t.ruleValid(keys.validityHours));
+  $("ruleValid").hidden = $("ruleValid").disabled = !keys.validityHours;
   showCamera();
   $("state").textContent = spoken(line.kind ? t[line.kind + "Gate"] : "");
   const old = time.now() - keys.at > KEYS_LAST;
@@ -68,11 +70,23 @@ function answered(kind, stays) {
 
 function small() { document.body.dataset.full = "false"; }
 
+const followsProvince = () => $("rule").value === "valid";
+
+// requiredHours is within how many hours the venue requires a negative test; 0: it requires none.
+const requiredHours = () => followsProvince() ? keys.validityHours : Number($("rule").value);
+
+// hasRequiredTest applies the venue's rule to a code that was issued age hours ago.
+function hasRequiredTest(code, age) {
+  if (followsProvince() && (code.test_valid || age <= code.test_valid_for_h)) return true;
+  return code.negative_within_h > 0 && code.negative_within_h + age <= requiredHours();
+}
+
 // judge applies the venue's rule to a token's claims or to a person's present code. notes are shown
 // with the verdict; check names the step that is still to be taken before a green code passes, and title its words.
 function judge(code, notes, check, title) {
-  const t = T(), rule = Number($("rule").value), saved = code.kind === "offline", tested = code.negative_within_h;
-  const hours = tested && tested + (saved ? Math.max(0, time.now() - new Date(code.issued_at)) / 3600e3 : 0); // a saved code's test grows older
+  const t = T(), rule = requiredHours(), saved = code.kind === "offline", tested = code.negative_within_h;
+  const age = saved ? Math.max(0, time.now() - new Date(code.issued_at)) / 3600e3 : 0; // a saved code's test grows older
+  const hours = tested && tested + age;
   const test = code.colour === "green" && hours && t.testWithin(Math.ceil(hours)); // beside another colour it would read as a reason to admit
   const more = [t.colours[code.colour], code.under_management && t.monitored, test, code.stale && t.staleCode];
   const verdict = (colour, what, step, sound) => {
@@ -83,7 +97,7 @@ function judge(code, notes, check, title) {
   if (code.colour === "red") return verdict("red", t.stop, "stop", "bad");
   if (code.colour !== "green") return verdict(code.colour, t.ask, "ask", "ask");
   if (rule && tested === undefined) return verdict("unknown", t.testUnstated, "card", "ask");
-  if (rule && !(hours && hours <= rule)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
+  if (rule && !hasRequiredTest(code, age)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
   if (code.under_management) return verdict("green", title || (check ? t.passDoubt : t.passManaged), check || "monitored", "ask");
   if (check || code.stale) return verdict("green", title || t.passDoubt, check || "compare", "ask");
   verdict("green", t.pass, "pass", "good");
@@ -96,6 +110,7 @@ function judgeNeighbour(code, { name }) {
   shown = { claims: null, token: "", at: 0 };
   if (code.colour === "green") {
     const notes = [t.codeOfProvince(province), saved && t.offlineKind + " " + clock(new Date(code.issued_at))];
+    delete code.test_valid_for_h; // that is under the other province's rules
     return judge(code, notes, code.under_management ? "monitored" : saved || code.stale ? "compare" : "visitor", t.greenIn(province));
   }
   say("unknown", SHAPES.unknown, t.showCard, t.codeOfProvince(province));

@@ -98,7 +98,7 @@ async function cardOffline(kind, number) {
   }
   if (await compare(kind, number)) return true;
   if (usable && !wellFormed(kind, number)) return tell(t.unsure, t.listMistyped);
-  if (usable && Number($("rule").value)) return tell(t.unsure, t.listNoTest);
+  if (usable && requiredHours()) return tell(t.unsure, t.listNoTest);
   if (usable && dayList.positives_unknown && !dayList.whole) return tell(t.unsure, t.listPartial + " · " + t.listAskPhone);
   if (usable) return tell(t.listMiss(clock(Date.parse((dayList.whole || dayList).as_of))), t.listNoGreen);
   return over && tell(t.unsure, t.listOver(at));

@@ -120,6 +120,7 @@ async function checkOffline(text, keys) {
   const claims = { colour: c.colour, kind: c.kind === 2 ? "offline" : "online", stale: Boolean(c.flags & 1), holder: c.holder, issued_at: 1000 * c.issued, expires_at: 1000 * c.expires };
   const steps = c.flags >> 2; // of two hours, as display/token has them
   Object.assign(claims, { under_management: Boolean(c.flags & 2) }, steps ? { negative_within_h: steps === 63 ? 0 : 2 * steps } : {});
+  if (c.level >> 3) claims.test_valid_for_h = 2 * ((c.level >> 3) - 1); // as display/token/validity.go has it
   if (time.now() >= 1000 * c.expires) return { valid: false, reason: "expired", claims };
   if (1000 * c.issued > time.now() + CLOCK_LEEWAY) return { valid: false, reason: "not_yet_valid", claims };
   return { valid: true, claims };

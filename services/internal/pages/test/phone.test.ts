@@ -3,6 +3,7 @@ import { beforeEach, test } from "node:test";
 import { codeView, testView } from "../src/phone/code";
 import { dayRanges } from "../src/phone/days";
 import { fetchCode, holdBackFor, saveAnswer } from "../src/phone/opening";
+import { partyView } from "../src/phone/party";
 import { asText } from "../src/phone/screens/readable";
 import { searchNotices, stepsOf } from "../src/phone/steps";
 
@@ -35,7 +36,7 @@ const answer = (changes = {}) => ({
   known: true,
   reasons: [],
   data: { source: "own" },
-  nucleic: { status: "negative", sampled_at: after(-HOUR) },
+  nucleic: { status: "negative", sampled_at: after(-HOUR), valid_until: after(71 * HOUR) },
   token: "online",
   token_expires_at: after(60e3),
   ...changes,
@@ -67,6 +68,27 @@ test("a red code stays red, and never shows the green offline token", () => {
   saveAnswer(person, answer({ colour: "red" }));
   now += HOUR;
   assert.deepEqual([codeView(person).colour, codeView(person).qr], ["red", undefined]);
+});
+
+for (const validity of [24, 48, 120, 168]) {
+  test(`a saved test expires after the rule set's ${validity} hours`, () => {
+    const saved = answer({ nucleic: { status: "negative", sampled_at: after(0), valid_until: after(validity * HOUR) } });
+    now += validity * HOUR - 1;
+    assert.equal(testView(saved).result, `Negative, ${validity} h`);
+    now += 1;
+    assert.equal(testView(saved).result, "Test expired");
+  });
+}
+
+test("a party is as good as its worst member", () => {
+  const withCompanion = (changes: object) => partyView([greenPerson(), { last: { answer: answer(changes), at: now } }]);
+  assert.equal(withCompanion({}).worst.colour, "green");
+  assert.equal(withCompanion({ colour: "red" }).worst.colour, "red");
+  assert.equal(withCompanion({ under_management: true, word: "Managed" }).worst.word, "Managed");
+  assert.equal(withCompanion({ nucleic: { status: "none" } }).withoutTest, 1);
+  const lapsed = withCompanion({ token_expires_at: after(-HOUR) });
+  assert.deepEqual([lapsed.worst.colour, lapsed.fresh], ["unknown", false]);
+  assert.equal(partyView([greenPerson(), {}]).worst.colour, "unknown");
 });
 
 test("a swab that no longer counts is not called no test", () => {

@@ -64,6 +64,11 @@ function warningOf({ last: { answer, at } }: PersonWithCode, fresh: boolean): st
   return old && answer.data.as_of ? t.staleData(timeOf(answer.data.as_of)) : "";
 }
 
+/** Reports whether the negative test is valid now. An answer of release 0.4 says only whether it was valid then. */
+export function hasValidTest({ nucleic, reasons }: Answer): boolean {
+  return nucleic?.valid_until ? isAhead(nucleic.valid_until) : reasons.some((r) => r.code === "negative_valid");
+}
+
 export interface TestView {
   result: string;
   tone: Tone;
@@ -80,8 +85,8 @@ export function testView(answer: Answer): TestView {
   switch (test.status) {
     case "negative": {
       const hours = Math.floor(Math.max(0, time.now() - Date.parse(test.sampled_at ?? "")) / HOUR);
-      const within = [24, 48, 72].find((limit) => hours < limit);
-      if (within) return { result: t.within(within), tone: "good", hours, origin };
+      const daysBegun = Math.floor(hours / 24) + 1;
+      if (hasValidTest(answer)) return { result: t.within(24 * daysBegun), tone: "good", hours, origin };
       return { result: isFree(answer) ? t.negative : t.expired, tone: "", hours, origin };
     }
     case "none":

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { Card } from "./card";
 import { codeView, restrictingReasons, testView } from "./code";
 import { ConsentQuestion } from "./consent";
+import { momentName } from "./days";
 import { Icon, type IconName } from "./icons";
 import type { Person, PersonProps } from "./model";
 import { openScreen, type ScreenName } from "./router";
@@ -74,6 +75,7 @@ export function Family({ person }: { person: Person }) {
 function Tiles({ person }: PersonProps) {
   const { answer } = person.last;
   const test = testView(answer);
+  const swabbedAt = answer.nucleic?.pending_since;
   return (
     <div id="tiles">
       <Open screen="records">
@@ -84,6 +86,7 @@ function Tiles({ person }: PersonProps) {
           </small>
         )}
         <small>{test.origin}</small>
+        {swabbedAt && <small data-tone="info">{t.swabPending(momentName(swabbedAt))}</small>}
       </Open>
       <Open screen="vaccines">
         <strong>{answer.doses ? t.covidDoses(answer.doses.count) : t.unavailable}</strong>

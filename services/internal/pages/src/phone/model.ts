@@ -59,6 +59,7 @@ declare global {
   function keep(): void;
   function show(): void;
   function refresh(): Promise<void>;
+  function refreshPerson(person: Person): Promise<void>;
   function resume(): void;
   function backoff(attempts: number): number;
   function addFamilyMember(): void;

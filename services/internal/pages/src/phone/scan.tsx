@@ -2,18 +2,26 @@
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Clock } from "./clock";
-import { codeView, identityOf, testView } from "./code";
 import { ConsentQuestion, shouldAskConsent } from "./consent";
 import { Icon } from "./icons";
 import type { Person, PersonProps, Venue } from "./model";
+import { holdBackFor } from "./opening";
+import { type MemberView, partyView } from "./party";
 import { t } from "./texts";
+
+const MIN_COMPANION_REFRESH = 4000;
+
+interface Visit {
+  at: number;
+  companions: Person[];
+}
 
 export function Scan({ person }: PersonProps) {
   const [venue, setVenue] = useState<Venue>();
-  const [scannedAt, setScannedAt] = useState(0);
+  const [visit, setVisit] = useState<Visit>();
   const checkIn = (place: Venue, companions: Person[]) => {
     recordVisit([person, ...companions], place);
-    setScannedAt(time.now());
+    setVisit({ at: time.now(), companions });
     scrollTo(0, 0);
     resume();
   };
@@ -30,7 +38,7 @@ export function Scan({ person }: PersonProps) {
   }, []);
 
   if (!venue) return <Reader onRead={onRead} />;
-  if (scannedAt) return <Result person={person} venue={venue} scannedAt={scannedAt} />;
+  if (visit) return <Result person={person} venue={venue} visit={visit} />;
   return <Confirmation person={person} venue={venue} onConfirm={(companions) => checkIn(venue, companions)} />;
 }
 
@@ -103,31 +111,64 @@ function Confirmation({ person, venue, onConfirm }: PersonProps & { venue: Venue
   );
 }
 
-/** What the doorkeeper sees. It follows the person's code for as long as it is open. */
-function Result({ person, venue, scannedAt }: PersonProps & { venue: Venue; scannedAt: number }) {
-  const view = codeView(person);
-  const test = testView(person.last.answer);
+/** The phone refreshes only the person whom it shows, so a companion's saved code may be days old. */
+function useFreshCompanions({ person }: PersonProps, companions: Person[]) {
+  const askedAt = useRef(0);
+  useLayoutEffect(() => {
+    if (time.now() - askedAt.current < MIN_COMPANION_REFRESH) return;
+    askedAt.current = time.now();
+    for (const companion of companions) {
+      if (people.includes(companion) && !holdBackFor(companion)) refreshPerson(companion).then(show);
+    }
+  }, [person.last.at]);
+}
+
+/** What the doorkeeper sees. It follows everybody's code for as long as it is open. */
+function Result({ person, venue, visit }: PersonProps & { venue: Venue; visit: Visit }) {
+  useFreshCompanions({ person }, visit.companions);
+  // A companion who has been signed out meanwhile is still at the door, without a code.
+  const companions = visit.companions.map((member) => (people.includes(member) ? member : { ...member, last: undefined }));
+  const { members, worst, fresh, warning, withoutTest } = partyView([person, ...companions]);
+  const alone = members.length === 1;
   return (
-    <div id="scanned">
+    <div id="scanned" data-colour={worst.colour} data-fresh={fresh} data-alone={alone}>
       <h2 class="venue">{venue.name}</h2>
       <p>
-        {t.scannedAt(clock(scannedAt))} {venue.unchecked && t.posterUnchecked}
+        {t.scannedAt(clock(visit.at))} {venue.unchecked && t.posterUnchecked}
       </p>
       <div class="shape" aria-hidden="true">
-        {SHAPES[view.colour]}
+        {worst.colour === "green" && withoutTest ? "!" : SHAPES[worst.colour]}
       </div>
       <p class="word" role="status">
-        {view.word}
+        {worst.word}
       </p>
-      <p>{identityOf(person)}</p>
+      <p>{alone ? worst.name : t.party(members.length)}</p>
+      {withoutTest > 0 && <p class="band">{alone ? t.noValidTest : t.withoutValidTest(withoutTest)}</p>}
       <div class="sheet">
-        {view.fresh && <Clock />}
-        {view.warning && <p class="notice">{view.warning}</p>}
-        <p class="venue">{test.result}</p>
-        <p>
-          {test.hours !== undefined && `${test.hours} ${t.hoursAgo}`} {test.origin}
-        </p>
+        {fresh && <Clock />}
+        {warning && <p class="notice">{warning}</p>}
+        {alone ? <TestLine {...worst} /> : <Members members={members} />}
       </div>
     </div>
   );
 }
+
+const TestLine = ({ test, lacksTest }: MemberView) => (
+  <p class="test" data-lacking={lacksTest}>
+    <strong>{test?.result}</strong> {test?.hours !== undefined && `${test.hours} ${t.hoursAgo}`} {test?.origin}
+  </p>
+);
+
+const Members = ({ members }: { members: MemberView[] }) => (
+  <ul class="rows party">
+    {members.map((member, index) => (
+      <li key={index} data-colour={member.colour}>
+        <div>
+          {member.name || index + 1}
+          <TestLine {...member} />
+        </div>
+        <b>{member.word}</b>
+      </li>
+    ))}
+  </ul>
+);

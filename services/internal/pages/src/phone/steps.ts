@@ -1,4 +1,4 @@
-import { codeView, isAhead, isFree, lacksData, restrictingReasons, testView } from "./code";
+import { codeView, isAhead, isFree, restrictingReasons, testView } from "./code";
 import { DAY, momentName, withMomentName } from "./days";
 import type { Answer, PersonWithCode } from "./model";
 import { advice, roundTexts, searchTexts, t } from "./texts";
@@ -19,8 +19,7 @@ export function stepsOf(person: PersonWithCode): Step[] {
   if (answer.next_steps) {
     return answer.next_steps.map((step) => ({ ...step, text: withMomentName(step.text, step.from ?? step.until) }));
   }
-  if (lacksData(answer)) return [{ text: advice.blind }];
-  if (restrictingReasons(answer).length) return [{ text: answer.colour === "red" ? advice.red : t.seeReasons }];
+  if (restrictingReasons(answer).length) return [{ text: t.seeReasons }];
   const isAskedToTest = answer.rounds || searchNotices(person).some((notice) => notice.bookable);
   if (isAskedToTest) return [];
   if (isFree(answer) || testView(answer).tone === "good") return [{ text: advice.green }];

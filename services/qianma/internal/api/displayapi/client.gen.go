@@ -137,6 +137,9 @@ type Answer struct {
 		Entered            bool `json:"entered,omitzero"`
 		HoursSinceSampling int  `json:"hours_since_sampling"`
 
+		// PendingSince When the newest swab was taken, if it has no result yet.
+		PendingSince string `json:"pending_since,omitzero"`
+
 		// Province The province that performed the test, if it is not this province.
 		Province   string `json:"province,omitzero"`
 		ReceivedAt Moment `json:"received_at"`
@@ -146,6 +149,9 @@ type Answer struct {
 
 		// TubePool 1, 5, 10, 20 or household.
 		TubePool string `json:"tube_pool"`
+
+		// ValidUntil When the negative test expires under the rule set. It can be in the past.
+		ValidUntil string `json:"valid_until,omitzero"`
 	} `json:"nucleic"`
 	OfflineExpiresAt string `json:"offline_expires_at,omitzero"`
 
@@ -637,6 +643,9 @@ type KeySet struct {
 		} `json:"name"`
 		Province string `json:"province"`
 	} `json:"trusted,omitzero"`
+
+	// ValidityHours How long a negative test is valid under the rule set in force.
+	ValidityHours int `json:"validity_hours,omitzero"`
 }
 
 // Lasting defines model for Lasting.
@@ -1134,10 +1143,13 @@ type Presence struct {
 	NegativeWithinH int `json:"negative_within_h,omitzero"`
 
 	// Reasons Empty for a gate. For a gate, `level` also equals `colour`.
-	Reasons         []Reason `json:"reasons"`
-	Stale           bool     `json:"stale"`
-	UnderManagement bool     `json:"under_management"`
-	Word            string   `json:"word"`
+	Reasons []Reason `json:"reasons"`
+	Stale   bool     `json:"stale"`
+
+	// TestValid The person has a negative test that is valid under the rule set.
+	TestValid       bool   `json:"test_valid,omitzero"`
+	UnderManagement bool   `json:"under_management"`
+	Word            string `json:"word"`
 }
 
 // Preservations defines model for Preservations.

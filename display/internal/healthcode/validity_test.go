@@ -1,0 +1,57 @@
+package healthcode_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	. "qianma/display/internal/displaytest"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// provesValidTest applies docs/clients/qr-format.md to a token, some hours after its issue.
+func provesValidTest(h *Display, text string, hoursLater int) bool {
+	var keys struct {
+		ValidityHours int `json:"validity_hours"`
+	}
+	h.Read(h.Get("/v1/keys"), &keys)
+	claims := h.Verify(text).Claims
+	if claims.Level != "green" {
+		h.T.Errorf("the level is %s", claims.Level)
+	}
+	if claims.TestValidFor != nil && hoursLater <= *claims.TestValidFor {
+		return true
+	}
+	return *claims.NegativeWithin > 0 && *claims.NegativeWithin+hoursLater <= keys.ValidityHours
+}
+
+func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
+	for _, rule := range []struct {
+		hours int
+		from  string
+		lag   int // hours from the swab to the time that counts
+	}{{24, "sampled", 0}, {48, "sampled", 0}, {120, "sampled", 0}, {168, "sampled", 0}, {48, "reported", 6}} {
+		t.Run(fmt.Sprint(rule.hours, rule.from), func(t *testing.T) {
+			h := NewDisplay(t, 1)
+			h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from": "sampled"`, fmt.Sprintf(`"hours":%d,"counted_from":%q`, rule.hours, rule.from)))
+			h.Wait()
+			for i, hoursLeft := range []int{-1, 1, 5, 17} {
+				p := Somebody(i + 1)
+				age := time.Duration(rule.hours+rule.lag-hoursLeft) * time.Hour
+				h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, age)}})
+				a, valid := h.Show(p, "&include=offline"), hoursLeft > 0
+				if want := Now.Add(time.Duration(hoursLeft) * time.Hour).Format(time.RFC3339); a.Nucleic.ValidUntil != want {
+					t.Errorf("valid until %s, want %s", a.Nucleic.ValidUntil, want)
+				}
+				if provesValidTest(h, a.Token, 0) != valid || atGate(h, p).TestValid != valid {
+					t.Errorf("%d hours left: a gate disagrees", hoursLeft)
+				}
+				for later := 0; later < 24; later += 2 {
+					if got := provesValidTest(h, a.OfflineToken, later); got != (later < hoursLeft) {
+						t.Errorf("%d hours left: after %d hours the saved token's test is valid: %t", hoursLeft, later, got)
+					}
+				}
+			}
+		})
+	}
+}
