@@ -1,18 +1,24 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
+	"qianma/cluster/proxyconf"
+	"qianma/cluster/topology"
 	"qianma/loadtest/province"
 )
 
@@ -28,6 +34,16 @@ func nginxPath() string {
 
 // withProxies runs f while all load goes through an nginx for each carrier.
 func (r *stepRun) withProxies(ctx context.Context, f func() error) error {
+	return r.withSizedProxies(ctx, proxySize{}, func([]*proxy) error { return f() })
+}
+
+// proxySize fits a proxy's configuration to slowed processes. The zero value keeps the defaults.
+type proxySize struct {
+	serverCores int     // as in province.yaml
+	share       float64 // of a core that nginx gets; its listen queues shrink alike, so they hold the same time
+}
+
+func (r *stepRun) withSizedProxies(ctx context.Context, size proxySize, f func([]*proxy) error) error {
 	direct, err := province.LoadEndpoints(r.data())
 	if err != nil {
 		return err
@@ -36,15 +52,19 @@ func (r *stepRun) withProxies(ctx context.Context, f func() error) error {
 	file := filepath.Join(r.data(), "proxied.json")
 	r.route = []any{"--endpoints", file}
 	defer func() { r.route = nil }()
-	for carrier, processes := range direct.Carriers {
-		p := &proxy{dir: filepath.Join(r.data(), "nginx-"+carrier)}
-		if err := p.configure(r.nginxConf, r.data(), processes); err != nil {
+	carriers, _ := direct.Pick(nil) // all of them: no error
+	var proxies []*proxy
+	for _, carrier := range carriers {
+		p := &proxy{dir: filepath.Join(r.data(), "nginx-"+carrier), carrier: carrier, share: size.share}
+		p.settings.ServerCores = size.serverCores
+		if err := p.configure(r.nginxConf, r.data(), direct.Carriers); err != nil {
 			return err
 		}
 		if err := p.start(ctx); err != nil {
 			return err
 		}
 		defer p.stop()
+		proxies = append(proxies, p)
 		public.Carriers[carrier] = p.endpoints
 		public.Authority += p.certificate
 		r.route = append(r.route, "--proxy-pid", p.cmd.Process.Pid)
@@ -53,13 +73,18 @@ func (r *stepRun) withProxies(ctx context.Context, f func() error) error {
 	if err := errors.Join(err, os.WriteFile(file, raw, 0o600)); err != nil {
 		return err
 	}
-	return f()
+	return f(proxies)
 }
 
-// proxy is one carrier's nginx, on a loopback port and with all its files in dir.
+// proxy is one carrier's nginx, on loopback ports and with all its files in dir.
 type proxy struct {
-	dir         string
-	address     string
+	dir      string
+	carrier  string
+	settings proxyconf.Settings
+	share    float64 // see proxySize
+
+	address     string // of the shared name
+	reserved    string // of the carrier's own name
 	certificate string
 	endpoints   map[string][]string // by subsystem
 	cmd         *exec.Cmd
@@ -76,53 +101,72 @@ http {
 }
 `
 
-// configure writes the shipped configuration with another port and other folders.
-func (p *proxy) configure(shippedFile, data string, processes map[string][]string) (err error) {
+// configure writes the shipped configuration with other ports and folders, and the includes that qianma
+// apply would write. carriers has the processes' URLs by carrier and subsystem.
+func (p *proxy) configure(shippedFile, data string, carriers map[string]map[string][]string) (err error) {
 	if p.certificate, err = writeCertificate(filepath.Join(p.dir, "qianma")); err != nil {
 		return err
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	p.address = free.Addr().String()
 	shipped, errShipped := os.ReadFile(shippedFile)
 	authority, errAuthority := os.ReadFile(filepath.Join(data, "ca", "ca.pem"))
-	err = errors.Join(free.Close(), errShipped, errAuthority)
+	if err := errors.Join(errShipped, errAuthority, p.choosePorts()); err != nil {
+		return err
+	}
+	if !strings.Contains(string(shipped), "admission.conf") { // release 0.4 has one listener
+		p.reserved = p.address
+	}
+	p.settings.Reserved = map[string][]string{p.carrier: {p.reserved}}
 	local := strings.NewReplacer("listen 443", "listen "+p.address, "/var/log/nginx/", "", "/var/lib/nginx/qianma", "cache")
-	upstreams, locations := p.routes(processes)
-	for name, text := range map[string]string{
-		"nginx.conf": mainConf, "qianma.conf": local.Replace(string(shipped)),
-		"qianma/ca.pem": string(authority), "qianma/upstreams.conf": upstreams, "qianma/locations.conf": locations,
-	} {
-		err = errors.Join(err, os.WriteFile(filepath.Join(p.dir, name), []byte(text), 0o600))
+	files := map[string]string{"nginx.conf": mainConf, "qianma.conf": local.Replace(string(shipped)), "qianma/ca.pem": string(authority)}
+	generated := proxyconf.Proxy{Topology: p.topology(carriers), Carrier: p.carrier, SharedNames: []string{"localhost"}, Settings: p.settings}
+	for name, text := range generated.Files() {
+		files["qianma/"+name] = text
+	}
+	for name, text := range files {
+		err = errors.Join(err, os.WriteFile(filepath.Join(p.dir, name), []byte(p.scaleBacklogs(text)), 0o600))
 	}
 	return err
 }
 
-// routes are the includes that qianma apply writes for hosts, and qianma up does not. It sets p.endpoints.
-func (p *proxy) routes(processes map[string][]string) (upstreams, locations string) {
-	upstream := func(name string, urls ...string) {
-		upstreams += "upstream " + name + " {"
-		for _, url := range urls {
-			_, address, _ := strings.Cut(url, "://")
-			upstreams += " server " + address + ";"
+func (p *proxy) choosePorts() error {
+	for _, address := range []*string{&p.address, &p.reserved} {
+		free, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return err
 		}
-		upstreams += " zone qianma_upstreams 8m; keepalive 512; keepalive_requests 1000000; }\n"
+		defer free.Close()
+		*address = free.Addr().String()
 	}
+	return nil
+}
+
+var backlogOption = regexp.MustCompile(`backlog=\d+`)
+
+func (p *proxy) scaleBacklogs(conf string) string {
+	return backlogOption.ReplaceAllStringFunc(conf, func(option string) string {
+		length, _ := strconv.ParseFloat(strings.TrimPrefix(option, "backlog="), 64) // it has only digits
+		return fmt.Sprintf("backlog=%.0f", math.Ceil(length*cmp.Or(p.share, 1)))
+	})
+}
+
+// topology gives the processes the public URLs that a province on one machine lacks. It sets p.endpoints.
+func (p *proxy) topology(carriers map[string]map[string][]string) *topology.Topology {
+	t := new(topology.Topology)
 	p.endpoints = map[string][]string{}
-	for subsystem, urls := range processes {
-		for i, url := range urls {
-			name := fmt.Sprintf("%s-%d", subsystem, i+1)
-			upstream(name, url)
-			locations += fmt.Sprintf("location /%[1]s/ { proxy_pass https://%[1]s/; }\n", name)
-			p.endpoints[subsystem] = append(p.endpoints[subsystem], "https://"+p.address+"/"+name)
+	for carrier, subsystems := range carriers {
+		for subsystem, urls := range subsystems {
+			for i, url := range urls {
+				process := topology.Process{Name: fmt.Sprintf("%s-%s-%d", carrier, subsystem, i+1), Carrier: carrier, Subsystem: subsystem}
+				_, process.HTTP, _ = strings.Cut(url, "://")
+				if carrier == p.carrier {
+					process.Public = "https://" + p.reserved + "/" + process.Name
+					p.endpoints[subsystem] = append(p.endpoints[subsystem], process.Public)
+				}
+				t.Processes = append(t.Processes, process)
+			}
 		}
 	}
-	upstream("qianma-displays", processes["display"]...)
-	upstream("qianma-pages", processes[province.CodeSubsystem(processes)]...)
-	upstream("qianma-codes", processes[province.CodeSubsystem(processes)]...)
-	return upstreams, locations + "location / { proxy_pass https://qianma-displays; }\n"
+	return t
 }
 
 // start returns when nginx listens.

@@ -35,8 +35,8 @@ func TestTheSigningServerIsMetered(t *testing.T) {
 
 // mockCarrier returns a data directory and a process of each subsystem. A process answers with its
 // name, the path and the body, and with the status that the query gives for its name. At /resumed it
-// says whether the TLS session was resumed, and closes the connection.
-func mockCarrier(t *testing.T) (data string, processes map[string][]string) {
+// says whether the TLS session was resumed, and closes the connection. before, if not nil, sees each request first.
+func mockCarrier(t *testing.T, before func(process string, r *http.Request)) (data string, processes map[string][]string) {
 	data, processes = t.TempDir(), map[string][]string{}
 	dir := filepath.Join(data, "ca")
 	authority, errWrite := writeCertificate(dir)
@@ -47,6 +47,9 @@ func mockCarrier(t *testing.T) (data string, processes map[string][]string) {
 	for _, name := range []string{"nucleic", "display", province.CodeServer} {
 		s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
+			if before != nil {
+				before(name, r)
+			}
 			if r.URL.Path == "/resumed" {
 				w.Header().Set("Connection", "close")
 				fmt.Fprint(w, r.TLS.DidResume)
@@ -66,21 +69,7 @@ func mockCarrier(t *testing.T) (data string, processes map[string][]string) {
 }
 
 func TestTheShippedProxyRoutesRequests(t *testing.T) {
-	if nginxPath() == "" {
-		t.Skip("nginx is not installed")
-	}
-	data, processes := mockCarrier(t)
-	p := &proxy{dir: t.TempDir()}
-	if err := p.configure("../../../services/package/nginx/qianma.conf", data, processes); err != nil {
-		t.Fatal(err)
-	}
-	if err := p.start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	defer p.stop()
-	trust := province.Endpoints{Authority: p.certificate}
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: trust.TLS()}}
-	defer client.CloseIdleConnections()
+	p, client := startMockProxy(t, nil)
 	post := func(path string) string {
 		res, err := client.Post("https://"+p.address+path, "application/json", strings.NewReader("{}"))
 		if err != nil {
@@ -91,11 +80,11 @@ func TestTheShippedProxyRoutesRequests(t *testing.T) {
 		return string(answer)
 	}
 	for path, want := range map[string]string{
-		"/v1/verify":                "codeserver /v1/verify {}",
-		"/v1/verify?codeserver=429": "codeserver /v1/verify {}",
-		"/v1/verify?codeserver=503": "display /v1/verify {}",
-		"/v1/sessions/verified":     "display /v1/sessions/verified {}",
-		"/nucleic-1/v1/results":     "nucleic /v1/results {}",
+		"/v1/verify":                   "codeserver /v1/verify {}",
+		"/v1/verify?codeserver=429":    "codeserver /v1/verify {}",
+		"/v1/verify?codeserver=503":    "display /v1/verify {}",
+		"/v1/sessions/verified":        "display /v1/sessions/verified {}",
+		"/unicom-nucleic-1/v1/results": "nucleic /v1/results {}",
 	} {
 		got := post(path)
 		for try := 1; got != want && try < 5; try++ { // on a stalled machine nginx times out
@@ -107,7 +96,7 @@ func TestTheShippedProxyRoutesRequests(t *testing.T) {
 	}
 	resumed := 0
 	for range 20 {
-		if post("/nucleic-1/resumed") == "true" {
+		if post("/unicom-nucleic-1/resumed") == "true" {
 			resumed++
 		}
 	}

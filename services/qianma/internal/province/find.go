@@ -225,12 +225,12 @@ func identifyEndpoint(ctx context.Context, passes *access.Passes, url string) (s
 }
 
 // saveEndpoints writes endpoints.json, the Prometheus targets and the public directory.
-func saveEndpoints(l Layout, t *topology.Topology, sharedNames []string) error {
+func saveEndpoints(l Layout, t *topology.Topology, plan Plan) error {
 	hosts, err := l.Hosts()
 	if err != nil {
 		return err
 	}
-	return errors.Join(replaceJSON(l.Endpoints(), endpoints(l, t, l.authority())), replaceJSON(l.Targets(), targets(t, hosts)), savePublic(l, t, sharedNames))
+	return errors.Join(replaceJSON(l.Endpoints(), endpoints(l, t, l.authority())), replaceJSON(l.Targets(), targets(t, hosts)), savePublic(l, t, plan))
 }
 
 // target is an entry of Prometheus's file-based service discovery.

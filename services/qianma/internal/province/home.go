@@ -147,7 +147,7 @@ func (h *Home) initialize(w Wish, running func(map[string]string) (map[string]bo
 	if _, err := h.keeper().Shared(); err != nil {
 		return err
 	}
-	if err := saveEndpoints(h.Layout, h.Topology, h.Plan.Names); err != nil {
+	if err := saveEndpoints(h.Layout, h.Topology, h.Plan); err != nil {
 		return err
 	}
 	return h.writeLinks()

@@ -19,6 +19,7 @@ import (
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/cluster/proxyconf"
 	"qianma/cluster/topology"
 )
 
@@ -66,6 +67,8 @@ type Plan struct {
 	// NetNS is the network namespace they run in; empty: ours.
 	Host  map[string]string `json:"host,omitempty"`
 	NetNS map[string]string `json:"netns,omitempty"`
+
+	Proxy proxyconf.Settings `json:"proxy,omitzero"` // may change
 }
 
 // Traces configures the tracing of tubes. The zero value disables it.
@@ -106,6 +109,8 @@ type Wish struct {
 	Etcd     map[string][]string
 	Host     map[string]string
 	NetNS    map[string]string
+
+	Proxy *proxyconf.Settings // nil: as they are
 }
 
 // guizhou is the default name of a province.
@@ -120,6 +125,9 @@ func (w Wish) newPlan() (Plan, error) {
 	}
 	p.With, p.Memory = union(catalog.Defaults(), w.With), w.Memory
 	p.Access, p.Grants, p.Proxies, p.Names = w.Access, w.Grants, w.Proxies, w.Names
+	if w.Proxy != nil {
+		p.Proxy = *w.Proxy
+	}
 	if w.Traces != nil {
 		p.Traces = *w.Traces
 	}
@@ -291,6 +299,9 @@ func (p *Plan) update(w Wish) {
 	}
 	if w.Names != nil {
 		p.Names = w.Names
+	}
+	if w.Proxy != nil {
+		p.Proxy = *w.Proxy
 	}
 	if w.Traces != nil {
 		p.Traces = *w.Traces

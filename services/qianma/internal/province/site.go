@@ -183,7 +183,7 @@ func (h *Home) Commit() error {
 	if err := h.Topology.Save(h.Layout.Topology()); err != nil {
 		return err
 	}
-	if err := saveEndpoints(h.Layout, h.Topology, h.Plan.Names); err != nil {
+	if err := saveEndpoints(h.Layout, h.Topology, h.Plan); err != nil {
 		return err
 	}
 	for _, p := range h.Topology.Processes {

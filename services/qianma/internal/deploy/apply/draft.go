@@ -250,6 +250,7 @@ func (d *draft) desiredSite(restored bool) province.Site {
 			Name: f.Province, Division: f.Division, Access: mode, Grants: grants,
 			Proxies: append([]string{}, f.Proxies...), Names: append([]string{}, f.Names...), // nil would keep the old values
 			Traces: &province.Traces{To: f.Traces, Ratio: f.Ratio},
+			Proxy:  &f.Proxy,
 			With:   f.With, Shards: f.Shards, Backbone: backbones, NATS: f.NATS, Etcd: f.Etcd,
 		},
 		Drills: f.Drills, LogLevel: f.LogLevel, Memory: f.Memory, LastKnownMiB: f.LastKnown, Topology: t, Hosts: hosts,

@@ -25,6 +25,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/cluster/proxyconf"
 )
 
 // Example is a file to begin with.
@@ -58,6 +59,8 @@ type File struct {
 	With []string `yaml:"with"`
 	// Public is the address of each carrier's proxy, such as https://a.code.example.
 	Public map[string]string `yaml:"public"`
+	// Proxy sets the listeners and limits of the proxies: server_cores, reserved, ipv6, waf and waf_header.
+	Proxy proxyconf.Settings `yaml:"proxy"`
 	// Servers of your own, by carrier; hosts then run no backbone.
 	NATS map[string][]string `yaml:"nats"`
 	Etcd map[string][]string `yaml:"etcd"` // Your own etcd servers, by carrier.
@@ -268,7 +271,7 @@ func validationError(name string, faults []fault) error {
 
 var (
 	atLine  = regexp.MustCompile(`^(?:yaml: )?line (\d+): (.*)$`)
-	noField = regexp.MustCompile(`^field (\S+) not found in type inventory\.(\w+)$`)
+	noField = regexp.MustCompile(`^field (\S+) not found in type \w+\.(\w+)$`)
 	badKind = regexp.MustCompile("^cannot unmarshal !!(\\w+)(?: `(.*)`)? into (.*)$")
 	twice   = regexp.MustCompile(`^mapping key "(.*)" already defined at line (\d+)$`)
 )
@@ -297,6 +300,9 @@ func translateYAMLError(text string) fault {
 		of, known := "a province", fields(reflect.TypeFor[File]())
 		if m[2] == "Host" {
 			of, known = "a host", fields(reflect.TypeFor[Host]())
+		}
+		if m[2] == "Settings" {
+			of, known = "proxy", fields(reflect.TypeFor[proxyconf.Settings]())
 		}
 		f.what, f.fix = "there is no field "+m[1], "the fields of "+of+" are "+strings.Join(known, ", ")
 	}
@@ -329,7 +335,7 @@ func describeType(t string) string {
 		return "true or false"
 	case strings.HasPrefix(t, "[]"):
 		return "a list: [a, b]"
-	case strings.HasPrefix(t, "map["), strings.Contains(t, "inventory."):
+	case strings.HasPrefix(t, "map["), strings.Contains(t, "."):
 		return "fields below it: {name: value}"
 	}
 	return "a word"

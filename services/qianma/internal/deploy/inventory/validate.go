@@ -116,6 +116,9 @@ func (v *validator) checkProxiesAndNames(f *File) {
 			v.addFault("proxies", s+" is neither an address nor a network", "write 10.188.1.5 or 10.188.1.0/24")
 		}
 	}
+	for _, bad := range f.Proxy.Validate(province.Carriers) {
+		v.addFault("proxy."+bad.Field, bad.What, bad.Fix)
+	}
 	for _, s := range f.Names {
 		if !isUnicastIP(s) && !isHostName(strings.TrimPrefix(s, "*.")) {
 			v.addFault("names", fmt.Sprintf("%q is no host name", s), "write the name alone, without scheme, port or path: code.example")
