@@ -160,7 +160,7 @@ func (h *Handler) addPlainReasons(v *plainView, c *Evaluation) {
 		}
 		v.Reasons = append(v.Reasons, text)
 	}
-	for _, step := range steps.Next(&c.Input, &c.Verdict, colour.ZH) {
+	for _, step := range steps.Next(c.Rules, &c.Input, &c.Verdict, colour.ZH) {
 		v.Reasons = append(v.Reasons, step.Text)
 	}
 	for _, part := range h.contributors {

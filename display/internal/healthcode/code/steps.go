@@ -12,7 +12,7 @@ type AnswerStep = steps.Step
 
 // appendNextSteps appends the member next_steps, with a comma before it, unless the person is free.
 func (c *Evaluation) appendNextSteps(b []byte, lang colour.Lang) []byte {
-	next := steps.Next(&c.Input, &c.Verdict, lang)
+	next := steps.Next(c.Rules, &c.Input, &c.Verdict, lang)
 	if len(next) == 0 {
 		return b
 	}

@@ -1,6 +1,6 @@
 // Package steps says what a person should do next to get a plain green code.
 //
-// The steps follow from a verdict and its input alone. They never name a disease, because clients
+// The steps follow from a verdict, its input and its rule set. They never name a disease, because clients
 // show them beside the QR code.
 package steps
 
@@ -26,7 +26,7 @@ type Step struct {
 }
 
 // Next returns the steps in the order in which to take them. A free person has none, and costs no allocation.
-func Next(in *colour.Input, v *colour.Verdict, lang colour.Lang) []Step {
+func Next(rules *colour.RuleSet, in *colour.Input, v *colour.Verdict, lang colour.Lang) []Step {
 	if v.Level <= colour.Green {
 		return nil
 	}
@@ -36,8 +36,8 @@ func Next(in *colour.Input, v *colour.Verdict, lang colour.Lang) []Step {
 			p.addReason(r)
 		}
 	}
-	if p.lastEnd != 0 {
-		p.add(Step{Code: "wait", Text: p.format(endsAt, localTime(p.lastEnd)), Until: utc(p.lastEnd)})
+	if end, known := latestEnd(rules, in, v); known {
+		p.add(Step{Code: "wait", Text: p.format(endsAt, localTime(end)), Until: utc(end)})
 	}
 	return p.steps
 }
@@ -47,7 +47,6 @@ type plan struct {
 	in       *colour.Input
 	lang     colour.Lang
 	mayGoOut bool
-	lastEnd  int64 // of all restrictions and declarations
 	steps    []Step
 }
 
@@ -62,7 +61,7 @@ func (p *plan) format(text colour.Text, args ...any) string {
 }
 
 func (p *plan) addReason(r *colour.Reason) {
-	if r.Other != nil || r.Says != nil { // of another disease, which may have been concealed
+	if isOtherDisease(r) {
 		p.add(Step{Code: "see_reasons", Text: p.format(seeReasons)})
 		return
 	}
@@ -108,7 +107,6 @@ func (p *plan) addTest(s Step, since int64) {
 
 // addRestriction puts the tests first for somebody who can go and take them. Anybody else must first read the instruction.
 func (p *plan) addRestriction(r *colour.Reason) {
-	p.lastEnd = max(p.lastEnd, r.Until)
 	if p.mayGoOut {
 		p.addTestsOf(r)
 		p.addInstruction(r)

@@ -45,7 +45,7 @@ func TestStepsOfAContact(t *testing.T) {
 	} {
 		in, v := contact(colour.Yellow, c.tests...)
 		var codes, texts []string
-		for _, step := range Next(in, v, colour.EN) {
+		for _, step := range Next(colour.Builtin(), in, v, colour.EN) {
 			codes, texts = append(codes, step.Code), append(texts, step.Text)
 		}
 		if strings.Join(codes, " ") != c.codes || !strings.Contains(strings.Join(texts, " "), c.says) {
@@ -60,7 +60,7 @@ func TestARetestIsNotAskedForTwice(t *testing.T) {
 	for want, newest := range map[string]colour.Test{"await_result": alone, "retest": swab(colour.OutcomeNone, hour)} {
 		in := colour.Input{Now: now, Tests: []colour.Test{newest}}
 		v := colour.Verdict{Level: colour.Orange, Reasons: []colour.Reason{{Code: colour.PoolPositive, Level: colour.Orange, Since: now - 9*hour}}}
-		if steps := Next(&in, &v, colour.EN); len(steps) != 1 || steps[0].Code != want {
+		if steps := Next(colour.Builtin(), &in, &v, colour.EN); len(steps) != 1 || steps[0].Code != want {
 			t.Errorf("after a swab in a tube for %d: got %+v, want only %s", newest.Pool, steps, want)
 		}
 	}
@@ -70,7 +70,7 @@ func TestTestsComeFirstForThoseWhoMayGoOut(t *testing.T) {
 	for level, want := range map[colour.Level]string{colour.Yellow: "release_tests", colour.Red: "follow_order"} {
 		in, v := contact(level)
 		v.Reasons[0].Measure = &colour.Measure{Order: colour.Text{EN: "monitor your health"}}
-		if steps := Next(in, v, colour.EN); len(steps) != 3 || steps[0].Code != want {
+		if steps := Next(colour.Builtin(), in, v, colour.EN); len(steps) != 3 || steps[0].Code != want {
 			t.Errorf("%s: got %+v, want %s first", level, steps, want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestTestsComeFirstForThoseWhoMayGoOut(t *testing.T) {
 func TestARedCodeIsNotSentToAPublicSite(t *testing.T) {
 	for level, want := range map[colour.Level]bool{colour.Yellow: true, colour.Red: false} {
 		in, v := contact(level)
-		steps := Next(in, v, colour.ZH)
+		steps := Next(colour.Builtin(), in, v, colour.ZH)
 		if tests := steps[len(steps)-2]; tests.Bookable != want || !strings.Contains(tests.Text, "阴性 2 次") {
 			t.Errorf("%s: %+v", level, steps)
 		}
@@ -89,14 +89,14 @@ func TestARedCodeIsNotSentToAPublicSite(t *testing.T) {
 func TestTestsAreNotPromisedAfterTheirDeadline(t *testing.T) {
 	in, v := contact(colour.Yellow)
 	in.Restrictions[0].Ends.By = now - hour
-	if steps := Next(in, v, colour.EN); len(steps) != 1 || steps[0].Code != "wait" {
+	if steps := Next(colour.Builtin(), in, v, colour.EN); len(steps) != 1 || steps[0].Code != "wait" {
 		t.Errorf("got %+v", steps)
 	}
 }
 
 func TestAnotherDiseaseIsNotDisclosed(t *testing.T) {
 	v := colour.Verdict{Level: colour.Red, Reasons: []colour.Reason{{Level: colour.Red, Until: now + hour, Other: &colour.OtherDisease{Disease: "mpox"}}}}
-	if steps := Next(&colour.Input{Now: now}, &v, colour.EN); len(steps) != 1 || steps[0].Text != seeReasons.EN {
+	if steps := Next(colour.Builtin(), &colour.Input{Now: now}, &v, colour.EN); len(steps) != 1 || steps[0].Text != seeReasons.EN {
 		t.Errorf("got %+v", steps)
 	}
 }
