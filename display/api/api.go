@@ -190,6 +190,9 @@ func New(c Config) *API {
 		suppliers.Part(listPart, path.Suppliers),
 		a.figures.Part(),
 	}...)
+	if c.CodesOnly && c.Source != nil {
+		a.parts = append(a.parts, core.Part{PhoneJobs: []jobs.Job{path.FollowPositives()}})
+	}
 	if c.SweepFiles {
 		a.parts = append(a.parts, core.Part{Jobs: []jobs.Job{replica.Job("sweep-tasks", taskPart.Sweep)}})
 	}

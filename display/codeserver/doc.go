@@ -32,6 +32,7 @@
 //     resynchronised it.
 //   - No middle store answers in time: the code from the last-known copy. 503 if only missing tests keep the
 //     person from green.
+//   - No middle store answers, and the copy may lack positives (see source.Follower): 503 in place of green.
 //   - The person is on a list whose rows are still arriving: 503, unless something else is known against the
 //     person.
 //   - A device has no session in the mirror: the code server catches up with the displays first, since the

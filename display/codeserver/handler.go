@@ -88,6 +88,7 @@ func NewHandler(cfg Config) *Handler {
 		Pages: cfg.Pages, PageOrigins: cfg.PageOrigins, DoorsVersion: cfg.DoorsVersion,
 		LooksDir: cfg.LooksDir, SweepFiles: cfg.SweepFiles, Shown: cfg.Shown, Traces: cfg.Traces,
 	})
+	path.Parts = append(path.Parts, core.Part{PhoneJobs: []jobs.Job{path.FollowPositives()}})
 	return &Handler{facts: cfg.Facts, path: path, runner: jobs.NewRunner(cfg.Clock, cfg.Logger, path.Overloaded)}
 }
 

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"log/slog"
@@ -71,6 +72,7 @@ const DefaultCopyBytes = 16 << 30
 type kept struct {
 	person pb.PersonID
 	value  []byte
+	vital  bool // it is written even if flushes are behind
 }
 
 const (
@@ -176,12 +178,34 @@ func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
 		return
 	}
 	select {
-	case c.queue <- kept{person, encode(p, batch)}:
+	case c.queue <- kept{person: person, value: encode(p, batch)}:
 	default: // the next answer about this person will try again
 	}
 	if len(c.queue) >= copyBatch {
 		signal(c.full)
 	}
+}
+
+// putVital is Put for a record that must not be dropped. It waits for room in the queue. The caller
+// bounds memory by pausing while isBehind is true.
+func (c *Copy) putVital(ctx context.Context, person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) error {
+	select {
+	case c.queue <- kept{person: person, value: encode(p, batch), vital: true}:
+		signal(c.full)
+	case <-c.broken: // the copy answers about nobody
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	return nil
+}
+
+// isBehind is behind for other goroutines than the writer.
+func (c *Copy) isBehind() bool {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return !c.gone && c.behind()
 }
 
 // encode is a record: the person, and how old the answer was.
@@ -281,7 +305,7 @@ func (c *Copy) log(err error) {
 func (c *Copy) commit(k kept) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	if c.fail.Err() != nil || c.behind() {
+	if c.fail.Err() != nil || !k.vital && c.behind() {
 		return nil // it is dropped
 	}
 	b := c.db.NewBatch()

@@ -53,6 +53,8 @@
 // takes 180 bytes. It has two generations: when the newer generation fills half of the limit, the older
 // generation is dropped.
 //
+// A display finds positives as it builds the office's tasks. A process without tasks runs a [Follower].
+//
 // The copy is written five times a second, without a log or a sync. A crash loses its last half minute. A QR
 // token or a gate's lookup that rests on the copy is `stale` at any age.
 //

@@ -144,6 +144,31 @@ func (s *Source) HasKept(person pb.PersonID) bool {
 
 // note takes in the findings of a store's answer that is not behind t, or that they are corrected.
 func (s *Source) note(person pb.PersonID, t told, a *Answer) {
+	if s.updateTold(person, t, a) {
+		s.Keep(person, a)
+	}
+}
+
+// keepFindings is note for the Follower, which meets a person only once, so the copy must not drop the write.
+func (s *Source) keepFindings(ctx context.Context, person pb.PersonID, a Answer) error {
+	a = s.hide(person, a)
+	t, _ := s.recall(person)
+	if t.missedBy(&a) || isEmpty(a.Person) && s.erasedUntil(person) > 0 {
+		return nil
+	}
+	if s.updateTold(person, t, &a) {
+		s.recent.add(person, s.cfg.Clock.Elapsed())
+	} else if !s.HasKept(person) { // there is no earlier finding to correct
+		return nil
+	}
+	if s.cfg.Copy == nil {
+		return nil
+	}
+	return s.cfg.Copy.putVital(ctx, person, a.Person, a.Batch)
+}
+
+// updateTold replaces t in memory, and reports whether the person has or had a finding.
+func (s *Source) updateTold(person pb.PersonID, t told, a *Answer) bool {
 	switch has := findingsOf(a.Person); {
 	case len(has) > 0:
 		if !slices.Equal(has, t.findings) {
@@ -151,9 +176,8 @@ func (s *Source) note(person pb.PersonID, t told, a *Answer) {
 		}
 		t.at = s.cfg.Clock.Elapsed()
 		s.remember(person, t)
-		s.Keep(person, a)
 	case len(t.findings) > 0:
 		s.told.Drop(person)
-		s.Keep(person, a)
 	}
+	return len(t.findings) > 0
 }

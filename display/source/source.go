@@ -33,6 +33,11 @@ type Source struct {
 	assays atomic.Pointer[assayNeeds]
 
 	retired atomic.Pointer[map[uint64]bool]
+
+	follower atomic.Pointer[Follower]
+	heardAt  atomic.Int64 // when the last question that a store answered was asked, as elapsed
+	recent   recentPositives
+	places   placeCache
 }
 
 type assayNeeds struct {
@@ -94,6 +99,7 @@ func Open(cfg Config) (*Source, error) {
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.slow, s.calls, s.kept = newBudget(), newWorkers(s.ctx), lru.New[pb.PersonID, record](cmp.Or(cfg.StandingBytes, standingBytes))
 	s.Retire(cfg.Retired)
+	s.places.tubes = lru.New[[16]byte, tubePlaces](placesBytes)
 	s.lanes.Store(s.newLanes(cfg.Own, cfg.Others))
 	return s, nil
 }
@@ -166,6 +172,7 @@ func (s *Source) ask(l *lane, persons []pb.PersonID) (*pb.LookupResponse, Kind) 
 		s.cfg.Logger.Warn("no middle store answers; showing what was last known here", "error", err)
 		return nil, None
 	}
+	s.heardAt.Store(int64(asked))
 	if kind == MiddleStore {
 		l.stands.put(persons, resp, extent{reach, req.Assays}, asked)
 	}

@@ -28,7 +28,43 @@ func ParsePositive(key []byte) (reportedAt int64, tube []byte, ok bool) {
 	return reportedAt, rest, true
 }
 
-// Positives walks that index from after a report, until fn returns false. A result stays in it when
+// TubeUpdate is a row that can change whom a tube's results colour. Its slices point into the row's key.
+type TubeUpdate struct {
+	Tube   []byte
+	Person []byte // whose swab was added or voided; nil: the row concerns everybody in the tube
+	Assay  bool   // the row is about another disease than COVID-19
+	Report bool   // the row indexes such a disease's result, which is not negative
+}
+
+// ParseTubeUpdate decodes a key. ok is false if the row is no TubeUpdate.
+func ParseTubeUpdate(key []byte) (update TubeUpdate, ok bool) {
+	rest := row(key[1:])
+	switch key[0] {
+	case tagPerson:
+		person := rest.take(personSize)
+		switch rest.byte() {
+		case personRegistered:
+			return TubeUpdate{Tube: readRegistered(rest).Tube, Person: person}, true
+		case personVoid:
+			rest.uint32() // the revision
+			return TubeUpdate{Tube: rest, Person: person}, true
+		}
+	case tagTube:
+		tube := rest.text()
+		switch rest.byte() {
+		case tubeResult, tubeAmended, tubeVoid, tubeUnbound:
+			return TubeUpdate{Tube: tube}, true
+		}
+	case tagAssay:
+		return TubeUpdate{Tube: rest.text(), Assay: true}, true
+	case tagAssayPositive:
+		rest.time()
+		return TubeUpdate{Tube: rest, Assay: true, Report: true}, true
+	}
+	return TubeUpdate{}, false
+}
+
+// Positives walks the index of results that are not negative, from after a report, until fn returns false. A result stays in it when
 // it is voided: what counts is decided when a person is read.
 func Positives(walk Walker, afterAt int64, afterTube string, fn func(reportedAt int64, tube []byte) bool) {
 	walkIndex(walk, tagPositive, afterAt, afterTube, fn)

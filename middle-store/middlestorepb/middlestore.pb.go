@@ -534,7 +534,7 @@ func (m *PositivesRequest) read(r reader) bool {
 // A place in what one run of one store has folded.
 type Cursor struct {
 	Epoch    uint64 // as in LookupResponse; 0: no cursor
-	Reports  uint64 // how many positive reports were folded
+	Reports  uint64 // how many positive reports and updates were folded
 	Subjects uint64 // the position of ChangesRequest
 }
 
@@ -590,11 +590,15 @@ type PositivesResponse struct {
 	Resumed bool // the request's cursor was used, and not its reported_at and tube
 	// If resumed: the subjects that have changed between the two cursors. None where they are too many.
 	Changed []uint32
+	// If resumed: what else was folded about tubes with a result that is not negative, and about a few
+	// other tubes. A store of release 0.4 sends none.
+	Updates []TubeUpdate
+	More    bool // if resumed: another page follows
 }
 
 // Reset empties the message and keeps its memory.
 func (m *PositivesResponse) Reset() {
-	*m = PositivesResponse{Positives: m.Positives[:0], Head: LookupResponse{Persons: m.Head.Persons[:0], Marks: m.Head.Marks.emptied(), Freshness: m.Head.Freshness[:0], Who: m.Head.Who[:0]}, Cursor: Cursor{}, Changed: m.Changed[:0]}
+	*m = PositivesResponse{Positives: m.Positives[:0], Head: LookupResponse{Persons: m.Head.Persons[:0], Marks: m.Head.Marks.emptied(), Freshness: m.Head.Freshness[:0], Who: m.Head.Who[:0]}, Cursor: Cursor{}, Changed: m.Changed[:0], Updates: m.Updates[:0]}
 }
 
 // Append encodes the message behind dst.
@@ -619,6 +623,13 @@ func (m *PositivesResponse) Append(dst []byte) []byte {
 		for _, x := range m.Changed {
 			dst = protowire.AppendFixed32(dst, x)
 		}
+	}
+	for i := range m.Updates {
+		b, start := open(dst, 6)
+		dst = shut(m.Updates[i].Append(b), start)
+	}
+	if m.More {
+		dst = append(dst, 0x38, 1)
 	}
 	return dst
 }
@@ -649,8 +660,61 @@ func (m *PositivesResponse) read(r reader) bool {
 			m.Changed = append(m.Changed, uint32(r.v))
 		case 5<<3 | length:
 			m.Changed = r.numbers(m.Changed)
+		case 6<<3 | length:
+			m.Updates = grow(m.Updates)
+			m.Updates[len(m.Updates)-1].Reset()
+			r.check(m.Updates[len(m.Updates)-1].read(r.message()))
+		case 7<<3 | varint:
+			m.More = r.v != 0
 		default:
-			r.skip(0x3e)
+			r.skip(0xfe)
+		}
+	}
+	return !r.bad
+}
+
+// A late swab or a correction of a reported tube, or any news of its tests for another disease than COVID-19.
+type TubeUpdate struct {
+	Tube   string
+	Person PersonID // whose swab was added or voided; all zero: it concerns everybody in the tube
+	Assay  bool     // it concerns another disease
+}
+
+// Reset empties the message and keeps its memory.
+func (m *TubeUpdate) Reset() { *m = TubeUpdate{} }
+
+// Append encodes the message behind dst.
+func (m *TubeUpdate) Append(dst []byte) []byte {
+	if len(m.Tube) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Tube)
+	}
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Person[:])
+	if m.Assay {
+		dst = append(dst, 0x18, 1)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *TubeUpdate) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *TubeUpdate) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Tube = r.string()
+		case 2<<3 | length:
+			r.fill(m.Person[:])
+		case 3<<3 | varint:
+			m.Assay = r.v != 0
+		default:
+			r.skip(0xe)
 		}
 	}
 	return !r.bad
@@ -781,13 +845,16 @@ func (m *SwabsResponse) read(r reader) bool {
 
 // A person's swab in a tube.
 type Swab struct {
-	Tube       string
-	Person     PersonID
-	SampledAt  int64
-	Division   string // where it was taken; empty: not known
-	Site       string
-	Operator   string
-	Reassigned bool // a single swab that was another person's
+	Tube      string
+	Person    PersonID
+	SampledAt int64
+	Division  string // where it was taken; empty: not known
+	Site      string
+	Operator  string
+	// Not 0: this is no swab, but a result of that report time which matches none. It has no person,
+	// site is its lab, and sampled_at is the time of the test.
+	UnmatchedSince int64
+	Reassigned     bool // a single swab that was another person's
 }
 
 // Reset empties the message and keeps its memory.
@@ -810,6 +877,9 @@ func (m *Swab) Append(dst []byte) []byte {
 	}
 	if len(m.Operator) > 0 {
 		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
+	}
+	if m.UnmatchedSince != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.UnmatchedSince))
 	}
 	if m.Reassigned {
 		dst = append(dst, 0x78, 1)
@@ -841,10 +911,12 @@ func (m *Swab) read(r reader) bool {
 			m.Site = r.string()
 		case 6<<3 | length:
 			m.Operator = r.string()
+		case 7<<3 | varint:
+			m.UnmatchedSince = int64(r.v)
 		case 15<<3 | varint:
 			m.Reassigned = r.v != 0
 		default:
-			r.skip(0x807e)
+			r.skip(0x80fe)
 		}
 	}
 	return !r.bad

@@ -10,7 +10,7 @@ import (
 // replicas read the tail: those that are followed, and displays of release 0.2, which ask in vain.
 var replicas = append([]string{catalog.Display}, catalog.Of(catalog.MiddleStore).Follows...)
 
-// showCodes ask about one person at a time. Scans are for displays alone.
+// showCodes ask about one person at a time, and follow positives. Scans of everybody are for displays alone.
 var showCodes = []string{catalog.Display, catalog.CodeServer}
 
 // Callers says who may call the methods of a middle store: displays ask about people,
@@ -20,10 +20,10 @@ var Callers = map[string]rpc.Callers{
 	middlestorepb.MethodChanges:         {Subsystems: showCodes},
 	middlestorepb.MethodPeople:          {Subsystems: []string{"display"}},
 	middlestorepb.MethodHistory:         {Subsystems: showCodes},
-	middlestorepb.MethodPositives:       {Subsystems: []string{"display"}},
-	middlestorepb.MethodSwabs:           {Subsystems: []string{"display"}},
-	middlestorepb.MethodAssayPositives:  {Subsystems: []string{"display"}},
-	middlestorepb.MethodAssaySwabs:      {Subsystems: []string{"display"}},
+	middlestorepb.MethodPositives:       {Subsystems: showCodes},
+	middlestorepb.MethodSwabs:           {Subsystems: showCodes},
+	middlestorepb.MethodAssayPositives:  {Subsystems: showCodes},
+	middlestorepb.MethodAssaySwabs:      {Subsystems: showCodes},
 	middlestorepb.MethodCheckpointOpen:  {Kin: true},
 	middlestorepb.MethodCheckpointRead:  {Kin: true},
 	middlestorepb.MethodCheckpointClose: {Kin: true},

@@ -116,7 +116,10 @@ func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
 			}
 			clear(m.Person)
 		}
-		out.Swabs = append(out.Swabs, middlestorepb.Swab{Tube: m.Tube, Person: middlestorepb.PersonID(m.Person), SampledAt: m.SampledAt, Division: m.Division, Site: m.Site, Operator: m.Operator, Reassigned: m.Reassigned})
+		out.Swabs = append(out.Swabs, middlestorepb.Swab{
+			Tube: m.Tube, Person: middlestorepb.PersonID(m.Person), SampledAt: m.SampledAt, Division: m.Division,
+			Site: m.Site, Operator: m.Operator, Reassigned: m.Reassigned, UnmatchedSince: m.UnmatchedSince,
+		})
 	}
 	return out.Append(nil), nil
 }

@@ -95,6 +95,21 @@ func TestPositivesAreFollowedByCursor(t *testing.T) {
 	if idle := follow(next.Cursor); len(idle.Positives) != 0 || idle.Cursor != next.Cursor {
 		t.Errorf("without a change: %+v", idle)
 	}
+	if len(next.Updates) != 0 {
+		t.Errorf("updates of tubes without a report: %+v", next.Updates)
+	}
+	for i, tube := range []string{"T1", "T1", "LATE"} { // reported before the first cursor, and after it
+		member := person(3)
+		member[1] += byte(i)
+		h.fold(t, "unicom", "nucleic", (&nucleicpb.Registered{Tube: []byte(tube), Person: member[:], Pool: nucleicpb.PoolTen, SampledAt: noon}).AppendFact(nil))
+		if next = follow(next.Cursor); !slices.Equal(next.Updates, []middlestorepb.TubeUpdate{{Tube: tube, Person: member}}) {
+			t.Errorf("after a late swab in %s: %+v", tube, next)
+		}
+	}
+	h.fold(t, "unicom", "nucleic", negative("T1"))
+	if next = follow(next.Cursor); !slices.Equal(next.Updates, []middlestorepb.TubeUpdate{{Tube: "T1"}}) {
+		t.Errorf("after a second result: %+v", next)
+	}
 	next.Cursor.Epoch++
 	if other := follow(next.Cursor); other.Resumed || len(other.Positives) != 2 {
 		t.Errorf("with the cursor of another store: %+v", other)

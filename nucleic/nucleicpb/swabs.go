@@ -25,4 +25,7 @@ type Swab struct {
 	// Void marks the exception: a void swab of a positive. It is a stray if the middle store holds another
 	// scan of it, and else nothing.
 	Void bool `json:"void,omitempty"`
+	// UnmatchedSince is the report time of a positive or inconclusive result that matches no swab. Such a
+	// stray has its lab as Site, the lab's division, and the time of the test as SampledAt.
+	UnmatchedSince int64 `json:"unmatched_since,omitempty"`
 }

@@ -63,7 +63,7 @@ func restricts(r colour.Reason) bool {
 func (h *Handler) Urgent(p identity.Person, facts int) bool {
 	last, cached := h.cache.tokens.Get(p)
 	lastWasNotGreen := cached && !last.green
-	if lastWasNotGreen || h.Source.HasFinding(pb.PersonID(p)) {
+	if lastWasNotGreen || h.Source.RecentlyPositive(pb.PersonID(p)) {
 		return true
 	}
 	var lists core.ListReader
@@ -85,7 +85,7 @@ func (h *Handler) Urgent(p identity.Person, facts int) bool {
 	}
 	joined := h.Joined(p, &s, core.Basis{})
 	return slices.ContainsFunc(joined.States, restricted) ||
-		slices.ContainsFunc(joined.Persons, func(other identity.Person) bool { return h.Source.HasFinding(pb.PersonID(other)) })
+		slices.ContainsFunc(joined.Persons, func(other identity.Person) bool { return h.Source.RecentlyPositive(pb.PersonID(other)) })
 }
 
 // hasMeasure reports whether s has a measure for another disease whose term has not ended.

@@ -5,12 +5,15 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/colour"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 var (
 	errCatchingUp = problem.New(problem.Unavailable, "this display is catching up, and cannot tell the person's colour yet",
 		"ask another display, or show the saved code")
 	errLacksData = problem.New(problem.Unavailable, "this code server lacks data about the person, and cannot tell their colour",
+		"ask another code server or a display, or show the saved code")
+	errPositivesUnknown = problem.New(problem.Unavailable, "no middle store answers, and this server may have missed a positive result",
 		"ask another code server or a display, or show the saved code")
 	errNoOfflineToken = problem.New(problem.Unavailable, "data about the person is missing, so no offline token is issued",
 		"keep the saved offline token, and ask again later")
@@ -36,12 +39,25 @@ func (c *Evaluation) lacksTests() bool {
 	return c.Verdict.Level != colour.Green && c.Unheard() && !slices.ContainsFunc(c.Verdict.Reasons, restricts)
 }
 
+// mayLackFinding reports whether the last-known copy may lack a positive test under any of the person's documents.
+func (h *Handler) mayLackFinding(c *Evaluation) bool {
+	for i := range c.joined {
+		if h.Source.MayLackFinding(pb.PersonID(c.documents[i]), &c.joined[i]) {
+			return true
+		}
+	}
+	return h.Source.MayLackFinding(pb.PersonID(c.Who), &c.source)
+}
+
 // refuseWithoutData refuses a judged code that lacks data because this process has stalled.
 // Another display has the data, and a slow display must not be worse than a dead one. An opening
 // is also refused while the process is starting, and a code server refuses whatever the cause.
 func (h *Handler) refuseWithoutData(c *Evaluation, q *query) error {
 	if h.Mirrored && (c.lacksData() || c.lacksTests()) {
 		return errLacksData
+	}
+	if c.Verdict.Colour == colour.ShowGreen && h.mayLackFinding(c) {
+		return errPositivesUnknown
 	}
 	if !c.lacksData() {
 		return nil

@@ -31,6 +31,7 @@ import (
 	"qianma/cluster/format"
 	"qianma/cluster/problem"
 	"qianma/cluster/raftlog"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // Config configures a Store.
@@ -78,7 +79,9 @@ type Store struct {
 	unflushed int    // bytes
 	flushedAt time.Duration
 
-	subjects subjectFilter
+	// subjects has the indexed subjects. Every swab in the province changes a subject, and the filter spares
+	// nearly all of them a seek. It forgets nothing until it is built again.
+	subjects pb.SubjectFilter
 	located  map[taskID]*Located
 	// firstToRead is a lower bound of the index of tubes to read. That index is consumed from its
 	// start, so a scan from there would step over the tombstone of every tube that was read.

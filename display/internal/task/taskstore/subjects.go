@@ -9,20 +9,6 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// subjectFilter is a Bloom filter of the indexed subjects. Every swab in the province changes a subject, and
-// the filter spares nearly all of them a seek. A subject is a hash already, and sets three bits of one word.
-// The filter forgets nothing until it is built again.
-type subjectFilter []uint64
-
-func (f subjectFilter) word(subject uint32) *uint64 { return &f[uint64(subject)*uint64(len(f))>>32] }
-func (f subjectFilter) add(subject uint32)          { *f.word(subject) |= bitsOf(subject) }
-func (f subjectFilter) mayHave(subject uint32) bool { return bitsOf(subject)&^*f.word(subject) == 0 }
-
-func bitsOf(subject uint32) uint64 {
-	mixed := subject * 0x9e3779b1 // the subjects of one word differ only in their low bits
-	return 1<<(mixed>>26) | 1<<(mixed>>20%64) | 1<<(mixed>>14%64)
-}
-
 const (
 	// With this many words for a pool's dozen subjects, the filter has under one false positive in a thousand.
 	filterWordsPerTube = 12
@@ -39,9 +25,9 @@ func (s *Store) growSubjects() error {
 	if len(s.subjects) >= min(needed, most) {
 		return nil
 	}
-	s.subjects = make(subjectFilter, min(filterGrowth*needed, most))
+	s.subjects = make(pb.SubjectFilter, min(filterGrowth*needed, most))
 	return scan(s.db, []byte{tagSubject}, []byte{tagSubject + 1}, func(key []byte) bool {
-		s.subjects.add(parseSubject(key))
+		s.subjects.Add(parseSubject(key))
 		return true
 	})
 }
@@ -67,7 +53,7 @@ func (s *Store) Concerned(subjects []uint32) (names []string, err error) {
 func (s *Store) concerned(subjects ...uint32) (names []string, err error) {
 	var wanted []uint32
 	for _, subject := range subjects {
-		if s.subjects.mayHave(subject) {
+		if s.subjects.MayHave(subject) {
 			wanted = append(wanted, subject)
 		}
 	}

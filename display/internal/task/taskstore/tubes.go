@@ -141,7 +141,7 @@ func (s *Store) noteAdded(key []byte) {
 	case tagRead:
 		s.noteToRead(key)
 	case tagSubject:
-		s.subjects.add(parseSubject(key))
+		s.subjects.Add(parseSubject(key))
 	default:
 		s.countKey(key, +1)
 	}
