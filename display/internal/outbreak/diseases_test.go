@@ -314,6 +314,7 @@ func TestAfterItsEndCovidColoursNobodyUntilItIsDeclaredAgain(t *testing.T) {
 	s := RoundScene{Enforced: NewEnforced(t)}
 	g, inside, outside := s.Enforced, s.Lives(1, "520103001"), s.Lives(2, "520102")
 	g.MustDecide(First, g.Propose("/v1/restrictions", ContactJSON(inside, "")), false)
+	g.Stores.Site = "520102"
 	g.Stores.Know(outside, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomePositive, 1, 7*time.Hour)}})
 	g.WantCode(outside, "red", "positive")
 	g.ProvinceDecides("/v1/outbreaks/endings", "covid-19", "520000", 0)

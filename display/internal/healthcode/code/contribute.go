@@ -11,7 +11,7 @@ import (
 )
 
 // Contributor lets another package extend codes. Any function may be nil. The functions run concurrently for every code,
-// so they must read only the person's record or memory, never block, and allocate nothing for an unaffected person.
+// so for an unaffected person they must read only the person's record or memory, never block, and allocate nothing.
 type Contributor struct {
 	// Find adds inputs before the verdict, with the evaluation's Add methods. It also runs for gates,
 	// previews and scans.

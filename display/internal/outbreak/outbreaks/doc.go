@@ -44,7 +44,9 @@
 // Codes with no other reason say `nothing_applies`. COVID-19 records, including other provinces', leave the
 // tasks and offline restriction lists, but stay in lists and reports. Rounds end permanently. Sites,
 // bookings, risk areas and vehicle passes continue. After a new declaration, records within their term
-// count again for residents and people with no known home.
+// count again for residents, people with no known home, and people who were restricted in the territory or had
+// a positive or doubtful swab there. A restriction by a higher office counts if it was made during the outbreak.
+// Only nucleic knows a swab's place, and a swab counts while its place is unknown.
 //
 // With no outbreak at all:
 //

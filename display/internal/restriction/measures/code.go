@@ -146,9 +146,7 @@ func (e *Evaluator) covidSince(documents residence.Documents, received []colour.
 		}
 	}
 	for i := range tubes {
-		t := &tubes[i]
-		isFinding := t.Conflict || t.Outcome == pb.OutcomePositive || t.Outcome == pb.OutcomeInconclusive
-		if isFinding && now-t.SampledAt < e.core.RuleSets.Active(now).Reach().Milliseconds() {
+		if t := &tubes[i]; e.isRecentFinding(t, now) {
 			since = min(since, max(t.SampledAt, t.ReportedAt))
 		}
 	}
@@ -187,8 +185,7 @@ func (e *Evaluator) applyOutbreaks(c *code.Evaluation, r *outbreaks.Reading, dra
 			c.AddBasis(core.Basis{})
 		}
 	}
-	colouredAt := e.covidSince(c.States(), c.AddedRestrictions(), tested.Tubes, now)
-	out := colour.Outbreaks{NoCovid: e.placeOf(ofDisease(inForce, disease.Covid), homes, "", colouredAt) == "", Cut: tested.AssaysCut && r.HasOther(now)}
+	out := colour.Outbreaks{NoCovid: !e.coversCode(ofDisease(inForce, disease.Covid), c, homes, tested.Tubes, now), Cut: tested.AssaysCut && r.HasOther(now)}
 	for _, d := range r.Diseases {
 		relevant, file := ofDisease(inForce, d.Disease), d.File
 		if draft != nil && draft.ID == d.Disease {
@@ -222,7 +219,7 @@ func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 	}
 	documents := s.documentsOf(p, state)
 	homes, _ := homesOf(s.Core, documents)
-	covers := s.placeOf(relevant, homes, "", s.covidSince(documents, nil, nil, now)) != ""
+	covers := s.placeOf(relevant, homes, "", s.covidSince(documents, nil, nil, now)) != "" || restrictedIn(relevant, documents, now)
 	if !covers && s.placeOf(relevant, homes, "", 0) != "" { // a finding or another province's measure may precede their first home
 		err := s.codes.EvaluateMany(context.Background(), []identity.Person{p}, now, func(_ int, c *code.Evaluation) {
 			c.Judge(now, s.Division, "")
