@@ -27,11 +27,13 @@ var (
 	release01 = release{"release 0.1", "c990a14", "go1.26.8", "QIANMA_RELEASE_01"}
 	release02 = release{"release 0.2", "186629e", "go1.27.3", "QIANMA_RELEASE_02"}
 	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03"}
+	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04"}
 )
 
 func TestUpgradeFromRelease01(t *testing.T) { upgradeFrom(t, release01) }
 func TestUpgradeFromRelease02(t *testing.T) { upgradeFrom(t, release02) }
 func TestUpgradeFromRelease03(t *testing.T) { upgradeFrom(t, release03) }
+func TestUpgradeFromRelease04(t *testing.T) { upgradeFrom(t, release04) }
 
 // upgradeFrom takes a province that a release made to this build while
 // tests are uploaded and codes are shown: process by process, back again, over for
@@ -123,7 +125,7 @@ type watched struct {
 
 func newFleet(t *testing.T, from string) *fleet {
 	f := &fleet{world: &world{t: t, data: filepath.Join(t.TempDir(), "data")}, programs: t.TempDir()}
-	f.install(from, append(daemons, "qianma")...)
+	f.install(from, append(daemonsIn(from), "qianma")...)
 	t.Cleanup(func() {
 		if t.Failed() {
 			f.explain()
@@ -140,6 +142,14 @@ func newFleet(t *testing.T, from string) *fleet {
 }
 
 var daemons = []string{"nucleicd", "displayd", "vaccined", "middlestored", "backboned"}
+
+// daemonsIn adds the code server to daemons if a build has it, as builds do from release 0.4 on.
+func daemonsIn(build string) []string {
+	if _, err := os.Stat(filepath.Join(build, "codeserverd")); err != nil {
+		return daemons
+	}
+	return append([]string{"codeserverd"}, daemons...)
+}
 
 // install puts programs in the place of those that run; a process takes its own with
 // its next start.
@@ -163,7 +173,7 @@ func (f *fleet) install(from string, programs ...string) {
 // build, and waits for each to be ready.
 func (f *fleet) roll(build string, ordinals ...int) {
 	f.t.Helper()
-	f.install(build, daemons...)
+	f.install(build, daemonsIn(build)...)
 	for _, ordinal := range ordinals {
 		var names []string
 		for _, name := range append(f.processes(), "unicom-backbone-1", "mobile-backbone-1") {

@@ -159,8 +159,14 @@ func olderStores(r status.Report, carrier, subsystem string) (names []string) {
 	return names
 }
 
+// misnumbered04 begins the version that release 0.4 reports. Only its commit tells it from 0.3.
+const misnumbered04 = "0.3+3866c85"
+
 // releaseOf is the two numbers of a version such as 0.2+c0ffee1; nil where it names no release.
 func releaseOf(p status.Process) []int {
+	if strings.HasPrefix(p.Version, misnumbered04) {
+		return []int{0, 4}
+	}
 	var major, minor int
 	if _, err := fmt.Sscanf(p.Version, "%d.%d+", &major, &minor); err != nil {
 		return nil

@@ -57,3 +57,19 @@ func TestAnOlderStoreIsNamed(t *testing.T) {
 		}
 	}
 }
+
+// Release 0.4 reports itself as 0.3, and is still ordered between 0.3 and 0.5.
+func TestReleasesAreOrdered(t *testing.T) {
+	versions := []string{"0.3+61cf561c", "0.3+3866c856", "0.5+c0ffee1"}
+	for i, replicaVersion := range versions {
+		for j, storeVersion := range versions {
+			a := replica("a", 4, 4)
+			a.Version = replicaVersion
+			store := status.Process{Name: "m", Carrier: "unicom", Subsystem: "middlestore", Version: storeVersion}
+			err := checkCanFinish(collectGroups(status.Report{Processes: []status.Process{a, store}}))
+			if storeIsOlder := j < i; storeIsOlder != (err != nil) {
+				t.Errorf("a replica of %s beside a store of %s: %v", replicaVersion, storeVersion, err)
+			}
+		}
+	}
+}
