@@ -19,18 +19,16 @@ FUZZTIME ?= 10s
 # How many drills the short suite runs (chaos/suite.go).
 CI_DRILLS := 8
 
-# Everything is pure Go. One setting for building and testing also means that a
-# fresh machine compiles each dependency once; only the race detector needs C.
-export CGO_ENABLED := 0
+# The Go that builds everything, as go.mod names it; an older one that is installed fetches it.
+export GOTOOLCHAIN := $(shell sed -n 's/^toolchain //p' go.mod)
 
-# The Go that builds everything; an older one that is installed fetches it.
-export GOTOOLCHAIN := go1.27.3
-
-# Without the checkout's path in them, builds of several checkouts share one cache.
-# Only shipped binaries keep debug information, so other builds do not compile it.
 # The compiler, the linker and the analysers trade memory for fewer garbage collections.
+# No flag here may change what is compiled: make and a plain `go test` share one build cache.
 TOOL_ENV := env GOGC=400 GOMEMLIMIT=3GiB
-export GOFLAGS := '-toolexec=$(TOOL_ENV)' $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := '-toolexec=$(TOOL_ENV)' $(GOFLAGS)
+
+# What `make unit`, `make vet` and `make staticcheck` look at.
+PACKAGES ?= ./...
 
 # Property tests draw the same cases in every run; RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
@@ -38,20 +36,27 @@ export RAPID_SEED ?= 1
 # What is shipped or measured is optimised by a profile of a province at work
 # (services/profile). That compiles every dependency once more.
 # Without the trace page of gRPC, which nothing serves, the linker can drop unused methods: 5 MiB a process.
-OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -gcflags=all=-dwarf=true -tags=grpcnotrace
+OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -trimpath -gcflags=all=-dwarf=true -tags=grpcnotrace
+
+# Shipped programs link no C library, so they run on any Linux.
+optimised stage bench bench-compare: export CGO_ENABLED := 0
 
 # Where goroutines share state. Of these packages, .ci/race selects what runs under the
 # race detector; `make race RACE=./...` selects from all.
 # Those that take longest come first: one that starts last stretches the end.
 RACE_SERVERS := ./cluster/replica ./cluster/replica/state ./middle-store/... ./cluster/registry ./cluster/node \
         ./cluster/breaker ./cluster/broker ./cluster/compaction ./cluster/feed/... ./cluster/mux ./cluster/pki \
-        ./cluster/raftlog ./cluster/rpc ./cluster/web ./display/internal/... ./display/source ./display/codeserver
+        ./cluster/raftlog ./cluster/rpc ./cluster/web ./display/internal/... ./display/source ./display/codeserver \
+        ./nucleic/api ./cluster/intake ./cluster/access/... ./cluster/audit ./cluster/gossip
 RACE ?= ./loadtest/... $(RACE_SERVERS) ./chaos/... ./services/qianma/internal/...
 
 # Packages whose tests hold elections, or wait for a broker or a store. They go
 # before the rest, with nothing compiled beside them: a compiler takes the time in
 # which a leader has to be heard.
 ELECTIONS := ./cluster/replica ./cluster/backbone ./cluster/node ./cluster/registry ./cluster/broker
+
+# These start first, so that they do not stretch the end.
+SLOW_TESTS := ./display/... ./loadtest ./services/qianma
 
 # Three packages at a time on two cores, because many tests wait. Each package is
 # linked for its test, which takes longer than most tests do: without the tables
@@ -68,8 +73,8 @@ PROVINCES ?= 2
 group = echo; echo '$(1)'; grep -hE '^[a-z-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -E $(3) '^($(2)):' | awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 TO_TRY     := help|up|demo|down
 TO_INSTALL := optimised|package|install|uninstall
-TO_DEVELOP := build|test|check|unit|end-to-end|generate|api|reference|compare|clean
-TO_MERGE   := ci|test-all|race|system|sim-ci|model-ci|drill-ci|compare-data
+TO_DEVELOP := build|quick|test|check|unit|end-to-end|generate|api|reference|compare|clean
+TO_MERGE   := ci|test-all|race|system|sim-ci|model-ci|drill-ci|compare-data|alerts
 TO_MEASURE := prove|profile|bench[a-z-]*
 
 .PHONY: help
@@ -168,6 +173,10 @@ screenshots: build ## retake docs/screenshots.png from the demo; needs chromium
 down: ## stop the province in DATA
 	@bin/qianma down --data $(DATA)
 
+.PHONY: quick
+quick: ## checks and unit tests of what your changes affect, or the last commit; BASE=REVISION for all since then
+	@.ci/quick
+
 .PHONY: test
 test: ## unit tests, and one province end to end
 	@.ci/stages unit end-to-end
@@ -179,11 +188,18 @@ test-all: ## the long suites: race detector, simulation, failures of real proces
 
 # A checkout without git's history cannot build the last release, and says so.
 HAS_RELEASE = $(shell git rev-parse --quiet --verify '$(RELEASE)^{commit}' 2>/dev/null)
-STAGES ?= background:check,race-build,sim-ci,model-ci unit background:check-pages end-to-end system \
+STAGES ?= background:check,race-build,sim-ci,model-ci unit background:check-pages,alerts end-to-end system \
           $(if $(HAS_RELEASE),compare-data,$(warning git lacks $(RELEASE): compare-data is left out)) drill-ci wait race
 .PHONY: ci
-ci: ## check, test, test-all and compare-data, with the time of each stage; STAGES='unit race' runs only those
+ci: ## check, alerts, test, test-all and compare-data, with the time of each stage; STAGES='unit race' runs only those
 	@RACE='$(RACE_SERVERS)' .ci/stages $(STAGES)
+
+# Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
+RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
+        alert-drills model model-years model-faults sim sim-bookings race fuzz drills libraries package six-hosts upgrade-hosts try-arm64
+.PHONY: release-check
+release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
+	@.ci/release-check $(RELEASE_SUITES)
 
 .PHONY: check gofmt released-names vet staticcheck
 check: gofmt released-names vet staticcheck reference-check api-check ## gofmt, the exported names of the releases, vet, staticcheck, the generated reference and clients
@@ -197,10 +213,10 @@ released-names:
 
 # The tag only adds files, so one pass sees all.
 vet:
-	go vet -tags system ./...
+	go vet -tags system $(PACKAGES)
 
 staticcheck:
-	GOGC=400 GOMEMLIMIT=6GiB go tool staticcheck ./...
+	GOGC=400 GOMEMLIMIT=6GiB go tool staticcheck -tags system $(PACKAGES)
 
 .PHONY: generate
 generate: ## write the Go code of the contracts from their .proto files
@@ -226,11 +242,12 @@ reference-check:
 	go run ./services/internal/refgen -check
 
 .PHONY: unit
-unit: ## all unit tests, and the rules for imports and pages
-	@go build ./...
-	@rest=$$(go list ./display/... ./loadtest ./services/qianma ./... | grep -vxF $(ELECTIONS:./%=-e qianma/%)); failed=0; \
-	  $(call gotest,-timeout 20m $(ELECTIONS)) || failed=1; \
-	  $(call gotest,-timeout 20m $$rest) && exit $$failed
+unit: ## the unit tests of PACKAGES (all), and the rules for imports and pages
+	@go list -export $(PACKAGES) >/dev/null # compiles them before any election starts
+	@all=$$(go list $(if $(filter ./...,$(PACKAGES)),$(SLOW_TESTS)) $(PACKAGES)); failed=0; \
+	  elections=$$(grep -xF $(ELECTIONS:./%=-e qianma/%) <<<"$$all"); rest=$$(grep -vxF $(ELECTIONS:./%=-e qianma/%) <<<"$$all"); \
+	  for group in "$$elections" "$$rest"; do [ -z "$$group" ] || $(call gotest,-timeout 20m $$group) || failed=1; done; \
+	  exit $$failed
 
 # Every package has to be instrumented: memory from one that is not keeps the history of its last
 # owner, and shows as a race. Large dependencies that do little in these tests are not optimised.
@@ -435,7 +452,11 @@ bench-scale: build ## the same tests and codes on 3, 6 and 12 hosts of a carrier
 
 .PHONY: places
 places: build ## a province gains trips and visits, has its clocks jump, and is restored
-	QIANMA_BIN=$(CURDIR)/bin go test -tags system -count 1 -run '^TestPlacesFromGainToRestore$$' ./services/systemtest
+	QIANMA_BIN=$(CURDIR)/bin go test -tags system -count 1 -v -run '^TestPlacesFromGainToRestore$$' ./services/systemtest
+
+.PHONY: restore-erased
+restore-erased: build ## a restore from an older backup brings no erased person back
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -count 1 -v -run '^TestARestoreBringsNoErasedPersonBack$$' ./services/systemtest
 
 .PHONY: bench-search
 bench-search: ## searches near a case behind VISITS (7 million) of one day

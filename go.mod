@@ -2,6 +2,8 @@ module qianma
 
 go 1.27.0
 
+toolchain go1.27.3
+
 require (
 	filippo.io/age v1.3.2
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0

@@ -13,7 +13,7 @@ import (
 // province nor into a new one, and does bring everybody else.
 func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 	if testing.Short() {
-		t.Skip("starts two provinces")
+		t.Skip("starts two provinces: make restore-erased")
 	}
 	w, backups := start(t, "--access", "enforce", "--shards", "nucleic=2"), t.TempDir()
 	day := w.day(60, 1)
