@@ -19,7 +19,7 @@ import (
 )
 
 // elsewhere are the alerts that no process can know of itself.
-var elsewhere = []string{"QianmaProcessDown", "QianmaNoTargets", "QianmaBackupOld", "QianmaBackupUnverified", "QianmaBackupUnknown"}
+var elsewhere = append([]string{"QianmaProcessDown"}, PrometheusOnly...)
 
 func read(t *testing.T, name string, into any) {
 	t.Helper()
@@ -46,8 +46,8 @@ func TestRulesAreThoseOfPrometheus(t *testing.T) {
 	for _, r := range Rules() {
 		own[r.Name] = r
 	}
-	for _, want := range file.Groups[0].Rules {
-		if slices.Contains(elsewhere, want.Alert) {
+	for _, want := range slices.Concat(file.Groups[0].Rules, file.Groups[1].Rules) {
+		if isRecording := want.Alert == ""; isRecording || slices.Contains(elsewhere, want.Alert) {
 			continue
 		}
 		wait, err := time.ParseDuration(want.For)

@@ -3,11 +3,13 @@ package status
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"qianma/cluster/monitor"
+	alertrules "qianma/services/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/ops"
 	"qianma/services/qianma/internal/province"
@@ -82,6 +84,7 @@ func (c *Alerts) Run(ctx context.Context, out *term.Output) error {
 		}
 		out.Printf("%s (%s): %s\n  at %s\n  see %s\n", a.Name, a.Severity, state, few(a.Processes), a.Runbook)
 	}
+	fmt.Fprintln(out.Err, "not checked, because only Prometheus can see them:", strings.Join(alertrules.PrometheusOnly, ", "))
 	return nil
 }
 
