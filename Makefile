@@ -114,6 +114,7 @@ stage:
 	@cp -r services/package/nginx $(STAGE)/share/qianma/
 	@cp -r services/package/servers $(STAGE)/share/qianma/
 	@cp -r README.md README.zh-CN.md CHANGELOG.md LICENSE docs $(STAGE)/share/doc/qianma/
+	@GOARCH= go run ./services/internal/notices -version "$$($(NATIVE) --version)" -out $(STAGE)/share/doc/qianma $(STAGE)/lib/qianma/*
 	@# The manual links to package comments. go.mod keeps their copies out of ./...
 	@touch dist/go.mod; find cluster nucleic vaccine middle-store display services chaos loadtest -name doc.go -exec cp --parents -t $(STAGE)/share/doc/qianma/ {} +
 
