@@ -60,6 +60,11 @@ func (g *Grants) Bind(grant string, keyDigest []byte) (string, error) {
 	return g.keys.sign(bindingType, binding{jwt.RegisteredClaims{ID: grant}, keyDigest})
 }
 
+// BindAt is Bind with the time of the sign-in, from which a shift is counted.
+func (g *Grants) BindAt(grant string, keyDigest []byte, signedIn time.Time) (string, error) {
+	return g.keys.sign(bindingType, binding{jwt.RegisteredClaims{ID: grant, IssuedAt: jwt.NewNumericDate(signedIn)}, keyDigest})
+}
+
 // boundKey is the SHA-256 that a binding names for the grant; nil: it does not count.
 func (g *Grants) boundKey(raw, grant string) []byte {
 	var b binding

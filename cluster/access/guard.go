@@ -55,6 +55,8 @@ type Note struct {
 	Let    bool         // it was let in all the same
 	Person string       // pseudonym of the person who was looked at
 	Why    string       // as the caller says
+
+	Address string // the IP address, if the caller is staff
 }
 
 // Guard judges callers for one process.
@@ -307,11 +309,11 @@ func (v *Visit) refuse(why fault) *problem.Problem {
 	v.door.last[why].Store(g.cfg.Clock.Now().Unix())
 	let := g.cfg.Mode != Enforce && !v.door.rule.Always
 	if v.Caller != nil || !let {
-		n := Note{Caller: v.Caller, Route: v.door.pattern, Code: refusals[why].Code, Let: let}
+		n := Note{Code: refusals[why].Code, Let: let}
 		if v.About != nil {
 			n.Person = v.About.String()
 		}
-		g.note(n)
+		v.note(n)
 	}
 	if let {
 		return nil

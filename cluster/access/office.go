@@ -62,7 +62,7 @@ func (v *Visit) Did(what string, people ...identity.Person) {
 		return
 	}
 	for _, p := range people {
-		v.door.guard.note(Note{Caller: v.Caller, Route: v.door.pattern, Person: p.String(), Let: true, Why: what})
+		v.note(Note{Person: p.String(), Let: true, Why: what})
 	}
 }
 

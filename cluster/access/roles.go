@@ -35,6 +35,9 @@ const (
 	staff = Officer // of whoever may look at others on a route that is open to anyone
 )
 
+// staffRoles are the roles of the people who work in the province's offices.
+var staffRoles = RolesOf(Officer, Approver, Auditor, Operator, SRE, Community)
+
 // makesOffice reports whether a role, by its name, can see to what is handed to its division.
 func makesOffice(name string) bool { return name == Officer.String() || name == Approver.String() }
 

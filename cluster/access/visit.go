@@ -142,7 +142,7 @@ func (v *Visit) People(list []identity.Person) *problem.Problem {
 	}
 	for _, p := range list {
 		if !own(p) {
-			g.note(Note{Caller: c, Route: v.door.pattern, Person: p.String(), Let: true})
+			v.note(Note{Person: p.String(), Let: true})
 		}
 	}
 	return nil
@@ -165,7 +165,7 @@ func (v *Visit) Operator(claimed string) (string, *problem.Problem) {
 // Wrote writes down what the caller did: a grant, an approval.
 func (v *Visit) Wrote(what string) {
 	if v.door != nil && v.Caller != nil {
-		v.door.guard.note(Note{Caller: v.Caller, Route: v.door.pattern, Let: true, Why: what})
+		v.note(Note{Let: true, Why: what})
 	}
 }
 

@@ -59,6 +59,7 @@
 //
 //   - `at`, `process`: when and where the request was handled.
 //   - `by`, `roles`: who made the request; absent without an access token.
+//   - `address`: the IP address, if the caller is staff. Only auditors see it.
 //   - `did`, `why`: the route, and the subject of a grant or decision.
 //   - `person`: the pseudonym of the person concerned.
 //   - `code`: why the request was refused.

@@ -29,6 +29,8 @@ type Entry struct {
 	Person  string    `json:"person,omitempty"`
 	Why     string    `json:"why,omitempty"`
 	Count   int       `json:"count,omitempty"` // of the same within a second, where there were more than one
+
+	Address string `json:"address,omitempty"` // the IP address of a member of staff; only auditors see it
 }
 
 // perSegment is how many entries a file holds at most: some 15 MiB.

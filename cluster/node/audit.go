@@ -121,7 +121,7 @@ func (b *Base) OnJoined(joined func(identity.Person) ([]identity.Person, error))
 
 // writeDown is what the guard tells.
 func (b *Base) writeDown(n access.Note) {
-	e := audit.Entry{Process: b.Config.Name, Did: n.Route, Code: string(n.Code), Let: n.Let && n.Code != "", Person: n.Person, Why: n.Why}
+	e := audit.Entry{Process: b.Config.Name, Did: n.Route, Code: string(n.Code), Let: n.Let && n.Code != "", Person: n.Person, Why: n.Why, Address: n.Address}
 	if n.Caller != nil {
 		e.By, e.Roles = n.Caller.Principal, n.Caller.Roles.Names()
 	}
@@ -278,13 +278,23 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 		}
 		return found
 	})
+	if v.Caller == nil || !v.Caller.Roles.Has(access.Auditor) {
+		out.hideAddresses()
+	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
+func (a *AuditAnswer) hideAddresses() {
+	for i := range a.Entries {
+		a.Entries[i].Address = ""
+	}
+}
+
 // SearchAudit returns a page of what all processes wrote down, AuditAnswer.Next, and whether all
-// that is still held was searched. The caller decides who may see it.
+// that is still held was searched. The caller decides who may see it. Addresses are left out.
 func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, whole bool) {
 	page := auditPage(q, func(q audit.Query) AuditAnswer { return b.searchAll(ctx, q) })
+	page.hideAddresses()
 	return page.Entries, page.Next, page.isAllHeld()
 }
 

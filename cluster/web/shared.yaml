@@ -21,6 +21,7 @@ paths:
                   records: {type: integer, description: The number of grants and revocations that this process has.}
                   heard_s: {type: number, nullable: true, description: Seconds since another process last responded.}
                   provider: {type: boolean, description: People can sign in at an identity provider.}
+                  idle_minutes: {type: integer, description: The office's page signs out after this many minutes without input.}
                   now: {type: string, format: date-time, description: The time that this process uses to validate proofs.}
                   principal: {type: string}
                   roles: {type: array, items: {type: string}}

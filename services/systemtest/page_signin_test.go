@@ -19,7 +19,7 @@ import (
 func (w *world) provider() *signintest.Provider {
 	w.t.Helper()
 	idp, file := signintest.Start(w.t), filepath.Join(w.data, "secrets", "provider.json")
-	raw, err := json.Marshal(map[string]string{"issuer": idp.URL, "client": "qianma", "persons": "persons"})
+	raw, err := json.Marshal(map[string]any{"issuer": idp.URL, "client": "qianma", "persons": "persons", "staff": map[string]int{"shift_hours": 8, "idle_minutes": 15}})
 	if err != nil || os.WriteFile(file, raw, 0o600) != nil {
 		w.t.Fatal("the provider's file cannot be written")
 	}
@@ -71,6 +71,8 @@ func (b *browser) staffSignIn(w *world) {
 	b.signInAtProvider(origin+"/office", "signinProvider")
 	b.holds("name and county come from the pass", `me.operator === "chen" && me.source === "520103" && $("setup").hidden && $("change").hidden`)
 	b.holds("the key renews the pass", `signIn.credential().renew({ subsystem: "nucleic" }).then((pass) => claimsOf(pass).name === "chen")`)
+	b.leave(`store.write("office/lastInput", Date.now() - 16 * 60e3); dispatchEvent(new Event("keydown"))`)
+	b.holds("an idle office is signed out", signedOut+` && !signIn.accounts().length`)
 }
 
 // citizenSignIn follows somebody from a booth's slip to a code, a child, and a second phone that

@@ -35,7 +35,7 @@ func (b *begun) failed(w http.ResponseWriter, err error) error {
 func (d *Desk) arrive(w http.ResponseWriter, b *begun, grant, pass string) error {
 	to := b.To + "#pass=" + url.QueryEscape(pass)
 	if b.Key != nil && grant != "" {
-		binding, err := d.Grants.Bind(grant, b.Key)
+		binding, err := d.Grants.BindAt(grant, b.Key, d.Clock.Now())
 		if err != nil {
 			return err
 		}

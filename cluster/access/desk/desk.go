@@ -81,11 +81,14 @@ type Self struct {
 	Division  string     `json:"division,omitempty"`
 	Unit      string     `json:"unit,omitempty"`
 	Ends      *time.Time `json:"ends,omitempty"`
+
+	IdleMinutes uint16 `json:"idle_minutes,omitempty"` // see access.StaffPolicy
 }
 
 func (d *Desk) self(w http.ResponseWriter, r *http.Request) error {
 	out := Self{Province: d.Province, Mode: string(d.Guard.Mode()), Issues: d.Keys.Issues(), Grants: d.Lines.Lines()}
 	out.Provider, out.Now = d.Provider.Named(), d.Clock.Now().UTC()
+	out.IdleMinutes = d.Provider.StaffPolicy().IdleMinutes
 	if ago, ok := d.Lines.Heard(); ok {
 		s := ago.Seconds()
 		out.Heard = &s
@@ -140,6 +143,9 @@ func (d *Desk) enrol(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := d.Grants.CheckEnrolledKey(d.Provider.StaffPolicy(), id); err != nil {
+		return err
+	}
 	out := Shared{Grant: id}
 	if err := d.share(r, line, &out); err != nil {
 		return err
@@ -170,6 +176,14 @@ func (d *Desk) renew(w http.ResponseWriter, r *http.Request) error {
 		pass, err = d.Grants.Renew(in.Grant, in.At, signature, d.Clock.Now())
 	} else {
 		pass, err = d.Grants.RenewBrowser(access.BrowserProof{Grant: in.Grant, At: in.At, Key: in.Key, Signature: signature, Binding: in.Binding}, d.Clock.Now())
+	}
+	if err != nil {
+		return err
+	}
+	if signedInAtProvider := in.Key != nil && in.Binding != ""; signedInAtProvider {
+		err = d.Grants.CheckShift(d.Provider.StaffPolicy(), in.Grant, in.Binding, d.Clock.Now())
+	} else {
+		err = d.Grants.CheckEnrolledKey(d.Provider.StaffPolicy(), in.Grant)
 	}
 	if err != nil {
 		return err

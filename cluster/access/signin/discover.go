@@ -58,9 +58,12 @@ func (p *Provider) load() (k *known, err error) {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
 		return nil, p.mistake("the field "+wrong.Field+" is a JSON "+wrong.Value, "see the table of fields in docs/operate/access.md")
 	}
+	_, staffErr := parseStaffPolicy(k.file)
 	switch {
 	case err != nil: // its text may quote the secret
 		return nil, p.mistake("the file is not a JSON object", "look for a missing or extra comma or quote")
+	case staffErr != nil:
+		return nil, p.mistake("the field staff has an unknown setting", "see the table of settings in docs/operate/access.md")
 	case !private(k.Issuer):
 		return nil, p.mistake("the field issuer is missing, or does not begin with https://", "copy it from the provider's /.well-known/openid-configuration")
 	case k.Client == "":

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/sync/singleflight"
 
+	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 )
@@ -50,6 +51,8 @@ type Config struct {
 	// MaxAge is how many seconds ago somebody may have authenticated at the provider, which
 	// then has to say when. Without it twelve hours are asked for, and checked if it says.
 	MaxAge *int `json:"max_age,omitempty"`
+	// Staff limits how staff sign in, and for how long.
+	Staff access.StaffPolicy `json:"staff,omitzero"`
 }
 
 func (c *Config) maxAge() int {

@@ -20,7 +20,7 @@ const (
 
 	maxDays = 3660
 
-	fixPolicy = `write whole days, as in {"days":{"tests":30,"declarations":30,"measures":400,"audit":184}}; a class that is left out is kept for ever`
+	fixPolicy = `write whole days, as in {"days":{"tests":30,"declarations":30,"measures":400,"audit":366}}; a class that is left out is kept for ever`
 )
 
 var policyKind = kinds.Declare(kinds.Of[*displaypb.PolicyPublished]{

@@ -62,7 +62,7 @@ const browserKeys = {
 // A credential is {id, pass, renew(options)}: what a request is sent with.
 const signIn = {
   roles: document.body.dataset.roles.split(" "),
-  access: store.read("access", {}), // {mode, provider}, as last heard
+  access: store.read("access", {}), // {mode, provider, idleMinutes}, as last heard
   link: new URLSearchParams(location.hash.slice(1)), // what came behind #, which no server sees
   refusals: {}, // by credential: {error, at}
   renewals: {}, // by credential: the one under way
@@ -149,7 +149,7 @@ const signIn = {
   async learn(subsystem) {
     const a = await (await ask("/v1/access", { subsystem, pass: "" })).json();
     signIn.ahead = Date.parse(a.now) - time.now() || 0;
-    signIn.access = { mode: a.mode, provider: a.provider };
+    signIn.access = { mode: a.mode, provider: a.provider, idleMinutes: a.idle_minutes };
     store.write("access", signIn.access);
     signInForm.show();
   },
@@ -172,6 +172,7 @@ const signIn = {
     try {
       account.pass = (await (await ask("/v1/access/enrolments", { body: { code: grant + "-" + secret, key: account.key.digest }, pass: "", anywhere: true, limit: 8000 })).json()).pass;
     } catch (e) { // an earlier attempt may have been taken, and its answer lost
+      if (e.problem && (e.problem.details || {}).cause === "provider_required") throw trouble("refused", { code: "provider_required" });
       account.pass = await signIn.prove(grant, account, {}).catch(() => Promise.reject(e.signedOut || e.code === "conflict" ? trouble("refused", { code: e.signedOut ? "code_invalid" : "code_waits" }) : e));
     }
     signIn.add(account);

@@ -37,6 +37,7 @@ const TEXTS = {
     errors: {
       invalid_document: "证件号码与证件类型不符，请核对后再试", invalid_person: "链接中的编码有误，请重新查询", not_found: "没有找到", country_missing: "请填护照上的签发国代码，三个字母，如 KOR", place_unknown: "没有这个地名，或有好几个：请写全，或填区划代码", too_large: "输入太长",
       pass_missing: "本设备尚未登录", pass_expired: "本设备的登录已到期，请重新登录", pass_revoked: "本设备的登录已被收回，请重新登录", role_forbidden: "本设备登录的角色不能办理这项业务", scope_forbidden: "本设备的登录不管这个地方或这个人",
+      provider_required: "工作人员须通过统一身份认证登录",
       code_form: "登录码是 16 个字母和数字，请核对", code_invalid: "登录码无效：输错、已用过、超过一天或已被收回", code_waits: "还在等第二位管理员确认，确认后再输入", other_page: "已登录，但这个登录码是其他角色的：请打开那个角色的页面", not_scanned: "没有扫到登录码：请允许使用摄像头再试，或直接输入",
       needs_https: "只有 HTTPS 地址才能登录", keeps_nothing: "此浏览器不能保存登录：请退出无痕模式再试", provider_role_forbidden: "身份已确认，但您没有这个页面的权限", provider_conflict: "此地址不能使用统一身份认证：请打开本省的另一个地址，或改用其他方式登录", provider_unavailable: "统一身份认证暂时连不上，请稍后再试", provider_other: "统一身份认证没有通过：请重试，并使用两种验证方式",
       slip_needed: "请填登录条上的数字：带证件到采样点或防疫部门领取", slip_invalid: "登录条无效：输错、不是此证件的、已用过或超过一天", other_document: "这不是登录人的证件号码",
@@ -82,6 +83,7 @@ const TEXTS = {
     errors: {
       invalid_document: "The number does not fit the kind of document: check both", invalid_person: "The link is damaged: look the code up again", not_found: "Not found", country_missing: "Fill in the three letters of the issuing country, as on the passport, such as KOR", place_unknown: "No such place, or several: write it in full, or its code", too_large: "That is too long",
       pass_missing: "This device is not signed in", pass_expired: "This device's sign-in has ended. Sign in again", pass_revoked: "This device's sign-in was revoked. Sign in again", role_forbidden: "This device is signed in for other work", scope_forbidden: "This device is signed in for another place or person",
+      provider_required: "Staff must sign in at the identity provider",
       code_form: "A one-time code has 16 letters and digits", code_invalid: "The code is mistyped, used, older than a day or revoked", code_waits: "A second operator has yet to confirm this code. Try again after that", other_page: "Signed in, but the code is for another role. Open that role's page", not_scanned: "No code was scanned. Allow the camera and try again, or type the code",
       needs_https: "Signing in needs an HTTPS address", keeps_nothing: "This browser cannot keep a sign-in. Leave private browsing and try again", provider_role_forbidden: "The provider knows you, but you have no grant for this page", provider_conflict: "The identity provider does not work at this address. Open the province's other address, or sign in another way", provider_unavailable: "The identity provider does not answer. Try again later", provider_other: "The identity provider did not confirm you. Try again, with two factors",
       slip_needed: "Type the digits of a slip. A testing site or an office issues one when you show the document", slip_invalid: "The slip is mistyped, for another document, used or older than a day", other_document: "That is not the number of the person who is signed in",

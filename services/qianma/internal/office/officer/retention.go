@@ -137,7 +137,7 @@ func readPolicy(file string) (map[string]int, error) {
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
 	if !json.Valid(raw) || dec.Decode(&policy) != nil || policy.Days == nil {
-		return nil, problem.New(problem.Malformed, file+" is no retention policy; nothing was done", `write whole days, as in {"days":{"tests":30,"declarations":30,"measures":400,"audit":184}}`)
+		return nil, problem.New(problem.Malformed, file+" is no retention policy; nothing was done", `write whole days, as in {"days":{"tests":30,"declarations":30,"measures":400,"audit":366}}`)
 	}
 	return policy.Days, nil
 }

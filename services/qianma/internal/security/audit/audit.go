@@ -107,6 +107,9 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		if e.Code != "" {
 			fields = append(fields, e.Code)
 		}
+		if e.Address != "" {
+			fields = append(fields, "from "+e.Address)
+		}
 		if e.Count > 1 {
 			fields = append(fields, fmt.Sprintf("%d times", e.Count))
 		}
