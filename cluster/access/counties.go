@@ -5,10 +5,14 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"qianma/cluster/divisions"
 )
 
 // Divisions are Guizhou's prefectures, each before its counties: GB/T 2260 as of 2023-06-30, by the National Bureau
 // of Statistics, from modood/Administrative-divisions-of-China (WTFPL).
+//
+// Deprecated: use divisions.Own, which also serves other provinces.
 const Divisions = `
 	5201贵阳市 520102南明区 520103云岩区 520111花溪区 520112乌当区 520113白云区 520115观山湖区 520121开阳县 520122息烽县 520123修文县
 	520181清镇市
@@ -26,14 +30,10 @@ const Divisions = `
 	522729长顺县 522730龙里县 522731惠水县 522732三都水族自治县
 `
 
-var counties = regexp.MustCompile(`\d{6}`).FindAllString(Divisions, -1)
-
-// IsListed reports whether the table has a province, prefecture or county, or has nothing to say of its province.
+// IsListed reports whether divisions.Own has a province, prefecture or county, or has nothing to say of its province.
 // A township goes by its county. Whether any other division is known depends on the grants.
 func IsListed(division string) bool {
-	has := func(prefix string) bool {
-		return slices.ContainsFunc(counties, func(c string) bool { return strings.HasPrefix(c, prefix) })
-	}
+	has := func(prefix string) bool { return len(divisions.Own().Within(prefix)) > 0 }
 	prefix := countyPrefix(division)
 	return len(prefix) <= 2 || has(prefix) || !has(prefix[:2])
 }

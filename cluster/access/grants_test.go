@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -373,7 +374,7 @@ func TestTheCountiesAreThoseOfTheSampleDay(t *testing.T) {
 			want = append(want, code)
 		}
 	}
-	if !slices.Equal(counties, want) {
+	if counties := regexp.MustCompile(`\d{6}`).FindAllString(Divisions, -1); !slices.Equal(counties, want) {
 		t.Errorf("%v, want %v", counties, want)
 	}
 }

@@ -1,4 +1,4 @@
-// Package divisions names the cities of China and the divisions of Guizhou, by GB/T 2260. The tables are
+// Package divisions names the cities of China and the divisions of the own province, by GB/T 2260. The built-in tables are
 // those of the National Bureau of Statistics, from modood/Administrative-divisions-of-China (WTFPL).
 package divisions
 
@@ -99,15 +99,14 @@ func City(text string) (Division, bool) {
 	return CityOf(text)
 }
 
-// In lists the cities of a province, or the townships of a county of Guizhou.
+// In lists the cities of a province, or the townships of a county in Own.
 func In(code string) (all []Division) {
 	if province, ok := strings.CutSuffix(code, "0000"); ok {
 		return slices.DeleteFunc(slices.Clone(load().all), func(d Division) bool { return d.Code[:2] != province })
 	}
-	for line := range strings.Lines(Guizhou) {
-		if len(code) == 6 && strings.HasPrefix(line, code) && line[6] != ',' {
-			cells := strings.Split(line, ",")
-			all = append(all, Division{cells[0], cells[1]})
+	for _, d := range Own().Within(code) {
+		if len(code) == countyDigits && len(d.Code) == townshipDigits {
+			all = append(all, d)
 		}
 	}
 	return all

@@ -85,6 +85,15 @@ func (s *Static) file(name string) (*staticFile, error) {
 	return kept.(*staticFile), nil
 }
 
+// Has reports whether a file can be served. A nil Static has no files.
+func (s *Static) Has(name string) bool {
+	if s == nil {
+		return false
+	}
+	_, err := s.file(name)
+	return err == nil
+}
+
 // zip is the compressed form, or nil where it saves nothing.
 func zip(raw []byte) []byte {
 	var b bytes.Buffer

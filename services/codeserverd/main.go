@@ -7,6 +7,7 @@ import (
 	"qianma/display/codeserver"
 	"qianma/services/internal/daemon"
 	"qianma/services/internal/pages"
+	"qianma/services/internal/provincefiles"
 )
 
 // headroomMiB is what the first second of a crowd takes.
@@ -15,7 +16,11 @@ const headroomMiB = 32
 func main() {
 	daemon.Main("codeserverd", "shows codes to phones, gates and booths, from a mirror of display's facts", func(cfg node.Config) (*codeserver.Service, error) {
 		footprint.Headroom(headroomMiB)
-		site, err := pages.Site()
+		own, err := provincefiles.Read(cfg.Secrets, cfg.Division)
+		if err != nil {
+			return nil, err
+		}
+		site, err := pages.Site(own)
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	"qianma/services/internal/areafile"
 	"qianma/services/internal/daemon"
 	"qianma/services/internal/pages"
+	"qianma/services/internal/provincefiles"
 )
 
 // headroomMiB is what the first second of a crowd takes.
@@ -16,7 +17,11 @@ const headroomMiB = 32
 
 func main() {
 	daemon.Main("displayd", "citizens, restrictions, rule sets; codes and tokens", func(cfg node.Config) (*display.Service, error) {
-		site, err := pages.Site()
+		own, err := provincefiles.Read(cfg.Secrets, cfg.Division)
+		if err != nil {
+			return nil, err
+		}
+		site, err := pages.Site(own)
 		if err != nil {
 			return nil, err
 		}

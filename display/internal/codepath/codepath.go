@@ -120,6 +120,7 @@ func New(cfg Config) *Path {
 			func() int64 { return p.Core.Now() - p.Outbreaks.Reach(p.Core.Now()) },
 		)
 	}
+	p.Codes.HasPrivacyNotice = cfg.Pages.Has("privacy.html")
 	p.Parts = p.parts(&cfg)
 	return p
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/moment"
 	"qianma/services/internal/sheet"
 )
@@ -103,7 +104,7 @@ func PlaceNamed(province, city, county string) Place {
 		p.City = short + "市"
 	case unnamed:
 		p.City = cmp.Or(p.County, p.City)
-	case short == "贵州":
+	case strings.HasPrefix(p.Province, divisions.Own()[0].Code):
 		p.Division = sheet.DivisionNamed(p.City, p.County)
 	}
 	return p

@@ -13,11 +13,13 @@ import (
 	"strings"
 	"syscall"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
 	"qianma/cluster/problem"
 	"qianma/services/internal/alerts"
 	"qianma/services/internal/memory"
+	"qianma/services/internal/provincefiles"
 )
 
 // Service is a daemon that has been opened. Wait returns nil when ctx ends,
@@ -79,6 +81,13 @@ func run(ctx context.Context, name, what string, args []string, out io.Writer, o
 func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service, error)) error {
 	footprint.Settle(footprint.Config{Procs: cfg.Procs, HeapMiB: memory.SoftLimit(cfg.Subsystem, cfg.MemoryMiB)})
 	cfg.Alerts = alerts.Rules()
+	own, err := provincefiles.Read(cfg.Secrets, cfg.Division)
+	if err != nil {
+		return err
+	}
+	if own.Divisions != nil {
+		divisions.SetOwn(own.Divisions)
+	}
 	s, err := open(cfg)
 	if err != nil {
 		return err

@@ -16,6 +16,8 @@ import (
 	"testing/fstest"
 
 	"github.com/evanw/esbuild/pkg/api"
+
+	"qianma/services/internal/provincefiles"
 )
 
 // build returns all pages and their assets, by name.
@@ -156,7 +158,7 @@ func TestAFirstVisitWeighsLittle(t *testing.T) {
 }
 
 func TestSourcesStayAtTheirOldPaths(t *testing.T) {
-	site, err := Site()
+	site, err := Site(provincefiles.Files{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +207,7 @@ func TestAssetsAreBundledOnDemand(t *testing.T) {
 func BenchmarkFirstPhone(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
-		site, err := Site()
+		site, err := Site(provincefiles.Files{})
 		if err == nil {
 			err = site.Serve(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil), phonePage)
 		}

@@ -24,21 +24,18 @@ func townshipsScript() ([]byte, error) {
 		}
 	}
 	object, err := json.Marshal(names)
-	return fmt.Appendf(nil, "Object.assign(TOWNSHIPS, %s);", object), err
+	return fmt.Appendf(nil, `if (typeof OWN_DIVISIONS === "undefined") Object.assign(TOWNSHIPS, %s);`, object), err
 }
 
 // citiesScript fills CITIES of places.js with the cities of the other provinces.
 func citiesScript() ([]byte, error) {
-	const firstProvince, lastProvince, guizhou = 11, 82, 52
+	const firstProvince, lastProvince = 11, 82
 	names := map[string]string{}
 	for province := firstProvince; province <= lastProvince; province++ {
-		if province == guizhou {
-			continue
-		}
 		for _, city := range divisions.In(fmt.Sprintf("%d0000", province)) {
 			names[city.Code] = city.Name
 		}
 	}
 	object, err := json.Marshal(names)
-	return fmt.Appendf(nil, "Object.assign(CITIES, %s);", object), err
+	return fmt.Appendf(nil, "for (const [code, name] of Object.entries(%s)) if (!PLACES[code.slice(0, 2)]) CITIES[code] = name;", object), err
 }

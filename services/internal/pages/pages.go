@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/divisions"
 	"qianma/cluster/release"
 	"qianma/cluster/web"
+	"qianma/services/internal/provincefiles"
 )
 
 //go:embed site src
@@ -22,8 +23,8 @@ const phonePage = "index.html"
 
 // Site returns every page with its assets. Each page is bundled when it is first requested, so no
 // API request waits for a page, and no citizen waits for the staff's pages.
-func Site() (*web.Static, error) {
-	version, err := digest(files)
+func Site(own provincefiles.Files) (*web.Static, error) {
+	version, err := digest(files, own)
 	if err != nil {
 		return nil, err
 	}
@@ -31,13 +32,17 @@ func Site() (*web.Static, error) {
 	if err != nil {
 		return nil, err
 	}
-	return web.NewLazyStatic(version, b.read), nil
+	o, err := newOverlay(b.read, own)
+	if err != nil {
+		return nil, err
+	}
+	return web.NewLazyStatic(version, o.read), nil
 }
 
 // digest identifies the sources without bundling them.
-func digest(sources fs.FS) (string, error) {
+func digest(sources fs.FS, own provincefiles.Files) (string, error) {
 	sum := sha256.New()
-	fmt.Fprintln(sum, release.Number, divisions.Guizhou)
+	fmt.Fprintln(sum, release.Number, divisions.Guizhou, own)
 	err := fs.WalkDir(sources, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err

@@ -22,6 +22,8 @@ type Handler struct {
 	// Shown counts the codes that were served to phones. The job that records the count subtracts what it
 	// has recorded.
 	Shown atomic.Int64
+	// HasPrivacyNotice makes /plain link to the province's notice.
+	HasPrivacyNotice bool
 
 	contributors []Contributor
 	cache        *Cache

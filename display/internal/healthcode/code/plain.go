@@ -61,6 +61,8 @@ type plainView struct {
 	At      string
 	AsOf    string
 	Ends    string
+
+	HasPrivacyNotice bool
 }
 
 // ReadPlainForm reads a form of /plain, and the document in it.
@@ -109,6 +111,7 @@ func (h *Handler) WritePlain(w http.ResponseWriter, r *http.Request, page PlainP
 		}
 		h.countShown(r, page.Person)
 	}
+	v.HasPrivacyNotice = h.HasPrivacyNotice
 	header := w.Header()
 	rest.GuardPage(w, "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'")
 	header.Set("Referrer-Policy", "same-origin") // with no-referrer an old browser's form has the Origin null, and is refused

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"unicode"
 
-	"qianma/cluster/access"
+	"qianma/cluster/divisions"
 	"qianma/cluster/geo"
 	"qianma/cluster/problem"
 )
@@ -23,8 +23,8 @@ const (
 // divisionNames maps the codes of prefectures (four digits) and counties (six digits) to their names.
 var divisionNames = sync.OnceValue(func() map[string]string {
 	names := map[string]string{}
-	for _, m := range regexp.MustCompile(`(\d+)(\S+)`).FindAllStringSubmatch(access.Divisions, -1) {
-		names[m[1]] = m[2]
+	for _, d := range divisions.Own().PrefecturesAndCounties() {
+		names[d.Code] = d.Name
 	}
 	return names
 })
@@ -37,7 +37,7 @@ var wholeCounty = sync.OnceValue(func() *regexp.Regexp {
 		\p{Han}{1,12}县 [\pP\pZ\pS] \d{6} the whole entire all rest of county district city`)
 	stem := regexp.MustCompile(`^(黔.?南|..).+自治.$|特?.$`)
 	for _, name := range divisionNames() {
-		parts = append(parts, name, stem.ReplaceAllString(name, "$1"))
+		parts = append(parts, regexp.QuoteMeta(name), regexp.QuoteMeta(stem.ReplaceAllString(name, "$1")))
 	}
 	return regexp.MustCompile(`(?i)^(?:` + strings.Join(parts, "|") + `)+$`)
 })

@@ -123,14 +123,12 @@ func (h handler) outbreaks() (out shownOutbreaks, err error) {
 	return out, nil
 }
 
-// placeName returns a division's Chinese name from the table of divisions, whose lines begin "code,name,".
+// placeName returns a division's Chinese name from the table of divisions.
 func placeName(division string) string {
 	if division == "" {
 		return "全省"
 	}
-	_, rest, _ := strings.Cut(divisions.Guizhou, "\n"+strings.TrimSuffix(division, "00")+",")
-	name, _, _ := strings.Cut(rest, ",")
-	return name
+	return divisions.Own().Name(strings.TrimSuffix(division, "00"))
 }
 
 // showOutbreaks is GET /v1/outbreaks.

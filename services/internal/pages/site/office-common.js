@@ -1,7 +1,7 @@
 // What the office's views share: who works here, requests, and the forms of decisions.
 "use strict";
 
-const PROVINCE = "520000";
+const PROVINCE = Object.keys(PLACES)[0] + "0000"; // numeric keys are ordered, so the province comes first
 const PAGE_ROWS = 50;
 const BATCH_ROWS = 1000;
 

@@ -22,6 +22,15 @@ function placeOf(code) {
 // TOWNSHIPS are names by nine-digit codes. Only the office's page loads them.
 const TOWNSHIPS = {};
 
+// The server defines OWN_DIVISIONS in a province that has its own divisions.csv.
+if (typeof OWN_DIVISIONS !== "undefined") {
+  for (const code of Object.keys(PLACES)) delete PLACES[code];
+  for (const [code, name] of Object.entries(OWN_DIVISIONS)) {
+    if (code.length > 6) TOWNSHIPS[code] = name;
+    else PLACES[code] = [name, name];
+  }
+}
+
 // CITIES are the names of other provinces' cities, by six-digit codes. Pages that show vehicle passes load them.
 const CITIES = {};
 
@@ -29,7 +38,7 @@ const placeKey = (name) => traditional(name).toLowerCase().replace(/[\s,，·]/g
 
 // spellings are the ways to write a place: its name, alone or after those of the divisions above it.
 function spellings(code) {
-  const path = [2, 4, 6].filter((n) => n <= code.length).map((n) => PLACES[code.slice(0, n)]);
+  const path = [2, 4, 6].filter((n) => n <= code.length).map((n) => PLACES[code.slice(0, n)]).filter(Boolean);
   if (TOWNSHIPS[code]) path.push([TOWNSHIPS[code], TOWNSHIPS[code]]);
   const written = (language) => path.map((_, from) => placeKey(path.slice(from).map((names) => names[language]).join("")));
   return written(0).concat(written(1));

@@ -19,6 +19,7 @@ import (
 	"qianma/cluster/seal"
 	"qianma/cluster/topology"
 	"qianma/display/token"
+	"qianma/services/internal/provincefiles"
 )
 
 // Host is one machine of a deployed province.
@@ -306,6 +307,7 @@ func (h *Home) secretsOf(host Host) map[string]bool {
 		if s.Kind != catalog.Transport {
 			need[access.IssuerFile(p.Carrier)] = true
 			optional = append(signin.Files(filepath.Join(h.Secrets(), signin.File)), pki.HTTPSCert, pki.HTTPSKey)
+			optional = append(optional, provincefiles.Names...)
 		}
 		for _, key := range s.Keys {
 			need[key] = true

@@ -6,23 +6,23 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/access"
+	"qianma/cluster/divisions"
 )
 
 // CountyCodes has each county by its names, alone and after those of its prefecture.
 var CountyCodes = sync.OnceValue(func() map[string]string {
 	autonomous := regexp.MustCompile(`^(黔.?南|..).+自治(.)$`)
 	codes := map[string]string{}
-	var prefectures []string
-	for _, m := range regexp.MustCompile(`(\d+)(\S+)`).FindAllStringSubmatch(access.Divisions, -1) {
-		names := []string{m[2], autonomous.ReplaceAllString(m[2], "${1}${2}"), autonomous.ReplaceAllString(m[2], "${1}自治${2}")}
-		if len(m[1]) == 4 {
+	prefectures := []string{""}
+	for _, d := range divisions.Own().PrefecturesAndCounties() {
+		names := []string{d.Name, autonomous.ReplaceAllString(d.Name, "${1}${2}"), autonomous.ReplaceAllString(d.Name, "${1}自治${2}")}
+		if len(d.Code) == 4 {
 			prefectures = append(names, "")
 			continue
 		}
 		for _, prefecture := range prefectures {
 			for _, name := range names {
-				codes[prefecture+name] = m[1]
+				codes[prefecture+name] = d.Code
 			}
 		}
 	}
@@ -32,7 +32,7 @@ var CountyCodes = sync.OnceValue(func() map[string]string {
 // home reads where somebody lives: a division's code, or a county's name and nothing more.
 // Any other text is left for the province to refuse.
 func home(s string, zone *time.Location) (string, error) {
-	if county, ok := CountyCodes()[strings.TrimPrefix(strings.Join(strings.Fields(s), ""), "贵州省")]; ok {
+	if county, ok := CountyCodes()[strings.TrimPrefix(strings.Join(strings.Fields(s), ""), divisions.Own()[0].Name)]; ok {
 		return county, nil
 	}
 	return Code(s, zone)
@@ -43,9 +43,9 @@ func DivisionNamed(prefecture, county string) string {
 	if code, ok := CountyCodes()[prefecture+county]; ok {
 		return code
 	}
-	for entry := range strings.FieldsSeq(access.Divisions) {
-		if entry[4:] == prefecture {
-			return entry[:4] + "00"
+	for _, d := range divisions.Own() {
+		if len(d.Code) == 4 && d.Name == prefecture {
+			return d.Code + "00"
 		}
 	}
 	return ""

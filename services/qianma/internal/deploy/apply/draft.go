@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/access/signin"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/services/internal/provincefiles"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/inventory"
 	"qianma/services/qianma/internal/host/control"
@@ -116,6 +117,9 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	d.adoptPlacements()
 	d.placeShards(o)
 	if err := d.refuseOlderBuilds(); err != nil {
+		return nil, err
+	}
+	if _, err := provincefiles.Read(l.Secrets(), d.home.Plan.Division); err != nil {
 		return nil, err
 	}
 	d.noteAccessProblems(l)
