@@ -74,7 +74,8 @@ func Open(cfg node.Config) (*Service, error) {
 	s.config = store.Config{
 		Dir: filepath.Join(cfg.Dir, "store"), FS: base.FS, Clock: base.Clock, Logger: base.Log, Fatal: base.Fatal,
 		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 / 5, OpenFiles: cfg.OpenFiles(1),
-		Shards: map[string]int{}, Swept: func() { s.tail.DropUntil(s.Clock.Now().Add(-tailAge).UnixNano()) },
+		Shards: map[string]int{}, SweepTurn: s.sweepTurn,
+		Swept: func() { s.tail.DropUntil(s.Clock.Now().Add(-tailAge).UnixNano()) },
 	}
 	for _, w := range s.wanted() {
 		s.config.Shards[w.subsystem] = w.shards
@@ -186,6 +187,20 @@ func (s *Service) peers(of string) (out []serve.Peer) {
 		}
 	}
 	return out
+}
+
+// sweepTurn numbers the stores carrier by carrier, so that up to five of a carrier have different nights.
+func (s *Service) sweepTurn() (turn store.SweepTurn) {
+	t := s.Current()
+	for _, carrier := range t.Carriers {
+		for _, p := range t.Select(carrier, subsystem) {
+			if p.Name == s.Config.Name {
+				turn.Index = turn.Stores
+			}
+			turn.Stores++
+		}
+	}
+	return turn
 }
 
 // follow starts a follower for each shard of what is followed, at all

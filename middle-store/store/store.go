@@ -58,6 +58,8 @@ type Config struct {
 	Shards map[string]int
 	// SmallBytes is the size below which no sweep is put off. Default 4 MiB.
 	SmallBytes int
+	// SweepTurn says when a larger store sweeps. Default: the store is alone.
+	SweepTurn func() SweepTurn
 	// Swept is called after each sweep, and may be nil.
 	Swept func()
 }
@@ -89,6 +91,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.SmallBytes == 0 {
 		c.SmallBytes = 4 << 20
+	}
+	if c.SweepTurn == nil {
+		c.SweepTurn = func() SweepTurn { return SweepTurn{} }
 	}
 	if c.CopyIdle == 0 {
 		c.CopyIdle = time.Minute

@@ -20,10 +20,6 @@ import (
 // A sweep walks one version of the rows, ingests tombstones for those that go, and purges the
 // files. Only then is its round noted, so after a crash it is repeated.
 
-// sweepDays is how often a large store sweeps. Every table has rows of every day, so a sweep rewrites
-// them all. With a day for the sweep itself, the rows go within a week of the facts.
-const sweepDays = 5
-
 var errNarrowed = errors.New("the terms keep more than when the sweep began")
 
 // swept is the last sweep that was finished.
@@ -36,10 +32,11 @@ type swept struct {
 type sweeps struct {
 	wake    chan struct{} // holds one: a sweep may be due
 	last    atomic.Pointer[swept]
-	hurried atomic.Bool // it has begun, or somebody waits: it is not put off
-	behind  atomic.Bool // it waits for facts that the voters held
-	running sync.Mutex  // held during a sweep; taken before Store.flushing
-	purged  bool        // no file has a deleted row; guarded by running
+	idleAt  atomic.Int64 // when the store last had nothing to sweep; 0: not since the start
+	hurried atomic.Bool  // it has begun, or somebody waits: it is not put off
+	behind  atomic.Bool  // it waits for facts that the voters held
+	running sync.Mutex   // held during a sweep; taken before Store.flushing
+	purged  bool         // no file has a deleted row; guarded by running
 	// refolded are the fold.Undated rows that were folded during the sweep, and stay. It is
 	// nil between sweeps, and guarded by Store.mu.
 	refolded map[string]bool
@@ -78,6 +75,9 @@ func (s *Store) sweepWhenDue(ctx context.Context) {
 		s.sweeps.behind.Store(true) // before the look, so that no fact comes unnoticed
 		t := s.orders.agree(s.cfg.Shards)
 		s.sweeps.behind.Store(!t.Reached(s.Marks()))
+		if t.At == 0 || t.Round() == s.sweeps.last.Load().Round {
+			s.sweeps.idleAt.Store(s.cfg.Clock.Now().UnixMilli())
+		}
 		if s.due(t) {
 			if err := s.Sweep(ctx); err != nil && ctx.Err() == nil {
 				s.cfg.Logger.Warn("the sweep was interrupted, and will be repeated", "err", err)
@@ -97,9 +97,16 @@ func (s *Store) owes(t *agreed) bool {
 
 // due reports whether it is time for that. The clock has no say in what goes.
 func (s *Store) due(t *agreed) bool {
-	days := s.sweepTime(t)/retention.Day - s.sweeps.last.Load().At/retention.Day
-	return s.owes(t) && (days < 0 || days >= sweepDays || s.sweeps.hurried.Load() || s.db.Metrics().Total().TablesSize < int64(s.cfg.SmallBytes))
+	if !s.owes(t) {
+		return false
+	}
+	if s.sweeps.hurried.Load() || s.isSmall() {
+		return true
+	}
+	return s.cfg.SweepTurn().allows(s.cfg.Clock.Now().UnixMilli(), s.sweeps.last.Load().At, s.sweeps.idleAt.Load())
 }
+
+func (s *Store) isSmall() bool { return s.db.Metrics().Total().TablesSize < int64(s.cfg.SmallBytes) }
 
 func (s *Store) sweepTime(t *agreed) int64 { return max(t.At, s.cfg.Clock.Now().UnixMilli()) }
 

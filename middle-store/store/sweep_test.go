@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/checksum"
 	"qianma/cluster/clock"
 	"qianma/cluster/fact"
+	"qianma/cluster/moment"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
 	"qianma/middle-store/fold"
@@ -176,15 +177,30 @@ func TestASweepNeedsEveryVoteOfEveryShard(t *testing.T) {
 	wantLeft(t, s, "the order is lifted", 5)
 }
 
-func TestALargeStoreSweepsEveryFifthDayOrWhenCompared(t *testing.T) {
-	fs, f, large := vfs.NewMem(), newFeeds(), func(c *store.Config) { c.SmallBytes = 1 }
-	s := open(t, fs, sweeping, large)
+func TestALargeStoreSweepsEveryFifthNightOrWhenCompared(t *testing.T) {
+	fs, f, firstDay := vfs.NewMem(), newFeeds(), moment.DayOf(noon)+32
+	var s *store.Store
+	restartAt := func(days int, hour time.Duration) {
+		if s != nil {
+			_ = s.Close()
+		}
+		s = open(t, fs, sweeping, func(c *store.Config) {
+			c.SmallBytes = 1
+			c.Clock = clock.NewManual(time.UnixMilli((firstDay + moment.Day(days)).Start()).Add(hour * time.Hour))
+			c.SweepTurn = func() store.SweepTurn { return store.SweepTurn{Index: int(firstDay+1) % 5, Stores: 5} }
+		})
+	}
+	restartAt(0, 12)
 	mustFold(t, s, f[0].cut(daily(0, 10)...))
-	for days, want := range []int{10, 10, 10, 10, 10, 5, 5} {
+	mustFlush(t, s)
+	people := 10
+	for days, afterNight := range []int{10, 10, 10, 10, 10, 5, 5} {
+		restartAt(days, 12)
 		mustFold(t, s, f.all(votes(int64(days)))...)
-		wantLeft(t, s, "day by day", want)
-		_ = s.Close()
-		s = open(t, fs, sweeping, large)
+		wantLeft(t, s, "by day", people)
+		restartAt(days+1, 2)
+		people = afterNight
+		wantLeft(t, s, "at night", people)
 	}
 	if basis, _ := sums(t, s); !basis.Sweeping {
 		t.Error("it passes for swept")
