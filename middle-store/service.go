@@ -73,7 +73,7 @@ func Open(cfg node.Config) (*Service, error) {
 	s := &Service{Base: base, tail: feed.NewTail(tailBytes), followers: map[string]*feed.Follower{}}
 	s.config = store.Config{
 		Dir: filepath.Join(cfg.Dir, "store"), FS: base.FS, Clock: base.Clock, Logger: base.Log, Fatal: base.Fatal,
-		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 / 5, OpenFiles: cfg.OpenFiles(1),
+		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 * 2 / 5, OpenFiles: cfg.OpenFiles(1),
 		Shards: map[string]int{}, SweepTurn: s.sweepTurn,
 		Swept: func() { s.tail.DropUntil(s.Clock.Now().Add(-tailAge).UnixNano()) },
 	}
@@ -333,13 +333,26 @@ func (s *Service) publish() {
 		}
 		return nil
 	})
+	s.Web.Check("cache-is-warm", func(context.Context) error {
+		if st := s.openStore(); st != nil && !st.Warm() {
+			return errors.New("the store answers slowly until it has filled its cache: wait before you restart another store")
+		}
+		return nil
+	})
 	s.Web.Check("facts-agree", func(context.Context) error {
 		if d := s.status().Diverged; len(d) > 0 {
 			return errors.New(d[0])
 		}
 		return nil
 	})
-	s.Web.Metrics().MustRegister(collector{s})
+	s.Web.Metrics().MustRegister(collector{s}, costCollector{s})
+}
+
+// openStore returns nil while a peer is being copied.
+func (s *Service) openStore() *store.Store {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.store
 }
 
 func (s *Service) marks() node.MarksAnswer {
@@ -381,8 +394,8 @@ var (
 	readyDesc  = desc("answers", "1 while this store answers lookups.")
 )
 
-func desc(name, help string) *prometheus.Desc {
-	return prometheus.NewDesc("qianma_middlestore_"+name, help, nil, nil)
+func desc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("qianma_middlestore_"+name, help, labels, nil)
 }
 
 // Describe implements prometheus.Collector.

@@ -39,7 +39,7 @@ type Pace struct {
 	stalled atomic.Bool  // writers wait for a flush or a compaction
 	opening atomic.Bool  // whoever opens the store waits for what runs
 	closing atomic.Bool  // and so does who closes it
-	merging atomic.Bool  // Compact runs
+	factor  atomic.Int32 // of SetRestFactor; 0: none
 	waiting atomic.Int32 // callers of Hurry
 	queued  atomic.Bool  // the flush under way is a backlog
 	owed    atomic.Int32 // flushes since the first level was last compacted
@@ -76,10 +76,12 @@ func (p *Pace) Hurry() (done func()) {
 	return func() { p.waiting.Add(-1) }
 }
 
-// Compact is db.Compact of a range of keys. It rests for as long as it works.
+// SetRestFactor lets compactions rest at most so many times as long as they work. It is for a store
+// whose reads pay for every level that is not compacted yet.
+func (p *Pace) SetRestFactor(factor int) { p.factor.Store(int32(factor)) }
+
+// Compact is db.Compact of a range of keys.
 func (p *Pace) Compact(ctx context.Context, db *pebble.DB, first, end []byte) error {
-	p.merging.Store(true)
-	defer p.merging.Store(false)
 	return compact(ctx, db, pebble.KeyRange{Start: first, End: end})
 }
 
@@ -127,12 +129,12 @@ func (p *Pace) rest(category vfs.DiskWriteCategory, took time.Duration) time.Dur
 		}
 		return min(flushFactor*took, flushMax)
 	}
-	if p.merging.Load() {
-		return min(took, compactionMax)
-	}
 	factor := time.Duration(compactionFactor)
 	if len(p.purging) > 0 {
 		factor = purgeFactor
+	}
+	if limit := p.factor.Load(); limit > 0 {
+		factor = min(factor, time.Duration(limit))
 	}
 	left := max(0, p.limit-p.owed.Load())
 	return min(factor*took, compactionMax) * time.Duration(left) / time.Duration(p.limit)

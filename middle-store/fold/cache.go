@@ -24,11 +24,14 @@ type TubeCache struct {
 	buckets []bucket
 }
 
+// bucketEntries lets a cache that is three quarters full hold 98% of its tubes. With 8 it would hold 95%.
+const bucketEntries = 16
+
 // bucket holds the tubes and boxes whose subjects meet in it.
 type bucket struct {
 	mu      sync.Mutex
 	changed uint64 // the version of the last change to any of them
-	entries [8]cached
+	entries [bucketEntries]cached
 }
 
 // cached is a tube, or a box that has not changed since it was read.
@@ -66,7 +69,7 @@ const boxCheck = 2
 func checkOf(prefix []byte) uint64 { return maphash.Bytes(seed, prefix) | 1 }
 
 // bucketsMin is about where a cache begins.
-const bucketsMin = 1024
+const bucketsMin = 512
 
 // NewTubeCache returns a cache that grows to about so many bytes, 73 for each tube.
 func NewTubeCache(bytes int) *TubeCache {
@@ -95,11 +98,11 @@ func (c *TubeCache) unlock(b *bucket) {
 	c.growing.RUnlock()
 }
 
-// grow doubles a cache that has three tubes for each bucket: hardly any bucket is full by then.
+// grow doubles a cache that is half full: hardly any bucket is full by then.
 func (c *TubeCache) grow() {
 	c.growing.Lock()
 	defer c.growing.Unlock()
-	if c.added.Load() < 3*int64(len(c.buckets)) || 2*len(c.buckets) > c.limit {
+	if c.added.Load() < bucketEntries/2*int64(len(c.buckets)) || 2*len(c.buckets) > c.limit {
 		return
 	}
 	next := make([]bucket, 2*len(c.buckets))

@@ -57,6 +57,9 @@ type Window struct {
 	// and a positive of the person's own among them holds whatever follows.
 	Since int64
 	All   bool // and all of those are shown
+	// NegativeBy, unless 0, leaves out the tubes that are older than both Since and a negative
+	// that was sampled by this time. It has no effect with Assays.
+	NegativeBy int64
 	// Assays: the tests of other diseases than COVID-19 are wanted too.
 	Assays bool
 	// Scan: the answer is for no code, so reading it evicts no cached tube.
@@ -86,6 +89,7 @@ type Reader struct {
 	arena  []byte // names of tubes
 	window Window
 	whole  bool // a history is read
+	hits   int  // tubes that came from the cache
 
 	rests []uint32 // subjects that tubes were worked out from
 
@@ -183,15 +187,26 @@ func (r *Reader) People(walk Walker, it Iterator, behind []byte, limit int, w Wi
 	r.finish(it, r.ids, func(i int, p *middlestorepb.Person) { emit(r.ids[i], p) })
 }
 
+// Counts returns the number of people in the last read, and of their tubes that were cached and that were not.
+func (r *Reader) Counts() (people, hits, misses int) {
+	return len(r.people), r.hits, len(r.tubes) - r.hits
+}
+
 func (r *Reader) begin(w Window) {
-	r.window, r.whole = w, false
+	r.window, r.whole, r.hits = w, false, 0
 	r.people, r.swabs, r.tubes, r.facts, r.arena, r.rests = r.people[:0], r.swabs[:0], r.tubes[:0], r.facts[:0], r.arena[:0], r.rests[:0]
 	r.held.reset()
 }
 
 // finish reads the tubes of all persons and hands each to emit.
 func (r *Reader) finish(it Iterator, persons []middlestorepb.PersonID, emit func(i int, p *middlestorepb.Person)) {
-	r.readTubes(it)
+	if r.window.NegativeBy == 0 || r.window.Assays {
+		r.readTubes(it)
+	} else {
+		for i := range r.people {
+			r.readRecentTubes(it, &r.people[i])
+		}
+	}
 	names := string(r.arena)
 	for i := range r.people {
 		r.join(&r.people[i], names)

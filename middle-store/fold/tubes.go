@@ -91,6 +91,7 @@ func (r *Reader) fromCache(s *swab) bool {
 	if !ok {
 		return false
 	}
+	r.hits++
 	t := tube{shared: e.shared, finding: e.finding, uses: from(len(r.held.uses)), rests: from(len(r.rests))}
 	r.held.uses = append(r.held.uses, nucleicpb.Use{Opened: int64(e.opened) * span, Verdict: e.verdict})
 	if r.rests = append(r.rests, e.subject); e.box != e.subject {
@@ -122,11 +123,14 @@ func (r *Reader) toCache(text []byte, t *tube) {
 	r.Tubes.put(e)
 }
 
+// IsResult reports whether a key is the row of a tube's result.
+func IsResult(key []byte) bool { return kindOf(key) == [2]byte{tagTube, tubeResult} }
+
 // CacheResulted reads a tube into the cache if the key is a row of its result.
 func (r *Reader) CacheResulted(it Iterator, key []byte) {
-	if n := Split(key); n < len(key) && key[0] == tagTube && key[n] == tubeResult {
+	if IsResult(key) {
 		r.begin(Window{})
-		r.readTube(it, key[2:n])
+		r.readTube(it, key[2:Split(key)])
 	}
 }
 

@@ -43,8 +43,12 @@ type LookupRequest struct {
 	Subjects bool       // say what each answer rests on
 	// Every tube sampled from then on, however many there are: what can still
 	// decide a colour. 0: the newest 'tubes' alone.
-	Since              int64
-	Assays             bool // the tests of other diseases than COVID-19 are wanted too
+	Since  int64
+	Assays bool // the tests of other diseases than COVID-19 are wanted too
+	// If not 0: tubes from before `since` are wanted only down to the newest negative that was sampled
+	// by this time. `status` then rests on those tubes alone. It has no effect with `assays`, or on a
+	// store of release 0.4.
+	NegativeBy         int64
 	Immunisations      bool // also the standing doses against other diseases: vaccine and day
 	WholeImmunisations bool // also those that were withdrawn, and all their fields
 }
@@ -75,6 +79,9 @@ func (m *LookupRequest) Append(dst []byte) []byte {
 	}
 	if m.Assays {
 		dst = append(dst, 0x38, 1)
+	}
+	if m.NegativeBy != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.NegativeBy))
 	}
 	if m.Immunisations {
 		dst = append(dst, 0xa0, 0x1, 1)
@@ -112,12 +119,14 @@ func (m *LookupRequest) read(r reader) bool {
 			m.Since = int64(r.v)
 		case 7<<3 | varint:
 			m.Assays = r.v != 0
+		case 8<<3 | varint:
+			m.NegativeBy = int64(r.v)
 		case 20<<3 | varint:
 			m.Immunisations = r.v != 0
 		case 21<<3 | varint:
 			m.WholeImmunisations = r.v != 0
 		default:
-			r.skip(0x3000fe)
+			r.skip(0x3001fe)
 		}
 	}
 	return !r.bad
@@ -136,6 +145,7 @@ type LookupResponse struct {
 	Epoch    uint64
 	Position uint64
 	Who      []PersonID // one for each of persons, where the question was who there is
+	Cold     bool       // the store is still filling its cache: prefer another
 }
 
 // Reset empties the message and keeps its memory.
@@ -175,6 +185,9 @@ func (m *LookupResponse) Append(dst []byte) []byte {
 	for i := range m.Who {
 		dst = protowire.AppendBytes(append(dst, 0x4a), m.Who[i][:])
 	}
+	if m.Cold {
+		dst = append(dst, 0x50, 1)
+	}
 	return dst
 }
 
@@ -213,8 +226,10 @@ func (m *LookupResponse) read(r reader) bool {
 		case 9<<3 | length:
 			m.Who = grow(m.Who)
 			r.fill(m.Who[len(m.Who)-1][:])
+		case 10<<3 | varint:
+			m.Cold = r.v != 0
 		default:
-			r.skip(0x3fe)
+			r.skip(0x7fe)
 		}
 	}
 	return !r.bad
@@ -327,7 +342,8 @@ type PeopleRequest struct {
 	Tubes         uint32   // as in LookupRequest, and so are since and assays
 	Since         int64
 	Assays        bool
-	Immunisations bool // as in LookupRequest
+	NegativeBy    int64 // as in LookupRequest
+	Immunisations bool  // as in LookupRequest
 }
 
 // Reset empties the message and keeps its memory.
@@ -347,6 +363,9 @@ func (m *PeopleRequest) Append(dst []byte) []byte {
 	}
 	if m.Assays {
 		dst = append(dst, 0x28, 1)
+	}
+	if m.NegativeBy != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.NegativeBy))
 	}
 	if m.Immunisations {
 		dst = append(dst, 0xa0, 0x1, 1)
@@ -376,10 +395,12 @@ func (m *PeopleRequest) read(r reader) bool {
 			m.Since = int64(r.v)
 		case 5<<3 | varint:
 			m.Assays = r.v != 0
+		case 6<<3 | varint:
+			m.NegativeBy = int64(r.v)
 		case 20<<3 | varint:
 			m.Immunisations = r.v != 0
 		default:
-			r.skip(0x10003e)
+			r.skip(0x10007e)
 		}
 	}
 	return !r.bad

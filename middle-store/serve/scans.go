@@ -10,7 +10,7 @@ import (
 )
 
 // scanSlots keeps work about many people to a quarter of a store's processors, however many
-// displays ask. Codes take no slot. Each display has only a few scans in flight, which bounds the queue.
+// displays ask. Codes have their own slots. Each display has only a few scans in flight, which bounds the queue.
 //
 // With fewer than four processors even one slot is too much, so the slot rests after each scan
 // while codes are being looked up.

@@ -40,6 +40,7 @@ type Server struct {
 	// replica counts the failed calls to nucleic, and so says which replica is asked.
 	replica atomic.Uint32
 	scans   *scanSlots
+	lookups lookupSlots
 
 	asking sync.Mutex
 	fresh  atomic.Pointer[account]
@@ -70,6 +71,7 @@ func New(cfg Config) *Server {
 		cfg.NucleicNow = func() []Peer { return cfg.Nucleic }
 	}
 	s := &Server{cfg: cfg, scans: newScanSlots(cfg.Clock, runtime.GOMAXPROCS(0))}
+	s.lookups = make(lookupSlots, lookupsPerProcessor*runtime.GOMAXPROCS(0))
 	s.work.New = func() any { return &work{size: 1 << 10} }
 	return s
 }
@@ -119,15 +121,17 @@ func (s *Server) lookup(ctx context.Context, raw []byte) ([]byte, error) {
 	if w.req.Decode(raw) != nil {
 		return nil, problem.New(problem.Malformed, "not a lookup of middlestore.proto", "check that both processes run versions that belong together")
 	}
+	acquire := s.lookups.acquire
 	if forCodes := w.req.Subjects; forCodes {
 		s.scans.servedCode.Store(true)
 	} else if len(w.req.Persons) > maxCodeBatch {
-		release, err := s.scans.acquire(ctx)
-		if err != nil {
-			return nil, err
-		}
-		defer release()
+		acquire = s.scans.acquire
 	}
+	release, err := acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	out, err := s.Answer(&w.req, make([]byte, 0, w.size))
 	if err == nil {
 		w.size = len(out) + len(out)/8
@@ -144,7 +148,7 @@ func (s *Server) Answer(req *middlestorepb.LookupRequest, dst []byte) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	tail := middlestorepb.LookupResponse{AnsweredAt: s.cfg.Clock.Now().UnixMilli(), ServedBy: s.cfg.Name}
+	tail := middlestorepb.LookupResponse{AnsweredAt: s.cfg.Clock.Now().UnixMilli(), ServedBy: s.cfg.Name, Cold: !st.Warm()}
 	if len(req.Seen) > 0 && !st.SeenMarks().Covers(req.Seen) {
 		if tail.Behind = true; !req.StaleOK {
 			return nil, behind()
@@ -176,7 +180,7 @@ func (s *Server) people(_ context.Context, raw []byte) ([]byte, error) {
 	}
 	tail := middlestorepb.LookupResponse{AnsweredAt: s.cfg.Clock.Now().UnixMilli(), ServedBy: s.cfg.Name, Freshness: s.freshness()}
 	dst := make([]byte, 0, 128*req.Limit)
-	w := window(&middlestorepb.LookupRequest{Tubes: req.Tubes, Since: req.Since, Assays: req.Assays, Immunisations: req.Immunisations}, tail.AnsweredAt)
+	w := window(&middlestorepb.LookupRequest{Tubes: req.Tubes, Since: req.Since, NegativeBy: req.NegativeBy, Assays: req.Assays, Immunisations: req.Immunisations}, tail.AnsweredAt)
 	state, err := st.People(req.After, int(req.Limit), w, func(id middlestorepb.PersonID, p *middlestorepb.Person) {
 		tail.Who, p.Subjects = append(tail.Who, id), p.Subjects[:0]
 		dst = middlestorepb.AppendPerson(dst, p)
@@ -194,7 +198,7 @@ func unreadable(err error) error {
 
 // window is which tubes a request asks for.
 func window(req *middlestorepb.LookupRequest, now int64) fold.Window {
-	w := fold.Window{Tubes: int(req.Tubes), Since: req.Since, All: req.Since != 0, Assays: req.Assays}
+	w := fold.Window{Tubes: int(req.Tubes), Since: req.Since, All: req.Since != 0, NegativeBy: req.NegativeBy, Assays: req.Assays}
 	w.Scan = !req.Subjects // lookups for codes ask for subjects, because their answers are cached
 	if req.WholeImmunisations {
 		w.Immunisations = fold.Whole

@@ -19,21 +19,23 @@
 //
 // New rows collect in the store's own memtable, because Pebble's skiplist is slow for random keys. At 24 MiB,
 // or after 20 seconds, the store writes the rows and their watermarks as tables, which Pebble ingests
-// atomically. Writes wait if the next memtable reaches 30 MiB meanwhile.
+// atomically. A store above 4 MiB waits for 4 MiB of rows, up to five minutes. Writes wait if the next
+// memtable reaches 30 MiB meanwhile, or while level 0 has 20 sublevels.
 //
 // # The cost of a lookup
 //
-// A lookup costs one seek for the person, and little more for each test.
+// A lookup costs one seek for the person, and one for each tube that is not cached.
 //
-//   - Tubes are cached, in 73 bytes each and up to a fifth of `memory`. A tube enters the cache when it is first
+//   - Tubes are cached, in 73 bytes each. A tube enters the cache when its result arrives, or when it is
 //     read. It leaves when its rows or its box change, or to make room for a newer tube. A reused barcode, or a
 //     tube with a voided swab or several positive results, is always read from disk.
-//   - Levels are merged, because a lookup visits every level. The store rewrites a span of 256 MiB when an eighth
-//     of the span is above the last level, or a quarter under a retention policy.
 //   - The cache is filled by reading all tubes in key order, which needs no seek for a tube. The store does this
-//     after a start, and again when it has folded more facts than it had tubes.
+//     after a start, and when results have come faster than it could read their tubes.
+//   - Levels are merged, because a lookup visits every level. The store rewrites a span of 256 MiB when a quarter
+//     of the span is above the last level.
 //
-// Merging and filling run only while uploads pause (quiet.go), and use half a processor at most.
+// All of this continues during uploads. Compactions that keep up use half a processor at most. With fewer than
+// four processors they use a quarter, and filling the cache uses half.
 //
 // # Recovery
 //

@@ -5,14 +5,12 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
-	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"qianma/cluster/fact"
 	"qianma/middle-store/fold"
-	"qianma/middle-store/middlestorepb"
 )
 
 // Digest covers every row, key and value, in order.
@@ -52,36 +50,14 @@ func (s *Store) Compact() error {
 
 // Merge is a whole merge, in spans of the given size.
 func (s *Store) Merge(size uint64) error {
-	spans, err := s.planMerge(size)
-	for _, keys := range spans {
-		err = errors.Join(err, s.merge(stdctx.Background(), keys))
-	}
-	return err
+	return errors.Join(s.flushNow(), s.mergeSpans(stdctx.Background(), size))
 }
 
 // Levels is how many levels a lookup visits.
 func (s *Store) Levels() int { return s.db.Metrics().ReadAmp() }
 
-type seekCounter struct {
-	*rows
-	seeks *int
-}
-
-func (c seekCounter) Seek(prefix []byte) bool { *c.seeks++; return c.rows.Seek(prefix) }
-
-// CountSeeks looks up a person's tubes.
-func (s *Store) CountSeeks(t *testing.T, person []byte) (tubes []middlestorepb.Tube, seeks int) {
-	t.Helper()
-	_, err := s.read(func(r *fold.Reader, it *rows) error {
-		who := []middlestorepb.PersonID{middlestorepb.PersonID(person)}
-		r.Read(seekCounter{it, &seeks}, who, fold.Window{Tubes: 6}, func(_ int, p *middlestorepb.Person) { tubes = append(tubes, p.Tubes...) })
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return tubes, seeks
-}
+// CacheIsCurrent reports whether the tubes of all folded results have been read into the cache.
+func (s *Store) CacheIsCurrent() bool { return !s.warmer.lagsBy(1) }
 
 // SetLayout makes the store look like one of another build.
 func (s *Store) SetLayout(n byte) error {

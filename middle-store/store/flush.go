@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -20,16 +21,24 @@ import (
 // tableBytes is about the keys and values of one table.
 const tableBytes = 4 << 20
 
+// Every second flush makes Pebble rewrite up to 64 MB, however few rows it has. A large store therefore waits
+// for a table's worth of rows, but for no more than maxFlushIntervals.
+const maxFlushIntervals = 15
+
 // tend flushes and lets forgotten copies go, until Close.
 func (s *Store) tend(ctx context.Context) {
-	for {
+	for intervals := 1; ; intervals++ {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.full:
 		case <-s.cfg.Clock.After(s.cfg.FlushInterval):
 		}
-		_ = s.Flush() // a flush that fails has reported it
+		if intervals >= maxFlushIntervals || s.memTableBytes() >= min(tableBytes, s.cfg.MemTableBytes) || s.isSmall() {
+			_ = s.Flush() // a flush that fails has reported it
+			intervals = 0
+		}
+		signal(s.merger.wake)
 		s.sweeps.poke()
 		s.copies.expire(s.cfg.Clock.Elapsed()-s.cfg.CopyIdle, s.dropCopy)
 	}
@@ -106,19 +115,28 @@ func (s *Store) freeze() (frozen memtable.View, dirty bool) {
 // show lets lookups read the memtables as they are. The caller holds mu.
 func (s *Store) show() { s.views.Store(&[]memtable.View{s.frozen, s.table.View()}) }
 
+func (s *Store) memTableBytes() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.table.Bytes()
+}
+
 // makeRoom has a full memtable flushed in the background. One that has grown by another
 // quarter meanwhile is waited for, which bounds the memory where the disk is slow.
-func (s *Store) makeRoom() error {
-	s.mu.Lock()
-	over := s.table.Bytes() - s.cfg.MemTableBytes
-	if over >= 0 {
-		select {
-		case s.full <- struct{}{}:
-		default:
+func (s *Store) makeRoom(ctx context.Context) error {
+	if s.memTableBytes() < s.cfg.MemTableBytes {
+		return nil
+	}
+	began := time.Now()
+	defer func() { s.stalled.Add(int64(time.Since(began))) }()
+	// Pebble's own limit on level 0 does not hold back ingested tables.
+	for s.sublevels() >= maxSublevels && s.fail.Err() == nil {
+		if sleep(ctx, stallCheck); ctx.Err() != nil {
+			return ctx.Err()
 		}
 	}
-	s.mu.Unlock()
-	if over >= s.cfg.MemTableBytes/4 {
+	signal(s.full)
+	if s.memTableBytes() >= s.cfg.MemTableBytes+s.cfg.MemTableBytes/4 {
 		return s.flushNow()
 	}
 	return nil

@@ -3,10 +3,10 @@ package store
 import (
 	"context"
 	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"qianma/cluster/retention"
 )
 
 // A lookup opens a table and checks its filter in every level, and seeks in each level that has rows of
@@ -16,25 +16,89 @@ import (
 const (
 	// A span is merged when more than 1/mergeShare of it is above the last level. That bounds
 	// what a merge rewrites by a multiple of what was folded.
-	mergeShare = 8
+	mergeShare = 4
 	// spanBytes of the last level are merged in one step. That bounds the extra disk space, and
 	// the work that a restart discards.
 	spanBytes = 256 << 20
+	rowBytes  = 128 // of a memtable for each fact, at most
+
+	// Level 0 has more than usualSublevels only while facts come faster than they are compacted,
+	// as in a replay. Merges then wait, and from maxSublevels on, so does folding.
+	usualSublevels = 4
+	maxSublevels   = 20
+	stallCheck     = 50 * time.Millisecond
 )
+
+// compactionRestFactor is how many times as long as it works a compaction rests, while it keeps up.
+func compactionRestFactor() int {
+	if hasSpareProcessors() {
+		return 1
+	}
+	return 3
+}
+
+func (s *Store) sublevels() int { return int(s.db.Metrics().Levels[0].Sublevels) }
+
+// merger is the state of mergeWhenNeeded.
+type merger struct {
+	wake chan struct{} // holds one: a flush interval has passed
+	// facts is Store.Facts at the start of the last whole merge. It is zero after a restart, which may
+	// have interrupted a merge.
+	facts atomic.Uint64
+}
+
+// isMergeDue reports whether about a memtable of facts has come since all spans were last examined.
+func (s *Store) isMergeDue() bool {
+	return s.Facts() > s.merger.facts.Load()+uint64(s.cfg.MemTableBytes/rowBytes)
+}
+
+func (s *Store) hasUnmergedLevels() bool { return s.isMergeDue() || s.sublevels() > usualSublevels }
+
+// mergeWhenNeeded merges the spans that need it, also during uploads, until ctx ends.
+func (s *Store) mergeWhenNeeded(ctx context.Context) {
+	for {
+		if s.isMergeDue() {
+			if err := s.mergeSpans(ctx, spanBytes); err != nil && ctx.Err() == nil {
+				s.cfg.Logger.Warn("merging the store's levels", "err", err)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.merger.wake:
+		}
+	}
+}
+
+// mergeSpans examines each span once. It gives way to a backlog in level 0, and then stays due.
+func (s *Store) mergeSpans(ctx context.Context, size uint64) error {
+	facts := s.Facts()
+	spans, err := s.planMerge(size)
+	if err != nil {
+		return err
+	}
+	for _, keys := range spans {
+		if ctx.Err() != nil || s.sublevels() > usualSublevels {
+			return ctx.Err()
+		}
+		if err := s.merge(ctx, keys); err != nil {
+			return err
+		}
+	}
+	s.merger.facts.Store(facts)
+	return nil
+}
 
 // span is the keys from first to last.
 type span struct{ first, last []byte }
 
-// planMerge flushes the store, and divides all keys into spans with about size bytes in the last level.
+// planMerge divides all keys into spans with about size bytes in the last level.
 func (s *Store) planMerge(size uint64) ([]span, error) {
 	leave, err := s.enter()
 	if err != nil {
 		return nil, err
 	}
 	defer leave()
-	if err := s.flushNow(); err != nil {
-		return nil, err
-	}
 	levels, err := s.db.SSTables()
 	if err != nil {
 		return nil, err
@@ -62,11 +126,7 @@ func (s *Store) merge(ctx context.Context, keys span) error {
 	if err != nil {
 		return err
 	}
-	share := uint64(mergeShare)
-	if s.orders.agree(s.cfg.Shards).Horizons[retention.Tests] > 0 {
-		share /= 2 // what ordinary days bring is left to the next sweep, which merges too
-	}
-	if above := bytesInSpan(levels[:len(levels)-1]); above*share <= bytesInSpan(levels) {
+	if above := bytesInSpan(levels[:len(levels)-1]); above*mergeShare <= bytesInSpan(levels) {
 		return nil
 	}
 	return s.pace.Compact(ctx, s.db, keys.first, keys.last)

@@ -15,6 +15,7 @@ func (s *Store) People(after middlestorepb.PersonID, limit int, w fold.Window, e
 		}
 		r.Tubes = r.Tubes.ForScan()
 		r.People(walk, it, after[:], limit, w, emit)
+		s.scanReads.add(r, it)
 		return walk.close()
 	})
 }

@@ -18,6 +18,7 @@ type rows struct {
 	inMemory, onDisk bool  // the iterator stands at a row
 	failed           error // of any move; Pebble forgets it at the next seek
 	order            int   // of the key in memory against the key on disk
+	seeks            int
 }
 
 // newRows takes the memtables before Pebble's tables. A row that is flushed in between
@@ -42,6 +43,7 @@ func (r *rows) Failed() bool { return r.failed != nil }
 
 // Seek implements fold.Iterator.
 func (r *rows) Seek(prefix []byte) bool {
+	r.seeks++
 	r.inMemory, r.onDisk = r.memory.Seek(prefix, len(prefix)), r.disk.SeekPrefixGE(prefix)
 	return r.compare()
 }

@@ -47,7 +47,8 @@ type Config struct {
 	// MemTableBytes is how much is gathered in memory before it is written
 	// out; up to three times as much is held. Default 24 MiB.
 	MemTableBytes int
-	// FlushInterval is the longest that a folded block stays in memory alone.
+	// FlushInterval is the longest that a folded block stays in memory alone, in a store
+	// below SmallBytes. A larger store with few new rows waits up to 15 times as long.
 	// Default 20 s.
 	FlushInterval time.Duration
 	// CopyIdle is how long a copy for a peer is kept while nobody reads it.
@@ -56,7 +57,7 @@ type Config struct {
 	// Shards is how many each followed subsystem has: a sweep needs the votes of all.
 	// Without them nothing is deleted.
 	Shards map[string]int
-	// SmallBytes is the size below which no sweep is put off. Default 4 MiB.
+	// SmallBytes is the size below which no sweep or flush is put off. Default 4 MiB.
 	SmallBytes int
 	// SweepTurn says when a larger store sweeps. Default: the store is alone.
 	SweepTurn func() SweepTurn
@@ -140,10 +141,15 @@ type Store struct {
 	readers sync.Pool // of *fold.Reader
 	copies  copies
 	sweeps  sweeps
+	warmer  warmer
+	merger  merger
 	native  bool // no fact was folded by release 0.2
 
 	folded, repeats, aside atomic.Uint64
 	complete               atomic.Bool
+
+	codeReads, scanReads readCounters
+	stalled              atomic.Int64 // nanoseconds
 
 	stop    context.CancelFunc
 	stopped sync.WaitGroup
@@ -159,6 +165,8 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
 	s.show()
 	s.sweeps.wake = make(chan struct{}, 1)
+	s.warmer.wake = make(chan struct{}, 1)
+	s.merger.wake = make(chan struct{}, 1)
 	s.readers.New = func() any { return &fold.Reader{ErasedUntil: s.ErasedUntil, ForgetsSince: s.forgetsSince} }
 	s.copies.open = map[uint64]*copied{}
 	current, err := s.home.prepare()
@@ -172,7 +180,8 @@ func Open(cfg Config) (*Store, error) {
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(context.Background())
 	s.stopped.Go(func() { s.tend(ctx) })
-	s.stopped.Go(func() { s.prepareWhenQuiet(ctx) })
+	s.stopped.Go(func() { s.keepWarm(ctx) })
+	s.stopped.Go(func() { s.mergeWhenNeeded(ctx) })
 	s.stopped.Go(func() { s.sweepWhenDue(ctx) })
 	return s, nil
 }
@@ -201,6 +210,7 @@ func (s *Store) openGeneration(n uint64) error {
 	if err != nil {
 		return err
 	}
+	pace.SetRestFactor(compactionRestFactor())
 	opts.EnsureDefaults()
 	s.db, s.pace, s.tableOptions = db, pace, opts.MakeWriterOptions(0, db.TableFormat())
 	if err := s.load(); err != nil {
@@ -216,7 +226,7 @@ func options(cfg Config) *pebble.Options {
 		DisableWAL:            true,
 		MemTableSize:          256 << 10, // for facts that were set aside: all else comes as tables
 		MaxOpenFiles:          cfg.OpenFiles,
-		L0CompactionThreshold: 16, // Pebble begins at half of it
+		L0CompactionThreshold: usualSublevels, // Pebble begins at half of it
 		L0StopWritesThreshold: 64,
 		BytesPerSync:          1 << 20,
 	}
@@ -305,6 +315,8 @@ type Status struct {
 	Copies  int    `json:"copies"` // held still for peers
 	// Complete: it has once held all there was.
 	Complete bool `json:"complete"`
+	// Preparing: lookups cost more than usual, until the store has filled its cache and merged its levels.
+	Preparing bool `json:"preparing,omitempty"`
 	// Sweeping: a sweep is due or runs. Swept is when the last whole one began.
 	Sweeping bool      `json:"sweeping,omitempty"`
 	Swept    time.Time `json:"swept,omitzero"`
@@ -315,6 +327,7 @@ func (s *Store) Status() Status {
 	st := Status{Facts: s.Facts(), Folded: s.folded.Load(), Repeats: s.repeats.Load(), Aside: s.aside.Load(), Copies: s.copies.len(), Complete: s.Complete()}
 	if leave, err := s.enter(); err == nil {
 		st.Disk, st.Sweeping = s.db.Metrics().DiskSpaceUsage(), s.due(s.orders.agree(s.cfg.Shards))
+		st.Preparing = s.warmer.lagsBy(maxQueuedResults/8) || s.hasUnmergedLevels()
 		leave()
 	}
 	if at := s.sweeps.last.Load().At; at != 0 {
@@ -342,7 +355,7 @@ func (s *Store) FoldHashed(ctx context.Context, blocks []fact.Block, sums []fact
 		return err
 	}
 	defer leave()
-	if err := s.makeRoom(); err != nil {
+	if err := s.makeRoom(ctx); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -435,6 +448,7 @@ func (s *Store) commit(p *parcel) {
 	s.tubes.Change(s.namedTubes, s.show)
 	s.changes.add(append(s.named, p.erased...))
 	s.reports.add(keys)
+	s.warmer.add(keys)
 	s.held.Store(newHeld(p.origins))
 	s.folded.Add(p.facts)
 	s.aside.Add(p.aside)
@@ -454,10 +468,12 @@ type State struct {
 // call.
 func (s *Store) Read(persons []middlestorepb.PersonID, w fold.Window, emit func(i int, p *middlestorepb.Person)) (State, error) {
 	return s.read(func(r *fold.Reader, it *rows) error {
+		counters := &s.codeReads
 		if w.Scan {
-			r.Tubes = r.Tubes.ForScan()
+			r.Tubes, counters = r.Tubes.ForScan(), &s.scanReads
 		}
 		r.Read(it, persons, w, emit)
+		counters.add(r, it)
 		return nil
 	})
 }

@@ -349,8 +349,8 @@ func sameAsReplay(t *testing.T, s *store.Store, blocks []fact.Block) {
 	}
 }
 
-// timers is how many an idle store waits on: those of flushes and of merges.
-const timers = 2
+// timers is how many an idle store waits on: that of flushes.
+const timers = 1
 
 func TestFlushMakesItDurable(t *testing.T) {
 	fs := vfs.NewCrashableMem()

@@ -42,12 +42,7 @@ type sweeps struct {
 	refolded map[string]bool
 }
 
-func (w *sweeps) poke() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
-}
+func (w *sweeps) poke() { signal(w.wake) }
 
 // spare is told the rows of each parcel.
 func (w *sweeps) spare(keys iter.Seq[[]byte]) {
