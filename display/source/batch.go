@@ -21,6 +21,7 @@ type batcher struct {
 	limit  func(usual time.Duration) time.Duration
 	timing timing
 	met    *meters
+	health *health
 	ask    func([]pb.PersonID) (*pb.LookupResponse, Kind)
 
 	kick  chan struct{} // something waits
@@ -40,9 +41,9 @@ type flight struct {
 	answer Answer // set before done is closed
 }
 
-func newBatcher(ctx context.Context, cfg *Config, t timing, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
+func newBatcher(ctx context.Context, s *Source, t timing, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
 	b := &batcher{
-		ctx: ctx, clock: cfg.Clock, limit: cfg.limit, timing: t, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
+		ctx: ctx, clock: s.cfg.Clock, limit: s.cfg.limit, timing: t, met: s.met, health: s.health, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
 		kick: make(chan struct{}, 1), full: make(chan struct{}, 1), slots: make(chan struct{}, inFlight),
 	}
 	b.work.start(b.run)
@@ -74,6 +75,7 @@ func (b *batcher) join(person pb.PersonID) *flight {
 		return f
 	}
 	if len(b.waiting) >= maxWait {
+		b.health.markSlow()
 		return nil
 	}
 	f := &flight{person: person, done: make(chan struct{})}
@@ -157,6 +159,7 @@ func (b *batcher) slot() bool {
 
 // abandon sends everyone who waits away without an answer.
 func (b *batcher) abandon() {
+	b.health.markSlow()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, f := range b.waiting {

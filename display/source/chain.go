@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"qianma/cluster/problem"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -13,17 +14,18 @@ import (
 // is slow: a store that is paused costs its askers hedge, not callLimit, until
 // its breaker opens.
 type chain struct {
-	ctx   context.Context
-	cfg   Config
-	met   *meters
-	peers []string // own stores first
-	own   int      // how many of them are own
-	slow  *budget
-	calls *workers
+	ctx    context.Context
+	cfg    Config
+	met    *meters
+	peers  []string // own stores first
+	own    int      // how many of them are own
+	slow   *budget
+	calls  *workers
+	health *health
 }
 
 func (s *Source) newChain(own, others []string) *chain {
-	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls}
+	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls, health: s.health}
 }
 
 // silentMax is how many stores may let one question time out: more stores must not mean a longer wait.
@@ -44,9 +46,11 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 	raw := req.Append(nil)
 	replies := make(chan reply, len(c.peers))
 	flying, next, silent := 0, 0, 0
+	order := c.order()
+	hasNext := func() bool { return next < len(c.peers) && silent < silentMax }
 	launch := func() {
-		if next < len(c.peers) && silent < silentMax {
-			peer := next
+		if hasNext() {
+			peer := order[next]
 			c.calls.start(func() { replies <- c.call(peer, raw, len(req.Persons)) })
 			next++
 			flying++
@@ -65,9 +69,12 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 			if flying--; r.late {
 				silent++
 			}
-			launch()
+			// A store that has timed out may have done the work, so asking the next store is a hedge too.
+			if !r.late || hasNext() && c.slow.spend() {
+				launch()
+			}
 		case <-c.cfg.Clock.After(hedge):
-			if next < len(c.peers) && !c.cfg.isBusy() && c.slow.spend() {
+			if hasNext() && !c.cfg.isBusy() && c.slow.spend() {
 				c.met.hedges.Inc()
 				launch()
 			}
@@ -75,7 +82,26 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 			return nil, None, c.ctx.Err()
 		}
 	}
+	if silent > 0 || slices.ContainsFunc(faults, isOverloaded) {
+		c.health.markSlow()
+	}
 	return nil, None, errors.Join(append(faults, errNoStore)...)
+}
+
+func isOverloaded(err error) bool { return problem.Is(err, problem.Overloaded) }
+
+// order returns the indexes of the peers to ask: this carrier's warm stores, its cold stores, and the others.
+func (c *chain) order() []int {
+	order := make([]int, 0, len(c.peers))
+	var cold []int
+	for i, peer := range c.peers {
+		if i < c.own && c.health.isCold(peer) {
+			cold = append(cold, i)
+		} else {
+			order = append(order, i)
+		}
+	}
+	return slices.Insert(order, c.own-len(cold), cold...)
 }
 
 // kind is what an answer of a store is.
@@ -102,6 +128,9 @@ func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 		}
 		if len(r.resp.Persons) != persons {
 			return fmt.Errorf("source: %s answered about %d persons, asked about %d", c.peers[i], len(r.resp.Persons), persons)
+		}
+		if r.resp.Cold {
+			c.health.markCold(c.peers[i])
 		}
 		return nil
 	})

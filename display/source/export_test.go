@@ -7,7 +7,7 @@ const Linger = linger
 
 // Waiting is how many persons' questions have not left yet.
 func (s *Source) Waiting() int {
-	b := s.lanes.Load().all[0].batch
+	b := s.lanes.Load().all[0].batch[Full]
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return len(b.waiting)

@@ -132,7 +132,7 @@ func (f *Follower) poll(ctx context.Context, store storeClient) (atEnd bool, err
 	}
 	f.cursors[store.name] = page.Cursor
 	s := f.source
-	wanted := extent{s.reach.Load(), s.wantsAssays()}
+	wanted := extent{s.reach.Load(), s.wantsAssays(), Recent}
 	if !page.Resumed || wanted != f.listed {
 		f.listed = wanted
 		f.covid.listFrom(s.since(wanted.reach))

@@ -23,7 +23,7 @@ const (
 // lane is the way to the stores for the people of one store: that one is asked first, and followed.
 type lane struct {
 	chain  *chain
-	batch  *batcher
+	batch  [Recent + 1]*batcher // by depth
 	stands *standing
 }
 
@@ -85,23 +85,27 @@ func storeOf(keyRange int, stores []string) (chosen int) {
 
 func (s *Source) newLane(ctx context.Context, c *chain, t timing) *lane {
 	l := &lane{chain: c, stands: newStanding(ctx, s.cfg, t, c.peers[:c.own], s.kept, s.met)}
-	l.batch = newBatcher(ctx, &s.cfg, t, s.met, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, persons) })
+	for depth := range Recent + 1 {
+		l.batch[depth] = newBatcher(ctx, s, t, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, depth, persons) })
+	}
 	return l
 }
 
 func (l *lanes) close() {
 	l.cancel()
 	for _, one := range l.all {
-		one.batch.wait()
+		for _, b := range one.batch {
+			b.wait()
+		}
 		one.stands.wait()
 	}
 }
 
 // lookUp asks about a person with the next batch, and again if the stores were replaced meanwhile.
-func (s *Source) lookUp(ctx context.Context, person pb.PersonID) Answer {
+func (s *Source) lookUp(ctx context.Context, person pb.PersonID, depth Depth) Answer {
 	for {
 		l := s.lanes.Load()
-		if a := l.of(person).batch.get(ctx, person); a.Kind != None || s.lanes.Load() == l {
+		if a := l.of(person).batch[depth].get(ctx, person); a.Kind != None || s.lanes.Load() == l {
 			return a
 		}
 	}

@@ -32,8 +32,14 @@ func (s *Source) ManyPatiently(ctx context.Context, persons []pb.PersonID, since
 // ManyInTurn is Many for background work, with up to pb.MaxPersons people. It waits for a slow
 // store, because asking a second store would double the work when there is too much of it.
 func (s *Source) ManyInTurn(ctx context.Context, persons []pb.PersonID, since int64) (resp *pb.LookupResponse, kind Kind, err error) {
-	raw := s.question(persons, since).Append(nil)
-	kind, err = s.inTurn(ctx, "people", pb.MethodLookup, raw, func(answer []byte) error {
+	return s.ManyToDepth(ctx, persons, Window{Since: since})
+}
+
+// ManyToDepth is ManyInTurn for a caller that may need fewer tubes.
+func (s *Source) ManyToDepth(ctx context.Context, persons []pb.PersonID, w Window) (resp *pb.LookupResponse, kind Kind, err error) {
+	req := s.question(persons, w.Since)
+	req.NegativeBy = w.negativeBy()
+	kind, err = s.inTurn(ctx, "people", pb.MethodLookup, req.Append(nil), func(answer []byte) error {
 		resp = new(pb.LookupResponse)
 		if resp.Decode(answer) != nil || len(resp.Persons) != len(persons) {
 			return pb.ErrMalformed
@@ -48,8 +54,16 @@ func (s *Source) ManyInTurn(ctx context.Context, persons []pb.PersonID, since in
 // a question can wait: no second store is asked while the first is slow, which would make the
 // work twice as much where there is too much of it.
 func (s *Source) People(ctx context.Context, after pb.PersonID, limit int, since int64, into *pb.LookupResponse) (Kind, error) {
-	q := s.question(nil, since)
-	return askPeople(ctx, s, &pb.PeopleRequest{After: after, Limit: uint32(limit), Tubes: Tubes, Since: q.Since, Assays: q.Assays, Immunisations: q.Immunisations}, into)
+	return s.PeopleToDepth(ctx, after, limit, Window{Since: since}, into)
+}
+
+// PeopleToDepth is People for a caller that may need fewer tubes.
+func (s *Source) PeopleToDepth(ctx context.Context, after pb.PersonID, limit int, w Window, into *pb.LookupResponse) (Kind, error) {
+	q := s.question(nil, w.Since)
+	return askPeople(ctx, s, &pb.PeopleRequest{
+		After: after, Limit: uint32(limit), Tubes: Tubes, Since: q.Since, NegativeBy: w.negativeBy(),
+		Assays: q.Assays, Immunisations: q.Immunisations,
+	}, into)
 }
 
 // AllSwabs is People for Batch people, with their swabs of any age and disease, also without an outbreak.
@@ -72,7 +86,8 @@ func askPeople(ctx context.Context, s *Source, req *pb.PeopleRequest, into *pb.L
 // inTurn asks one store after the other, until take accepts an answer.
 func (s *Source) inTurn(ctx context.Context, what, method string, raw []byte, take func(answer []byte) error) (Kind, error) {
 	faults, stores := []error{errNoStore}, s.lanes.Load().any
-	for i, peer := range stores.peers {
+	for _, i := range stores.order() {
+		peer := stores.peers[i]
 		err := s.cfg.Guard.Do(ctx, peer, what, func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, peopleLimit)
 			defer cancel()

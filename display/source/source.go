@@ -23,6 +23,7 @@ type Source struct {
 	mu     sync.Mutex // held while lanes are replaced or closed
 	lanes  atomic.Pointer[lanes]
 	slow   *budget
+	health *health
 	calls  *workers
 	kept   *lru.Map[pb.PersonID, record]
 	told   *lru.Map[pb.PersonID, told]
@@ -98,6 +99,7 @@ func Open(cfg Config) (*Source, error) {
 	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), told: lru.New[pb.PersonID, told](findingsBytes), opened: cfg.Clock.Elapsed()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.slow, s.calls, s.kept = newBudget(), newWorkers(s.ctx), lru.New[pb.PersonID, record](cmp.Or(cfg.StandingBytes, standingBytes))
+	s.health = &health{clock: cfg.Clock}
 	s.Retire(cfg.Retired)
 	s.places.tubes = lru.New[[16]byte, tubePlaces](placesBytes)
 	s.lanes.Store(s.newLanes(cfg.Own, cfg.Others))
@@ -137,9 +139,17 @@ func (s *Source) Get(ctx context.Context, person pb.PersonID, seen pb.Marks) Ans
 
 // GetInto is Get that decodes an answer that stands into room, whose memory is used again.
 func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks, room *pb.Person) Answer {
-	a, ok := s.lanes.Load().of(person).stands.get(person, extent{s.reach.Load(), s.wantsAssays()}, room)
+	return s.GetToDepth(ctx, person, Full, seen, room)
+}
+
+// GetToDepth is GetInto for a caller that may need fewer tubes. The answer can have more than depth asks for.
+func (s *Source) GetToDepth(ctx context.Context, person pb.PersonID, depth Depth, seen pb.Marks, room *pb.Person) Answer {
+	if depth == Recent && s.HasFinding(person) {
+		depth = Full // an answer without an old finding would look like a lagging store's
+	}
+	a, ok := s.lanes.Load().of(person).stands.get(person, extent{s.reach.Load(), s.wantsAssays(), depth}, room)
 	if !ok || !a.Batch.Marks.Covers(seen) {
-		a = s.lookUp(ctx, person)
+		a = s.lookUp(ctx, person, depth)
 	}
 	silent := a.Kind == None
 	if silent {
@@ -147,7 +157,7 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 	}
 	switch {
 	case len(seen) == 0 || a.Batch != nil && a.Batch.Marks.Covers(seen):
-	case silent && s.cfg.isBusy(): // everybody of the batch would ask again, each alone
+	case silent && (s.cfg.isBusy() || s.StoresAreSlow()): // everybody of the batch would ask again, each alone
 		a.Behind = true
 	default:
 		a = s.insist(ctx, person, seen, a)
@@ -163,10 +173,10 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 }
 
 // ask is the batcher's way to the stores.
-func (s *Source) ask(l *lane, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
+func (s *Source) ask(l *lane, depth Depth, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
 	reach, asked := s.reach.Load(), s.cfg.Clock.Elapsed()
 	req := s.question(persons, s.since(reach))
-	req.Subjects = true
+	req.Subjects, req.NegativeBy = true, Window{req.Since, s.cfg.Clock.Now().UnixMilli(), depth}.negativeBy()
 	resp, kind, err := l.chain.ask(req)
 	if err != nil {
 		s.cfg.Logger.Warn("no middle store answers; showing what was last known here", "error", err)
@@ -174,7 +184,7 @@ func (s *Source) ask(l *lane, persons []pb.PersonID) (*pb.LookupResponse, Kind) 
 	}
 	s.heardAt.Store(int64(asked))
 	if kind == MiddleStore {
-		l.stands.put(persons, resp, extent{reach, req.Assays}, asked)
+		l.stands.put(persons, resp, extent{reach, req.Assays, depth}, asked)
 	}
 	return resp, kind
 }

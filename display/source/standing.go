@@ -84,6 +84,13 @@ type record struct {
 type extent struct {
 	reach  int64 // of tests, in milliseconds
 	assays bool
+	depth  Depth
+}
+
+func (e extent) covers(want extent) bool {
+	hasAssays := e.assays || !want.assays
+	isDeepEnough := e.depth == Full || want.depth == Recent
+	return e.reach >= want.reach && hasAssays && isDeepEnough
 }
 
 // account is what the store that is followed has said last.
@@ -130,7 +137,7 @@ func (s *standing) get(p pb.PersonID, want extent, person *pb.Person) (a Answer,
 		return a, false
 	}
 	r, ok := s.kept.Get(p)
-	if !ok || r.reach < want.reach || want.assays && !r.assays || r.epoch != now.head.Epoch || r.position < now.floor || r.position > now.head.Position {
+	if !ok || !r.covers(want) || r.epoch != now.head.Epoch || r.position < now.floor || r.position > now.head.Position {
 		return a, false
 	}
 	if person.Decode(r.raw) != nil || now.touched(person.Subjects, r.position) {

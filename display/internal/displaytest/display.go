@@ -30,6 +30,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/api"
 	"qianma/display/internal/healthcode/gates"
@@ -93,6 +94,9 @@ type Stores struct {
 	Since  atomic.Int64  // of the last lookup
 	Epoch  atomic.Uint64 // not 0: the stores say that nothing changes
 
+	Overloaded atomic.Bool  // every lookup is refused
+	Trimmed    atomic.Int64 // answers that left out old tubes
+
 	Ahead    time.Duration // of the first moment, when a lookup is answered
 	LastCall int           // not 0: the calls after it run out of time
 	LateCall int           // not 0: this call runs out of time
@@ -123,6 +127,9 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 	defer s.mu.Unlock()
 	s.Calls++
 	s.Since.Store(req.Since)
+	if s.Overloaded.Load() {
+		return nil, problem.New(problem.Overloaded, "too many lookups", "ask another replica")
+	}
 	if s.Late > 0 {
 		s.Late--
 		return nil, context.DeadlineExceeded
@@ -146,7 +153,7 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		resp.Behind = true
 	}
 	for _, p := range req.Persons {
-		one := held.people[p]
+		one := s.trim(held.people[p], req.Since, req.NegativeBy, req.Assays)
 		if !req.Assays {
 			one.Assays, one.AssaysCut = nil, false
 		}
@@ -175,7 +182,7 @@ func (s *Stores) everybody(peer string, raw []byte) ([]byte, error) {
 	slices.SortFunc(out.Who, func(a, b pb.PersonID) int { return bytes.Compare(a[:], b[:]) })
 	out.Who = out.Who[:min(len(out.Who), int(req.Limit))]
 	for _, p := range out.Who {
-		one := s.people[p]
+		one := s.trim(s.people[p], req.Since, req.NegativeBy, req.Assays)
 		if !req.Assays {
 			one.Assays, one.AssaysCut = nil, false
 		}

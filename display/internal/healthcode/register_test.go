@@ -12,6 +12,7 @@ import (
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/rules"
+	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -68,7 +69,7 @@ func TestEverybodyIsJudgedAsTheirCodes(t *testing.T) {
 		got := map[identity.Person]string{}
 		for last, n := (identity.Person{}), 130; n == 130; {
 			var err error
-			n, last, err = h.API.Internals().Codes.EvaluateAll(ctx, last, 130, h.API.Internals().Core.RuleSets.Active(at), at, func(who *rules.Entry, c *code.Evaluation) {
+			n, last, err = h.API.Internals().Codes.EvaluateAll(ctx, last, 130, h.API.Internals().Core.RuleSets.Active(at), source.Recent, at, func(who *rules.Entry, c *code.Evaluation) {
 				c.Judge(at, "", "")
 				var reasons []string
 				for _, r := range c.Verdict.Reasons {

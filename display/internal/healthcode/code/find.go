@@ -10,6 +10,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -20,8 +21,13 @@ const seenWait = 200 * time.Millisecond
 func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) {
 	h.Await(ctx, h.ShardOf(q.person))
 	c.Rules, c.basis = h.RuleSets.Current(now)
-	c.source = h.Source.GetInto(ctx, pb.PersonID(q.person), q.seen.marks, &c.room)
-	h.findState(ctx, c, q, now)
+	h.findState(ctx, c, q)
+	depth := source.Recent
+	if q.olderTests || needsOlderTests(&c.state, now) {
+		depth = source.Full
+	}
+	c.source = h.Source.GetToDepth(ctx, pb.PersonID(q.person), depth, q.seen.marks, &c.room)
+	h.findRest(ctx, c, q.person, q.seen.marks, now)
 	c.Known(h, q.person)
 }
 
@@ -39,18 +45,16 @@ func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
 	return c.known()
 }
 
-// findState is the second stage of find, after c has the rule set and the tests. It loads the person's
-// state from the replica, and calls findRest.
-func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query, now int64) {
+// findState loads the person's state from the replica.
+func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query) {
 	c.lists.Reset(h.Lists, false)
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 	on, err := h.readState(ctx, &c.state, q)
 	c.basis, c.Unread = c.basis.And(on), err
 	c.behind = c.state.Facts < q.seen.facts
-	h.findRest(ctx, c, q.person, q.seen.marks, now)
 }
 
-// findRest is the last stage of find, after c has the person's own state. It adds linked documents, older
+// findRest is the last stage of find, after c has the person's own state and tests. It adds linked documents, older
 // tests and the contributors' inputs.
 func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
 	c.Who, c.Person = p, c.source.Person

@@ -21,7 +21,7 @@ import (
 func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Evaluation)) {
 	c, now := evaluations.Get().(*Evaluation), h.Now()
 	defer evaluations.Put(c)
-	h.find(ctx, c, &query{person: p}, now)
+	h.find(ctx, c, &query{person: p, olderTests: true}, now)
 	c.Judge(now, h.Division, "")
 	fn(c)
 }
@@ -114,8 +114,9 @@ func (h *Handler) findLocalState(c *Evaluation, p identity.Person, bases []core.
 // EvaluateAll is like EvaluateMany for the next limit people of the province whose ids follow after. It
 // covers everybody who has applied for a code, is on a list or was tested. fn also gets the person's entry,
 // which has their home. It returns the number of people evaluated, and the id from which to continue.
-func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit int, rs *colour.RuleSet, now int64, fn func(who *rules.Entry, c *Evaluation)) (n int, last identity.Person, err error) {
-	all, err := h.openPopulation(ctx, after, now-rs.Reach().Milliseconds())
+// source.Recent is deep enough for the verdict, and for the tests within the rules' reach.
+func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit int, rs *colour.RuleSet, depth source.Depth, now int64, fn func(who *rules.Entry, c *Evaluation)) (n int, last identity.Person, err error) {
+	all, err := h.openPopulation(ctx, after, rs, depth, now)
 	if err != nil {
 		return 0, last, err
 	}

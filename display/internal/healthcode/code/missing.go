@@ -2,6 +2,7 @@ package code
 
 import (
 	"slices"
+	"time"
 
 	"qianma/cluster/problem"
 	"qianma/display/colour"
@@ -15,6 +16,9 @@ var (
 		"ask another code server or a display, or show the saved code")
 	errPositivesUnknown = problem.New(problem.Unavailable, "no middle store answers, and this server may have missed a positive result",
 		"ask another code server or a display, or show the saved code")
+	// errSlowStores is an overload, so that the client does not ask a display, which has the same stores.
+	errSlowStores = problem.New(problem.Overloaded, "the middle stores are too slow to tell the person's tests",
+		"show the saved code, and ask again later").After(3 * time.Second)
 	errNoOfflineToken = problem.New(problem.Unavailable, "data about the person is missing, so no offline token is issued",
 		"keep the saved offline token, and ask again later")
 )
@@ -52,11 +56,16 @@ func (h *Handler) mayLackFinding(c *Evaluation) bool {
 // refuseWithoutData refuses a judged code that lacks data because this process has stalled.
 // Another display has the data, and a slow display must not be worse than a dead one. An opening
 // is also refused while the process is starting, and a code server refuses whatever the cause.
+// Every process refuses a code that only slow middle stores keep from green.
 func (h *Handler) refuseWithoutData(c *Evaluation, q *query) error {
+	unsureGreen := c.Verdict.Colour == colour.ShowGreen && h.mayLackFinding(c)
+	if (c.lacksTests() || unsureGreen) && h.Source.StoresAreSlow() {
+		return errSlowStores
+	}
 	if h.Mirrored && (c.lacksData() || c.lacksTests()) {
 		return errLacksData
 	}
-	if c.Verdict.Colour == colour.ShowGreen && h.mayLackFinding(c) {
+	if unsureGreen {
 		return errPositivesUnknown
 	}
 	if !c.lacksData() {

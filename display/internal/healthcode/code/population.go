@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
@@ -20,7 +21,7 @@ import (
 // replica. Both are read sequentially, which avoids the lookups that are most of a single code's cost.
 type population struct {
 	h      *Handler
-	since  int64 // how far back tests are fetched
+	window source.Window
 	shards []shardView
 
 	tested   pb.LookupResponse // the current page from a middle store
@@ -51,8 +52,8 @@ var (
 
 // openPopulation returns an iterator that starts behind after, or at the beginning if after is zero. The
 // caller must close it.
-func (h *Handler) openPopulation(ctx context.Context, after identity.Person, since int64) (*population, error) {
-	r := &population{h: h, since: since, until: after}
+func (h *Handler) openPopulation(ctx context.Context, after identity.Person, rs *colour.RuleSet, depth source.Depth, now int64) (*population, error) {
+	r := &population{h: h, window: source.Window{Since: now - rs.Reach().Milliseconds(), Now: now, Depth: depth}, until: after}
 	for shard := range h.Proposer.Shards() {
 		one := shardView{basis: h.BasisOf(shard)}
 		var err error
@@ -109,7 +110,7 @@ func (r *population) takeLowest(tested, local bool) *resident {
 // read refills both streams, and advances r.until.
 func (r *population) read(ctx context.Context) (err error) {
 	if r.at == len(r.tested.Who) && !r.lastPage {
-		if r.kind, err = r.h.Source.People(ctx, pb.PersonID(r.until), r.h.PerLookup, r.since, &r.tested); err != nil {
+		if r.kind, err = r.h.Source.PeopleToDepth(ctx, pb.PersonID(r.until), r.h.PerLookup, r.window, &r.tested); err != nil {
 			return cmp.Or(ctx.Err(), errNoStore)
 		}
 		r.at, r.lastPage = 0, len(r.tested.Who) < r.h.PerLookup
@@ -119,7 +120,12 @@ func (r *population) read(ctx context.Context) (err error) {
 		end = identity.Person(r.tested.Who[r.h.PerLookup-1])
 	}
 	r.readLocal(end)
-	return nil
+	return r.addOlderTests(ctx, r.local, func(i int) *pb.Person {
+		if at := slices.Index(r.tested.Who, pb.PersonID(r.local[i].Person)); at >= 0 {
+			return &r.tested.Persons[at]
+		}
+		return nil
+	})
 }
 
 // readLocal replaces r.local by the replica's entries that follow r.until. It advances r.until to end, or
@@ -154,9 +160,7 @@ func (r *population) evaluate(ctx context.Context, c *Evaluation, one *resident,
 	c.source = one.answer
 	c.basis = r.shards[h.ShardOf(person)].basis.And(r.shards[rules.RuleSetShard].basis)
 	c.behind, c.Unread = false, nil
-	c.lists.Reset(h.Lists, true)
-	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
-	one.Fill(&c.state)
+	r.fillState(c, &one.Entry)
 	if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) {
 		one.Division = "" // a list that is not in force supplies no home
 		hasTests := one.answer.Person != &untested
@@ -167,4 +171,10 @@ func (r *population) evaluate(ctx context.Context, c *Evaluation, one *resident,
 	}
 	h.findRest(ctx, c, person, nil, now)
 	return true
+}
+
+func (r *population) fillState(c *Evaluation, from *rules.Entry) {
+	c.lists.Reset(r.h.Lists, true)
+	c.state.Lists, c.state.Editions = &c.lists, r.h.RuleSets
+	from.Fill(&c.state)
 }

@@ -17,6 +17,8 @@ import (
 
 // query is a parsed request for a code.
 type query struct {
+	olderTests bool // the caller reads the tests, and not only the verdict
+
 	person  identity.Person
 	offline bool
 	qr      bool

@@ -18,6 +18,7 @@ import (
 type Selection struct {
 	County  string // people whom the CountyIndex does not link to it may be skipped
 	Selects func(*rules.Entry) bool
+	Depth   source.Depth    // as in EvaluateAll
 	After   identity.Person // the last id that was read, or zero at the beginning
 
 	Scanned   int // entries so far, with seeks counted as entriesPerSeek
@@ -50,7 +51,7 @@ const (
 // EvaluateSelected is EvaluateAll for the next batch of a selection.
 func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64, fn func(who *rules.Entry, c *Evaluation)) error {
 	rs := h.RuleSets.Active(now)
-	all, err := h.openPopulation(ctx, s.After, now-rs.Reach().Milliseconds())
+	all, err := h.openPopulation(ctx, s.After, rs, s.Depth, now)
 	if err != nil {
 		return err
 	}
@@ -63,9 +64,12 @@ func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64,
 	for i := range selected {
 		ids[i] = pb.PersonID(selected[i].Person)
 	}
-	resp, kind, err := h.Source.ManyPatiently(ctx, ids, all.since)
+	resp, kind, err := h.Source.ManyToDepth(ctx, ids, all.window)
 	if err != nil {
 		return cmp.Or(ctx.Err(), errNoStore)
+	}
+	if err := all.addOlderTests(ctx, selected, func(i int) *pb.Person { return &resp.Persons[i] }); err != nil {
+		return err
 	}
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
+	"qianma/display/source"
 )
 
 // A request goes through the province's people in steps, until it has seen pagePeople or named rest.PageRows.
@@ -165,7 +166,7 @@ func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
 		w.take(who, e)
 	}
 	for seen := 0; seen < pagePeople && len(w.People) < rest.PageRows; seen += stepPeople {
-		n, last, err := w.codes.EvaluateAll(ctx, w.after, stepPeople, w.RuleSets.Active(w.now), w.now, take)
+		n, last, err := w.codes.EvaluateAll(ctx, w.after, stepPeople, w.RuleSets.Active(w.now), source.Full, w.now, take)
 		if w.after = last; err != nil || n < stepPeople {
 			return true, err
 		}

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
+	"qianma/display/source"
 )
 
 // page has the paging fields of a response that scans all people.
@@ -58,7 +59,11 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 	now, count, shown := h.Now(), map[Figure]int{}, disclosureOf(r)
 	var tests dataAge
 	swabs, byDay := days{}, r.URL.Query().Get("days") == "true"
-	last, more, err := h.evaluatePage(r.Context(), within.county(), after, now, func(who *rules.Entry, c *code.Evaluation) {
+	depth := source.Recent
+	if byDay {
+		depth = source.Full
+	}
+	last, more, err := h.evaluatePage(r.Context(), within.county(), after, depth, now, func(who *rules.Entry, c *code.Evaluation) {
 		home, included := within.countyOf(who, c)
 		if !included {
 			return
@@ -148,7 +153,7 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	shown := disclosureTo(web.Visit(r), true) // a trial is not published, so officers always get exact counts
 	t := trial{active: active, draft: draft, province: h.Division, now: now, shown: shown, changes: map[Turn]int{}}
 	pacer := scanpace.From(r.Context())
-	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, now, func(who *rules.Entry, c *code.Evaluation) {
+	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, source.Recent, now, func(who *rules.Entry, c *code.Evaluation) {
 		pacer.Step(r.Context())
 		if home, included := within.countyOf(who, c); included {
 			t.add(home, c)

@@ -23,6 +23,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/minutes"
 	"qianma/display/rules"
+	"qianma/display/source"
 )
 
 // count is the number of a county's people who have a colour or another property. It comes from evaluating
@@ -194,7 +195,7 @@ func (s *counts) step(ctx context.Context) (done bool, err error) {
 // addPeople evaluates the next countPeople people behind after, and adds them to into.
 func (s *counts) addPeople(ctx context.Context, into *counted, after identity.Person) (last identity.Person, more bool, err error) {
 	now, found := s.Now(), map[count]int{}
-	n, last, err := s.Codes.EvaluateAll(ctx, after, countPeople, s.RuleSets.Active(now), now, func(who *rules.Entry, c *code.Evaluation) {
+	n, last, err := s.Codes.EvaluateAll(ctx, after, countPeople, s.RuleSets.Active(now), source.Recent, now, func(who *rules.Entry, c *code.Evaluation) {
 		mishap.InScan()
 		home, included := scope("").countyOf(who, c)
 		if !included {

@@ -12,6 +12,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/display/source"
 )
 
 // scope is the division whose people a request counts. The empty scope is all real people.
@@ -48,12 +49,12 @@ func (s scope) county() string {
 }
 
 // evaluatePage calls fn with the next page of a county's people, or of everybody if county is empty.
-func (h *Handler) evaluatePage(ctx context.Context, county string, after identity.Person, now int64, fn func(*rules.Entry, *code.Evaluation)) (last identity.Person, more bool, err error) {
+func (h *Handler) evaluatePage(ctx context.Context, county string, after identity.Person, depth source.Depth, now int64, fn func(*rules.Entry, *code.Evaluation)) (last identity.Person, more bool, err error) {
 	if county == "" {
-		n, last, err := h.Codes.EvaluateAll(ctx, after, pagePeople, h.RuleSets.Active(now), now, fn)
+		n, last, err := h.Codes.EvaluateAll(ctx, after, pagePeople, h.RuleSets.Active(now), depth, now, fn)
 		return last, n == pagePeople, err
 	}
-	people := code.Selection{County: county, After: after, Selects: func(who *rules.Entry) bool { return core.County(who.Division) == county }}
+	people := code.Selection{County: county, After: after, Depth: depth, Selects: func(who *rules.Entry) bool { return core.County(who.Division) == county }}
 	for err == nil && !people.Done() && !people.PageFull(pagePeople) {
 		err = h.Codes.EvaluateSelected(ctx, &people, now, fn)
 	}

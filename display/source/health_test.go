@@ -1,0 +1,61 @@
+package source_test
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"qianma/display/source"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+func TestAColdStoreIsAskedLastUntilItIsWarm(t *testing.T) {
+	var warm atomic.Bool
+	restarted := func(ctx context.Context, req *pb.LookupRequest) (*pb.LookupResponse, error) {
+		resp, err := holds(1)(ctx, req)
+		resp.Cold = !warm.Load()
+		return resp, err
+	}
+	for name, c := range map[string]struct {
+		neighbour play
+		want      []string
+	}{
+		"beside a warm store": {holds(1), []string{"own1", "own2", "own1", "own1"}},
+		"beside a dead store": {dead, []string{"own1", "own2", "own1", "own1", "own1"}},
+	} {
+		clk := brisk{standing()}
+		src, s := open(t, clk, nil, restarted, c.neighbour, holds(1))
+		for _, isWarm := range []bool{false, true} {
+			warm.Store(isWarm)
+			src.Get(t.Context(), person(1), nil)
+			src.Get(t.Context(), person(2), nil)
+			clk.Advance(time.Minute)
+		}
+		if got, _ := s.called(); !slices.Equal(got, c.want) {
+			t.Errorf("%s: asked %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Goal: when all stores time out, phones with saved codes cause hardly more calls than when all answer.
+func TestSlowStoresGetLittleMoreWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const phones = 1000
+		clk := brisk{standing()}
+		src, s := open(t, clk, nil, frozen, frozen, frozen)
+		for range phones {
+			if a := src.Get(t.Context(), person(1), pb.Marks{{Origin: origin, Seq: 5}}); a.Kind != source.None || !src.StoresAreSlow() {
+				t.Fatalf("%+v; slow: %v", a, src.StoresAreSlow())
+			}
+		}
+		if calls, _ := s.called(); len(calls) > phones*12/10 {
+			t.Errorf("%d calls for %d phones", len(calls), phones)
+		}
+		if clk.Advance(time.Minute); src.StoresAreSlow() {
+			t.Error("the stores count as slow for ever")
+		}
+	})
+}
