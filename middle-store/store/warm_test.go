@@ -65,10 +65,12 @@ func (h habit) sized(people int) func(*store.Config) {
 func (h habit) fill(t testing.TB, s *store.Store, people int) {
 	until(t, s.Warm)
 	c := chainOf("unicom", fold.Nucleic)
+	var blocks []fact.Block
 	for d := range h.days {
 		swabs, results := h.testDay(people, d)
-		mustFold(t, s, c.cut(swabs...), c.cut(results...))
+		blocks = append(blocks, c.cut(swabs...), c.cut(results...))
 	}
+	mustFold(t, s, blocks...)
 }
 
 // window is that of a code on the morning after the last day.
