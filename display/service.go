@@ -4,7 +4,7 @@
 //
 // It promises that a code is shown as long as this one process lives. It knows
 // nothing of nucleic or vaccine: what it knows of tests and doses, a middle store
-// told it. See docs/internals/display.md.
+// told it. Only the office asks nucleic, for who a swab is of. See docs/internals/display.md.
 package display
 
 import (
@@ -119,7 +119,8 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	level := n.WatchLevel()
 	door := api.New(api.Config{
 		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, HurryLeader: s.hurryLeader, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
-		Closing: api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
+		Closing:        api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
+		AskParticulars: s.askParticulars(),
 		AskBookings: func(ctx context.Context, p identity.Person) ([]byte, error) {
 			return n.BriefOf(ctx, catalog.Nucleic, p)
 		},

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
+	"qianma/cluster/particulars"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
 	"qianma/nucleic/api"
@@ -55,6 +56,7 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 		config.Sync = level.Sync
 	}
 	config.Seller, config.IsGuardian = openSales(n, config.Proposer), n.IsGuardian
+	config.Sealer = particulars.NewSealer(filepath.Join(cfg.Secrets, particulars.KeyFile))
 	a := api.New(config)
 	n.ServeBrief(a.Bookings)
 	a.Register(n.Web)
@@ -63,6 +65,7 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 	n.RPC.Handle(nucleicpb.MethodSwabs, a.Swabs)
 	n.RPC.Handle(nucleicpb.MethodAssaySwabs, api.AssaySwabs(a))
 	followDiseases(n)
+	serveParticulars(n, a, config.Sealer)
 	n.Serve()
 	return &Service{n}, nil
 }

@@ -27,7 +27,7 @@ const Governor = Display
 var All = []Subsystem{
 	{
 		Name: Nucleic, Kind: Raft, Replicas: 3, Port: 10, Stage: 3, MemoryMiB: 320,
-		Keys: []string{"person.key"}, Traced: true, Nice: 1,
+		Keys: []string{"person.key", "contact.key"}, Traced: true, Nice: 1,
 	},
 	{
 		Name: Vaccine, Kind: Raft, Replicas: 3, Port: 20, Stage: 3, MemoryMiB: 96,

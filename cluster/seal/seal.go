@@ -13,6 +13,7 @@ import (
 	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
+	"crypto/hkdf"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
@@ -46,7 +47,8 @@ type keys struct {
 	newest string
 	order  []string // the newest first
 	by     map[string]cipher.AEAD
-	files  [2]os.FileInfo // as they were read; nil: it was not there
+	secret map[string][]byte // for Derive
+	files  [2]os.FileInfo    // as they were read; nil: it was not there
 }
 
 // seen is how the files of a ring are now.
@@ -89,16 +91,19 @@ func (r *Ring) read() error {
 	if err != nil {
 		return err
 	}
-	k := &keys{by: map[string]cipher.AEAD{}, files: files}
+	k := &keys{by: map[string]cipher.AEAD{}, secret: map[string][]byte{}, files: files}
 	for _, line := range lines {
-		id, aead, err := parse(line)
+		id, key, err := parse(line)
 		if err != nil {
 			return fmt.Errorf("seal: %s holds no key: %w", r.path, err)
 		}
 		if k.by[id] == nil {
 			k.order = append(k.order, id)
 		}
-		k.by[id] = aead
+		k.secret[id] = key
+		if k.by[id], err = newCipher(key); err != nil {
+			return err
+		}
 	}
 	k.newest = k.order[0]
 	r.keys.Store(k)
@@ -118,18 +123,38 @@ func linesOf(path string) ([][]byte, error) {
 	return append([][]byte{bytes.TrimSpace(newest)}, bytes.Fields(old)...), nil
 }
 
-func parse(line []byte) (id string, aead cipher.AEAD, err error) {
-	key := make([]byte, hex.DecodedLen(len(line)))
+func parse(line []byte) (id string, key []byte, err error) {
+	key = make([]byte, hex.DecodedLen(len(line)))
 	if _, err := hex.Decode(key, line); err != nil || len(key) != 32 {
 		return "", nil, errors.New("want 64 hex digits")
 	}
+	sum := sha256.Sum256(append([]byte("qianma vault 1:"), key...))
+	return hex.EncodeToString(sum[:4]), key, nil
+}
+
+func newCipher(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
-	aead, err = cipher.NewGCMWithRandomNonce(block)
-	sum := sha256.Sum256(append([]byte("qianma vault 1:"), key...))
-	return hex.EncodeToString(sum[:4]), aead, err
+	return cipher.NewGCMWithRandomNonce(block)
+}
+
+// Derive returns a cipher whose key is derived from a key of the ring and a label, by HKDF-SHA256. It is
+// for callers that seal more than one key allows.
+func (r *Ring) Derive(key, label string) (cipher.AEAD, error) {
+	if r.keys.Load().secret[key] == nil { // another process may have a newer key
+		_ = r.read()
+	}
+	secret := r.keys.Load().secret[key]
+	if secret == nil {
+		return nil, ErrKey
+	}
+	derived, err := hkdf.Key(sha256.New, secret, nil, label, len(secret))
+	if err != nil {
+		return nil, err
+	}
+	return newCipher(derived)
 }
 
 // Keys are the names of the ring's keys, the newest first. They give nothing of the keys

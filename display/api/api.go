@@ -64,6 +64,7 @@ import (
 	"qianma/display/internal/service/pages"
 	"qianma/display/internal/service/remote"
 	"qianma/display/internal/service/scanpace"
+	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/task/help"
 	"qianma/display/internal/task/tasks"
@@ -114,6 +115,7 @@ func New(c Config) *API {
 	declared, book, forRounds := path.Outbreaks, path.Peers, path.Rounds
 	o := &office.Office{Core: shared, Kinds: allKinds, Version: c.Version, RestrictedSince: citizens.RestrictedSince(codes), Outside: codes.Contributed}
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
+	o.Swabbed = swabbed.Reader{Core: shared, Carriers: c.AskParticulars}
 	drafts := outbreaks.Drafts{Board: declared, Check: datapolicy.CheckDisease}
 	diseases := measures.New(o, codes, path.Measures, drafts)
 	codes.Counties = &c.Cache.counties

@@ -23,6 +23,7 @@ import (
 	"qianma/display/internal/privacy/export"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
+	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/minutes"
 	"qianma/display/rules"
@@ -106,6 +107,8 @@ type Config struct {
 	SearchAudit export.AuditSearch
 	// AskBookings reads a person's bookings for that copy. Nil: there are none.
 	AskBookings export.AskBookings
+	// AskParticulars reads the document, name and telephone of swabs at each carrier. Nil: swabs have none.
+	AskParticulars []swabbed.Ask
 	// RunsPlaces reports whether the province has that subsystem, and AskPlaces reads its part of that copy. Nil: it has not.
 	RunsPlaces func() bool
 	AskPlaces  export.AskPlaces

@@ -14,6 +14,7 @@ import (
 	"io"
 	"strings"
 
+	"qianma/cluster/particulars"
 	"qianma/cluster/seal"
 )
 
@@ -86,4 +87,9 @@ func (v *Vault) SealBytes(name string, plain []byte) (keyID string, sealed []byt
 // OpenBytes decrypts what SealBytes made under the same name.
 func (v *Vault) OpenBytes(name, keyID string, sealed []byte) ([]byte, error) {
 	return v.ring.Open(keyID, sealed, []byte(name))
+}
+
+// OpenParticulars decrypts what nucleic keeps with a person's swab.
+func (v *Vault) OpenParticulars(person [16]byte, sealed particulars.Sealed) (particulars.Particulars, error) {
+	return sealed.Open(v.ring, person)
 }

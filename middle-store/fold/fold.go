@@ -90,6 +90,7 @@ func (f *Folder) foldVaccine(w Writer, fact []byte) error {
 }
 
 func (f *Folder) foldNucleic(w Writer, fact []byte) error {
+	fact, _ = nucleicpb.CutParticulars(fact) // a middle store holds no names, not even encrypted
 	kind, err := f.fact.Decode(fact)
 	if err != nil {
 		return notFolded(err)

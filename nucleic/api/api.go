@@ -7,12 +7,13 @@
 // repeat under the same Idempotency-Key gets the same answer, that every row
 // that is not plainly accepted is told why and what to do, and that an answer
 // never says a level of safety that was not reached. It keeps no state, and
-// document numbers end here: only pseudonyms go on.
+// document numbers, names and telephones go on only encrypted.
 package api
 
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"time"
 
 	"qianma/cluster/access"
@@ -20,6 +21,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
+	"qianma/cluster/particulars"
 	"qianma/nucleic/internal/appointments"
 	"qianma/nucleic/internal/appointments/sales"
 	"qianma/nucleic/rules"
@@ -60,12 +62,15 @@ type Config struct {
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 	// Log takes failures that no answer shows. It may be nil.
 	Log *slog.Logger
+	// Sealer encrypts the document, name and telephone of a swab. Nil: they are not kept.
+	Sealer *particulars.Sealer
 }
 
 // API answers requests. It is safe for concurrent use.
 type API struct {
 	proposer machine.Proposer
 	hasher   *identity.Hasher
+	sealer   *particulars.Sealer
 	clock    clock.Clock
 	leader   func(shard int) string
 	version  func(shard int) uint32
@@ -74,7 +79,8 @@ type API struct {
 	files    fileService
 	intake   intake.Intake
 	receipts receiptsAPI
-	enforced bool // by the server that it is registered with
+	caughtUp sync.Map // the shards for which awaitVersion has succeeded
+	enforced bool     // by the server that it is registered with
 
 	appointments *appointments.Handler
 }
@@ -87,7 +93,7 @@ func New(c Config) *API {
 	if c.Rules == nil {
 		c.Rules = func(int) uint32 { return new(rules.Machine).RulesNewest() }
 	}
-	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, clock: c.Clock, leader: c.Leader, files: newFileService(c),
+	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
 	a.appointments = a.newAppointments(&c)

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"net/http"
 
 	"qianma/cluster/access"
@@ -50,7 +51,7 @@ func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space,
 	if s.untimed {
 		a.dateWithdrawals(s, rows)
 	}
-	return rows, err
+	return rows, cmp.Or(err, s.err)
 }
 
 // placeFact is place for a fact that a machine built.

@@ -36,7 +36,7 @@ type carrier struct {
 	selling    *sales.Seller
 }
 
-func newCarrier(t *testing.T, mode access.Mode) *carrier {
+func newCarrier(t *testing.T, mode access.Mode, options ...func(*api.Config)) *carrier {
 	t.Helper()
 	dir, c := t.TempDir(), &carrier{door: newDoor(t, 2), version: rules.VersionProposals}
 	_, err := access.EnsureIssuer(dir, "unicom", noon)
@@ -53,8 +53,12 @@ func newCarrier(t *testing.T, mode access.Mode) *carrier {
 	}
 	guard.Listen(func(n access.Note) { c.notes = append(c.notes, n) })
 	c.selling = c.seller()
-	c.api = api.New(api.Config{Proposer: line{c.proposer, c}, Seller: c.selling, IsGuardian: c.isGuardian,
-		Sync: c.sync, CatchingUp: func(int) bool { return c.catchingUp }, Hasher: c.hasher, Clock: ticking{c.clock}, Rules: func(int) uint32 { return c.version }})
+	config := api.Config{Proposer: line{c.proposer, c}, Seller: c.selling, IsGuardian: c.isGuardian,
+		Sync: c.sync, CatchingUp: func(int) bool { return c.catchingUp }, Hasher: c.hasher, Clock: ticking{c.clock}, Rules: func(int) uint32 { return c.version }}
+	for _, change := range options {
+		change(&config)
+	}
+	c.api = api.New(config)
 	c.server = newGuardedServer(t, c.api, guard)
 	c.booth, c.boothA = c.as("booth-b", "", siteB, access.Booth), c.as("booth-a", countyA, siteA, access.Booth)
 	c.lab, c.lab2 = c.as("lab-1", "", "lab-1", access.Lab), c.as("lab-2", "", "lab-2", access.Lab)

@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
@@ -34,6 +35,7 @@ type correction struct {
 // it leaves out stays as it was.
 type rebinding struct {
 	who
+	contact
 	Pool      *poolText `json:"pool"`
 	SampledAt web.Time  `json:"sampled_at"`
 }
@@ -59,11 +61,15 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
+	bound, _ := m.Bound()
 	if s.asks.Number = in.masked(); in.Rebind != nil {
 		s.asks.OtherNumber = in.Rebind.masked()
+		a.sealParticulars(s, m.Tube, bound.Person, particulars.New(in.Rebind.normalized, in.Rebind.Name, in.Rebind.Phone))
+	}
+	if s.err != nil {
+		return s.err
 	}
 	one := a.rowIn(s, m.Tube, m)
-	bound, _ := m.Bound()
 	one.Doubt = identity.Flags(bound.Flags).Doubt()
 	return a.submitOne(w, r, o, one)
 }
@@ -73,8 +79,7 @@ func (w *who) masked() []byte {
 	if w.Document == nil {
 		return nil
 	}
-	doc, _, _ := w.Document.Normalize() // known has taken it
-	return []byte(identity.MaskNumber(doc.Number))
+	return []byte(identity.MaskNumber(w.normalized.Number))
 }
 
 // mayCorrect: a booth corrects registrations, a lab its own results, an officer both.

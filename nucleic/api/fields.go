@@ -42,6 +42,8 @@ func (p poolText) known() nucleicpb.Pool {
 type who struct {
 	Person   string             `json:"person"`
 	Document *identity.Document `json:"document"`
+
+	normalized identity.Document // set by known; empty for a pseudonym
 }
 
 // known is who the row means; the flags say what is odd about the document.
@@ -62,6 +64,7 @@ func (a *API) known(w *who) (p identity.Person, flags identity.Flags, bad *probl
 	if err != nil {
 		return p, 0, coded(err, invalidDocument)
 	}
+	w.normalized = doc
 	return a.hasher.Person(doc), flags, nil
 }
 

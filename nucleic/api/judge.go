@@ -32,6 +32,7 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	if err != nil {
 		return err
 	}
+	markAddedParticulars(outcomes)
 	for _, mark := range marks {
 		if err := mark(r, rows, outcomes); err != nil {
 			return err

@@ -26,7 +26,7 @@ func (a *API) newAppointments(c *Config) *appointments.Handler {
 		Seller: c.Seller, IsGuardian: c.IsGuardian, Intake: &a.intake, Clock: a.clock, ShardOf: a.shardOf,
 		Ready: a.takesAppointments, MayServe: a.mayServe, Outcomes: appointments.NewOutcomes(), Log: c.Log,
 		Identify: func(w appointments.Who) (identity.Person, error) {
-			p, _, bad := a.known((*who)(&w))
+			p, _, bad := a.known(&who{Person: w.Person, Document: w.Document})
 			return p, asError(bad)
 		},
 	}

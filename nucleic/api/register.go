@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 
+	"qianma/cluster/particulars"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
@@ -11,6 +12,7 @@ import (
 // registration is one row of POST /v1/registrations.
 type registration struct {
 	who
+	contact
 	Tube      string   `json:"tube"`
 	Pool      poolText `json:"pool"`
 	Site      string   `json:"site"`
@@ -35,7 +37,12 @@ func (a *API) register(w http.ResponseWriter, r *http.Request) error {
 	if a.rulesVersion() >= rules.VersionProposals {
 		in.listed = 1 // batches are spared the row of that list, unless they ask for it
 	}
-	return a.submitOne(w, r, o, a.registration(spaceOf(r), &in))
+	s := spaceOf(r)
+	one := a.registration(s, &in)
+	if s.err != nil {
+		return s.err
+	}
+	return a.submitOne(w, r, o, one)
 }
 
 // registerBatch binds many, as JSON, as NDJSON, or as facts of the contract.
@@ -64,6 +71,7 @@ func (a *API) registration(s *space, in *registration) row {
 	if bad := refusal(rules.CheckRegistered(m, always)); bad != nil {
 		return row{Problem: bad}
 	}
+	a.sealParticulars(s, m.Tube, m.Person, particulars.New(in.normalized, in.Name, in.Phone))
 	var one row
 	if in.Disease == "" || in.Disease == nucleicpb.COVID19 {
 		one = a.rowIn(s, m.Tube, m)

@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"net/http"
 	"regexp"
 	"slices"
@@ -68,11 +69,15 @@ type space struct {
 	placed  placement
 	// swab is the registration being read; each row reuses its memory.
 	swab nucleicpb.Registered
+	// sealed is the particulars of the row being read, or empty.
+	sealed []byte
+	ctx    context.Context // of the request
+	err    error           // refuses the request as a whole, so that its sender keeps the rows
 }
 
 // spaceOf is the space of a request.
 func spaceOf(r *http.Request) *space {
-	s := &space{visit: web.Visit(r)}
+	s := &space{visit: web.Visit(r), ctx: r.Context()}
 	if enforced(s.visit) {
 		s.asks.By = nameOf(s.visit)
 	}
@@ -111,9 +116,9 @@ func (s *space) placeAtSite(site, division string, operator *string) *problem.Pr
 	return s.place(site, division, operator)
 }
 
-// roomOfOne holds nearly every command, roomOfMany fifty or so.
+// roomOfOne holds nearly every command, roomOfMany twenty or more.
 const (
-	roomOfOne  = 160
+	roomOfOne  = 256
 	roomOfMany = 4 << 10
 )
 
@@ -126,7 +131,7 @@ func (s *space) lay(d draft) []byte {
 		s.room, s.used = make([]byte, 0, size), true
 	}
 	start := len(s.room)
-	s.room = d.AppendFact(s.room)
+	s.room = nucleicpb.AppendParticulars(d.AppendFact(s.room), s.sealed)
 	return s.room[start:len(s.room):len(s.room)]
 }
 
@@ -142,6 +147,7 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 		return err
 	}
 	outcomes := []web.Outcome{{Status: receipt.Rows[0].Status, Code: receipt.Rows[0].Code}}
+	added := markAddedParticulars(outcomes)
 	a.record(r, rows, outcomes, "")
 	if receipt.Replayed {
 		if err := a.markEnded(r, rows, outcomes); err != nil {
@@ -151,7 +157,7 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	announce(w, outcomes)
 	if changed, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
-	} else if changed || receipt.Replayed {
+	} else if changed || added || receipt.Replayed {
 		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
 	}
 	a.lead(w, one.Shard)
@@ -210,6 +216,7 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 		a.recordUnknown(r, rows, err)
 		return err
 	}
+	markAddedParticulars(outcomes)
 	a.record(r, rows, outcomes, "")
 	if slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed }) {
 		if err := a.markEnded(r, rows, outcomes); err != nil {
@@ -242,7 +249,8 @@ func (a *API) beforeUpgrade(r *http.Request, rows []row) error {
 	}
 	weighed := make([]row, len(rows))
 	for i := range rows {
-		weighed[i], rows[i].Command = rows[i], nucleicpb.Unwrap(rows[i].Command)
+		bare, sealed := nucleicpb.CutParticulars(rows[i].Command) // the row's own shard may be upgraded
+		weighed[i], rows[i].Command = rows[i], nucleicpb.AppendParticulars(slices.Clip(nucleicpb.Unwrap(bare)), sealed)
 		if kind, _, _ := nucleicpb.Split(rows[i].Command); kind != nucleicpb.KindResulted && kind != nucleicpb.KindCorrected {
 			weighed[i].Problem = explain(wrongKind) // so it is passed over
 		}

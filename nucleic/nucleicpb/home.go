@@ -18,7 +18,7 @@ func (f *Fact) Home(shardOf func(name []byte) int) (shard int, ok bool) {
 			return EveryShard, true
 		}
 		return shardOf(f.Tube()), true
-	case KindTubeOpened, KindRegistered, KindTubeSealed, KindBoxed, KindResulted, KindAmended, KindCorrected, KindProposed, KindDecided, KindFound, KindSampled:
+	case KindTubeOpened, KindRegistered, KindTubeSealed, KindBoxed, KindResulted, KindAmended, KindCorrected, KindProposed, KindDecided, KindFound, KindSampled, KindIdentified:
 		return shardOf(f.Tube()), true
 	}
 	return 0, false

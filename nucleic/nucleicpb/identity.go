@@ -33,7 +33,7 @@ func (f *Fact) AppendIdentity(dst []byte) []byte {
 		m := &f.Amended.Result
 		dst = append(appendResult(dst, m.Tube, m.Revision, m.Lab, m.Outcome), byte(m.Status))
 		dst = protowire.AppendVarint(protowire.AppendVarint(dst, uint64(m.TestedAt)), uint64(m.ReportedAt))
-	case KindListed, KindFound, KindSampled, KindCounted:
+	case KindListed, KindFound, KindSampled, KindCounted, KindIdentified:
 		dst = f.Append(dst)
 	case KindProposed:
 		dst = appendPart(dst, f.Proposed.ID)

@@ -90,11 +90,12 @@ const (
 	KindFound       Kind = 15
 	KindSampled     Kind = 16
 	KindCounted     Kind = 17
+	KindIdentified  Kind = 18
 
-	kindLast = KindCounted
+	kindLast = KindIdentified
 )
 
-var kindNames = [...]string{"unknown", "site_opened", "tube_opened", "registered", "tube_sealed", "boxed", "lab_received", "resulted", "corrected", "amended", "proposed", "decided", "submitted", "appointment", "listed", "found", "sampled", "counted"}
+var kindNames = [...]string{"unknown", "site_opened", "tube_opened", "registered", "tube_sealed", "boxed", "lab_received", "resulted", "corrected", "amended", "proposed", "decided", "submitted", "appointment", "listed", "found", "sampled", "counted", "identified"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -222,6 +223,12 @@ func (m *Counted) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *Identified) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 18)
+	return shut(m.Append(dst), start)
+}
+
 // Fact is any of the messages: Kind says which one is filled.
 type Fact struct {
 	Kind        Kind
@@ -242,6 +249,7 @@ type Fact struct {
 	Found       Found
 	Sampled     Sampled
 	Counted     Counted
+	Identified  Identified
 }
 
 // Append encodes the message that Kind names behind dst.
@@ -281,6 +289,8 @@ func (f *Fact) Append(dst []byte) []byte {
 		return f.Sampled.AppendFact(dst)
 	case KindCounted:
 		return f.Counted.AppendFact(dst)
+	case KindIdentified:
+		return f.Identified.AppendFact(dst)
 	}
 	return dst
 }
@@ -323,6 +333,8 @@ func (f *Fact) decode(kind Kind, body []byte) error {
 		return f.Sampled.Decode(body)
 	case KindCounted:
 		return f.Counted.Decode(body)
+	case KindIdentified:
+		return f.Identified.Decode(body)
 	}
 	return ErrMalformed
 }
@@ -1820,6 +1832,67 @@ func (m *Counted) read(r reader) bool {
 			m.Mark = r.bytes()
 		default:
 			r.skip(0x1fe)
+		}
+	}
+	return !r.bad
+}
+
+// A stored swab was sent again with particulars that it lacked. The fact only carries them, and goes with them.
+type Identified struct {
+	Tube      []byte
+	Person    []byte
+	SampledAt int64
+	Outlives  int64  // as in Registered
+	Disease   []byte // none: COVID-19
+}
+
+// Reset empties the message and keeps its memory.
+func (m *Identified) Reset() { *m = Identified{} }
+
+// Append encodes the message behind dst.
+func (m *Identified) Append(dst []byte) []byte {
+	if len(m.Tube) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0xa), m.Tube)
+	}
+	if len(m.Person) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Person)
+	}
+	if m.SampledAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.SampledAt))
+	}
+	if m.Outlives != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Outlives))
+	}
+	if len(m.Disease) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x2a), m.Disease)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *Identified) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *Identified) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Tube = r.bytes()
+		case 2<<3 | length:
+			m.Person = r.bytes()
+		case 3<<3 | varint:
+			m.SampledAt = int64(r.v)
+		case 4<<3 | varint:
+			m.Outlives = int64(r.v)
+		case 5<<3 | length:
+			m.Disease = r.bytes()
+		default:
+			r.skip(0x3e)
 		}
 	}
 	return !r.bad

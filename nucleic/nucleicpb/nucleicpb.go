@@ -111,6 +111,8 @@ func (f *Fact) Tube() []byte {
 		return f.Found.Result.Tube
 	case KindSampled:
 		return f.Sampled.Tube
+	case KindIdentified:
+		return f.Identified.Tube
 	}
 	return nil
 }
@@ -161,6 +163,8 @@ func (f *Fact) At() int64 {
 		return f.Found.Result.TestedAt
 	case KindSampled:
 		return max(f.Sampled.Swab.Registered().SampledAt, f.Sampled.Void.Registered().SampledAt)
+	case KindIdentified:
+		return f.Identified.SampledAt
 	}
 	return 0
 }

@@ -107,8 +107,8 @@
 // Heavily reused barcodes cost more, because each write reads the barcode's history. Nucleic caches open
 // tubes in up to a quarter of `memory_mib`, about 60,000 tubes of 20 under `qianma up`.
 //
-// The API replaces a document number with a pseudonym. Only a correction that awaits approval keeps the
-// number, masked.
+// The API replaces a document number with a pseudonym. The number is kept encrypted for a few days
+// (particulars.go). A correction that awaits approval also keeps it masked.
 //
 // A withdrawal that lacks a time is dated before the reports of the same test that follow it in its request. A retry
 // of the request therefore cannot retract those reports.

@@ -15,9 +15,8 @@ import (
 // no place for, such as a pool of a newer one.
 var errStrange = errors.New("nucleic: this build has no place for the fact")
 
-// Fold implements machine.Machine. It never refuses what a door, here or at
-// the other carrier, has let in: policy is Decide's.
-func (m *Machine) Fold(tx machine.Tx, raw []byte) error {
+// foldBare is Fold for a fact without particulars.
+func (m *Machine) foldBare(tx machine.Tx, raw []byte) error {
 	if retention.Is(raw) {
 		m.head = nil
 		return retention.Fold(tx, raw)
@@ -105,8 +104,8 @@ func foldable(f *nucleicpb.Fact) bool {
 		return f.Foldable()
 	case nucleicpb.KindTubeOpened:
 		return keyable(f.TubeOpened.Tube) && f.TubeOpened.Pool.Known()
-	case nucleicpb.KindTubeSealed:
-		return keyable(f.TubeSealed.Tube)
+	case nucleicpb.KindTubeSealed, nucleicpb.KindIdentified:
+		return keyable(f.Tube())
 	case nucleicpb.KindBoxed:
 		return keyable(f.Boxed.Box) && keyable(f.Boxed.Tube)
 	case nucleicpb.KindLabReceived:

@@ -6,15 +6,14 @@ import (
 	"slices"
 
 	"qianma/cluster/machine"
-	"qianma/cluster/retention"
 	"qianma/nucleic/internal/appointments/booking"
 	"qianma/nucleic/internal/findings"
 	"qianma/nucleic/nucleicpb"
 )
 
-// Forget implements retention.Forgetter: it undoes the fold of the fact, and folds what stays of it.
-func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, raw, kept []byte) {
-	if !m.understood(raw) {
+// forgetBare undoes the fold of a fact without particulars, and folds what stays of it.
+func (m *Machine) forgetBare(tx machine.Tx, raw, kept []byte) {
+	if !m.understood(raw) || m.fact.Kind == nucleicpb.KindIdentified {
 		return
 	}
 	var again [][]byte

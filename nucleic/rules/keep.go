@@ -33,8 +33,8 @@ func (m *Machine) understood(raw []byte) bool {
 	return known && foldable(f)
 }
 
-// Dated implements retention.Forgetter: a fact is as old as the oldest swab in it.
-func (m *Machine) Dated(raw []byte) (retention.Class, int64) {
+// datedBare is Dated for a fact without particulars, which is as old as the oldest swab in it.
+func (m *Machine) datedBare(raw []byte) (retention.Class, int64) {
 	if !m.understood(raw) {
 		return machine.Forever, 0
 	}
@@ -63,8 +63,8 @@ func recallsOf(f *nucleicpb.Fact) []byte {
 	return nil
 }
 
-// Keep implements retention.Forgetter.
-func (m *Machine) Keep(r machine.Reader, terms *retention.Terms, raw []byte) []byte {
+// keepBare is Keep for a fact without particulars.
+func (m *Machine) keepBare(r machine.Reader, terms *retention.Terms, raw []byte) []byte {
 	if !m.understood(raw) || m.fact.Kind == nucleicpb.KindSiteOpened || m.fact.Kind == nucleicpb.KindListed || m.fact.Kind == nucleicpb.KindCounted {
 		return raw
 	}

@@ -32,6 +32,8 @@ import (
 //	                        proposals by their maker, newest first (no value)
 //	k len tube proposed id  contested proposals of a tube (no value)
 //	z key                   facts that lost their place in a row h, r, x or q to one of another day (shadow.go)
+//	P len tube person sampled outlives revision tag
+//	                        a swab's encrypted document, name and telephone (particulars.go)
 //	A                       appointments (package booking)
 //	D, F, M, N, R           other diseases (package findings)
 //	~                       votes and erasures (package retention)
@@ -58,6 +60,8 @@ const (
 	tableUndecided = 'a'
 	tableByMaker   = 'y'
 	tableContested = 'k'
+
+	tableParticulars = 'P'
 )
 
 func plainKey(dst []byte, table byte, id []byte) []byte {

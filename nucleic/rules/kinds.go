@@ -82,6 +82,10 @@ var kinds = machine.MustKinds(nil,
 		Kind: declare(nucleicpb.KindAppointment, VersionAppointments, machine.OnePerson, retention.Brief),
 		fold: func(_ *Machine, tx machine.Tx, f *nucleicpb.Fact, _ []byte) { booking.Fold(tx, f.Appointment.Fact) },
 	},
+	&kind{ // decideAddedParticulars makes it, and its only row is that of its particulars
+		Kind: declare(nucleicpb.KindIdentified, VersionParticulars, machine.OnePerson, retention.Brief),
+		fold: func(*Machine, machine.Tx, *nucleicpb.Fact, []byte) {},
+	},
 	// decideByDisease judges or makes the rest. A policy for tests may end the brief ones sooner.
 	&kind{Kind: declare(nucleicpb.KindListed, VersionFindings, machine.OnePerson, machine.Forever), fold: foldByDisease},
 	&kind{Kind: declare(nucleicpb.KindFound, VersionFindings, machine.OnePerson, retention.Brief), fold: foldByDisease},

@@ -147,8 +147,8 @@ func (m *Machine) swabTooLate(r machine.Reader, s *nucleicpb.Registered) string 
 	return findings.TooLate(r, m.retention(r), s)
 }
 
-// Restate implements retention.Restater, for swabs and rebindings.
-func (m *Machine) Restate(r machine.Reader, raw []byte, missed func(retention.Person) int64) []byte {
+// restateBare is Restate for swabs and rebindings without particulars.
+func (m *Machine) restateBare(r machine.Reader, raw []byte, missed func(retention.Person) int64) []byte {
 	if !m.understood(raw) {
 		return nil
 	}

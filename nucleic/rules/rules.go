@@ -85,8 +85,8 @@ func (m *Machine) tube(r machine.Reader, code []byte) *tube {
 	return t
 }
 
-// Decide implements machine.Machine: the policy of a door.
-func (m *Machine) Decide(r machine.Reader, at int64, command []byte) (d machine.Decision) {
+// decideBare is Decide for a command without particulars.
+func (m *Machine) decideBare(r machine.Reader, at int64, command []byte) (d machine.Decision) {
 	if retention.Is(command) {
 		return retention.Decide(r, at, command)
 	}

@@ -25,8 +25,9 @@ const (
 	FormatJudged     = 2 // the leader judges, and entries carry facts (judged.go)
 	FormatPacked     = 3 // the state has compressed blocks (block.go) and packed rows (machine.Packer)
 	FormatRelease03  = 4 // sweeps (sweep.go), and facts of kinds that release 0.2 does not know
+	FormatRelease05  = 5 // as format 4, with facts that release 0.4 would set aside or never delete
 
-	FormatNewest = FormatRelease03
+	FormatNewest = FormatRelease05
 )
 
 func (l Level) Append(dst []byte) []byte {

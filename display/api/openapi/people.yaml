@@ -391,6 +391,7 @@ paths:
                             Trips, consents, search notices and the number of visits. Trips before
                             `trips_withheld_before` are omitted, as on the trip card. If `partial` is set, the other
                             carrier may have more data.
+                        swab_details: {type: array, items: {type: object}, description: "The document, name and telephone that are still kept with swabs."}
                         voided_swabs: {type: array, items: {type: object}}
                         other_results: {type: array, items: {type: object}}
                         immunisations: {type: array, items: {type: object}}

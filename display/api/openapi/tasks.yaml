@@ -244,7 +244,7 @@ paths:
       operationId: openContact
       tags: [tasks]
       x-roles: [officer]
-      summary: Get the name and telephone number for a task, for the officer in charge
+      summary: Get the name, telephone and document for a task, for the officer in charge
       description: Every lookup is audited. Needs an access token even if access control is not enforced.
       requestBody:
         required: true
@@ -268,8 +268,20 @@ paths:
                 additionalProperties: false
                 required: [phone, notes]
                 properties:
-                  phone: {type: string}
+                  phone: {type: string, description: "The person's telephone, or else the guardian's."}
                   name: {type: string}
+                  document:
+                    description: The whole document, only for the task of a tube.
+                    allOf: [{$ref: "common.yaml#/components/schemas/Document"}]
+                  swab_phone: {type: string, description: "The telephone that was given with the swab, if it differs from `phone`."}
+                  guardian:
+                    type: object
+                    additionalProperties: false
+                    required: [phone]
+                    properties:
+                      name: {type: string}
+                      phone: {type: string}
+                  incomplete: {type: boolean, description: What was given with swabs could not be read. Ask again for it.}
                   note: {type: string, description: The note from the sender of the row.}
                   notes:
                     type: array
@@ -285,6 +297,7 @@ paths:
               example:
                 phone: "19900000000"
                 name: 张示例
+                document: {kind: resident, number: "520103199003074514"}
                 notes: [{at: "2022-09-05T08:00:00Z", operator: officer-17, note: no answer}]
         default: {$ref: "common.yaml#/components/responses/Problem"}
 components:

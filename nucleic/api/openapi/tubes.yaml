@@ -470,6 +470,12 @@ components:
           minimum: 0
           maximum: 64
           description: The manual count of swabs, which must match the registrations. 0 or absent means not counted.
+    SwabName:
+      type: string
+      description: >-
+        The person's name, shortened to 200 bytes. It is kept encrypted with the document, for the officer in charge of
+        a result that is not negative. A duplicate from the same site adds a name or telephone that the swab lacks.
+    SwabPhone: {type: string, description: "The person's telephone, shortened to 64 bytes, and kept like the name."}
     Registration:
       type: object
       required: [tube, pool, site, sampled_at]
@@ -481,6 +487,8 @@ components:
         site: {$ref: "common.yaml#/components/schemas/Id"}
         person: {$ref: "common.yaml#/components/schemas/Person"}
         document: {$ref: "common.yaml#/components/schemas/Document"}
+        name: {$ref: "#/components/schemas/SwabName"}
+        phone: {$ref: "#/components/schemas/SwabPhone"}
         sampled_at: {$ref: "common.yaml#/components/schemas/Time"}
         channel: {type: string, enum: [code, id_card, manual, offline]}
         operator: {$ref: "common.yaml#/components/schemas/OptionalId"}
@@ -554,6 +562,8 @@ components:
           properties:
             person: {$ref: "common.yaml#/components/schemas/Person"}
             document: {$ref: "common.yaml#/components/schemas/Document"}
+            name: {$ref: "#/components/schemas/SwabName"}
+            phone: {$ref: "#/components/schemas/SwabPhone"}
             pool: {$ref: "#/components/schemas/Pool"}
             sampled_at: {$ref: "common.yaml#/components/schemas/Time"}
         corrected_at: {$ref: "common.yaml#/components/schemas/Time"}

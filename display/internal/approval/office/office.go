@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/remote"
 	"qianma/display/internal/service/rest"
+	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
@@ -23,6 +24,7 @@ type Office struct {
 	*core.Core
 	Kinds   *kinds.Table // all of display's kinds of fact
 	Remote  *remote.Carrier
+	Swabbed swabbed.Reader
 	Version func(shard int) uint32 // returns a shard's rules version
 
 	// Approvals is nil while the parts are being constructed, so use it only in handlers and jobs. The dependency

@@ -66,6 +66,7 @@ type Document struct {
 	Slips        []Slip            `json:"slips,omitempty"`
 	Sessions     []Session         `json:"sessions,omitempty"`
 	Tests        []Test            `json:"tests,omitempty"`
+	SwabDetails  []SwabDetails     `json:"swab_details,omitempty"`
 	Results      []measures.Result `json:"results,omitempty"` // of other diseases than COVID-19
 	Entered      []EnteredTest     `json:"entered_tests,omitempty"`
 	Doses        []code.Dose       `json:"doses,omitempty"`

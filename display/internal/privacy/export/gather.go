@@ -129,6 +129,7 @@ func (d *document) addTests(ctx context.Context) {
 			break
 		}
 		d.addHistoryPage(ctx, &got, states)
+		d.addSwabDetails(ctx, &got)
 		req.Before = got.Next
 		if got.Next == 0 {
 			return

@@ -50,11 +50,16 @@ func add[T any](d *document, to *[]T, at int64, item T) {
 	}
 }
 
-// unseal decrypts personal details, and masks them under a linked document. It also adds the number and
-// telephone to d.own, so that texts which contain them are not withheld.
+// unseal is show for encrypted details.
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	details, err := d.h.Unseal(p, keyID, sealed)
 	d.markMissingIf(partDisplay, err != nil)
+	return d.show(details)
+}
+
+// show masks personal details under a linked document. It also adds the number and telephone to d.own, so
+// that texts which contain them are not withheld.
+func (d *document) show(details vault.Citizen) vault.Citizen {
 	d.own = append(d.own, details.Number, details.Phone)
 	if d.joined {
 		details.Name, details.Number, details.Phone = details.Masked(), identity.MaskNumber(details.Number), ""

@@ -23,10 +23,13 @@ type gateList struct {
 	day     int   // the survey's day of the year; a gate discards the list after that day
 	whole   bool  // the positives were known
 	raw     []byte
+
+	swabsUnread bool // as in gateListDraft
 }
 
 const (
-	GateListPace   = 5 * time.Minute // a list serves as long as this, unless an approval outdates it
+	GateListPace   = 5 * time.Minute  // a list serves as long as this, unless an approval outdates it
+	gateListRetry  = 15 * time.Second // replaces GateListPace while the documents of swabs cannot be read
 	gateListsKept  = 2048
 	gateListsBytes = 48 << 20 // a million people take 2 MB
 	gateListsQueue = 256
@@ -42,7 +45,11 @@ func (l *gateLists) get(division string, now int64, day int, whole bool) (_ gate
 		return gateList{}, false
 	}
 	improvable := whole && !made.whole
-	return made, now-made.at < GateListPace.Milliseconds() && !improvable
+	pace := GateListPace
+	if made.swabsUnread {
+		pace = gateListRetry
+	}
+	return made, now-made.at < pace.Milliseconds() && !improvable
 }
 
 // put keeps a list, and drops the oldest ones to make room.

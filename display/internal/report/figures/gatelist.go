@@ -133,8 +133,11 @@ type gateListDraft struct {
 	whole      bool               // the positives were known
 	people     []displaypb.Person // whose documents are yet to be looked up
 	candidates []identity.Person  // who may have been restricted since the survey, and are yet to be checked
+	unnumbered []identity.Person  // of whom display has no document, and whose swabs are yet to be asked for
 	missing    int
 	builder    *token.GateListBuilder
+
+	swabsUnread bool // the documents of some swabs could not be read
 }
 
 // beginGateList gathers the people whom the survey has found restricted, those who are positive,
@@ -187,14 +190,15 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 		if err = cmp.Or(err, snap.Err()); err != nil {
 			return nil, err
 		}
+		if len(documents) == 0 {
+			d.unnumbered = append(d.unnumbered, identity.Person(d.people[0]))
+		}
 		d.people = d.people[1:]
 		for _, document := range documents {
 			d.builder.Add(document)
 		}
-		if len(documents) == 0 {
-			d.missing++
-		}
 	}
+	h.addSwabbed(ctx, d)
 	if len(d.people)+len(d.candidates) > 0 {
 		return nil, nil
 	}
@@ -202,12 +206,27 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	made.PositivesUnknown = !d.whole
+	made.PositivesUnknown = !d.whole || d.swabsUnread
 	raw, err := json.Marshal(made)
 	if err == nil {
-		h.gateLists.put(d.division, gateList{begunAt: d.begunAt, at: h.Now(), day: d.asOf.In(moment.Zone).YearDay(), whole: d.whole, raw: raw})
+		h.gateLists.put(d.division, gateList{begunAt: d.begunAt, at: h.Now(), day: d.asOf.In(moment.Zone).YearDay(), whole: d.whole, swabsUnread: d.swabsUnread, raw: raw})
 	}
 	return raw, err
+}
+
+// addSwabbed adds the documents that a draft's unnumbered people showed for their swabs. If those cannot be
+// read, the list says that it lacks positives, so that a gate also keeps its last whole list.
+func (h *Handler) addSwabbed(ctx context.Context, d *gateListDraft) {
+	documents, err := h.Tasks.SwabbedDocuments(ctx, d.unnumbered)
+	d.swabsUnread = d.swabsUnread || err != nil
+	for _, p := range d.unnumbered {
+		if document := documents[p]; document.Number != "" {
+			d.builder.Add(string(document.Kind) + ":" + document.Number)
+		} else {
+			d.missing++
+		}
+	}
+	d.unnumbered = nil
 }
 
 // documentsOf returns the known numbers of p and its linked documents, each as "kind:number".

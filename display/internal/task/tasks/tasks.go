@@ -6,14 +6,11 @@ import (
 	"strings"
 
 	"qianma/cluster/identity"
-	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
-	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
-	"qianma/display/vault"
 )
 
 // ID returns a task's id in the API: its About and its Person, separated by a dot.
@@ -75,100 +72,4 @@ func (h *Handler) findTask(snap *office.Snapshot, r *http.Request, name string) 
 		return nil, nil, bad
 	}
 	return task, acts, nil
-}
-
-// Contact has the details of a task's person, for the officer who has claimed the task.
-type Contact struct {
-	Phone string `json:"phone"`
-	Name  string `json:"name,omitempty"`
-	Note  string `json:"note,omitempty"` // from the sender of the lead
-	Notes []note `json:"notes"`          // from officers' acts
-}
-
-type note struct {
-	At       string `json:"at"`
-	Operator string `json:"operator"`
-	Note     string `json:"note"`
-}
-
-// openContact is POST /v1/tasks/contact. It returns name and telephone only to the officer who has claimed
-// the task. Every request is audited, so it needs an access token even in observe mode.
-func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
-	var in struct {
-		Task     string `json:"task"`
-		Operator string `json:"operator"`
-	}
-	if err := web.ReadJSON(r, &in); err != nil {
-		return err
-	}
-	v := web.Visit(r)
-	if err := v.Named(&in.Operator); err != nil {
-		return err
-	}
-	snap := h.Open(r.Context())
-	defer snap.Close()
-	task, acts, err := h.findTask(snap, r, in.Task)
-	if err != nil {
-		return err
-	}
-	if acts.State != rules.TaskClaimed || acts.Operator != in.Operator {
-		return rest.Explain(rules.CodeNotInCharge)
-	}
-	if bad := v.Person(identity.Person(acts.Person)); bad != nil {
-		return bad
-	}
-	details, err := h.contactOf(snap, task, acts)
-	if err != nil {
-		return err
-	}
-	out := Contact{Phone: details.Phone, Name: details.Name, Note: details.Note, Notes: []note{}}
-	for i := range acts.Acts {
-		x := &acts.Acts[i]
-		if details, err := h.Vault.Open(acts.Person, x.KeyID, x.Sealed); len(x.Sealed) > 0 && err == nil {
-			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, details.Note})
-		}
-	}
-	if out.Name+out.Phone+out.Note == "" && len(out.Notes) == 0 {
-		if task.Kind == KindArrival {
-			return errNoArrivalContact
-		}
-		return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code", "ask the office that restricted them, or the site that took the swab")
-	}
-	return web.WriteJSON(w, http.StatusOK, &out)
-}
-
-// contactOf returns the name and telephone that a task entitles its officer to see.
-func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task) (vault.Citizen, error) {
-	known, err := h.knownContact(snap, task, acts)
-	if task.Kind != KindArrival {
-		return known, err
-	}
-	if err != nil {
-		return vault.Citizen{}, err
-	}
-	return contactOfArrival(snap, acts, known)
-}
-
-// knownContact returns the name and telephone of a task's person. Linked documents supply what the task's own
-// document lacks.
-func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Task) (out vault.Citizen, err error) {
-	if acts.Lead != nil {
-		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
-	}
-	for _, document := range snap.Documents(identity.Person(acts.Person)) {
-		v, err := snap.ViewOf(document)
-		if err != nil {
-			return out, err
-		}
-		details, err := h.Contact(v, displaypb.Person(document), task.Details.Source)
-		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
-			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // this may be a visitor's only telephone
-				details.Phone = cmp.Or(details.Phone, given.Phone)
-			}
-		}
-		if out.Name, out.Phone = cmp.Or(out.Name, details.Name), cmp.Or(out.Phone, details.Phone); err != nil || out.Name != "" && out.Phone != "" {
-			return out, err
-		}
-	}
-	return out, nil
 }

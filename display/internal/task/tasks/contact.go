@@ -1,0 +1,186 @@
+package tasks
+
+import (
+	"cmp"
+	"net/http"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/particulars"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approval/office"
+	"qianma/display/internal/exchange/travel"
+	"qianma/display/internal/service/rest"
+	"qianma/display/internal/service/swabbed"
+	"qianma/display/rules"
+	"qianma/display/vault"
+)
+
+// Contact has the details of a task's person, for the officer who has claimed the task.
+type Contact struct {
+	Phone string `json:"phone"`
+	Name  string `json:"name,omitempty"`
+	Note  string `json:"note,omitempty"` // from the sender of the lead
+	Notes []note `json:"notes"`          // from officers' acts
+
+	Document   identity.Document `json:"document,omitzero"`    // only in the task of a tube
+	SwabPhone  string            `json:"swab_phone,omitempty"` // given with the swab, if it differs from Phone
+	Guardian   *guardian         `json:"guardian,omitempty"`
+	Incomplete bool              `json:"incomplete,omitempty"` // what was given with swabs could not be read
+}
+
+type guardian struct {
+	Name  string `json:"name,omitempty"`
+	Phone string `json:"phone"`
+}
+
+type note struct {
+	At       string `json:"at"`
+	Operator string `json:"operator"`
+	Note     string `json:"note"`
+}
+
+// openContact is POST /v1/tasks/contact. It says who a person is only to the officer who has claimed
+// the task. Every request is audited, so it needs an access token even in observe mode.
+func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
+	var in struct {
+		Task     string `json:"task"`
+		Operator string `json:"operator"`
+	}
+	if err := web.ReadJSON(r, &in); err != nil {
+		return err
+	}
+	v := web.Visit(r)
+	if err := v.Named(&in.Operator); err != nil {
+		return err
+	}
+	snap := h.Open(r.Context())
+	defer snap.Close()
+	task, acts, err := h.findTask(snap, r, in.Task)
+	if err != nil {
+		return err
+	}
+	if acts.State != rules.TaskClaimed || acts.Operator != in.Operator {
+		return rest.Explain(rules.CodeNotInCharge)
+	}
+	if bad := v.Person(identity.Person(acts.Person)); bad != nil {
+		return bad
+	}
+	details, err := h.contactOf(snap, task, acts)
+	if err != nil {
+		return err
+	}
+	out := Contact{Phone: details.Phone, Name: details.Name, Note: details.Note, Notes: []note{}}
+	for i := range acts.Acts {
+		x := &acts.Acts[i]
+		if details, err := h.Vault.Open(acts.Person, x.KeyID, x.Sealed); len(x.Sealed) > 0 && err == nil {
+			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, details.Note})
+		}
+	}
+	document, err := storedDocument(snap, identity.Person(acts.Person))
+	if err != nil {
+		return err
+	}
+	var unread error
+	if task.Details.Tube != "" && task.Kind != KindStray {
+		out.Document = document
+		unread = h.addSwab(snap, &out, identity.Person(acts.Person), task.Details.Tube)
+	}
+	if err := h.addGuardian(snap, v, &out, guardiansOf(snap, identity.Person(acts.Person), cmp.Or(out.Document, document))); err != nil {
+		return err
+	}
+	if out.Name+out.Phone+out.Note+out.Document.Number == "" && len(out.Notes) == 0 {
+		if unread != nil {
+			return unread
+		}
+		if task.Kind == KindArrival {
+			return errNoArrivalContact
+		}
+		return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code", "ask the office that restricted them, or the site that took the swab")
+	}
+	if out.Document.Number != "" {
+		v.Did("identity opened: task "+acts.About.String(), identity.Person(acts.Person))
+		v.Flush()
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// addSwab adds what the person gave with their swab. After an error, out has the rest and is marked incomplete.
+func (h *Handler) addSwab(snap *office.Snapshot, out *Contact, p identity.Person, tube string) error {
+	known := particulars.Particulars{Document: out.Document, Name: out.Name, Phone: out.Phone}
+	given, err := h.givenWithSwab(snap.Context, p, tube, particulars.All&^known.Fields())
+	out.Document = cmp.Or(given.Document, out.Document)
+	out.Name, out.Phone = cmp.Or(out.Name, given.Name), cmp.Or(out.Phone, given.Phone)
+	if given.Phone != out.Phone {
+		out.SwabPhone = given.Phone
+	}
+	out.Incomplete = err != nil
+	return err
+}
+
+// addGuardian adds the first guardian who has a telephone, and audits that under the guardian.
+func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, out *Contact, guardians []identity.Person) error {
+	for _, p := range guardians {
+		details, err := h.storedContact(snap, p, "")
+		if err != nil {
+			return err
+		}
+		if ofTube := out.Document.Number != ""; ofTube && details.Phone == "" {
+			swabs, err := h.Swabbed.Recent(snap.Context, []identity.Person{p})
+			given := swabbed.Merge(swabs)
+			details.Name, details.Phone = cmp.Or(details.Name, given.Name), given.Phone
+			out.Incomplete = out.Incomplete || err != nil
+		}
+		if details.Phone != "" {
+			out.Guardian = &guardian{Name: details.Name, Phone: details.Phone}
+			out.Phone = cmp.Or(out.Phone, details.Phone)
+			v.Did("telephone opened for a ward's task", p)
+			break
+		}
+	}
+	return snap.Err()
+}
+
+// contactOf returns the name and telephone that a task entitles its officer to see.
+func (h *Handler) contactOf(snap *office.Snapshot, task *Task, acts *rules.Task) (vault.Citizen, error) {
+	known, err := h.knownContact(snap, task, acts)
+	if task.Kind != KindArrival {
+		return known, err
+	}
+	if err != nil {
+		return vault.Citizen{}, err
+	}
+	return contactOfArrival(snap, acts, known)
+}
+
+// knownContact returns the name and telephone of a task's person.
+func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Task) (vault.Citizen, error) {
+	if acts.Lead != nil {
+		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
+	}
+	return h.storedContact(snap, identity.Person(acts.Person), task.Details.Source)
+}
+
+// storedContact returns the name and telephone that display has of a person, preferably from the lists of the
+// office source. Linked documents supply what the person's own document lacks.
+func (h *Handler) storedContact(snap *office.Snapshot, p identity.Person, source string) (out vault.Citizen, err error) {
+	for _, document := range snap.Documents(p) {
+		v, err := snap.ViewOf(document)
+		if err != nil {
+			return out, err
+		}
+		details, err := h.Contact(v, displaypb.Person(document), source)
+		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
+			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // this may be a visitor's only telephone
+				details.Phone = cmp.Or(details.Phone, given.Phone)
+			}
+		}
+		if out.Name, out.Phone = cmp.Or(out.Name, details.Name), cmp.Or(out.Phone, details.Phone); err != nil || out.Name != "" && out.Phone != "" {
+			return out, err
+		}
+	}
+	return out, nil
+}

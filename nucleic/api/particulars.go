@@ -1,0 +1,95 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/particulars"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/rules"
+)
+
+// contact is what a sender may say of a swab's person, beside the document.
+type contact struct {
+	Name  string `json:"name"`
+	Phone string `json:"phone"`
+}
+
+var errStarting = problem.New(problem.Unavailable, "this process is starting, or the shard has no leader; nothing was stored", "send the request to another process, or again later")
+
+// sealParticulars encrypts who a swab is of, for the commands that are laid into s from now on. Until the upgrade
+// is finished nothing is kept, because release 0.4 would never delete it.
+func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.Particulars) {
+	s.sealed = s.sealed[:0]
+	if a.sealer == nil || given.Fields() == 0 || s.err != nil {
+		return
+	}
+	shard := a.shardOf(tube)
+	s.err = a.awaitVersion(s.ctx, shard)
+	if a.version(shard) >= rules.VersionParticulars {
+		s.sealed = a.sealer.Seal(s.sealed, person, given, a.clock.Now())
+	}
+}
+
+// awaitVersion waits until this process has caught up with a shard once. Before that, its rules version
+// may differ from the leader's, and a swab could lose its particulars.
+func (a *API) awaitVersion(ctx context.Context, shard int) error {
+	if _, caughtUp := a.caughtUp.Load(shard); caughtUp {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, commitWait)
+	defer cancel()
+	view, err := a.proposer.View(ctx, shard, true)
+	if err != nil {
+		return errStarting
+	}
+	a.caughtUp.Store(shard, true)
+	return view.Close()
+}
+
+// markAddedParticulars answers a repeated swab as a duplicate, also if its particulars were new. It reports
+// whether it changed an outcome.
+func markAddedParticulars(outcomes []web.Outcome) (changed bool) {
+	for i := range outcomes {
+		if outcomes[i].Code == rules.ParticularsAdded {
+			outcomes[i], changed = web.Outcome{Status: machine.Duplicate}, true
+		}
+	}
+	return changed
+}
+
+// Particulars answers particulars.Method. No HTTP route of nucleic shows particulars.
+func (a *API) Particulars(ctx context.Context, request []byte) ([]byte, error) {
+	var asked []particulars.Query
+	if json.Unmarshal(request, &asked) != nil || len(asked) > particulars.MaxQueries {
+		return nil, problem.New(problem.Malformed, "not a request of "+particulars.Method, "check that both processes run versions that belong together")
+	}
+	byShard := map[int][]particulars.Query{}
+	for _, one := range asked {
+		shard := a.shardOf([]byte(one.Barcode))
+		byShard[shard] = append(byShard[shard], one)
+	}
+	q := &query{api: a, ctx: ctx, views: map[int]machine.View{}}
+	var found []particulars.Found
+	for shard, part := range byShard {
+		view := q.view(shard)
+		machine.Prefetch(view, func(ahead machine.Reader) { readParticulars(ahead, part) })
+		found = append(found, readParticulars(view, part)...)
+	}
+	if err := q.close(); err != nil {
+		return nil, err
+	}
+	if len(found) == 0 && q.stale {
+		return nil, errSwabsUnknown
+	}
+	return json.Marshal(found)
+}
+
+func readParticulars(r machine.Reader, asked []particulars.Query) (found []particulars.Found) {
+	for _, one := range asked {
+		found = append(found, rules.ReadParticulars(r, one)...)
+	}
+	return found
+}
