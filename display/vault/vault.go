@@ -26,8 +26,9 @@ type Citizen struct {
 	Name   string `json:"name,omitempty"`
 	Number string `json:"number,omitempty"`
 	Phone  string `json:"phone,omitempty"`
-	Note   string `json:"note,omitempty"` // what a person says, as in an appeal
-	By     string `json:"by,omitempty"`   // the principal who sent an appeal for the person
+	Note   string `json:"note,omitempty"`   // what a person says, as in an appeal
+	By     string `json:"by,omitempty"`     // the principal who sent an appeal for the person
+	Origin string `json:"origin,omitempty"` // of an application that nobody typed, such as a household register
 }
 
 // Format implements fmt.Formatter: no verb shows anything.

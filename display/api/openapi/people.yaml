@@ -104,6 +104,50 @@ paths:
       responses:
         "200": {$ref: "common.yaml#/components/responses/Written"}
         default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/residents/batch:
+    post:
+      operationId: addResidents
+      tags: [people]
+      x-roles: [officer]
+      x-scope: division
+      summary: Enter the rows of a household register
+      description: >-
+        Each row becomes the person's application, and replaces an earlier row of a register. A row is a duplicate if it
+        changes nothing, or if the person has an application from any other source. Repeating a request is safe.
+      parameters:
+        - $ref: "common.yaml#/components/parameters/Ack"
+        - $ref: "common.yaml#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Residents"}
+            example:
+              rows:
+                - {document: {kind: resident, number: "529900199001280017"}, name: 张示例, phone: "19900000000", division: "520103"}
+          application/x-ndjson: {schema: {type: string, description: One row per line.}}
+      responses:
+        "200": {$ref: "common.yaml#/components/responses/Written"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/residents/check:
+    post:
+      operationId: checkResidents
+      tags: [people]
+      x-roles: [officer]
+      x-scope: division
+      summary: Validate the rows of a household register without storing them
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Residents"}
+            example:
+              rows:
+                - {document: {kind: resident, number: "529900199001280017"}, name: 张示例, phone: "19900000000", division: "520103"}
+          application/x-ndjson: {schema: {type: string, description: One row per line.}}
+      responses:
+        "200": {$ref: "common.yaml#/components/responses/Written"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/citizens/{person}:
     get:
       operationId: showCitizen
@@ -594,6 +638,31 @@ components:
       properties:
         document: {$ref: "common.yaml#/components/schemas/Document"}
         person: {$ref: "common.yaml#/components/schemas/Person"}
+    Residents:
+      type: object
+      additionalProperties: false
+      required: [rows]
+      properties:
+        rows:
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items:
+            type: object
+            additionalProperties: false
+            required: [document, name]
+            properties:
+              document: {$ref: "common.yaml#/components/schemas/Document"}
+              name: {type: string, minLength: 1, maxLength: 150}
+              phone: {type: string, maxLength: 32}
+              division: {type: string, description: "The code of the home's county, township or village. The default is the caller's office."}
+              township: {type: string, description: "The township's name, if `division` is a county."}
+              guardian:
+                type: object
+                additionalProperties: false
+                properties:
+                  document: {$ref: "common.yaml#/components/schemas/Document"}
+                  person: {$ref: "common.yaml#/components/schemas/Person"}
     Application:
       type: object
       additionalProperties: false

@@ -60,6 +60,13 @@ paths:
               properties:
                 document: {$ref: "common.yaml#/components/schemas/Document"}
                 secret: {type: string, minLength: 22, maxLength: 64, description: At least 128 random bits.}
+                name: {type: string, maxLength: 150}
+                phone: {type: string, maxLength: 32}
+                division:
+                  type: string
+                  description: >-
+                    The code of the home's county or township. With `name`, a home in the province makes the sign-in an
+                    application, unless the person or an officer has entered one.
             example: {document: {kind: resident, number: "529900199001280017"}, secret: u3Jx9QvT1mZk7RbW5cHn2A}
       responses:
         "200":

@@ -45,6 +45,7 @@ var (
 	Liftings      = schema.Liftings
 	Excuses       = schema.Excuses
 	RiskAreas     = schema.RiskAreas
+	Residents     = schema.Residents
 	Sites         = schema.Sites
 	Venues        = schema.Venues
 	Stays         = schema.Stays

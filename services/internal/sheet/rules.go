@@ -19,6 +19,8 @@ func rulesOf(f *File) record.Rules {
 		return doses.NewRules(m, f.judge.Zone, &f.summary)
 	case schema.Restrictions.Name:
 		return lists.NewRestrictionRules(m, &f.terms)
+	case schema.Residents.Name:
+		return lists.NewResidentRules(m.Kind)
 	case schema.Sites.Name:
 		return lists.NewSiteRules(&f.judge)
 	case schema.RiskAreas.Name:

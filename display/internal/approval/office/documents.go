@@ -28,11 +28,16 @@ func (s *Snapshot) DocumentFact(p identity.Person, doc *identity.Document) *disp
 	if _, _, _, alreadyStored := rules.DocumentOf(v, displaypb.Person(p)); alreadyStored {
 		return nil
 	}
-	key, sealed, err := s.Office.Vault.Seal(p, vault.Citizen{Number: doc.Number})
+	return s.Office.SealDocument(p, doc, s.At)
+}
+
+// SealDocument returns a fact that stores a person's document, or nil if the number cannot be encrypted.
+func (o *Office) SealDocument(p identity.Person, doc *identity.Document, at int64) *displaypb.Documented {
+	key, sealed, err := o.Vault.Seal(p, vault.Citizen{Number: doc.Number})
 	if err != nil {
 		return nil
 	}
-	return &displaypb.Documented{Person: displaypb.Person(p), At: s.At, DocumentKind: string(doc.Kind), KeyID: key, Sealed: sealed}
+	return &displaypb.Documented{Person: displaypb.Person(p), At: at, DocumentKind: string(doc.Kind), KeyID: key, Sealed: sealed}
 }
 
 // CommitDocuments commits the rows' documents. A failure is only logged: the restrictions still apply,

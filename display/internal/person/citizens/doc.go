@@ -28,4 +28,7 @@
 //
 // Under `enforce`, the guardian in an application is bound by a separate fact. Correcting the application leaves that
 // binding in place.
+//
+// A household register and a real-name service also make applications (see [Reported]). Neither replaces an
+// application that the person or an officer entered, and a register does not replace a real-name service's.
 package citizens

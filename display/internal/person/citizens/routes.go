@@ -19,6 +19,8 @@ func (h *Handler) Part() core.Part {
 		},
 		Routes: []web.Route{
 			{Pattern: "POST /v1/persons/names", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopePerson), Handler: h.showNames},
+			{Pattern: "POST /v1/residents/batch", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: h.addResidents},
+			{Pattern: "POST /v1/residents/check", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: h.checkResidents},
 			{Pattern: "POST /v1/guardians", Class: web.Normal, Access: access.Only(access.Officer), Handler: office.Write(h.Office, h.bind)},
 			{Pattern: "POST /v1/joins", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(h.Office, h.join)},
 			{Pattern: "GET /v1/joins", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopePerson), Handler: h.showJoins},

@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -104,15 +105,23 @@ func deviceIn(c *access.Caller) (d device, ok bool) {
 const replicaWait = time.Second
 
 // commit commits a fact, and reports whether the other carrier has it. A rejection is returned as an
-// error; a duplicate counts as success.
-func (h *Handler) commit(ctx context.Context, f displaypb.Body) (replicated bool, err error) {
+// error; a duplicate counts as success. beside are facts about the same person, which join the commit, and whose
+// rejection is ignored.
+func (h *Handler) commit(ctx context.Context, f displaypb.Body, beside ...displaypb.Body) (replicated bool, err error) {
 	options := web.Options{Ack: machine.Committed}
 	if h.Linked() {
 		options = web.Options{Ack: machine.Replicated, Wait: replicaWait}
 	}
-	receipt, err := h.Intake.One(ctx, options, h.RowOf(f).Row)
-	if err == nil && receipt.Rows[0].Status == machine.Rejected {
-		return false, h.Explain(receipt.Rows[0].Code)
+	rows := []intake.Row{h.RowOf(f).Row}
+	for _, other := range beside {
+		rows = append(rows, h.RowOf(other).Row)
 	}
-	return receipt.Level == machine.Replicated, err
+	receipts, outcomes, err := h.Intake.Many(ctx, options, rows)
+	if err != nil {
+		return false, err
+	}
+	if outcomes[0].Status == machine.Rejected {
+		return false, h.Explain(outcomes[0].Code)
+	}
+	return receipts[0].Level == machine.Replicated, nil
 }

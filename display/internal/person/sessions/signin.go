@@ -88,7 +88,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	if isNew, err := h.precheck(read, v, f); err != nil || !isNew {
 		return d, p, err
 	}
-	if _, err := h.commit(r.Context(), f); err != nil {
+	if _, err := h.commit(r.Context(), f, h.documentFacts(p, in.Document)...); err != nil {
 		return d, p, err
 	}
 	caller := d.caller(p)

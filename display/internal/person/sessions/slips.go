@@ -69,7 +69,7 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	f := &displaypb.SlipIssued{
 		Person: displaypb.Person(p), Slip: slipDigest(p, slip), Issuer: v.Caller.Principal, Operator: in.Operator, At: now, Until: now + slipLife.Milliseconds(),
 	}
-	if _, err := h.commit(req.Context, f); err != nil {
+	if _, err := h.commit(req.Context, f, h.documentFacts(p, in.Document)...); err != nil {
 		return err
 	}
 	v.Did("issued a slip", p)

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/rest"
 )
 
@@ -15,8 +16,8 @@ import (
 // its user's. That counts as a sign-in at the identity provider.
 func (h *Handler) signInVerified(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
-		Document *identity.Document `json:"document"`
-		Secret   string             `json:"secret"`
+		citizens.Reported
+		Secret string `json:"secret"`
 	}
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
@@ -25,12 +26,24 @@ func (h *Handler) signInVerified(w http.ResponseWriter, r *http.Request) error {
 	if bad != nil {
 		return bad
 	}
+	if bad := in.Validate(); bad != nil {
+		return bad
+	}
 	visit := web.Visit(r)
 	if bad := visit.CountSignIn(); bad != nil {
 		return bad
 	}
+	facts, err := h.reportedFacts(r.Context(), person, in.Reported)
+	if err != nil {
+		return err
+	}
 	if in.Secret == "" {
 		visit.Did(auditVerified, person)
+		if len(facts) > 0 {
+			if _, err := h.commit(r.Context(), facts[0], facts[1:]...); err != nil {
+				return err
+			}
+		}
 		return h.writeProof(w, person)
 	}
 	d, err := deviceOf(person, in.Secret)
@@ -40,7 +53,7 @@ func (h *Handler) signInVerified(w http.ResponseWriter, r *http.Request) error {
 	visit.Did(auditVerified, person) // before the commit, whose outcome may stay unknown
 	now := h.Now()
 	session := &displaypb.SessionOpened{Person: displaypb.Person(person), Device: d.id, Proof: byProvider, At: now, Until: now + sessionLife.Milliseconds()}
-	if _, err := h.commit(r.Context(), session); err != nil {
+	if _, err := h.commit(r.Context(), session, facts...); err != nil {
 		return err
 	}
 	return h.writePass(w, d.caller(person), d, person, code.SealHolder(h.Vault, person, in.Document))

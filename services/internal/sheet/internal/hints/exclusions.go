@@ -74,6 +74,7 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"measures": lists, "liftings": reliefs, "excuses": reliefs,
 		"areas":     newExclusions(`解除|解封|(?:降|调整?|转)为低风险(?:地?区)?`, `lifted`, `管控|in force`, others),
 		"sites":     newExclusions(`(?:^|已)(?:停用|关闭|关停|撤点|暂停(?:开放|服务|采样)?)$`, `^closed$`, `启用|开放`, anyOthers),
+		"residents": newExclusions(`(?:^|已)(?:死亡|迁出|注销)(?:注销)?$`, `^(?:deceased|moved away)$`, `在册`, anyOthers),
 		"vehicles":  newExclusions(`驳回`, `rejected`, `申请`, anyOthers),
 		"recovered": newExclusions(`排除|转绿|剔除|无效|复阳|未出院|未治愈|仍在院|暂[不缓]出院`, `excluded?|invalid`, `需要?赋码|需要?管控|出院|治愈|康复`, others),
 		"registrations": newExclusions(`[未待]采样?集?|采[样集]失败|退[费检]|拒采|拒检|拒绝采样|弃检|缺检|未到场?|未参加|无效`, `not (?:sampled|collected|swabbed)|refused|no show|absent|invalid`,

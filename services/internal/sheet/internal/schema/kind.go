@@ -111,7 +111,7 @@ func (k *Kind) Needs(c int) bool {
 
 // KindNamed finds what a file holds by the name of it.
 func KindNamed(name string) (Kind, bool) {
-	for _, k := range []Kind{Restrictions, Sites, Stays, Passengers, Venues, Vehicles} {
+	for _, k := range []Kind{Restrictions, Residents, Sites, Stays, Passengers, Venues, Vehicles} {
 		if k.Name == name {
 			return k, true
 		}

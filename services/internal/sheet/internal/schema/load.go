@@ -25,6 +25,7 @@ var (
 	Liftings     = load("liftings")     // people whose measures are to end
 	Excuses      = load("excuses")      // people who need not come to a round
 	RiskAreas    = load("areas")
+	Residents    = load("residents") // a household register
 	Sites        = load("sites")
 	Venues       = load("venues")
 	Stays        = load("stays") // days in cities, from a telephone company

@@ -67,6 +67,7 @@ func (f *turnoutFlags) print(out *term.Output, t *displayapi.Turnout) error {
 	}
 	out.Printf("%s (%s to %s): %s; data as of %s\n", t.Round.Title, localTime(t.Round.Opens), localTime(t.Round.Closes), t.Round.State, timeOrDash(t.AsOf))
 	out.Table(strings.Fields("DIVISION "+strings.ToUpper(strings.Join(standings, " "))), rows)
+	out.Println("counted: people whose home is known from an application, a household register or a list; add the others with qianma upload residents")
 	return nil
 }
 

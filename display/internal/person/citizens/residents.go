@@ -1,0 +1,283 @@
+package citizens
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"qianma/cluster/divisions"
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/cluster/synthetic"
+	"qianma/cluster/web"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approval/office"
+	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/healthcode/roster"
+	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
+	"qianma/display/internal/service/rest"
+	"qianma/display/internal/store/kinds"
+	"qianma/display/internal/store/stored"
+)
+
+var (
+	errResidentErased = problem.New(retention.CodeErased, "this person's records were erased, and a register does not restore them",
+		"leave the row out; the person can apply again, on a phone or at an office")
+	errResidentHome = problem.New(rest.CodeDivisionUnknown, "the home is not in a county of this province",
+		"give the code of the county or township; for a whole file, add --division CODE")
+	errResidentTownship = problem.New(rest.CodeDivisionUnknown, "the county has no township of this name, or several",
+		"write the township's full name, or give its nine-digit code as the division")
+	errResidentTwice = rest.Invalid("an earlier row has this document with other details", "check both numbers, and keep one row for each person")
+)
+
+// resident is a row of a household register.
+type resident struct {
+	Reported
+	Township string    `json:"township"` // by name, if Division is a county
+	Guardian *rest.Who `json:"guardian"`
+
+	index            int // in the request
+	person, guardian identity.Person
+	application      *displaypb.CitizenApplied
+	isNew            bool // the application is not stored yet
+	binds            bool // the guardian is not bound yet
+	hadGuardian      bool
+}
+
+// Doubtful reports whether the resident's or the guardian's number cannot be right.
+func (in *resident) Doubtful() bool { return rest.Doubtful(in.Document) || in.Guardian.Doubtful() }
+
+// register is one request with rows of a household register.
+type register struct {
+	*Handler
+	req     *office.Request
+	rows    []office.Row
+	first   map[identity.Person]*resident
+	changed []*resident
+
+	townships map[string][]divisions.Division // by county
+}
+
+// addResidents is POST /v1/residents/batch.
+func (h *Handler) addResidents(w http.ResponseWriter, r *http.Request) error {
+	batch, err := h.readRegister(w, r, h.beforeBinding)
+	if err != nil {
+		return err
+	}
+	req := batch.req
+	req.Options.HasKey = false // a retry is recognised by its rows, and may have fewer facts than the first attempt
+	sent, receipts, err := req.SendAll(batch.rows)
+	if err != nil {
+		if problem.Is(err, problem.Unknown) {
+			batch.audit(", outcome unknown")
+		}
+		return err
+	}
+	batch.changed = slices.DeleteFunc(batch.changed, func(in *resident) bool { return sent.Outcomes[in.index].Status == machine.Rejected })
+	batch.audit("")
+	return web.WriteRows(w, receipts, sent.Outcomes, h.Explain)
+}
+
+// checkResidents is POST /v1/residents/check.
+func (h *Handler) checkResidents(w http.ResponseWriter, r *http.Request) error {
+	batch, err := h.readRegister(w, r, nil)
+	if err != nil {
+		return err
+	}
+	outcomes, err := batch.req.Try(batch.rows)
+	if err != nil {
+		return err
+	}
+	return web.WriteRows(w, nil, outcomes, h.Explain)
+}
+
+// readRegister validates and authorizes the rows of a request. beforeBinding is nil in a dry run.
+func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBinding BeforeBinding) (*register, error) {
+	release, err := h.AcquireBulkSlot(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	batch := &register{Handler: h, first: map[identity.Person]*resident{}, townships: map[string][]divisions.Division{}}
+	if batch.req, batch.rows, err = office.ReadBatch(h.Office, w, r, office.Interactive, batch.rowOf); err != nil {
+		return nil, err
+	}
+	if err := batch.req.Err(); err != nil {
+		return nil, err
+	}
+	batch.req.Snapshot = h.Open(r.Context())
+	defer batch.req.Close()
+	if err := batch.refuseOtherCounties(); err != nil {
+		return nil, err
+	}
+	for _, in := range batch.changed {
+		// Only somebody who has had a guardian can have a consent that must end first.
+		if in.binds && in.hadGuardian && beforeBinding != nil {
+			if err := beforeBinding(batch.req, in.person, in.guardian); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return batch, nil
+}
+
+// rowOf returns a resident's row. A row that changes nothing repeats the stored application, so that it is a
+// duplicate with a receipt, which tells the uploader whether both carriers have it.
+func (b *register) rowOf(req *office.Request, in *resident) office.Row {
+	if bad := b.validate(req, in); bad != nil {
+		return office.Refused(bad)
+	}
+	if first := b.first[in.person]; first != nil {
+		if first.Name != in.Name || first.Phone != in.Phone || first.Division != in.Division {
+			return office.Refused(errResidentTwice)
+		}
+		in.application = first.application
+	}
+	shard := req.Tx.Reader(displaypb.Person(in.person))
+	if in.application == nil {
+		var err error
+		if in.application, in.isNew, err = in.Application(b.Core, shard, in.person, FromRegister); err != nil {
+			return office.Refused(problem.From(err))
+		}
+		b.first[in.person] = in
+	}
+	row := b.RowOf(in.application)
+	if in.Guardian != nil {
+		record := stored.RecordOf(shard, displaypb.Person(in.person))
+		in.binds = !record.WasBound(displaypb.Person(in.guardian)) // a corrected binding must not return with the next edition
+		in.hadGuardian = record.Count(stored.TagGuardian) > 0
+	}
+	if in.binds {
+		row.More = []office.Row{b.RowOf(&displaypb.GuardianBound{Person: displaypb.Person(in.person), Guardian: displaypb.Person(in.guardian), At: req.At})}
+	}
+	if in.index = req.Index; b.first[in.person].isNew || in.binds {
+		b.changed = append(b.changed, in)
+	}
+	return row
+}
+
+// validate checks a row, and sets its pseudonyms and its Division.
+func (b *register) validate(req *office.Request, in *resident) (bad *problem.Problem) {
+	if in.person, _, bad = b.Identify(&rest.Who{Document: in.Document}); bad != nil {
+		return bad
+	}
+	if in.Guardian != nil {
+		if in.guardian, _, bad = b.Identify(in.Guardian); bad != nil {
+			return bad
+		}
+		// A register may name the head of a household in the head's own row too.
+		if in.guardian == in.person || b.Erased(displaypb.Person(in.guardian)) > 0 {
+			in.Guardian = nil
+		}
+	}
+	if bad := in.Validate(); bad != nil {
+		return bad
+	}
+	if in.Name == "" {
+		return rest.Explain(rest.CodeNameOrPhone)
+	}
+	if in.Division, bad = b.homeOf(req, in); bad != nil {
+		return bad
+	}
+	if b.Erased(displaypb.Person(in.person)) > 0 {
+		return errResidentErased
+	}
+	return req.CheckSynthetic(in.person, in.Document, in.Division)
+}
+
+// homeOf returns the division that a row names, by default the caller's own. It must be in the caller's territory.
+func (b *register) homeOf(req *office.Request, in *resident) (string, *problem.Problem) {
+	home := cmp.Or(in.Division, req.Visit.Home())
+	if !IsHomeInProvince(b.Core, home) {
+		return "", errResidentHome
+	}
+	if _, coded := divisions.Code(in.Division).Township(); in.Township != "" && !coded {
+		county := core.County(home)
+		if b.townships[county] == nil {
+			b.townships[county] = divisions.In(county)
+		}
+		if home = townshipNamed(b.townships[county], in.Township); home == "" {
+			return "", errResidentTownship
+		}
+	}
+	return home, req.Visit.Over(home)
+}
+
+// IsHomeInProvince reports whether a division is a county of this province, or lies in such a county.
+func IsHomeInProvince(c *core.Core, division string) bool {
+	if synthetic.IsDivision(division) {
+		return core.NamesCounty(division)
+	}
+	return residence.IsHome(c, division) && (c.Division == "" || roster.SameProvince(division, c.Division))
+}
+
+// townshipNamed returns the code of the township with a name, or else of the only township whose name is
+// longer or shorter at its end, as 大营路 and 大营路街道办事处 are. Otherwise it returns "".
+func townshipNamed(townships []divisions.Division, name string) string {
+	var similar []string
+	for _, township := range townships {
+		if township.Name == name || township.Code == name {
+			return township.Code
+		}
+		if strings.HasPrefix(township.Name, name) || strings.HasPrefix(name, township.Name) {
+			similar = append(similar, township.Code)
+		}
+	}
+	if len(similar) != 1 {
+		return ""
+	}
+	return similar[0]
+}
+
+// refuseOtherCounties applies MayApplyFor to the rows that change something. That needs several lookups for a
+// person, so one evaluation of the batch first finds the few who are restricted or live elsewhere.
+func (b *register) refuseOtherCounties() error {
+	req := b.req
+	if req.Visit.Caller == nil || req.Visit.Covers(kinds.Province) {
+		return nil
+	}
+	people, restricted := make([]identity.Person, len(b.changed)), make([]bool, len(b.changed))
+	for i, in := range b.changed {
+		people[i] = in.person
+	}
+	err := b.codes.EvaluateMany(req.Context, people, req.At, func(i int, c *code.Evaluation) {
+		c.Judge(req.At, b.Division, "")
+		restricted[i] = ColouredSince(req.Tx, people[i], c) != never
+	})
+	if err != nil {
+		return err
+	}
+	for i, in := range b.changed {
+		home, err := req.ResidenceAt(in.person, residence.Latest)
+		if err != nil {
+			return err
+		}
+		livesElsewhere := home != "" && !req.Visit.Covers(home)
+		if !restricted[i] && !livesElsewhere {
+			continue
+		}
+		if err := MayApplyFor(req, in.person, in.Document); problem.Is(err, problem.ScopeForbidden) {
+			b.rows[in.index] = office.Refused(problem.From(err))
+		} else if err != nil {
+			return err
+		}
+	}
+	b.changed = slices.DeleteFunc(b.changed, func(in *resident) bool { return b.rows[in.index].Problem != nil })
+	return nil
+}
+
+// audit records each change under its person.
+func (b *register) audit(remark string) {
+	for _, in := range b.changed {
+		if in.isNew {
+			b.req.Visit.Did("entered from a household register"+remark, in.person)
+		}
+		if in.binds {
+			b.req.Visit.Did("guardian bound"+remark, in.person, in.guardian)
+		}
+	}
+}
