@@ -8,13 +8,14 @@ screens.apply = (box, p) => {
   $("applyFault").textContent = "";
   const counties = Object.keys(PLACES).filter((code) => code.length === 6);
   fill($("applyCounty"), [element("option", "", { value: "" })].concat(counties.map((code) => element("option", placeOf(code.slice(0, 4)) + " " + placeOf(code), { value: code }))));
+  offerTownships();
 };
 
 $("applyForm").onsubmit = async (event) => {
   event.preventDefault();
   const p = current(), number = $("applyNumber").value, owner = session.read().owner;
   const document = typedDocuments[p.person] || Object.assign({ kind: kindOf("resident", number), number }, p.paper);
-  const body = { document, name: $("applyName").value, phone: $("applyPhone").value, division: $("applyCounty").value };
+  const body = { document, name: $("applyName").value, phone: $("applyPhone").value, division: $("applyTownship").value || $("applyCounty").value };
   if (document.kind === "guardian_child" && session.has(p.person) && owner !== p.person) body.guardian = { person: owner };
   try {
     await ask("/v1/citizens?ack=replicated&wait=3s", { person: p.person, body, key: newKey(), limit: 8000 });

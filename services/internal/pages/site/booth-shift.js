@@ -9,7 +9,7 @@ const TUBE_IDLE = 6 * 3600e3; // a tube that nobody touched for so long is no lo
 
 // A tube: {code, pool, disease, at, touchedAt (by the device's clock), people, voids: {mark: times}, swabbedAt: {mark: time} (of those who were taken out),
 // putBack (the mark of the last scan, if it has such a time), lost (rows of this device that the province has no more), sealed, box}.
-// A person in it: {id (of the queue's entry), at, tail, mark, name, red, again, person, revision and disease (as the province has them),
+// A person in it: {id (of the queue's entry), at, tail, mark, name, red, alone (needs a single tube), again, person, revision and disease (as the province has them),
 // since (the time of the correction by which this device gave them the swab), changed (it was one of this device's, and is somebody else's now)}.
 const shift = store.read("shift", { tubes: [], doses: [] });
 let tube = store.read("tube", null); // the open one; it is not among shift.tubes
@@ -20,6 +20,7 @@ const entryOf = (id) => queue.entries.find((e) => e.id === id);
 const allTubes = () => shift.tubes.concat(tube || []);
 const tubeOf = (code) => allTubes().find((t) => t.code.toUpperCase() === code.toUpperCase());
 const newTube = (code, pool, disease) => ({ code, pool, disease, at: time.now(), people: [], voids: {} });
+const needsOwnTube = (t, p) => t.pool > 1 && (p.red || p.alone);
 const isRefused = (p) => (entryOf(p.id) || {}).state === "refused";
 const awaitsApproval = (e) => e.code === "awaits_approval" && !e.approved;
 const mayWithdraw = (e) => awaitsApproval(e) && Boolean(e.proposal);
@@ -280,7 +281,7 @@ async function lookUp(p, who) {
   if (line.kind || !currentPass() || pace.isBusy("display")) return false;
   try {
     const look = await askPaced("/v1/booths/looks", { subsystem: "display", body: who, limit: 4000, within: 4000 }).then((r) => r.json());
-    Object.assign(p, { name: look.name, red: look.red });
+    Object.assign(p, { name: look.name, red: look.red, alone: look.single_tube });
     keepShift();
     return look.red || !look.stale;
   } catch (e) { return false; }

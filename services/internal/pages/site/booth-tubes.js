@@ -197,9 +197,9 @@ function showWarnings() {
         ui.el("div", { class: "actions" }, press("understood", () => { t.lost = t.lost.filter((other) => other !== p); keepShift(); }))));
     }
     for (const p of t.people) {
-      const red = p.red && t.pool > 1;
-      if (p.read || !(red || p.again)) continue;
-      warnings.push(ui.notice(red ? "bad" : "warn", nameOf(p) + " · " + t.code, red ? ui.t("redInPool") : ui.t("swabbedBefore", p.again),
+      const alone = needsOwnTube(t, p);
+      if (p.read || !(alone || p.again)) continue;
+      warnings.push(ui.notice(alone ? "bad" : "warn", nameOf(p) + " · " + t.code, alone ? ui.t(p.red ? "redInPool" : "aloneInPool") : ui.t("swabbedBefore", p.again),
         ui.el("div", { class: "actions" }, press("removeRow", () => changeSwab(t, p)), press("understood", () => { p.read = true; keepShift(); }))));
     }
   }

@@ -92,11 +92,11 @@ function readBack(p, who, text, remarkable) {
   let checked = true;
   const kind = who.document && who.document.kind !== "resident" && who.document.kind; // a slip of the hand can look like another kind
   usualKind();
-  tell(remarkable ? "ask" : "good", () => text() + (kind ? " · " + ui.t(kind) : "") + (p.red ? " · " + ui.t("redWord") : checked ? "" : " · " + ui.t("unchecked")));
+  tell(remarkable ? "ask" : "good", () => text() + (kind ? " · " + ui.t(kind) : "") + (p.red ? " · " + ui.t("redWord") : p.alone ? " · " + ui.t("aloneWord") : checked ? "" : " · " + ui.t("unchecked")));
   const mine = Object.assign(said, { row: p });
   lookUp(p, who).then((known) => {
     checked = known;
-    if (p.red) signal(mine.kind = "bad");
+    if (p.red || allTubes().some((t) => t.people.includes(p) && needsOwnTube(t, p))) signal(mine.kind = "bad");
     show();
   });
 }
@@ -195,6 +195,7 @@ function showScanner() {
   if ($("said").textContent !== text) $("said").textContent = text; // or a screen reader says it again
   ui.put($("offer"), offered && press("itIsATube", () => { learnForm(doubted = offered); return enter(offered); }, "quiet"),
     mending && press("stopMending", () => { mending = said = null; }));
+  showContactForm(doses ? undefined : said && said.row);
   $("undo").disabled = doses ? !canUndoDose(shift.doses[shift.doses.length - 1]) : !lastScanned();
   $("next").hidden = doses;
   $("next").disabled = !tube;

@@ -133,7 +133,7 @@ views.person = async () => {
           [word("documentKinds", d.kind) || ui.t("documentNumber"), dotted(d.number, d.division && placeName(d.division))]))),
       appeals.map((a) => appealPanel(a, waiting.get(a.appeal))),
       held.length > 0 && ui.panel({ id: "held", title: ui.t("inForceNow") }, held),
-      await imposePanel(record), await travelPanel(record), mending),
+      applicationPanel(record), await imposePanel(record), await travelPanel(record), mending),
     ui.panel({ id: "events", title: ui.t("history") }, !record.whole && ui.notice("warn", "", ui.t("recordNotWhole")),
       events.length ? ui.timeline(events) : ui.empty(ui.t("nothingHappened"))))];
 };

@@ -3,8 +3,8 @@
 
 Object.assign(TEXTS.zh, {
   navRounds: "区域检测", noRounds: "近 30 天没有区域检测", roundTitle: "名称", roundWhere: "范围", roundHome: "居住地", roundPlaces: "范围（地名或区划代码，用逗号分开）",
-  callRound: "发起一轮检测", callHint: "批准后，范围内居民的健康码上会显示检测期限，颜色不变。", roundOpens: "开始（北京时间）", roundCloses: "截止（北京时间）",
-  roundTurnout: "检测进度", turnoutHint: "截止两小时后、三天内可以生成未检名单。名单另经批准才生效，一次阴性即解除。查看人员会记入审计日志。",
+  callRound: "发起一轮检测", callHint: "批准后，范围内居民的健康码上会显示检测期限，颜色不变。请先导入户籍名册：住址未知的人不计入本轮。", roundOpens: "开始（北京时间）", roundCloses: "截止（北京时间）",
+  roundTurnout: "检测进度", turnoutHint: "只统计住址已知的人：已申领健康码、已导入户籍名册或在名单中的居民。截止两小时后、三天内可以生成未检名单。名单另经批准才生效，一次阴性即解除。查看人员会记入审计日志。",
   countRound: "统计人数", nameDue: "查看未检人员", listMissed: "生成或更新未检名单", nobodyMissed: "没有人需要列入名单",
   stayOffList: "这些人此前已移出名单。如需全部列入，请撤回名单后重新生成",
   excuse: "登记免检", excuseHint: "只对本轮有效。隔离中和刚接种疫苗的人不用登记。", excusedNumbers: "证件号码（多人用逗号分开）", nthPerson: (n) => `第 ${n} 人：`, theOthers: "其余：",
@@ -24,8 +24,8 @@ Object.assign(TEXTS.zh.refusals, {
 
 Object.assign(TEXTS.en, {
   navRounds: "Rounds", noRounds: "No rounds in the last 30 days", roundTitle: "Title", roundWhere: "Where", roundHome: "Home", roundPlaces: "Divisions (names or codes, with commas)",
-  callRound: "Call a round", callHint: "Once it is approved, the codes of those who live there say by when to be tested. No colour changes.", roundOpens: "Opens (China time)", roundCloses: "Closes (China time)",
-  roundTurnout: "Turnout", turnoutHint: "From two hours to three days after the closing, those who missed it can be listed. The list needs its own approval, and one negative ends it. Names that are shown are audited.",
+  callRound: "Call a round", callHint: "Once it is approved, the codes of those who live there say by when to be tested. No colour changes. Upload the household register first: a round does not count people whose home is unknown.", roundOpens: "Opens (China time)", roundCloses: "Closes (China time)",
+  roundTurnout: "Turnout", turnoutHint: "Only people whose home is known from an application, a household register or a list are counted. From two hours to three days after the closing, those who missed it can be listed. The list needs its own approval, and one negative ends it. Names that are shown are audited.",
   countRound: "Count", nameDue: "Show who is due", listMissed: "Make or update the list", nobodyMissed: "There is nobody to list",
   stayOffList: "They were taken off the list earlier. To list them all, withdraw the list and make it again",
   excuse: "Excuse", excuseHint: "For this round alone. People in isolation or with a fresh dose need none.", excusedNumbers: "Numbers of documents, with commas", nthPerson: (n) => `Person ${n}: `, theOthers: "The others: ",

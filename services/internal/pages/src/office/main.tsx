@@ -1,6 +1,7 @@
 // The office's views that are components. site/office.js navigates between all views.
 
 import { SiteName } from "../shared/site-name";
+import { applicationPanel } from "./application";
 import { casePanel } from "./case";
 import { mount } from "./classic";
 import { inboxView } from "./inbox";
@@ -8,4 +9,4 @@ import { sitesView } from "./sites";
 import { traceView } from "./trace";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
-Object.assign(window, { casePanel, siteLine: (site: string) => mount(<SiteName site={site} />) });
+Object.assign(window, { applicationPanel, casePanel, siteLine: (site: string) => mount(<SiteName site={site} />) });
