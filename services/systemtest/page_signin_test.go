@@ -104,6 +104,7 @@ func (b *browser) citizenSignIn(w *world) {
 		b.t.Helper()
 		b.enter("Name", name)
 		b.enter("County", "520103")
+		b.enter("Township", "520103100")
 		b.tap("Send")
 		b.holds(name+" has applied", fmt.Sprintf(`refresh().then(() => $("apply").hidden && current().name === %q)`, masked))
 	}

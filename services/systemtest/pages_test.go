@@ -55,6 +55,7 @@ func TestPages(t *testing.T) {
 		{"citizen-sign-in", (*browser).citizenSignIn},
 		{"cameras", (*browser).cameras},
 		{"load-profiles", (*browser).loadProfiles},
+		{"identity", (*browser).identity},
 		{"failures", (*browser).failures},
 		{"days-later", (*browser).daysLater}, // the last: it leaves the clocks ahead
 	} {

@@ -297,7 +297,7 @@ paths:
               example:
                 phone: "19900000000"
                 name: 张示例
-                document: {kind: resident, number: "520103199003074514"}
+                document: {kind: resident, number: "529900199001280017"}
                 notes: [{at: "2022-09-05T08:00:00Z", operator: officer-17, note: no answer}]
         default: {$ref: "common.yaml#/components/responses/Problem"}
 components:

@@ -19,7 +19,7 @@ type namedPerson struct {
 }
 
 // showNames is POST /v1/persons/names. It returns the masked names and numbers for pseudonyms. Officers
-// who decide about tubes need it, because nucleic stores no names.
+// who decide about tubes need it, because nucleic shows no names.
 func (h *Handler) showNames(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Persons []string `json:"persons"`

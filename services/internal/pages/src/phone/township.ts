@@ -24,7 +24,7 @@ function listTownships(): void {
 }
 
 function offerTownships(): void {
-  $("applyCounty").onchange = offerTownships;
+  $("applyCounty").oninput = offerTownships;
   listTownships();
   loadChunk("townships").then(listTownships, listTownships);
 }
