@@ -2555,6 +2555,49 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/residents/batch:
+    post:
+      operationId: addResidents
+      tags: [people]
+      x-roles: [officer]
+      x-scope: division
+      summary: Enter the rows of a household register
+      description: >-
+        Each row becomes the person's application, and replaces an earlier row of a register. A row is a duplicate if it changes nothing, or if the person has an application from any other source. Repeating a request is safe.
+      parameters:
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Residents"}
+            example:
+              rows:
+                - {document: {kind: resident, number: "529900199001280017"}, name: 张示例, phone: "19900000000", division: "520103"}
+          application/x-ndjson: {schema: {type: string, description: One row per line.}}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/residents/check:
+    post:
+      operationId: checkResidents
+      tags: [people]
+      x-roles: [officer]
+      x-scope: division
+      summary: Validate the rows of a household register without storing them
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Residents"}
+            example:
+              rows:
+                - {document: {kind: resident, number: "529900199001280017"}, name: 张示例, phone: "19900000000", division: "520103"}
+          application/x-ndjson: {schema: {type: string, description: One row per line.}}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/citizens/{person}:
     get:
       operationId: showCitizen
@@ -2828,6 +2871,7 @@ paths:
                           type: object
                           description: >-
                             Trips, consents, search notices and the number of visits. Trips before `trips_withheld_before` are omitted, as on the trip card. If `partial` is set, the other carrier may have more data.
+                        swab_details: {type: array, items: {type: object}, description: "The document, name and telephone that are still kept with swabs."}
                         voided_swabs: {type: array, items: {type: object}}
                         other_results: {type: array, items: {type: object}}
                         immunisations: {type: array, items: {type: object}}
@@ -4636,6 +4680,12 @@ paths:
               properties:
                 document: {$ref: "#/components/schemas/Document"}
                 secret: {type: string, minLength: 22, maxLength: 64, description: At least 128 random bits.}
+                name: {type: string, maxLength: 150}
+                phone: {type: string, maxLength: 32}
+                division:
+                  type: string
+                  description: >-
+                    The code of the home's county or township. With `name`, a home in the province makes the sign-in an application, unless the person or an officer has entered one.
             example: {document: {kind: resident, number: "529900199001280017"}, secret: u3Jx9QvT1mZk7RbW5cHn2A}
       responses:
         "200":
@@ -5040,7 +5090,7 @@ paths:
       operationId: openContact
       tags: [tasks]
       x-roles: [officer]
-      summary: Get the name and telephone number for a task, for the officer in charge
+      summary: Get the name, telephone and document for a task, for the officer in charge
       description: Every lookup is audited. Needs an access token even if access control is not enforced.
       requestBody:
         required: true
@@ -5064,8 +5114,20 @@ paths:
                 additionalProperties: false
                 required: [phone, notes]
                 properties:
-                  phone: {type: string}
+                  phone: {type: string, description: "The person's telephone, or else the guardian's."}
                   name: {type: string}
+                  document:
+                    description: The whole document, only for the task of a tube.
+                    allOf: [{$ref: "#/components/schemas/Document"}]
+                  swab_phone: {type: string, description: "The telephone that was given with the swab, if it differs from `phone`."}
+                  guardian:
+                    type: object
+                    additionalProperties: false
+                    required: [phone]
+                    properties:
+                      name: {type: string}
+                      phone: {type: string}
+                  incomplete: {type: boolean, description: What was given with swabs could not be read. Ask again for it.}
                   note: {type: string, description: The note from the sender of the row.}
                   notes:
                     type: array
@@ -5081,6 +5143,7 @@ paths:
               example:
                 phone: "19900000000"
                 name: 张示例
+                document: {kind: resident, number: "529900199001280017"}
                 notes: [{at: "2022-09-05T08:00:00Z", operator: officer-17, note: no answer}]
         default: {$ref: "#/components/responses/Problem"}
   /v1/vaccinations:
@@ -6929,6 +6992,31 @@ components:
       properties:
         document: {$ref: "#/components/schemas/Document"}
         person: {$ref: "#/components/schemas/Person"}
+    Residents:
+      type: object
+      additionalProperties: false
+      required: [rows]
+      properties:
+        rows:
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items:
+            type: object
+            additionalProperties: false
+            required: [document, name]
+            properties:
+              document: {$ref: "#/components/schemas/Document"}
+              name: {type: string, minLength: 1, maxLength: 150}
+              phone: {type: string, maxLength: 32}
+              division: {type: string, description: "The code of the home's county, township or village. The default is the caller's office."}
+              township: {type: string, description: "The township's name, if `division` is a county."}
+              guardian:
+                type: object
+                additionalProperties: false
+                properties:
+                  document: {$ref: "#/components/schemas/Document"}
+                  person: {$ref: "#/components/schemas/Person"}
     Application:
       type: object
       additionalProperties: false
@@ -7429,7 +7517,7 @@ components:
         counts:
           type: object
           description: >-
-            The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due.
+            The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due. Only people whose home is known from an application, a household register or a list are counted.
           additionalProperties: {type: object, additionalProperties: {type: integer}}
         people:
           type: array

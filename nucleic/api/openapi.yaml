@@ -2068,6 +2068,11 @@ components:
           minimum: 0
           maximum: 64
           description: The manual count of swabs, which must match the registrations. 0 or absent means not counted.
+    SwabName:
+      type: string
+      description: >-
+        The person's name, shortened to 200 bytes. It is kept encrypted with the document, for the officer in charge of a result that is not negative. A duplicate from the same site adds a name or telephone that the swab lacks.
+    SwabPhone: {type: string, description: "The person's telephone, shortened to 64 bytes, and kept like the name."}
     Registration:
       type: object
       required: [tube, pool, site, sampled_at]
@@ -2079,6 +2084,8 @@ components:
         site: {$ref: "#/components/schemas/Id"}
         person: {$ref: "#/components/schemas/Person"}
         document: {$ref: "#/components/schemas/Document"}
+        name: {$ref: "#/components/schemas/SwabName"}
+        phone: {$ref: "#/components/schemas/SwabPhone"}
         sampled_at: {$ref: "#/components/schemas/Time"}
         channel: {type: string, enum: [code, id_card, manual, offline]}
         operator: {$ref: "#/components/schemas/OptionalId"}
@@ -2149,6 +2156,8 @@ components:
           properties:
             person: {$ref: "#/components/schemas/Person"}
             document: {$ref: "#/components/schemas/Document"}
+            name: {$ref: "#/components/schemas/SwabName"}
+            phone: {$ref: "#/components/schemas/SwabPhone"}
             pool: {$ref: "#/components/schemas/Pool"}
             sampled_at: {$ref: "#/components/schemas/Time"}
         corrected_at: {$ref: "#/components/schemas/Time"}

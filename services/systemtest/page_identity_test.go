@@ -29,7 +29,7 @@ func (b *browser) identity(w *world) {
 	eval[bool](b, fmt.Sprintf(`(nav.go("person"), $("number").value = %q, find()).then(() => true)`, applicant.number))
 	b.holds("the record offers an application", `$("application").open = true`)
 	b.look("office-application")
-	b.submit("#application form", `outcome({ accepted: 1, rows: [] })`, "赵示例", "19900000003", "开阳县")
+	b.submit("#application form", `ui.t("officeDone")`, "赵示例", "19900000003", "开阳县")
 
 	b.signInBooth(w, w.url("unicom-display-1"), "booth-names")
 	for _, d := range []document{registered, applicant, visitor} {

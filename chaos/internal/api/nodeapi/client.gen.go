@@ -84,6 +84,9 @@ type ShowAccessResponse struct {
 	// HeardS Seconds since another process last responded.
 	HeardS float64 `json:"heard_s"`
 
+	// IdleMinutes The office's page signs out after this many minutes without input.
+	IdleMinutes int `json:"idle_minutes,omitzero"`
+
 	// Issues This process signs grants and access tokens.
 	Issues bool   `json:"issues"`
 	Mode   string `json:"mode"`

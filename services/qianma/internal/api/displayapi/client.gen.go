@@ -1705,7 +1705,7 @@ type Turnout struct {
 	// Cleared Only from the `missed` route: the list and person of each row that is not yet in force and whose person is no longer due.
 	Cleared []struct{ List, Person string } `json:"cleared,omitzero"`
 
-	// Counts The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due.
+	// Counts The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due. Only people whose home is known from an application, a household register or a list are counted.
 	Counts map[string]map[string]int `json:"counts"`
 
 	// List Only from the `missed` route: the body for POST /v1/lists.
@@ -3183,8 +3183,11 @@ type ExportPersonResponse struct {
 		Results      []DiseaseResult  `json:"results,omitzero"`
 		Sessions     []map[string]any `json:"sessions,omitzero"`
 		Slips        []map[string]any `json:"slips,omitzero"`
-		Tasks        []map[string]any `json:"tasks,omitzero"`
-		Tests        []map[string]any `json:"tests,omitzero"`
+
+		// SwabDetails The document, name and telephone that are still kept with swabs.
+		SwabDetails []map[string]any `json:"swab_details,omitzero"`
+		Tasks       []map[string]any `json:"tasks,omitzero"`
+		Tests       []map[string]any `json:"tests,omitzero"`
 
 		// Travel The same as GET /v1/arrivals, plus telephone numbers.
 		Travel      map[string]any   `json:"travel,omitzero"`

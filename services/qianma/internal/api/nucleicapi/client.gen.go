@@ -164,8 +164,14 @@ type Correcting struct {
 	Rebind struct {
 		Document Document `json:"document,omitzero"`
 
+		// Name The person's name, shortened to 200 bytes. It is kept encrypted with the document, for the officer in charge of a result that is not negative. A duplicate from the same site adds a name or telephone that the swab lacks.
+		Name SwabName `json:"name,omitzero"`
+
 		// Person A pseudonym.
 		Person Person `json:"person,omitzero"`
+
+		// Phone The person's telephone, shortened to 64 bytes, and kept like the name.
+		Phone SwabPhone `json:"phone,omitzero"`
 
 		// Pool How many people one tube holds.
 		Pool Pool `json:"pool,omitzero"`
@@ -364,12 +370,18 @@ type Registration struct {
 	Disease string `json:"disease,omitzero"`
 
 	// Division A GB/T 2260 administrative division code.
-	Division Division   `json:"division,omitzero"`
-	Document Document   `json:"document,omitzero"`
+	Division Division `json:"division,omitzero"`
+	Document Document `json:"document,omitzero"`
+
+	// Name The person's name, shortened to 200 bytes. It is kept encrypted with the document, for the officer in charge of a result that is not negative. A duplicate from the same site adds a name or telephone that the swab lacks.
+	Name     SwabName   `json:"name,omitzero"`
 	Operator OptionalID `json:"operator,omitzero"`
 
 	// Person A pseudonym.
 	Person Person `json:"person,omitzero"`
+
+	// Phone The person's telephone, shortened to 64 bytes, and kept like the name.
+	Phone SwabPhone `json:"phone,omitzero"`
 
 	// Pool How many people one tube holds.
 	Pool Pool `json:"pool"`
@@ -449,6 +461,12 @@ type Slots struct {
 	Site   PublicSite `json:"site"`
 	Slots  []Slot     `json:"slots"`
 }
+
+// SwabName The person's name, shortened to 200 bytes. It is kept encrypted with the document, for the officer in charge of a result that is not negative. A duplicate from the same site adds a name or telephone that the swab lacks.
+type SwabName = string
+
+// SwabPhone The person's telephone, shortened to 64 bytes, and kept like the name.
+type SwabPhone = string
 
 // Time RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 type Time = string
