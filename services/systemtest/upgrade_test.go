@@ -55,11 +55,7 @@ func upgradeFrom(t *testing.T, r release) {
 		f.arrive("back at " + r.name)
 		f.roll(bin, 2, 1, 3)
 	})
-	want := "can still go back"
-	if r == release03 { // its log format is still the newest
-		want = "every group is at the newest format"
-	}
-	if out := f.must("upgrade"); !strings.Contains(out, want) {
+	if out := f.must("upgrade"); !strings.Contains(out, "can still go back") {
 		t.Errorf("a group rose by itself: %s", out)
 	}
 	f.under(func() {
