@@ -280,6 +280,11 @@ paths:
                 properties:
                   name: {type: string, example: 张**}
                   red: {type: boolean}
+                  single_tube:
+                    type: boolean
+                    description: >-
+                      Do not pool this person. Their code is red, or they need a retest, for example after a positive
+                      pool.
                   doubtful: {type: boolean, description: The document number is not a valid number.}
                   stale: {type: boolean, description: The newest tests or restrictions may be missing.}
               example: {name: 张*, red: false, stale: false}
@@ -695,7 +700,8 @@ components:
           enum: [pass, ask, stop, register]
           description: >-
             What a gate should do. `register` means that there is no record, so the gate should write down the person's
-            details.
+            details. `ask` means that a guard must decide: the code is yellow or orange, or it is green but under
+            management or stale.
         name: {type: string, description: "The masked name, to compare with the identity card."}
         negative_within_h:
           type: integer

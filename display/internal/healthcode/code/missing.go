@@ -43,6 +43,16 @@ func (c *Evaluation) lacksTests() bool {
 	return c.Verdict.Level != colour.Green && c.Unheard() && !slices.ContainsFunc(c.Verdict.Reasons, restricts)
 }
 
+// CheckPositivesKnown refuses a judged code that shows nothing against the person, if this process may have missed
+// their positive test.
+func (h *Handler) CheckPositivesKnown(c *Evaluation) error {
+	seemsHealthy := c.Verdict.Colour == colour.ShowGreen || h.Mirrored && c.lacksData()
+	if seemsHealthy && h.mayLackFinding(c) {
+		return errPositivesUnknown
+	}
+	return nil
+}
+
 // mayLackFinding reports whether the last-known copy may lack a positive test under any of the person's documents.
 func (h *Handler) mayLackFinding(c *Evaluation) bool {
 	for i := range c.joined {
@@ -58,7 +68,7 @@ func (h *Handler) mayLackFinding(c *Evaluation) bool {
 // is also refused while the process is starting, and a code server refuses whatever the cause.
 // Every process refuses a code that only slow middle stores keep from green.
 func (h *Handler) refuseWithoutData(c *Evaluation, q *query) error {
-	unsureGreen := c.Verdict.Colour == colour.ShowGreen && h.mayLackFinding(c)
+	unsureGreen := h.CheckPositivesKnown(c) != nil
 	if (c.lacksTests() || unsureGreen) && h.Source.StoresAreSlow() {
 		return errSlowStores
 	}

@@ -61,7 +61,7 @@ func (c *Evaluation) Presence(l colour.Lang) *Presence {
 	return out
 }
 
-// instruction returns what a gate should do with the person.
+// instruction returns what a gate should do with the person. It is pass only where the gate's page needs no guard.
 func (c *Evaluation) instruction() string {
 	switch {
 	case c.Verdict.Colour == colour.ShowRed:
@@ -70,6 +70,8 @@ func (c *Evaluation) instruction() string {
 		return "ask"
 	case !c.known():
 		return "register"
+	case c.Verdict.Managed || c.staleAtGate():
+		return "ask"
 	}
 	return "pass"
 }

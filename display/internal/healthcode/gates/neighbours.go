@@ -8,8 +8,8 @@ import (
 // Neighbour is the other province whose token was shown.
 type Neighbour struct {
 	token.Neighbour
-	// Instruction is "pass" for a valid green token. Otherwise it is "card", which tells the gate to look
-	// up the person's document, because the other province's colour may not apply here.
+	// Instruction is "pass" for a valid green token that needs no guard. Otherwise it is "card", which tells the
+	// gate to look up the person's document, because the other province's colour may not apply here.
 	Instruction string `json:"instruction"`
 }
 
@@ -32,9 +32,17 @@ func (v *Verification) setNeighbour(n *token.Neighbour, shown token.Colour) {
 	case !v.Valid:
 	case v.Present != nil && v.Present.Colour != token.Green.String():
 		v.Message = "this is a code of " + n.Name.EN + "; here the person is " + v.Present.Colour + ", and that counts"
+	case shown == token.Green && v.needsGuard():
+		v.Message = "green in " + n.Name.EN + ", but saved, stale or under management: check the person's document"
 	case shown == token.Green:
 		v.Neighbour.Instruction, v.Message = "pass", "green in "+n.Name.EN
 	default:
 		v.Message = "this is a code of " + n.Name.EN + ", whose colour may not hold here: go by the person's document"
 	}
+}
+
+// needsGuard reports whether the gate's page has a guard check the holder of a valid green token.
+func (v *Verification) needsGuard() bool {
+	managedHere := v.Present != nil && v.Present.UnderManagement
+	return managedHere || v.Claims.UnderManagement || v.Claims.Stale || v.Claims.Kind == token.Offline.String()
 }

@@ -2,6 +2,7 @@ package looks
 
 import (
 	"net/http"
+	"slices"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
@@ -19,6 +20,17 @@ type BoothLook struct {
 	Red      bool   `json:"red"`
 	Stale    bool   `json:"stale"`             // the newest tests or restrictions may be missing
 	Doubtful bool   `json:"doubtful,omitzero"` // the document's number cannot be right
+	// SingleTube says that the person must not be pooled. A pooled negative would not release them, and a
+	// positive would restrict the rest of the pool.
+	SingleTube bool `json:"single_tube,omitzero"`
+}
+
+func asksForRetest(r colour.Reason) bool {
+	switch r.Code {
+	case colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive, colour.DiseasePositive, colour.DiseaseRetest:
+		return true
+	}
+	return false
 }
 
 // BoothPart is POST /v1/booths/looks. Its looks are bounded and recorded as a gate's are.
@@ -36,10 +48,16 @@ func (s *Service) BoothPart(codes *code.Handler) core.Part {
 			return err
 		}
 		out := BoothLook{Doubtful: who.Doubtful()}
+		var refusal error
 		codes.Evaluate(r.Context(), p, func(c *code.Evaluation) {
 			now := c.Presence(colour.ZH)
 			out.Red, out.Stale = now.Colour == "red", now.Stale
+			out.SingleTube = out.Red || slices.ContainsFunc(c.Verdict.Reasons, asksForRetest)
+			refusal = codes.CheckPositivesKnown(c)
 		})
+		if refusal != nil {
+			return refusal
+		}
 		// If the name cannot be read, the booth still needs to know whether the code is red.
 		_ = s.core.ReadLocal(s.core.ShardOf(p), func(r machine.Reader) { out.Name, _ = s.core.Masked(r, displaypb.Person(p)) })
 		return web.WriteJSON(w, http.StatusOK, &out)

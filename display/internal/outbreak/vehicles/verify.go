@@ -109,7 +109,7 @@ func (in verifyInput) verdictOn(c *code.Presence) verdict {
 		return crewStopped
 	case c.Stale || !c.Known:
 		return unknown
-	case c.Instruction != "pass" || c.UnderManagement:
+	case c.Instruction != "pass":
 		return crewAsked
 	case in.ValidTest && !c.TestValid:
 		return untested

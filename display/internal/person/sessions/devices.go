@@ -50,6 +50,21 @@ func (ds *Devices) newest(ctx context.Context) reader {
 	}
 }
 
+// confirmed is like newest, but fails where newest would fall back to the local replica.
+func (ds *Devices) confirmed(ctx context.Context) reader {
+	return func(shard int, fn func(machine.Reader)) error {
+		view, stale, err := ds.core.Intake.View(ctx, shard)
+		if err != nil {
+			return errBehind
+		}
+		fn(view)
+		if view.Close() != nil || stale {
+			return errBehind
+		}
+		return nil
+	}
+}
+
 // signedIn returns nil if the person has a session on the device. A child's session that rests only on
 // the owner's document number (byGuardian) counts only while no other guardian is recorded.
 func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
@@ -87,11 +102,14 @@ func (ds *Devices) permit(read reader, d device, p identity.Person) (access.Call
 }
 
 // admit is permit using this process's local data. A phone that is refused deletes its session. So before
-// a code server refuses, it catches up and checks again, in case the session was just opened.
+// a process refuses, it catches up and checks again, in case the session was just opened.
 func (ds *Devices) admit(ctx context.Context, d device, p identity.Person) (access.Caller, error) {
 	caller, err := ds.permit(ds.core.ReadLocal, d, p)
-	if !ds.core.Mirrored || !errors.Is(err, errEnded) {
+	if !errors.Is(err, errEnded) {
 		return caller, err
+	}
+	if !ds.core.Mirrored {
+		return ds.permit(ds.confirmed(ctx), d, p)
 	}
 	newest, err := ds.core.Proposer.View(ctx, ds.core.ShardOf(p), true) // a mirror catches up in all shards
 	if err != nil || newest.Close() != nil {
@@ -225,7 +243,7 @@ func (ds *Devices) writePass(w http.ResponseWriter, permitted access.Caller, d d
 	return web.WriteJSON(w, http.StatusOK, &passResponse{d.owner.String(), p.String(), pass, holder})
 }
 
-// renew is POST /v1/sessions/passes. Like showing a code, it reads only the local replica.
+// renew is POST /v1/sessions/passes. Like showing a code, it reads only the local replica, unless it refuses.
 func (ds *Devices) renew(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
 		Owner  string `json:"owner"`

@@ -36,7 +36,7 @@ func applyActs(task *taskstore.Task, t *rules.Task) {
 		}
 	}
 	task.Position.Due, task.Closed = since+callWithin.Milliseconds(), done && !awaitsRetest
-	if task.Queue.Kind == KindPositive {
+	if task.Queue.Kind != KindStray {
 		task.Gates = slices.Compact(append([]string{task.Home, cmp.Or(task.Lives, task.Home)}, acts.HandedTo...))
 	}
 }

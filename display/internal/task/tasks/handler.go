@@ -138,7 +138,7 @@ func (h *Handler) KnowsPositives() bool {
 	return h.positives.caughtUp.Load() && h.store.Available() && h.listersWhole()
 }
 
-// Positives returns the people of a division whose individual test is positive or in conflict, whether or
+// Positives returns the people of a division whose own or pooled test is positive or in conflict, whether or
 // not they were called, and the people of each Lister. People may repeat. A person belongs to their home at
 // the time of the test, their home now, and each division to which their task was handed on. unread is the
 // number of positive tubes in the whole province whose people are not known yet.

@@ -103,8 +103,9 @@ type gateCheck struct {
 	List   string `required:"" help:"List that 'qianma code gate-list' has fetched." type:"existingfile" placeholder:"FILE"`
 }
 
-// maxList bounds the size of a list. A list of 100,000 people takes about 200 KB.
-const maxList = 1 << 20
+// maxList bounds the size of a list. The longest list that a display makes has two million people, and takes about
+// 4 MB if each has one document.
+const maxList = 32 << 20
 
 // Run verifies the list, and prints whether the document is on it.
 func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {

@@ -1,0 +1,83 @@
+package healthcode_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/display/api"
+	. "qianma/display/internal/displaytest"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+var eastGate, nurse = Caller("east-gate", "520103", access.Gate), Caller("nurse", "520103", access.Booth)
+
+func TestTurnstileBoothAndOfflineListAgree(t *testing.T) {
+	tested := func(tubes ...pb.Tube) func(*Enforced, identity.Person) {
+		return func(g *Enforced, p identity.Person) { g.Stores.Know(p, pb.Person{Tubes: tubes}) }
+	}
+	pool, retest := Tested(pb.OutcomePositive, 10, 20*time.Hour), Tested(pb.OutcomeNegative, 1, 7*time.Hour)
+	retest.Tube = "RETEST"
+	for name, c := range map[string]struct {
+		history     func(*Enforced, identity.Person)
+		instruction string
+		singleTube  bool
+		listed      int
+	}{
+		"negative":           {tested(retest), "pass", false, 0},
+		"positive":           {tested(Tested(pb.OutcomePositive, 1, 7*time.Hour)), "stop", true, 1},
+		"in a positive pool": {tested(pool), "ask", true, 1},
+		"retested":           {tested(retest, pool), "pass", false, 0},
+		"under management":   {func(g *Enforced, p identity.Person) { g.Imposed(p, "520103", "spacetime", "") }, "ask", false, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := NewEnforced(t)
+			p, document := g.Resident()
+			c.history(g, p)
+			g.OwedBy(Maker)
+			g.Told(eastGate, "/v1/verify", `"instruction":"`+c.instruction, `{"document":%s}`, document)
+			if look := g.Told(nurse, "/v1/booths/looks", `"red"`, `{"document":%s}`, document); strings.Contains(look, `"single_tube":true`) != c.singleTube {
+				t.Errorf("the booth is told %s", look)
+			}
+			if list := g.GateList("520103"); list.People != c.listed {
+				t.Errorf("%d people are on the offline list, want %d", list.People, c.listed)
+			}
+		})
+	}
+}
+
+// A display for codes alone has the same follower as a code server.
+func TestAProcessWithoutTasksKnowsPositivesWhenTheStoresStop(t *testing.T) {
+	g := NewEnforced(t, func(c *api.Config) { c.CodesOnly = true })
+	healthy, infected := Somebody(1), Somebody(2)
+	for _, p := range []identity.Person{healthy, infected} {
+		g.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, 20*time.Hour)}})
+		g.Told(eastGate, "/v1/verify", `"instruction":"pass"`, `{"person":%q}`, p)
+	}
+	g.FoundPositive(infected, "T1")
+	g.Stores.Kill("own", "other")
+	eventually := func(caller access.Caller, path string, p identity.Person, want string) {
+		t.Helper()
+		for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) { // the copy is written lazily
+			g.Later(time.Second)
+			_, said, _ := g.As(caller, "POST", path, Naming(p, ""))
+			if strings.Contains(said, want) {
+				return
+			}
+			if p == infected && strings.Contains(said, `"colour":"green"`) || time.Now().After(end) {
+				t.Fatalf("%s says %s, want %s", path, said, want)
+			}
+		}
+	}
+	eventually(eastGate, "/v1/verify", infected, "may have missed a positive")
+	eventually(nurse, "/v1/booths/looks", infected, "may have missed a positive")
+
+	g.Stores.Revive("own")
+	g.MustPass("follow-positives")
+	g.Stores.Kill("own")
+	eventually(eastGate, "/v1/verify", infected, `"instruction":"stop"`)
+	eventually(nurse, "/v1/booths/looks", infected, `"red":true`)
+	eventually(eastGate, "/v1/verify", healthy, `"instruction":"ask","known":true,"colour":"green"`)
+}
