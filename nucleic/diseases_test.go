@@ -57,7 +57,7 @@ func TestNucleicLearnsOutbreaksFromDisplayAndGoesOnWithoutIt(t *testing.T) {
 	p.shows(unicom, "/v1/tests", `"outbreak":true`)
 	must(t, display.Close())
 	p.shows(unicom, "/metrics", "qianma_diseases_stalled 1")
-	if raw := p.replicate(unicom, "/v1/findings", row); !strings.Contains(raw, `"tube_unregistered"`) {
+	if raw := p.replicate(unicom, "/v1/findings", row); !strings.Contains(raw, `"positive_without_swab"`) {
 		t.Fatalf("during it: %s", raw)
 	}
 	p.shows(mobile, "/v1/findings/tubes/52010012345678", `"outcome":"positive"`)

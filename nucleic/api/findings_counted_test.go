@@ -31,7 +31,7 @@ func TestEveryCountedAmendmentHolds(t *testing.T) {
 			c.holdsNo("TUBE1", 1)
 			c.hears(outbreakOf(measles, time.Hour, 0))
 			c.lab.told("duplicate", "/v1/findings", old())
-			c.lab.told("accepted tube_unregistered", "/v1/findings", final)
+			c.lab.told("accepted positive_without_swab", "/v1/findings", final)
 			c.lab.told("duplicate", "/v1/findings", old())
 		})
 	}
@@ -67,7 +67,7 @@ func TestALabelOfWhichNothingWasCountedHoldsNoReportBack(t *testing.T) {
 	c.booth.told("rejected pool_mismatch", "/v1/registrations", c.rash(3, "pool", "10"))
 	c.booth.told("accepted", "/v1/registrations", c.rash(2, "pool", "5"))
 	c.lab.told("accepted", "/v1/findings", found())
-	c.lab.told("accepted tube_unregistered", "/v1/results", result("TUBE1", "outcome", "positive"))
+	c.lab.told("accepted positive_without_swab", "/v1/results", result("TUBE1", "outcome", "positive"))
 }
 
 func TestAPoolThatFilledSlowlyIsConfirmed(t *testing.T) {
@@ -101,7 +101,7 @@ func TestAPositiveWithoutASwabIsAStray(t *testing.T) {
 		c := newCarrier(t, access.Enforce)
 		strays := func() int { return strings.Count(strings.Join(c.inTube(), ","), identity.Person{}.String()+" ") }
 		c.hears(outbreakOf(measles, time.Hour, 0))
-		c.lab.told("accepted tube_unregistered", "/v1/findings", found())
+		c.lab.told("accepted positive_without_swab", "/v1/findings", found())
 		before := strays()
 		if settle(c); before != 1 || strays() != 0 {
 			t.Errorf("%d strays, and %d after %s", before, strays(), name)

@@ -38,6 +38,7 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 			return err
 		}
 	}
+	markUnmatched(rows, outcomes)
 	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
 	}

@@ -105,6 +105,8 @@ var table = map[string]words{
 	rules.ProposalOutdated: {"the tube has changed, so the proposal would no longer do what it shows; nothing was approved", "refuse it, and have the change sent again"},
 	rules.OwnProposal:      {"nobody approves what they proposed, or a change of a tube that they had a part in", "have another approver approve it"},
 
+	positiveWithoutSwab: {"the result was accepted and is POSITIVE, but nobody is registered in this tube here, so nobody is restricted or called", "compare the tube's code with its label now (a spreadsheet drops leading zeros). If it is wrong, report under the right code and withdraw this result; if it is right, ask the site to upload its swabs"},
+
 	invalidDay:      {"day is not a date", "send one such as day=2026-03-12, or leave it out for today"},
 	whoIsMissing:    {"the row says neither person nor document", "send one of them"},
 	whoStandsTwice:  {"the row says both person and document", "send one of them"},

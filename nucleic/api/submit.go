@@ -155,9 +155,10 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 		}
 	}
 	announce(w, outcomes)
+	unmatched := markUnmatched(rows, outcomes)
 	if changed, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
-	} else if changed || added || receipt.Replayed {
+	} else if changed || added || unmatched || receipt.Replayed {
 		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
 	}
 	a.lead(w, one.Shard)
@@ -229,6 +230,7 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 			return err
 		}
 	}
+	markUnmatched(rows, outcomes)
 	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
 	}

@@ -44,11 +44,13 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 		for _, m := range t.VoidInPositives() {
 			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m), Outlives: m.Outlives, Void: true})
 		}
-		strays := t.Strays
+		findStrays := t.Strays
 		if a.enforced {
-			strays = t.StraysAndDoubts
+			findStrays = t.StraysAndDoubts
 		}
-		for _, m := range strays() {
+		strays := findStrays()
+		swabs = appendUnmatched(swabs, t, strays)
+		for _, m := range strays {
 			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: make([]byte, nucleicpb.PersonSize), SampledAt: m.SampledAt, Division: q.countyOf(&m)})
 		}
 	}

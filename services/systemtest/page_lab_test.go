@@ -41,7 +41,7 @@ func (b *browser) lab(w *world) {
 	eval[bool](b, fmt.Sprintf(`{ const given = new DataTransfer(); given.items.add(new File(["%s"], "day.csv")); const input = document.getElementById("file"); input.files = given.files; input.dispatchEvent(new Event("change")); } true`, file))
 	b.holds("two rows are good and one is not", `file && !busy && !document.getElementById("send").hidden && good().length === 2 && document.querySelectorAll("#bad li").length === 1`)
 	b.holds("the positive, which nobody is in, is named before it is sent", `$("count-positive").textContent === "1" && $("odd").textContent.includes("LAB7-0002") &&
-		$("odd").textContent.includes(ui.t("nobodyInTube")) && document.querySelector("#bad [aria-invalid=true]").value === "=1+1"`)
+		$("odd").textContent.includes(ui.t("nobodyInPositiveTube")) && document.querySelector("#bad [aria-invalid=true]").value === "=1+1"`)
 	eval[bool](b, `document.querySelector("#read details").open = true`)
 	b.look("lab-read")
 	eval[bool](b, `{ const cell = document.querySelectorAll("#bad input")[1]; cell.value = "阴性"; cell.oninput(); document.getElementById("again").click(); } true`)

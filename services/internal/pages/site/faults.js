@@ -11,6 +11,7 @@ const FAULTS = {
   invalid_revision: "报告版本应在 1 到 1000 之间", invalid_outcome: "结果只能是阴性、阳性、可疑或无效", invalid_method: "检测方法太长", time_missing: "缺少时间", time_too_old: "时间太早，请核对日期",
   time_in_future: "时间在未来，请核对日期和设备时钟", sampled_in_future: "采样时间在未来，请核对设备时钟", sampled_too_old: "采样时间太早，请核对日期", times_out_of_order: "时间先后不对：应先收样，再检测，再报告",
   tested_before_swab: "检测时间早于采样时间：请核对试管是否用了两次", result_conflict: "与同一试管先前的结果不同：请核对原始记录", tube_used_again: "此试管以前检测过，编号可能重复", tube_unregistered: "已收下，但此试管没有人登记：请核对编号（表格会去掉开头的零）",
+  positive_without_swab: "已收下，但此阳性试管没有人登记，无人被赋码或通知：请立即核对编号。编号有误的，按正确编号重报并撤回本条；无误的，请催采样点上传",
   tube_unknown: "没有此试管的登记，请重新扫码", tube_full: "试管已满，请换下一管", tube_sealed: "试管已封管，请换下一管", pool_mismatch: "混采人数与此管先前的不同", registration_voided: "此人在此管中的登记已被撤销", result_voided: "此结果已被撤销，请用更高的版本再报",
   invalid_status: "报告状态只能是正式、更正或撤回", not_nucleic_acid: "这是抗原或抗体检测，不是核酸检测，不能作为结果", result_superseded: "已收下，但此结果已被本机构更正、撤回，或已有更高版本，不计入；要恢复，请用新的报告时间更正",
   other_swabs_voided: "已更正。此人以前在同一条码下的采样也已作废，请核对",

@@ -15,6 +15,7 @@ const placeOf = (r) => ui.t("fileLine", r.line) + (r.sheet ? " · " + r.sheet : 
 // remarkOf words a remark on a result. The province answers a check as it would the report, with "taken".
 function remarkOf(remark, sent) {
   if (remark.code === "counted") return ui.t("onlyCounted");
+  if (remark.code === "positive_without_swab") return ui.t("nobodyInPositiveTube");
   if (remark.code === "tube_unregistered") return ui.t("nobodyInTube");
   return sent ? faultOf(remark) : ui.t("ifSent") + faultOf(remark).replace(/^已收下，但/, "");
 }

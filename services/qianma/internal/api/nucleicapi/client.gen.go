@@ -614,6 +614,7 @@ type WriteAnswer struct {
 	// - `finding_unmatched`: the finding's time matches no registered swab.
 	// - `finding_conflict` (conflict): the finding contradicts another report or its swab.
 	// - `tube_unregistered`: nobody is registered in the result's tube.
+	// - `positive_without_swab`: the same for a positive result. Check the barcode at once.
 	// - `result_superseded`: the lab has since corrected or withdrawn the result.
 	// - `other_swabs_voided`: the correction also voids the person's swabs in other samplings under the barcode,
 	//   or for other diseases.

@@ -1,0 +1,52 @@
+package api
+
+import (
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// positiveWithoutSwab replaces rules.TubeUnregistered for a positive result.
+const positiveWithoutSwab = "positive_without_swab"
+
+// markUnmatched tells a lab which of its results without a swab are positive. It reports whether it changed an outcome.
+func markUnmatched(rows []row, outcomes []web.Outcome) (changed bool) {
+	for i := range outcomes {
+		if outcomes[i].Code == rules.TubeUnregistered && isPositive(rows[i].Command) {
+			outcomes[i], changed = web.Outcome{Status: outcomes[i].Status, Code: positiveWithoutSwab}, true
+		}
+	}
+	return changed
+}
+
+func isPositive(command []byte) bool {
+	var f nucleicpb.Fact
+	if _, err := f.Decode(nucleicpb.Unwrap(command)); err != nil {
+		return false
+	}
+	result := f.Result()
+	if f.Kind == nucleicpb.KindFound {
+		result = &f.Found.Result
+	}
+	return result != nil && result.Outcome == nucleicpb.OutcomePositive && result.Status != nucleicpb.StatusWithdrawn
+}
+
+// appendUnmatched adds a stray for each unmatched result of a tube, unless a stray swab from the time of the test
+// already makes an office look at the tube.
+func appendUnmatched(dst []nucleicpb.Swab, t *rules.Tube, strays []nucleicpb.Registered) []nucleicpb.Swab {
+	for _, r := range t.Unmatched() {
+		isNear := func(s nucleicpb.Registered) bool {
+			return max(r.TestedAt-s.SampledAt, s.SampledAt-r.TestedAt) <= nucleicpb.Reach.Milliseconds()
+		}
+		if !slices.ContainsFunc(strays, isNear) {
+			dst = append(dst, nucleicpb.Swab{
+				Tube: string(t.Code), Person: make([]byte, nucleicpb.PersonSize), SampledAt: r.TestedAt,
+				Site: string(r.Lab), Division: access.CountyInID(string(r.Lab)), UnmatchedSince: r.ReportedAt,
+			})
+		}
+	}
+	return dst
+}

@@ -1,0 +1,35 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+
+	"qianma/cluster/retention"
+	"qianma/nucleic/nucleicpb"
+)
+
+// Unmatched returns the positive and inconclusive results that stand and count for no swab, because the
+// barcode was mistyped or the booth has not uploaded. Of the reports of one test it returns the first.
+func (t *Tube) Unmatched() (unmatched []nucleicpb.Resulted) {
+	var loose []nucleicpb.Resulted
+	for _, r := range t.life.amended {
+		if r.Outcome != nucleicpb.OutcomePending && nucleicpb.UseOf(t.Uses, &r) < 0 {
+			loose = append(loose, r)
+		}
+	}
+	slices.SortStableFunc(loose, func(a, b nucleicpb.Resulted) int {
+		return cmp.Or(cmp.Compare(a.ReportedAt, b.ReportedAt), cmp.Compare(a.TestedAt, b.TestedAt))
+	})
+	for _, r := range loose {
+		sameTest := func(o nucleicpb.Resulted) bool { return !nucleicpb.MoreThanApart(o.TestedAt, r.TestedAt) }
+		revises := func(o nucleicpb.Resulted) bool { return sameTest(o) && o.Revision > r.Revision }
+		switch {
+		case r.Outcome != nucleicpb.OutcomePositive && r.Outcome != nucleicpb.OutcomeInconclusive:
+		case r.TestedAt-retention.Margin < t.since: // its swab may just have expired
+		case slices.ContainsFunc(loose, revises), slices.ContainsFunc(unmatched, sameTest):
+		default:
+			unmatched = append(unmatched, r)
+		}
+	}
+	return unmatched
+}
