@@ -168,6 +168,7 @@ func New(c Config) *API {
 		listfile.Part(c.ListReader),
 		listfile.SendersPart(c.SenderFiles, path.Schedules.Catalogue),
 		taskPart.Part(),
+		taskPart.LedgerPart(diseases.Results),
 		appeals.New(o, a.codes, &c.Cache.appeals).Part(),
 		consents.Part(),
 		immunisation.Part(o, path.Schedules, consents.Pupils),

@@ -108,6 +108,7 @@ type commands struct {
 	Code      code.Command      `cmd:"" group:"office" help:"Show a person's code, or verify a QR token offline."`
 	List      officer.List      `cmd:"" group:"office" help:"Show, approve and withdraw lists of restricted people."`
 	Rules     officer.Rules     `cmd:"" group:"office" help:"Show, compare, try, publish and revert the colour rules."`
+	Positives officer.Positives `cmd:"" group:"office" help:"Count the tubes that are not negative by state, and show the oldest of each."`
 	Figures   officer.Figures   `cmd:"" group:"office" help:"Count everybody by county, colour and reason."`
 	Report    officer.Report    `cmd:"" group:"office" help:"Count who is restricted, and who came and was freed since the evening before."`
 	Suppliers officer.Suppliers `cmd:"" group:"office" help:"Register the organisations that supply lists, and see which are overdue."`

@@ -21,6 +21,7 @@ func (b *browser) office(w *world) {
 	b.signIn(w, page, "wang", "--role", "officer", "--role", "operator", "--division", "520000")
 	o := officePage{b, w}
 	o.callPool()
+	o.readLedger()
 	first, second := newResident(), newResident()
 	o.pasteList(first, second)
 	o.readLooseLines()

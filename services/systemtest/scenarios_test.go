@@ -18,6 +18,7 @@ func TestEndToEnd(t *testing.T) {
 	w := start(t)
 	t.Run("what the pages tell a newcomer to type", func(t *testing.T) { examplesWork(t, &world{t: t, data: w.data}) })
 	t.Run("upload at one carrier, colour at the other", func(t *testing.T) { uploadHereColourThere(t, &world{t: t, data: w.data}) })
+	w.run("code servers follow positives", codeServersFollowPositives)
 	w.run("code servers outlive the displays", codeServersOutliveDisplays)
 }
 

@@ -227,6 +227,7 @@ paths:
                   positives_unknown:
                     type: boolean
                     description: Positive tubes cannot be read now, so their tasks may be missing.
+                  tubes_to_check: {$ref: "tasks.yaml#/components/schemas/TubesToCheck"}
                   follow_ups_unknown:
                     type: boolean
                     description: >-

@@ -181,6 +181,7 @@ paths:
                   positives_unknown:
                     type: boolean
                     description: Positive tubes cannot be read now, so their tasks may be missing.
+                  tubes_to_check: {$ref: "#/components/schemas/TubesToCheck"}
                   follow_ups_unknown:
                     type: boolean
                     description: >-
@@ -208,6 +209,41 @@ paths:
                     division: "520103"
                     due: "2022-09-05T08:00:00Z"
                     tube: T2209050001
+        default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/positives:
+    get:
+      operationId: showPositives
+      tags: [tasks]
+      x-roles: [officer, approver]
+      x-scope: division
+      summary: Count the tubes whose result is not negative, by state
+      description: >-
+        Each tube is in exactly one state and one division, for as long as its result can colour a code. A pool has the
+        state and division of its most pressing task.
+      parameters:
+        - name: division
+          in: query
+          schema: {$ref: "common.yaml#/components/schemas/Division"}
+          description: Defaults to the division in the access token.
+      responses:
+        "200":
+          description: All states, with the most pressing state first.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Ledger"}
+              example:
+                division: "520103"
+                tubes: 3
+                overdue: 1
+                states:
+                  - state: stray
+                    tubes: 1
+                    overdue: 1
+                    oldest: {tube: "2209050007", division: "520103", since: "2022-09-05T03:15:00Z"}
+                  - state: awaiting_call
+                    tubes: 2
+                    overdue: 0
+                    oldest: {tube: T2209050001, division: "520103", since: "2022-09-05T06:00:00Z"}
         default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/tasks/batch:
     post:
@@ -303,6 +339,52 @@ paths:
 components:
   schemas:
     Task: {type: string, maxLength: 64, description: A task id from GET /v1/tasks.}
+    TubesToCheck:
+      type: integer
+      description: >-
+        This display is catching up, and has about this many positive tubes of the province left to check. Their tasks
+        may be missing or outdated, so `positives_unknown` is set too.
+    Ledger:
+      type: object
+      additionalProperties: false
+      required: [division, tubes, overdue, states]
+      properties:
+        division: {type: string}
+        tubes: {type: integer, description: The sum of all states.}
+        overdue: {type: integer}
+        states: {type: array, items: {$ref: "#/components/schemas/LedgerLine"}}
+        positives_unknown: {type: boolean, description: The counts may be incomplete or outdated.}
+        tubes_to_check: {$ref: "#/components/schemas/TubesToCheck"}
+    LedgerLine:
+      type: object
+      additionalProperties: false
+      required: [state, tubes, overdue]
+      properties:
+        state:
+          type: string
+          enum: [stray, awaiting_call, returned, awaiting_swab, awaiting_retest, called, settled, voided]
+          description: |
+            - `stray`: an office must find out whose result it is.
+            - `awaiting_call`: somebody in the tube has yet to be called.
+            - `returned`: an officer has returned its task.
+            - `awaiting_swab`: it matches no swab, and was reported less than 15 minutes ago.
+            - `awaiting_retest`: a pool's members were called, or the result is inconclusive.
+            - `called`: the positive person was called.
+            - `settled`: it needs no task, for example after retests or a discharge.
+            - `voided`: the result was withdrawn or corrected, or the sample was invalid.
+        tubes: {type: integer}
+        overdue: {type: integer, description: Tubes that have been `stray` or `awaiting_call` for over two hours.}
+        oldest:
+          type: object
+          additionalProperties: false
+          required: [tube, division, since]
+          properties:
+            tube: {type: string}
+            division: {type: string}
+            since:
+              type: string
+              format: date-time
+              description: When the task began, for `stray` and `awaiting_call`. Otherwise the time of the report.
     Acted:
       type: object
       additionalProperties: false
@@ -327,6 +409,7 @@ components:
         returned: {type: integer}
         next: {type: string, description: Send it as `after` to get the next page. Absent on the last page.}
         positives_unknown: {type: boolean, description: "Positive tubes cannot be read now, so their tasks may be missing."}
+        tubes_to_check: {$ref: "#/components/schemas/TubesToCheck"}
         follow_ups_unknown:
           type: boolean
           description: This display node has not finished its first scan since it started, so follow-up tasks are missing.
@@ -383,6 +466,10 @@ components:
         need: {type: string, enum: [medicine, food, care], description: "For a `help` task, what the person needs."}
         disease: {type: string}
         cause: {type: string, enum: [positive, retest, suspicion], description: The cause of a `disease` task.}
+        no_swab:
+          type: boolean
+          description: "For a `stray` task: the result matches no swab, and `sampled_at` is the time of its test."
+        lab: {type: string, description: The lab that reported a result without a swab.}
         results_conflict:
           type: boolean
           description: "For a `positive` or `pool` task: the tube has conflicting results rather than a positive result."

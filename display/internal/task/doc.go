@@ -45,7 +45,9 @@
 //     only on nucleic's worklist.
 //   - `pool`: it reopens 12 hours after a call without a swab, or when the retest is inconclusive, invalid
 //     or a day without a result. `?tube=` selects one pool.
-//   - `stray`: it names a tube (package nucleic/rules), and goes to the swab's county.
+//   - `stray`: it names a tube (package nucleic/rules), and goes to the swab's county. A positive or
+//     inconclusive result without any swab is a stray 15 minutes after its report time. It goes to the county
+//     with which its lab's id begins, else to the province, and ends when the swab arrives.
 //   - `handover`: also appears when a restriction's task was handed to this division and nothing else is
 //     due.
 //   - `test`: no swab for a day, or for `hours_apart` if longer, or a missed test day. It reopens a day
@@ -62,9 +64,9 @@
 // `positive` and `pool` tasks appear within seconds, in the person's county (package office), and end when
 // the tube stops colouring the code. A person is called again if a pooled or conflicting swab turns out to
 // be their own positive, but not if a withdrawn positive is restored. These tasks are stored on disk. After
-// an outage, missed changes are found at 20 tubes a second, or 200 while an office page is open; with over
-// 1,000 positive tubes, that search takes at most 2% of a processor. New tasks
-// need both a middle store and nucleic. While either is unreachable, responses have `positives_unknown`.
+// an outage, a display checks all tubes again, up to 200 a second, and responses have `tubes_to_check`. New tasks
+// need both a middle store and nucleic. While either is unreachable, or tubes are left to check, responses
+// have `positives_unknown`.
 //
 // A background scan finds the other kinds. It takes about a minute, or about twenty with a million people
 // restricted. Until the first scan after a start ends, responses have `follow_ups_unknown`.

@@ -25,6 +25,8 @@ type cursorStores struct {
 	swabs     map[string]pb.Swab
 	tubesRead int
 	marks     pb.Marks
+	restarts  uint64
+	updates   []pb.TubeUpdate // for the next response
 }
 
 func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte) ([]byte, error) {
@@ -33,10 +35,11 @@ func (s *cursorStores) Call(ctx context.Context, peer, method string, raw []byte
 		var req pb.PositivesRequest
 		err := req.Decode(raw)
 		resp := pb.PositivesResponse{
-			Resumed: req.Cursor.Epoch == 1, Positives: s.reports[req.Cursor.Reports:], Changed: s.changed[req.Cursor.Subjects:],
-			Cursor: pb.Cursor{Epoch: 1, Reports: uint64(len(s.reports)), Subjects: uint64(len(s.changed))},
+			Resumed: req.Cursor.Epoch == 1+s.restarts, Positives: s.reports[req.Cursor.Reports:], Changed: s.changed[req.Cursor.Subjects:],
+			Cursor: pb.Cursor{Epoch: 1 + s.restarts, Reports: uint64(len(s.reports)), Subjects: uint64(len(s.changed))},
 			Head:   pb.LookupResponse{Marks: s.marks},
 		}
+		resp.Updates, s.updates = s.updates, nil
 		return resp.Append(nil), err
 	case pb.MethodSwabs:
 		var req pb.SwabsRequest

@@ -157,6 +157,13 @@ groups:
         annotations:
           summary: '{{ $labels.process }} has refused a message or a file of the exchange, or ignored a measure'
           runbook: 'docs/alerts.md#qianmaexchangerefused'
+      - alert: QianmaPositiveOverdue
+        expr: 'max by (state) (qianma_display_positive_tubes_overdue) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} positive tubes have been {{ $labels.state }} for over two hours'
+          runbook: 'docs/alerts.md#qianmapositiveoverdue'
       - alert: QianmaSupplierSilent
         expr: 'max by (supplier) (qianma_display_supplier_silent) > 0'
         for: 1m

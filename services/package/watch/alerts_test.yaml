@@ -156,6 +156,12 @@ tests:
       - {series: 'qianma_exchange_refused_total{carrier="unicom", code="unknown_key", process="unicom-display-1"}', values: '0+1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaExchangeRefused", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaPositiveOverdue
+    interval: 1m
+    input_series:
+      - {series: 'qianma_display_positive_tubes_overdue{carrier="unicom", job="qianma", process="unicom-display-1", state="stray"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaPositiveOverdue", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaSupplierSilent
     interval: 1m
     input_series:

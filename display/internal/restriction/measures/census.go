@@ -31,18 +31,19 @@ import (
 // measure, and people in tubes with a finding. It records its progress, so a failed step can be retried.
 type candidateScan struct {
 	*Service
-	people map[identity.Person]bool
-	shard  int           // the next shard to scan for measures
-	after  pb.Positive   // cursor in the middle store's positive tubes
-	listed bool          // the last page of positive tubes has been fetched
-	tubes  []pb.Positive // fetched tubes whose people have not been read yet
-	strays []entry
-	asOf   int64 // the time up to which the results are complete
+	people  map[identity.Person]bool
+	shard   int           // the next shard to scan for measures
+	after   pb.Positive   // cursor in the middle store's positive tubes
+	listed  bool          // the last page of positive tubes has been fetched
+	tubes   []pb.Positive // fetched tubes whose people have not been read yet
+	strays  []entry
+	results map[string]tasks.Result // by tube, without tasks
+	asOf    int64                   // the time up to which the results are complete
 }
 
 // gather starts a scan that includes the results of the last lookback milliseconds.
 func (s *Service) gather(lookback int64) *candidateScan {
-	return &candidateScan{Service: s, people: map[identity.Person]bool{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - lookback}}
+	return &candidateScan{Service: s, people: map[identity.Person]bool{}, results: map[string]tasks.Result{}, asOf: s.Now(), after: pb.Positive{ReportedAt: s.Now() - lookback}}
 }
 
 // step scans one shard, reads the people of one batch of tubes, or fetches one page of tubes.
@@ -87,7 +88,14 @@ func (g *candidateScan) readTubes(ctx context.Context, stores source.OtherDiseas
 	if err != nil {
 		return err
 	}
+	for _, tube := range batch {
+		g.results[tube.Tube] = tasks.Result{Tube: tube.Tube, Division: g.Division, ReportedAt: tube.ReportedAt}
+	}
 	for _, swab := range swabs {
+		if result, ok := g.results[swab.Tube]; ok && rules.IsDivision(swab.Division) && roster.SameProvince(swab.Division, g.Division) {
+			result.Division = swab.Division
+			g.results[swab.Tube] = result
+		}
 		if swab.Person == (pb.PersonID{}) {
 			g.addStray(&swab)
 		} else {
@@ -141,6 +149,7 @@ type census struct {
 	fresh    bool  // the results were current when they were gathered
 	revision int64 // the revision of the outbreaks when the run began
 	entries  []entry
+	results  map[string]tasks.Result // as in candidateScan
 }
 
 // entry is a reason of another disease on somebody's code.
@@ -180,6 +189,7 @@ func (s *Service) beginCensus() jobs.Step {
 		if !gathered {
 			if gathered, err = g.step(ctx); gathered {
 				people, found.entries, found.asOf, found.fresh = g.sorted(), g.strays, g.asOf, s.isFresh(g.asOf)
+				found.results = g.results
 			}
 		} else {
 			batch := people[:min(len(people), source.Batch)]
@@ -295,6 +305,21 @@ func (s *Service) task(e *entry) *tasks.Task {
 		Kind: kind, About: e.Other.ID, Person: displaypb.Person(e.person), Division: e.division(), Since: e.reportedAt, Due: e.reportedAt + callWithin,
 		Details: &tasks.Details{Disease: e.Other.Disease, Cause: cause, Tube: e.Other.Tube, SampledAt: rest.FormatTime(e.Since)},
 	}
+}
+
+// Results returns the tubes of the last census with their tasks, for the ledger of positives.
+func (s *Service) Results() []tasks.Result {
+	found, _ := s.current()
+	results := maps.Clone(found.results)
+	for i := range found.entries {
+		e := &found.entries[i]
+		result, listed := results[e.Other.Tube]
+		if task := s.task(e); task != nil && listed {
+			result.Tasks = append(result.Tasks, *task)
+			results[e.Other.Tube] = result
+		}
+	}
+	return slices.Collect(maps.Values(results))
 }
 
 // Tasks implements tasks.Source.

@@ -40,6 +40,10 @@ type Details struct {
 
 	ResultsConflict bool `json:"results_conflict,omitempty"` // the tube is not positive: its results disagree
 
+	// Of a stray that matches no swab. Its SampledAt is the time of the test.
+	NoSwab bool   `json:"no_swab,omitempty"`
+	Lab    string `json:"lab,omitempty"`
+
 	// Of a result of another disease than COVID-19.
 	Disease string `json:"disease,omitempty"`
 	Cause   string `json:"cause,omitempty"`

@@ -60,6 +60,7 @@ func (c calls) detailed(tube string, stored *taskstore.Task) *Task {
 	}
 	task := queuedTask(stored.Queue, stored.Position)
 	task.Details = &Details{Tube: tube, SampledAt: rest.FormatTime(stored.SampledAt), ResultsConflict: stored.Conflict, Retested: stored.Retested}
+	task.Details.NoSwab, task.Details.Lab = stored.Lab != "", stored.Lab
 	if pool := stored.Pool; task.Kind == KindPool {
 		task.Details.Pool = &Pool{People: pool.People, Called: pool.Called, Retested: pool.Retested}
 	}
@@ -98,6 +99,7 @@ func (c calls) noteActs(t *rules.Task) error {
 		}
 		if task := tube.Find(t.About, t.Person); task != nil {
 			applyActs(task, t)
+			enterByTasks(tube, c.office.Now())
 		}
 		return tube
 	})

@@ -19,7 +19,8 @@ import (
 // follower keeps the stored tasks of positive tubes current. To read a tube is to evaluate its people and
 // replace its tasks (see tubeReader). The follower reads a tube when a lab reports it positive, when one of
 // its subjects changes, and when time alone may change its tasks. A subject is the hash of a person or tube
-// on which the tasks depend. A slow round-robin walk over all tubes makes up for missed notifications.
+// on which the tasks depend. When the follower knows that it has missed changes, it rechecks all tubes. A slow
+// round-robin walk makes up for the changes that it misses unawares.
 type follower struct {
 	reader    *tubeReader
 	store     *taskstore.Store
@@ -34,7 +35,6 @@ type follower struct {
 	listing *listingOfAll
 	requeue *requeueOfAll
 	walker  walker
-	ruleSet string   // name and version, as of the last step
 	marks   pb.Marks // how far the middle store has been followed
 
 	askLeaderFrom time.Duration // by Clock.Elapsed
@@ -67,8 +67,7 @@ func (f *follower) job() jobs.Job {
 
 // complete reports whether the store has a task for everybody who needs one.
 func (f *follower) complete() bool {
-	_, unread := f.store.Size()
-	return unread == 0 && f.current.Load() && f.store.Available()
+	return f.tubesToCheck() == 0 && f.current.Load() && f.store.Available()
 }
 
 func (f *follower) markIncomplete() {
@@ -99,7 +98,8 @@ func (f *follower) ensureOpen() error {
 	return f.open()
 }
 
-// noteMissedChanges speeds up the walk until it has covered as many tubes as have been read.
+// noteMissedChanges speeds up the walk until it has covered as many tubes as have been read. It is a precaution,
+// for example after a restart.
 func (f *follower) noteMissedChanges() {
 	tubes, unread := f.store.Size()
 	f.walker.debt = tubes - unread
@@ -212,16 +212,31 @@ func (f *follower) followReports(ctx context.Context) (ready bool, err error) {
 	if err := f.markChanged(resp.Changed); err != nil {
 		return false, err
 	}
-	changes := resp.Cursor.Subjects - req.Cursor.Subjects // a store names none of them if they are too many
-	if !resp.Resumed || uint64(len(resp.Changed)) != changes {
-		f.noteMissedChanges()
+	if err := f.markChanged(updatedSubjects(resp.Updates)); err != nil {
+		return false, err
 	}
+	changes := resp.Cursor.Subjects - req.Cursor.Subjects  // a store names none of them if they are too many
+	if hasCursors := resp.Cursor.Epoch != 0; !hasCursors { // release 0.3: a recheck would never end
+		f.noteMissedChanges()
+	} else if !resp.Resumed || uint64(len(resp.Changed)) != changes {
+		f.beginRecheck()
+	}
+	progress.Recheck = f.store.Progress().Recheck
 	progress.Cursor, f.marks = resp.Cursor, resp.Head.Marks
 	if !resp.Resumed {
 		progress.Cursor = f.continueListing(resp)
 	}
 	f.store.SetProgress(progress)
-	return len(resp.Positives) < pb.MaxPositives, nil
+	return len(resp.Positives) < pb.MaxPositives && !resp.More, nil
+}
+
+// updatedSubjects returns the tubes that have had a late swab or a correction. A store names these even if the other
+// changes are too many.
+func updatedSubjects(updates []pb.TubeUpdate) (subjects []uint32) {
+	for _, update := range updates {
+		subjects = append(subjects, pb.TubeSubject(update.Tube))
+	}
+	return subjects
 }
 
 // continueListing notes a page of a listing. After the last page it returns the cursor to resume from.
@@ -265,17 +280,18 @@ func (f *follower) addReports(reports []pb.Positive, oldest int64) error {
 func (f *follower) followRecords() error {
 	subjects, missed := f.activity.takeTouched()
 	if missed {
-		f.noteMissedChanges()
+		f.beginRecheck()
 	}
 	return f.markChanged(subjects)
 }
 
-// followRuleSet speeds up the walk under a new rule set, which may change how long any tube colours.
+// followRuleSet rechecks all tubes under a new rule set, which may change how long any tube colours.
 func (f *follower) followRuleSet() {
-	active := f.reader.RuleSets.Active(f.reader.Now())
-	if ruleSet := fmt.Sprint(active.Name, " ", active.Version); ruleSet != f.ruleSet {
-		f.ruleSet = ruleSet
-		f.noteMissedChanges()
+	active, progress := f.reader.RuleSets.Active(f.reader.Now()), f.store.Progress()
+	if ruleSet := fmt.Sprint(active.Name, " ", active.Version); ruleSet != progress.RuleSet {
+		progress.RuleSet = ruleSet
+		f.store.SetProgress(progress)
+		f.beginRecheck()
 	}
 }
 
@@ -297,7 +313,8 @@ func (f *follower) markChanged(subjects []uint32) error {
 	})
 }
 
-// readNext reads one batch of tubes. If the batch has room to spare, the walk may fill it, and the pass is done.
+// readNext reads one batch of tubes. If the batch has room to spare, the recheck or the walk fills it, and the
+// pass is done.
 func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 	now := f.reader.Now()
 	names, err := f.store.ToRead(now, pb.MaxSwabTubes)
@@ -310,6 +327,12 @@ func (f *follower) readNext(ctx context.Context) (done bool, err error) {
 		if names, err = f.copyFromLeader(ctx, names); err != nil {
 			return false, err
 		}
+	}
+	if room > 0 && f.isRechecking() {
+		if err := f.read(ctx, names, wave); err != nil {
+			return false, err
+		}
+		return true, f.recheck(ctx, room, wave)
 	}
 	if n := min(room, f.walker.due(now, wave)); n > 0 {
 		walked, err := f.walker.advance(f.store, n)

@@ -126,16 +126,22 @@ func (h *Handler) eachInMemory(snap *office.Snapshot, division string, fn func(*
 type Gaps struct {
 	PositivesUnknown bool `json:"positives_unknown,omitempty"`  // positive tubes cannot be read now, or some are not read yet
 	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"` // no survey has ended since the start, or since the store failed
+	TubesToCheck     int  `json:"tubes_to_check,omitempty"`     // the display is catching up, and has about so many tubes left
 }
 
 // Gaps reports which tasks may be missing now. Call it before reading the tasks.
 func (h *Handler) Gaps() Gaps {
-	return Gaps{PositivesUnknown: !h.positives.complete() || !h.listersWhole(), FollowUpsUnknown: !h.knowsFollowUps()}
+	toCheck := h.positives.tubesToCheck()
+	return Gaps{
+		PositivesUnknown: toCheck > 0 || !h.positives.complete() || !h.listersWhole(),
+		FollowUpsUnknown: !h.knowsFollowUps(),
+		TubesToCheck:     toCheck,
+	}
 }
 
 // KnowsPositives reports whether Positives has caught up since the start, or the last outage.
 func (h *Handler) KnowsPositives() bool {
-	return h.positives.caughtUp.Load() && h.store.Available() && h.listersWhole()
+	return h.positives.caughtUp.Load() && !h.positives.isRechecking() && h.store.Available() && h.listersWhole()
 }
 
 // Positives returns the people of a division whose own or pooled test is positive or in conflict, whether or

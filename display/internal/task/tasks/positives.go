@@ -23,9 +23,10 @@ import (
 )
 
 const (
-	callWithin   = 2 * time.Hour  // from the lab's report to the task's deadline
-	retestWithin = 12 * time.Hour // from the call until the task reopens, if there is no retest
-	resultWithin = 24 * time.Hour // from a retest's swab until it counts as lost
+	callWithin   = 2 * time.Hour    // from the lab's report to the task's deadline
+	retestWithin = 12 * time.Hour   // from the call until the task reopens, if there is no retest
+	resultWithin = 24 * time.Hour   // from a retest's swab until it counts as lost
+	swabWithin   = 15 * time.Minute // from the report of a result without a swab until it is a stray
 )
 
 // taskOf returns the task that a swab calls for, or nil. It also counts the person in their pool.
@@ -149,7 +150,7 @@ func (p *tubeReader) placeOf(s *pb.Swab) string {
 }
 
 // strayTask returns the task for a swab without a person, which is how nucleic reports a positive whose
-// people are uncertain. The task's Person repeats its About.
+// people are uncertain or unknown. The task's Person repeats its About.
 func (p *tubeReader) strayTask(snap *office.Snapshot, s *pb.Swab, reportedAt int64) (*taskstore.Task, error) {
 	about := stored.TestID(s.Tube+"\x00"+KindStray, s.SampledAt, 0)
 	t, err := taskOf(snap, taskKey{about, displaypb.Person(about)})
@@ -159,6 +160,9 @@ func (p *tubeReader) strayTask(snap *office.Snapshot, s *pb.Swab, reportedAt int
 	c := &taskstore.Task{
 		Queue: taskstore.Queue{Kind: KindStray}, Position: taskstore.Position{About: about, Person: displaypb.Person(about)},
 		Since: min(reportedAt, snap.At), SampledAt: s.SampledAt, Home: p.placeOf(s),
+	}
+	if s.UnmatchedSince != 0 {
+		c.Lab, c.Since = s.Site, s.UnmatchedSince+swabWithin.Milliseconds()
 	}
 	applyActs(c, t)
 	return c, nil

@@ -28,6 +28,7 @@ type reading struct {
 	*taskstore.Tube
 	now      int64
 	first    bool                      // no read has found the tube's people before
+	hasSwabs bool                      // nucleic has named a swab or a stray
 	behind   bool                      // a middle store that answered may lack a change
 	pools    map[int64]*taskstore.Pool // by the time of the test, which distinguishes the samplings of a barcode
 	poolOf   map[taskKey]*taskstore.Pool
@@ -56,10 +57,16 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		tube := tubes[name]
 		asked = append(asked, pb.Positive{ReportedAt: tube.ReportedAt, Tube: name})
 		readings[name] = beginReading(tube, snap.At, tube.ReportedAt+reach+1)
+		tube.Entry = entryWithoutSwabs(tube, p.placeOf(&pb.Swab{Tube: name}), snap.At)
 	}
 	swabs, err := p.Source.Swabs(ctx, asked)
 	if err != nil {
 		return err
+	}
+	for i := range swabs {
+		if r := readings[swabs[i].Tube]; r != nil && swabs[i].SampledAt < snap.At-reach {
+			r.enterBySwab(stateSettled, p.placeOf(&swabs[i]))
+		}
 	}
 	swabs = slices.DeleteFunc(swabs, func(s pb.Swab) bool { return s.SampledAt < snap.At-reach || readings[s.Tube] == nil })
 	people := make([]identity.Person, len(swabs))
@@ -76,6 +83,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		swab, r := &swabs[i], readings[swabs[i].Tube]
 		r.readAgainAt(swab.SampledAt + reach + 1)
 		r.watch(swab, e)
+		r.enterBySwab(stateOfSwab(swab, e), p.placeOf(swab))
 		r.behind = r.behind || !e.Covers(followed)
 		task, err := p.taskOf(snap, swab, e, r)
 		failed = cmp.Or(failed, err)
@@ -85,6 +93,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 	})
 	for _, r := range readings {
 		r.finish(wave)
+		enterByTasks(r.Tube, r.now)
 	}
 	return cmp.Or(err, failed, snap.Err())
 }
@@ -139,6 +148,8 @@ func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
 		switch test.Outcome {
 		case colour.OutcomeNone:
 			r.readAgainAt(test.Sampled + resultWithin.Milliseconds())
+		case colour.OutcomeInconclusive:
+			r.readAgainAt(test.Sampled + int64(e.Rules.Inconclusive.Hours)*time.Hour.Milliseconds())
 		case colour.OutcomePositive, colour.OutcomeConflict:
 			for _, term := range [...]colour.Duration{e.Rules.Positive, e.Rules.PoolPositive, e.Rules.Conflict} {
 				r.readAgainAt(test.Sampled + int64(term.Hours)*time.Hour.Milliseconds())
@@ -150,7 +161,7 @@ func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
 // finish copies the pools' counts into the tasks. It then schedules further reads, at growing intervals, in
 // two cases:
 //
-//   - The tube is not full. Of the swabs between two flushes, a middle store reports only the first.
+//   - The tube is not full. Nucleic may get a swab later than the middle store that has announced it.
 //   - The last change is recent, and may not have reached the store that answered. In a wave this is
 //     skipped for a new tube that has all its tasks, since the store evidently has the report.
 //     If the store is known to have the change, only nucleic may lack it, and one further read is enough.

@@ -57,7 +57,8 @@ var (
 
 // premises identifies the store's format, the rule set and the outbreaks. Displays share tasks only if these are equal.
 func (f *follower) premises() string {
-	return fmt.Sprintf("%d %q %q", taskstore.Format, f.ruleSet, f.store.Progress().Basis)
+	progress := f.store.Progress()
+	return fmt.Sprintf("%d %q %q", taskstore.Format, progress.RuleSet, progress.Basis)
 }
 
 // copyFromLeader stores the leader's tasks for the new tubes among names. It returns the names that are left to read.
@@ -182,13 +183,13 @@ func (f *follower) catchUpWith(ctx context.Context, marks pb.Marks) error {
 	return errLeaderBehind
 }
 
-// currentTubes returns stored tubes. It first reads those that are due.
+// currentTubes returns stored tubes. It first reads those that are due, or all during a recheck.
 func (f *follower) currentTubes(ctx context.Context, names []string) (map[string]*taskstore.Tube, error) {
 	tubes, err := f.store.Tubes(names)
 	now := f.reader.Now()
 	var due []string
 	for name, tube := range tubes {
-		if tube.Unread || tube.NextRead <= now {
+		if tube.Unread || tube.NextRead <= now || f.isRechecking() {
 			due = append(due, name)
 		}
 	}

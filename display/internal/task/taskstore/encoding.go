@@ -30,6 +30,14 @@ func (t *Tube) MarshalBinary() ([]byte, error) {
 	for i := range t.Tasks {
 		w.task(&t.Tasks[i])
 	}
+	if t.Entry != (Entry{}) { // a tube of format 2 ends before this
+		w.text(t.Entry.Division)
+		w.text(t.Entry.State)
+		w.number(t.Entry.Since)
+		for i := range t.Tasks {
+			w.text(t.Tasks[i].Lab)
+		}
+	}
 	return w, nil
 }
 
@@ -44,6 +52,12 @@ func (t *Tube) UnmarshalBinary(encoded []byte) error {
 	t.Tasks = makeList[Task](&r)
 	for i := range t.Tasks {
 		r.task(&t.Tasks[i], &t.Tasks[max(0, i-1)])
+	}
+	if len(r.rest) > 0 {
+		t.Entry = Entry{Account{Division: r.text(""), State: r.text("")}, r.number()}
+		for i := range t.Tasks {
+			t.Tasks[i].Lab = r.text("")
+		}
 	}
 	if r.malformed || len(r.rest) > 0 {
 		return errMalformed

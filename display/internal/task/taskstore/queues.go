@@ -42,13 +42,13 @@ func (s *Store) findQueues() error {
 			ok = it.SeekGE(q.prefix())
 		}
 	}
-	return cmp.Or(iterate(s.db, tagQueue, find), iterate(s.db, tagFollowUp, find))
+	return cmp.Or(iterate(s.db, tagQueue, find), iterate(s.db, tagFollowUp, find), iterate(s.db, tagLedger, find))
 }
 
 // countKey updates the counters for an index key that was added (delta 1) or deleted (delta -1). It ignores
 // keys that belong to no queue.
 func (s *Store) countKey(key []byte, delta int) {
-	if key[0] != tagQueue && key[0] != tagFollowUp {
+	if key[0] != tagQueue && key[0] != tagFollowUp && key[0] != tagLedger {
 		return
 	}
 	both, due := s.countersOf(parseQueue(key)), parsePosition(key).Due
@@ -89,7 +89,7 @@ func (s *Store) moveBoundary(q Queue, c *counter, boundary int64) error {
 // Queues returns all queues, in any order. Some may be empty.
 func (s *Store) Queues() (all []Queue, err error) {
 	err = s.use(func() error {
-		all = slices.Collect(maps.Keys(s.queues))
+		all = slices.DeleteFunc(slices.Collect(maps.Keys(s.queues)), func(q Queue) bool { return q.ledger })
 		return nil
 	})
 	return all, err

@@ -22,6 +22,7 @@ import (
 //	's' subject tube                          index: which changes concern a tube
 //	'q' division kind state due person about  index: the worklists
 //	'g' division person tube                  index: the gates' lists
+//	'l' as 'q', then tube                     index: the accounts
 //	'o' shard person                          -> the person's keys in the next index
 //	'f' as 'q', then since tube               index: the worklists of follow-ups
 const (
@@ -31,6 +32,7 @@ const (
 	tagSubject = 's'
 	tagQueue   = 'q'
 	tagGate    = 'g'
+	tagLedger  = 'l'
 
 	tagOwner    = 'o'
 	tagFollowUp = 'f'
@@ -38,10 +40,19 @@ const (
 
 // Progress is how far the writer has come. It is committed together with the tubes.
 type Progress struct {
-	Cursor pb.Cursor // in the middle store
-	Reach  int64     // how many milliseconds back the reports were listed
-	Basis  string    // names the outbreaks under which the tubes were read
-	Walked string    // the last tube of the round-robin walk
+	Cursor  pb.Cursor // in the middle store
+	Reach   int64     // how many milliseconds back the reports were listed
+	Basis   string    // names the outbreaks under which the tubes were read
+	RuleSet string    // name and version
+	Walked  string    // the last tube of the round-robin walk
+	Recheck Recheck
+}
+
+// Recheck is the position of a walk that goes round all tubes once.
+type Recheck struct {
+	Left         int    // about how many tubes remain; 0: the walk has ended
+	After, Until string // the last tube that was read, and where the walk began
+	Wrapped      bool   // it has passed the end of the store
 }
 
 type header struct {
@@ -59,6 +70,7 @@ type Tube struct {
 	NextRead   int64
 	Subjects   []uint32 // the people and tubes that Tasks rest on
 	Tasks      []Task
+	Entry      Entry
 }
 
 // Task is the task of one person in a tube.
@@ -76,9 +88,10 @@ type Task struct {
 	Lives          string // their division today; empty: not known
 	Conflict       bool   // the tube's results disagree
 	Retested       bool
-	RetestFailedAt int64 // when a retest came to nothing; 0: none did
-	Pool           Pool  // zero for a single swab
-	Earlier        *Acts // about an earlier positive of the same case; nil: nobody called
+	RetestFailedAt int64  // when a retest came to nothing; 0: none did
+	Pool           Pool   // zero for a single swab
+	Lab            string // of a result that matches no swab
+	Earlier        *Acts  // about an earlier positive of the same case; nil: nobody called
 }
 
 // Queue names the tasks of one division, kind and state.
@@ -88,6 +101,7 @@ type Queue struct {
 	State    uint8
 
 	FollowUps bool // the queue has follow-ups, and no tasks of tubes
+	ledger    bool // the queue is an Account
 }
 
 // Position orders the tasks of a queue. Person and About identify a task.
@@ -131,7 +145,7 @@ func (t *Tube) indexKeys() [][]byte {
 	if t.Unread {
 		readAt = -max(t.ReportedAt, 1) // before all other tubes, and the newest report first
 	}
-	keys := make([][]byte, 0, 1+len(t.Subjects)+len(t.Tasks))
+	keys := make([][]byte, 0, 2+len(t.Subjects)+len(t.Tasks))
 	buffer := make([]byte, 0, usualKeyBytes*cap(keys))
 	// Keys share one allocation: each key is appended to buffer, which then moves past that key.
 	add := func(key []byte) {
@@ -139,6 +153,9 @@ func (t *Tube) indexKeys() [][]byte {
 		buffer = key[len(key):]
 	}
 	add(append(appendTime(append(buffer, tagRead), readAt), t.Name...))
+	if !t.Unread && t.Entry.State != "" {
+		keys = append(keys, append(t.Entry.queue().key(Position{Due: t.Entry.Since}), t.Name...))
+	}
 	for _, subject := range t.Subjects {
 		add(append(appendSubject(buffer, subject), t.Name...))
 	}
@@ -174,6 +191,8 @@ func (q Queue) appendPrefix(key []byte) []byte {
 	tag := byte(tagQueue)
 	if q.FollowUps {
 		tag = tagFollowUp
+	} else if q.ledger {
+		tag = tagLedger
 	}
 	return append(appendText(appendText(append(key, tag), q.Division), q.Kind), q.State)
 }
@@ -193,7 +212,7 @@ const (
 func parseQueue(key []byte) Queue {
 	division, rest := cutText(key[1:])
 	kind, rest := cutText(rest)
-	return Queue{Division: division, Kind: kind, State: rest[0], FollowUps: key[0] == tagFollowUp}
+	return Queue{Division: division, Kind: kind, State: rest[0], FollowUps: key[0] == tagFollowUp, ledger: key[0] == tagLedger}
 }
 
 // afterQueue returns what follows the queue's prefix in a key.

@@ -10,6 +10,7 @@
 //   - A subject is a 32-bit hash of a person or tube. When a subject changes, the tubes that list it are
 //     read again.
 //   - A queue has the tasks of one division, kind and state, ordered by deadline.
+//   - An account has the tubes of one division and state, ordered by age. Each tube that was read is in one account.
 package taskstore
 
 import (
@@ -43,8 +44,11 @@ type Config struct {
 	Logger     *slog.Logger
 }
 
-// Format numbers the encoding of the rows. A store of another format is emptied.
-const Format = 2
+// Format numbers the encoding of the rows. A store of a newer format, or from before oldestFormat, is emptied.
+const Format = 3
+
+// oldestFormat lacks Tube.Entry. It also lacks Progress.RuleSet, so the writer reads its tubes again.
+const oldestFormat = 2
 
 const (
 	minMemTableBytes = 8 << 20
@@ -157,7 +161,7 @@ func (s *Store) open() (err error) {
 		return err
 	}
 	numbers := format.Numbers{Format: Format}
-	if has, marked, _ := format.Read(s.cfg.FS, s.cfg.Dir); marked && has != numbers { // Check reports an error of Read
+	if has, marked, _ := format.Read(s.cfg.FS, s.cfg.Dir); marked && has.Format < oldestFormat { // Check reports a newer format, and an error of Read
 		return fmt.Errorf("the store has format %d, and this build uses format %d", has.Format, Format)
 	}
 	if err := format.Check(s.cfg.FS, s.cfg.Dir, numbers, func() (format.Numbers, error) { return numbers, nil }); err != nil {

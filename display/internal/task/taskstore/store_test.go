@@ -133,7 +133,7 @@ func TestADamagedStoreStartsEmpty(t *testing.T) {
 }
 
 // A change to this encoding needs a new Format. Pseudonyms are plain bytes, which qianma scan finds.
-func TestTubesOfFormat2AreRead(t *testing.T) {
+func TestTubesOfFormats2And3AreRead(t *testing.T) {
 	const sample = "04543102040206020802026108706f6f6c020a010203c800000000000000000000000006000000000000000000000000000000000202620e1002630264020012141618020202651a020266"
 	person := displaypb.Person{1, 2, 3, 200}
 	want := Tube{Name: "T1", ReportedAt: 1, ChangedAt: 2, Unread: true, NextRead: 3, Subjects: []uint32{4}, Tasks: []Task{{
@@ -154,15 +154,24 @@ func TestTubesOfFormat2AreRead(t *testing.T) {
 			t.Errorf("the first %d bytes were read as a tube", size)
 		}
 	}
+
+	const addedByFormat3 = "026702681c0269"
+	want.Entry, want.Tasks[0].Lab = Entry{Account{Division: "g", State: "h"}, 14}, "i"
+	encoded, err = want.MarshalBinary()
+	if check(t, err, got.UnmarshalBinary(encoded)); hex.EncodeToString(encoded) != sample+addedByFormat3 || !reflect.DeepEqual(got, want) {
+		t.Errorf("%x is read as %+v", encoded, got)
+	}
 }
 
-func TestAStoreOfAnOlderFormatStartsEmpty(t *testing.T) {
-	s := openStore(t)
-	fs, older := s.cfg.FS, format.Numbers{Format: Format - 1}
-	check(t, put(s, "T1", &Tube{Name: "T1"}), s.Close(), fs.Remove(fs.PathJoin(s.cfg.Dir, format.File)))
-	check(t, format.Check(fs, s.cfg.Dir, older, func() (format.Numbers, error) { return older, nil }), s.Open())
-	if tubes, _ := s.Size(); tubes != 0 {
-		t.Errorf("%d tubes are left", tubes)
+func TestOnlyAStoreOfAKnownFormatKeepsItsTubes(t *testing.T) {
+	for other, want := range map[format.Numbers]int{{Format: 1}: 0, {Format: 2}: 1, {Format: Format + 1}: 0} {
+		s := openStore(t)
+		fs := s.cfg.FS
+		check(t, put(s, "T1", &Tube{Name: "T1"}), s.Close(), fs.Remove(fs.PathJoin(s.cfg.Dir, format.File)))
+		check(t, format.Check(fs, s.cfg.Dir, other, func() (format.Numbers, error) { return other, nil }), s.Open())
+		if tubes, _ := s.Size(); tubes != want {
+			t.Errorf("format %d: %d tubes are left", other.Format, tubes)
+		}
 	}
 }
 

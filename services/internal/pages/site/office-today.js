@@ -115,6 +115,7 @@ views.today = async () => {
     todayFigures(unknown),
     ui.panel({ id: "positives", title: ui.t("toCall"), actions: calls.some((page) => page.next) && link("tasks", ui.t("seeAll")) },
       unknown && positivesUnknown(), tubes.size ? Array.from(tubes.values(), tubeCard) : !unknown && ui.empty(ui.t("nobodyToCall"), ui.t("positivesAppear"))),
+    await ledgerPanel(),
     may("officer") && takenBack(),
     ui.panel({ title: ui.t("dueFirst"), actions: link("tasks", ui.t("seeAll")) }, waiting.followUpsUnknown && followUpsUnknown(),
       ui.table({ id: "soonest", caption: ui.t("dueFirst"), rows: others, columns: taskColumns(), empty: ui.t("noOtherTasks") })),

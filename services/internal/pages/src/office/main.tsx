@@ -5,8 +5,9 @@ import { applicationPanel } from "./application";
 import { casePanel } from "./case";
 import { mount } from "./classic";
 import { inboxView } from "./inbox";
+import { ledgerPanel } from "./ledger";
 import { sitesView } from "./sites";
 import { traceView } from "./trace";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
-Object.assign(window, { applicationPanel, casePanel, siteLine: (site: string) => mount(<SiteName site={site} />) });
+Object.assign(window, { applicationPanel, casePanel, ledgerPanel, siteLine: (site: string) => mount(<SiteName site={site} />) });

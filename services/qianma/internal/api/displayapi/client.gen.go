@@ -675,6 +675,47 @@ type Lead struct {
 	Urgency string `json:"urgency,omitzero"`
 }
 
+// Ledger defines model for Ledger.
+type Ledger struct {
+	Division string `json:"division"`
+	Overdue  int    `json:"overdue"`
+
+	// PositivesUnknown The counts may be incomplete or outdated.
+	PositivesUnknown bool         `json:"positives_unknown,omitzero"`
+	States           []LedgerLine `json:"states"`
+
+	// Tubes The sum of all states.
+	Tubes int `json:"tubes"`
+
+	// TubesToCheck This display is catching up, and has about this many positive tubes of the province left to check. Their tasks may be missing or outdated, so `positives_unknown` is set too.
+	TubesToCheck TubesToCheck `json:"tubes_to_check,omitzero"`
+}
+
+// LedgerLine defines model for LedgerLine.
+type LedgerLine struct {
+	Oldest struct {
+		Division string `json:"division"`
+
+		// Since When the task began, for `stray` and `awaiting_call`. Otherwise the time of the report.
+		Since string `json:"since"`
+		Tube  string `json:"tube"`
+	} `json:"oldest,omitzero"`
+
+	// Overdue Tubes that have been `stray` or `awaiting_call` for over two hours.
+	Overdue int `json:"overdue"`
+
+	// State - `stray`: an office must find out whose result it is.
+	// - `awaiting_call`: somebody in the tube has yet to be called.
+	// - `returned`: an officer has returned its task.
+	// - `awaiting_swab`: it matches no swab, and was reported less than 15 minutes ago.
+	// - `awaiting_retest`: a pool's members were called, or the result is inconclusive.
+	// - `called`: the positive person was called.
+	// - `settled`: it needs no task, for example after retests or a discharge.
+	// - `voided`: the result was withdrawn or corrected, or the sample was invalid.
+	State string `json:"state"`
+	Tubes int    `json:"tubes"`
+}
+
 // Level defines model for Level.
 type Level = string
 
@@ -1129,7 +1170,7 @@ type Presence struct {
 	AsOf   Moment `json:"as_of"`
 	Colour Colour `json:"colour"`
 
-	// Instruction What a gate should do. `register` means that there is no record, so the gate should write down the person's details.
+	// Instruction What a gate should do. `register` means that there is no record, so the gate should write down the person's details. `ask` means that a guard must decide: the code is yellow or orange, or it is green but under management or stale.
 	Instruction string `json:"instruction,omitzero"`
 
 	// Known False if the province has no record of the person. A green colour then has no meaning.
@@ -1697,6 +1738,9 @@ type Text struct {
 
 // Time RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
 type Time = string
+
+// TubesToCheck This display is catching up, and has about this many positive tubes of the province left to check. Their tasks may be missing or outdated, so `positives_unknown` is set too.
+type TubesToCheck = int
 
 // Turnout defines model for Turnout.
 type Turnout struct {
@@ -3256,6 +3300,19 @@ func ResolvePerson(body ResolvePersonRequest) Operation[ResolvePersonResponse] {
 	return newOperation[ResolvePersonResponse]("POST", path, body)
 }
 
+// ShowPositivesParams holds parameters of ShowPositives.
+type ShowPositivesParams struct {
+	// Division Defaults to the division in the access token.
+	Division Division `json:"division,omitzero"`
+}
+
+// ShowPositives is GET /v1/positives: count the tubes whose result is not negative, by state.
+func ShowPositives(params ShowPositivesParams) Operation[Ledger] {
+	path := "/v1/positives"
+	path = withQuery(path, map[string]any{"division": params.Division})
+	return newOperation[Ledger]("GET", path, nil)
+}
+
 // ShowPreservations is GET /v1/preservations: list the active preservation orders for the caller's territory and for everybody.
 func ShowPreservations() Operation[Preservations] {
 	path := "/v1/preservations"
@@ -3411,6 +3468,9 @@ type ShowReportResponse struct {
 
 	// PositivesUnknown Positive tubes cannot be read now, so their tasks may be missing.
 	PositivesUnknown bool `json:"positives_unknown,omitzero"`
+
+	// TubesToCheck This display is catching up, and has about this many positive tubes of the province left to check. Their tasks may be missing or outdated, so `positives_unknown` is set too.
+	TubesToCheck TubesToCheck `json:"tubes_to_check,omitzero"`
 
 	// Work The officers' current pending work.
 	Work []struct {
