@@ -10,7 +10,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"syscall"
 )
 
 // Replace writes the file, or makes it.
@@ -26,16 +25,4 @@ func Replace(path string, data []byte, mode os.FileMode) error {
 		return err
 	}
 	return os.Rename(tmp.Name(), path)
-}
-
-// keepOwner gives the file to whom the old one belongs, as far as we may give it away:
-// root renews keys that a server under another name has to read.
-func keepOwner(tmp *os.File, path string) {
-	old, err := os.Stat(path)
-	if err != nil {
-		return // there is none
-	}
-	if owner, ok := old.Sys().(*syscall.Stat_t); ok {
-		_ = tmp.Chown(int(owner.Uid), int(owner.Gid))
-	}
 }
