@@ -206,8 +206,14 @@ func TestRevocationEndsWhatWasGivenBefore(t *testing.T) {
 	if err != nil || h.code("Bearer "+pass) != "" {
 		t.Fatalf("%v, %q", err, h.code("Bearer "+pass))
 	}
-	if _, err := h.grants.Renew(id, noon, ed25519.Sign(private, ProofOf("other", noon)), noon); err == nil {
-		t.Error("a proof for another grant counts")
+	if _, err := h.grants.Renew(id, noon, ed25519.Sign(private, ProofOf("other", noon)), noon); !problem.Is(err, problem.PassForged) {
+		t.Errorf("a proof for another grant: %v", err)
+	}
+	local := noon.Add(123456 * time.Microsecond).In(time.FixedZone("", 8*3600))
+	proof := DeviceProof{Grant: id, At: local, AtText: local.Format(time.RFC3339Nano)}
+	proof.Signature = ed25519.Sign(private, []byte("qianma pass\n"+id+"\n"+proof.AtText))
+	if _, err := h.grants.RenewDevice(proof, noon); err != nil {
+		t.Errorf("a time with a fraction and a zone: %v", err)
 	}
 	h.take(h.grants.Revoke(id, "lost", nil, noon))
 	if got := h.code("Bearer " + pass); got != problem.PassRevoked {

@@ -50,14 +50,50 @@ func (g *Grants) unsettled(refusal error) error {
 // proofLasts is how old a device's signature may be.
 const proofLasts = 2 * time.Minute
 
-// ProofOf is what a device signs to get a pass.
+// ProofOf is what a device signs to get a pass, with the time in whole seconds of UTC.
 func ProofOf(grant string, at time.Time) []byte {
-	return []byte("qianma pass\n" + grant + "\n" + at.UTC().Format(time.RFC3339))
+	return proofText(grant, at.UTC().Format(time.RFC3339))
 }
 
-// Renew issues a pass to the device that a grant is bound to.
+func proofText(grant, at string) []byte { return []byte("qianma pass\n" + grant + "\n" + at) }
+
+// DeviceProof asks for the next pass with an enrolled Ed25519 key.
+type DeviceProof struct {
+	Grant     string
+	At        time.Time
+	AtText    string // At as the request spells it; may be empty
+	Signature []byte // of ProofOf, or of the same text with AtText as its time
+}
+
+func (p *DeviceProof) signedBy(key []byte) bool {
+	if p.AtText != "" && ed25519.Verify(key, proofText(p.Grant, p.AtText), p.Signature) {
+		return true
+	}
+	return ed25519.Verify(key, ProofOf(p.Grant, p.At), p.Signature)
+}
+
+var errSignature = problem.New(problem.PassForged, "the signature does not match the key that was enrolled for this grant",
+	`sign "qianma pass", the grant and the value of at, joined by line feeds, with the enrolled key`)
+
+// Renew is RenewDevice for a signature of ProofOf.
 func (g *Grants) Renew(id string, at time.Time, signature []byte, now time.Time) (string, error) {
-	return g.renew(id, at, now, func(key []byte) bool { return key != nil && ed25519.Verify(key, ProofOf(id, at), signature) })
+	return g.RenewDevice(DeviceProof{Grant: id, At: at, Signature: signature}, now)
+}
+
+// RenewDevice issues a pass to the device that a grant is bound to.
+func (g *Grants) RenewDevice(p DeviceProof, now time.Time) (string, error) {
+	badSignature := false
+	pass, err := g.renew(p.Grant, p.At, now, func(key []byte) bool {
+		if key == nil {
+			return false
+		}
+		badSignature = !p.signedBy(key)
+		return !badSignature
+	})
+	if badSignature {
+		return "", g.unsettled(errSignature)
+	}
+	return pass, err
 }
 
 // renew issues a pass if the grant counts and the proof does, given the enrolled key (nil: none).

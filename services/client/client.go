@@ -151,7 +151,7 @@ func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error)
 		c.expired = ""
 	}
 	if failed {
-		if e.Carrier = n.carrier; e.Code == "pass_expired" {
+		if e.Carrier = n.carrier; e.Code == "pass_expired" || e.Code == "pass_issuer" { // a new pass cures both
 			c.expired = r.pass
 		}
 		if e.Temporary() && !e.final() && ctx.Err() == nil {

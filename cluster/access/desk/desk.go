@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"qianma/cluster/access"
@@ -158,14 +159,18 @@ func (d *Desk) enrol(w http.ResponseWriter, r *http.Request) error {
 
 func (d *Desk) renew(w http.ResponseWriter, r *http.Request) error {
 	var in struct {
-		Grant     string    `json:"grant"`
-		At        time.Time `json:"at"`
-		Signature string    `json:"signature"` // of access.ProofOf
-		Key       []byte    `json:"key"`       // of a browser, as Binding
-		Binding   string    `json:"binding"`
+		Grant     string `json:"grant"`
+		At        string `json:"at"`
+		Signature string `json:"signature"` // of access.ProofOf
+		Key       []byte `json:"key"`       // of a browser, as Binding
+		Binding   string `json:"binding"`
 	}
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
+	}
+	at, err := time.Parse(time.RFC3339, strings.ToUpper(in.At)) // RFC 3339 allows t and z
+	if err != nil {
+		return problem.New(problem.Malformed, "at is not an RFC 3339 time", "send the current time, such as 2026-03-12T04:00:00Z")
 	}
 	signature, err := base64.StdEncoding.DecodeString(in.Signature)
 	if err != nil {
@@ -173,9 +178,9 @@ func (d *Desk) renew(w http.ResponseWriter, r *http.Request) error {
 	}
 	var pass string
 	if in.Key == nil {
-		pass, err = d.Grants.Renew(in.Grant, in.At, signature, d.Clock.Now())
+		pass, err = d.Grants.RenewDevice(access.DeviceProof{Grant: in.Grant, At: at, AtText: in.At, Signature: signature}, d.Clock.Now())
 	} else {
-		pass, err = d.Grants.RenewBrowser(access.BrowserProof{Grant: in.Grant, At: in.At, Key: in.Key, Signature: signature, Binding: in.Binding}, d.Clock.Now())
+		pass, err = d.Grants.RenewBrowser(access.BrowserProof{Grant: in.Grant, At: at, Key: in.Key, Signature: signature, Binding: in.Binding}, d.Clock.Now())
 	}
 	if err != nil {
 		return err
