@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"runtime/debug"
@@ -113,8 +114,31 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			l.Debug("request", "pattern", e.pattern, "status", rec.status, "bytes", rec.bytes, "took", took, "request_id", rec.id)
 		}
 	}()
+	sent := r.Body
 	if err := e.answer(rec, r); err != nil {
+		unread := r.ContentLength > MaxJSON && problem.Is(err, problem.TooLarge)
+		if unread {
+			rec.Header().Set("Connection", "close")
+		}
 		e.fail(rec, err)
+		if unread {
+			discardRefused(rec, r, sent)
+		}
+	}
+}
+
+// maxDiscarded bounds what is read of a body that was refused as too large. readTimeout bounds the time.
+const maxDiscarded = 8 * MaxBatch
+
+// discardRefused sends the refusal, and then reads the rest of the body. Many clients read no response until they
+// have sent everything, and would take a reset connection for an outage.
+func discardRefused(w http.ResponseWriter, r *http.Request, sent io.Reader) {
+	if r.ContentLength > maxDiscarded || r.Header.Get("Expect") != "" {
+		return
+	}
+	control := http.NewResponseController(w)
+	if control.EnableFullDuplex() == nil && control.Flush() == nil {
+		_, _ = io.CopyN(io.Discard, sent, maxDiscarded) // the response is out already
 	}
 }
 
