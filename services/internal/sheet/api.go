@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"qianma/cluster/problem"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/lab"
 	"qianma/services/internal/sheet/internal/lexicon"
@@ -9,6 +10,7 @@ import (
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/schema"
+	"qianma/services/internal/sheet/profile"
 )
 
 // The types of the layers that callers see.
@@ -73,4 +75,6 @@ var (
 var NotKnown = lexicon.NotKnown
 
 // IsOfHeader reports whether a file was refused for its header, which a profile may settle.
-func IsOfHeader(err error) bool { return mapping.IsOfHeader(err) }
+func IsOfHeader(err error) bool {
+	return mapping.IsOfHeader(err) || problem.Is(err, profile.CodeMismatch)
+}

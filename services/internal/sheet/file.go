@@ -45,6 +45,13 @@ type Options struct {
 	// Profile is what the sender has confirmed about the layout; it may be nil. Columns and Set go before it.
 	Profile *profile.Profile
 
+	// Unit is the sender's own lab or site. A survey asks whether other names in that column mean it.
+	Unit string
+	// SendNames adds names and telephones to swabs, whatever the profile says.
+	SendNames bool
+	// AwaitsResults omits rows of results whose outcome is empty: the file also holds their swabs.
+	AwaitsResults bool
+
 	maxLines int // see openSample
 }
 
@@ -78,6 +85,10 @@ type File struct {
 	terms   lists.CarriedTerms
 	carried string // the options that its rows brought along
 	muted   []int  // cells under a header for reasons, which only those options have ignored
+
+	options       Options
+	contacts      contactColumns
+	objectHeaders []string // in JSON, the fields among which contacts were found
 }
 
 // Open finds out what the file at path is. It keeps no file open.
@@ -97,6 +108,19 @@ func OpenBytes(raw []byte, kind schema.Kind, opt Options) (*File, error) {
 
 // openAs returns the File also with an error of the file's own, and nil with an error of the options.
 func openAs(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	f, err := openWithProfile(in, kind, opt)
+	if f == nil || opt.Profile == nil {
+		return f, err
+	}
+	respelled := opt.Profile.Respelled(f.layout()) // a profile that the sender has named did not pass through Find
+	if respelled.String() == opt.Profile.String() {
+		return f, err
+	}
+	opt.Profile = respelled
+	return openWithProfile(in, kind, opt)
+}
+
+func openWithProfile(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	opt, err := withProfile(opt, &kind)
 	if err != nil {
 		return nil, err
@@ -108,9 +132,13 @@ func openAs(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 }
 
 func openInput(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	if p := opt.Profile; p != nil && p.Mismatch != nil {
+		return nil, mismatchError(p.Mismatch)
+	}
 	f, err := openAs(in, kind, opt)
 	if err == nil {
-		f.noteProfile(opt.Profile)
+		f.noteProfile(f.options.Profile)
+		f.contacts = f.findContacts()
 		return f, nil
 	}
 	if grid.IsPastLimit(err) {
@@ -140,6 +168,9 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 		kind.Columns = slices.Clone(kind.Columns)
 		kind.Columns[at].Read = lexicon.SwabbedFor(published)
 	}
+	if opt.readsDays() {
+		kind = withBareDays(kind)
+	}
 	m, err := mapping.New(&kind, opt.Columns)
 	if err != nil {
 		return nil, err
@@ -160,7 +191,7 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if kind.Name == "doses" && opt.Vaccines != nil {
 		m.Lexicon.Catalogue = opt.Vaccines()
 	}
-	f := &File{meaning: m, limits: in.Limits, judge: record.NewEncoder(m, opt.Zone)}
+	f := &File{meaning: m, options: opt, limits: in.Limits, judge: record.NewEncoder(m, opt.Zone)}
 	f.judge.Rules = rulesOf(f)
 	f.summary.Carried = carry(m, opt)
 	o := table.Opener{Meaning: m, Judge: f.judge, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, MaxLines: opt.maxLines}
@@ -200,6 +231,7 @@ func (f *File) Each(fn func(record.Row) error) error {
 			copy(unread, f.judge.Unread)
 			f.summary.PointOut(record.InLine("a cell in", &grid.Record{Sheet: row.Sheet, Line: row.Line}))
 		}
+		f.applyAnswers(&row)
 		row.TellHolds()
 		return fn(row)
 	}))

@@ -20,9 +20,10 @@ import (
 // Messages reads HL7 messages one at a time, each as a file of its own, and learns a lab's words once.
 // It is for one goroutine.
 type Messages struct {
-	file  *File
-	swabs record.Encoder
-	site  string
+	file       *File
+	swabs      record.Encoder
+	site       string
+	sendsNames bool
 
 	omissions []Omission
 }
@@ -52,7 +53,7 @@ func NewMessages(opt Options, site string) (*Messages, error) {
 		return nil, err
 	}
 	m, _ := mapping.New(new(schema.Kinds["registrations"]), nil) // only a mapping can be wrong
-	return &Messages{file: f, swabs: record.NewEncoder(m, f.judge.Zone), site: site}, nil
+	return &Messages{file: f, swabs: record.NewEncoder(m, f.judge.Zone), site: site, sendsNames: opt.sendsNames()}, nil
 }
 
 // Summary has the header of the rows' cells, and the options that they carry.
@@ -92,6 +93,9 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 		if s.Reject == nil {
 			s.JSON = askAlone(s.JSON, rows)
 		}
+		if s.Reject == nil && m.sendsNames {
+			s.JSON = withContact(s.JSON, s.Swab.Name, s.Swab.Phone)
+		}
 	}
 	return append(swabs, rows...), err
 }
@@ -104,7 +108,7 @@ func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
 	}
 	cells := []string{sent.Tube, "1", m.site, row.Swab.At, row.Swab.Resident, sent.Disease}
 	if !slices.ContainsFunc(swabs, func(s record.Row) bool { return slices.Equal(s.Cells, cells) }) {
-		return append(swabs, record.Row{Number: len(swabs) + 1, Line: row.Line, Cells: cells, Path: m.swabs.Kind.Path, Wanted: true})
+		return append(swabs, record.Row{Number: len(swabs) + 1, Line: row.Line, Cells: cells, Path: m.swabs.Kind.Path, Wanted: true, Swab: row.Swab})
 	}
 	return swabs
 }

@@ -74,7 +74,7 @@ func TestAProfileOfFormat1(t *testing.T) {
 	for _, remark := range []string{"出差", "请假", "重号", "陪护"} {
 		file += "\nT1" + swabTail + "," + remark
 	}
-	wantRows(t, "registrations", file, sheet.Options{Profile: p}, "ok:10:d1 ok:10:d1 "+omitted+" unconfirmed_value", "pool", "device")
+	wantRows(t, "registrations", file, sheet.Options{Profile: p}, "ok:10:d1 ok:10:d1 "+omitted+" ok:10:d1", "pool", "device")
 }
 
 func TestAClinicAnswersOnce(t *testing.T) {
@@ -98,10 +98,10 @@ func TestAClinicAnswersOnce(t *testing.T) {
 	}
 }
 
-// Of two columns for one field the first is proposed. Genes still contradict a conclusion.
+// Genes still contradict a conclusion.
 func TestAProposedProfileKeepsTheRulesOfResults(t *testing.T) {
 	file := labTable("样本编号,结果,N基因,FAM", "T1,7,阴性,阴性,", "T2,8,阴性,阳性,", "T3,9,阴性,阴性,22")
-	opt := sheet.Options{Profile: surveyOf(t, "results", file, sheet.Options{}, nil).Profile}
+	opt := sheet.Options{Profile: surveyOf(t, "results", file, sheet.Options{}, profile.Answers{"试管编号": "tube"}).Profile}
 	wantRows(t, "results", file, opt, "ok:T1 results_differ results_differ", "tube")
 }
 
@@ -170,9 +170,6 @@ func TestAnExportWithOneTimeIsConfirmedOnce(t *testing.T) {
 		if len(rows) != 1 || !bytes.Contains(rows[0].JSON, []byte(`"reported_at":"`+at+`","tested_at":"`+at)) {
 			t.Errorf("%s: %+v", c.headers, rows)
 		}
-	}
-	if s := surveyOf(t, "results", "条码,实验室,结果,检测日期\nT1,L,阴性,2022-01-10\n", sheet.Options{}, nil); s.Refusal == "" {
-		t.Errorf("a bare day was proposed as a time: %s", s.Profile)
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/mapping"
+	"qianma/services/internal/sheet/internal/record"
+	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/schema"
 	"qianma/services/internal/sheet/profile"
 )
@@ -29,7 +31,9 @@ func withProfile(opt Options, kind *schema.Kind) (Options, error) {
 		columns[text] = ""
 	}
 	for header, c := range p.Columns {
-		if c.IsField() {
+		if c.Role == phoneRole && carriesContacts(kind) {
+			columns[header] = ""
+		} else if c.IsField() {
 			columns[header] = c.Role
 		} else if c.Role == profile.Descriptive {
 			columns[header] = ""
@@ -44,7 +48,7 @@ func withProfile(opt Options, kind *schema.Kind) (Options, error) {
 	for _, header := range slices.Sorted(maps.Keys(p.Columns)) {
 		if c := p.Columns[header]; c.IsField() {
 			for cell, term := range c.Values {
-				if !strings.Contains(opt.Columns[cell], "=") {
+				if term != profile.Omit && !strings.Contains(opt.Columns[cell], "=") {
 					addEntry(columns, cell, termEntry(c.Role, term))
 				}
 			}
@@ -87,6 +91,7 @@ func termEntry(field, term string) string {
 }
 
 // FindProfile returns the profile for the layout of the file at path; nil: there is none.
+// If the profile has a Mismatch, Open refuses the file, and Survey starts from the profile.
 func FindProfile(path string, kind schema.Kind, opt Options, profiles []*profile.Profile) *profile.Profile {
 	in, err := grid.InputAt(path)
 	if err != nil {
@@ -105,7 +110,84 @@ func findProfile(in grid.Input, kind schema.Kind, opt Options, profiles []*profi
 		return nil
 	}
 	f, _ := openSample(in, kind, opt) // a file that lacks a column still has a header
-	return profile.Find(profiles, kind.Name, f.ownHeaders())
+	if f == nil {
+		return nil
+	}
+	return f.findProfile(profiles)
+}
+
+func (f *File) findProfile(profiles []*profile.Profile) *profile.Profile {
+	found := profile.Find(profiles, f.layout())
+	if found != nil && found.Mismatch != nil && f.summary.Format == "HL7" {
+		return nil // the columns of messages never change, so the profile is that of a table
+	}
+	return found
+}
+
+// FindProfile returns the profile of HL7 messages, or nil.
+func (m *Messages) FindProfile(profiles []*profile.Profile) *profile.Profile {
+	return m.file.findProfile(profiles)
+}
+
+// layout is the file's header, compared as the reader compares headers.
+func (f *File) layout() profile.Layout {
+	m := f.meaning
+	return profile.Layout{
+		Kind: m.Kind.Name, Headers: f.ownHeaders(),
+		Spellings: []func(string) string{celltext.WordKey, m.Builtin().Key}, FieldOf: m.BuiltinField,
+	}
+}
+
+func mismatchError(m *profile.Mismatch) error {
+	message := "the file waits, because its columns differ from those of the profile " + m.Profile
+	added, missing := listHeaders(m.Added), listHeaders(m.Missing)
+	if added != "" {
+		message += "; new: " + added
+	}
+	if missing != "" {
+		message += "; missing: " + missing
+	}
+	return problem.New(profile.CodeMismatch, message, "see the questions with --check, and confirm the new layout with --confirm; your earlier answers are kept").
+		With("added", added).With("missing", missing)
+}
+
+func listHeaders(headers []string) string {
+	var clipped []string
+	for _, header := range headers[:min(len(headers), record.MaxColumnsNamed)] {
+		clipped = append(clipped, celltext.Clip(header))
+	}
+	return strings.Join(clipped, ", ")
+}
+
+// applyAnswers completes a finished row with what the sender has confirmed.
+func (f *File) applyAnswers(row *record.Row) {
+	if row.Reject != nil {
+		f.omitAwaited(row)
+		return
+	}
+	if f.meaning.Watched != nil {
+		for _, other := range row.Others {
+			row.Warning = cmp.Or(row.Warning, f.meaning.ListByProfile(other.Name, other.Cell))
+		}
+	}
+	f.addContact(row)
+	if f.options.readsDays() {
+		markBareDay(row)
+	}
+}
+
+// omitAwaited omits a swab's row that has no result yet: see Options.AwaitsResults.
+func (f *File) omitAwaited(row *record.Row) {
+	if !f.options.AwaitsResults || row.Reject.Field == "" || !slices.Contains(f.summary.Fields, "outcome") {
+		return
+	}
+	for i, field := range f.summary.Fields {
+		mayHoldResult := field == "outcome" || f.meaning.IsSecondResult(f.summary.Header[i])
+		if mayHoldResult && celltext.Clean(row.Cells[i]) != "" {
+			return
+		}
+	}
+	row.RejectWith(&reject.Reject{Code: "result_awaited", Message: "the swab has no result yet", Fix: "upload the file again when it has the result", Omitted: true})
 }
 
 // sampleLines bounds the lines of a table that a survey reads.
@@ -149,6 +231,11 @@ func (f *File) noteProfile(p *profile.Profile) {
 		name += fmt.Sprintf(", %s=%s", field, cmp.Or(f.summary.Carried.Set[field], p.Set[field]))
 	}
 	f.summary.NoteOpened("profile", "read with the profile %s", name)
+	for _, r := range f.rivals() {
+		if !slices.Contains(p.Chosen, r.field) {
+			f.summary.NoteOpened("columns_rival", "the columns %s mean the same, and nobody has chosen among them; --check shows which is read", listHeaders(r.headers))
+		}
+	}
 	for _, header := range f.ownHeaders() {
 		if _, known := p.Columns[header]; !known && f.summary.Format != "HL7" {
 			f.summary.NoteOpened("column_new", "the column %q is not in the profile; --check shows its proposed role", celltext.Clip(header))

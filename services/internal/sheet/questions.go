@@ -85,10 +85,12 @@ func (s *surveyor) askAboutFields() {
 		_, answered := s.answers[q.ID]
 		missing := !held[c.Field] && m.Fixed[i] == "" && (needed[c.Field] || c.Required && s.Refusal != "")
 		copied := c.SameAs != "" && s.Profile.Set[c.Field] == c.SameAs
-		if !missing && !answered && !copied {
+		inherited := s.Mismatch != nil && s.Profile.Set[c.Field] != "" // from another layout, so it may be wrong here
+		proposed := inherited || s.proposedField != "" && c.Field == s.proposedField
+		if !missing && !answered && !copied && !proposed {
 			continue
 		}
-		if q.Answer = s.answers[q.ID]; c.Field == schema.CodeSystem {
+		if q.Answer = cmp.Or(s.answers[q.ID], s.Profile.Set[c.Field]); c.Field == schema.CodeSystem {
 			q.Choices = []profile.Choice{{Value: "cn", Label: "国家疫苗编码"}, {Value: "cvx", Label: "美国 CVX 编码"}}
 		}
 		if copied {
@@ -100,30 +102,117 @@ func (s *surveyor) askAboutFields() {
 	}
 }
 
-var decisions = []profile.Choice{{Value: profile.Take, Label: "照常上报"}, {Value: profile.Omit, Label: "不上报"}, {Value: profile.Hold, Label: "留下待核对"}}
+var decisions = []profile.Choice{{Value: profile.Take, Label: "照常上报"}, {Value: profile.Omit, Label: "不上报"}, {Value: profile.Hold, Label: "留下待核对"}, {Value: profile.Auto, Label: "自动识别"}}
 
 // askAboutValues asks about the new values of watched columns, and the unknown words of fields.
 func (s *surveyor) askAboutValues() {
-	m := s.file.meaning
 	for i, header := range s.file.header() {
 		column, listed := s.Profile.Columns[header]
-		topic, values, choices := profile.AboutValue, s.columns[i].values, decisions
-		if listed && column.IsField() {
-			topic, values, choices = profile.AboutWord, s.columns[i].unknown, termsOf(m, column.Role)
-		} else if column.Role != profile.Watched {
-			continue
+		switch {
+		case !listed:
+		case column.Role == profile.Watched:
+			s.askAboutRemarks(header, &s.columns[i])
+		case s.isUnitField(column.Role):
+			s.askAboutUnit(header, s.columns[i].values)
+		case column.IsField():
+			s.askAboutWords(header, column.Role, s.columns[i].unknown)
 		}
-		for _, v := range s.withAnswered(header, values) {
-			q := profile.Question{ID: header + ":" + v.cell, Topic: topic, Subject: header, Samples: []string{v.cell}, Rows: v.rows, Choices: choices}
-			if q.Answer = cmp.Or(s.answers[q.ID], column.Values[v.cell]); q.Answer == "" && topic == profile.AboutValue {
-				q.Answer = s.proposeDecision(header, v)
-			}
-			if q.Answer != "" {
-				s.Profile.SetValue(header, v.cell, q.Answer)
-				q.Confirmed = q.Answer == s.confirmed.Columns[header].Values[v.cell]
-			}
-			s.ask(q)
+	}
+}
+
+// askAboutCell asks what one value of a column means, and puts the answer into the draft.
+func (s *surveyor) askAboutCell(topic, header string, v *valueCount, choices []profile.Choice, proposal string) {
+	q := profile.Question{ID: header + ":" + v.cell, Topic: topic, Subject: header, Samples: []string{v.cell}, Rows: v.rows, Choices: choices}
+	q.Answer = cmp.Or(s.answers[q.ID], s.Profile.Columns[header].Values[v.cell], proposal)
+	if q.Answer != "" {
+		s.Profile.SetValue(header, v.cell, q.Answer)
+		q.Confirmed = q.Answer == s.confirmed.Columns[header].Values[v.cell]
+	}
+	s.ask(q)
+}
+
+// askAboutRemarks asks about each new value of a watched column, and then about all other values.
+// If there are too many new values to list, the last question alone covers them.
+func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
+	m, values := s.file.meaning, found.values
+	choices := []profile.Choice{{Value: profile.Take, Label: "照常上报（写明作废等的除外）"}, {Value: profile.Omit, Label: "不上报"}, {Value: profile.Hold, Label: "留下待核对"}}
+	if m.SendsInDoubt() {
+		choices = append(choices, profile.Choice{Value: profile.List, Label: "照常上报，并列出供核对"})
+	}
+	before := s.confirmed.Columns[header]
+	other := cmp.Or(s.answers["other:"+header], before.Other)
+	if found.more && other == "" {
+		other = profile.Take
+	}
+	coversNewValues := other == profile.Take || other == profile.Omit
+	if coversNewValues && (found.more || before.Role == profile.Watched) {
+		values = nil
+	}
+	for _, v := range s.withAnswered(header, values) {
+		s.askAboutCell(profile.AboutValue, header, v, decisions, s.proposeDecision(header, v))
+	}
+	s.askAboutOthers(header, choices, other, m.UsualForOtherValues())
+}
+
+// askAboutOthers asks what becomes of the values that no question names. An empty decision means usual.
+func (s *surveyor) askAboutOthers(header string, choices []profile.Choice, decision, usual string) {
+	column, before := s.Profile.Columns[header], s.confirmed.Columns[header]
+	column.Other = decision
+	s.Profile.Columns[header] = column
+	s.ask(profile.Question{
+		ID: "other:" + header, Topic: profile.AboutOther, Subject: header, Choices: choices, Answer: cmp.Or(decision, usual),
+		Confirmed: before.Role == column.Role && before.Other == decision,
+	})
+}
+
+func (s *surveyor) askAboutWords(header, field string, unknown []*valueCount) {
+	choices := termsOf(s.file.meaning, field)
+	for _, v := range s.withAnswered(header, unknown) {
+		s.askAboutCell(profile.AboutWord, header, v, choices, "")
+	}
+	other := cmp.Or(s.answers["other:"+header], s.Profile.Columns[header].Other)
+	namesTests := field == "test" || field == "order"
+	if namesTests && (len(unknown) > 0 || other != "") {
+		s.askAboutOthers(header, []profile.Choice{{Value: profile.Hold, Label: "留下待核对"}, {Value: profile.Omit, Label: "都是其他项目，不上报"}}, other, profile.Hold)
+	}
+}
+
+// isUnitField reports whether a field must hold the ID that the sender's access token names.
+func (s *surveyor) isUnitField(field string) bool {
+	m := s.file.meaning
+	if s.unit == "" {
+		return false
+	}
+	if m.Kind.Tested() {
+		return field == "lab"
+	}
+	return field == "site" && m.SendsInDoubt()
+}
+
+// proposeUnit proposes the sender's own lab or site for a table that names none, and reports whether it did.
+func (s *surveyor) proposeUnit() bool {
+	m := s.file.meaning
+	for c, column := range m.Kind.Columns {
+		if s.isUnitField(column.Field) && m.Fixed[c] == "" && len(s.columnsOf(column.Field)) == 0 {
+			s.Profile.Set[column.Field], s.proposedField = s.unit, column.Field
+			return true
 		}
+	}
+	return false
+}
+
+// askAboutUnit asks whether a name is the sender's own lab or site. It proposes yes only for the first and
+// only name in words: an ID, or one name among several, is probably somebody else's.
+func (s *surveyor) askAboutUnit(header string, names []*valueCount) {
+	isOnlyName := len(names) == 1 && len(s.confirmed.Columns[header].Values) == 0
+	names = slices.DeleteFunc(names, func(v *valueCount) bool { return v.cell == s.unit })
+	for _, v := range s.withAnswered(header, names) {
+		proposal := ""
+		if inWords := !celltext.IsASCII(v.cell) || strings.Contains(v.cell, " "); isOnlyName && inWords {
+			proposal = s.unit
+		}
+		choices := []profile.Choice{{Value: s.unit, Label: "是本单位（" + s.unit + "）"}, {Value: v.cell, Label: "不是本单位"}}
+		s.askAboutCell(profile.AboutUnit, header, v, choices, proposal)
 	}
 }
 
@@ -139,14 +228,25 @@ func (s *surveyor) withAnswered(header string, values []*valueCount) []*valueCou
 	return values
 }
 
-// proposeDecision proposes take, omit or hold for a value, using the built-in vocabulary. Take becomes hold if the
-// column was already confirmed as watched, or if every row with the value was rejected as doubtful.
+// proposeDecision proposes what a value does to its row, using the built-in vocabulary.
+//
+// A swab or dose is never proposed as hold: a doubtful value gets auto, so that the profile rejects no row that
+// is taken without it. For other rows, a doubtful value gets hold, and so does a value that is new to the profile.
 func (s *surveyor) proposeDecision(header string, v *valueCount) string {
-	decision := hints.ProposeDecision(s.file.meaning, header, v.cell)
-	if decision == profile.Take && (s.confirmed.Columns[header].Role == profile.Watched || v.doubted == v.rows) {
+	m := s.file.meaning
+	decision := hints.ProposeDecision(m, header, v.cell)
+	doubtful := decision == profile.Hold || v.doubted == v.rows
+	switch {
+	case decision == profile.Omit:
+		return profile.Omit
+	case m.SendsInDoubt() && (doubtful || celltext.IsDitto(v.cell)):
+		return profile.Auto
+	case m.SendsInDoubt():
+		return profile.Take
+	case doubtful, s.confirmed.Columns[header].Role == profile.Watched:
 		return profile.Hold
 	}
-	return decision
+	return profile.Take
 }
 
 // askAboutTexts asks about titles, comments and worksheets that hold rows back.
@@ -170,6 +270,9 @@ func rolesOf(kind *schema.Kind) []profile.Choice {
 			roles = append(roles, profile.Choice{Value: c.Field, Label: c.Chinese()})
 		}
 	}
+	if carriesContacts(kind) {
+		roles = append(roles, profile.Choice{Value: nameRole, Label: "姓名"}, profile.Choice{Value: phoneRole, Label: "联系电话"})
+	}
 	return roles
 }
 
@@ -181,6 +284,9 @@ func termsOf(m *mapping.Meaning, field string) (choices []profile.Choice) {
 		for _, term := range slices.Sorted(maps.Keys(parse.ValueWords[field])) {
 			words := parse.ValueWords[field][term]
 			add(term, words[slices.IndexFunc(words, func(word string) bool { return !celltext.IsASCII(word) })])
+		}
+		if m.Kind.Tested() {
+			add(profile.Omit, "不上报")
 		}
 	case "test", "order":
 		add("nucleic_acid", "新冠核酸")

@@ -12,7 +12,6 @@ import (
 	"qianma/services/internal/sheet/internal/grid"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
-	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/schema"
@@ -57,7 +56,12 @@ type surveyor struct {
 	file      *File          // opened with the answers
 	columns   []columnValues // in the order of the header
 
+	mapped map[string]string // Options.Columns
+	unit   string            // Options.Unit
+
+	proposedField              string // see proposeUnit
 	needsTest, needsCodeSystem bool
+	bareDays                   valueCount // rows that are rejected for a date without a time
 }
 
 // columnValues is what a column holds.
@@ -82,7 +86,8 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	if len(headers) == 0 || slices.ContainsFunc(headers, celltext.HoldsNumber) {
 		return nil, nil
 	}
-	s := &surveyor{confirmed: cmp.Or(opt.Profile, new(profile.Profile)), answers: answers, file: f}
+	s := &surveyor{confirmed: cmp.Or(f.options.Profile, new(profile.Profile)), answers: answers, file: f, mapped: opt.Columns, unit: opt.Unit}
+	s.Mismatch, s.Open = s.confirmed.Mismatch, s.confirmed.Mismatch != nil
 	s.Profile = profile.New(kind.Name, headers)
 	s.Profile.Merge(s.confirmed)
 	s.takeOptions(opt, headers)
@@ -92,12 +97,15 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 			return nil, refusal
 		}
 	}
-	if errors.As(refusal, new(mapping.RivalColumns)) {
+	if refusal != nil && s.hasRivals(refusal) {
 		s.settleRivals()
-		s.file, refusal = openSample(in, kind, opt)
+		if s.file, refusal = openSample(in, kind, opt); s.file == nil {
+			return nil, refusal
+		}
 	}
 	refusal = s.count(refusal)
-	if s.proposeTimes(refusal != nil) {
+	proposedUnit := refusal != nil && s.proposeUnit()
+	if s.proposeTimes(refusal != nil) || proposedUnit {
 		if s.file, refusal = openSample(in, kind, opt); s.file == nil {
 			return nil, refusal
 		}
@@ -106,11 +114,15 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	if refusal != nil {
 		s.Refusal, s.Open = refusal.Error(), true
 	}
+	s.Recognised = s.file.seemsToHold()
 	s.Roles = rolesOf(s.file.meaning.Kind)
 	s.askAboutColumns()
+	s.askAboutRivals()
 	s.askAboutFields()
 	s.askAboutValues()
 	s.askAboutTexts()
+	s.askAboutDays()
+	s.askAboutNames()
 	return &s.Survey, s.validate()
 }
 
@@ -165,33 +177,10 @@ func (s *surveyor) setIgnored(text string, ignored bool) {
 	s.Profile.Ignore = texts
 }
 
-// settleRivals chooses among columns that map to the same field, and marks the others as descriptive. It prefers
-// the column that the sender named, then the first. A document column is never chosen by position: the sender
-// must name it, unless exactly one header maps to the document number.
-func (s *surveyor) settleRivals() {
-	m := s.file.meaning
-	if c := m.Kind.At(parse.DocumentNumber); c >= 0 && m.RivalsFor(m.Shown, c) == nil && m.Kind.Name != Vehicles.Name { // a crew has several
-		if i := slices.Index(m.Shown.Columns, c); i >= 0 {
-			s.Profile.Columns[m.Shown.Head[i]] = profile.Column{Role: parse.DocumentNumber}
-		}
-	}
-	for c := range m.Kind.Columns {
-		cells := m.RivalsFor(m.Shown, c)
-		chosen := slices.IndexFunc(cells, func(i int) bool { return m.Saved[m.Shown.Keys[i]] })
-		if chosen < 0 && m.Kind.Columns[c].Field == parse.DocumentNumber {
-			continue
-		}
-		for _, i := range cells {
-			if header := m.Shown.Head[i]; header != m.Shown.Head[cells[max(chosen, 0)]] && !m.Saved[m.Shown.Keys[i]] {
-				s.Profile.Columns[header] = profile.Column{Role: profile.Descriptive}
-			}
-		}
-	}
-}
-
 // count gathers the values of each column, and returns why the file is refused, if it is.
 func (s *surveyor) count(refusal error) error {
 	s.columns = make([]columnValues, len(s.file.header()))
+	s.bareDays = valueCount{}
 	if refusal != nil {
 		if l := s.file.meaning.Shown; l != nil {
 			for _, cells := range l.Below {
@@ -217,6 +206,9 @@ func (s *surveyor) countRow(row *record.Row) {
 		c := &s.columns[i]
 		if len(c.samples) < maxSamples && !slices.Contains(c.samples, cell) {
 			c.samples = append(c.samples, strings.Clone(cell))
+		}
+		if bad.Field == s.fieldAt(i) && strings.HasSuffix(bad.Field, "_at") && isBareDay(cell) {
+			s.bareDays = valueCount{cell: strings.Clone(cell), rows: s.bareDays.rows + 1}
 		}
 		if isUnknownWord(m, s.fieldAt(i), cell, bad) {
 			countValue(&c.unknown, cell)
@@ -247,6 +239,10 @@ func countValue(list *[]*valueCount, cell string) *valueCount {
 
 // isUnknownWord reports whether a cell of a rejected row is a word that the sender can map to a term of its field.
 func isUnknownWord(m *mapping.Meaning, field, cell string, bad *reject.Reject) bool {
+	if field == "product" && bad.Code == "" { // it was taken as a vaccine against COVID-19
+		v := m.Lexicon.Vaccine(cell)
+		return !v.IsAnother() && v.Doubt == lexicon.Annotated
+	}
 	if bad.Code == "" || bad.Omitted {
 		return false
 	}
@@ -286,11 +282,14 @@ func (s *surveyor) validate() error {
 	for id, answer := range s.answers {
 		i := slices.IndexFunc(s.Questions, func(q profile.Question) bool { return q.ID == id })
 		if i < 0 {
-			return problem.New(profile.CodeInvalid, "an answer matches no question about this file", "write the question as the survey has it: HEADER, HEADER:VALUE, set:FIELD or text:TEXT")
+			return problem.New(profile.CodeInvalid, "an answer matches no question about this file", "write the question as the survey has it: HEADER, HEADER:VALUE, other:HEADER, set:FIELD or text:TEXT")
 		}
 		q := &s.Questions[i]
 		if q.NeedsColumn {
 			return problem.New(profile.CodeInvalid, "a profile keeps no value for "+q.Subject, "give a column that role, or use --set for this file alone")
+		}
+		if q.Topic == profile.AboutUnit { // a name may stand for any ID
+			continue
 		}
 		var allowed []string
 		for _, c := range q.Choices {

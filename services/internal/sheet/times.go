@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"slices"
+	"strings"
 
 	"qianma/cluster/moment"
 	"qianma/services/internal/sheet/profile"
@@ -13,16 +14,17 @@ import (
 // It reports whether it has changed the profile.
 func (s *surveyor) proposeTimes(refused bool) (changed bool) {
 	m := s.file.meaning
-	if m.Shown == nil || !s.hasTimes("tested_at") && !s.hasTimes("reported_at") {
+	if m.Shown == nil || len(s.columnsOf("tested_at"))+len(s.columnsOf("reported_at")) == 0 {
 		return false
 	}
+	hasTimes := s.hasTimes("tested_at") || s.hasTimes("reported_at") // if not, askAboutDays asks
 	for c := range m.Kind.Columns {
 		column := &m.Kind.Columns[c]
 		if !column.IsTime() || m.Fixed[c] != "" {
 			continue
 		}
 		missing := refused && len(s.columnsOf(column.Field)) == 0
-		if header := s.headerOfBareDays(column.Field); header != "" && s.Profile.Columns[header].Role == "" {
+		if header := s.headerOfBareDays(column.Field); hasTimes && header != "" && s.Profile.Columns[header].Role == "" {
 			s.Profile.Columns[header] = profile.Column{Role: profile.Descriptive}
 			missing, changed = true, true
 		}
@@ -55,7 +57,7 @@ func (s *surveyor) headerOfBareDays(field string) string {
 func isBareDay(cell string) bool {
 	_, dayErr := moment.ParseDay(cell, moment.Zone)
 	_, timeErr := moment.Parse(cell, moment.Zone)
-	return dayErr == nil && timeErr != nil
+	return dayErr == nil && timeErr != nil && !strings.ContainsAny(cell, ":：")
 }
 
 func (s *surveyor) columnsOf(field string) (columns []int) {

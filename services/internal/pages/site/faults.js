@@ -6,6 +6,8 @@ const FAULTS = {
   unreadable_file: "读不了这个文件。格式不对的，请另存为 Excel（.xlsx）或 CSV 再试。原因：",
   layout_unsettled: "还不能读取这个文件，请先在下面确认各列的含义", invalid_profile: "表格设置或所填的内容无效，请修改或重新确认",
   unconfirmed_value: "这一列的内容尚未确认，请在“确认表格各列”中选择是否上报", other_vaccine: "不是疫苗，不上报",
+  new_value: "这一列有没确认过的内容，此行照常上报，请核对；若此行不应算数，请撤销", result_awaited: "还没有结果，出结果后请再传一次",
+  day_unclear: "只有日期，对不上是哪一次采样：请等采样记录上传后再报，或补上检测时间",
   invalid_tube: "试管编号缺失或不对（4 到 32 个字母、数字或短横），请重新扫码", invalid_person: "人员编码不对，请改填证件号码", invalid_pool: "混采人数只能是 1、5、10、20 或家庭",
   invalid_site: "采样点编号缺失或太长", invalid_division: "区划代码不对，请填 6 到 12 位数字", invalid_operator: "工号缺失或太长", invalid_device: "设备编号太长", invalid_lab: "检测机构缺失或太长",
   invalid_revision: "报告版本应在 1 到 1000 之间", invalid_outcome: "结果只能是阴性、阳性、可疑或无效", invalid_method: "检测方法太长", time_missing: "缺少时间", time_too_old: "时间太早，请核对日期",
@@ -84,6 +86,7 @@ function faultOf(r) {
 const NOTES = {
   profile: "已按保存的表格设置读取（$1）",
   column_new: "“$1”是新出现的一列，请确认它的含义",
+  columns_rival: "这几列意思相同，请确认以哪一列为准：$1",
   vaccine_unexplained: "第 $1 行的疫苗名称中有认不出的字或代码，已按新冠疫苗收下，请核对",
   remark: "第 $1 行是合计或说明，没有当作记录",
   heading: "第 $1 行是标题，没有当作记录",

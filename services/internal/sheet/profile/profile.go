@@ -32,7 +32,23 @@ type Profile struct {
 	Set         map[string]string `json:"set,omitempty"`          // values of fields in rows that have none
 	CodeSystem  string            `json:"code_system,omitempty"`  // of vaccines that are bare numbers: "cn" or "cvx"
 	Ignore      []string          `json:"ignore,omitempty"`       // titles and worksheets that say nothing about the rows
+
+	Chosen  []string `json:"chosen,omitempty"`   // fields with several columns, among which the sender has chosen
+	DayOnly string   `json:"day_only,omitempty"` // what a date without a time means: Earliest or Hold
+	Names   string   `json:"names,omitempty"`    // whether swabs carry names and telephones: Send or Keep
+
+	// Mismatch is set by Find if the file only nearly matches. Such a profile is a draft to confirm, and reads no file.
+	Mismatch *Mismatch `json:"-"`
 }
+
+// Earliest reads a date without a time as the earliest moment that is possible.
+const Earliest = "earliest"
+
+// What becomes of the names and telephones in a file of swabs.
+const (
+	Send = "send"
+	Keep = "keep"
+)
 
 // The roles of a column that holds no field.
 const (
@@ -41,11 +57,12 @@ const (
 	Auto        = "auto"        // it is read as without a profile
 )
 
-// What a value of a watched column does to its row.
+// What a value of a watched column does to its row. A value may also be Auto.
 const (
 	Take = "take"
 	Omit = "omit"
 	Hold = "hold"
+	List = "list" // only for Column.Other: a swab or dose is read as without a profile, and reported
 )
 
 // Column is what one column means.
@@ -53,6 +70,9 @@ type Column struct {
 	Role string // the name of a field, Descriptive, Watched or Auto
 	// Values maps cells to Take, Omit or Hold in a watched column, and to the field's terms in any other.
 	Values map[string]string
+	// Other decides the cells that Values lacks. If it is empty, swabs and doses get List, and other rows Hold.
+	// Take still lets the built-in vocabulary stop a row. In a column of tests, Omit skips the unknown tests.
+	Other string
 }
 
 // IsField reports whether the column holds a field.
@@ -65,21 +85,23 @@ type storedColumn struct {
 	Take   []string          `json:"take,omitempty"`
 	Omit   []string          `json:"omit,omitempty"`
 	Hold   []string          `json:"hold,omitempty"`
+	Auto   []string          `json:"auto,omitempty"`
+	Other  string            `json:"other,omitempty"`
 }
 
 func (s *storedColumn) lists() map[string]*[]string {
-	return map[string]*[]string{Take: &s.Take, Omit: &s.Omit, Hold: &s.Hold}
+	return map[string]*[]string{Take: &s.Take, Omit: &s.Omit, Hold: &s.Hold, Auto: &s.Auto}
 }
 
 // MarshalJSON writes the short form where it is enough.
 func (c Column) MarshalJSON() ([]byte, error) {
-	if len(c.Values) == 0 {
+	if len(c.Values) == 0 && c.Other == "" {
 		return json.Marshal(c.Role)
 	}
 	if c.Role != Watched {
-		return json.Marshal(storedColumn{Field: c.Role, Values: c.Values})
+		return json.Marshal(storedColumn{Field: c.Role, Values: c.Values, Other: c.Other})
 	}
-	var stored storedColumn
+	stored := storedColumn{Other: c.Other}
 	lists := stored.lists()
 	for _, value := range slices.Sorted(maps.Keys(c.Values)) {
 		list := lists[c.Values[value]]
@@ -98,7 +120,7 @@ func (c *Column) UnmarshalJSON(raw []byte) error {
 	if err := decodeStrictly(raw, &stored); err != nil {
 		return err
 	}
-	*c = Column{Role: cmp.Or(stored.Field, Watched), Values: map[string]string{}}
+	*c = Column{Role: cmp.Or(stored.Field, Watched), Values: map[string]string{}, Other: stored.Other}
 	for decision, list := range stored.lists() {
 		for _, value := range *list {
 			if other := c.Values[value]; other != "" && other != decision {
@@ -108,6 +130,8 @@ func (c *Column) UnmarshalJSON(raw []byte) error {
 		}
 	}
 	switch {
+	case !slices.Contains([]string{"", Take, Omit, Hold, List}, c.Other):
+		return errors.New("other must be take, omit, hold or list")
 	case c.Role != Watched && len(c.Values) > 0:
 		return errors.New("a field has values, and no lists take, omit or hold")
 	case !c.IsField() && stored.Values != nil:
@@ -157,13 +181,14 @@ func New(kind string, headers []string) *Profile {
 }
 
 // Merge copies other into p. Columns and Set are merged by key, and other takes precedence.
-// ConfirmedBy, CodeSystem and Ignore are replaced, and so is Name unless other has no name.
+// The other stored members are replaced, but an empty Name replaces nothing.
 func (p *Profile) Merge(other *Profile) {
 	p.Name, p.ConfirmedBy = cmp.Or(other.Name, p.Name), other.ConfirmedBy
 	p.CodeSystem, p.Ignore = other.CodeSystem, slices.Clone(other.Ignore)
+	p.Chosen, p.DayOnly, p.Names = slices.Clone(other.Chosen), other.DayOnly, other.Names
 	maps.Copy(p.Set, other.Set)
 	for header, c := range other.Columns {
-		p.Columns[header] = Column{c.Role, maps.Clone(c.Values)}
+		p.Columns[header] = Column{c.Role, maps.Clone(c.Values), c.Other}
 	}
 }
 
@@ -181,29 +206,4 @@ func (p *Profile) SetValue(header, cell, meaning string) {
 func (p *Profile) String() string {
 	raw, _ := json.MarshalIndent(p, "", "  ") // it holds only strings
 	return string(raw) + "\n"
-}
-
-// Find returns the matching profile that is closest to the headers, or nil. A profile matches if the headers include
-// every column that it maps to a field, and at most max(2, len(headers)/4) columns were added or removed.
-// The order of columns does not matter.
-func Find(profiles []*Profile, kind string, headers []string) (best *Profile) {
-	least := max(2, len(headers)/4) + 1
-	for _, p := range profiles {
-		if n, hasFields := p.differences(headers); p.Kind == kind && hasFields && n < least {
-			best, least = p, n
-		}
-	}
-	return best
-}
-
-func (p *Profile) differences(headers []string) (n int, hasFields bool) {
-	shared := 0
-	for header, c := range p.Columns {
-		if slices.Contains(headers, header) {
-			shared++
-		} else if c.IsField() {
-			return 0, false
-		}
-	}
-	return len(headers) + len(p.Columns) - 2*shared, shared > 0
 }

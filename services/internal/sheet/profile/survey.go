@@ -9,6 +9,10 @@ type Survey struct {
 
 	Open    bool   `json:"open"`              // there is something to confirm
 	Refusal string `json:"refusal,omitempty"` // why the file cannot be read with these answers
+
+	// Recognised says that the table has the essential columns of swabs, results or doses, whichever was asked for.
+	Recognised bool      `json:"recognised,omitzero"`
+	Mismatch   *Mismatch `json:"mismatch,omitempty"` // the file waits until the draft is confirmed
 }
 
 // The topics of a question.
@@ -18,6 +22,16 @@ const (
 	AboutWord   = "word"   // which of a field's terms does this cell mean?
 	AboutField  = "field"  // no column holds it: what is its value in all rows?
 	AboutText   = "text"   // may this title or worksheet be ignored?
+	AboutOther  = "other"  // what becomes of rows with any other value in this column?
+	AboutUnit   = "unit"   // is this name the sender's own lab or site?
+	AboutDay    = "day"    // what does a date without a time mean?
+	AboutNames  = "names"  // may names and telephones be sent?
+)
+
+// The IDs of the questions that are asked at most once.
+const (
+	DayQuestion   = "time:day_only"
+	NamesQuestion = "contact:names"
 )
 
 // The answers to a question about a text.
@@ -28,7 +42,7 @@ const (
 
 // Question is one thing that a sender may decide.
 type Question struct {
-	ID      string   `json:"id"` // "HEADER", "HEADER:CELL", "set:FIELD" or "text:TEXT"
+	ID      string   `json:"id"` // "HEADER", "HEADER:CELL", "other:HEADER", "set:FIELD", "text:TEXT", DayQuestion or NamesQuestion
 	Topic   string   `json:"topic"`
 	Subject string   `json:"subject"`           // a header, a field's Chinese name, or the text
 	Samples []string `json:"samples,omitempty"` // a few cells of the column, or the cell that is asked about
@@ -39,6 +53,8 @@ type Question struct {
 	Confirmed bool     `json:"confirmed,omitzero"` // the sender's profile has this answer already
 	// NeedsColumn marks a field that differs from row to row or from day to day: a profile cannot store a fixed value for it.
 	NeedsColumn bool `json:"needs_column,omitzero"`
+	// Rival is the field that this column and another both mean. The sender gives one of them that role.
+	Rival string `json:"rival,omitempty"`
 }
 
 // Choice is a possible answer.

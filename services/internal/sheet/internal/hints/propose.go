@@ -39,6 +39,9 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	case len(cells) == 0, matchesAny(h, AboutRow, asks, mapping.SubjectLabel), ExclusionsOf(m).Word.MatchString(h):
 		return profile.Auto
 	case slices.ContainsFunc(cells, namesCovidTest): // a later file may name another test there
+		if m.Kind.Tested() {
+			return profile.Watched
+		}
 		return profile.Auto
 	}
 	return profile.Descriptive
@@ -46,7 +49,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 
 // mayHoldResults reports whether the rules of results read a column, or compare it with the outcome.
 func mayHoldResults(m *mapping.Meaning, header string, cells []string) bool {
-	if matchesAny(celltext.HeaderKey(header), ChannelHeader, LaterResult, lexicon.FlagHeader, DiseaseHeader, ValueHeader, UnitHeader) {
+	if matchesAny(celltext.HeaderKey(header), ChannelHeader, mapping.LaterResult, lexicon.FlagHeader, DiseaseHeader, ValueHeader, UnitHeader) {
 		return true
 	}
 	return !mapping.FreeLabel.MatchString(celltext.Spaced(header)) && slices.ContainsFunc(cells, func(cell string) bool {
@@ -86,8 +89,5 @@ var (
 	ValueHeader   = lazyregexp.New(`^(?:value|数值|定量结果|结果值|测定值|检测值|滴度|效价|浓度|titre|titer)$`)
 	UnitHeader    = lazyregexp.New(`^(?:units?|单位|结果单位|计量单位)$`)
 )
-
-// LaterResult is the header of a second column of results.
-var LaterResult = lazyregexp.New(`(?i)(?:复[检核查测]|[更修]正后?|最终|确[认证])(?:检测)?结[果论]|\b(?:retest|repeat|corrected|final|confirmatory)[ _]result`)
 
 const CommentColumn = "hl7_comment"

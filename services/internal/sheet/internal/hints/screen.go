@@ -12,9 +12,11 @@ import (
 // The sender's profile comes first. A result is held for a new value later, once it is known to be negative.
 func Screen(m *mapping.Meaning, c *StatusColumn, cell string, values []string) *reject.Reject {
 	if m.IsConfirmed(c.fullHeader, cell) {
+		c.verdict = Counts // for a ditto mark below
 		return nil
 	}
-	if bad := m.OmitByProfile(c.fullHeader, cell); bad != nil {
+	if bad := m.OmitByProfile(c.fullHeader, cell, values); bad != nil {
+		c.verdict = excluded
 		return bad
 	}
 	if bad := m.HoldByProfile(c.fullHeader, cell); bad != nil && !m.Kind.Tested() {

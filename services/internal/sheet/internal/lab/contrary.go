@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/reject"
@@ -38,11 +39,35 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 		return reject.Hold{Place: place, Says: reject.SaysContrary}.Reject("results_differ", "", "ask the lab, and fix the row; "+fix)
 	}
 	for _, f := range row.Others {
+		if r.meaning.IsSecondResult(f.Name) && r.disagrees(row, f.Cell) {
+			return &reject.Reject{Code: "results_differ", Subject: celltext.Clip(f.Name), Message: f.String() + " has another result, which does not fit a negative",
+				Fix: "ask the lab which result is final, and write that result in both columns"}
+		}
+	}
+	for _, f := range row.Others {
 		if bad := r.meaning.HoldByProfile(f.Name, f.Cell); bad != nil {
 			return bad
 		}
 	}
 	return r.disputeNegative(row, hints.Negative(r.headers, concluded))
+}
+
+// disagrees reports whether a second result contradicts the negative in a row's own outcome, or in its genes.
+func (r *ResultRows) disagrees(row *labRow, second string) bool {
+	own := row.Values[r.at.outcome]
+	if outcome, _ := r.lexicon.Outcome(own); outcome != "" && outcome != "negative" {
+		return false // the negative is of another test in this row
+	}
+	if celltext.IsNothing(second) {
+		return false
+	}
+	if outcome, err := r.lexicon.Outcome(second); err == nil {
+		return outcome != "negative"
+	}
+	if usesOwnCodes := r.lexicon.Term("outcome", own) != own; usesOwnCodes {
+		return true
+	}
+	return lexicon.SoundsPositive(second) || hints.SpeaksAgainstNegative(second)
 }
 
 // disputeNegative rejects a negative if an unread cell of its row speaks against the claim.

@@ -334,7 +334,7 @@ func (h *hl7Rows) hand(line int, cells []string, bad *reject.Reject) error {
 			row.Values[c] = cells[i]
 		} else if m := h.asides.Meaning; cells[i] != "" && !m.IsConfirmed(field, cells[i]) {
 			if !m.IsWithdrawal(row.Values) {
-				row.Reject = reject.Firmer(row.Reject, m.OmitByProfile(field, cells[i]))
+				row.Reject = reject.Firmer(row.Reject, m.OmitByProfile(field, cells[i], row.Values))
 			}
 			row.Others = append(row.Others, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: field, Number: i + 1}, Cell: cells[i]})
 		}

@@ -367,6 +367,21 @@ func (r *hl7Row) swab() (s record.Swab) {
 		}
 	}
 	s.Resident = strings.Join(slices.CompactFunc(residents, strings.EqualFold), "~")
+	s.Name, s.Phone = patientName(pid), cmp.Or(phoneIn(pid, 13), phoneIn(pid, 14))
 	s.At = newStamp(cmp.Or(r.get(position{"SPM", 17, 1}), r.order.Request.Get(7, 1)), r.offset()).text
 	return s
+}
+
+// patientName joins the family name and the given name of PID-5.
+func patientName(pid *hl7.Segment) string {
+	family, given := pid.Get(5, 1), pid.Get(5, 2)
+	if celltext.IsASCII(family) || celltext.IsASCII(given) {
+		return strings.TrimSpace(family + " " + given)
+	}
+	return family + given
+}
+
+// phoneIn reads a telephone number, which is whole in component 1 or 12, or split into area code and number.
+func phoneIn(pid *hl7.Segment, field int) string {
+	return cmp.Or(pid.Get(field, 1), pid.Get(field, 12), pid.Get(field, 6)+pid.Get(field, 7))
 }

@@ -85,7 +85,7 @@ func Open(o *table.Opener, source record.Source) record.Source {
 	for i, header := range s.Header {
 		t, ok := m.TestColumn(header)
 		_, meant := m.Words[m.Key(header)]
-		if unknown := !ok && !meant; unknown && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
+		if unknown := !ok && !meant; unknown && r.outcome >= 0 && mapping.LaterResult.MatchString(header) {
 			t, ok = lexicon.Test{Class: lexicon.Threshold}, true // like a Ct value it decides nothing, but may contradict a negative
 		}
 		if s.Fields[i] != "" || !ok {
@@ -161,6 +161,11 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 		v[i] = cmp.Or(v[i], r.fixed[i])
 	}
 	r.meaning.CopySameAs(v)
+	if omitted := r.meaning.OmitByWord(v); omitted != nil {
+		row.Reject = omitted
+		return seen
+	}
+	v[r.at.lab] = r.lexicon.Term("lab", v[r.at.lab])
 	r.noteOtherLab(row)
 	r.holdRemarked(row)
 	if r.published.take(row) {
@@ -244,6 +249,9 @@ func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
 	name := o.name
 	if o.test, o.inferred = line.Under(order); !o.inferred && (o.test.Class != line.Class || o.test.Doubt > line.Doubt) {
 		name = v[r.at.order]
+	}
+	if o.test.Class == lexicon.Unidentified && r.meaning.OmitsUnknownTests {
+		o.test = lexicon.Test{Class: lexicon.OtherTest}
 	}
 	method := v[r.at.method]
 	o.test.Scan = o.test.Scan && order.Class != lexicon.NucleicAcid && !r.impliesNucleicAcid(method)

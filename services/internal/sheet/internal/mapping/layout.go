@@ -308,13 +308,23 @@ func (m *Meaning) FieldsOf(l *Layout) []string {
 	return out
 }
 
-// pair reports whether a time stands in two columns: its day, then its time of
-// day.
+// pair reports whether a time stands in two columns: its day and its time of day, in either order.
 func (l *Layout) pair(c int, col *schema.Column) bool {
 	first := slices.Index(l.Columns, c)
 	second := first + 1 + slices.Index(l.Columns[first+1:], c)
-	return strings.HasSuffix(col.Field, "_at") && !slices.Contains(l.Columns[second+1:], c) &&
-		strings.HasSuffix(celltext.HeaderKey(l.Head[first]), "日期") && strings.HasSuffix(celltext.HeaderKey(l.Head[second]), "时间")
+	if !strings.HasSuffix(col.Field, "_at") || slices.Contains(l.Columns[second+1:], c) {
+		return false
+	}
+	if l.IsDay(second) {
+		first, second = second, first
+	}
+	return l.IsDay(first) && strings.HasSuffix(celltext.HeaderKey(l.Head[second]), "时间")
+}
+
+// IsDay reports whether a cell's header names a day.
+func (l *Layout) IsDay(cell int) bool {
+	head := l.Head[cell]
+	return strings.Contains(head, "期") && strings.HasSuffix(celltext.HeaderKey(head), "日期")
 }
 
 // names lists the headers for an error message. It returns nothing if fewer than three are recognised,

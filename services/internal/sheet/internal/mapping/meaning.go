@@ -14,6 +14,7 @@ import (
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/schema"
+	"qianma/services/internal/sheet/profile"
 )
 
 // Meaning holds the state for reading one file. It maps header keys (see Key) to the kind's columns, using the schema
@@ -44,8 +45,13 @@ type Meaning struct {
 	LeftOut        error              // see LeaveOut
 	UnreadText     error              // see stopAtAreaText
 
-	Watched   map[string]map[string]string // see decisionOn; nil: there is no profile
-	Obstacles []string                     // see NoteObstacle
+	Watched   map[string]*profile.Column // see decisionOn; nil: there is no profile
+	Obstacles []string                   // see NoteObstacle
+
+	OmitsUnknownTests bool // the profile says so
+	omittedWords      []omittedWord
+	builtin           *Meaning        // see Builtin
+	secondResults     map[string]bool // see IsSecondResult
 
 	// For the Account:
 	Shown    *Layout

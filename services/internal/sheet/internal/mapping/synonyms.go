@@ -83,3 +83,6 @@ func (m *Meaning) guess(l *Layout, taken []bool) {
 		}
 	}
 }
+
+// IsTheSubject reports whether a part of a header's key says no more than whom every row is about, as 患者 does.
+func IsTheSubject(key string) bool { return synonyms.Replace(key) == "" }

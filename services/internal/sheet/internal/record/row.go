@@ -15,15 +15,16 @@ import (
 
 // Row is one row of a file: what to send, or why not.
 type Row struct {
-	Number int      // 1, 2, 3 … in the order of the file
-	Sheet  string   // worksheet, where the file has several with rows
-	Line   int      // where the file's user finds it: the line of a text, the row of a worksheet; from 1
-	Cells  []string // as they stand in the file, at least as many as the header has, to be copied into a file of rejected rows; valid until fn returns
-	JSON   []byte   // what the batch endpoint takes; nil in a rejected row. The receiver may keep it
-	Reject *reject.Reject
-	Unread []string // the fields of a list whose cells could not be read, and were left out
-	Path   string   // of its batch endpoint, where that is not the kind's: FindingsPath
-	Wanted bool     // of a result: it is known to be of SARS-CoV-2 nucleic acid or of a published test
+	Number  int      // 1, 2, 3 … in the order of the file
+	Sheet   string   // worksheet, where the file has several with rows
+	Line    int      // where the file's user finds it: the line of a text, the row of a worksheet; from 1
+	Cells   []string // as they stand in the file, at least as many as the header has, to be copied into a file of rejected rows; valid until fn returns
+	JSON    []byte   // what the batch endpoint takes; nil in a rejected row. The receiver may keep it
+	Reject  *reject.Reject
+	Warning *reject.Reject // why the sender should look at a row that is sent
+	Unread  []string       // the fields of a list whose cells could not be read, and were left out
+	Path    string         // of its batch endpoint, where that is not the kind's: FindingsPath
+	Wanted  bool           // of a result: it is known to be of SARS-CoV-2 nucleic acid or of a published test
 
 	Others []OtherCell   // that were not read
 	Stated []string      // of a list: the values before they were judged, by the kind's columns
@@ -163,4 +164,4 @@ type HeadedTerms struct {
 }
 
 // Swab is whose specimen a row of HL7 is of, and when it was taken.
-type Swab struct{ Resident, At string }
+type Swab struct{ Resident, At, Name, Phone string }

@@ -330,7 +330,11 @@ func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {
 			continue
 		}
 		if t.values[c] != "" && cell != "" {
-			cell = t.judge.Kind.Columns[c].Join(t.values[c], cell)
+			first, second := t.values[c], cell
+			if t.layout.IsDay(i) {
+				first, second = second, first
+			}
+			cell = t.judge.Kind.Columns[c].Join(first, second)
 		}
 		if cell != "" {
 			t.values[c] = cell

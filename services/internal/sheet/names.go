@@ -1,0 +1,155 @@
+package sheet
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"qianma/services/internal/sheet/internal/celltext"
+	"qianma/services/internal/sheet/internal/mapping"
+	"qianma/services/internal/sheet/internal/parse"
+	"qianma/services/internal/sheet/internal/record"
+	"qianma/services/internal/sheet/internal/schema"
+	"qianma/services/internal/sheet/profile"
+)
+
+// A swab may carry its person's name and telephone, so that the office can call a positive. They are no columns
+// of the kind: they never reject a row, and stay with the sender until the sender has confirmed otherwise.
+
+// The roles that a profile of swabs may give to columns whose headers are not recognised.
+const (
+	nameRole  = "name"
+	phoneRole = "phone"
+)
+
+// maxContactBytes bounds a name or a telephone. A longer cell is something else, and is not sent.
+const maxContactBytes = 200
+
+func carriesContacts(kind *schema.Kind) bool { return kind.Name == "registrations" }
+
+func (o *Options) sendsNames() bool {
+	return o.SendNames || o.Profile != nil && o.Profile.Names == profile.Send
+}
+
+// contactColumns has the index of the column for nameRole and for phoneRole, where the file has such a column.
+type contactColumns map[string]int
+
+func (f *File) findContacts() contactColumns {
+	if !carriesContacts(f.meaning.Kind) {
+		return nil
+	}
+	return f.contactsAmong(f.header())
+}
+
+// contactsAmong prefers the columns that the profile names, and then the most usual headers.
+func (f *File) contactsAmong(headers []string) contactColumns {
+	kind, found := f.meaning.Kind, contactColumns{}
+	usual := map[string][]string{nameRole: kind.Columns[kind.At(schema.Dropped)].Headers, phoneRole: Leads.Columns[Leads.At(phoneRole)].Headers}
+	for role, words := range usual {
+		at := slices.IndexFunc(headers, func(header string) bool { return f.roleOf(header) == role })
+		for _, word := range words {
+			if at < 0 {
+				at = slices.IndexFunc(headers, func(header string) bool { return isOwnHeader(header, word) })
+			}
+		}
+		if at >= 0 {
+			found[role] = at
+		}
+	}
+	return found
+}
+
+func (f *File) roleOf(header string) string {
+	if f.options.Profile == nil {
+		return ""
+	}
+	return f.options.Profile.Columns[header].Role
+}
+
+// isOwnHeader reports whether a header is the word, said of the swabbed person: 患者姓名, but not 采样员姓名.
+func isOwnHeader(header, word string) bool {
+	whose, found := strings.CutSuffix(celltext.HeaderKey(header), celltext.HeaderKey(word))
+	return found && mapping.IsTheSubject(whose)
+}
+
+// HasUnconfirmedNames reports whether the file has names or telephones about which its sender has not decided.
+func (f *File) HasUnconfirmedNames() bool {
+	decided := f.options.Profile != nil && f.options.Profile.Names != ""
+	return len(f.contacts) > 0 && !decided && !f.options.SendNames
+}
+
+func (f *File) addContact(row *record.Row) {
+	if f.contacts == nil || !f.options.sendsNames() {
+		return
+	}
+	cells, columns := row.Cells, f.contacts
+	if f.summary.Header == nil {
+		cells, columns = f.contactsOfObject(row.Cells[0])
+	}
+	cell := func(role string) string {
+		if at, found := columns[role]; found {
+			return celltext.Clean(cells[at])
+		}
+		return ""
+	}
+	row.JSON = withContact(row.JSON, cell(nameRole), cell(phoneRole))
+}
+
+// contactsOfObject reads a row of JSON as a table of one row.
+func (f *File) contactsOfObject(text string) (cells []string, _ contactColumns) {
+	var object map[string]any
+	_ = json.Unmarshal([]byte(text), &object) // loose JSON is sent without names
+	headers := slices.Sorted(maps.Keys(object))
+	for _, header := range headers {
+		cell, _ := object[header].(string)
+		cells = append(cells, cell)
+	}
+	if !slices.Equal(headers, f.objectHeaders) { // they are the same in nearly every row
+		f.objectHeaders, f.contacts = headers, f.contactsAmong(headers)
+	}
+	return cells, f.contacts
+}
+
+// withContact adds a name and a telephone to a registration, unless they are unusable.
+func withContact(registration []byte, name, phone string) []byte {
+	if digits, err := parse.Code(phone, nil); err == nil && len(digits) <= len("+8613800000000") { // undoes a spreadsheet's number format
+		phone = digits
+	}
+	out := registration[:len(registration)-1]
+	if isUsableContact(name) {
+		out = record.Quote(append(out, `,"name":`...), name)
+	}
+	if isUsableContact(phone) {
+		out = record.Quote(append(out, `,"phone":`...), phone)
+	}
+	return append(out, '}')
+}
+
+func isUsableContact(cell string) bool {
+	saysNothing := cell == "" || celltext.IsNothing(cell) || celltext.IsDitto(cell)
+	return !saysNothing && len(cell) <= maxContactBytes && !celltext.IsGarbled(cell)
+}
+
+// askAboutNames asks whether names and telephones may be sent. Only a new layout of swabs gets a proposal:
+// a sender who has confirmed a layout without names must answer in so many words.
+func (s *surveyor) askAboutNames() {
+	var headers []string
+	for _, at := range slices.Sorted(maps.Values(s.file.findContacts())) {
+		headers = append(headers, s.file.header()[at])
+	}
+	answer := cmp.Or(s.answers[profile.NamesQuestion], s.Profile.Names)
+	if headers == nil && answer == "" {
+		return
+	}
+	if answer == "" && len(s.confirmed.Columns) == 0 {
+		answer = profile.Send
+	}
+	s.Profile.Names = answer
+	s.ask(profile.Question{
+		ID: profile.NamesQuestion, Topic: profile.AboutNames, Subject: strings.Join(headers, "、"),
+		Choices: []profile.Choice{{Value: profile.Send, Label: "一并上报，供疾控联系阳性人员"}, {Value: profile.Keep, Label: "不上报"}},
+		Answer:  answer, Confirmed: answer != "" && answer == s.confirmed.Names,
+	})
+}
