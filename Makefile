@@ -10,6 +10,7 @@ SHELL := /bin/bash
 # A daemon for each row of cluster/catalog, and the command.
 BINARIES := $(patsubst services/%/main.go,%,$(wildcard services/*d/main.go)) qianma
 VERSION  := $(shell git describe --tags --always --dirty 2>/dev/null || echo development)
+UPLOADER := ./services/qianma/qianma-upload
 LDFLAGS  := -X main.version=$(VERSION) -X qianma/cluster/node.Version=$(VERSION) -X qianma/loadtest/report.version=$(VERSION)
 DATA     ?= ./data
 PREFIX   ?= /usr/local
@@ -90,6 +91,7 @@ help: ## list the targets
 build: ## build all binaries into bin/
 	@mkdir -p bin
 	go build -ldflags '-w $(LDFLAGS)' -o bin/ $(BINARIES:%=./services/%)
+	go build -tags standalone -ldflags '-w $(LDFLAGS)' -o bin/ $(UPLOADER)
 
 .PHONY: optimised
 optimised: ## build all binaries into bin/ as they are shipped, with the compiler's profile
@@ -118,8 +120,12 @@ stage:
 	@# The manual links to package comments. go.mod keeps their copies out of ./...
 	@touch dist/go.mod; find cluster nucleic vaccine middle-store display services chaos loadtest -name doc.go -exec cp --parents -t $(STAGE)/share/doc/qianma/ {} +
 
+.PHONY: uploader
+uploader: ## the sites' uploader for Windows and Linux, in dist/uploader/
+	for system in windows linux; do GOOS=$$system GOARCH=$(ARCH) go build -tags standalone -ldflags '-s -w $(LDFLAGS)' -o dist/uploader/ $(UPLOADER) || exit; done
+
 .PHONY: package
-package: stage ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for Kunpeng and Phytium hosts
+package: stage uploader ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for Kunpeng and Phytium hosts
 	@set -e; version=$$($(NATIVE) --version); arch=$(ARCH); rm -f dist/*.deb dist/*.rpm dist/*.tar.gz; \
 	  tar -C dist --owner 0 --group 0 --transform "s,^stage,qianma-$$version," -czf dist/qianma-$$version-linux-$$arch.tar.gz stage; \
 	  for kind in deb rpm; do [ $$kind = deb ] || version=$${version//-/.}; VERSION=$$version ARCH=$$arch GOARCH= GOFLAGS= go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0 package \

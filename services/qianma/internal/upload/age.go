@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"time"
+
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 // spoolAge is when an entry that no upload can go on with is removed, and any other is pointed out.
@@ -26,7 +28,7 @@ func leftOver(home string) bool {
 	m, err := metaOf(home)
 	if errors.Is(err, os.ErrNotExist) {
 		known = append(known, rowFiles...) // nothing says what they are, and none was sent
-	} else if err != nil || m.Format > format {
+	} else if err != nil || m.Format > formatNewest {
 		return false
 	}
 	files, err := os.ReadDir(home)
@@ -38,8 +40,8 @@ func remind(spool string, to io.Writer) {
 	homes, _ := pending(spool) // the upload reports a spool that cannot be read
 	for _, home := range homes {
 		if info, err := os.Stat(filepath.Join(home, "meta.json")); err == nil && time.Since(info.ModTime()) >= spoolAge {
-			fmt.Fprintf(to, "rows have waited in %s since %s, and are not known to be at both carriers\n"+
-				"  what to do: run qianma upload resume before they expire; or delete that directory, if they are not wanted\n", home, info.ModTime().Format(time.DateOnly))
+			fmt.Fprintf(to, locale.Text("rows have waited in %s since %s, and are not known to be at both carriers\n")+
+				locale.Text("  what to do: run qianma upload resume before they expire; or delete that directory, if they are not wanted\n"), home, info.ModTime().Format(time.DateOnly))
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 // failureKind classifies a failed request by what the sender must do next.
@@ -62,7 +63,7 @@ func read(res *client.Response, b *batch) (*answer, error) {
 		if r.Code == "counted" { // not a problem, so the row is not reported
 			a.Findings, a.Counted = max(a.Findings-1, 0), a.Counted+1
 		} else if r.Row >= 0 && r.Row < len(b.rows) {
-			a.addNotice(Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix + fileAdvice[r.Code]}, b.rows[r.Row].Number)
+			a.addNotice(Notice{Status: r.Status, Code: r.Code, Message: locale.Fault(r.Code, r.Message), Fix: r.Fix + fileAdvice[r.Code]}, b.rows[r.Row].Number)
 		}
 	}
 	return a, nil

@@ -2,6 +2,7 @@ package upload
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -37,6 +38,7 @@ const (
 	rowToSend = iota
 	rowRejected
 	rowOmitted // since format 4
+	rowWarned  // since format 5: it is sent, and has code, message and fix
 )
 
 // rowPaths are the endpoints to which a single row may be routed. A row's state byte holds index*pathStep +
@@ -191,16 +193,18 @@ func appendRow(dst []byte, r *sheet.Row) []byte {
 		dst = appendText(dst, cell)
 	}
 	path := pathStep * byte(slices.Index(rowPaths, r.Path))
-	if r.Reject == nil {
+	why, state := cmp.Or(r.Reject, r.Warning), path+rowRejected
+	switch {
+	case why == nil:
 		return append(dst, path+rowToSend)
-	}
-	state := path + rowRejected
-	if r.Reject.Omitted {
+	case r.Reject == nil:
+		state = path + rowWarned
+	case why.Omitted:
 		state = path + rowOmitted
 	}
-	dst = appendText(append(dst, state), r.Reject.Code)
-	dst = appendText(dst, r.Reject.Message)
-	return appendText(dst, r.Reject.Fix)
+	dst = appendText(append(dst, state), why.Code)
+	dst = appendText(dst, why.Message)
+	return appendText(dst, why.Fix)
 }
 
 func appendText[T string | []byte](dst []byte, s T) []byte {
@@ -258,6 +262,9 @@ func decodeRows(raw []byte) ([]sheet.Row, error) {
 		r.Path, state = rowPaths[state/pathStep], state%pathStep
 		if state != rowToSend {
 			r.Reject = &sheet.Reject{Row: r.Number, Code: string(d.text()), Message: string(d.text()), Fix: string(d.text()), Omitted: state == rowOmitted}
+		}
+		if state == rowWarned {
+			r.Reject, r.Warning = nil, r.Reject
 		}
 		rows = append(rows, r)
 	}

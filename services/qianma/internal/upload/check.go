@@ -2,12 +2,10 @@ package upload
 
 import (
 	"context"
-	"fmt"
-	"os"
-	"slices"
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 // Check reads a file and has the province validate every row. It changes neither the province nor the spool,
@@ -16,21 +14,17 @@ import (
 // Each batch is validated separately, so conflicts between rows are found only within a batch of 500. If no
 // carrier can validate the rows, Report.Unjudged says so.
 func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
-	dir, err := os.MkdirTemp("", "qianma-check-*") // mode 0700
+	w, err := copyToTemp(source)
 	if err != nil {
 		return nil, err
 	}
-	w := &work{dir: dir}
 	defer w.remove()
-	if err := w.copyIn(source); err != nil {
-		return nil, err
-	}
 	if err := cfg.settle(w); err != nil {
 		return nil, err
 	}
 	f, err := cfg.open(w.source)
 	if err != nil {
-		return nil, err
+		return nil, unreadable{err}
 	}
 	c := &checker{cfg: &cfg, report: &Report{File: source.Name, results: cfg.Kind.Name == "results"}, sender: newSender(&cfg, cfg.Kind.Path)}
 	c.sender.checks = true
@@ -40,9 +34,9 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 		err = c.flush(ctx)
 	}
 	s := f.Summary()
-	c.report.Notes, c.report.Unread = cfg.fileNotes(&s), s.Unread
+	c.report.Notes, c.report.Unread = cfg.fileNotes(f), s.Unread
 	if c.unvalidated > 0 {
-		c.report.Unjudged = fmt.Sprintf("no carrier validated %s of this file: %s", plural(c.unvalidated, "row"), c.failure)
+		c.report.Unjudged = locale.Sprintf("no carrier validated %s of this file: %s", plural(c.unvalidated, "row"), c.failure)
 	}
 	c.report.sort()
 	return c.report, err
@@ -61,6 +55,7 @@ type checker struct {
 func (c *checker) add(ctx context.Context, f *sheet.File, row *sheet.Row) error {
 	c.report.Rows++
 	c.cfg.reportRowsRead(c.report.Rows)
+	row.Reject, row.Warning = locale.Reject(row.Reject), locale.Reject(row.Warning)
 	if bad := row.Reject; bad != nil {
 		if bad.Omitted {
 			c.report.Omitted++
@@ -93,17 +88,17 @@ func (c *checker) flush(ctx context.Context) error {
 	}
 	a, sendErr := c.sender.deliver(ctx, &batch{key: "check", rows: rows})
 	if sendErr != nil {
-		c.unvalidated, c.failure = len(rows), sendErr.Error()
+		c.unvalidated, c.failure = len(rows), locale.Fault(sendErr.Code, sendErr.Error())
 		if sendErr.Code == string(problem.NotFound) {
 			c.failure = "the province is of an earlier build, which judges only what it takes"
 		}
 		return ctx.Err()
 	}
 	c.report.Totals.add(Totals{Accepted: a.Accepted, Duplicate: a.Duplicate, Conflict: a.Conflict, Rejected: a.Rejected, Findings: a.Findings, Counted: a.Counted})
-	for i := range a.notices {
-		for _, number := range a.notices[i].Rows {
-			index, _ := slices.BinarySearchFunc(rows, number, func(r sheet.Row, n int) int { return r.Number - n })
-			c.report.add(&rows[index], &a.notices[i])
+	byRow := noticesByRow(a.notices)
+	for i := range rows {
+		if t := noticeOfRow(&rows[i], byRow[rows[i].Number]); t != nil {
+			c.report.add(&rows[i], t)
 		}
 	}
 	return ctx.Err()

@@ -14,48 +14,46 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/office/officer"
-	"qianma/services/qianma/internal/office/vaccines"
-	"qianma/services/qianma/internal/province"
-	"qianma/services/qianma/internal/upload/undo"
+	"qianma/services/qianma/internal/upload/enrolment"
 	"qianma/vaccine/schedule"
 )
 
-// Command is `qianma upload`.
-type Command struct {
-	Registrations fileCommand         `cmd:"" help:"Upload who was swabbed into which tube."`
-	Results       fileCommand         `cmd:"" help:"Upload what the lab found in each tube."`
-	Doses         fileCommand         `cmd:"" help:"Upload doses of any vaccine."`
-	Restrictions  listCommand         `cmd:"" help:"Upload a list of people who are restricted together, once a second person approves it."`
-	Residents     residentsCommand    `cmd:"" help:"Upload a household register: names, telephones and homes."`
-	Sites         sitesCommand        `cmd:"" help:"Publish testing sites with their positions, hours and seats."`
-	Areas         officer.UploadAreas `cmd:"" help:"Declare the risk areas of a table or GeoJSON, or import the national list."`
-	Stays         staysCommand        `cmd:"" help:"Upload in which cities a telephone company's customers were, for their trip cards."`
-	Passengers    passengersCommand   `cmd:"" help:"Upload journeys by rail or air, for the passengers' trip cards."`
-	Venues        venuesCommand       `cmd:"" help:"Register venues, which then have posters."`
-	Vehicles      fileCommand         `cmd:"" help:"Apply for the vehicle passes of a haulier's table. Each crew member then agrees."`
-	Template      templateCommand     `cmd:"" help:"Write an empty workbook for a kind of file."`
-	Watch         watchCommand        `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
-	Listen        listenCommand       `cmd:"" help:"Take a lab system's results as HL7 v2 over MLLP, and upload them, until it is ended."`
-	Resume        resumeCommand       `cmd:"" help:"Go on with every file that the spool still holds."`
-	Undo          undo.Command        `cmd:"" help:"Retract a wrong upload. Sends a correction for each row that a source uploaded in a period."`
+// SenderCommands are the subcommands for sites, labs and clinics. `qianma upload` and qianma-upload share them.
+type SenderCommands struct {
+	Enrol         enrolCommand    `cmd:"" help:"Enrol this computer with a one-time code, so that uploads need no further flags."`
+	Files         fileCommand     `cmd:"" help:"Upload swabs, results or doses, as the columns say. A file may hold both swabs and results."`
+	Registrations fileCommand     `cmd:"" help:"Upload who was swabbed into which tube."`
+	Results       fileCommand     `cmd:"" help:"Upload what the lab found in each tube."`
+	Doses         fileCommand     `cmd:"" help:"Upload doses of any vaccine."`
+	Template      templateCommand `cmd:"" help:"Write an empty workbook for a kind of file."`
+	Watch         watchCommand    `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
+	Listen        listenCommand   `cmd:"" help:"Take a lab system's results as HL7 v2 over MLLP, and upload them, until it is ended."`
+	Resume        resumeCommand   `cmd:"" help:"Go on with every file that the spool still holds."`
+}
+
+// SetKinds must be called before a subcommand runs.
+func (c *SenderCommands) SetKinds() {
+	c.Registrations.kind, c.Results.kind, c.Doses.kind = sheet.Kinds["registrations"], sheet.Kinds["results"], sheet.Kinds["doses"]
 }
 
 // options are what all uploads share.
 type options struct {
-	province.Flags
-	Carrier string        `help:"Send to this carrier first; the other takes over when it does not answer." placeholder:"NAME"`
-	Spool   string        `help:"Where rows are kept until both carriers have them; default: DATA/spool." type:"path" placeholder:"DIR"`
-	Workers int           `help:"Batches of 500 rows under way at once." default:"4"`
-	Settle  time.Duration `help:"How long to wait for both carriers to hold the rows, once all are committed." default:"60s"`
-	GiveUp  time.Duration `help:"Stop after this long without an answer; the rows stay in the spool. 0: never." default:"0s"`
-	Strict  bool          `help:"Exit with status 3 when rows were rejected or are in conflict, or when no carrier validated a --check."`
+	Flags
+	SitePass string        `help:"Enrolled folder or access token for swabs and doses, if --pass is that of a lab." type:"path" placeholder:"PATH"`
+	Carrier  string        `help:"Send to this carrier first; the other takes over when it does not answer." placeholder:"NAME"`
+	Spool    string        `help:"Where rows are kept until both carriers have them; default: spool in the enrolled folder, or in DATA." type:"path" placeholder:"DIR"`
+	Workers  int           `help:"Batches of 500 rows under way at once." default:"4"`
+	Settle   time.Duration `help:"How long to wait for both carriers to hold the rows, once all are committed." default:"60s"`
+	GiveUp   time.Duration `help:"Stop after this long without an answer; the rows stay in the spool. 0: never." default:"0s"`
+	Strict   bool          `help:"Exit with status 3 when rows were rejected or are in conflict, or when no carrier validated a --check."`
 
 	StrictNotes bool `help:"Like --strict, but also exit with status 3 on warnings about unread text, such as a cell comment. The rows are still uploaded: run --check first. Silence a warning with --ignore."`
 
 	products func() *schedule.Catalogue // set by config
+	home     enrolment.Home             // likewise
 }
 
 type fileCommand struct {
@@ -66,20 +64,16 @@ type fileCommand struct {
 	Rejected string               `help:"Where to write rejected rows; default: FILE.rejected.csv, or .xlsx for a workbook." type:"path" placeholder:"FILE"`
 	Check    bool                 `help:"Read and validate every row, and change nothing."`
 
-	kind     sheet.Kind
+	SendNames bool `help:"Send the names and telephones in files of swabs, so that the office can call a positive."`
+
+	kind     sheet.Kind        // if zero, each file's columns decide
 	shared   map[string]string // values of fields that other flags give
 	list     map[string]string // see Config
 	surveyed surveyed
-	newRows  int // rows that the province took, or would take, as new
+	answers  map[string][]string // --answer by kind, if the file at hand holds two kinds
+	newRows  int                 // rows that the province took, or would take, as new
 	rejected int
 	kept     int // rows that are neither rejected nor omitted
-}
-
-// BeforeApply sets the kind of each subcommand that uses fileCommand directly.
-func (c *Command) BeforeApply() error {
-	c.Registrations.kind, c.Results.kind, c.Doses.kind = sheet.Kinds["registrations"], sheet.Kinds["results"], sheet.Kinds["doses"]
-	c.Vehicles.kind = sheet.Vehicles
-	return nil
 }
 
 // Validate checks that all files exist before any file is uploaded.
@@ -105,31 +99,52 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	cfg.Kind, cfg.Rejected, cfg.List, cfg.surveyed = c.kind, c.Rejected, c.list, c.surveyed
-	cfg.Carriers = find(c.kind.Subsystem)
-	if cfg.Reading, err = c.Reading.Options(c.shared, c.kind); err != nil {
+	c.Layout.Within(c.home)
+	cfg.Rejected, cfg.List, cfg.surveyed = c.Rejected, c.list, c.surveyed
+	kinds := []sheet.Kind{c.kind}
+	if c.kind.Name == "" {
+		kinds = senderKinds()
+	}
+	if cfg.Reading, err = c.Reading.Options(c.shared, kinds...); err != nil {
 		return err
 	}
 	cfg.published.keep, cfg.Reading = !c.Check, cfg.published.read(ctx, cfg.Reading)
-	cfg.Reading.Vaccines = c.products
+	cfg.Reading.Vaccines, cfg.Reading.SendNames = c.products, c.SendNames
 	reports := reportPrinter{out: out, several: len(sources) > 1, strict: c.Strict, strictNotes: c.StrictNotes, check: c.Check}
 	for _, source := range sources {
 		if ctx.Err() != nil {
 			break
 		}
-		r, err := c.uploadFile(ctx, out, cfg, source)
-		if r != nil {
-			c.newRows += r.Accepted
-			c.rejected += r.Rejected
-			c.kept += r.Rows - r.Rejected - r.Omitted
+		held, err := c.contentsOf(&cfg, source)
+		if err != nil {
+			reports.add(nil, named(err, source, len(sources)))
 		}
-		reports.add(r, named(err, source, len(sources)))
-		if !c.Check && c.hasProfiles() && mayNeedAnswers(r, err) {
-			fmt.Fprintln(out.Err, "to see all open questions about this layout, and answer them once, add --check")
+		for _, kind := range held.kinds {
+			if len(held.kinds) > 1 {
+				reports.several = true
+				fmt.Fprintln(out.Err, "== "+term.Line(held.title(source.Name, kind)))
+			}
+			r, err := c.uploadFile(ctx, out, held.config(cfg, kind, find), source)
+			c.count(r)
+			reports.add(held.label(r, kind), named(err, source, len(sources)))
+			if !c.Check && c.hasProfiles() && mayNeedAnswers(r, err) {
+				fmt.Fprintln(out.Err, locale.Text("to see all open questions about this layout, and answer them once, add --check"))
+			}
+			if ctx.Err() != nil || problem.Is(err, "not_confirmed") {
+				break
+			}
 		}
 	}
 	remind(cfg.Spool, out.Err)
 	return errors.Join(reports.end(), ctx.Err())
+}
+
+func (c *fileCommand) count(r *Report) {
+	if r != nil {
+		c.newRows += r.Accepted
+		c.rejected += r.Rejected
+		c.kept += r.Rows - r.Rejected - r.Omitted
+	}
 }
 
 // uploadFile uploads or checks one file, and shows its progress.
@@ -142,13 +157,13 @@ func (c *fileCommand) uploadFile(ctx context.Context, out *term.Output, cfg Conf
 	cfg.Progress = func(p Progress) { show.progress(p) }
 	cfg.settleLayout = func(path string) (sheet.Options, error) {
 		defer func() { show = newShow(source.Name) }() // progress would overwrite the questions
-		return c.settleLayout(ctx, out, source, path, cfg.Reading)
+		return c.settleLayout(ctx, out, &cfg, source, path)
 	}
 	before, _ := os.Stat(source.Path) // nil for standard input
 	r, err := upload(ctx, cfg, source)
 	show.stop()
 	if r != nil && before != nil && before.Mode().IsRegular() && !unchanged(source.Path, before) {
-		r.Notes = append(r.Notes, "the file has changed since it was read: what is new in it goes up with the next upload")
+		r.Notes = append(r.Notes, locale.Text("the file has changed since it was read: what is new in it goes up with the next upload"))
 	}
 	return r, err
 }
@@ -166,45 +181,13 @@ func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 	reports := reportPrinter{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
 	files, err := Resume(ctx, cfg, find, reports.add)
 	show.stop()
-	if parcels, _ := os.ReadDir(filepath.Join(cfg.Spool, inboxDir)); len(parcels) > 0 { // most spools have no listener
-		out.Println("rows of the listener wait in the spool: qianma upload listen sends them")
+	if parcels, _ := os.ReadDir(filepath.Join(cfg.listenerSpool(), inboxDir)); len(parcels) > 0 { // most spools have no listener
+		out.Println(locale.Text("rows of the listener wait in the spool: qianma upload listen sends them"))
 	} else if files == 0 && err == nil {
-		out.Println("the spool is empty: no upload is unfinished")
+		out.Println(locale.Text("the spool is empty: no upload is unfinished"))
 		return nil
 	}
 	return errors.Join(reports.end(), err)
-}
-
-// config locates the province. It also returns a function that lists the carriers of a subsystem.
-func (o *options) config(ctx context.Context) (Config, func(string) []Carrier, error) {
-	p, err := o.Find(ctx)
-	if err != nil {
-		return Config{}, nil, err
-	}
-	o.products = vaccines.Products(ctx, p)
-	if o.Spool == "" {
-		o.Spool = filepath.Join(o.Data, "spool")
-	}
-	find := func(subsystem string) []Carrier { return orderCarriers(p, subsystem, o.Carrier) }
-	cfg := Config{Passes: p.Passes, Spool: o.Spool, Workers: o.Workers, Settle: o.Settle, GiveUp: o.GiveUp}
-	cfg.published = newPublished(cfg, find(sheet.Kinds["results"].Subsystem))
-	return cfg, find, nil
-}
-
-// orderCarriers lists a subsystem's carriers. The carrier named first, if any, is preferred and leads the
-// list.
-func orderCarriers(p *province.Province, subsystem, first string) []Carrier {
-	var out []Carrier
-	for _, name := range p.Names() {
-		c := Carrier{Name: name, URLs: p.URLs(name, subsystem)}
-		if name == first {
-			out = append([]Carrier{c}, out...)
-			out[0].First = true
-			continue
-		}
-		out = append(out, c)
-	}
-	return out
 }
 
 // sourcesOf expands arguments into files. A folder stands for the files in it. Entries of a folder that are
@@ -244,11 +227,11 @@ func sourcesInFolder(dir string, skipped io.Writer) ([]Source, error) {
 		if why := skipReason(n); why == "" {
 			out = append(out, Source{Name: n.Name(), Path: path})
 		} else if !strings.HasPrefix(n.Name(), ".") {
-			fmt.Fprintf(skipped, "%q is not uploaded: %s; name it to upload it\n", path, why)
+			fmt.Fprint(skipped, locale.Sprintf("%q is not uploaded: %s; name it to upload it\n", path, locale.Text(why)))
 		}
 	}
 	if len(out) == 0 {
-		return nil, problem.New(problem.NotFound, "there is no file to upload in "+dir, "name a folder that has some")
+		return nil, problem.New(problem.NotFound, locale.Sprintf("there is no file to upload in %s", dir), "name a folder that has some")
 	}
 	return out, nil
 }
@@ -286,6 +269,9 @@ func skipReason(n fs.DirEntry) string {
 func named(err error, source Source, files int) error {
 	if err == nil || files == 1 {
 		return err
+	}
+	if locale.IsChinese() {
+		return ofFile(source.Name, err)
 	}
 	if p := problem.From(err); p.Code != problem.Internal {
 		q := *p

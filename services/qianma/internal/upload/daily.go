@@ -14,6 +14,7 @@ import (
 
 	"qianma/cluster/moment"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 // daily appends the listener's rejected and doubtful rows to CSV files, one for each day and kind. The files
@@ -76,7 +77,7 @@ func (d *daily) omit(all []sheet.Omission) error {
 		clear(d.omitted)
 		return fmt.Errorf("the omitted tests cannot be written: %w", err)
 	}
-	d.log.say(what + " are omitted; their tests are added to " + path + "; if one is a published test, say so with --columns and send its results again")
+	d.log.say(locale.Sprintf("%s are omitted; their tests are added to %s; if one is a published test, say so with --columns and send its results again", locale.Text(what), path))
 	return nil
 }
 
@@ -104,7 +105,7 @@ func (d *daily) write(remarks []remark) error {
 			files[path] = [][]string{slices.Concat(header, reportColumns)}
 		}
 		fix := sheet.Carry(r.row, r.notice.Code, r.notice.Fix, options)
-		report := []string{strconv.Itoa(r.row.Line), r.notice.Code, r.notice.Message, fix}
+		report := []string{strconv.Itoa(r.row.Line), r.notice.Code, locale.Fault(r.notice.Code, r.notice.Message), fix}
 		files[path] = append(files[path], slices.Concat(r.row.Cells, report))
 	}
 	for path, table := range files {
@@ -114,7 +115,7 @@ func (d *daily) write(remarks []remark) error {
 		if err := appendCSV(path, table); err != nil {
 			return fmt.Errorf("the rows to see to cannot be written: %w", err)
 		}
-		d.log.say("rows to see to are added to " + path)
+		d.log.say(locale.Sprintf("rows to see to are added to %s", path))
 	}
 	maps.Copy(d.seen, written)
 	return nil
@@ -127,6 +128,9 @@ func appendCSV(path string, table [][]string) error {
 		return err
 	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if isHeldOpen(err) { // results must not wait until somebody closes Excel
+		return appendCSV(numbered(path, 2), table)
+	}
 	if err != nil {
 		return err
 	}

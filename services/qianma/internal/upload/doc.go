@@ -19,6 +19,9 @@
 // send batches. report.go and rejects.go report on rows. watch.go watches a folder. listen.go stores HL7
 // messages in the inbox (inbox.go), and forward.go sends their rows.
 //
+// The package also builds without the province's own packages, for qianma-upload: see standalone.go, and
+// system_windows.go for what differs on Windows.
+//
 // # Files of rejected rows
 //
 // Only the owner can read these files. Long numbers, leading zeros, formulas and ambiguous dates are marked
@@ -47,6 +50,8 @@
 // One process watches a folder. It takes a file that has not changed for --quiet and that no local program
 // has open for writing. It skips subfolders, links, files of omitted rows, names that start with "." or
 // "~$", and names that end in ".tmp" or ".part". The columns decide the kind of file, unless --kind does.
+// A file of swabs with their results is uploaded as both, swabs first (contents.go). On Windows, a file that
+// Excel shows is uploaded as it was saved, and moved when Excel closes it (held.go).
 //
 // A file that changes during its upload stays, and is read again. If it is removed, its rows are sent from
 // the spool. A file that cannot finish is retried after 30 seconds, and blocks no other file; with --once,
@@ -76,7 +81,8 @@
 // # The listener
 //
 // The listener stores encrypted rows in listener/, and commits them in the order of their acknowledgements.
-// It never stores messages, names, or results of omitted or unknown tests. The lab must therefore resend
+// It stores names only with --send-names, and never messages, or results of omitted or unknown tests.
+// The lab must therefore resend
 // results from before their test was published. An unreadable part of the spool is copied to --rejected,
 // and the other rows are sent.
 //

@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"golang.org/x/sys/unix"
 )
 
 // numbered is the nth name for a file: day.csv, day-2.csv, day-3.csv.
@@ -20,21 +18,6 @@ func numbered(path string, n int) string {
 	}
 	ext := filepath.Ext(path)
 	return fmt.Sprintf("%s-%d%s", strings.TrimSuffix(path, ext), n, ext)
-}
-
-// renameNew renames a file, and fails with fs.ErrExist where the name is taken.
-func renameNew(from, to string) error {
-	err := unix.Renameat2(unix.AT_FDCWD, from, unix.AT_FDCWD, to, unix.RENAME_NOREPLACE)
-	if errors.Is(err, unix.EINVAL) || errors.Is(err, unix.ENOSYS) { // NFS and others cannot do it in one step
-		if _, err := os.Lstat(to); err != nil {
-			return os.Rename(from, to)
-		}
-		err = fs.ErrExist
-	}
-	if err != nil {
-		return &os.LinkError{Op: "rename", Old: from, New: to, Err: err}
-	}
-	return nil
 }
 
 // renameFree renames a file to the first numbered name that is free.

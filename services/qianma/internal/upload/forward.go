@@ -21,7 +21,6 @@ import (
 type forwarder struct {
 	inbox *inbox
 	cfg   Config
-	site  Config // for registrations
 	daily *daily
 	log   *listenLog
 	nonce string // part of this run's idempotency keys
@@ -48,7 +47,7 @@ const parcelEvery = 200 * time.Millisecond
 type senders struct{ lab, site, check *sender }
 
 func (f *forwarder) senders(level string) senders {
-	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.site, registrationsPath), newSender(&f.site, registrationsPath)}
+	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.cfg, registrationsPath), newSender(&f.cfg, registrationsPath)}
 	s.check.checks = true
 	s.lab.setLevel(level)
 	s.site.setLevel(level)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,7 +35,7 @@ var errInboxFull = errors.New("the spool is full; messages are taken again when 
 // inbox keeps the rows of messages. It is safe for concurrent use.
 type inbox struct {
 	dir   string
-	lock  *os.File
+	lock  io.Closer
 	ring  *seal.Ring
 	limit int64
 	wake  chan struct{} // there may be a parcel to take
@@ -163,7 +164,7 @@ func (in *inbox) openParcel() error {
 	if err != nil {
 		return err
 	}
-	if err := in.lock.Sync(); err != nil {
+	if err := syncPath(in.dir); err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
 	p.file, p.blocks = f, blockWriter{out: bufio.NewWriter(f), ring: in.ring, entry: p.name}

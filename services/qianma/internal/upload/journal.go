@@ -38,6 +38,17 @@ func noticeOfReject(r *sheet.Reject) *Notice {
 	return t
 }
 
+// noticeOfRow returns what to report about a row, or nil. The server's notice, which may be nil, replaces a warning.
+func noticeOfRow(row *sheet.Row, fromServer *Notice) *Notice {
+	if row.Reject != nil {
+		return noticeOfReject(row.Reject)
+	}
+	if w := row.Warning; w != nil && fromServer == nil {
+		return &Notice{Status: statusAccepted, Code: w.Code, Message: w.Message, Fix: w.Fix}
+	}
+	return fromServer
+}
+
 // noticesByRow indexes notices by row number.
 func noticesByRow(notices []Notice) map[int]*Notice {
 	byRow := map[int]*Notice{}
@@ -81,10 +92,11 @@ func (c *counts) add(o counts, times int) {
 type outcome struct {
 	Batch int `json:"batch"`
 	counts
-	Sum     uint32   `json:"sum"`           // see sumOf
-	Level   string   `json:"level"`         // "committed" or "replicated"
-	Carrier string   `json:"carrier"`       // the carrier that answered
-	Told    []Notice `json:"told,omitzero"` // the server's notices about single rows
+	Sum     uint32   `json:"sum"`             // see sumOf
+	Level   string   `json:"level"`           // "committed" or "replicated"
+	Carrier string   `json:"carrier"`         // the carrier that answered
+	Told    []Notice `json:"told,omitzero"`   // the server's notices about single rows
+	Warned  bool     `json:"warned,omitzero"` // a row has a warning of the reader
 }
 
 // follow merges an earlier outcome of the same batch into o. When a batch is resent, the server reports every
@@ -208,7 +220,7 @@ func (j *journal) record(o *outcome, current bool) error {
 func (j *journal) count(o *outcome, current bool) {
 	j.addToTotals(o.Batch, -1)
 	j.done[o.Batch] = tally{
-		counts: o.counts, current: current, replicated: o.Level == levelReplicated, hasNotices: len(o.Told)+o.Rejected+o.Omitted > 0, offset: j.end,
+		counts: o.counts, current: current, replicated: o.Level == levelReplicated, hasNotices: o.Warned || len(o.Told)+o.Rejected+o.Omitted > 0, offset: j.end,
 	}
 	j.addToTotals(o.Batch, +1)
 }

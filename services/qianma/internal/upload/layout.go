@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )
@@ -23,14 +23,17 @@ func (c *Config) settle(w *work) (err error) {
 // hasProfiles is false for lists: they are made by hand, differ each time, and have a second approver.
 func (c *fileCommand) hasProfiles() bool { return c.kind.Path != sheet.Restrictions.Path }
 
-func (c *fileCommand) settleLayout(ctx context.Context, out *term.Output, source Source, path string, opt sheet.Options) (sheet.Options, error) {
+func (c *fileCommand) settleLayout(ctx context.Context, out *term.Output, cfg *Config, source Source, path string) (sheet.Options, error) {
 	if !c.hasProfiles() {
-		return opt, nil
+		return cfg.Reading, nil
 	}
 	layout := c.Layout
-	layout.Within(c.Data)
+	if c.answers != nil {
+		layout.Answer = c.answers[cfg.Kind.Name]
+	}
+	tokens, role := cfg.tokensFor(cfg.Kind.Path)
 	layout.NoQuestions = layout.NoQuestions || source.Path == "-"
-	return layout.Settle(ctx, out, reading.File{Path: path, Kind: c.kind, Options: opt, Columns: c.Reading.Columns, Check: c.Check})
+	return layout.Settle(ctx, out, reading.File{Path: path, Kind: cfg.Kind, Options: cfg.Reading, Unit: tokens.Unit(role), Columns: c.Reading.Columns, Check: c.Check})
 }
 
 // mayNeedAnswers reports whether a profile could settle why a file or some of its rows were refused.
@@ -51,7 +54,7 @@ func (l *listener) followProfile(store *reading.Store) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	stored := profile.Find(all, l.cfg.Kind.Name, l.messages.Summary().Header)
+	stored := l.messages.FindProfile(all)
 	if stored.String() == l.cfg.Reading.Profile.String() {
 		return nil
 	}
@@ -65,11 +68,11 @@ func (l *listener) followProfile(store *reading.Store) error {
 	return nil
 }
 
-// sayProfile logs how messages are read. A service that runs in another directory may not find the profile that was confirmed.
+// sayProfile logs how messages are read.
 func (l *listener) sayProfile(store *reading.Store) {
 	if p := l.cfg.Reading.Profile; p != nil {
-		l.log.say("messages are read with the profile " + cmp.Or(p.Name, p.Kind))
+		l.log.say(locale.Sprintf("messages are read with the profile %s", cmp.Or(p.Name, p.Kind)))
 	} else {
-		l.log.say("messages are read without a profile: there is none for HL7 in " + store.Profiles)
+		l.log.say(locale.Sprintf("messages are read without a profile: there is none for HL7 in %s", store.Dir()))
 	}
 }

@@ -12,27 +12,27 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/upload/mllp"
 )
 
 // listenCommand is `qianma upload listen`.
 type listenCommand struct {
-	province.Flags
+	Flags
 	Reading     reading.Flags `embed:""`
 	Store       reading.Store `embed:""`
 	MLLP        string        `name:"mllp" help:"Address to listen on. Any other than this machine's loopback needs --allow." default:"127.0.0.1:2575" placeholder:"HOST:PORT"`
 	Allow       []string      `help:"Address or network of a sender beside this machine. MLLP proves nobody, so whoever may connect reports as this lab. May be repeated." placeholder:"CIDR"`
 	Lab         string        `help:"The lab of all results, whatever the messages name; default: as they do." placeholder:"NAME"`
 	Site        string        `help:"Also register each specimen as a single swab of this site. A result without a resident's number in PID-3 is held back." placeholder:"NAME"`
-	SitePass    string        `help:"File of that site's access token; default: the token that the results are sent with." type:"path" placeholder:"FILE"`
+	SitePass    string        `help:"That site's enrolled folder or access token; default: the token that the results are sent with." type:"path" placeholder:"FILE"`
+	SendNames   bool          `help:"With --site, also send each patient's name and telephone (PID-5, PID-13), so that the office can call a positive."`
 	Carrier     string        `help:"Send to this carrier first; the other takes over when it does not answer." placeholder:"NAME"`
-	Spool       string        `help:"Where rows are kept until both carriers have them; default: DATA/spool." type:"path" placeholder:"DIR"`
+	Spool       string        `help:"Where rows are kept until both carriers have them; default: spool in the enrolled folder, or in DATA." type:"path" placeholder:"DIR"`
 	SpoolMiB    int64         `name:"spool-mib" help:"While the spool holds so much, no message is taken." default:"1024"`
 	Rejected    string        `help:"Folder for rejected rows; default: SPOOL/rejected." type:"path" placeholder:"DIR"`
 	BothAcks    bool          `help:"Answer a message that asks for both (MSH-15 and MSH-16) with CA and then AA or AE; default: with one of them."`
@@ -73,16 +73,11 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	site := cfg
-	if c.SitePass != "" {
-		site.Passes = &access.Passes{File: c.SitePass, Authority: cfg.Passes.Authority, Data: cfg.Passes.Data}
-	}
 	log := &listenLog{out: out.Out, lines: map[string]bool{}, troubled: map[string]bool{}}
 	l := &listener{cfg: cfg, site: c.Site, log: log}
 	if err := l.readWith(nil); err != nil {
 		return err
 	}
-	c.Store.Within(c.Data)
 	followProfile := func() error {
 		if cfg.Reading.Profile != nil { // --columns names a fixed profile
 			return nil
@@ -101,11 +96,14 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 		return problem.Wrap(err, problem.Unavailable, "nothing can listen on "+c.MLLP+": "+err.Error(), "end what listens there, or name another address with --mllp")
 	}
 	cfg.published.now(ctx)
-	log.say("listening for HL7 over MLLP on " + port.Addr().String())
+	log.say(locale.Sprintf("listening for HL7 over MLLP on %s", port.Addr()))
+	if c.Site != "" && !c.SendNames {
+		log.say(locale.Text("names and telephones are not sent; so that the office can call a positive, add --send-names"))
+	}
 	l.sayProfile(&c.Store)
 	s := l.messages.Summary()
 	l.daily = &daily{dir: cfg.Rejected, header: s.Header, options: s.Carried.String(), log: log}
-	f := &forwarder{inbox: l.inbox, cfg: cfg, site: site, log: log, daily: l.daily}
+	f := &forwarder{inbox: l.inbox, cfg: cfg, log: log, daily: l.daily}
 	var wg sync.WaitGroup
 	wg.Go(func() { f.run(ctx) })
 	wg.Go(func() { cfg.published.follow(ctx) })
@@ -119,20 +117,33 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 
 // labConfig returns the configuration for reading and sending the lab's results.
 func (c *listenCommand) labConfig(ctx context.Context) (Config, error) {
-	shared := options{Flags: c.Flags, Carrier: c.Carrier, Spool: c.Spool, Workers: 1}
+	shared := options{Flags: c.Flags, SitePass: c.SitePass, Carrier: c.Carrier, Spool: c.Spool, Workers: 1}
 	cfg, find, err := shared.config(ctx)
 	if err != nil {
 		return Config{}, err
 	}
+	c.Store.Within(shared.home)
+	cfg.Spool = cfg.listenerSpool()
 	cfg.Kind = sheet.Kinds["results"]
 	cfg.Carriers, cfg.Rejected = find(cfg.Kind.Subsystem), cmp.Or(c.Rejected, filepath.Join(cfg.Spool, "rejected"))
 	if cfg.Reading, err = c.Reading.Options(map[string]string{"lab": c.Lab}, cfg.Kind); err != nil {
 		return Config{}, err
 	}
+	cfg.Reading.SendNames = c.SendNames
 	if c.Lab != "" {
 		cfg.Reading.Columns["MSH-4"], cfg.Reading.Columns["OBX-15"], cfg.Reading.Columns["OBX-23"] = "", "", ""
 	}
 	return cfg, nil
+}
+
+// listenerSpool returns the spool in which a listener has run before, so that its waiting rows keep their order.
+func (c *Config) listenerSpool() string {
+	for _, spool := range slices.Concat([]string{c.Spool}, c.earlierSpools) {
+		if exists(filepath.Join(spool, inboxDir)) {
+			return spool
+		}
+	}
+	return c.Spool
 }
 
 // listener turns messages into rows in the inbox. It never stores a message itself, because a message has the
@@ -216,7 +227,7 @@ func (l *listener) handle(ctx context.Context, m *mllp.Message) (faults []mllp.F
 			return nil, err
 		}
 		if unread {
-			l.log.say("messages have text that is not read; to see where, save one and run: qianma upload results FILE --check")
+			l.log.say(locale.Text("messages have text that is not read; to see where, save one and run: qianma upload results FILE --check"))
 		}
 	}
 	if err := l.daily.omit(omissions); err != nil {

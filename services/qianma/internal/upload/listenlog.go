@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -41,7 +42,7 @@ func (l *listenLog) say(line string) {
 	}
 	l.lines[line] = true
 	if len(l.lines) > maxLines {
-		line = "more is not printed in this minute"
+		line = locale.Text("more is not printed in this minute")
 	}
 	l.print(line)
 }
@@ -65,11 +66,11 @@ func (l *listenLog) reportAttempt(level string, err error) {
 	sendErr, isSendError := errors.AsType[*sendError](err)
 	switch {
 	case isSendError && sendErr.kind == failureBadCaller:
-		l.say(fmt.Sprintf("%v; the rows are safe in the spool; what to do: %s", err, sendErr.Fix))
+		l.say(locale.Sprintf("%v; the rows are safe in the spool; what to do: %s", locale.Fault(sendErr.Code, err.Error()), sendErr.Fix))
 	case err != nil:
-		l.say(fmt.Sprintf("%v; the rows are safe in the spool and are being tried again", err))
+		l.say(locale.Sprintf("%v; the rows are safe in the spool and are being tried again", err))
 	case wasFailing:
-		l.say("the province takes rows again")
+		l.say(locale.Text("the province takes rows again"))
 	}
 }
 
@@ -86,6 +87,6 @@ func (l *listenLog) printSummary(waiting bool) {
 	if waiting {
 		state = "rows wait in the spool"
 	}
-	l.print(fmt.Sprintf("%s, %d with faults; rows: accepted %d, duplicate %d, conflict %d, rejected %d, omitted %d; findings among them %d, only counted %d; %s",
-		plural(s.messages, "message"), s.refused, s.Accepted, s.Duplicate, s.Conflict, s.Rejected, s.Omitted, s.Findings, s.Counted, state))
+	l.print(locale.Sprintf("%s, %d with faults; rows: accepted %d, duplicate %d, conflict %d, rejected %d, omitted %d; findings among them %d, only counted %d; %s",
+		plural(s.messages, "message"), s.refused, s.Accepted, s.Duplicate, s.Conflict, s.Rejected, s.Omitted, s.Findings, s.Counted, locale.Text(state)))
 }

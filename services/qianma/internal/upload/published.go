@@ -13,6 +13,7 @@ import (
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -150,7 +151,7 @@ func (p *published) staleWarning() string {
 	if !p.unreachable || p.tests == sheet.NotKnown {
 		return ""
 	}
-	return "the province did not say which tests are published, so those of " + term.Time(p.fetchedAt) + " were taken; send again what is omitted and may have been published since"
+	return locale.Sprintf("the province did not say which tests are published, so those of %s were taken; send again what is omitted and may have been published since", term.Time(p.fetchedAt))
 }
 
 // read returns opt with this cache as its source of published tests.
@@ -160,9 +161,13 @@ func (p *published) read(ctx context.Context, opt sheet.Options) sheet.Options {
 }
 
 // fileNotes returns the notes about a file as a whole.
-func (c *Config) fileNotes(s *sheet.Summary) []string {
+func (c *Config) fileNotes(f *sheet.File) []string {
+	notes := locale.Notes(new(f.Summary()))
 	if warning := c.published.staleWarning(); warning != "" && c.Kind.Name == "results" {
-		return append(s.Told(), warning)
+		notes = append(notes, warning)
 	}
-	return s.Told()
+	if f.HasUnconfirmedNames() {
+		notes = append(notes, locale.Text("names and telephones were not sent; so that the office can call a positive, add --confirm --answer contact:names=send"))
+	}
+	return notes
 }

@@ -29,14 +29,22 @@ type version struct {
 // errChanged if the file differs from the version that was read. It overwrites nothing.
 func (w *watcher) putAway(read version, sub, reason string) (err error) {
 	path, held := filepath.Join(w.dir, read.name), filepath.Join(w.dir, movingDir, read.name)
-	if !unchanged(path, read.info) || beingWritten(path) {
+	switch {
+	case !unchanged(path, read.info):
 		return errChanged // leave the file where its writer expects it
+	case !beingWritten(path):
+	case viewersHoldFiles:
+		return errHeldOpen
+	default:
+		return errChanged
 	}
 	if err := os.MkdirAll(filepath.Dir(held), 0o700); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, w.putBack()) }()
-	if err := renameNew(path, held); err != nil {
+	if err := renameNew(path, held); isHeldOpen(err) {
+		return errHeldOpen
+	} else if err != nil {
 		return err
 	}
 	if beingWritten(held) || !read.sum.matches(held) {

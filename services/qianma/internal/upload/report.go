@@ -172,10 +172,7 @@ func (e *entry) eachNotice(fn func(*sheet.Row, *Notice) error) error {
 			return err
 		}
 		for i := range rows {
-			t := byRow[rows[i].Number]
-			if reject := rows[i].Reject; reject != nil {
-				t = noticeOfReject(reject)
-			}
+			t := noticeOfRow(&rows[i], byRow[rows[i].Number])
 			if t == nil {
 				continue
 			}

@@ -1,3 +1,5 @@
+//go:build !standalone && !windows
+
 package upload
 
 import (
@@ -13,7 +15,6 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -222,18 +223,6 @@ func (c *listCommand) checkDivisions() error {
 	return nil
 }
 
-// surveyed summarizes the files of a list before the list is opened.
-type surveyed struct {
-	reason string   // the reason from the flags, or else the only reason that the rows have
-	rows   bool     // at least one row can be sent
-	adds   bool     // all files add rows to an existing list, as files of fixed rows do
-	piped  bool     // a file cannot be read beforehand
-	read   []Source // the files that were read
-
-	contacts *listrows.Contacts
-	title    string // the list's title, in a preview that opens no list
-}
-
 // survey reads each file once, and fails if none can be read.
 func survey(ctx context.Context, sources []Source, opt sheet.Options, givenReason string) (surveyed, error) {
 	found := surveyed{contacts: new(listrows.Contacts)}
@@ -338,12 +327,6 @@ func (c *listCommand) hasLeads(path string) (bool, error) {
 	return false, err
 }
 
-// isRegular reports whether a file can be read more than once.
-func isRegular(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
-}
-
 // send uploads the rows, and returns the list that has them. Files that were approved before are
 // only compared with their list, unless it lacks some of their rows.
 func (c *listCommand) send(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) (officer.Opened, error) {
@@ -415,50 +398,6 @@ func ownList(ctx context.Context, client *officer.Client, opening officer.Openin
 		last = opened
 		opening.Upload += " after " + opened.List
 	}
-}
-
-// open opens the copy of a file. If a list came through a pipe, survey could not read it, so open collects its
-// contacts.
-func (cfg *Config) open(path string) (*sheet.File, error) {
-	f, err := sheet.Open(path, cfg.Kind, cfg.Reading)
-	if err != nil || !cfg.surveyed.piped {
-		return f, err
-	}
-	return f, f.Each(func(r sheet.Row) error {
-		cfg.surveyed.contacts.Add(listrows.EntryOf(f, &r))
-		return nil
-	})
-}
-
-// markListed annotates a row of a list with its unread cells and its person's other contacts. A fixed row also
-// gets its original list, unless an option sets "adds".
-func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
-	if cfg.Kind.Path != sheet.Restrictions.Path {
-		return
-	}
-	listrows.MarkUnread(r)
-	listrows.MarkOwnEvidence(f, r)
-	listrows.MarkTitle(r, cfg.surveyed.title)
-	if all := cfg.surveyed.contacts; all != nil {
-		r.JSON = all.Mark(r.JSON, listrows.EntryOf(f, r))
-	}
-	if cfg.Reading.Set["adds"] == "" {
-		listrows.MarkMended(r)
-	}
-}
-
-// editionOf returns the id of the upload's list if its rows replace earlier versions. It returns "" if there
-// is no list, or if some rows may only add to a list.
-func (cfg *Config) editionOf(s *sheet.Summary) string {
-	hasAddsField := cfg.Reading.Set["adds"] != "" || cfg.Reading.Columns["adds"] != "" || slices.Contains(s.Fields, "adds")
-	mayBeFixedRows := s.Header == nil || slices.Contains(s.Header, "fix")
-	if hasAddsField || mayBeFixedRows {
-		return ""
-	}
-	if list := strings.TrimPrefix(cfg.Reading.Columns["list"], "="); strings.HasPrefix(list, "f_") {
-		return list
-	}
-	return ""
 }
 
 // warnReturned says that a file which is sent again can undo removals where access is observed.

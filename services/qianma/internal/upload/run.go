@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 var errGaveUp = errors.New("no carrier answered for too long")
@@ -169,7 +170,7 @@ func (r *run) reportFailure(t *sendError) error {
 	r.sawOutage = true
 	r.mu.Unlock()
 	idle := time.Since(time.Unix(0, r.lastAnswer.Load()))
-	r.reportProgress(fmt.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", t.Error(), idle.Round(time.Second)))
+	r.reportProgress(locale.Sprintf("%s; the rows are safe in the spool and are being tried again (%s without an answer)", locale.Fault(t.Code, t.Error()), idle.Round(time.Second)))
 	if r.cfg.GiveUp > 0 && idle > r.cfg.GiveUp {
 		return errGaveUp
 	}
@@ -195,6 +196,7 @@ func (r *run) finish(number int, rows []sheet.Row, old *outcome, a *answer, curr
 	o := &outcome{Batch: number, Sum: sumOf(rows), Level: a.level, Carrier: a.carrier, counts: a.counts, Told: a.notices}
 	o.Rows = len(rows)
 	for i := range rows {
+		o.Warned = o.Warned || rows[i].Warning != nil
 		if bad := rows[i].Reject; bad != nil && bad.Omitted {
 			o.Omitted++
 		} else if bad != nil {

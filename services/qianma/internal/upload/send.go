@@ -132,6 +132,9 @@ func newSender(cfg *Config, path string) *sender {
 		Endpoints: client.Endpoints{}, Timeout: requestLimitSlow,
 		HTTP: &http.Client{Transport: ageTransport{s.timeout, &s.begun}},
 	}
+	if tokens, role := cfg.tokensFor(path); len(tokens) > 0 {
+		s.api.Pass = tokens.For(role).Current
+	}
 	for i, c := range cfg.Carriers {
 		s.api.Endpoints[c.Name] = map[string][]string{cfg.Kind.Subsystem: c.URLs}
 		if i == 0 || !cfg.Carriers[0].First {
@@ -183,6 +186,9 @@ func (s *sender) deliverParts(ctx context.Context, parts ...*batch) (*answer, *s
 // deliverOne bisects the batch, so that only the invalid rows are rejected.
 func (s *sender) deliverOne(ctx context.Context, b *batch) (*answer, *sendError) {
 	a, sendErr := s.send(ctx, b)
+	if sendErr == nil && cmp.Or(b.rows[0].Path, s.path) == registrationsPath {
+		a, sendErr = s.resendWithoutNames(ctx, b, a)
+	}
 	switch {
 	case sendErr == nil:
 		return a, nil

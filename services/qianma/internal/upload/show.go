@@ -2,6 +2,7 @@ package upload
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"sync"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -80,13 +82,13 @@ func (s *show) printLines(end <-chan struct{}) {
 func (p *Progress) line() string {
 	switch {
 	case p.Reading || p.Rows == 0:
-		return fmt.Sprintf("%d rows read", p.Rows)
+		return locale.Sprintf("%d rows read", p.Rows)
 	case p.Trouble != "":
-		return fmt.Sprintf("%d of %d rows decided, %d at both carriers; %s", p.Decided(), p.Totals.Rows, p.Replicated, p.Trouble)
+		return locale.Sprintf("%d of %d rows decided, %d at both carriers; %s", p.Decided(), p.Totals.Rows, p.Replicated, p.Trouble)
 	}
-	line := fmt.Sprintf("%d of %d rows decided, %d at both carriers", p.Decided(), p.Totals.Rows, p.Replicated)
+	line := locale.Sprintf("%d of %d rows decided, %d at both carriers", p.Decided(), p.Totals.Rows, p.Replicated)
 	if p.Writing {
-		line += "; writing down the rows to see to"
+		line += locale.Text("; writing down the rows to see to")
 	}
 	return line
 }
@@ -113,6 +115,17 @@ func (s *show) drawBar(end <-chan struct{}) {
 			bar.Abort(false)
 			bars.Wait()
 			return
+		}
+	}
+}
+
+// printTrouble returns a Config.Progress that prints why an upload is stalled, at most once in logEvery.
+func printTrouble(to io.Writer) func(Progress) {
+	var printed time.Time
+	return func(p Progress) {
+		if p.Trouble != "" && time.Since(printed) >= logEvery {
+			printed = time.Now()
+			fmt.Fprintln(to, term.Time(printed), term.Line(p.Trouble))
 		}
 	}
 }

@@ -1,3 +1,5 @@
+//go:build !standalone && !windows
+
 package upload
 
 import (

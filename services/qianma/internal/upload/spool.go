@@ -14,10 +14,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
-	storeformat "qianma/cluster/format"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 )
@@ -59,7 +57,12 @@ type meta struct {
 	Begun time.Time `json:"begun,omitzero"` // when the upload began; only for sites, where newer rows replace older rows
 }
 
-const format = 4
+// format is what this build writes. An entry gets formatNewest only if it has a row with a warning, so that
+// release 0.4 can finish the others.
+const (
+	format       = 4
+	formatNewest = 5
+)
 
 // blocksFile and journalFile are names within an entry.
 const (
@@ -75,7 +78,7 @@ type entry struct {
 	dir     string
 	id      string // digest of kind and content
 	meta    meta
-	lock    *os.File
+	lock    io.Closer
 	journal *journal
 	blocks  *blocks // nil: there are no rows to send
 	resumed bool    // an earlier run may have sent some of them
@@ -83,6 +86,10 @@ type entry struct {
 
 // Busy is the error code for a file that another process is uploading.
 const Busy problem.Code = "upload_runs"
+
+func errBusy(cause error, dir string) error {
+	return problem.Wrap(cause, Busy, "another qianma is at work in "+dir, "wait until it has finished, or end it")
+}
 
 // openEntry locks and loads an entry. The caller must close the entry even after an error.
 func openEntry(home string) (*entry, error) {
@@ -94,33 +101,6 @@ func openEntry(home string) (*entry, error) {
 	err = e.load()
 	e.resumed = e.blocks != nil || exists(filepath.Join(home, "rows"))
 	return e, err
-}
-
-// lockDir locks a directory until the returned file is closed or the process exits.
-func lockDir(dir string) (*os.File, error) {
-	d, err := os.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	if err = syscall.Flock(int(d.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err == nil {
-		err = stillAt(d, dir)
-	}
-	if err != nil {
-		return nil, errors.Join(problem.Wrap(err, Busy, "another qianma is at work in "+dir, "wait until it has finished, or end it"), d.Close())
-	}
-	return d, nil
-}
-
-// stillAt returns an error if the previous holder of the lock has removed the directory.
-func stillAt(d *os.File, path string) error {
-	opened, err := d.Stat()
-	if err != nil {
-		return err
-	}
-	if now, err := os.Stat(path); err != nil || !os.SameFile(opened, now) {
-		return errors.New("the directory was removed meanwhile")
-	}
-	return nil
 }
 
 // load opens the entry's meta, journal and blocks, if they exist. It removes a crashed process's temporary
@@ -140,8 +120,8 @@ func (e *entry) load() error {
 	if err != nil {
 		return fmt.Errorf("spool entry %s: %w", e.id, err)
 	}
-	if e.meta.Format > format {
-		return problem.New(storeformat.Newer, fmt.Sprintf("the spool entry %s has format %d, and this build reads formats up to %d", e.id, e.meta.Format, format),
+	if e.meta.Format > formatNewest {
+		return problem.New("store_newer", fmt.Sprintf("the spool entry %s has format %d, and this build reads formats up to %d", e.id, e.meta.Format, formatNewest),
 			"go on with the build that wrote it, or a later one")
 	}
 	if e.meta.Format < 2 {
@@ -182,13 +162,13 @@ func (e *entry) close() error {
 
 // retire removes a finished entry, beginning with its rows.
 func (e *entry) retire() error {
-	if err := os.Remove(filepath.Join(e.dir, blocksFile)); err != nil {
-		return err
-	}
 	if err := errors.Join(e.journal.close(), e.blocks.close()); err != nil {
 		return err
 	}
-	e.journal, e.blocks = nil, nil // NFS keeps a directory while a file of it is open
+	e.journal, e.blocks = nil, nil // Windows and NFS keep a directory while a file of it is open
+	if err := os.Remove(filepath.Join(e.dir, blocksFile)); err != nil {
+		return err
+	}
 	return errors.Join(os.RemoveAll(e.dir), syncPath(filepath.Dir(e.dir)))
 }
 
@@ -239,11 +219,12 @@ func (e *entry) fill(cfg *Config, work *work, source Source) error {
 			return err
 		}
 	}
-	if err := os.Rename(work.path(blocksFile), filepath.Join(e.dir, blocksFile)); err != nil {
-		return err
-	}
 	if e.blocks != nil {
 		_ = e.blocks.close() // the blocks of the interrupted upload
+		e.blocks = nil
+	}
+	if err := os.Rename(work.path(blocksFile), filepath.Join(e.dir, blocksFile)); err != nil {
+		return err
 	}
 	if e.blocks, err = openBlocks(e.dir); err != nil {
 		return err
@@ -345,15 +326,6 @@ func writeSynced(path string, raw []byte) error {
 		return err
 	}
 	return os.Rename(path+".tmp", path)
-}
-
-// syncPath makes a file durable, or the names in a directory.
-func syncPath(path string) error {
-	d, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }
 
 // metaOf reads an entry's meta without locking the entry.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -36,7 +36,7 @@ func (t *reportPrinter) add(r *Report, err error) {
 	if err != nil {
 		t.errs = append(t.errs, err)
 		if t.several {
-			t.printError(err)
+			fmt.Fprintln(t.out.Err, Explain(err))
 		}
 	}
 	if r == nil {
@@ -49,7 +49,7 @@ func (t *reportPrinter) add(r *Report, err error) {
 	}
 	if r.Unjudged != "" {
 		t.unjudged = true
-		t.out.Println(t.out.Paint(term.Bad, "not checked: "+r.Unjudged))
+		t.out.Println(t.out.Paint(term.Bad, locale.Sprintf("not checked: %s", r.Unjudged)))
 	}
 	t.printTotals(r)
 	for _, note := range r.Notes {
@@ -59,7 +59,7 @@ func (t *reportPrinter) add(r *Report, err error) {
 		t.printGroup(&r.Groups[i])
 	}
 	if r.More > 0 {
-		t.out.Printf("  and %s with other reasons\n", plural(r.More, "row"))
+		t.out.Printf(locale.Text("  and %s with other reasons\n"), plural(r.More, "row"))
 	}
 	t.printRowFiles(r)
 }
@@ -71,41 +71,41 @@ func (t *reportPrinter) printRowFiles(r *Report) {
 		if r.Rejected == 0 {
 			which = "rows in conflict"
 		}
-		t.out.Printf("the %s, each with its reason and fix: %s\n", which, r.RejectedFile)
+		t.out.Printf(locale.Text("the %s, each with its reason and fix: %s\n"), locale.Text(which), r.RejectedFile)
 	}
 	if r.DoubtfulFile != "" {
-		t.out.Printf("the rows that were taken and should be looked at: %s\n", r.DoubtfulFile)
+		t.out.Printf(locale.Text("the rows that were taken and should be looked at: %s\n"), r.DoubtfulFile)
 	}
 	if r.OmittedFile != "" {
-		t.out.Printf("the omitted rows, each with its cause: %s\n", r.OmittedFile)
+		t.out.Printf(locale.Text("the omitted rows, each with its cause: %s\n"), r.OmittedFile)
 	}
 }
 
 func (t *reportPrinter) printTotals(r *Report) {
-	t.out.Printf("accepted %d + duplicate %d + conflict %d + rejected %d", r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
+	t.out.Printf(locale.Text("accepted %d + duplicate %d + conflict %d + rejected %d"), r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
 	if r.Omitted > 0 {
-		t.out.Printf(" + omitted %d", r.Omitted)
+		t.out.Printf(locale.Text(" + omitted %d"), r.Omitted)
 	}
-	t.out.Printf(" = %d of %d rows read; ", r.Decided(), r.Rows)
+	t.out.Printf(locale.Text(" = %d of %d rows read; "), r.Decided(), r.Rows)
 	if r.Unjudged != "" {
-		t.out.Println("nothing was changed")
+		t.out.Println(locale.Text("nothing was changed"))
 	} else if t.check {
-		t.out.Println("nothing was changed: this is what an upload would do")
+		t.out.Println(locale.Text("nothing was changed: this is what an upload would do"))
 	} else {
-		t.out.Printf("%d at both carriers\n", r.Replicated)
+		t.out.Printf(locale.Text("%d at both carriers\n"), r.Replicated)
 	}
 	if others := r.Findings + r.Counted; others > 0 {
-		kept := fmt.Sprintf("kept %d", max(r.Accepted+r.Conflict-others, 0))
+		kept := locale.Sprintf("kept %d", max(r.Accepted+r.Conflict-others, 0))
 		if r.results {
-			kept = fmt.Sprintf("results of COVID-19 %d + findings of other diseases %d", max(r.Accepted+r.Conflict-others, 0), r.Findings)
+			kept = locale.Sprintf("results of COVID-19 %d + findings of other diseases %d", max(r.Accepted+r.Conflict-others, 0), r.Findings)
 		}
-		t.out.Printf("  of the new rows: %s + only counted %d\n", kept, r.Counted)
+		t.out.Printf(locale.Text("  of the new rows: %s + only counted %d\n"), kept, r.Counted)
 	}
 	if r.Counted > 0 {
-		t.out.Println("  outside an outbreak of its disease a row is counted and not kept; once one is declared, upload the file again")
+		t.out.Println(locale.Text("  outside an outbreak of its disease a row is counted and not kept; once one is declared, upload the file again"))
 	}
 	if r.Rows > 0 && r.Rejected+r.Omitted == r.Rows {
-		t.out.Println("  " + t.out.Paint(term.Warn, t.nothingStoredText(r)))
+		t.out.Println("  " + t.out.Paint(term.Warn, locale.Pick(t.nothingStoredText(r), "这个文件没有一行能收下")))
 	}
 }
 
@@ -130,12 +130,15 @@ func (t *reportPrinter) printGroup(g *Group) {
 		tone = term.Bad
 	}
 	word := statusLabels[g.Status]
+	if g.Code == "positive_without_swab" {
+		tone, word = term.Bad, "POSITIVE WITHOUT A SWAB"
+	}
 	if g.Code == "awaits_approval" {
 		word = "waits"
 	}
-	t.out.Printf("  %s %s: %s (%s)\n", t.out.Paint(tone, word), g.where(), g.Message, g.Code)
-	if g.Fix != "" {
-		t.out.Printf("    what to do: %s\n", g.Fix)
+	t.out.Printf("  %s %s: %s (%s)\n", t.out.Paint(tone, locale.Text(word)), g.where(), g.Message, g.Code)
+	if g.Fix != "" && !locale.IncludesFix(g.Code) {
+		t.out.Printf(locale.Text("    what to do: %s\n"), g.Fix)
 	}
 }
 
@@ -158,34 +161,53 @@ func (g *Group) where() string {
 			places = append(places, fmt.Sprintf("%d-%d", s.First, s.Last))
 		}
 	}
-	return fmt.Sprintf("%d rows (%s)", g.Count, strings.Join(places, ", "))
+	return locale.Sprintf("%d rows (%s)", g.Count, strings.Join(places, ", "))
 }
 
 // String returns the row's number, with its worksheet, line and tube where they help.
 func (p Place) String() string {
 	var details []string
 	if p.Sheet != "" {
-		details = append(details, "worksheet "+p.Sheet)
+		details = append(details, locale.Sprintf("worksheet %s", p.Sheet))
 	}
 	if p.Line != p.Row {
-		details = append(details, fmt.Sprintf("line %d", p.Line))
+		details = append(details, locale.Sprintf("line %d", p.Line))
 	}
 	if p.Tube != "" {
-		details = append(details, "tube "+p.Tube)
+		details = append(details, locale.Sprintf("tube %s", p.Tube))
 	}
 	if len(details) == 0 {
-		return fmt.Sprintf("row %d", p.Row)
+		return locale.Sprintf("row %d", p.Row)
 	}
-	return fmt.Sprintf("row %d (%s)", p.Row, strings.Join(details, ", "))
+	return locale.Sprintf("row %d (%s)", p.Row, strings.Join(details, ", "))
 }
 
-func (t *reportPrinter) printError(err error) {
-	var p *problem.Problem
-	if errors.As(err, &p) {
-		fmt.Fprintf(t.out.Err, "%s\n  what to do: %s\n", p.Message, p.Fix)
-		return
+// fileError is an error that names its file.
+type fileError struct {
+	name string
+	err  error
+}
+
+func ofFile(name string, err error) error { return fileError{name, err} }
+
+func (e fileError) Error() string { return e.name + ": " + e.err.Error() }
+func (e fileError) Unwrap() error { return e.err }
+
+// Explain words an error for the sender, with what to do.
+func Explain(err error) string {
+	if e, ok := errors.AsType[fileError](err); ok {
+		return term.Line(e.name) + ": " + Explain(e.err)
 	}
-	fmt.Fprintln(t.out.Err, err)
+	text := locale.Explain(err)
+	switch untranslated := text == err.Error(); {
+	case errors.Is(err, ErrSpooled):
+		return locale.Pick(text, "还有记录没有确认送达两地机房。记录已存在本机，不会丢失：自动上报会继续重试，手动上报请稍后运行 qianma-upload resume。")
+	case errors.Is(err, ErrKindUnknown):
+		return locale.Pick(text, "看不出文件里是什么。请运行 qianma-upload 文件名，按提示选择并确认各列。")
+	case untranslated && errors.As(err, new(unreadable)):
+		return locale.Pick(text, locale.Fault("unreadable_file", "")+text)
+	}
+	return text
 }
 
 // end returns the error of the whole command.
@@ -194,7 +216,7 @@ func (t *reportPrinter) end() error {
 	case len(t.errs) == 1 && t.files == 1:
 		return t.errs[0]
 	case len(t.errs) > 0:
-		return fmt.Errorf("%d of %s did not end well; the reasons are named above", len(t.errs), plural(t.files, "file"))
+		return errors.New(locale.Sprintf("%d of %s did not end well; the reasons are named above", len(t.errs), plural(t.files, "file")))
 	case (t.strict || t.strictNotes) && t.unjudged:
 		return refusedRows{unjudged: true}
 	case (t.strict || t.strictNotes) && t.refused:
@@ -222,8 +244,8 @@ func (e refusedRows) Error() string {
 func (refusedRows) ExitCode() int { return 3 }
 
 func plural(n int, one string) string {
-	if n == 1 {
-		return fmt.Sprintf("%d %s", n, one)
+	if n == 1 || locale.IsChinese() {
+		return fmt.Sprintf("%d %s", n, locale.Text(one))
 	}
 	return fmt.Sprintf("%d %ss", n, one)
 }

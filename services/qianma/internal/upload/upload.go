@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/upload/enrolment"
 )
 
 // Config says what to upload where.
@@ -20,14 +23,18 @@ type Config struct {
 	Spool    string            // directory
 	Rejected string            // the file for rejected rows; "" puts it beside the source
 	Carriers []Carrier
-	Passes   *access.Passes // the access tokens; nil sends none
-	Workers  int            // batches under way at once; at most MaxWorkers
-	Settle   time.Duration  // how long to wait for `replicated` once all is committed
-	GiveUp   time.Duration  // how long to go on while no carrier answers; 0: for ever
+	Passes   *access.Passes   // the access tokens; nil sends none
+	Tokens   enrolment.Tokens // the sender's own tokens, which replace those of Passes
+	Workers  int              // batches under way at once; at most MaxWorkers
+	Settle   time.Duration    // how long to wait for `replicated` once all is committed
+	GiveUp   time.Duration    // how long to go on while no carrier answers; 0: for ever
 	Progress func(Progress)
 
 	// settleLayout replaces Reading once the source has been copied to path; it may be nil.
 	settleLayout func(path string) (sheet.Options, error)
+
+	siteTokens    enrolment.Tokens // if there are any, they replace Tokens for swabs and doses
+	earlierSpools []string         // their entries are resumed too
 
 	surveyed  surveyed   // only for a list of restrictions
 	published *published // if nil, Reading supplies the published tests
@@ -104,8 +111,7 @@ func (c *Config) reportRowsRead(rows int) {
 // Resume uploads the spool's unfinished files, and calls report with each result. carriers returns the
 // endpoints of a subsystem. A file that another process is uploading is left to that process.
 func Resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, report func(*Report, error)) (files int, err error) {
-	sweep(cfg.Spool)
-	entries, err := pending(cfg.Spool)
+	entries, err := cfg.unfinished()
 	if err != nil {
 		return 0, err
 	}
@@ -116,6 +122,19 @@ func Resume(ctx context.Context, cfg Config, carriers func(subsystem string) []C
 		report(resume(ctx, cfg, carriers, home))
 	}
 	return len(entries), ctx.Err()
+}
+
+// unfinished sweeps the spool and the earlier spools, and lists their unfinished entries.
+func (c *Config) unfinished() (entries []string, _ error) {
+	for _, spool := range append(slices.Clone(c.earlierSpools), c.Spool) {
+		sweep(spool)
+		homes, err := pending(spool)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, homes...)
+	}
+	return entries, nil
 }
 
 // resume uploads one entry. It returns nil, nil if another process has finished the entry.
@@ -132,6 +151,7 @@ func resume(ctx context.Context, cfg Config, carriers func(subsystem string) []C
 		return nil, problem.New(problem.Unsupported, "the spool entry "+home+" is of a kind that this build does not know", "go on with the build that wrote it")
 	}
 	cfg.Kind, cfg.Carriers = kind, carriers(kind.Subsystem)
+	cfg.Spool = filepath.Dir(home)
 	e, err := upgrade(&cfg, home)
 	if err != nil {
 		return nil, err

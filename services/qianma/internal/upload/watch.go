@@ -11,33 +11,31 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 type watchCommand struct {
 	options
-	Reading reading.Flags `embed:""`
-	Store   reading.Store `embed:""`
-	Dir     string        `arg:"" type:"existingdir" help:"Folder to watch. Uploaded files move to done/, and files that need fixing to failed/."`
-	Kind    string        `help:"What the files hold: registrations, results or doses; default: as their columns say." enum:",registrations,results,doses" default:""`
-	Quiet   time.Duration `help:"How long a file must have stayed as it is before it is taken to be whole." default:"3s"`
-	Once    bool          `help:"Upload what is there, and end."`
+	Reading   reading.Flags `embed:""`
+	Store     reading.Store `embed:""`
+	Dir       string        `arg:"" type:"existingdir" help:"Folder to watch. Uploaded files move to done/, and files that need fixing to failed/."`
+	Kind      string        `help:"What the files hold: registrations, results or doses; default: as their columns say." enum:",registrations,results,doses" default:""`
+	Quiet     time.Duration `help:"How long a file must have stayed as it is before it is taken to be whole." default:"3s"`
+	SendNames bool          `help:"Send the names and telephones in files of swabs, so that the office can call a positive."`
+	Once      bool          `help:"Upload what is there, and end."`
 }
 
 // kinds returns the kinds of file that --kind allows.
-func (c *watchCommand) kinds() (out []sheet.Kind) {
-	for _, name := range sheet.KindNames() {
-		if c.Kind == "" || c.Kind == name {
-			out = append(out, sheet.Kinds[name])
-		}
+func (c *watchCommand) kinds() []sheet.Kind {
+	if c.Kind == "" {
+		return senderKinds()
 	}
-	return out
+	return []sheet.Kind{sheet.Kinds[c.Kind]}
 }
 
 // Run watches the folder until ctx is done. With --once, it returns when every file has been tried.
@@ -51,8 +49,12 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	cfg.Reading = cfg.published.read(ctx, cfg.Reading)
 	remind(cfg.Spool, out.Err)
-	cfg.Reading.Vaccines = c.products
-	c.Store.Within(c.Data)
+	cfg.Reading.Vaccines, cfg.Reading.SendNames = c.products, c.SendNames
+	cfg.Progress = printTrouble(out.Err)
+	c.Store.Within(c.home)
+	if !c.Once {
+		fmt.Fprintln(out.Err, locale.Sprintf("watching %s, with the profiles in %s", c.Dir, c.Store.Dir()))
+	}
 	w := &watcher{cfg: cfg, store: c.Store, find: find, dir: c.Dir, quiet: c.Quiet, once: c.Once, seen: map[string]*waiting{}}
 	if kind, ok := sheet.Kinds[c.Kind]; ok {
 		w.kind = &kind
@@ -98,10 +100,16 @@ type watcher struct {
 
 // waiting is the state of a file that is still in the folder.
 type waiting struct {
-	info    fs.FileInfo
-	entry   string    // the id of its spool entry, or "" if the file has not been read
-	since   time.Time // when the file was last seen to change
-	retryAt time.Time // the earliest time of the next attempt
+	info     fs.FileInfo
+	entries  []string  // the ids of its spool entries, or nil if the file has not been read
+	since    time.Time // when the file was last seen to change
+	retryAt  time.Time // the earliest time of the next attempt
+	toldOpen bool      // it was reported that another program has the file open
+
+	// These fields are set once the file is settled, and only remains to be moved.
+	read   version
+	goesTo string // the subfolder
+	reason string // why it could not be read
 }
 
 // The intervals between scans of the folder, and between attempts to upload a file.
@@ -146,14 +154,14 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 	present, skipped, tried := map[string]*waiting{}, map[string]bool{}, false
 	for _, n := range names {
 		name, path := n.Name(), filepath.Join(w.dir, n.Name())
-		info, err := n.Info()
+		info, err := os.Lstat(path) // on Windows, the folder lists an open file with an old size
 		if err != nil || isTemporary(name) || name == "done" || name == "failed" || ctx.Err() != nil {
 			continue
 		}
 		if why := watchSkipReason(n); why != "" {
 			skipped[name] = true
 			if !w.skipped[name] {
-				w.report(nil, fmt.Errorf("%q is left alone: %s", name, why))
+				w.report(nil, errors.New(locale.Sprintf("%q is left alone: %s", name, locale.Text(why))))
 			}
 			continue
 		}
@@ -165,20 +173,22 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 		if time.Now().Before(f.retryAt) && w.once {
 			continue
 		}
-		if time.Since(f.since) < w.quiet || time.Now().Before(f.retryAt) || beingWritten(path) {
+		if time.Since(f.since) < w.quiet || time.Now().Before(f.retryAt) || w.awaitsWriter(path, f) {
 			left++
 			continue
 		}
-		tried = true
+		tried = tried || f.goesTo == ""
 		switch err := w.upload(ctx, name, f); {
 		case err == nil:
 			delete(present, name)
+		case errors.Is(err, errHeldOpen):
+			w.tellOpen(name, f)
 		case errors.Is(err, errChanged):
-			w.report(nil, fmt.Errorf("%s: %w", name, err))
+			w.report(nil, ofFile(name, err))
 			delete(present, name)
 			left++
 		default:
-			w.report(nil, fmt.Errorf("%s: %w", name, err))
+			w.report(nil, ofFile(name, err))
 			f.retryAt, w.unsettled = time.Now().Add(retryInterval), true
 		}
 	}
@@ -206,16 +216,15 @@ func watchSkipReason(n fs.DirEntry) string {
 // resume sends the spooled rows of files that were replaced or removed before they were settled. The spool may
 // have the only copy of those rows.
 func (w *watcher) resume(ctx context.Context) error {
-	sweep(w.cfg.Spool)
-	homes, err := pending(w.cfg.Spool)
+	homes, err := w.cfg.unfinished()
 	for _, home := range homes {
 		m, err := metaOf(home)
 		if err != nil || m.Beside != w.source(m.Source).beside() || ctx.Err() != nil {
 			continue // the entry belongs to another folder
 		}
 		if f := w.seen[m.Source]; f != nil {
-			untried := f.entry == "" && f.retryAt.IsZero()
-			if untried || f.entry == filepath.Base(home) {
+			untried := f.entries == nil && f.retryAt.IsZero()
+			if untried || slices.Contains(f.entries, filepath.Base(home)) {
 				continue // uploading the file in the folder will, or may, finish this entry
 			}
 		}
@@ -225,7 +234,7 @@ func (w *watcher) resume(ctx context.Context) error {
 			w.unsettled = true
 			r, err = nil, fmt.Errorf("an earlier %s: %w", m.Source, err)
 		} else if r != nil {
-			r.Notes = append(r.Notes, "these rows are from the spool: the file was replaced or taken away before they were settled")
+			r.Notes = append(r.Notes, locale.Text("these rows are from the spool: the file was replaced or taken away before they were settled"))
 		}
 		w.report(r, err)
 	}
@@ -244,120 +253,91 @@ func (w *watcher) config() Config {
 	return cfg
 }
 
-// beingWritten reports whether a local process has the file open for writing. The kernel refuses a read lease
-// on such a file.
-func beingWritten(path string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false // the upload reports the error
-	}
-	defer f.Close()
-	_, err = unix.FcntlInt(f.Fd(), unix.F_SETLEASE, unix.F_RDLCK)
-	return errors.Is(err, unix.EAGAIN)
-}
-
 // upload settles one file and moves it out of the way. An error means that the file
 // stays, to be tried again.
 func (w *watcher) upload(ctx context.Context, name string, f *waiting) error {
-	cfg, source := w.config(), w.source(name)
-	work, err := copyToSpool(cfg.Spool, source)
+	if f.goesTo == "" {
+		if err := w.send(ctx, name, f); err != nil {
+			return err
+		}
+	}
+	if err := w.putAway(f.read, f.goesTo, f.reason); err != nil {
+		return err
+	}
+	_ = os.Remove(w.waitingNote(name)) // most files have none
+	return nil
+}
+
+// waitingNote is the file in failed/ that says why a file waits. People look there, and not at a service's log.
+func (w *watcher) waitingNote(name string) string {
+	return filepath.Join(w.dir, "failed", name+".waiting.txt")
+}
+
+// send uploads a copy of a file, and records in f where the file belongs afterwards.
+func (w *watcher) send(ctx context.Context, name string, f *waiting) error {
+	work, err := copyToSpool(w.cfg.Spool, w.source(name))
 	if err != nil {
 		return err
 	}
 	defer work.remove()
-	read := version{name: name, info: f.info}
-	if read.sum, err = checksumOf(work.source); err != nil {
+	f.read = version{name: name, info: f.info}
+	if f.read.sum, err = checksumOf(work.source); err != nil {
 		return err
 	}
 	profiles, err := w.store.All()
 	if err != nil { // the file is not at fault, so it stays
 		return err
 	}
-	if cfg.Kind, err = w.kindOf(work.source, profiles); err != nil {
-		return w.fail(read, err)
-	}
-	cfg.Reading = reading.WithProfile(work.source, cfg.Kind, cfg.Reading, profiles)
-	if f.entry, err = work.id(&cfg); err != nil {
-		return err
-	}
-	cfg.Carriers = w.find(cfg.Kind.Subsystem)
-	r, err := work.upload(ctx, cfg, source)
-	w.partitioned = errors.Is(err, ErrSpooled)
-	var bad unreadable
+	allRejected, err := w.sendContents(ctx, work, f, profiles)
 	switch {
-	case errors.As(err, &bad):
-		return w.fail(read, err)
+	case problem.Is(err, profile.CodeMismatch):
+		return errors.Join(err, os.WriteFile(w.waitingNote(name), []byte(Explain(err)+"\n"), 0o600))
+	case errors.As(err, new(unreadable)):
+		f.goesTo, f.reason, w.unreadable = "failed", Explain(err)+"\n", true
+		w.report(nil, ofFile(name, err))
 	case err != nil:
 		return err
+	case allRejected:
+		f.goesTo = "failed"
+	default:
+		f.goesTo = "done"
 	}
-	w.report(r, nil)
-	if r.Rejected > 0 && r.Rejected+r.Omitted == r.Rows {
-		return w.putAway(read, "failed", "")
-	}
-	return w.putAway(read, "done", "")
+	return nil
 }
 
-// kindOf detects a file's kind from its columns, unless --kind is set.
-func (w *watcher) kindOf(path string, profiles []*profile.Profile) (sheet.Kind, error) {
-	if w.kind != nil {
-		return *w.kind, nil
+// sendContents uploads each kind that the copy holds. Results follow their swabs even while only one carrier answers.
+func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, profiles []*profile.Profile) (allRejected bool, unfinished error) {
+	held, err := w.contentsOf(work.source, profiles)
+	if err != nil {
+		return false, unreadable{err}
 	}
-	var fits []sheet.Kind
-	var errs []error
-	sameError := true // whether all kinds fail with the same error
-	for _, name := range sheet.KindNames() {
-		opt := reading.WithProfile(path, sheet.Kinds[name], w.cfg.Reading, profiles)
-		if err := checkKind(path, sheet.Kinds[name], opt); err != nil {
-			sameError = sameError && (errs == nil || errors.Unwrap(errs[0]).Error() == err.Error())
-			errs = append(errs, fmt.Errorf("as %s: %w", name, err))
+	f.entries = nil
+	for _, kind := range held.kinds {
+		cfg := held.config(w.config(), kind, w.find)
+		cfg.Reading = reading.WithProfile(work.source, kind, cfg.Reading, profiles)
+		e, err := spoolFile(&cfg, work, w.source(f.read.name))
+		if err != nil {
+			return false, err
+		}
+		f.entries = append(f.entries, e.id)
+		if len(f.entries) == len(held.kinds) {
+			work.remove() // the copy is not encrypted
+		}
+		r, err := drain(ctx, cfg, e)
+		w.partitioned = errors.Is(err, ErrSpooled)
+		if err != nil {
+			unfinished = err
 			continue
 		}
-		fits = append(fits, sheet.Kinds[name])
+		w.report(held.label(r, kind), nil)
+		allRejected = allRejected || r.Rejected > 0 && r.Rejected+r.Omitted == r.Rows
 	}
-	switch {
-	case len(fits) == 1:
-		return fits[0], nil
-	case len(fits) > 1:
-		return sheet.Kind{}, errors.New("it is not clear what it holds; say it with --kind")
-	case sameError:
-		return sheet.Kind{}, errors.Unwrap(errs[0])
-	}
-	return sheet.Kind{}, fmt.Errorf("it holds neither registrations nor results nor doses\n%w", errors.Join(errs...))
+	return allRejected, unfinished
 }
 
-// distinctiveFields has, for each kind, a field that no other kind has.
-var distinctiveFields = map[string]string{"registrations": "pool", "results": "outcome", "doses": "product"}
-
-// checkKind returns an error if a file cannot be of the given kind. A JSON file is checked by its first row.
-func checkKind(path string, kind sheet.Kind, opt sheet.Options) error {
-	f, err := sheet.Open(path, kind, opt)
-	if err != nil {
-		return err
+func (w *watcher) contentsOf(path string, profiles []*profile.Profile) (contents, error) {
+	if w.kind != nil {
+		return contents{kinds: []sheet.Kind{*w.kind}}, nil
 	}
-	errStop := errors.New("enough")
-	var mismatch error
-	err = f.Each(func(r sheet.Row) error {
-		if f.Summary().Header == nil && !slices.ContainsFunc(fieldsOf(&r), func(f field) bool { return f.name == distinctiveFields[kind.Name] }) {
-			mismatch = fmt.Errorf("its first row has no %s", distinctiveFields[kind.Name])
-		}
-		return errStop
-	})
-	if errors.Is(err, errStop) {
-		err = nil
-	}
-	return errors.Join(err, mismatch)
-}
-
-// fail moves an unreadable file to failed/, and writes the reason beside it.
-func (w *watcher) fail(read version, why error) error {
-	reason := why.Error() + "\n"
-	if p := new(problem.Problem); errors.As(why, &p) {
-		reason = p.Message + "\nwhat to do: " + p.Fix + "\n"
-	}
-	if err := w.putAway(read, "failed", reason); err != nil {
-		return err
-	}
-	w.unreadable = true
-	w.report(nil, fmt.Errorf("%s: %w", read.name, why))
-	return nil
+	return detect(path, &w.cfg, profiles, false)
 }

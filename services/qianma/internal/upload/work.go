@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
 )
 
 // Source is where a file comes from.
@@ -41,7 +42,7 @@ func (s Source) beside() string {
 // document numbers, so the next upload deletes what a crashed process left (see sweep).
 type work struct {
 	dir    string
-	lock   *os.File
+	lock   io.Closer // nil outside a spool
 	copy   *os.File
 	source string // where the copy can be opened
 }
@@ -68,7 +69,9 @@ func (w *work) remove() {
 		_ = w.copy.Close()
 	}
 	_ = os.RemoveAll(w.dir) // what stays is swept by the next upload
-	_ = w.lock.Close()
+	if w.lock != nil {
+		_ = w.lock.Close()
+	}
 }
 
 // sweepAfter is the minimum age of a directory that sweep removes. A newer directory may not be locked yet.
@@ -120,11 +123,25 @@ func copyToSpool(spool string, source Source) (*work, error) {
 	return w, nil
 }
 
+// copyToTemp is copyToSpool for a source that is only looked at.
+func copyToTemp(source Source) (*work, error) {
+	dir, err := os.MkdirTemp("", "qianma-check-*") // mode 0700
+	if err != nil {
+		return nil, err
+	}
+	w := &work{dir: dir}
+	if err := w.copyIn(source); err != nil {
+		w.remove()
+		return nil, err
+	}
+	return w, nil
+}
+
 // copyIn copies the source, because it may change or end while it is read.
 func (w *work) copyIn(source Source) (err error) {
 	in := os.Stdin
 	if source.Path != "-" {
-		if in, err = os.Open(source.Path); err != nil {
+		if in, err = openSource(source.Path); err != nil {
 			return err
 		}
 		defer in.Close()
@@ -132,13 +149,8 @@ func (w *work) copyIn(source Source) (err error) {
 	if w.copy, err = os.OpenFile(w.path("file"), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600); err != nil {
 		return err
 	}
-	w.source = w.copy.Name()
-	if open := fmt.Sprintf("/proc/self/fd/%d", w.copy.Fd()); exists(open) {
-		// Unlink the copy, so that it disappears if the process is killed.
-		if err := os.Remove(w.source); err != nil {
-			return err
-		}
-		w.source = open
+	if w.source, err = unlinkOpen(w.copy); err != nil {
+		return err
 	}
 	if _, err = io.Copy(w.copy, in); err != nil {
 		return fmt.Errorf("copying the file into the spool: %w", err)
@@ -177,6 +189,10 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		m.Rows++
 		cfg.reportRowsRead(m.Rows)
 		cfg.markListed(f, &r)
+		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
+		if r.Warning != nil {
+			m.Format = formatNewest
+		}
 		writeErr = b.add(&r)
 		return writeErr
 	})
@@ -192,6 +208,6 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		s.Carried.List = cfg.List
 	}
 	m.Options = s.Carried.String()
-	m.Notes, m.Unread = cfg.fileNotes(&s), s.Unread
+	m.Notes, m.Unread = cfg.fileNotes(f), s.Unread
 	return nil
 }

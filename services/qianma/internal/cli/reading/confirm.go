@@ -8,13 +8,13 @@ import (
 	"io"
 	"maps"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -36,6 +36,7 @@ type File struct {
 	Kind    sheet.Kind
 	Options sheet.Options
 	Columns string // the file of --columns; a profile that came from it is updated there
+	Unit    string // see sheet.Options
 	Check   bool   // open questions are shown, and not asked
 }
 
@@ -53,7 +54,11 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 	if f.Options.Profile != nil {
 		target = cmp.Or(target, f.Columns)
 	}
-	if f.Options, err = c.Apply(f.Path, f.Kind, f.Options); err != nil {
+	f.Options, err = c.Apply(f.Path, f.Kind, f.Options)
+	if problem.Is(err, codeNoFolder) && (f.Check || c.Confirm) { // nothing is sent unconfirmed, and saving creates the folder
+		err = nil
+	}
+	if err != nil {
 		return f.Options, err
 	}
 	if keyboard == nil && !f.Check && !c.IsGiven() {
@@ -76,7 +81,7 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 			return f.Options, err
 		}
 	} else if !confirmed {
-		d.printLine("to keep these answers, add --confirm; to change one, add --answer QUESTION=ANSWER")
+		d.printLine(locale.Text("to keep these answers, add --confirm; to change one, add --answer QUESTION=ANSWER"))
 	}
 	if confirmed || c.IsGiven() {
 		f.Options.Profile = d.survey.Profile
@@ -86,9 +91,35 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 	}
 	target = cmp.Or(target, c.pathOf(d.survey.Profile.Name))
 	if err = saveProfile(target, d.survey.Profile); err == nil {
-		d.printLine("the profile is saved: " + target)
+		d.printLine(locale.Sprintf("the profile is saved: %s", target))
 	}
 	return f.Options, err
+}
+
+// AnswersByKind divides --answer among the kinds of a file that holds several. Each kind gets the answers that
+// are valid for it, and an answer that is valid for no kind is an error. For a single kind the result is nil.
+func (c *Confirmation) AnswersByKind(path string, kinds []sheet.Kind, opt sheet.Options) (map[string][]string, error) {
+	if len(kinds) < 2 {
+		return nil, nil
+	}
+	profiles, _ := c.All() // Settle reports the error
+	byKind := map[string][]string{}
+	for _, answer := range c.Answer {
+		var refusals []error
+		for _, kind := range kinds {
+			d := dialogue{file: File{Path: path, Kind: kind, Options: WithProfile(path, kind, opt, profiles)}}
+			answers := append(byKind[kind.Name], answer)
+			if err := d.answer(answers); err != nil {
+				refusals = append(refusals, err)
+			} else {
+				byKind[kind.Name] = answers
+			}
+		}
+		if len(refusals) == len(kinds) {
+			return nil, refusals[0]
+		}
+	}
+	return byKind, nil
 }
 
 // dialogue holds the answers so far, and the survey of the file under those answers. It writes to standard
@@ -117,11 +148,14 @@ func (d *dialogue) answer(pairs []string) error {
 			id = d.survey.Questions[n-1].ID
 		}
 		if d.survey != nil { // a column with a new role has other questions
+			delete(answers, "other:"+id)
 			maps.DeleteFunc(answers, func(other, _ string) bool { return strings.HasPrefix(other, id+":") })
 		}
-		answers[id] = strings.TrimSpace(strings.TrimLeft(pair[at:], "=＝"))
+		answers[id] = d.valueOf(id, strings.TrimSpace(strings.TrimLeft(pair[at:], "=＝")))
 	}
-	survey, err := sheet.Survey(d.file.Path, d.file.Kind, d.file.Options, answers)
+	opt := d.file.Options
+	opt.Unit = d.file.Unit
+	survey, err := sheet.Survey(d.file.Path, d.file.Kind, opt, answers)
 	if err == nil {
 		d.answers, d.survey = answers, survey
 	}
@@ -131,25 +165,31 @@ func (d *dialogue) answer(pairs []string) error {
 // ask takes answers until the sender confirms them, or goes on without them.
 func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed bool, err error) {
 	for {
-		fmt.Fprint(d.out.Err, "y: confirm; NUMBER=ANSWER: change; n: go on without confirming; q: quit > ")
-		line, err := readLine(ctx, keyboard)
+		fmt.Fprint(d.out.Err, locale.Text("y: confirm; NUMBER: choose another answer; NUMBER=ANSWER: change; n: go on without confirming; q: quit > "))
+		line, err := ReadLine(ctx, keyboard)
 		if err != nil {
 			return false, err
 		}
 		switch strings.ToLower(line) {
 		case "":
-		case "q":
+		case "q", "退出":
 			return false, problem.New("not_confirmed", "the layout was not confirmed, and nothing was sent", "run the command again")
-		case "n":
+		case "n", "否":
 			return false, nil
-		case "y":
+		case "y", "是", "确认":
 			if d.survey.Refusal == "" {
 				return true, nil
 			}
-			d.printLine("the file cannot be read yet: " + d.survey.Refusal)
+			d.printLine(locale.Pick("the file cannot be read yet: "+d.survey.Refusal, "还不能读取这个文件：请先回答标有 ? 的问题。"))
 		default:
+			if line, err = d.choose(ctx, keyboard, line); err != nil {
+				return false, err
+			}
+			if line == "" {
+				continue
+			}
 			if err := d.answer([]string{line}); err != nil {
-				d.printLine(err.Error())
+				d.printLine(locale.Pick(err.Error(), "这个回答无效。请输入问题的序号，再从列出的答案中选择。"))
 			} else if d.survey == nil {
 				return false, nil
 			} else {
@@ -159,8 +199,68 @@ func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed 
 	}
 }
 
-// readLine returns the next line of input, or "q" at the end of the input.
-func readLine(ctx context.Context, keyboard *bufio.Scanner) (string, error) {
+// choose offers the answers to a question whose number was typed alone, and returns QUESTION=ANSWER, or "" if the
+// sender chose nothing. Any other line is returned as it is.
+func (d *dialogue) choose(ctx context.Context, keyboard *bufio.Scanner, line string) (string, error) {
+	n, _ := strconv.Atoi(line)
+	if n < 1 || n > len(d.survey.Questions) {
+		return line, nil
+	}
+	q := &d.survey.Questions[n-1]
+	choices := d.choicesOf(q)
+	if q.NeedsColumn {
+		choices = d.columns()
+	}
+	for i, c := range choices {
+		d.printLine(fmt.Sprintf("  %2d  %s", i+1, term.Line(locale.Pick(c.Value, c.Label))))
+	}
+	fmt.Fprint(d.out.Err, term.Line(locale.Pick(q.ID, inChinese(q)))+" > ")
+	answer, err := ReadLine(ctx, keyboard)
+	if answer == "" || answer == "q" {
+		return "", err
+	}
+	if i, _ := strconv.Atoi(answer); i >= 1 && i <= len(choices) {
+		answer = choices[i-1].Value
+	}
+	if q.NeedsColumn {
+		return answer + "=" + strings.TrimPrefix(q.ID, "set:"), nil
+	}
+	return line + "=" + answer, nil
+}
+
+func (d *dialogue) columns() (headers []profile.Choice) {
+	for _, q := range d.survey.Questions {
+		if q.Topic == profile.AboutColumn {
+			headers = append(headers, profile.Choice{Value: q.ID, Label: q.ID})
+		}
+	}
+	return headers
+}
+
+func (d *dialogue) choicesOf(q *profile.Question) []profile.Choice {
+	if q.Topic == profile.AboutColumn {
+		return d.survey.Roles
+	}
+	return q.Choices
+}
+
+// valueOf returns the answer that a Chinese label stands for. Any other text is an answer already.
+func (d *dialogue) valueOf(id, typed string) string {
+	if d.survey == nil {
+		return typed
+	}
+	for _, q := range d.survey.Questions {
+		for _, c := range d.choicesOf(&q) {
+			if q.ID == id && c.Label == typed {
+				return c.Value
+			}
+		}
+	}
+	return typed
+}
+
+// ReadLine returns the next line of input, or "q" at the end of the input.
+func ReadLine(ctx context.Context, keyboard *bufio.Scanner) (string, error) {
 	typed := make(chan bool, 1)
 	go func() { typed <- keyboard.Scan() }() // a read of the terminal cannot be cancelled; it ends with the process
 	select {
@@ -172,51 +272,4 @@ func readLine(ctx context.Context, keyboard *bufio.Scanner) (string, error) {
 		}
 		return strings.TrimSpace(keyboard.Text()), nil
 	}
-}
-
-// show prints the unconfirmed questions, and the confirmed questions whose answer is hold.
-func (d *dialogue) show() {
-	var rows [][]string
-	var legends []string
-	for i, q := range d.survey.Questions {
-		if q.Confirmed && q.Answer != profile.Hold {
-			continue
-		}
-		seen := term.Clip(term.Line(strings.Join(q.Samples, " | ")), 48)
-		switch {
-		case q.Topic == profile.AboutField:
-			seen = "no column holds " + q.Subject
-		case q.Topic == profile.AboutValue, q.Topic == profile.AboutWord:
-			seen = fmt.Sprintf("rows: %d", q.Rows)
-		}
-		rows = append(rows, []string{strconv.Itoa(i + 1), term.Line(q.ID), cmp.Or(q.Answer, "?"), seen})
-		if legend := d.legend(&q); !slices.Contains(legends, legend) {
-			legends = append(legends, legend)
-		}
-	}
-	if len(rows) > 0 {
-		d.printLine(strings.Join(append(d.out.Lines([]string{"#", "QUESTION", "ANSWER", "IN THE FILE"}, rows), legends...), "\n"))
-	}
-}
-
-// legend says how a question may be answered.
-func (d *dialogue) legend(q *profile.Question) string {
-	list := func(choices []profile.Choice) string {
-		var values []string
-		for _, c := range choices {
-			values = append(values, c.Value)
-		}
-		return cmp.Or(strings.Join(values, ", "), "write the value")
-	}
-	switch {
-	case q.Topic == profile.AboutColumn:
-		return "a column: " + list(d.survey.Roles) + "\n  (descriptive: never read; watched: each value is confirmed once; auto: as without a profile)"
-	case q.NeedsColumn:
-		return q.ID + ": give a column the role " + strings.TrimPrefix(q.ID, "set:")
-	case q.Topic == profile.AboutField:
-		return q.ID + ": " + list(q.Choices)
-	case q.Topic == profile.AboutWord:
-		return "a word under " + q.Subject + ": " + list(q.Choices)
-	}
-	return "a " + q.Topic + ": " + list(q.Choices)
 }

@@ -5,18 +5,20 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 func TestALayoutIsConfirmedOnce(t *testing.T) {
 	dir := t.TempDir()
-	c := Confirmation{Store: Store{Profiles: filepath.Join(dir, "profiles")}}
+	c := Confirmation{Store: Store{Profiles: t.TempDir()}}
 	file := File{Path: filepath.Join(dir, "day.csv"), Kind: sheet.Kinds["results"]}
 	upload := func(remark string, keyboard io.Reader) (*profile.Profile, string, error) {
 		text := "试管编号,结果,检测时间,报告时间,备注\nT100,阴性,2022-01-10 12:00,2022-01-10 13:00," + remark + "\n"
@@ -51,5 +53,24 @@ func TestALayoutIsConfirmedOnce(t *testing.T) {
 	c.SaveProfile = file.Path
 	if _, _, err := upload("Ct=0", nil); err == nil {
 		t.Error("the profile replaced the file of results")
+	}
+}
+
+func TestAClerkAnswersByNumberInChinese(t *testing.T) {
+	locale.SetChinese(true)
+	defer locale.SetChinese(false)
+	c := Confirmation{Store: Store{Profiles: t.TempDir()}}
+	file := File{Path: filepath.Join(t.TempDir(), "day.csv"), Kind: sheet.Kinds["results"], Unit: "520103"}
+	if err := os.WriteFile(file.Path, []byte("流水号,检测结果,最终结果,报告时间\n1001,阴性,阴性,2022-01-10 13:00\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var shown bytes.Buffer
+	opt, err := c.settle(t.Context(), term.New(io.Discard, &shown), strings.NewReader("y\n1\n4\n3=结果\n是\n"), file)
+	if err != nil || opt.Profile.Columns["最终结果"].Role != "outcome" || opt.Profile.Set["lab"] != "520103" {
+		t.Fatal(opt.Profile, err, &shown)
+	}
+	dialogue, _, _ := strings.Cut(shown.String(), c.Profiles)
+	if english := regexp.MustCompile(`[a-z]{3,}`).FindAllString(dialogue, -1); english != nil {
+		t.Errorf("%q in\n%s", english, dialogue)
 	}
 }

@@ -5,39 +5,68 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/upload/enrolment"
 )
 
 // Store is the folder of a sender's confirmed profiles. It is embedded in a command.
 type Store struct {
-	Profiles string `help:"Folder of the profiles that were confirmed here; default: DATA/spool/profiles." type:"path" placeholder:"DIR"`
+	Profiles string `help:"Folder of the profiles that were confirmed here; default: spool/profiles in the enrolled folder." type:"path" placeholder:"DIR"`
+
+	home enrolment.Home
 }
 
-// Within sets the default folder, inside the data directory, unless --profiles is given.
-func (s *Store) Within(data string) {
-	s.Profiles = cmp.Or(s.Profiles, filepath.Join(data, "spool", "profiles"))
-}
+// Within sets the home whose profiles are used, unless --profiles is given.
+func (s *Store) Within(home enrolment.Home) { s.home = home }
+
+// Dir is the folder in which profiles are saved.
+func (s *Store) Dir() string { return cmp.Or(s.Profiles, filepath.Join(s.home.Spool(), profilesDir)) }
+
+const profilesDir = "profiles"
+
+// codeNoFolder is the code for a --profiles folder that does not exist.
+const codeNoFolder = "profiles_missing"
 
 // All reads the profiles anew. A damaged profile is an error: without it, files would be read in another way.
 func (s *Store) All() (all []*profile.Profile, err error) {
-	if _, err := os.Stat(s.Profiles); err != nil { // a sender with a spool of its own may have no access to the data directory
-		return nil, nil
+	if s.Profiles != "" {
+		if _, err := os.Stat(s.Profiles); err != nil {
+			return nil, problem.Wrap(err, codeNoFolder, "the folder of --profiles cannot be opened, so nothing was sent: "+s.Profiles,
+				"name the folder with your profiles; if you have none yet, create the folder")
+		}
+		return appendProfiles(nil, s.Profiles)
 	}
-	files, err := os.ReadDir(s.Profiles)
+	for _, spool := range slices.Concat([]string{s.home.Spool()}, s.home.Earlier) {
+		if all, err = appendProfiles(all, filepath.Join(spool, profilesDir)); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// appendProfiles adds the profiles of a folder, except those whose name is taken.
+func appendProfiles(all []*profile.Profile, dir string) ([]*profile.Profile, error) {
+	if _, err := os.Stat(dir); err != nil { // a sender with a spool of its own may have no access to the data directory
+		return all, nil
+	}
+	files, err := os.ReadDir(dir)
 	for _, file := range files {
 		name, isJSON := strings.CutSuffix(file.Name(), ".json")
-		if !isJSON || strings.HasPrefix(name, ".") {
+		taken := slices.ContainsFunc(all, func(p *profile.Profile) bool { return p.Name == name })
+		if !isJSON || taken || strings.HasPrefix(name, ".") {
 			continue
 		}
-		raw, err := sheet.ReadText(s.pathOf(name))
+		path := filepath.Join(dir, file.Name())
+		raw, err := sheet.ReadText(path)
 		if err != nil {
 			return nil, err
 		}
-		p, err := parseProfile(s.pathOf(name), raw)
+		p, err := parseProfile(path, raw)
 		if err != nil {
 			return nil, err
 		}
@@ -47,7 +76,7 @@ func (s *Store) All() (all []*profile.Profile, err error) {
 	return all, err
 }
 
-func (s *Store) pathOf(name string) string { return filepath.Join(s.Profiles, name+".json") }
+func (s *Store) pathOf(name string) string { return filepath.Join(s.Dir(), name+".json") }
 
 // Apply returns the options with the stored profile of a file's layout, unless they have a profile already.
 func (s *Store) Apply(path string, kind sheet.Kind, opt sheet.Options) (sheet.Options, error) {

@@ -11,11 +11,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/sys/unix"
+	xterm "golang.org/x/term"
 )
 
 // Output is where a command writes: results to Out, and progress and warnings to Err. It is not safe for
@@ -32,7 +33,8 @@ type Output struct {
 // New returns an Output over the two writers, each with a Filter.
 func New(out, err io.Writer) *Output {
 	tty := IsTerminal(out)
-	return &Output{Out: Filter(out), Err: Filter(err), TTY: tty, Colour: tty && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"}
+	plain := os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" || runtime.GOOS == "windows"
+	return &Output{Out: Filter(out), Err: Filter(err), TTY: tty, Colour: tty && !plain}
 }
 
 // IsTerminal reports whether w is a terminal.
@@ -41,15 +43,14 @@ func IsTerminal(w io.Writer) bool {
 	if !ok {
 		return false
 	}
-	_, err := unix.IoctlGetTermios(int(f.Fd()), unix.TCGETS)
-	return err == nil
+	return xterm.IsTerminal(int(f.Fd()))
 }
 
 // Width is how many cells a line of the terminal has.
 func (o *Output) Width() int {
 	if f, ok := unfiltered(o.Out).(*os.File); ok && o.TTY {
-		if ws, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ); err == nil && ws.Col > 0 {
-			return int(ws.Col)
+		if width, _, err := xterm.GetSize(int(f.Fd())); err == nil && width > 0 {
+			return width
 		}
 	}
 	return 120

@@ -18,6 +18,7 @@ import (
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/cli/workbook"
+	"qianma/services/qianma/internal/upload/enrolment"
 	"qianma/vaccine/schedule"
 )
 
@@ -38,7 +39,7 @@ func (c *check) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	c.Layout.Within(c.Data)
+	c.Layout.Within(enrolment.FindHome(c.Pass, c.Data, c.Endpoints))
 	if opt, err = c.Layout.Settle(ctx, out, reading.File{Path: c.File, Kind: sheet.Pupils, Options: opt, Columns: c.Reading.Columns}); err != nil {
 		return err
 	}

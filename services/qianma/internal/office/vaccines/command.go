@@ -57,16 +57,3 @@ func (o *options) catalogue(ctx context.Context) (*schedule.Catalogue, error) {
 	}
 	return Catalogue(ctx, api)
 }
-
-// productsLimit bounds asking for the products: doses go up with display dead.
-const productsLimit = 3 * time.Second
-
-// Products asks for the files in force whenever it is called. Without an answer they are those that ship.
-func Products(ctx context.Context, p *province.Province) func() *schedule.Catalogue {
-	return func() *schedule.Catalogue {
-		ctx, cancel := context.WithTimeout(ctx, productsLimit)
-		defer cancel()
-		catalogue, _ := Catalogue(ctx, p.API("", productsLimit/3))
-		return catalogue
-	}
-}

@@ -14,6 +14,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/upload/enrolment"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"
 )
@@ -88,7 +89,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 		return nil, 0, problem.Wrap(err, problem.NotFound, "without the province's person.key the rows of --keep cannot be recognized; nothing was retracted", "run the command where the data directory has its secrets")
 	}
 	kept = map[string]bool{}
-	c.Store.Within(c.Data)
+	c.Store.Within(enrolment.FindHome(c.Pass, c.Data, c.Endpoints))
 	for _, path := range c.Keep {
 		options, err := c.Store.Apply(path, kind, options)
 		if err != nil {

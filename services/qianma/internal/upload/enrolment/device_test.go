@@ -1,4 +1,4 @@
-package access
+package enrolment
 
 import (
 	"os"
@@ -20,7 +20,7 @@ func TestAnEnrolmentWithoutAnAnswerGoesOnWithItsKey(t *testing.T) {
 	if _, _, err := deviceKey(dir, "other"); !problem.Is(err, problem.Conflict) {
 		t.Errorf("another code: %v", err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, passFile), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, PassFile), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := deviceKey(dir, "one"); !problem.Is(err, problem.Conflict) {

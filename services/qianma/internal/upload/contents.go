@@ -1,0 +1,183 @@
+package upload
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"qianma/cluster/problem"
+	"qianma/services/internal/sheet"
+	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/locale"
+	"qianma/services/qianma/internal/cli/reading"
+)
+
+// senderKinds are the kinds that a file's columns can show. Swabs come before their results.
+func senderKinds() []sheet.Kind {
+	return []sheet.Kind{sheet.Kinds["doses"], sheet.Kinds["registrations"], sheet.Kinds["results"]}
+}
+
+// contents is what a file holds: one kind, or swabs and their results.
+type contents struct {
+	kinds []sheet.Kind
+	note  string // about a kind that the file also seems to hold, and that is not sent
+}
+
+// config returns the configuration for uploading one of the kinds.
+func (c contents) config(cfg Config, kind sheet.Kind, find func(string) []Carrier) Config {
+	cfg.Kind, cfg.Carriers = kind, find(kind.Subsystem)
+	cfg.Reading.AwaitsResults = len(c.kinds) > 1 && kind.Tested()
+	return cfg
+}
+
+func (c contents) title(file string, kind sheet.Kind) string {
+	if len(c.kinds) == 1 {
+		return file
+	}
+	return fmt.Sprintf("%s (%s)", file, locale.Text(kind.Name))
+}
+
+// label says in a report, which may be nil, which part of its file it covers.
+func (c contents) label(r *Report, kind sheet.Kind) *Report {
+	if r == nil {
+		return nil
+	}
+	r.File = c.title(r.File, kind)
+	if c.note != "" {
+		r.Notes = append(r.Notes, c.note)
+	}
+	return r
+}
+
+// candidate is a kind that a file may hold.
+type candidate struct {
+	kind    sheet.Kind
+	refusal error // why the file cannot be read as this kind; nil: it can
+	likely  bool  // its headers or a profile suggest the kind, so that answers may settle the refusal
+}
+
+func candidateFor(path string, kind sheet.Kind, opt sheet.Options, profiles []*profile.Profile) candidate {
+	opt = reading.WithProfile(path, kind, opt, profiles)
+	f, likely, err := sheet.Probe(path, kind, opt)
+	if err == nil {
+		err = checkKind(f, kind)
+	}
+	c := candidate{kind: kind, refusal: err, likely: likely}
+	if c.waits() { // a file that only lacks columns may be one half of a layout with both kinds
+		change := opt.Profile.Mismatch
+		oneColumnRenamed := len(change.Missing) == 1 && len(change.Added) > 0
+		c.likely = c.likely || oneColumnRenamed
+	}
+	return c
+}
+
+func (c candidate) waits() bool { return problem.Is(c.refusal, profile.CodeMismatch) }
+
+// detect finds what a file holds. If the sender can be asked, that includes kinds which need answers first.
+func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) (found contents, _ error) {
+	var all, plausible []candidate
+	for _, kind := range senderKinds() {
+		c := candidateFor(path, kind, cfg.Reading, profiles)
+		if all = append(all, c); c.refusal == nil || c.likely {
+			plausible = append(plausible, c)
+		}
+	}
+	for _, c := range plausible {
+		switch name := locale.Text(c.kind.Name); {
+		case len(plausible) > 1 && !cfg.maySend(c.kind):
+			found.note = locale.Sprintf("the file also seems to hold %s, which were not sent: this computer is not enrolled for them", name)
+		case c.refusal == nil, canAsk:
+			found.kinds = append(found.kinds, c.kind)
+		case c.waits():
+			return contents{}, c.refusal
+		default:
+			found.note = locale.Sprintf("the file also seems to hold %s, which were not sent; confirm their columns with: qianma upload files FILE", name)
+		}
+	}
+	switch {
+	case len(found.kinds) == 0:
+		return lastResort(all, cfg, canAsk)
+	case len(found.kinds) > 1 && found.kinds[0].Name == "doses":
+		return contents{}, errors.New("it is not clear what it holds; say it with --kind")
+	}
+	return found, nil
+}
+
+func (c *Config) maySend(kind sheet.Kind) bool {
+	tokens, role := c.tokensFor(kind.Path)
+	return !tokens.Lack(role)
+}
+
+// lastResort decides about a file that can be read as no kind: by a profile that nearly matches, or by the
+// only kind that the sender may upload.
+func lastResort(all []candidate, cfg *Config, canAsk bool) (contents, error) {
+	allowed := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return !cfg.maySend(c.kind) })
+	for _, c := range allowed {
+		switch {
+		case !c.waits() && len(allowed) > 1:
+		case canAsk:
+			return contents{kinds: []sheet.Kind{c.kind}}, nil
+		default:
+			return contents{}, c.refusal
+		}
+	}
+	var reasons []error
+	sameReason := true
+	for _, c := range all {
+		if c.likely && locale.IsChinese() {
+			return contents{}, c.refusal // the other kinds' reasons have no translation
+		}
+		sameReason = sameReason && fmt.Sprint(c.refusal) == fmt.Sprint(all[0].refusal)
+		reasons = append(reasons, fmt.Errorf("as %s: %v", c.kind.Name, c.refusal))
+	}
+	if sameReason {
+		return contents{}, unreadable{all[0].refusal}
+	}
+	return contents{}, errors.Join(ErrKindUnknown, errors.Join(reasons...))
+}
+
+// ErrKindUnknown means that a file's headers do not show what it holds.
+var ErrKindUnknown = errors.New("it holds neither registrations nor results nor doses")
+
+// contentsOf returns the command's kind, or what the file's columns say.
+func (c *fileCommand) contentsOf(cfg *Config, source Source) (contents, error) {
+	if c.kind.Name != "" {
+		return contents{kinds: []sheet.Kind{c.kind}}, nil
+	}
+	if !isRegular(source.Path) {
+		return contents{}, problem.New(problem.Invalid, "a pipe can be read only once, so its kind cannot be detected", "use the command registrations, results or doses")
+	}
+	copied, err := copyToTemp(source)
+	if err != nil {
+		return contents{}, err
+	}
+	defer copied.remove()
+	profiles, _ := c.Layout.All() // settling the layout reports the error
+	found, err := detect(copied.source, cfg, profiles, true)
+	if err != nil {
+		return contents{}, err
+	}
+	if c.answers, err = c.Layout.AnswersByKind(copied.source, found.kinds, cfg.Reading); err != nil {
+		return contents{}, err
+	}
+	return found, nil
+}
+
+// distinctiveFields has, for each kind, a field that no other kind has.
+var distinctiveFields = map[string]string{"registrations": "pool", "results": "outcome", "doses": "product"}
+
+// checkKind returns an error if a file cannot be of the given kind. A JSON file is checked by its first row.
+func checkKind(f *sheet.File, kind sheet.Kind) error {
+	errStop := errors.New("enough")
+	var mismatch error
+	err := f.Each(func(r sheet.Row) error {
+		if f.Summary().Header == nil && !slices.ContainsFunc(fieldsOf(&r), func(f field) bool { return f.name == distinctiveFields[kind.Name] }) {
+			mismatch = fmt.Errorf("its first row has no %s", distinctiveFields[kind.Name])
+		}
+		return errStop
+	})
+	if errors.Is(err, errStop) {
+		err = nil
+	}
+	return errors.Join(err, mismatch)
+}
