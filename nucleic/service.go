@@ -55,6 +55,7 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 	if len(n.Topology.Others(n.Config.Carrier)) > 0 {
 		config.Sync = level.Sync
 	}
+	config.Labs = openLabs(n)
 	config.Seller, config.IsGuardian = openSales(n, config.Proposer), n.IsGuardian
 	config.Sealer = particulars.NewSealer(filepath.Join(cfg.Secrets, particulars.KeyFile))
 	a := api.New(config)

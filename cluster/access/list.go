@@ -79,6 +79,16 @@ func (g *Grants) List(principal string) []Grant {
 	return all
 }
 
+// GrantsOf lists all grants with a role, whoever asks. It returns nil where grants are not kept.
+func (v *Visit) GrantsOf(role Role) []Grant {
+	if v == nil || v.door == nil || v.door.guard.cfg.Grants == nil {
+		return nil
+	}
+	cfg := &v.door.guard.cfg
+	all, _ := cfg.Grants.Find(Filter{Role: role.String()}, cfg.Clock.Now())
+	return all
+}
+
 // Granted reports whether a grant in force gives a role to a name: to its unit where byUnit is set and
 // it has one, else to its principal. Where grants are not kept, or not all are held yet, it may be so.
 func (v *Visit) Granted(role Role, name string, byUnit bool) bool {

@@ -260,7 +260,11 @@ paths:
               properties:
                 grant: {type: string}
                 at: {type: string, format: date-time}
-                signature: {type: string, description: "A signature by the device's key, in base64."}
+                signature:
+                  type: string
+                  description: >-
+                    In base64, the device's signature of three lines without a final line feed: `qianma pass`, `grant`,
+                    and `at` as it is sent. A P-256 key signs `at` in whole seconds of UTC.
                 key:
                   type: string
                   format: byte

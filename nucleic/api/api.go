@@ -11,6 +11,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -24,6 +25,7 @@ import (
 	"qianma/cluster/particulars"
 	"qianma/nucleic/internal/appointments"
 	"qianma/nucleic/internal/appointments/sales"
+	"qianma/nucleic/internal/labs"
 	"qianma/nucleic/rules"
 )
 
@@ -56,6 +58,8 @@ type Config struct {
 	// FileReader reads files of results; nil: Files does. Without either, none are read here.
 	FileReader FileReader
 	Files      ReadFile
+	// Labs records when each lab was last heard. Nil: only this process does, in memory.
+	Labs *labs.Register
 	// Seller sells seats. Nil: no appointments are taken.
 	Seller *sales.Seller
 	// IsGuardian reports whether a caller has the consent of a person whom their pass does not name. Nil: nobody has.
@@ -77,6 +81,7 @@ type API struct {
 	sync     func(ctx context.Context, shard int) bool
 	behind   func(shard int) bool
 	files    fileService
+	labs     *labs.Register
 	intake   intake.Intake
 	receipts receiptsAPI
 	caughtUp sync.Map // the shards for which awaitVersion has succeeded
@@ -96,6 +101,7 @@ func New(c Config) *API {
 	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
+	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments = a.newAppointments(&c)
 	return a
 }

@@ -48,6 +48,7 @@ func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space,
 			return nil
 		})
 	}
+	err = cmp.Or(err, s.closeSwabs())
 	if s.untimed {
 		a.dateWithdrawals(s, rows)
 	}

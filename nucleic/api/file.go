@@ -42,6 +42,10 @@ type FileOptions struct {
 
 	TestsUnknown bool   // rows of other tests are rejected, and not omitted
 	ContentType  string // of the request: a form has the file beside its sender's profiles
+
+	Swabs     bool   // the file is read as registrations, and not as results
+	Site      string // whose swabs they are; "": the file has to say
+	WithSwabs bool   // the file of results also holds their swabs, so a row without a result is omitted
 }
 
 // Reader is read as a FileReader, which passes over the options that read does not know.
@@ -76,7 +80,7 @@ type FileColumn struct {
 	Field string `json:"field,omitempty"` // absent: it says nothing about a result
 }
 
-// FileRow is a row: a result or a finding, or why it is neither.
+// FileRow is a row: a registration, a result or a finding, or why it cannot be sent.
 type FileRow struct {
 	Line    int             `json:"line"`            // where the file's user finds it
 	Sheet   string          `json:"sheet,omitempty"` // worksheet, where several have rows
@@ -90,6 +94,17 @@ type FileRow struct {
 	Omitted bool            `json:"omitted,omitempty"` // it is not meant for the province, and needs no mending
 	Held    string          `json:"held,omitempty"`    // the code with which something outside the row keeps it back, however its cells are mended
 	Cells   []string        `json:"cells"`
+
+	Registration json.RawMessage `json:"registration,omitempty"` // a row of POST /v1/registrations/batch
+	Warning      *FileWarning    `json:"warning,omitempty"`
+}
+
+// FileWarning says why the sender should look at a row that can be sent.
+type FileWarning struct {
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	Fix     string `json:"fix"`
+	Subject string `json:"subject,omitempty"`
 }
 
 // A file takes far more memory than any other request. So few are under way at a time,
@@ -127,13 +142,23 @@ func (t turns) run(ctx context.Context, fn func() error) error {
 	}
 }
 
-// readFile is POST /v1/results/file. It keeps nothing and judges nothing.
+// readFile is POST /v1/results/file.
 func (a *API) readFile(w http.ResponseWriter, r *http.Request) error {
+	query := r.URL.Query()
+	return a.serveFile(w, r, FileOptions{Lab: query.Get("lab"), WithSwabs: query.Get("with_swabs") == "true"})
+}
+
+// readSwabFile is POST /v1/registrations/file.
+func (a *API) readSwabFile(w http.ResponseWriter, r *http.Request) error {
+	return a.serveFile(w, r, FileOptions{Swabs: true, Site: r.URL.Query().Get("site")})
+}
+
+// serveFile answers with the rows of a file. It stores nothing.
+func (a *API) serveFile(w http.ResponseWriter, r *http.Request, opt FileOptions) error {
 	if a.files.read == nil {
 		return problem.New(problem.NotFound, "this process reads no files", "send rows to POST /v1/results/batch")
 	}
-	query := r.URL.Query()
-	opt := FileOptions{Lab: query.Get("lab"), Hidden: query.Get("hidden"), MaxRows: MaxFileRows, ContentType: r.Header.Get("Content-Type")}
+	opt.Hidden, opt.MaxRows, opt.ContentType = r.URL.Query().Get("hidden"), MaxFileRows, r.Header.Get("Content-Type")
 	if opt.Hidden != "" && opt.Hidden != "read" && opt.Hidden != "skip" {
 		return problem.New(problem.Invalid, "hidden is neither read nor skip", "say one of them, or leave it out to have such rows rejected")
 	}

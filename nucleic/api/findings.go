@@ -40,6 +40,7 @@ type findingRow struct {
 	ReceivedAt web.Time  `json:"received_at"`
 	TestedAt   web.Time  `json:"tested_at"`
 	ReportedAt web.Time  `json:"reported_at"`
+	DayOnly    bool      `json:"day_only"`
 	Operator   string    `json:"operator"`
 }
 
@@ -60,7 +61,12 @@ func (a findingsAPI) reportOne(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return a.submitOne(w, r, o, a.finding(spaceOf(r), &in))
+	s := spaceOf(r)
+	one := a.finding(s, &in)
+	if err := s.closeSwabs(); err != nil {
+		return err
+	}
+	return a.submitOne(w, r, o, one)
 }
 
 func (a findingsAPI) reportMany(w http.ResponseWriter, r *http.Request) error {
@@ -84,13 +90,19 @@ func (a findingsAPI) finding(s *space, in *findingRow) row {
 	if !ok {
 		return row{Problem: explain(rules.InvalidStatus)}
 	}
-	return a.foundRow(s, &nucleicpb.Fact{Kind: nucleicpb.KindFound, Found: nucleicpb.Found{
+	f := &nucleicpb.Fact{Kind: nucleicpb.KindFound, Found: nucleicpb.Found{
 		Disease: []byte(in.Disease), Test: []byte(in.Test), Value: []byte(in.Value), Unit: []byte(in.Unit),
 		Result: nucleicpb.Resulted{
 			Tube: []byte(in.Tube), Lab: []byte(in.Lab), Status: status, Outcome: outcomeOf(in.Outcome), Operator: []byte(in.Operator),
 			ReceivedAt: ms(in.ReceivedAt), TestedAt: ms(in.TestedAt), ReportedAt: ms(in.ReportedAt),
 		},
-	}})
+	}}
+	if in.DayOnly && check(f) == nil {
+		if bad := a.dateBySwab(s, &f.Found.Result, false); bad != nil { // outside an outbreak no swab is stored
+			return row{Problem: bad}
+		}
+	}
+	return a.foundRow(s, f)
 }
 
 func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact) row {
@@ -103,6 +115,7 @@ func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact) row {
 	if bad := check(f); bad != nil {
 		return row{Problem: bad}
 	}
+	a.noteLab(s, res)
 	return a.diseaseRow(s, res.Tube, &f.Found)
 }
 

@@ -18,6 +18,7 @@ type result struct {
 	ReceivedAt web.Time `json:"received_at"`
 	TestedAt   web.Time `json:"tested_at"`
 	ReportedAt web.Time `json:"reported_at"`
+	DayOnly    bool     `json:"day_only"`
 	Method     string   `json:"method"`
 	Operator   string   `json:"operator"`
 }
@@ -29,7 +30,12 @@ func (a *API) report(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return a.submitOne(w, r, o, a.result(spaceOf(r), &in))
+	s := spaceOf(r)
+	one := a.result(s, &in)
+	if err := s.closeSwabs(); err != nil {
+		return err
+	}
+	return a.submitOne(w, r, o, one)
 }
 
 // reportBatch takes many.
@@ -65,12 +71,18 @@ func (a *API) result(s *space, in *result) row {
 	if bad := refusal(rules.CheckResulted(m, always)); bad != nil {
 		return row{Problem: bad}
 	}
+	if in.DayOnly {
+		if bad := a.dateBySwab(s, m, true); bad != nil {
+			return row{Problem: bad}
+		}
+	}
 	return a.resultRow(s, m)
 }
 
 // resultRow turns a checked result into a row. The method is judged here and not by the
 // rules, so that its words can change without a new version of them.
 func (a *API) resultRow(s *space, m *nucleicpb.Resulted) row {
+	a.noteLab(s, m)
 	switch {
 	case len(m.Method) > 0 && nucleicpb.NotNucleicAcid(string(m.Method)):
 		return row{Problem: explain(notNucleicAcid)}

@@ -67,6 +67,9 @@ type space struct {
 	// untimed says that a withdrawal among the commands lacks a time.
 	untimed bool
 	placed  placement
+	swabs   *query // opened by dateBySwab, until closeSwabs
+	request *http.Request
+	heard   []byte // the lab that noteLab recorded last
 	// swab is the registration being read; each row reuses its memory.
 	swab nucleicpb.Registered
 	// sealed is the particulars of the row being read, or empty.
@@ -77,7 +80,7 @@ type space struct {
 
 // spaceOf is the space of a request.
 func spaceOf(r *http.Request) *space {
-	s := &space{visit: web.Visit(r), ctx: r.Context()}
+	s := &space{visit: web.Visit(r), ctx: r.Context(), request: r}
 	if enforced(s.visit) {
 		s.asks.By = nameOf(s.visit)
 	}

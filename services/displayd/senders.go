@@ -25,7 +25,8 @@ type vaccineFile struct {
 
 type vaccineRow struct {
 	api.ListFileRow
-	Cells []string `json:"cells"`
+	Cells   []string          `json:"cells"`
+	Warning *fileform.Warning `json:"warning,omitzero"`
 }
 
 var errManyRows = problem.New(problem.TooLarge, errLong.Message, "send it in parts, or with the command qianma, which takes files of any length")
@@ -41,7 +42,7 @@ func (senderFiles) ReadVaccines(asked api.VaccineRequest) ([]byte, error) {
 	if asked.Kind == "doses" {
 		kind, opt.Vaccines = sheet.Kinds["doses"], func() *sheet.Catalogue { return asked.Catalogue }
 		if asked.Site != "" {
-			opt.Columns = map[string]string{"site": "=" + asked.Site}
+			opt.Columns, opt.Unit = map[string]string{"site": "=" + asked.Site}, asked.Site
 		}
 	}
 	var out vaccineFile
@@ -51,7 +52,7 @@ func (senderFiles) ReadVaccines(asked api.VaccineRequest) ([]byte, error) {
 	if err := out.read(request.File, kind, opt); fileform.MaySettle(out.Survey, err) {
 		out.Rows = nil
 	} else if err != nil {
-		return nil, err
+		return nil, fileform.Refusal(err)
 	}
 	return json.Marshal(out, jsontext.AllowInvalidUTF8(true))
 }
@@ -69,14 +70,14 @@ func (out *vaccineFile) read(file []byte, kind sheet.Kind, opt sheet.Options) er
 		}
 		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON}
 		if bad := r.Reject; bad != nil {
-			row.Code, row.Message, row.Fix = bad.Code, bad.Message, bad.Fix
+			row.Code, row.Message, row.Fix = bad.Code, bad.Message, fileform.Advice(bad.Fix)
 			row.Field, row.Subject, row.Omitted = bad.Field, bad.Subject, bad.Omitted
 		}
-		out.Rows = append(out.Rows, vaccineRow{row, r.Cells})
+		out.Rows = append(out.Rows, vaccineRow{row, r.Cells, fileform.WarningOf(&r)})
 		return nil
 	})
 	s := f.Summary()
-	out.Header, out.Notes = s.Header, s.Notes
+	out.Header, out.Notes = s.Header, fileform.Notes(s.Notes)
 	for _, n := range s.NoteDetails {
 		out.NoteDetails = append(out.NoteDetails, api.ListNote(n))
 	}

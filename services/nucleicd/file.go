@@ -1,9 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	"qianma/cluster/problem"
 	"qianma/nucleic/api"
@@ -14,18 +14,22 @@ import (
 // maxAnswer bounds what the rows of a file come to, which are held until all are read.
 const maxAnswer = 12 << 20
 
-const uploadIt = "upload it with qianma upload results, which sends files of any length"
+const uploadIt = "upload it with qianma upload, which sends files of any length"
 
 var (
 	errMost  = problem.New(problem.TooLarge, fmt.Sprintf("the file has more than %d rows", api.MaxFileRows), uploadIt)
 	errLarge = problem.New(problem.TooLarge, fmt.Sprintf("the rows of the file come to more than %d MiB", maxAnswer>>20), uploadIt)
 )
 
-// readFile reads a file of results for POST /v1/results/file.
+// readFile reads a file for POST /v1/results/file or POST /v1/registrations/file.
 func readFile(body []byte, asked api.FileOptions) (*api.FileRead, error) {
-	opt := sheet.Options{Hidden: sheet.Hidden(asked.Hidden)}
-	if asked.Lab != "" {
-		opt.Columns = map[string]string{"lab": "=" + asked.Lab}
+	opt := sheet.Options{Hidden: sheet.Hidden(asked.Hidden), Unit: cmp.Or(asked.Site, asked.Lab), AwaitsResults: asked.WithSwabs}
+	kind, unitField := sheet.Kinds["results"], "lab"
+	if asked.Swabs {
+		kind, unitField = sheet.Kinds["registrations"], "site"
+	}
+	if opt.Unit != "" {
+		opt.Columns = map[string]string{unitField: "=" + opt.Unit}
 	}
 	if asked.TestsUnknown {
 		opt.Published = func() *sheet.Published { return sheet.NotKnown }
@@ -40,22 +44,22 @@ func readFile(body []byte, asked api.FileOptions) (*api.FileRead, error) {
 	if err != nil {
 		return nil, err
 	}
-	opt, survey, err := request.Settle(sheet.Kinds["results"], opt)
+	opt, survey, err := request.Settle(kind, opt)
 	if err != nil {
 		return nil, err
 	}
-	out, err := readRows(request.File, opt, asked.MaxRows)
+	out, err := readRows(request.File, kind, opt, asked.MaxRows)
 	if fileform.MaySettle(survey, err) {
 		out, err = new(api.FileRead), nil
 	}
 	if err == nil && survey != nil {
 		out.Survey, err = json.Marshal(survey)
 	}
-	return out, err
+	return out, fileform.Refusal(err)
 }
 
-func readRows(file []byte, opt sheet.Options, maxRows int) (*api.FileRead, error) {
-	f, err := sheet.OpenBytes(file, sheet.Kinds["results"], opt)
+func readRows(file []byte, kind sheet.Kind, opt sheet.Options, maxRows int) (*api.FileRead, error) {
+	f, err := sheet.OpenBytes(file, kind, opt)
 	if err != nil {
 		return nil, err
 	}
@@ -72,9 +76,11 @@ func readRows(file []byte, opt sheet.Options, maxRows int) (*api.FileRead, error
 		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Cells: r.Cells}
 		if r.Path == sheet.FindingsPath {
 			row.Result, row.Finding = nil, r.JSON
+		} else if !kind.Tested() {
+			row.Result, row.Registration, row.Warning = nil, r.JSON, (*api.FileWarning)(fileform.WarningOf(&r))
 		}
 		if r.Reject != nil {
-			row.Code, row.Message, row.Fix = r.Reject.Code, r.Reject.Message, strings.ReplaceAll(r.Reject.Fix, "--hidden ", "hidden=")
+			row.Code, row.Message, row.Fix = r.Reject.Code, r.Reject.Message, fileform.Advice(r.Reject.Fix)
 			row.Field, row.Subject, row.Held = r.Reject.Field, r.Reject.Subject, r.Reject.Held
 			if row.Omitted = r.Reject.Omitted; row.Omitted {
 				out.Omitted++
@@ -88,7 +94,7 @@ func readRows(file []byte, opt sheet.Options, maxRows int) (*api.FileRead, error
 	}
 	s := f.Summary()
 	s.NoteIgnored()
-	out.Format, out.Notes = s.Format, append(out.Notes, s.Notes...)
+	out.Format, out.Notes = s.Format, fileform.Notes(s.Notes)
 	for _, n := range s.NoteDetails {
 		out.NoteDetails = append(out.NoteDetails, api.FileNote(n))
 	}

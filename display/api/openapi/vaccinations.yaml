@@ -317,6 +317,15 @@ components:
       required: [questions, roles, profile, open]
       properties:
         open: {type: boolean, description: The sender still has questions to confirm.}
+        recognised: {type: boolean, description: "The table has the essential columns of the swabs, results or doses that were asked for."}
+        mismatch:
+          type: object
+          description: The file nearly matches a profile, and no rows are returned until the request has `answers`.
+          required: [profile]
+          properties:
+            profile: {type: string}
+            added: {type: array, items: {type: string}}
+            missing: {type: array, items: {type: string}}
         refusal: {type: string, description: Why the file cannot be read with these answers.}
         profile:
           type: object
@@ -333,13 +342,14 @@ components:
             required: [id, topic, subject, answer]
             properties:
               id: {type: string}
-              topic: {type: string, enum: [column, value, word, field, text]}
+              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names]}
               subject: {type: string}
               samples: {type: array, items: {type: string}}
               rows: {type: integer}
               answer: {type: string, description: The given or proposed answer. Empty if there is neither.}
               choices: {$ref: "#/components/schemas/LayoutChoices"}
               confirmed: {type: boolean}
+              rival: {type: string, description: The field that this column and another both mean. Give one of them that role.}
               needs_column:
                 type: boolean
                 description: The field must come from a column, and cannot have one value for all rows.
@@ -374,6 +384,14 @@ components:
               line: {type: integer}
               sheet: {type: string}
               cells: {type: array, items: {type: string}}
+              warning:
+                type: object
+                description: Why the sender should look at a row that can be sent.
+                properties:
+                  code: {type: string}
+                  message: {type: string}
+                  fix: {type: string}
+                  subject: {type: string}
               row: {type: object, additionalProperties: true, description: Absent if the row is rejected or omitted.}
               code: {type: string}
               message: {type: string}

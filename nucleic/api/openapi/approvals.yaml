@@ -89,6 +89,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/approvals/{proposal}:
     get:
       operationId: showProposal

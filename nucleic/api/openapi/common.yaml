@@ -35,6 +35,7 @@ paths:
           description: This OpenAPI document.
           content:
             application/yaml: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   securitySchemes:
     accessToken:

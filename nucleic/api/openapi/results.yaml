@@ -35,6 +35,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/results/batch:
     post:
       operationId: reportBatch
@@ -81,6 +82,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/results/check:
     post:
       operationId: checkResults
@@ -123,6 +125,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/results/file:
     post:
       operationId: readFile
@@ -140,6 +143,10 @@ paths:
           in: query
           description: The lab to use if the file does not name a lab.
           schema: {$ref: "common.yaml#/components/schemas/Id"}
+        - name: with_swabs
+          in: query
+          description: The file also holds the swabs, so a row without a result is omitted instead of rejected.
+          schema: {type: boolean}
         - name: hidden
           in: query
           description: >-
@@ -191,6 +198,97 @@ paths:
         "422": {$ref: "common.yaml#/components/responses/Problem"}
         "429": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/registrations/file:
+    post:
+      operationId: readSwabFile
+      tags: [results]
+      x-roles: [booth]
+      summary: Parse a site's file of swabs without storing it
+      description: >-
+        Accepts the same files as `qianma upload registrations`, up to 4 MiB and 10,000 rows. Each row is returned as a
+        `registration` for `/v1/registrations/batch`, or with an error. A registration has a name and a telephone only
+        if the profile says so.
+      parameters:
+        - name: site
+          in: query
+          description: The sender's site. It is used if the file names no site, and the survey asks whether other names mean it.
+          schema: {$ref: "common.yaml#/components/schemas/Id"}
+        - name: hidden
+          in: query
+          description: >-
+            Whether to read or skip rows that are hidden, filtered out or struck through. If omitted, each such row gets
+            the code `hidden`.
+          schema: {type: string, enum: [read, skip]}
+      requestBody:
+        required: true
+        content:
+          "*/*": {schema: {type: string, format: binary}}
+          multipart/form-data:
+            schema:
+              type: object
+              required: [file]
+              properties:
+                file: {type: string, format: binary}
+                profile: {type: string, description: "The sender's profile, as JSON."}
+                profiles: {type: string, description: A JSON array of up to 50 profiles. The file's header selects the profile.}
+                answers:
+                  type: string
+                  description: >-
+                    A JSON object of answers by question id. If it is present, even if empty, the rows are parsed with
+                    `survey.profile`.
+      responses:
+        "200":
+          description: The parsed file.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/FileRead"}
+              example:
+                format: csv
+                columns:
+                  - {name: tube, field: tube}
+                  - {name: pool, field: pool}
+                  - {name: sampled_at, field: sampled_at}
+                  - {name: document, field: document.number}
+                notes: []
+                rows:
+                  - line: 2
+                    registration:
+                      tube: T2209050001
+                      pool: "10"
+                      site: 520103-01
+                      sampled_at: "2022-09-05T00:30:00Z"
+                      document: {kind: resident, number: 11010519491231002X}
+                    cells: [T2209050001, "10", "2022-09-05T00:30:00Z", 11010519491231002X]
+        "413": {$ref: "common.yaml#/components/responses/Problem"}
+        "422": {$ref: "common.yaml#/components/responses/Problem"}
+        "429": {$ref: "common.yaml#/components/responses/Problem"}
+        "503": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/labs:
+    get:
+      operationId: listLabs
+      tags: [results]
+      x-roles: [officer, operator]
+      summary: List the labs by when they last sent a result
+      description: >-
+        Lists the labs that have a grant, or have sent a result within 30 days, the longest silent first. An office sees
+        the labs whose territory overlaps its own.
+      parameters:
+        - name: hours
+          in: query
+          description: A lab is silent after this many hours without a result.
+          schema: {type: integer, minimum: 0, maximum: 8760, default: 24}
+      responses:
+        "200":
+          description: The labs.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Labs"}
+              example:
+                complete: true
+                labs: [{lab: lab-01, last_result_at: "2022-09-03T06:00:00Z", grant_until: "2023-03-01T00:00:00Z", silent: true}]
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/findings:
     post:
       operationId: reportFinding
@@ -227,6 +325,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/findings/batch:
     post:
       operationId: reportFindings
@@ -275,6 +374,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/findings/check:
     post:
       operationId: checkFindings
@@ -319,6 +419,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/findings/counts:
     get:
       operationId: countFindings
@@ -483,6 +584,15 @@ components:
       required: [questions, roles, profile, open]
       properties:
         open: {type: boolean, description: The sender still has questions to confirm.}
+        recognised: {type: boolean, description: "The table has the essential columns of the swabs, results or doses that were asked for."}
+        mismatch:
+          type: object
+          description: The file nearly matches a profile, and no rows are returned until the request has `answers`.
+          required: [profile]
+          properties:
+            profile: {type: string}
+            added: {type: array, items: {type: string}}
+            missing: {type: array, items: {type: string}}
         refusal: {type: string, description: Why the file cannot be read with these answers.}
         profile:
           type: object
@@ -499,16 +609,38 @@ components:
             required: [id, topic, subject, answer]
             properties:
               id: {type: string}
-              topic: {type: string, enum: [column, value, word, field, text]}
+              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names]}
               subject: {type: string}
               samples: {type: array, items: {type: string}}
               rows: {type: integer}
               answer: {type: string, description: The given or proposed answer. Empty if there is neither.}
               choices: {$ref: "#/components/schemas/LayoutChoices"}
               confirmed: {type: boolean}
+              rival: {type: string, description: The field that this column and another both mean. Give one of them that role.}
               needs_column:
                 type: boolean
                 description: The field must come from a column, and cannot have one value for all rows.
+    DayOnly:
+      type: boolean
+      description: >-
+        Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the
+        report if necessary, to the tube's last swab of that day.
+    Labs:
+      type: object
+      required: [labs, complete]
+      properties:
+        complete: {type: boolean, description: "False if a process did not answer, so that a lab may wrongly look silent."}
+        labs:
+          type: array
+          items:
+            type: object
+            required: [lab, silent]
+            properties:
+              lab: {type: string}
+              division: {type: string}
+              last_result_at: {type: string, format: date-time, description: Absent if no result arrived within 30 days.}
+              grant_until: {type: string, format: date-time, description: When the lab's last grant ends.}
+              silent: {type: boolean}
     LayoutChoices:
       type: array
       items:
@@ -557,6 +689,15 @@ components:
               code: {type: string}
               message: {type: string}
               fix: {type: string}
+              registration: {type: object, additionalProperties: true, description: A row for /v1/registrations/batch.}
+              warning:
+                type: object
+                description: Why the sender should look at a row that can be sent.
+                properties:
+                  code: {type: string}
+                  message: {type: string}
+                  fix: {type: string}
+                  subject: {type: string}
               finding: {$ref: "#/components/schemas/Finding"}
               field: {type: string, description: The field whose cell caused the error.}
               subject:
@@ -599,6 +740,7 @@ components:
         outcome: {$ref: "common.yaml#/components/schemas/Outcome"}
         received_at: {$ref: "common.yaml#/components/schemas/Time"}
         tested_at: {$ref: "common.yaml#/components/schemas/Time"}
+        day_only: {$ref: "#/components/schemas/DayOnly"}
         reported_at: {$ref: "common.yaml#/components/schemas/Time"}
         method: {$ref: "common.yaml#/components/schemas/OptionalId"}
         operator: {$ref: "common.yaml#/components/schemas/OptionalId"}
@@ -625,5 +767,6 @@ components:
         unit: {type: string, description: Defaults to the test's unit.}
         received_at: {$ref: "common.yaml#/components/schemas/Time"}
         tested_at: {$ref: "common.yaml#/components/schemas/Time"}
+        day_only: {$ref: "#/components/schemas/DayOnly"}
         reported_at: {$ref: "common.yaml#/components/schemas/Time"}
         operator: {$ref: "common.yaml#/components/schemas/OptionalId"}

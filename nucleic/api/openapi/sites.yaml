@@ -33,6 +33,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
     get:
       operationId: listSites
       tags: [sites]
@@ -113,6 +114,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/sites/check:
     post:
       operationId: checkSites
@@ -154,6 +156,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/sites/{site}/slots:
     get:
       operationId: listSlots
@@ -241,6 +244,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/bookings:
     post:
       operationId: book
@@ -365,6 +369,7 @@ paths:
         "404": {$ref: "common.yaml#/components/responses/Problem"}
         "429": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/sites/{site}/tubes:
     get:
       operationId: showSiteTubes

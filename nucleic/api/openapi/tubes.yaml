@@ -30,6 +30,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/tubes/{tube}:
     get:
       operationId: showTube
@@ -88,6 +89,7 @@ paths:
         "404": {$ref: "common.yaml#/components/responses/Problem"}
         "429": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/tubes/{tube}/seal:
     post:
       operationId: sealTube
@@ -118,6 +120,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/registrations:
     post:
       operationId: register
@@ -153,6 +156,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/registrations/batch:
     post:
       operationId: registerBatch
@@ -204,6 +208,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/receipts:
     get:
       operationId: confirmReceipts
@@ -266,6 +271,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/boxes:
     post:
       operationId: packBox
@@ -295,6 +301,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/boxes/{box}:
     get:
       operationId: showBox
@@ -319,6 +326,7 @@ paths:
         "404": {$ref: "common.yaml#/components/responses/Problem"}
         "429": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/receptions:
     post:
       operationId: receive
@@ -348,6 +356,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/corrections:
     post:
       operationId: correct
@@ -388,6 +397,7 @@ paths:
         "500": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/worklists/{list}:
     get:
       operationId: showWorklist
@@ -430,6 +440,7 @@ paths:
         "422": {$ref: "common.yaml#/components/responses/Problem"}
         "429": {$ref: "common.yaml#/components/responses/Problem"}
         "503": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
 components:
   parameters:
     Confirm:

@@ -97,6 +97,9 @@ func (r *Request) Settle(kind sheet.Kind, opt sheet.Options) (sheet.Options, *pr
 		opt.Profile = sheet.FindProfileOfBytes(r.File, kind, opt, r.profiles)
 	}
 	survey, err := sheet.SurveyBytes(r.File, kind, opt, r.answers)
+	if survey != nil {
+		survey.Refusal = Advice(survey.Refusal)
+	}
 	if survey != nil && r.answers != nil {
 		opt.Profile = survey.Profile
 	}

@@ -138,6 +138,9 @@ type Cancelling struct {
 // Conflicts defines model for Conflicts.
 type Conflicts = []string
 
+// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
+type DayOnly = bool
+
 // Division A GB/T 2260 administrative division code.
 type Division = string
 
@@ -248,6 +251,8 @@ type Registration struct {
 
 // Result `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`.
 type Result struct {
+	// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
+	DayOnly  DayOnly    `json:"day_only,omitzero"`
 	Lab      ID         `json:"lab"`
 	Method   OptionalID `json:"method,omitzero"`
 	Operator OptionalID `json:"operator,omitzero"`

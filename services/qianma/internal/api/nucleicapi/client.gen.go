@@ -195,6 +195,9 @@ type Correcting struct {
 	Tube     TubeCode `json:"tube"`
 }
 
+// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
+type DayOnly = bool
+
 // Division A GB/T 2260 administrative division code.
 type Division = string
 
@@ -203,6 +206,9 @@ type Document = client.Document
 
 // Finding `outcome` is required unless `status` is `withdrawn`. An invalid row is rejected with `unknown_test`, `invalid_value`, `wrong_unit` or `value_out_of_range`. A row is rejected with `swab_counted` if its swab was counted but not stored, and with `report_counted` if its barcode may be missing a report. Send a counted swab again to store it. The swab then gets the conflict `tube_shared` if it does not fit its tube, and is rejected with `disease_needed` if it names no disease.
 type Finding struct {
+	// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
+	DayOnly DayOnly `json:"day_only,omitzero"`
+
 	// Disease A disease id from GET /v1/tests.
 	Disease  string     `json:"disease"`
 	Lab      ID         `json:"lab"`
@@ -397,6 +403,8 @@ type Registration struct {
 
 // Result `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`.
 type Result struct {
+	// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
+	DayOnly  DayOnly    `json:"day_only,omitzero"`
 	Lab      ID         `json:"lab"`
 	Method   OptionalID `json:"method,omitzero"`
 	Operator OptionalID `json:"operator,omitzero"`

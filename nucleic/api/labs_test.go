@@ -1,0 +1,16 @@
+package api_test
+
+import (
+	"testing"
+	"time"
+)
+
+func TestALabIsSilentADayAfterItsLastResult(t *testing.T) {
+	everyShards(t, func(t *testing.T, d *door) {
+		d.ok("POST", "/v1/results", result("TUBE1"))
+		d.shows("/v1/labs", true, `"lab-1"`, `"silent":false`)
+		d.clock.Set(noon.Add(25 * time.Hour))
+		d.ok("POST", "/v1/results/check", m{"rows": []m{result("TUBE2")}})
+		d.shows("/v1/labs", true, `"silent":true`)
+	})
+}
