@@ -5,9 +5,12 @@ package systemtest
 import (
 	"fmt"
 	"time"
+
+	"qianma/cluster/moment"
 )
 
-// upload has a clinic and a lab confirm their layouts once, and a school check a class.
+// upload has a clinic and a lab confirm their layouts once, a school check a class, and a hospital upload
+// swabs and results from one file.
 func (b *browser) upload(w *world) {
 	choose := func(text string) {
 		b.run(`const given = new DataTransfer(); given.items.add(new File([%q], "day.csv")); $("file").files = given.files; $("file").dispatchEvent(new Event("change"))`, text)
@@ -41,7 +44,7 @@ func (b *browser) upload(w *world) {
 	shows("doseSum", "新记录 1 条")
 	click("sendDoses")
 	shows("doseSum", "已上报")
-	choose(doses + row + "待查")
+	choose(doses + row + "漏种待查")
 	shows("doseSum", "已有 1 条，需修改 1 条")
 	b.look("upload-doses")
 
@@ -61,4 +64,18 @@ func (b *browser) upload(w *world) {
 	b.holds("nothing is left to ask", `!busy && $("layoutPanel")?.open === false`)
 	choose(results + "此结果勿发")
 	b.holds("a new remark holds its negative", `!busy && bad()[0]?.code === "unconfirmed_value" && $("layoutPanel").open`)
+
+	b.signIn(w, origin+"/upload", "ward-7", "--role", "booth", "--unit", "520103-07")
+	b.run(inChinese)
+	choose(fmt.Sprintf("条码号,姓名,身份证号,采样时间,检测机构,检测结果,报告日期\nUP-0002,甲,%[1]s,%[2]s,市第一医院,阴性,%[3]s\nUP-0003,乙,%[4]s,%[2]s,,,\n",
+		number, ago.Format(time.RFC3339), ago.In(moment.Zone).Format(time.DateOnly), newResident().number))
+	answer("set:pool", "1")
+	b.look("upload-both")
+	click("layoutConfirm")
+	shows("swabSum", "新记录 2 条")
+	click("resultLayoutConfirm")
+	shows("resultSum", "新记录 1 条")
+	click("sendSwabs")
+	shows("resultSum", "已上报： 新记录 1 条，已有 0 条，需修改 0 条，不上报 1 条")
+	b.look("upload-sent")
 }

@@ -1,53 +1,97 @@
 import type { components } from "@api/display";
+import type { components as nucleic } from "@api/nucleic";
 import { classic, type Fault } from "./classic";
 import { type Answers, fileForm } from "./profiles";
 
-export type Kind = "doses" | "pupils";
-export type VaccineFile = components["schemas"]["VaccineFile"];
-export type FileRow = VaccineFile["rows"][number];
+/** The kinds of file whose rows are stored. */
+export type RecordKind = "registrations" | "results" | "doses";
+export type Kind = RecordKind | "pupils";
+type VaccineFile = components["schemas"]["VaccineFile"];
+export type FileRow = VaccineFile["rows"][number] & { isFinding?: boolean };
+export type ParsedFile = Omit<VaccineFile, "rows"> & { rows: FileRow[] };
 
 const LIMIT = 60_000;
-const DOSES_AT_ONCE = 500;
+const RECORDS_AT_ONCE = 500;
 const PUPILS_AT_ONCE = 200;
 
-export async function readFile(kind: Kind, file: Blob, hidden: string, answers?: Answers): Promise<VaccineFile> {
-  const query = new URLSearchParams({ kind, site: kind === "doses" ? classic.passClaims().unit : "" });
-  if (hidden) query.set("hidden", hidden);
-  const options = { file: fileForm(file, answers), form: true, limit: LIMIT };
-  return (await ask(`/v1/immunisations/file?${query}`, options)).json();
+/** Results go with this browser's sign-in as a lab, and all other kinds with the page's own. */
+async function optionsFor(kind: Kind) {
+  const subsystem = kind === "doses" ? ("vaccine" as const) : ("nucleic" as const);
+  return { subsystem, limit: LIMIT, pass: kind === "results" ? await classic.labPass() : undefined };
+}
+
+export async function readFile(kind: Kind, file: Blob, hidden: string, answers?: Answers): Promise<ParsedFile> {
+  const query = new URLSearchParams(hidden ? { hidden } : {});
+  const form = { file: fileForm(file, answers), form: true, limit: LIMIT };
+  if (kind === "results") {
+    query.set("lab", classic.labUnit());
+    query.set("with_swabs", "true");
+  } else if (kind !== "pupils") {
+    query.set("site", classic.passClaims().unit);
+  }
+  if (kind === "doses" || kind === "pupils") return (await ask(`/v1/immunisations/file?kind=${kind}&${query}`, form)).json();
+
+  const response = await ask(`/v1/${kind}/file?${query}`, { ...form, ...(await optionsFor(kind)) });
+  const read: nucleic["schemas"]["FileRead"] = await response.json();
+  const rows = read.rows.map((r) => ({ ...r, row: r.registration ?? r.result ?? r.finding, isFinding: Boolean(r.finding) }));
+  return { ...read, header: read.columns.map(({ name }) => name), rows };
+}
+
+export interface Part<K extends Kind = Kind> {
+  kind: K;
+  file: ParsedFile;
+}
+
+/** Reads a file as the chosen kind. A file that is given as swabs may also hold their results, or doses instead. */
+export async function readParts(kind: Kind, source: Blob, hidden: string): Promise<Part[]> {
+  const readAs = async (kind: Kind) => ({ kind, file: await readFile(kind, source, hidden) });
+  const chosen = await readAs(kind);
+  if (kind !== "registrations" || !chosen.file.survey) return [chosen];
+  if (!chosen.file.survey.recognised && !chosen.file.rows.length) {
+    const doses = await readAs("doses").catch(() => undefined);
+    return [doses?.file.survey?.recognised ? doses : chosen];
+  }
+  if (!classic.mayActAsLab()) return [chosen];
+  // A lab's ended sign-in must not keep the swabs back. The page then says that no results were read.
+  const results = await readAs("results").catch(() => undefined);
+  return results?.file.survey?.recognised ? [chosen, results] : [chosen];
 }
 
 function* batches(rows: FileRow[], size: number) {
   for (let from = 0; from < rows.length; from += size) yield rows.slice(from, from + size);
 }
 
-export interface DoseReport {
+export interface Report {
   accepted: number;
   duplicate: number;
-  /** Both carriers hold every accepted dose. */
+  /** Both carriers hold every accepted row. */
   replicated: boolean;
   rejected: FileRow[];
   /** Rows that were taken with a remark, or are in conflict. */
   doubtful: FileRow[];
 }
 
-/** Validates or stores the doses. Storing them again changes nothing, so a failed upload may be repeated. */
-export async function submitDoses(rows: FileRow[], route: "check" | "batch"): Promise<DoseReport> {
-  const report: DoseReport = {
+/** Validates or stores the rows. Storing them again changes nothing, so a failed upload may be repeated. */
+export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, route: "check" | "batch"): Promise<Report> {
+  const report: Report = {
     accepted: 0,
     duplicate: 0,
     replicated: true,
     rejected: rows.filter((r) => !r.row && !r.omitted),
-    doubtful: [],
+    doubtful: rows.filter((r) => r.warning).map((r) => ({ ...r, ...r.warning })),
   };
-  const path = route === "check" ? "/v1/doses/check" : "/v1/doses/batch?ack=replicated&wait=5s";
-  for (const batch of batches(
-    rows.filter((r) => r.row),
-    DOSES_AT_ONCE,
-  )) {
-    const body = { rows: batch.map((r) => r.row) };
-    const answer = await (await ask(path, { subsystem: "vaccine", body, key: newKey(), limit: LIMIT })).json();
-    report.accepted += answer.accepted;
+  const query = route === "batch" ? "?ack=replicated&wait=5s" : "";
+  const options = await optionsFor(kind);
+  const records = rows.filter((r) => r.row && !r.isFinding);
+  const findings = rows.filter((r) => r.isFinding);
+  for (const batch of [...batches(records, RECORDS_AT_ONCE), ...batches(findings, RECORDS_AT_ONCE)]) {
+    const path = `/v1/${batch[0].isFinding ? "findings" : kind}/${route}${query}`;
+    const post = async (rows: unknown[]) => (await ask(path, { ...options, body: { rows }, key: newKey() })).json();
+    let answer = await post(batch.map((r) => r.row));
+    if (answer.rows.some(({ code }: Fault) => code === "unknown_field")) {
+      answer = await post(batch.map((r) => ({ ...r.row, name: undefined, phone: undefined }))); // release 0.4 knows neither
+    }
+    report.accepted += answer.accepted + (answer.conflict ?? 0);
     report.duplicate += answer.duplicate;
     if (answer.rejected < batch.length && answer.receipt?.level !== "replicated") report.replicated = false;
     for (const { row, status, code, message, fix } of answer.rows) {

@@ -18,7 +18,29 @@ declare function download(name: string, text: string, type?: string): void;
 declare function table(rows: string[][]): string;
 declare function asText(cell: string): string;
 
+interface Account {
+  pass: string;
+  key?: object;
+}
+declare function claimsOf(pass: string): { roles: string[]; unit: string; grant: string };
+declare const signIn: {
+  accounts(): Account[];
+  enforced(): boolean;
+  prove(grant: string, account: Account, options: AskOptions): Promise<string>;
+};
+
+const labAccount = () => signIn.accounts().find(({ pass }) => claimsOf(pass).roles.includes("lab"));
+
+/** A fresh access token of this browser's sign-in as a lab, if it has such a sign-in. */
+async function labPass(): Promise<string | undefined> {
+  const account = labAccount();
+  return account?.key ? signIn.prove(claimsOf(account.pass).grant, account, { subsystem: "nucleic" }) : account?.pass;
+}
+
 export const classic = {
+  labPass,
+  labUnit: () => claimsOf(labAccount()?.pass ?? "").unit,
+  mayActAsLab: () => Boolean(labAccount()) || !signIn.enforced(),
   ui,
   doors,
   passClaims,

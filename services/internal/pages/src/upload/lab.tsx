@@ -2,6 +2,7 @@
 import { render } from "preact";
 import { Layout, type LayoutProps, SavedProfiles } from "./layout";
 import { fileForm } from "./profiles";
+import { t } from "./texts";
 
 let shown: LayoutProps | undefined;
 
@@ -9,6 +10,9 @@ function draw() {
   render(
     <div>
       {shown?.survey && <Layout {...shown} />}
+      <p class="hint">
+        <a href="/upload">{t.withSwabs}</a>
+      </p>
       <SavedProfiles />
     </div>,
     $("layout"),

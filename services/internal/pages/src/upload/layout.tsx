@@ -6,6 +6,9 @@ import { Table } from "./table";
 import { t } from "./texts";
 
 export interface LayoutProps {
+  /** Begins the ids of its elements. */
+  id?: string;
+  title?: string;
   survey: Survey;
   /** Has the province read the file again with these answers. */
   resurvey(answers: Answers): Promise<{ survey?: Survey }>;
@@ -13,7 +16,7 @@ export interface LayoutProps {
 }
 
 /** Shows every column with its proposed role and all open questions, and keeps the confirmed profile. */
-export function Layout({ survey: first, resurvey, onSaved }: LayoutProps) {
+export function Layout({ id = "layout", title, survey: first, resurvey, onSaved }: LayoutProps) {
   const [{ survey, answers }, setDraft] = useState({ survey: first, answers: {} as Answers });
   const { busy, error, run } = useAction();
 
@@ -21,7 +24,7 @@ export function Layout({ survey: first, resurvey, onSaved }: LayoutProps) {
     run(async () => {
       const next = { ...answers, [id]: value };
       for (const other of Object.keys(next)) {
-        if (other.startsWith(`${id}:`)) delete next[other]; // a column with a new role has other questions
+        if (other.startsWith(`${id}:`) || other === `other:${id}`) delete next[other]; // a column with a new role has other questions
       }
       setDraft({ survey: (await resurvey(next)).survey ?? survey, answers: next });
     });
@@ -46,12 +49,17 @@ export function Layout({ survey: first, resurvey, onSaved }: LayoutProps) {
     ],
   });
   return (
-    <details id="layoutPanel" class="panel" open={first.open}>
-      <summary>{t.layout}</summary>
+    <details id={`${id}Panel`} class="panel" open={first.open}>
+      <summary>{title ? `${t.layout} · ${title}` : t.layout}</summary>
+      {first.mismatch && (
+        <p class="notice" data-tone="warn">
+          {t.layoutChanged(first.mismatch.added?.join("、") ?? "—", first.mismatch.missing?.join("、") ?? "—")}
+        </p>
+      )}
       <p class="hint">{t.layoutHint}</p>
-      <Table id="layoutColumns" head={[t.column, t.samples, t.role]} rows={survey.questions.filter(isAboutColumn).map(rowOf)} />
+      <Table id={`${id}Columns`} head={[t.column, t.samples, t.role]} rows={survey.questions.filter(isAboutColumn).map(rowOf)} />
       <Table
-        id="layoutQuestions"
+        id={`${id}Questions`}
         head={[t.question, t.cell, t.answer]}
         rows={survey.questions.filter((q) => !isAboutColumn(q)).map(rowOf)}
       />
@@ -65,7 +73,7 @@ export function Layout({ survey: first, resurvey, onSaved }: LayoutProps) {
         </details>
       )}
       <p class="actions">
-        <button id="layoutConfirm" type="button" class="main" disabled={busy || Boolean(survey.refusal)} onClick={confirm}>
+        <button id={`${id}Confirm`} type="button" class="main" disabled={busy || Boolean(survey.refusal)} onClick={confirm}>
           {t.confirm}
         </button>
       </p>
@@ -75,7 +83,12 @@ export function Layout({ survey: first, resurvey, onSaved }: LayoutProps) {
 
 const isAboutColumn = (question: Question) => question.topic === "column";
 
-function wording({ topic, subject, rows = 0 }: Question): string {
+function wording({ topic, subject, rival, rows = 0 }: Question): string {
+  if (rival) return t.aboutRival(subject);
+  if (topic === "other") return t.aboutOther(subject);
+  if (topic === "unit") return t.aboutUnit(subject);
+  if (topic === "day") return t.aboutDay;
+  if (topic === "names") return t.aboutNames(subject);
   if (topic === "value") return t.aboutValue(subject, rows);
   if (topic === "word") return t.aboutWord(subject, rows);
   if (topic === "field") return t.aboutField(subject);

@@ -1,12 +1,12 @@
-// The page on which a clinic uploads its doses, and a teacher checks a class.
+// The page on which a site uploads its swabs, a clinic its doses, and a teacher checks a class.
 import { render } from "preact";
 import { useState } from "preact/hooks";
 import { useAction } from "./action";
-import { type Kind, readFile, type VaccineFile } from "./api";
+import { type Kind, type Part, type RecordKind, readFile, readParts } from "./api";
 import { classic } from "./classic";
-import { Doses } from "./doses";
 import { FileField, Layout, SavedProfiles } from "./layout";
 import { Pupils } from "./pupils";
+import { Records } from "./records";
 import { t } from "./texts";
 
 /** The kinds of file that the pass is good for. Without a pass the province decides. */
@@ -14,8 +14,8 @@ function allowedKinds(): Kind[] {
   const { roles } = classic.passClaims();
   const isClinic = roles.includes("booth");
   const isSchool = roles.includes("group") || roles.includes("officer");
-  if (isClinic === isSchool) return ["doses", "pupils"];
-  return [isClinic ? "doses" : "pupils"];
+  if (isClinic === isSchool) return ["registrations", "doses", "pupils"];
+  return isClinic ? ["registrations", "doses"] : ["pupils"];
 }
 
 function Page() {
@@ -43,7 +43,7 @@ function Page() {
 interface Opened {
   source: File;
   hidden: string;
-  file: VaccineFile;
+  parts: Part[];
 }
 
 function Upload({ kind }: { kind: Kind }) {
@@ -52,7 +52,7 @@ function Upload({ kind }: { kind: Kind }) {
   const open = (source: File, hidden = "") =>
     run(async () => {
       setOpened(undefined);
-      setOpened({ source, hidden, file: await readFile(kind, source, hidden) });
+      setOpened({ source, hidden, parts: await readParts(kind, source, hidden) });
     });
   return (
     <div>
@@ -63,33 +63,43 @@ function Upload({ kind }: { kind: Kind }) {
             {t.template}
           </a>
         </div>
-        <p class="hint">{kind === "doses" ? t.dosesHint : t.pupilsHint}</p>
+        <p class="hint">{kind === "pupils" ? t.pupilsHint : t.recordsHint}</p>
         <FileField id="file" label={busy ? t.reading : t.chooseFile} disabled={busy} onFile={open} />
         <p class="notice" data-tone="bad" role="alert">
           {error || null}
         </p>
       </section>
-      {opened && <Reading kind={kind} {...opened} reopen={(hidden) => open(opened.source, hidden)} />}
+      {opened && <Reading {...opened} reopen={(hidden) => open(opened.source, hidden)} />}
       <SavedProfiles />
     </div>
   );
 }
 
-function Reading({ kind, source, hidden, file, reopen }: Opened & { kind: Kind; reopen(hidden: string): void }) {
-  const Rows = kind === "doses" ? Doses : Pupils;
+const isRecords = (part: Part): part is Part<RecordKind> => part.kind !== "pupils";
+
+function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: string): void }) {
+  const { kind, file } = parts[0];
   const hiddenRows = file.rows.filter((r) => r.code === "hidden" && !r.omitted).length;
+  const readable = parts.filter((part) => part.file.rows.length > 0);
+  const notes = new Set(([] as string[]).concat(...parts.map((part) => classic.notesOf(part.file))));
   return (
     <div>
-      {file.survey && (
-        <Layout
-          survey={file.survey}
-          resurvey={(answers) => readFile(kind, source, hidden, answers)}
-          onSaved={() => reopen(hidden)}
-        />
+      {parts.map(
+        ({ kind, file: { survey } }) =>
+          survey && (
+            <Layout
+              key={kind}
+              id={kind === "results" ? "resultLayout" : "layout"}
+              title={t[kind]}
+              survey={survey}
+              resurvey={(answers) => readFile(kind, source, hidden, answers)}
+              onSaved={() => reopen(hidden)}
+            />
+          ),
       )}
       <section class="panel">
         <h2>{source.name}</h2>
-        {classic.notesOf(file).map((note) => (
+        {[...notes].map((note) => (
           <p key={note} class="hint">
             {note}
           </p>
@@ -105,7 +115,14 @@ function Reading({ kind, source, hidden, file, reopen }: Opened & { kind: Kind; 
             </button>
           </p>
         )}
-        {file.rows.length > 0 ? <Rows file={file} name={source.name} /> : <p>{t.noRows}</p>}
+        {kind === "registrations" && !readable.some((part) => part.kind === "results") && (
+          <p class="hint">
+            {t.onlySwabs} <a href="/lab">{t.labPage}</a>
+          </p>
+        )}
+        {!file.rows.length && <p>{t.noRows}</p>}
+        {file.rows.length > 0 && kind === "pupils" && <Pupils file={file} name={source.name} />}
+        {file.rows.length > 0 && kind !== "pupils" && <Records parts={readable.filter(isRecords)} name={source.name} />}
       </section>
     </div>
   );

@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
 import { useAction } from "./action";
-import { checkPupils, type PupilResult, type VaccineFile } from "./api";
+import { checkPupils, type ParsedFile, type PupilResult } from "./api";
 import { classic } from "./classic";
 import { Table } from "./table";
 import { pupilWords, t } from "./texts";
 
 /** Checks a class against the national schedule. */
-export function Pupils({ file, name }: { file: VaccineFile; name: string }) {
+export function Pupils({ file, name }: { file: ParsedFile; name: string }) {
   const [results, setResults] = useState<PupilResult[]>();
   const { busy, error, run } = useAction();
   if (!results) {
