@@ -116,6 +116,8 @@ func TestLabSystems(t *testing.T) {
 	w := start(t, "--access", "enforce")
 	w.run("guides", guidesWork)
 	w.run("listener", labSendsHL7)
+	w.run("any-language", exampleUploads)
+	w.run("uploader", clerkUploadsADay)
 	w.run("client", vendorLosesNothing) // the last: it destroys a carrier
 }
 
