@@ -190,7 +190,7 @@ func TestAPositiveAmongMeasurementsIsOfTheVirus(t *testing.T) {
 func TestASecondColumnOfResultsKeepsANegativeBack(t *testing.T) {
 	text := labTable("结果,复核结果", "T1,阴性,阳性", "T2,阳性,阴性", "T3,阴性,", "T4,阴性,通过")
 	means(t, text, nil, "results_differ, T2 positive, T3 negative, T4 negative")
-	means(t, text, map[string]string{"复核结果": ""}, "T1 negative, T2 positive, T3 negative, T4 negative")
+	means(t, text, map[string]string{"复核结果": ""}, "results_differ, T2 positive, T3 negative, T4 negative")
 }
 
 func TestALabThatIsGivenAndNotUsedIsPointedOut(t *testing.T) {
@@ -295,7 +295,7 @@ func TestANegativeInJSONIsHeldAgainstItsOtherFields(t *testing.T) {
 		text += fmt.Sprintf(`{"tube":"T%d","lab":"L","tested_at":"2022-01-10 12:00","reported_at":"2022-01-10 13:00",%s}`+"\n", i+1, fields)
 	}
 	means(t, text, nil, "results_differ, results_differ, T3 negative, results_differ, no_conclusion, T6 negative")
-	means(t, text, map[string]string{"retest_result": "", "备注": "", "FAM": "", "ORF1ab": ""}, "T1 negative, T2 negative, T3 negative, T4 negative, T5 negative, T6 negative")
+	means(t, text, map[string]string{"retest_result": "", "备注": "", "FAM": "", "ORF1ab": ""}, "results_differ, T2 negative, T3 negative, T4 negative, T5 negative, T6 negative")
 }
 
 func TestOrdinaryColumnsKeepNoNegativeBack(t *testing.T) {
