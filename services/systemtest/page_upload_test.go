@@ -5,8 +5,6 @@ package systemtest
 import (
 	"fmt"
 	"time"
-
-	"qianma/cluster/moment"
 )
 
 // upload has a clinic and a lab confirm their layouts once, a school check a class, and a hospital upload
@@ -68,7 +66,7 @@ func (b *browser) upload(w *world) {
 	b.signIn(w, origin+"/upload", "ward-7", "--role", "booth", "--unit", "520103-07")
 	b.run(inChinese)
 	choose(fmt.Sprintf("条码号,姓名,身份证号,采样时间,检测机构,检测结果,报告日期\nUP-0002,甲,%[1]s,%[2]s,市第一医院,阴性,%[3]s\nUP-0003,乙,%[4]s,%[2]s,,,\n",
-		number, ago.Format(time.RFC3339), ago.In(moment.Zone).Format(time.DateOnly), newResident().number))
+		number, ago.Format(time.RFC3339), ago.In(time.FixedZone("CST", 8*3600)).Format(time.DateOnly), newResident().number))
 	answer("set:pool", "1")
 	b.look("upload-both")
 	click("layoutConfirm")

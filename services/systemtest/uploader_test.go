@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/access"
-	"qianma/cluster/moment"
 	goclient "qianma/services/client"
 )
 
@@ -67,7 +65,7 @@ func clerkUploadsADay(t *testing.T, w *world) {
 	wantSilent(t, w, "lab-9", true)
 
 	const header = "条码号,姓名,身份证号,混采方式,采样时间,检测机构,检测结果,报告日期,备注\n"
-	sampled := time.Now().Add(-3 * time.Hour).In(moment.Zone)
+	sampled := time.Now().Add(-3 * time.Hour).In(time.FixedZone("CST", 8*3600))
 	row := func(tube string, d document, outcome, remark string) string {
 		return fmt.Sprintf("%s,张三,%s,10混1,%s,市第九医院,%s,%s,%s\n", tube, d.number, sampled.Format(time.DateTime), outcome, sampled.Format(time.DateOnly), remark)
 	}
@@ -91,7 +89,7 @@ func wantSilent(t *testing.T, w *world, lab string, want bool) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		api.Prefer, api.Pass = carrier, goclient.PassFile(access.PassFile(w.data, access.Officer))
+		api.Prefer, api.Pass = carrier, goclient.PassFile(filepath.Join(w.data, "secrets", "passes", "officer.pass"))
 		type state struct {
 			Lab    string `json:"lab"`
 			Silent bool   `json:"silent"`
