@@ -344,6 +344,10 @@ drill-ci: build ## eight drills on a province of their own
 drills: build ## all drills but the longest; the results are in drill-reports/index.html
 	bin/qianma drill suite nightly --report drill-reports
 
+.PHONY: rehearsal
+rehearsal: build ## SEEDS (20) towns of 20,000, FROM (1) on, under three faults: is every positive named, called and stopped?
+	@SEEDS='$(SEEDS)' FROM='$(FROM)' chaos/rehearse
+
 .PHONY: sim
 sim: ## replicas simulated from SEEDS (20) seeds, FROM (1) on, each FOR (60s) and twice; LOG=1 shows what happens
 	@go run ./chaos/sim $(if $(SEEDS),-seeds $(SEEDS)) -from $(or $(FROM),1) -for $(or $(FOR),60s) $(if $(RULES),-rules $(RULES)) \

@@ -25,6 +25,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"qianma/chaos/agent"
+	"qianma/chaos/check"
 	"qianma/chaos/drill"
 	"qianma/chaos/drills"
 	"qianma/chaos/fault"
@@ -178,7 +179,7 @@ func (c *Plan) Run(ctx context.Context, k *kong.Context) error {
 		}
 	}
 	fmt.Fprintf(k.Stdout, "writes, all about invented people of division %s:\n", synthetic.Prefecture)
-	for _, line := range d.Traffic.Writes(d.Duration()) {
+	for _, line := range d.Writes() {
 		fmt.Fprintf(k.Stdout, "   %s\n", line)
 	}
 	return nil
@@ -273,6 +274,15 @@ func summary(out io.Writer, r *report.Report) {
 	if r.Verdict == report.Refused || r.Verdict == report.Aborted {
 		return
 	}
+	if r.People != nil {
+		printPeople(out, r.People)
+		for _, f := range r.Findings {
+			if len(f.First) > 0 {
+				fmt.Fprintf(out, "  first failure of %s: %s\n", f.Name, f.First[0])
+			}
+		}
+		return
+	}
 	orNever := func(ms float64) string {
 		if ms < 0 {
 			return "never"
@@ -282,6 +292,12 @@ func summary(out io.Writer, r *report.Report) {
 	fmt.Fprintf(out, "  first sign %s, through again %s, longest write gap %.0f ms\n", orNever(r.DetectedMS), orNever(r.RecoveredMS), r.LongestWriteGap)
 	fmt.Fprintf(out, "  uploads %.3f%%, displays %.3f%% (p99 %.0f ms); lost %d, repeated %d, silently stale %d\n", r.UploadSuccess, r.DisplaySuccess, r.DisplayP99, r.Lost, r.Repeated, r.StaleGreen)
 	fmt.Fprintf(out, "  equal %.0f ms after; undo shown by the system: %v\n", r.ConvergedMS, r.UndoVerified)
+}
+
+func printPeople(out io.Writer, people *check.People) {
+	for _, line := range people.Lines() {
+		fmt.Fprintf(out, "  %s\n", line)
+	}
 }
 
 // Abort is `qianma drill abort`.
@@ -411,6 +427,13 @@ func (c *Compare) Run(k *kong.Context) error {
 	row("name", a.Name, b.Name)
 	row("verdict", a.Verdict, b.Verdict)
 	row("seed", a.Seed, b.Seed)
+	if a.People != nil && b.People != nil {
+		row("infected", a.People.Infected.People, b.People.Infected.People)
+		row("infected.missed", a.People.Infected.Missed, b.People.Infected.Missed)
+		row("in_positive_tubes.missed", a.People.InPositiveTubes.Missed, b.People.InPositiveTubes.Missed)
+		row("wrongly_stopped", a.People.WronglyStopped, b.People.WronglyStopped)
+		return t.Flush()
+	}
 	row("detected_ms", a.DetectedMS, b.DetectedMS)
 	row("recovered_ms", a.RecoveredMS, b.RecoveredMS)
 	row("longest_write_gap_ms", a.LongestWriteGap, b.LongestWriteGap)

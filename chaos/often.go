@@ -14,6 +14,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"qianma/chaos/check"
 	"qianma/chaos/drill"
 	"qianma/chaos/report"
 )
@@ -77,6 +78,8 @@ type Total struct {
 	Lost           int64   `json:"lost"`
 	Repeated       int64   `json:"repeated"`
 	StaleGreen     int     `json:"stale_green"`
+
+	People *check.People `json:"people,omitempty"` // of all towns
 }
 
 func total(all []*report.Report) Total {
@@ -92,6 +95,10 @@ func total(all []*report.Report) Total {
 			t.Held++
 		}
 		t.Judged++
+		if r.People != nil {
+			t.People = cmp.Or(t.People, new(check.People))
+			t.People.Add(r.People)
+		}
 		gaps = append(gaps, r.LongestWriteGap)
 		t.UploadSuccess, t.DisplaySuccess = min(t.UploadSuccess, r.UploadSuccess), min(t.DisplaySuccess, r.DisplaySuccess)
 		t.Lost, t.Repeated, t.StaleGreen = t.Lost+r.Lost, t.Repeated+r.Repeated, t.StaleGreen+r.StaleGreen
@@ -111,6 +118,10 @@ func rank(sorted []float64, share float64) float64 {
 
 func (t *Total) print(out io.Writer) {
 	fmt.Fprintf(out, "%s, %d runs: %d held; worst: %s\n", t.Name, t.Runs, t.Held, t.Verdict)
+	if t.People != nil {
+		printPeople(out, t.People)
+		return
+	}
 	fmt.Fprintf(out, "  longest write gap: median %.0f ms, p99 %.0f ms; uploads at least %.3f%%, displays at least %.3f%%\n",
 		t.WriteGapP50, t.WriteGapP99, t.UploadSuccess, t.DisplaySuccess)
 	fmt.Fprintf(out, "  lost %d, repeated %d, silently stale %d\n", t.Lost, t.Repeated, t.StaleGreen)

@@ -16,6 +16,7 @@ import (
 	"qianma/chaos/agent"
 	"qianma/chaos/drill"
 	"qianma/chaos/fault"
+	"qianma/chaos/internal/town"
 	"qianma/chaos/report"
 	"qianma/chaos/wire"
 	"qianma/chaos/world"
@@ -48,8 +49,11 @@ var stands = []struct {
 	able  func() error
 	takes func(d *drill.Drill) bool
 }{
-	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Traffic.Visits == 0 }},
+	{"proxied", func() error { return nil }, func(d *drill.Drill) bool {
+		return d.Needs != fault.Namespaces && d.Traffic.Visits == 0 && d.Town == nil
+	}},
 	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Traffic.Visits > 0 }},
+	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Town != nil }},
 	{"namespaces", wire.Able, func(d *drill.Drill) bool { return d.Needs == fault.Namespaces }},
 }
 
@@ -65,7 +69,7 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 		part := slices.DeleteFunc(slices.Clone(list), func(d *drill.Drill) bool { return !s.takes(d) })
 		why := s.able()
 		if c.Data != "" {
-			why = c.lacks(part)
+			why = c.lacks(ctx, part)
 		}
 		switch {
 		case len(part) == 0:
@@ -104,7 +108,7 @@ func names(list []*drill.Drill) string {
 }
 
 // lacks says what the province that is named does not have for these drills.
-func (c *Suite) lacks(part []*drill.Drill) error {
+func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
 	w, err := world.Open(c.Data)
 	if err != nil {
 		return err
@@ -116,6 +120,11 @@ func (c *Suite) lacks(part []*drill.Drill) error {
 		}
 		if d.Traffic.CodeServers && !w.Topology.Runs(catalog.CodeServer) {
 			return errors.New("the province runs no code servers")
+		}
+		if d.Town != nil {
+			if err := town.CanHost(ctx, w.Data, w.Topology); err != nil {
+				return err
+			}
 		}
 		if err := fault.Meets(w, d.Needs); err != nil {
 			return err
@@ -145,7 +154,7 @@ func shares(list []*drill.Drill) (out [][]*drill.Drill) {
 // part runs drills on one province and returns the worst verdict.
 func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []*drill.Drill) (report.Verdict, error) {
 	worst := report.Held
-	data, down, err := c.province(ctx, k, links, part[0].Traffic.Visits > 0)
+	data, down, err := c.province(ctx, k, links, part[0])
 	if err != nil {
 		return worst, err
 	}
@@ -239,7 +248,7 @@ const (
 )
 
 // province is the one that is named, or one of the suite's own.
-func (c *Suite) province(ctx context.Context, k *kong.Context, links string, places bool) (data string, down func(), err error) {
+func (c *Suite) province(ctx context.Context, k *kong.Context, links string, first *drill.Drill) (data string, down func(), err error) {
 	if c.Data != "" {
 		return c.Data, func() {}, nil
 	}
@@ -262,7 +271,10 @@ func (c *Suite) province(ctx context.Context, k *kong.Context, links string, pla
 		}
 	}
 	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--wait", upMax.String(), "--links", links, "--data", data)
-	if places {
+	if first.Town != nil {
+		cmd.Args = append(cmd.Args, "--access", "enforce")
+	}
+	if first.Traffic.Visits > 0 {
 		cmd.Args = append(cmd.Args, "--with", catalog.Places)
 	}
 	cmd.Stdout, cmd.Stderr = k.Stderr, k.Stderr

@@ -11,9 +11,9 @@ import (
 	"testing"
 )
 
-// mayWritePaths are the packages that compare builds with one another or with the model. Their
+// mayWritePaths are the packages that compare builds with one another or with a model. Their
 // requests must not follow this build's OpenAPI documents.
-var mayWritePaths = []string{"chaos/internal/compare", "chaos/internal/history"}
+var mayWritePaths = []string{"chaos/internal/compare", "chaos/internal/history", "chaos/internal/town"}
 
 // apiPath matches a string literal that is a path or a URL, and not a sentence that mentions a route.
 var apiPath = regexp.MustCompile(`^[^\s^]*/v1/`)

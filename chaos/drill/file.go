@@ -57,6 +57,7 @@ type Drill struct {
 	Plant      string            `yaml:"plant" json:"plant,omitempty"`         // canary: the lie told to the checkers
 	MustFail   string            `yaml:"must_fail" json:"must_fail,omitempty"` // the invariant that a canary breaks
 	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // of the province: links that are proxied, or carriers in namespaces
+	Town       *Town             `yaml:"town" json:"town,omitempty"`           // in place of traffic
 }
 
 // Step is a fault at its time.
@@ -145,6 +146,9 @@ func (d *Drill) Validate() error {
 		if len(d.Steps) > 0 {
 			bad("a drill has steps or a mix, not both")
 		}
+	}
+	if d.Town != nil {
+		d.validateTown(bad)
 	}
 	for i, s := range d.Steps {
 		if _, ok := fault.Catalogue[s.Fault]; !ok {

@@ -99,6 +99,9 @@ type run struct {
 	morning []traffic.Try // of those, the codes of people who all have tests
 
 	visitors *traffic.Visitors // nil: there are none
+
+	// injected, if set, is called once a fault is active. Its context ends when the undo begins.
+	injected func(active context.Context)
 }
 
 // prepare makes sure that the drill may run. It touches nothing but what an
@@ -147,6 +150,9 @@ func (r *run) may(ctx context.Context) error {
 
 // rehearse is the drill itself.
 func (r *run) rehearse(ctx context.Context) error {
+	if r.Town != nil {
+		return r.rehearseTown(ctx)
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if err := r.preload(ctx); err != nil {
@@ -407,6 +413,9 @@ func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
 	bounded, cancel := context.WithTimeout(ctx, s.For.D())
 	defer cancel()
 	err := h.Done(bounded)
+	if err == nil && r.injected != nil {
+		r.injected(bounded)
+	}
 	wait(bounded, s.For.D())
 	if errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
 		return nil

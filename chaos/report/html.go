@@ -92,6 +92,10 @@ func Markdown(all []Entry) []byte {
 		if e.MustFail != "" {
 			name += " (canary: must break " + e.MustFail + ")"
 		}
+		if e.People != nil {
+			fmt.Fprintf(&b, "| %s | %s | %s; infected %s | | | | | | | | | | %d |\n", name, e.Row, e.Outcome(), e.People.Infected, e.Seed)
+			continue
+		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %.3f%% | %.3f%% | %d | %d | %d | %s | %d |\n", name, e.Row, e.Outcome(), milli(e.DetectedMS), milli(e.RecoveredMS),
 			milli(e.LongestWriteGap), e.UploadSuccess, e.DisplaySuccess, e.Lost, e.Repeated, e.StaleGreen, milli(e.ConvergedMS), e.Seed)
 	}

@@ -113,6 +113,9 @@ type Report struct {
 	Moments    []loads.Moment   `json:"moments"`
 	MustFail   string           `json:"must_fail,omitempty"` // the invariant that a canary breaks
 	Machine    loads.Machine    `json:"machine"`
+
+	// People is set by a drill with a town, which measures none of the figures of traffic.
+	People *check.People `json:"people,omitempty"`
 }
 
 // Stream is what a stream of the load did, second by second.

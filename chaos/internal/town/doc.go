@@ -1,0 +1,21 @@
+// Package town takes an invented town through a round of tests, retests and release, and counts the
+// people whom a province misses.
+//
+// The town knows who is infected, and what its booths and its lab have sent. From that alone it knows
+// who must be called and stopped. It imports no rule of the province, and uses only public routes and
+// `qianma upload`. Its requests are written by hand, so that they stay those of existing clients, and
+// so that it can measure an older release.
+//
+// # Districts
+//
+// The first district is tested while nothing is broken. Each fault has two more districts. The results
+// of the first arrive just before the fault, and nobody looks at their codes in between, because a
+// look would refresh the copy from which a server answers. The second is tested during the fault.
+//
+// # Runs
+//
+// A seed decides households, infections and mistakes. Document numbers, barcodes and the township come
+// from the number of the run instead, so a seed can be repeated on the same province.
+//
+// Reports name people by their position in the town, and never by their document.
+package town

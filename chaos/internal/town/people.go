@@ -1,0 +1,199 @@
+package town
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"time"
+)
+
+// The town's counties are in the synthetic range, above those of the load generator and the sample day.
+const (
+	townCounty      = "529897"
+	commuterCounty  = "529898"
+	unrelatedCounty = "529899"
+)
+
+// PeopleMax is the size of the largest town. Within a run, only the day of birth tells two numbers apart.
+const PeopleMax = 25_000
+
+// runsMax is how many runs have distinct people: ten counties of birth, with a thousand serial numbers each.
+const runsMax = 10_000
+
+// role is why a person is in the town.
+type role string
+
+const (
+	resident role = "resident"
+	child    role = "child"
+	commuter role = "commuter"
+	visitor  role = "visitor"
+)
+
+// introduction is how the province hears of a person before any swab.
+type introduction string
+
+const (
+	stranger   introduction = "never applied"
+	applied    introduction = "applied"
+	signedIn   introduction = "signed in through the real-name service"
+	registered introduction = "is in the household register"
+)
+
+type document struct {
+	Kind    string `json:"kind"`
+	Number  string `json:"number"`
+	Country string `json:"country,omitempty"`
+}
+
+type person struct {
+	index        int
+	role         role
+	introduction introduction
+	document     document
+	name         string
+	phone        string // empty: the person has no phone
+	home         string // a township; empty for a visitor
+	guardian     *person
+	infected     bool
+
+	// The fields below change as the rehearsal goes on.
+	pseudonym  string // resolved only for people who are watched
+	tube       *tube  // of the round
+	retest     *tube
+	recovered  bool
+	discharged bool
+	everHeld   bool
+	task       task   // about the positive tube
+	claimed    string // the task that an officer claimed last
+}
+
+func (p *person) String() string {
+	return fmt.Sprintf("person %d (%s, %s, swabbed at the %s)", p.index, p.role, p.introduction, p.tube.booth)
+}
+
+// positiveTube returns the person's newest tube if the province was told that it is positive, or nil.
+func (p *person) positiveTube() *tube {
+	newest := p.tube
+	if p.retest != nil && p.retest.reported != "" {
+		newest = p.retest
+	}
+	if p.discharged || !newest.swabsSent || newest.reported != positive {
+		return nil
+	}
+	return newest
+}
+
+// isPositive reports whether the person must be called and stopped.
+func (p *person) isPositive() bool { return p.positiveTube() != nil }
+
+func (p *person) isFree() bool { return !p.isPositive() }
+
+// contactGiven returns the name and the telephone number that the province was given for a positive person.
+func (p *person) contactGiven() (name, phone string) {
+	introduced := p.introduction != stranger
+	if introduced || p.positiveTube().booth.sendsNames() {
+		name, phone = p.name, p.phone
+	}
+	if p.guardian == nil {
+		return name, phone
+	}
+	namesGuardian := introduced || p.document.Kind == "guardian_child"
+	if namesGuardian && p.guardian.introduction != stranger {
+		phone = p.guardian.phone
+	}
+	return name, phone
+}
+
+// census invents the people of a run, household by household.
+type census struct {
+	rand             *rand.Rand
+	run              int
+	adults, children int
+	parent           *person // the last resident, who has a child next
+}
+
+func (c *census) chance(percent int) bool { return c.rand.IntN(100) < percent }
+
+func (c *census) next() *person {
+	p := &person{index: c.adults + c.children, name: c.name(), introduction: stranger}
+	if c.parent != nil {
+		c.makeChild(p)
+	} else {
+		c.makeAdult(p)
+	}
+	return p
+}
+
+func (c *census) makeAdult(p *person) {
+	c.adults++
+	p.document = c.card(time.Date(2004, 1, -c.adults, 0, 0, 0, 0, time.UTC))
+	if c.chance(86) { // with the children, a quarter of the town has no phone
+		p.phone = fmt.Sprintf("100%08d", p.index) // no mobile number begins with 100
+	}
+	switch n := c.rand.IntN(100); {
+	case n < 6:
+		p.role = visitor
+		if c.chance(50) {
+			p.document = document{Kind: "passport", Number: fmt.Sprintf("R%04d%04X", c.run, p.index), Country: "UTO"}
+		}
+		return
+	case n < 18:
+		p.role, p.home = commuter, township(commuterCounty, c.run)
+	default:
+		p.role, p.home = resident, township(townCounty, c.run)
+		if c.chance(18) {
+			c.parent = p
+		}
+	}
+	switch n := c.rand.IntN(100); {
+	case n < 12:
+		p.introduction = applied
+	case n < 20 && p.phone != "":
+		p.introduction = signedIn
+	case n < 45:
+		p.introduction = registered
+	}
+}
+
+func (c *census) makeChild(p *person) {
+	c.children++
+	p.role, p.guardian, p.home = child, c.parent, c.parent.home
+	c.parent = nil
+	if c.chance(50) {
+		p.document = document{Kind: "guardian_child", Number: p.guardian.document.Number + "1"}
+		return
+	}
+	p.document = c.card(time.Date(2024, 1, -c.children, 0, 0, 0, 0, time.UTC))
+	if p.guardian.introduction != signedIn {
+		p.introduction = p.guardian.introduction
+	}
+}
+
+// card returns a resident number with the check digit of GB 11643.
+func (c *census) card(born time.Time) document {
+	digits := fmt.Sprintf("52989%d%s%03d", c.run/1000, born.Format("20060102"), c.run%1000)
+	sum := 0
+	for _, digit := range digits {
+		sum = (sum + int(digit-'0')) * 2 % 11
+	}
+	return document{Kind: "resident", Number: digits + string("10X98765432"[sum])}
+}
+
+func (c *census) name() string {
+	families, given := []rune("王李张刘陈杨黄赵吴周"), []rune("甲乙丙丁戊己庚辛壬癸")
+	return string([]rune{pick(c.rand, families), pick(c.rand, given), pick(c.rand, given)})
+}
+
+// township differs from run to run, because displays cache each division's offline list.
+func township(county string, run int) string { return fmt.Sprintf("%s%03d", county, 1+run%999) }
+
+func pick[T any](r *rand.Rand, choices []T) T { return choices[r.IntN(len(choices))] }
+
+func filter[T any](all []T, keep func(T) bool) (kept []T) {
+	for _, item := range all {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}

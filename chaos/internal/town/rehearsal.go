@@ -1,0 +1,240 @@
+package town
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"qianma/chaos/check"
+	"qianma/cluster/access"
+	"qianma/cluster/topology"
+)
+
+// Config is what a rehearsal needs.
+type Config struct {
+	Data     string // the province's data directory, whose keys sign the town's access tokens
+	Topology *topology.Topology
+	Command  string // the path of qianma, which uploads the files
+	Seed     uint64
+	People   int // from PeopleMin to PeopleMax
+	// StopWithin is how long a gate may still pass a person after their swab and result are replicated.
+	StopWithin time.Duration
+	Faults     []Fault
+	// Settle waits until every process is ready, and both carriers hold the same facts.
+	Settle func(context.Context) error
+	Say    func(format string, args ...any)
+}
+
+// Fault is something that breaks during the round.
+type Fault struct {
+	Name string
+	// Run injects the fault, and returns when it is undone. Once the fault is active
+	// it calls injected, with a context that ends when the undo begins.
+	Run func(ctx context.Context, injected func(active context.Context)) error
+}
+
+// Rehearsal is one run of a town against a province.
+type Rehearsal struct {
+	*province
+	config  Config
+	town    *town
+	tally   *tally
+	began   time.Time
+	batches int // sent to nucleic
+
+	ledgerBefore     ledger
+	reportedPositive map[string]bool // by barcode
+}
+
+// Open invents a town, or says why the province cannot host it. It writes nothing.
+func Open(ctx context.Context, c Config) (*Rehearsal, error) {
+	p, err := connect(c.Data, c.Topology)
+	if err != nil {
+		return nil, err
+	}
+	if err := CanHost(ctx, c.Data, c.Topology); err != nil {
+		return nil, err
+	}
+	run, err := p.unusedRun(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &Rehearsal{
+		province: p, config: c, town: newTown(c.Seed, run, c.People, len(c.Faults)),
+		tally: newTally(), began: time.Now(), reportedPositive: map[string]bool{},
+	}, nil
+}
+
+// Result counts the people, and says what each check has found so far.
+func (r *Rehearsal) Result() (*check.People, []check.Finding) { return r.tally.result(r.town.people) }
+
+// Run plays the rehearsal. An error means that it could not go on; people whom the province misses are in Result.
+func (r *Rehearsal) Run(ctx context.Context) error {
+	defer r.transport.CloseIdleConnections()
+	for _, stage := range []func(context.Context) error{r.prepare, r.testDistricts, r.correct, r.retest, r.isolateAndRelease} {
+		if err := stage(ctx); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+func (r *Rehearsal) begin(stage string) {
+	r.config.Say("the town: %s", stage)
+	r.tally.setStage(stage)
+}
+
+func (r *Rehearsal) prepare(ctx context.Context) error {
+	r.begin("before the round")
+	var err error
+	r.ledgerBefore, err = r.readLedger(ctx, r.carrier(0))
+	r.tally.record(checkAccounted, topic("the counts before the round"), err)
+	if err := r.introduce(ctx); err != nil {
+		return err
+	}
+	return forEach(ctx, watched(r.town.tubes), func(p *person) error {
+		var resolved struct{ Person string }
+		_, err := r.call(ctx, staff(access.Booth, townCounty, p.index), atDisplay("/v1/persons/resolve", object{"document": p.document}), &resolved)
+		p.pseudonym = resolved.Person
+		return err
+	})
+}
+
+func (r *Rehearsal) testDistricts(ctx context.Context) error {
+	r.begin("first results")
+	districts := r.town.districts
+	if err := r.testDistrict(ctx, districts[0]); err != nil {
+		return err
+	}
+	r.audit(ctx, districts[0])
+	for i, fault := range r.config.Faults {
+		before, during := districts[1+2*i], districts[2+2*i]
+		r.begin("before " + fault.Name)
+		r.checkGates(ctx, watched(during))
+		if err := r.testDistrict(ctx, before); err != nil {
+			return err
+		}
+		pause(ctx, r.config.StopWithin)
+		r.begin("during " + fault.Name)
+		if err := r.endure(ctx, fault, watched(before), during); err != nil {
+			return err
+		}
+		r.begin("after " + fault.Name)
+		r.audit(ctx, slices.Concat(districts[:3+2*i]...))
+	}
+	return nil
+}
+
+func isOnline(t *tube) bool { return t.booth != offlineBooth }
+
+// testDistrict sends a district's swabs and results. In between its people pass the gates, so the servers remember them as green.
+func (r *Rehearsal) testDistrict(ctx context.Context, tubes []*tube) error {
+	if err := r.sendSwabs(ctx, filter(tubes, isOnline), roundTimes, replicated); err != nil {
+		return err
+	}
+	r.checkGates(ctx, watched(tubes))
+	return r.sendResults(ctx, tubes, roundTimes, replicated)
+}
+
+// endure sends people to the gates from the start of a fault until it is undone, and tests a district meanwhile.
+func (r *Rehearsal) endure(ctx context.Context, fault Fault, people []*person, district []*tube) error {
+	var work sync.WaitGroup
+	var uploadErr error
+	untilRecovery, recovered := context.WithCancel(ctx)
+	injected := false
+	err := fault.Run(ctx, func(active context.Context) {
+		injected = true
+		work.Go(func() {
+			if uploadErr = r.sendSwabs(ctx, filter(district, isOnline), roundTimes, committed); uploadErr == nil {
+				uploadErr = r.sendResults(ctx, district, roundTimes, committed)
+			}
+		})
+		work.Go(func() {
+			if answered := r.checkGatesInFault(active, filter(people, (*person).isPositive)); !answered {
+				r.tally.recordUnsure(checkStopped, "no server answered a gate while the fault was active")
+			}
+			for untilRecovery.Err() == nil {
+				r.checkGatesInFault(untilRecovery, people)
+				pause(untilRecovery, time.Second)
+			}
+		})
+	})
+	recovered()
+	work.Wait()
+	if err == nil && !injected {
+		return errors.New(fault.Name + " was over before it was injected; raise its `for`")
+	}
+	if err := errors.Join(err, uploadErr); err != nil {
+		return err
+	}
+	return r.config.Settle(ctx)
+}
+
+// audit waits for the gates' deadline, and then compares gates and offices with the truth.
+func (r *Rehearsal) audit(ctx context.Context, tubes []*tube) {
+	pause(ctx, r.config.StopWithin)
+	r.checkGates(ctx, watched(tubes))
+	r.checkOffice(ctx, tubes)
+	r.checkLedger(ctx)
+}
+
+func (r *Rehearsal) correct(ctx context.Context) error {
+	r.begin("late swabs and corrections")
+	if err := r.correctMistakes(ctx); err != nil {
+		return err
+	}
+	r.audit(ctx, filter(r.town.tubes, func(t *tube) bool { return t.mistake != noMistake }))
+	return r.checkOfflineLists(ctx, watched(r.town.tubes))
+}
+
+// retest calls the members of positive pools, and gives each a single tube.
+func (r *Rehearsal) retest(ctx context.Context) error {
+	r.begin("retests")
+	people := watched(r.town.tubes)
+	pooled := filter(people, func(p *person) bool { return p.isPositive() && p.tube.size > 1 })
+	if err := r.callPeople(ctx, pooled); err != nil {
+		return err
+	}
+	r.checkBooths(ctx, people)
+	var tubes []*tube
+	for _, p := range pooled {
+		p.retest = r.town.newTube(1, []*person{p})
+		p.retest.watched = true
+		tubes = append(tubes, p.retest)
+	}
+	if err := r.sendSwabs(ctx, tubes, retestTimes, replicated); err != nil {
+		return err
+	}
+	r.checkGates(ctx, pooled) // a swab without its result frees nobody
+	if err := r.sendResults(ctx, tubes, retestTimes, replicated); err != nil {
+		return err
+	}
+	r.audit(ctx, tubes)
+	return nil
+}
+
+// isolateAndRelease calls the cases, restricts a few people and frees them again. Then the whole town goes to the gates.
+func (r *Rehearsal) isolateAndRelease(ctx context.Context) error {
+	r.begin("isolation")
+	people := watched(r.town.tubes)
+	cases := filter(people, (*person).isPositive)
+	if err := r.callPeople(ctx, cases); err != nil {
+		return err
+	}
+	r.checkNothingLeft(ctx)
+	restricted, err := r.imposeMeasures(ctx, people)
+	if err != nil {
+		return err
+	}
+	r.begin("release")
+	if err := forEach(ctx, restricted, func(p *person) error { return r.release(ctx, p) }); err != nil {
+		return err
+	}
+	if err := r.discharge(ctx, filter(cases, (*person).hasCard)); err != nil {
+		return err
+	}
+	r.checkGates(ctx, r.town.people)
+	return nil
+}

@@ -1,0 +1,180 @@
+package town
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"qianma/cluster/synthetic"
+)
+
+const (
+	positive = "positive"
+	negative = "negative"
+
+	poolSize      = 10
+	peoplePerCase = 300
+	casesMin      = 4   // of a district, so that a small town meets every mistake
+	districtMin   = 100 // people
+	watchedEvery  = 50  // of the negative tubes, so many go to one whose people are watched
+)
+
+// PeopleMin returns the size of the smallest town for a number of faults.
+func PeopleMin(faults int) int { return districtMin * (1 + 2*faults) }
+
+// booth is how swabs reach the province.
+type booth string
+
+const (
+	cardBooth    booth = "booth that sends only numbers"
+	typingBooth  booth = "booth that types names"
+	fileBooth    booth = "booth that uploads a file"
+	offlineBooth booth = "offline booth"
+)
+
+var booths = []booth{cardBooth, typingBooth, fileBooth, offlineBooth}
+
+func (b booth) sendsNames() bool { return b == typingBooth || b == fileBooth }
+
+func (b booth) site() string { return fmt.Sprintf("%s-%02d", townCounty, 1+slices.Index(booths, b)) }
+
+// mistake is what goes wrong with a tube. Every mistake is corrected before the retests.
+type mistake int
+
+const (
+	noMistake     mistake = iota
+	lateSwabs             // the booth uploads hours after the lab
+	mistyped              // the lab reports under a barcode that no tube has
+	falseNegative         // the lab enters the wrong result
+	falsePositive
+)
+
+type tube struct {
+	barcode string
+	size    int
+	people  []*person
+	booth   booth
+	mistake mistake
+	watched bool // its people are checked at every server
+
+	// What the province has acknowledged.
+	swabsSent bool
+	reported  string // the outcome under the right barcode
+	typoSent  bool   // the outcome stands under a mistyped barcode
+}
+
+func (t *tube) String() string { return "tube " + t.barcode }
+
+func (t *tube) typo() string { return t.barcode + "0" }
+
+func (t *tube) trueOutcome() string {
+	if slices.ContainsFunc(t.people, func(p *person) bool { return p.infected && !p.recovered }) {
+		return positive
+	}
+	return negative
+}
+
+// firstReport returns what the lab sends before any correction.
+func (t *tube) firstReport() (barcode, outcome string) {
+	switch t.mistake {
+	case mistyped:
+		return t.typo(), t.trueOutcome()
+	case falseNegative:
+		return t.barcode, negative
+	case falsePositive:
+		return t.barcode, positive
+	}
+	return t.barcode, t.trueOutcome()
+}
+
+// isStray reports whether the province has a positive result of the tube that matches no swab.
+func (t *tube) isStray() bool {
+	unmatched := t.typoSent || t.reported != "" && !t.swabsSent
+	return unmatched && t.trueOutcome() == positive
+}
+
+// town is the truth against which the province's answers are checked.
+type town struct {
+	run       int
+	people    []*person
+	tubes     []*tube   // of the round
+	districts [][]*tube // the same tubes
+	labels    int       // barcodes used
+}
+
+func newTown(seed uint64, run, people, faults int) *town {
+	random := rand.New(rand.NewPCG(seed, 0))
+	t, c := &town{run: run}, &census{rand: random, run: run}
+	for range people {
+		t.people = append(t.people, c.next())
+	}
+	districts := 1 + 2*faults
+	for i := range districts {
+		tubes := t.newDistrict(random, t.people[i*people/districts:(i+1)*people/districts])
+		t.districts, t.tubes = append(t.districts, tubes), append(t.tubes, tubes...)
+	}
+	return t
+}
+
+// caseKinds are the tubes that are reported positive sooner or later.
+var caseKinds = []struct {
+	size    int
+	mistake mistake
+}{{1, noMistake}, {poolSize, noMistake}, {poolSize, lateSwabs}, {poolSize, falsePositive}, {poolSize, mistyped}, {poolSize, falseNegative}, {1, lateSwabs}, {1, falsePositive}}
+
+// plainKinds is how many of caseKinds have no mistake. Every district has those, and districts take turns with the rest.
+const plainKinds = 2
+
+func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) {
+	fill := func(size int, m mistake) *tube {
+		n := min(size, len(people))
+		filled := t.newTube(size, people[:n])
+		people, tubes = people[n:], append(tubes, filled)
+		if filled.mistake = m; m == lateSwabs {
+			filled.booth = offlineBooth
+		}
+		for _, p := range filled.people {
+			p.tube = filled
+		}
+		return filled
+	}
+	for i := range max(casesMin, len(people)/peoplePerCase) {
+		kind := caseKinds[i%len(caseKinds)]
+		if kind.mistake != noMistake {
+			mistaken := caseKinds[plainKinds:]
+			kind = mistaken[(i+(casesMin-plainKinds)*len(t.districts))%len(mistaken)]
+		}
+		filled := fill(kind.size, kind.mistake)
+		filled.watched = true
+		pick(random, filled.people).infected = kind.mistake != falsePositive
+	}
+	for i := 0; len(people) > 0; i++ {
+		m := noMistake
+		if random.IntN(10) == 0 {
+			m = pick(random, []mistake{lateSwabs, lateSwabs, lateSwabs, mistyped})
+		}
+		fill(poolSize, m).watched = i%watchedEvery == 0
+	}
+	return tubes
+}
+
+// newTube labels a tube. The booths that are online take turns.
+func (t *town) newTube(size int, people []*person) *tube {
+	t.labels++
+	online := []booth{cardBooth, typingBooth, cardBooth, fileBooth, cardBooth}
+	return &tube{barcode: barcode(t.run, t.labels), size: size, people: people, booth: online[t.labels%len(online)]}
+}
+
+func barcodePrefix(run int) string { return fmt.Sprintf("%sR%04d-", synthetic.LabelPrefix, run) }
+
+func barcode(run, n int) string { return fmt.Sprintf("%s%05d", barcodePrefix(run), n) }
+
+// watched returns the people of some tubes who are checked at every server.
+func watched(tubes []*tube) (people []*person) {
+	for _, t := range tubes {
+		if t.watched {
+			people = append(people, t.people...)
+		}
+	}
+	return people
+}

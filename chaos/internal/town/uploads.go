@@ -1,0 +1,253 @@
+package town
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/catalog"
+	"qianma/services/client"
+)
+
+const tubesPerRequest = 50
+
+// schedule is when tubes are filled, tested and reported, as times before the rehearsal began.
+type schedule struct{ sampled, tested, reported time.Duration }
+
+var (
+	roundTimes      = schedule{9 * time.Hour, 6 * time.Hour, 5 * time.Hour}
+	correctionTimes = schedule{9 * time.Hour, 6 * time.Hour, 4 * time.Hour}
+	retestTimes     = schedule{3 * time.Hour, 2 * time.Hour, time.Hour}
+	recoveryTimes   = schedule{50 * time.Minute, 20 * time.Minute, 10 * time.Minute}
+)
+
+func (r *Rehearsal) ago(d time.Duration) string { return r.began.Add(-d).UTC().Format(time.RFC3339) }
+
+// introduce tells the province of the people whom it knows before the round.
+func (r *Rehearsal) introduce(ctx context.Context) error {
+	by := func(how introduction) []*person {
+		return filter(r.town.people, func(p *person) bool { return p.introduction == how })
+	}
+	register := [][]string{{"姓名", "身份证号", "联系电话", "区划代码", "监护人身份证号"}}
+	for _, p := range by(registered) {
+		guardian := ""
+		if p.guardian != nil {
+			guardian = p.guardian.document.Number
+		}
+		register = append(register, []string{p.name, p.document.Number, p.phone, p.home, guardian})
+	}
+	r.tally.record(checkAccepted, topic("the household register"), r.uploadFile(ctx, supervisor, "residents", register))
+
+	r.tally.record(checkAccepted, topic("names at sign-in"), forEach(ctx, by(signedIn), func(p *person) error {
+		body := object{"document": p.document, "name": p.name, "phone": p.phone, "division": p.home}
+		_, err := r.call(ctx, realNameService, atDisplay("/v1/sessions/verified", body), nil)
+		return err
+	}))
+
+	return forEach(ctx, by(applied), func(p *person) error {
+		body := object{"document": p.document, "name": p.name, "phone": p.phone, "division": p.home}
+		if p.guardian != nil {
+			body["guardian"] = object{"document": p.guardian.document}
+		}
+		request := atDisplay("/v1/citizens", body)
+		request.Prefer = r.carrier(p.index)
+		_, err := r.write(ctx, staff(access.Officer, countyOf(p.home), p.index), request, 1, committed)
+		return err
+	})
+}
+
+func (r *Rehearsal) sendSwabs(ctx context.Context, tubes []*tube, times schedule, level ack) error {
+	for _, b := range booths {
+		filled := filter(tubes, func(t *tube) bool { return t.booth == b })
+		if len(filled) == 0 {
+			continue
+		}
+		var err error
+		if b == fileBooth && level == replicated { // the uploader always waits for both carriers
+			err = r.uploadSwabs(ctx, filled, times)
+		} else {
+			err = r.postSwabs(ctx, b, filled, times, level)
+		}
+		if err != nil {
+			return fmt.Errorf("the %s: %w", b, err)
+		}
+		for _, t := range filled {
+			t.swabsSent = true
+		}
+	}
+	return nil
+}
+
+func (r *Rehearsal) postSwabs(ctx context.Context, b booth, tubes []*tube, times schedule, level ack) error {
+	for batch := range slices.Chunk(tubes, tubesPerRequest) {
+		post := func(names bool) error {
+			_, err := r.postRows(ctx, unit(access.Booth, b.site()), "/v1/registrations/batch", r.swabRows(batch, times, names), level)
+			return err
+		}
+		err := post(b.sendsNames())
+		if b.sendsNames() && isRefusal(err) { // as release 0.4 does; the town can still count whom it misses
+			r.tally.record(checkAccepted, topic("names with swabs"), err)
+			err = post(false)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isRefusal reports whether the province answered, and did not take a request or some of its rows.
+func isRefusal(err error) bool {
+	return errors.Is(err, errRejected) || statusOf(err) == http.StatusBadRequest
+}
+
+func statusOf(err error) int {
+	if refusal, ok := errors.AsType[*client.Error](err); ok {
+		return refusal.Status
+	}
+	return 0
+}
+
+func (r *Rehearsal) swabRows(tubes []*tube, times schedule, names bool) (rows []object) {
+	for _, t := range tubes {
+		for _, p := range t.people {
+			row := object{"tube": t.barcode, "pool": t.size, "site": t.booth.site(), "sampled_at": r.ago(times.sampled), "document": p.document}
+			if names {
+				row["name"], row["phone"] = p.name, p.phone
+			}
+			if t.booth == offlineBooth {
+				row["channel"] = "offline"
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func (r *Rehearsal) uploadSwabs(ctx context.Context, tubes []*tube, times schedule) error {
+	kinds := map[string]string{"resident": "身份证", "passport": "护照", "guardian_child": "guardian_child"}
+	rows := [][]string{{"试管编号", "混采方式", "采样点", "采样时间", "证件类型", "证件号码", "签发国家", "姓名", "联系电话"}}
+	for _, t := range tubes {
+		for _, p := range t.people {
+			d := p.document
+			rows = append(rows, []string{t.barcode, strconv.Itoa(t.size), t.booth.site(), r.ago(times.sampled), kinds[d.Kind], d.Number, d.Country, p.name, p.phone})
+		}
+	}
+	return r.uploadFile(ctx, unit(access.Booth, fileBooth.site()), "registrations", rows)
+}
+
+// uploadFile has `qianma upload` send a table, with a spool of its own.
+func (r *Rehearsal) uploadFile(ctx context.Context, by access.Caller, kind string, rows [][]string) error {
+	token, err := r.token(by)
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "qianma-town-*")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	var table bytes.Buffer
+	if err := csv.NewWriter(&table).WriteAll(rows); err != nil {
+		return err
+	}
+	tableFile, tokenFile := filepath.Join(dir, kind+".csv"), filepath.Join(dir, "pass")
+	if err := errors.Join(os.WriteFile(tableFile, table.Bytes(), 0o600), os.WriteFile(tokenFile, []byte(token), 0o600)); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, callMax)
+	defer cancel()
+	said, err := exec.CommandContext(ctx, r.config.Command, "upload", kind, tableFile, "--data", r.config.Data, "--pass", tokenFile,
+		"--spool", filepath.Join(dir, "spool"), "--profiles", filepath.Join(dir, "profiles"), "--confirm", "--strict").CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("qianma upload %s: %w: %.1000s", kind, err, bytes.TrimSpace(said))
+	}
+	return nil
+}
+
+// postRows sends a batch to nucleic. The carriers take turns.
+func (r *Rehearsal) postRows(ctx context.Context, by access.Caller, path string, rows []object, level ack) (client.Receipt, error) {
+	r.batches++
+	request := client.Request{Subsystem: catalog.Nucleic, Path: path, Body: object{"rows": rows}, Prefer: r.carrier(r.batches)}
+	return r.write(ctx, by, request, len(rows), level)
+}
+
+// resultRow returns a row for the lab to send, and notes it for the ledger.
+func (r *Rehearsal) resultRow(barcode, status, outcome string, times schedule) object {
+	if outcome == positive {
+		r.reportedPositive[barcode] = true
+	}
+	row := object{"tube": barcode, "lab": labID, "status": status, "tested_at": r.ago(times.tested), "reported_at": r.ago(times.reported)}
+	if outcome != "" {
+		row["outcome"] = outcome
+	}
+	return row
+}
+
+// sendResults sends the lab's first reports. The positives go last, so that the gates' deadline counts from their receipt.
+func (r *Rehearsal) sendResults(ctx context.Context, tubes []*tube, times schedule, level ack) error {
+	byOutcome := map[string][]*tube{}
+	for _, t := range tubes {
+		_, outcome := t.firstReport()
+		byOutcome[outcome] = append(byOutcome[outcome], t)
+	}
+	for batch := range slices.Chunk(slices.Concat(byOutcome[negative], byOutcome[positive]), poolSize*tubesPerRequest) {
+		var rows []object
+		for _, t := range batch {
+			barcode, outcome := t.firstReport()
+			rows = append(rows, r.resultRow(barcode, "final", outcome, times))
+		}
+		receipt, err := r.postRows(ctx, lab, "/v1/results/batch", rows, level)
+		if err != nil {
+			return fmt.Errorf("the lab: %w", err)
+		}
+		for i, t := range batch {
+			if t.typoSent = t.mistake == mistyped; !t.typoSent {
+				_, t.reported = t.firstReport()
+			}
+			if t.isStray() && receipt.Duplicate == 0 { // duplicates mean that the first receipt was lost
+				r.tally.record(checkLabWarned, t, strayWarning(receipt, i))
+			}
+		}
+	}
+	return nil
+}
+
+func strayWarning(receipt client.Receipt, row int) error {
+	for _, outcome := range receipt.Rows {
+		if outcome.Row == row && outcome.Code == "positive_without_swab" {
+			return nil
+		}
+	}
+	return errors.New("the receipt does not say that a positive result has no swab")
+}
+
+// correctMistakes has the offline booth upload its swabs, and the lab correct its reports.
+func (r *Rehearsal) correctMistakes(ctx context.Context) error {
+	late := filter(r.town.tubes, func(t *tube) bool { return !t.swabsSent })
+	if err := r.sendSwabs(ctx, late, roundTimes, replicated); err != nil {
+		return err
+	}
+	var rows []object
+	for _, t := range r.town.tubes {
+		switch t.mistake {
+		case mistyped:
+			rows = append(rows, r.resultRow(t.typo(), "withdrawn", "", correctionTimes), r.resultRow(t.barcode, "final", t.trueOutcome(), correctionTimes))
+		case falseNegative, falsePositive:
+			rows = append(rows, r.resultRow(t.barcode, "corrected", t.trueOutcome(), correctionTimes))
+		}
+		t.reported, t.typoSent = t.trueOutcome(), false
+	}
+	_, err := r.postRows(ctx, lab, "/v1/results/batch", rows, replicated)
+	return err
+}
