@@ -296,17 +296,17 @@ system: build ## real processes of both carriers: kills, losses, partitions, pag
 	  $(call gotest,-tags system -run '$(or $(ONLY),^TestProcesses)' -count 1 -timeout 20m ./chaos/internal/modeltest) && exit $$failed
 
 # The last release, which `make compare` takes unless BASE names another revision.
-RELEASE := 61cf561c
+RELEASE := 3866c856
 
 .PHONY: compare compare-requests compare-data
 compare: ## this tree and BASE (the last release) give the same answers, to seeded requests and from stored data
 	@.ci/stages compare-requests compare-data
 
 compare-requests:
-	@BASE='$(or $(BASE),$(RELEASE))' chaos/compare requests
+	@BASE='$(or $(BASE),$(RELEASE))' RELEASE=$(RELEASE) chaos/compare requests
 
 compare-data: build ## data that BASE stored opens in this build, and gives the same answers
-	@BASE='$(or $(BASE),$(RELEASE))' chaos/compare data
+	@BASE='$(or $(BASE),$(RELEASE))' RELEASE=$(RELEASE) chaos/compare data
 
 .PHONY: years
 years: build ## three years of one province in four minutes: what ends is renewed, and it serves throughout

@@ -50,21 +50,28 @@ func LoadAPI(p history.Province, subsystems ...string) (*API, error) {
 			}
 		}
 	}
-	// Letters sort before "{", so routeOf meets /v1/lists/check before /v1/lists/{list}.
+	// Letters sort before "{", so find meets /v1/lists/check before /v1/lists/{list}.
 	slices.SortFunc(api.Operations, func(a, b Operation) int { return strings.Compare(a.Route(), b.Route()) })
 	return api, nil
 }
 
 func (a *API) routeOf(subsystem string, r *http.Request) string {
-	segments := strings.Split(r.URL.EscapedPath(), "/")
+	if o, found := a.find(subsystem, r.Method, r.URL.EscapedPath()); found {
+		return o.Route()
+	}
+	return subsystem + " " + r.Method + " " + r.URL.Path
+}
+
+func (a *API) find(subsystem, method, path string) (Operation, bool) {
+	segments := strings.Split(path, "/")
 	matches := func(pattern, segment string) bool { return pattern == segment || strings.HasPrefix(pattern, "{") }
 	for _, o := range a.Operations {
-		if o.Subsystem != subsystem || o.Method != r.Method {
+		if o.Subsystem != subsystem || o.Method != method {
 			continue
 		}
 		if slices.EqualFunc(strings.Split(o.Path, "/"), segments, matches) {
-			return o.Route()
+			return o, true
 		}
 	}
-	return subsystem + " " + r.Method + " " + r.URL.Path
+	return Operation{}, false
 }

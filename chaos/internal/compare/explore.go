@@ -86,7 +86,12 @@ func (e *Explorer) send(by access.Caller, request Request, body any) (answer Ans
 }
 
 // Try makes up a request for an operation and sends it. A refusal is an answer like any other.
-func (e *Explorer) Try(o Operation) Answer {
+func (e *Explorer) Try(o Operation) Answer { return e.try(o, false) }
+
+// TryExample is Try with the body of one of the operation's examples.
+func (e *Explorer) TryExample(o Operation) Answer { return e.try(o, true) }
+
+func (e *Explorer) try(o Operation, fromExample bool) Answer {
 	e.learn()
 	path, query := o.Path, url.Values{}
 	for _, ref := range o.spec.Parameters {
@@ -104,7 +109,12 @@ func (e *Explorer) Try(o Operation) Answer {
 	}
 	var body any
 	if b := o.spec.RequestBody; b != nil && b.Value.Content["application/json"] != nil {
-		body = e.values.value("", b.Value.Content["application/json"].Schema.Value)
+		media := b.Value.Content["application/json"]
+		if examples := examplesOf(media); fromExample && len(examples) > 0 {
+			body = e.values.adapt("", pick(e.values.Rand, examples), pick(e.values.Rand, []float64{0, 0, 0.3}))
+		} else {
+			body = e.values.value("", media.Schema.Value)
+		}
 	}
 	return e.Send(e.callerOf(o, fmt.Sprint(path, body)), o.Subsystem, o.Method, path, body)
 }

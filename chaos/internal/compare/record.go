@@ -5,7 +5,7 @@
 // newer build, and a Report collects the differences. No model is asked which answer is right.
 //
 // The script chaos/compare copies this package into the older tree, so it may use only names
-// that release 0.3 has.
+// that release 0.4 has.
 package compare
 
 import (

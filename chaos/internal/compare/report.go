@@ -1,141 +1,222 @@
 package compare
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // Report collects differences by route and field, such as "display GET /v1/code body.reasons.code".
-// A field that only the newer build has is no difference.
+// A field that the older build never sends is no difference.
 type Report struct {
-	// Volatile names the fields that are not compared, by how route and field end: ".as_of", "/v1/trips body.at".
-	Volatile []string
+	suite    Suite
+	volatile []string
 
-	corrected   []string
 	answers     int
 	accepted    map[string]bool // by route: the older build accepted a request
-	differences []*difference   // in the order in which they first appeared
+	olderFields map[string]bool // by route and field: some answer of the older build has it
+	differences []difference
 }
 
+// difference is a change in a particular answer.
 type difference struct {
-	where, example string
-	count          int
+	change
+	answer  int
+	request Request
 }
 
-// NewReport takes the text of the list of corrections.
-func NewReport(corrections string) (*Report, error) {
-	r := &Report{accepted: map[string]bool{}}
-	for line := range strings.Lines(corrections) {
-		where, reason, _ := strings.Cut(line, "#")
-		words := strings.Fields(where)
-		if len(words) == 0 {
-			continue
-		}
-		if len(words) != 4 || strings.TrimSpace(reason) == "" {
-			return nil, fmt.Errorf("the correction %q is not SUBSYSTEM METHOD PATH FIELD # REASON", strings.TrimSpace(line))
-		}
-		r.corrected = append(r.corrected, strings.Join(words, " "))
-	}
-	return r, nil
+func (d difference) values() string {
+	was, _ := json.Marshal(d.was) // both were decoded from JSON
+	is, _ := json.Marshal(d.is)
+	return string(was) + " => " + string(is)
+}
+
+func (d difference) String() string {
+	return fmt.Sprintf("answer %d, to %s %.300s\n\t%s", d.answer, d.request.URL, d.request.Body, d.values())
+}
+
+// NewReport returns an empty report. Volatile names the fields that are not compared, by how route
+// and field end: ".as_of", "/v1/trips body.at".
+func NewReport(suite Suite, volatile ...string) *Report {
+	return &Report{suite: suite, volatile: volatile, accepted: map[string]bool{}, olderFields: map[string]bool{}}
 }
 
 // Add compares two answers to a request.
 func (r *Report) Add(request Request, was, is Answer) {
 	r.answers++
-	r.accepted[request.Route] = r.accepted[request.Route] || was.Accepted()
-	if was.Status != is.Status {
-		r.differs(request, fmt.Sprintf("status.%d.%d", was.Status, is.Status), was.decoded(), is.decoded())
+	route := request.Route
+	r.accepted[route] = r.accepted[route] || was.Accepted()
+	older := was.decoded()
+	if r.suite == Requests { // which fields Data meets differs from run to run
+		walk(route+" body", older, func(field string, _ object, _ string) { r.olderFields[field] = true })
+	}
+	if was == is {
 		return
 	}
-	r.compare(request, "content-type", was.ContentType, is.ContentType)
-	r.compare(request, "location", was.Location, is.Location)
-	if was.Body != is.Body {
-		r.compare(request, "body", was.decoded(), is.decoded())
+	newer := is.decoded()
+	walk(route+" body", []any{older, newer}, r.dropVolatile)
+	changes := []change{{field: fmt.Sprintf("%s status.%d.%d", route, was.Status, is.Status), was: older, is: newer}}
+	if was.Status == is.Status {
+		changes = slices.Concat(
+			diff(route+" content-type", was.ContentType, is.ContentType),
+			diff(route+" location", was.Location, is.Location),
+			diff(route+" body", older, newer))
+	}
+	for _, c := range changes {
+		r.differences = append(r.differences, difference{c, r.answers, request})
 	}
 }
 
 func (a Answer) decoded() (body any) {
 	decoder := json.NewDecoder(strings.NewReader(a.Body))
 	decoder.UseNumber()
-	if decoder.Decode(&body) != nil || decoder.More() {
-		return a.Body
+	if decoder.Decode(&body) == nil && !decoder.More() {
+		return body
 	}
-	return body
+	if !utf8.ValidString(a.Body) {
+		return digestOf(a.Body)
+	}
+	return a.Body
 }
 
-func (r *Report) compare(request Request, field string, was, is any) {
-	where := request.Route + " " + field
-	if slices.ContainsFunc(r.Volatile, func(end string) bool { return strings.HasSuffix(where, end) }) {
-		return
-	}
-	switch was := was.(type) {
+// walk visits every field of every object in a value.
+func walk(path string, value any, visit func(field string, parent object, name string)) {
+	switch value := value.(type) {
 	case object:
-		if is, ok := is.(object); ok {
-			for _, name := range slices.Sorted(maps.Keys(was)) {
-				r.compare(request, field+"."+name, was[name], is[name])
-			}
-			return
+		for name, inner := range value {
+			field := path + "." + name
+			visit(field, value, name)
+			walk(field, inner, visit)
 		}
 	case []any:
-		if is, ok := is.([]any); ok && len(is) == len(was) {
-			for i := range was {
-				r.compare(request, field, was[i], is[i])
-			}
-			return
-		}
-	case string:
-		if is, ok := is.(string); ok && sameText(was, is) {
-			return
-		}
-	default:
-		if was == is {
-			return
+		for _, item := range value {
+			walk(path, item, visit)
 		}
 	}
-	r.differs(request, field, was, is)
 }
 
-func (r *Report) differs(request Request, field string, was, is any) {
-	where := request.Route + " " + field
-	for _, d := range r.differences {
-		if d.where == where {
-			d.count++
-			return
-		}
+func (r *Report) dropVolatile(field string, parent object, name string) {
+	if slices.ContainsFunc(r.volatile, func(end string) bool { return strings.HasSuffix(field, end) }) {
+		delete(parent, name)
 	}
-	example := fmt.Sprintf("answer %d: %s %.300s\n\twas %.400q\n\tis  %.400q", r.answers, request.URL, request.Body, fmt.Sprint(was), fmt.Sprint(is))
-	r.differences = append(r.differences, &difference{where: where, example: example, count: 1})
 }
 
-// Err lists the differences that no correction explains, each with its first example.
-func (r *Report) Err() error {
-	var lines []string
+// idOrTime matches what differs between two runs of Data: ids, pseudonyms, timestamps, and times in sentences.
+var idOrTime = regexp.MustCompile(`\b([a-z]_)?[a-z0-9]{26,}\b|(\d{4}-)?\d\d-\d\d[T ]\d\d:[\d:.]+Z?|\d{4}-\d\d-\d\d`)
+
+func digestOf(text string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(text))) }
+
+// group is the differences that one correction accepts.
+type group struct {
+	correction
+	differences []difference
+}
+
+func (r *Report) groups() (groups []group) {
+	byKey := map[string][]difference{}
 	for _, d := range r.differences {
-		if !slices.Contains(r.corrected, d.where) {
-			lines = append(lines, fmt.Sprintf("%s differs %d times, first in %s", d.where, d.count, d.example))
+		if isNewField := d.appeared && !r.olderFields[d.field]; isNewField {
+			continue
+		}
+		key := d.field
+		if r.suite == Data {
+			key += " " + idOrTime.ReplaceAllString(d.values(), "…")
+		}
+		byKey[key] = append(byKey[key], d)
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		groups = append(groups, group{r.correctionOf(byKey[key]), byKey[key]})
+	}
+	return groups
+}
+
+func (r *Report) correctionOf(differences []difference) correction {
+	c := correction{suite: r.suite, where: differences[0].field, example: differences[0].values()}
+	if r.suite == Data {
+		c.example = idOrTime.ReplaceAllString(c.example, "…")
+		c.count, c.digest = "any", digestOf(c.example)
+	} else {
+		var all strings.Builder
+		for _, d := range differences {
+			fmt.Fprintln(&all, d.answer, d.values())
+		}
+		c.count, c.digest = strconv.Itoa(len(differences)), digestOf(all.String())
+	}
+	was, is, _ := strings.Cut(c.example, " => ")
+	c.example = strings.TrimSpace(fmt.Sprintf("%.160s => %.160s", was, is))
+	return c
+}
+
+// Accept returns the corrections under which the report has no unlisted difference. Reasons are kept.
+// So are all corrections of Data, because one run reads only a sample.
+func (r *Report) Accept(listed Corrections) Corrections {
+	accepted := slices.DeleteFunc(slices.Clone(listed), func(c correction) bool { return r.suite == Requests && c.suite == Requests })
+	for _, g := range r.groups() {
+		if !accepted.has(g.correction) {
+			g.reason = listed.reasonFor(r.suite, g.where)
+			accepted = append(accepted, g.correction)
 		}
 	}
-	if len(lines) == 0 {
-		return nil
+	return accepted
+}
+
+// Check returns an error for each difference that is not listed, and for each correction that is outdated or has no reason.
+func (r *Report) Check(listed Corrections) error {
+	var faults []error
+	for _, g := range r.groups() {
+		if !listed.has(g.correction) {
+			faults = append(faults, fmt.Errorf("not listed: %s, first in %.1200s", g.key(), g.differences[0]))
+		}
 	}
-	return fmt.Errorf("%d differences are not listed as corrections:\n%s", len(lines), strings.Join(lines, "\n"))
+	current := r.Accept(listed)
+	for _, c := range listed {
+		if !current.has(c) {
+			faults = append(faults, fmt.Errorf("listed, but not found: %s", c.key()))
+		} else if c.suite == r.suite && c.reason == "" {
+			faults = append(faults, fmt.Errorf("listed without a reason: %s", c.key()))
+		}
+	}
+	return errors.Join(faults...)
+}
+
+// Differences returns every difference in full, below the line that would accept it.
+func (r *Report) Differences() string {
+	var text strings.Builder
+	for _, g := range r.groups() {
+		fmt.Fprintln(&text, "==", g.key())
+		for _, d := range g.differences {
+			fmt.Fprintln(&text, d)
+		}
+	}
+	return text.String()
+}
+
+// onlyRefused returns the routes at which the older build accepted no request.
+func (r *Report) onlyRefused() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.accepted)), func(route string) bool { return r.accepted[route] })
+}
+
+// CheckFloor returns an error unless real answers were compared for at least so many routes.
+func (r *Report) CheckFloor(routes int) error {
+	if answered := len(r.accepted) - len(r.onlyRefused()); answered < routes {
+		return fmt.Errorf("real answers were compared for %d routes, and the floor is %d; give the others an example that the older build accepts", answered, routes)
+	}
+	return nil
 }
 
 // Summary says how much was compared.
 func (r *Report) Summary() string {
-	lines := []string{fmt.Sprintf("%d answers of %d routes were compared", r.answers, len(r.accepted))}
-	for _, d := range r.differences {
-		if slices.Contains(r.corrected, d.where) {
-			lines = append(lines, fmt.Sprintf("corrected %d times: %s", d.count, d.where))
-		}
-	}
-	for _, route := range slices.Sorted(maps.Keys(r.accepted)) {
-		if !r.accepted[route] {
-			lines = append(lines, "only refusals were compared: "+route)
-		}
+	refused := r.onlyRefused()
+	lines := []string{fmt.Sprintf("%d answers of %d routes were compared; %d routes gave real answers", r.answers, len(r.accepted), len(r.accepted)-len(refused))}
+	for _, route := range refused {
+		lines = append(lines, "only refusals were compared: "+route)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -3,52 +3,130 @@ package compare
 import (
 	"fmt"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 )
 
+const (
+	taskA, taskB = `{"task":"a","kind":"pool","due":1}`, `{"task":"b","kind":"pool","due":2}`
+	taskC        = `{"task":"c","kind":"test","due":3,"overdue":true}`
+)
+
+func tasks(items ...string) Answer {
+	return Answer{Status: 200, Body: `{"tasks":[` + strings.Join(items, ",") + `]}`}
+}
+
+// reportOf compares one older answer with each of the newer answers.
+func reportOf(suite Suite, was Answer, newer ...Answer) *Report {
+	report := NewReport(suite, ".request_id")
+	for _, is := range newer {
+		report.Add(Request{Route: "display GET /v1/tasks"}, was, is)
+	}
+	return report
+}
+
+// acceptWithReasons goes through the text of the file, as a developer does.
+func acceptWithReasons(t *testing.T, report *Report) Corrections {
+	t.Helper()
+	listed, err := ParseCorrections(strings.ReplaceAll(report.Accept(nil).String(), "  #\n", "  # it was wrong\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return listed
+}
+
 func TestPlantedDifferencesAreReported(t *testing.T) {
-	was := Answer{Status: 200, Body: `{"colour":"red","reasons":[{"code":"a"}]}`}
+	was := tasks(taskA, taskB, taskC)
 	for name, c := range map[string]struct {
-		status     int
-		body, want string
+		is   Answer
+		want string
 	}{
-		"an added field":      {200, `{"colour":"red","reasons":[{"code":"a","new":1}]}`, "<nil>"},
-		"a listed correction": {200, `{"colour":"red","reasons":[{"code":"b"}]}`, "<nil>"},
-		"another value":       {200, `{"colour":"green","reasons":[{"code":"a"}]}`, "body.colour differs"},
-		"another type":        {200, `{"colour":["red"],"reasons":[{"code":"a"}]}`, "body.colour differs"},
-		"a lost field":        {200, `{"reasons":[{"code":"a"}]}`, "body.colour differs"},
-		"a lost item":         {200, `{"colour":"red","reasons":[]}`, "body.reasons differs"},
-		"another status":      {503, was.Body, "status.200.503 differs"},
+		"a new field":                   {tasks(`{"task":"a","kind":"pool","due":1,"new":1}`, taskB, taskC), ""},
+		"an old field where it was not": {tasks(`{"task":"a","kind":"pool","due":1,"overdue":true}`, taskB, taskC), "body.tasks.overdue 1"},
+		"another type":                  {tasks(`{"task":"a","kind":["pool"],"due":1}`, taskB, taskC), "body.tasks.kind 1"},
+		"a lost field":                  {tasks(`{"task":"a","due":1}`, taskB, taskC), "body.tasks.kind 1"},
+		"a lost item":                   {tasks(taskA, taskC), "body.tasks[removed] 1"},
+		"a repeated item":               {tasks(taskA, taskA, taskB, taskC), "body.tasks[added] 1"},
+		"a change behind a lost item":   {tasks(`{"task":"b","kind":"pool","due":9}`, taskC), "body.tasks.due 1, body.tasks[removed] 1"},
+		"another order":                 {tasks(taskC, taskA, taskB), "body.tasks[added] 1, body.tasks[removed] 1"},
+		"another status":                {Answer{Status: 503, Body: was.Body}, "status.200.503 1"},
 	} {
-		report, err := NewReport("display GET /v1/code body.reasons.code # it named the wrong reason")
-		if err != nil {
-			t.Fatal(err)
+		var found []string
+		for _, g := range reportOf(Requests, was, c.is).groups() {
+			found = append(found, strings.TrimPrefix(g.where, "display GET /v1/tasks ")+" "+g.count)
 		}
-		report.Add(Request{Route: "display GET /v1/code"}, was, Answer{Status: c.status, Body: c.body})
-		if got := fmt.Sprint(report.Err()); !strings.Contains(got, c.want) {
+		if got := strings.Join(found, ", "); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestACorrectionAcceptsOnlyItsOwnDifferences(t *testing.T) {
+	was, corrected := tasks(taskA, taskB, taskC), tasks(taskA, taskC)
+	listed := acceptWithReasons(t, reportOf(Requests, was, corrected, was))
+	for name, c := range map[string]struct {
+		answers []Answer
+		want    string
+	}{
+		"the correction":           {[]Answer{corrected, was}, "<nil>"},
+		"an emptied list":          {[]Answer{tasks(), was}, "not listed"},
+		"another task is lost":     {[]Answer{tasks(taskA, taskB), was}, "not listed"},
+		"in another answer":        {[]Answer{was, corrected}, "not listed"},
+		"in one more answer":       {[]Answer{corrected, corrected}, "not listed"},
+		"the correction is undone": {[]Answer{was, was}, "listed, but not found"},
+	} {
+		if got := fmt.Sprint(reportOf(Requests, was, c.answers...).Check(listed)); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}
 }
 
-func TestEveryCorrectionHasAReason(t *testing.T) {
-	if _, err := NewReport("display GET /v1/code body.colour"); err == nil {
-		t.Error("a correction without a reason is accepted")
+func TestACorrectionOfDataHoldsForOtherIDsAndTimes(t *testing.T) {
+	added := func(kind string, run int) Answer {
+		return tasks(fmt.Sprintf(`{"kind":%q,"person":"p_gd3e4bqq4nuofwmx44hom5lbr%d","due":"2022-09-05T0%[2]d:00:00Z","request_id":"%[2]d"}`, kind, run))
 	}
-	listed, err := os.ReadFile("corrections.txt")
-	if err == nil {
-		_, err = NewReport(string(listed))
-	}
-	if err != nil {
+	listed := acceptWithReasons(t, reportOf(Data, tasks(), added("stray", 2)))
+	if err := reportOf(Data, tasks(), added("stray", 3), added("stray", 4)).Check(listed); err != nil {
 		t.Error(err)
+	}
+	if reportOf(Data, tasks(), added("pool", 2)).Check(listed) == nil {
+		t.Error("a task of another kind is accepted")
+	}
+	if got := reportOf(Requests, tasks(), tasks()).Accept(listed); !reflect.DeepEqual(got, listed) {
+		t.Errorf("accepting the other suite left %v", got)
 	}
 }
 
-func TestAMessageMayGainAZone(t *testing.T) {
-	for is, same := range map[string]bool{"until 20:00 +08:00": true, "until 21:00 +08:00": false, "until 20:00 +00:00": false} {
-		if sameText("until 20:00", is) != same {
-			t.Errorf("%q: want same = %t", is, same)
+func TestEveryCorrectionHasAReason(t *testing.T) {
+	report := reportOf(Requests, tasks(taskA), tasks())
+	if report.Check(report.Accept(nil)) == nil {
+		t.Error("a correction without a reason is accepted")
+	}
+	if listed := acceptWithReasons(t, report); !reflect.DeepEqual(report.Accept(listed), listed) {
+		t.Error("accepting again changes the corrections")
+	}
+	text, err := os.ReadFile("corrections.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed, err := ParseCorrections(string(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range listed {
+		if c.reason == "" {
+			t.Errorf("%s has no reason", c.key())
 		}
+	}
+}
+
+func TestRefusalsDoNotCountTowardsTheFloor(t *testing.T) {
+	report := reportOf(Requests, tasks(), tasks())
+	for route, refusal := range map[string]Answer{"a": {Status: 404}, "b": {Status: 200, Body: `{"rejected":1}`}} {
+		report.Add(Request{Route: route}, refusal, refusal)
+	}
+	if report.CheckFloor(1) != nil || report.CheckFloor(2) == nil {
+		t.Errorf("want exactly one route with a real answer: %s", report.Summary())
 	}
 }

@@ -72,14 +72,16 @@ func TestStoredDataGivesSameAnswers(t *testing.T) {
 	newer("verify", "--deep")
 	p = openProcesses(t, data)
 	var report *compare.Report
-	err := p.Until(func() error { // worklists are rebuilt after a start
-		report = newReport(liveFields...)
-		return cmp.Or(compare.Replay(p, reads, report), report.Err())
+	var unanswered error
+	_ = p.Until(func() error { // worklists are rebuilt after a start; conclude reports what still differs
+		report = compare.NewReport(compare.Data, liveFields...)
+		unanswered = compare.Replay(p, reads, report)
+		return cmp.Or(unanswered, report.Check(listedCorrections()))
 	})
-	t.Log(report.Summary())
-	if err != nil {
-		t.Error(err)
+	if unanswered != nil {
+		t.Fatal(unanswered)
 	}
+	conclude(t, compare.Data, report)
 }
 
 // chooseReads explores the routes that read stored facts, and returns each accepted read once.
@@ -106,7 +108,7 @@ func chooseReads(explorer *compare.Explorer, recorder *compare.Recorder) (reads 
 // awaitStable renews the answers until background jobs change them no more.
 func awaitStable(p *processes, reads []compare.Event) error {
 	return p.Until(func() error {
-		report := newReport(liveFields...)
+		report := compare.NewReport(compare.Data, liveFields...)
 		for i, read := range reads {
 			answer, err := read.Request.Send(p)
 			if err != nil {
@@ -115,6 +117,6 @@ func awaitStable(p *processes, reads []compare.Event) error {
 			report.Add(read.Request, read.Answer, answer)
 			reads[i].Answer = answer
 		}
-		return report.Err()
+		return report.Check(nil)
 	})
 }

@@ -11,8 +11,10 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"runtime/debug"
+	"slices"
 	"testing"
 	"testing/cryptotest"
 	"testing/synctest"
@@ -25,6 +27,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
+	display "qianma/display/api"
 	vaccine "qianma/vaccine/api"
 	vaccinerules "qianma/vaccine/rules"
 )
@@ -42,15 +45,22 @@ const vocabulary = `{"division": "520103", "product": "BBIBP-CorV", "batch": "20
   "measures": {"contact": {"name": {"zh": "密切接触者", "en": "close contact"}, "level": "orange", "hours": 72},
    "positive": {"level": "red", "hours": 120}, "retest": {"level": "orange", "hours": 120}}}]}`
 
-// TestRecordAnswers records, for each seed, a history of the model, stories of reused labels, and
-// made-up requests to every route.
+// TestRecordAnswers records the sequences of examples. For each seed it then records a history of the model,
+// stories of reused labels, and requests to every route, from its examples and from its schema.
 func TestRecordAnswers(t *testing.T) {
 	withRepeatable(t, func(t *testing.T, keys *secrets) {
 		file := must(os.Create(*recording))
 		out := gob.NewEncoder(file)
 		first := newRepeatable(t, keys)
 		api := must(compare.LoadAPI(first, "nucleic", "vaccine", "display"))
+		sequences := &compare.Recorder{Province: first, API: api}
+		explorer := compare.NewExplorer(sequences, 0, vocabulary)
+		explorer.SendSequences()
 		first.Close()
+		if explorer.Err != nil {
+			t.Fatal(explorer.Err)
+		}
+		check(out.Encode(sequences.Events))
 		for seed := *from; seed < *from+*seeds; seed++ {
 			p := newRepeatable(t, keys)
 			recorder := &compare.Recorder{Province: p, API: api}
@@ -81,9 +91,11 @@ func recordSeed(recorder *compare.Recorder, seed uint64) error {
 	const rounds, tries = 2, 8 // a later round finds what an earlier round has made
 	for range rounds {
 		for _, operation := range recorder.API.Operations {
-			for range tries {
-				if explorer.Try(operation).Accepted() {
-					break
+			for _, try := range []func(compare.Operation) compare.Answer{explorer.TryExample, explorer.Try} {
+				for range tries {
+					if try(operation).Accepted() {
+						break
+					}
 				}
 			}
 		}
@@ -122,7 +134,7 @@ func TestSameRequestsGiveSameAnswers(t *testing.T) {
 	withRepeatable(t, func(t *testing.T, keys *secrets) {
 		file := must(os.Open(*recording))
 		defer file.Close()
-		report := newReport(".request_id")
+		report := compare.NewReport(compare.Requests, ".request_id")
 		for in := gob.NewDecoder(file); ; {
 			var events []compare.Event
 			err := in.Decode(&events)
@@ -136,17 +148,8 @@ func TestSameRequestsGiveSameAnswers(t *testing.T) {
 			}
 			p.Close()
 		}
-		t.Log(report.Summary())
-		if err := report.Err(); err != nil {
-			t.Error(err)
-		}
+		conclude(t, compare.Requests, report)
 	})
-}
-
-func newReport(volatile ...string) *compare.Report {
-	report := must(compare.NewReport(string(must(os.ReadFile("../compare/corrections.txt")))))
-	report.Volatile = volatile
-	return report
 }
 
 // withRepeatable runs a test with keys that are the same in every build.
@@ -177,8 +180,7 @@ func newRepeatable(t *testing.T, keys *secrets) *repeatable {
 		return m
 	})
 	doses.Now = func() int64 { return p.Now().UnixNano() }
-	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: access.Enforce, Keys: p.issuers[0], Clock: p.clock}))
-	p.vaccine = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-vaccine-1", Guard: guard, Clock: clock.NewManual(epoch)}))
+	p.vaccine = p.newServer("unicom-vaccine-1")
 	vaccine.New(vaccine.Config{Proposer: doses, Hasher: p.hasher, Clock: p.clock}).Register(p.vaccine)
 	return p
 }
@@ -186,10 +188,39 @@ func newRepeatable(t *testing.T, keys *secrets) *repeatable {
 func (p *repeatable) Serve(carrier int, subsystem string, r *http.Request) (*http.Response, error) {
 	p.requests++
 	cryptotest.SetGlobalRandom(p.t, p.requests)
+	if r.Method == http.MethodPost && slices.Contains(signInRoutes, r.URL.Path) {
+		return p.signIn(p.carriers[carrier], r), nil
+	}
 	servers := p.carriers[carrier].servers
 	servers["vaccine"] = p.vaccine
 	defer delete(servers, "vaccine") // or a restart would close it
 	return p.memory.Serve(carrier, subsystem, r)
+}
+
+var signInRoutes = []string{"/v1/sessions", "/v1/sessions/passes", "/v1/sessions/verified"}
+
+// signIn serves a request from a second display over the carrier's log, because the model's display issues no access tokens.
+func (p *repeatable) signIn(c *carrier, r *http.Request) *http.Response {
+	name := history.Carriers[c.index]
+	server := p.newServer(name + "-display-2")
+	defer func() { check(server.Close(context.Background())) }()
+	display.New(display.Config{
+		Name: name + "-display-2", Carrier: name, Division: history.Division, Proposer: c.display, Source: c.source,
+		Hasher: p.hasher, Vault: p.vault, Keys: p.tokens[c.index], Cache: display.NewCache(0, 0), Clock: p.clock,
+		IssuePass: func(by access.Caller, life time.Duration) (string, error) {
+			return p.issuers[c.index].Issue(provinceName, by, p.Now(), life)
+		},
+	}).Register(server)
+	cryptotest.SetGlobalRandom(p.t, p.requests)
+	r.Host, r.RemoteAddr = "localhost", "127.0.0.1:1"
+	w := httptest.NewRecorder()
+	server.ServeHTTP(w, r)
+	return w.Result()
+}
+
+func (p *repeatable) newServer(name string) *web.Server {
+	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: access.Enforce, Keys: p.issuers[0], Clock: p.clock}))
+	return must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name, Guard: guard, Clock: clock.NewManual(epoch)}))
 }
 
 func (p *repeatable) Close() {
