@@ -203,6 +203,9 @@ func (s *Service) sweepTurn() (turn store.SweepTurn) {
 	return turn
 }
 
+// localWait is longer than a replica needs to fetch a large block over a crowded link.
+const localWait = 15 * time.Second
+
 // follow starts a follower for each shard of what is followed, at all
 // carriers: live from the broker, the rest from any replica.
 func (s *Service) follow() error {
@@ -218,7 +221,7 @@ func (s *Service) follow() error {
 			}
 			cfg := feed.FollowerConfig{
 				Name: fmt.Sprintf("%s/%d", sub, shard), Broker: s.Broker, Sink: sink, OnDivergence: s.noteDivergence,
-				Clock: s.Clock, Logger: s.Log, Metrics: s.Web.Metrics(), Gather: node.Gather,
+				Clock: s.Clock, Logger: s.Log, Metrics: s.Web.Metrics(), Gather: node.Gather, LocalWait: localWait,
 			}
 			for _, c := range carriers {
 				cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: c, Subsystem: sub, Shard: shard})

@@ -293,7 +293,7 @@ func (b *Backbone) beat(ctx context.Context) error {
 func (b *Backbone) keepLink(ctx context.Context, k *link) error {
 	asked, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	seq, err := b.broker.BeatOf(asked, k.other)
+	seq, err := b.broker.Arrived(asked, k.other)
 	now := time.Now()
 	if err == nil {
 		k.heard(seq, now)

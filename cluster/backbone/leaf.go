@@ -48,7 +48,7 @@ type link struct {
 	other string
 
 	mu    sync.Mutex
-	seq   uint64    // place of the newest heartbeat heard
+	seq   uint64    // place of the newest message heard
 	beat  time.Time // when it was heard
 	down  time.Time // when the line was last seen down
 	acted time.Time
@@ -61,7 +61,7 @@ func newLink(other string, now time.Time) *link {
 	return &link{other: other, beat: now, done: map[remedy]int{}}
 }
 
-// heard notes the place of the newest heartbeat; one that has not moved is no
+// heard notes the place of the newest heartbeat or facts; one that has not moved is no
 // news.
 func (k *link) heard(seq uint64, now time.Time) {
 	k.mu.Lock()

@@ -40,6 +40,16 @@ func (j *JetStream) BeatOf(ctx context.Context, carrier string) (uint64, error) 
 	return m.Sequence, nil
 }
 
+// Arrived is the place in our stream of a carrier's newest message, be it a beat or facts. On a busy
+// link a beat waits behind facts, whose arrival proves the link just as well.
+func (j *JetStream) Arrived(ctx context.Context, carrier string) (uint64, error) {
+	s, err := j.js.Stream(ctx, j.streamOf(carrier))
+	if err != nil {
+		return 0, fmt.Errorf("broker: stream %s: %w", j.streamOf(carrier), err)
+	}
+	return s.CachedInfo().State.LastSeq, nil
+}
+
 // Remake deletes a stream and makes it anew. What it held is pulled by whoever
 // still needs it.
 func (j *JetStream) Remake(ctx context.Context, stream string) error {

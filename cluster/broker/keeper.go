@@ -33,7 +33,7 @@ type Keeper struct {
 
 // road is what a keeper remembers of the way from one other carrier.
 type road struct {
-	seq   uint64    // place of the newest beat heard
+	seq   uint64    // place of the newest message heard
 	beat  time.Time // when it was heard
 	acted time.Time
 	tries int
@@ -66,7 +66,7 @@ func (k *Keeper) Keep(ctx context.Context) error {
 }
 
 func (k *Keeper) keep(ctx context.Context, other string, r *road) error {
-	seq, err := k.j.BeatOf(ctx, other)
+	seq, err := k.j.Arrived(ctx, other)
 	if streamless(err) {
 		k.j.remake(ctx)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// sourceSince is how much of the other's OUT a new IN starts with.
-const sourceSince = 5 * time.Minute
+// sourceSince is how much of the other's OUT a new IN starts with. Followers have pulled what is older.
+const sourceSince = 15 * time.Second
 
 // streams are the streams this carrier should have.
 func (j *JetStream) streams() []jetstream.StreamConfig {

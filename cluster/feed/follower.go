@@ -23,6 +23,7 @@ type Peer struct {
 	Name    string // "unicom-nucleic-2"
 	Carrier string // a source at an origin's own carrier can tell that nothing newer exists; empty: at every carrier
 	Source  Source
+	Far     bool // it is reached over the link between the carriers, which may be narrow
 }
 
 // Divergence says that a source contradicts what the sink holds: two stores
@@ -69,12 +70,17 @@ type FollowerConfig struct {
 	RetryMax      time.Duration // longest such rest; 0: 3 s
 	BarDelay      time.Duration // how long a source that diverged is not asked for that origin; 0: 15 s
 
+	// LocalWait is for read models, whose near sources fetch the same facts over the link. A far
+	// source is pulled from only if the near sources are down or leaderless, or have brought
+	// nothing for this long. 0: far sources are used at once.
+	LocalWait time.Duration
+
 	// Gather is the least time between two calls of Fold: what arrives in
 	// between is folded together. 0: none.
 	Gather time.Duration
 
 	FoldBytes   int // most bytes of one Fold; 0: 4 MiB
-	PullBytes   int // about how much one Pull asks for; 0: 2 MiB
+	PullBytes   int // the most that one Pull asks for; 0: 2 MiB
 	BufferBytes int // most bytes waiting for the sink, and as many behind holes; 0: 16 MiB
 	PullsMax    int // pulls under way at once; 0: 4
 }
@@ -117,6 +123,7 @@ type Follower struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 	unhook func()
+	opened time.Duration
 
 	live    chan []fact.Block // from the broker; a full channel makes it wait
 	results chan func(now time.Duration)
@@ -133,6 +140,10 @@ type Follower struct {
 	rounds  int           // rounds of watch, so that each asks another source
 	quiet   int           // rounds since a pull brought something
 	pulls   int           // under way
+
+	farWatchAt time.Duration // when far sources are asked again at the latest
+	farRounds  int           // rounds that asked them
+	farPull    pullSize
 }
 
 // counts are totals since the start.
@@ -155,7 +166,7 @@ func OpenFollower(cfg FollowerConfig) (*Follower, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	f := &Follower{
-		cfg: cfg, cancel: cancel,
+		cfg: cfg, cancel: cancel, opened: cfg.Clock.Elapsed(), farPull: newPullSize(cfg.PullBytes),
 		live:    make(chan []fact.Block, 16),
 		results: make(chan func(time.Duration), 16),
 		tracks:  map[fact.Origin]*track{},
@@ -352,6 +363,7 @@ func (f *Follower) takeOne(t *track, it item, now time.Duration) {
 	_, ahead := f.waiting()
 	switch t.offer(it, f.cfg.BufferBytes-ahead) {
 	case taken:
+		t.bypassAt = 0
 		f.lively(t)
 		if len(t.ahead) == 0 && t.tail.Seq >= t.want {
 			t.due = 0

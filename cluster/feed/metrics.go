@@ -25,13 +25,14 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	publishedDesc = desc("published_facts_total", "Facts handed to the broker.")
-	skippedDesc   = desc("skipped_facts_total", "Facts not published because the broker was too far behind; followers pull them.")
+	skippedDesc   = desc("skipped_facts_total", "Facts not published because the broker or the other carrier was too far behind; followers pull them.")
 	publishErrors = desc("publish_errors_total", "Attempts to publish that failed.")
-	publishCursor = desc("publish_cursor", "Sequence number of the newest own fact that the broker holds.")
+	publishCursor = desc("publish_cursor", "Sequence number of the newest own fact that was published or skipped.")
 
 	heldDesc      = desc("held_seq", "Sequence number of the newest fact that is held here, by origin.", "origin")
 	knownDesc     = desc("known_seq", "Sequence number of the newest fact that any source has named, by origin.", "origin")
 	ageDesc       = desc("age_seconds", "Age of the data: seconds since everything was known to be held here.", "origin")
+	farAgeDesc    = desc("other_carrier_age_seconds", "Age of the other carrier's data, or seconds since the feed started if that carrier has not answered yet.", "origin")
 	divergedDesc  = desc("diverged", "1 while a source holds other facts than this process at the same address.", "origin")
 	divergedTotal = desc("divergence_total", "Times that a source held other facts at the same address.")
 	foldedDesc    = desc("folded_facts_total", "Facts applied, by how they arrived.", "way")
@@ -62,7 +63,7 @@ func (c *publisherCollector) Collect(ch chan<- prometheus.Metric) {
 type followerCollector struct{ f *Follower }
 
 func (c *followerCollector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{heldDesc, knownDesc, ageDesc, divergedDesc, divergedTotal, foldedDesc,
+	for _, d := range []*prometheus.Desc{heldDesc, knownDesc, ageDesc, farAgeDesc, divergedDesc, divergedTotal, foldedDesc,
 		foldsDesc, repeatsDesc, overflowDesc, pullsDesc, faultsDesc, pollingDesc} {
 		ch <- d
 	}
@@ -76,8 +77,13 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(ch, heldDesc, float64(l.Held), o)
 		gauge(ch, knownDesc, float64(l.Known), o)
 		gauge(ch, divergedDesc, truth(l.Diverged), o)
+		age := c.f.cfg.Clock.Elapsed() - c.f.opened
 		if as := l.AsOf(); !as.IsZero() {
-			gauge(ch, ageDesc, now.Sub(as).Seconds(), o)
+			age = now.Sub(as)
+			gauge(ch, ageDesc, age.Seconds(), o)
+		}
+		if c.f.isFar(l.Origin.Carrier) {
+			gauge(ch, farAgeDesc, age.Seconds(), o)
 		}
 	}
 	counter(ch, divergedTotal, s.Divergences)

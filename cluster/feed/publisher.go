@@ -42,6 +42,11 @@ type PublisherConfig struct {
 	Metrics prometheus.Registerer
 	Name    string // label of the metrics: "nucleic/0"
 
+	// Replicated says how far the other carrier holds an origin. If it is set, blocks are published
+	// only while that carrier keeps up: see window.
+	Replicated  func(fact.Origin) uint64
+	WindowBytes int // what may be under way to that carrier however slow the link is
+
 	BatchBytes   int           // most bytes handed to the broker at once, which bounds what is in flight; 0: 4 MiB
 	BacklogFacts uint64        // a broker further behind than this is not filled up: followers pull; 0: 200,000
 	Gather       time.Duration // least time between two publications, so that small blocks travel together; 0: none
@@ -73,6 +78,7 @@ type Publisher struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 	unhook func()
+	window window // of run alone
 
 	mu     sync.Mutex
 	status PublisherStatus
@@ -82,9 +88,9 @@ type Publisher struct {
 type PublisherStatus struct {
 	Leading bool        `json:"leading"`
 	Origin  fact.Origin `json:"-"`
-	Cursor  uint64      `json:"cursor"`  // last fact the broker is known to hold
+	Cursor  uint64      `json:"cursor"`  // last fact that was published or skipped
 	Facts   uint64      `json:"facts"`   // published since the start
-	Skipped uint64      `json:"skipped"` // facts left to pulling because the broker was too far behind
+	Skipped uint64      `json:"skipped"` // facts left to pulling because the broker or the other carrier was too far behind
 	Errors  uint64      `json:"errors"`
 	Fault   string      `json:"fault,omitempty"` // what the last attempt failed with; empty when it did not
 }
@@ -96,7 +102,7 @@ func OpenPublisher(cfg PublisherConfig) (*Publisher, error) {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	p := &Publisher{cfg: cfg, cancel: cancel, done: make(chan struct{})}
+	p := &Publisher{cfg: cfg, cancel: cancel, done: make(chan struct{}), window: window{minBytes: cfg.WindowBytes}}
 	unhook, err := hook(cfg.Metrics, cfg.Name, &publisherCollector{p})
 	if err != nil {
 		cancel()
@@ -193,6 +199,11 @@ func (p *Publisher) step(ctx context.Context, at *cursor) (facts uint64, err err
 	if err != nil || len(blocks) == 0 {
 		return 0, err
 	}
+	if tip, ok := p.fitsWindow(*at, blocks); !ok {
+		facts, at.after = tip-at.after, tip
+		p.count(0, facts)
+		return facts, nil
+	}
 	mishap.BeforePublish.Hit()
 	if !mishap.PublishFacts.Omitted() {
 		if err := p.cfg.Broker.Publish(ctx, blocks); err != nil {
@@ -204,6 +215,20 @@ func (p *Publisher) step(ctx context.Context, at *cursor) (facts uint64, err err
 	facts, at.after = last-at.after, last
 	p.count(facts, 0)
 	return facts, nil
+}
+
+// fitsWindow reports whether the link has room for everything up to tip, the newest committed fact.
+// The blocks after the cursor give the size of a fact.
+func (p *Publisher) fitsWindow(at cursor, blocks []fact.Block) (tip uint64, ok bool) {
+	last := blocks[len(blocks)-1].Last()
+	if p.cfg.Replicated == nil {
+		return last, true
+	}
+	replicated := p.cfg.Replicated(at.origin)
+	p.window.observe(replicated, p.cfg.Clock.Elapsed())
+	tip = max(last, p.cfg.Outbox.Marks()[at.origin].Seq)
+	factBytes := uint64(SizeOf(blocks))/(last-blocks[0].First+1) + 1
+	return tip, p.window.admits(tip-min(replicated, at.after), factBytes)
 }
 
 // resume finds where to go on. A broker that is far behind (new, wiped, or

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -16,7 +17,11 @@ type source struct {
 	asking  bool                   // a catalog call is under way
 	retryAt time.Duration          // not asked before then, after a failure
 	delay   time.Duration
+
+	leaderless bool // its last catalog vouched for no recent moment
 }
+
+func (s *source) answers() bool { return s.delay == 0 }
 
 func (s *source) answered() { s.delay, s.retryAt = 0, 0 }
 
@@ -63,11 +68,21 @@ func (f *Follower) watch(ctx context.Context, now time.Duration) {
 			t.arm(now + f.cfg.StallDelay)
 		}
 	}
-	asked := map[string]bool{}
 	f.rounds++
+	f.askInTurn(ctx, false, f.rounds, now)
+	if f.pollsAcrossLink(now) {
+		f.farWatchAt = now + f.cfg.WatchInterval
+		f.farRounds++
+		f.askInTurn(ctx, true, f.farRounds, now)
+	}
+}
+
+// askInTurn asks one source of each carrier, among the far or the near sources.
+func (f *Follower) askInTurn(ctx context.Context, far bool, round int, now time.Duration) {
+	asked := map[string]bool{}
 	for i := range f.sources {
-		s := f.sources[(f.rounds+i)%len(f.sources)]
-		if !asked[s.Carrier] && !s.asking && now >= s.retryAt {
+		s := f.sources[(round+i)%len(f.sources)]
+		if s.Far == far && !asked[s.Carrier] && !s.asking && now >= s.retryAt {
 			asked[s.Carrier] = true
 			f.ask(ctx, s)
 		}
@@ -107,7 +122,7 @@ func (f *Follower) pace() time.Duration {
 func (f *Follower) ask(ctx context.Context, s *source) {
 	s.asking = true
 	asked := f.cfg.Clock.Now() // the time: what a source vouches for is told to people
-	f.call(ctx, func(ctx context.Context) func(time.Duration) {
+	f.call(ctx, f.cfg.CallTimeout, func(ctx context.Context) func(time.Duration) {
 		told, err := s.Source.Catalog(ctx)
 		return func(now time.Duration) {
 			s.asking = false
@@ -122,9 +137,9 @@ func (f *Follower) ask(ctx context.Context, s *source) {
 }
 
 // call runs do beside the loop and gives the loop what do returns.
-func (f *Follower) call(ctx context.Context, do func(context.Context) func(now time.Duration)) {
+func (f *Follower) call(ctx context.Context, timeout time.Duration, do func(context.Context) func(now time.Duration)) {
 	f.wg.Go(func() {
-		bounded, cancel := context.WithTimeout(ctx, f.cfg.CallTimeout)
+		bounded, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		apply := do(bounded)
 		select {
@@ -137,12 +152,16 @@ func (f *Follower) call(ctx context.Context, do func(context.Context) func(now t
 // compare holds what a source told against what the sink holds.
 func (f *Follower) compare(s *source, told fact.Catalog, asked time.Time, now time.Duration) {
 	vouched := told.Since(asked)
+	s.leaderless = !told.Vouched || told.Age > leaderlessAfter
 	for o, m := range told.Marks {
 		if !f.cfg.Want(o) {
 			continue
 		}
 		t := f.track(o)
 		s.told[o] = m.Seq
+		if !s.Far {
+			t.nearHolds(m.Seq)
+		}
 		t.known, t.want = max(t.known, m.Seq), max(t.want, m.Seq)
 		switch {
 		case m.Seq > t.tail.Seq:
@@ -193,22 +212,24 @@ func (f *Follower) pull(ctx context.Context, now time.Duration) {
 	}
 }
 
-// choose picks the source to pull from: the first that is known to hold more,
-// else the first that might.
+// choose picks the source to pull from: the first near source that is known to hold more, else the
+// first such far source, else the first source that might.
 func (f *Follower) choose(t *track, now time.Duration) *source {
-	var maybe *source
+	var far, maybe *source
+	nearOnly := f.awaitsLocalCopy(t, now)
 	for _, s := range f.sources {
-		if t.tried[s] || now < s.retryAt || now < t.barred[s] {
-			continue
-		}
-		if s.told[t.origin] > t.tail.Seq {
+		rests := now < s.retryAt || now < t.barred[s]
+		switch {
+		case t.tried[s], rests, s.Far && nearOnly:
+		case s.told[t.origin] <= t.tail.Seq:
+			maybe = cmp.Or(maybe, s)
+		case s.Far:
+			far = cmp.Or(far, s)
+		default:
 			return s
 		}
-		if maybe == nil {
-			maybe = s
-		}
 	}
-	return maybe
+	return cmp.Or(far, maybe)
 }
 
 // pullFrom starts one pull. With nobody to ask, the next round of watch sees
@@ -221,15 +242,26 @@ func (f *Follower) pullFrom(ctx context.Context, t *track, s *source, now time.D
 	f.pulls++
 	f.count.Pulls++
 	after := t.tail.Seq
-	f.call(ctx, func(ctx context.Context) func(time.Duration) {
-		blocks, err := s.Source.Pull(ctx, t.origin, after, f.cfg.PullBytes)
+	bytes, timeout := f.cfg.PullBytes, f.cfg.CallTimeout
+	if s.Far {
+		bytes, timeout = f.farPull.bytes, timeout*f.farPull.timeoutFactor
+	}
+	f.call(ctx, timeout, func(ctx context.Context) func(time.Duration) {
+		blocks, err := s.Source.Pull(ctx, t.origin, after, bytes)
+		took, timedOut := f.cfg.Clock.Elapsed()-now, ctx.Err() != nil
 		return func(now time.Duration) {
 			t.pulling = false
 			f.pulls--
 			t.arm(now) // look again at once: there is more, or another to ask
 			if err != nil {
+				if s.Far {
+					f.farPull.failed(timedOut)
+				}
 				f.failed(s, now, "pull", err)
 				return
+			}
+			if s.Far {
+				f.farPull.arrived(SizeOf(blocks), took)
 			}
 			s.answered()
 			f.pulled(t, s, blocks, now)
@@ -260,6 +292,9 @@ func (f *Follower) pulled(t *track, s *source, blocks []fact.Block, now time.Dur
 		return
 	}
 	f.quiet = 0
+	if !s.Far {
+		t.bypassAt = 0
+	}
 	delete(t.barred, s)
 	if SizeOf(blocks) >= f.cfg.PullBytes/2 {
 		t.want = max(t.want, t.tail.Seq+1) // a full answer: there may be more

@@ -32,6 +32,9 @@ type track struct {
 	// before which it is not asked for this origin. The nil source is the sink.
 	barred map[*source]time.Duration
 
+	nearSeq  uint64        // highest sequence number a near source told of
+	bypassAt time.Duration // when to stop waiting for near sources; zero: not waiting
+
 	foldAt    time.Duration // not before, after a failed fold
 	foldDelay time.Duration
 
@@ -130,6 +133,14 @@ func (t *track) try(s *source) {
 		t.tried = map[*source]bool{}
 	}
 	t.tried[s] = true
+}
+
+// nearHolds notes how far a near source is. If it advances and has caught up, it is worth waiting for.
+func (t *track) nearHolds(seq uint64) {
+	if seq > t.nearSeq && seq >= t.tail.Seq {
+		t.bypassAt = 0
+	}
+	t.nearSeq = max(t.nearSeq, seq)
 }
 
 // sweep forgets blocks ahead that the tail has passed.

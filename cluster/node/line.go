@@ -21,6 +21,10 @@ import (
 // one.
 const Gather = 100 * time.Millisecond
 
+// windowBytes is what a subsystem may have under way in the broker on a link of unknown speed:
+// two seconds at 2 Mbit/s.
+const windowBytes = 512 << 10
+
 // line moves the facts of one shard: out to the broker while this node leads
 // the shard, in from the other carriers while it does, and word back of how
 // far it has got.
@@ -38,11 +42,16 @@ func (n *Node) openLine(shard int) (*line, error) {
 	l := &line{node: n, shard: shard, topic: fmt.Sprintf("%s/%d", n.Config.Subsystem, shard)}
 	l.open = l.follow
 	if n.Broker != nil {
-		var err error
-		if l.publisher, err = feed.OpenPublisher(feed.PublisherConfig{
+		cfg := feed.PublisherConfig{
 			Outbox: outbox{n.Replica, shard}, Broker: n.Broker,
 			Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Name: l.topic, Gather: Gather,
-		}); err != nil {
+		}
+		if len(n.Topology.Others(n.Config.Carrier)) > 0 {
+			cfg.Replicated = func(o fact.Origin) uint64 { return n.Replica.PeerHolds(shard, o) }
+			cfg.WindowBytes = windowBytes / n.Replica.Shards()
+		}
+		var err error
+		if l.publisher, err = feed.OpenPublisher(cfg); err != nil {
 			return nil, err
 		}
 	}
@@ -187,7 +196,8 @@ func (l *line) foreign(o fact.Origin) bool {
 func (b *Base) Sources(carrier, subsystem string, shard int) []feed.Peer {
 	var out []feed.Peer
 	for _, p := range b.Current().Holders(carrier, subsystem, shard) {
-		out = append(out, feed.Peer{Name: p.Name, Carrier: p.Carrier, Source: replica.Remote{Calls: b.Calls, Process: p.Name, Shard: shard}})
+		source := replica.Remote{Calls: b.Calls, Process: p.Name, Shard: shard}
+		out = append(out, feed.Peer{Name: p.Name, Carrier: p.Carrier, Source: source, Far: p.Carrier != b.Config.Carrier})
 	}
 	return out
 }

@@ -72,12 +72,15 @@ func openFollower(b *node.Base, machines func(shard int) machine.Machine) (*foll
 	return f, nil
 }
 
+// localWait is short, because restrictions are few and urgent.
+const localWait = 5 * time.Second
+
 func (f *follower) openFeed(shard int) error {
 	b := f.base
 	cfg := feed.FollowerConfig{
 		Name: fmt.Sprintf("%s/%d", catalog.Display, shard), Broker: b.Broker, Sink: f,
 		SourcesNow: func() []feed.Peer { return f.sources(shard) },
-		Gather:     node.Gather, FoldBytes: foldBytes, PullBytes: foldBytes, BufferBytes: 2 * foldBytes,
+		Gather:     node.Gather, FoldBytes: foldBytes, PullBytes: foldBytes, BufferBytes: 2 * foldBytes, LocalWait: localWait,
 		Clock: b.Clock, Logger: b.Log, Metrics: b.Web.Metrics(),
 	}
 	for _, carrier := range f.carriers {
@@ -98,7 +101,8 @@ func (f *follower) sources(shard int) (all []feed.Peer) {
 	for _, p := range f.peers() {
 		// A feed asks one source of each carrier in a round. As a group of their own, code servers
 		// need not wait for their turn behind dead displays.
-		all = append(all, feed.Peer{Name: p.Name, Carrier: catalog.CodeServer, Source: replica.Remote{Calls: f.base.Calls, Process: p.Name, Shard: shard}})
+		source := replica.Remote{Calls: f.base.Calls, Process: p.Name, Shard: shard}
+		all = append(all, feed.Peer{Name: p.Name, Carrier: catalog.CodeServer, Source: source, Far: p.Carrier != f.base.Config.Carrier})
 	}
 	return all
 }
