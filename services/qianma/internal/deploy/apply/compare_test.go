@@ -148,6 +148,13 @@ func TestAFolderInAHomeIsMountedIntoTheService(t *testing.T) {
 	}
 }
 
+func TestTheServiceWaitsForItsDataDisk(t *testing.T) {
+	section, _, _ := strings.Cut(serviceOf(province.Host{Folder: "/data/qianma"}), "[Service]")
+	if !strings.Contains(section, "\nRequiresMountsFor=/data/qianma\n") {
+		t.Error(section)
+	}
+}
+
 func TestProcessesThatDoNotRunAreShown(t *testing.T) {
 	var d draft
 	d.compareStates(province.Host{Name: "u1", Processes: []string{"a", "b", "c"}}, []control.Process{
