@@ -164,6 +164,7 @@ func TestAlerts(t *testing.T) {
 		{"QianmaProcessDown", types("stop", "unicom-vaccine-1"), types("start", "unicom-vaccine-1"), nil},
 		{"QianmaNoLeader", types("stop", "unicom-nucleic-2", "unicom-nucleic-3"), types("start", "unicom-nucleic-2", "unicom-nucleic-3"), nil},
 		{"QianmaBehind", types("stop", "--carrier", "mobile"), types("start", "--carrier", "mobile"), nil},
+		{"QianmaPartition", types("stop", "--carrier", "mobile"), types("start", "--carrier", "mobile"), nil},
 		{"QianmaLostMajority", destroyed("mobile-vaccine-1", "mobile-vaccine-3"), types("recover", "--carrier", "mobile", "--subsystem", "vaccine"), nil},
 		{"QianmaElections", func() {}, func() {}, func() { _, _ = w.try("restart", w.leader("mobile", "vaccine")) }},
 		{"QianmaShedding", func() {

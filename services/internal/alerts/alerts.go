@@ -41,6 +41,7 @@ func Rules() []monitor.Rule {
 		rule("QianmaDiverged", critical, time.Minute, above(0, "qianma_feed_diverged")),
 		rule("QianmaFactsAside", warning, 15*time.Minute, above(0, "qianma_replica_aside_facts", "qianma_middlestore_aside_facts")),
 		rule("QianmaBehind", warning, 5*time.Minute, above(300, "qianma_feed_age_seconds")),
+		rule("QianmaPartition", critical, time.Minute, partition),
 		rule("QianmaClockOff", warning, 10*time.Minute, clockOff),
 		rule("QianmaRetentionStalled", warning, 6*time.Hour, above(172800, "qianma_retention_lag_seconds")),
 		rule("QianmaBookingsStalled", warning, 15*time.Minute, above(0, "qianma_bookings_stalled")),
@@ -128,6 +129,14 @@ func endsSoon(v *view) (out []series) {
 		}
 	}
 	return out
+}
+
+// partition is the age of the other carrier's results and restrictions, which decide colours.
+func partition(v *view) []series {
+	return where(over(60, v.Value("qianma_feed_other_carrier_age_seconds")), func(s series) bool {
+		origin := s.Labels["origin"]
+		return strings.Contains(origin, "/nucleic/") || strings.Contains(origin, "/display/")
+	})
 }
 
 func clockOff(v *view) []series {

@@ -87,6 +87,13 @@ groups:
         annotations:
           summary: 'what {{ $labels.process }} knows of {{ $labels.origin }} is {{ $value | humanizeDuration }} old'
           runbook: 'docs/alerts.md#qianmabehind'
+      - alert: QianmaPartition
+        expr: 'max by (carrier) (min by (carrier, origin) (qianma_feed_other_carrier_age_seconds{origin=~"[^/]+/(nucleic|display)/.*"})) > 60'
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.carrier }} lacks the last {{ $value | humanizeDuration }} of results or restrictions from the other carrier'
+          runbook: 'docs/alerts.md#qianmapartition'
       - alert: QianmaClockOff
         expr: 'abs(qianma_clock_off_seconds) > 0'
         for: 10m

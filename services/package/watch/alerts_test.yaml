@@ -95,6 +95,12 @@ tests:
       - {series: 'qianma_feed_age_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", origin="o", process="unicom-nucleic-1", subsystem="nucleic"}', values: '0+60x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaBehind", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaPartition
+    interval: 1m
+    input_series:
+      - {series: 'qianma_feed_other_carrier_age_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", origin="mobile/nucleic/0/1", process="unicom-nucleic-1", subsystem="nucleic"}', values: '1+60x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaPartition", alertstate="firing", severity="critical"})', eval_time: 3m, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaClockOff
     interval: 1m
     input_series:

@@ -59,7 +59,7 @@ function explains(out, a) {
   const wholly = (carrier, subsystem) => has(carrier, subsystem) && (!processesOf(carrier, subsystem).some(isReady) || halts(processesOf(carrier, subsystem)));
   switch (a.name) {
     case "QianmaBreakerOpen": return out.some((p) => p.name === a.labels.peer);
-    case "QianmaBehind": return wholly(...a.labels.origin.split("/", 2));
+    case "QianmaBehind": case "QianmaPartition": return wholly(...a.labels.origin.split("/", 2));
     case "QianmaNATSAway": case "QianmaEtcdAway": return has(a.process.carrier, "backbone");
     case "QianmaOldCodes": return wholly(a.process.carrier, "middlestore");
     case "QianmaNoLeader": case "QianmaElections": return has(a.process.carrier, a.process.subsystem);

@@ -68,7 +68,7 @@ function adviceOf(c) {
 
 const VALUES = {
   QianmaDiskLow: percent, QianmaServerErrors: percent, QianmaSyncSlow: percent,
-  QianmaBehind: (s) => ui.span(1000 * s), QianmaClockOff: (s) => rounded(s) + " s",
+  QianmaPartition: (s) => ui.span(1000 * s), QianmaBehind: (s) => ui.span(1000 * s), QianmaClockOff: (s) => rounded(s) + " s",
   QianmaDiskFills: (days) => ui.span(86400e3 * days), QianmaEndsSoon: (days) => ui.span(86400e3 * days),
 };
 const detailOf = (a) => Object.entries(a.labels).map(([label, value]) => label + "=" + value).concat(VALUES[a.name] ? VALUES[a.name](a.value) : []).join(" ");
