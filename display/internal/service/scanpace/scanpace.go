@@ -80,13 +80,17 @@ func (p *Pacer) Step(ctx context.Context) {
 	}
 }
 
-// HostIsBusy reads Linux's CPU pressure over the last ten seconds. It returns false if the kernel reports none.
+// HostIsBusy reads Linux's CPU pressure over the last ten seconds. A kernel without PSI, such as
+// Kylin V10's, is judged by its idle time instead.
 func HostIsBusy() bool {
 	if runtime.GOOS != "linux" {
 		return false
 	}
-	pressure, err := os.ReadFile("/proc/pressure/cpu")
-	return err == nil && isBusy(string(pressure))
+	if pressure, err := os.ReadFile("/proc/pressure/cpu"); err == nil {
+		return isBusy(string(pressure))
+	}
+	stat, err := os.ReadFile("/proc/stat")
+	return err == nil && hostIdle.isBusy(string(stat), time.Now())
 }
 
 func isBusy(pressure string) bool {
