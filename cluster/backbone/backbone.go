@@ -136,7 +136,7 @@ func (b *Backbone) openEtcd(ctx context.Context) error {
 		if addr == "" {
 			continue
 		}
-		if err := free("etcd", addr); err != nil {
+		if err := free("etcd", b.layout.bind(addr)); err != nil {
 			return err
 		}
 	}

@@ -168,6 +168,9 @@ func (c *Config) layout() (layout, error) {
 	return l, nil
 }
 
+// bind is where this backbone listens for one of its advertised addresses.
+func (l *layout) bind(addr string) string { return topology.Bind(l.self.Listen, addr) }
+
 // solicits says whether this carrier dials the leaf link to the other. Of two
 // carriers exactly one does, because two links would carry everything twice:
 // the one that stands later in the list of carriers.

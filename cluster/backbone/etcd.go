@@ -167,10 +167,10 @@ func (h *etcdHost) blank() bool {
 func (h *etcdHost) options() *embed.Config {
 	c := embed.NewConfig()
 	c.Name, c.Dir = h.cfg.Name, h.dir
-	c.ListenClientUrls = []url.URL{h.url(h.l.self.Etcd)}
-	c.AdvertiseClientUrls = c.ListenClientUrls
-	c.ListenPeerUrls = []url.URL{h.url(h.peerOf(h.l.self))}
-	c.AdvertisePeerUrls = c.ListenPeerUrls
+	c.ListenClientUrls = []url.URL{h.url(h.l.bind(h.l.self.Etcd))}
+	c.AdvertiseClientUrls = []url.URL{h.url(topology.Inside(h.l.self.Listen, h.l.self.Etcd))}
+	c.ListenPeerUrls = []url.URL{h.url(h.l.bind(h.peerOf(h.l.self)))}
+	c.AdvertisePeerUrls = []url.URL{h.url(h.peerOf(h.l.self))}
 	c.InitialCluster = h.initialCluster(h.l.members)
 	c.InitialClusterToken = "qianma-" + h.cfg.Carrier
 	// Two busy cores must not cost the leader its office: ticks are slow.
@@ -215,7 +215,7 @@ func (h *etcdHost) peerOf(p topology.Process) string {
 	if p.EtcdPeer == "" {
 		return "127.0.0.1:0"
 	}
-	return p.EtcdPeer
+	return topology.Inside(p.Listen, p.EtcdPeer)
 }
 
 func (h *etcdHost) url(addr string) url.URL {
@@ -266,7 +266,7 @@ func (h *etcdHost) dialOthers() (*clientv3.Client, error) {
 	var endpoints []string
 	for _, m := range h.l.members {
 		if m.Name != h.cfg.Name {
-			u := h.url(m.Etcd)
+			u := h.url(topology.Inside(m.Listen, m.Etcd))
 			endpoints = append(endpoints, u.String())
 		}
 	}

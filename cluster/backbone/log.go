@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 
 	"go.uber.org/zap"
@@ -15,10 +16,17 @@ import (
 type natsLog struct{ log *slog.Logger }
 
 func (l natsLog) Noticef(f string, v ...any) { l.log.Debug(fmt.Sprintf(f, v...)) }
-func (l natsLog) Warnf(f string, v ...any)   { l.log.Warn(fmt.Sprintf(f, v...)) }
 func (l natsLog) Errorf(f string, v ...any)  { l.log.Warn(fmt.Sprintf(f, v...)) }
 func (l natsLog) Debugf(string, ...any)      {}
 func (l natsLog) Tracef(string, ...any)      {}
+
+// Warnf drops the server's claim that peers are not verified. It sees InsecureSkipVerify, and not
+// that VerifyConnection checks every peer against the current CA.
+func (l natsLog) Warnf(f string, v ...any) {
+	if text := fmt.Sprintf(f, v...); !strings.HasPrefix(text, "TLS certificate chain and hostname of solicited") {
+		l.log.Warn(text)
+	}
+}
 
 // Fatalf does not end the process: the server that could not start is noticed
 // by whoever waits for it.

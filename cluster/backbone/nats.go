@@ -162,12 +162,12 @@ func natsOptions(c *Config, l layout) (*server.Options, error) {
 		LameDuckGracePeriod: -1 * time.Second, LameDuckDuration: time.Second,
 	}
 	var faults []error
-	o.Host, o.Port = split(l.self.NATS, &faults)
+	o.Host, o.Port = split(l.bind(l.self.NATS), &faults)
 	if len(l.members) > 1 {
 		cluster(o, l, &faults)
 	}
 	if l.self.Leaf != "" {
-		o.LeafNode.Host, o.LeafNode.Port = split(l.self.Leaf, &faults)
+		o.LeafNode.Host, o.LeafNode.Port = split(l.bind(l.self.Leaf), &faults)
 	}
 	o.LeafNode.ReconnectInterval = time.Second
 	o.LeafNode.Compression.Mode = server.CompressionOff
@@ -185,12 +185,15 @@ func natsOptions(c *Config, l layout) (*server.Options, error) {
 
 func cluster(o *server.Options, l layout, faults *[]error) {
 	o.Cluster.Name = l.self.Carrier
-	o.Cluster.Host, o.Cluster.Port = split(l.self.Cluster, faults)
+	o.Cluster.Host, o.Cluster.Port = split(l.bind(l.self.Cluster), faults)
+	if l.self.Listen != "" {
+		o.Cluster.Advertise = topology.Inside(l.self.Listen, l.self.Cluster)
+	}
 	o.Cluster.PoolSize = 1
 	o.Cluster.Compression.Mode = server.CompressionOff
 	for _, m := range l.members {
 		if m.Name != l.self.Name {
-			o.Routes = append(o.Routes, &url.URL{Scheme: "nats-route", Host: m.Cluster})
+			o.Routes = append(o.Routes, &url.URL{Scheme: "nats-route", Host: topology.Inside(m.Listen, m.Cluster)})
 		}
 	}
 }

@@ -48,5 +48,5 @@ func (b *Backbone) resolve(name string) (string, error) {
 	if !ok || p.Node == "" {
 		return "", fmt.Errorf("backbone: the topology has no address of %s", name)
 	}
-	return p.Node, nil
+	return topology.Inside(p.Listen, p.Node), nil
 }

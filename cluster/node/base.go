@@ -179,7 +179,11 @@ func (b *Base) resolve(name string) (string, error) {
 	if via, ok := b.Config.Via[name]; ok {
 		return via, nil
 	}
-	return b.Registry.Resolve(name)
+	addr, err := b.Registry.Resolve(name)
+	if p, ok := b.Current().Find(name); ok && p.Carrier == b.Config.Carrier {
+		addr = topology.Inside(p.Listen, addr)
+	}
+	return addr, err
 }
 
 // Serve opens the doors: RPC first, because peers need it to form a quorum,

@@ -27,6 +27,8 @@ type DoorsAnswer struct {
 	Process  string `json:"process"`
 	Carrier  string `json:"carrier"`
 	Doors    []Door `json:"doors"`
+
+	CarrierNames map[string]string `json:"carrier_names,omitempty"` // to show in place of the carriers' labels
 }
 
 // Doors lists the processes that pages can reach.
@@ -49,9 +51,13 @@ func (b *Base) showDoors() {
 	var plain, secure atomic.Pointer[DoorsAnswer]
 	b.OnTopology(func(t *topology.Topology) {
 		b.Web.TrustOnly(append(t.URLs(), t.PageOrigins()...))
-		answer := DoorsAnswer{Province: t.Province, Process: b.Config.Name, Carrier: b.Config.Carrier, Doors: b.Doors()}
+		answer := DoorsAnswer{Province: t.Province, Process: b.Config.Name, Carrier: b.Config.Carrier, Doors: b.Doors(), CarrierNames: t.CarrierNames}
 		plain.Store(new(answer))
-		b.doorsVersion.Store(new(fmt.Sprintf("%.4x", sha256.Sum256(fmt.Append(nil, answer.Doors)))))
+		digested := fmt.Append(nil, answer.Doors)
+		if len(t.CarrierNames) > 0 { // otherwise the version equals that of release 0.4
+			digested = fmt.Append(digested, t.CarrierNames)
+		}
+		b.doorsVersion.Store(new(fmt.Sprintf("%.4x", sha256.Sum256(digested))))
 		answer.Doors = slices.Clone(answer.Doors)
 		for i, d := range answer.Doors { // a page that came over HTTPS may ask no other way
 			_, address, _ := strings.Cut(d.URL, "://")

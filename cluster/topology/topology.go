@@ -36,6 +36,8 @@ type Process struct {
 	Public string `json:"public,omitempty"`
 	// Nonvoter is a read replica: it follows every shard and never gets a vote.
 	Nonvoter bool `json:"nonvoter,omitempty"`
+	// Listen is the IP address that a process behind NAT listens on: see Bind and Inside.
+	Listen string `json:"listen,omitempty"`
 	// A backbone's own listeners.
 	NATS     string `json:"nats,omitempty"`      // clients
 	Leaf     string `json:"leaf,omitempty"`      // leaf nodes of the other carrier
@@ -54,6 +56,8 @@ type Topology struct {
 	Placements []Placement `json:"placements,omitempty"`
 	// MoveMiB is how many MiB of a shard are sent to a new holder in a second; 0: the usual.
 	MoveMiB int `json:"move_mib_per_s,omitempty"`
+	// CarrierNames are shown to people in place of the labels in Carriers.
+	CarrierNames map[string]string `json:"carrier_names,omitempty"`
 }
 
 // ShardsOf is how many groups a subsystem is cut into; at least 1.

@@ -518,6 +518,7 @@ paths:
                   process: {type: string}
                   carrier: {type: string}
                   doors: {type: array, items: {type: object}}
+                  carrier_names: {type: object, additionalProperties: {type: string}, description: "What to call each carrier, if the province has chosen names."}
               example:
                 province: guizhou
                 process: unicom-display-1

@@ -47,6 +47,7 @@ const doors = {
       doors.list = answer.doors;
       store.write("doors", answer.doors);
       store.set("province", answer.province);
+      store.write("carrierNames", answer.carrier_names || {});
       store.set("homeCarrier", answer.carrier);
       markDemo();
       return true;

@@ -4,7 +4,7 @@
 let subject = "display"; // the subsystem whose traffic is drawn
 let chartsDrawn = "", tables = {};
 
-const carrierName = (carrier) => T().carrierNames[carrier] ? ui.t("carrierNames." + carrier) : carrier;
+const carrierName = (carrier) => store.read("carrierNames", {})[carrier] || (T().carrierNames[carrier] ? ui.t("carrierNames." + carrier) : carrier);
 const subsystemName = (subsystem) => T().subsystems[subsystem] ? ui.t("subsystems." + subsystem) : subsystem;
 const groupName = (p) => ui.t("groupName", carrierName(p.carrier), subsystemName(p.subsystem));
 const listed = (names) => names.join(ui.say("、", ", "));

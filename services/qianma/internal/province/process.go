@@ -56,7 +56,7 @@ func (h *Home) config(p topology.Process, files pki.Files) config {
 	s := catalog.Of(p.Subsystem)
 	c := config{
 		Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem,
-		Dir: h.Process(p), Listen: p.Node, HTTP: p.HTTP,
+		Dir: h.Process(p), Listen: topology.Bind(p.Listen, p.Node), HTTP: topology.Bind(p.Listen, p.HTTP),
 		Topology: h.Layout.Topology(), Secrets: h.Secrets(),
 		CA: files.CA, Cert: files.Cert, Key: files.Key, Insecure: h.Plan.Insecure,
 		NATS: h.nats(p.Carrier), Etcd: h.etcd(p.Carrier),
@@ -87,7 +87,7 @@ func (h *Home) nats(carrier string) []string {
 	}
 	var out []string
 	for _, b := range h.Topology.Select(carrier, "backbone") {
-		out = append(out, scheme+h.dialAddress(b, "nats"))
+		out = append(out, scheme+topology.Inside(b.Listen, h.dialAddress(b, "nats")))
 	}
 	return out
 }
@@ -103,7 +103,7 @@ func (h *Home) etcd(carrier string) []string {
 	}
 	var out []string
 	for _, b := range h.Topology.Select(carrier, "backbone") {
-		out = append(out, scheme+h.dialAddress(b, "etcd"))
+		out = append(out, scheme+topology.Inside(b.Listen, h.dialAddress(b, "etcd")))
 	}
 	return out
 }

@@ -114,7 +114,14 @@ func (k Keeper) Process(p topology.Process) (f pki.Files, why string, err error)
 		return pki.Files{}, "", err
 	}
 	// Proxied links are dialled by a loopback address whatever the host is.
-	return k.certify(filepath.Join(k.Layout.Process(p), "tls"), p.Name, host, "127.0.0.1", "localhost")
+	dir, hosts := filepath.Join(k.Layout.Process(p), "tls"), []string{host, "127.0.0.1", "localhost"}
+	if topology.Inside(p.Listen, p.HTTP) != p.HTTP {
+		hosts = append(hosts, p.Listen)
+		if cert, err := pki.Read(filepath.Join(dir, p.Name+".pem")); err == nil && cert.VerifyHostname(p.Listen) != nil {
+			k.All = true
+		}
+	}
+	return k.certify(dir, p.Name, hosts...)
 }
 
 // certify issues a certificate into dir, unless the existing certificate is valid for hosts[0] and not close to

@@ -27,9 +27,10 @@ type Host struct {
 	Name       string   `json:"name"`
 	Carrier    string   `json:"carrier"`
 	Address    string   `json:"address"`
-	DNS        string   `json:"dns,omitempty"` // the name that Address was looked up by
-	Control    string   `json:"control"`       // host:port of its supervisor
-	Folder     string   `json:"folder"`        // its data directory
+	Listen     string   `json:"listen,omitempty"` // behind NAT: the IP address that it listens on
+	DNS        string   `json:"dns,omitempty"`    // the name that Address was looked up by
+	Control    string   `json:"control"`          // host:port of its supervisor
+	Folder     string   `json:"folder"`           // its data directory
 	SSH        string   `json:"ssh,omitempty"`
 	SSHPort    int      `json:"ssh_port,omitempty"`
 	Sudo       bool     `json:"sudo,omitempty"`

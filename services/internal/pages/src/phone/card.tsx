@@ -60,7 +60,8 @@ function Restriction({ answer }: { answer: Answer }) {
 }
 
 function ReasonDetails({ reason }: { reason: Reason }) {
-  const text = reason.text.replace(/unicom|mobile|telecom/g, (carrier) => t[carrier as "unicom" | "mobile" | "telecom"]);
+  const names = store.read<Record<string, string>>("carrierNames", {});
+  const text = reason.text.replace(/unicom|mobile|telecom/g, (carrier) => names[carrier] ?? t[carrier as "unicom" | "mobile" | "telecom"]);
   return (
     <li data-level={reason.level}>
       <Unbroken text={spoken(text)} />

@@ -271,17 +271,17 @@ func (d *draft) addFiles(host, what string, names []string) {
 }
 
 // compareTopology lists the changes to the topology entries of a host's processes, and reports whether any entry or
-// the move rate has changed. It omits a change of https that results from a change of access.
+// a setting of the topology has changed. It omits a change of https that results from a change of access.
 func (d *draft) compareTopology(h province.Host, current json.RawMessage, accessChanges bool) (found bool) {
 	var old topology.Topology
 	if json.Unmarshal(current, &old) != nil {
 		return false
 	}
-	rate := func(t *topology.Topology) json.RawMessage {
-		raw, _ := json.Marshal(topology.Topology{MoveMiB: t.MoveMiB}) // cannot fail
+	settings := func(t *topology.Topology) json.RawMessage {
+		raw, _ := json.Marshal(topology.Topology{MoveMiB: t.MoveMiB, CarrierNames: t.CarrierNames}) // cannot fail
 		return raw
 	}
-	for _, c := range differences(rate(&old), rate(d.site.Topology)) {
+	for _, c := range differences(settings(&old), settings(d.site.Topology)) {
 		found = true
 		d.add(h.Name, c)
 	}

@@ -17,7 +17,7 @@ import (
 // place assigns every process a name, a host and ports. An existing host keeps its process names, even on a new
 // machine, whose processes then copy their data from their peers. A new host gets names that were never used.
 func place(f *inventory.File, before []province.Host) (*topology.Topology, []province.Host) {
-	t := &topology.Topology{Province: f.Province, Carriers: province.Carriers, Shards: f.Shards, MoveMiB: f.MoveMiB}
+	t := &topology.Topology{Province: f.Province, Carriers: province.Carriers, Shards: f.Shards, MoveMiB: f.MoveMiB, CarrierNames: f.CarrierNames}
 	if t.Shards == nil {
 		t.Shards = map[string]int{}
 	}
@@ -25,7 +25,7 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 	for _, name := range f.Order {
 		h := f.Hosts[name]
 		hosts = append(hosts, province.Host{Name: name, Carrier: h.Carrier, Address: h.Address, Control: net.JoinHostPort(h.Address, strconv.Itoa(h.Port)),
-			DNS: h.DNS, Folder: h.Folder, SSH: h.SSH, SSHPort: h.SSHPort, Sudo: *h.Sudo, Rack: h.Rack, Prefecture: h.Prefecture, Serves: h.Serves})
+			Listen: h.Listen, DNS: h.DNS, Folder: h.Folder, SSH: h.SSH, SSHPort: h.SSHPort, Sudo: *h.Sudo, Rack: h.Rack, Prefecture: h.Prefecture, Serves: h.Serves})
 	}
 	names := ordinalsOf(before)
 	for _, carrier := range province.Carriers {
@@ -38,7 +38,7 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 				n := names.assign(h.Name, carrier, subsystem)
 				p := topology.Process{Name: province.ProcessName(carrier, subsystem, n), Carrier: carrier, Subsystem: subsystem, Ordinal: n, Nonvoter: f.Hosts[h.Name].Nonvoter(subsystem)}
 				province.Listen(&p, h.Address, f.Hosts[h.Name].Port+catalog.Of(subsystem).Port)
-				p.Public = f.PublicURL(h.Name, p)
+				p.Public, p.Listen = f.PublicURL(h.Name, p), h.Listen
 				t.Processes = append(t.Processes, p)
 				h.Processes = append(h.Processes, p.Name)
 			}

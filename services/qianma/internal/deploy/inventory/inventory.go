@@ -61,6 +61,8 @@ type File struct {
 	Public map[string]string `yaml:"public"`
 	// Proxy sets the listeners and limits of the proxies: server_cores, reserved, ipv6, waf and waf_header.
 	Proxy proxyconf.Settings `yaml:"proxy"`
+	// What pages call each carrier, such as {unicom: 电信云, mobile: 政务云}.
+	CarrierNames map[string]string `yaml:"carrier_names"`
 	// Servers of your own, by carrier; hosts then run no backbone.
 	NATS map[string][]string `yaml:"nats"`
 	Etcd map[string][]string `yaml:"etcd"` // Your own etcd servers, by carrier.
@@ -76,8 +78,9 @@ type File struct {
 
 // Host is one machine.
 type Host struct {
-	Carrier    string   `yaml:"carrier"`    // The host's carrier, such as unicom.
+	Carrier    string   `yaml:"carrier"`    // The host's carrier: unicom or mobile. These are labels for the two sites.
 	Address    string   `yaml:"address"`    // Its IP address, or a DNS name that the control machine resolves.
+	Listen     string   `yaml:"listen"`     // Behind NAT: its own IP address, which the hosts of its carrier also use. With 0.0.0.0, all hosts use address.
 	Runs       []string `yaml:"runs"`       // Its subsystems. Default: all.
 	Serves     []string `yaml:"serves"`     // What its display serves: codes, office or, by default, both.
 	Votes      *bool    `yaml:"votes"`      // false makes its display a non-voting read replica.

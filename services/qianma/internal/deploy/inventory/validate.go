@@ -102,6 +102,8 @@ func (v *validator) validate(f *File) {
 	}
 	v.checkServes(f)
 	v.checkUniqueAddresses(f)
+	v.checkListen(f)
+	v.checkCarrierNames(f)
 	v.checkRacks(f)
 	v.checkVoters(f)
 	v.checkReplicas(f)
@@ -154,7 +156,7 @@ func (v *validator) checkHost(f *File, name string, h *Host) {
 		v.addFault(at, "a host cannot be called that", "use small letters, digits and hyphens, a letter first")
 	}
 	if !slices.Contains(province.Carriers, h.Carrier) {
-		v.addFault(at+".carrier", fmt.Sprintf("there is no carrier %q", h.Carrier), "write "+strings.Join(province.Carriers, " or "))
+		v.addFault(at+".carrier", fmt.Sprintf("there is no carrier %q", h.Carrier), "write "+strings.Join(province.Carriers, " or ")+": they are labels, and carrier_names sets what people see")
 	}
 	if !isUnicastIP(h.Address) && !isHostName(h.Address) {
 		v.addFault(at+".address", fmt.Sprintf("%q is no address of a machine", h.Address), "write the IP address or the name that the other hosts reach it by")

@@ -293,10 +293,10 @@ func (d *hostAPI) open() (stop func(), err error) {
 	if err != nil {
 		return nil, errors.Join(err, local.Close())
 	}
-	remote, err := net.Listen("tcp", d.t.Host.Control)
+	remote, err := net.Listen("tcp", topology.Bind(d.t.Host.Listen, d.t.Host.Control))
 	if err != nil {
 		return nil, errors.Join(problem.Wrap(err, problem.Unavailable, "the supervisor cannot listen: "+err.Error(),
-			"check the host's address and port in province.yaml; this is "+d.t.Host.Name), local.Close())
+			"check the host's address and port in province.yaml, and set listen if it is behind NAT; this is "+d.t.Host.Name), local.Close())
 	}
 	handler := d.handler()
 	servers := []*http.Server{

@@ -261,6 +261,7 @@ func checkEphemeralRange(processes []topology.Process) control.Finding {
 // checkPorts reports HTTP addresses that another program uses, or that do not belong to this machine.
 func checkPorts(processes []topology.Process) (out []control.Finding) {
 	for _, p := range processes {
+		p.HTTP = topology.Bind(p.Listen, p.HTTP)
 		l, err := net.Listen("tcp", p.HTTP)
 		switch {
 		case err == nil:
