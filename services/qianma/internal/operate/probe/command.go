@@ -59,6 +59,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if slices.ContainsFunc(results, func(r Result) bool { return r.Failed != "" }) {
 		return problem.New(problem.Unavailable, "the probe failed", "run qianma status; if it is healthy and qianma probe --direct passes, check the proxy, its certificate and DNS")
 	}
+	if slices.ContainsFunc(results, Result.Partitioned) {
+		return problem.New(problem.Unavailable, "both carriers serve, but a result did not cross between them", "run qianma doctor, and follow incidents/partition.md of the manual")
+	}
 	return nil
 }
 
@@ -85,7 +88,14 @@ func (r Result) String() string {
 	if r.CodeOnly() {
 		return fmt.Sprintf("%s: code in %.0f ms; no swab was sent, because COVID-19 has no outbreak", r.Carrier, r.CodeSeconds*1000)
 	}
-	return fmt.Sprintf("%s: code in %.0f ms, result on the code after %.1f s", r.Carrier, r.CodeSeconds*1000, r.DeliverySeconds)
+	text := fmt.Sprintf("%s: code in %.0f ms, result on the code after %.1f s", r.Carrier, r.CodeSeconds*1000, r.DeliverySeconds)
+	if r.Partitioned() {
+		return text + fmt.Sprintf(", NOT at %s after %.0f s", r.Replication.Carrier, r.Replication.Seconds)
+	}
+	if r.Replication != nil {
+		text += fmt.Sprintf(", at %s after %.1f s", r.Replication.Carrier, r.Replication.Seconds)
+	}
+	return text
 }
 
 func lastFile(data string) string { return filepath.Join(data, "metrics", "probe.json") }
@@ -126,5 +136,8 @@ func metrics(name string, results []Result) string {
 	gauge("qianma_probe_code_success", "1 if the probe got a code from current data.", func(r Result) float64 { return number[r.Failed != StepCode] })
 	gauge("qianma_probe_code_seconds", "How long the probe waited for a code; 0 if it got none.", func(r Result) float64 { return r.CodeSeconds })
 	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed or sent no swab.", func(r Result) float64 { return r.DeliverySeconds })
+	results = slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return r.Replication == nil })
+	gauge("qianma_probe_replication_success", "1 if the probe's result reached the other carrier's code; absent if that carrier serves no codes.", func(r Result) float64 { return number[r.Replication.Arrived] })
+	gauge("qianma_probe_replication_seconds", "Time from the probe's result to the other carrier's code, or until the probe gave up.", func(r Result) float64 { return r.Replication.Seconds })
 	return b.String()
 }

@@ -1,5 +1,6 @@
 // Package probe checks a province as its users do: it registers a swab, reports the result, and
-// asks for the code until it shows that result. Everything it writes is in the synthetic range.
+// asks for the code until it shows that result at both carriers. Everything it writes
+// is in the synthetic range.
 package probe
 
 import (
@@ -40,7 +41,20 @@ type Result struct {
 	Error           string    `json:"error,omitempty"`
 	CodeSeconds     float64   `json:"code_seconds"`
 	DeliverySeconds float64   `json:"delivery_seconds"` // from sending the result until the code shows it
+
+	// Replication is the same for the other carrier's code. It is nil if that carrier serves no codes.
+	Replication *Replication `json:"replication,omitempty"`
 }
+
+// Replication is a result's way to the other carrier.
+type Replication struct {
+	Carrier string  `json:"carrier"`
+	Arrived bool    `json:"arrived"`
+	Seconds float64 `json:"seconds"` // from sending the result until it arrived, or the probe gave up
+}
+
+// Partitioned reports whether the other carrier serves codes without the result.
+func (r Result) Partitioned() bool { return r.Replication != nil && !r.Replication.Arrived }
 
 // CodeOnly reports whether the probe passed without sending a swab, because COVID-19 has no outbreak.
 func (r Result) CodeOnly() bool { return r.Failed == "" && r.DeliverySeconds == 0 }
@@ -131,6 +145,11 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 	for {
 		if code, _ := AskCode(ctx, phone, person); code.Nucleic.Status == "negative" {
 			r.DeliverySeconds = time.Since(reported).Seconds()
+			for _, other := range p.Names() {
+				if other != carrier {
+					r.Replication = awaitReplication(ctx, p, other, person, reported)
+				}
+			}
 			return r
 		}
 		select {
@@ -139,4 +158,22 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 			return fail(StepDelivery, errors.New("the code did not show the result of tube "+tube+" in time"))
 		}
 	}
+}
+
+// awaitReplication asks the other carrier for the code until it shows the result. It returns nil if
+// the first request fails: that carrier's own probe reports its outage.
+func awaitReplication(ctx context.Context, p *province.Province, other string, person identity.Person, reported time.Time) *Replication {
+	phone := Phone(p, other, CodeURLs(p, other))
+	code, err := AskCode(ctx, phone, person)
+	if err != nil {
+		return nil
+	}
+	for code.Nucleic.Status != "negative" && ctx.Err() == nil {
+		select {
+		case <-time.After(pollEvery):
+			code, _ = AskCode(ctx, phone, person)
+		case <-ctx.Done():
+		}
+	}
+	return &Replication{Carrier: other, Arrived: code.Nucleic.Status == "negative", Seconds: time.Since(reported).Seconds()}
 }

@@ -55,6 +55,37 @@ func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 	}
 }
 
+func TestTheProbeReadsItsResultAtTheOtherCarrier(t *testing.T) {
+	const negative = `{"nucleic":{"status":"negative"}}`
+	for _, state := range []string{"linked", "partitioned", "down"} {
+		ctx, giveUp := context.WithCancel(t.Context())
+		var asked atomic.Int32
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case strings.HasPrefix(r.URL.Path, "/unicom"):
+				fmt.Fprint(w, negative)
+			case state == "down":
+				w.WriteHeader(http.StatusBadGateway)
+			case asked.Add(1) == 1:
+				fmt.Fprint(w, `{}`)
+			case state == "linked":
+				fmt.Fprint(w, negative)
+			default:
+				giveUp()
+			}
+		}))
+		unicom, mobile := []string{server.URL + "/unicom"}, []string{server.URL + "/mobile"}
+		carriers := map[string]map[string][]string{"unicom": {"display": unicom, "nucleic": unicom}, "mobile": {"display": mobile}}
+		r := run(ctx, &province.Province{Passes: &access.Passes{Data: t.TempDir()}, Carriers: carriers}, "unicom")
+		arrived := strings.Contains(metrics("p", []Result{r}), `qianma_probe_replication_success{province="p",carrier="unicom"} 1`)
+		if r.Failed != "" || r.Partitioned() != (state == "partitioned") || arrived != (state == "linked") {
+			t.Errorf("%s: %v", state, r)
+		}
+		giveUp()
+		server.Close()
+	}
+}
+
 // Outside an outbreak no result reaches a code, so the probe must neither send a result nor wait for it.
 func TestTheProbeWritesNothingOutsideAnOutbreak(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
