@@ -65,6 +65,10 @@ type Step struct {
 	At         fault.Duration `yaml:"at" json:"at"`               // after the steady time
 	Then       bool           `yaml:"then" json:"then,omitempty"` // and not before the step before it is over
 	fault.Spec `yaml:",inline"`
+
+	// DrainAfter notes what has been written so long into the fault. The fault ends when every holder
+	// has all of that, and the drill fails if For is over first.
+	DrainAfter fault.Duration `yaml:"drain_after" json:"drain_after,omitzero"`
 }
 
 // Limits bound what a drill may take.
@@ -153,6 +157,9 @@ func (d *Drill) Validate() error {
 	for i, s := range d.Steps {
 		if _, ok := fault.Catalogue[s.Fault]; !ok {
 			bad("step %d: there is no fault %q; there are %s", i+1, s.Fault, strings.Join(fault.Names(), ", "))
+		}
+		if s.DrainAfter != 0 && (s.DrainAfter < 0 || s.DrainAfter >= s.For) {
+			bad("step %d: drain_after must lie within for", i+1)
 		}
 		if s.Fault == fault.Morning && d.Traffic.Tested == 0 {
 			bad("step %d: a morning follows a mass test: write traffic.tested", i+1)

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -14,7 +15,7 @@ import (
 
 // well says what is wrong with the province before a drill; nothing means that
 // its steady state holds.
-func well(ctx context.Context, w *world.World, unequal func(context.Context) []string) []string {
+func well(ctx context.Context, w *world.World, needs string, unequal func(context.Context) []string) []string {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return []string{err.Error()}
@@ -26,7 +27,9 @@ func well(ctx context.Context, w *world.World, unequal func(context.Context) []s
 		}
 	}
 	left, err := agent.Leftovers(ctx, w)
-	if err != nil {
+	// Only partitions need ssh. A partition that was left behind also shows as unequal replicas.
+	loginUnneeded := errors.Is(err, world.ErrLogin) && needs != fault.Links
+	if err != nil && !loginUnneeded {
 		return append(out, err.Error())
 	}
 	out = append(out, left...)

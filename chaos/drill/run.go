@@ -136,7 +136,7 @@ func (r *run) may(ctx context.Context) error {
 	}
 	r.o.Say("waiting for the steady state")
 	unequal := differences(r.w)
-	if ill := settle(ctx, steadyMax, func(ctx context.Context) []string { return well(ctx, r.w, unequal) }); len(ill) > 0 {
+	if ill := settle(ctx, steadyMax, func(ctx context.Context) []string { return well(ctx, r.w, r.Needs, unequal) }); len(ill) > 0 {
 		return fmt.Errorf("the steady state does not hold: %v", ill[:min(len(ill), 6)])
 	}
 	plans, err := r.Plan(ctx, r.w, r.o.Seed)
@@ -416,11 +416,29 @@ func (r *run) stay(ctx context.Context, h *agent.Hand, s Step) error {
 	if err == nil && r.injected != nil {
 		r.injected(bounded)
 	}
+	if s.DrainAfter > 0 && err == nil {
+		r.drain(bounded, s)
+		return nil
+	}
 	wait(bounded, s.For.D())
 	if errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
 		return nil
 	}
 	return err
+}
+
+// drain waits under a fault until the backlog has reached every holder, or ctx ends.
+func (r *run) drain(ctx context.Context, s Step) {
+	wait(ctx, s.DrainAfter.D())
+	began := r.h.Now()
+	behind := settle(ctx, s.For.D(), r.w.CatchingUp())
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(behind) > 0 {
+		r.rep.Why = append(r.rep.Why, "the backlog did not drain under "+s.Fault)
+		return
+	}
+	r.rep.Notes = append(r.rep.Notes, fmt.Sprintf("the backlog drained in %.1f s under %s", (r.h.Now()-began).Seconds(), s.Fault))
 }
 
 // since is an instant after the beginning of traffic; 0 for one that never was.

@@ -97,7 +97,7 @@ func (r *run) townFaults() (faults []town.Fault) {
 
 func (r *run) awaitRecovery(ctx context.Context) error {
 	unequal := differences(r.w)
-	if ill := settle(ctx, r.Quiet.D(), func(ctx context.Context) []string { return well(ctx, r.w, unequal) }); len(ill) > 0 {
+	if ill := settle(ctx, r.Quiet.D(), func(ctx context.Context) []string { return well(ctx, r.w, "", unequal) }); len(ill) > 0 {
 		return fmt.Errorf("the province did not recover: %s", ill[0])
 	}
 	return nil

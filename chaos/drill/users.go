@@ -20,6 +20,9 @@ const (
 
 	sampleEvery   = 2 * time.Second
 	windowSamples = 5
+	// startSamples is how long a process that has restarted may hold a request and then answer 503.
+	// A phone asks another process meanwhile.
+	startSamples = 15
 )
 
 // codeCounts counts requests for codes.
@@ -28,6 +31,9 @@ type codeCounts struct {
 
 	declined   float64 // the part of all that a code server answered with 503; the proxy then asks a display
 	atDisplays float64 // the part of all that displays answered
+
+	unavailable float64 // the part of failed that a display answered with 503
+	startedAt   float64 // of the process, in Unix seconds
 }
 
 // protectUsers calls abort when codes miss their objectives on a deployed province. The function
@@ -40,7 +46,7 @@ func (r *run) protectUsers(ctx context.Context, abort func()) (stop func() error
 	var harm error
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		window := codeWindow{last: r.countCodes(ctx)}
+		window := codeWindow{last: r.countCodes(ctx), starting: map[string]int{}}
 		for harm == nil {
 			wait(ctx, sampleEvery)
 			counts := r.countCodes(ctx)
@@ -83,6 +89,9 @@ func (r *run) countCodes(ctx context.Context) map[string]codeCounts {
 func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
 	isDisplay := subsystem == catalog.Display
 	for line := range strings.Lines(metrics) {
+		if text, ok := strings.CutPrefix(line, "process_start_time_seconds "); ok {
+			c.startedAt, _ = strconv.ParseFloat(strings.TrimSpace(text), 64)
+		}
 		series, text, _ := strings.Cut(line, "} ")
 		name, labels, _ := strings.Cut(series, "{")
 		has := func(label string) bool { return strings.Contains(labels, label) }
@@ -94,9 +103,13 @@ func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
 		case !has(`pattern="GET /v1/code"`) && !has(`pattern="GET /v1/opening"`):
 		case name == "qianma_http_requests_total":
 			c.all += value
-			if has(`status="503"`) && !isDisplay {
+			switch {
+			case has(`status="503"`) && !isDisplay:
 				c.declined += value
-			} else if has(`status="5`) || has(`status="429"`) {
+			case has(`status="503"`):
+				c.unavailable += value
+				c.failed += value
+			case has(`status="5`), has(`status="429"`):
 				c.failed += value
 			}
 		case has(`le="+Inf"`): // buckets are cumulative: slow is all requests minus those within a second
@@ -113,8 +126,9 @@ func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
 
 // codeWindow holds what the province answered in its last few samples.
 type codeWindow struct {
-	last    map[string]codeCounts // by process
-	samples []codeCounts
+	last     map[string]codeCounts // by process
+	samples  []codeCounts
+	starting map[string]int // by process: samples left of its start
 }
 
 // add takes the counters of the processes, and returns how users are harmed, if they are.
@@ -122,12 +136,17 @@ func (w *codeWindow) add(counts map[string]codeCounts) error {
 	var sample, sum codeCounts
 	for name, now := range counts {
 		before, seen := w.last[name]
-		if restarted := now.all < before.all; restarted {
-			before = codeCounts{}
+		if restarted := now.all < before.all || now.startedAt > before.startedAt+1; restarted {
+			before, w.starting[name] = codeCounts{}, startSamples
 		}
 		w.last[name] = now
+		answered := now.since(before)
+		if w.starting[name] > 0 {
+			w.starting[name]--
+			answered = answered.withoutStartup()
+		}
 		if seen {
-			sample.add(now.since(before))
+			sample.add(answered)
 		}
 	}
 	w.samples = append(w.samples[max(0, len(w.samples)+1-windowSamples):], sample)
@@ -165,5 +184,11 @@ func (c *codeCounts) since(before codeCounts) codeCounts {
 	return codeCounts{
 		all: c.all - before.all, failed: c.failed - before.failed, slow: c.slow - before.slow,
 		declined: c.declined - before.declined, atDisplays: c.atDisplays - before.atDisplays,
+		unavailable: c.unavailable - before.unavailable,
 	}
+}
+
+// withoutStartup leaves out the 503s and the waits. Every other failure still counts.
+func (c *codeCounts) withoutStartup() codeCounts {
+	return codeCounts{all: c.all - c.declined - c.unavailable, failed: c.failed - c.unavailable, atDisplays: c.atDisplays - c.unavailable}
 }

@@ -37,13 +37,38 @@ qianma_display_answers_total{source="none"} %[1]d
 		{"no display takes over", "400 of 400 codes failed", declining(400, display(1000, 500, 500))},
 		{"no display answers", "no code was served", nil},
 	} {
-		w := codeWindow{last: declining(0, display(1000, 500, 500))}
+		w := codeWindow{last: declining(0, display(1000, 500, 500)), starting: map[string]int{}}
 		var harm error
 		for range windowSamples {
 			harm = w.add(c.now)
 		}
 		if !strings.Contains(fmt.Sprint(harm), c.want) {
 			t.Errorf("%s: %v, want %s", c.name, harm, c.want)
+		}
+	}
+}
+
+func TestADisplayThatStartsAgainDoesNotStopADrill(t *testing.T) {
+	display := func(startedAt, status, n int) codeCounts {
+		return parseCodeCounts(catalog.Display, fmt.Sprintf("process_start_time_seconds %d\nqianma_http_requests_total{pattern=\"GET /v1/code\",status=\"%d\"} %d\n", startedAt, status, n))
+	}
+	for _, c := range []struct {
+		name                       string
+		startedAt, status, samples int
+		stops                      bool
+	}{
+		{"503 while it starts", 200, 503, startSamples, false},
+		{"503 long after its start", 200, 503, startSamples + 1, true},
+		{"503 without a restart", 100, 503, 1, true},
+		{"500 while it starts", 200, 500, 1, true},
+	} {
+		w := codeWindow{last: map[string]codeCounts{"lost": display(100, 200, 5), "other": display(100, 200, 0)}, starting: map[string]int{}}
+		var harm error
+		for i := 1; i <= c.samples && harm == nil; i++ {
+			harm = w.add(map[string]codeCounts{"lost": display(c.startedAt, c.status, 137*i), "other": display(100, 200, 240*i)})
+		}
+		if (harm != nil) != c.stops {
+			t.Errorf("%s: %v", c.name, harm)
 		}
 	}
 }

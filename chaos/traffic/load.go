@@ -117,7 +117,7 @@ func Run(ctx context.Context, o Options) (*Load, error) {
 	if ack == "" {
 		ack = string(model.Committed)
 	}
-	system, err := loadtest.Province(e, nil, province.Config{People: people, Ack: ack, Format: province.Binary, Passes: e.Passes()})
+	system, err := loadtest.Province(e, nil, province.Config{People: people, Ack: ack, Format: province.Binary, Passes: e.Passes(), CodeServers: true})
 	if err != nil {
 		return nil, err
 	}

@@ -121,6 +121,9 @@ const (
 // cutDir has a file on each host for each rule in force, with the addresses.
 var cutDir = "/run/qianma-cuts"
 
+// ErrLogin is the cause of a failure to run a script on a host.
+var ErrLogin = errors.New("ssh failed")
+
 // run has a host run a script, over ssh as apply does.
 func (h *Host) run(ctx context.Context, script string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginMax)
@@ -142,7 +145,7 @@ func (h *Host) run(ctx context.Context, script string, args ...string) (string, 
 	var out bytes.Buffer
 	c.Stdout, c.Stderr = &out, &said
 	if err := c.Run(); err != nil {
-		return "", problem.Wrap(errors.Join(err, ctx.Err()), problem.Unavailable, "host "+h.Name+" did not do its part: "+strings.TrimSpace(said.String()), "cutting a line takes root on the hosts, by ssh: look at the field ssh of province.yaml")
+		return "", problem.Wrap(errors.Join(ErrLogin, err, ctx.Err()), problem.Unavailable, "host "+h.Name+" did not do its part: "+strings.TrimSpace(said.String()), "cutting a line takes root on the hosts, by ssh: look at the field ssh of province.yaml")
 	}
 	return out.String(), nil
 }
