@@ -325,6 +325,11 @@ six-hosts: package ## as root: from a package and six machines, made of namespac
 	@QIANMA_BIN=$(CURDIR)/$(STAGE)/lib/qianma QIANMA_PACKAGE=$$(ls $(CURDIR)/dist/*.deb) \
 	  go test -tags system -run 'TestSixHosts$(BEGIN)$$' -count 1 -v -timeout 60m ./services/systemtest/...
 
+.PHONY: two-clouds
+two-clouds: build ## as root: deploy over sshd to hosts behind NAT, then lose a carrier and the control directory
+	@services/package/install-tools openssh-server openssh-client iproute2 nftables nginx curl
+	@QIANMA_BIN=$(CURDIR)/bin QIANMA_CLOUDS=1 go test -tags system -run TestTwoClouds -count 1 -v -timeout 30m ./services/systemtest
+
 .PHONY: moves
 moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestMoves' -count 1 -v -timeout 30m ./services/systemtest

@@ -68,7 +68,7 @@ type commands struct {
 	Logs   logs.Command   `cmd:"" group:"oncall" help:"Show the logs of processes, merged by time."`
 	Trace  trace.Command  `cmd:"" group:"oncall" help:"Find where a test result stopped on its way to the code, and who must act. Audited."`
 	Probe  probe.Command  `cmd:"" group:"oncall" help:"Send a synthetic swab and its result through each carrier, and wait for the code."`
-	Doctor doctor.Command `cmd:"" group:"oncall" help:"Check the machines: disk, clock, ports, certificates, limits."`
+	Doctor doctor.Command `cmd:"" group:"oncall" help:"Check the machines: disk, clock, network, certificates, limits."`
 	Verify equal.Command  `cmd:"" group:"oncall" help:"Check that all replicas of both carriers hold the same data."`
 	Debug  debug.Command  `cmd:"" group:"oncall" help:"Write a support bundle, without personal data."`
 
@@ -85,6 +85,7 @@ type commands struct {
 	Plan    apply.Plan      `cmd:"" group:"deploy" help:"Show what 'apply' would change."`
 	Apply   apply.Command   `cmd:"" group:"deploy" help:"Deploy or change a province as province.yaml describes it."`
 	Upgrade upgrade.Command `cmd:"" group:"deploy" help:"Show which formats the province writes, and finish an upgrade."`
+	Adopt   apply.Adopt     `cmd:"" group:"deploy" help:"Rebuild a lost control directory from its keys and any running host."`
 	Replace apply.Replace   `cmd:"" group:"deploy" help:"Replace a host with another machine."`
 	Drain   apply.Drain     `cmd:"" group:"deploy" help:"Stop the processes of a host, if the others can do without them."`
 	Member  member.Command  `cmd:"" group:"deploy" help:"Add and remove members of the raft groups."`
@@ -137,6 +138,8 @@ type commands struct {
 
 	Manual   manual.Command  `cmd:"" hidden:"" help:"Write the page of the manual, or the completion of a shell."`
 	Complete manual.Complete `cmd:"" hidden:"" help:"List the words that may come next."`
+
+	HostCheck doctor.Agent `cmd:"" hidden:"" help:"Examine this machine for apply, before it is installed."`
 
 	Links links.Command `cmd:"" hidden:"" help:"Proxy the links between processes."`
 	Wire  wire.Command  `cmd:"" hidden:"" help:"Connect carriers in separate network namespaces."`

@@ -111,6 +111,9 @@ func Find(data string) (*Province, error) {
 		return nil, err
 	}
 	p, err := load(Layout(data).Endpoints())
+	if errors.Is(err, os.ErrNotExist) && Layout(data).HasKeysOnly() {
+		return nil, problem.Wrap(err, problem.NotFound, data+" has a province's keys, but not its hosts", "fetch the rest from any running host with: qianma adopt province.yaml")
+	}
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, problem.Wrap(err, problem.NotFound, "there is no province in "+data,
 			"make one with: qianma up --data "+data+", or name another with --data DIR, --endpoints FILE or --endpoint URL")

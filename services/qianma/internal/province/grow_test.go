@@ -44,7 +44,7 @@ func TestAProvinceGainsASubsystem(t *testing.T) {
 		}
 		var all []string
 		for _, p := range saved.Processes {
-			all = append(all, addresses(p)...)
+			all = append(all, Addresses(p)...)
 		}
 		for _, l := range h.links.Links {
 			all = append(all, l.Listen)

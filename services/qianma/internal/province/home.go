@@ -230,7 +230,7 @@ func (h *Home) firstConflict(t *topology.Topology, ours map[string]bool) string 
 		if ours[p.Name] || h.NetNS(p.Carrier) != "" {
 			continue
 		}
-		for _, addr := range addresses(p) {
+		for _, addr := range Addresses(p) {
 			if !free(addr) {
 				return addr
 			}
@@ -239,8 +239,8 @@ func (h *Home) firstConflict(t *topology.Topology, ours map[string]bool) string 
 	return ""
 }
 
-// addresses returns all addresses that a process listens on.
-func addresses(p topology.Process) []string {
+// Addresses returns all addresses that a process listens on.
+func Addresses(p topology.Process) []string {
 	all := []string{p.HTTP, p.Node, p.NATS, p.Leaf, p.Cluster, p.Etcd, p.EtcdPeer}
 	return slices.DeleteFunc(all, func(a string) bool { return a == "" })
 }

@@ -32,7 +32,7 @@ func (h *Home) writeLinks() error {
 func planLinks(t *topology.Topology) *link.Config {
 	next := blockOf(t)
 	for _, p := range t.Processes {
-		next += len(addresses(p))
+		next += len(Addresses(p))
 	}
 	addr := func() string {
 		next++

@@ -346,7 +346,7 @@ func (p Plan) layOut(first int, host func(carrier string) string) *topology.Topo
 func (p Plan) addMissingProcesses(t *topology.Topology, first int, host func(carrier string) string) (added []string) {
 	next := first
 	for _, proc := range t.Processes {
-		next += len(addresses(proc))
+		next += len(Addresses(proc))
 	}
 	added, t.Shards = p.missingSubsystems(t), p.Shards
 	for _, carrier := range Carriers {
@@ -354,7 +354,7 @@ func (p Plan) addMissingProcesses(t *topology.Topology, first int, host func(car
 			for i := range p.count(subsystem) {
 				proc := topology.Process{Name: ProcessName(carrier, subsystem, i+1), Carrier: carrier, Subsystem: subsystem, Ordinal: i + 1}
 				Listen(&proc, host(carrier), next)
-				next += len(addresses(proc))
+				next += len(Addresses(proc))
 				t.Processes = append(t.Processes, proc)
 			}
 		}

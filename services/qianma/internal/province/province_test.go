@@ -143,7 +143,7 @@ func TestEveryProcessHasItsOwnPorts(t *testing.T) {
 			}
 		}
 		for _, p := range h.Topology.Processes {
-			for _, addr := range addresses(p) {
+			for _, addr := range Addresses(p) {
 				take(p.Name, addr)
 			}
 		}

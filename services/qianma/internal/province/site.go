@@ -28,9 +28,10 @@ type Host struct {
 	Carrier    string   `json:"carrier"`
 	Address    string   `json:"address"`
 	Listen     string   `json:"listen,omitempty"` // behind NAT: the IP address that it listens on
-	DNS        string   `json:"dns,omitempty"`    // the name that Address was looked up by
-	Control    string   `json:"control"`          // host:port of its supervisor
-	Folder     string   `json:"folder"`           // its data directory
+	Arch       string   `json:"arch,omitempty"`
+	DNS        string   `json:"dns,omitempty"` // the name that Address was looked up by
+	Control    string   `json:"control"`       // host:port of its supervisor
+	Folder     string   `json:"folder"`        // its data directory
 	SSH        string   `json:"ssh,omitempty"`
 	SSHPort    int      `json:"ssh_port,omitempty"`
 	Sudo       bool     `json:"sudo,omitempty"`
@@ -195,6 +196,16 @@ func (h *Home) Commit() error {
 	}
 	_, err := h.keeper().renewControlCertificates()
 	return err
+}
+
+// RefreshPublic generates the Public directory again.
+func (l Layout) RefreshPublic() error {
+	plan, planErr := l.ReadPlan()
+	t, err := topology.Load(l.Topology())
+	if err := errors.Join(planErr, err); err != nil {
+		return err
+	}
+	return savePublic(l, t, plan)
 }
 
 // renewControlCertificates renews the certificates of the hosts' supervisors and of the operator.

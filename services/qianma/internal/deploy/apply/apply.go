@@ -2,6 +2,7 @@ package apply
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -17,10 +18,10 @@ import (
 
 // Source holds the arguments that plan and apply share.
 type Source struct {
-	File    string `arg:"" optional:"" help:"The hosts of the province, and what they run." default:"province.yaml" type:"path"`
-	Data    string `help:"Directory that the province is run from: its CA, its secrets and a folder for each host." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
-	Package string `help:"Package to install on the hosts first: the .deb, .rpm or .tar.gz of make package." placeholder:"FILE" type:"existingfile"`
-	Output  string `short:"o" help:"text or json." enum:"text,json" default:"text"`
+	File    string   `arg:"" optional:"" help:"The hosts of the province, and what they run." default:"province.yaml" type:"path"`
+	Data    string   `help:"Directory that the province is run from: its CA, its secrets and a folder for each host." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
+	Package []string `help:"Package to install on the hosts first: the .deb, .rpm or .tar.gz of make package. Repeat it for hosts of another arch." sep:"none" placeholder:"FILE" type:"existingfile"`
+	Output  string   `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
 // Plan is `qianma plan`.
@@ -42,6 +43,9 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 	if c.Example {
 		out.Printf("%s", inventory.Example)
 		return nil
+	}
+	if province.Layout(c.Data).HasKeysOnly() {
+		term.New(out.Err, out.Err).Println("note: this directory has only keys, so every host looks new; if the province runs, first run qianma adopt")
 	}
 	d, err := c.load(ctx, options{lost: c.Lost})
 	if err != nil {
@@ -69,8 +73,9 @@ type Command struct {
 	Unattended bool          `help:"Only renew, for timers: deliver the keys and certificates of qianma renew. It installs, starts and changes nothing, and refuses a file that differs from the province. To apply without questions, use --yes."`
 	Lost       bool          `help:"Machines that do not answer are gone for good, with their disks. What nobody else holds is lost."`
 	Folders    bool          `help:"Write the folder of each host, and touch no host."`
+	SkipChecks bool          `help:"Install new hosts without checking their network, disks and versions."`
 	SSH        string        `name:"ssh" help:"Program that logs in to hosts, with its options." default:"ssh" placeholder:"COMMAND"`
-	Wait       time.Duration `help:"Longest wait for one step, such as a process that is resynchronised or a shard that moves." default:"5m"`
+	Wait       time.Duration `help:"Longest wait for one step, such as a process that is resynchronised or a shard that moves." default:"15m"`
 
 	begun bool // something has been changed
 }
@@ -86,6 +91,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer lock.Close()
+	if err := c.adoptIfRunning(ctx, out); err != nil {
+		return err
+	}
 	d, err := c.draft(ctx, f, options{unattended: c.Unattended, folders: c.Folders, lost: c.Lost})
 	if err != nil {
 		return err
@@ -110,6 +118,11 @@ func (j *job) run(ctx context.Context) error {
 		return j.writeFoldersOnly()
 	}
 	if err := j.execute(ctx); err != nil {
+		if problem.Is(err, Pending) { // the proxies and timers are needed most while a carrier is down
+			if proxyErr := j.updateProxiesAndTimers(ctx); proxyErr != nil {
+				j.note(problem.From(proxyErr).Message)
+			}
+		}
 		return err
 	}
 	if len(j.draining) > 0 {
@@ -117,7 +130,19 @@ func (j *job) run(ctx context.Context) error {
 			return err
 		}
 	}
-	return j.verifyResult(ctx)
+	proxyErr := j.updateProxiesAndTimers(ctx)
+	return cmp.Or(j.verifyResult(ctx), proxyErr)
+}
+
+func (j *job) updateProxiesAndTimers(ctx context.Context) error {
+	if j.Unattended {
+		return nil
+	}
+	j.enableTimers(ctx)
+	if err := saveProxyHosts(province.Layout(j.Data), proxyHostsOf(j.file)); err != nil {
+		return err
+	}
+	return j.updateProxies(ctx)
 }
 
 // writeFoldersOnly implements --folders: it writes each host's folder and changes no host.
@@ -139,7 +164,7 @@ func (j *job) writeFoldersOnly() error {
 // removeDrained applies the file a second time, to remove the processes whose shards have now moved.
 func (j *job) removeDrained(ctx context.Context) error {
 	again := *j.Command
-	again.Package = "" // the first pass has installed it
+	again.Package = nil // the first pass has installed it
 	d, err := again.draft(ctx, j.file, options{lost: j.Lost, moved: true})
 	if err != nil {
 		return err

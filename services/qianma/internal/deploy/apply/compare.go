@@ -65,7 +65,7 @@ func (d *draft) add(host string, c change) {
 }
 
 // compare fills in d.changes with everything that apply would do, sorted by kind.
-func (d *draft) compare(packageFile string, unattended bool) {
+func (d *draft) compare(packageFiles []string, unattended bool) {
 	d.compareHosts()
 	d.compareShards()
 	topologyChanged := len(d.changes) > 0
@@ -75,8 +75,8 @@ func (d *draft) compare(packageFile string, unattended bool) {
 		}
 		d.compareHost(h, topologyChanged, unattended)
 	}
-	if packageFile != "" {
-		d.addPackageChanges(packageFile)
+	if len(packageFiles) > 0 {
+		d.addPackageChanges(packageFiles)
 	}
 	order := []kind{kindHost, kindShard, kindSetting, kindPackage, kindDelivery, kindStart, kindRestart, kindFailing, kindSilent}
 	slices.SortStableFunc(d.changes, func(a, b change) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
@@ -104,8 +104,9 @@ func (d *draft) compareHost(h province.Host, topologyChanged, unattended bool) {
 	}
 }
 
-func (d *draft) addPackageChanges(packageFile string) {
+func (d *draft) addPackageChanges(files []string) {
 	for _, h := range d.site.Hosts {
+		packageFile := packageFor(h, files)
 		what := "gets the package " + filepath.Base(packageFile) + "; processes whose programs it replaces restart"
 		if h.SSH == "" {
 			what = "gets the package " + filepath.Base(packageFile) + " when you run install.sh of its folder: the file names no ssh"
@@ -247,10 +248,13 @@ func (d *draft) compareSettings(h province.Host, current, desired province.Manif
 // cannotReload returns the host's processes that need a restart to use the new topology.
 func (d *draft) cannotReload(h province.Host, current json.RawMessage) []string {
 	var old topology.Topology
-	if a, _ := d.answer(h); a.Reload == nil || json.Unmarshal(current, &old) != nil || !province.Reloadable(&old, d.site.Topology) {
+	if a, _ := d.answer(h); a.Reload == nil || json.Unmarshal(current, &old) != nil {
 		return h.Processes
 	}
-	return mustRestart(control.Host{Stale: h.Processes, Reload: h.Processes}, d.initialStatus)
+	reload := slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
+		return !province.Reloadable(province.SubsystemOf(name), &old, d.site.Topology)
+	})
+	return mustRestart(control.Host{Stale: h.Processes, Reload: reload}, d.initialStatus)
 }
 
 // mustRestart returns the host's stale processes that cannot reload their changed files.

@@ -63,10 +63,11 @@ func machineOf(h province.Host) machine { return machine{h.Name, h.Control, h.Fo
 // answer is the state that a host's supervisor has reported.
 type answer struct {
 	control.Host
-	clockOff time.Duration
-	states   []control.Process
-	manifest province.Manifest      // nil if not reported
-	keys     *province.Fingerprints // nil if not reported
+	supervisor *control.Client
+	clockOff   time.Duration
+	states     []control.Process
+	manifest   province.Manifest      // nil if not reported
+	keys       *province.Fingerprints // nil if not reported
 }
 
 func (d *draft) answer(h province.Host) (answer, bool) {
@@ -83,9 +84,6 @@ func (s Source) load(ctx context.Context, o options) (*draft, error) {
 }
 
 func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft, error) {
-	if s.Package != "" && !isPackage(s.Package) {
-		return nil, problem.New(problem.Invalid, s.Package+" is no package", "name the .deb, .rpm or .tar.gz that make package writes")
-	}
 	l := province.Layout(s.Data)
 	d := &draft{file: f, old: &topology.Topology{}, initialStatus: lazyStatus(ctx, s.Data)}
 	if err := d.read(l); err != nil {
@@ -106,6 +104,9 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, err
 	}
 	d.site = d.desiredSite(l.Restoring())
+	if err := checkPackages(d.site.Hosts, s.Package); err != nil {
+		return nil, err
+	}
 	if d.home, err = province.DraftSite(s.Data, d.site); err != nil {
 		return nil, err
 	}
@@ -226,7 +227,7 @@ func queryHost(ctx context.Context, l province.Layout, h province.Host) (answer,
 	if err != nil || otherFolder {
 		return answer{}, false
 	}
-	a := answer{Host: host, clockOff: time.Until(host.Time)}
+	a := answer{Host: host, supervisor: c, clockOff: time.Until(host.Time)}
 	r, err := c.Processes(ctx, control.Selector{})
 	if err != nil {
 		return answer{}, false // without process states, the host would look healthy

@@ -39,8 +39,8 @@ func (j *job) write() error {
 	if err := home.Commit(); err != nil {
 		return err
 	}
-	if j.Package != "" {
-		if err := setPackage(home.Package(), j.Package); err != nil {
+	if len(j.Package) > 0 {
+		if err := setPackages(home.Package(), j.Package...); err != nil {
 			return err
 		}
 	}
@@ -56,7 +56,7 @@ func (j *job) write() error {
 		if err := province.Replace(filepath.Join(dir, "qianma.service"), []byte(serviceOf(h)), 0o644); err != nil {
 			return err
 		}
-		if err := j.addPackage(dir); err != nil {
+		if err := j.addPackage(h, dir); err != nil {
 			return err
 		}
 	}

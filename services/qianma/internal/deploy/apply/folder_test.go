@@ -72,7 +72,7 @@ func TestANewMachineGetsThePackage(t *testing.T) {
 		{"", "spare/qianma_1.deb", "qianma_1.deb"},
 		{"", "spare/qianma_1.deb", "qianma_1.deb"},
 	} {
-		apply := &Command{Source: Source{File: file, Data: data, Package: c.named}, Folders: true}
+		apply := &Command{Source: Source{File: file, Data: data, Package: strings.Fields(c.named)}, Folders: true}
 		if err := apply.Run(t.Context(), term.New(t.Output(), t.Output())); err != nil {
 			t.Fatal(err)
 		}

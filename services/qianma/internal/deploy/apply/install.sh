@@ -67,7 +67,8 @@ if [ "$service" ]; then
 	id qianma >/dev/null 2>&1 || useradd --system --user-group --home-dir "$data" --shell /usr/sbin/nologin qianma
 	install -d -m 0700 -o qianma -g qianma "$data"
 	"$qianma" host --data "$data" --take "$here/parcel"
-	chown -R --from=root:root qianma:qianma "$data"
+	# Running stores delete files meanwhile, so only the delivery has to succeed.
+	chown -Rf --from=root:root qianma:qianma "$data" || chown -R qianma:qianma "$data/parcels"
 	if [ -e /etc/systemd/system/qianma.service ] || ! cmp -s "$here/qianma.service" /usr/lib/systemd/system/qianma.service; then
 		sed "s|/usr/bin/qianma|$qianma|" "$here/qianma.service" >/etc/systemd/system/qianma.service
 	fi

@@ -3,7 +3,6 @@ package apply
 import (
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,14 +13,6 @@ import (
 
 // spareDir is the subdirectory of a host's folder with the package for a machine that has no installation yet.
 const spareDir = "spare"
-
-// lastPackage returns the path of the package that was applied last, or "". New machines get this package.
-func lastPackage(l province.Layout) string {
-	if paths := packages(l.Package()); len(paths) > 0 {
-		return paths[0]
-	}
-	return ""
-}
 
 func packages(dir string) (out []string) {
 	files, _ := os.ReadDir(dir) // a directory that is not there has none
@@ -40,34 +31,41 @@ func isPackage(name string) bool {
 
 // addPackage adds a package to a host's folder. install.sh always installs a package from --package, but installs
 // the last package only on a new machine.
-func (j *job) addPackage(dir string) error {
-	fallback := ""
-	if j.Package == "" {
-		fallback = lastPackage(province.Layout(j.Data))
+func (j *job) addPackage(h province.Host, dir string) error {
+	used, unused := dir, filepath.Join(dir, spareDir)
+	if len(j.Package) == 0 {
+		used, unused = unused, used
 	}
-	return errors.Join(setPackage(dir, j.Package), setPackage(filepath.Join(dir, spareDir), fallback))
+	if file := j.packageOf(h); file != "" {
+		return errors.Join(setPackages(used, file), setPackages(unused))
+	}
+	return errors.Join(setPackages(used), setPackages(unused))
 }
 
-// setPackage makes file the only package in dir. An empty file name removes all packages.
-func setPackage(dir, file string) error {
+// setPackages makes the files the only packages in dir. They may lie in dir already.
+func setPackages(dir string, files ...string) error {
 	next := filepath.Join(dir, ".next")
-	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if file != "" {
-		if err := errors.Join(os.MkdirAll(dir, 0o700), linkOrCopy(file, next)); err != nil {
+	defer os.Remove(next) // renaming a link over its own file leaves the link
+	var kept []string
+	for _, file := range files {
+		path := filepath.Join(dir, filepath.Base(file))
+		if err := errors.Join(os.MkdirAll(dir, 0o700), os.RemoveAll(next)); err != nil {
 			return err
 		}
+		if err := linkOrCopy(file, next); err != nil {
+			return err
+		}
+		if err := os.Rename(next, path); err != nil {
+			return err
+		}
+		kept = append(kept, path)
 	}
-	for _, path := range packages(dir) {
+	for _, path := range without(packages(dir), kept) {
 		if err := os.Remove(path); err != nil {
 			return err
 		}
 	}
-	if file == "" {
-		return nil
-	}
-	return os.Rename(next, filepath.Join(dir, filepath.Base(file)))
+	return nil
 }
 
 func linkOrCopy(from, to string) error {

@@ -25,7 +25,7 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 	for _, name := range f.Order {
 		h := f.Hosts[name]
 		hosts = append(hosts, province.Host{Name: name, Carrier: h.Carrier, Address: h.Address, Control: net.JoinHostPort(h.Address, strconv.Itoa(h.Port)),
-			Listen: h.Listen, DNS: h.DNS, Folder: h.Folder, SSH: h.SSH, SSHPort: h.SSHPort, Sudo: *h.Sudo, Rack: h.Rack, Prefecture: h.Prefecture, Serves: h.Serves})
+			Listen: h.Listen, Arch: h.Arch, DNS: h.DNS, Folder: h.Folder, SSH: h.SSH, SSHPort: h.SSHPort, Sudo: *h.Sudo, Rack: h.Rack, Prefecture: h.Prefecture, Serves: h.Serves})
 	}
 	names := ordinalsOf(before)
 	for _, carrier := range province.Carriers {

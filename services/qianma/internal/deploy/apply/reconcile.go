@@ -81,7 +81,7 @@ func (j *job) reconcile(ctx context.Context) (err error) {
 		return j.applyToReachable(ctx)
 	}
 	if !j.Unattended {
-		for _, step := range []func(context.Context) error{j.start, j.restartAfterLoss, j.awaitAllReady, j.executePendingRemovals, mover{j}.updateVoters, mover{j}.run, j.restartStale} {
+		for _, step := range []func(context.Context) error{j.start, j.restartAfterLoss, j.awaitAllReady, j.executePendingRemovals, mover{j}.updateVoters, mover{j}.run, j.useInstalled, j.restartStale} {
 			if err := step(ctx); err != nil {
 				return err
 			}
@@ -95,7 +95,7 @@ func (j *job) outcome() string {
 	if j.Unattended {
 		return "all hosts have their keys and certificates, and --unattended does nothing else"
 	}
-	if j.Package != "" && slices.ContainsFunc(j.site.Hosts, func(h province.Host) bool { return h.SSH == "" }) {
+	if len(j.Package) > 0 && slices.ContainsFunc(j.site.Hosts, func(h province.Host) bool { return h.SSH == "" }) {
 		return "all hosts are as in the file, but those without ssh get the package only when you run install.sh of their folders"
 	}
 	return "all hosts are as in the file"
@@ -174,11 +174,11 @@ func (j *job) updateHost(ctx context.Context, h province.Host) error {
 	}
 	c := j.fleet.Host(h.Name)
 	state, err := c.Host(ctx)
-	needsInstall := j.Package != "" || (problem.Is(err, control.NotRunning) && !j.Unattended)
+	needsInstall := len(j.Package) > 0 || (problem.Is(err, control.NotRunning) && !j.Unattended)
 	switch {
 	case needsInstall && h.SSH != "":
 		j.out.Println(h.Name + ": installing it over ssh")
-		err = j.install(ctx, h)
+		_, err = j.runFolder(ctx, h, province.Layout(j.Data).HostFolder(h.Name))
 	case err == nil:
 		if err = checkClock(h.Name, time.Until(state.Time)); err != nil || state.Parcel == digest {
 			return err

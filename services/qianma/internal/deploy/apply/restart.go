@@ -19,7 +19,7 @@ import (
 type Restart struct {
 	ops.Pick
 	AllAtOnce bool          `help:"Restart them together and do not wait, as on a province of one machine. This can interrupt service."`
-	Wait      time.Duration `help:"Longest wait for one process to be ready again." default:"5m"`
+	Wait      time.Duration `help:"Longest wait for one process to be ready again." default:"15m"`
 }
 
 // Run implements the command.

@@ -22,7 +22,7 @@ import (
 
 // Scripts that run on a host. They contain no text from province.yaml, so they need no quoting.
 const (
-	probeScript   = `%s true && echo "time $(date +%%s)"`
+	probeScript   = `%s true && echo "time $(date +%%s) $(uname -m)" && if "${QIANMA:-qianma}" host-check --help 2>/dev/null | grep -q host-check; then echo has-agent; fi`
 	installScript = `set -e; d=$(mktemp -d); trap 'rm -rf "$d"' EXIT; tar -xzf - -C "$d"; %s sh "$d/install.sh"`
 )
 
@@ -37,13 +37,11 @@ func login(h province.Host) string {
 // errorLines is how many of the last lines of ssh an error shows.
 const errorLines = 10
 
-// ssh runs a script on a host, with sudo in place of its %s where the host asks for that.
-func (j *job) ssh(ctx context.Context, h province.Host, script string, stdin io.Reader) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, j.Wait)
-	defer cancel()
+// sshCommand runs a script on a host, with sudo in place of its %s where the host asks for that.
+func (j *job) sshCommand(ctx context.Context, h province.Host, script string) (*exec.Cmd, error) {
 	args, sudo := strings.Fields(j.SSH), ""
 	if len(args) == 0 {
-		return "", problem.New(problem.Invalid, "--ssh names no program", "leave it out, or write --ssh 'ssh -J bastion'")
+		return nil, problem.New(problem.Invalid, "--ssh names no program", "leave it out, or write --ssh 'ssh -J bastion'")
 	}
 	if args[0] == "ssh" {
 		args = slices.Insert(args, 1, "-o", "BatchMode=yes", "-o", "ConnectTimeout=10")
@@ -54,43 +52,69 @@ func (j *job) ssh(ctx context.Context, h province.Host, script string, stdin io.
 	if h.Sudo {
 		sudo = "sudo -n"
 	}
-	cmd := exec.CommandContext(ctx, args[0], append(args[1:], login(h), fmt.Sprintf(script, sudo))...)
+	return exec.CommandContext(ctx, args[0], append(args[1:], login(h), fmt.Sprintf(script, sudo))...), nil
+}
+
+// ssh runs a script to its end. It returns the output also if the script fails.
+func (j *job) ssh(ctx context.Context, h province.Host, script string, stdin io.Reader) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, j.Wait)
+	defer cancel()
+	cmd, err := j.sshCommand(ctx, h, script)
+	if err != nil {
+		return "", err
+	}
 	cmd.Stdin = stdin
 	output, err := cmd.CombinedOutput()
 	if err == nil {
 		return string(output), nil
 	}
-	lines := strings.Split(cmp.Or(strings.TrimSpace(string(output)), err.Error()), "\n")
-	tail := strings.Join(lines[max(0, len(lines)-errorLines):], "\n  ")
-	return "", problem.Wrap(ctx.Err(), problem.Unavailable, "host "+h.Name+" could not be installed as "+login(h)+":\n  "+tail,
+	return string(output), problem.Wrap(ctx.Err(), problem.Unavailable, "host "+h.Name+" could not be installed as "+login(h)+":\n  "+lastLines(string(output), err),
 		"try the login by hand; or write its folder with --folders, copy "+province.Layout(j.Data).HostFolder(h.Name)+" there and run its install.sh; then apply again")
 }
 
-var timeLine = regexp.MustCompile(`(?m)^time (\d+)`)
+// lastLines returns the end of a failed program's output, or its error if it printed nothing.
+func lastLines(output string, err error) string {
+	lines := strings.Split(cmp.Or(strings.TrimSpace(output), err.Error()), "\n")
+	return strings.Join(lines[max(0, len(lines)-errorLines):], "\n  ")
+}
 
-// probe finds out whether a host could be installed: login, sudo and clock. It changes nothing there.
-func (j *job) probe(ctx context.Context, h province.Host) error {
+func lastLine(text string) string {
+	text = strings.TrimSpace(text)
+	return strings.TrimSpace(text[strings.LastIndexByte(text, '\n')+1:])
+}
+
+// loginFacts are what a shell can tell about a host. They are zero if it has told nothing.
+type loginFacts struct {
+	clockOff time.Duration
+	arch     string // as Go names it
+	hasAgent bool   // its qianma has the command host-check
+}
+
+var timeLine = regexp.MustCompile(`(?m)^time (\d+) ?(\w*)`)
+
+// probe tries a host's login and sudo. It changes nothing there.
+func (j *job) probe(ctx context.Context, h province.Host) (loginFacts, error) {
 	asked := time.Now()
 	output, err := j.ssh(ctx, h, probeScript, nil)
 	match := timeLine.FindStringSubmatch(output)
 	if err != nil || match == nil { // a program that stands in for ssh may say nothing
-		return err
+		return loginFacts{}, err
 	}
 	seconds, err := strconv.ParseInt(match[1], 10, 64)
-	if err != nil {
-		return err
-	}
 	hostTime := time.Unix(seconds, 0) // at some moment of the login
-	return checkClock(h.Name, max(0, asked.Sub(hostTime), time.Until(hostTime)))
+	return loginFacts{
+		clockOff: max(0, asked.Sub(hostTime), time.Until(hostTime)),
+		arch:     cmp.Or(goArch[match[2]], match[2]),
+		hasAgent: strings.Contains(output, "\nhas-agent"),
+	}, err
 }
 
-// install sends a host its folder and runs install.sh there.
-func (j *job) install(ctx context.Context, h province.Host) error {
+// runFolder sends a folder to a machine and runs its install.sh there.
+func (j *job) runFolder(ctx context.Context, h province.Host, dir string) (string, error) {
 	folder, w := io.Pipe()
 	defer folder.Close() // unblocks the writer if ssh exits early
-	go func() { w.CloseWithError(bundle(w, province.Layout(j.Data).HostFolder(h.Name))) }()
-	_, err := j.ssh(ctx, h, installScript, folder)
-	return err
+	go func() { w.CloseWithError(bundle(w, dir)) }()
+	return j.ssh(ctx, h, installScript, folder)
 }
 
 func bundle(w io.Writer, dir string) error {

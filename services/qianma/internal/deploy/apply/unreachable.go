@@ -19,34 +19,36 @@ type unreachableHost struct {
 	why string
 }
 
-// checkHosts tries the login of every host that has to be installed. A known host of a running
+// checkHosts examines every host that has to be installed. A known host of a running
 // province that cannot be reached is skipped; any other failure ends the run before it changes anything.
 func (j *job) checkHosts(ctx context.Context) error {
 	if j.Unattended {
 		return nil
 	}
 	hosts := slices.DeleteFunc(slices.Clone(j.site.Hosts), j.isDraining)
-	loginErrs := make([]error, len(hosts))
+	facts, loginErrs := make([]loginFacts, len(hosts)), make([]error, len(hosts))
 	var wg sync.WaitGroup
 	for i, h := range hosts {
 		_, answers := j.answer(h)
-		if install := !answers || j.Package != ""; install && h.SSH != "" {
-			wg.Go(func() { loginErrs[i] = j.probe(ctx, h) })
+		if install := !answers || len(j.Package) > 0; install && h.SSH != "" {
+			wg.Go(func() { facts[i], loginErrs[i] = j.probe(ctx, h) })
 		}
 	}
 	wg.Wait()
+	logins := map[string]loginFacts{}
 	for i, h := range hosts {
 		switch err := loginErrs[i]; {
 		case h.SSH == "" && j.maySkip(h):
 			j.unreachable = append(j.unreachable, unreachableHost{h, "its supervisor does not answer"})
 		case problem.Is(err, problem.Unavailable) && j.maySkip(h):
-			lines := strings.Split(problem.From(err).Message, "\n")
-			j.unreachable = append(j.unreachable, unreachableHost{h, strings.TrimSpace(lines[len(lines)-1])})
+			j.unreachable = append(j.unreachable, unreachableHost{h, lastLine(problem.From(err).Message)})
 		case err != nil:
 			return err
+		default:
+			logins[h.Name] = facts[i]
 		}
 	}
-	return nil
+	return j.runPreflight(ctx, logins)
 }
 
 // maySkip reports whether a host is down in a province that still runs. A new host is never skipped,

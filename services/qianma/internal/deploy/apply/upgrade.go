@@ -20,8 +20,8 @@ import (
 
 // Upgrade restarts the processes with a package's programs, one at a time. It rolls back if a process does not come
 // up, or if the replicas differ at the end. An interrupted upgrade can be repeated.
-func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time.Duration) error {
-	build, err := province.BuildOf(file)
+func Upgrade(ctx context.Context, out *term.Output, data string, files []string, ssh string, wait time.Duration) error {
+	build, err := commonBuild(files)
 	if err != nil {
 		return err
 	}
@@ -32,12 +32,15 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 	if f == nil {
 		return problem.New(problem.Unsupported, "the province in "+data+" runs the programs that lie beside qianma itself", "install the new ones, then qianma restart one process after another")
 	}
-	j := &job{Command: &Command{Source: Source{Data: data}, Wait: wait}, draft: &draft{}, out: out, fleet: f}
+	if err := checkPackages(f.Hosts, files); err != nil {
+		return err
+	}
+	j := &job{Command: &Command{Source: Source{Data: data}, SSH: ssh, Wait: wait}, draft: &draft{}, out: out, fleet: f}
 	previous, err := j.currentBuilds(ctx)
 	if err != nil {
 		return err
 	}
-	packed, err := province.SubsystemsIn(file)
+	packed, err := province.SubsystemsIn(files[0])
 	if err != nil {
 		return err
 	}
@@ -50,7 +53,7 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 		}
 	}
 	for _, h := range f.Hosts {
-		if err := j.send(ctx, h, build, file); err != nil {
+		if err := j.send(ctx, h, build, packageFor(h, files)); err != nil {
 			return err
 		}
 	}
@@ -64,11 +67,45 @@ func Upgrade(ctx context.Context, out *term.Output, data, file string, wait time
 	if err != nil {
 		return j.rollBack(ctx, previous, changed, err)
 	}
-	if err := setPackage(province.Layout(data).Package(), file); err != nil { // for hosts that are added later
+	if err := setPackages(province.Layout(data).Package(), files...); err != nil { // for hosts that are added later
 		return err
 	}
 	out.Printf("%s run %s; they can go back to the older build until: qianma upgrade --finish\n", who, build)
-	return nil
+	return j.updateProxies(ctx)
+}
+
+// commonBuild returns the build of packages that differ only in their processors.
+func commonBuild(files []string) (build string, err error) {
+	for _, file := range files {
+		name, err := province.BuildOf(file)
+		if err != nil {
+			return "", err
+		}
+		if build != "" && name != build {
+			return "", problem.New(problem.Invalid, "the packages are of two builds, "+build+" and "+name, "make them from the same commit")
+		}
+		build = name
+	}
+	return build, nil
+}
+
+// useInstalled moves the processes that an earlier upgrade left on another build to the package that
+// apply has just installed.
+func (j *job) useInstalled(ctx context.Context) error {
+	if len(j.Package) == 0 {
+		return nil
+	}
+	states, _ := j.fleet.Look(ctx) // restartStale reports silent hosts
+	builds := map[string]string{}
+	for _, h := range j.site.Hosts {
+		for process, build := range states[h.Name].Builds {
+			if h.SSH != "" && build != "qianma-"+states[h.Name].Version {
+				builds[process] = build
+			}
+		}
+	}
+	_, err := j.rollOut(ctx, builds, province.Installed)
+	return err
 }
 
 // currentBuilds returns each process's build. It fails if a host is unreachable, because that host could not be

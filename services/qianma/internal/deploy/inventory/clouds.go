@@ -43,3 +43,22 @@ func (v *validator) checkCarrierNames(f *File) {
 		}
 	}
 }
+
+func (v *validator) checkProxySSH(f *File) {
+	seen := map[string]bool{}
+	for carrier, logins := range f.ProxySSH {
+		field := "proxy_ssh." + carrier
+		if f.Public[carrier] == "" {
+			v.addFault(field, carrier+" has no public address", "add public."+carrier)
+		}
+		for _, l := range logins {
+			_, machine, _ := strings.Cut(l, "@")
+			if machine == "" || !login.MatchString(l) || withPort.MatchString(l) {
+				v.addFault(field, fmt.Sprintf("nobody can log in as %q", l), "write user@address; a port goes into ssh_port")
+			} else if seen[machine] {
+				v.addFault("proxy_ssh", machine+" stands twice", "give each carrier its own proxies")
+			}
+			seen[machine] = true
+		}
+	}
+}

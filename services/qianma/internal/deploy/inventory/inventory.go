@@ -63,6 +63,10 @@ type File struct {
 	Proxy proxyconf.Settings `yaml:"proxy"`
 	// What pages call each carrier, such as {unicom: 电信云, mobile: 政务云}.
 	CarrierNames map[string]string `yaml:"carrier_names"`
+	// Logins of the proxies that apply configures, by carrier, such as {unicom: [root@10.188.1.5]}.
+	ProxySSH map[string][]string `yaml:"proxy_ssh"`
+	// false keeps apply from enabling the timers on the control machine.
+	Timers *bool `yaml:"timers"`
 	// Servers of your own, by carrier; hosts then run no backbone.
 	NATS map[string][]string `yaml:"nats"`
 	Etcd map[string][]string `yaml:"etcd"` // Your own etcd servers, by carrier.
@@ -81,6 +85,7 @@ type Host struct {
 	Carrier    string   `yaml:"carrier"`    // The host's carrier: unicom or mobile. These are labels for the two sites.
 	Address    string   `yaml:"address"`    // Its IP address, or a DNS name that the control machine resolves.
 	Listen     string   `yaml:"listen"`     // Behind NAT: its own IP address, which the hosts of its carrier also use. With 0.0.0.0, all hosts use address.
+	Arch       string   `yaml:"arch"`       // amd64 or arm64. It selects the host's package if you name several. Default: amd64.
 	Runs       []string `yaml:"runs"`       // Its subsystems. Default: all.
 	Serves     []string `yaml:"serves"`     // What its display serves: codes, office or, by default, both.
 	Votes      *bool    `yaml:"votes"`      // false makes its display a non-voting read replica.

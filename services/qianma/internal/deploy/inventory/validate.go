@@ -104,6 +104,7 @@ func (v *validator) validate(f *File) {
 	v.checkUniqueAddresses(f)
 	v.checkListen(f)
 	v.checkCarrierNames(f)
+	v.checkProxySSH(f)
 	v.checkRacks(f)
 	v.checkVoters(f)
 	v.checkReplicas(f)
@@ -160,6 +161,9 @@ func (v *validator) checkHost(f *File, name string, h *Host) {
 	}
 	if !isUnicastIP(h.Address) && !isHostName(h.Address) {
 		v.addFault(at+".address", fmt.Sprintf("%q is no address of a machine", h.Address), "write the IP address or the name that the other hosts reach it by")
+	}
+	if !slices.Contains([]string{"", "amd64", "arm64"}, h.Arch) {
+		v.addFault(at+".arch", fmt.Sprintf("there is no package for %q", h.Arch), "write amd64 for x86, or arm64 for Kunpeng and Phytium")
 	}
 	if why := unfit(h.Folder); why != "" {
 		v.addFault(v.fieldPath(at, "folder"), fmt.Sprintf("%q cannot hold the data: %s", h.Folder, why), "name a folder for Qianma alone, such as "+DefaultFolder)

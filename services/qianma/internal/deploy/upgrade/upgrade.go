@@ -25,15 +25,16 @@ import (
 // Command is `qianma upgrade`.
 type Command struct {
 	province.Flags
-	File   string        `arg:"" optional:"" help:"Package to run from now on, the .tar.gz of make package, on a province of several hosts: one process at a time, and back if one does not come up." type:"existingfile"`
+	File   []string      `arg:"" optional:"" help:"Package to run from now on, the .tar.gz of make package, on a province of several hosts: one process at a time, and back if one does not come up. Name one for each arch of the hosts." sep:"none" type:"existingfile"`
+	SSH    string        `name:"ssh" help:"Program that logs in to the proxies, with its options." default:"ssh" placeholder:"COMMAND"`
 	Finish bool          `help:"Have every group write what only the builds that run now can read. There is no way back to older ones."`
-	Wait   time.Duration `help:"Longest wait for a group to answer, or for a process that was upgraded to serve." default:"2m"`
+	Wait   time.Duration `help:"Longest wait for a group to answer, or for a process that was upgraded to serve." default:"15m"`
 }
 
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {
-	if c.File != "" {
-		return apply.Upgrade(ctx, out, c.Data, c.File, c.Wait)
+	if len(c.File) > 0 {
+		return apply.Upgrade(ctx, out, c.Data, c.File, c.SSH, c.Wait)
 	}
 	p, err := c.Find(ctx)
 	if err != nil {

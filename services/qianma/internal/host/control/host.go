@@ -79,6 +79,13 @@ func (c *Client) Doctor(ctx context.Context) ([]Finding, error) {
 	return out, err
 }
 
+// Reach has the host test its connections to a list of netcheck.Target. Release 0.4 does not serve this route.
+func (c *Client) Reach(ctx context.Context, targets any) ([]Finding, error) {
+	var out []Finding
+	err := c.call(ctx, http.MethodPost, "/reach", targets, &out)
+	return out, err
+}
+
 // Log returns the end of a process's log on a host.
 func (c *Client) Log(ctx context.Context, process string) (string, error) {
 	var text string

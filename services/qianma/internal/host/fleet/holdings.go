@@ -44,6 +44,11 @@ func Current(ctx context.Context, l province.Layout) ([]Holding, error) {
 	if err != nil || hosts == nil {
 		return nil, err
 	}
+	return AskAll(ctx, l, hosts)
+}
+
+// AskAll is Current for hosts that the directory need not list.
+func AskAll(ctx context.Context, l province.Layout, hosts []province.Host) ([]Holding, error) {
 	asking, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	all := make([]Holding, len(hosts))

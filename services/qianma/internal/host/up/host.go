@@ -3,6 +3,7 @@ package up
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -26,6 +27,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/cgroup"
 	"qianma/services/qianma/internal/host/control"
+	"qianma/services/qianma/internal/host/netcheck"
 	"qianma/services/qianma/internal/host/supervise"
 	"qianma/services/qianma/internal/operate/doctor"
 	"qianma/services/qianma/internal/privacy/teardown"
@@ -76,7 +78,7 @@ func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error
 	defer printer.Wait()
 	defer stopPrinting()
 	leave := make(chan os.Signal, 1)
-	signal.Notify(leave, syscall.SIGUSR1)
+	signal.Notify(leave, syscall.SIGUSR1, syscall.SIGUSR2)
 	defer signal.Stop(leave)
 	k := &hostRunner{bin: c.Bin, data: c.Data, version: string(version), log: log.Logger, leave: leave, stopped: map[string]bool{}}
 	if c.Cgroups {
@@ -205,14 +207,14 @@ func (k *hostRunner) superviseParcel(ctx context.Context) (reload bool, err erro
 	return false, s.Close(context.Background())
 }
 
-// awaitEvent blocks until a delivery arrives, a signal asks the supervisor to exit without stopping its
+// awaitEvent blocks until a delivery or SIGUSR2 asks for a reload, SIGUSR1 asks the supervisor to exit without stopping its
 // processes, or the host shuts down. Both results are false for a shutdown.
 func (k *hostRunner) awaitEvent(ctx context.Context, d *hostAPI) (delivered, signalled bool) {
 	select {
 	case <-d.delivered:
 		return true, false
-	case <-k.leave:
-		return false, true
+	case s := <-k.leave:
+		return s == syscall.SIGUSR2, s == syscall.SIGUSR1
 	case <-d.shutdown:
 	case <-ctx.Done():
 	}
@@ -340,6 +342,7 @@ func (d *hostAPI) handler() http.Handler {
 	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, _ *http.Request) {
 		supervise.Answer(w, doctor.Look(d.t.Layout, d.processes()), nil)
 	})
+	mux.HandleFunc("POST /reach", serveReach)
 	mux.HandleFunc("GET /logs/{name}", d.serveLog)
 	mux.HandleFunc("GET /state/{name}", func(w http.ResponseWriter, r *http.Request) {
 		v, err := localState(d.t, r.PathValue("name"), r.URL.Query())
@@ -371,6 +374,18 @@ func (d *hostAPI) handler() http.Handler {
 		}
 		mux.ServeHTTP(w, r)
 	})
+}
+
+// reachBytesMax has room for the ports of some hundred hosts.
+const reachBytesMax = 256 << 10
+
+func serveReach(w http.ResponseWriter, r *http.Request) {
+	var targets []netcheck.Target
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, reachBytesMax)).Decode(&targets); err != nil {
+		supervise.Answer(w, nil, problem.Wrap(err, problem.Malformed, "the list of ports cannot be read", "use qianma doctor"))
+		return
+	}
+	supervise.Answer(w, netcheck.Reach(r.Context(), targets), nil)
 }
 
 func (d *hostAPI) serveLog(w http.ResponseWriter, r *http.Request) {

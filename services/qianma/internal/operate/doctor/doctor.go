@@ -1,4 +1,4 @@
-// Package doctor checks a machine's disks, clock, ports, certificates and limits, and suggests a fix for each
+// Package doctor checks a machine's disks, clock, network, certificates and limits, and suggests a fix for each
 // problem. It only writes its own files, which hold the history of disk usage.
 package doctor
 
@@ -61,6 +61,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 			order = append(order, h.Name)
 			found[h.Name] = checkHost(ctx, f.Host(h.Name))
 		}
+		addNetwork(ctx, l, f, found)
 	}
 	found[""] = append(found[""], checkProvince(ctx, l)...)
 	addRetention(ctx, l, found)
@@ -156,7 +157,7 @@ func (c *Command) show(out *term.Output, order []string, found map[string][]cont
 func Look(l province.Layout, processes []topology.Process) []control.Finding {
 	out := checkDisks(l, processes, time.Now(), usageOf)
 	out = append(out, checkFsync(string(l)), checkClock(), checkKernel(), checkFileLimit(), checkHugePages(), checkEphemeralRange(processes))
-	out = append(out, checkPorts(processes)...)
+	out = slices.Concat(out, checkPlatform(), checkPorts(processes))
 	return append(out, checkCertificates(l, processes, time.Now()), checkSecrets(l))
 }
 

@@ -1,0 +1,47 @@
+#!/bin/sh
+# Installs the folder nginx beside this script as the proxy's configuration. nginx tests a
+# copy first, so a configuration that it rejects never replaces the one that works.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+PATH=$PATH:/usr/sbin:/usr/local/sbin
+trap 'rm -rf "$here/trial"' EXIT
+
+fail() {
+	echo "$*" >&2
+	exit 1
+}
+
+command -v nginx >/dev/null || fail "nginx is not installed"
+main=$(nginx -V 2>&1 | sed -n 's/.*--conf-path=\([^ ]*\).*/\1/p')
+[ -f "$main" ] || fail "nginx -V names no configuration file: use your distribution's nginx"
+live=${main%/*}
+
+user=$(sed -n 's/^[[:space:]]*user[[:space:]]\{1,\}\([^;]*\);.*/\1/p' "$main")
+sed -i "s/^user [^;]*;/user ${user:-nobody};/" "$here/nginx/nginx.conf"
+
+cp -RL "$live" "$here/trial" 2>/dev/null || true # nginx reports a dangling link if it matters
+cp -R "$here/nginx/." "$here/trial/"
+[ -e "$here/trial/qianma/https.pem" ] || fail "there is no certificate: put proxy.pem and proxy.key into secrets/ of the data directory"
+nginx -t -q -c "$here/trial/nginx.conf"
+
+# The marker outlasts an interruption between copying and reloading.
+pending=$live/.qianma-reload
+[ -e "$main.before-qianma" ] || cp "$main" "$main.before-qianma"
+cd "$here/nginx"
+for file in $(find . -type f); do
+	if cmp -s "$file" "$live/$file"; then continue; fi
+	touch "$pending"
+	install -D -m "$(stat -c %a "$file")" "$file" "$live/$file.new"
+	mv "$live/$file.new" "$live/$file"
+done
+
+if ! nginx -s reopen 2>/dev/null; then
+	if [ -d /run/systemd/system ]; then systemctl enable -q --now nginx; else nginx; fi
+	echo started
+elif [ -e "$pending" ]; then
+	nginx -s reload
+	echo reloaded
+else
+	echo unchanged
+fi
+rm -f "$pending"

@@ -1,0 +1,55 @@
+package doctor
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+
+	"golang.org/x/sys/unix"
+
+	"qianma/cluster/catalog"
+	"qianma/services/qianma/internal/host/control"
+)
+
+const systemdMin = 243
+
+// systemdVersion returns 0 on a machine that systemd does not run.
+func systemdVersion() (version int) {
+	if _, err := os.Stat("/run/systemd/system"); err != nil {
+		return 0
+	}
+	said, _ := exec.Command("systemctl", "--version").Output()
+	_, _ = fmt.Sscanf(string(said), "systemd %d", &version)
+	return version
+}
+
+func checkSystemd(version int, levelIfOld string) control.Finding {
+	if version < systemdMin {
+		return finding("systemd", levelIfOld, fmt.Sprintf("systemd %d is not supported", version), fmt.Sprintf("use a system with %d or later", systemdMin))
+	}
+	return finding("systemd", control.Fine, fmt.Sprintf("version %d", version), "")
+}
+
+// checkPlatform reports how this system protects codes when CPU is short.
+func checkPlatform() []control.Finding {
+	pacing := "CPU pressure"
+	if _, err := os.ReadFile("/proc/pressure/cpu"); err != nil {
+		pacing = "idle time, since the kernel has no PSI"
+	}
+	found := []control.Finding{checkPriority(), finding("scans", control.Fine, "paced by "+pacing, "")}
+	if version := systemdVersion(); version > 0 {
+		found = append(found, checkSystemd(version, control.Note))
+	}
+	return found
+}
+
+func checkPriority() control.Finding {
+	nice := catalog.Of(catalog.CodeServer).Nice
+	needed := uint64(20 - nice)
+	var limit unix.Rlimit
+	_ = unix.Getrlimit(unix.RLIMIT_NICE, &limit) // a failure leaves 0
+	if limit.Cur < needed && os.Geteuid() != 0 {
+		return finding("priority", control.Note, fmt.Sprintf("code servers may not run at niceness %d", nice), fmt.Sprintf("set LimitNICE=%d in the service, or ulimit -e %[1]d without systemd", needed))
+	}
+	return finding("priority", control.Fine, fmt.Sprintf("code servers may run at niceness %d", nice), "")
+}
