@@ -34,3 +34,6 @@ func (b *budget) spend() bool {
 	b.credit.Add(hedgePrice)
 	return false
 }
+
+// refund undoes so many calls of spend.
+func (b *budget) refund(n int) { b.credit.Add(int64(n) * hedgePrice) }

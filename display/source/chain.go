@@ -14,18 +14,19 @@ import (
 // is slow: a store that is paused costs its askers hedge, not callLimit, until
 // its breaker opens.
 type chain struct {
-	ctx    context.Context
-	cfg    Config
-	met    *meters
-	peers  []string // own stores first
-	own    int      // how many of them are own
-	slow   *budget
-	calls  *workers
-	health *health
+	ctx     context.Context
+	cfg     Config
+	met     *meters
+	peers   []string // own stores first
+	own     int      // how many of them are own
+	slow    *budget
+	calls   *workers
+	retries *budget // of calls after a timeout that bring no answer
+	health  *health
 }
 
 func (s *Source) newChain(own, others []string) *chain {
-	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls, health: s.health}
+	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls, retries: newBudget(), health: s.health}
 }
 
 // silentMax is how many stores may let one question time out: more stores must not mean a longer wait.
@@ -45,7 +46,7 @@ var errNoStore = errors.New("source: no middle store is known")
 func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 	raw := req.Append(nil)
 	replies := make(chan reply, len(c.peers))
-	flying, next, silent := 0, 0, 0
+	flying, next, silent, retried := 0, 0, 0, 0
 	order := c.order()
 	hasNext := func() bool { return next < len(c.peers) && silent < silentMax }
 	launch := func() {
@@ -57,20 +58,25 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 		}
 	}
 	c.slow.earn()
+	c.retries.earn()
 	launch()
 	var faults []error
 	for flying > 0 {
 		select {
 		case r := <-replies:
 			if r.err == nil {
+				c.retries.refund(retried) // so a few slow stores never keep a lookup from the others
 				return r.resp, r.kind, nil
 			}
 			faults = append(faults, r.err)
 			if flying--; r.late {
 				silent++
 			}
-			// A store that has timed out may have done the work, so asking the next store is a hedge too.
-			if !r.late || hasNext() && c.slow.spend() {
+			switch {
+			case !r.late:
+				launch()
+			case hasNext() && c.retries.spend(): // the late store may have done the work all the same
+				retried++
 				launch()
 			}
 		case <-c.cfg.Clock.After(hedge):

@@ -32,8 +32,8 @@
 // the failure. At most a tenth of calls are hedged, and none while the process
 // is overloaded, because asking twice makes things worse when all stores are slow. An overloaded process also
 // raises the timeout to 1.2 s, because it is too busy to read even a healthy store's answer in time.
-// Asking the next store after a timeout counts towards the same tenth. A store that is filling its cache
-// after a start is asked after its carrier's other stores.
+// After a timeout the next store is asked, unless such retries have been in vain for over a tenth of the
+// lookups. A store that is filling its cache after a start is asked after its carrier's other stores.
 //
 // # A lagging middle store
 //

@@ -59,3 +59,14 @@ func TestSlowStoresGetLittleMoreWork(t *testing.T) {
 		}
 	})
 }
+
+func TestSlowStoresDoNotUseUpTheRetriesAtAHealthyStore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		src, _ := open(t, brisk{standing()}, nil, frozen, frozen, holds(1))
+		for i := range 200 {
+			if a := src.Get(t.Context(), person(1), nil); a.Kind != source.OtherCarrier || src.StoresAreSlow() {
+				t.Fatalf("lookup %d: %+v", i, a)
+			}
+		}
+	})
+}
