@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"qianma/chaos/world"
@@ -116,7 +117,7 @@ type Restore struct {
 	Key       string        `help:"Key that opens backups; ca/backup.key of the data directory by default." placeholder:"FILE" type:"path"`
 	Access    string        `help:"Access mode of a new province, in place of the backup's. Backups of release 0.2 name none: enforce." enum:",observe,enforce" default:"" placeholder:"MODE"`
 	Shards    []string      `help:"Restore into another number of shards: N for nucleic and vaccine, or such as nucleic=12." placeholder:"[NAME=]N"`
-	Wait      time.Duration `help:"Longest wait for a group to lead." default:"1m"`
+	Wait      time.Duration `help:"Longest wait for a group to lead, or for a process to receive more facts." default:"1m"`
 
 	SkipUnreadErasures bool `help:"Restore although erasures of the newest backup cannot be read. Those people may return, and have to be erased again."`
 }
@@ -209,10 +210,14 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 	if err := c.erase(ctx, out, w, erasures); err != nil {
 		return err
 	}
-	if err := c.restore(ctx, out, w, f, b.Backup, b.id); err != nil || c.Subsystem != "" {
+	restored, err := c.restore(ctx, out, w, f, b.Backup, b.id)
+	if err == nil && c.Subsystem == "" {
+		err = b.finish(ctx, out, w)
+	}
+	if err != nil {
 		return err
 	}
-	return b.finish(ctx, out, w)
+	return c.awaitServing(ctx, out, w, restored)
 }
 
 // provinceExists reports whether the directory has a province. It fails if the person key differs from the backup's.
@@ -238,17 +243,15 @@ const batchBytes = 4 << 20
 // blockOverhead is the approximate size of a block without its facts.
 const blockOverhead = 128
 
-func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World, f folder, b *Backup, id keyring) error {
+// restore loads the facts, and returns the last sequence number of each origin that it has loaded.
+func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World, f folder, b *Backup, id keyring) (map[fact.Origin]uint64, error) {
 	pool := w.Calls()
 	defer pool.Close()
 	pick := func(o fact.Origin) bool { return c.Subsystem == "" || o.Subsystem == c.Subsystem }
-	loader := &factLoader{command: c, world: w, calls: pool, backup: b}
-	err := walk(f, b, id, pick, func(o fact.Origin, blocks []fact.Block) error { return loader.load(ctx, o, blocks) })
+	loader := &factLoader{command: c, world: w, calls: pool, backup: b, sent: map[fact.Origin]uint64{}}
+	err := walkShards(ctx, f, b, id, pick, loader.load)
 	loader.printSummary(out)
-	if err == nil {
-		out.Println("the other replicas take them from there: qianma verify --wait 10m says when all are equal")
-	}
-	return err
+	return loader.sent, err
 }
 
 // factLoader sends a backup's facts to the leaders of their groups, and counts them.
@@ -258,6 +261,8 @@ type factLoader struct {
 	calls   member.Calls
 	backup  *Backup
 
+	mu                sync.Mutex // guards the fields below
+	sent              map[fact.Origin]uint64
 	restored, repeats uint64
 	mayPause          bool // expiry may be paused; also set without new facts, which an interrupted run may have sent
 }
@@ -299,6 +304,9 @@ func (l *factLoader) send(ctx context.Context, batch []fact.Block) error {
 	if err != nil {
 		return err
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.sent[origin] = batch[len(batch)-1].Last()
 	for _, block := range batch {
 		var contents Contents
 		contents.add(&block)

@@ -1,0 +1,108 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"qianma/chaos/world"
+	"qianma/cluster/catalog"
+	"qianma/cluster/fact"
+	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/cli/term"
+)
+
+const (
+	backlogInterval = 250 * time.Millisecond
+	// maxPreparation bounds the wait for a middle store that has all facts, but merges and fills its cache.
+	maxPreparation = 2 * time.Hour
+)
+
+// backlog is what keeps a process from serving the restored codes at full speed.
+type backlog struct {
+	facts     uint64
+	preparing bool
+}
+
+// awaitServing returns when the processes behind a code have the restored facts, and the middle stores are
+// merged and warm. The facts are durable already, so a process that is down or stuck gets only a note.
+func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *world.World, restored map[fact.Origin]uint64) error {
+	out.Println("waiting until codes can be served at full speed; the restore is not lost if you interrupt this")
+	faults := make([]error, len(w.Topology.Processes))
+	var all sync.WaitGroup
+	for i, p := range w.Topology.Processes {
+		if slices.Contains([]string{catalog.MiddleStore, catalog.Display, catalog.CodeServer}, p.Subsystem) {
+			all.Go(func() {
+				faults[i] = awaitBacklog(ctx, c.Wait, func() (backlog, error) { return backlogOf(ctx, w, p, restored) })
+			})
+		}
+	}
+	if all.Wait(); ctx.Err() != nil {
+		return ctx.Err()
+	}
+	outcome := "codes are served at full speed"
+	for i, err := range faults {
+		if err != nil {
+			out.Printf("note: %s %v\n", w.Topology.Processes[i].Name, err)
+			outcome = "codes may be slow or incomplete until those processes catch up"
+		}
+	}
+	out.Println(outcome + "; qianma verify --wait 10m says when all replicas are equal")
+	return nil
+}
+
+// awaitBacklog polls until a backlog is empty. It gives up when the backlog has not changed for as long as
+// patience, or if the process has never answered.
+func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backlog, error)) error {
+	const firstAnswerWithin = 3 * time.Second
+	var last backlog
+	for deadline := time.Now().Add(firstAnswerWithin); ; {
+		now, err := ask()
+		switch {
+		case err != nil:
+			err = fmt.Errorf("is unreachable: %w", err)
+		case now == backlog{}:
+			return nil
+		case now != last && now.preparing:
+			last, deadline = now, time.Now().Add(maxPreparation)
+		case now != last:
+			last, deadline = now, time.Now().Add(patience)
+		case now.preparing:
+			err = fmt.Errorf("is still compacting after %s", maxPreparation)
+		default:
+			err = fmt.Errorf("lacks %d facts, and has received none for %s", now.facts, patience)
+		}
+		if err != nil && time.Now().After(deadline) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(backlogInterval):
+		}
+	}
+}
+
+func backlogOf(ctx context.Context, w *world.World, p topology.Process, restored map[fact.Origin]uint64) (left backlog, err error) {
+	marks, err := w.Marks(ctx, p.Name)
+	if err != nil {
+		return left, err
+	}
+	for o, last := range restored {
+		if slices.Contains(catalog.Of(p.Subsystem).Holds(), o.Subsystem) {
+			left.facts += last - min(last, marks.Origins[o.String()].Seq)
+		}
+	}
+	if p.Subsystem == catalog.MiddleStore {
+		var status struct {
+			Store struct {
+				Preparing bool `json:"preparing"`
+			} `json:"store"`
+		}
+		err = w.Get(ctx, p.Name, "/v1/status", &status)
+		left.preparing = status.Store.Preparing
+	}
+	return left, err
+}
