@@ -399,9 +399,12 @@ fuzz: ## every fuzz test for FUZZTIME (10s)
 	    echo "== $$dir $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$dir; done; done
 
 # bin/prove holds the plain server, which gets no help from the compiler's profile.
+.PHONY: bin/prove
+bin/prove:
+	@go build -ldflags '$(LDFLAGS)' -o $@ ./loadtest/internal/prove
+
 .PHONY: prove
-prove: optimised ## what this machine holds of the goals, as one page; ROUNDS=3 PEERS=1 SCALE=small|city|province ONLY=morning
-	@go build -ldflags '$(LDFLAGS)' -o bin/prove ./loadtest/internal/prove
+prove: optimised bin/prove ## what this machine holds of the goals, as one page; ROUNDS=3 PEERS=1 SCALE=small|city|province ONLY=morning
 	@exec bin/prove -rounds '$(or $(ROUNDS),1)' -peers='$(or $(PEERS),0)' -scale '$(or $(SCALE),full)' -people '$(or $(PEOPLE),0)' -only '$(ONLY)' -out '$(or $(OUT),data-prove)'
 
 .PHONY: bench
@@ -433,11 +436,11 @@ bench-exchange: build ## time 100 results from one real province to the code in 
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Exchange -benchtime 100x ./services/systemtest
 
 .PHONY: bench-peers
-bench-peers: optimised ## our speed and that of PostgreSQL; as root, an hour
+bench-peers: optimised bin/prove ## our speed and that of PostgreSQL; as root, an hour
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-peers
 
 .PHONY: bench-goals
-bench-goals: optimised ## the goals of docs/testing/performance.md, against the province in DATA; five minutes
+bench-goals: optimised bin/prove ## the goals of docs/testing/performance.md, against the province in DATA; five minutes
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-goals
 
 .PHONY: bench-officers
@@ -453,7 +456,7 @@ bench-pages: optimised ## how long a phone waits for its code on a slow line; a 
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench PhoneOnSlow4G -benchtime 10x ./services/systemtest
 
 .PHONY: bench-growth
-bench-growth: optimised ## what grows with the population, restarts, an emptied middle store; ten minutes
+bench-growth: optimised bin/prove ## what grows with the population, restarts, an emptied middle store
 	@QIANMA=bin/qianma loadtest/bench-growth
 
 .PHONY: bench-years

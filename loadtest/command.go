@@ -91,6 +91,7 @@ type Reach struct {
 	Reconnect   bool          `help:"Open a new connection for every request, with a full TLS handshake."`
 	ProxyPID    []int         `name:"proxy-pid" help:"Master processes of proxies on this machine, whose CPU is reported separately."`
 	PeerDir     string        `help:"Data directory of the other system; empty: a temporary one."`
+	PeerCopies  int           `help:"Durable copies that PostgreSQL keeps, from 3 to 9. A commit waits for two. 0: 3." default:"0"`
 	PeerSet     []string      `help:"More settings of PostgreSQL, such as commit_delay=100."`
 	Connections int           `help:"Most connections to each node, for booths, labs and phones each. 0: 1024 (128 for the pages' profiles), or as many as the limit of open files allows." default:"0"`
 	PeerWorkers int           `help:"Most operations in flight at another system. 0: 12 for each processor." default:"0"`

@@ -139,6 +139,7 @@ func (r *Reach) Validate() error {
 	for _, pid := range r.ProxyPID {
 		f.want(pid > 1, "proxy-pid", pid, "the id of a proxy's master process")
 	}
+	f.want(r.PeerCopies == 0 || within(float64(r.PeerCopies), 3, 9), "peer-copies", r.PeerCopies, "from 3 to 9")
 	f.want(r.PeerWorkers >= 0, "peer-workers", r.PeerWorkers, notBelow0)
 	f.want(r.Quantum > 0 && r.Quantum <= mostTogether, "quantum", r.Quantum, fmt.Sprintf("above 0 and %v at most", mostTogether))
 	f.want(r.Gather >= 0 && r.Gather <= mostTogether, "gather", r.Gather, fmt.Sprintf("from 0 to %v", mostTogether))

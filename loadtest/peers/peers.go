@@ -100,8 +100,16 @@ func view(sampledMS int64, pool, outcome uint8) drive.View {
 
 // Start brings PostgreSQL up in a directory of its own.
 func Start(ctx context.Context, name, dir string, extra []string) (*Peer, error) {
+	return StartCopies(ctx, name, dir, QuorumCopies, extra)
+}
+
+// QuorumCopies are the primary and the two standbys of which a commit waits for one.
+const QuorumCopies = 3
+
+// StartCopies is Start with more copies. Those beyond QuorumCopies follow asynchronously, as the other carrier does.
+func StartCopies(ctx context.Context, name, dir string, copies int, extra []string) (*Peer, error) {
 	if name != "postgres" {
 		return nil, fmt.Errorf("no peer %q", name)
 	}
-	return startPostgres(ctx, dir, extra)
+	return startPostgres(ctx, dir, max(copies, QuorumCopies), extra)
 }

@@ -96,13 +96,14 @@ type pgServer struct {
 }
 
 type pgCluster struct {
-	dir     string
-	bin     string
-	servers []pgServer // primary, s1, s2
+	dir      string
+	bin      string
+	servers  []pgServer // primary, s1, s2, ...
+	standbys int
 }
 
-func startPostgres(ctx context.Context, dir string, extra []string) (*Peer, error) {
-	c := &pgCluster{dir: dir}
+func startPostgres(ctx context.Context, dir string, copies int, extra []string) (*Peer, error) {
+	c := &pgCluster{dir: dir, standbys: copies - 1}
 	if err := c.up(ctx, extra); err != nil {
 		return nil, errors.Join(err, c.down())
 	}
@@ -113,13 +114,21 @@ func startPostgres(ctx context.Context, dir string, extra []string) (*Peer, erro
 		Settings: map[string]any{
 			"version":  strings.TrimSpace(string(version)),
 			"settings": append(append(append([]string{}, pgSettings...), quorum), extra...),
-			"shape":    "primary and two standbys, quorum commit",
+			"shape":    c.shape(),
 			"client":   "the driver's thread over epoll, prepared statements, binary, Unix sockets",
 		},
 		Processes: c.processes,
 		Target:    c.target,
 		Close:     c.down,
 	}, nil
+}
+
+func (c *pgCluster) shape() string {
+	shape := "primary and two standbys, quorum commit"
+	if more := 1 + c.standbys - QuorumCopies; more > 0 {
+		shape += fmt.Sprintf(", and %d asynchronous standbys", more)
+	}
+	return shape
 }
 
 // findPostgres finds the programs of PostgreSQL where distributions put them.
@@ -158,8 +167,8 @@ func (c *pgCluster) up(ctx context.Context, extra []string) error {
 	if err := c.start(ctx, primary); err != nil {
 		return err
 	}
-	for _, name := range []string{"s1", "s2"} {
-		if err := c.standby(ctx, primary, name); err != nil {
+	for i := range c.standbys {
+		if err := c.standby(ctx, primary, fmt.Sprint("s", i+1)); err != nil {
 			return err
 		}
 	}

@@ -1,5 +1,6 @@
 // Package december plays the worst day of a wave against a province: everybody is tested, a third
-// of the pools are positive, a county is sealed, and the offices are at work.
+// of the pools are positive, a county is sealed, and the offices are at work. It also uploads the
+// ordinary weeks that make a province aged: see History.
 //
 // A person's fate follows from their index, so any code can be checked without a ledger.
 // It assumes the built-in rule set. A City is safe for concurrent use.

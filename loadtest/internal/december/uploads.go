@@ -144,11 +144,16 @@ func (c *City) openList(ctx context.Context, reference string) (id string, err e
 // CallRound opens a round of tests.
 func (c *City) CallRound(ctx context.Context) error {
 	now := time.Now().Truncate(time.Second)
-	res, err := c.staff(access.Officer).write(ctx, "/v1/rounds", object{"title": "December", "source": roundOffice, "opens": now, "closes": now.Add(48 * time.Hour)})
+	return decide(ctx, c.staff(access.Officer), c.staff(access.Approver), "/v1/rounds", object{"title": "December", "source": roundOffice, "opens": now, "closes": now.Add(48 * time.Hour)})
+}
+
+// decide has one caller propose something, and the other approve it.
+func decide(ctx context.Context, proposer, approver caller, path string, body object) error {
+	res, err := proposer.write(ctx, path, body)
 	if err != nil {
 		return err
 	}
 	_, proposal, _ := strings.Cut(res.Header.Get("Location"), "proposal=")
-	_, err = c.staff(access.Approver).write(ctx, "/v1/approvals", object{"proposal": proposal})
+	_, err = approver.write(ctx, "/v1/approvals", object{"proposal": proposal})
 	return err
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"qianma/loadtest/drive"
@@ -45,17 +44,5 @@ func peerFigures(ours, theirs load) []report.Figure {
 	p := &report.Plot{Title: "tests a second", Unit: "s"}
 	bySecond(p, "Qianma", ours, done)
 	bySecond(p, "PostgreSQL", theirs, done)
-	return []report.Figure{p.Figure()}
-}
-
-func historyFigures(long, short []load) []report.Figure {
-	p := &report.Plot{Title: "cores used by code servers, displays and middle stores", Note: "; both populations are asked for at the same rate", Unit: "s"}
-	add := func(name string, l load) {
-		p.Line(name, len(l.Seconds), func(i int) (x, y float64) { return float64(l.Seconds[i].At), readPathCores(l.Seconds[i]) })
-	}
-	for i := range long {
-		add(fmt.Sprintf("30 tests each, wave %d", i+1), long[i])
-		add(fmt.Sprintf("1 test each, wave %d", i+1), short[i])
-	}
 	return []report.Figure{p.Figure()}
 }

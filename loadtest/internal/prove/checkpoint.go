@@ -32,6 +32,8 @@ const (
 	tubesAhead = 100 * 24 * time.Hour
 )
 
+var errTooOld = errors.New("its tests are too old")
+
 func openCheckpoint(dir string, now time.Time) (*checkpoint, error) {
 	k := &checkpoint{
 		path: filepath.Join(dir, "checkpoint.json"), Begun: now, NextTube: population.TubeBase(now.Add(tubesAhead)),
@@ -45,7 +47,7 @@ func openCheckpoint(dir string, now time.Time) (*checkpoint, error) {
 		err = json.Unmarshal(raw, k)
 	}
 	if err == nil && now.Sub(k.Begun) > keptMax {
-		err = errors.New("its tests are too old")
+		err = errTooOld
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot resume the province: %w; delete %s to load it again", err, dir)

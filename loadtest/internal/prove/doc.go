@@ -23,7 +23,7 @@
 //
 //   - A figure is not measured if idle use is half of it, or if 2% of the codes were refused or old.
 //   - The goal is missed if under 99% of the codes showed a test.
-//   - The step history is not measured if its ratio is under 0.9, or if two identical runs differ by 35%.
+//   - The steps aged and shards subtract no idle use from the CPU that they judge.
 //
 // # Rounds
 //

@@ -22,17 +22,18 @@ type goal struct {
 }
 
 var (
-	tubes        = &goal{name: "tests from booths at a peak", wanted: peakRate + ", p99 250 ms, all read back at both carriers", ofPlain: true}
-	killed       = &goal{name: "the same while a carrier is killed", wanted: "write gap 3 s, all read back at both carriers", ofPlain: true}
-	proxiedTubes = &goal{name: "booths at a peak through nginx", wanted: tubes.wanted, ofPlain: true}
-	cold         = &goal{name: "server CPU for a cold opening, seven tests each", wanted: "2 times a bare HTTPS server's with one signature", target: 2, atMost: true}
-	proxiedCold  = &goal{name: "the same through nginx", wanted: cold.wanted, target: cold.target, atMost: true}
-	signIns      = &goal{name: "first sign-ins", wanted: "1,000/s", target: 1000}
-	single       = &goal{name: "single tests over plain HTTP, p99 250 ms", wanted: "0.25 of the plain server", target: .25, ofPlain: true}
-	ten          = &goal{name: "ten tests a request over plain HTTP, p99 250 ms", wanted: "0.6 of the plain server", target: .6, ofPlain: true}
-	history      = &goal{name: "CPU of a cold code, 30 tests against 1", wanted: "1.3 times", target: 1.3, atMost: true}
-	peerSingle   = &goal{name: "single tests against PostgreSQL with two standbys", wanted: "2 times", target: 2}
-	peerBatch    = &goal{name: "batches of 100, 16 in flight, against the same", wanted: "1.3 times", target: 1.3}
+	tubes           = &goal{name: "tests from booths at a peak", wanted: peakRate + ", p99 250 ms, all read back at both carriers", ofPlain: true}
+	killed          = &goal{name: "the same while a carrier is killed", wanted: "write gap 3 s, all read back at both carriers", ofPlain: true}
+	proxiedTubes    = &goal{name: "booths at a peak through nginx", wanted: tubes.wanted, ofPlain: true}
+	cold            = &goal{name: "server CPU for a cold opening, seven tests each", wanted: "2 times a bare HTTPS server's with one signature", target: 2, atMost: true}
+	proxiedCold     = &goal{name: "the same through nginx", wanted: cold.wanted, target: cold.target, atMost: true}
+	signIns         = &goal{name: "first sign-ins", wanted: "1,000/s", target: 1000}
+	single          = &goal{name: "single tests over plain HTTP, p99 250 ms", wanted: "0.25 of the plain server", target: .25, ofPlain: true}
+	ten             = &goal{name: "ten tests a request over plain HTTP, p99 250 ms", wanted: "0.6 of the plain server", target: .6, ofPlain: true}
+	peerSingle      = &goal{name: "single tests against PostgreSQL with six copies, as Qianma keeps", wanted: "ahead", target: 1}
+	peerBatch       = &goal{name: "batches of 100, 16 in flight, against the same", wanted: "ahead", target: 1}
+	fewCopiesSingle = &goal{name: "single tests against PostgreSQL with three copies", wanted: "for comparison"}
+	fewCopiesBatch  = &goal{name: "batches against the same", wanted: "for comparison"}
 )
 
 const peakRate = "10,000/s (a third of the plain server at most)"
@@ -59,12 +60,13 @@ var served, wait, recovery = phoneCrowd.served, phoneCrowd.wait, phoneCrowd.reco
 
 // goals are in the order of the table.
 var goals = slices.Concat([]*goal{tubes, killed, proxiedTubes, cold, proxiedCold}, phoneCrowd.all(), boothCrowd.all(),
-	[]*goal{signIns, single, ten, history, peerSingle, peerBatch})
+	[]*goal{signIns, single, ten, peerSingle, peerBatch, fewCopiesSingle, fewCopiesBatch}, agedGoals, []*goal{shardCost, roundTests, roundCodes})
 
 const (
 	codeP99   = 100  // ms
 	writeGap  = 3000 // ms
 	nearlyAll = .99  // of people loaded, or of codes that show a test
+	idleMost  = .5   // of a run's CPU; beyond that, its operations' CPU is not known
 	keptUp    = .98  // of a rate that was offered
 	arrived   = .9   // of an overload's requests, answered or refused while it lasted
 )
@@ -200,8 +202,8 @@ func judgePeer(g *goal, ours, theirs float64) measurement {
 }
 
 // judgePeerBatch wants of our run what is wanted of the peer's: that it took all its batches.
-func judgePeerBatch(ours, theirs load) measurement {
-	m := judgePeer(peerBatch, ours.AchievedPerS, theirs.AchievedPerS)
+func judgePeerBatch(g *goal, ours, theirs load) measurement {
+	m := judgePeer(g, ours.AchievedPerS, theirs.AchievedPerS)
 	if ours.Code() == report.Missed {
 		m.verdict = missed
 		m.text += " (" + ours.Why() + ")"
@@ -211,16 +213,21 @@ func judgePeerBatch(ours, theirs load) measurement {
 
 // judgePeerSearch calls no goal held that a higher rate of the peer would miss, which the peer
 // kept up with while only the generator was late.
-func judgePeerSearch(ours float64, s search) measurement {
-	m := judgePeer(peerSingle, ours, s.Rate)
+func judgePeerSearch(g *goal, ours float64, s search) measurement {
+	m := judgePeer(g, ours, s.Rate)
 	for _, try := range s.tries {
 		kept := !try.Valid && !slices.ContainsFunc(try.Checks, func(c report.Check) bool { return !c.Held })
-		if m.verdict == held && kept && !peerSingle.meets(ours/try.OfferedPerS) {
+		if m.verdict == held && kept && !g.meets(ours/try.OfferedPerS) {
 			m.verdict = invalid
 			m.text += fmt.Sprintf("; PostgreSQL also took %s, but the generator was late", whole(try.OfferedPerS))
 		}
 	}
 	return m
+}
+
+// shed reports whether too few of a run's codes were fresh to tell their cost.
+func shed(l load) bool {
+	return l.Acked == 0 || float64(l.Acked)*(1-max(0, l.StaleShare)) < keptUp*float64(l.Main().Units.Asked)
 }
 
 // showTests makes a miss of codes that lacked their tests: those cost less.

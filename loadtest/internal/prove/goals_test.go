@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"math"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"qianma/loadtest"
-	"qianma/loadtest/cost"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/ledger"
 	"qianma/loadtest/report"
@@ -77,11 +75,11 @@ func TestRatesAreJudgedAgainstThePlainServer(t *testing.T) {
 	expect(t, "a broken ledger", judgeSearch(single, lied, plain), broken, "9000/s")
 	expect(t, "twice the peer", judgePeer(peerSingle, 8000, 4000), held, "2.00 times")
 	late := found(4000)
-	late.tries = append(late.tries, good(6000, func(r *report.Result) { r.Valid = false }))
-	expect(t, "the peer may do more", judgePeerSearch(8000, late), invalid, "also took 6,000")
+	late.tries = append(late.tries, good(9000, func(r *report.Result) { r.Valid = false }))
+	expect(t, "the peer may do more", judgePeerSearch(peerSingle, 8000, late), invalid, "also took 9,000")
 	late.tries[1].Checks = []report.Check{{What: "p99", Want: 250, Got: 300}}
-	expect(t, "the peer was slow too", judgePeerSearch(8000, late), held, "2.00 times")
-	expect(t, "less", judgePeer(peerSingle, 8000, 5000), missed, "1.60 times")
+	expect(t, "the peer was slow too", judgePeerSearch(peerSingle, 8000, late), held, "2.00 times")
+	expect(t, "less", judgePeer(peerSingle, 4000, 5000), missed, "0.80 times")
 }
 
 func TestOnlyFreshCodesWithTheirTestsCount(t *testing.T) {
@@ -134,49 +132,25 @@ func TestRecoveryEndsWithTheLastBadSecond(t *testing.T) {
 	expect(t, "a run cut short", judgeRecovery(good(1000), 20*time.Second, 30*time.Second), missed, "not within")
 }
 
-// TestHistoryIsOfCodesAlone: with the idle 1 s, 300 against 200 µs would be 4 to 3.
-func TestHistoryIsOfCodesAlone(t *testing.T) {
-	wave := func(cpu float64, changes ...func(*report.Result)) load {
-		return good(1000, append([]func(*report.Result){func(r *report.Result) {
-			r.Main().Units.Asked, r.Acked, r.DurationS = 10_000, 10_000, 10
-			r.Roles = []cost.Usage{{Role: "display", CPU: .5 + cpu}, {Role: "middlestore", CPU: .5}, {Role: "nucleic", CPU: 9}}
-			idle := map[string]float64{"display": .05, "middlestore": .05, "nucleic": .9}
-			r.Seconds = []report.Moment{{At: 1, CPU: idle}, {At: 6, CPU: map[string]float64{"display": 1}}, {At: 9, CPU: idle}}
-		}}, changes...)...)
-	}
-	compacts := func(r *report.Result) { r.Seconds[0].CPU = map[string]float64{"middlestore": .4} }
-	for what, c := range map[string]struct {
-		long []load
-		want verdict
-		text string
-	}{
-		"longer":          {[]load{wave(3), wave(3)}, missed, "1.50 times: 300 against 200 µs"},
-		"alike":           {[]load{wave(2.1), wave(2.3)}, held, "1.10 times"},
-		"a busy second":   {[]load{wave(3, compacts), wave(3, compacts)}, missed, "1.50 times"},
-		"below the noise": {[]load{wave(.5), wave(.5)}, notMeasured, "idle"},
-		"impossible":      {[]load{wave(1.3), wave(1.3)}, notMeasured, "0.65 times"},
-		"waves differ":    {[]load{wave(1.6), wave(3)}, notMeasured, "160 µs in one wave and 300"},
-		"old":             {[]load{wave(2), wave(2, func(r *report.Result) { r.StaleShare = .1 })}, notMeasured, "old"},
-		"shed":            {[]load{wave(2), wave(2, func(r *report.Result) { r.Acked = 9000 })}, notMeasured, "refused"},
-		"without tests":   {[]load{wave(2), wave(2, func(r *report.Result) { r.FoundShare = .9 })}, missed, "90.0%"},
+func TestOneOldOrRefusedCodeIsAMiss(t *testing.T) {
+	for what, spoil := range map[string]func(load){
+		"old":     func(l load) { l.StaleShare = .001 },
+		"refused": func(l load) { l.Acked-- },
+		"slow":    func(l load) { l.ResponseMS.P99 = 101 },
 	} {
-		expect(t, what, judgeHistory(c.long, []load{wave(2), wave(2)}), c.want, c.text)
+		l := good(2000)
+		l.Acked, l.FoundShare, l.ResponseMS.P99 = l.Main().Units.Asked, 1, 100
+		expect(t, "all fresh", judgeFresh(agedCodes, l), held, "p99 100 ms")
+		spoil(l)
+		expect(t, what, judgeFresh(agedCodes, l), missed, "served")
 	}
 }
 
-func TestWavesThatWereShedAreRepeatedOnce(t *testing.T) {
-	for _, c := range []struct {
-		acked []int64 // of 100, in each try
-		want  int64
-	}{{[]int64{100}, 100}, {[]int64{94, 99}, 99}, {[]int64{94, 95}, 95}} {
-		r, tries := &stepRun{proof: &proof{log: io.Discard}}, 0
-		waves, err := r.servedWhole(func() ([]load, error) {
-			tries++
-			return []load{good(10, func(r *report.Result) { r.Main().Units.Asked, r.Acked = 100, c.acked[tries-1] })}, nil
-		})
-		if err != nil || waves[0].Acked != c.want || tries != len(c.acked) || len(r.notes) != tries-1 {
-			t.Errorf("%v: %d after %d tries, notes %q, %v", c.acked, waves[0].Acked, tries, r.notes, err)
-		}
+func TestBackgroundCPUIsReportedBothWays(t *testing.T) {
+	background := spent{map[string]float64{"middlestore": 1}, 10 * time.Second}
+	wave := spent{map[string]float64{"middlestore": 6, "nucleic": 9}, 20 * time.Second}
+	if all, added := wave.each(40_000, background, "middlestore"); all != 150 || added != 100 {
+		t.Errorf("%v µs in all, and %v added", all, added)
 	}
 }
 
@@ -219,8 +193,8 @@ func TestAnOverloadThatWasNotOfferedProvesNothing(t *testing.T) {
 
 func TestOurBatchesMayFailNoMoreThanThePeers(t *testing.T) {
 	failed := good(30_000, func(r *report.Result) { r.Checks = []report.Check{{What: "failed", Got: 100}} })
-	expect(t, "all taken", judgePeerBatch(good(30_000), good(10_000)), held, "3.00 times")
-	expect(t, "some failed", judgePeerBatch(failed, good(10_000)), missed, "failed")
+	expect(t, "all taken", judgePeerBatch(peerBatch, good(30_000), good(10_000)), held, "3.00 times")
+	expect(t, "some failed", judgePeerBatch(peerBatch, failed, good(10_000)), missed, "failed")
 }
 
 func TestASavedCodeIsNotServed(t *testing.T) {

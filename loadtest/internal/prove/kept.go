@@ -49,23 +49,30 @@ func (r *stepRun) withKeptProvince(ctx context.Context, f func(*checkpoint) erro
 	if err != nil {
 		return err
 	}
+	return r.whileKeptRuns(ctx, sizeFlags(), func() error {
+		parts := (r.residents + r.partPeople - 1) / r.partPeople
+		if err := k.resume(stageTests, parts*r.testsEach, r.say, func(n int) error { return r.loadPart(ctx, k, n%parts, parts) }); err != nil {
+			return err
+		}
+		if err := r.awaitEqual(ctx); err != nil {
+			return err
+		}
+		return f(k)
+	})
+}
+
+// whileKeptRuns starts the kept province, runs f, and stops the province.
+func (r *stepRun) whileKeptRuns(ctx context.Context, flags []any, f func() error) (err error) {
 	r.inKept = true
 	defer func() {
 		_, stuck := r.command(context.WithoutCancel(ctx), "down")
 		r.inKept, err = false, errors.Join(err, stuck)
 	}()
 	_, _ = r.command(ctx, "down") // a run that was killed has left it running
-	if _, err := r.command(context.WithoutCancel(ctx), append([]any{"up", "--detach", "--wait", commandMax}, sizeFlags()...)...); err != nil {
+	if _, err := r.command(context.WithoutCancel(ctx), append([]any{"up", "--detach", "--wait", commandMax}, flags...)...); err != nil {
 		return err
 	}
-	parts := (r.residents + r.partPeople - 1) / r.partPeople
-	if err := k.resume(stageTests, parts*r.testsEach, r.say, func(n int) error { return r.loadPart(ctx, k, n%parts, parts) }); err != nil {
-		return err
-	}
-	if err := r.awaitEqual(ctx); err != nil {
-		return err
-	}
-	return f(k)
+	return f()
 }
 
 // loadPart tests one part of the people once. If it is interrupted and repeated, some have an extra test.
@@ -75,8 +82,12 @@ func (r *stepRun) loadPart(ctx context.Context, k *checkpoint, part, parts int) 
 	if err != nil {
 		return err
 	}
+	pace := fmt.Sprint("--closed=", inFlight*parts)
+	if r.fillRate > 0 {
+		pace = fmt.Sprintf("--rate=%.0f", r.fillRate*float64(parts))
+	}
 	l, err := r.load(ctx, "preload", "--people", r.residents, "--part", part, "--parts", parts, "--tube-base", firstTube,
-		"--closed", inFlight*parts, "--positive", 0, "--shared", "--patience", readyMax, "--timeout", readyMax/4, "--tries", 100)
+		pace, "--positive", 0, "--shared", "--patience", readyMax, "--timeout", readyMax/4, "--tries", 100)
 	if err != nil {
 		return err
 	}
@@ -153,14 +164,12 @@ func (r *stepRun) awaitEqual(ctx context.Context) error {
 	})
 }
 
-const settleMax = 6 * time.Minute
-
 // settle waits up to settleMax for the province to be idle. After a bulk upload, stores compact for minutes.
 func (r *stepRun) settle(ctx context.Context) error {
 	if r.trial {
 		return r.rest(ctx)
 	}
-	busy := r.await(ctx, time.Second, settleMax, func() error {
+	busy := r.await(ctx, time.Second, r.settleMax, func() error {
 		note, err := loadtest.Rest(ctx, loadtest.System{Processes: cost.Supervisor(r.data())}, false)
 		if note != "" {
 			return errors.New("the province is busy with background work")
@@ -176,7 +185,7 @@ func (r *stepRun) settle(ctx context.Context) error {
 // process is a row of qianma processes.
 type process struct {
 	Name, Subsystem, State, HTTP, Dir string
-	Restarts                          int
+	PID, Restarts                     int
 	RSS                               int64
 }
 

@@ -21,17 +21,17 @@ import (
 
 // scale is how long and how large the steps are.
 type scale struct {
-	trial    bool          // too small to prove anything
-	brief    bool          // no repeats, short rests, and a sample is read back
-	rate     float64       // tests a second from booths
-	length   time.Duration // of a run at a fixed rate
-	probe    time.Duration // of one try of a search
-	plainFor time.Duration // of a measurement of the plain server
-	pause    time.Duration // between a restart of the displays and the first phone; also of metering idle use
-	after    time.Duration // of the ordinary load that follows an overload
-	people   int           // of the morning
-	inFlight int           // requests, to find capacity
-	cohort   int           // people with 30 tests, and as many with one
+	trial      bool          // too small to prove anything
+	brief      bool          // no repeats, short rests, and a sample is read back
+	rate       float64       // tests a second from booths
+	length     time.Duration // of a run at a fixed rate
+	probe      time.Duration // of one try of a search
+	plainFor   time.Duration // of a measurement of the plain server
+	pause      time.Duration // between a restart of the displays and the first phone; also of metering idle use
+	after      time.Duration // of the ordinary load that follows an overload
+	people     int           // of the morning
+	inFlight   int           // requests, to find capacity
+	agedPeople int           // of the aged province
 }
 
 // briefSample is how many people a brief run reads back.
@@ -39,18 +39,19 @@ const briefSample = 2000
 
 var scales = map[string]scale{
 	"full": {rate: 10_000, length: 20 * time.Second, probe: 8 * time.Second, plainFor: 5 * time.Second, pause: 5 * time.Second,
-		after: 12 * time.Second, people: 100_000, cohort: 30_000, inFlight: 256},
+		after: 12 * time.Second, people: 100_000, agedPeople: 760_000, inFlight: 256},
 	"brief": {brief: true, rate: 10_000, length: 8 * time.Second, probe: 4 * time.Second, plainFor: time.Second, pause: 2 * time.Second,
-		after: 7 * time.Second, people: 15_000, cohort: 8000, inFlight: 256},
+		after: 7 * time.Second, people: 15_000, agedPeople: 64_000, inFlight: 256},
 	"small": {trial: true, rate: 200, length: 4 * time.Second, probe: 2 * time.Second, plainFor: time.Second, pause: time.Second,
-		after: 4 * time.Second, people: 1000, cohort: 2000, inFlight: 2},
+		after: 4 * time.Second, people: 1000, agedPeople: 1000, inFlight: 2},
 }
 
 // proof is one invocation: what was asked for, and what has been measured so far.
 type proof struct {
 	scale
+	settings
 	size             // zero at a scale without one
-	kept      string // directory of the size's province
+	kept      string // directory of the size's province, or else of the aged province
 	qianma    string
 	generator string
 	pages     string
@@ -67,6 +68,7 @@ type proof struct {
 	measured    map[*goal][]measurement // in the order of the rounds
 	notes       []string
 	interrupted bool
+	preloaded   bool // the running province has its people
 }
 
 func main() {
@@ -102,15 +104,19 @@ func parse(args []string) (*proof, error) {
 	flags.StringVar(&p.pages, "pages", "current", "the release whose pages are imitated: current or 0.3")
 	flags.StringVar(&p.nginxConf, "nginx-conf", "services/package/nginx/qianma.conf", "the proxies' configuration")
 	flags.IntVar(&p.rounds, "rounds", 1, "rounds; the table shows the median")
-	peers := flags.Bool("peers", false, "also measure PostgreSQL with two standbys")
+	peers := flags.Bool("peers", false, "also measure PostgreSQL, with six copies and with three")
 	name := flags.String("scale", "full", "full, brief to compare builds, small to try the command, or city or province for their populations")
-	people := flags.Int("people", 0, "another population for city or province")
+	people := flags.Int("people", 0, "another population for the aged province, the city or the province")
 	only := flags.String("only", "", "names of the steps to run; empty: all")
+	p.settings.declare(flags)
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
 	available, err := p.setScale(*name, *people)
 	if err != nil {
+		return nil, err
+	}
+	if err := p.settings.applyTo(&p.scale); err != nil {
 		return nil, err
 	}
 	if p.rounds < 1 {
@@ -124,26 +130,34 @@ func parse(args []string) (*proof, error) {
 	}
 	p.out, err = filepath.Abs(filepath.Join(p.out, p.start.UTC().Format("20060102-150405")))
 	p.kept = filepath.Join(filepath.Dir(p.out), fmt.Sprintf("%s-%d", *name, p.residents))
+	if h := p.history; p.residents == 0 {
+		p.kept = filepath.Join(filepath.Dir(p.out), fmt.Sprintf("aged-%d-phones%d-days%d-every%d-singles%d", p.agedPeople, p.agedPhones(), h.Days, h.EveryDays, h.SinglesPercent))
+	}
 	return p, err
 }
 
 // setScale returns the steps that a scale has.
 func (p *proof) setScale(name string, people int) ([]step, error) {
-	if size, ok := sizes[name]; ok {
+	if size, ok := sizes[name]; ok && p.running == "" {
 		return sizeSteps, p.setSize(size, people)
 	}
 	var known bool
 	if p.scale, known = scales[name]; !known {
 		return nil, fmt.Errorf("SCALE is %q: it must be full, brief, small, city or province", name)
 	}
-	if people != 0 {
-		return nil, errors.New("PEOPLE needs SCALE=city or SCALE=province")
+	if p.running != "" {
+		p.profilePeople = cmp.Or(people, p.people)
+		return profileSteps, nil
 	}
-	return steps, nil
+	p.agedPeople = cmp.Or(people, p.agedPeople)
+	return steps, checkPeople(p.agedPeople)
 }
 
 // pick returns the steps that are named, or else all whose condition is met.
 func pick(steps []step, only []string, peers bool) (picked []step, err error) {
+	if i := slices.Index(only, "history"); i >= 0 { // its name in release 0.4
+		only[i] = "aged"
+	}
 	var names []string
 	met := map[condition]bool{always: true, withPeers: peers, withNginx: nginxPath() != ""}
 	for _, s := range steps {

@@ -57,7 +57,7 @@ func TestStepsThatFailAreReportedAndTheRestGoOn(t *testing.T) {
 			r.record(single, measurement{verdict: missed, value: .2, text: "p99 900 ms", figures: runFigures(good(6000), r.plain, "")})
 			return errors.New("no <b>disk</b> |\nleft")
 		}},
-		{name: "panics", goals: []*goal{history}, run: func(*stepRun, context.Context) error { panic("oops") }},
+		{name: "panics", goals: []*goal{ten}, run: func(*stepRun, context.Context) error { panic("oops") }},
 		{name: "tubes", goals: []*goal{tubes}, run: holdsTubes},
 	}, "-rounds", "3")
 	var printed strings.Builder
@@ -154,12 +154,13 @@ func TestTheProvinceIsAlwaysTakenDown(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
-	usual := 7
+	usual := 8
 	if nginxPath() != "" {
 		usual++
 	}
 	for args, want := range map[string]int{"": usual, "-peers=0": usual, "-peers=1": usual + 2, "-scale brief": 1, "-only morning,ten": 2, "-only noon": 0, "-rounds 0": 0, "-scale huge": 0,
-		"-scale city": 3, "-scale province -only december": 1, "-scale city -only morning": 0, "-scale city -people 5": 0, "-people 5000": 0} {
+		"-scale city": 3, "-scale province -only december": 1, "-scale city -only morning": 0, "-scale city -people 5": 0, "-people 5": 0,
+		"-people 5000 -only history": 1, "-every 0": 0, "-data here": 5, "-data here -only killed": 0, "-data here -scale city": 0} {
 		p, err := parse(strings.Fields(args))
 		if (err != nil) != (want == 0) || err == nil && len(p.steps) != want {
 			t.Errorf("%q: %v, want %d steps", args, err, want)

@@ -56,7 +56,7 @@ func (p *proof) summary() summary {
 	s := summary{Bars: []bar{{"the plain server", "unjudged", 1, 0}}, Notes: p.notes, When: p.start.UTC().Format(time.RFC1123)}
 	counts := map[verdict]int{}
 	var plains []float64
-	for _, g := range slices.Concat(goals, sizeGoals) {
+	for _, g := range slices.Concat(goals, sizeGoals, profileGoals) {
 		if !slices.ContainsFunc(p.steps, func(s step) bool { return slices.Contains(s.goals, g) }) {
 			continue
 		}

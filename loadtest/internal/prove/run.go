@@ -22,12 +22,14 @@ import (
 // stepRun is one step of one round. It has a directory, and at times a province in it.
 type stepRun struct {
 	*proof
-	round  int
-	dir    string
-	plain  float64 // requests a second, just before
-	runs   int
-	inKept bool  // commands go to the kept province, and not to the step's own
-	route  []any // flags that send the load through the proxies
+	round     int
+	dir       string
+	plain     float64 // requests a second, just before
+	runs      int
+	runPrefix string // of the directories of runs
+	isAged    bool   // the province is a copy of the aged province, and gets no rest
+	inKept    bool   // commands go to the kept province, and not to the step's own
+	route     []any  // flags that send the load through the proxies
 }
 
 // try measures the plain server, with nothing beside it, and then runs the step.
@@ -63,6 +65,9 @@ func (r *stepRun) note(text string) {
 }
 
 func (r *stepRun) data() string {
+	if r.running != "" {
+		return r.running
+	}
 	if r.inKept {
 		return r.keptData()
 	}
@@ -78,7 +83,7 @@ const (
 // command runs qianma on the step's data directory and returns what it printed.
 func (r *stepRun) command(ctx context.Context, args ...any) ([]byte, error) {
 	limit := commandMax
-	if r.residents > 0 {
+	if r.residents > 0 || r.running != "" {
 		limit = bulkMax
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
@@ -176,6 +181,9 @@ func (r *stepRun) catchUp(ctx context.Context) {
 
 // rest waits, for a bounded time, until the province is nearly idle.
 func (r *stepRun) rest(ctx context.Context) error {
+	if r.isAged {
+		return ctx.Err()
+	}
 	waiting := ctx
 	if r.brief || r.trial {
 		var cancel context.CancelFunc
@@ -208,7 +216,7 @@ type load struct {
 
 func (r *stepRun) nextDir(name string) string {
 	r.runs++
-	return filepath.Join(r.dir, fmt.Sprintf("%02d-%s", r.runs, name))
+	return filepath.Join(r.dir, fmt.Sprintf("%s%02d-%s", r.runPrefix, r.runs, name))
 }
 
 // load makes one run. It reads nothing back.
@@ -287,7 +295,7 @@ func (r *stepRun) search(ctx context.Context, start float64, profile string, arg
 	r.say("  searching from %s tests/s", whole(start))
 	var s search
 	err := r.decode(ctx, &s.Found, slices.Concat([]any{"load", "find-max", profile, "--quiet", "--out", dir, "--rate", start,
-		"--probe", r.probe, "--warm", r.probe / 4, "--tolerance", "0.1", "--confirm", 1, "--patience", 5 * time.Second, "--read-back", 1000}, args)...)
+		"--probe", r.probe, "--warm", r.probe / 4, "--tolerance", "0.1", "--confirm", r.confirm, "--patience", 5 * time.Second, "--read-back", 1000}, args)...)
 	if err != nil {
 		return s, err
 	}

@@ -35,11 +35,15 @@ const peopleMin, peopleMax = 1000, 200_000_000
 func (p *proof) setSize(s size, people int) error {
 	p.scale, p.size = scales["full"], s
 	p.residents = cmp.Or(people, s.residents)
-	if p.residents < peopleMin || p.residents > peopleMax {
-		return fmt.Errorf("PEOPLE is %d: it must be from %d to %d", people, peopleMin, peopleMax)
-	}
 	if p.residents < s.baseline {
 		p.scale, p.partPeople, p.baseline, p.desks = scales["small"], p.residents/2, peopleMin, 6
+	}
+	return checkPeople(p.residents)
+}
+
+func checkPeople(people int) error {
+	if people < peopleMin || people > peopleMax {
+		return fmt.Errorf("PEOPLE is %d: it must be from %d to %d", people, peopleMin, peopleMax)
 	}
 	return nil
 }
@@ -53,13 +57,14 @@ var (
 	backedUp    = &goal{name: "a full backup", wanted: "completes"}
 	restored    = &goal{name: "its restore into a new province", wanted: "all replicas equal"}
 
-	sizeGoals = slices.Concat([]*goal{loaded, testAtSize, codeAtSize, codeRestart, refilled, backedUp, restored}, decemberGoals)
+	sizeGoals = slices.Concat([]*goal{loaded, testAtSize, codeAtSize, codeRestart, killedReady, storeRebuilt, refilled, backedUp, restored}, decemberGoals)
 )
 
 // sizeSteps take the place of steps at a scale with a size. December is last, since its positives and lists stay.
 var sizeSteps = []step{
 	{"load", []*goal{loaded}, (*stepRun).loadResidents, never},
 	{"costs", []*goal{testAtSize, codeAtSize, codeRestart}, (*stepRun).costsAtSize, never},
+	{"restarts", []*goal{killedReady, storeRebuilt}, (*stepRun).restarts, never},
 	{"refill", []*goal{refilled}, (*stepRun).refill, never},
 	{"backup", []*goal{backedUp, restored}, (*stepRun).backupAndRestore, never},
 	{"december", decemberGoals, (*stepRun).december, never},
@@ -109,8 +114,8 @@ func (r *stepRun) measureCosts(ctx context.Context, people int) (c costs, err er
 	if err = r.settle(ctx); err != nil {
 		return c, err
 	}
-	rate := min(r.rate, r.plain/20)                                                           // about half of capacity
-	if _, err = r.coldCodes(ctx, people, "--rate", rate, "--duration", r.probe); err != nil { // opens the stores' files
+	rate := min(r.rate, r.plain/20)                                                                               // about half of capacity
+	if _, err = r.coldCodes(ctx, people, "--rate", cmp.Or(r.warmRate, rate), "--duration", r.probe); err != nil { // opens the stores' files
 		return c, err
 	}
 	if c.codeIdle, err = r.idleUse(ctx); err != nil {

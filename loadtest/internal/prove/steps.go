@@ -30,18 +30,20 @@ const (
 	never
 )
 
-// steps are a round. Each has a new province, so that none is measured with another's data or damage.
+// steps are a round. Each has a province of its own, so that none is measured with another's data or damage.
 var steps = []step{
-	{"tubes", []*goal{tubes}, deployed((*stepRun).tubes), always},
-	{"killed", []*goal{killed}, deployed((*stepRun).killed), always},
+	{"tubes", []*goal{tubes}, aged((*stepRun).tubes), always},
+	{"killed", []*goal{killed}, aged((*stepRun).killed), always},
 	{"crowd", boothCrowd.all(), deployed((*stepRun).crowdedBooths), always},
 	{"morning", append(phoneCrowd.all(), signIns, cold), deployed((*stepRun).morning), always},
 	{"proxy", []*goal{proxiedTubes, proxiedCold}, deployed((*stepRun).proxied), withNginx},
 	{"single", []*goal{single}, (*stepRun).single, always},
-	{"postgres-single", []*goal{peerSingle}, (*stepRun).peerSingle, withPeers},
+	{"postgres-single", []*goal{peerSingle, fewCopiesSingle}, (*stepRun).peerSingle, withPeers},
 	{"ten", []*goal{ten}, (*stepRun).ten, always},
-	{"postgres-batch", []*goal{peerBatch}, (*stepRun).peerBatch, withPeers},
-	{"history", []*goal{history}, (*stepRun).history, always},
+	{"postgres-batch", []*goal{peerBatch, fewCopiesBatch}, (*stepRun).peerBatch, withPeers},
+	{"aged", agedGoals, aged((*stepRun).agedMorning), always},
+	{"shards", []*goal{shardCost}, (*stepRun).shards, always},
+	{"round", []*goal{roundTests, roundCodes}, (*stepRun).cityRound, never},
 	// Three of the steps in one province, for comparing two builds quickly.
 	{"brief", slices.Concat([]*goal{signIns, cold, tubes}, phoneCrowd.all(), boothCrowd.all()),
 		deployed((*stepRun).morning, (*stepRun).tubes, (*stepRun).crowdedBooths), never},
@@ -49,6 +51,9 @@ var steps = []step{
 
 // booths are at a peak. A slow machine is asked for a third of its plain server's rate.
 func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
+	if r.isAged { // its carriers vote on retention, and votes are facts too
+		args = append(args, "--shared")
+	}
 	if r.brief {
 		args = append(args, "--patience", r.length)
 	}
@@ -148,60 +153,56 @@ func (r *stepRun) highest(ctx context.Context, g *goal, profile string, args ...
 	})
 }
 
+// peerShapes are PostgreSQL with as many durable copies as nucleic has at both carriers, and at one.
+var peerShapes = []struct {
+	copies        int
+	single, batch *goal
+}{{6, peerSingle, peerBatch}, {3, fewCopiesSingle, fewCopiesBatch}}
+
+func (r *stepRun) peerFlags(copies int) []any {
+	return []any{"--target", "postgres", "--peer-copies", copies, "--peer-workers", r.peerWorkers}
+}
+
 func (r *stepRun) peerSingle(ctx context.Context) error {
 	all := r.measured[single]
 	if len(all) < r.round || all[r.round-1].rate == 0 {
 		return errors.New("the step single found no rate to compare with")
 	}
 	ours := all[r.round-1].rate
-	s, err := r.search(ctx, math.Floor(ours/peerSingle.target), "scan", "--booths", fewBooths, "--target", "postgres")
-	if err != nil {
-		return err
+	for _, peer := range peerShapes {
+		s, err := r.search(ctx, math.Floor(ours/2), "scan", append(r.peerFlags(peer.copies), "--booths", fewBooths)...)
+		if err != nil {
+			return err
+		}
+		if s.Rate == 0 {
+			return fmt.Errorf("PostgreSQL: %w", s.Verdict())
+		}
+		m := judgePeerSearch(peer.single, ours, s)
+		m.run, m.figures = s.tries[len(s.tries)-1].dir, searchFigures("PostgreSQL", s)
+		r.record(peer.single, m)
 	}
-	if s.Rate == 0 {
-		return fmt.Errorf("PostgreSQL: %w", s.Verdict())
-	}
-	m := judgePeerSearch(ours, s)
-	m.run, m.figures = s.tries[len(s.tries)-1].dir, searchFigures("PostgreSQL", s)
-	r.record(peerSingle, m)
 	return nil
 }
 
 func (r *stepRun) peerBatch(ctx context.Context) error {
-	batches := func(target string) (load, error) {
-		return r.load(ctx, "batch", "--target", target, "--batch", 100, "--closed", 16, "--watch=-1", "--duration", r.length)
+	batches := func(target ...any) (load, error) {
+		return r.load(ctx, "batch", append(target, "--batch", 100, "--closed", 16, "--watch=-1", "--duration", r.length)...)
 	}
-	theirs, err := batches("postgres")
-	if err != nil {
+	var ours load
+	if err := r.withProvince(ctx, func() (err error) { ours, err = batches(); return err }); err != nil {
 		return err
 	}
-	if theirs.Acked == 0 || theirs.Code() != report.Held {
-		return fmt.Errorf("PostgreSQL did not take all its batches, so its rate says nothing: see %s", theirs.dir)
-	}
-	return r.withProvince(ctx, func() error {
-		ours, err := batches("qianma")
+	for _, peer := range peerShapes {
+		theirs, err := batches(r.peerFlags(peer.copies)...)
 		if err != nil {
 			return err
 		}
-		m := judgePeerBatch(ours, theirs)
+		if theirs.Acked == 0 || theirs.Code() != report.Held {
+			return fmt.Errorf("PostgreSQL did not take all its batches, so its rate says nothing: see %s", theirs.dir)
+		}
+		m := judgePeerBatch(peer.batch, ours, theirs)
 		m.figures = peerFigures(ours, theirs)
-		r.record(peerBatch, m)
-		return nil
-	})
-}
-
-// restartDisplays leaves the processes that phones ask at rest, with no answer in memory.
-func (r *stepRun) restartDisplays(ctx context.Context) error {
-	e, err := province.LoadEndpoints(r.data())
-	if err != nil {
-		return err
+		r.record(peer.batch, m)
 	}
-	if _, err := r.command(ctx, "restart", "--subsystem", province.CodeSubsystem(e.Carriers["unicom"])); err != nil {
-		return err
-	}
-	if err := r.ready(ctx); err != nil {
-		return err
-	}
-	pause(ctx, r.pause)
-	return r.rest(ctx)
+	return nil
 }
