@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -326,11 +325,6 @@ func TestSampleKeysOfRetention(t *testing.T) {
 // BenchmarkSweep deletes 5 of 37 days of 10,000 tests each, in pools of ten.
 func BenchmarkSweep(b *testing.B) {
 	const tests = 10_000
-	cpu := func() int64 {
-		var u syscall.Rusage
-		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
-		return u.Utime.Nano() + u.Stime.Nano()
-	}
 	var spent int64
 	for b.Loop() {
 		s, f := open(b, vfs.Default, sweeping, func(c *store.Config) { c.Dir = b.TempDir() }), newFeeds()
