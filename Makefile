@@ -482,7 +482,7 @@ bench-search: ## searches near a case behind VISITS (7 million) of one day
 	go test -run '^$$' -bench '^BenchmarkSearch$$' -benchtime 50x -timeout 0 ./services/placesd/internal/api -args -visits $(or $(VISITS),7000000)
 
 .PHONY: bench-surge
-bench-surge: optimised ## the capacity of the province in DATA, then a surge to twice that; six minutes
+bench-surge: optimised ## people and booths at 3 and 10 times the capacity, behind nginx
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-surge
 
 .PHONY: clean

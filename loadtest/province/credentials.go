@@ -13,6 +13,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/loadtest/population"
 )
 
 // credentials gives each device a pass or a secret of its own, from the keys in the province's
@@ -57,4 +58,19 @@ func (c *credentials) appendSecret(dst []byte, p identity.Person) []byte {
 	c.secrets.Reset()
 	c.secrets.Write(append([]byte("qianma load phone\n"), p[:]...))
 	return hex.AppendEncode(dst, c.secrets.Sum(nil)[:16])
+}
+
+// EachPhone calls f with everybody's pseudonym, and the device credential that the profile signin gives their phone.
+func EachPhone(e *Endpoints, people *population.People, f func(person, credential string)) error {
+	carriers, _ := e.Pick(nil) // all of them: no error
+	c, errCredentials := openCredentials(e, carriers[0])
+	hasher, errHasher := e.Hasher()
+	if err := errors.Join(errCredentials, errHasher); err != nil {
+		return err
+	}
+	for i := range people.N {
+		p := hasher.Person(identity.Document{Kind: identity.Resident, Number: string(people.AppendNumber(nil, i))})
+		f(p.String(), p.String()+"."+string(c.appendSecret(nil, p)))
+	}
+	return nil
 }

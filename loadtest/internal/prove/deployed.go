@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"qianma/loadtest/cost"
-	"qianma/loadtest/province"
 	"qianma/loadtest/report"
-	"qianma/loadtest/schedule"
 )
 
 // The steps in this file have the deployed shape: access is enforced, and the load is what the
@@ -45,18 +43,14 @@ func (r *stepRun) pageLoad(ctx context.Context, profile string, args ...any) (lo
 	return r.load(ctx, profile, slices.Concat(args, people, []any{"--pages", r.pages})...)
 }
 
-// morning measures sign-ins, then cold openings, then too many openings.
+// morning measures sign-ins, and then cold openings.
 func (r *stepRun) morning(ctx context.Context) error {
 	l, err := r.signInPeople(ctx)
 	if err != nil {
 		return err
 	}
 	r.record(signIns, judgeSignIns(l))
-	return errors.Join(r.coldOpenings(ctx, cold), r.overload(ctx, "phone", phoneCrowd))
-}
-
-func (r *stepRun) crowdedBooths(ctx context.Context) error {
-	return r.overload(ctx, "booth", boothCrowd)
+	return r.coldOpenings(ctx, cold)
 }
 
 // proxied measures openings and booths once more, through nginx.
@@ -163,91 +157,4 @@ func steadyRate(l load, length time.Duration) (rate float64) {
 		}
 	}
 	return rate
-}
-
-// crowdConnections is how many connections an overload has in all. With too few, its requests
-// would queue in the generator, where no server can see or refuse them.
-const crowdConnections = 2048
-
-// nodesAskedBy counts the processes that the phones or the booths ask.
-func (r *stepRun) nodesAskedBy(profile string) (nodes int, err error) {
-	e, err := province.LoadEndpoints(r.data())
-	if err != nil {
-		return 0, err
-	}
-	for _, processes := range e.Carriers {
-		subsystem := "nucleic"
-		if profile == "phone" {
-			subsystem = province.CodeSubsystem(processes)
-		}
-		nodes += len(processes[subsystem])
-	}
-	return nodes, nil
-}
-
-// overload finds a profile's capacity, offers three times that, and then a third of it. Nobody holds
-// back or repeats a request, as at the start of an overload, when no device has heard of it. A second
-// run offers the same load from pages that hold back.
-func (r *stepRun) overload(ctx context.Context, profile string, goals crowd) error {
-	args := []any{"--tries", 1, "--watch=-1", "--shared"}
-	if err := r.rest(ctx); err != nil {
-		return err
-	}
-	inFlight := r.inFlight
-	if profile == "booth" { // a write spends most of its time waiting for a group commit
-		inFlight *= 2
-	}
-	saturated, err := r.pageLoad(ctx, profile, append(args, "--closed", inFlight, "--duration", r.probe)...)
-	if err != nil {
-		return err
-	}
-	capacity := steadyRate(saturated, r.probe)
-	if capacity < 1 {
-		return fmt.Errorf("nothing was served: see %s", saturated.dir)
-	}
-	if r.trial {
-		capacity = min(capacity, r.rate)
-	}
-	if err := r.rest(ctx); err != nil {
-		return err
-	}
-	plan := append(schedule.Constant(math.Ceil(3*capacity), r.length), schedule.Constant(math.Ceil(capacity/3), r.after)...)
-	nodes, err := r.nodesAskedBy(profile)
-	if err != nil {
-		return err
-	}
-	args = append(args, "--connections", crowdConnections/nodes)
-	l, err := r.evenIfLate(r.pageLoad(ctx, profile, append(args, "--plan", plan)...))
-	if err != nil {
-		return err
-	}
-	m := judgeServed(l, r.length, capacity)
-	m.figures = runFigures(l, r.plain, fmt.Sprintf("; from %.0f s on, a third of capacity is offered", r.length.Seconds()))
-	r.record(goals.served, m)
-	r.record(goals.wait, judgeWait(l, plan[:1].Arrivals()))
-	r.record(goals.recovery, judgeRecovery(l, r.length, plan.Duration()))
-	return r.holdingBack(ctx, profile, goals.holdingBack, capacity, append(args, "--plan", plan[:1]))
-}
-
-// sustainedOverload is the time that passes for the pages in a run in which they hold back.
-const sustainedOverload = 5 * time.Minute
-
-// holdingBack repeats an overload with pages that hold back.
-func (r *stepRun) holdingBack(ctx context.Context, profile string, g *goal, capacity float64, args []any) error {
-	if r.pages == "0.3" {
-		r.record(g, measurement{verdict: notMeasured, text: "the generator holds back only as the current pages do"})
-		return nil
-	}
-	if err := r.rest(ctx); err != nil {
-		return err
-	}
-	speed := sustainedOverload.Seconds() / r.length.Seconds()
-	l, err := r.evenIfLate(r.pageLoad(ctx, profile, append(args, "--hold-back", speed)...))
-	if err != nil {
-		return err
-	}
-	m := judgeHoldingBack(l, r.length, capacity)
-	m.figures = runFigures(l, r.plain, fmt.Sprintf("; the pages' clocks run %.0f times as fast", speed))
-	r.record(g, m)
-	return nil
 }

@@ -1,7 +1,7 @@
 // Prove measures the project's claims on this machine, each on a new province and beside a
 // plain Go server, and writes one page that says which of them held. It is `make prove`.
 //
-// The load is made by `qianma load` in a process of its own, so every figure has the report
+// Except in the step surge, `qianma load` makes the load, so every figure has the report
 // of its run. A step that fails is reported as not measured, and the next one begins. The
 // province is taken down whatever ends a step, an interrupt included.
 //
@@ -17,7 +17,7 @@
 //
 //   - The goal is not met if under 90% of the requests were served or refused during the overload.
 //   - It is not met either if the run served over 1.25 times the measured capacity, which was then wrong.
-//   - The generator's own work triples on the same cores, so remote clients would be served better.
+//   - A run of people is invalid if the generator sent 1% of them over half a second late.
 //
 // # CPU figures
 //

@@ -38,28 +38,8 @@ var (
 
 const peakRate = "10,000/s (a third of the plain server at most)"
 
-// crowd holds the goals of an overload. Phones and booths have the same targets.
-type crowd struct{ served, wait, recovery, holdingBack *goal }
-
-var phoneCrowd, boothCrowd = newCrowd("phones"), newCrowd("booths")
-
-func newCrowd(devices string) crowd {
-	return crowd{
-		served:   &goal{name: "three times as many " + devices + " as fit: served", wanted: "0.90 of capacity", target: .9},
-		wait:     &goal{name: "meanwhile, the " + devices + "' wait for an answer or a refusal", wanted: "p99 1 s", target: 1000, atMost: true},
-		recovery: &goal{name: "after that, the " + devices + " are back to normal", wanted: "5 s", target: 5, atMost: true},
-
-		holdingBack: &goal{name: "five minutes of as many " + devices + " that hold back, sped up: served", wanted: "0.90 of capacity", target: .9},
-	}
-}
-
-func (c crowd) all() []*goal { return []*goal{c.served, c.wait, c.recovery, c.holdingBack} }
-
-// The goals by whose targets both crowds are judged.
-var served, wait, recovery = phoneCrowd.served, phoneCrowd.wait, phoneCrowd.recovery
-
 // goals are in the order of the table.
-var goals = slices.Concat([]*goal{tubes, killed, proxiedTubes, cold, proxiedCold}, phoneCrowd.all(), boothCrowd.all(),
+var goals = slices.Concat([]*goal{tubes, killed, proxiedTubes, cold, proxiedCold}, surgeGoals, []*goal{boothOverload},
 	[]*goal{signIns, single, ten, peerSingle, peerBatch, fewCopiesSingle, fewCopiesBatch}, agedGoals, []*goal{shardCost, roundTests, roundCodes})
 
 const (
@@ -273,6 +253,7 @@ func judgeServed(l load, overload time.Duration, capacity float64) measurement {
 	}
 	if t := l.Main().Kinds[drive.RegisterBatch.String()]; t != nil { // a refusal is of a whole tube
 		refused *= float64(l.Main().Units.Asked) / float64(t.Started)
+		done *= 1 - float64(t.Overdue)/float64(max(1, t.OK)) // a late answer has served nobody
 	}
 	got := done / overload.Seconds()
 	m := measurement{verdict: heldIf(served.meets(got / capacity)), value: got / capacity}
@@ -289,23 +270,6 @@ func judgeServed(l load, overload time.Duration, capacity float64) measurement {
 		return m.of(l)
 	}
 	return m.showTests(l)
-}
-
-// judgeHoldingBack counts only what the servers answered, and no saved code or spooled test. It does not
-// judge the wait: a sped-up run has less time to build a queue.
-func judgeHoldingBack(l load, overload time.Duration, capacity float64) measurement {
-	m, t, units := judgeServed(l, overload, capacity), pageRequests(l), l.Main().Units
-	fate := "shown from a saved code without a request"
-	if l.Profile == "booth" {
-		fate = "left in spools"
-	}
-	m.text += fmt.Sprintf("; %s requests answered, %s refused, %s neither, p99 %s ms; %s of %s %s %s",
-		digits.Grouped(t.OK), digits.Grouped(t.Refused), digits.Grouped(t.Started-t.OK-t.Refused), whole(hist.Millis(t.Response.Quantile(.99))),
-		digits.Grouped(units.Held), digits.Grouped(units.Asked), l.Unit, fate)
-	if units.Dropped > 0 {
-		m.text += "; the generator dropped " + digits.Grouped(units.Dropped)
-	}
-	return m
 }
 
 // waits are those of a run's phones or booths, for answers and refusals.
@@ -360,8 +324,8 @@ func judgeRecovery(l load, fall, end time.Duration) measurement {
 		from--
 	}
 	if from == last {
-		return measurement{verdict: missed, value: math.Inf(1), text: fmt.Sprintf("not within %d s", last-first)}.of(l)
+		return measurement{verdict: missed, value: math.Inf(1), text: fmt.Sprintf("normal not within %d s", last-first)}.of(l)
 	}
 	took := float64(from - first)
-	return measurement{verdict: heldIf(recovery.meets(took)), value: took, text: whole(took) + " s"}.of(l)
+	return measurement{verdict: heldIf(recovery.meets(took)), value: took, text: "normal after " + whole(took) + " s"}.of(l)
 }

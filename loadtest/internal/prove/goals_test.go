@@ -196,14 +196,3 @@ func TestOurBatchesMayFailNoMoreThanThePeers(t *testing.T) {
 	expect(t, "all taken", judgePeerBatch(peerBatch, good(30_000), good(10_000)), held, "3.00 times")
 	expect(t, "some failed", judgePeerBatch(peerBatch, failed, good(10_000)), missed, "failed")
 }
-
-func TestASavedCodeIsNotServed(t *testing.T) {
-	l := good(1000, func(r *report.Result) {
-		r.Unit, r.Main().Units = "openings", drive.Units{Asked: 60_000, Held: 45_000}
-		requests := r.Main().Kinds["display"]
-		requests.Started, requests.OK, requests.Refused = 15_000, 10_000, 4000
-	})
-	for _, text := range []string{"0.50: 1,000", "10,000 requests answered, 4,000 refused, 1,000 neither", "45,000 of 60,000 openings shown from a saved code"} {
-		expect(t, "held back", judgeHoldingBack(l, 10*time.Second, 2000), missed, text)
-	}
-}

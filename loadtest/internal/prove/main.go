@@ -59,6 +59,7 @@ type proof struct {
 	out       string
 	steps     []step
 	rounds    int
+	overloads []float64 // in multiples of capacity, ascending
 	log       io.Writer
 	// plainRate measures the plain server, in requests a second.
 	plainRate func(context.Context, time.Duration) (float64, error)
@@ -109,6 +110,8 @@ func parse(args []string) (*proof, error) {
 	people := flags.Int("people", 0, "another population for the aged province, the city or the province")
 	only := flags.String("only", "", "names of the steps to run; empty: all")
 	p.settings.declare(flags)
+	var surge surgeOptions
+	surge.register(flags)
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -117,6 +120,9 @@ func parse(args []string) (*proof, error) {
 		return nil, err
 	}
 	if err := p.settings.applyTo(&p.scale); err != nil {
+		return nil, err
+	}
+	if err := surge.apply(p); err != nil {
 		return nil, err
 	}
 	if p.rounds < 1 {

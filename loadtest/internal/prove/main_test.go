@@ -53,7 +53,7 @@ func holdsTubes(r *stepRun, _ context.Context) error {
 
 func TestStepsThatFailAreReportedAndTheRestGoOn(t *testing.T) {
 	p := newProof(t, []step{
-		{name: "fails", goals: []*goal{single, served}, run: func(r *stepRun, _ context.Context) error {
+		{name: "fails", goals: []*goal{single, phoneOverload}, run: func(r *stepRun, _ context.Context) error {
 			r.record(single, measurement{verdict: missed, value: .2, text: "p99 900 ms", figures: runFigures(good(6000), r.plain, "")})
 			return errors.New("no <b>disk</b> |\nleft")
 		}},
@@ -154,11 +154,11 @@ func TestTheProvinceIsAlwaysTakenDown(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
-	usual := 8
+	usual := 7
 	if nginxPath() != "" {
-		usual++
+		usual += 3
 	}
-	for args, want := range map[string]int{"": usual, "-peers=0": usual, "-peers=1": usual + 2, "-scale brief": 1, "-only morning,ten": 2, "-only noon": 0, "-rounds 0": 0, "-scale huge": 0,
+	for args, want := range map[string]int{"": usual, "-peers=0": usual, "-peers=1": usual + 2, "-scale brief": 1, "-only morning,ten": 2, "-only noon": 0, "-rounds 0": 0, "-times 0": 0, "-scale huge": 0,
 		"-scale city": 3, "-scale province -only december": 1, "-scale city -only morning": 0, "-scale city -people 5": 0, "-people 5": 0,
 		"-people 5000 -only history": 1, "-every 0": 0, "-data here": 5, "-data here -only killed": 0, "-data here -scale city": 0} {
 		p, err := parse(strings.Fields(args))

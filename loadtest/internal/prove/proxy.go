@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 
 	"qianma/cluster/proxyconf"
 	"qianma/cluster/topology"
+	"qianma/loadtest/internal/crowd"
 	"qianma/loadtest/province"
 )
 
@@ -196,4 +198,35 @@ func (p *proxy) start(ctx context.Context) error {
 func (p *proxy) stop() {
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
 	_ = p.cmd.Wait()
+}
+
+// worker waits for nginx's only worker, and returns its process id.
+func (p *proxy) worker(ctx context.Context) (int, error) {
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	defer cancel()
+	for pause(ctx, 50*time.Millisecond) {
+		titles, _ := filepath.Glob("/proc/[0-9]*/cmdline") // the pattern is valid
+		for _, file := range titles {
+			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file)))
+			if group, _ := syscall.Getpgid(pid); group != p.cmd.Process.Pid {
+				continue
+			}
+			if title, _ := os.ReadFile(file); strings.HasPrefix(string(title), "nginx: worker") {
+				return pid, nil
+			}
+		}
+	}
+	return 0, errors.New("nginx started no worker")
+}
+
+func (p *proxy) origins() crowd.Proxy {
+	return crowd.Proxy{Shared: "https://" + p.address, Reserved: "https://" + p.reserved}
+}
+
+func trustIn(proxies ...*proxy) *tls.Config {
+	var e province.Endpoints
+	for _, p := range proxies {
+		e.Authority += p.certificate
+	}
+	return e.TLS()
 }

@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"qianma/cluster/proxyconf"
-	"qianma/loadtest/province"
 )
 
 // startMockProxy runs the shipped configuration in front of a mockCarrier, whose display is listed twice.
@@ -35,8 +34,7 @@ func startMockProxy(t *testing.T, before func(string, *http.Request), edits ...s
 		t.Fatal(err)
 	}
 	t.Cleanup(p.stop)
-	trust := province.Endpoints{Authority: p.certificate}
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: trust.TLS()}}
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: trustIn(p)}}
 	t.Cleanup(client.CloseIdleConnections)
 	return p, client
 }
@@ -156,7 +154,7 @@ func TestTheProxyWorksBehindAWAF(t *testing.T) {
 		t.Errorf("the client is %q, want the address that the WAF appended", got)
 	}
 
-	conn, err := tls.Dial("tcp", p.address, client.Transport.(*http.Transport).TLSClientConfig)
+	conn, err := tls.Dial("tcp", p.address, trustIn(p))
 	if err != nil {
 		t.Fatal(err)
 	}

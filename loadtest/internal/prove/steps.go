@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"qianma/loadtest/province"
@@ -34,8 +33,9 @@ const (
 var steps = []step{
 	{"tubes", []*goal{tubes}, aged((*stepRun).tubes), always},
 	{"killed", []*goal{killed}, aged((*stepRun).killed), always},
-	{"crowd", boothCrowd.all(), deployed((*stepRun).crowdedBooths), always},
-	{"morning", append(phoneCrowd.all(), signIns, cold), deployed((*stepRun).morning), always},
+	{"crowd", []*goal{boothOverload}, deployed((*stepRun).crowdedBooths), withNginx},
+	{"surge", surgeGoals, deployed((*stepRun).surge), withNginx},
+	{"morning", []*goal{signIns, cold}, deployed((*stepRun).morning), always},
 	{"proxy", []*goal{proxiedTubes, proxiedCold}, deployed((*stepRun).proxied), withNginx},
 	{"single", []*goal{single}, (*stepRun).single, always},
 	{"postgres-single", []*goal{peerSingle, fewCopiesSingle}, (*stepRun).peerSingle, withPeers},
@@ -44,9 +44,8 @@ var steps = []step{
 	{"aged", agedGoals, aged((*stepRun).agedMorning), always},
 	{"shards", []*goal{shardCost}, (*stepRun).shards, always},
 	{"round", []*goal{roundTests, roundCodes}, (*stepRun).cityRound, never},
-	// Three of the steps in one province, for comparing two builds quickly.
-	{"brief", slices.Concat([]*goal{signIns, cold, tubes}, phoneCrowd.all(), boothCrowd.all()),
-		deployed((*stepRun).morning, (*stepRun).tubes, (*stepRun).crowdedBooths), never},
+	// Two of the steps in one province, for comparing two builds quickly.
+	{"brief", []*goal{signIns, cold, tubes}, deployed((*stepRun).morning, (*stepRun).tubes), never},
 }
 
 // booths are at a peak. A slow machine is asked for a third of its plain server's rate.

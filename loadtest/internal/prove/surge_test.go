@@ -1,0 +1,73 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"qianma/loadtest/internal/crowd"
+)
+
+// tenfold is ten seconds with 1,000 people each, of whom the first 100 are served, and then seven calm seconds.
+func tenfold(change func(second, person int, v *crowd.Visit)) surgeRun {
+	run := surgeRun{overload: crowd.Phase{Length: 10 * time.Second, Rate: 1000}, capacity: 100}
+	for second := range 17 {
+		for person := range 1000 {
+			v := crowd.Visit{At: time.Duration(second) * time.Second, Urgent: person < 35, Outcome: crowd.Refused}
+			if person < 100 || second >= 10 {
+				v.Outcome = crowd.Served
+			}
+			change(second, person, &v)
+			run.visits = append(run.visits, v)
+		}
+	}
+	return run
+}
+
+func TestASurgeIsJudgedByItsPeople(t *testing.T) {
+	outcomeIf := func(outcome crowd.Outcome, applies func(second, person int) bool) surgeRun {
+		return tenfold(func(second, person int, v *crowd.Visit) {
+			if applies(second, person) {
+				v.Outcome = outcome
+			}
+		})
+	}
+	healthy := tenfold(func(int, int, *crowd.Visit) {})
+	expect(t, "a saved code is not served", healthy.judgeServed(), held, "1.00: 100 of 1,000")
+	expect(t, "urgent", healthy.judgeUrgent(), held, "245 of 245")
+	expect(t, "recovered", healthy.judgeRecovery(7*time.Second), held, "after 0 s")
+
+	collapsed := outcomeIf(crowd.Unanswered, func(second, _ int) bool { return second >= 3 && second < 16 })
+	expect(t, "collapsed", collapsed.judgeShare(), missed, "0.00")
+	expect(t, "recovered late", collapsed.judgeRecovery(7*time.Second), missed, "after 6 s")
+	expect(t, "one 5xx", outcomeIf(crowd.Failed, func(second, person int) bool { return second+person == 0 }).judgeServed(), missed, "1 failed")
+	expect(t, "yellow codes", outcomeIf(crowd.Useless, func(_, person int) bool { return person == 0 }).judgeUrgent(), missed, "238 of 245")
+	slow := tenfold(func(_, person int, v *crowd.Visit) {
+		if person < 2 {
+			v.Wait = 2 * time.Second
+		}
+	})
+	expect(t, "refusals do not hide slow answers", slow.judgeServed(), missed, "p99 2,000 ms")
+	expect(t, "late generator", tenfold(func(_, _ int, v *crowd.Visit) { v.Lag = time.Second }).judgeShare(), invalid, "late")
+}
+
+func TestOnlyUrgentPeopleLeaveASilentAddress(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/reserved/v1/opening" {
+			<-r.Context().Done()
+		}
+		fmt.Fprint(w, `{"colour":"green","token":"QM1:","nucleic":{"status":"negative"}}`)
+	}))
+	server.EnableHTTP2 = true
+	server.StartTLS()
+	defer server.Close()
+	c := crowd.New(make([]crowd.Phone, 10), server.Client().Transport.(*http.Transport).TLSClientConfig)
+	c.NewConnections = true
+	c.Route(crowd.Proxy{Shared: server.URL, Reserved: server.URL + "/reserved"})
+	got := c.Run(t.Context(), crowd.Phase{Length: time.Second, Rate: 10, Urgent: 4}).Between(0, time.Second)
+	if got.Urgent != 4 || got.UrgentServed == 0 || got.Outcomes[crowd.Served] != got.UrgentServed {
+		t.Errorf("%+v", got)
+	}
+}
