@@ -24,6 +24,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
 	"qianma/display/internal/service/swabbed"
+	"qianma/display/internal/store/forget"
 	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/minutes"
 	"qianma/display/rules"
@@ -147,7 +148,7 @@ func (c *Config) fill() {
 		c.Cache.appeals.Unwatched, c.Cache.help.Unwatched = true, true
 	}
 	if c.Version == nil {
-		newest := allKinds.Newest()
+		newest := forget.New(allKinds, nil).RulesNewest()
 		if c.Proposals != nil {
 			newest = rules.New(nil).RulesNewest()
 		}

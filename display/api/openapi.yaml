@@ -546,6 +546,10 @@ paths:
           schema: {type: string}
           description: >-
             The `offline_tag` of the offline token that the phone has saved. Omit the parameter if the client does not use offline tokens.
+        - name: urgent
+          in: query
+          schema: {type: boolean}
+          description: The saved code is not green, or its test is pending or too old. Under overload, such requests are served first.
       responses:
         "200":
           description: The code.
@@ -586,6 +590,10 @@ paths:
           in: query
           schema: {type: boolean}
           description: Also accept QR tokens of trusted provinces. Set it only if the client reads `neighbour` in the response.
+        - name: current
+          in: query
+          schema: {type: boolean}
+          description: For an offline token, also return its holder's current code. It needs the access token of a gate or an officer.
       requestBody:
         required: true
         content:
@@ -5805,6 +5813,13 @@ components:
             fix: see x-roles in /openapi.yaml for who may, and use an access token with such a role
             side: client
   schemas:
+    Grace:
+      type: object
+      description: Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
+      required: [extra_hours, until]
+      properties:
+        extra_hours: {type: integer, minimum: 1, maximum: 48}
+        until: {type: string, format: date-time}
     Person: {type: string, pattern: "^p_[a-z2-7]{26}$"}
     FactID: {type: string, pattern: "^f_[a-z2-7]{26}$"}
     Time:
@@ -6493,6 +6508,17 @@ components:
         belongs: {type: boolean, description: Whether the token belongs to the person in the request.}
         doubtful: {type: boolean, description: The document number is not a valid number.}
         present: {$ref: "#/components/schemas/Presence"}
+        current:
+          type: object
+          description: The current code of an offline token's holder. It is absent in any doubt; ask for the identity document then.
+          additionalProperties: false
+          required: [instruction, colour, under_management, negative_within_h, test_valid]
+          properties:
+            instruction: {type: string, description: "As in `present`. Admit the person only for `pass`."}
+            colour: {type: string}
+            under_management: {type: boolean}
+            negative_within_h: {type: integer}
+            test_valid: {type: boolean}
         claims:
           type: object
           additionalProperties: false
@@ -6520,6 +6546,7 @@ components:
       additionalProperties: false
       required: [keys]
       properties:
+        grace: {$ref: "#/components/schemas/Grace"}
         validity_hours: {type: integer, description: How long a negative test is valid under the rule set in force.}
         trusted:
           type: array
@@ -7690,6 +7717,7 @@ components:
             from_high: {type: object}
             from_medium: {type: object}
             from_elsewhere: {type: object}
+        grace: {$ref: "#/components/schemas/Grace"}
         area_refresh:
           type: object
           description: Refresh intervals for the phones of people who live near a risk area.

@@ -62,6 +62,7 @@ func (rs *RuleSet) compile() error {
 	c.measures()
 	c.areaRefresh()
 	c.trips()
+	c.grace()
 	c.digest()
 	return errors.Join(c.faults...)
 }

@@ -48,7 +48,7 @@ func (t *Test) counted(from string) int64 {
 
 // ValidUntil returns the first moment at which a negative test is no longer valid.
 func (rs *RuleSet) ValidUntil(t *Test) int64 {
-	return t.counted(rs.Validity.CountedFrom) + rs.ready.validity
+	return rs.Grace.extend(t.counted(rs.Validity.CountedFrom) + rs.ready.validity)
 }
 
 // Status is what a person's tests come to.

@@ -82,6 +82,7 @@ type RuleSet struct {
 
 	AreaRefresh AreaRefresh `json:"area_refresh,omitzero"`
 	Trips       Trips       `json:"trips,omitzero"`
+	Grace       Grace       `json:"grace,omitzero"`
 
 	ready compiled
 }
@@ -140,7 +141,7 @@ func (rs *RuleSet) Fresh(now, asOf int64) bool { return now-asOf <= rs.ready.fre
 // from a report is given a month for that.
 func (rs *RuleSet) Reach() time.Duration {
 	r := &rs.ready
-	valid := r.validity
+	valid := r.validity + int64(rs.Grace.ExtraHours)*hour
 	if rs.Validity.CountedFrom != FromSampled {
 		valid += 30 * 24 * hour
 	}

@@ -68,7 +68,13 @@ func (*Rules) Sought() []byte {
 }
 
 // RulesNewest implements machine.Versioned.
-func (m *Rules) RulesNewest() uint32 { return m.table().Newest() }
+func (m *Rules) RulesNewest() uint32 {
+	newest := m.table().Newest()
+	if newest == versionGrace-1 { // that version adds a field, and no kind
+		return versionGrace
+	}
+	return newest
+}
 
 // UseRules implements machine.Versioned.
 func (m *Rules) UseRules(version uint32) { m.version = version }

@@ -46,6 +46,10 @@ paths:
           description: >-
             The `offline_tag` of the offline token that the phone has saved. Omit the parameter if the client does not
             use offline tokens.
+        - name: urgent
+          in: query
+          schema: {type: boolean}
+          description: The saved code is not green, or its test is pending or too old. Under overload, such requests are served first.
       responses:
         "200":
           description: The code.
@@ -88,6 +92,10 @@ paths:
           in: query
           schema: {type: boolean}
           description: Also accept QR tokens of trusted provinces. Set it only if the client reads `neighbour` in the response.
+        - name: current
+          in: query
+          schema: {type: boolean}
+          description: For an offline token, also return its holder's current code. It needs the access token of a gate or an officer.
       requestBody:
         required: true
         content:
@@ -619,6 +627,17 @@ components:
         belongs: {type: boolean, description: Whether the token belongs to the person in the request.}
         doubtful: {type: boolean, description: The document number is not a valid number.}
         present: {$ref: "#/components/schemas/Presence"}
+        current:
+          type: object
+          description: The current code of an offline token's holder. It is absent in any doubt; ask for the identity document then.
+          additionalProperties: false
+          required: [instruction, colour, under_management, negative_within_h, test_valid]
+          properties:
+            instruction: {type: string, description: "As in `present`. Admit the person only for `pass`."}
+            colour: {type: string}
+            under_management: {type: boolean}
+            negative_within_h: {type: integer}
+            test_valid: {type: boolean}
         claims:
           type: object
           additionalProperties: false
@@ -647,6 +666,7 @@ components:
       additionalProperties: false
       required: [keys]
       properties:
+        grace: {$ref: "common.yaml#/components/schemas/Grace"}
         validity_hours: {type: integer, description: How long a negative test is valid under the rule set in force.}
         trusted:
           type: array

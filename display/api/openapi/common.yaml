@@ -83,6 +83,13 @@ components:
             fix: see x-roles in /openapi.yaml for who may, and use an access token with such a role
             side: client
   schemas:
+    Grace:
+      type: object
+      description: Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
+      required: [extra_hours, until]
+      properties:
+        extra_hours: {type: integer, minimum: 1, maximum: 48}
+        until: {type: string, format: date-time}
     Person: {type: string, pattern: "^p_[a-z2-7]{26}$"}
     FactID: {type: string, pattern: "^f_[a-z2-7]{26}$"}
     Time:

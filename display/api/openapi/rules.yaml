@@ -312,6 +312,7 @@ components:
             from_high: {type: object}
             from_medium: {type: object}
             from_elsewhere: {type: object}
+        grace: {$ref: "common.yaml#/components/schemas/Grace"}
         area_refresh:
           type: object
           description: Refresh intervals for the phones of people who live near a risk area.

@@ -2,6 +2,7 @@
 //
 //   - code reads a person's records, evaluates the colour and signs the QR token.
 //   - gates verifies QR tokens, and publishes the keys for offline checks.
+//   - locator lets servers find the holder of an offline token.
 //   - looks limits and audits the lookups of gates and booths.
 //   - roster indexes the people whose code is restricted now.
 //   - steps tells a person what to do next to get a green code.

@@ -132,8 +132,8 @@ func TestAnOpeningBringsTheOfflineTokenWhenItIsDue(t *testing.T) {
 		want   string // the colour of the new token; "": none is due
 	}{
 		{"the first opening", func() {}, "green"},
-		{"eleven hours later", func() { pass(11 * time.Hour) }, ""},
-		{"half of its life is over", func() { pass(time.Hour) }, "green"},
+		{"59 minutes later", func() { pass(59 * time.Minute) }, ""},
+		{"it is an hour old", func() { pass(time.Minute) }, "green"},
 		{"the data has become stale", func() { h.Clock.Advance(time.Hour) }, ""},
 		{"a new test", func() { h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, time.Hour)}}) }, "green"},
 		{"the data is fresh again", func() { pass(0) }, "green"},

@@ -51,6 +51,7 @@
 //
 // Gates' checks and urgent codes are refused last. A code is urgent in any of these cases:
 //
+//   - The opening has `urgent=true`.
 //   - The phone has no saved code, so it sends no `seen`.
 //   - The person is restricted, or this process knows that they are positive.
 //   - The person's last code was not green.

@@ -27,9 +27,9 @@ func (h *Handler) admit(r *http.Request, q *query) error {
 }
 
 // admit passes a request through admission control, and sets q.admitted and q.overloaded. A request has
-// priority if urgent returns true, or if it has no seen, because that phone has no saved code to show.
+// priority if urgent returns true, or if its phone has no usable saved code: it says so, or sends no seen.
 func (q *query) admit(r *http.Request, urgent func() bool) error {
-	err := web.Admit(r, func() bool { return q.seenRaw == "" || urgent() })
+	err := web.Admit(r, func() bool { return q.urgent || q.seenRaw == "" || urgent() })
 	if err == nil {
 		q.admitted, q.overloaded = r, web.Overloaded(r)
 	}

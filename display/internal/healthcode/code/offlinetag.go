@@ -35,15 +35,24 @@ func (c *Evaluation) tagOffline(holder string) offlineTag {
 	if c.statesValidity() {
 		content = binary.BigEndian.AppendUint64(content, uint64(c.validUntil()))
 	}
+	if start := c.nextRestriction(); start != 0 {
+		content = binary.BigEndian.AppendUint64(content, uint64(start))
+	}
 	return offlineTag{issued: uint32(c.Input.Now / 1000), content: crc32.ChecksumIEEE(content), stale: c.staleAtGate()}
 }
+
+// renewOfflineAfter is short, so that the day's last opening leaves a token that outlasts the next morning.
+const renewOfflineAfter = time.Hour
 
 // replaces reports whether the phone needs a new offline token with the tag t in place of its saved token.
 func (t offlineTag) replaces(saved offlineTag) bool {
 	age := time.Duration(int64(t.issued)-int64(saved.issued)) * time.Second
-	halfOver := age.Abs() >= token.Offline.Life()/2
+	due := age.Abs() >= renewOfflineAfter
+	if t.stale && !saved.stale { // a gate trusts the saved token more, so the phone keeps it for longer
+		due = age.Abs() >= token.Offline.Life()/2
+	}
 	fresher := saved.stale && !t.stale
-	return halfOver || fresher || t.content != saved.content
+	return due || fresher || t.content != saved.content
 }
 
 func (t offlineTag) append(dst []byte) []byte {

@@ -55,7 +55,7 @@ type siteVersions struct {
 }
 
 var errOpeningParameter = problem.New(problem.UnknownField, "the query names a parameter this endpoint does not have",
-	"use person, lang, holder, seen and offline")
+	"use person, lang, holder, seen, offline and urgent")
 
 // OpeningPart is GET /v1/opening.
 func (h *Handler) OpeningPart(config OpeningConfig) core.Part {

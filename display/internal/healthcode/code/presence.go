@@ -26,10 +26,15 @@ type Presence struct {
 
 // Present returns a person's current code for a verifier. It omits everything that could reveal another disease.
 func (h *Handler) Present(ctx context.Context, p identity.Person, place string) (*Presence, error) {
-	q := query{person: p, lang: colour.ZH, place: place}
-	now := h.Now()
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
+	return h.present(ctx, c, p, place)
+}
+
+// present is Present, and leaves the evaluation in c.
+func (h *Handler) present(ctx context.Context, c *Evaluation, p identity.Person, place string) (*Presence, error) {
+	q := query{person: p, lang: colour.ZH, place: place}
+	now := h.Now()
 	h.find(ctx, c, &q, now)
 	if err := ctx.Err(); err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/colour"
+	"qianma/display/internal/healthcode/locator"
 	"qianma/display/token"
 )
 
@@ -70,10 +71,29 @@ func (h *Handler) sign(kind token.Kind, c *Evaluation, p identity.Person, now in
 		Kind: kind, Issuer: h.Carrier, Subject: token.Subject(p, issued), Colour: token.Colour(c.Verdict.Colour), Level: c.levelClaim(),
 		Issued: issued, Expires: issued + int64(kind.Life()/time.Second), AsOf: c.Verdict.AsOf / 1000, Flags: flags, Holder: holder,
 	}
+	if kind == token.Offline {
+		locator.Embed(h.Hasher, &claims, p)
+		if start := c.nextRestriction(); start != 0 {
+			claims.Expires = min(claims.Expires, start/1000)
+		}
+	}
 	text, err := token.Sign(h.Keys.At(issued).Signer, claims)
 	if err != nil {
 		h.Logger.Error("a token could not be signed", "error", err)
 		return signed{}
 	}
 	return signed{text, claims.Expires}
+}
+
+// nextRestriction returns when the first known restriction starts that will raise the person's level, or 0.
+func (c *Evaluation) nextRestriction() (start int64) {
+	for i := range c.Input.Restrictions {
+		r := &c.Input.Restrictions[i]
+		upcoming := c.Input.Now < r.From && r.From < r.Until
+		raisesLevel := r.Scope == "" && max(r.Level, colour.Yellow) > c.Verdict.Level
+		if upcoming && raisesLevel && (start == 0 || r.From < start) {
+			start = r.From
+		}
+	}
+	return start
 }

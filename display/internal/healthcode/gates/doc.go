@@ -4,7 +4,8 @@
 // A gate can check a token, look up a person, or do both. A token states the colour at the time it was
 // signed, and a lookup returns the colour now. For example, a person saves a green offline token at 08:00
 // and is restricted at 09:00. At 10:00 the token is still `valid` and green. If the gate also sends the
-// person's document, `belongs` confirms that the token is theirs, and `present` has the new colour.
+// person's document, `belongs` confirms that the token is theirs, and `present` has the new colour. With
+// `?current=true` the gate needs no document: the server finds the holder, and `current` has the new colour.
 //
 // # Lookups by gates and booths
 //

@@ -42,6 +42,8 @@ type Verification struct {
 	Doubtful bool `json:"doubtful,omitzero"`
 	// Present is the current code of the person whom the request names. It may be newer than Claims.
 	Present *code.Presence `json:"present,omitempty"`
+	// Current is the current code of an offline token's holder. It is set on request, and only if it is certain.
+	Current *code.Current `json:"current,omitempty"`
 }
 
 type claims struct {
@@ -91,6 +93,12 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		out.explainPresent(in.Token != "")
+	}
+	isOwnSavedCode := out.Valid && neighbour == nil && c.Kind == token.Offline
+	if isOwnSavedCode && r.URL.Query().Get("current") == "true" {
+		if out.Current, err = h.current(r, &c); err != nil {
+			return err
+		}
 	}
 	if neighbour != nil {
 		out.setNeighbour(neighbour, c.Colour)
@@ -168,6 +176,7 @@ type keysAnswer struct {
 	Keys          json.RawMessage `json:"keys"`
 	Trusted       json.RawMessage `json:"trusted,omitempty"`
 	ValidityHours int             `json:"validity_hours"`
+	Grace         colour.Grace    `json:"grace,omitzero"`
 }
 
 // showKeys is GET /v1/keys: what a gate needs to check tokens with no network.
@@ -181,6 +190,10 @@ func (h *handler) showKeys(w http.ResponseWriter, _ *http.Request) error {
 	if err := json.Unmarshal(published, &out); err != nil {
 		return err
 	}
-	out.ValidityHours = h.RuleSets.Active(now).Validity.Hours
+	active := h.RuleSets.Active(now)
+	out.ValidityHours = active.Validity.Hours
+	if active.Grace.Applies(now) {
+		out.Grace = active.Grace
+	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }

@@ -110,6 +110,9 @@ func (h *Handler) validate(req *office.Request, rs *colour.RuleSet) error {
 	if err := rs.Names(); err != nil {
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; /openapi.yaml lists the causes")
 	}
+	if err := h.validateGrace(rs, req.At); err != nil {
+		return err
+	}
 	if later := h.RuleSets.Overtaking(rs, req.At); later != nil && req.Visit.Enforced() {
 		return problem.New(rules.CodeDocument, "the rule set would never be in force: "+later.Ref()+" holds instead, from "+rest.FormatTime(later.Begins())+" on",
 			"give it a later effective_from, such as now")
@@ -119,6 +122,21 @@ func (h *Handler) validate(req *office.Request, rs *colour.RuleSet) error {
 			"give it a later effective_from; if "+old.Ref()+" is a mistake, revert it first")
 	}
 	return h.checkRetention(req.Snapshot, rs)
+}
+
+const (
+	versionGrace = 8                          // the first version of the state machine that accepts a grace period
+	maxGrace     = 12*time.Hour + time.Minute // the minute allows for the sender's clock
+)
+
+func (h *Handler) validateGrace(rs *colour.RuleSet, now int64) error {
+	if rs.Grace != (colour.Grace{}) && h.Version(rules.RuleSetShard) < versionGrace {
+		return problem.New(problem.Unsupported, "not all processes can read a grace period yet", "finish the upgrade, or publish a longer validity.hours")
+	}
+	if rs.Grace.Applies(max(now, rs.Begins()) + maxGrace.Milliseconds()) {
+		return problem.New(rules.CodeDocument, "the grace period would last over 12 hours", "give it an earlier end; for a lasting change, raise validity.hours")
+	}
+	return nil
 }
 
 // rowOf returns the row that publishes rs. known has the rule sets that this carrier knows.

@@ -53,5 +53,8 @@ func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, file string)
 			Version string `json:"version"`
 		}{version(h.files.Version(), h.origins())})
 	}
+	if file == "index.html" {
+		w = cachedForAWeek{w}
+	}
 	return h.files.Serve(w, r, file)
 }

@@ -585,6 +585,12 @@ type Excuse struct {
 // FactID defines model for FactID.
 type FactID = string
 
+// Grace Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
+type Grace struct {
+	ExtraHours int    `json:"extra_hours"`
+	Until      string `json:"until"`
+}
+
 // HeldEdition defines model for HeldEdition.
 type HeldEdition struct {
 	Areas int `json:"areas"`
@@ -623,7 +629,9 @@ type ImmunisationRemarks = []string
 
 // KeySet defines model for KeySet.
 type KeySet struct {
-	Keys []struct {
+	// Grace Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
+	Grace Grace `json:"grace,omitzero"`
+	Keys  []struct {
 		Alg       string `json:"alg"`
 		Carrier   string `json:"carrier"`
 		Kid       string `json:"kid"`

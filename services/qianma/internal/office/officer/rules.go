@@ -24,6 +24,7 @@ type Rules struct {
 	Compare  compareRules `cmd:"" help:"Say in what two rule sets differ."`
 	WhatIf   WhatIf       `cmd:"" help:"Say who would turn from which colour to which under a draft of the rules. Changes nothing."`
 	Publish  publishRules `cmd:"" help:"Put a draft in force, at once or from a time on."`
+	Relax    relaxRules   `cmd:"" help:"Accept older negative tests for a few hours. Frees nobody who is restricted or positive."`
 	TakeBack takeBack     `cmd:"" help:"Revert a mistaken rule set, or cancel a rule set that has not started."`
 }
 

@@ -1,0 +1,141 @@
+package healthcode_test
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/display/api"
+	. "qianma/display/internal/displaytest"
+	"qianma/display/internal/healthcode/gates"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+const verifyCurrent = "/v1/verify?current=true"
+
+func setTest(h *Display, p identity.Person, outcome pb.Outcome, pool uint32, age time.Duration) {
+	h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(outcome, pool, age)}})
+}
+
+func advanceWithData(h *Display, d time.Duration) {
+	h.Clock.Advance(d)
+	h.Stores.FreshTo(h.Clock.Now())
+}
+
+// instructionFor returns "document" if the server cannot vouch for a saved code's holder.
+func instructionFor(h *Display, saved string) string {
+	var v gates.Verification
+	if h.Read(h.Post(verifyCurrent, "", fmt.Sprintf(`{"token":%q}`, saved)), &v); v.Current == nil {
+		return "document"
+	}
+	return v.Current.Instruction
+}
+
+func TestASavedCodePassesOnlyOnFreshKnowledge(t *testing.T) {
+	p, linked := Somebody(1), Somebody(2)
+	var partitioned atomic.Bool
+	restrict := func(h *Display) { h.Accept("/v1/restrictions", RestrictionJSON(p, "")) }
+	for name, c := range map[string]struct {
+		change func(*Display)
+		want   string
+	}{
+		"healthy":                   {func(*Display) {}, "pass"},
+		"restricted":                {restrict, "stop"},
+		"listed":                    {func(h *Display) { h.ApprovedList(p) }, "stop"},
+		"linked document is listed": {func(h *Display) { h.ApprovedList(linked); h.Join(p, linked) }, "stop"},
+		"positive":                  {func(h *Display) { setTest(h, p, pb.OutcomePositive, 1, 7*time.Hour) }, "stop"},
+		"positive pool":             {func(h *Display) { setTest(h, p, pb.OutcomePositive, 10, 7*time.Hour) }, "ask"},
+		"middle stores are down":    {func(h *Display) { h.Stores.Kill("own", "other") }, "document"},
+		"one carrier's tests lag":   {func(h *Display) { h.Stores.Change(func(s *Stores) { s.Fresh[0].AsOf = Now.UnixMilli() }) }, "document"},
+		"restrictions lag":          {func(h *Display) { h.Heard.Store(&Now) }, "document"},
+		"partition":                 {func(*Display) { partitioned.Store(true) }, "document"},
+		"restricted in a partition": {func(h *Display) { restrict(h); partitioned.Store(true) }, "stop"},
+		"expired":                   {func(h *Display) { advanceWithData(h, 24*time.Hour) }, "document"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			partitioned.Store(false)
+			h := NewDisplay(t, 2, func(c *api.Config) {
+				c.Others = func(int) (time.Time, bool) {
+					if partitioned.Load() {
+						return Now, true
+					}
+					return c.Clock.Now(), true
+				}
+			})
+			sameLocator := p
+			sameLocator[15]--
+			setTest(h, sameLocator, pb.OutcomeNegative, 10, 20*time.Hour)
+			setTest(h, p, pb.OutcomeNegative, 10, 20*time.Hour)
+			saved := h.Show(p, "&include=offline").OfflineToken
+			advanceWithData(h, 31*time.Second)
+			c.change(h)
+			if got := instructionFor(h, saved); got != c.want {
+				t.Errorf("%s, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestOnlyAGateLearnsASavedCodesNewResult(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	setTest(g.Display, p, pb.OutcomeNegative, 10, 60*time.Hour)
+	body := fmt.Sprintf(`{"token":%q}`, g.Show(p, "&include=offline").OfflineToken)
+	setTest(g.Display, p, pb.OutcomeNegative, 10, 7*time.Hour)
+	const want = `"current":{"instruction":"pass","colour":"green","under_management":false,"negative_within_h":8,"test_valid":true}`
+	if _, got, _ := g.As(Caller("gate-1", "520103", access.Gate), "POST", verifyCurrent, body); !strings.Contains(got, want) {
+		t.Errorf("a gate got %s", got)
+	}
+	if status, got, _ := g.As(Caller("lab-1", "", access.Lab), "POST", verifyCurrent, body); status != 403 {
+		t.Errorf("a lab got %d %s", status, got)
+	}
+}
+
+func TestAnOfflineTokenEndsWhenAKnownRestrictionStarts(t *testing.T) {
+	h, p := NewDisplay(t, 1), Somebody(1)
+	tag := opening(h, p, "").OfflineTag
+	start := Now.Add(2 * time.Hour).Format(time.RFC3339)
+	h.Accept("/v1/restrictions", RestrictionJSON(p, fmt.Sprintf(`,"from":%q`, start)))
+	a := opening(h, p, tag)
+	if a.Colour != "green" || a.OfflineExpiresAt != start {
+		t.Fatalf("%s, with a new offline token until %q", a.Colour, a.OfflineExpiresAt)
+	}
+	if advanceWithData(h, 2*time.Hour); h.Verify(a.OfflineToken).Valid {
+		t.Error("the token outlives the start")
+	}
+}
+
+func TestAGracePeriodRelaxesOnlyATestsAge(t *testing.T) {
+	h := NewDisplay(t, 1)
+	rules := func(extraHours int, lasts time.Duration) string {
+		grace := fmt.Sprintf(`"unproven":"orange","grace":{"extra_hours":%d,"until":%q}`, extraHours, Now.Add(lasts).Format(time.RFC3339))
+		return RulesJSON(t, 1, Now, `"unproven": "green"`, grace)
+	}
+	for _, tooMuch := range []string{rules(49, time.Hour), rules(24, 13*time.Hour)} {
+		if r := h.Send("POST", "/v1/rule-sets", "application/json", "", tooMuch, true); !strings.Contains(r.Body.Message, "grace") {
+			t.Errorf("%d %s", r.Status, r.Raw)
+		}
+	}
+	h.Accept("/v1/rule-sets", rules(24, 4*time.Hour))
+	late, tooLate, untested, positive, restricted := Somebody(1), Somebody(2), Somebody(3), Somebody(4), Somebody(5)
+	setTest(h, late, pb.OutcomeNegative, 10, 80*time.Hour)
+	setTest(h, tooLate, pb.OutcomeNegative, 10, 97*time.Hour)
+	setTest(h, positive, pb.OutcomePositive, 1, 80*time.Hour)
+	setTest(h, restricted, pb.OutcomeNegative, 10, 80*time.Hour)
+	h.Accept("/v1/restrictions", RestrictionJSON(restricted, ""))
+	for _, want := range []string{"pass ask ask stop stop, published: true", "ask ask ask stop stop, published: false"} {
+		h.Wait()
+		var told []string
+		for _, p := range []identity.Person{late, tooLate, untested, positive, restricted} {
+			told = append(told, atGate(h, p).Instruction)
+		}
+		published := strings.Contains(string(h.Get("/v1/keys").Raw), `"extra_hours":24`)
+		if got := fmt.Sprintf("%s, published: %t", strings.Join(told, " "), published); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+		advanceWithData(h, 4*time.Hour)
+	}
+}
