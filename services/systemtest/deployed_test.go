@@ -34,15 +34,26 @@ func TestDeployed(t *testing.T) {
 		return
 	}
 	w, trusted := deploy(t)
-	w.scrape()
-	b := browse(t, chromedp.Flag("ignore-certificate-errors-spki-list", trusted), chromedp.Flag("no-proxy-server", true),
-		chromedp.Flag("host-resolver-rules", "MAP a.code.example "+unicomProxy+", MAP b.code.example "+mobileProxy+", MAP code.example "+sharedAddress))
+	flags := []chromedp.ExecAllocatorOption{chromedp.Flag("ignore-certificate-errors-spki-list", trusted), chromedp.Flag("no-proxy-server", true),
+		chromedp.Flag("host-resolver-rules", "MAP a.code.example "+unicomProxy+", MAP b.code.example "+mobileProxy+", MAP code.example "+sharedAddress)}
+	b := browse(t, flags...)
 	kept := func() {
 		b.holds("the page is kept", `navigator.serviceWorker.controller && doors.list.length && caches.match(location.pathname)`)
 	}
 	b.signInBooth(w, unicomOrigin, "tablet")
 	b.holds("pages use the public addresses alone", `doors.list.length && doors.list.every((d) => /^https:\/\/[ab]\.code\.example\//.test(d.url))`)
 	kept()
+	for name, prepare := range map[string]func(*browser){"browser": func(*browser) {}, "web view": (*browser).asWebView} {
+		commuter := newResident()
+		slip := b.issueSlip(commuter)
+		b.do(chromedp.Navigate("about:blank")) // nothing else may use the network
+		t.Run("restarted "+name, func(t *testing.T) {
+			reopen(t, unicomProxy, unicomOrigin, func(phone *browser) { phone.ask(commuter, slip) }, prepare, flags)
+		})
+		b.open(unicomOrigin + "/booth")
+		b.holds("the booth is at work", `$("setup").hidden && time.base`)
+	}
+	w.scrape()
 	citizen := newResident()
 	slip := b.issueSlip(citizen)
 	for _, page := range [][]string{
@@ -115,6 +126,7 @@ drills: true          # to put the clocks ahead
 grants: one-operator
 public: {unicom: %q, mobile: %q}
 names: [code.example]
+proxy: {ipv6: true, reserved: {unicom: [`+unicomProxy+`]}}
 proxies: [%s, %s, `+deskAddress+`]  # the last is this test, which asks over plain HTTP
 hosts:
   u1: {carrier: unicom, address: %s, folder: %[7]s/unicom}

@@ -47,6 +47,7 @@ func (b *browser) office(w *world) {
 	o.correctDeclaration()
 	o.readFigures()
 	o.changeRules()
+	o.relaxTests()
 	o.grantAndRevoke()
 }
 

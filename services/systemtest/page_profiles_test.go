@@ -50,7 +50,7 @@ func (b *browser) loadProfiles(w *world) {
 	b.holds("the gate is ready", `JSON.parse(localStorage.keys || "{}").keys`)
 	b.run(`QUICK.limit = QUICK.within = %d; fetched.clear()`, patience.Milliseconds())
 	for range 3 {
-		b.run(`last.text = ""; await take(%q)`, w.token(citizen, "green"))
+		b.run(`last.text = ""; await take(%q)`, w.savedCode(citizen))
 	}
 	w.wantProfile("gate --people 1 --rate 3 --duration 1s", b.sentRequests(polls...))
 

@@ -44,6 +44,7 @@ func TestPages(t *testing.T) {
 		{"phone", (*browser).phone},
 		{"plain", (*browser).plain},
 		{"gate", (*browser).gate},
+		{"saved-codes", (*browser).savedCodes},
 		{"booth", (*browser).booth},
 		{"lab", (*browser).lab},
 		{"upload", (*browser).upload},

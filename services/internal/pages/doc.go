@@ -104,8 +104,8 @@
 //     address.
 //   - `public` in `provider.json`: users must begin at that address. Without the field, they return to
 //     where they began.
-//   - A web view without a service worker: `localStorage` keeps the session. The page needs a network to
-//     open; an open page keeps showing the saved code.
+//   - A web view without a service worker: `localStorage` keeps the session. The phone's page opens from
+//     the HTTP cache; other pages need a network to open.
 //   - A new page: loads `signin.js` after `client.js`, and names its roles in `<body data-roles="officer
 //     approver">`. `ask` then sends and renews the token.
 //
@@ -135,7 +135,7 @@
 //   - Whether visits are still recorded: for a person who shares positions, or who shares visits while no
 //     outbreak applies.
 //
-// When the province reports overload, a phone with a green code and a valid offline token delays its next
+// When the province reports overload or is silent, a phone whose saved code would pass a gate delays its next
 // request, even if the page is reopened. After a refusal it waits 30 seconds, and twice as long after each
 // further refusal, up to ten minutes plus jitter. "Refresh" still asks at once.
 //

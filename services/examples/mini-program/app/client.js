@@ -5,6 +5,7 @@ const config = require("./config");
 const TIMEOUT = 2500;
 /** After this time an answer is believed: the newer data may be lost for good. */
 const DOUBT_FOR = 3600e3;
+const HOUR = 3600e3;
 let lastCarrier;
 
 /** Resolves with the response. Its statusCode is 0 if there is none. */
@@ -17,7 +18,7 @@ function headerOf({ header = {} }, name) {
   return header[Object.keys(header).find((key) => key.toLowerCase() === name)];
 }
 
-/** Returns {session, answer, offline, skew}, as far as they are known. */
+/** Returns {session, answer, offline, skew, backoff}, as far as they are known. */
 const saved = () => wx.getStorageSync("qianma") || {};
 
 /** The province's time. A phone's clock may be wrong. */
@@ -37,12 +38,42 @@ async function signIn(name, number) {
   return true;
 }
 
-function askForCode(carrier) {
+/** Reports whether a gate may find the test too old. Where tests last up to 72 hours, many venues want 48. */
+function hasOldTest(nucleic) {
+  if (!nucleic.valid_until) return true;
+  const sampled = Date.parse(nucleic.sampled_at);
+  const validity = Date.parse(nucleic.valid_until) - sampled;
+  const required = validity > 72 * HOUR ? validity : Math.min(validity, 48 * HOUR);
+  return now() + 2 * HOUR - sampled > required; // a token rounds the age up to an even hour
+}
+
+/** Reports whether the saved code would pass a gate. Every other phone is urgent. */
+function canWait() {
+  const { answer, offline } = saved();
+  if (!offline || Date.parse(offline.until) <= now()) return false;
+  if (answer.colour !== "green" || offline.colour !== "green") return false;
+  if (answer.reasons.some((reason) => reason.code === "nothing_applies")) return true;
+  return Boolean(answer.nucleic) && !answer.nucleic.pending_since && !hasOldTest(answer.nucleic);
+}
+
+async function askForCode(carrier, urgent) {
   const { session, answer, offline } = saved();
   const data = { person: session.person, holder: session.holder };
   if (answer) data.seen = answer.seen;
   if (offline) data.offline = offline.tag;
-  return request({ url: `${carrier}/v1/opening`, data, header: { Authorization: `Device ${session.owner}.${session.secret}` } });
+  if (urgent) data.urgent = true;
+  const header = { Authorization: `Device ${session.owner}.${session.secret}` };
+  const response = await request({ url: `${carrier}/v1/opening`, data, header });
+  const lacksUrgent = urgent && response.data && response.data.code === "unknown_field"; // a server of release 0.4
+  return lacksUrgent ? askForCode(carrier, false) : response;
+}
+
+/** Doubles the wait of a phone that can wait. The wait is stored, so that reopening does not shorten it. */
+function holdBack() {
+  const { failures = 0 } = saved().backoff || {};
+  const wait = Math.min(600, 30 * 2 ** failures * (1 + 3 * Math.random()));
+  wx.setStorageSync("qianma", { ...saved(), backoff: { failures: failures + 1, until: now() + 1000 * wait } });
+  return { ok: false, wait };
 }
 
 /** Reports whether an answer would replace a restricted code although it rests on older data. */
@@ -55,7 +86,7 @@ function isOutdated(answer) {
 
 function save(response) {
   const answer = response.data;
-  const state = { ...saved(), answer, skew: Date.parse(headerOf(response, "date")) - Date.now() };
+  const state = { ...saved(), answer, backoff: null, skew: Date.parse(headerOf(response, "date")) - Date.now() };
   if (answer.offline_token) {
     state.offline = {
       token: answer.offline_token,
@@ -69,20 +100,29 @@ function save(response) {
 
 /** Fetches and saves the code. It resolves with whether that succeeded, and the seconds to wait at least. */
 async function refresh() {
+  const urgent = !canWait();
+  const { failures = 0, until = 0 } = saved().backoff || {};
+  const secondsLeft = (until - now()) / 1000;
+  if (!urgent && secondsLeft > 0 && secondsLeft <= 600) return { ok: false, wait: secondsLeft };
   const carriers = [...config.carriers].sort((a, b) => (b === lastCarrier) - (a === lastCarrier));
+  // The carriers' own names are reserved for urgent phones. Every fourth try uses them anyway: the shared name may be down.
+  const usesShared = config.shared && !urgent && failures % 4 !== 3;
   let refusals = 0;
-  for (const carrier of carriers) {
-    const response = await askForCode(carrier);
+  for (const address of usesShared ? [config.shared, ...carriers] : carriers) {
+    const response = await askForCode(address, urgent);
+    const isShared = address === config.shared;
     // A crowd that is told to wait must not move on to the other carrier.
-    if (response.statusCode === 429) return { ok: false, wait: Number(headerOf(response, "retry-after")) || 0 };
-    if (response.statusCode === 401) refusals++;
+    const overloaded = response.statusCode === 429 || (isShared && response.statusCode === 0);
+    if (overloaded) return urgent ? { ok: false, wait: Number(headerOf(response, "retry-after")) || 0 } : holdBack();
+    if (response.statusCode === 401 && !isShared) refusals++;
     if (response.statusCode !== 200 || isOutdated(response.data)) continue;
-    lastCarrier = carrier;
+    lastCarrier = address;
     save(response);
     return { ok: true, wait: response.data.refresh_after_s };
   }
   // One carrier alone may not have heard of a new session yet.
   if (refusals === carriers.length) wx.removeStorageSync("qianma");
+  else if (!urgent) return holdBack();
   return { ok: false, wait: 0 };
 }
 

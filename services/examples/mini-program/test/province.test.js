@@ -65,7 +65,7 @@ test("the mini-program signs in, fails over, and works offline for a day", async
   const backend = createBackend({ carriers, getPass: async () => pass, verifyIdentity }).listen(0, "127.0.0.1");
   t.after(() => backend.close());
   await once(backend, "listening");
-  Object.assign(config, { carriers, backend: `http://127.0.0.1:${backend.address().port}` });
+  Object.assign(config, { carriers, shared: "", backend: `http://127.0.0.1:${backend.address().port}` });
 
   const first = await open();
   first.querySelector(".sign-in").dispatchEvent("submit", { detail: { value: { name: "李四", number } } });
@@ -75,6 +75,14 @@ test("the mini-program signs in, fails over, and works offline for a day", async
   const live = await openLive();
   assert.match(live.dom.textContent, /绿码/);
   await assertGatePasses(live);
+
+  config.shared = "https://code.example";
+  unreachable.add(config.shared);
+  assert.ok(!(await open()).querySelector(".clock"), "a phone that can wait leaves the carriers' own names alone");
+  assert.equal(storage.get("qianma").backoff.failures, 1);
+  storage.get("qianma").answer.nucleic.pending_since = new Date().toISOString();
+  await openLive();
+  config.shared = "";
 
   unreachable.add(config.backend).add(carriers[0]);
   await openLive();

@@ -67,6 +67,13 @@ const doors = {
     if (own) return own.carrier;
     return store.get("homeCarrier") || (doors.list[0] || {}).carrier;
   },
+  // reserved is the home carrier's own name, where its proxy reserves capacity for urgent clients.
+  // It is "" unless the page came from the name that the proxies share.
+  reserved() {
+    const home = doors.homeCarrier(), door = doors.list.find((d) => d.carrier === home);
+    const url = new URL(door ? door.url : location.origin);
+    return url.pathname === "/" || url.origin === location.origin ? "" : url.origin;
+  },
   // order is whom to ask: always both carriers, and two doors of each at most, so that a dead carrier costs little.
   order(subsystem) {
     const home = doors.homeCarrier(), last = doors.last[subsystem];
@@ -109,7 +116,8 @@ function once(url, options, limit, pass) {
   const headers = Object.assign({}, options.headers, pass ? { Authorization: "Bearer " + pass } : {});
   // With "no-store" a browser repeats the CORS preflight before every request. The answers forbid storing by themselves.
   const cache = new URL(url, location.href).origin === location.origin ? "no-store" : "default";
-  const asked = Object.assign({ cache, credentials: "omit" }, options, { headers }, controller ? { signal: controller.signal } : {});
+  // With "omit" a browser opens a second connection beside the page's. No cookie applies to these paths.
+  const asked = Object.assign({ cache, credentials: "same-origin" }, options, { headers }, controller ? { signal: controller.signal } : {});
   return new Promise((done, fail) => {
     const timer = setTimeout(() => { if (controller) controller.abort(); fail(trouble("slow")); }, limit);
     fetch(url, asked).then((r) => {
@@ -172,6 +180,7 @@ const line = {
 // left. Whoever is told to wait asks nobody else: a crowd must not move on.
 // It sends the page's pass, or on a phone that of options.person, unless options.pass
 // is given ("": none). With options.anywhere a refusal holds only if no door agrees.
+// options.origin is asked in place of the doors. options.givesUp(timeouts) ends the round as "busy" after a failed try.
 // If a try of a write with a key may have been done, what is thrown or returned has unsure.
 async function ask(path, options) {
   const o = options || {};
@@ -187,16 +196,19 @@ async function askDoors(path, o, tries) {
   if (o.key) headers["Idempotency-Key"] = o.key;
   const init = o.body || o.file ? { method: "POST", headers, body: o.file || JSON.stringify(o.body) } : { headers };
   const began = performance.now();
-  let heard = false, refused = null;
-  for (const [server, door] of doors.forRequest(subsystem, path, o.carrier)) {
+  let heard = false, refused = null, timeouts = 0;
+  const reserved = /gate|booth|lab/.test(document.body.dataset.roles) && doors.reserved();
+  for (const [server, door] of o.origin ? [["origin", o.origin]] : doors.forRequest(subsystem, path, o.carrier)) {
     if (o.within && performance.now() - began > o.within) break;
     const leaves = Boolean(o.key) && navigator.onLine !== false;
     let response;
     try {
-      response = await once(door + path, init, o.limit || 2500, o.pass);
+      response = await once(((door === location.origin && reserved) || door) + path, init, o.limit || 2500, o.pass);
     } catch (e) {
       tries.unsure = tries.unsure || leaves;
       if (navigator.onLine === false) break;
+      if (e.kind === "slow") timeouts++;
+      if (o.givesUp && o.givesUp(timeouts)) throw trouble("busy");
       if (e.kind === "slow") doors.mute[door] = Date.now();
       continue;
     }
@@ -311,11 +323,11 @@ function markDemo() {
 markDemo();
 
 // storePage has the service worker store the page's newest build for use without a network, and then calls done.
-function storePage(done) {
-  if (!("serviceWorker" in navigator)) return;
+function storePage(done, withoutWorker = () => { /* the page works as long as it stays open */ }) {
+  if (!("serviceWorker" in navigator)) return withoutWorker();
   navigator.serviceWorker.onmessage = done;
   navigator.serviceWorker.register("/sw.js").then(() => navigator.serviceWorker.ready)
     .then((worker) => worker.active.postMessage(location.pathname))
-    .catch(() => { /* the page works without, as long as it stays open */ });
+    .catch(withoutWorker);
 }
 if (document.body.dataset.roles !== "citizen") storePage(); // phones are many, and wait until an answer names a new version

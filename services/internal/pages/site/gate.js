@@ -1,6 +1,6 @@
 // The gate's page answers one question for each person: pass, stop, or ask. It
-// shows no more of a person than that needs. Without a network it compares
-// signatures with the keys it has, and says how old they are.
+// shows no more of a person than that needs. It verifies signatures with the keys it has. A saved
+// code passes only if a server has just vouched for its holder.
 "use strict";
 
 const KEYS_LAST = 7 * 24 * 3600e3; // older keys decide nothing offline: one may have been withdrawn
@@ -8,18 +8,23 @@ const AGAIN = 1500;                // an answer fills the screen for so long; a 
 let keys = store.read("keys", { at: 0, keys: [] });
 let count = store.read("count", { day: "", n: 0 });
 const QUICK = { limit: 1200, within: 2000 }; // people stand and wait: two doors are asked, then the kept keys decide
+const CONFIRM_WAIT = 200;          // so long a saved code's verdict waits for the server; a later answer corrects it
 const COMPARE = 60e3;              // so long a card can be compared with the code before it
 let last = { text: "", at: 0 }, before = "", timer = 0; // before: the last answer, in few words
 let checks = 0; // an answer that comes after the next person's check has begun is dropped
-let shown = { claims: null, token: "", at: 0 }; // the last code: its claims if checked offline, its text if it was a saved one
+let shown = { claims: null, token: "", at: 0 }; // the last code: its claims, and its text if it was a saved one
 
-async function learnKeys() {
+async function fetchKeys() {
   try {
     const published = await (await ask("/v1/keys", { pass: "" })).json();
-    keys = { at: time.now(), keys: published.keys, trusted: published.trusted, validityHours: published.validity_hours || keys.validityHours };
+    keys = { at: time.now(), keys: published.keys, trusted: published.trusted, validityHours: published.validity_hours || keys.validityHours, grace: published.grace };
     store.write("keys", keys);
   } catch (e) { /* those of last time serve; the page says how old they are */ }
   show();
+}
+
+async function learnKeys() {
+  await fetchKeys();
   learnList(keys.keys);
 }
 
@@ -31,6 +36,7 @@ function show() {
   $("ruleValid").hidden = $("ruleValid").disabled = !keys.validityHours;
   showCamera();
   $("state").textContent = spoken(line.kind ? t[line.kind + "Gate"] : "");
+  $("grace").textContent = spoken(graceHours() ? t.grace(graceHours(), clock(Date.parse(keys.grace.until))) : "");
   const old = time.now() - keys.at > KEYS_LAST;
   $("keys").textContent = spoken(!keys.keys.length ? t.keysNone : old ? t.keysOld : t.keysAge(clock(keys.at)));
   const today = civilDay(time.now());
@@ -72,8 +78,14 @@ function small() { document.body.dataset.full = "false"; }
 
 const followsProvince = () => $("rule").value === "valid";
 
+// graceHours is by how much the office has relaxed a test's age at the moment.
+const graceHours = () => keys.grace && time.now() < Date.parse(keys.grace.until) ? keys.grace.extra_hours : 0;
+
 // requiredHours is within how many hours the venue requires a negative test; 0: it requires none.
-const requiredHours = () => followsProvince() ? keys.validityHours : Number($("rule").value);
+function requiredHours() {
+  const usual = followsProvince() ? keys.validityHours : Number($("rule").value);
+  return usual && usual + graceHours();
+}
 
 // hasRequiredTest applies the venue's rule to a code that was issued age hours ago.
 function hasRequiredTest(code, age) {
@@ -94,10 +106,12 @@ function judge(code, notes, check, title) {
     $("step").textContent = spoken(t.steps[step]);
     answered(sound);
   };
-  if (code.colour === "red") return verdict("red", t.stop, "stop", "bad");
+  if (code.instruction === "register") return unsure(t.unknownGate);
+  if (code.instruction === "stop" || code.colour === "red") return verdict("red", t.stop, "stop", "bad");
   if (code.colour !== "green") return verdict(code.colour, t.ask, "ask", "ask");
   if (rule && tested === undefined) return verdict("unknown", t.testUnstated, "card", "ask");
   if (rule && !hasRequiredTest(code, age)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
+  if (code.instruction && code.instruction !== "pass") return verdict("green", t.passManaged, check || (code.stale ? "compare" : "monitored"), "ask");
   if (code.under_management) return verdict("green", title || (check ? t.passDoubt : t.passManaged), check || "monitored", "ask");
   if (check || code.stale) return verdict("green", title || t.passDoubt, check || "compare", "ask");
   verdict("green", t.pass, "pass", "good");
@@ -139,25 +153,64 @@ function unescaped(text) {
   }
 }
 
+// verifyCode asks a server only where this device's keys or clock may be out of date. It returns null if nobody can tell.
+async function verifyCode(token) {
+  const hasKeys = keys.keys.length && time.now() - keys.at <= KEYS_LAST;
+  const local = hasKeys ? await checkWithNeighbours(token, keys) : null;
+  if (local && !["unknown_key", "not_yet_valid"].includes(local.reason)) return local;
+  return ask("/v1/verify?neighbours=true", { body: { token }, ...QUICK }).then((r) => r.json()).catch(() => local);
+}
+
 async function checkCode(text) {
   const code = unescaped(text.trim()), t = T(), mine = checks;
-  let answer, online = true;
-  try {
-    answer = await (await ask("/v1/verify?neighbours=true", { body: { token: code }, limit: QUICK.limit, within: QUICK.within })).json();
-  } catch (e) {
-    if (mine !== checks) return;
-    if (signIn.needed()) return ready();
-    online = false;
-    if (!keys.keys.length || time.now() - keys.at > KEYS_LAST) return unsure(keys.keys.length ? t.keysOld : t.keysNone);
-    answer = await checkWithNeighbours(code, keys);
-  }
+  const answer = await verifyCode(code);
   if (mine !== checks) return;
+  if (signIn.needed()) return ready();
+  if (!answer) return unsure(keys.keys.length ? t.keysOld : t.keysNone);
   const c = answer.valid ? answer.claims : null, saved = c && c.kind === "offline";
   if (c && answer.neighbour) return judgeNeighbour(c, answer.neighbour);
-  shown = { claims: online ? null : c, token: saved ? code : "", at: time.now() };
+  shown = { claims: c, token: saved ? code : "", at: time.now() };
   if (!c) return refuse(answer.reason);
-  const comparable = online || c.holder !== undefined;
-  judge(c, saved ? [t.offlineKind + " " + clock(new Date(c.issued_at)), comparable && t.compareCard] : [], saved && (comparable ? "saved" : "compare"));
+  if (saved) await checkSaved(code, c);
+  else judge(c, []);
+}
+
+// currentOf is the present code of a saved code's holder; undefined in any doubt.
+function currentOf(token) {
+  const asked = ask("/v1/verify?current=true", { body: { token }, within: QUICK.within });
+  return asked.then((r) => r.json()).then((answer) => answer.current, () => undefined);
+}
+
+// checkSaved goes by the server's word on a saved green code. Without that word it asks for the document.
+async function checkSaved(token, claims) {
+  const t = T(), mine = checks, scannedAt = time.now(), note = t.offlineKind + " " + clock(new Date(claims.issued_at));
+  const confirm = (current) => {
+    shown = { claims: null, token: "", at: 0 }; // a card that follows may be the next person's
+    judge(current, [note]);
+  };
+  const asked = claims.colour === "green" ? currentOf(token) : Promise.resolve();
+  const prompt = await Promise.race([asked, new Promise((done) => setTimeout(done, CONFIRM_WAIT))]);
+  if (mine === checks) {
+    if (signIn.needed()) return ready();
+    if (prompt) return confirm(prompt);
+    const comparable = !line.kind || claims.holder !== undefined;
+    judge(claims, [note, comparable && t.compareCard], comparable ? "saved" : "compare", t.showCard);
+  }
+  asked.then((late) => {
+    if (!late) return;
+    const passes = late.instruction === "pass";
+    if (mine === checks && (!passes || time.now() - scannedAt < QUICK.within)) { // later, "Pass" could be taken for the next person's
+      count.n--; // the person has been counted
+      confirm(late);
+    } else if (!passes) callBack(scannedAt, late);
+  });
+}
+
+// callBack warns of a person whose answer came after the next scan. It stays until it is tapped.
+function callBack(scannedAt, { instruction }) {
+  const t = T();
+  $("callBack").textContent = spoken(t.callBack(clock(scannedAt, "second"), instruction === "stop" ? t.stop : t.ask));
+  signal("bad");
 }
 
 // lookUp judges the present code of who, {document} or {person}. A saved code that was shown just
@@ -262,6 +315,7 @@ $("ask").onsubmit = (event) => {
 };
 catchScans("text");
 $("answer").onclick = small;
+$("callBack").onclick = () => { $("callBack").textContent = ""; };
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
 $("rule").value = store.get("venueRule") || "0";
 $("rule").onchange = () => store.set("venueRule", $("rule").value);
@@ -277,3 +331,4 @@ learnKeys();
 doors.learn();
 line.watch("display", show);
 setInterval(learnKeys, 10 * 60e3);
+line.poll(() => requiredHours() && fetchKeys(), 60e3); // a grace period must arrive while the queue is there

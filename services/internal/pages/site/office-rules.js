@@ -34,6 +34,28 @@ async function trial(draft, progress) {
   ];
 }
 
+// nextDraft is a copy of the rules in force, as the next version from now on.
+function nextDraft(sets) {
+  const d = JSON.parse(JSON.stringify(sets.find((s) => s.active).rule_set));
+  delete d.takes_back;
+  delete d.shorten; // of what was in force before these rules
+  d.version = 1 + Math.max(...sets.map((s) => s.rule_set.version));
+  d.effective_from = new Date(time.now()).toISOString();
+  return d;
+}
+
+// gracePanel counts nobody first: it is used during an overload.
+function gracePanel(sets) {
+  const hours = (label, value, max) => input(label, { type: "number", min: 1, max, maxlength: null, value });
+  const run = (v) => {
+    const draft = nextDraft(sets), until = new Date(Date.parse(draft.effective_from) + v.lasts * 3600e3).toISOString();
+    draft.grace = { extra_hours: Number(v.extra), until };
+    return writeToBoth("/v1/rule-sets", signed({ rule_set: draft, approver: v.approver }));
+  };
+  const fields = { extra: hours("graceExtra", 24, 48), lasts: hours("graceLasts", 4, 12), approver: approverField() };
+  return ui.panel({ title: ui.t("grace"), hint: ui.t("graceHint") }, decision({ id: "relax", label: ui.t("relax"), fields, run }));
+}
+
 function draftPanel(sets) {
   const active = sets.find((s) => s.active).rule_set, tried = ui.el("div");
   const validity = input("validity", { id: "validity", type: "number", min: 1, max: 720, maxlength: null, value: active.validity.hours });
@@ -46,11 +68,7 @@ function draftPanel(sets) {
     return { cause, level, days };
   });
   const draft = () => {
-    const d = JSON.parse(JSON.stringify(active));
-    delete d.takes_back;
-    delete d.shorten; // of what was in force before these rules
-    d.version = 1 + Math.max(...sets.map((s) => s.rule_set.version));
-    d.effective_from = new Date(time.now()).toISOString();
+    const d = nextDraft(sets);
     d.validity.hours = Number(validity.input.value);
     d.measures = { ...d.measures, spacetime: { ...contactMeasure, hours_apart: Number(interval.input.value) } };
     for (const r of rows) Object.assign(d.restrictions[r.cause], { level: r.level.value, hours: Math.round(24 * r.days.value) });
@@ -91,5 +109,5 @@ function setsPanel(sets) {
 
 views.rules = async () => {
   const sets = (await read("/v1/rule-sets", { changes: true })).rule_sets;
-  return [setsPanel(sets), may("officer", "operator") && draftPanel(sets)];
+  return [setsPanel(sets), may("officer", "operator") && draftPanel(sets), mayChangeRules() && gracePanel(sets)];
 };

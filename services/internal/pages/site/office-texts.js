@@ -700,3 +700,14 @@ Object.assign(TEXTS.en, {
     filter_form: "The filter is not understood. Reload and choose again",
   },
 });
+
+Object.assign(TEXTS.zh, {
+  grace: "临时放宽核酸时限", relax: "放宽", graceExtra: "放宽几小时", graceLasts: "持续几小时",
+  graceHint: "用于群众取不到新结果时，到时自动结束。被管控的人和阳性者不受影响。",
+});
+Object.assign(TEXTS.en, {
+  grace: "Accept older tests for a few hours", relax: "Relax", graceExtra: "Extra hours of a test's age", graceLasts: "For how many hours",
+  graceHint: "For when people cannot fetch their new results. It ends by itself, and frees nobody who is restricted or positive.",
+});
+Object.assign(TEXTS.zh.settings, { grace: "临时放宽核酸时限", extra_hours: "放宽几小时", until: "截止" });
+Object.assign(TEXTS.en.settings, { grace: "Grace period for tests", extra_hours: "extra hours", until: "until" });

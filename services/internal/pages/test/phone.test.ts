@@ -23,6 +23,7 @@ beforeEach(() => {
     civilDay: (at: number) => inChina(at).slice(0, 10),
     drawQR: String,
     fault: null,
+    doors: { reserved: () => "" },
     time: { now: () => now },
     store: new Map(),
     session: { read: () => ({ owner: "p_a", secret: "s" }), has: () => true, renew: async () => "" },
@@ -106,6 +107,43 @@ test("only a green code with an offline token holds back for a busy province", a
   assert.equal(holdBackFor(person), 0);
 });
 
+test("a phone is urgent if its saved code may fail a gate", async () => {
+  const tested = (age: number, validity: number) => ({
+    nucleic: { status: "negative", sampled_at: after(-age * HOUR), valid_until: after((validity - age) * HOUR) },
+  });
+  provide({ ask: async (path: string) => Response.json({ path }, { headers: { "X-Busy": "30" } }) });
+  for (const [changes, urgent] of [
+    [tested(45, 72), false],
+    [tested(47, 72), true],
+    [tested(23, 24), true],
+    [tested(100, 168), false],
+    [{ ...tested(100, 72), reasons: [{ code: "nothing_applies" }] }, false],
+    [{ nucleic: { ...tested(20, 72).nucleic, pending_since: after(-HOUR) } }, true],
+    [{ colour: "red" }, true],
+  ]) {
+    const person = greenPerson();
+    saveAnswer(person, answer({ ...changes, seen: "a.0" }));
+    const { path } = await fetchCode(person);
+    assert.deepEqual([path.includes("urgent=true"), holdBackFor(person) === 0], [urgent, urgent], JSON.stringify(changes));
+  }
+});
+
+test("only an urgent phone leaves a silent shared name for the reserved address", async () => {
+  let atSharedName: AskOptions;
+  provide({
+    doors: { reserved: () => "https://a.code.example" },
+    ask: async (_: string, options: AskOptions) => {
+      if (options.origin) return Response.json({ origin: options.origin });
+      atSharedName = options;
+      return options.givesUp(1) ? Promise.reject({ kind: "busy" }) : new Promise(() => null);
+    },
+  });
+  await assert.rejects(fetchCode(greenPerson()));
+  assert.ok(holdBackFor(greenPerson()) >= 30e3);
+  assert.equal((await fetchCode({ person: "p_a" })).origin, "https://a.code.example");
+  assert.ok(atSharedName.givesUp(1), "the first request does not move on once the second is answered");
+});
+
 test("a refused phone that can wait doubles its wait until it is answered", async (t) => {
   let random = 0;
   t.mock.method(Math, "random", () => random);
@@ -151,7 +189,7 @@ test("consecutive days form a range, also across the new year", () => {
   ]);
 });
 
-for (const refusal of [{ code: "not_found" }, { code: "pass_revoked", signedOut: true }]) {
+for (const refusal of [{ code: "not_found" }, { code: "unknown_field" }, { code: "pass_revoked", signedOut: true }]) {
   test(`an older or lagging display's ${refusal.code} costs no code`, async () => {
     provide({ ask: (path: string) => (path.startsWith("/v1/opening") ? Promise.reject(refusal) : Response.json({ path })) });
     assert.match((await fetchCode(greenPerson())).path, /^\/v1\/code\?.*include=offline/);

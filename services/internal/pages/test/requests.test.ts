@@ -50,6 +50,12 @@ test("right after a write, the code comes from the display that took the write",
   assert.deepEqual(servers, [ORIGIN, doors[0].url, ORIGIN, ORIGIN]);
 });
 
+test("a gate that was opened at the shared name asks at its carrier's own name", async () => {
+  const { run, requests } = openPage("client.js");
+  await run(`document.body.dataset.roles = "gate"; ask("/v1/verify")`);
+  assert.equal(requests[0].url, "https://a.code.example/v1/verify");
+});
+
 // Rows as a booth's database holds them. The first is of release 0.3; the others have the fields of 0.4.
 const STORED_ROWS = `[
   {"id": "1", "state": "safe", "carrier": "unicom", "body": {"tube": "A", "person": "p_1"}},

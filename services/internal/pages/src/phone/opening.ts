@@ -1,12 +1,20 @@
 // The one request that shows a code.
 
-import { isAhead, lacksData, offlineOf } from "./code";
+import { hasValidTest, isAhead, isFree, lacksData, offlineOf } from "./code";
 import type { Answer, Person } from "./model";
 
 /** How long a browser remembers a CORS preflight. */
 const PREFLIGHT_LIFE = 600e3;
 const MIN_BUSY_AFTER_REFUSAL = 30e3;
 const MAX_BUSY = 600e3;
+
+/** An urgent phone that has no answer by then also asks at the reserved address. */
+const HEDGE_AFTER = 700;
+/** Silence may also be a lost carrier, so every so many tries a phone that can wait asks all endpoints. */
+const FULL_ROUND_EVERY = 4;
+const HOUR = 3600e3;
+/** A token rounds its test's age up by as much as this. */
+const ROUNDING = 2 * HOUR;
 
 const sentSeen = new Map<string, { state: string; seen: string; at: number }>();
 
@@ -22,13 +30,50 @@ function steadySeen(answer: Answer): string {
   return answer.seen;
 }
 
+/** Reports whether a gate may find the test too old. Where tests last up to 72 hours, many venues want 48. */
+function hasOldTest(answer: Answer): boolean {
+  const sampled = Date.parse(answer.nucleic?.sampled_at ?? "");
+  const validity = Date.parse(answer.nucleic?.valid_until ?? "") - sampled || 72 * HOUR;
+  const required = validity > 72 * HOUR ? validity : Math.min(validity, 48 * HOUR);
+  return !hasValidTest(answer) || time.now() + ROUNDING - sampled > required;
+}
+
+/** Reports whether the saved code would pass a gate. Every other phone is urgent. */
+function canWait(person?: Person): boolean {
+  if (person?.last?.answer.colour !== "green") return false;
+  const { answer } = person.last;
+  const needsResult = answer.nucleic?.pending_since || hasOldTest(answer);
+  return Boolean(offlineOf(person, answer)) && (isFree(answer) || !needsResult);
+}
+
+/** Takes silence for overload. At the shared name, moving on would use the capacity that urgent phones need. */
+function askPatiently(path: string, options: AskOptions): Promise<Response> {
+  const isFullRound = (Number(store.get("refusalsInARow")) + 1) % FULL_ROUND_EVERY === 0;
+  return ask(path, { ...options, givesUp: (timeouts) => !isFullRound && timeouts >= (doors.reserved() ? 1 : 2) });
+}
+
+/** Asks at the page's own origin first, which on an ordinary day saves a connection and a preflight. */
+function askUrgently(path: string, options: AskOptions): Promise<Response> {
+  const origin = doors.reserved();
+  let settled = false;
+  return new Promise<Response>((resolve, reject) => {
+    ask(path, { ...options, givesUp: () => settled }).then(resolve, reject);
+    setTimeout(() => {
+      if (settled || !origin) return;
+      ask(path, { ...options, origin }).then(resolve, (error: Trouble) => error.kind === "busy" && reject(error));
+    }, HEDGE_AFTER);
+  }).finally(() => {
+    settled = true;
+  });
+}
+
 function queryOf(person: Person, more: Record<string, string>): URLSearchParams {
   const query = new URLSearchParams({ person: person.person, lang: apiLang(), ...more });
   if (person.holder) query.set("holder", person.holder);
   const saved = person.last?.answer;
   // A green code without an offline token soon has nothing to show. Without `seen` it is served first.
-  const urgent = saved?.colour === "green" && !offlineOf(person, saved);
-  if (saved?.seen && !urgent) query.set("seen", steadySeen(saved));
+  const lapses = saved?.colour === "green" && !offlineOf(person, saved);
+  if (saved?.seen && !lapses) query.set("seen", steadySeen(saved));
   return query;
 }
 
@@ -37,14 +82,17 @@ async function requestOpening(person: Person): Promise<Response> {
   const hasSession = session.has(person.person);
   const withPass = { person: person.person };
   const tag = isAhead(person.offline?.until) && person.offline?.tag;
-  const path = `/v1/opening?${queryOf(person, tag ? { offline: tag } : {})}`;
+  const query = queryOf(person, tag ? { offline: tag } : {});
+  const urgent = !canWait(person);
+  if (urgent && query.has("seen")) query.set("urgent", "true");
+  const send = urgent ? askUrgently : askPatiently;
   try {
-    return await ask(path, hasSession ? { pass: "", authorization: `Device ${owner}.${secret}` } : withPass);
+    return await send(`/v1/opening?${query}`, hasSession ? { pass: "", authorization: `Device ${owner}.${secret}` } : withPass);
   } catch (error) {
     const { code, signedOut } = error as Trouble;
     // This display may not have heard of the session yet. A renewal asks the others, and fails if it has ended.
     if (signedOut && hasSession) await session.renew(person.person);
-    else if (code !== "not_found") throw error; // release 0.3 lacks the route
+    else if (code !== "not_found" && code !== "unknown_field") throw error; // 0.3 lacks the route, and 0.4 `urgent`
     return ask(`/v1/code?${queryOf(person, { include: "offline" })}`, withPass);
   }
 }
@@ -60,7 +108,7 @@ export async function fetchCode(person: Person): Promise<Answer> {
 }
 
 /**
- * Backs off exponentially. That delays only a phone with a usable offline code (see holdBackFor).
+ * Backs off exponentially. That delays only a phone that can wait (see holdBackFor).
  * Other phones follow Retry-After, which is a few seconds.
  */
 function noteRefusal(retryAfter: number) {
@@ -81,11 +129,8 @@ export function busyFor(): number {
   return left > 0 && left <= MAX_BUSY ? left : 0;
 }
 
-/** Returns how long the phone should not ask by itself. Only a green code with a valid offline token can wait. */
-export function holdBackFor(person?: Person): number {
-  if (person?.last?.answer.colour !== "green") return 0;
-  return offlineOf(person, person.last.answer) ? busyFor() : 0;
-}
+/** Returns how long the phone should not ask by itself. */
+export const holdBackFor = (person?: Person): number => (canWait(person) ? busyFor() : 0);
 
 /** Saves an answer, and the offline token that came with it. An answer without data never replaces that token. */
 export function saveAnswer(person: Person, answer: Answer) {

@@ -26,6 +26,10 @@ interface AskOptions {
   key?: string;
   /** Milliseconds to wait for each endpoint. */
   limit?: number;
+  /** Asks only this origin. */
+  origin?: string;
+  /** Is called after each failed try. True ends the request as "busy". */
+  givesUp?(timeouts: number): boolean;
 }
 
 // client.js
@@ -37,8 +41,8 @@ declare const store: {
   read<Value>(key: string, otherwise: Value): Value;
   write(key: string, value: unknown): void;
 };
-declare const doors: { list: { subsystem: string; carrier: string }[]; learn(): Promise<boolean | undefined> };
-declare function storePage(done: () => void): void;
+declare const doors: { list: { subsystem: string; carrier: string }[]; learn(): Promise<boolean | undefined>; reserved(): string };
+declare function storePage(done: () => void, withoutWorker: () => void): void;
 declare function $(id: string): HTMLElement;
 /** Sends a request, failing over between endpoints. It rejects with a Trouble. */
 declare function ask(path: string, options?: AskOptions): Promise<Response>;

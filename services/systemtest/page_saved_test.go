@@ -1,0 +1,129 @@
+//go:build system
+
+package systemtest
+
+import (
+	"fmt"
+	"os/exec"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// savedCode returns a person's offline token.
+func (w *world) savedCode(d document) string {
+	var a struct {
+		Token string `json:"offline_token"`
+	}
+	w.get("mobile-display-1", "/v1/code?include=offline&person="+w.person(d), &a)
+	return a.Token
+}
+
+// savedCodes shows a gate the saved green codes of a healthy person, and of somebody who has turned red since.
+func (b *browser) savedCodes(w *world) {
+	origin, healthy, restricted := w.url("unicom-display-1"), w.green(), newResident()
+	b.signInCitizen(w, origin, restricted) // servers find this person by the session, and the other person by the test
+	good, outdated := w.savedCode(healthy), w.savedCode(restricted)
+	w.restrict("mobile-display-1", restricted)
+	b.signIn(w, origin+"/gate", "gate-saved", "--role", "gate")
+	b.holds("the gate is ready", `keys.keys.length && doors.list.length`)
+	b.run(`ready = () => {}; last.text = "scan"; window.realFetch = fetch; window.says = (text) => $("say").textContent === text`)
+	scanSays := func(token, text string) string { return fmt.Sprintf(`check(%q).then(() => says(T().%s))`, token, text) }
+	b.holds("a healthy person needs no document", scanSays(good, "pass"))
+	b.holds("a restricted person is stopped", scanSays(outdated, "stop"))
+
+	for name, server := range map[string]string{
+		"silent":      `new Promise(() => {})`,
+		"overloaded":  `Response.json({ code: "overloaded" }, { status: 429 })`,
+		"unreachable": `Promise.reject(new TypeError())`,
+		"in doubt":    `Response.json({ valid: true })`,
+	} {
+		b.run(`fetch = async () => %s`, server)
+		if !eval[bool](b, scanSays(outdated, "showCard")) {
+			b.t.Errorf("the servers are %s, and the gate says %q", name, eval[string](b, `$("say").textContent`))
+		}
+	}
+	b.run(`fetch = realFetch; window.realAsk = ask; ask = () => new Promise(() => {})`)
+	b.holds("a fresh code needs no server", scanSays(w.token(healthy, "green"), "pass"))
+
+	b.run(`ask = (path, o) => path.includes("current") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, { body: o.body })) : realAsk(path, o)`)
+	b.run(`await check(%q); release()`, outdated)
+	b.holds("a late answer corrects the verdict", `says(T().stop)`)
+	b.run(`await check(%q); await check(%q); release()`, outdated, w.token(healthy, "green"))
+	b.holds("after the next scan it calls the person back", `says(T().pass) && $("callBack").textContent.includes(T().stop)`)
+	b.holds("the server's instruction decides", `judge({ colour: "green", instruction: "ask" }, []), says(T().passManaged)`)
+
+	b.run(`$("rule").value = "48"`)
+	for minutesLeft, want := range map[int]string{60: "pass", -1: "testTooOld(48)"} {
+		b.holds("a gate follows a grace period until its end", fmt.Sprintf(`(async () => {
+			ask = async () => Response.json({ keys: keys.keys, grace: { extra_hours: 24, until: new Date(time.now() + %d * 60e3) } });
+			await fetchKeys();
+			judge({ colour: "green", negative_within_h: 60 }, []);
+			return says(T().%s);
+		})()`, minutesLeft, want))
+	}
+}
+
+// reopen restarts a phone's browser, and counts what the proxy sends for the next opening.
+func reopen(t *testing.T, proxy, origin string, signIn func(*browser), prepare func(*browser), flags []chromedp.ExecAllocatorOption) {
+	flags = append([]chromedp.ExecAllocatorOption{chromedp.UserDataDir(t.TempDir())}, flags...)
+	visit := func(do func(*browser)) {
+		phone := browse(t, flags...)
+		prepare(phone)
+		phone.open(origin + "/")
+		do(phone)
+		if err := chromedp.Cancel(phone.ctx); err != nil { // it writes its profile as it closes
+			t.Fatal(err)
+		}
+	}
+	const opened = `answeredAsk[current().person] && window.tendPlaces && current().offline.tag`
+	visit(func(phone *browser) {
+		signIn(phone)
+		phone.holds("the first visit is over", opened+` && current().applied !== undefined && !current().appealed &&
+			(!navigator.serviceWorker || navigator.serviceWorker.controller && caches.match("/"))`)
+		phone.reload()
+		phone.holds("the page is stored", opened+` && store.get("pageVersion")`)
+		phone.run(`clearTimeout(timer); current().offline.tag = ""; keep()`) // as after a night, a new offline token is due
+	})
+	connections, sent := proxyCounters(t, proxy)
+	visit(func(phone *browser) {
+		phone.holds("the code is shown", opened)
+		if others := eval[[]string](phone, apiRequests+`.filter((path) => !path.endsWith("/v1/opening"))`); len(others) > 0 {
+			t.Errorf("an opening also asks %v", others)
+		}
+		phone.holds("the page came from the phone", `performance.getEntriesByType("navigation")[0].transferSize === 0`)
+	})
+	connectionsAfter, sentAfter := proxyCounters(t, proxy)
+	connections, sent = connectionsAfter-connections, sentAfter-sent
+	if t.Logf("%d connections, %d bytes", connections, sent); connections != 1 || sent > 9000 {
+		t.Error("want one connection and 9 KB at most")
+	}
+}
+
+// proxyCounters returns how many connections a proxy has accepted, and how many bytes of packets this test's machine has received.
+func proxyCounters(t *testing.T, proxy string) (connections, bytes int) {
+	count := func(script string) int {
+		out, _ := exec.Command("sh", "-c", script, "sh", proxy).Output()
+		n, err := strconv.Atoi(strings.TrimSpace(string(out)))
+		if err != nil {
+			t.Fatalf("%s: %q", script, out)
+		}
+		return n
+	}
+	return count(`ip netns exec $1 awk '/^Tcp: [0-9]/ { print $7 }' /proc/net/snmp`), count(`awk '/wire:/ { print $2 }' /proc/net/dev`)
+}
+
+// relaxTests proposes a grace period on the page, and another by command. Each needs a second person.
+func (o officePage) relaxTests() {
+	inForce := func(hours int) string {
+		return fmt.Sprintf(`ask("/v1/keys").then((r) => r.json()).then(({ grace }) => grace && grace.extra_hours === %d)`, hours)
+	}
+	o.decide("#relax", "awaits")
+	o.approve("extra hours")
+	o.holds("gates are told", inForce(24))
+	o.w.must("rules", "relax", "--extra-hours", "6", "--for", "1h", "--carrier", "unicom")
+	o.approve("extra hours")
+	o.holds("gates are told of the change", inForce(6))
+}
