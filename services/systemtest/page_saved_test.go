@@ -123,7 +123,7 @@ func (o officePage) relaxTests() {
 	o.decide("#relax", "awaits")
 	o.approve("extra hours")
 	o.holds("gates are told", inForce(24))
-	o.w.must("rules", "relax", "--extra-hours", "6", "--for", "1h", "--carrier", "unicom")
+	o.w.must("rules", "relax", "--extra-hours", "6", "--for", "1h")
 	o.approve("extra hours")
 	o.holds("gates are told of the change", inForce(6))
 }

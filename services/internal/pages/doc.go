@@ -106,7 +106,7 @@
 //     where they began.
 //   - A web view without a service worker: `localStorage` keeps the session. The phone's page opens from
 //     the HTTP cache; other pages need a network to open.
-//   - A new page: loads `signin.js` after `client.js`, and names its roles in `<body data-roles="officer
+//   - A new page: loads `staff.js` and `signin.js` after `client.js`, and names its roles in `<body data-roles="officer
 //     approver">`. `ask` then sends and renews the token.
 //
 // # The operator's page

@@ -136,43 +136,13 @@ function trouble(kind, problem, wait) {
   return Object.assign(new Error(kind), { kind, code, signedOut: /^pass_/.test(code), problem: problem || {}, wait: wait || 0 });
 }
 
-const IDLE_AFTER = 120e3, PROBE_AFTER = 30e3;
-
-// line is whether anybody answers this device: "", "offline" or "silent". A staff page that is in use
-// probes after PROBE_AFTER without an answer, and every two seconds while nobody answers.
+// line is whether anybody answers this device: "", "offline" or "silent".
 const line = {
   kind: "", used: 0, heard: 0, changed: () => {}, // used and heard: when somebody was last there, and an answer
   is(kind) {
     if (line.kind === kind) return;
     line.kind = kind;
     line.changed();
-  },
-  idle: () => performance.now() - line.used > IDLE_AFTER,
-  // poll runs a task while the page is visible: every so many milliseconds, and ten times more rarely while nobody uses it.
-  poll(task, every) {
-    let skipped = 0;
-    setInterval(() => {
-      if (document.hidden || (line.idle() && ++skipped < 10)) return;
-      skipped = 0;
-      task();
-    }, every);
-  },
-  watch(subsystem, changed) {
-    line.subsystem = subsystem;
-    line.changed = changed;
-    line.used = performance.now();
-    for (const kind of ["pointerdown", "touchstart", "keydown", "click", "submit"]) addEventListener(kind, () => { line.used = performance.now(); });
-    const look = () => {
-      const quiet = !line.heard || performance.now() - line.heard > PROBE_AFTER;
-      const due = line.kind || (quiet && !line.idle());
-      if (document.hidden || !due) return;
-      ask("/livez", { subsystem, limit: 1200, pass: "" }).catch(() => { /* line has it */ });
-    };
-    setInterval(look, 2000);
-    addEventListener("offline", () => line.is("offline"));
-    addEventListener("online", look);
-    if (navigator.onLine === false) line.is("offline");
-    else look();
   },
 };
 
@@ -253,12 +223,6 @@ addEventListener("click", (event) => {
   event.preventDefault();
   event.stopPropagation();
 }, true);
-
-// catchScans gives the field that is shown the keys that are typed outside all fields: a hand scanner types wherever the last tap was.
-const catchScans = (...ids) => addEventListener("keydown", (event) => {
-  if (!/^\S$/.test(event.key) || event.ctrlKey || event.metaKey || document.activeElement.matches("input:not([type=checkbox]), textarea")) return;
-  for (const id of ids) $(id).focus();
-});
 
 const $ = (id) => document.getElementById(id);
 

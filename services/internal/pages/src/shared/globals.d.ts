@@ -41,7 +41,11 @@ declare const store: {
   read<Value>(key: string, otherwise: Value): Value;
   write(key: string, value: unknown): void;
 };
-declare const doors: { list: { subsystem: string; carrier: string }[]; learn(): Promise<boolean | undefined>; reserved(): string };
+declare const doors: {
+  list: { subsystem: string; carrier: string }[];
+  learn(): Promise<boolean | undefined>;
+  reserved(): string;
+};
 declare function storePage(done: () => void, withoutWorker: () => void): void;
 declare function $(id: string): HTMLElement;
 /** Sends a request, failing over between endpoints. It rejects with a Trouble. */
