@@ -38,25 +38,18 @@ const (
 // urgentShare of a tier's capacity is the rate of people without a usable saved code.
 const urgentShare = .35
 
-// surgeOptions are the variables of make bench-surge. Zero keeps the scale's value.
+// surgeOptions are variables of make bench-surge. Zero keeps the scale's value.
 type surgeOptions struct {
-	times                    string
-	seconds, probeFor, crowd uint
+	times string
+	crowd uint
 }
 
 func (o *surgeOptions) register(flags *flag.FlagSet) {
 	flags.StringVar(&o.times, "times", "3 10", "the overloads, in multiples of capacity")
-	flags.UintVar(&o.seconds, "seconds", 0, "of each run at a fixed rate; 0: as the scale says")
-	flags.UintVar(&o.probeFor, "probe", 0, "seconds to measure a capacity; 0: as the scale says")
 	flags.UintVar(&o.crowd, "phones", 0, "people with a phone; 0: as the scale says")
 }
 
 func (o *surgeOptions) apply(p *proof) error {
-	if o.seconds == 1 || o.probeFor == 1 {
-		return errors.New("SURGE and PROBE must be 2 seconds or more")
-	}
-	p.length = cmp.Or(time.Duration(o.seconds)*time.Second, p.length)
-	p.probe = cmp.Or(time.Duration(o.probeFor)*time.Second, p.probe)
 	p.people = cmp.Or(int(o.crowd), p.people)
 	for _, word := range strings.Fields(cmp.Or(strings.TrimSpace(o.times), "0")) {
 		times, err := strconv.Atoi(word)
