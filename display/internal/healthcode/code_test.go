@@ -39,7 +39,7 @@ func TestCodeOfANegativePerson(t *testing.T) {
 	if !v.Valid || v.Claims.Colour != "green" || v.Claims.Kind != "online" || v.Claims.ExpiresAt != "2022-03-01T12:01:00Z" || *a.TokenExpiresAt != v.Claims.ExpiresAt {
 		t.Fatalf("%+v %+v", v, v.Claims)
 	}
-	if v := h.Verify(a.OfflineToken); !v.Valid || v.Claims.Kind != "offline" || v.Claims.ExpiresAt != "2022-03-02T12:00:00Z" {
+	if v := h.Verify(a.OfflineToken); !v.Valid || v.Claims.Kind != "offline" || v.Claims.ExpiresAt != "2022-03-02T11:55:29Z" { // a day, less the locator
 		t.Fatalf("%+v", v)
 	}
 }
@@ -351,7 +351,7 @@ func TestPictureIsReadByAScanner(t *testing.T) {
 		t.Fatalf("the picture says %q, the answer %q", got, a.Token)
 	}
 	r := h.Get("/v1/code.png?person=" + p.String() + "&include=offline")
-	if r.Status != http.StatusOK || r.Header.Get("X-Token-Kind") != "offline" || r.Header.Get("X-Token-Expires-At") != "2022-03-02T12:00:00Z" {
+	if r.Status != http.StatusOK || r.Header.Get("X-Token-Kind") != "offline" || r.Header.Get("X-Token-Expires-At") != "2022-03-02T11:55:29Z" {
 		t.Fatal(r.Status, r.Header)
 	}
 	if v := h.Verify(Scan(t, r.Raw)); !v.Valid || v.Claims.Kind != "offline" {
