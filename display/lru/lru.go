@@ -57,6 +57,16 @@ func (m *Map[K, V]) Get(p K) (v V, ok bool) {
 	return it.value, true
 }
 
+// Update changes a value in place, if there is one. Its size and its place in the order of use stay the same.
+func (m *Map[K, V]) Update(p K, change func(*V)) {
+	s := m.shard(p)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if it, ok := s.items[p]; ok {
+		change(&it.value)
+	}
+}
+
 // Put keeps a value that holds so many bytes outside itself.
 func (m *Map[K, V]) Put(p K, v V, bytes int) {
 	s := m.shard(p)

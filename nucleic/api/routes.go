@@ -33,6 +33,7 @@ func (a *API) routes() []web.Route {
 		{Pattern: "POST /v1/results/check", Class: web.Optional, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.checkResults},
 		{Pattern: "POST /v1/results/file", Class: web.Optional, Access: access.Only(access.Lab), Handler: a.readFile},
 		{Pattern: "GET /v1/labs", Class: web.Optional, Access: access.Only(access.Officer, access.Operator), Handler: a.listLabs},
+		{Pattern: "POST /v1/results/origins", Class: web.Optional, Access: access.Only(access.Citizen).Within(access.ScopePerson), Handler: a.showOrigins},
 		{Pattern: "POST /v1/corrections", Class: web.Normal, Access: access.Only(access.Booth, access.Lab, access.Officer).Within(access.ScopeLab), Handler: a.correct},
 		{Pattern: "GET /v1/tubes/{tube}", Class: web.Normal, Access: access.Only(access.Booth, access.Lab, access.Officer, access.Approver).Within(access.ScopeDivision), Handler: a.showTube},
 		{Pattern: "GET /v1/boxes/{box}", Class: web.Normal, Access: readers, Handler: a.showBox},

@@ -139,7 +139,7 @@ func (b *browser) openDemo(links demoLinks) {
 		{"green phone", live + ` === "green" && $("who").textContent`},
 		{"orange phone", live + ` === "orange"`},
 		{"red phone", live + ` === "red" && document.querySelector("#reasons a[href^=tel]")`},
-		{"booth", `$("where").textContent.indexOf("demo-site-") === 0`},
+		{"booth", `$("where").textContent.startsWith("新华路街道采样点")`},
 		{"lab", `document.querySelectorAll("#tubes li").length === 10`},
 		{"office", `document.querySelector("#positives .tube") && $("appealsOpen").textContent === "1"`},
 		{"approver", `waiting.lists === 1 && $("waitsForMe").textContent === "2" && waiting.kinds.help.open === 1`},

@@ -35,7 +35,10 @@ func (b *browser) bookAndBeSwabbed(links demoLinks) {
 	b.standAt(eval[map[string]any](booth, `askSite("slots").then((got) => got.site.position)`))
 
 	b.open(links["green phone"].url)
-	b.holds("the code asks for a test, and has loaded nothing of bookings", live+` === "green" && $("rounds").textContent && screens && !screens.booking`)
+	b.holds("the code asks for a test, and has loaded nothing of bookings", live+` === "green" && $("news") && screens && !screens.booking`)
+	b.look("phone-notice")
+	b.tap("Got it")
+	b.holds("the notice stays among the steps", `!$("news") && $("todo").querySelector("[data-step=round]")`)
 	parent := eval[string](b, `current().person`)
 	b.run(`include(await identify({ kind: "resident", number: %q })); await refresh(); choose(0)`,
 		regexp.MustCompile(`\d{17}[\dX]`).FindString(links["green phone"].hint))
@@ -56,7 +59,7 @@ func (b *browser) bookAndBeSwabbed(links demoLinks) {
 	b.holds("both have a seat", confirmed+`.length === 2`)
 
 	b.run(confirmed + `[1].querySelector("button").click()`)
-	b.tap("tomorrow", "Afternoon", "14:30")
+	b.tap("All times", "tomorrow", "Afternoon", "14:30")
 	later := eval[string](b, `$("moving").querySelector("[name=start]:checked").value`)
 	b.look("phone-bookings")
 	b.press("#moving [type=submit]")
@@ -65,10 +68,15 @@ func (b *browser) bookAndBeSwabbed(links demoLinks) {
 	b.holds("and cancelled", `$("bookings").querySelectorAll("[data-state]").length === 1`)
 	b.holds("no position has left the phone, or stays on it", `sent.includes("/v1/bookings") && !/\b10[3-9]\.\d\d/.test(sent + JSON.stringify(localStorage))`)
 
+	b.home()
+	b.holds("the first screen shows the booking", `$("todo").textContent.includes("Booked for")`)
+
 	booth.run(`nav.go("swabs"); await take("BOOKED-0001"); await take(%q); nav.go("bookings")`, parent)
 	booth.holds("the booth has the booking as scanned, unless midnight lies between", fmt.Sprintf(`showBookings().then(() => $("booked").querySelector("[data-tone=good]") || civilDay(Date.parse(%q)) !== today())`, start))
 	booth.look("booth-bookings")
-	b.holds("the round asks no more", `refresh().then(() => !$("rounds").textContent)`)
+	b.holds("the round asks no more", `refresh().then(() => !$("todo").querySelector("[data-step=round]"))`)
+	b.holds("today's swab is shown", `$("tiles").textContent.includes("Swabbed today")`)
+	b.look("phone-swabbed")
 }
 
 // runsTesting has an officer publish a site and close it, and trace results.

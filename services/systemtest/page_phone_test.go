@@ -25,7 +25,7 @@ func (b *browser) phone(w *world) {
 
 	b.opensWithOneRequest()
 	b.holdPhone()
-	b.sees("Green", "Negative, 24 h", "Nothing to do")
+	b.sees("Green", "Negative, 24 h", "Your test is valid until")
 	b.holds("the hours since the test are shown", `$("hours").textContent === "0"`)
 	b.tapInView("Testing code")
 	b.sees("Only for the staff")

@@ -16,7 +16,10 @@ import (
 func (b *browser) tripsOfTheDemo(links demoLinks) {
 	b.open(links["green phone"].url)
 	b.holdPhone()
-	b.tap("Vaccines")
+	b.tap("Tests")
+	b.sees("Negative", "贵筑街道采样点", "第1检验所", "Document", "Name")
+	b.look("phone-proof")
+	b.goTo("Vaccines")
 	b.sees("COVID-19", "Dose 1", "贵筑街道采样点", "Other vaccines")
 	b.look("phone-vaccines")
 	b.goTo("Trips")
@@ -137,7 +140,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	w.says(list, "search", "list", search) // a repeat
 	listed := `refresh().then(() => current().last.answer.reasons.some((r) => r.code === "spacetime" && r.level !== "green") === %t)`
 	b.open(home)
-	b.holds("the parent is told, and not yet listed", `$("found").textContent && `+fmt.Sprintf(listed, false))
+	b.holds("the parent is told, and not yet listed", `$("news").textContent.includes("A search by") && `+fmt.Sprintf(listed, false))
 	b.open(links["approver"].url)
 	b.review("Contacts from a search")
 	b.holds("the rows link to the search, and do not show its id", fmt.Sprintf(`$("proposedRows").querySelector('a[href="#searches/%s"]') &&
@@ -145,7 +148,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	b.decide("#approve", "approved")
 	b.open(home)
 	for _, tube := range []string{"FREED-0001", "FREED-0002"} {
-		b.holds("the parent is listed", `$("found").textContent && `+fmt.Sprintf(listed, true))
+		b.holds("the parent is listed", `$("todo").textContent.includes("A search by") && `+fmt.Sprintf(listed, true))
 		b.glance("phone-found")
 		w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": tube, "pool": 1, "site": "demo-site-5", "sampled_at": time.Now(), "person": eval[string](b, `current().person`)}, &receipt)
 		report(tube, "negative")
@@ -168,7 +171,7 @@ func (b *browser) contactIsFreed(w *world, links demoLinks) {
 	w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "FREED-0003", "pool": 1, "site": "demo-site-5", "sampled_at": now, "document": parent.json()}, &receipt)
 	w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "FREED-0003", "lab": "demo-lab-2", "outcome": "negative", "tested_at": now, "reported_at": now}, &receipt)
 	b.holds("the parent is free, and asked for no further test", `refresh().then(() => !current().last.answer.reasons.some((r) => r.code === "spacetime") &&
-		!$("todo").textContent.includes("of 2") && $("found").textContent && !$("found").textContent.includes("get tested"))`)
+		!$("todo").textContent.includes("of 2") && $("todo").textContent.includes("A search by") && !$("todo").textContent.includes("get tested"))`)
 }
 
 // redScan has a red person film a poster and decline the consent. The doorkeeper must see red.

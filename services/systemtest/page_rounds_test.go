@@ -26,7 +26,7 @@ func (b *browser) roundOfTheDemo(w *world, links demoLinks) {
 	b.review(eval[string](b, `TOWNSHIPS[520102016]`))
 	b.decide("#approve", "approved")
 	b.open(links["red phone"].url)
-	b.holds("a contact is not sent to queue", `refresh().then(() => $("rounds").textContent.includes("second round: Follow your own measures"))`)
+	b.holds("a contact is not sent to queue", `refresh().then(() => $("todo").textContent.includes("second round: Follow your own measures"))`)
 
 	child := regexp.MustCompile(`\d{17}[\dX]`).FindString(links["green phone"].hint)
 	table := filepath.Join(b.t.TempDir(), "excused.csv")

@@ -447,23 +447,12 @@ components:
           items: {$ref: "#/components/schemas/Reason"}
         next_steps:
           type: array
-          description: What the person should do, in order. Absent when nothing restricts them. A step never names a disease.
-          items:
-            type: object
-            additionalProperties: false
-            required: [code, text]
-            properties:
-              code:
-                type: string
-                description: >-
-                  One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons and
-                  show_document. More values may be added.
-              text: {type: string}
-              bookable: {type: boolean, description: A test at a public site fulfils the step.}
-              tests_done: {type: integer, description: "For release_tests, the number of tests done. Absent if 0."}
-              tests_needed: {type: integer}
-              from: {type: string, format: date-time, description: Swabs taken before this time do not count.}
-              until: {type: string, format: date-time}
+          description: What the person should know or do now, in order. A step never names a disease.
+          items: {$ref: "#/components/schemas/NextStep"}
+        later_steps:
+          type: array
+          description: The steps that a saved answer gains as time passes. Each has `appears_at`.
+          items: {$ref: "#/components/schemas/NextStep"}
         nucleic:
           type: object
           nullable: true
@@ -562,6 +551,25 @@ components:
               id: {type: string}
               name: {type: string}
               as_of: {$ref: "common.yaml#/components/schemas/Moment"}
+    NextStep:
+      type: object
+      additionalProperties: false
+      required: [code, text]
+      properties:
+        code:
+          type: string
+          description: >-
+            One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document,
+            round, round_missed, test_valid, test_advised, nothing and apply. More values may be added.
+        text: {type: string}
+        bookable: {type: boolean, description: A test at a public site between `from` and `until` fulfils the step.}
+        tests_done: {type: integer, description: "For release_tests, the number of tests done. Absent if 0."}
+        tests_needed: {type: integer}
+        from: {type: string, format: date-time, description: Swabs taken before this time do not count.}
+        until: {type: string, format: date-time}
+        notice: {type: boolean, description: Show the step above the code until the person has acknowledged it.}
+        appears_at: {type: string, format: date-time, description: Do not show the step before this time.}
+        expires_at: {type: string, format: date-time, description: Do not show the step from this time on.}
     Reason:
       type: object
       additionalProperties: false

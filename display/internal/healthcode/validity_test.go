@@ -2,6 +2,7 @@ package healthcode_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,8 +36,8 @@ func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
 			h := NewDisplay(t, 1)
 			h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from": "sampled"`, fmt.Sprintf(`"hours":%d,"counted_from":%q`, rule.hours, rule.from)))
 			h.Wait()
-			for i, hoursLeft := range []int{-1, 1, 5, 17} {
-				p := Somebody(i + 1)
+			p := (&Enforced{Display: h}).PersonOf(MotherID)
+			for _, hoursLeft := range []int{-1, 1, 5, 17} {
 				age := time.Duration(rule.hours+rule.lag-hoursLeft) * time.Hour
 				h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, age)}})
 				a, valid := h.Show(p, "&include=offline"), hoursLeft > 0
@@ -46,7 +47,14 @@ func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
 				if provesValidTest(h, a.Token, 0) != valid || atGate(h, p).TestValid != valid {
 					t.Errorf("%d hours left: a gate disagrees", hoursLeft)
 				}
+				plain := h.Send("POST", "/plain", "application/x-www-form-urlencoded", "", "kind=resident&number="+MotherID, false).Raw
+				if strings.Contains(string(plain), "有效至") != valid {
+					t.Errorf("%d hours left: /plain disagrees", hoursLeft)
+				}
 				for later := 0; later < 24; later += 2 {
+					if got := stepsAfter(a, time.Duration(later)); (got == "test_valid") != (later < hoursLeft) {
+						t.Errorf("%d hours left: after %d hours the saved steps are %q", hoursLeft, later, got)
+					}
 					if got := provesValidTest(h, a.OfflineToken, later); got != (later < hoursLeft) {
 						t.Errorf("%d hours left: after %d hours the saved token's test is valid: %t", hoursLeft, later, got)
 					}

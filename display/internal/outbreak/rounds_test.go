@@ -402,3 +402,26 @@ func TestGivingWayToAnotherListSparesNobody(t *testing.T) {
 	s.Told(First, s.List(), Taken, `{"rows":1}`)
 	s.WantOnCode(p, "yellow due")
 }
+
+func TestARoundIsANextStep(t *testing.T) {
+	s := newRound(t, "")
+	p := s.Lives(1, "520103")
+	s.Until(2)
+	a := s.Show(p, "")
+	closes := Now.Add(13 * time.Hour)
+	if len(a.NextSteps) != 1 || !a.NextSteps[0].Notice || !a.NextSteps[0].Until.Equal(closes) {
+		t.Errorf("now: %+v", a.NextSteps)
+	}
+	if len(a.LaterSteps) != 1 || a.LaterSteps[0].Code != "round_missed" || !a.LaterSteps[0].AppearsAt.Equal(closes) {
+		t.Errorf("later: %+v", a.LaterSteps)
+	}
+	restriction := RestrictionID(s.Accept("/v1/restrictions", RestrictionJSON(p, "")))
+	s.Until(3)
+	if got := fmt.Sprint(s.Show(p, "&lang=en").NextSteps); !strings.Contains(got, "do not queue") {
+		t.Errorf("restricted: %s", got)
+	}
+	s.Accept("/v1/releases", ReleaseJSON(p, restriction))
+	if got := s.Show(p, "&lang=en").NextSteps[0].Text; got != "第一轮: You are excused" {
+		t.Errorf("released: %s", got)
+	}
+}

@@ -344,6 +344,52 @@ paths:
                     address: 示例路1号
                 stale: false
         default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/results/origins:
+    post:
+      operationId: showOrigins
+      tags: [sites]
+      x-roles: [citizen]
+      x-scope: person
+      summary: Name the sites and labs of a person's own tests
+      description: >-
+        Take the tubes from display's GET /v1/record. A site or lab has the name under which an office has registered
+        its id with POST /v1/sites. Otherwise it appears as its sender wrote it.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [person, tubes]
+              properties:
+                person: {type: string}
+                tubes: {type: array, maxItems: 50, items: {type: string}}
+            example: {person: p_gd3e4bqq4nuofwmx44hom5lbrm, tubes: [T2209050001]}
+      responses:
+        "200":
+          description: An entry for each swab of the person in those tubes.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [origins]
+                properties:
+                  origins:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [tube, sampled_at, site, labs]
+                      properties:
+                        tube: {type: string}
+                        sampled_at: {type: string, format: date-time}
+                        site: {type: string}
+                        labs: {type: array, items: {type: string}, description: Empty until there is a result.}
+              example:
+                origins: [{tube: T2209050001, sampled_at: "2022-09-05T00:30:00Z", site: 示例采样点, labs: [示例检验所]}]
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/sites/{site}:
     get:
       operationId: showSite

@@ -24,8 +24,8 @@ import (
 // nextSlots is how many free slots are suggested when the requested slot is full.
 const nextSlots = 3
 
-// person identifies the subject of a request, and checks that the caller is that person or their guardian.
-func (h *Handler) person(r *http.Request, who Who) (identity.Person, error) {
+// Person identifies the subject of a request, and checks that the caller is that person or their guardian.
+func (h *Handler) Person(r *http.Request, who Who) (identity.Person, error) {
 	p, err := h.Identify(who)
 	if err != nil {
 		return p, err
@@ -61,7 +61,7 @@ func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	p, err := h.person(r, in.Who)
+	p, err := h.Person(r, in.Who)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	p, err := h.person(r, in.Who)
+	p, err := h.Person(r, in.Who)
 	if err != nil {
 		return err
 	}
@@ -153,7 +153,7 @@ func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
 	}
-	p, err := h.person(r, in)
+	p, err := h.Person(r, in)
 	if err != nil {
 		return err
 	}

@@ -140,7 +140,8 @@
 // further refusal, up to ten minutes plus jitter. "Refresh" still asks at once.
 //
 // The next steps come from the answer's `next_steps`, which `display/internal/healthcode/steps` computes. The
-// phone appends notices of contact searches and open rounds of mass testing.
+// phone adds its saved bookings and the notices of contact searches, which an opening cannot have: it waits for
+// neither nucleic nor places.
 //
 // # Probes and retries
 //

@@ -106,26 +106,14 @@ type Answer struct {
 	ErasedUntil string `json:"erased_until,omitzero"`
 
 	// Known False if the province has no record of the person, in which case the pages show no colour. True if the data is unreachable.
-	Known bool  `json:"known"`
-	Level Level `json:"level"`
+	Known bool `json:"known"`
 
-	// NextSteps What the person should do, in order. Absent when nothing restricts them. A step never names a disease.
-	NextSteps []struct {
-		// Bookable A test at a public site fulfils the step.
-		Bookable bool `json:"bookable,omitzero"`
+	// LaterSteps The steps that a saved answer gains as time passes. Each has `appears_at`.
+	LaterSteps []NextStep `json:"later_steps,omitzero"`
+	Level      Level      `json:"level"`
 
-		// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons and show_document. More values may be added.
-		Code string `json:"code"`
-
-		// From Swabs taken before this time do not count.
-		From string `json:"from,omitzero"`
-
-		// TestsDone For release_tests, the number of tests done. Absent if 0.
-		TestsDone   int    `json:"tests_done,omitzero"`
-		TestsNeeded int    `json:"tests_needed,omitzero"`
-		Text        string `json:"text"`
-		Until       string `json:"until,omitzero"`
-	} `json:"next_steps,omitzero"`
+	// NextSteps What the person should know or do now, in order. A step never names a disease.
+	NextSteps []NextStep `json:"next_steps,omitzero"`
 
 	// Nucleic Null when no test data can be reached.
 	Nucleic struct {
@@ -692,6 +680,33 @@ type Lists struct {
 
 // Moment defines model for Moment.
 type Moment = string
+
+// NextStep defines model for NextStep.
+type NextStep struct {
+	// AppearsAt Do not show the step before this time.
+	AppearsAt string `json:"appears_at,omitzero"`
+
+	// Bookable A test at a public site between `from` and `until` fulfils the step.
+	Bookable bool `json:"bookable,omitzero"`
+
+	// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document, round, round_missed, test_valid, test_advised, nothing and apply. More values may be added.
+	Code string `json:"code"`
+
+	// ExpiresAt Do not show the step from this time on.
+	ExpiresAt string `json:"expires_at,omitzero"`
+
+	// From Swabs taken before this time do not count.
+	From string `json:"from,omitzero"`
+
+	// Notice Show the step above the code until the person has acknowledged it.
+	Notice bool `json:"notice,omitzero"`
+
+	// TestsDone For release_tests, the number of tests done. Absent if 0.
+	TestsDone   int    `json:"tests_done,omitzero"`
+	TestsNeeded int    `json:"tests_needed,omitzero"`
+	Text        string `json:"text"`
+	Until       string `json:"until,omitzero"`
+}
 
 // Operator A staff number or account. Do not send a personal name.
 type Operator = string

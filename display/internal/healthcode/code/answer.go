@@ -21,6 +21,7 @@ type Answer struct {
 	UnderManagement  bool            `json:"under_management"`
 	Reasons          []AnswerReason  `json:"reasons"`
 	NextSteps        []AnswerStep    `json:"next_steps,omitempty"`
+	LaterSteps       []AnswerStep    `json:"later_steps,omitempty"`
 	Nucleic          *AnswerNucleic  `json:"nucleic"`
 	Doses            *AnswerDoses    `json:"doses"`
 	Data             AnswerData      `json:"data"`
@@ -136,7 +137,8 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	b = strconv.AppendBool(append(b, `,"known":`...), c.known())
 	b = strconv.AppendBool(append(b, `,"under_management":`...), v.Managed)
 	b = c.appendReasons(append(b, `,"reasons":[`...), q.lang)
-	b = c.appendNextSteps(append(b, ']'), q.lang)
+	h.planSteps(c, q.lang)
+	b = c.appendSteps(append(b, ']'))
 	b = c.appendNucleic(append(b, `,"nucleic":`...), now)
 	b = appendDoses(append(b, `,"doses":`...), c.Person)
 	b = c.appendData(append(b, `,"data":`...), now)
@@ -153,7 +155,6 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	if c.picture != "" {
 		b = append(append(append(b, `,"qr":"`...), c.picture...), '"')
 	}
-	h.answerContributed(c, q.lang)
 	b = strconv.AppendInt(append(b, `,"refresh_after_s":`...), c.refresh(q.overloaded), 10)
 	b = append(append(append(b, `,"seen":"`...), c.seen...), '"')
 	b = jsonout.String(append(b, `,"served_by":`...), h.Name)

@@ -31,6 +31,9 @@ type cachedToken struct {
 	kept    uint64 // digest of the person's entry in the last-known copy
 	keptAt  int64  // Unix ms
 	madeAt  int64  // of the last code; Unix ms
+
+	mustApply         bool
+	applicationReadAt int64 // Unix ms
 }
 
 // NewCache returns a cache with byte limits for responses and tokens. Zero selects 16 MiB and 64 MiB respectively.
@@ -62,8 +65,11 @@ func (c *Cache) answer(q *query, now int64) []byte {
 // Tokens returns the cache of tokens.
 func (c *Cache) Tokens() lru.Resizable { return c.tokens }
 
-// Drop forgets the answer about a person.
-func (c *Cache) Drop(p identity.Person) { c.answers.Drop(p) }
+// Drop forgets the answer about a person, and whether they have applied.
+func (c *Cache) Drop(p identity.Person) {
+	c.answers.Drop(p)
+	c.tokens.Update(p, func(cached *cachedToken) { cached.applicationReadAt = 0 })
+}
 
 // Clear forgets all answers.
 func (c *Cache) Clear() { c.answers.Clear() }

@@ -80,6 +80,7 @@ func (h *Handler) evaluateAndSign(ctx context.Context, c *Evaluation, q *query, 
 	cached, _ := h.cache.tokens.Get(q.person)
 	h.signOnline(c, q.person, &cached, now)
 	h.saveLastKnown(c, q.person, &cached, now)
+	h.checkApplication(c, &cached, now)
 	c.crowded, cached.madeAt = now-cached.madeAt < crowdWithin, now
 	h.cache.tokens.Put(q.person, cached, len(cached.text))
 	h.signOfflineIfWanted(c, q, now)

@@ -57,6 +57,8 @@ type Evaluation struct {
 	carriers    []colour.Carrier
 	body        []byte
 	members     []byte            // JSON members that contributors add to the body
+	steps       []AnswerStep      // now and later
+	mustApply   bool              // the person is asked to apply
 	pace        int64             // seconds until the phone should refresh; contributors may lower it
 	Person      *pb.Person        // tests and doses: the source's, or those of joined documents too
 	others      []rules.State     // the states of the linked documents

@@ -16,7 +16,6 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
-	"qianma/display/internal/healthcode/steps"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 )
@@ -163,8 +162,10 @@ func (h *Handler) addPlainReasons(v *plainView, c *Evaluation) {
 		}
 		v.Reasons = append(v.Reasons, text)
 	}
-	for _, step := range steps.Next(c.Rules, &c.Input, &c.Verdict, colour.ZH) {
-		v.Reasons = append(v.Reasons, step.Text)
+	for _, step := range c.steps {
+		if step.AppearsAt.IsZero() && step.Code != "apply" { // this page has no form to apply
+			v.Reasons = append(v.Reasons, step.Text)
+		}
 	}
 	for _, part := range h.contributors {
 		if part.Plain != nil {

@@ -1,4 +1,4 @@
-// Package steps says what a person should do next to get a plain green code.
+// Package steps says what a person should do next to get or keep a plain green code.
 //
 // The steps follow from a verdict, its input and its rule set. They never name a disease, because clients
 // show them beside the QR code.
@@ -23,9 +23,14 @@ type Step struct {
 	TestsNeeded int       `json:"tests_needed,omitempty"`
 	From        time.Time `json:"from,omitzero"`
 	Until       time.Time `json:"until,omitzero"`
+	// Notice marks news that the colour does not convey. Clients show it above the code.
+	Notice bool `json:"notice,omitempty"`
+	// A saved answer shows the step from AppearsAt until ExpiresAt. Either may be zero.
+	AppearsAt time.Time `json:"appears_at,omitzero"`
+	ExpiresAt time.Time `json:"expires_at,omitzero"`
 }
 
-// Next returns the steps in the order in which to take them. A free person has none, and costs no allocation.
+// Next returns the steps of a restricted person, in the order in which to take them. A free person has none, and costs no allocation.
 func Next(rules *colour.RuleSet, in *colour.Input, v *colour.Verdict, lang colour.Lang) []Step {
 	if v.Level <= colour.Green {
 		return nil

@@ -18,3 +18,13 @@ var (
 	seeReasons   = colour.Text{ZH: "请查看赋码依据，按其中的要求办理。", EN: "Read the reasons for your code, and follow them."}
 	showDocument = colour.Text{ZH: "数据暂缺，请出示证件，由查验人员登记。", EN: "Data is missing. Show your document, and let the checker note your name."}
 )
+
+// The texts for people whom nothing restricts.
+var (
+	nothingToDo    = colour.Text{ZH: "没有待办事项，需要时出示本码。", EN: "Nothing to do. Show this code when asked."}
+	swabRegistered = colour.Text{ZH: "%s 的采样已登记，请等待结果。", EN: "Your swab of %s is registered. Wait for the result."}
+	validUntil     = colour.Text{ZH: "核酸阴性结果有效至 %s。", EN: "Your test is valid until %s."}
+	testAdvised    = colour.Text{ZH: "没有有效的核酸结果。去需要核酸证明的地方，请先检测。", EN: "Where a test is required, take a test first."}
+	addName        = colour.Text{ZH: "请填写姓名、手机号和住址，以便有情况时联系您。", EN: "Add your name, telephone and home, so that you can be reached."}
+	noRecord       = colour.Text{ZH: "没有此证件的任何记录。请核对号码；没有做过检测的，可申领健康码，或到采样点登记。", EN: "Nothing is known under this document. Check the number. If you were never tested, apply for a code or register at a testing site."}
+)

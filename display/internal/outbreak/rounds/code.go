@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"qianma/cluster/machine"
 	"qianma/display/colour"
@@ -125,9 +124,10 @@ func (b *board) notices(s *reading, e *code.Evaluation, home residence.Home, rea
 }
 
 // appendAnswer implements code.Contributor.Answer.
-func (b *board) appendAnswer(out []byte, e *code.Evaluation, _ colour.Lang) []byte {
+func (b *board) appendAnswer(out []byte, e *code.Evaluation, lang colour.Lang) []byte {
 	var shown []code.AnswerRound
 	for _, n := range b.onCode(e) {
+		n.addSteps(e, lang)
 		shown = append(shown, code.AnswerRound{Round: n.id.String(), Title: n.Title, Opens: rest.FormatTime(n.Opens), Closes: rest.FormatTime(n.Closes), Standing: string(n.status)})
 	}
 	if len(shown) > 0 {
@@ -136,22 +136,6 @@ func (b *board) appendAnswer(out []byte, e *code.Evaluation, _ colour.Lang) []by
 		}
 	}
 	return out
-}
-
-// plain implements code.Contributor.Plain.
-func (b *board) plain(e *code.Evaluation) (lines []string) {
-	civil := func(at int64) string { return time.UnixMilli(at + zone).UTC().Format("01-02 15:04") }
-	for _, n := range b.onCode(e) {
-		switch when := "请在 " + civil(n.Opens) + " 至 " + civil(n.Closes) + " 检测"; {
-		case e.Input.Now >= n.Closes:
-			lines = append(lines, n.Title+"：已截止，没有查到您的采样，请尽快检测")
-		case n.status == due || n.status == movedIn:
-			lines = append(lines, n.Title+"："+when)
-		case n.status == unplaced || n.status == unknown:
-			lines = append(lines, n.Title+"：住在范围内且未采样的，"+when)
-		}
-	}
-	return lines
 }
 
 // countOpen returns the number of open rounds.

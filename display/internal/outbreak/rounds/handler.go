@@ -29,7 +29,7 @@ type handler struct {
 // Contributor adds notices of rounds to codes.
 func Contributor(c *core.Core, declared Outbreaks) code.Contributor {
 	b := newBoard(c, declared)
-	return code.Contributor{Answer: b.appendAnswer, Plain: b.plain}
+	return code.Contributor{Answer: b.appendAnswer}
 }
 
 // Part returns the routes.

@@ -73,7 +73,7 @@ test("the mini-program signs in, fails over, and works offline for a day", async
   assert.equal(storage.size, 0, "an unverified person has no session");
   await first.instance.signIn({ detail: { value: { name: "王小明", number } } });
   const live = await openLive();
-  assert.match(live.dom.textContent, /绿码/);
+  assert.match(live.dom.textContent, /绿码.*有效至/s);
   await assertGatePasses(live);
 
   config.shared = "https://code.example";

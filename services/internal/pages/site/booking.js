@@ -105,6 +105,10 @@ function bookingsOf(p, move) {
     if (JSON.stringify(bookings) !== JSON.stringify(held)) ui.put(list, bookings.map((b) => bookingItem(p, b, () => move(p, b), () => send("/v1/bookings/cancel", { booking: b.booking }).then(cancelled))));
     held = bookings;
   };
+  const remember = () => { // for the first screen, which does not ask nucleic
+    p.bookings = held.map(({ start, end, name, site, state }) => ({ start, end, name: name || site, state }));
+    keep();
+  };
   const follow = (tries) => {
     const mine = turn;
     if (held.some((b) => b.state === "provisional")) setTimeout(() => mine === turn && list.isConnected && read(tries + 1), backoff(tries));
@@ -116,12 +120,14 @@ function bookingsOf(p, move) {
     const said = !got.bookings ? ui.why(got, bookingFault) : gone ? ui.t("bookingGone") : got.stale && ui.t("bookingsStale");
     ui.put(note, said && ofMember(p) + said);
     draw(got.bookings || held);
+    if (got.bookings) remember();
     follow(tries);
   };
   const send = async (path, body) => {
     try {
       const b = await sendBooking(path, { person: p.person, ...body });
       draw(held.filter((other) => other.booking !== b.booking && other.booking !== body.replaces).concat(b.state === "cancelled" ? [] : b));
+      remember();
       return b;
     } finally { read(0); }
   };
@@ -134,7 +140,7 @@ async function slotForm(site, members, chosen, book, done) {
   const picker = ui.el("div");
   const offer = async () => {
     const free = (await askPublic(`/v1/sites/${encodeURIComponent(site.site)}/slots`)).slots.filter((s) => s.free > 0);
-    showSlots(picker, free);
+    showSlots(picker, free, chosen);
     return free.length;
   };
   if (!await offer()) return ui.el("p", {}, ui.t("noSlots"), " ", ui.t("walkIn"));

@@ -5,6 +5,16 @@ const WAITS = [0, 10, 25, 50, 90]; // minutes
 
 const askSite = (what, o) => ask(`/v1/sites/${encodeURIComponent(place.site)}/${what}`, { subsystem: "nucleic", limit: 8000, ...o }).then((r) => r.json());
 
+// siteName is the published name of the booth's site, or its id until the name is known.
+let named = { site: "", name: "" };
+function siteName() {
+  if (named.site !== place.site && doors.order("nucleic").length) {
+    const asked = named = { site: place.site, name: "" };
+    askSite("slots", { pass: "" }).then(({ site }) => { asked.name = site.name; show(); }, () => { /* the id serves */ });
+  }
+  return (named.site === place.site && named.name) || place.site;
+}
+
 async function readBookings(after) {
   const page = await askSite("bookings" + (after ? "?" + new URLSearchParams({ after }) : "")), rest = page.next ? await readBookings(page.next) : { bookings: [] };
   return { bookings: page.bookings.concat(rest.bookings), stale: page.stale || rest.stale };

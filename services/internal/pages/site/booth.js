@@ -160,7 +160,7 @@ function show() {
   $("state").textContent = superseded ? ui.t("otherTab") : !queue.kept ? ui.t("keepsNothing") : !f ? "" : f.kind === "refused" ? signInForm.why(f) : ui.t("boothLine." + f.kind);
   showCamera();
   if (!place) return;
-  $("where").textContent = place.site + " · " + place.operator;
+  $("where").textContent = siteName() + " · " + place.operator;
   showTube();
   showScanner();
   showWarnings();

@@ -19,7 +19,7 @@ const proposedKind = (f) => f.takes_back ? ui.t("takesBack", f.takes_back) : wor
 function proposalSummary(p) {
   const totals = (p.totals || []).length ? p.totals : p.facts.slice(0, 1);
   return totals.map((t) => ui.el("span", { class: "own-line" },
-    ui.el("strong", {}, proposedKind(p.facts.find((f) => f.takes_back) || t)), " ", levelTag(t.level), " ",
+    ui.el("strong", {}, proposedKind(p.facts.find((f) => f.takes_back) || t)), " ", codeTag((p.facts.find((f) => f.level_to === t.level) || {}).colour_to, t.level), " ",
     dotted(proposedReason(t), withoutSearchID(t.reference), t.tube || (p.facts[0] || {}).tube, t.count && ui.t("nRows", t.count)), " ",
     t.marked > 0 && ui.tag("bad", ui.t("nBeyondRules", t.marked))));
 }

@@ -92,7 +92,6 @@ function readFound(p) {
   if (Math.abs(time.now() - foundAsked[p.person]) < FOUND_PACE) return;
   foundAsked[p.person] = time.now();
   askPlaces(p, "/v1/found").then(({ found }) => {
-    if (found.length > (p.found || []).length) p.toldAt = time.now();
     p.found = found;
     keep();
     show();

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
+import { viewOf } from "../../../examples/mini-program/app/view";
 import { codeView, testView } from "../src/phone/code";
 import { dayRanges } from "../src/phone/days";
 import { fetchCode, holdBackFor, saveAnswer } from "../src/phone/opening";
 import { partyView } from "../src/phone/party";
 import { asText } from "../src/phone/screens/readable";
-import { searchNotices, stepsOf } from "../src/phone/steps";
+import { stepsOf } from "../src/phone/steps";
 
 const HOUR = 3600e3;
 let now: number;
@@ -26,13 +27,14 @@ beforeEach(() => {
     doors: { reserved: () => "" },
     time: { now: () => now },
     store: new Map(),
-    session: { read: () => ({ owner: "p_a", secret: "s" }), has: () => true, renew: async () => "" },
+    session: { read: () => ({ owner: "p_a", secret: "s" }), has: () => true, isWard: () => false, renew: async () => "" },
   });
 });
 
 const answer = (changes = {}) => ({
   person: "p_a",
   colour: "green",
+  level: "green",
   word: "Green",
   known: true,
   reasons: [],
@@ -163,14 +165,41 @@ test("a refused phone that can wait doubles its wait until it is answered", asyn
   assert.equal(await secondsAfterRefusal(), 150);
 });
 
-test("a contact who is asked to test is not also told that there is nothing to do", () => {
-  const person = { ...greenPerson(), found: [{ as: "venue", office: "520100", day: "2022-09-05" }], toldAt: now };
-  assert.deepEqual(stepsOf(person), []);
-  assert.match(searchNotices(person)[0].text, /get tested/);
-  now += 2 * HOUR;
-  saveAnswer(person, answer());
-  assert.match(stepsOf(person)[0].text, /Nothing to do/);
-  assert.doesNotMatch(searchNotices(person)[0].text, /get tested/);
+test("a contact is asked to test until they are swabbed", () => {
+  const person = { ...greenPerson(), found: [{ as: "venue", office: "520100", day: "2022-09-05", test_after: after(0) }] };
+  assert.match(stepsOf(person)[0].text, /get tested/);
+  assert.ok(stepsOf(person)[0].notice);
+  saveAnswer(person, answer({ nucleic: { status: "negative", sampled_at: after(-HOUR), pending_since: after(1) } }));
+  assert.doesNotMatch(stepsOf(person)[0].text, /get tested/);
+});
+
+test("phone and mini-program change a saved answer's steps when the server says", () => {
+  const person = greenPerson();
+  const [next_steps, later_steps] = [[{ text: "valid", expires_at: after(HOUR) }], [{ text: "test", appears_at: after(HOUR) }]];
+  saveAnswer(person, answer({ next_steps, later_steps }));
+  now += HOUR - 1;
+  for (const want of ["valid", "test"]) {
+    const mini = viewOf({ answer: person.last.answer, offline: person.offline }, now, false);
+    assert.deepEqual(
+      [...stepsOf(person), ...mini.steps].map((step) => step.text),
+      [want, want],
+    );
+    now += 1;
+  }
+});
+
+test("only a booking that counts replaces the offer to book", () => {
+  const person = greenPerson();
+  saveAnswer(person, answer({ next_steps: [{ text: "", bookable: true, from: after(2 * HOUR), until: after(5 * HOUR) }] }));
+  const offered = [1, 2, 5].map((hours) => {
+    const steps = stepsOf({
+      ...person,
+      bookings: [{ start: after(hours * HOUR), end: after((hours + 0.5) * HOUR), name: "Gym" }],
+    });
+    assert.match(steps[1].text, /Booked for today.*Gym/);
+    return steps[0].bookable;
+  });
+  assert.deepEqual(offered, [true, false, true]);
 });
 
 test("a saved step says tomorrow only on the day before", () => {

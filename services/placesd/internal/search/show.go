@@ -153,14 +153,36 @@ func Told(held store.Held, documents ...factpb.Person) (all []placespb.Found) {
 	return slices.Compact(all)
 }
 
+// notice is an entry of GET /v1/found.
+type notice struct {
+	placespb.Found
+	// TestAfter asks a contact for a swab after this time.
+	TestAfter time.Time `json:"test_after,omitzero"`
+}
+
+// noticeOf asks a contact for a swab after the search, or on a later day than the meeting.
+func noticeOf(held store.Held, f placespb.Found) notice {
+	if f.As == "case" {
+		return notice{Found: f}
+	}
+	day, _ := daykeys.ParseDay(f.Day)
+	nextDay := (day + 1).Start()
+	return notice{f, core.Time(min(nextDay, cmp.Or(stateOf(held, f.Search).firstRan, nextDay)))}
+}
+
 // showFound is GET /v1/found.
-func (h *Handler) showFound(r *http.Request) (map[string][]placespb.Found, error) {
+func (h *Handler) showFound(r *http.Request) (map[string][]notice, error) {
 	documents, err := h.OwnDocuments(r, core.Who{Person: r.URL.Query().Get("person")})
 	if err != nil {
 		return nil, err
 	}
-	out := map[string][]placespb.Found{}
-	return out, h.Read(r.Context(), func(held store.Held) error { out["found"] = Told(held, documents...); return nil })
+	out := map[string][]notice{"found": nil}
+	return out, h.Read(r.Context(), func(held store.Held) error {
+		for _, f := range Told(held, documents...) {
+			out["found"] = append(out["found"], noticeOf(held, f))
+		}
+		return nil
+	})
 }
 
 type report struct {

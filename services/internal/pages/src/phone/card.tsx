@@ -10,6 +10,7 @@ const PAPER_QR_DELAY = 500;
 
 export function Card({ person }: PersonProps) {
   const view = codeView(person);
+  const [enlarged, setEnlarged] = useState(false);
   return (
     <div id="card">
       <div id="banner">
@@ -21,9 +22,16 @@ export function Card({ person }: PersonProps) {
       <Restriction answer={person.last.answer} />
       <p id="who">{identityOf(person)}</p>
       {view.fresh && <Clock />}
-      <div id="picture" hidden={!view.qr}>
+      <button
+        id="picture"
+        type="button"
+        hidden={!view.qr}
+        title={t.enlarge}
+        aria-expanded={enlarged}
+        onClick={() => setEnlarged(!enlarged)}
+      >
         <img id="qr" src={view.qr} alt={t.qrCode} />
-      </div>
+      </button>
       <p class="hint" hidden={view.fresh && restrictingReasons(person.last.answer).length > 0}>
         {view.caption}
       </p>

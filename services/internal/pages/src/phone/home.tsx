@@ -8,9 +8,11 @@ import { momentName } from "./days";
 import { Icon, type IconName } from "./icons";
 import type { Person, PersonProps } from "./model";
 import { openScreen, type ScreenName } from "./router";
-import { roundStep, type Step, searchNotices, stepsOf } from "./steps";
+import { type Step, stepsOf } from "./steps";
 import { t, titles } from "./texts";
 import { Unbroken } from "./unbroken";
+
+const ACKNOWLEDGED_KEPT = 30;
 
 type Service = ScreenName & IconName;
 
@@ -28,6 +30,7 @@ export function Home({ person }: PersonProps) {
           {t.refresh}
         </button>
       </div>
+      <Notice person={person} />
       <Card person={person} />
       <div class="pair primary">
         {runsPlaces() && <Open screen="scan" />}
@@ -102,22 +105,45 @@ function Tiles({ person }: PersonProps) {
   );
 }
 
-const StepItem = ({ text, bookable }: Step) => (
-  <li class="with-button" data-bookable={bookable}>
-    <span>
-      <Unbroken text={spoken(text)} />
-    </span>
-    {bookable && (
-      <button type="button" onClick={() => openScreen("booking")}>
-        {t.book}
+/** The first notice that the person has not acknowledged. It stays among the next steps afterwards. */
+function Notice({ person }: PersonProps) {
+  const { acknowledged = [] } = person;
+  const step = stepsOf(person).find(({ notice, id }) => notice && !acknowledged.includes(id));
+  if (!step) return null;
+  const acknowledge = () => {
+    person.acknowledged = [step.id, ...acknowledged].slice(0, ACKNOWLEDGED_KEPT);
+    keep();
+    show();
+  };
+  return (
+    <div id="news" class="notice with-button" role="alert">
+      <span>{spoken(step.text)}</span>
+      <button type="button" onClick={acknowledge}>
+        {t.gotIt}
       </button>
-    )}
-  </li>
-);
+    </div>
+  );
+}
+
+function StepItem({ code, text, bookable, from, until }: Step) {
+  const button = (label: string, onClick: () => void) => (
+    <button type="button" onClick={onClick}>
+      {label}
+    </button>
+  );
+  return (
+    <li class="with-button" data-step={code}>
+      <span>
+        <Unbroken text={spoken(text)} />
+      </span>
+      {bookable && button(t.book, () => openScreen("booking", { step: { from, until } }))}
+      {code === "booked" && button(t.view, () => openScreen("booking"))}
+      {code === "apply" && button(t.apply, () => openScreen("apply"))}
+    </li>
+  );
+}
 
 function NextSteps({ person }: PersonProps) {
-  const { known, rounds = [] } = person.last.answer;
-  const mustApply = known === false && person.applied === false && !session.isWard(person.person);
   return (
     <section class="sheet steps">
       <h2>{t.next}</h2>
@@ -126,21 +152,6 @@ function NextSteps({ person }: PersonProps) {
           <StepItem key={step.text} {...step} />
         ))}
       </ol>
-      <ul id="found">
-        {searchNotices(person).map((notice) => (
-          <StepItem key={notice.text} {...notice} />
-        ))}
-      </ul>
-      <ul id="rounds">
-        {rounds.map((round) => (
-          <StepItem key={round.round} {...roundStep(round)} />
-        ))}
-      </ul>
-      {mustApply && (
-        <button type="button" class="main" onClick={() => openScreen("apply")}>
-          {t.apply}
-        </button>
-      )}
       {/* appeal.js fills these. */}
       <div id="inCharge" class="hint" />
       <div id="appealed" role="status" />

@@ -32,9 +32,12 @@ export interface Person {
   agreed?: string[];
   withdrawn?: string[];
   askedAboutVisits?: boolean;
-  /** The contact searches that concern the person, and when the phone learned of the newest. */
-  found?: { as: "venue" | "position" | "case"; office: string; day: string }[];
-  toldAt?: number;
+  /** The contact searches that concern the person. */
+  found?: { as: "venue" | "position" | "case"; office: string; day: string; test_after?: string }[];
+  /** As the booking screen last read them. */
+  bookings?: { start: string; end: string; name: string; state: string }[];
+  /** The ids of the notices that were acknowledged. */
+  acknowledged?: string[];
 }
 
 export type PersonWithCode = Person & Required<Pick<Person, "last">>;
@@ -98,5 +101,6 @@ declare global {
   function placesFault(trouble: Trouble): string | false;
 
   // The chunk "screens".
+  function readPhoto(photo: File): Promise<string>;
   function scanOnce(video: HTMLVideoElement): Promise<string>;
 }

@@ -8,8 +8,9 @@ export function currentScreen(): ScreenName | undefined {
   return Object.keys(titles).find((name) => location.hash === `#/${name}`) as ScreenName | undefined;
 }
 
-export function openScreen(name: ScreenName) {
-  if (currentScreen() !== name) history.pushState({ openedHere: true }, "", `#/${name}`);
+/** The screen finds `state` in history.state. */
+export function openScreen(name: ScreenName, state?: object) {
+  if (currentScreen() !== name) history.pushState({ ...state, openedHere: true }, "", `#/${name}`);
   show();
 }
 

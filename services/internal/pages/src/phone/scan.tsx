@@ -45,16 +45,17 @@ export function Scan({ person }: PersonProps) {
 function Reader({ onRead }: { onRead(venue: Venue): void }) {
   const video = useRef<HTMLVideoElement>(null);
   const [error, setError] = useState("");
-  const film = async () => {
+  const film = async (photo?: File) => {
     await loadChunk("screens");
+    if (photo) return readPhoto(photo);
     if (!navigator.mediaDevices || !video.current) throw trouble("refused", { code: "not_scanned" });
     return scanOnce(video.current);
   };
-  const read = async () => {
+  const read = async (photo?: File) => {
     setError("");
     try {
       await loadChunk("rest");
-      const venue = await readPoster(linkedPoster ?? (await film()));
+      const venue = await readPoster(linkedPoster ?? (await film(photo)));
       if (video.current) onRead(venue);
     } catch (thrown) {
       const cause = thrown as Trouble;
@@ -74,9 +75,22 @@ function Reader({ onRead }: { onRead(venue: Venue): void }) {
         {error || t.aimAtPoster}
       </p>
       {error && (
-        <button type="button" class="main" onClick={read}>
-          {t.scanAgain}
-        </button>
+        <div class="pair">
+          <input
+            id="photo"
+            type="file"
+            accept="image/*"
+            capture="environment"
+            hidden
+            onChange={(event) => read(event.currentTarget.files?.[0])}
+          />
+          <button type="button" onClick={() => $("photo").click()}>
+            {t.takePhoto}
+          </button>
+          <button type="button" class="main" onClick={() => read()}>
+            {t.scanAgain}
+          </button>
+        </div>
       )}
     </div>
   );

@@ -1,51 +1,60 @@
-import { codeView, isAhead, isFree, restrictingReasons, testView } from "./code";
+// The next steps at this moment. The servers decide them, and the phone only compares their times.
+
+import type { components } from "@api/display";
+import { codeView, isAhead } from "./code";
 import { DAY, momentName, withMomentName } from "./days";
 import type { Answer, PersonWithCode } from "./model";
-import { advice, roundTexts, searchTexts, t } from "./texts";
+import { searchTexts, t } from "./texts";
 
 const SEARCH_NOTICE_LIFE = 14 * DAY;
 
-export interface Step {
-  text: string;
-  /** A test at a public site fulfils it. */
-  bookable?: boolean;
+/** `id` is the same in every language and on every day. */
+export type Step = components["schemas"]["NextStep"] & { id: string };
+
+/** Reports whether a swab between two moments fulfils a step. Any swab is better than none after a missed deadline. */
+export function counts({ start, end }: { start: string; end: string }, { from, until }: Partial<Step>): boolean {
+  const tooEarly = isAhead(from) && Date.parse(start) < Date.parse(from ?? "");
+  const tooLate = isAhead(until) && Date.parse(end) > Date.parse(until ?? "");
+  return !tooEarly && !tooLate;
 }
 
-/** Returns the server's next steps. A free person has none, nor has an answer of release 0.3: those get general advice. */
 export function stepsOf(person: PersonWithCode): Step[] {
+  if (codeView(person).lapsed) return [{ id: "lapsed", code: "lapsed", text: t.lapsed }];
   const { answer } = person.last;
-  if (answer.known === false) return [{ text: t.unknownTodo }];
-  if (codeView(person).lapsed) return [{ text: advice.lapsed }];
-  if (answer.next_steps) {
-    return answer.next_steps.map((step) => ({ ...step, text: withMomentName(step.text, step.from ?? step.until) }));
-  }
-  if (restrictingReasons(answer).length) return [{ text: t.seeReasons }];
-  const isAskedToTest = answer.rounds || searchNotices(person).some((notice) => notice.bookable);
-  if (isAskedToTest) return [];
-  if (isFree(answer) || testView(answer).tone === "good") return [{ text: advice.green }];
-  return [answer.nucleic?.status === "pending" ? { text: advice.greenPending } : { text: advice.greenExpired, bookable: true }];
+  const bookings = (person.bookings ?? []).filter((booking) => isAhead(booking.end));
+  const asked = [...searchNotices(person), ...answerSteps(answer)].map((step) =>
+    bookings.some((booking) => counts(booking, step)) ? { ...step, bookable: false } : step,
+  );
+  const booked = bookings.map(({ start, name, state }) => {
+    const text = t.booked(momentName(start), name) + (state === "confirmed" ? "" : t.unconfirmed);
+    return { id: start, code: "booked", text };
+  });
+  // A code server may not have heard of an application yet.
+  const mayApply = !person.applied && !session.isWard(person.person);
+  return [...asked, ...booked].filter((step) => step.code !== "apply" || mayApply);
 }
 
-/** Says by when to be tested in a round of mass testing, or why not. */
-export function roundStep({ title, standing, opens, closes }: NonNullable<Answer["rounds"]>[number]): Step {
-  if (standing === "excused" || standing === "isolated" || standing === "vaccinated") {
-    return { text: t.titled(title, roundTexts[standing]) };
-  }
-  let deadline = isAhead(closes) ? t.testBy(momentName(closes)) : roundTexts.over;
-  if (isAhead(opens)) deadline = roundTexts.ahead(momentName(opens), momentName(closes));
-  const condition = standing === "unknown" || standing === "unplaced" ? roundTexts.unsure : "";
-  return { text: t.titled(title, condition + deadline), bookable: true };
+function answerSteps({ next_steps = [], later_steps = [] }: Answer): Step[] {
+  const hasExpired = (expiresAt?: string) => expiresAt && !isAhead(expiresAt);
+  return [...next_steps, ...later_steps]
+    .filter((step) => !isAhead(step.appears_at) && !hasExpired(step.expires_at))
+    .map((step) => ({
+      ...step,
+      id: [step.code, step.from].join(),
+      text: withMomentName(withMomentName(step.text, step.from), step.until),
+    }));
 }
 
-/** Tells of recent contact searches. A contact is asked to test until they have, or until the server's steps take over. */
-export function searchNotices({ found = [], toldAt = Infinity, last: { answer } }: PersonWithCode): Step[] {
-  const sampledAt = Date.parse(answer.nucleic?.sampled_at ?? "") || 0;
+/** A restricted contact gets their tests from the answer's steps. */
+function searchNotices({ found = [], last: { answer } }: PersonWithCode): Step[] {
+  const sampledAt = Date.parse(answer.nucleic?.pending_since ?? answer.nucleic?.sampled_at ?? "") || 0;
   const recent = found.filter(({ day }) => day > civilDay(time.now() - SEARCH_NOTICE_LIFE));
-  return recent.map(({ as: role, office, day }) => {
+  // Release 0.4 sends no test_after.
+  return recent.map(({ as: role, office, day, test_after = `${day}T23:59+08:00` }) => {
     // The names of places load after the code is shown.
     const text = searchTexts[role](typeof placeOf === "function" ? placeOf(office) : searchTexts.anOffice, day);
-    const testedSince = civilDay(sampledAt) > day || sampledAt > toldAt;
-    const needsTest = role !== "case" && !testedSince && !answer.next_steps;
-    return needsTest ? { text: text + searchTexts.getTested, bookable: true } : { text };
+    const step = { id: [role, office, day].join(), code: "found", text };
+    const needsTest = role !== "case" && sampledAt < Date.parse(test_after) && answer.level === "green";
+    return needsTest ? { ...step, text: text + searchTexts.getTested, bookable: true, notice: true } : step;
   });
 }

@@ -58,11 +58,11 @@ export const t = catalogue(
   {
     // The card.
     qrCode: "二维码",
+    enlarge: "放大二维码",
     showToChecker: "请向查验人员出示",
     offlineQR: (until: string) => `离线码，${until} 前有效`,
     noQR: "二维码已过期，连上后自动更新",
     unknownWord: "查无记录",
-    unknownTodo: "没有此证件的任何记录。请核对号码；没有做过检测的，可申领健康码，或到采样点登记。",
     ago: (minutes: number) => age(minutes, ["分钟前", "小时前", "天前"]),
     was: (word: string, ago: string) => `${ago}是${word}`,
     withAge: (word: string, ago: string) => `${word}，${ago}`,
@@ -109,7 +109,10 @@ export const t = catalogue(
     next: "接下来",
     book: "去预约",
     testBy: (at: string) => `请在 ${at} 前检测`,
-    titled: (title: string, text: string) => `${title}：${text}`,
+    booked: (at: string, site: string) => `已预约 ${at}，${site}`,
+    unconfirmed: "（待确认）",
+    lapsed: "这个码已不能作今天的凭证。请连接网络，或出示证件。",
+    gotIt: "知道了",
     apply: "申领健康码",
     services: "防疫服务",
     inYourCounty: "本区县有",
@@ -127,6 +130,7 @@ export const t = catalogue(
     no: "不同意",
     aimAtPoster: "请对准门口的场所码",
     scanFailed: "没有扫到，请再试一次，或直接出示健康码",
+    takePhoto: "拍照识别",
     scanAgain: "重新扫码",
     diaryOnly: "此类场所只记入本机日记，不上传。",
     cameAlong: (name: string) => `${name} 同行`,
@@ -150,12 +154,11 @@ export const t = catalogue(
   },
   {
     qrCode: "QR code",
+    enlarge: "Enlarge the QR code",
     showToChecker: "Show this to the checker",
     offlineQR: (until) => `Offline code, valid until ${until}`,
     noQR: "The QR code has expired. It is renewed when the service answers",
     unknownWord: "No record",
-    unknownTodo:
-      "Nothing is known under this document. Check the number. If you were never tested, apply for a code or register at a testing site.",
     ago: (minutes) => age(minutes, ["min ago", "h ago", "days ago"]),
     was: (word, ago) => `${word} ${ago}`,
     withAge: (word, ago) => `${word}, ${ago}`,
@@ -199,7 +202,10 @@ export const t = catalogue(
     next: "Next steps",
     book: "Book",
     testBy: (at) => `Take a test by ${at}`,
-    titled: (title, text) => `${title}: ${text}`,
+    booked: (at, site) => `Booked for ${at} at ${site}`,
+    unconfirmed: " (not confirmed)",
+    lapsed: "This code has expired. Connect the phone, or show your document.",
+    gotIt: "Got it",
     apply: "Apply for a code",
     services: "Services",
     inYourCounty: "in your county",
@@ -216,6 +222,7 @@ export const t = catalogue(
     no: "No",
     aimAtPoster: "Point the camera at the venue's poster",
     scanFailed: "Nothing was scanned. Try again, or show your code",
+    takePhoto: "Take a photo",
     scanAgain: "Scan again",
     diaryOnly: "A visit to such a place stays in this phone's diary.",
     cameAlong: (name) => `${name} came along`,
@@ -235,41 +242,6 @@ export const t = catalogue(
     removeOwnerWarning: "This signs the whole family out and deletes the diaries. Signing in again takes a new slip.",
     remove: "Remove",
     cancel: "Cancel",
-  },
-);
-
-/** For codes that come without next steps. */
-export const advice = catalogue(
-  {
-    green: "没有待办事项，需要时出示本码。",
-    greenExpired: "需要核酸证明的地方，请先检测。",
-    greenPending: "结果出来后本页自动更新。",
-    lapsed: "这个码已不能作今天的凭证。请连接网络，本页会自动更新；连不上时请出示证件。",
-  },
-  {
-    green: "Nothing to do. Show this code when asked.",
-    greenExpired: "Where a test is required, take a test first.",
-    greenPending: "This page updates when the result arrives.",
-    lapsed: "This code has expired. Connect the phone, or show your document.",
-  },
-);
-
-export const roundTexts = catalogue(
-  {
-    ahead: (from: string, to: string) => `请在 ${from} 至 ${to} 检测`,
-    over: "已截止，没有查到您的采样，请尽快检测",
-    unsure: "住在本次区域内且未采样的，",
-    excused: "您已免检",
-    isolated: "请按管控要求检测，不要去排队",
-    vaccinated: "接种疫苗不久，不用参加",
-  },
-  {
-    ahead: (from, to) => `Take a test between ${from} and ${to}`,
-    over: "It has closed, and no swab of yours is known. Take a test soon",
-    unsure: "For those in its area without a swab. ",
-    excused: "You are excused",
-    isolated: "Follow your own measures, and do not queue",
-    vaccinated: "Not needed so soon after a dose",
   },
 );
 

@@ -19,13 +19,18 @@ async function requestName(id: string): Promise<string | undefined> {
   }
 }
 
+/** Returns the name of a published site. */
+export async function siteName(site: string): Promise<string | undefined> {
+  if (!isID(site) || !doors.list.some((door) => door.subsystem === "nucleic")) return;
+  if (!names.has(site)) names.set(site, requestName(site));
+  return names.get(site);
+}
+
 /** Shows a site's id until its name is known, so that no record waits for the testing subsystem. */
 export function SiteName({ site }: { site: string }) {
   const [named, setNamed] = useState<{ site: string; name?: string }>();
   useEffect(() => {
-    if (!isID(site) || !doors.list.some((door) => door.subsystem === "nucleic")) return;
-    if (!names.has(site)) names.set(site, requestName(site));
-    names.get(site)?.then((name) => setNamed({ site, name }));
+    siteName(site).then((name) => setNamed({ site, name }));
   }, [site]);
   if (named?.site === site && named.name) return <span>{spoken(named.name)}</span>;
   return <span>{isID(site) ? t.unnamed(site) : site}</span>;

@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import type { PersonProps } from "../model";
 import { t } from "./copy-texts";
-import { asText, type Copy, sectionsOf } from "./readable";
+import { asText, type Copy, learnSiteNames, sectionsOf } from "./readable";
 
 function download(name: string, type: string, content: string) {
   const href = URL.createObjectURL(new Blob([content], { type }));
@@ -17,7 +17,9 @@ export function DataCopy({ person: { person } }: PersonProps) {
   const load = async () => {
     setState({ loading: true });
     try {
-      setState({ copy: await (await ask("/v1/persons/export", { person, body: { person }, limit: 30e3 })).json() });
+      const copy = await (await ask("/v1/persons/export", { person, body: { person }, limit: 30e3 })).json();
+      setState({ copy });
+      learnSiteNames(copy).then(() => setState({ copy }));
     } catch (error) {
       setState({ error: error as Trouble });
     }

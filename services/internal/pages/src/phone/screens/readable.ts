@@ -2,6 +2,7 @@
 // identifiers and details, are only in the JSON.
 
 import type { operations } from "@api/display";
+import { siteName } from "../../shared/site-name";
 import { labels, t, values } from "./copy-texts";
 
 export type Copy = operations["exportPerson"]["responses"][200]["content"]["application/json"];
@@ -12,11 +13,28 @@ export interface Section {
 }
 
 const TIMESTAMP = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-][\d:]+)$/;
+const PSEUDONYM = /^p_[a-z2-7]{26}$/;
 const CHINA_OFFSET = 8 * 3600e3;
 const PLACE_FIELDS = ["division", "source", "scope", "office", "city", "to", "origin", "destination"];
 const FREE_TEXT_FIELDS = ["name", "text", "note", "evidence", "title"];
 
 const isGroup = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+const siteNames = new Map<string, string | undefined>();
+
+/** Looks up the names of a copy's sites, which the sections then use. */
+export async function learnSiteNames(group: object) {
+  const learn = async ([field, value]: [string, unknown]) => {
+    if (isGroup(value)) await learnSiteNames(value);
+    else if (field === "site") siteNames.set(String(value), await siteName(String(value)));
+  };
+  await Promise.all(Object.entries(group).map(learn));
+}
+
+function personName(pseudonym: string): string {
+  const member = people.find(({ person }) => person === pseudonym);
+  return (member && label(member)) || t.somebodyElse;
+}
 
 function describe(field: string, value: unknown): string {
   if (Array.isArray(value)) return value.map((item) => describe(field, item)).join("; ");
@@ -25,6 +43,8 @@ function describe(field: string, value: unknown): string {
   const text = String(value ?? "");
   if (FREE_TEXT_FIELDS.includes(field)) return text;
   if (field === "by" && text.startsWith("p_")) return t.citizensDevice;
+  if (PSEUDONYM.test(text)) return personName(text);
+  if (field === "site") return siteNames.get(text) || text;
   if (TIMESTAMP.test(text)) return new Date(Date.parse(text) + CHINA_OFFSET).toISOString().slice(0, 16).replace("T", " ");
   if (PLACE_FIELDS.includes(field)) return placeOf(text);
   return Object.keys(values).includes(text) ? values[text] : text;

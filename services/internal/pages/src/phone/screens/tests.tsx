@@ -4,14 +4,22 @@ import type { components } from "@api/display";
 import { catalogue } from "../../shared/catalogue";
 import type { PersonProps } from "../model";
 import { Pending, useRequest } from "../request";
+import { type Origin, originOf, readOrigins } from "./origins";
 
 type PersonRecord = components["schemas"]["Record"];
 type Entry = PersonRecord["entries"][number];
+type Holder = { name?: string; number: string };
 
 const t = catalogue(
   {
     single: "新冠核酸 · 单采",
     pooled: "新冠核酸 · 混采",
+    name: "姓名",
+    number: "证件号码",
+    site: "采样点",
+    lab: "检测机构",
+    tube: "样本编号",
+    originsUnknown: "采样点和检测机构暂时查不到",
     sampled: "采样时间",
     reported: "报告时间",
     outside: "外省检测",
@@ -23,6 +31,12 @@ const t = catalogue(
   {
     single: "Single test",
     pooled: "Pooled test",
+    name: "Name",
+    number: "Document",
+    site: "Site",
+    lab: "Lab",
+    tube: "Sample",
+    originsUnknown: "Sites and labs are unavailable now",
     sampled: "Sampled",
     reported: "Reported",
     outside: "Tested in another province",
@@ -47,24 +61,37 @@ const outcomes: Record<string, string> = catalogue(
 
 const TONES: Record<string, Tone> = { negative: "good", positive: "bad", pending: "info" };
 
-export function Tests({ person: { person } }: PersonProps) {
+export function Tests({ person: { person, tail } }: PersonProps) {
   const request = useRequest(() => readAbout<PersonRecord>("/v1/record", person, { lang: apiLang() }));
   const record = request.value;
   const entries = record?.entries.filter((entry) => entry.test || entry.result) ?? [];
+  const tubes = entries.map((entry) => entry.test?.tube ?? "").filter(Boolean);
+  const origins = useRequest(() => readOrigins(person, tubes), record);
+  const holderOf = (entry: Entry): Holder => {
+    const stored = record?.documents.find((document) => document.person === entry.person);
+    const typed = entry.person === person && tail ? `****${tail}` : "";
+    return { name: stored?.name, number: stored?.number || typed };
+  };
   return (
     <div id="records">
       <Pending request={request} />
       {record?.whole === false && <p class="notice">{t.incomplete}</p>}
       {record?.whole && !entries.length && <p class="empty">{t.none}</p>}
       {entries.map((entry) => (
-        <TestCard key={entry} {...entry} />
+        <TestCard
+          key={entry}
+          entry={entry}
+          holder={holderOf(entry)}
+          origin={originOf(origins.value ?? [], entry.test?.tube, entry.at)}
+        />
       ))}
+      {origins.error && <p class="hint">{t.originsUnknown}</p>}
     </div>
   );
 }
 
 /** `test` is a test for COVID-19, and `result` a test for another disease. */
-function TestCard({ at, test, result }: Entry) {
+function TestCard({ entry: { at, test, result }, holder, origin }: { entry: Entry; holder: Holder; origin?: Origin }) {
   const outcome = (test ?? result)?.outcome ?? "pending";
   const swab = test?.tube_pool === "1" ? t.single : t.pooled;
   return (
@@ -73,8 +100,13 @@ function TestCard({ at, test, result }: Entry) {
         <span>{result ? spoken(result.name ?? "") : swab}</span> <strong>{outcomes[outcome] ?? outcomes.pending}</strong>
       </h2>
       <dl class="facts">
-        <Moment label={t.sampled} at={at} />
-        {test?.reported_at && <Moment label={t.reported} at={test.reported_at} />}
+        <Fact label={t.name} value={holder.name} />
+        <Fact label={t.number} value={holder.number} />
+        <Fact label={t.sampled} value={dated(at)} />
+        <Fact label={t.site} value={origin?.site} />
+        <Fact label={t.reported} value={test?.reported_at && dated(test.reported_at)} />
+        <Fact label={t.lab} value={origin?.labs.join(" · ")} />
+        <Fact label={t.tube} value={origin?.tube} />
       </dl>
       {test?.province && <p class="hint">{test.entered ? t.entered : t.outside}</p>}
       {test?.lapsed && <p class="hint">{t.lapsed}</p>}
@@ -82,9 +114,12 @@ function TestCard({ at, test, result }: Entry) {
   );
 }
 
-const Moment = ({ label, at }: { label: string; at: string }) => (
-  <div>
-    <dt>{label}</dt>
-    <dd>{dated(at)}</dd>
-  </div>
-);
+function Fact({ label, value }: { label: string; value?: string | null }) {
+  if (!value) return null;
+  return (
+    <div>
+      <dt>{label}</dt>
+      <dd>{spoken(value)}</dd>
+    </div>
+  );
+}
