@@ -80,8 +80,13 @@ func browse(t testing.TB, more ...chromedp.ExecAllocatorOption) *browser {
 }
 
 // tab is another window of the same browser: it shares what pages keep.
-func (b *browser) tab() *browser {
-	ctx, end := chromedp.NewContext(b.ctx, chromedp.WithNewWindow(true))
+func (b *browser) tab() *browser { return b.window() }
+
+// stranger is a window that shares nothing with the others.
+func (b *browser) stranger() *browser { return b.window(chromedp.WithNewBrowserContext()) }
+
+func (b *browser) window(options ...chromedp.ContextOption) *browser {
+	ctx, end := chromedp.NewContext(b.ctx, append(options, chromedp.WithNewWindow(true))...)
 	other := &browser{t: b.t, ctx: ctx, pictures: b.pictures, camera: b.camera}
 	heard := other.hear()
 	b.t.Cleanup(func() { end(); <-heard })

@@ -124,6 +124,7 @@ func TestDemo(t *testing.T) {
 	t.Run("visitors", func(t *testing.T) { browse(t).visitors(&world{t: t, data: w.data, enforced: true}) })
 	t.Run("trips", func(t *testing.T) { browse(t).tripsOfTheDemo(links) })
 	t.Run("scan", func(t *testing.T) { browse(t).redScan(&world{t: t, data: w.data, enforced: true}, links) })
+	t.Run("family", func(t *testing.T) { browse(t).familyScan(&world{t: t, data: w.data, enforced: true}, links) })
 	t.Run("contact", func(t *testing.T) {
 		browse(t).contactOfTheDemo(&world{t: t, data: w.data, enforced: true}, links, guest)
 	})
@@ -139,9 +140,11 @@ func (b *browser) openDemo(links demoLinks) {
 		{"green phone", live + ` === "green" && $("who").textContent`},
 		{"orange phone", live + ` === "orange"`},
 		{"red phone", live + ` === "red" && document.querySelector("#reasons a[href^=tel]")`},
+		{"family", `people.length === 3 && ` + live + ` === "green"`},
+		{"colleague", `(nav.go("inbox"), redraw()).then(() => $("inbox"))`},
 		{"booth", `$("where").textContent.startsWith("新华路街道采样点")`},
 		{"lab", `document.querySelectorAll("#tubes li").length === 10`},
-		{"office", `document.querySelector("#positives .tube") && $("appealsOpen").textContent === "1"`},
+		{"office", `$("poolsToCall").textContent > 0 && $("appealsOpen").textContent === "1"`},
 		{"approver", `waiting.lists === 1 && $("waitsForMe").textContent === "2" && waiting.kinds.help.open === 1`},
 		{"operator", `(nav.go("grants"), $("grant")) && looked`},
 		{"slip", live + ` === "green" && session.has(current().person)`},
@@ -195,4 +198,7 @@ func (b *browser) frontPage(w *world, links demoLinks) {
 		b.holds("the front page leads to "+title, fmt.Sprintf(`Array.from(document.links).find((a) => a.text === %q).href === %q`, text, links[title].url))
 	}
 	b.look("demo-front")
+	b.tap("中文")
+	b.sees("从采样到亮码")
+	b.look("demo-front-zh")
 }

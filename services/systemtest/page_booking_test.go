@@ -84,7 +84,8 @@ func (b *browser) runsTesting(links demoLinks) {
 	b.do(chromedp.EmulateViewport(1366, 768))
 	b.open(links["office"].url)
 	b.tap("Inbox")
-	b.holds("tasks and appeals are in one table", `["Tasks", "Appeals"].every((kind) => $("inbox").textContent.includes(kind))`)
+	b.holds("tasks and appeals are in the inbox, the urgent request first", `$("decisions").textContent.includes("Appeals") && $("inbox").rows[1].textContent.includes("Urgent")`)
+	b.look("office-worklist")
 	b.tap("Testing", "Add a site")
 	for label, value := range map[string]string{
 		eval[string](b, `ui.t("siteId")`): "gym-1", eval[string](b, `ui.t("sitePlace")`): "贵阳市云岩区", "Name": "Gym", "Hours": "8:00-20:00", "Seats": "7",

@@ -37,7 +37,6 @@ func (b *browser) office(w *world) {
 	o.mishaps(first, second)
 	o.loseAnswers()
 	o.missPositives()
-	o.crowdToday()
 	o.release(first)
 	o.answerAppeal(second)
 	o.discharge()
@@ -143,7 +142,7 @@ func (o officePage) approve(text string) {
 	o.be("wang")
 }
 
-// callPool goes from a lab's positive to a call: the pool appears by itself, and one press shows its telephones.
+// callPool goes from a lab's positive to a call: the pool appears by itself, and claiming it shows its telephones.
 func (o officePage) callPool() {
 	var receipt any
 	now := time.Now().UTC().Format(time.RFC3339)
@@ -158,12 +157,24 @@ func (o officePage) callPool() {
 		return fmt.Sprintf(`document.querySelectorAll(%q).length === %d`, pool+selector, n)
 	}
 	o.holds("a swab says which result it lacks", `/新冠|COVID-19/.test(word("outcomes", "pending"))`)
-	o.holds("the pool appears, without telephones", count("tbody tr", 2)+" && "+count("a[href^=tel]", 0))
-	o.press(pool + "button.main")
+	o.tap(eval[string](o.browser, `ui.t("poolsToCall")`))
+	o.holds("the pool appears, without telephones", count("[type=checkbox]", 2)+" && "+count("a[href^=tel]", 0))
+	o.press(pool + ".hint button")
+	o.holds("only its tube is shown", `$("inbox").tBodies[0].rows.length === 2 && !$("inbox").querySelector(".hint button")`)
+	o.tap("Select this page", "Take these")
 	o.holds("both can be called", count(`a[href^="tel:1398555010"]`, 2))
-	o.look("office-today")
+	o.look("office-pool")
 	o.press(pool + "td:last-child button")
-	o.holds("one is left to call", count("tbody tr", 1))
+	o.holds("one is left to call", count("[type=checkbox]", 1))
+}
+
+// takeUp opens the first task of a kind whose row has a text.
+func (o officePage) takeUp(kind, text string) {
+	o.t.Helper()
+	o.run(`nav.go("inbox", %q)`, kind)
+	o.holds("the task is listed", fmt.Sprintf(`(Array.from($("inbox").tBodies[0].rows).find((row) => row.textContent.includes(%q))
+		.querySelector("td:last-child button").click(), true)`, text))
+	o.holds("the task is open", `$("task")`)
 }
 
 // pasteList pastes loose lines. Each is taken or named, and what is sent is what was previewed last.
@@ -357,15 +368,15 @@ func (o officePage) previewAsSent() {
 
 // matchPassport fills a lead's form, and looks at the document that it would send.
 func (o officePage) matchPassport() {
+	o.takeUp("lead", "")
 	o.holds("a lead can be a passport's holder", `new Promise((done) => {
-		const form = $("tasksView").appendChild(taskDecisions({ kind: "lead", task: "t" })[0]), kind = form.querySelector("select"), asks = ask;
+		const form = $("match"), kind = form.querySelector("select"), asks = ask;
 		const [number, country] = form.querySelectorAll("input");
 		kind.value = "passport"; kind.onchange(); number.value = "M12345678"; country.value = "kor";
 		ask = (path, options) => {
 			if (path !== "/v1/leads/match") return asks(path, options);
 			const body = options.body;
 			ask = asks;
-			form.remove();
 			done(!country.parentNode.hidden && Object.values(body.document).join() === "passport,M12345678,KOR");
 			return Promise.reject(trouble("silent"));
 		};
@@ -377,8 +388,7 @@ func (o officePage) matchPassport() {
 func (o officePage) answerHelp(d document) {
 	o.holds("the person asks for help", fmt.Sprintf(`write("/v1/help", { document: { kind: "resident", number: %q },
 		need: "medicine", text: "insulin, flat 302", phone: "13985550199", urgent: true }).then(() => true, () => false)`, d.number))
-	o.holds("the request is taken up", `read("/v1/tasks", { division: me.source, kind: "help" })
-		.then((page) => takeUp(page.tasks.find((task) => task.need === "medicine"))).then(() => true, () => false)`)
+	o.takeUp("help", "Urgent")
 	o.holds("its words, urgency and telephone are shown", `$("task") && ["insulin, flat 302", ui.t("urgent")].every((text) => $("task").textContent.includes(text)) &&
 		$("task").querySelector('a[href="tel:13985550199"]') || redraw().then(() => false)`)
 	o.look("office-help")
@@ -456,14 +466,14 @@ func (o officePage) loseAnswers() {
 		.then(() => false, (e) => ui.why(e, refusal).endsWith(ui.t("earlierTry"))))`)
 }
 
-// missPositives draws Today from worklists that are empty because no middle store answers.
+// missPositives draws worklists that are empty because no middle store answers.
 func (o officePage) missPositives() {
-	o.holds("a result of another disease is a call", `(async () => {
+	o.holds("a result of another disease is a task that names it", `(async () => {
+		diseaseNames.set("flu", { zh: "流感", en: "Influenza" });
 		const asks = ask, due = new Date().toISOString(), task = { kind: "disease", disease: "flu", cause: "positive", tube: "FLU-1", person: "p_1", state: "open", due, sampled_at: due };
 		ask = async (path, o) => path.includes("kind=disease") ? new Response(JSON.stringify({ tasks: [task] })) : asks(path, o);
-		try { return ui.el("div", {}, await views.today()).querySelector('#positives [data-tube="FLU-1"]') !== null; } finally { ask = asks; }
+		try { return ui.el("div", {}, await views.inbox("disease")).querySelector('[data-tube="FLU-1"]').textContent.includes("Influenza"); } finally { ask = asks; }
 	})()`)
-	o.holds("a task names its disease", `diseaseNames.set("flu", { zh: "流感", en: "Influenza" }) && /流感|Influenza/.test(taskSubject({ disease: "flu" }))`)
 	o.holds("a renewal proposes a later end within 90 days", `[5, 45, 80].every((days) => {
 		const end = time.now() + days * 86400e3, proposed = proposedEnd(new Date(end).toISOString());
 		return proposed > end && proposed < time.now() + 90 * 86400e3;
@@ -471,22 +481,9 @@ func (o officePage) missPositives() {
 	o.holds("an empty worklist is not called free of positives", `(async () => {
 		const asks = ask;
 		ask = (path, o) => path.startsWith("/v1/tasks?") ? Promise.resolve(new Response('{"tasks":[],"positives_unknown":true}')) : asks(path, o);
-		const drawn = views.today();
-		ask = asks;
+		const drawn = views.inbox("positive").finally(() => { ask = asks; });
 		const text = ui.el("div", {}, await drawn).textContent;
-		return text.includes(ui.t("positivesUnknown")) && !text.includes(ui.t("nobodyToCall"));
-	})()`)
-}
-
-// crowdToday draws Today where calls fill the first page of the worklist.
-func (o officePage) crowdToday() {
-	o.holds("calls hide no request for help", `(async () => {
-		const asks = ask, task = (kind) => ({ kind, need: "medicine", division: "520102", state: "open", due: "2022-03-01T00:00:00Z" });
-		const page = (kind) => kind ? { tasks: kind === "help" ? [task(kind)] : [] } : { tasks: Array(PAGE_ROWS).fill(task("pool")), next: "more" };
-		const answer = (path) => new Response(JSON.stringify(page(new URL(path, location).searchParams.get("kind"))));
-		ask = async (path, o) => path.startsWith("/v1/tasks?") ? answer(path) : asks(path, o);
-		const drawn = await views.today().finally(() => { ask = asks; });
-		return ui.el("div", {}, drawn).querySelector("#soonest").textContent.includes(word("taskKinds", "help"));
+		return text.includes(ui.t("positivesUnknown")) && !text.includes(ui.t("noTasks"));
 	})()`)
 }
 
@@ -648,8 +645,7 @@ func (o officePage) settleStray() {
 	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "OFFICE-STRAY", "pool": 1, "site": "gy-001", "sampled_at": now, "document": d.json()}, &receipt)
 	o.w.post("unicom-nucleic-1", "/v1/corrections", map[string]any{"tube": "OFFICE-STRAY", "person": o.w.person(d), "reason": "wrong card", "operator": "op-1"}, &receipt)
 	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-STRAY", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
-	o.holds("the task is taken up", `read("/v1/tasks", { division: me.source, kind: "stray" })
-		.then((page) => takeUp(page.tasks.find((task) => task.tube === "OFFICE-STRAY"))).then(() => true, () => false)`)
+	o.takeUp("stray", "OFFICE-STRAY")
 	o.holds("it says what to find out", `$("task") && ["OFFICE-STRAY", ui.t("strayHint")].every((text) => $("task").textContent.includes(text)) || redraw().then(() => false)`)
 	o.decide("#settle", "officeDone")
 	o.holds("a list in force names the editions that are not approved", `ui.el("div", {}, otherEditions({ state: "in_force", also_waiting: [{ list: "f_2" }] }))

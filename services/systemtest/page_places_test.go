@@ -116,7 +116,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	b.submit("#askSearch", `word("refusals", "case_unconfirmed")`, guest)
 	b.glance("office-searches")
 	report("DEMO-GUEST-1", "positive")
-	b.tap("My work")
+	b.tap("My work", eval[string](b, `ui.t("positivesToCall")`))
 	b.press(`[data-tube="DEMO-GUEST-1"] button.quiet`) // the positive's name
 	b.enter("Basis of the diagnosis", "retested")
 	b.look("office-case")
@@ -189,4 +189,28 @@ func (b *browser) redScan(w *world, links demoLinks) {
 	b.look("phone-scanned")
 	b.goTo("Scan a venue")
 	b.sees("Scanned at") // after one tap, without a question
+}
+
+// familyScan has a green person photograph a poster, with two relatives whose codes the phone has not shown yet.
+func (b *browser) familyScan(w *world, links demoLinks) {
+	b.holdPhone()
+	b.beforeEachPage(`Object.defineProperty(navigator, "mediaDevices", { value: undefined })`) // as in an old web view
+	b.open(links["family"].url)
+	b.press("#picture:not([hidden])")
+	b.holds("the QR code is enlarged", `$("qr").width > 330`)
+	b.glance("phone-enlarged")
+	b.tap("Scan a venue")
+	b.sees("Take a photo")
+	b.glance("phone-no-camera")
+	poster := regexp.MustCompile(`#poster=[^"]+`).FindString(w.must("venue", "poster", "DEMO-INN"))
+	b.run(`const given = new DataTransfer(), png = atob(drawQR(%q).split(",")[1]);
+		given.items.add(new File([Uint8Array.from(png, (c) => c.charCodeAt(0))], "poster.png", { type: "image/png" }));
+		Object.assign($("photo"), { files: given.files }).dispatchEvent(new Event("change"))`, poster)
+	b.tap("2 came along", "3 came along", "I am here")
+	b.sees("The highest risk among 3 people", "Red", "Green", "Test expired", "1 without a valid negative test")
+	b.holds("the screen is red", `getComputedStyle($("scanned")).backgroundColor === "rgb(196, 18, 31)"`)
+	b.look("phone-scanned-family")
+	b.goTo("3")
+	b.holds("the grandmother is asked to apply", `$("todo").querySelector("[data-step=apply] button")`)
+	b.look("phone-not-applied")
 }

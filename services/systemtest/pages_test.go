@@ -51,6 +51,7 @@ func TestPages(t *testing.T) {
 		{"office", (*browser).office},
 		{"county", (*browser).county},
 		{"desk", (*browser).desk},
+		{"team", (*browser).team},
 		{"ops", (*browser).operator},
 		{"staff-sign-in", (*browser).staffSignIn},
 		{"citizen-sign-in", (*browser).citizenSignIn},

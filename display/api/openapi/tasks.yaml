@@ -85,7 +85,7 @@ paths:
       tags: [tasks]
       x-roles: [officer, approver]
       x-scope: division
-      summary: List a division's tasks, earliest due time first
+      summary: List a division's tasks, urgent requests first and then by due time
       parameters:
         - name: division
           in: query
@@ -108,6 +108,16 @@ paths:
           in: query
           schema: {type: string, enum: [open, claimed, returned]}
           description: Defaults to open and claimed tasks.
+        - name: mine
+          in: query
+          schema: {type: boolean}
+          description: Return only the tasks that the caller has claimed. A short page can still have a `next`.
+        - {name: operator, in: query, schema: {type: string}, description: "With `mine`, the caller if there is no access token."}
+        - {name: urgency, in: query, schema: {type: string, enum: [urgent, overdue]}}
+        - name: purpose
+          in: query
+          schema: {type: string, enum: [download]}
+          description: Record in the audit log that the page is saved to a file.
       responses:
         "200":
           description: Up to 1000 tasks, and the total counts.
@@ -455,6 +465,10 @@ components:
         overdue: {type: boolean}
         tests_unknown: {type: boolean, description: "Tests may have released the person, but no middle store is reachable."}
         operator: {type: string, description: The officer in charge.}
+        also_claimed_by:
+          type: string
+          description: Another officer who claimed the task, at the other carrier. The later claim is in charge.
+        urgent: {type: boolean, description: The task is an urgent request for help.}
         claimable: {type: boolean, description: "The caller can claim the task, although another officer is in charge."}
         returned: {type: string, description: Why the task was returned.}
         list: {$ref: "common.yaml#/components/schemas/FactID"}

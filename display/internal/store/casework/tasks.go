@@ -35,8 +35,8 @@ const (
 	MaxTaskHours = 14 * 24
 	// Skew is how far clocks may be apart.
 	Skew = 5 * time.Minute
-	// claimLasts is how long after a task's last act its claim blocks other officers, in milliseconds.
-	claimLasts = int64(24 * time.Hour / time.Millisecond)
+	// ClaimLasts is how long after a task's last act its claim blocks other officers, in milliseconds.
+	ClaimLasts = int64(24 * time.Hour / time.Millisecond)
 )
 
 // secondIDOffset is where the second id begins in a key, behind the table's prefix and the first id.
@@ -218,5 +218,5 @@ func (t *Task) Refuses(f *displaypb.FollowedUp, now int64) string {
 
 // hasActiveClaim reports whether the task has a claim that still blocks other officers.
 func (t *Task) hasActiveClaim(now int64) bool {
-	return t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts
+	return t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+ClaimLasts
 }

@@ -21,7 +21,7 @@ const kind = "help"
 type Source struct{ Open *caseload.Index[*tasks.Task] }
 
 func (x request) task() *tasks.Task {
-	return &tasks.Task{Kind: kind, About: x.id, Person: x.Person, Division: x.Division, Since: x.At, Due: x.due(), Details: &tasks.Details{Need: x.Need}}
+	return &tasks.Task{Kind: kind, About: x.id, Person: x.Person, Division: x.Division, Since: x.At, Due: x.due(), Details: &tasks.Details{Need: x.Need, Urgent: x.Urgent}}
 }
 
 // Tasks implements tasks.Source.

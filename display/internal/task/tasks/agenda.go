@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"time"
 
 	"qianma/cluster/synthetic"
 	"qianma/display/colour"
@@ -33,6 +34,7 @@ type Details struct {
 	Proposal  string `json:"proposal,omitempty"` // of a conflict
 	Why       string `json:"why,omitempty"`      // of a conflict about a list
 	Need      string `json:"need,omitempty"`     // of a request for help
+	Urgent    bool   `json:"urgent,omitempty"`   // of a request for help
 	Tube      string `json:"tube,omitempty"`
 	SampledAt string `json:"sampled_at,omitempty"`
 	Pool      *Pool  `json:"pool,omitempty"`
@@ -67,9 +69,22 @@ type Agenda map[string][]Task
 // Add adds a task.
 func (a Agenda) Add(c Task) { a[core.County(c.Division)] = append(a[core.County(c.Division)], c) }
 
-// compare orders tasks by deadline, then by person and About. That is the order of a worklist.
+func (c *Task) isUrgent() bool { return c.Details != nil && c.Details.Urgent }
+
+// urgentHeadStart is subtracted from the deadline of an urgent task. No task is overdue for so long.
+const urgentHeadStart = 10 * 365 * 24 * time.Hour
+
+// rank is the task's deadline, except that urgent tasks rank before all others.
+func (c *Task) rank() int64 {
+	if c.isUrgent() {
+		return c.Due - urgentHeadStart.Milliseconds()
+	}
+	return c.Due
+}
+
+// compare orders tasks by rank, then by person and About. That is the order of a worklist.
 func (c *Task) compare(o *Task) int {
-	return cmp.Or(cmp.Compare(c.Due, o.Due), slices.Compare(c.Person[:], o.Person[:]), slices.Compare(c.About[:], o.About[:]))
+	return cmp.Or(cmp.Compare(c.rank(), o.rank()), slices.Compare(c.Person[:], o.Person[:]), slices.Compare(c.About[:], o.About[:]))
 }
 
 // Of yields the tasks of a division, or all tasks if division is empty.

@@ -46,6 +46,9 @@ func (h *Handler) offerQueue(queue taskstore.Queue, q *query, now int64, first *
 	}
 	offered := 0
 	offer := func(task Task) (more bool) {
+		if !q.selectsUrgency(&task, now) { // nor does it select a later task of this queue
+			return false
+		}
 		if h.mayBe(&task, q.state) {
 			first.add(&task)
 			offered++

@@ -33,6 +33,8 @@ type Answer struct {
 	Returned string `json:"returned,omitempty"` // why
 	// Claimable says that the caller may claim it, although another officer is in charge.
 	Claimable bool `json:"claimable,omitempty"`
+	// AlsoClaimedBy is an officer to whom the other carrier gave the task. The later claim is in charge.
+	AlsoClaimedBy string `json:"also_claimed_by,omitempty"`
 	Details
 	TestsUnknown bool `json:"tests_unknown,omitempty"` // tests may have freed the person, and no middle store answers
 	// Name and Phone are set only with ?names=true. Anybody but the officer in charge gets a masked name
@@ -64,7 +66,9 @@ func (c *Count) add(other Count) {
 // query chooses a page of a worklist.
 type query struct {
 	division, kind, state, tube string
-	after                       *Task // nil: from the first
+	urgency                     string // "urgent", "overdue", or "" for any
+	operator                    string // selects the tasks that this officer has claimed
+	after                       *Task  // nil: from the first
 	limit                       int
 	names                       bool
 	mark                        cacheMark
@@ -108,6 +112,9 @@ func (h *Handler) showTasks(w http.ResponseWriter, r *http.Request) error {
 	out, err := h.worklist(r, &q)
 	if err != nil {
 		return err
+	}
+	if r.URL.Query().Get("purpose") == "download" {
+		auditDownload(web.Visit(r), out.Tasks)
 	}
 	raw, err := out.encode()
 	if err == nil {
@@ -169,6 +176,9 @@ func (h *Handler) queryOf(r *http.Request, most int) (q query, err error) {
 			return q, rest.Invalid("after is no place in a worklist", "send the next of the last answer")
 		}
 	}
+	if err := q.readTeamFilters(r); err != nil {
+		return q, err
+	}
 	q.limit, err = rest.Limit(values, most)
 	return q, err
 }
@@ -222,7 +232,7 @@ func (h *Handler) readPage(snap *office.Snapshot, q *query, candidates int) (*wo
 	}
 	if read < len(due) {
 		last := &due[read-1]
-		out.Next = strconv.FormatInt(last.Due, 10) + "." + ID(last.About, last.Person)
+		out.Next = strconv.FormatInt(last.rank(), 10) + "." + ID(last.About, last.Person)
 	}
 	return out, nil
 }
@@ -235,7 +245,7 @@ func (h *Handler) gather(snap *office.Snapshot, q *query, out *worklist, first *
 		}
 		out.Count.add(c.counted(snap.At))
 		onEarlierPage := q.after != nil && c.compare(q.after) <= 0
-		if !onEarlierPage && h.mayBe(c, q.state) {
+		if !onEarlierPage && q.selectsUrgency(c, snap.At) && h.mayBe(c, q.state) {
 			first.add(c)
 		}
 	}
@@ -314,7 +324,7 @@ func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) ([]An
 		}
 		closed := a.acts.State == rules.TaskMatched || a.acts.DoneAt >= listed.Since
 		inState := q.state == "" || a.State == q.state
-		if !closed && inState && colour.Within(a.Division, q.division) {
+		if !closed && inState && q.selectsOfficer(a) && colour.Within(a.Division, q.division) {
 			out = append(out, *a)
 		}
 	}
@@ -381,6 +391,7 @@ func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 	if was.Kind != KindLead && was.Kind != KindConflict && was.Kind != KindStray {
 		out.Person = identity.Person(c.Person).String()
 	}
+	out.AlsoClaimedBy = rivalOf(t)
 	if t.State == rules.TaskReturned {
 		out.Returned, out.Overdue, out.Operator = t.Returned.String(), false, ""
 	}

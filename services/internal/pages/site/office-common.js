@@ -52,6 +52,7 @@ const searchIDOf = (text) => (/^(?:search-|接触排查 )(s_[0-9a-f]+)$/.exec(te
 const withoutSearchID = (text) => searchIDOf(text) ? ui.t("foundBySearch") : text;
 const referenceCell = (reference) => searchIDOf(reference) ? link("searches/" + searchIDOf(reference), ui.t("seeSearch")) : reference;
 
+const telephone = (row) => row.phone && row.phone.split(" / ").map((number) => [ui.el("a", { href: "tel:" + number.replace(/[^\d+]/g, "") }, number), " "]);
 const backTo = (view) => ui.el("p", {}, link(view, "← ", ui.t("backToAll")));
 const dueCell = (at, late) => [ui.time(at), " ", late && ui.tag("bad", ui.t("overdue"))];
 const column = (key, label, cell, more) => Object.assign({ key, label: label && ui.t(label), cell }, more);

@@ -4,7 +4,7 @@
 const DESK = ["officer", "approver"];
 const OFFICER = ["officer"];
 const NAVIGATION = { // by group: [view, its label, the roles that have it]
-  work: [["today", "navToday", DESK], ["inbox", "navInbox"], ["tasks", "navTasks", DESK], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK]],
+  work: [["today", "navToday", DESK], ["inbox", "navInbox"], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK]],
   people: [
     ["person", "navPerson", OFFICER], ["lists", "navLists", DESK], ["upload", "navUpload", OFFICER], ["searches", "navSearches", DESK], ["restricted", "navRestricted", DESK],
   ],
@@ -41,19 +41,22 @@ const navItems = (group) => NAVIGATION[group].map(([id, label, roles]) => ({
 }));
 const nav = ui.nav($("nav"), [].concat(...Object.keys(NAVIGATION).map(navItems)), openView);
 
-// look reads the counts. They name nobody, so no audit entry comes of it; Today, which does, is
+const decisionCounts = () => JSON.stringify([waiting.appeals, waiting.proposals, waiting.vehicles]);
+
+// look reads the counts. They name nobody, so no audit entry comes of it; a view that names people is
 // read again only when they have changed.
 async function look() {
-  const before = JSON.stringify(waiting);
+  const before = JSON.stringify(waiting), decisionsBefore = decisionCounts();
   await readWaiting();
   looked = time.now();
-  nav.count("tasks", waiting.open, waiting.overdue ? "bad" : "info");
+  nav.count("inbox", waiting.open, waiting.overdue ? "bad" : "info");
   nav.count("appeals", waiting.appeals.open, waiting.appeals.late ? "bad" : "info");
   nav.count("approvals", waiting.proposals, "warn");
   nav.count("vehicles", waiting.vehicles, "warn");
   nav.count("work", (may("officer") ? waiting.open + waiting.appeals.open : 0) + waiting.proposals + waiting.vehicles, "warn");
-  const outdated = ["today", "inbox"].includes(opened.view) && JSON.stringify(waiting) !== before;
+  const outdated = opened.view === "today" && JSON.stringify(waiting) !== before;
   if (failed || outdated || await openSearchWasDecided()) await redraw();
+  else await refreshInbox(decisionCounts() !== decisionsBefore);
 }
 
 let looking = false;

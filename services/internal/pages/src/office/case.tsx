@@ -4,8 +4,11 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { Classic, mount, type PersonRecord, type Task } from "./classic";
 import { readSearchProgress, type SearchProgress } from "./search-progress";
+import { readTasks } from "./tasks/api";
+import { TaskTable } from "./tasks/table";
 import { caseTexts as t } from "./texts";
 
+const CALLS_READ = 100;
 const DIAGNOSES = ["confirmed", "asymptomatic"];
 
 export async function casePanel(record: PersonRecord): Promise<Node | undefined> {
@@ -13,7 +16,7 @@ export async function casePanel(record: PersonRecord): Promise<Node | undefined>
     ({ test }) => test?.outcome === "positive" && test.tube_pool === "1" && !test.discharged && !test.lapsed,
   );
   if (!positive?.test) return;
-  const page = await tasksOf({ tube: positive.test.tube }).catch(() => undefined);
+  const page = await readTasks({ tab: "all", tube: positive.test.tube }, CALLS_READ, { names: true }).catch(() => undefined);
   const calls = page?.positives_unknown ? undefined : page?.tasks.filter((task) => task.person === positive.person);
   return mount(<Case record={record} tested={positive.person} calls={calls} />);
 }
@@ -34,7 +37,7 @@ function Case({ record, tested, calls }: { record: PersonRecord; tested: string;
       <h2>{dotted(t.title, record.documents.find((document) => document.name)?.name)}</h2>
       <ol>
         <Step title={t.call} done={calls?.length === 0}>
-          {calls?.length ? <Classic build={() => tubeCard(calls)} /> : <p class="hint">{calls ? t.noCallDue : t.callUnknown}</p>}
+          {calls?.length ? <TaskTable tasks={calls} onChanged={redraw} /> : <p class="hint">{calls ? t.noCallDue : t.callUnknown}</p>}
         </Step>
         <Step title={t.confirm} done={Boolean(diagnosis)}>
           {diagnosis ? (

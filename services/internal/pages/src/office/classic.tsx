@@ -27,22 +27,29 @@ interface Column<Row> {
 }
 
 declare global {
+  type Outcome = { tone: Tone; text: string };
   const me: { operator: string; source: string };
+  const waiting: { kinds: Record<string, { open: number } | undefined> };
   const passed: { name: string };
   const views: Record<string, (rest: string) => Content | Promise<Content>>;
   const nav: { go(view: string, rest?: string): void };
   const ui: {
-    t(key: string): string;
+    t(key: string, ...args: unknown[]): string;
+    number(count: number): string;
+    why(trouble: Trouble, own: typeof refusal): string;
+    facts(pairs: ([string, Content] | "" | false | undefined)[]): Node;
+    timeline(events: { at: string; title: string; text: string }[]): Node;
     when(at?: string): string;
     put(parent: HTMLElement, content: Content): void;
     tag(tone: Tone, text: string): Node;
     field(options: object): Node;
-    action(options: { label: string; run(): unknown; why?: typeof refusal }): Node;
+    action(options: { label: string; kind?: "main"; run(): unknown; why?: typeof refusal }): Node;
     table<Row>(options: {
       id: string;
       caption: string;
       empty: string;
       rows: Row[];
+      size?: number;
       sort?: keyof Row;
       columns: Column<Row>[];
     }): Node;
@@ -53,29 +60,35 @@ declare global {
   function readPlaces<Body>(path: string, query?: object): Promise<Body>;
   function writePlaces<Body>(path: string, body: object): Promise<Body>;
   /** Words a receipt, and throws if its row was refused. */
-  function outcome(receipt: Receipt): unknown;
+  function outcome(receipt: Receipt): Outcome | string;
   function refusal(trouble: Trouble): string;
   function signed(body: object): object;
   function partyOf(person: string): object;
-  function inlineForm(form: Form): Node;
+  function inlineForm(form: Form): HTMLElement;
   function decision(form: Form): Node;
-  function approverField(): Node | false;
-  function placeInput(label: string, options: object): Node;
+  function approverField(options?: object): Node | false;
+  function placeInput(label: string, options?: object): Node;
   function documentFields(): Record<string, Node>;
   function documentOf(kind: string, number: string, country: string): object;
   function codeOf(place: string): string;
   function placeName(division: string): string;
-  function reasonWord(code: string): string;
-  function word(table: string, code: string): string;
+  function reasonWord(code?: string): string;
+  function word(table: string, code?: string): string;
   function dotted(...parts: (string | false | undefined)[]): string;
-  function dueCell(at: string, late: boolean): Content;
-  function tasksOf(query: object): Promise<{ tasks: Task[]; next?: string; positives_unknown?: boolean }>;
-  function taskTitle(task: Task): string;
-  function taskSubject(task: Task): string;
-  function takeUp(task: Task): Promise<void>;
+  function dueCell(at: string, late?: boolean): Content;
+  function write<Body>(path: string, body: object): Promise<Body>;
+  function input(label: string, options?: object): Node & { input: HTMLInputElement };
+  function choices(table: string): [string, string][];
+  function link(hash: string, text: string): Node;
+  function staff(name?: string): string;
+  function isMe(name?: string): boolean;
+  function personLink(person: string, name?: string): Node | string;
+  function telephone(row: { phone?: string }): Content;
+  function testsUnknown(row: object): Content;
+  function positivesUnknown(): Node;
+  function redraw(): Promise<void>;
   function searchState(search: object): Node;
   function listState(list: object): Node;
-  function tubeCard(tasks: Task[]): Node;
 }
 
 /** Returns a node with a component in it, for a view to show. */
@@ -92,4 +105,11 @@ export function Classic({ build, of }: { build(): Content; of?: unknown }) {
     if (box.current) ui.put(box.current, build());
   }, [of]);
   return <div ref={box} />;
+}
+
+/** A button that runs one request at a time, and shows its outcome beside it. */
+export function Action({ label, kind, run }: { label: string; kind?: "main"; run(): unknown }) {
+  const latest = useRef(run);
+  latest.current = run;
+  return <Classic of={label} build={() => ui.action({ label, kind, why: refusal, run: () => latest.current() })} />;
 }

@@ -4,10 +4,10 @@ import { SiteName } from "../shared/site-name";
 import { applicationPanel } from "./application";
 import { casePanel } from "./case";
 import { mount } from "./classic";
-import { inboxView } from "./inbox";
+import { inboxView, refreshInbox } from "./inbox";
 import { ledgerPanel } from "./ledger";
 import { sitesView } from "./sites";
 import { traceView } from "./trace";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
-Object.assign(window, { applicationPanel, casePanel, ledgerPanel, siteLine: (site: string) => mount(<SiteName site={site} />) });
+Object.assign(window, { applicationPanel, casePanel, ledgerPanel, refreshInbox, siteLine: (site: string) => mount(<SiteName site={site} />) });

@@ -1,4 +1,4 @@
-// Everything that waits for whoever is signed in, in one table. A source that cannot be read is named, and hides no other.
+// The appeals and approvals that wait for whoever is signed in. A source that cannot be read is named, and hides no other.
 
 import type { components } from "@api/display";
 import { Classic, mount } from "./classic";
@@ -20,8 +20,6 @@ interface Item {
   due: string;
   /** The item has no deadline to miss, and should be handled now. `due` only sorts it. */
   urgent?: boolean;
-  /** The label of its button, if pressing it does more than open it. */
-  verb?: string;
   open(): unknown;
 }
 
@@ -33,27 +31,13 @@ interface Source {
 }
 
 const ROWS_OF_A_SOURCE = 50;
+const ROWS_ABOVE_TASKS = 3;
 const signedInAs =
   (...roles: string[]) =>
   () =>
     Boolean(passed.name) && may(...roles);
 
 const SOURCES: Source[] = [
-  {
-    view: "tasks",
-    title: "navTasks",
-    applies: () => may("officer"),
-    async read() {
-      const page = await tasksOf({ limit: ROWS_OF_A_SOURCE });
-      const items = page.tasks.map((task) => ({
-        about: dotted(taskTitle(task), task.name, taskSubject(task), placeName(task.division), task.operator?.replace(/^@/, "")),
-        due: task.due,
-        verb: ui.t("claim"),
-        open: () => takeUp(task),
-      }));
-      return { items, partial: page.next || page.positives_unknown };
-    },
-  },
   {
     view: "appeals",
     title: "navAppeals",
@@ -128,13 +112,15 @@ const SOURCES: Source[] = [
 
 type Row = Item & { kind: string; dueAt: number };
 
-export async function inboxView(): Promise<Node> {
+export async function waitingDecisions(): Promise<Node | undefined> {
   const sources = SOURCES.filter((source) => source.applies());
   const pages = await Promise.all(sources.map((source) => source.read().catch(() => ({ items: [], partial: true }))));
   const rows: Row[] = [];
   for (const [index, { items }] of pages.entries()) {
     for (const item of items) rows.push({ ...item, kind: ui.t(sources[index].title), dueAt: Date.parse(item.due) });
   }
+  const isEmpty = !rows.length && !pages.some((page) => page.partial);
+  if (isEmpty && may("officer")) return;
   return mount(
     <div class="panel">
       {sources.map(
@@ -145,14 +131,15 @@ export async function inboxView(): Promise<Node> {
             </p>
           ),
       )}
-      <Classic build={() => inboxTable(rows)} />
+      <Classic build={() => decisionsTable(rows)} />
     </div>,
   );
 }
 
-function inboxTable(rows: Row[]): Node {
+function decisionsTable(rows: Row[]): Node {
   return ui.table({
-    id: "inbox",
+    id: "decisions",
+    size: may("officer") ? ROWS_ABOVE_TASKS : ROWS_OF_A_SOURCE,
     caption: ui.t("navInbox"),
     empty: t.empty,
     rows,
@@ -165,7 +152,7 @@ function inboxTable(rows: Row[]): Node {
         key: "dueAt",
         cell: (row) => (row.urgent ? ui.tag("warn", t.now) : dueCell(row.due, row.dueAt < time.now())),
       },
-      { label: "", cell: (row) => ui.action({ label: row.verb ?? t.open, run: row.open, why: refusal }) },
+      { label: "", cell: (row) => ui.action({ label: t.open, run: row.open, why: refusal }) },
     ],
   });
 }

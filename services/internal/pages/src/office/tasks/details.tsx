@@ -1,0 +1,128 @@
+// One task, for the officer in charge.
+
+import type { operations } from "@api/display";
+import { Action, Classic, mount, type Task, type Values } from "../classic";
+import { actOn, readTasks } from "./api";
+import { place, takeNext } from "./state";
+import { t } from "./texts";
+import { doubleClaim, taskSubject, taskTitle } from "./words";
+
+type Body<Name extends "openContact" | "showHelp"> = operations[Name]["responses"][200]["content"]["application/json"];
+type Contact = Body<"openContact">;
+type HelpRequest = Body<"showHelp">["requests"][number];
+
+declare function peopleOfTube(tube?: string): Node;
+
+const NOBODY: Contact = { phone: "", notes: [] };
+const OWN_TASKS_READ = 1000;
+
+const isAboutNobody = (task: Task) => task.kind === "conflict" || task.kind === "stray";
+
+async function contactOf(task: Task): Promise<Contact> {
+  if (isAboutNobody(task) || !passed.name) return NOBODY;
+  try {
+    return await write<Contact>("/v1/tasks/contact", { task: task.task, operator: me.operator });
+  } catch (error) {
+    if ((error as Trouble).code === "not_found") return NOBODY;
+    throw error;
+  }
+}
+
+async function requestOf(task: Task): Promise<HelpRequest | undefined> {
+  if (task.kind !== "help") return;
+  const { requests } = await read<Body<"showHelp">>("/v1/help", { person: task.person });
+  return requests.find((request) => request.task === task.task);
+}
+
+async function readDoubleClaim({ task, kind, division, tube }: Task): Promise<string> {
+  const { tasks } = await readTasks({ tab: "mine", kind, division, tube }, OWN_TASKS_READ);
+  const current = tasks.find((other) => other.task === task);
+  return (current && doubleClaim(current)) || "";
+}
+
+/** The other carrier's claim may arrive while the task is open. */
+export async function refreshDetails() {
+  const warning = document.getElementById("doubleClaim");
+  if (!place.opened || !warning?.parentElement?.offsetParent) return;
+  const text = await readDoubleClaim(place.opened);
+  if (text !== warning.textContent) warning.textContent = text;
+}
+
+export async function taskDetails(task: Task): Promise<Node> {
+  const [contact, request] = await Promise.all([contactOf(task).catch((error) => explainRefusal(task, error)), requestOf(task)]);
+  const lost = typeof contact === "string";
+  return mount(
+    <>
+      <div class="panel-head">
+        <p><a href="#inbox">← {ui.t("backToAll")}</a></p>
+        <Action label={t.takeNext} run={takeNext} />
+      </div>
+      <section id="task" class="panel">
+        <h2>{taskTitle(task)}</h2>
+        <p class="hint">{taskSubject(task)}</p>
+        <p id="doubleClaim" class="notice" role="alert">{lost ? contact : null}</p>
+        {!lost && <Classic build={() => [factsOf(task, contact, request), notesOf(contact), formsOf(task)]} />}
+      </section>
+    </>,
+  );
+}
+
+/** Says who is in charge after a double claim. Any other error is thrown again. */
+async function explainRefusal(task: Task, error: Trouble): Promise<string> {
+  const explanation = error.code === "not_in_charge" && (await readDoubleClaim(task));
+  if (!explanation) throw error;
+  return explanation;
+}
+
+function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
+  const phone = [...new Set([request?.phone, contact.phone])].filter(Boolean).join(" / ");
+  const who = task.person ? personLink(task.person, contact.name) : contact.name;
+  const noTelephone = ui.t(passed.name ? "noTelephone" : "signInForTelephone");
+  return ui.facts([
+    who && [ui.t("who"), who],
+    !isAboutNobody(task) && [ui.t("telephone"), telephone({ phone }) || noTelephone],
+    request && [ui.t("askedFor"), [request.urgent && ui.tag("bad", ui.t("urgent")), " ", dotted(word("needs", request.need), request.text)]],
+    task.kind === "stray" && [ui.t("who"), [ui.t("strayHint"), peopleOfTube(task.tube)]],
+    task.why && [ui.t("listName"), link(`lists/${task.list}`, word("conflictWhys", task.why))],
+    task.proposal && !task.why && [ui.t("proposal"), link(`approvals/display.${task.proposal}`, ui.t("read"))],
+    contact.note && [ui.t("note"), contact.note],
+    [ui.t("handledIn"), placeName(task.division)],
+    [ui.t("due"), dueCell(task.due, task.overdue)],
+  ]);
+}
+
+const notesOf = ({ notes }: Contact) => ui.timeline(notes.map(({ at, operator, note }) => ({ at, title: staff(operator), text: note })));
+
+function formsOf(task: Task): Node[] {
+  const note = input("note", { id: "taskNote" });
+  const storeNote = async () => {
+    if (note.input.value.trim()) await actOn([task], "noted", { note: note.input.value });
+    note.input.value = "";
+  };
+  const noteForm = inlineForm({ label: ui.t("addNote"), fields: { note }, run: () => storeNote().then(redraw) });
+  noteForm.classList.add("decision"); // so that it is hidden once the task is decided
+  return [noteForm, ...decisionsOf(task, storeNote)];
+}
+
+/** A decision ends the officer's work on a task, so a note that is still in its field is stored first. */
+function decisionsOf(task: Task, storeNote: () => Promise<void>): Node[] {
+  const act = (what: string, values?: object) => storeNote().then(() => actOn([task], what, values));
+  const handOn = decision({
+    label: ui.t("handOn"),
+    fields: { to: placeInput("toDivision") },
+    run: ({ to }) => act("handed_on", { division: codeOf(to) }),
+  });
+  if (task.kind !== "lead") return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: () => act("done") }), handOn];
+
+  const match = async ({ kind, number, country, approver }: Values) => {
+    await storeNote();
+    return write("/v1/leads/match", { task: task.task, document: documentOf(kind, number, country), operator: me.operator, approver });
+  };
+  const matchFields = { ...documentFields(), approver: approverField({ required: false }) };
+  const reason = input("reasonWhy", { options: choices("returns"), maxlength: null });
+  return [
+    decision({ id: "match", label: ui.t("isPerson"), kind: "main", fields: matchFields, run: match }),
+    decision({ label: ui.t("giveBack"), fields: { reason }, run: (values) => act("returned", values) }),
+    handOn,
+  ];
+}
