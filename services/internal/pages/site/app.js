@@ -21,14 +21,14 @@ function keep() {
   store.set("at", String(at));
 }
 
-// take brings what the page of an earlier build kept, and a person that a link names.
+// take brings what the page of an earlier build kept, and the people that a link names.
 function take() {
   const old = store.get("person");
   if (old && !people.length) people = [{ person: old, tail: "", name: "" }];
   store.set("person", null);
   store.set("last", null);
-  const linked = new URLSearchParams(location.search).get("person");
-  if (linked) include({ person: linked });
+  const linked = new URLSearchParams(location.search).getAll("person");
+  for (const person of linked.concat(linked.slice(0, 1))) include({ person }); // the first is shown
 }
 
 // include makes somebody the person who is shown.

@@ -9,7 +9,7 @@
 //
 // The demo has 3,000 people at eight sites in four counties of Guiyang.
 //
-//   - Before: everybody applies for a code, children with a guardian. Most are vaccinated. A guardian, a school
+//   - Before: two thirds apply for a code, children with a guardian. Most are vaccinated. A guardian, a school
 //     and a community worker have consents.
 //   - Every day: pools of ten are swabbed, boxed, received by two labs and reported.
 //   - Day 5: a pool is positive. Its retests find one case, whose 22 close contacts are listed and approved.
@@ -23,6 +23,8 @@
 //   - Now: the parent has a trip card with a star. A guest of an inn waits for a result: the demo prints how to
 //     become their contact.
 //   - Now: the sites are published, four with a queue, and a family has booked at the booth's.
+//   - Now: four officers share 400 telephones of bus passengers. One passenger is red, and shares a phone with
+//     his green wife and a grandmother whose test has expired.
 //   - Also: two suppliers had nothing new, and fall silent 36 hours after the first run. A visitor's test is
 //     entered from its report.
 //   - With `--neighbour`: two people who are red in Tianjin arrive. The first has a restriction that applies

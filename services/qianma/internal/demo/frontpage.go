@@ -25,7 +25,15 @@ type frontPage struct {
 }
 
 // role is a link as it is printed.
-type role struct{ Title, Hint, URL string }
+type role struct{ Title, Hint, ChineseHint, URL string }
+
+var chineseTitles = strings.NewReplacer(
+	"green ", "绿码", "yellow ", "黄码", "orange ", "橙码", "red ", "红码", "phone", "手机", "family", "一家三口", "booth", "采样点", "lab", "检测机构",
+	"office", "疾控专班", "colleague", "专班同事", "approver", "审批人", "operator", "管理员", "gate", "查验点", "ops", "运维",
+)
+
+// ChineseTitle translates the title.
+func (r role) ChineseTitle() string { return chineseTitles.Replace(r.Title) }
 
 // URL returns the link of the role with a title. A phone's title changes with its colour, so the first role stands in for it.
 func (p *frontPage) URL(title string) string {

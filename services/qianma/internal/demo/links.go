@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"qianma/cluster/access"
 	"qianma/services/qianma/internal/api/displayapi"
@@ -14,14 +15,17 @@ import (
 // link is a page as one kind of user opens it.
 type link struct {
 	title, hint string
+	chinese     string // the hint on the Chinese front page
+	showsFamily bool   // the phone opens with all of family, and not only its owner
 	page        string
 	as          access.Caller
 	family      []*person // for a phone: its owner, followed by the other people whose codes it may show
 }
 
 // phoneLink returns the link to a family's phone. link.resolve later adds the code's colour to the title.
-func phoneLink(hint string, family ...*person) link {
-	return link{title: "phone", hint: hint + "; ID " + family[0].document.Number, page: "/", as: caller("demo-phone", access.Citizen, ""), family: family}
+func phoneLink(hint, chinese string, family ...*person) link {
+	number := family[0].document.Number
+	return link{title: "phone", hint: hint + "; ID " + number, chinese: chinese + "；身份证号 " + number, page: "/", as: caller("demo-phone", access.Citizen, ""), family: family}
 }
 
 // allLinks returns the parts' links, phones first, followed by the links to pages that need no data.
@@ -40,8 +44,8 @@ func allLinks(w *week, parts []part) []link {
 		}
 	}
 	return slices.Concat(phones, others, []link{
-		{title: "gate", hint: "scan a phone's code, or type its ID", page: "/gate", as: caller("demo-gate", access.Gate, guiyang)},
-		{title: "ops", hint: "both carriers, side by side", page: "/ops", as: caller("demo-sre", access.SRE, "")},
+		{title: "gate", hint: "scan a phone's code, or type its ID", chinese: "扫手机上的码，或输入身份证号", page: "/gate", as: caller("demo-gate", access.Gate, guiyang)},
+		{title: "ops", hint: "both carriers, side by side", chinese: "两个运营商机房的状态", page: "/ops", as: caller("demo-sre", access.SRE, "")},
 	})
 }
 
@@ -63,6 +67,9 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 			}
 			url += "?person=" + l.as.Persons[0]
 		}
+		if l.showsFamily {
+			url += "&person=" + strings.Join(l.as.Persons[1:], "&person=")
+		}
 		if front.Enforced || slices.Contains(l.family, s.parent) { // a trip card is shown to no one else
 			pass, err := s.pass(l.as)
 			if err != nil {
@@ -71,7 +78,7 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 			url += "#pass=" + pass
 		}
 		out.Printf("%s: %s\n  %s\n", out.Paint(term.Bold, l.title), l.hint, url)
-		front.Roles = append(front.Roles, role{l.title, l.hint, url})
+		front.Roles = append(front.Roles, role{l.title, l.hint, l.chinese, url})
 	}
 	return printSlip(ctx, out, s, displays[used["/"]%len(displays)])
 }
@@ -97,7 +104,7 @@ func (l *link) resolve(ctx context.Context, s *session) error {
 		l.as.Persons = append(l.as.Persons, pseudonym)
 	}
 	codes, err := s.as(anyPhone).codes(ctx, l.family[0])
-	if err == nil {
+	if err == nil && !l.showsFamily {
 		l.title = codes[0].Colour + " " + l.title
 	}
 	return err

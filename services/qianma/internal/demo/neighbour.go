@@ -87,7 +87,7 @@ func travellersPart(there *session) part {
 			return []promise{{localRed, "green", "negative_valid"}, {confirmedCase, "red", "confirmed"}}
 		},
 		links: func(*week) []link {
-			links := []link{phoneLink("his red holds in Tianjin alone; his test counts here", localRed), phoneLink("a case of Tianjin", confirmedCase)}
+			links := []link{phoneLink("his red holds in Tianjin alone; his test counts here", "红码只在天津有效，核酸结果本省认可", localRed), phoneLink("a case of Tianjin", "天津的确诊病例", confirmedCase)}
 			links[0].title, links[1].title = "traveller", "traveller"
 			return links
 		},

@@ -21,9 +21,9 @@ var listsPart = part{
 	},
 	links: func(w *week) []link {
 		return []link{
-			phoneLink("a close contact of the case", w.contacts[0]),
-			{title: "office", hint: "as " + officer.Principal + " of " + guiyang + ": lists, tasks, an appeal, figures", page: "/office", as: officer},
-			{title: "approver", hint: "as " + approver.Principal + " of " + guizhou + ": what waits for a second person", page: "/office", as: approver},
+			phoneLink("a close contact of the case", "病例的密切接触者", w.contacts[0]),
+			{title: "office", hint: "as " + officer.Principal + " of " + guiyang + ": lists, tasks, an appeal, figures", chinese: "名单、任务、申诉和统计", page: "/office", as: officer},
+			{title: "approver", hint: "as " + approver.Principal + " of " + guizhou + ": what waits for a second person", chinese: "等待第二人批准的事项", page: "/office", as: approver},
 		}
 	},
 }
@@ -68,7 +68,7 @@ func (s *session) sendList(ctx context.Context, l list) (string, error) {
 		rows = append(rows, displayapi.ListRow{List: id, Document: p.document, Division: p.township, From: timestamp(l.at)})
 	}
 	for i := range l.leads {
-		leads = append(leads, displayapi.Lead{List: id, Phone: phone(8_000_000 + i), Note: "同乘一辆公交车" + invented, Urgency: "urgent"})
+		leads = append(leads, displayapi.Lead{List: id, Phone: phone(8_000_000 + l.leads + i), Note: "同乘一辆公交车" + invented, Urgency: "urgent", Division: townships[i%len(townships)][0]})
 	}
 	if _, err = u.write(ctx, displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: rows})); err == nil && leads != nil {
 		_, err = u.write(ctx, displayapi.AddLeads(displayapi.AddLeadsRequest{Rows: leads}))

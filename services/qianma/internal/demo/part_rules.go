@@ -13,7 +13,7 @@ var rulesPart = part{
 	summary: "the built-in ones, with an office to ring and an order for close contacts",
 	send:    sendRules,
 	links: func(*week) []link {
-		return []link{{title: "operator", hint: "as " + operator.Principal + ": rules and accounts", page: "/office", as: operator}}
+		return []link{{title: "operator", hint: "as " + operator.Principal + ": rules and accounts", chinese: "规则和账号", page: "/office", as: operator}}
 	},
 }
 

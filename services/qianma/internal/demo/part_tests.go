@@ -26,9 +26,9 @@ var testsPart = part{
 	links: func(w *week) []link {
 		at := w.sites[2]
 		return []link{
-			phoneLink("somebody in the pool that waits for its retests", w.lastPool[0]),
-			{title: "booth", hint: "site " + at.id + ", any operator", page: "/booth", as: at.booth()},
-			{title: "lab", hint: at.lab + ", which owes the results of those retests", page: "/lab", as: at.laboratory()},
+			phoneLink("somebody in the pool that waits for its retests", "阳性混管中的一人，正在等复核结果", w.lastPool[0]),
+			{title: "booth", hint: "site " + at.id + ", any operator", chinese: at.name + "，工号任填", page: "/booth", as: at.booth()},
+			{title: "lab", hint: at.lab + ", which owes the results of those retests", chinese: "混管复核的结果还没有上报", page: "/lab", as: at.laboratory()},
 		}
 	},
 }

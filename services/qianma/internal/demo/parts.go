@@ -18,4 +18,4 @@ type part struct {
 }
 
 // parts are sent in this order.
-var parts = []part{rulesPart, citizensPart, dosesPart, immunisationsPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, suppliersPart, visitorPart, roundPart, appointmentsPart, areasPart, diseasesPart, tripsPart, visitsPart, vehiclesPart}
+var parts = []part{rulesPart, citizensPart, dosesPart, immunisationsPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, suppliersPart, visitorPart, roundPart, appointmentsPart, areasPart, diseasesPart, tripsPart, visitsPart, vehiclesPart, labsPart, familyPart, backlogPart}
