@@ -455,6 +455,10 @@ bench-outside: optimised ## check our load generator against wrk; as root
 bench-pages: optimised ## how long a phone waits for its code on a slow line; a minute, with Chromium
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench PhoneOnSlow4G -benchtime 10x ./services/systemtest
 
+.PHONY: bench-webhook
+bench-webhook: optimised ## tell 100,000 people through a gateway that fails for ten minutes, and lose a carrier; 15 minutes
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Webhook -benchtime 1x -timeout 1h ./services/systemtest
+
 .PHONY: bench-growth
 bench-growth: optimised bin/prove ## what grows with the population, restarts, an emptied middle store
 	@QIANMA=bin/qianma loadtest/bench-growth

@@ -115,12 +115,17 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+	webhook, err := s.webhook(codesOnly)
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
 	s.minutes, s.shown = minutes.Open(filepath.Join(cfg.Dir, "figures")), minutes.Open(filepath.Join(cfg.Dir, "figures", "shown"))
 	level := n.WatchLevel()
 	door := api.New(api.Config{
 		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, HurryLeader: s.hurryLeader, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
 		Closing:        api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		AskParticulars: s.askParticulars(),
+		Webhook:        webhook,
 		AskBookings: func(ctx context.Context, p identity.Person) ([]byte, error) {
 			return n.BriefOf(ctx, catalog.Nucleic, p)
 		},
@@ -147,6 +152,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	s.api = door
 	s.answerPlaces()
 	s.answerTubes()
+	s.answerMessages()
 	s.serveCheckpoints(level, retired)
 	n.Serve()
 	var ctx context.Context

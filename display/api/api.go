@@ -47,6 +47,7 @@ import (
 	"qianma/display/internal/outbreak/vehicles"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/person/consent"
+	"qianma/display/internal/person/messages"
 	"qianma/display/internal/person/sessions"
 	"qianma/display/internal/privacy/closing"
 	"qianma/display/internal/privacy/datapolicy"
@@ -103,6 +104,7 @@ type API struct {
 	exchange *exchanger.Service
 	tasks    *taskstore.Store
 	worklist *tasks.Handler
+	messages *messages.Service
 	parts    []core.Part
 	runner   *jobs.Runner
 }
@@ -155,6 +157,7 @@ func New(c Config) *API {
 	a.exchange = exchanger.New(o, codes, book, declared, &c.Cache.touched, c.Exchange)
 	desk := &arrivals.Desk{Core: shared, Board: path.Areas, Declared: declared, Runs: c.RunsPlaces}
 	taskPart.Add(desk)
+	a.messages = messages.New(o, c.Webhook, messages.Sources{Codes: codes, Roster: restricted, Tasks: taskPart, Touched: &c.Cache.toTell})
 	a.ForPlaces = tracing.Methods(o, path.Areas, declared, path.Devices.TripsFrom)
 	a.parts = append(path.Parts, []core.Part{
 		codes.FormsPart(),
@@ -174,6 +177,7 @@ func New(c Config) *API {
 		immunisation.Part(o, path.Schedules, consents.Pupils),
 		record.Part(o, a.codes, declared),
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, export.Places{Ask: c.AskPlaces, TripsFrom: path.Devices.TripsFrom}, c.Grants),
+		a.messages.Part(),
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes, forRounds),
 		areas.Part(o, path.Areas, c.AreaReader),
@@ -197,7 +201,7 @@ func New(c Config) *API {
 		a.parts = append(a.parts, core.Part{PhoneJobs: []jobs.Job{path.FollowPositives()}})
 	}
 	if c.SweepFiles {
-		a.parts = append(a.parts, core.Part{Jobs: []jobs.Job{replica.Job("sweep-tasks", taskPart.Sweep)}})
+		a.parts = append(a.parts, core.Part{Jobs: []jobs.Job{replica.Job("sweep-tasks", taskPart.Sweep), replica.Job("sweep-outbox", a.messages.Sweep)}})
 	}
 	return a
 }
@@ -299,6 +303,11 @@ func (a *API) TellTubes(ctx context.Context, request []byte) ([]byte, error) {
 	return a.worklist.TellTubes(ctx, request)
 }
 
+// TellMessages answers another process's Webhook.AskLeader.
+func (a *API) TellMessages(ctx context.Context, request []byte) ([]byte, error) {
+	return a.messages.Tell(ctx, request)
+}
+
 // TellLooks answers another process's Config.AskLooks.
 func (a *API) TellLooks(ctx context.Context, question []byte) ([]byte, error) {
 	return a.looks.Answer(ctx, question)
@@ -329,4 +338,4 @@ func (a *API) Orders(ctx context.Context) (retention.Orders, error) {
 }
 
 // Close writes what waits for the disk. It is called when no request is left.
-func (a *API) Close() error { return errors.Join(a.looks.Flush(), a.tasks.Close()) }
+func (a *API) Close() error { return errors.Join(a.looks.Flush(), a.tasks.Close(), a.messages.Close()) }

@@ -25,6 +25,7 @@ type Cache struct {
 	heads    listindex.Index
 	counties countyindex.Index
 	touched  core.Backlog[identity.Person] // for the exchange
+	toTell   core.Backlog[identity.Person] // for the webhook
 }
 
 // NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.
@@ -43,6 +44,7 @@ func (c *Cache) Touched(p displaypb.Person) {
 		c.codes.Clear()
 		return
 	}
+	c.toTell.Add(identity.Person(p))
 	c.touchExceptRoster(p)
 	c.roster.Touch(identity.Person(p))
 }

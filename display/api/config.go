@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/codepath"
 	"qianma/display/internal/exchange/exchanger"
 	"qianma/display/internal/outbreak/tracing"
+	"qianma/display/internal/person/messages"
 	"qianma/display/internal/privacy/closing"
 	"qianma/display/internal/privacy/datapolicy"
 	"qianma/display/internal/privacy/export"
@@ -87,6 +88,8 @@ type Config struct {
 	Closing Closing
 	// Exchange is what sending to other provinces needs. Zero: nothing is sent.
 	Exchange Exchange
+	// Webhook is what sending messages to people needs. Zero: nothing is sent.
+	Webhook Webhook
 	// ListReader reads the files of lists. Nil: this process reads none.
 	ListReader ListReader
 	// AreaReader reads the files of risk areas. Nil: this process reads none.
@@ -207,6 +210,9 @@ type Closing = closing.Config
 
 // Exchange is how this process stands in its carrier, and where peers reach the province.
 type Exchange = exchanger.Config
+
+// Webhook is where the webhook's settings and messages lie, and how this process reaches its leader.
+type Webhook = messages.Config
 
 // Keyring is this carrier's private token key and every carrier's public ones.
 type Keyring = keyring.Keyring

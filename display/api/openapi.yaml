@@ -4944,13 +4944,42 @@ paths:
                     at: "2022-09-05T00:30:00Z"
                     due: "2022-09-06T00:30:00Z"
         default: {$ref: "#/components/responses/Problem"}
+  /v1/messages:
+    get:
+      operationId: countMessages
+      tags: [tasks]
+      x-roles: [officer, approver]
+      x-scope: division
+      summary: Count the webhook's messages to the people of a list or a contact search
+      description: >-
+        Send either `list` or `search`. A list counts the last message about the code of each person whom it restricts now. The counts are those of the carrier that answers.
+      parameters:
+        - {name: list, in: query, schema: {$ref: "#/components/schemas/FactID"}, example: f_k5wq2mzt7hxc4bnr3dvj6yplae}
+        - {name: search, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: The numbers of people.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [enabled, waiting, sent, no_telephone, failed]
+                properties:
+                  enabled: {type: boolean, description: False if the province has no webhook.}
+                  waiting: {type: integer}
+                  sent: {type: integer, description: The gateway has accepted the message. The person may not have read it.}
+                  no_telephone: {type: integer}
+                  failed: {type: integer, description: "The gateway refused the message, or took nothing for a day."}
+              example: {enabled: true, waiting: 0, sent: 20, no_telephone: 2, failed: 0}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/tasks:
     get:
       operationId: showTasks
       tags: [tasks]
       x-roles: [officer, approver]
       x-scope: division
-      summary: List a division's tasks, earliest due time first
+      summary: List a division's tasks, urgent requests first and then by due time
       parameters:
         - name: division
           in: query
@@ -4972,6 +5001,16 @@ paths:
           in: query
           schema: {type: string, enum: [open, claimed, returned]}
           description: Defaults to open and claimed tasks.
+        - name: mine
+          in: query
+          schema: {type: boolean}
+          description: Return only the tasks that the caller has claimed. A short page can still have a `next`.
+        - {name: operator, in: query, schema: {type: string}, description: "With `mine`, the caller if there is no access token."}
+        - {name: urgency, in: query, schema: {type: string, enum: [urgent, overdue]}}
+        - name: purpose
+          in: query
+          schema: {type: string, enum: [download]}
+          description: Record in the audit log that the page is saved to a file.
       responses:
         "200":
           description: Up to 1000 tasks, and the total counts.
@@ -7923,6 +7962,10 @@ components:
         overdue: {type: boolean}
         tests_unknown: {type: boolean, description: "Tests may have released the person, but no middle store is reachable."}
         operator: {type: string, description: The officer in charge.}
+        also_claimed_by:
+          type: string
+          description: Another officer who claimed the task, at the other carrier. The later claim is in charge.
+        urgent: {type: boolean, description: The task is an urgent request for help.}
         claimable: {type: boolean, description: "The caller can claim the task, although another officer is in charge."}
         returned: {type: string, description: Why the task was returned.}
         list: {$ref: "#/components/schemas/FactID"}

@@ -79,10 +79,11 @@ func open(cfg node.Config) (*service, error) {
 	}
 	a.Register(n.Web)
 	display := rpc.Callers{Subsystems: []string{catalog.Display}}
-	n.RPC.Permit(map[string]rpc.Callers{methodKeys: {Kin: true}, methodDays: {Kin: true}, placespb.MethodExport: display, placespb.MethodBasis: display})
+	n.RPC.Permit(map[string]rpc.Callers{methodKeys: {Kin: true}, methodDays: {Kin: true}, placespb.MethodExport: display, placespb.MethodBasis: display, placespb.MethodContacts: display})
 	n.RPC.Handle(methodKeys, keys.Hear)
 	n.RPC.Handle(placespb.MethodExport, a.Export)
 	n.RPC.Handle(placespb.MethodBasis, a.Basis)
+	n.RPC.Handle(placespb.MethodContacts, a.Contacts)
 	n.RPC.Handle(methodDays, a.Days)
 	s.followOutbreaks()
 	n.Serve()

@@ -48,6 +48,7 @@ func (b *browser) tripsOfTheDemo(links demoLinks) {
 // contactOfTheDemo has the parent scan a poster, be found near a case, told and listed, and take the first test.
 // guest is the ID number of the case.
 func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
+	w.connectGateway()
 	home := strings.Split(links["green phone"].url, "#")[0]
 	b.standAt(map[string]any{"lat": 26.411, "lon": 106.671})
 	b.open(links["green phone"].url)
@@ -136,6 +137,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	b.findPerson(guest, `$("case")`)
 	b.holds("the case shows its search and its list", fmt.Sprintf(`/cannot be read now|List the people found/.test($("case").textContent) ?
 		redraw().then(() => false) : /\d found/.test($("case").textContent) && $("case").querySelector('a[href="#lists/%s"]')`, list))
+	b.holds("the case says that messages were sent", `/\d sent/.test($("case").querySelector(".messages").textContent) || $("case").querySelector(".messages button").click()`)
 	b.glance("office-case-searched")
 	w.says(list, "search", "list", search) // a repeat
 	listed := `refresh().then(() => current().last.answer.reasons.some((r) => r.code === "spacetime" && r.level !== "green") === %t)`

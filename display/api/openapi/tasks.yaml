@@ -79,6 +79,36 @@ paths:
                     at: "2022-09-05T00:30:00Z"
                     due: "2022-09-06T00:30:00Z"
         default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/messages:
+    get:
+      operationId: countMessages
+      tags: [tasks]
+      x-roles: [officer, approver]
+      x-scope: division
+      summary: Count the webhook's messages to the people of a list or a contact search
+      description: >-
+        Send either `list` or `search`. A list counts the last message about the code of each person whom it restricts
+        now. The counts are those of the carrier that answers.
+      parameters:
+        - {name: list, in: query, schema: {$ref: "common.yaml#/components/schemas/FactID"}, example: f_k5wq2mzt7hxc4bnr3dvj6yplae}
+        - {name: search, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: The numbers of people.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [enabled, waiting, sent, no_telephone, failed]
+                properties:
+                  enabled: {type: boolean, description: False if the province has no webhook.}
+                  waiting: {type: integer}
+                  sent: {type: integer, description: The gateway has accepted the message. The person may not have read it.}
+                  no_telephone: {type: integer}
+                  failed: {type: integer, description: "The gateway refused the message, or took nothing for a day."}
+              example: {enabled: true, waiting: 0, sent: 20, no_telephone: 2, failed: 0}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/tasks:
     get:
       operationId: showTasks

@@ -264,3 +264,18 @@ func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Perso
 		*failed = cmp.Or(*failed, err)
 	}
 }
+
+// IndexedAfter returns up to limit people behind after who may be restricted, now or later. It reads no record,
+// and returns nobody until the index is built.
+func (r *Roster) IndexedAfter(after identity.Person, limit int) (people []identity.Person) {
+	indexed := r.indexedInForce(after, func(traits) bool { return true })
+	if indexed == nil {
+		return nil
+	}
+	for p := range indexed {
+		if people = append(people, p); len(people) == limit {
+			break
+		}
+	}
+	return people
+}

@@ -122,7 +122,10 @@ const NOTES = {
   more: "还有更多类似的提示",
 };
 
+// withFieldNames words a profile's values, such as reported_at=tested_at.
+const withFieldNames = (text) => text.replace(/\w+/g, (id) => typeof (T().fields || {})[id] === "string" ? ui.t("fields." + id) : id);
+
 const notesOf = (file) => file.notes.map((note, i) => {
   const { code, values } = (file.note_details || [])[i] || {};
-  return lang !== "en" && NOTES[code] ? spoken(NOTES[code]).replace(/\$(\d)/g, (_, n) => values[n - 1]) : note;
+  return lang !== "en" && NOTES[code] ? spoken(NOTES[code]).replace(/\$(\d)/g, (_, n) => code === "profile" ? withFieldNames(values[n - 1]) : values[n - 1]) : note;
 });

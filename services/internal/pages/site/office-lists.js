@@ -62,6 +62,7 @@ async function listDetails(id) {
       [ui.t("cause"), reasonWord(l.reason)], [ui.t("proposedBy"), dotted(madeBy(l.operator, [l.source]), ui.when(l.at))],
       l.state !== "withdrawn" && [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
+    l.state === "in_force" && messagesLine({ list: l.list }),
     l.marked > 0 && ui.notice("warn", "", ui.t("nBeyondRules", l.marked)),
     l.staying > 0 && ui.notice("warn", "", ui.t("listStaying", l.staying)),
     l.ends_by_tests > 0 && ui.notice("warn", "", ui.t("listByTests", l.ends_by_tests, l.fewest_negatives)),

@@ -98,7 +98,8 @@ function searchDetails(s) {
       [ui.t("progress"), searchState(s)], [ui.t("theCase"), personLink(s.case.person, s.case.name)], [ui.t("sampledWhen"), ui.when(s.case.sampled_at)],
       [ui.t("searchMetres"), s.metres], [ui.t("proposedBy"), dotted(madeBy(s.operator, [s.source]), staff(s.approver))],
     ]), approves && action(s.ran_at ? "searchAgain" : "approveSearch", () => writePlaces(`/v1/searches/${s.search}/approval`, {}).then(redraw), { id: "approveSearch", kind: "main" })),
-    s.ran_at && ui.panel({ title: ui.t("foundAndTold", s.found || 0), hint: lists && ui.t("listAgain") }, ui.table({ id: "stays", caption: ui.t("navSearches"), rows: s.stays || [], empty: ui.t("nobodyFound"), columns: [
+    s.ran_at && ui.panel({ title: ui.t("nFound", s.found || 0), hint: lists && ui.t("listAgain") }, s.found > 0 && messagesLine({ search: s.search }),
+      ui.table({ id: "stays", caption: ui.t("navSearches"), rows: s.stays || [], empty: ui.t("nobodyFound"), columns: [
       column("day", "stayDay"), column("", "venueKind", (row) => row.kind === "position" ? ui.t("byPosition") : word("venueKinds", row.kind)), amount("people", ui.t("peopleFound")),
     ].concat(lists ? column("", "listAs", choose) : []) }), lists && s.found > 0 && action("listFound", () => listFound(s, chosen), { id: "listFound", kind: "main" })),
   ];

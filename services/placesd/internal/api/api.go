@@ -148,6 +148,19 @@ func (a *API) confirm(r *http.Request, in *confirmation) (days, error) {
 	return a.allDays(r.Context()), err
 }
 
+// Contacts answers placespb.MethodContacts.
+func (a *API) Contacts(ctx context.Context, request []byte) ([]byte, error) {
+	var req placespb.ContactsRequest
+	if err := json.Unmarshal(request, &req); err != nil {
+		return nil, err
+	}
+	found, err := a.searches.Contacts(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(found)
+}
+
 // Basis answers placespb.MethodBasis.
 func (a *API) Basis(ctx context.Context, reference []byte) ([]byte, error) {
 	b, err := a.searches.Basis(ctx, string(reference))

@@ -309,6 +309,9 @@ func (h *Home) configAt(at Layout, p topology.Process, files pki.Files) config {
 // the first rotation.
 var OldNames = seal.OldKeys("contact.key")
 
+// webhookFile names the gateway to which displays send messages for people.
+const webhookFile = "webhook.json"
+
 // secretsOf returns the names of the secret files that a host's processes read.
 func (h *Home) secretsOf(host Host) map[string]bool {
 	need := map[string]bool{access.IssuersFile: true}
@@ -324,6 +327,9 @@ func (h *Home) secretsOf(host Host) map[string]bool {
 		for _, key := range s.Keys {
 			need[key] = true
 			optional = append(optional, seal.OldKeys(key))
+		}
+		if s.Name == catalog.Display {
+			optional = append(optional, webhookFile)
 		}
 		if s.SignsTokens {
 			need[token.KeySetFile], need[token.PrivateFile(p.Carrier)] = true, true

@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { Classic, mount, type PersonRecord, type Task } from "./classic";
+import { Messages } from "./messages";
 import { readSearchProgress, type SearchProgress } from "./search-progress";
 import { readTasks } from "./tasks/api";
 import { TaskTable } from "./tasks/table";
@@ -37,7 +38,11 @@ function Case({ record, tested, calls }: { record: PersonRecord; tested: string;
       <h2>{dotted(t.title, record.documents.find((document) => document.name)?.name)}</h2>
       <ol>
         <Step title={t.call} done={calls?.length === 0}>
-          {calls?.length ? <TaskTable tasks={calls} onChanged={redraw} /> : <p class="hint">{calls ? t.noCallDue : t.callUnknown}</p>}
+          {calls?.length ? (
+            <TaskTable tasks={calls} onChanged={redraw} />
+          ) : (
+            <p class="hint">{calls ? t.noCallDue : t.callUnknown}</p>
+          )}
         </Step>
         <Step title={t.confirm} done={Boolean(diagnosis)}>
           {diagnosis ? (
@@ -66,6 +71,7 @@ function SearchSteps({ person }: { person: string }) {
         {search ? (
           <>
             <Classic of={search} build={() => [searchState(search), " ", search.ran_at && t.found(search.found ?? 0)]} />
+            {Boolean(search.found) && <Messages search={search.search} />}
             <p>
               <a href={`#searches/${search.search}`}>{t.openSearch}</a>
             </p>

@@ -6,8 +6,10 @@ import { casePanel } from "./case";
 import { mount } from "./classic";
 import { inboxView, refreshInbox } from "./inbox";
 import { ledgerPanel } from "./ledger";
+import { Messages } from "./messages";
 import { sitesView } from "./sites";
 import { traceView } from "./trace";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
 Object.assign(window, { applicationPanel, casePanel, ledgerPanel, refreshInbox, siteLine: (site: string) => mount(<SiteName site={site} />) });
+Object.assign(window, { messagesLine: (about: object) => mount(<Messages {...about} />) });

@@ -81,6 +81,26 @@ func withQuery(path string, params map[string]any) string {
 	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
 }
 
+// Acted defines model for Acted.
+type Acted struct {
+	Act string `json:"act"`
+
+	// Division With `handed_on`, the division that receives the task.
+	Division string `json:"division,omitzero"`
+
+	// Note A note for the officer in charge. Stored encrypted.
+	Note string `json:"note,omitzero"`
+
+	// Operator A staff number or account. Do not send a personal name.
+	Operator Operator `json:"operator,omitzero"`
+
+	// Reason Why a lead is returned.
+	Reason string `json:"reason,omitzero"`
+
+	// Task A task id from GET /v1/tasks.
+	Task Task `json:"task"`
+}
+
 // Answer defines model for Answer.
 type Answer struct {
 	// AreasIn The person's home county, if it has a risk area. This does not affect the colour.
@@ -1751,6 +1771,135 @@ type Source = string
 type SupplierName struct {
 	En string `json:"en,omitzero"`
 	Zh string `json:"zh"`
+}
+
+// Task A task id from GET /v1/tasks.
+type Task = string
+
+// TaskKind The kind of task.
+//
+// - `lead`: identify the person behind a telephone number.
+// - `positive`: a person's single tube is positive.
+// - `pool`: a person in a positive pool needs a single test.
+// - `stray`: it is unclear whom a tube's positive result belongs to.
+// - `handover`: another county has restricted or transferred a local resident.
+// - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
+// - `outside`: another province's measure or positive result affects a colour here.
+// - `spared`: a release left a new event under the same reference in force.
+// - `softened`: a restriction replaced a higher-risk restriction that its author had not seen, or a case has the terms of their contact.
+// - `test`: a person who can be released by tests has missed a test.
+// - `ending`: a person's restriction ends within a day.
+// - `conflict`: a proposal was approved at one carrier and withdrawn at the other, or a change missed a list.
+// - `help`: a person has asked for help.
+// - `arrival`: a traveller has declared an arrival.
+type TaskKind = string
+
+// TaskRow defines model for TaskRow.
+type TaskRow struct {
+	// AlsoClaimedBy Another officer who claimed the task, at the other carrier. The later claim is in charge.
+	AlsoClaimedBy string `json:"also_claimed_by,omitzero"`
+
+	// Cause The cause of a `disease` task.
+	Cause string `json:"cause,omitzero"`
+
+	// Claimable The caller can claim the task, although another officer is in charge.
+	Claimable bool   `json:"claimable,omitzero"`
+	Day       string `json:"day,omitzero"`
+	Disease   string `json:"disease,omitzero"`
+	Division  string `json:"division"`
+	Due       string `json:"due"`
+
+	// From For an `arrival` task, where the person came from. `day` and `risk` also describe the arrival.
+	From []string `json:"from,omitzero"`
+
+	// Kind The kind of task.
+	//
+	// - `lead`: identify the person behind a telephone number.
+	// - `positive`: a person's single tube is positive.
+	// - `pool`: a person in a positive pool needs a single test.
+	// - `stray`: it is unclear whom a tube's positive result belongs to.
+	// - `handover`: another county has restricted or transferred a local resident.
+	// - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
+	// - `outside`: another province's measure or positive result affects a colour here.
+	// - `spared`: a release left a new event under the same reference in force.
+	// - `softened`: a restriction replaced a higher-risk restriction that its author had not seen, or a case has the terms of their contact.
+	// - `test`: a person who can be released by tests has missed a test.
+	// - `ending`: a person's restriction ends within a day.
+	// - `conflict`: a proposal was approved at one carrier and withdrawn at the other, or a change missed a list.
+	// - `help`: a person has asked for help.
+	// - `arrival`: a traveller has declared an arrival.
+	Kind TaskKind `json:"kind"`
+	List FactID   `json:"list,omitzero"`
+	Name string   `json:"name,omitzero"`
+
+	// Need For a `help` task, what the person needs.
+	Need string `json:"need,omitzero"`
+
+	// Operator The officer in charge.
+	Operator string `json:"operator,omitzero"`
+	Overdue  bool   `json:"overdue,omitzero"`
+	Person   Person `json:"person,omitzero"`
+	Phone    string `json:"phone,omitzero"`
+
+	// Pool Counts of the people in the tube, across all counties.
+	Pool struct {
+		Called   int `json:"called,omitzero"`
+		People   int `json:"people,omitzero"`
+		Retested int `json:"retested,omitzero"`
+	} `json:"pool,omitzero"`
+
+	// Proposal For a conflict, the proposal. GET /v1/approvals?proposal= returns it, unless the task has `why`.
+	Proposal string `json:"proposal,omitzero"`
+
+	// Reason The reason for a restriction. No other reasons are allowed.
+	Reason    Cause  `json:"reason,omitzero"`
+	Reference string `json:"reference,omitzero"`
+
+	// ResultsConflict For a `positive` or `pool` task: the tube has conflicting results rather than a positive result.
+	ResultsConflict bool `json:"results_conflict,omitzero"`
+
+	// Retested A person from the pool has since given a single swab that is not inconclusive or invalid, and has not waited a day for its result.
+	Retested bool `json:"retested,omitzero"`
+
+	// Returned Why the task was returned.
+	Returned  string `json:"returned,omitzero"`
+	Risk      string `json:"risk,omitzero"`
+	SampledAt string `json:"sampled_at,omitzero"`
+	Source    string `json:"source,omitzero"`
+	State     string `json:"state"`
+
+	// Task A task id from GET /v1/tasks.
+	Task Task `json:"task"`
+
+	// TestsUnknown Tests may have released the person, but no middle store is reachable.
+	TestsUnknown bool   `json:"tests_unknown,omitzero"`
+	Tube         string `json:"tube,omitzero"`
+
+	// Urgent The task is an urgent request for help.
+	Urgent bool `json:"urgent,omitzero"`
+
+	// Why The cause of a conflict about a list.
+	Why string `json:"why,omitzero"`
+}
+
+// Tasks defines model for Tasks.
+type Tasks struct {
+	// FollowUpsUnknown This display node has not finished its first scan since it started, so follow-up tasks are missing.
+	FollowUpsUnknown bool `json:"follow_ups_unknown,omitzero"`
+
+	// Next Send it as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+
+	// Open The total number of open tasks, as of a few seconds ago.
+	Open int `json:"open"`
+
+	// Overdue The number of open items that are overdue.
+	Overdue int `json:"overdue"`
+
+	// PositivesUnknown Positive tubes cannot be read now, so their tasks may be missing.
+	PositivesUnknown bool      `json:"positives_unknown,omitzero"`
+	Returned         int       `json:"returned"`
+	Tasks            []TaskRow `json:"tasks"`
 }
 
 // Text defines model for Text.
@@ -4058,6 +4207,54 @@ type RetireSupplierRequest struct {
 // RetireSupplier is POST /v1/suppliers/retirements: retire a supplier.
 func RetireSupplier(body RetireSupplierRequest) Operation[Written] {
 	path := "/v1/suppliers/retirements"
+	return newOperation[Written]("POST", path, body)
+}
+
+// ShowTasksParams holds parameters of ShowTasks.
+type ShowTasksParams struct {
+	// Division Defaults to the division in the access token.
+	Division Division `json:"division,omitzero"`
+	Kind     TaskKind `json:"kind,omitzero"`
+
+	// Tube Return only the tasks for the people in this positive tube.
+	Tube string `json:"tube,omitzero"`
+
+	// Names Include masked names, and the full name and telephone number for tasks that the caller is in charge of. Each lookup is audited.
+	Names bool `json:"names,omitzero"`
+
+	// After The `next` value of the previous page.
+	After string `json:"after,omitzero"`
+	Limit int    `json:"limit,omitzero"`
+
+	// State Defaults to open and claimed tasks.
+	State string `json:"state,omitzero"`
+
+	// Mine Return only the tasks that the caller has claimed. A short page can still have a `next`.
+	Mine bool `json:"mine,omitzero"`
+
+	// Operator With `mine`, the caller if there is no access token.
+	Operator string `json:"operator,omitzero"`
+	Urgency  string `json:"urgency,omitzero"`
+
+	// Purpose Record in the audit log that the page is saved to a file.
+	Purpose string `json:"purpose,omitzero"`
+}
+
+// ShowTasks is GET /v1/tasks: list a division's tasks, urgent requests first and then by due time.
+func ShowTasks(params ShowTasksParams) Operation[Tasks] {
+	path := "/v1/tasks"
+	path = withQuery(path, map[string]any{"division": params.Division, "kind": params.Kind, "tube": params.Tube, "names": params.Names, "after": params.After, "limit": params.Limit, "state": params.State, "mine": params.Mine, "operator": params.Operator, "urgency": params.Urgency, "purpose": params.Purpose})
+	return newOperation[Tasks]("GET", path, nil)
+}
+
+// FollowUpRequest is the request body of FollowUp.
+type FollowUpRequest struct {
+	Rows []Acted `json:"rows"`
+}
+
+// FollowUp is POST /v1/tasks/batch: record actions on up to 1000 tasks.
+func FollowUp(body FollowUpRequest) Operation[Written] {
+	path := "/v1/tasks/batch"
 	return newOperation[Written]("POST", path, body)
 }
 

@@ -45,9 +45,9 @@ var fates = []struct {
 	)},
 	{mixed, anyOf(`\.|CARRIER(/PROCESS)?|ca|secrets|logs|closing|monitoring|restored|parcels(/DIGEST)?`)},
 	{withData, anyOf(
-		`CARRIER/PROCESS/(replica|mirror|store|nats|etcd|days|last-known|tasks|looks|figures|mishaps|tls|frozen|operations\.sock)`,
+		`CARRIER/PROCESS/(replica|mirror|store|nats|etcd|days|last-known|tasks|outbox|looks|figures|mishaps|tls|frozen|operations\.sock)`,
 		`CARRIER/PROCESS/(FORMAT|proposals|access\.records|(config|registry|level|checkpoint|restored|products)\.json)(\.new|\.swept|\.tmp)?`,
-		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|https\.(key|pem)|provider\.json|passes)`,
+		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|https\.(key|pem)|provider\.json|webhook\.json|passes)`,
 		`ca/(ca|next|backup)\.key|logs/(PROCESS|links|wire)\.log(\.\d+)?`,
 		`spool|hosts|monitoring/metrics\.pass|drills|load|demo\.json|(restored|parcels)/.+`,
 		`(.+/)?\.(new|key|token|doctor)-\d+`, // half written

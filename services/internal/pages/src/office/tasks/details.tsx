@@ -54,13 +54,17 @@ export async function taskDetails(task: Task): Promise<Node> {
   return mount(
     <>
       <div class="panel-head">
-        <p><a href="#inbox">← {ui.t("backToAll")}</a></p>
+        <p>
+          <a href="#inbox">← {ui.t("backToAll")}</a>
+        </p>
         <Action label={t.takeNext} run={takeNext} />
       </div>
       <section id="task" class="panel">
         <h2>{taskTitle(task)}</h2>
         <p class="hint">{taskSubject(task)}</p>
-        <p id="doubleClaim" class="notice" role="alert">{lost ? contact : null}</p>
+        <p id="doubleClaim" class="notice" role="alert">
+          {lost ? contact : null}
+        </p>
         {!lost && <Classic build={() => [factsOf(task, contact, request), notesOf(contact), formsOf(task)]} />}
       </section>
     </>,
@@ -81,7 +85,10 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
   return ui.facts([
     who && [ui.t("who"), who],
     !isAboutNobody(task) && [ui.t("telephone"), telephone({ phone }) || noTelephone],
-    request && [ui.t("askedFor"), [request.urgent && ui.tag("bad", ui.t("urgent")), " ", dotted(word("needs", request.need), request.text)]],
+    request && [
+      ui.t("askedFor"),
+      [request.urgent && ui.tag("bad", ui.t("urgent")), " ", dotted(word("needs", request.need), request.text)],
+    ],
     task.kind === "stray" && [ui.t("who"), [ui.t("strayHint"), peopleOfTube(task.tube)]],
     task.why && [ui.t("listName"), link(`lists/${task.list}`, word("conflictWhys", task.why))],
     task.proposal && !task.why && [ui.t("proposal"), link(`approvals/display.${task.proposal}`, ui.t("read"))],
@@ -91,7 +98,8 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
   ]);
 }
 
-const notesOf = ({ notes }: Contact) => ui.timeline(notes.map(({ at, operator, note }) => ({ at, title: staff(operator), text: note })));
+const notesOf = ({ notes }: Contact) =>
+  ui.timeline(notes.map(({ at, operator, note }) => ({ at, title: staff(operator), text: note })));
 
 function formsOf(task: Task): Node[] {
   const note = input("note", { id: "taskNote" });
@@ -112,11 +120,17 @@ function decisionsOf(task: Task, storeNote: () => Promise<void>): Node[] {
     fields: { to: placeInput("toDivision") },
     run: ({ to }) => act("handed_on", { division: codeOf(to) }),
   });
-  if (task.kind !== "lead") return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: () => act("done") }), handOn];
+  if (task.kind !== "lead")
+    return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: () => act("done") }), handOn];
 
   const match = async ({ kind, number, country, approver }: Values) => {
     await storeNote();
-    return write("/v1/leads/match", { task: task.task, document: documentOf(kind, number, country), operator: me.operator, approver });
+    return write("/v1/leads/match", {
+      task: task.task,
+      document: documentOf(kind, number, country),
+      operator: me.operator,
+      approver,
+    });
   };
   const matchFields = { ...documentFields(), approver: approverField({ required: false }) };
   const reason = input("reasonWhy", { options: choices("returns"), maxlength: null });

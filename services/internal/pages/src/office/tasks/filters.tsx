@@ -43,7 +43,9 @@ export function Filters({ filter, onChange }: FilterProps) {
       <select id={`only-${name}`} value={filter[name] ?? ""} onInput={(event) => onChange({ [name]: event.currentTarget.value })}>
         <option value="">{any}</option>
         {options.map(([value, text]) => (
-          <option key={value} value={value}>{text}</option>
+          <option key={value} value={value}>
+            {text}
+          </option>
         ))}
       </select>
     </div>
@@ -56,7 +58,9 @@ export function Filters({ filter, onChange }: FilterProps) {
       {select("urgency", t.urgency, t.anyUrgency, urgencies)}
       {filter.tube && (
         <span class="action">
-          <button type="button" onClick={() => onChange({ tube: "" })}>{t.onlyTube(filter.tube)}</button>
+          <button type="button" onClick={() => onChange({ tube: "" })}>
+            {t.onlyTube(filter.tube)}
+          </button>
         </span>
       )}
     </div>

@@ -25,7 +25,9 @@ export function TaskTable({ id, tasks, ...handlers }: Handlers & { id?: string; 
           <thead>
             <tr>
               {[...headings, t.actions].map((heading) => (
-                <th key={heading} scope="col">{heading}</th>
+                <th key={heading} scope="col">
+                  {heading}
+                </th>
               ))}
             </tr>
           </thead>
@@ -54,7 +56,11 @@ function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) 
       <Cell>
         {selection ? (
           <label>
-            <input type="checkbox" checked={selection.has(task)} onChange={(event) => selection.set([task], event.currentTarget.checked)} />
+            <input
+              type="checkbox"
+              checked={selection.has(task)}
+              onChange={(event) => selection.set([task], event.currentTarget.checked)}
+            />
             {title}
           </label>
         ) : (
@@ -64,7 +70,11 @@ function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) 
         {task.pool && (
           <div class="hint">
             {ui.t("poolState", task.pool)}{" "}
-            {onTube && <button type="button" class="quiet" onClick={() => onTube(task.tube)}>{t.sameTube}</button>}
+            {onTube && (
+              <button type="button" class="quiet" onClick={() => onTube(task.tube)}>
+                {t.sameTube}
+              </button>
+            )}
           </div>
         )}
         {task.also_claimed_by && <p class="notice">{doubleClaim(task)}</p>}

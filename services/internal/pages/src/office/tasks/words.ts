@@ -23,4 +23,5 @@ export function taskSubject(task: Task): string {
   );
 }
 
-export const doubleClaim = (task: Task) => task.also_claimed_by && t.claimedTwice(staff(task.also_claimed_by), staff(task.operator));
+export const doubleClaim = (task: Task) =>
+  task.also_claimed_by && t.claimedTwice(staff(task.also_claimed_by), staff(task.operator));

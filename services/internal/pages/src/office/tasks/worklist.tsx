@@ -18,7 +18,8 @@ let reads = 0;
 
 const isOpen = () => root.offsetParent !== null;
 const draw = () => render(<Worklist key={lang} />, root);
-const readPage = (names: boolean) => readTasks(place.filter, PAGE_ROWS, { names, after: place.cursors[place.cursors.length - 1] });
+const readPage = (names: boolean) =>
+  readTasks(place.filter, PAGE_ROWS, { names, after: place.cursors[place.cursors.length - 1] });
 
 addEventListener("scroll", () => {
   if (isOpen()) place.scrollY = scrollY;
@@ -29,7 +30,10 @@ async function reload(said?: Outcome) {
   const turn = ++reads;
   const result = await readPage(true).then(
     (page) => ({ page, said }),
-    (error: Trouble) => ({ page: undefined, said: { tone: "bad" as Tone, text: error.kind === "refused" ? ui.why(error, refusal) : ui.t("notRead") } }),
+    (error: Trouble) => ({
+      page: undefined,
+      said: { tone: "bad" as Tone, text: error.kind === "refused" ? ui.why(error, refusal) : ui.t("notRead") },
+    }),
   );
   if (turn !== reads) return;
   shown = result.page;
@@ -92,7 +96,9 @@ function Worklist() {
         </div>
       )}
       <Filters filter={filter} onChange={filterBy} />
-      <p class="notice" role="status" data-tone={message?.tone} hidden={!message}>{message?.text}</p>
+      <p class="notice" role="status" data-tone={message?.tone} hidden={!message}>
+        {message?.text}
+      </p>
       {shown && <Page {...shown} />}
     </div>
   );
@@ -107,7 +113,13 @@ function Page(page: TaskPage) {
       {page.follow_ups_unknown && <p class="hint">{ui.t("followUpsUnknown")}</p>}
       {tasks.length > 0 && may("officer") && <SelectionBar tasks={tasks} />}
       {tasks.length > 0 && (
-        <TaskTable id="inbox" tasks={tasks} selection={may("officer") ? selection : undefined} onChanged={() => reload()} onTube={place.filter.tube ? undefined : showTube} />
+        <TaskTable
+          id="inbox"
+          tasks={tasks}
+          selection={may("officer") ? selection : undefined}
+          onChanged={() => reload()}
+          onTube={place.filter.tube ? undefined : showTube}
+        />
       )}
       {!tasks.length && !page.positives_unknown && <p class="empty">{ui.t("noTasks")}</p>}
       <Pager next={next} />
@@ -126,7 +138,11 @@ function SelectionBar({ tasks }: { tasks: Task[] }) {
   return (
     <div class="selection">
       <label>
-        <input type="checkbox" checked={count === tasks.length} onChange={(event) => selection.set(tasks, event.currentTarget.checked)} />
+        <input
+          type="checkbox"
+          checked={count === tasks.length}
+          onChange={(event) => selection.set(tasks, event.currentTarget.checked)}
+        />
         {count ? t.selected(count) : t.selectPage}
       </label>
       {count > 0 && place.filter.tab !== "mine" && <Action label={t.claimSelected} run={() => actOnSelection("claimed")} />}
@@ -145,8 +161,12 @@ function Pager({ next }: { next?: string }) {
   return (
     <div class="pager" hidden={cursors.length === 1 && !next}>
       <span class="hint">{t.page(cursors.length)}</span>
-      <button type="button" disabled={cursors.length === 1} onClick={() => turn(cursors.slice(0, -1))}>{t.previous}</button>
-      <button type="button" disabled={!next} onClick={() => next && turn([...cursors, next])}>{t.next}</button>
+      <button type="button" disabled={cursors.length === 1} onClick={() => turn(cursors.slice(0, -1))}>
+        {t.previous}
+      </button>
+      <button type="button" disabled={!next} onClick={() => next && turn([...cursors, next])}>
+        {t.next}
+      </button>
     </div>
   );
 }
