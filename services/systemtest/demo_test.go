@@ -116,6 +116,7 @@ func TestDemo(t *testing.T) {
 		b.holds("the parent has a consent to act for the child", `ask("/v1/consents?person=" + passClaims().persons[1]).then((r) => r.json()).then((a) => a.consents.length === 2)`)
 		b.proposeRelease(links)
 		b.awaitGateList(links)
+		b.followValidity(links)
 	})
 	t.Run("booking", func(t *testing.T) { browse(t).bookAndBeSwabbed(links) })
 	t.Run("testing", func(t *testing.T) { browse(t).runsTesting(links) })
@@ -190,6 +191,29 @@ func (b *browser) awaitGateList(links demoLinks) {
 	b.holds("the gate has a list", `dayList`)
 	b.run(`dayList = null; for (const { task, period } of timers) if (period < 60e3) task()`) // as if a minute had passed
 	b.holds("the gate has asked again", `dayList && dayList.people > 0`)
+}
+
+// followValidity has a gate apply the province's validity to saved codes that are two hours old.
+func (b *browser) followValidity(links demoLinks) {
+	b.open(links["gate"].url)
+	b.holds("the gate offers the province's rule", `$("ruleValid").text.includes("72 h")`)
+	b.enter("This venue's rule", "valid")
+	b.glance("gate-validity")
+	for _, c := range []struct {
+		validity      int
+		claims, wants string
+	}{
+		{24, "negative_within_h: 20", "green"}, {24, "negative_within_h: 24", "unknown"},
+		{48, "negative_within_h: 44", "green"}, {48, "negative_within_h: 48", "unknown"},
+		{120, "negative_within_h: 116", "green"}, {120, "negative_within_h: 120", "unknown"},
+		{168, "negative_within_h: 0, test_valid_for_h: 4", "green"}, {168, "negative_within_h: 0, test_valid_for_h: 0", "unknown"},
+	} {
+		got := eval[string](b, fmt.Sprintf(`keys.validityHours = %d;
+			judge({ colour: "green", kind: "offline", issued_at: time.now() - 2 * 3600e3, %s }, []); document.body.dataset.colour`, c.validity, c.claims))
+		if got != c.wants {
+			b.t.Errorf("%+v: the gate shows %s", c, got)
+		}
+	}
 }
 
 func (b *browser) frontPage(w *world, links demoLinks) {

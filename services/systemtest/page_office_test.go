@@ -368,7 +368,11 @@ func (o officePage) previewAsSent() {
 
 // matchPassport fills a lead's form, and looks at the document that it would send.
 func (o officePage) matchPassport() {
+	o.run(`window.realAsk = ask;
+		const lead = { kind: "lead", task: "t", state: "claimed", operator: me.operator, division: "520103", due: new Date() };
+		ask = async (path, o) => path.startsWith("/v1/tasks") ? Response.json({ tasks: [lead], notes: [] }) : realAsk(path, o)`)
 	o.takeUp("lead", "")
+	o.run(`ask = realAsk`)
 	o.holds("a lead can be a passport's holder", `new Promise((done) => {
 		const form = $("match"), kind = form.querySelector("select"), asks = ask;
 		const [number, country] = form.querySelectorAll("input");

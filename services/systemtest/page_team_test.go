@@ -23,7 +23,7 @@ func (b *browser) team(w *world) {
 	b.holds("all tasks are counted", `waiting.open === 5000 && $("inbox")`)
 
 	b.tap("Next")
-	b.holds("the second page is shown", `$("inboxView").textContent.includes("Page 2")`)
+	b.holds("the second page is shown", `$("inboxView").textContent.includes("Page 2") && scrollY < 900`)
 	b.run(`scrollTo(0, 900); await new Promise((done) => requestAnimationFrame(() => setTimeout(done)))`)
 	b.press("#inbox tr:nth-child(15) td:last-child button")
 	b.holds("the task is open", `$("task")`)
@@ -43,7 +43,7 @@ func (b *browser) team(w *world) {
 	b.holds("the file has their telephones, and no formula", `saved.split('"=""=1+1""","1991').length === 51`)
 	eventually(b.t, "the download is audited", func() bool {
 		var found any
-		w.get("unicom-display-1", "/v1/audit?principal=team-lead", &found)
+		w.get("unicom-display-1", "/v1/audit?by=team-lead", &found)
 		return strings.Contains(fmt.Sprint(found), "downloaded a worklist")
 	})
 
