@@ -48,7 +48,13 @@ function applicationForm(party: object): Node {
   };
   const run = (values: Values) => {
     const guardian = values.guardian ? { document: documentOf("resident", values.guardian, "") } : undefined;
-    return writeToBoth("/v1/citizens", { ...party, name: values.name, phone: values.phone, division: codeOf(values.home), guardian });
+    return writeToBoth("/v1/citizens", {
+      ...party,
+      name: values.name,
+      phone: values.phone,
+      division: codeOf(values.home),
+      guardian,
+    });
   };
   return decision({ label: t.save, kind: "main", fields, run });
 }

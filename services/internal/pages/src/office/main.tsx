@@ -11,5 +11,11 @@ import { sitesView } from "./sites";
 import { traceView } from "./trace";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
-Object.assign(window, { applicationPanel, casePanel, ledgerPanel, refreshInbox, siteLine: (site: string) => mount(<SiteName site={site} />) });
+Object.assign(window, {
+  applicationPanel,
+  casePanel,
+  ledgerPanel,
+  refreshInbox,
+  siteLine: (site: string) => mount(<SiteName site={site} />),
+});
 Object.assign(window, { messagesLine: (about: object) => mount(<Messages {...about} />) });

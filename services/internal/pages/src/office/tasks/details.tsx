@@ -79,17 +79,24 @@ async function explainRefusal(task: Task, error: Trouble): Promise<string> {
 }
 
 function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
-  const phone = [...new Set([request?.phone, contact.phone])].filter(Boolean).join(" / ");
+  const phone = [...new Set([request?.phone, contact.phone, contact.swab_phone])].filter(Boolean).join(" / ");
   const who = task.person ? personLink(task.person, contact.name) : contact.name;
   const noTelephone = ui.t(passed.name ? "noTelephone" : "signInForTelephone");
+  const { document: card, guardian } = contact;
   return ui.facts([
     who && [ui.t("who"), who],
+    card && [word("documentKinds", card.kind), dotted(card.country, card.number)],
     !isAboutNobody(task) && [ui.t("telephone"), telephone({ phone }) || noTelephone],
+    guardian && [t.guardian, [guardian.name, " ", telephone(guardian)]],
+    contact.incomplete && [ui.t("note"), ui.tag("warn", t.contactIncomplete)],
     request && [
       ui.t("askedFor"),
       [request.urgent && ui.tag("bad", ui.t("urgent")), " ", dotted(word("needs", request.need), request.text)],
     ],
-    task.kind === "stray" && [ui.t("who"), [ui.t("strayHint"), peopleOfTube(task.tube)]],
+    task.kind === "stray" && [
+      ui.t("who"),
+      task.no_swab ? t.noSwab(task.lab ?? "") : [ui.t("strayHint"), peopleOfTube(task.tube)],
+    ],
     task.why && [ui.t("listName"), link(`lists/${task.list}`, word("conflictWhys", task.why))],
     task.proposal && !task.why && [ui.t("proposal"), link(`approvals/display.${task.proposal}`, ui.t("read"))],
     contact.note && [ui.t("note"), contact.note],

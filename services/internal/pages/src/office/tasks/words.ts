@@ -16,7 +16,7 @@ export function taskSubject(task: Task): string {
     word("needs", task.need),
     reasonWord(task.reason),
     withoutSearchID(task.reference),
-    task.tube && (task.sampled_at ? ui.t("tubeOf", task.tube, ui.when(task.sampled_at)) : task.tube),
+    task.tube && (task.sampled_at && !task.no_swab ? ui.t("tubeOf", task.tube, ui.when(task.sampled_at)) : task.tube),
     task.day,
     ...(task.from ?? []).map(provinceName),
     word("originRisks", task.risk),

@@ -105,11 +105,12 @@ function Worklist() {
 }
 
 function Page(page: TaskPage) {
-  const { tasks, next } = page;
+  const { tasks, next, tubes_to_check: unchecked } = page;
   const showTube = (tube?: string) => filterBy({ tab: "all", division: "", kind: "", urgency: "", tube });
   return (
     <>
-      {page.positives_unknown && <Classic of={shown} build={() => positivesUnknown()} />}
+      {page.positives_unknown &&
+        (unchecked ? <p class="notice">{t.catchingUp(unchecked)}</p> : <Classic build={positivesUnknown} />)}
       {page.follow_ups_unknown && <p class="hint">{ui.t("followUpsUnknown")}</p>}
       {tasks.length > 0 && may("officer") && <SelectionBar tasks={tasks} />}
       {tasks.length > 0 && (
