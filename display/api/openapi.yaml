@@ -7764,6 +7764,7 @@ components:
             from_high: {type: object}
             from_medium: {type: object}
             from_elsewhere: {type: object}
+        validity_in_tokens: {type: boolean, description: "Let QR tokens state a test's remaining validity. See the QR format first."}
         grace: {$ref: "#/components/schemas/Grace"}
         area_refresh:
           type: object

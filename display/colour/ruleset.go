@@ -83,6 +83,8 @@ type RuleSet struct {
 	AreaRefresh AreaRefresh `json:"area_refresh,omitzero"`
 	Trips       Trips       `json:"trips,omitzero"`
 	Grace       Grace       `json:"grace,omitzero"`
+	// ValidityInTokens lets tokens state a test's remaining validity in their level, which then exceeds 5.
+	ValidityInTokens bool `json:"validity_in_tokens,omitzero"`
 
 	ready compiled
 }

@@ -23,7 +23,7 @@ const (
 	versionTasks   = 4 // leads, and what was done about tasks
 	versionNumbers = 5 // documents of people who are restricted
 	versionAreas   = 7 // area_refresh and trips in a rule set
-	versionGrace   = 8 // grace in a rule set
+	versionGrace   = 8 // grace and validity_in_tokens in a rule set
 )
 
 // codeStillOpen refuses the match of a lead whose restriction was refused.

@@ -3,8 +3,8 @@ package token
 import "time"
 
 // Flags cannot prove that a test is valid if it is older than 124 hours, or if the rule set counts
-// from the lab's report. The upper five bits of Claims.Level then state the remaining validity.
-// Every released verifier accepts any level.
+// from the lab's report. The upper five bits of Claims.Level then state the remaining validity,
+// but only if the rule set asks for that: a verifier may expect a level from 1 to 5.
 const (
 	validityShift    = 3
 	validityStep     = 2 * time.Hour

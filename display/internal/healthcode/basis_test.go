@@ -69,7 +69,14 @@ func TestAListThatIsBeingCountedIsUnknown(t *testing.T) {
 	h := NewDisplay(t, 4)
 	h.ApprovedList(Somebody(1), Somebody(2))
 	counting, goOn := make(chan struct{}), make(chan struct{})
-	h.API.Internals().Core.Proposer = gated{h.Proposer, 3, func() error { close(counting); <-goOn; return nil }}
+	var counted atomic.Bool
+	h.API.Internals().Core.Proposer = gated{h.Proposer, 3, func() error {
+		if !counted.Swap(true) { // later views look for applications
+			close(counting)
+			<-goOn
+		}
+		return nil
+	}}
 	first := make(chan api.Answer)
 	go func() { first <- h.Show(Somebody(1), "") }()
 	<-counting

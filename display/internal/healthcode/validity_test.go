@@ -7,6 +7,7 @@ import (
 	"time"
 
 	. "qianma/display/internal/displaytest"
+	"qianma/display/token"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -34,7 +35,8 @@ func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
 	}{{24, "sampled", 0}, {48, "sampled", 0}, {120, "sampled", 0}, {168, "sampled", 0}, {48, "reported", 6}} {
 		t.Run(fmt.Sprint(rule.hours, rule.from), func(t *testing.T) {
 			h := NewDisplay(t, 1)
-			h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from": "sampled"`, fmt.Sprintf(`"hours":%d,"counted_from":%q`, rule.hours, rule.from)))
+			h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from": "sampled"`, fmt.Sprintf(`"hours":%d,"counted_from":%q`, rule.hours, rule.from),
+				`"words": {}`, `"validity_in_tokens": true`))
 			h.Wait()
 			p := (&Enforced{Display: h}).PersonOf(MotherID)
 			for _, hoursLeft := range []int{-1, 1, 5, 17} {
@@ -61,5 +63,16 @@ func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestATokensLevelIsItsRiskLevelUnlessTheRuleSetOptsIn(t *testing.T) {
+	h, p := NewDisplay(t, 1), Somebody(1)
+	h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from"`, `"hours": 168, "counted_from"`))
+	h.Wait()
+	h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, 150*time.Hour)}})
+	claims, err := token.Verify(h.PublishedKeys(), h.Show(p, "").Token, h.Clock.Now())
+	if err != nil || claims.Level != 1 || !atGate(h, p).TestValid {
+		t.Errorf("level %d, %v", claims.Level, err)
 	}
 }

@@ -28,6 +28,9 @@ func (c *Evaluation) pendingSince() int64 {
 // statesValidity reports whether the person's tokens must state the test's remaining validity,
 // because a gate that goes by the swab's age would call a valid test expired.
 func (c *Evaluation) statesValidity() bool {
+	if !c.Rules.ValidityInTokens {
+		return false
+	}
 	validUntil := c.validUntil()
 	if c.Verdict.Colour != colour.ShowGreen || validUntil <= c.Input.Now {
 		return false

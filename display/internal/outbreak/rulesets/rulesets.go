@@ -113,6 +113,9 @@ func (h *Handler) validate(req *office.Request, rs *colour.RuleSet) error {
 	if err := h.validateGrace(rs, req.At); err != nil {
 		return err
 	}
+	if rs.ValidityInTokens && h.Version(rules.RuleSetShard) < versionGrace {
+		return problem.New(problem.Unsupported, "not all processes can read validity_in_tokens yet", "finish the upgrade first")
+	}
 	if later := h.RuleSets.Overtaking(rs, req.At); later != nil && req.Visit.Enforced() {
 		return problem.New(rules.CodeDocument, "the rule set would never be in force: "+later.Ref()+" holds instead, from "+rest.FormatTime(later.Begins())+" on",
 			"give it a later effective_from, such as now")

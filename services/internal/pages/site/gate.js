@@ -9,6 +9,7 @@ let keys = store.read("keys", { at: 0, keys: [] });
 let count = store.read("count", { day: "", n: 0 });
 const QUICK = { limit: 1200, within: 2000 }; // people stand and wait: two doors are asked, then the kept keys decide
 const CONFIRM_WAIT = 200;          // so long a saved code's verdict waits for the server; a later answer corrects it
+const TOKEN_HOURS = 124;           // the greatest age of a test that a token states
 const COMPARE = 60e3;              // so long a card can be compared with the code before it
 let last = { text: "", at: 0 }, before = "", timer = 0; // before: the last answer, in few words
 let checks = 0; // an answer that comes after the next person's check has begun is dropped
@@ -109,7 +110,8 @@ function judge(code, notes, check, title) {
   if (code.instruction === "register") return unsure(t.unknownGate);
   if (code.instruction === "stop" || code.colour === "red") return verdict("red", t.stop, "stop", "bad");
   if (code.colour !== "green") return verdict(code.colour, t.ask, "ask", "ask");
-  if (rule && tested === undefined) return verdict("unknown", t.testUnstated, "card", "ask");
+  const beyondToken = code.kind && rule > TOKEN_HOURS && !tested && !hasRequiredTest(code, age);
+  if (rule && (tested === undefined || beyondToken)) return verdict("unknown", t.testUnstated, "card", "ask");
   if (rule && !hasRequiredTest(code, age)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
   if (code.instruction && code.instruction !== "pass") return verdict("green", t.passManaged, check || (code.stale ? "compare" : "monitored"), "ask");
   if (code.under_management) return verdict("green", title || (check ? t.passDoubt : t.passManaged), check || "monitored", "ask");

@@ -69,7 +69,10 @@ function Restriction({ answer }: { answer: Answer }) {
 
 function ReasonDetails({ reason }: { reason: Reason }) {
   const names = store.read<Record<string, string>>("carrierNames", {});
-  const text = reason.text.replace(/unicom|mobile|telecom/g, (carrier) => names[carrier] ?? t[carrier as "unicom" | "mobile" | "telecom"]);
+  const text = reason.text.replace(
+    /unicom|mobile|telecom/g,
+    (carrier) => names[carrier] ?? t[carrier as "unicom" | "mobile" | "telecom"],
+  );
   return (
     <li data-level={reason.level}>
       <Unbroken text={spoken(text)} />

@@ -1829,11 +1829,17 @@ type TaskRow struct {
 	// - `help`: a person has asked for help.
 	// - `arrival`: a traveller has declared an arrival.
 	Kind TaskKind `json:"kind"`
-	List FactID   `json:"list,omitzero"`
-	Name string   `json:"name,omitzero"`
+
+	// Lab The lab that reported a result without a swab.
+	Lab  string `json:"lab,omitzero"`
+	List FactID `json:"list,omitzero"`
+	Name string `json:"name,omitzero"`
 
 	// Need For a `help` task, what the person needs.
 	Need string `json:"need,omitzero"`
+
+	// NoSwab For a `stray` task: the result matches no swab, and `sampled_at` is the time of its test.
+	NoSwab bool `json:"no_swab,omitzero"`
 
 	// Operator The officer in charge.
 	Operator string `json:"operator,omitzero"`
@@ -1900,6 +1906,9 @@ type Tasks struct {
 	PositivesUnknown bool      `json:"positives_unknown,omitzero"`
 	Returned         int       `json:"returned"`
 	Tasks            []TaskRow `json:"tasks"`
+
+	// TubesToCheck This display is catching up, and has about this many positive tubes of the province left to check. Their tasks may be missing or outdated, so `positives_unknown` is set too.
+	TubesToCheck TubesToCheck `json:"tubes_to_check,omitzero"`
 }
 
 // Text defines model for Text.

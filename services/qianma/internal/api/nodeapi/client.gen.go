@@ -435,10 +435,13 @@ func SearchAudit(params SearchAuditParams) Operation[SearchAuditResponse] {
 
 // ShowDoorsResponse is the response of ShowDoors.
 type ShowDoorsResponse struct {
-	Carrier  string           `json:"carrier"`
-	Doors    []map[string]any `json:"doors"`
-	Process  string           `json:"process"`
-	Province string           `json:"province"`
+	Carrier string `json:"carrier"`
+
+	// CarrierNames What to call each carrier, if the province has chosen names.
+	CarrierNames map[string]string `json:"carrier_names,omitzero"`
+	Doors        []map[string]any  `json:"doors"`
+	Process      string            `json:"process"`
+	Province     string            `json:"province"`
 }
 
 // ShowDoors is GET /v1/doors: list the province's processes and their endpoints.
