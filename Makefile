@@ -203,7 +203,7 @@ ci: ## check, alerts, test, test-all and compare-data, with the time of each sta
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
-        alert-drills model model-years model-faults sim sim-bookings race fuzz drills libraries package six-hosts upgrade-hosts try-arm64
+        alert-drills model model-years model-faults sim sim-bookings race fuzz drills rehearsal libraries package six-hosts upgrade-hosts try-arm64
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)

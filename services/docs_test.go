@@ -193,6 +193,9 @@ func (w *tree) prose(file, line string, at func(string, ...any)) {
 		if !strings.Contains(m[1], "://") && !w.leads(file, m[1]) {
 			at("the link %s leads nowhere", m[1])
 		}
+		if strings.HasSuffix(m[1], "/doc.go") && !strings.HasPrefix(file, "docs/internals/") {
+			at("the link %s sends a user to Go source: link to its page in docs/reference/rules", m[1])
+		}
 	}
 }
 
@@ -268,6 +271,7 @@ func TestUntruePagesAreSeen(t *testing.T) {
 		"`TestPagesAreTrue`, `data/none`, `bin/none`, `cluster/*/fact.go`, `http://127.0.0.1/x`, effaced.":           0,
 		"`cluster/fact/none.go`":                       1,
 		"```\ngo test ./nowhere/x ./cluster/none\n```": 1,
+		"[rules](../cluster/audit/doc.go)":             1,
 		"`make nothing`":                               1,
 		"`TestOfNothing`":                              1,
 		"[a page](none.md)":                            1,

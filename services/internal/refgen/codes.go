@@ -133,7 +133,7 @@ func rulesByCode(s *source) map[string][]string {
 		if f.base != "doc.go" {
 			continue
 		}
-		link := fmt.Sprintf("[%s](../../%s/doc.go)", f.dir, f.dir)
+		link := fmt.Sprintf("[%s](rules/%s)", strings.Join(rulesPath(f.dir), " / "), rulesFile(f.dir))
 		for _, match := range quotedWord.FindAllStringSubmatch(f.Doc.Text(), -1) {
 			links[match[1]] = slices.Compact(append(links[match[1]], link))
 		}

@@ -54,7 +54,7 @@ func TestCodesAreFoundWithTheirMessages(t *testing.T) {
 }
 
 func TestACodeLinksToThePackageCommentThatNamesIt(t *testing.T) {
-	want := map[string][]string{"tube_full": {"[nucleic](../../nucleic/doc.go)"}}
+	want := map[string][]string{"tube_full": {"[nucleic](rules/nucleic.md)"}}
 	if got := rulesByCode(sample(t)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
