@@ -40,7 +40,7 @@ export RAPID_SEED ?= 1
 OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -trimpath -gcflags=all=-dwarf=true -tags=grpcnotrace
 
 # Shipped programs link no C library, so they run on any Linux.
-optimised stage bench bench-compare: export CGO_ENABLED := 0
+optimised stage uploader bench bench-compare: export CGO_ENABLED := 0
 
 # Where goroutines share state. Of these packages, .ci/race selects what runs under the
 # race detector; `make race RACE=./...` selects from all.
@@ -122,7 +122,8 @@ stage:
 
 .PHONY: uploader
 uploader: ## the sites' uploader for Windows and Linux, in dist/uploader/
-	for system in windows linux; do GOOS=$$system GOARCH=$(ARCH) go build -tags standalone -ldflags '-s -w $(LDFLAGS)' -o dist/uploader/ $(UPLOADER) || exit; done
+	for system in windows linux; do GOOS=$$system GOARCH=$(ARCH) go build -trimpath -tags standalone -ldflags '-s -w $(LDFLAGS)' -o dist/uploader/ $(UPLOADER) || exit; done
+	@GOARCH= go run ./services/internal/notices -version $(VERSION) -out dist/uploader dist/uploader/qianma-upload*
 
 .PHONY: package
 package: stage uploader ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for Kunpeng and Phytium hosts
@@ -203,7 +204,7 @@ ci: ## check, alerts, test, test-all and compare-data, with the time of each sta
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
-        alert-drills model model-years model-faults sim sim-bookings race fuzz drills rehearsal libraries package six-hosts upgrade-hosts try-arm64
+        alert-drills model model-years model-faults sim sim-bookings race fuzz drills rehearsal libraries package six-hosts two-clouds upgrade-hosts try-arm64
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
