@@ -195,6 +195,7 @@ func TestARestartDoesNotHideAPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, source, sink := feedtest.Origin("unicom", 0, 1), feedtest.NewStore(), feedtest.NewStore()
 		sink.Give(source.Grow(o, 1, 10))
+		sink.Give(source.Grow(feedtest.Origin("unicom", 0, 2), 1, 10)) // it retires the first incarnation
 		source.Fail = func(string) bool { return true }
 		reg := prometheus.NewRegistry()
 		follow(t, feed.FollowerConfig{Topics: topics(o), Sink: sink, Sources: []feed.Peer{new(narrowLink).peer(source)}, Metrics: reg, Clock: simulated})
@@ -204,6 +205,9 @@ func TestARestartDoesNotHideAPartition(t *testing.T) {
 		for _, f := range families {
 			if f.GetName() == "qianma_feed_other_carrier_age_seconds" {
 				age = f.Metric[0].Gauge.GetValue()
+				if len(f.Metric) != 1 {
+					t.Errorf("a retired incarnation has an age: %v", f.Metric)
+				}
 			}
 		}
 		if err != nil || age != 90 {

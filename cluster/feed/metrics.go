@@ -2,8 +2,11 @@ package feed
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"qianma/cluster/fact"
 )
 
 // hook registers a collector under a feed's name and returns how to take it
@@ -82,7 +85,7 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 			age = now.Sub(as)
 			gauge(ch, ageDesc, age.Seconds(), o)
 		}
-		if c.f.isFar(l.Origin.Carrier) {
+		if c.f.isFar(l.Origin.Carrier) && !s.isRetired(l.Origin) {
 			gauge(ch, farAgeDesc, age.Seconds(), o)
 		}
 	}
@@ -95,6 +98,14 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 	counter(ch, pullsDesc, s.Pulls)
 	counter(ch, faultsDesc, s.Faults)
 	gauge(ch, pollingDesc, truth(s.Polling))
+}
+
+// isRetired reports whether a later incarnation has replaced an origin. Its last facts may have been
+// lost with its disks, and then its age grows although the link works.
+func (s Status) isRetired(o fact.Origin) bool {
+	return slices.ContainsFunc(s.Origins, func(l Lag) bool {
+		return TopicOf(l.Origin) == TopicOf(o) && l.Origin.Incarnation > o.Incarnation
+	})
 }
 
 func counter(ch chan<- prometheus.Metric, d *prometheus.Desc, v uint64, labels ...string) {
