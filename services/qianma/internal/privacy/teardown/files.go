@@ -33,10 +33,10 @@ var fates = []struct {
 	paths func() *regexp.Regexp
 }{
 	{stays, anyOf(
-		`(topology|endpoints|targets|province|hosts|host|former|removed|links|wire|doctor|doctor-PROCESS)\.json`,
+		`(topology|endpoints|targets|province|hosts|host|former|proxies|removed|links|wire|doctor|doctor-PROCESS)\.json`,
 		`supervisor\.lock|control\.sock|held|public|metrics|package|builds|programs`,
 		`closing/((mandate|journal|certificate|(data|audit)-receipt)\.json|receipts\.key)|monitoring/ca\.pem`,
-		`ca/(ca\.pem|issued\.json)|secrets/(issuers\.json|keys\.json|\.lock)`,
+		`ca/(ca\.pem|issued\.json)|secrets/(issuers\.json|keys\.json|divisions\.csv|(privacy-notice|icp-filing)\.txt|\.lock)`,
 		`parcel|parcels/(next|DIGEST/host\.json)`, // systemd starts a supervisor only where parcel leads somewhere
 	)},
 	{withAudit, anyOf(
@@ -47,7 +47,7 @@ var fates = []struct {
 	{withData, anyOf(
 		`CARRIER/PROCESS/(replica|mirror|store|nats|etcd|days|last-known|tasks|outbox|looks|figures|mishaps|tls|frozen|operations\.sock)`,
 		`CARRIER/PROCESS/(FORMAT|proposals|access\.records|(config|registry|level|checkpoint|restored|products)\.json)(\.new|\.swept|\.tmp)?`,
-		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|https\.(key|pem)|provider\.json|webhook\.json|passes)`,
+		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|(https|proxy)\.(key|pem)|provider\.json|webhook\.json|passes)`,
 		`ca/(ca|next|backup)\.key|logs/(PROCESS|links|wire)\.log(\.\d+)?`,
 		`spool|hosts|monitoring/metrics\.pass|drills|load|demo\.json|(restored|parcels)/.+`,
 		`(.+/)?\.(new|key|token|doctor)-\d+`, // half written

@@ -3,6 +3,7 @@ package teardown
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -217,5 +218,14 @@ func TestARetiredProcessLosesItsKeysOfTheDay(t *testing.T) {
 	check(Retire(dir, "unicom-places-1"))
 	if _, err := os.Stat(keys); err == nil {
 		t.Error("they are left")
+	}
+}
+
+func TestTheProxiesFilesAreKnown(t *testing.T) {
+	entry := fs.FileInfoToDirEntry(must(os.Stat("files.go")))
+	for name, want := range map[string]fate{"secrets/proxy.key": withData, "proxies.json": stays, "secrets/icp-filing.txt": stays} {
+		if got := fateOf("", name, entry); got != want {
+			t.Errorf("%s has fate %d, want %d", name, got, want)
+		}
 	}
 }
