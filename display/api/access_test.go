@@ -39,7 +39,7 @@ func TestADisplayForCodesAlone(t *testing.T) {
 	for _, j := range a.Internals().Jobs {
 		jobs = append(jobs, j.Name)
 	}
-	if got := strings.Join(jobs, " "); got != "closing-notice erasures" {
+	if got := strings.Join(jobs, " "); got != "closing-notice erasures follow-positives" {
 		t.Errorf("it runs %s", got)
 	}
 }

@@ -58,26 +58,34 @@ func TestAProcessWithoutTasksKnowsPositivesWhenTheStoresStop(t *testing.T) {
 	}
 	g.FoundPositive(infected, "T1")
 	g.Stores.Kill("own", "other")
-	eventually := func(caller access.Caller, path string, p identity.Person, want string) {
+	eventually := func(p identity.Person, want string) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) { // the copy is written lazily
 			g.Later(time.Second)
-			_, said, _ := g.As(caller, "POST", path, Naming(p, ""))
+			_, said, _ := g.As(eastGate, "POST", "/v1/verify", Naming(p, ""))
 			if strings.Contains(said, want) {
 				return
 			}
 			if p == infected && strings.Contains(said, `"colour":"green"`) || time.Now().After(end) {
-				t.Fatalf("%s says %s, want %s", path, said, want)
+				t.Fatalf("the gate is told %s, want %s", said, want)
 			}
 		}
 	}
-	eventually(eastGate, "/v1/verify", infected, "may have missed a positive")
-	eventually(nurse, "/v1/booths/looks", infected, "may have missed a positive")
+	eventually(infected, "may have missed a positive")
 
 	g.Stores.Revive("own")
 	g.MustPass("follow-positives")
 	g.Stores.Kill("own")
-	eventually(eastGate, "/v1/verify", infected, `"instruction":"stop"`)
-	eventually(nurse, "/v1/booths/looks", infected, `"red":true`)
-	eventually(eastGate, "/v1/verify", healthy, `"instruction":"ask","known":true,"colour":"green"`)
+	eventually(infected, `"instruction":"stop"`)
+	eventually(healthy, `"instruction":"ask","known":true,"colour":"green"`)
+}
+
+func TestABoothIsNotReassuredByACopyThatMayLackPositives(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	g.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, 20*time.Hour)}})
+	g.Show(p, "")
+	g.Stores.Kill("own", "other")
+	g.LastKnown(p, "green")
+	g.API.Source.Follow() // as at a code server that has just started
+	g.Told(nurse, "/v1/booths/looks", "may have missed a positive", `{"person":%q}`, p)
 }

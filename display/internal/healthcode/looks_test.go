@@ -57,7 +57,7 @@ func TestABoothIsToldANameAndWhetherTheCodeIsRed(t *testing.T) {
 	g.Told(booth, path, `{"name":"测**","red":false,"stale":false}`, card, document)
 	g.Told(booth, path, `{"red":false,"stale":false}`, `{"person":%q}`, Somebody(1))
 	g.Imposed(p, "520103", "confirmed", "")
-	g.Told(booth, path, `{"name":"测**","red":true,"stale":false}`, card, document)
+	g.Told(booth, path, `{"name":"测**","red":true,"stale":false,"single_tube":true}`, card, document)
 	g.Told(Caller("east-gate", "520103", access.Gate), path, "role_forbidden", card, document)
 	if entries, _ := g.API.LooksAt(t.Context(), new(PhoneOf(p)), audit.Query{Person: p.String()}); len(entries) != 2 || entries[0].By != "booth-1" || entries[0].Roles[0] != "booth" {
 		t.Errorf("the person is shown %+v", entries)
