@@ -101,7 +101,7 @@ func (r *Request) Settle(kind sheet.Kind, opt sheet.Options) (sheet.Options, *pr
 		survey.Refusal = Advice(survey.Refusal)
 	}
 	if survey != nil && r.answers != nil {
-		opt.Profile = survey.Profile
+		opt.Profile = survey.Unconfirmed()
 	}
 	return opt, survey, err
 }

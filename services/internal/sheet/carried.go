@@ -108,6 +108,9 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if kind.Name == schema.Leads.Name { // they may go to another list
 		delete(first.Set, "reference")
 	}
+	if opt.AwaitsResults && opt.Profile != nil { // the rows may have been rejected as swabs, which ignore a result's columns
+		first.Columns = nil
+	}
 	given := f.meaning
 	opt, changed, err := merged(given, first, opt)
 	if err != nil {

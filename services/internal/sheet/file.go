@@ -138,7 +138,7 @@ func openInput(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	f, err := openAs(in, kind, opt)
 	if err == nil {
 		f.noteProfile(f.options.Profile)
-		f.contacts = f.findContacts()
+		f.contacts = f.contactsToSend()
 		return f, nil
 	}
 	if grid.IsPastLimit(err) {

@@ -43,6 +43,18 @@ func (f *File) findContacts() contactColumns {
 	return f.contactsAmong(f.header())
 }
 
+// contactsToSend leaves out the columns that are never read, unless an option asks for names.
+func (f *File) contactsToSend() contactColumns {
+	found := f.findContacts()
+	if f.options.sendsNames() && !f.options.SendNames {
+		maps.DeleteFunc(found, func(role string, at int) bool {
+			header := f.header()[at]
+			return f.meaning.IsIgnored(header) && f.roleOf(header) != role
+		})
+	}
+	return found
+}
+
 // contactsAmong prefers the columns that the profile names, and then the most usual headers.
 func (f *File) contactsAmong(headers []string) contactColumns {
 	kind, found := f.meaning.Kind, contactColumns{}
@@ -144,7 +156,10 @@ func (s *surveyor) askAboutNames() {
 		return
 	}
 	if answer == "" && len(s.confirmed.Columns) == 0 {
-		answer = profile.Send
+		answer, s.NamesProposed = profile.Send, true
+	}
+	if answer == profile.Send && s.confirmed.Names != profile.Send {
+		s.readContactColumns(headers)
 	}
 	s.Profile.Names = answer
 	s.ask(profile.Question{
@@ -152,4 +167,17 @@ func (s *surveyor) askAboutNames() {
 		Choices: []profile.Choice{{Value: profile.Send, Label: "一并上报，供疾控联系阳性人员"}, {Value: profile.Keep, Label: "不上报"}},
 		Answer:  answer, Confirmed: answer != "" && answer == s.confirmed.Names,
 	})
+}
+
+// readContactColumns replaces a proposal not to read the columns that are now to be sent. An answer or a flag stays.
+func (s *surveyor) readContactColumns(headers []string) {
+	for i := range s.Questions {
+		q := &s.Questions[i]
+		_, flagged := s.mapped[q.ID]
+		proposed := !flagged && s.answers[q.ID] == ""
+		if proposed && q.Answer == profile.Descriptive && slices.Contains(headers, q.ID) {
+			q.Answer, q.Confirmed = profile.Auto, false
+			s.Profile.Columns[q.ID] = profile.Column{Role: profile.Auto}
+		}
+	}
 }

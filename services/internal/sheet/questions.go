@@ -49,6 +49,8 @@ func (s *surveyor) propose(i int, header string) string {
 		return field
 	case m.IsIgnored(header):
 		return profile.Descriptive
+	case s.isRepeated(header): // one role covers both columns, so neither may decide it
+		return profile.Auto
 	}
 	var cells []string
 	for _, v := range s.columns[i].values {
@@ -59,6 +61,16 @@ func (s *surveyor) propose(i int, header string) string {
 		return profile.Auto
 	}
 	return role
+}
+
+// isRepeated reports whether the reader takes another column's header for this header.
+func (s *surveyor) isRepeated(header string) bool {
+	l := s.file.meaning.Shown
+	if l == nil {
+		return false
+	}
+	key := s.file.meaning.Key(header)
+	return slices.Contains(l.Keys[slices.Index(l.Keys, key)+1:], key)
 }
 
 var longDigits = lazyregexp.New(`([0-9]{3})[0-9]{5,}([0-9Xx])`)

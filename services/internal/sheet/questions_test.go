@@ -103,15 +103,18 @@ func TestNamesLeaveOnlyAfterAConfirmation(t *testing.T) {
 	const file = swabHead + ",采样员姓名,患者姓名,联系电话\nT1" + swabTail + ",李四,张三,13800000000\n"
 	existing := confirmed(t, "registrations", file, sheet.Options{}, nil)
 	existing.Profile.Names = "" // as in release 0.4
+	existing.Profile.Columns["联系电话"] = profile.Column{Role: profile.Descriptive}
 	for name, c := range map[string]struct {
 		opt  sheet.Options
 		sent bool
 	}{
-		"no profile":             {sheet.Options{}, false},
-		"an existing profile":    {existing, false},
-		"its proposals accepted": {confirmed(t, "registrations", file, existing, nil), false},
-		"an explicit answer":     {confirmed(t, "registrations", file, existing, profile.Answers{profile.NamesQuestion: "send"}), true},
-		"a new profile":          {confirmed(t, "registrations", file, sheet.Options{}, nil), true},
+		"no profile":                     {sheet.Options{}, false},
+		"an existing profile":            {existing, false},
+		"its proposals accepted":         {confirmed(t, "registrations", file, existing, nil), false},
+		"an explicit answer":             {confirmed(t, "registrations", file, existing, profile.Answers{profile.NamesQuestion: "send"}), true},
+		"answers that are not confirmed": {sheet.Options{Profile: surveyOf(t, "registrations", file, sheet.Options{}, nil).Unconfirmed()}, false},
+		"columns that are never read":    {confirmed(t, "registrations", file, sheet.Options{}, profile.Answers{"患者姓名": "descriptive", "联系电话": "descriptive"}), false},
+		"a new profile":                  {confirmed(t, "registrations", file, sheet.Options{}, nil), true},
 	} {
 		want := `"tube":"T1"}`
 		if c.sent {
@@ -143,5 +146,12 @@ func TestHL7CarriesNamesOnlyWhenAsked(t *testing.T) {
 		if err != nil || strings.Contains(string(rows[0].JSON), `"name":"张三","phone":"13800000000"`) != send {
 			t.Errorf("%t: %s %v", send, rows[0].JSON, err)
 		}
+	}
+}
+
+func TestTheFirstOfTwoEqualHeadersDoesNotSilenceTheSecond(t *testing.T) {
+	for _, cells := range []string{"甲,阳性", "阳性,甲"} {
+		file := labTable("结果,附加,附加", "T1,阴性,"+cells)
+		wantRows(t, "results", file, confirmed(t, "results", file, sheet.Options{}, nil), "results_differ")
 	}
 }

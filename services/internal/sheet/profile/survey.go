@@ -13,6 +13,17 @@ type Survey struct {
 	// Recognised says that the table has the essential columns of swabs, results or doses, whichever was asked for.
 	Recognised bool      `json:"recognised,omitzero"`
 	Mismatch   *Mismatch `json:"mismatch,omitempty"` // the file waits until the draft is confirmed
+
+	NamesProposed bool `json:"-"` // Profile.Names is no answer of the sender
+}
+
+// Unconfirmed returns the draft for reading a file once, without a confirmation. No proposal sends names then.
+func (s *Survey) Unconfirmed() *Profile {
+	draft := *s.Profile
+	if s.NamesProposed {
+		draft.Names = ""
+	}
+	return &draft
 }
 
 // The topics of a question.

@@ -167,7 +167,7 @@ func (c *Config) fileNotes(f *sheet.File) []string {
 		notes = append(notes, warning)
 	}
 	if f.HasUnconfirmedNames() {
-		notes = append(notes, locale.Text("names and telephones were not sent; so that the office can call a positive, add --confirm --answer contact:names=send"))
+		notes = append(notes, locale.Text("names and telephones were not sent; so that the office can call a positive, add --send-names, or upload once with --confirm --answer contact:names=send"))
 	}
 	return notes
 }

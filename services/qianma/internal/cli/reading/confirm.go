@@ -83,8 +83,10 @@ func (c *Confirmation) settle(ctx context.Context, out *term.Output, keyboard io
 	} else if !confirmed {
 		d.printLine(locale.Text("to keep these answers, add --confirm; to change one, add --answer QUESTION=ANSWER"))
 	}
-	if confirmed || c.IsGiven() {
+	if confirmed {
 		f.Options.Profile = d.survey.Profile
+	} else if c.IsGiven() {
+		f.Options.Profile = d.survey.Unconfirmed()
 	}
 	if !confirmed || d.survey.Refusal != "" { // whoever opens the file reports the refusal
 		return f.Options, nil

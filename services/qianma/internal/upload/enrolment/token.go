@@ -83,6 +83,9 @@ func OpenTokens(path string) (tokens Tokens) {
 	if path == "" {
 		return nil
 	}
+	if dir := filepath.Dir(path); filepath.Base(path) == PassFile && len(devicesIn(dir)) > 0 {
+		path = dir // the folder may have been enrolled again since
+	}
 	if !isDir(path) {
 		return Tokens{openToken(path)}
 	}
