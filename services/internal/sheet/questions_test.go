@@ -88,7 +88,7 @@ func TestASenderIsAskedAboutItsOwnName(t *testing.T) {
 
 func TestADateWithoutATimeIsTheStartOfItsDay(t *testing.T) {
 	for kind, c := range map[string]struct{ file, want string }{
-		"results":       {"条码,实验室,结果,检测日期\nT1,L,阴性,2022-01-10\n", `"tested_at":"2022-01-10T00:00:00+08:00","tube":"T1","day_only":true}`},
+		"results":       {"条码,实验室,结果,报告日期\nT1,L,阴性,2022-01-10\n", `"tested_at":"2022-01-10T00:00:00+08:00","tube":"T1","day_only":true}`},
 		"registrations": {swabHead + "\nT1,1,S,11010519491231002X,2022/1/10\n", `"sampled_at":"2022-01-10T00:00:00+08:00"`},
 	} {
 		rows, _ := rowsOf(t, kind, c.file, confirmed(t, kind, c.file, sheet.Options{}, nil))

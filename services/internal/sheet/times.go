@@ -77,3 +77,12 @@ func (s *surveyor) sameAs(field string) string {
 	}
 	return ""
 }
+
+// sourceOf is the field whose column gives a time: its own, or the field that stands in for it.
+func (s *surveyor) sourceOf(field string) string {
+	m := s.file.meaning
+	if c := m.Kind.At(field); c >= 0 && m.Fixed[c] != "" && m.Fixed[c] == m.Kind.Columns[c].SameAs {
+		return m.Fixed[c]
+	}
+	return field
+}
