@@ -49,10 +49,10 @@ function bodyOf({ status, body }) {
 
 async function enrol(code) {
   const key = generateKeyPairSync("ed25519").privateKey.export({ format: "jwk" });
-  // The code works once, so the key is saved first. If the answer is lost, renewal works all the same.
-  writeFileSync(deviceFile, JSON.stringify({ grant: code.split("-")[0], key }), { flag: "wx", mode: 0o600 });
+  writeFileSync(deviceFile, JSON.stringify({ key }), { flag: "wx", mode: 0o600 }); // the code works only once
   const publicKey = Buffer.from(key.x, "base64url").toString("base64");
-  bodyOf(await post("/v1/access/enrolments", () => ({ code, key: publicKey })));
+  const { grant } = bodyOf(await post("/v1/access/enrolments", () => ({ code, key: publicKey })));
+  writeFileSync(deviceFile, JSON.stringify({ grant, key }));
 }
 
 async function renew() {
