@@ -668,6 +668,7 @@ func (o officePage) seeTakenBack() {
 	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "OFFICE-BACK", "pool": 1, "site": "gy-001", "sampled_at": now, "document": d.json()}, &receipt)
 	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-BACK", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
 	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-BACK", "lab": "lab-1", "status": "withdrawn"}, &receipt)
+	o.view("today", "Today lists the labs", `Boolean($("labFeeds")?.querySelector("td"))`)
 	o.view("today", "Today lists the tube, and a press names its person", `(async () => {
 		const place = $("takenBack"), own = (selector) => Array.from(place.querySelectorAll(selector)).find((e) => e.closest("tr").textContent.includes("OFFICE-BACK"));
 		const shown = async (selector) => { // an empty list shows nothing, so Today is opened again after a while

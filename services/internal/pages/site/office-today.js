@@ -70,5 +70,6 @@ views.today = async () => [
   waiting.followUpsUnknown && followUpsUnknown(),
   await ledgerPanel(),
   may("officer") && takenBack(),
+  may("officer") && labsPanel(),
   todayCurves(),
 ];

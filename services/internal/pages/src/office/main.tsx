@@ -5,6 +5,7 @@ import { applicationPanel } from "./application";
 import { casePanel } from "./case";
 import { mount } from "./classic";
 import { inboxView, refreshInbox } from "./inbox";
+import { labsPanel } from "./labs";
 import { ledgerPanel } from "./ledger";
 import { Messages } from "./messages";
 import { sitesView } from "./sites";
@@ -14,6 +15,7 @@ Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
 Object.assign(window, {
   applicationPanel,
   casePanel,
+  labsPanel,
   ledgerPanel,
   refreshInbox,
   siteLine: (site: string) => mount(<SiteName site={site} />),
