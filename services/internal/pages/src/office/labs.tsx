@@ -15,6 +15,7 @@ const t = catalogue(
     title: "检测机构上报情况",
     sum: (silent: number, all: number) => `${all} 家检测机构中，有 ${silent} 家超过 24 小时没有上报结果。`,
     incomplete: "有服务器没有答复，列出的机构可能其实报过。",
+    loading: "正在读取…",
     unknown: "暂时查不到。",
     none: "没有检测机构",
     lab: "检测机构",
@@ -28,6 +29,7 @@ const t = catalogue(
     title: "Labs' feeds",
     sum: (silent, all) => `${silent} of ${all} labs have sent no result for 24 hours.`,
     incomplete: "A server did not answer, so a lab may wrongly look silent.",
+    loading: "Loading…",
     unknown: "Not known at the moment.",
     none: "No labs",
     lab: "Lab",
@@ -49,7 +51,7 @@ function LabsPanel() {
     () => void read<Labs>("/v1/labs", null, { subsystem: "nucleic", limit: 5000 }).then(setAnswer, () => setAnswer("failed")),
     [],
   );
-  if (!answer) return null;
+  if (!answer) return <p class="hint">{t.loading}</p>;
   return (
     <section id="labFeeds" class="panel">
       <h2>{t.title}</h2>
