@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -10,24 +11,23 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/services/qianma/internal/province"
 )
 
 func TestShardsAreRestoredTogetherAfterExpiryIsPaused(t *testing.T) {
-	f, err := openFolder(t.Context(), "testdata/0.3-facts")
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, err := openBackup(f, "", province.Layout(t.TempDir()), "testdata/0.3-facts/backup.key")
-	if err != nil {
-		t.Fatal(err)
+	const shards = 12
+	trial := begin(t)
+	trial.s.grow(10)
+	b := trial.backup()
+	b.Origins["unicom/display/0/1"] = b.Origins[origin]
+	for shard := range shards {
+		b.Origins[fmt.Sprintf("mobile/nucleic/%d/1", shard)] = b.Origins[origin]
 	}
 	all := func(fact.Origin) bool { return true }
 	synctest.Test(t, func(t *testing.T) {
 		var running, facts atomic.Int64
 		proceed, done := make(chan struct{}), make(chan error)
 		go func() {
-			done <- walkShards(t.Context(), f, b.Backup, b.id, all, func(_ context.Context, _ fact.Origin, blocks []fact.Block) error {
+			done <- walkShards(t.Context(), trial.f, b, trial.id, all, func(_ context.Context, _ fact.Origin, blocks []fact.Block) error {
 				running.Add(1)
 				defer running.Add(-1)
 				<-proceed
@@ -41,7 +41,7 @@ func TestShardsAreRestoredTogetherAfterExpiryIsPaused(t *testing.T) {
 			t.Errorf("%d shards are loaded before the pause", running.Load())
 		}
 		proceed <- struct{}{}
-		if synctest.Wait(); running.Load() < 2 {
+		if synctest.Wait(); running.Load() != shards {
 			t.Errorf("%d shards are loaded after the pause", running.Load())
 		}
 		close(proceed)
@@ -50,7 +50,7 @@ func TestShardsAreRestoredTogetherAfterExpiryIsPaused(t *testing.T) {
 		}
 	})
 	refused := errors.New("refused")
-	err = walkShards(t.Context(), f, b.Backup, b.id, all, func(_ context.Context, o fact.Origin, _ []fact.Block) error {
+	err := walkShards(t.Context(), trial.f, b, trial.id, all, func(_ context.Context, o fact.Origin, _ []fact.Block) error {
 		if shardOf(o) != governingShard {
 			t.Errorf("%s is loaded although the pause has failed", o)
 		}
