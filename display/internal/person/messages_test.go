@@ -21,10 +21,12 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/particulars"
 	"qianma/cluster/synthetic"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/person/messages"
+	"qianma/display/internal/service/swabbed"
 )
 
 var webhookSecret = "whsec_" + strings.Repeat("dGVz", 8)
@@ -267,4 +269,17 @@ func TestInvalidWebhookSettingsLoseNoMessage(t *testing.T) {
 	g.MustPass("webhook-deliver")
 	gw.write(valid)
 	gw.wantNew(".*红码.*", g)
+}
+
+func TestAPositiveWhoNeverAppliedIsToldAtTheTelephoneOfTheirSwab(t *testing.T) {
+	gw := newGateway(t)
+	var held []particulars.Found
+	nucleic := func(context.Context, []byte) ([]byte, error) { return json.Marshal(held) }
+	g := NewEnforced(t, gw.connect, func(c *api.Config) { c.AskParticulars = []swabbed.Ask{nucleic} })
+	p := g.PersonOf(MotherID)
+	sealer := particulars.NewSealer(filepath.Join(g.Secrets, particulars.KeyFile))
+	sealed := sealer.Seal(nil, p[:], particulars.Particulars{Name: "张示例", Phone: "19900000003"}, Now)
+	held = append(held, particulars.Found{Query: particulars.Query{Person: p, Barcode: "TUBE1"}, Sealed: sealed})
+	g.FoundPositive(p, "TUBE1")
+	gw.wantNew("19900000003 您的健康码已变为红码.*", g)
 }

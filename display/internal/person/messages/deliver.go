@@ -62,8 +62,8 @@ type request struct {
 func (s *Service) prepare(ctx context.Context, page []*message) (requests []request, failure error) {
 	snap := s.Open(ctx)
 	defer snap.Close()
-	for _, m := range page {
-		to, err := s.recipientOf(snap, m)
+	for i, to := range s.recipientsOf(snap, page) {
+		m, err := page[i], to.err
 		switch {
 		case snap.Err() != nil:
 			return requests, snap.Err()

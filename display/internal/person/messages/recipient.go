@@ -2,7 +2,11 @@ package messages
 
 import (
 	"cmp"
+	"context"
+	"maps"
+	"slices"
 	"strings"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/synthetic"
@@ -17,6 +21,7 @@ type recipient struct {
 	maskedName string
 	ofGuardian bool // the telephone is a guardian's
 	synthetic  bool
+	err        error // why the telephone could not be read
 }
 
 // subject begins a sentence about the person. A family may share one telephone.
@@ -25,6 +30,40 @@ func (r recipient) subject() string {
 		return "您的家人" + r.maskedName
 	}
 	return cmp.Or(r.maskedName, "您")
+}
+
+// swabsLimit bounds the wait for nucleic, so that people with a known telephone are not held up.
+const swabsLimit = 10 * time.Second
+
+// recipientsOf returns the recipient of each message. The last resort is a telephone that was given with a
+// swab. Nucleic is not asked again once it has had none.
+func (s *Service) recipientsOf(snap *office.Snapshot, page []*message) []recipient {
+	all := make([]recipient, len(page))
+	lacking := map[identity.Person][]*recipient{}
+	for i, m := range page {
+		to, err := s.recipientOf(snap, m)
+		to.err = err
+		if all[i] = to; err == nil && to.phone == "" && m.State == waiting {
+			lacking[m.Person] = append(lacking[m.Person], &all[i])
+		}
+	}
+	ctx, cancel := context.WithTimeout(snap.Context, swabsLimit)
+	defer cancel()
+	swabs, err := s.Swabbed.Recent(ctx, slices.Collect(maps.Keys(lacking)))
+	for _, swab := range swabs {
+		for _, to := range lacking[swab.Person] {
+			to.phone, to.ofGuardian = cmp.Or(to.phone, swab.Given.Phone), false
+			to.synthetic = to.synthetic || synthetic.IsLabel(swab.Barcode) || isSyntheticNumber(swab.Given.Document.Number)
+		}
+	}
+	for _, recipients := range lacking {
+		for _, to := range recipients {
+			if to.phone == "" {
+				to.err = err
+			}
+		}
+	}
+	return all
 }
 
 // recipientOf finds the person's own telephone, or else their guardian's.
@@ -57,13 +96,15 @@ func (s *Service) contactOf(snap *office.Snapshot, p identity.Person, listedBy s
 		to.phone, to.maskedName = cmp.Or(to.phone, firstPhone), cmp.Or(to.maskedName, details.Masked())
 		application, _, applied := rules.Citizen(view, displaypb.Person(document))
 		hasSyntheticHome := applied && synthetic.IsDivision(application.Division)
-		hasSyntheticNumber := len(details.Number) == residentNumberLength && synthetic.IsDivision(details.Number)
-		if hasSyntheticHome || hasSyntheticNumber {
+		if hasSyntheticHome || isSyntheticNumber(details.Number) {
 			to.synthetic = true
 		}
 	}
 	return to, nil
 }
 
-// A resident's number begins with a division. Other documents' numbers may begin with the same digits by chance.
-const residentNumberLength = 18
+// isSyntheticNumber checks only residents' numbers: other numbers may begin with the same digits by chance.
+func isSyntheticNumber(number string) bool {
+	const residentNumberLength = 18
+	return len(number) == residentNumberLength && synthetic.IsDivision(number)
+}

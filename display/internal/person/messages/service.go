@@ -80,7 +80,7 @@ func New(o *office.Office, config Config, sources Sources) *Service {
 func (s *Service) Part() core.Part {
 	desk := access.Only(access.Officer, access.Approver).Within(access.ScopeDivision)
 	return core.Part{
-		Routes:  []web.Route{{Pattern: "GET /v1/messages", Class: web.Optional, Access: desk, Handler: s.Bulk(s.showCounts)}},
+		Routes:  []web.Route{{Pattern: "GET /v1/messages", Class: web.Normal, Access: desk, Handler: s.Bulk(s.showCounts)}},
 		Metrics: []prometheus.Collector{s.attempts},
 		Jobs: []jobs.Job{
 			{Name: "webhook-settings", Every: 5 * time.Second, Share: 0.1, Begin: jobs.Single(s.configure)},
