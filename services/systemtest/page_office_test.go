@@ -148,8 +148,13 @@ func (o officePage) callPool() {
 	now := time.Now().UTC().Format(time.RFC3339)
 	for i := range 2 {
 		d := newResident().json()
-		o.w.post("unicom-display-2", "/v1/citizens", map[string]any{"document": d, "name": "王小明", "phone": fmt.Sprint("1398555010", i), "division": "520103"}, &receipt)
-		o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "OFFICE-POOL", "pool": 10, "site": "gy-001", "sampled_at": now, "document": d}, &receipt)
+		swab := map[string]any{"tube": "OFFICE-POOL", "pool": 10, "site": "gy-001", "sampled_at": now, "document": d}
+		if i == 0 {
+			o.w.post("unicom-display-2", "/v1/citizens", map[string]any{"document": d, "name": "王小明", "phone": "13985550100", "division": "520103"}, &receipt)
+		} else { // who has never applied
+			swab["phone"] = "13985550101"
+		}
+		o.w.post("unicom-nucleic-1", "/v1/registrations", swab, &receipt)
 	}
 	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-POOL", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
 	const pool = `[data-tube="OFFICE-POOL"] `

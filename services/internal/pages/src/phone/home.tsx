@@ -125,7 +125,7 @@ function Notice({ person }: PersonProps) {
   );
 }
 
-function StepItem({ code, text, bookable, from, until }: Step) {
+function StepItem({ code, text, bookable, from, until, hasCode }: Step & { hasCode: boolean }) {
   const button = (label: string, onClick: () => void) => (
     <button type="button" onClick={onClick}>
       {label}
@@ -138,7 +138,7 @@ function StepItem({ code, text, bookable, from, until }: Step) {
       </span>
       {bookable && button(t.book, () => openScreen("booking", { step: { from, until } }))}
       {code === "booked" && button(t.view, () => openScreen("booking"))}
-      {code === "apply" && button(t.apply, () => openScreen("apply"))}
+      {code === "apply" && button(hasCode ? t.fillIn : t.apply, () => openScreen("apply"))}
     </li>
   );
 }
@@ -149,7 +149,7 @@ function NextSteps({ person }: PersonProps) {
       <h2>{t.next}</h2>
       <ol id="todo">
         {stepsOf(person).map((step) => (
-          <StepItem key={step.text} {...step} />
+          <StepItem key={step.text} {...step} hasCode={person.last.answer.known} />
         ))}
       </ol>
       {/* appeal.js fills these. */}

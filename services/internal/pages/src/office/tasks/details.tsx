@@ -3,34 +3,21 @@
 import type { operations } from "@api/display";
 import { Action, Classic, mount, type Task, type Values } from "../classic";
 import { actOn, readTasks } from "./api";
+import { type Contact, contactOf, isAboutNobody } from "./contact";
 import { place, takeNext } from "./state";
 import { t } from "./texts";
 import { doubleClaim, taskSubject, taskTitle } from "./words";
 
-type Body<Name extends "openContact" | "showHelp"> = operations[Name]["responses"][200]["content"]["application/json"];
-type Contact = Body<"openContact">;
-type HelpRequest = Body<"showHelp">["requests"][number];
+type HelpRequests = operations["showHelp"]["responses"][200]["content"]["application/json"];
+type HelpRequest = HelpRequests["requests"][number];
 
 declare function peopleOfTube(tube?: string): Node;
 
-const NOBODY: Contact = { phone: "", notes: [] };
 const OWN_TASKS_READ = 1000;
-
-const isAboutNobody = (task: Task) => task.kind === "conflict" || task.kind === "stray";
-
-async function contactOf(task: Task): Promise<Contact> {
-  if (isAboutNobody(task) || !passed.name) return NOBODY;
-  try {
-    return await write<Contact>("/v1/tasks/contact", { task: task.task, operator: me.operator });
-  } catch (error) {
-    if ((error as Trouble).code === "not_found") return NOBODY;
-    throw error;
-  }
-}
 
 async function requestOf(task: Task): Promise<HelpRequest | undefined> {
   if (task.kind !== "help") return;
-  const { requests } = await read<Body<"showHelp">>("/v1/help", { person: task.person });
+  const { requests } = await read<HelpRequests>("/v1/help", { person: task.person });
   return requests.find((request) => request.task === task.task);
 }
 

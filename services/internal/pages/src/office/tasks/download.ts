@@ -2,6 +2,7 @@
 
 import type { Task } from "../classic";
 import { type Filter, isMine, readTasks } from "./api";
+import { completeContacts } from "./contact";
 import { t } from "./texts";
 import { taskSubject, taskTitle } from "./words";
 
@@ -26,6 +27,7 @@ export async function downloadMine(filter: Filter) {
     tasks.push(...page.tasks.filter(isMine));
     after = page.next;
   } while (after);
+  await completeContacts(tasks);
   tasks.sort((a, b) => a.division.localeCompare(b.division));
   const head = [t.place, ui.t("who"), ui.t("telephone"), ui.t("task"), ui.t("due"), t.visitResult];
   download(`visits-${civilDay(time.now())}.csv`, table([head, ...tasks.map((task) => rowOf(task).map(asText))]));

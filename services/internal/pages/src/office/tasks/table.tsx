@@ -80,8 +80,8 @@ function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) 
         {task.also_claimed_by && <p class="notice">{doubleClaim(task)}</p>}
       </Cell>
       <Cell label="who">
-        <Classic of={task} build={() => (task.person ? personLink(task.person, task.name) : task.name)} />
-        <Classic of={task} build={() => telephone(task)} />
+        <Classic of={task.name} build={() => (task.person ? personLink(task.person, task.name) : task.name)} />
+        <Classic of={task.phone} build={() => telephone(task)} />
       </Cell>
       <Cell label="handledIn">{placeName(task.division)}</Cell>
       <Cell label="due">

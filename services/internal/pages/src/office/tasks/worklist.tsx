@@ -3,6 +3,7 @@
 import { render } from "preact";
 import { Action, Classic, type Task } from "../classic";
 import { actOn, type Filter, readTasks, type TaskPage } from "./api";
+import { completeContacts } from "./contact";
 import { downloadMine } from "./download";
 import { Filters, Tabs } from "./filters";
 import { narrow, place, takeNext, turnTo } from "./state";
@@ -39,6 +40,7 @@ async function reload(said?: Outcome) {
   shown = result.page;
   message = result.said;
   draw();
+  completeContacts(shown?.tasks ?? []).then(draw, draw); // opening a task shows why its contact cannot be read
 }
 
 export async function worklist(): Promise<Node> {
