@@ -165,7 +165,14 @@ func (r *reader) view(ctx context.Context, linearizable bool) (machine.View, err
 			ctx, cancel = context.WithTimeout(ctx, 2*r.cfg.Tuning.RPCTimeout)
 			defer cancel()
 		}
-		if err := r.catchUp(ctx); err != nil {
+		// A machine notifies its watchers while it folds. Whoever reads because of such a notification
+		// must see the change, although nobody has had it acknowledged yet.
+		folding := r.fsm.Applying()
+		err := r.catchUp(ctx)
+		if err == nil {
+			err = r.awaitApplied(ctx, folding)
+		}
+		if err != nil {
 			return nil, problem.Wrap(err, problem.Unavailable, "no majority answered in time, so the newest state is not known here",
 				"try again, or ask without demanding the newest").After(millis(500))
 		}

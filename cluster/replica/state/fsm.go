@@ -55,6 +55,8 @@ type Config struct {
 // sees entries and its own state, nothing else. Raft calls it from one
 // goroutine; what other goroutines may see is published after each batch.
 type FSM struct {
+	applying atomic.Uint64 // see Applying
+
 	cfg     Config
 	machine machine.Machine
 	knows   Level // what this build can do
@@ -200,6 +202,10 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	out := make([]any, len(logs))
 	f.work.Lock()
 	defer f.work.Unlock()
+	if len(logs) > 0 {
+		f.applying.Store(logs[len(logs)-1].Index)
+		defer f.applying.Store(0)
+	}
 	size := 0
 	f.begin()
 	for i, l := range logs {
@@ -233,6 +239,9 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.publish(size, false)
 	return out
 }
+
+// Applying returns the last index of the batch that is being applied, or 0. Views do not show that batch yet.
+func (f *FSM) Applying() uint64 { return f.applying.Load() }
 
 // halt ends this node: a stopped node is cheaper than two truths.
 func (f *FSM) halt(err error) {
