@@ -96,9 +96,9 @@ func (c *Crowd) arrive(ctx context.Context, due time.Time, urgent bool) Outcome 
 	return outcome
 }
 
-// Capacity returns how many people are served in a second while inFlight of them ask at all times. It first warms up for a second.
+// Capacity returns how many people are served in a second while inFlight of them ask at all times. It first warms up for two seconds.
 func (c *Crowd) Capacity(ctx context.Context, inFlight int, length time.Duration) float64 {
-	from := time.Now().Add(time.Second)
+	from := time.Now().Add(2 * time.Second)
 	ctx, cancel := context.WithDeadline(ctx, from.Add(length))
 	defer cancel()
 	var served atomic.Int64
