@@ -81,6 +81,10 @@ func reopen(t *testing.T, proxy, origin string, signIn func(*browser), prepare f
 	const opened = `answeredAsk[current().person] && window.tendPlaces && current().offline.tag`
 	visit(func(phone *browser) {
 		signIn(phone)
+		phone.holds("the phone is signed in", `people.length && current().last`)
+		phone.run(`const { person } = current(), body = { document: typedDocuments[person], name: "王小明", phone: "13985550100", division: "520103" };
+			await ask("/v1/citizens", { person, body, key: newKey(), limit: 60e3 })`)
+		phone.holds("a known person's code is saved", `refresh().then(() => current().offline)`)
 		phone.holds("the first visit is over", opened+` && current().applied !== undefined && !current().appealed &&
 			(!navigator.serviceWorker || navigator.serviceWorker.controller && caches.match("/"))`)
 		phone.reload()
