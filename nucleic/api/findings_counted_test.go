@@ -31,7 +31,7 @@ func TestEveryCountedAmendmentHolds(t *testing.T) {
 			c.holdsNo("TUBE1", 1)
 			c.hears(outbreakOf(measles, time.Hour, 0))
 			c.lab.told("duplicate", "/v1/findings", old())
-			c.lab.told("accepted positive_without_swab", "/v1/findings", final)
+			c.lab.told("accepted tube_unregistered", "/v1/findings", final)
 			c.lab.told("duplicate", "/v1/findings", old())
 		})
 	}

@@ -112,16 +112,20 @@ func TestARerunIsItsLabsWhileAnotherHasTheNextUse(t *testing.T) {
 }
 
 func TestAPositiveWithTheWrongDayIsAStray(t *testing.T) {
-	for reported, want := range map[time.Duration][]string{-1: {countyB}, -26: nil} {
+	atProvince := []string{""} // a result that was reported before the swab is another tube's
+	for reported, want := range map[time.Duration]struct{ first, afterwards []string }{
+		-1:  {[]string{countyB}, nil},
+		-26: {atProvince, atProvince},
+	} {
 		c := newCarrier(t, access.Enforce)
 		c.test("")
 		c.lab.do("POST", "/v1/results", resultAt("positive", -27, "reported_at", stamp(reported*time.Hour)))
-		if got := strayCounties(t, c.door); !slices.Equal(got, want) {
-			t.Errorf("strays in %v, want %v", got, want)
+		if got := strayCounties(t, c.door); !slices.Equal(got, want.first) {
+			t.Errorf("strays in %q, want %q", got, want.first)
 		}
 		c.lab.atOnce("/v1/results", resultAt("positive", -2))
-		if got := strayCounties(t, c.door); got != nil {
-			t.Errorf("with the right day: strays in %v", got)
+		if got := strayCounties(t, c.door); !slices.Equal(got, want.afterwards) {
+			t.Errorf("with the right day: strays in %q, want %q", got, want.afterwards)
 		}
 	}
 }

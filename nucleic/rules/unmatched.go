@@ -26,10 +26,22 @@ func (t *Tube) Unmatched() (unmatched []nucleicpb.Resulted) {
 		switch {
 		case r.Outcome != nucleicpb.OutcomePositive && r.Outcome != nucleicpb.OutcomeInconclusive:
 		case r.TestedAt-retention.Margin < t.since: // its swab may just have expired
+		case t.wasRedated(&r):
 		case slices.ContainsFunc(loose, revises), slices.ContainsFunc(unmatched, sameTest):
 		default:
 			unmatched = append(unmatched, r)
 		}
 	}
 	return unmatched
+}
+
+// wasRedated reports whether a result's test is dated before swabs that preceded its report, and those swabs have
+// the same outcome by now. The lab wrote the wrong day, and has reported again.
+func (t *Tube) wasRedated(r *nucleicpb.Resulted) bool {
+	if len(t.Uses) == 0 {
+		return false
+	}
+	first := &t.Uses[0]
+	wrongDay := r.TestedAt < first.Opened && first.Opened <= r.ReportedAt
+	return wrongDay && first.Verdict.Outcome == r.Outcome
 }
