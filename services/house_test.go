@@ -46,7 +46,7 @@ var arrows = withStrangers(map[string][]string{
 	"services/codeserverd":  {"cluster", "services/internal", "display/codeserver"},
 	"services/placesd":      {"cluster", "services/internal", "display/placespb"},
 	"services/backboned":    {"cluster", "services/internal"},
-	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal"},
+	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal", "services/package"},
 	"services/pbgen":        {"pb"},
 	"services/systemtest":   {"pb", "cluster/access/signin/signintest"},
 })

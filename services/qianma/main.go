@@ -139,7 +139,7 @@ type commands struct {
 	Manual   manual.Command  `cmd:"" hidden:"" help:"Write the page of the manual, or the completion of a shell."`
 	Complete manual.Complete `cmd:"" hidden:"" help:"List the words that may come next."`
 
-	HostCheck doctor.Agent `cmd:"" hidden:"" help:"Examine this machine for apply, before it is installed."`
+	HostCheck doctor.Agent `cmd:"" name:"host-check" hidden:"" help:"Examine this machine for apply, before it is installed."`
 
 	Links links.Command `cmd:"" hidden:"" help:"Proxy the links between processes."`
 	Wire  wire.Command  `cmd:"" hidden:"" help:"Connect carriers in separate network namespaces."`

@@ -29,6 +29,7 @@ var hurried = []struct {
 	{regexp.MustCompile(`\[\d+[mh]\]`), "[30s]"},
 	{regexp.MustCompile(`4 \* 24 \* 3600`), "480"}, // sixteen times what is looked at, as there
 	{regexp.MustCompile(`qianma_feed_age_seconds > 300`), "qianma_feed_age_seconds > 15"},
+	{regexp.MustCompile(`(other_carrier_age_seconds.*) > 60`), "$1 > 15"},
 }
 
 // watcher is Prometheus on this machine, with the rules that packages bring.

@@ -20,6 +20,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"qianma/cluster/topology"
 )
 
 // OrderFile is the environment variable that names a file to which each daemon appends its name on SIGTERM.
@@ -53,6 +55,8 @@ func Belong() {
 
 // Config is the part of a daemon's configuration that a fake one reads.
 type Config struct {
+	Topology string `json:"topology,omitempty"`
+
 	Name  string `json:"name"`
 	Dir   string `json:"dir"`
 	HTTP  string `json:"http"`
@@ -92,6 +96,7 @@ func run(path string) error {
 	if err != nil {
 		return err
 	}
+	openOtherPorts(c)
 	d := &daemon{c: c, term: make(chan os.Signal, 1)}
 	signal.Notify(d.term, syscall.SIGTERM)
 	server := &http.Server{Handler: d.handler()}
@@ -101,6 +106,33 @@ func run(path string) error {
 		return err
 	}
 	return nil
+}
+
+// openOtherPorts accepts and closes connections at the process's other ports, which apply checks.
+func openOtherPorts(c Config) {
+	t, err := topology.Load(c.Topology)
+	if err != nil {
+		return // the supervisor's own tests have no topology
+	}
+	p, _ := t.Find(c.Name)
+	for _, addr := range []string{p.Node, p.NATS, p.Leaf, p.Cluster, p.Etcd, p.EtcdPeer} {
+		if addr == "" {
+			continue
+		}
+		if l, err := net.Listen("tcp", addr); err == nil {
+			go hangUp(l)
+		}
+	}
+}
+
+func hangUp(l net.Listener) {
+	for {
+		c, err := l.Accept()
+		if err != nil {
+			return
+		}
+		c.Close()
+	}
 }
 
 // markDirectory writes a random ID to an empty data directory, so that tests can detect that it was recreated.
