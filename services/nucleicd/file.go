@@ -23,7 +23,7 @@ var (
 
 // readFile reads a file for POST /v1/results/file or POST /v1/registrations/file.
 func readFile(body []byte, asked api.FileOptions) (*api.FileRead, error) {
-	opt := sheet.Options{Hidden: sheet.Hidden(asked.Hidden), Unit: cmp.Or(asked.Site, asked.Lab), AwaitsResults: asked.WithSwabs}
+	opt := sheet.Options{Hidden: sheet.Hidden(asked.Hidden), Unit: cmp.Or(asked.Site, asked.Lab), Combined: asked.WithSwabs}
 	kind, unitField := sheet.Kinds["results"], "lab"
 	if asked.Swabs {
 		kind, unitField = sheet.Kinds["registrations"], "site"

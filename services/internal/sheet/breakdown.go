@@ -3,6 +3,7 @@ package sheet
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -156,4 +157,28 @@ func (t *tally) apart(rows int) int {
 		usual = max(usual, g.rows)
 	}
 	return rows - usual
+}
+
+// skipColumnsReadElsewhere keeps the notes from calling a column unread that is sent with the swab, or read as a result.
+func (f *File) skipColumnsReadElsewhere() {
+	layout := f.meaning.Shown
+	if layout == nil || !carriesContacts(f.meaning.Kind) {
+		return
+	}
+	var columns []int
+	if f.options.sendsNames() {
+		columns = slices.Collect(maps.Values(f.contacts))
+	}
+	if f.options.Combined {
+		results, _ := mapping.New(new(Kinds["results"]), nil) // only a mapping can be wrong
+		for i, header := range layout.Head {
+			if results.BuiltinField(header) != "" {
+				columns = append(columns, i)
+			}
+		}
+	}
+	for _, i := range columns {
+		f.summary.Unignore(layout.Head[i])
+		f.taken.tallies[layout.Column(i)] = nil
+	}
 }

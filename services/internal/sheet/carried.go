@@ -108,7 +108,7 @@ func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if kind.Name == schema.Leads.Name { // they may go to another list
 		delete(first.Set, "reference")
 	}
-	if opt.AwaitsResults && opt.Profile != nil { // the rows may have been rejected as swabs, which ignore a result's columns
+	if opt.Combined && opt.Profile != nil { // the rows may have been rejected as the other kind, which ignores this kind's columns
 		first.Columns = nil
 	}
 	given := f.meaning

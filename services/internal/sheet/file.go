@@ -49,8 +49,8 @@ type Options struct {
 	Unit string
 	// SendNames adds names and telephones to swabs, whatever the profile says.
 	SendNames bool
-	// AwaitsResults omits rows of results whose outcome is empty: the file also holds their swabs.
-	AwaitsResults bool
+	// Combined says that the file is read both as swabs and as results. A row without an outcome is then no fault.
+	Combined bool
 
 	maxLines int // see openSample
 }
@@ -219,6 +219,7 @@ func (f *File) Each(fn func(record.Row) error) error {
 	f.meaning.Texts = nil
 	unread := slices.Clone(f.judge.Unread)
 	f.taken = breakdown{meaning: f.meaning, tallies: map[mapping.OtherColumn]*tally{}}
+	f.skipColumnsReadElsewhere()
 	changes := hints.ExclusionsOf(f.meaning) != nil // asking for codes changes nothing
 	err := f.rows.Each(limitRows(f.limits.Rows, func(row record.Row) error {
 		f.keepApart(&row)

@@ -176,9 +176,9 @@ func (f *File) applyAnswers(row *record.Row) {
 	}
 }
 
-// omitAwaited omits a swab's row that has no result yet: see Options.AwaitsResults.
+// omitAwaited omits a swab's row that has no result yet: see Options.Combined.
 func (f *File) omitAwaited(row *record.Row) {
-	if !f.options.AwaitsResults || row.Reject.Field == "" || !slices.Contains(f.summary.Fields, "outcome") {
+	if !f.options.Combined || row.Reject.Field == "" || !slices.Contains(f.summary.Fields, "outcome") {
 		return
 	}
 	for i, field := range f.summary.Fields {

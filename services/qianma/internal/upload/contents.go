@@ -21,12 +21,14 @@ func senderKinds() []sheet.Kind {
 type contents struct {
 	kinds []sheet.Kind
 	note  string // about a kind that the file also seems to hold, and that is not sent
+	// incomplete says that the sender was probably meant to send that kind, so somebody must look at the file.
+	incomplete bool
 }
 
 // config returns the configuration for uploading one of the kinds.
 func (c contents) config(cfg Config, kind sheet.Kind, find func(string) []Carrier) Config {
 	cfg.Kind, cfg.Carriers = kind, find(kind.Subsystem)
-	cfg.Reading.AwaitsResults = len(c.kinds) > 1 && kind.Tested()
+	cfg.Reading.Combined = len(c.kinds) > 1
 	return cfg
 }
 
@@ -92,6 +94,8 @@ func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) 
 			return contents{}, c.refusal
 		default:
 			found.note = locale.Sprintf("the file also seems to hold %s, which were not sent; confirm their columns with: qianma upload files FILE", name)
+			siteTokens, _ := cfg.tokensFor(registrationsPath) // many labs' exports repeat swabs that a booth has registered
+			found.incomplete = c.kind.Tested() || len(siteTokens) > 0
 		}
 	}
 	switch {

@@ -126,10 +126,20 @@ func TestSwabsGoUpBeforeTheResultsOfTheirFile(t *testing.T) {
 	const swab = ",1,S,11010519491231002X,2022-01-10 08:00,"
 	n, dir := newNucleic(t, influenza), t.TempDir()
 	put(t, dir, "day.csv", "条码,混采方式,采样点,身份证号,采样时间,实验室,结果,检测时间,报告时间\nT0001"+swab+"L,阳性,2022-01-10 12:00,2022-01-10 13:00\nT0002"+swab+",,,\n")
-	c := watchCommand{options: options{Flags: n.flags, Settle: time.Minute, Strict: true}, Dir: dir, Once: true}
+	c := watchCommand{options: options{Flags: n.flags, Settle: time.Minute, StrictNotes: true}, Dir: dir, Once: true}
 	var said bytes.Buffer
 	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || n.held() != 3 || !strings.HasPrefix(n.all(), registrationsPath) {
 		t.Error(err, &said, n.all())
+	}
+}
+
+// The swabs can be read, and the results lack their lab.
+func TestAFileWhoseResultsWereNotSentIsNotDone(t *testing.T) {
+	s, dir := newSite(t), t.TempDir()
+	put(t, dir, "day.csv", "结果,报告时间,"+header+"阳性,2022-01-10 13:00,T0001,10,s1,hk_macau_permit,H00000001,2022-01-10 08:30:00\n")
+	w, _ := watch(t, dir, s)
+	if err := w.run(t.Context()); err != nil || len(s.rows) != 1 || !slices.Contains(tree(t, dir), "failed/day.csv.reason.txt") {
+		t.Error(err, s.rows, tree(t, dir))
 	}
 }
 

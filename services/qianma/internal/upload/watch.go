@@ -109,7 +109,7 @@ type waiting struct {
 	// These fields are set once the file is settled, and only remains to be moved.
 	read   version
 	goesTo string // the subfolder
-	reason string // why it could not be read
+	reason string // why it, or a part of it, could not be read
 }
 
 // The intervals between scans of the folder, and between attempts to upload a file.
@@ -297,7 +297,7 @@ func (w *watcher) send(ctx context.Context, name string, f *waiting) error {
 		w.report(nil, ofFile(name, err))
 	case err != nil:
 		return err
-	case allRejected:
+	case allRejected, f.reason != "":
 		f.goesTo = "failed"
 	default:
 		f.goesTo = "done"
@@ -311,7 +311,10 @@ func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, prof
 	if err != nil {
 		return false, unreadable{err}
 	}
-	f.entries = nil
+	f.entries, f.reason = nil, ""
+	if held.incomplete {
+		f.reason = held.note + "\n"
+	}
 	for _, kind := range held.kinds {
 		cfg := held.config(w.config(), kind, w.find)
 		cfg.Reading = reading.WithProfile(work.source, kind, cfg.Reading, profiles)
