@@ -239,7 +239,7 @@ func sourcesInFolder(dir string, skipped io.Writer) ([]Source, error) {
 // isTemporary reports whether a file's name marks it as hidden, or as still being written.
 func isTemporary(name string) bool {
 	lower := strings.ToLower(name)
-	for _, end := range []string{".tmp", ".part", ".partial", ".filepart", ".crdownload", "~", ".lock"} {
+	for _, end := range []string{".tmp", ".part", ".partial", ".filepart", ".crdownload", "~", ".lock", "desktop.ini", "thumbs.db"} {
 		if strings.HasSuffix(lower, end) {
 			return true
 		}

@@ -22,7 +22,7 @@ func (w *watcher) awaitsWriter(path string, f *waiting) bool {
 	}
 	dir, name := filepath.Split(path)
 	idle := time.Since(f.since) >= heldQuiet
-	if viewersHoldFiles {
+	if w.viewersHoldFiles {
 		shownInExcel := exists(filepath.Join(dir, "~$"+name))
 		if shownInExcel || idle && looksWhole(path, f.info.Size()) {
 			return false

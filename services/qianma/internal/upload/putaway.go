@@ -33,7 +33,7 @@ func (w *watcher) putAway(read version, sub, reason string) (err error) {
 	case !unchanged(path, read.info):
 		return errChanged // leave the file where its writer expects it
 	case !beingWritten(path):
-	case viewersHoldFiles:
+	case w.viewersHoldFiles:
 		return errHeldOpen
 	default:
 		return errChanged

@@ -74,9 +74,6 @@ func syncPath(path string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// viewersHoldFiles is false: a file that is open for writing is taken to be incomplete.
-const viewersHoldFiles = false
-
 func openSource(path string) (*os.File, error) { return os.Open(path) }
 
 // isHeldOpen reports whether an operation failed because another program has the file open.

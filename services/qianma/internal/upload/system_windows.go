@@ -15,9 +15,6 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// viewersHoldFiles is true: Excel keeps a file open for writing for as long as it shows the file.
-const viewersHoldFiles = true
-
 // renameNew renames a file, and fails with fs.ErrExist where the name is taken.
 func renameNew(from, to string) error {
 	source, sourceErr := windows.UTF16PtrFromString(from)

@@ -186,3 +186,26 @@ func TestAProvinceThatKnowsNoNamesStillGetsTheSwabs(t *testing.T) {
 		t.Errorf("%+v after %d requests", r, s.posts)
 	}
 }
+
+// As on Windows: Excel holds the file open for writing, beside its owner file.
+func TestAFileThatExcelShowsIsSentOnceAndMovedLater(t *testing.T) {
+	s, dir := newSite(t), t.TempDir()
+	put(t, dir, "day.csv", results+"T0001,L,negative,2022-01-10 12:00,2022-01-10 13:00\n")
+	put(t, dir, "~$day.csv", "")
+	excel, err := os.OpenFile(filepath.Join(dir, "day.csv"), os.O_RDWR, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer excel.Close()
+	if !beingWritten(excel.Name()) {
+		t.Skip("this file system has no leases")
+	}
+	w, told := watch(t, dir, s)
+	w.viewersHoldFiles = true
+	for _, want := range []string{"day.csv", "done/day.csv"} {
+		if err := w.run(t.Context()); err != nil || s.posts != 1 || !slices.Contains(tree(t, dir), want) {
+			t.Fatal(err, s.posts, tree(t, dir), *told)
+		}
+		_ = excel.Close()
+	}
+}

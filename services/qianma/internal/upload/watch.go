@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -56,6 +57,7 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 		fmt.Fprintln(out.Err, locale.Sprintf("watching %s, with the profiles in %s", c.Dir, c.Store.Dir()))
 	}
 	w := &watcher{cfg: cfg, store: c.Store, find: find, dir: c.Dir, quiet: c.Quiet, once: c.Once, seen: map[string]*waiting{}}
+	w.viewersHoldFiles = runtime.GOOS == "windows"
 	if kind, ok := sheet.Kinds[c.Kind]; ok {
 		w.kind = &kind
 	}
@@ -91,6 +93,8 @@ type watcher struct {
 	report      func(*Report, error)
 	seen        map[string]*waiting
 	partitioned bool // the last upload was left unreplicated, so uploads wait only briefly for replication
+
+	viewersHoldFiles bool // see held.go
 
 	skipped    map[string]bool // the skipped names that have been reported
 	resumeAt   time.Time       // when to check the spool next
