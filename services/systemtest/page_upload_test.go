@@ -42,7 +42,7 @@ func (b *browser) upload(w *world) {
 	shows("doseSum", "新记录 1 条")
 	click("sendDoses")
 	shows("doseSum", "已上报")
-	choose(doses + row + "漏种待查")
+	choose(doses + row + "漏种补种")
 	shows("doseSum", "已有 1 条，需修改 1 条")
 	b.look("upload-doses")
 
