@@ -74,7 +74,7 @@ PROVINCES ?= 2
 group = echo; echo '$(1)'; grep -hE '^[a-z-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -E $(3) '^($(2)):' | awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 TO_TRY     := help|up|demo|down
 TO_INSTALL := optimised|package|install|uninstall
-TO_DEVELOP := build|quick|test|check|unit|end-to-end|generate|api|reference|compare|clean
+TO_DEVELOP := build|quick|test|check|unit|end-to-end|generate|pages|api|reference|compare|clean
 TO_MERGE   := ci|test-all|race|system|sim-ci|model-ci|drill-ci|compare-data|alerts
 TO_MEASURE := prove|profile|bench[a-z-]*
 
@@ -227,8 +227,12 @@ staticcheck:
 	GOGC=400 GOMEMLIMIT=6GiB go tool staticcheck -tags system $(PACKAGES)
 
 .PHONY: generate
-generate: ## write the Go code of the contracts from their .proto files
+generate: pages ## write the Go code of the contracts from their .proto files, and the pages' bundles
 	go run ./services/pbgen
+
+.PHONY: pages
+pages: ## bundle the web pages after a change to their source
+	go run ./services/internal/pages/bundle
 
 # The generator is not in go.mod: only these targets build it.
 OAPI_CODEGEN := bin/tools/v2.9.0/oapi-codegen

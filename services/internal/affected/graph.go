@@ -11,7 +11,10 @@ const modulePath = "qianma"
 
 // sourceReaders are the packages whose tests read the manual or the source of packages that they
 // do not import. Every change affects them.
-var sourceReaders = []string{"qianma/cluster/release", "qianma/services", "qianma/services/internal/pages", "qianma/services/qianma"}
+var sourceReaders = []string{
+	"qianma/cluster/release", "qianma/services", "qianma/services/qianma",
+	"qianma/services/internal/pages", "qianma/services/internal/pages/bundle",
+}
 
 // goPackage has the fields of `go list`. Deps is transitive; the imports of tests are direct.
 type goPackage struct {

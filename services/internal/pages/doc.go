@@ -1,9 +1,8 @@
-// Package pages holds the web pages and bundles them with esbuild.
+// Package pages holds the web pages.
 //
 // The folder site has the HTML, the styles and the classic scripts, which share one global scope.
-// The folder src has TypeScript modules. Both are embedded and bundled in memory, so the repository
-// holds no generated code and `go build` needs no other tool. The output is deterministic: all
-// processes of one build serve the same files under the same names.
+// The folder src has TypeScript modules. `make pages` compiles both into the folder bundled, which is
+// committed and embedded, so no server compiles JavaScript.
 //
 // The bundles run on browsers back to iOS 12 and Android WebView 64. Older browsers are offered /plain.
 //

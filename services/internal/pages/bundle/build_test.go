@@ -1,12 +1,11 @@
-package pages
+package main
 
 import (
 	"bytes"
 	"compress/gzip"
-	"errors"
 	"io/fs"
 	"maps"
-	"net/http/httptest"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -16,27 +15,9 @@ import (
 	"testing/fstest"
 
 	"github.com/evanw/esbuild/pkg/api"
-
-	"qianma/services/internal/provincefiles"
 )
 
-// build returns all pages and their assets, by name.
-func build(sources fs.FS) (map[string][]byte, error) {
-	b, err := newBundler(sources)
-	if err != nil {
-		return nil, err
-	}
-	site := map[string][]byte{}
-	for page := range b.pages {
-		if site[page], err = b.read(page); err != nil {
-			return nil, err
-		}
-	}
-	for name, content := range b.assets.Range {
-		site[name.(string)] = content.([]byte)
-	}
-	return site, nil
-}
+var files = os.DirFS("..")
 
 var buildOnce = sync.OnceValues(func() (map[string][]byte, error) { return build(files) })
 
@@ -51,11 +32,17 @@ func builtSite(t *testing.T) map[string][]byte {
 
 var assetName = regexp.MustCompile(`assets/[\w-]+\.\w+`)
 
-// A page from one display loads its assets from another, so all must agree on the names.
-func TestBuildIsDeterministic(t *testing.T) {
-	again, err := build(files)
-	if err != nil || !maps.EqualFunc(builtSite(t), again, bytes.Equal) {
-		t.Errorf("two builds differ (%v)", err)
+// The stored bundles come from another run, so this also shows that the build is deterministic.
+func TestStoredBundlesAreUpToDate(t *testing.T) {
+	stored := map[string][]byte{}
+	err := fs.WalkDir(files, "bundled", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			stored[strings.TrimPrefix(name, "bundled/")], err = fs.ReadFile(files, name)
+		}
+		return err
+	})
+	if err != nil || !maps.EqualFunc(builtSite(t), stored, bytes.Equal) {
+		t.Errorf("the bundles are out of date: run `make pages`, and commit the folder bundled (%v)", err)
 	}
 }
 
@@ -116,9 +103,13 @@ func TestPagesListAllTheirAssets(t *testing.T) {
 // In classic scripts a second function of the same name silently replaces the first. Compiled as
 // one module, that is an error, and a repeated key among the texts is a warning.
 func TestScriptsOfAPageCompileWithoutWarnings(t *testing.T) {
-	each(t, func(page string, html []byte) {
+	for page := range builtSite(t) {
 		if path.Ext(page) != ".html" {
-			return
+			continue
+		}
+		html, err := fs.ReadFile(files, "site/"+page)
+		if err != nil {
+			t.Fatal(err)
 		}
 		urls := slices.Concat(slices.Collect(maps.Values(scriptsByChunk(string(html))))...)
 		script, err := join(files, urls)
@@ -129,13 +120,13 @@ func TestScriptsOfAPageCompileWithoutWarnings(t *testing.T) {
 		if err := asError(append(result.Errors, result.Warnings...)); err != nil {
 			t.Error(err)
 		}
-	})
+	}
 }
 
 // A first visit shows a code with at most 60 KB on the wire. The rest is for headers and answers.
 func TestAFirstVisitWeighsLittle(t *testing.T) {
 	site := maps.Clone(builtSite(t))
-	worker, err := files.ReadFile("site/sw.js")
+	worker, err := fs.ReadFile(files, "site/sw.js")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,65 +145,5 @@ func TestAFirstVisitWeighsLittle(t *testing.T) {
 	t.Logf("%d bytes in %s", wire.Len(), loaded)
 	if len(loaded) < 4 || wire.Len() > 52_000 {
 		t.Error("the phone's page weighs too much, or lacks its bundles")
-	}
-}
-
-func TestSourcesStayAtTheirOldPaths(t *testing.T) {
-	site, err := Site(provincefiles.Files{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	each(t, func(name string, want []byte) {
-		if path.Ext(name) == ".html" {
-			want = builtSite(t)[name]
-		}
-		w := httptest.NewRecorder()
-		if err := site.Serve(w, httptest.NewRequest("GET", "/", nil), name); err != nil || !bytes.Equal(w.Body.Bytes(), want) {
-			t.Errorf("/page/%s is not served (%v)", name, err)
-		}
-	})
-}
-
-// Behind a proxy, a process is asked for the assets of a page that another process has served.
-func TestAssetsAreBundledOnDemand(t *testing.T) {
-	b, err := newBundler(files)
-	if err != nil {
-		t.Fatal(err)
-	}
-	site := builtSite(t)
-	readAssets := func(page string) {
-		for _, name := range assetName.FindAllString(string(site[page]), -1) {
-			if got, err := b.read(name); err != nil || !bytes.Equal(got, site[name]) {
-				t.Errorf("%s of %s is not served (%v)", name, page, err)
-			}
-		}
-	}
-	readAssets(phonePage)
-	for name := range b.assets.Range {
-		if !bytes.Contains(site[phonePage], []byte(name.(string))) {
-			t.Errorf("a phone waited for %s", name)
-		}
-	}
-	for page := range b.pages {
-		readAssets(page)
-	}
-	for _, name := range []string{"assets/index-0.js", "none.html", "../site/sw.js"} {
-		if _, err := b.read(name); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s: got %v, want no such file", name, err)
-		}
-	}
-}
-
-// BenchmarkFirstPhone is what the first request for the phone's page costs a process.
-func BenchmarkFirstPhone(b *testing.B) {
-	b.ReportAllocs()
-	for b.Loop() {
-		site, err := Site(provincefiles.Files{})
-		if err == nil {
-			err = site.Serve(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil), phonePage)
-		}
-		if err != nil {
-			b.Fatal(err)
-		}
 	}
 }

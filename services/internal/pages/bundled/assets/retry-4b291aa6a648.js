@@ -1,0 +1,1 @@
+(()=>{var o=6;addEventListener("load",()=>{var e,a;const n=!document.getElementById("unloaded"),l=getComputedStyle(document.documentElement).getPropertyValue("--paper")!=="";if(n&&l)return;const t=(a=(e=history.state)==null?void 0:e.loadAttempts)!=null?a:0;t>=o||(history.replaceState({loadAttempts:t+1},""),setTimeout(()=>location.reload(),2e3*2**t*(.5+Math.random())))})})();
