@@ -78,9 +78,6 @@ type FollowerConfig struct {
 	// Gather is the least time between two calls of Fold: what arrives in
 	// between is folded together. 0: none.
 	Gather time.Duration
-	// Round is that of the publishers. Sources are asked when a round begins, and the default
-	// StallDelay is longer by a round. 0: none.
-	Round time.Duration
 
 	FoldBytes   int // most bytes of one Fold; 0: 4 MiB
 	PullBytes   int // the most that one Pull asks for; 0: 2 MiB
@@ -106,7 +103,7 @@ func (c *FollowerConfig) fill() error {
 	c.WatchInterval = cmp.Or(c.WatchInterval, time.Second)
 	c.PollInterval = cmp.Or(c.PollInterval, 150*time.Millisecond)
 	c.GapDelay = cmp.Or(c.GapDelay, 20*time.Millisecond)
-	c.StallDelay = cmp.Or(c.StallDelay, 300*time.Millisecond+c.Round)
+	c.StallDelay = cmp.Or(c.StallDelay, 300*time.Millisecond)
 	c.CallTimeout = cmp.Or(c.CallTimeout, 5*time.Second)
 	c.RetryMin = cmp.Or(c.RetryMin, 100*time.Millisecond)
 	c.RetryMax = cmp.Or(c.RetryMax, 3*time.Second)

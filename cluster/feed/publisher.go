@@ -50,7 +50,6 @@ type PublisherConfig struct {
 	BatchBytes   int           // most bytes handed to the broker at once, which bounds what is in flight; 0: 4 MiB
 	BacklogFacts uint64        // a broker further behind than this is not filled up: followers pull; 0: 200,000
 	Gather       time.Duration // least time between two publications, so that small blocks travel together; 0: none
-	Round        time.Duration // replaces Gather: after a publication, the next waits for a multiple of Round; 0: none
 	CallTimeout  time.Duration // longest wait for the broker; 0: 5 s
 	RetryMin     time.Duration // first wait after a failure; 0: 100 ms
 	RetryMax     time.Duration // longest wait after a failure; 0: 2 s
@@ -171,11 +170,6 @@ const busyFacts = 50
 // Its followers, which gather too, then take each publication at once.
 func (p *Publisher) gather(ctx context.Context, facts uint64) {
 	switch {
-	case p.cfg.Round > 0:
-		select {
-		case <-ctx.Done():
-		case <-p.cfg.Clock.After(untilNext(p.cfg.Clock.Now(), p.cfg.Round)):
-		}
 	case p.cfg.Gather <= 0:
 	case facts < busyFacts:
 		p.pause(ctx, p.cfg.Gather, nil)

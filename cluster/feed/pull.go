@@ -58,7 +58,7 @@ func (f *Follower) watch(ctx context.Context, now time.Duration) {
 	if now < f.watchAt {
 		return
 	}
-	f.watchAt = now + f.watchDelay()
+	f.watchAt = now + f.pace()
 	f.renewSources()
 	f.look()
 	for _, t := range f.order {

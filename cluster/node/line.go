@@ -44,7 +44,7 @@ func (n *Node) openLine(shard int) (*line, error) {
 	if n.Broker != nil {
 		cfg := feed.PublisherConfig{
 			Outbox: outbox{n.Replica, shard}, Broker: n.Broker,
-			Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Name: l.topic, Gather: Gather, Round: feed.RoundFor(n.Replica.Shards()),
+			Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Name: l.topic, Gather: Gather,
 		}
 		if len(n.Topology.Others(n.Config.Carrier)) > 0 {
 			cfg.Replicated = func(o fact.Origin) uint64 { return n.Replica.PeerHolds(shard, o) }
@@ -164,7 +164,7 @@ func (l *line) follow() (*feed.Follower, error) {
 	}
 	cfg := feed.FollowerConfig{
 		Name: l.topic, Broker: n.Broker, Sink: n.Traced("replicate", ingest{n.Replica, l.shard}), Want: l.foreign, SourcesNow: l.sources,
-		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather, Round: feed.RoundFor(n.Replica.Shards()),
+		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather,
 	}
 	for _, carrier := range others {
 		cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: carrier, Subsystem: n.Config.Subsystem, Shard: l.shard})
