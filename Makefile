@@ -461,7 +461,7 @@ bench-pages: optimised ## how long a phone waits for its code on a slow line; a 
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench PhoneOnSlow4G -benchtime 10x ./services/systemtest
 
 .PHONY: bench-webhook
-bench-webhook: optimised ## tell 100,000 people through a gateway that fails for ten minutes, and lose a carrier; 15 minutes
+bench-webhook: optimised ## tell 100,000 people through a gateway that fails for ten minutes, and lose a carrier
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Webhook -benchtime 1x -timeout 1h ./services/systemtest
 
 .PHONY: bench-growth

@@ -349,7 +349,8 @@ func (m *table) request(base, pattern string, op *openapi3.Operation, role strin
 		switch p := p.Value; {
 		case p.In == "path":
 			path = strings.ReplaceAll(path, "{"+p.Name+"}", fmt.Sprint(s.value(p.Name, p.Schema.Value)))
-		case p.In == "query" && (p.Required || p.Name == "person" || p.Name == "division" && s.scope == "division"):
+		case p.In == "query" && (p.Required || p.Name == "person" || p.Name == "division" && s.scope == "division"),
+			pattern == "GET /v1/messages" && p.Name == "list":
 			query.Set(p.Name, fmt.Sprint(s.value(p.Name, p.Schema.Value)))
 		}
 	}

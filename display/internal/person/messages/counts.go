@@ -51,10 +51,9 @@ func (s *Service) showCounts(w http.ResponseWriter, r *http.Request) (err error)
 	defer s.opening.RUnlock()
 	counts := Counts{Enabled: s.outbox != nil}
 	switch {
-	case !counts.Enabled:
 	case badList == nil:
 		err = s.countList(r, list, &counts)
-	default:
+	case counts.Enabled:
 		err = s.countSearch(r, search, &counts)
 	}
 	if err != nil {
@@ -87,6 +86,9 @@ func (s *Service) countList(r *http.Request, list displaypb.ID, counts *Counts) 
 	}
 	if bad := web.Visit(r).Over(opened.Source); bad != nil {
 		return bad
+	}
+	if !counts.Enabled {
+		return nil
 	}
 	var failure error
 	_, err := s.sources.Roster.Find(r.Context(), roster.Filter{List: list}, identity.Person{}, roster.Everybody, func(found *roster.Found) bool {
