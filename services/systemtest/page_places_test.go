@@ -17,7 +17,7 @@ func (b *browser) tripsOfTheDemo(links demoLinks) {
 	b.open(links["green phone"].url)
 	b.holdPhone()
 	b.tap("Tests")
-	b.sees("Negative", "贵筑街道采样点", "第1检验所", "Document", "Name")
+	b.holds("a result is a proof", `/Negative\s+Name\s+\S\*+\s+Document\s+\S*\*\w+\s[^]*贵筑街道采样点[^]*第1检验所/.test($("records").innerText)`)
 	b.look("phone-proof")
 	b.goTo("Vaccines")
 	b.sees("COVID-19", "Dose 1", "贵筑街道采样点", "Other vaccines")

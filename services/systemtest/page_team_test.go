@@ -43,7 +43,7 @@ func (b *browser) team(w *world) {
 	b.holds("the file has their telephones, and no formula", `saved.split('"=""=1+1""","1991').length === 51`)
 	eventually(b.t, "the download is audited", func() bool {
 		var found any
-		w.get("unicom-display-1", "/v1/audit?by=team-lead", &found)
+		w.get("unicom-display-1", "/v1/audit?limit=1000&by=team-lead", &found)
 		return strings.Contains(fmt.Sprint(found), "downloaded a worklist")
 	})
 

@@ -161,15 +161,15 @@ function Result({ person, venue, visit }: PersonProps & { venue: Venue; visit: V
       <div class="sheet">
         {fresh && <Clock />}
         {warning && <p class="notice">{warning}</p>}
-        {alone ? <TestLine {...worst} /> : <Members members={members} />}
+        {alone ? <TestLine {...worst} withHours /> : <Members members={members} />}
       </div>
     </div>
   );
 }
 
-const TestLine = ({ test, lacksTest }: MemberView) => (
+const TestLine = ({ test, lacksTest, withHours }: MemberView & { withHours?: boolean }) => (
   <p class="test" data-lacking={lacksTest}>
-    <strong>{test?.result}</strong> {test?.hours !== undefined && `${test.hours} ${t.hoursAgo}`} {test?.origin}
+    <strong>{test?.result}</strong> {withHours && test?.hours !== undefined && `${test.hours} ${t.hoursAgo}`} {test?.origin}
   </p>
 );
 

@@ -53,8 +53,9 @@ function searchNotices({ found = [], last: { answer } }: PersonWithCode): Step[]
   return recent.map(({ as: role, office, day, test_after = `${day}T23:59+08:00` }) => {
     // The names of places load after the code is shown.
     const text = searchTexts[role](typeof placeOf === "function" ? placeOf(office) : searchTexts.anOffice, day);
-    const step = { id: [role, office, day].join(), code: "found", text };
-    const needsTest = role !== "case" && sampledAt < Date.parse(test_after) && answer.level === "green";
-    return needsTest ? { ...step, text: text + searchTexts.getTested, bookable: true, notice: true } : step;
+    const notice = role !== "case" && sampledAt < Date.parse(test_after);
+    const step = { id: [role, office, day].join(), code: "found", text, notice };
+    const needsTest = notice && answer.level === "green";
+    return needsTest ? { ...step, text: text + searchTexts.getTested, bookable: true } : step;
   });
 }
