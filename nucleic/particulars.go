@@ -2,8 +2,7 @@ package nucleic
 
 import (
 	"context"
-	"errors"
-	"sync/atomic"
+	"math"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -45,24 +44,22 @@ func keepsParticulars(n *node.Node, sealer *particulars.Sealer) bool {
 	return sealer.Err(n.Clock.Now()) == nil
 }
 
-// expireParticulars has this carrier vote on brief facts, once a shard has held particulars.
+// expireParticulars has this carrier vote on brief facts from the time that a shard's first particulars are due.
+// Before that, the daily sweeps of all stores would find nothing.
 func expireParticulars(n *node.Node, shard int) {
-	var held, stalled atomic.Bool
+	due, stalled := int64(math.MaxInt64), false
 	n.WhileLeading(shard, func(ctx context.Context) {
-		var err error
-		if !held.Load() {
-			view, unopened := n.Replica.View(ctx, shard, false)
-			if unopened != nil {
-				return // the replica reports that itself
+		if n.Clock.Now().UnixMilli() < due {
+			if view, err := n.Replica.View(ctx, shard, false); err == nil {
+				due = min(due, rules.ParticularsDue(view))
+				_ = view.Close() // a store that cannot be read has told its owner
 			}
-			held.Store(rules.HoldsParticulars(view))
-			err = view.Close()
+			return
 		}
-		if held.Load() {
-			err = errors.Join(err, n.ExpireBrief(ctx, shard))
-		}
-		if !stalled.Swap(err != nil) && err != nil {
+		err := n.ExpireBrief(ctx, shard)
+		if err != nil && !stalled {
 			n.Log.Info("swabs' documents do not expire until display is reachable", "shard", shard, "reason", err)
 		}
+		stalled = err != nil
 	})
 }

@@ -3,6 +3,7 @@ package api_test
 import (
 	"bytes"
 	"encoding/json"
+	"math"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -119,7 +120,7 @@ func (c *sealing) holdsNone() {
 			c.t.Fatalf("the fact %q has particulars", fact)
 		}
 	}
-	if rules.HoldsParticulars(c.proposer.State(c.shard())) {
+	if rules.ParticularsDue(c.proposer.State(c.shard())) != math.MaxInt64 {
 		c.t.Fatal("a row has particulars")
 	}
 }
@@ -198,6 +199,14 @@ func TestParticularsExpireBeforeTheirSwab(t *testing.T) {
 			c.holdsNone()
 			c.officer.shows("/v1/tubes/TUBE1", true, c.person.String())
 		})
+	}
+}
+
+func TestAShardSaysWhenItsParticularsAreDue(t *testing.T) {
+	c := newSealing(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.byCard("sampled_at", stamp(0)))
+	if got, want := rules.ParticularsDue(c.proposer.State(c.shard())), noon.AddDate(0, 0, 3).UnixMilli(); got != want {
+		t.Errorf("due at %d, want %d", got, want)
 	}
 }
 

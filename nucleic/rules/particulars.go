@@ -130,12 +130,3 @@ func ReadParticulars(r machine.Reader, q particulars.Query) (found []particulars
 	slices.Reverse(found)
 	return found
 }
-
-// HoldsParticulars reports whether a shard has anybody's particulars.
-func HoldsParticulars(r machine.Reader) (holds bool) {
-	r.Scan([]byte{tableParticulars}, []byte{tableParticulars + 1}, func(_, _ []byte) bool {
-		holds = true
-		return false
-	})
-	return holds
-}

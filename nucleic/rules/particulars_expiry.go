@@ -2,6 +2,8 @@ package rules
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
@@ -17,6 +19,21 @@ const (
 	// keptOtherwise counts from the swab. It applies while there is no result, or a report is not negative.
 	keptOtherwise = 30 * retention.Day
 )
+
+// ParticularsDue returns a time at which some of a shard's particulars may expire, or math.MaxInt64 if it has
+// none. It reads only the first rows, so others may be due earlier.
+func ParticularsDue(r machine.Reader) int64 {
+	const sampleRows = 100
+	due, read := int64(math.MaxInt64), 0
+	r.Scan([]byte{tableParticulars}, []byte{tableParticulars + 1}, func(key, _ []byte) bool {
+		tubeSize := int(key[1])
+		sampledAt := int64(binary.BigEndian.Uint64(key[2+tubeSize+personSize:]))
+		due = min(due, sampledAt+keptAfterNegative)
+		read++
+		return read < sampleRows
+	})
+	return due
+}
 
 // Dated implements retention.Forgetter.
 func (m *Machine) Dated(raw []byte) (retention.Class, int64) {
