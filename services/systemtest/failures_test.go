@@ -155,10 +155,13 @@ func (b *browser) failures(w *world) {
 	w.must("kill", "unicom-display-1", "--hold")
 	reload("phone", "gate", "booth", "lab", "office") // from what the browser keeps: their process is gone
 	give(kept)
-	each("one-display", with(map[string]string{"gate": quiet + " && " + decides, "ops": unwell + ` && document.querySelectorAll(".unseen").length === 1`}))
+	passes := fmt.Sprintf(`check(%q).then(() => %s && $("say").textContent === spoken(T().pass))`, kept, quiet)
+	each("one-display", with(map[string]string{"gate": passes, "ops": unwell + ` && document.querySelectorAll(".unseen").length === 1`}))
 
 	w.must("kill", "--carrier", "unicom", "--hold")
 	reload("phone")
+	tabs["gate"].holds("without the other carrier's news, no server vouches for a saved code", fmt.Sprintf(
+		`ask("/v1/verify?current=true", { body: { token: %q } }).then((r) => r.json()).then((a) => a.valid && !a.current)`, kept))
 	give(kept)
 	each("one-carrier", with(map[string]string{"gate": quiet + " && " + decides, "ops": unwell + ` && document.querySelector("#carriers").textContent.indexOf(spoken(T().cannotSee)) > 0`}))
 	tabs["lab"].reportNegative("ONE-CARRIER")

@@ -36,7 +36,7 @@ func (b *browser) loadProfiles(w *world) {
 	b.beforeEachPage(recordRequests)
 
 	b.signInCitizen(w, origin, citizen)
-	b.holds("the phone has saved all that it keeps", `refresh().then(() => current().offline && store.get("doorsVersion") && !current().appealed &&
+	b.holds("the phone has saved all that it keeps", `refresh().then(() => current().offline && store.get("doorsVersion") && store.get("pageVersion") && !current().appealed &&
 		current().applied === false && window.tendPlaces)`)
 	b.open("about:blank")
 	b.open(origin + "/")

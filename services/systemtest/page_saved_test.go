@@ -51,7 +51,7 @@ func (b *browser) savedCodes(w *world) {
 	b.run(`ask = (path, o) => path.includes("current") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, { body: o.body })) : realAsk(path, o)`)
 	b.run(`await check(%q); release()`, outdated)
 	b.holds("a late answer corrects the verdict", `says(T().stop)`)
-	b.run(`await check(%q); await check(%q); release()`, outdated, w.token(healthy, "green"))
+	b.run(`await check(%q); await check(%q); $("callBack").click(); release()`, outdated, w.token(healthy, "green"))
 	b.holds("after the next scan it calls the person back", `says(T().pass) && $("callBack").textContent.includes(T().stop)`)
 	b.holds("the server's instruction decides", `judge({ colour: "green", instruction: "ask" }, []), says(T().passManaged)`)
 

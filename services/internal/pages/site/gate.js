@@ -159,7 +159,8 @@ function unescaped(text) {
 async function verifyCode(token) {
   const hasKeys = keys.keys.length && time.now() - keys.at <= KEYS_LAST;
   const local = hasKeys ? await checkWithNeighbours(token, keys) : null;
-  if (local && !["unknown_key", "not_yet_valid"].includes(local.reason)) return local;
+  const awaitsTime = !time.base && !line.kind; // the page has just opened, and knows only the device's clock
+  if (local && !awaitsTime && !["unknown_key", "not_yet_valid"].includes(local.reason)) return local;
   return ask("/v1/verify?neighbours=true", { body: { token }, ...QUICK }).then((r) => r.json()).catch(() => local);
 }
 
