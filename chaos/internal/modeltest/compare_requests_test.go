@@ -53,10 +53,12 @@ func TestRecordAnswers(t *testing.T) {
 		out := gob.NewEncoder(file)
 		first := newRepeatable(t, keys)
 		api := must(compare.LoadAPI(first, "nucleic", "vaccine", "display"))
-		sequences := &compare.Recorder{Province: first, API: api}
+		first.Close()
+		empty := newRepeatable(t, keys) // a replay starts from a province that has served no request
+		sequences := &compare.Recorder{Province: empty, API: api}
 		explorer := compare.NewExplorer(sequences, 0, vocabulary)
 		explorer.SendSequences()
-		first.Close()
+		empty.Close()
 		if explorer.Err != nil {
 			t.Fatal(explorer.Err)
 		}
@@ -134,7 +136,8 @@ func TestSameRequestsGiveSameAnswers(t *testing.T) {
 	withRepeatable(t, func(t *testing.T, keys *secrets) {
 		file := must(os.Open(*recording))
 		defer file.Close()
-		report := compare.NewReport(compare.Requests, ".request_id")
+		// A rule set's faults are listed in no fixed order.
+		report := compare.NewReport(compare.Requests, ".request_id", "/v1/rule-sets body.message", "/v1/rule-sets/what-if body.message")
 		for in := gob.NewDecoder(file); ; {
 			var events []compare.Event
 			err := in.Decode(&events)
