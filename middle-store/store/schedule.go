@@ -10,6 +10,8 @@ const (
 	// sweepDays is how often a large store sweeps. Every table has rows of every day, so a sweep rewrites
 	// them all. With a day for the sweep itself, the rows go within a week of the facts.
 	sweepDays = 5
+	// After maxSweepDays a store sweeps at any hour. A store that is down every night would otherwise never sweep.
+	maxSweepDays = 2 * sweepDays
 
 	// Sweeps begin from 01:00 to 06:00 in China: after the codes of midnight, and before those of the morning.
 	nightBegins = time.Hour
@@ -27,6 +29,9 @@ type SweepTurn struct {
 // had nothing to sweep at idleAt. Times are Unix milliseconds.
 func (t SweepTurn) allows(now, sweptAt, idleAt int64) bool {
 	today, stores := moment.DayOf(now), max(1, t.Stores)
+	if today-moment.DayOf(max(sweptAt, idleAt)) > maxSweepDays {
+		return true
+	}
 	daysSinceTurn := (today - moment.Day(t.Index)) % sweepDays
 	if daysSinceTurn == 0 {
 		storesPerNight := (stores + sweepDays - 1) / sweepDays

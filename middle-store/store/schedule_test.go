@@ -41,6 +41,7 @@ func TestOnlyAMissedTurnIsMadeUp(t *testing.T) {
 		want                 bool
 	}{
 		"back by day":                  {at(turn, 9), at(turn-5, 1), 0, false},
+		"down every night":             {at(turn+6, 9), at(turn-5, 1), 0, true},
 		"the next night":               {at(turn+1, 1), at(turn-5, 1), 0, true},
 		"the first erasure for months": {at(turn+1, 1), at(turn-100, 1), at(turn, 15), false},
 		"the clock was ahead":          {at(turn, 1), at(turn+999, 1), 0, true},

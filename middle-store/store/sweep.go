@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -98,7 +99,8 @@ func (s *Store) due(t *agreed) bool {
 	if s.sweeps.hurried.Load() || s.isSmall() {
 		return true
 	}
-	return s.cfg.SweepTurn().allows(s.cfg.Clock.Now().UnixMilli(), s.sweeps.last.Load().At, s.sweeps.idleAt.Load())
+	idleAt := cmp.Or(s.sweeps.idleAt.Load(), s.forgetsSince()) // there was nothing to sweep before the first vote
+	return s.cfg.SweepTurn().allows(s.cfg.Clock.Now().UnixMilli(), s.sweeps.last.Load().At, idleAt)
 }
 
 func (s *Store) isSmall() bool { return s.db.Metrics().Total().TablesSize < int64(s.cfg.SmallBytes) }
