@@ -43,6 +43,9 @@ func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *world.W
 		return ctx.Err()
 	}
 	outcome := "codes are served at full speed"
+	if c.Subsystem != "" { // other subsystems may still lack their facts
+		outcome = c.Subsystem + " is restored"
+	}
 	for i, err := range faults {
 		if err != nil {
 			out.Printf("note: %s %v\n", w.Topology.Processes[i].Name, err)
