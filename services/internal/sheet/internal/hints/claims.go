@@ -33,7 +33,7 @@ func Dispute(m *mapping.Meaning, cells []record.OtherCell, claim Claim) *record.
 // Given claims that a dose was given. A refusal or an amount of zero disputes it.
 func Given() Claim {
 	return Claim{func(_ *mapping.Meaning, header, cell string) bool {
-		refused := schedule.SaysNotGiven(cell) && !strings.HasPrefix(cell, "无") && ownState.MatchString(celltext.Spaced(header))
+		refused := schedule.SaysNotGiven(cell) && !strings.HasPrefix(cell, "无") && ownState.MatchString(bareHeader(header))
 		return refused || strings.Contains(header, "剂量") && noAmount.MatchString(celltext.Plain(cell))
 	}}
 }

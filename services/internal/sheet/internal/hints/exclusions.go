@@ -218,10 +218,15 @@ func (c *StatusColumn) VerdictOf(cell string) Verdict {
 	return v
 }
 
+// bareHeader is a spaced header without its brackets: 备注(必填) is 备注.
+func bareHeader(header string) string {
+	return strings.TrimSpace(celltext.Spaced(celltext.Brackets.ReplaceAllString(celltext.Plain(header), "")))
+}
+
 // NewStatusColumn reads the header of a column that means no field.
 func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	c, e := &StatusColumn{Header: celltext.Clip(header), fullHeader: header}, ExclusionsOf(m)
-	h := strings.TrimSpace(celltext.Spaced(celltext.Brackets.ReplaceAllString(celltext.Plain(header), "")))
+	h := bareHeader(header)
 	if e == nil || m.IsSilenced(header) {
 		return c
 	}
