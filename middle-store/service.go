@@ -16,8 +16,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
 	"qianma/cluster/feed"
@@ -383,43 +381,4 @@ func (s *Service) status() Status {
 		a.Store = st.Status()
 	}
 	return a
-}
-
-// collector shows the store to Prometheus.
-type collector struct{ s *Service }
-
-var (
-	factsDesc  = desc("facts", "Facts held, of all origins.")
-	foldedDesc = desc("folded_facts_total", "Facts applied since the start.")
-	asideDesc  = desc("aside_facts", "Facts that this build does not understand; they are kept and tried again.")
-	diskDesc   = desc("disk_bytes", "Size of the store on disk.")
-	copiesDesc = desc("copies", "Checkpoints kept for peers that copy this store.")
-	readyDesc  = desc("answers", "1 while this store answers lookups.")
-)
-
-func desc(name, help string, labels ...string) *prometheus.Desc {
-	return prometheus.NewDesc("qianma_middlestore_"+name, help, labels, nil)
-}
-
-// Describe implements prometheus.Collector.
-func (c collector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{factsDesc, foldedDesc, asideDesc, diskDesc, copiesDesc, readyDesc} {
-		ch <- d
-	}
-}
-
-// Collect implements prometheus.Collector.
-func (c collector) Collect(ch chan<- prometheus.Metric) {
-	st := c.s.status()
-	ready := 0.0
-	if st.Answers {
-		ready = 1
-	}
-	ch <- prometheus.MustNewConstMetric(foldedDesc, prometheus.CounterValue, float64(st.Store.Folded))
-	for d, v := range map[*prometheus.Desc]float64{
-		factsDesc: float64(st.Store.Facts), asideDesc: float64(st.Store.Aside), diskDesc: float64(st.Store.Disk),
-		copiesDesc: float64(st.Store.Copies), readyDesc: ready,
-	} {
-		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v)
-	}
 }
