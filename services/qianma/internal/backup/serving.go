@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
 	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -104,7 +105,7 @@ func backlogOf(ctx context.Context, w *world.World, p topology.Process, restored
 				Preparing bool `json:"preparing"`
 			} `json:"store"`
 		}
-		err = w.Get(ctx, p.Name, "/v1/status", &status)
+		err = w.Get(ctx, p.Name, nodeapi.ShowStatus().Request().Path, &status)
 		left.preparing = status.Store.Preparing
 	}
 	return left, err
