@@ -37,7 +37,7 @@ var arrows = withStrangers(map[string][]string{
 	"cluster":               {},
 	"middle-store":          {"cluster", "nucleic/nucleicpb", "vaccine/vaccinepb"},
 	"display":               {"cluster", "middle-store/middlestorepb", "vaccine/schedule"},
-	"loadtest":              {"cluster", "pb"},
+	"loadtest":              {"cluster", "pb", "services/proxyconf"},
 	"chaos":                 {"cluster", "pb", "loadtest"},
 	modelTest:               {"cluster", "chaos", "nucleic", "vaccine", "middle-store", "display"},
 	"services":              {"cluster/catalog"},
@@ -46,7 +46,8 @@ var arrows = withStrangers(map[string][]string{
 	"services/codeserverd":  {"cluster", "services/internal", "display/codeserver"},
 	"services/placesd":      {"cluster", "services/internal", "display/placespb"},
 	"services/backboned":    {"cluster", "services/internal"},
-	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal", "services/package"},
+	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal", "services/package", "services/proxyconf"},
+	"services/proxyconf":    {"cluster/catalog", "cluster/topology"},
 	"services/pbgen":        {"pb"},
 	"services/systemtest":   {"pb", "cluster/access/signin/signintest"},
 })

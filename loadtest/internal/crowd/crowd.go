@@ -131,7 +131,12 @@ func (c *Crowd) Run(ctx context.Context, phases ...Phase) Visits {
 	for i := 0; i < len(visits) && ctx.Err() == nil; i++ {
 		v := &visits[i]
 		due := start.Add(v.At)
-		time.Sleep(time.Until(due))
+		if wait := time.Until(due); wait > 0 {
+			select {
+			case <-time.After(wait):
+			case <-ctx.Done():
+			}
+		}
 		people.Go(func() {
 			v.Lag = time.Since(due)
 			v.Outcome = c.arrive(ctx, due, v.Urgent)

@@ -18,10 +18,10 @@ import (
 	"syscall"
 	"time"
 
-	"qianma/cluster/proxyconf"
 	"qianma/cluster/topology"
 	"qianma/loadtest/internal/crowd"
 	"qianma/loadtest/province"
+	"qianma/services/proxyconf"
 )
 
 // nginxPath is where nginx is installed; "": nowhere. An ordinary user's PATH may lack /usr/sbin.

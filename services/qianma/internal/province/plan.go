@@ -19,8 +19,8 @@ import (
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/cluster/proxyconf"
 	"qianma/cluster/topology"
+	"qianma/services/proxyconf"
 )
 
 // Carriers are the two sites of a province.

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"qianma/cluster/atomicfile"
-	"qianma/cluster/proxyconf"
 	"qianma/cluster/topology"
+	"qianma/services/proxyconf"
 )
 
 // Public is the directory of files for machines outside the province: endpoints.json with the public addresses, and

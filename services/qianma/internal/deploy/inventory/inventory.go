@@ -25,7 +25,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/cluster/proxyconf"
+	"qianma/services/proxyconf"
 )
 
 // Example is a file to begin with.
