@@ -162,7 +162,7 @@ func TestMainzIsRefused(t *testing.T) {
 	c.api.searches.Local, c.api.searches.Most = 2, 2
 	c.finds(s, 2, 3)
 	c.finds(s, 2, 3)
-	c.told(phone(2), told, `"office":"520103","as":"venue","day":"2022-09-05"}]`, "")
+	c.told(phone(2), told, `"office":"520103","as":"venue","day":"2022-09-05","test_after":"2022-09-05T12:00:01+08:00"}]`, "")
 	c.exports(1, `"as":"case"`)
 	c.told(access.Caller{}, "/v1/reports/searches", `"office":"520103","searches":1,"found":2,"refused":4`, "")
 	shown := c.told(officer, s, `"people":2`, "")
