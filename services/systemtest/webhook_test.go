@@ -21,6 +21,7 @@ import (
 // mockGateway stands for a province's SMS gateway.
 type mockGateway struct {
 	failing atomic.Bool
+	changed chan struct{} // signalled after a message is accepted
 	mu      sync.Mutex
 	ids     map[string]bool
 	people  map[string]bool
@@ -28,7 +29,7 @@ type mockGateway struct {
 
 // connectGateway turns the webhook on until the test ends.
 func (w *world) connectGateway() *mockGateway {
-	g := &mockGateway{ids: map[string]bool{}, people: map[string]bool{}}
+	g := &mockGateway{changed: make(chan struct{}, 1), ids: map[string]bool{}, people: map[string]bool{}}
 	server, file := httptest.NewServer(g), filepath.Join(w.data, "secrets", "webhook.json")
 	w.t.Cleanup(func() { _ = os.Remove(file); server.Close() })
 	settings := fmt.Sprintf(`{"url":%q,"secrets":["whsec_%s"]}`, server.URL, strings.Repeat("dGVz", 8))
@@ -47,6 +48,10 @@ func (g *mockGateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.ids[r.Header.Get("webhook-id")], g.people[message.Data.Person] = true, true
+	select {
+	case g.changed <- struct{}{}:
+	default:
+	}
 }
 
 func (g *mockGateway) accepted() (people, ids int) {
@@ -67,16 +72,15 @@ func BenchmarkWebhook(b *testing.B) {
 	gateway := w.connectGateway()
 	gateway.failing.Store(true)
 	w.approveListWithPhones(people)
-	time.Sleep(outage)
-
-	gateway.failing.Store(false)
-	recovered := time.Now()
+	time.AfterFunc(outage, func() { gateway.failing.Store(false) })
+	recovered := time.Now().Add(outage)
 	await := func(want int) {
 		for told, _ := gateway.accepted(); told < want; told, _ = gateway.accepted() {
-			if time.Since(recovered) > 20*time.Minute {
+			select {
+			case <-gateway.changed:
+			case <-time.After(time.Until(recovered) + 20*time.Minute):
 				b.Fatalf("%d of %d people were told", told, people)
 			}
-			time.Sleep(100 * time.Millisecond)
 		}
 	}
 	await(people / 4)

@@ -72,6 +72,10 @@ func (s *session) awaitLeads(ctx context.Context, list string) ([]string, error)
 			slices.Sort(tasks)
 			return tasks, nil
 		}
-		time.Sleep(pollInterval)
+		select {
+		case <-time.After(pollInterval):
+		case <-ctx.Done():
+			return nil, fmt.Errorf("the worklist has %d of the %d leads: %w", len(tasks), backlogLeads, ctx.Err())
+		}
 	}
 }
