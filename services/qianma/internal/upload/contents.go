@@ -88,6 +88,7 @@ func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) 
 		switch name := locale.Text(c.kind.Name); {
 		case len(plausible) > 1 && !cfg.maySend(c.kind):
 			found.note = locale.Sprintf("the file also seems to hold %s, which were not sent: this computer is not enrolled for them", name)
+			found.incomplete = found.incomplete || c.kind.Tested()
 		case c.refusal == nil, canAsk:
 			found.kinds = append(found.kinds, c.kind)
 		case c.waits():
@@ -95,7 +96,7 @@ func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) 
 		default:
 			found.note = locale.Sprintf("the file also seems to hold %s, which were not sent; confirm their columns with: qianma upload files FILE", name)
 			siteTokens, _ := cfg.tokensFor(registrationsPath) // many labs' exports repeat swabs that a booth has registered
-			found.incomplete = c.kind.Tested() || len(siteTokens) > 0
+			found.incomplete = found.incomplete || c.kind.Tested() || len(siteTokens) > 0
 		}
 	}
 	switch {
@@ -161,7 +162,7 @@ func (c *fileCommand) contentsOf(cfg *Config, source Source) (contents, error) {
 	if err != nil {
 		return contents{}, err
 	}
-	if c.Check && len(found.kinds) > 1 {
+	if c.Check && len(found.kinds) > 1 && found.note == "" {
 		found.note = locale.Text("a check stores no swabs, so it may report that results have none")
 	}
 	if c.answers, err = c.Layout.AnswersByKind(copied.source, found.kinds, cfg.Reading); err != nil {

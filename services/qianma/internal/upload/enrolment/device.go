@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"qianma/cluster/access"
+	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/nodeapi"
@@ -76,5 +77,5 @@ func deviceKey(dir, grant string) (key ed25519.PrivateKey, reused bool, err erro
 	if err != nil {
 		return nil, false, err
 	}
-	return key, false, os.WriteFile(path, raw, 0o600)
+	return key, false, atomicfile.Replace(path, raw, 0o600)
 }
