@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"qianma/chaos/internal/compare"
 	"qianma/chaos/internal/history"
@@ -37,11 +38,15 @@ var liveRoutes = []string{
 // liveFields differ between two reads of the same facts.
 var liveFields = []string{
 	".request_id", ".served_by", ".seen", "as_of", ".age_s", ".data.source", ".refresh_after_s",
-	"token", ".token_expires_at", ".offline_expires_at", ".qr",
+	"token", ".token_expires_at", ".offline_expires_at", ".offline_tag", ".qr",
+	".versions.pages", ".versions.doors", "/progress body.next", "/missed body.next",
 	".hours_since_sampling", ".hours_waiting", ".appeal.hours", ".appeals.hours", ".sites.open", ".sites.queue",
 	"/v1/retention body.now", "/v1/trips body.at",
-	".reasons.text", // it counts the hours since a test; compare-requests compares it under a driven clock
+	".reasons.text", ".next_steps", // they depend on the hours since a test; compare-requests compares them under a driven clock
 }
+
+// rebuiltWithin is how long a difference must last after a start before -accept lists it.
+const rebuiltWithin = 45 * time.Second
 
 // TestStoredDataGivesSameAnswers has the older build fill a province and read it. This build then
 // starts on the same folders, and must give the same answers.
@@ -73,9 +78,13 @@ func TestStoredDataGivesSameAnswers(t *testing.T) {
 	p = openProcesses(t, data)
 	var report *compare.Report
 	var unanswered error
+	started := time.Now()
 	_ = p.Until(func() error { // worklists are rebuilt after a start; conclude reports what still differs
 		report = compare.NewReport(compare.Data, liveFields...)
 		unanswered = compare.Replay(p, reads, report)
+		if *accept && time.Since(started) > rebuiltWithin {
+			return unanswered
+		}
 		return cmp.Or(unanswered, report.Check(listedCorrections()))
 	})
 	if unanswered != nil {
