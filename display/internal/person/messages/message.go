@@ -21,7 +21,7 @@ type state string
 const (
 	waiting     state = "waiting"
 	sent        state = "sent"
-	noTelephone state = "no_telephone" // it is still sent if the person gives a number within its lifetime
+	noTelephone state = "no_telephone" // it is still sent if a list or an application gives a number within its lifetime
 	failed      state = "failed"
 	omitted     state = "omitted" // the person is synthetic or erased
 )

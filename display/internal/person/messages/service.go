@@ -26,6 +26,9 @@ import (
 // pageSize is how many people or messages one step of a job handles.
 const pageSize = 512
 
+// maxFailedOpens is how often in a row an outbox may fail to open before it is given up as damaged.
+const maxFailedOpens = 12
+
 // Config connects the service to its process. The zero value sends nothing.
 type Config struct {
 	// File has the webhook's settings. It is read every few seconds, and nothing is sent while it does not exist.
@@ -60,6 +63,7 @@ type Service struct {
 	configuring sync.Mutex   // held while the outbox may be opened or closed
 	opening     sync.RWMutex // held for reading while the outbox is used
 	outbox      *outbox      // nil while the webhook is off
+	failedOpens int
 
 	checking    sync.Mutex   // keeps an older evaluation from overwriting a newer
 	pausedUntil atomic.Int64 // no request is made before this time
@@ -135,8 +139,12 @@ func (s *Service) reopen(wanted bool) (err error) {
 		err, s.outbox = s.outbox.db.Close(), nil
 	} else if wanted {
 		if s.outbox, err = openOutbox(fs, dir, s.Logger); err == nil {
+			s.failedOpens = 0
 			s.sources.Touched.Begin()
 			return nil
+		}
+		if s.failedOpens++; s.failedOpens < maxFailedOpens {
+			return err
 		}
 	}
 	s.sources.Touched.Lose()

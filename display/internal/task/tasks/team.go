@@ -57,9 +57,11 @@ func (q *query) selectsOfficer(a *Answer) bool {
 
 // auditDownload records that a page of tasks is saved to a file, under each of its people.
 func auditDownload(v *access.Visit, page []Answer) {
-	people := make([]identity.Person, len(page))
+	var people []identity.Person
 	for i := range page {
-		people[i] = identity.Person(page[i].task.Person)
+		if p := identity.Person(page[i].task.Person); !p.IsZero() {
+			people = append(people, p)
+		}
 	}
 	v.Did("downloaded a worklist", people...)
 }
