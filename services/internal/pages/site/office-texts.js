@@ -417,7 +417,7 @@ Object.assign(TEXTS.en, {
   strayHint: "This label may have been used again or scanned by mistake, so its positive may reach nobody, or the people of another use. Or its rows disagree on the pool, or a correction of it is contested. Ask the site and the lab.",
   takenBack: "Positives that labs took back (14 days)", swabVoid: "Void", takenBackTube: "Tube", takenBackAt: "Taken back",
   tubeOf: (tube, at) => `tube ${tube} sampled ${at}`, poolState: (p) => `${p.people} in the pool, ${p.called} called, ${p.retested} retested`,
-  claimAll: (n) => `Take ${n > 1 ? `these ${n} people` : "this person"} and show telephones`, called: "Called", retested: "Retested",
+  called: "Called", retested: "Retested",
   noTelephone: "None is known. Ask the testing site or the community", signInForTelephone: "Sign in to see telephones",
   noTasks: "No tasks", task: "Task", mine: "Mine", claim: "Take",
   askedFor: "Request", carryOn: "Open", note: "Note", addNote: "Add the note", settled: "Mark as done", handOn: "Hand on", toDivision: "To which county (name or code)",
