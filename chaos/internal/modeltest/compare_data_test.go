@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"qianma/chaos/internal/compare"
 	"qianma/chaos/internal/history"
@@ -45,9 +44,6 @@ var liveFields = []string{
 	".reasons.text", ".next_steps", // they depend on the hours since a test; compare-requests compares them under a driven clock
 }
 
-// rebuiltWithin is how long a difference must last after a start before -accept lists it.
-const rebuiltWithin = 45 * time.Second
-
 // TestStoredDataGivesSameAnswers has the older build fill a province and read it. This build then
 // starts on the same folders, and must give the same answers.
 func TestStoredDataGivesSameAnswers(t *testing.T) {
@@ -78,13 +74,9 @@ func TestStoredDataGivesSameAnswers(t *testing.T) {
 	p = openProcesses(t, data)
 	var report *compare.Report
 	var unanswered error
-	started := time.Now()
 	_ = p.Until(func() error { // worklists are rebuilt after a start; conclude reports what still differs
 		report = compare.NewReport(compare.Data, liveFields...)
 		unanswered = compare.Replay(p, reads, report)
-		if *accept && time.Since(started) > rebuiltWithin {
-			return unanswered
-		}
 		return cmp.Or(unanswered, report.Check(listedCorrections()))
 	})
 	if unanswered != nil {

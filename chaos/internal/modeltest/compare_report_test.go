@@ -19,7 +19,7 @@ var (
 )
 
 // floors are how many routes must give a real answer, and not only refusals. Raise them when more routes do.
-var floors = map[compare.Suite]int{compare.Requests: 170, compare.Data: 40}
+var floors = map[compare.Suite]int{compare.Requests: 170, compare.Data: 55}
 
 func listedCorrections() compare.Corrections {
 	if *correctionsFile == "" {
