@@ -45,11 +45,12 @@ optimised stage uploader bench bench-compare: export CGO_ENABLED := 0
 # Where goroutines share state. Of these packages, .ci/race selects what runs under the
 # race detector; `make race RACE=./...` selects from all.
 # Those that take longest come first: one that starts last stretches the end.
-RACE_SERVERS := ./cluster/replica ./cluster/replica/state ./middle-store/... ./cluster/registry ./cluster/node \
-        ./cluster/breaker ./cluster/broker ./cluster/compaction ./cluster/feed/... ./cluster/mux ./cluster/pki \
-        ./cluster/raftlog ./cluster/rpc ./cluster/web ./display/internal/... ./display/source ./display/codeserver \
-        ./nucleic/api ./cluster/intake ./cluster/access/... ./cluster/audit ./cluster/gossip
-RACE ?= ./loadtest/... $(RACE_SERVERS) ./chaos/... ./services/qianma/internal/...
+# CI races only RACE_CI, whose packages build and run quickly. The release check races all.
+RACE_CI := ./nucleic/api ./cluster/intake ./cluster/access/... ./cluster/audit ./cluster/gossip ./cluster/replica/state \
+        ./cluster/breaker ./cluster/compaction ./cluster/feed/... ./cluster/mux ./cluster/pki ./cluster/raftlog ./cluster/rpc \
+        ./cluster/web ./display/source
+RACE ?= ./loadtest/... ./cluster/replica ./middle-store/... ./cluster/registry ./cluster/node ./cluster/broker $(RACE_CI) \
+        ./display/internal/... ./display/codeserver ./chaos/... ./services/qianma/internal/...
 
 # Packages whose tests hold elections, or wait for a broker or a store. They go
 # before the rest, with nothing compiled beside them: a compiler takes the time in
@@ -75,7 +76,7 @@ group = echo; echo '$(1)'; grep -hE '^[a-z-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -
 TO_TRY     := help|up|demo|down
 TO_INSTALL := optimised|package|install|uninstall
 TO_DEVELOP := build|quick|test|check|unit|end-to-end|generate|pages|api|reference|compare|clean
-TO_MERGE   := ci|test-all|race|system|sim-ci|model-ci|drill-ci|compare-data|alerts
+TO_MERGE   := ci|test-all|race|system|model-ci|drill-ci|compare-data|alerts
 TO_MEASURE := prove|profile|bench[a-z-]*
 
 .PHONY: help
@@ -196,15 +197,15 @@ test-all: ## the long suites: race detector, simulation, failures of real proces
 
 # A checkout without git's history cannot build the last release, and says so.
 HAS_RELEASE = $(shell git rev-parse --quiet --verify '$(RELEASE)^{commit}' 2>/dev/null)
-STAGES ?= background:check,race-build,sim-ci,model-ci unit background:check-pages,alerts end-to-end system \
+STAGES ?= background:check,race-build,model-ci unit background:check-pages,alerts end-to-end system \
           $(if $(HAS_RELEASE),compare-data,$(warning git lacks $(RELEASE): compare-data is left out)) drill-ci wait race
 .PHONY: ci
-ci: ## check, alerts, test, test-all and compare-data, with the time of each stage; STAGES='unit race' runs only those
-	@RACE='$(RACE_SERVERS)' .ci/stages $(STAGES)
+ci: ## check, alerts, test, most of test-all and compare-data, with the time of each stage; STAGES='unit race' runs only those
+	@RACE='$(RACE_CI)' .ci/stages $(STAGES)
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
-        alert-drills model model-years model-faults sim sim-bookings race fuzz drills rehearsal libraries package six-hosts two-clouds upgrade-hosts try-arm64
+        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills rehearsal libraries package six-hosts two-clouds upgrade-hosts try-arm64
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
