@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/retention"
+	"qianma/cluster/retention/retentiontest"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
@@ -56,6 +57,48 @@ func TestNobodyIsErasedByClocksThatAreAhead(t *testing.T) {
 			}
 			g.Clock.Set(today)
 			g.WantLevel("red", p)
+		})
+	}
+}
+
+// Swabs' particulars expire in every province, so a province without a policy has votes too.
+func TestWhereOnlySwabsDetailsExpireDeletionResumesByItself(t *testing.T) {
+	restore := func(g *Enforced) { g.CommitIn(0, retention.Restore(g.Clock.Now().UnixMilli()).Fact()) }
+	for name, c := range map[string]struct {
+		fault   func(*Enforced)
+		resumes bool
+	}{
+		"a restore":            {restore, true},
+		"an outage of a week":  {func(g *Enforced) { g.Passes(7 * FullDay) }, true},
+		"an outage of a month": {func(g *Enforced) { g.Passes(30 * FullDay) }, false},
+		"a clock that jumps":   {func(g *Enforced) { g.Clock.Set(g.Clock.Now().Add(7 * FullDay)) }, false},
+		"a restore under the empty policy": {func(g *Enforced) {
+			g.PublishPolicy("")
+			restore(g)
+		}, true},
+		"a restore under a policy": {func(g *Enforced) {
+			g.PublishPolicy(`"tests":30`)
+			restore(g)
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := NewEnforced(t)
+			p, _ := g.Resident()
+			votedAt := g.Clock.Now().UnixMilli()
+			horizon := retention.HorizonAt(votedAt, 0)
+			g.CommitIn(0, retentiontest.Votes(votedAt, retention.Horizons{retention.Brief: horizon})...)
+			c.fault(g)
+			g.Passes(FullDay)
+			castBallots(g)
+			if expires := retention.HeadOf(g.Proposer.State(0)).Horizons[retention.Brief] > horizon; expires != c.resumes {
+				t.Fatalf("more particulars expire: %t", expires)
+			}
+			if !c.resumes {
+				g.Hears(Provincial, "/v1/erasures", Naming(p, ""), "deletion_paused")
+				return
+			}
+			g.Hears(PolicyMaker, "/v1/retention", "", `"paused":[]`)
+			g.Erases(p, "gone_by")
 		})
 	}
 }

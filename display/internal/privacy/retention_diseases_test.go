@@ -106,9 +106,10 @@ func TestAnOrderBehindACutNamesWhatItsCarrierLetExpire(t *testing.T) {
 }
 
 func TestARestoreWithoutAPolicyIsShownAsAPause(t *testing.T) {
-	g := NewEnforced(t)
+	g, _, _ := NewOutbreak(t)
 	at := g.Clock.Now().UnixMilli()
 	g.CommitIn(0, retentiontest.Votes(at, retention.Horizons{retention.Brief: at})...)
 	g.CommitIn(0, retention.Restore(at).Fact())
+	g.Passes(time.Hour)
 	g.Hears(PolicyMaker, "/v1/retention", "", `"restored"`, "the empty one")
 }

@@ -29,6 +29,9 @@
 //
 //   - Records expire at midnight, China time. Uploads older than that horizon are refused with `expired`.
 //   - A clock jump cannot shorten the 72-hour delay, so a policy may start up to two days later than shown.
+//   - Where only swabs' details and bookings expire, deletion resumes by itself after a restore or an outage, if
+//     the last vote is at most 14 days old. If a restored province later adds a peer or declares another
+//     disease, deletion pauses until a policy is published.
 //   - If each carrier approves a policy during a partition, the longer period of each class applies until
 //     the next policy.
 //   - `qianma retention plan` scans the whole population. It counts declarations, swabs and restrictions,

@@ -23,20 +23,22 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	var declared *outbreaks.Reading
 	if err := h.ReadLocal(shard, func(r machine.Reader) {
 		all, orders, o.Travel = policiesOf(r), OrdersInForce(r, now-retention.Margin), peers.Ever(r)
-		declared = h.board.In(r)
+		declared, o.Confirmed = h.board.In(r), h.confirmedAt(r, now)
 	}); err != nil {
 		return o, err
 	}
-	o.Days, o.Confirmed = all.at(h.steady.now(now, h.Clock.Elapsed().Milliseconds(), all.confirmed())).extendToCover(sets, declared.Diseases.Files()), all.confirmed()
+	published := all.confirmed()
+	steadyNow := h.steady.now(now, h.Clock.Elapsed().Milliseconds(), published)
+	o.Days = all.at(steadyNow).extendToCover(sets, declared.Diseases.Files())
 	if o.Preserved, err = h.preservedBy(orders); err != nil {
 		return o, err
 	}
-	forDiseases, err := h.forDiseases.List(ctx, h.Core, declared, o.Confirmed, o.Days[retention.Tests], o.Preserved)
+	forDiseases, err := h.forDiseases.List(ctx, h.Core, declared, published, o.Days[retention.Tests], o.Preserved)
 	o.Preserved = append(o.Preserved, forDiseases...)
 	if err != nil || o.Days[retention.Tests]+o.Days[retention.Measures] == 0 {
 		return o, err
 	}
-	counted, err := h.counted.List(ctx, h.Core, periods(o.Days).horizons(now), o.Confirmed, o.Preserved)
+	counted, err := h.counted.List(ctx, h.Core, periods(o.Days).horizons(now), published, o.Preserved)
 	o.Preserved = append(o.Preserved, counted...)
 	return o, err
 }

@@ -82,7 +82,7 @@ func (h *Handler) retentionStatus(r machine.Reader, now int64) retentionStatus {
 		out.Paused = append(out.Paused, pause{"unknown", "this display does not know yet all that was decided", "qianma status shows what is behind"})
 	}
 	expires := len(next) > 0 || slices.ContainsFunc(votes, func(v retention.Vote) bool { return len(v.Horizons) > 0 })
-	restored := expires && head.Restore.Pauses(all.confirmed())
+	restored := expires && head.Restore.Pauses(h.confirmedAt(r, now))
 	if restored {
 		out.Paused = append(out.Paused, pause{"restored", "the province was restored from a backup of " + formatMinute(int64(head.Restore)) + ", and may lack later preservation orders and policies",
 			"repeat those orders, then publish the policy again, or where there is none the empty one, " + `{"days":{}}`})

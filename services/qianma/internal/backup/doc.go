@@ -78,7 +78,8 @@
 //     `--skip-unread-erasures` continues with the readable erasures. A damaged manifest is skipped with a
 //     warning.
 //   - Restoring display pauses all expiry, unless the province has a policy newer than the backup. So does
-//     a backup that could not read the retention votes. Without a policy, publish `{"days":{}}` to resume.
+//     a backup that could not read the retention votes. Where only swabs' details and bookings expire, the
+//     pause ends by itself. Any other province without a policy publishes `{"days":{}}` to resume.
 //     While expiry is paused, approved erasures continue, and new erasures are refused.
 //   - Flags and `province.yaml` override the backup's settings. A host that kept its name and disk keeps
 //     its data.
