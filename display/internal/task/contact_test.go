@@ -26,19 +26,22 @@ var visitor = particulars.Particulars{
 type swabs struct {
 	*Enforced
 	held        map[particulars.Query]particulars.Sealed
-	unreachable bool
+	unreachable bool   // at both carriers
+	down        string // the carrier whose nucleic is down
 }
 
 func newSwabs(t *testing.T) *swabs {
 	s := &swabs{held: map[particulars.Query]particulars.Sealed{}}
-	s.Enforced = NewEnforced(t, func(c *api.Config) { c.AskParticulars = []swabbed.Ask{s.nucleic(nil), s.nucleic(s.held)} })
+	s.Enforced = NewEnforced(t, func(c *api.Config) {
+		c.AskParticulars = []swabbed.Ask{s.nucleic("own", nil), s.nucleic("other", s.held)}
+	})
 	return s
 }
 
-func (s *swabs) nucleic(held map[particulars.Query]particulars.Sealed) swabbed.Ask {
+func (s *swabs) nucleic(carrier string, held map[particulars.Query]particulars.Sealed) swabbed.Ask {
 	return func(_ context.Context, request []byte) ([]byte, error) {
 		var asked []particulars.Query
-		if s.unreachable || json.Unmarshal(request, &asked) != nil {
+		if s.unreachable || s.down == carrier || json.Unmarshal(request, &asked) != nil {
 			return nil, errors.New("refused")
 		}
 		var found []particulars.Found
@@ -57,9 +60,14 @@ func (s *swabs) positive(given particulars.Particulars) (p identity.Person, requ
 	sealer := particulars.NewSealer(filepath.Join(s.Secrets, particulars.KeyFile))
 	s.held[particulars.Query{Person: p, Barcode: "TUBE1"}] = sealer.Seal(nil, p[:], given, Now)
 	s.FoundPositive(p, "TUBE1")
+	return p, s.claim()
+}
+
+// claim claims the only task, and returns the request for its contact.
+func (s *swabs) claim() string {
 	task := s.OwedBy(Maker)[0].Task
 	s.Told(Maker, "/v1/tasks/batch", Taken, `{"rows":[{"task":%q,"act":"claimed"}]}`, task)
-	return p, fmt.Sprintf(`{"task":%q}`, task)
+	return fmt.Sprintf(`{"task":%q}`, task)
 }
 
 const contactPath = "/v1/tasks/contact"
@@ -111,4 +119,52 @@ func TestAChildsTaskHasTheGuardiansTelephone(t *testing.T) {
 			s.Hears(Maker, contactPath, request, `{"phone":"19900000002"`, `"guardian":{"name":"王示例"`)
 		})
 	}
+}
+
+func TestAGuardiansTelephoneOpensOnlyAtNeed(t *testing.T) {
+	const (
+		sameCounty, otherCounty = "520103001", "520302"
+		named, unnamed, hidden  = `{"name":"王示例","phone":"2"}`, `{"phone":"2"}`, ""
+	)
+	for _, c := range []struct{ task, childsPhone, guardiansHome, want string }{
+		{"positive", "1", sameCounty, named},
+		{"positive", "1", otherCounty, hidden},
+		{"positive", "", otherCounty, unnamed},
+		{"pool", "", otherCounty, unnamed},
+		{"ending", "", sameCounty, named},
+		{"ending", "1", sameCounty, hidden},
+		{"ending", "", otherCounty, hidden},
+	} {
+		s, child, mother := newSwabs(t), Resident(visitor.Document.Number), Resident(MotherID)
+		s.Told(PhoneOf(s.PersonOf(MotherID)), "/v1/citizens", Taken, `{"document":%s,"name":"王示例","phone":"2","division":%q}`, mother, c.guardiansHome)
+		s.Told(Maker, "/v1/citizens", Taken, `{"document":%s,"name":"张","phone":%q,"division":"520103","guardian":{"document":%s}}`, child, c.childsPhone, mother)
+		TaskMakers[c.task](s.Enforced, s.PersonOf(visitor.Document.Number))
+		said := s.Hears(Maker, contactPath, s.claim(), "张")
+		var got struct {
+			Phone    string
+			Guardian json.RawMessage
+		}
+		if err := json.Unmarshal([]byte(said), &got); err != nil || string(got.Guardian) != c.want {
+			t.Errorf("%+v: %s", c, said)
+		}
+		if c.want == hidden && got.Phone != c.childsPhone {
+			t.Errorf("%+v: the telephone is %q", c, got.Phone)
+		}
+	}
+}
+
+func TestOnlyTheOwnCarrierSaysThatASwabHasNoDetails(t *testing.T) {
+	s := newSwabs(t)
+	_, request := s.positive(visitor)
+	s.down = "own"
+	if said := s.Hears(Maker, contactPath, request, visitor.Phone); strings.Contains(said, "incomplete") {
+		t.Errorf("the other carrier has the swab: %s", said)
+	}
+	clear(s.held)
+	s.Hears(Maker, contactPath, request, `"unavailable"`)
+	if list := s.GateList("520103"); !list.PositivesUnknown {
+		t.Errorf("the swab may be unreplicated: %+v", list)
+	}
+	s.down = "other"
+	s.Hears(Maker, contactPath, request, `"not_found"`, "send its row again")
 }

@@ -33,13 +33,16 @@ type Swab struct {
 }
 
 // Read returns what was given with the swabs that the queries name. A middle store can hear of a swab before this
-// carrier's nucleic, so the other carrier is asked for whatever is missing. If it fails, Read also returns what
-// it has found.
+// carrier's nucleic, so the other carrier is asked for whatever is missing. An error means that more may exist:
+// Read still returns what it has found.
 func (r Reader) Read(ctx context.Context, queries []particulars.Query) (swabs []Swab, err error) {
 	for batch := range slices.Chunk(queries, particulars.MaxQueries) {
-		found, unreachable := r.find(ctx, slices.Clone(batch))
+		found, answered, unreachable := r.find(ctx, slices.Clone(batch))
 		if unreachable != nil {
-			return swabs, unavailable(unreachable)
+			err = unavailable(unreachable)
+		}
+		if !answered {
+			break
 		}
 		for _, one := range found {
 			given, unopened := r.Core.Vault.OpenParticulars(one.Person, one.Sealed)
@@ -58,12 +61,17 @@ func unavailable(cause error) error {
 		"try again; if it lasts, operations checks that nucleic is running, and that all hosts have the same contact.key")
 }
 
-// find fails only if no carrier answers. It modifies missing.
-func (r Reader) find(ctx context.Context, missing []particulars.Query) (all []particulars.Found, err error) {
-	answered := false
-	for _, ask := range r.Carriers {
-		var found []particulars.Found
-		if found, err = ask.find(ctx, missing); err != nil {
+// find asks the carriers in turn, and reports whether any answered. It modifies missing.
+//
+// Only this carrier's nucleic can say that a swab has no particulars, because the other carrier may not have the
+// swab yet. So find fails if something is missing and this carrier did not answer.
+func (r Reader) find(ctx context.Context, missing []particulars.Query) (all []particulars.Found, answered bool, ownErr error) {
+	for i, ask := range r.Carriers {
+		found, err := ask.find(ctx, missing)
+		if i == 0 {
+			ownErr = err
+		}
+		if err != nil {
 			continue
 		}
 		all, answered = append(all, found...), true
@@ -73,13 +81,10 @@ func (r Reader) find(ctx context.Context, missing []particulars.Query) (all []pa
 		}
 		missing = slices.DeleteFunc(missing, func(q particulars.Query) bool { return has[q] })
 		if len(missing) == 0 {
-			break
+			return all, true, nil
 		}
 	}
-	if !answered {
-		return nil, err
-	}
-	return all, nil
+	return all, answered, ownErr
 }
 
 func (ask Ask) find(ctx context.Context, queries []particulars.Query) (found []particulars.Found, err error) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 
-	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
@@ -13,7 +12,6 @@ import (
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/service/rest"
-	"qianma/display/internal/service/swabbed"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -29,11 +27,6 @@ type Contact struct {
 	SwabPhone  string            `json:"swab_phone,omitempty"` // given with the swab, if it differs from Phone
 	Guardian   *guardian         `json:"guardian,omitempty"`
 	Incomplete bool              `json:"incomplete,omitempty"` // what was given with swabs could not be read
-}
-
-type guardian struct {
-	Name  string `json:"name,omitempty"`
-	Phone string `json:"phone"`
 }
 
 type note struct {
@@ -84,21 +77,16 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	var unread error
-	if task.Details.Tube != "" && task.Kind != KindStray {
+	if task.isAboutSwab() {
 		out.Document = document
 		unread = h.addSwab(snap, &out, identity.Person(acts.Person), task.Details.Tube)
 	}
-	if err := h.addGuardian(snap, v, &out, guardiansOf(snap, identity.Person(acts.Person), cmp.Or(out.Document, document))); err != nil {
+	guardians := guardiansOf(snap, identity.Person(acts.Person), cmp.Or(out.Document, document))
+	if err := h.addGuardian(snap, v, task, &out, guardians); err != nil {
 		return err
 	}
-	if out.Name+out.Phone+out.Note+out.Document.Number == "" && len(out.Notes) == 0 {
-		if unread != nil {
-			return unread
-		}
-		if task.Kind == KindArrival {
-			return errNoArrivalContact
-		}
-		return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code", "ask the office that restricted them, or the site that took the swab")
+	if out.isEmpty() {
+		return cmp.Or(unread, errNoContact(task))
 	}
 	if out.Document.Number != "" {
 		v.Did("identity opened: task "+acts.About.String(), identity.Person(acts.Person))
@@ -106,6 +94,26 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+func (c *Contact) isEmpty() bool {
+	return c.Name+c.Phone+c.Note+c.Document.Number == "" && len(c.Notes) == 0
+}
+
+// isAboutSwab reports whether a task is to call somebody whose swab was not negative.
+func (t *Task) isAboutSwab() bool { return t.Details.Tube != "" && t.Kind != KindStray }
+
+// errNoContact says where else the officer can learn who a task's person is.
+func errNoContact(task *Task) error {
+	switch {
+	case task.Kind == KindArrival:
+		return errNoArrivalContact
+	case task.isAboutSwab():
+		return problem.New(problem.NotFound, "no document, name or telephone of this person is known: the swab was sent without them, or they have expired",
+			"ask the site that took the swab to send its row again, with the document, name and telephone")
+	}
+	return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code",
+		"ask the office that restricted them, or the site that took the swab")
 }
 
 // addSwab adds what the person gave with their swab. After an error, out has the rest and is marked incomplete.
@@ -119,29 +127,6 @@ func (h *Handler) addSwab(snap *office.Snapshot, out *Contact, p identity.Person
 	}
 	out.Incomplete = err != nil
 	return err
-}
-
-// addGuardian adds the first guardian who has a telephone, and audits that under the guardian.
-func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, out *Contact, guardians []identity.Person) error {
-	for _, p := range guardians {
-		details, err := h.storedContact(snap, p, "")
-		if err != nil {
-			return err
-		}
-		if ofTube := out.Document.Number != ""; ofTube && details.Phone == "" {
-			swabs, err := h.Swabbed.Recent(snap.Context, []identity.Person{p})
-			given := swabbed.Merge(swabs)
-			details.Name, details.Phone = cmp.Or(details.Name, given.Name), given.Phone
-			out.Incomplete = out.Incomplete || err != nil
-		}
-		if details.Phone != "" {
-			out.Guardian = &guardian{Name: details.Name, Phone: details.Phone}
-			out.Phone = cmp.Or(out.Phone, details.Phone)
-			v.Did("telephone opened for a ward's task", p)
-			break
-		}
-	}
-	return snap.Err()
 }
 
 // contactOf returns the name and telephone that a task entitles its officer to see.

@@ -19,11 +19,11 @@ import (
 func (h *Handler) givenWithSwab(ctx context.Context, p identity.Person, tube string, wanted particulars.Fields) (particulars.Particulars, error) {
 	swabs, err := h.Swabbed.Read(ctx, []particulars.Query{{Person: p, Barcode: tube}})
 	given := swabbed.Merge(swabs)
-	if err != nil || given.Fields()&wanted == wanted {
+	if given.Fields()&wanted == wanted {
 		return given, err
 	}
-	swabs, err = h.Swabbed.Recent(ctx, []identity.Person{p})
-	return given.Or(swabbed.Merge(swabs)), err
+	recent, recentErr := h.Swabbed.Recent(ctx, []identity.Person{p})
+	return given.Or(swabbed.Merge(recent)), cmp.Or(err, recentErr)
 }
 
 // storedDocument returns the document that display has of a person, or the zero value.
@@ -44,23 +44,6 @@ func storedDocument(snap *office.Snapshot, p identity.Person) (identity.Document
 	return stored, nil
 }
 
-// guardiansOf returns a person's bound guardians, and then the guardian whose number is part of the document.
-func guardiansOf(snap *office.Snapshot, p identity.Person, document identity.Document) (guardians []identity.Person) {
-	for _, linked := range snap.Documents(p) {
-		for _, guardian := range snap.StateOf(linked).Guardians {
-			guardians = append(guardians, identity.Person(guardian))
-		}
-	}
-	if document.Kind != identity.GuardianChild {
-		return guardians
-	}
-	parent := identity.Document{Kind: identity.Resident, Number: document.Number[:len(document.Number)-1]}
-	if parent, _, err := parent.Normalize(); err == nil {
-		guardians = append(guardians, snap.Office.Hasher.Person(parent))
-	}
-	return guardians
-}
-
 // SwabbedDocuments returns the documents that people showed for their swabs. After an error it returns those
 // that it has found. It needs no middle store for anybody in a positive COVID-19 tube.
 func (h *Handler) SwabbedDocuments(ctx context.Context, people []identity.Person) (map[identity.Person]identity.Document, error) {
@@ -78,9 +61,12 @@ func (h *Handler) SwabbedDocuments(ctx context.Context, people []identity.Person
 			queries = append(queries, particulars.Query{Person: p, Barcode: tube})
 		}
 	}
-	if err := collect(h.Swabbed.Read(ctx, queries)); err != nil {
-		return documents, err
+	tubesErr := collect(h.Swabbed.Read(ctx, queries))
+	isFound := func(p identity.Person) bool { return documents[p].Number != "" }
+	missing := slices.DeleteFunc(slices.Clone(people), isFound)
+	recentErr := collect(h.Swabbed.Recent(ctx, missing))
+	if missing = slices.DeleteFunc(missing, isFound); len(missing) == 0 {
+		return documents, nil
 	}
-	others := slices.DeleteFunc(slices.Clone(people), func(p identity.Person) bool { return documents[p].Number != "" })
-	return documents, collect(h.Swabbed.Recent(ctx, others))
+	return documents, cmp.Or(tubesErr, recentErr)
 }
