@@ -1,6 +1,7 @@
 package access
 
 import (
+	"encoding/json"
 	"os"
 	"strings"
 	"testing"
@@ -36,5 +37,15 @@ func TestRecordsOfRelease03AreRead(t *testing.T) {
 	}
 	if e.request.Days != 9 || e.revocation.Reason != "left" || len(e.enrolments[0].Key) != 32 {
 		t.Errorf("%+v, %+v, %+v", e.request, e.revocation, e.enrolments[0])
+	}
+}
+
+func TestABindingOfRelease05HasTheTimeOfItsSignIn(t *testing.T) {
+	var b binding
+	if err := json.Unmarshal([]byte(`{"iat":1662379200,"jti":"g1","key":"a2V5"}`), &b); err != nil {
+		t.Fatal(err)
+	}
+	if b.ID != "g1" || string(b.Key) != "key" || b.IssuedAt.Unix() != 1662379200 {
+		t.Errorf("%+v", b)
 	}
 }

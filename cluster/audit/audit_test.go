@@ -2,6 +2,7 @@ package audit
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -308,6 +309,21 @@ func TestSearchAfterAClockWasSetBack(t *testing.T) {
 		}
 		if got, err := l.Search(q); len(got) != want || err != nil {
 			t.Errorf("%+v: %d entries, want %d, %v", q, len(got), want, err)
+		}
+	}
+}
+
+func TestEntriesWithAndWithoutAnAddressKeepTheirBytes(t *testing.T) {
+	for address, sample := range map[string]string{
+		"":          `{"at":"2022-09-05T12:00:00Z","process":"p","by":"li","did":"GET /v1/code"}`,
+		"192.0.2.1": `{"at":"2022-09-05T12:00:00Z","process":"p","by":"li","did":"GET /v1/code","address":"192.0.2.1"}`,
+	} {
+		var e Entry
+		if err := json.Unmarshal([]byte(sample), &e); err != nil || e.Address != address {
+			t.Errorf("%s is read as %+v, %v", sample, e, err)
+		}
+		if written, _ := json.Marshal(e); string(written) != sample {
+			t.Errorf("%s is written as %s", sample, written)
 		}
 	}
 }

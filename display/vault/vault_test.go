@@ -97,3 +97,11 @@ func TestAnAppealSaysWhoSentIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApplicationOfRelease05HasItsOrigin(t *testing.T) {
+	v := open(t)
+	key, sealed := v.SealBytes(string(who[:]), []byte(`{"name":"王小明","origin":"register"}`))
+	if got, err := v.Open(who, key, sealed); err != nil || got != (vault.Citizen{Name: "王小明", Origin: "register"}) {
+		t.Errorf("the sample opens as something else: %v", err)
+	}
+}

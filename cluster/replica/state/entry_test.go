@@ -130,3 +130,13 @@ func FuzzStored(f *testing.F) {
 		}
 	})
 }
+
+// Format 5 differs from format 4 only in the stored level.
+func TestTheStoredLevelOfRelease05(t *testing.T) {
+	sample := []byte{0, 0, 0, 5, 0, 0, 0, 3}
+	var l Level
+	l.decode(sample)
+	if l != (Level{Format: FormatRelease05, Rules: 3}) || !bytes.Equal(l.Append(nil), sample) {
+		t.Errorf("%+v", l)
+	}
+}
