@@ -27,6 +27,9 @@ func (a *API) batch(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 // factBytes is about the least that a fact of a batch takes.
 const factBytes = 64
 
+// jsonRowBytes is about the least that a row of JSON takes.
+const jsonRowBytes = 160
+
 // rows reads rows in any of the three forms. One that cannot be read is rejected in
 // its place; a body that cannot be cut into rows is refused whole.
 func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) (rows []row, err error) {
@@ -39,6 +42,7 @@ func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space,
 			return nil
 		})
 	} else {
+		rows = make([]row, 0, min(max(r.ContentLength, 0)/jsonRowBytes, MaxRows))
 		err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
 			one, err := fromJSON(s, raw)
 			if err != nil {

@@ -3,6 +3,8 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"slices"
+	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/particulars"
@@ -19,6 +21,13 @@ type contact struct {
 
 var errStarting = problem.New(problem.Unavailable, "this process is starting, or the shard has no leader; nothing was stored", "send the request to another process, or again later")
 
+// shardLookup is what sealParticulars looked up for the last swab. The swabs of a tube come in a row, and share it.
+type shardLookup struct {
+	shard    int
+	upgraded bool
+	at       time.Time
+}
+
 // sealParticulars encrypts who a swab is of, for the commands that are laid into s from now on. Until the upgrade
 // is finished nothing is kept, because release 0.4 would never delete it.
 func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.Particulars) {
@@ -27,9 +36,13 @@ func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.P
 		return
 	}
 	shard := a.shardOf(tube)
-	s.err = a.awaitVersion(s.ctx, shard)
-	if a.version(shard) >= rules.VersionParticulars {
-		s.sealed = a.sealer.Seal(s.sealed, person, given, a.clock.Now())
+	if s.lookup.at.IsZero() || s.lookup.shard != shard {
+		s.err = a.awaitVersion(s.ctx, shard)
+		s.lookup = shardLookup{shard: shard, upgraded: a.version(shard) >= rules.VersionParticulars, at: a.clock.Now()}
+	}
+	if s.lookup.upgraded {
+		const usualBytes = 96
+		s.sealed = a.sealer.Seal(slices.Grow(s.sealed, usualBytes), person, given, s.lookup.at)
 	}
 }
 

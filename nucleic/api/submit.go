@@ -74,6 +74,7 @@ type space struct {
 	swab nucleicpb.Registered
 	// sealed is the particulars of the row being read, or empty.
 	sealed []byte
+	lookup shardLookup
 	ctx    context.Context // of the request
 	err    error           // refuses the request as a whole, so that its sender keeps the rows
 }

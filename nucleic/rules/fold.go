@@ -15,41 +15,41 @@ import (
 // no place for, such as a pool of a newer one.
 var errStrange = errors.New("nucleic: this build has no place for the fact")
 
-// foldBare is Fold for a fact without particulars.
+// foldSwab folds the bare fact raw, whose message body is a Registered, and its particulars.
+func (m *Machine) foldSwab(tx machine.Tx, raw, body, sealed []byte) error {
+	reg := &m.fact.Registered
+	if err := reg.Decode(body); err != nil {
+		return err
+	}
+	if !foldableRegistration(reg.Tube, reg) {
+		return errStrange
+	}
+	m.storeParticulars(tx, reg, sealed)
+	m.foldRecalls(tx, reg.Tube, reg.Recalls)
+	if reg.Listed != 0 && keyable(reg.Site) {
+		m.list(tx, reg)
+	}
+	if reg.Again == againOverflow || nucleicpb.IsNameless(reg.Person) {
+		m.foldOverflow(tx, reg, body)
+		return nil
+	}
+	if reg.Again != 0 { // the person has a place in the tube already, from an earlier use
+		m.fact.Kind = nucleicpb.KindRegistered
+		m.foldHead(tx, m.tube(tx, reg.Tube), &m.fact, raw)
+		return nil
+	}
+	return m.foldRegistered(tx, reg, body)
+}
+
+// foldBare folds any other bare fact.
 func (m *Machine) foldBare(tx machine.Tx, raw []byte) error {
 	if retention.Is(raw) {
 		m.head = nil
 		return retention.Fold(tx, raw)
 	}
-	kind, body, err := nucleicpb.Split(raw)
-	if err != nil {
-		return err
-	}
-	if kind == nucleicpb.KindRegistered {
-		reg := &m.fact.Registered
-		if err := reg.Decode(body); err != nil {
-			return err
-		}
-		if !foldableRegistration(reg.Tube, reg) {
-			return errStrange
-		}
-		m.foldRecalls(tx, reg.Tube, reg.Recalls)
-		if reg.Listed != 0 && keyable(reg.Site) {
-			m.list(tx, reg)
-		}
-		if reg.Again == againOverflow || nucleicpb.IsNameless(reg.Person) {
-			m.foldOverflow(tx, reg, body)
-			return nil
-		}
-		if reg.Again != 0 { // the person has a place in the tube already, from an earlier use
-			m.fact.Kind = kind
-			m.foldHead(tx, m.tube(tx, reg.Tube), &m.fact, raw)
-			return nil
-		}
-		return m.foldRegistered(tx, reg, body)
-	}
 	f := &m.fact
-	if _, err := f.Decode(raw); err != nil {
+	kind, err := f.Decode(raw)
+	if err != nil {
 		return err
 	}
 	if !foldable(f) {

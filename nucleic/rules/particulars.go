@@ -74,13 +74,22 @@ func (m *Machine) decideAddedParticulars(r machine.Reader, repeat machine.Decisi
 // Fold implements machine.Machine. It never refuses what either carrier has accepted: policy is Decide's.
 func (m *Machine) Fold(tx machine.Tx, raw []byte) error {
 	bare, sealed := nucleicpb.CutParticulars(raw)
+	if kind, body, _ := nucleicpb.Split(bare); kind == nucleicpb.KindRegistered { // nearly every fact, so it is decoded only once
+		return m.foldSwab(tx, bare, body, sealed)
+	}
 	if err := m.foldBare(tx, bare); err != nil || sealed == nil {
 		return err
 	}
 	if swab, ok := m.swabIn(bare); ok {
-		tx.Set(particularsKey(m.key[:], &swab.Registered, sealed), sealed)
+		m.storeParticulars(tx, &swab.Registered, sealed)
 	}
 	return nil
+}
+
+func (m *Machine) storeParticulars(tx machine.Tx, swab *nucleicpb.Registered, sealed []byte) {
+	if sealed != nil && !nucleicpb.IsNameless(swab.Person) {
+		tx.Set(particularsKey(m.key[:], swab, sealed), sealed)
+	}
 }
 
 // swabIn returns the swab that a bare fact stores, proposes or refers to. ok is false if it has no
