@@ -176,3 +176,13 @@ func TestSearchesWhatPassesForThePaddingOfALog(t *testing.T) {
 		verdict(t, c, line, CopiesFound)
 	}
 }
+
+func TestAHostsOwnBinaryFilesAreReadWhole(t *testing.T) {
+	c, installed := command(t, person.String()), t.TempDir()+"/displayd"
+	write(installed, []byte("\x7fELF\x02\x01"))
+	succeed(os.Mkdir(c.Data+"/programs", 0o700), os.Symlink(installed, c.Data+"/programs/unicom-display-1"))
+	write(c.Data+"/unicom/unicom-display-1/looks/2022-09-05/07.jsonl.index1", []byte("\x00\x02\xff\x01"))
+	succeed(c.Run(t.Context(), term.New(io.Discard, io.Discard)))
+	write(c.Data+"/programs/export", []byte("\x00\x02\xff\x01"))
+	verdict(t, c, "a file that is no program", Incomplete)
+}

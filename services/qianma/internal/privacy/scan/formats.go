@@ -13,12 +13,13 @@ var errForeign = errors.New("it is neither plain text nor a file of Qianma's sto
 var ownBinary = regexp.MustCompile(`/(` + strings.Join([]string{
 	`days/[0-9a-f]{16}\.[^/]+`,
 	`audit[^/]*/([^/]+/){0,2}(hashes(\.part)?|[0-9]{16}\.[a-z]+)`,
+	`looks/[^/]+/[^/]+\.jsonl\.index1`,
 	`etcd/member/(wal|snap)/[^/]+`,
 	`jetstream/[^/]+/(streams|_js_)/.+`,
 }, "|") + `)$`)
 
-// ownProgram matches the paths of Qianma's executables, which the folder of a host has.
-var ownProgram = regexp.MustCompile(`/(qianma|(backbone|codeserver|display|middlestore|nucleic|places|vaccine)d)$`)
+// ownProgram matches the paths of Qianma's executables, and of the links to them in a host's folder.
+var ownProgram = regexp.MustCompile(`/(programs/[^/]+|qianma|(backbone|codeserver|display|middlestore|nucleic|places|vaccine)d)$`)
 
 // isText reports whether the characters that begin in p[from:to] are text in UTF-8.
 // A log may have colours, and zeros after a power cut.
