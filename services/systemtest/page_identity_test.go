@@ -11,12 +11,13 @@ import (
 )
 
 // identity swabs three people without a phone into a positive pool. A booth without a network names the
-// first, a household register has the second, and an officer applies for the third.
+// first, a household register has the second, and an officer applies for the third. The register lacks a
+// telephone, which the booth adds.
 func (b *browser) identity(w *world) {
 	const tube, county = "NAMED-0001", "520121"
 	visitor, registered, applicant := newResident(), newResident(), newResident()
 	register := filepath.Join(b.t.TempDir(), "register.csv")
-	rows := "姓名,公民身份号码,联系电话\n坏示例,52990019,\n李示例," + registered.number + ",19900000002\n"
+	rows := "姓名,公民身份号码,联系电话\n坏示例,52990019,\n李示例," + registered.number + ",\n"
 	if err := os.WriteFile(register, []byte(rows), 0o600); err != nil {
 		b.t.Fatal(err)
 	}
@@ -32,9 +33,13 @@ func (b *browser) identity(w *world) {
 	b.submit("#application form", `ui.t("officeDone")`, "赵示例", "19900000003", "开阳县")
 
 	b.signInBooth(w, w.url("unicom-display-1"), "booth-names")
-	for _, d := range []document{registered, applicant, visitor} {
-		b.swab(tube, d, "both")
-	}
+	b.swab(tube, registered, "both")
+	b.holds("the booth knows the resident", fmt.Sprintf(`lookUp(tube.people[0], { document: { kind: "resident", number: %q } }).then(() => (show(), tube.people[0].name))`, registered.number))
+	b.holds("the booth asks only for a telephone", `(document.querySelector("#contact details").open = true) && !$("contactName").required`)
+	eval[bool](b, `$("contactPhone").value = "19900000002"; $("contactPhone").form.requestSubmit(); true`)
+	b.holds("the telephone is on the device", `!$("contactPhone")`)
+	b.swab(tube, applicant, "both")
+	b.swab(tube, visitor, "both")
 	b.offline(true)
 	b.holds("the booth offers a form for the stranger", `document.querySelector("#contact details").open = true`)
 	b.look("booth-contact")

@@ -5,6 +5,7 @@
 screens.apply = (box, p) => {
   $("applyNumberLine").hidden = Boolean(typedDocuments[p.person]);
   $("applyForm").reset();
+  $("applyPhone").required = Boolean(p.applied); // an empty field would remove the stored telephone
   $("applyFault").textContent = "";
   const counties = Object.keys(PLACES).filter((code) => code.length === 6);
   fill($("applyCounty"), [element("option", "", { value: "" })].concat(counties.map((code) => element("option", placeOf(code.slice(0, 4)) + " " + placeOf(code), { value: code }))));
@@ -20,7 +21,7 @@ $("applyForm").onsubmit = async (event) => {
   try {
     await ask("/v1/citizens?ack=replicated&wait=3s", { person: p.person, body, key: newKey(), limit: 8000 });
     delete typedDocuments[p.person];
-    p.applied = true;
+    Object.assign(p, { applied: true, name: "" }); // without a name, the refresh reads the new name and county
     goHome();
     await refresh();
   } catch (e) { $("applyFault").textContent = signInForm.doubted(e, signInForm.why(e.code === "scope_forbidden" ? trouble("refused", { code: "other_document" }) : e)); }

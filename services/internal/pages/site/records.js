@@ -40,7 +40,8 @@ function timelineIn(id, load) {
 
 const dated = (at) => new Date(Date.parse(at) + 8 * 3600e3).toISOString().slice(0, 16).replace("T", " ");
 
-const DEEDS = { identified: "identity opened", slip: "issued a slip", copied: "took a copy", signIn: "signed in", declared: "declared", undeclared: "declaration withdrawn" };
+const DEEDS = { identified: "identity opened", guardianCalled: "telephone opened", registered: "entered from a household register",
+  slip: "issued a slip", copied: "took a copy", signIn: "signed in", declared: "declared", undeclared: "declaration withdrawn" };
 
 // deedOf words an entry of the audit log. Asking for a slip is a look; issuing it has an entry of its own.
 function deedOf(t, e) {

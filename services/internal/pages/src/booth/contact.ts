@@ -1,4 +1,5 @@
 // The form in which a nurse types the name and telephone of somebody whom the province does not know.
+// It is offered for known people too, because a household register often has a name without a telephone.
 
 import { catalogue } from "../shared/catalogue";
 
@@ -9,6 +10,7 @@ interface Swab {
   tail: string;
   /** Masked. */
   name?: string;
+  contactAdded?: boolean;
 }
 
 interface Entry {
@@ -73,7 +75,8 @@ async function addContact(swab: Swab, contact: Contact): Promise<void> {
     entry.body = body;
     await queue.save([entry]);
   }
-  swab.name = `${Array.from(contact.name)[0]}*`;
+  if (contact.name) swab.name = `${Array.from(contact.name)[0]}*`;
+  swab.contactAdded = true;
   keepShift();
 }
 
@@ -95,14 +98,19 @@ function contactForm(swab: Swab): Node {
     show();
     $("text").focus();
   };
-  return ui.el("details", { class: "panel", ontoggle: () => name.focus() }, ui.el("summary", {}, t.open), form);
+  const askForWhatLacks = () => {
+    name.required = !swab.name;
+    phone.required = !name.required;
+    (name.required ? name : phone).focus();
+  };
+  return ui.el("details", { class: "panel", ontoggle: askForWhatLacks }, ui.el("summary", {}, t.open), form);
 }
 
 let shown: { swab?: Swab; lang?: Language } = {};
 
 /** Offers the form for the last scan. The page is redrawn often, so a form that is being filled in is left alone. */
 function showContactForm(scanned?: Swab | null): void {
-  const swab = scanned && !scanned.name && registrationOf(scanned) ? scanned : undefined;
+  const swab = scanned && !scanned.contactAdded && registrationOf(scanned) ? scanned : undefined;
   if (swab === shown.swab && lang === shown.lang) return;
   shown = { swab, lang };
   ui.put($("contact"), swab && contactForm(swab));

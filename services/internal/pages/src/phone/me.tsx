@@ -13,7 +13,7 @@ const Cell = ({ screen }: { screen: ScreenName & IconName }) => (
 );
 
 export function Me({ person }: PersonProps) {
-  // The person may have applied on another device. If that cannot be learnt, the form stays on offer.
+  // The person may have applied on another device. The form stays on offer, since a register may have old details.
   useEffect(() => void learnName(person).catch(() => {}), [person]);
   const isOwn = !session.isWard(person.person);
   return (
@@ -23,7 +23,7 @@ export function Me({ person }: PersonProps) {
         <strong>{identityOf(person)}</strong>
       </p>
       <div class="sheet cells">
-        {isOwn && person.applied === false && <Cell screen="apply" />}
+        {isOwn && <Cell screen="apply" />}
         {person.last.answer.known !== false && (
           <button type="button" onClick={() => print()}>
             <Icon name="print" />
