@@ -127,10 +127,12 @@ func (s *Service) run(ctx context.Context) error {
 	if err := s.follow(); err != nil {
 		return err
 	}
+	await := s.catchUp
 	if isNew {
-		if err := s.completed(ctx); err != nil {
-			return err
-		}
+		await = s.completed
+	}
+	if err := await(ctx); err != nil {
+		return err
 	}
 	s.server.Use(s.store)
 	s.Log.Info("answering", "facts", s.store.Facts())
