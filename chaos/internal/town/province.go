@@ -21,8 +21,9 @@ const (
 	callMax = 2 * time.Minute // for a request with its retries
 	doorMax = 5 * time.Second // for one server's answer to a gate or a phone
 
-	// devices is how many gates and officers share the work. Each may look up 600 people a minute.
-	devices = 32
+	// devices is how many gates and officers share the work. Each may look up 600 people a minute, and the
+	// whole town passes the gates within a minute. The number is prime, so that each device asks every server.
+	devices = 101
 
 	labID = townCounty + "-LAB"
 )

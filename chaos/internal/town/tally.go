@@ -36,6 +36,7 @@ var checks = []string{
 const (
 	workers      = 16
 	faultWorkers = 64 // during a fault, answers take longer
+	writeWorkers = 64 // concurrent writes share their raft entries and syncs
 
 	retryAfter = 500 * time.Millisecond
 	// patience is how long the province may take over what has no deadline. It shrinks once the verdict
@@ -214,7 +215,7 @@ func inParallel(ctx context.Context, limit, n int, fn func(i int)) {
 func forEach(ctx context.Context, people []*person, fn func(*person) error) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	inParallel(ctx, workers, len(people), func(i int) {
+	inParallel(ctx, writeWorkers, len(people), func(i int) {
 		if err := fn(people[i]); err != nil {
 			fail(fmt.Errorf("%s: %w", people[i], err))
 		}
