@@ -40,6 +40,10 @@ type Copy struct {
 	once  sync.Once
 	err   error
 
+	// unwritten has the queued records with a finding, as *[]byte by pb.PersonID. Get reads them first, so that
+	// a person who was just shown as positive does not turn green when the stores stop.
+	unwritten sync.Map
+
 	fail   *raftlog.Failure
 	broken chan struct{} // closed when the disk has failed
 	ahead  int           // bytes written since flushes were last seen to keep up; under writing
@@ -73,6 +77,8 @@ type kept struct {
 	person pb.PersonID
 	value  []byte
 	vital  bool // it is written even if flushes are behind
+
+	unwritten *[]byte // its entry in Copy.unwritten, or nil
 }
 
 const (
@@ -177,9 +183,11 @@ func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
 	if c.fail.Err() != nil {
 		return
 	}
+	k := c.prepare(person, p, batch)
 	select {
-	case c.queue <- kept{person: person, value: encode(p, batch)}:
+	case c.queue <- k:
 	default: // the next answer about this person will try again
+		c.release(k)
 	}
 	if len(c.queue) >= copyBatch {
 		signal(c.full)
@@ -189,14 +197,33 @@ func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
 // putVital is Put for a record that must not be dropped. It waits for room in the queue. The caller
 // bounds memory by pausing while isBehind is true.
 func (c *Copy) putVital(ctx context.Context, person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) error {
+	k := c.prepare(person, p, batch)
+	k.vital = true
 	select {
-	case c.queue <- kept{person: person, value: encode(p, batch), vital: true}:
+	case c.queue <- k:
 		signal(c.full)
+		return nil
 	case <-c.broken: // the copy answers about nobody
 	case <-ctx.Done():
-		return ctx.Err()
 	}
-	return nil
+	c.release(k)
+	return ctx.Err()
+}
+
+// prepare encodes a record for the queue. Call release once the record is written or dropped.
+func (c *Copy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) kept {
+	k := kept{person: person, value: encode(p, batch)}
+	if len(findingsOf(p)) > 0 {
+		k.unwritten = new(k.value)
+		c.unwritten.Store(person, k.unwritten)
+	}
+	return k
+}
+
+func (c *Copy) release(k kept) {
+	if k.unwritten != nil {
+		c.unwritten.CompareAndDelete(k.person, k.unwritten)
+	}
 }
 
 // isBehind is behind for other goroutines than the writer.
@@ -224,6 +251,10 @@ func (c *Copy) Get(person pb.PersonID) (*pb.LookupResponse, bool) {
 	defer c.mu.RUnlock()
 	if c.gone || c.fail.Err() != nil {
 		return nil, false
+	}
+	if raw, ok := c.unwritten.Load(person); ok {
+		resp := new(pb.LookupResponse)
+		return resp, resp.Decode(*raw.(*[]byte)) == nil
 	}
 	for _, g := range [...]uint32{c.generation, c.generation - 1} {
 		raw, closer, err := c.db.Get(recordOf(g, person))
@@ -306,10 +337,14 @@ func (c *Copy) commit(k kept) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if c.fail.Err() != nil || !k.vital && c.behind() {
+		c.release(k)
 		return nil // it is dropped
 	}
 	b := c.db.NewBatch()
 	for n := 1; ; n++ {
+		if k.unwritten != nil {
+			defer c.release(k) // after the batch is applied
+		}
 		c.size += int64(len(k.value) + 21)
 		c.ahead += len(k.value) + 21
 		if err := b.Set(recordOf(c.generation, k.person), k.value, nil); err != nil {

@@ -179,3 +179,22 @@ func TestTheCopyIsDistrustedWhileTheFollowerIsBehind(t *testing.T) {
 		}
 	}
 }
+
+// The copy's clock stands still, so its writer waits for ever after the first record.
+func TestAFindingCanBeReadBeforeItIsWritten(t *testing.T) {
+	c, err := source.OpenCopy(source.CopyConfig{Dir: "copy", FS: vfs.NewMem(), Clock: standing()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	has := func(outcome pb.Outcome) bool {
+		kept, ok := c.Get(patient(0))
+		return ok && kept.Persons[0].Tubes[0].Outcome == outcome
+	}
+	c.Put(patient(0), &pb.Person{Tubes: []pb.Tube{{Outcome: pb.OutcomeNegative}}}, new(pb.LookupResponse))
+	eventually(t, "the negative is written", func() bool { return has(pb.OutcomeNegative) })
+	c.Put(patient(0), &pb.Person{Tubes: []pb.Tube{{Outcome: pb.OutcomePositive}}}, new(pb.LookupResponse))
+	if !has(pb.OutcomePositive) {
+		t.Error("the copy still calls the person negative")
+	}
+}
