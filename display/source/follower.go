@@ -58,18 +58,25 @@ func (s *Source) Follow() *Follower {
 }
 
 // MayLackFinding reports whether an answer that is not from a store may lack a positive test that the
-// stores had when they last answered. It is always false without a Follower.
+// stores had when they last answered. Without a Follower, it relies on SetPositivesUnread.
 func (s *Source) MayLackFinding(person pb.PersonID, a *Answer) bool {
-	f := s.follower.Load()
-	if f == nil || a.Kind == MiddleStore || a.Kind == OtherCarrier {
+	if a.Kind == MiddleStore || a.Kind == OtherCarrier {
 		return false
 	}
-	if t, known := s.recall(person); known && (a.Kind == None || t.missedBy(a)) { // its write is still queued
+	if t, known := s.recall(person); known && (a.Kind == None || t.missedBy(a)) { // the copy has dropped the write
 		return true
+	}
+	f := s.follower.Load()
+	if f == nil {
+		return s.positivesUnread.Load()
 	}
 	completeAt := f.completeAt.Load()
 	return completeAt == nil || time.Duration(s.heardAt.Load())-*completeAt > maxFollowerLag
 }
+
+// SetPositivesUnread is for a process that finds positives by building tasks. unread says that the process
+// knows of positive tubes whose people it has yet to look up.
+func (s *Source) SetPositivesUnread(unread bool) { s.positivesUnread.Store(unread) }
 
 // Step does a bounded piece of work. It returns true if nothing is left to do, or a call has failed.
 func (f *Follower) Step(ctx context.Context) (done bool) {
@@ -110,7 +117,7 @@ func (f *Follower) step(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	done = atEndOfLog && len(f.people) == 0 && f.covid.isEmpty() && f.assays.isEmpty()
-	if done {
+	if done && !f.covid.awaitsNucleic() {
 		f.completeAt.Store(&now)
 	}
 	return done, nil

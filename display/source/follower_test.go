@@ -198,3 +198,19 @@ func TestAFindingCanBeReadBeforeItIsWritten(t *testing.T) {
 		t.Error("the copy still calls the person negative")
 	}
 }
+
+func TestTheCopyIsDistrustedWhileNucleicLacksAReportedTube(t *testing.T) {
+	w := newWard(t)
+	w.after(func() {})
+	w.after(func() { w.positives, w.noSwabs = 1, true })
+	for second := 1; second <= 30; second++ {
+		w.clock.Advance(time.Second)
+		w.after(func() {})
+		if second == 5 && !w.distrustsCopy() {
+			t.Error("trusted although nobody knows who is in a positive tube")
+		}
+	}
+	if w.distrustsCopy() {
+		t.Error("a result that was withdrawn at once keeps the copy distrusted")
+	}
+}

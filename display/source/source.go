@@ -39,6 +39,8 @@ type Source struct {
 	heardAt  atomic.Int64 // when the last question that a store answered was asked, as elapsed
 	recent   recentPositives
 	places   placeCache
+
+	positivesUnread atomic.Bool
 }
 
 type assayNeeds struct {

@@ -24,12 +24,16 @@ type tubeQueue struct {
 type retry struct {
 	due   time.Duration // as elapsed
 	pause time.Duration
+	// unknown is set for a new report of which nucleic names neither a swab nor an unmatched result.
+	unknown bool
 }
 
 const (
 	firstRetry  = 400 * time.Millisecond
 	retryGrowth = 3
 	lastRetry   = 10 * time.Minute
+	// lastUnknownRetry ends the wait for nucleic. A result that was withdrawn at once stays unknown for ever.
+	lastUnknownRetry = 15 * time.Second
 	// maxRetries bounds tubeQueue.retries. Further tubes are read only once.
 	maxRetries = 1 << 14
 )
@@ -39,6 +43,16 @@ func (q *tubeQueue) listFrom(reportedAt int64) {
 }
 
 func (q *tubeQueue) isEmpty() bool { return len(q.fresh)+len(q.listed) == 0 && q.nextPage == nil }
+
+// awaitsNucleic reports whether nucleic is behind the store, so that the people of a positive tube are unknown.
+func (q *tubeQueue) awaitsNucleic() bool {
+	for _, r := range q.retries {
+		if r.unknown && r.pause <= lastUnknownRetry {
+			return true
+		}
+	}
+	return false
+}
 
 // read writes the people of one batch of tubes to the copy. After an error the batch stays in the queue.
 func (q *tubeQueue) read(ctx context.Context, store storeClient) error {
@@ -52,16 +66,21 @@ func (q *tubeQueue) read(ctx context.Context, store storeClient) error {
 	if len(recent)+len(listed) == 0 {
 		return nil
 	}
-	isFull, err := q.keepPeople(ctx, store, slices.Concat(recent, listed))
+	contents, err := q.keepPeople(ctx, store, slices.Concat(recent, listed))
 	if err != nil {
 		return err
 	}
 	for _, tube := range recent {
-		q.schedule(tube.Tube, !isFull[tube.Tube], now)
+		awaited := tube.ReportedAt != 0 || q.retries[tube.Tube].unknown // an update or a retry has no time
+		if contents[tube.Tube] == tubeFull {
+			delete(q.retries, tube.Tube)
+		} else {
+			q.retry(tube.Tube, awaited && contents[tube.Tube] == tubeUnknown, now)
+		}
 	}
 	for _, tube := range listed {
-		if _, hasPeople := isFull[tube.Tube]; !hasPeople { // many old tubes were never filled
-			q.schedule(tube.Tube, true, now)
+		if contents[tube.Tube] <= tubeStray { // many old tubes were never filled
+			q.retry(tube.Tube, false, now)
 		}
 	}
 	q.fresh, q.listed = q.fresh[len(fresh):], q.listed[len(listed):]
@@ -93,34 +112,49 @@ func (q *tubeQueue) appendDue(batch []pb.Positive, now time.Duration) []pb.Posit
 	return batch
 }
 
-func (q *tubeQueue) schedule(tube string, again bool, now time.Duration) {
+func (q *tubeQueue) retry(tube string, unknown bool, now time.Duration) {
 	pause := max(firstRetry, q.retries[tube].pause*retryGrowth)
 	delete(q.retries, tube)
-	if !again || pause > lastRetry || len(q.retries) == maxRetries {
+	if pause > lastRetry || len(q.retries) == maxRetries {
 		return
 	}
 	if q.retries == nil {
 		q.retries = map[string]retry{}
 	}
-	q.retries[strings.Clone(tube)] = retry{due: now + pause, pause: pause} // a decoded name shares its page's memory
+	q.retries[strings.Clone(tube)] = retry{due: now + pause, pause: pause, unknown: unknown} // a decoded name shares its page's memory
 }
 
-// keepPeople writes the tubes' people to the copy. isFull has an entry for each tube with people.
-func (q *tubeQueue) keepPeople(ctx context.Context, store storeClient, tubes []pb.Positive) (isFull map[string]bool, err error) {
+// tubeContent is how much nucleic knows of a tube.
+type tubeContent int
+
+const (
+	tubeUnknown tubeContent = iota
+	tubeStray               // a result without people
+	tubePartial
+	tubeFull
+)
+
+// keepPeople writes the tubes' people to the copy.
+func (q *tubeQueue) keepPeople(ctx context.Context, store storeClient, tubes []pb.Positive) (map[string]tubeContent, error) {
 	var resp pb.SwabsResponse
 	if err := store.call(ctx, q.swabsMethod, (&pb.SwabsRequest{Tubes: distinct(tubes)}).Append(nil), resp.Decode); err != nil {
 		return nil, err
+	}
+	contents := map[string]tubeContent{}
+	for _, swab := range resp.Swabs {
+		contents[swab.Tube] = tubeStray
 	}
 	swabs := slices.DeleteFunc(resp.Swabs, func(s pb.Swab) bool { return s.Person == pb.PersonID{} })
 	people, found := make([]pb.PersonID, len(swabs)), map[string]uint32{}
 	for i := range swabs {
 		people[i] = swabs[i].Person
 		found[swabs[i].Tube]++
+		contents[swabs[i].Tube] = tubePartial
 	}
-	isFull = map[string]bool{}
-	return isFull, store.keep(ctx, people, func(i int, p *pb.Person) {
-		tube := swabs[i].Tube
-		isFull[tube] = isFull[tube] || found[tube] == poolOf(p, tube) // more people mean a reused barcode
+	return contents, store.keep(ctx, people, func(i int, p *pb.Person) {
+		if tube := swabs[i].Tube; found[tube] == poolOf(p, tube) { // more people mean a reused barcode
+			contents[tube] = tubeFull
+		}
 	})
 }
 

@@ -89,3 +89,20 @@ func TestABoothIsNotReassuredByACopyThatMayLackPositives(t *testing.T) {
 	g.API.Source.Follow() // as at a code server that has just started
 	g.Told(nurse, "/v1/booths/looks", "may have missed a positive", `{"person":%q}`, p)
 }
+
+// The proxy asks a display when a code server refuses, so the display must not be more trusting.
+func TestADisplayWithUnreadPositivesShowsNoGreenFromItsCopy(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	g.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, 20*time.Hour)}})
+	g.Show(p, "")
+	g.Stores.Kill("own", "other", "nucleic")
+	g.LastKnown(p, "green")
+
+	g.Stores.Revive("own")
+	g.FoundPositive(p, "T1")
+	if g.Pass("positives") == nil {
+		t.Fatal("the tube was read without nucleic")
+	}
+	g.Stores.Kill("own")
+	g.Told(eastGate, "/v1/verify", "may have missed a positive", `{"person":%q}`, p)
+}

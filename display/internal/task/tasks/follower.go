@@ -112,6 +112,9 @@ func (f *follower) step(ctx context.Context) (done bool, err error) {
 		if err != nil {
 			f.markIncomplete()
 		}
+		// After a restart the walk has a debt, and the last-known copy may have lost the positives of any tube.
+		_, unread := f.store.Size()
+		f.reader.Source.SetPositivesUnread(unread > 0 || f.walker.debt > 0)
 	}()
 	if err := f.open(); err != nil {
 		return false, err
