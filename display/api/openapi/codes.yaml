@@ -729,7 +729,7 @@ components:
           description: >-
             What a gate should do. `register` means that there is no record, so the gate should write down the person's
             details. `ask` means that a guard must decide: the code is yellow or orange, or it is green but under
-            management or stale.
+            management or stale. A code that is stale only because one carrier is unreachable gets `pass`.
         name: {type: string, description: "The masked name, to compare with the identity card."}
         negative_within_h:
           type: integer

@@ -1,6 +1,7 @@
 package healthcode_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -105,4 +106,31 @@ func TestADisplayWithUnreadPositivesShowsNoGreenFromItsCopy(t *testing.T) {
 	}
 	g.Stores.Kill("own")
 	g.Told(eastGate, "/v1/verify", "may have missed a positive", `{"person":%q}`, p)
+}
+
+func TestATurnstileKeepsWorkingWhileOneCarrierIsLost(t *testing.T) {
+	hourAgo := Now.Add(-time.Hour)
+	for name, c := range map[string]struct {
+		lost        []string
+		heard       *time.Time
+		instruction string
+	}{
+		"one carrier's tests are old":  {lost: []string{"mobile"}, instruction: "pass"},
+		"both carriers' tests are old": {lost: []string{"mobile", "unicom"}, instruction: "ask"},
+		"its own restrictions are old": {heard: &hourAgo, instruction: "ask"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := NewEnforced(t), Somebody(1)
+			g.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, 20*time.Hour)}})
+			g.Heard.Store(c.heard)
+			g.Stores.Change(func(s *Stores) {
+				for i := range s.Fresh {
+					if slices.Contains(c.lost, s.Fresh[i].Carrier) {
+						s.Fresh[i].AsOf = hourAgo.UnixMilli()
+					}
+				}
+			})
+			g.Hears(eastGate, "/v1/verify", Naming(p, ""), `"instruction":"`+c.instruction, `"colour":"green"`, `"stale":true`)
+		})
+	}
 }

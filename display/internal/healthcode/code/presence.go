@@ -2,6 +2,7 @@ package code
 
 import (
 	"context"
+	"slices"
 
 	"qianma/cluster/identity"
 	"qianma/display/colour"
@@ -75,10 +76,23 @@ func (c *Evaluation) instruction() string {
 		return "ask"
 	case !c.known():
 		return "register"
-	case c.Verdict.Managed || c.staleAtGate():
+	case c.Verdict.Managed:
+		return "ask"
+	case c.staleAtGate() && !c.lacksOnlyACarrier():
 		return "ask"
 	}
 	return "pass"
+}
+
+// lacksOnlyACarrier reports whether a stale code has the current tests and restrictions of a carrier. When
+// the other carrier is lost, which can last for days, all new tests and restrictions arrive there.
+func (c *Evaluation) lacksOnlyACarrier() bool {
+	in := &c.Input
+	freshFrom := in.Now - c.Rules.Data.FreshSeconds*1000
+	if c.Unheard() || c.Verdict.Blind || in.Behind || in.RestrictionsAsOf < freshFrom {
+		return false
+	}
+	return slices.ContainsFunc(in.Carriers, func(carrier colour.Carrier) bool { return carrier.AsOf >= freshFrom })
 }
 
 // reason converts a reason to its form in responses.
