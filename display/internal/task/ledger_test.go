@@ -190,3 +190,16 @@ func TestTubesOfRelease04EnterTheLedger(t *testing.T) {
 	}
 	wantLedger(g, "awaiting_call 100/0 T0001")
 }
+
+func TestADisplayThatCannotCountExportsNoOldCounts(t *testing.T) {
+	g := NewEnforced(t)
+	g.Stores.Know(Somebody(1), pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomePositive, 1, 20*time.Hour)}})
+	g.MustPass("positives")
+	wantOverdueMetric(g, "awaiting_call", 1)
+	if err := g.API.Internals().Tasks.Close(); err != nil || g.Pass("ledger") == nil {
+		t.Fatalf("the tasks are still readable: %v", err)
+	}
+	if _, metrics, _ := g.As(Caller("watch", "", access.SRE), "GET", "/metrics", ""); strings.Contains(metrics, "positive_tubes_overdue{") {
+		t.Error("the alert would fire for ever")
+	}
+}

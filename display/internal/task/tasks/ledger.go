@@ -96,12 +96,16 @@ func (l *ledger) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
+// measure updates the metrics. A display that cannot count exports none, so that the alert follows the other displays.
 func (l *ledger) measure(ctx context.Context) error {
 	province, err := l.read(ctx, "")
-	if err == nil {
-		l.publish(province)
+	if err != nil {
+		l.tubes.Reset()
+		l.overdue.Reset()
+		return err
 	}
-	return err
+	l.publish(province)
+	return nil
 }
 
 func (l *ledger) publish(province *Ledger) {
