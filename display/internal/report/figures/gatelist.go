@@ -133,7 +133,7 @@ type gateListDraft struct {
 	whole      bool               // the positives were known
 	people     []displaypb.Person // whose documents are yet to be looked up
 	candidates []identity.Person  // who may have been restricted since the survey, and are yet to be checked
-	unnumbered []identity.Person  // of whom display has no document, and whose swabs are yet to be asked for
+	unnumbered []personDocuments  // of whom display lacks a number, and whose swabs are yet to be asked for
 	missing    int
 	builder    *token.GateListBuilder
 
@@ -190,11 +190,11 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 		if err = cmp.Or(err, snap.Err()); err != nil {
 			return nil, err
 		}
-		if len(documents) == 0 {
-			d.unnumbered = append(d.unnumbered, identity.Person(d.people[0]))
+		if len(documents.unnumbered) > 0 {
+			d.unnumbered = append(d.unnumbered, documents)
 		}
 		d.people = d.people[1:]
-		for _, document := range documents {
+		for _, document := range documents.numbers {
 			d.builder.Add(document)
 		}
 	}
@@ -217,41 +217,60 @@ func (h *Handler) continueGateList(ctx context.Context, d *gateListDraft) ([]byt
 // addSwabbed adds the documents that a draft's unnumbered people showed for their swabs. If those cannot be
 // read, the list says that it lacks positives, so that a gate also keeps its last whole list.
 func (h *Handler) addSwabbed(ctx context.Context, d *gateListDraft) {
-	documents, err := h.Tasks.SwabbedDocuments(ctx, d.unnumbered)
+	var pseudonyms []identity.Person
+	for _, person := range d.unnumbered {
+		pseudonyms = append(pseudonyms, person.unnumbered...)
+	}
+	documents, err := h.Tasks.SwabbedDocuments(ctx, pseudonyms)
 	d.swabsUnread = d.swabsUnread || err != nil
-	for _, p := range d.unnumbered {
-		if document := documents[p]; document.Number != "" {
-			d.builder.Add(string(document.Kind) + ":" + document.Number)
-		} else {
+	for _, person := range d.unnumbered {
+		listed := len(person.numbers) > 0
+		for _, p := range person.unnumbered {
+			if document := documents[p]; document.Number != "" {
+				d.builder.Add(string(document.Kind) + ":" + document.Number)
+				listed = true
+			}
+		}
+		if !listed {
 			d.missing++
 		}
 	}
 	d.unnumbered = nil
 }
 
-// documentsOf returns the known numbers of p and its linked documents, each as "kind:number".
-func documentsOf(snap *office.Snapshot, p identity.Person) (out []string, err error) {
+// personDocuments has all documents of one person.
+type personDocuments struct {
+	numbers    []string          // each as "kind:number"
+	unnumbered []identity.Person // the documents whose numbers display lacks
+}
+
+// documentsOf returns p and its linked documents.
+func documentsOf(snap *office.Snapshot, p identity.Person) (out personDocuments, err error) {
 	v, err := snap.ViewOf(p)
 	if err != nil {
-		return nil, err
+		return out, err
 	}
 	all := []identity.Person{p}
 	if stored.RecordOf(v, displaypb.Person(p)).Count(stored.TagJoined) > 0 {
 		snap.State.Read(v, displaypb.Person(p))
 		found := snap.Office.Joined(p, &snap.State, snap.Office.BasisOf(snap.Office.ShardOf(p)))
 		if !found.Basis.Known() {
-			return nil, errUnknown
+			return out, errUnknown
 		}
 		all = append(all, found.Persons...)
 	}
 	for _, one := range all {
 		if v, err = snap.ViewOf(one); err != nil {
-			return nil, err
+			return out, err
 		}
+		before := len(out.numbers)
 		if kind, key, sealed, ok := rules.DocumentOf(v, displaypb.Person(one)); ok {
-			out = addDocument(snap.Office.Vault, out, one, kind, key, sealed)
+			out.numbers = addDocument(snap.Office.Vault, out.numbers, one, kind, key, sealed)
 		} else if all := travel.Arrivals(travel.Entries(v, displaypb.Person(one)), snap.At); len(all) > 0 {
-			out = addDocument(snap.Office.Vault, out, one, all[0].DocumentKind, all[0].KeyID, all[0].Sealed)
+			out.numbers = addDocument(snap.Office.Vault, out.numbers, one, all[0].DocumentKind, all[0].KeyID, all[0].Sealed)
+		}
+		if len(out.numbers) == before {
+			out.unnumbered = append(out.unnumbered, one)
 		}
 	}
 	return out, nil
