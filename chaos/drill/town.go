@@ -23,9 +23,14 @@ type Town struct {
 	People int `yaml:"people" json:"people"`
 	// StopWithin is how long gates may still pass a person whose result is positive; 0: two seconds.
 	StopWithin fault.Duration `yaml:"stop_within" json:"stop_within,omitzero"`
+	// Patience is how long tasks and releases may take; 0: 45 seconds.
+	Patience fault.Duration `yaml:"patience" json:"patience,omitzero"`
 }
 
-const stopWithinDefault = 2 * time.Second
+const (
+	stopWithinDefault = 2 * time.Second
+	patienceDefault   = 45 * time.Second
+)
 
 func (d *Drill) validateTown(bad func(string, ...any)) {
 	if least := town.PeopleMin(len(d.Steps)); d.Town.People < least || d.Town.People > town.PeopleMax {
@@ -61,7 +66,8 @@ func (r *run) rehearseTown(ctx context.Context) error {
 	rehearsal, err := town.Open(ctx, town.Config{
 		Data: r.w.Data, Topology: r.w.Topology, Command: r.o.Agent[0], Seed: r.o.Seed, Say: r.o.Say,
 		People: r.Town.People, StopWithin: cmp.Or(r.Town.StopWithin.D(), stopWithinDefault),
-		Faults: r.townFaults(), Settle: r.awaitRecovery,
+		Patience: cmp.Or(r.Town.Patience.D(), patienceDefault),
+		Faults:   r.townFaults(), Settle: r.awaitRecovery,
 	})
 	if err != nil {
 		r.rep.Verdict = report.Refused

@@ -21,7 +21,9 @@ type Config struct {
 	People   int // from PeopleMin to PeopleMax
 	// StopWithin is how long a gate may still pass a person after their swab and result are replicated.
 	StopWithin time.Duration
-	Faults     []Fault
+	// Patience is how long the province may take over everything else.
+	Patience time.Duration
+	Faults   []Fault
 	// Settle waits until every process is ready, and both carriers hold the same facts.
 	Settle func(context.Context) error
 	Say    func(format string, args ...any)
@@ -63,7 +65,7 @@ func Open(ctx context.Context, c Config) (*Rehearsal, error) {
 	}
 	return &Rehearsal{
 		province: p, config: c, town: newTown(c.Seed, run, c.People, len(c.Faults)),
-		tally: newTally(), began: time.Now(), reportedPositive: map[string]bool{},
+		tally: newTally(c.Patience), began: time.Now(), reportedPositive: map[string]bool{},
 	}, nil
 }
 

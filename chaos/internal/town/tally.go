@@ -39,9 +39,7 @@ const (
 	writeWorkers = 64 // concurrent writes share their raft entries and syncs
 
 	retryAfter = 500 * time.Millisecond
-	// patience is how long the province may take over what has no deadline. It shrinks once the verdict
-	// is certain, and again for a check that has itself failed.
-	patience         = 45 * time.Second
+	// Config.Patience shrinks once the verdict is certain, and again for a check that has itself failed.
 	patienceBroken   = 10 * time.Second
 	patienceRepeated = 2 * time.Second
 
@@ -55,6 +53,8 @@ func (t topic) String() string { return string(t) }
 
 // tally counts each subject once for each check, however often it was asked about. It is safe for concurrent use.
 type tally struct {
+	patience time.Duration
+
 	mu       sync.Mutex
 	stage    string
 	findings map[string]*check.Finding
@@ -67,8 +67,8 @@ type entry struct {
 	subject fmt.Stringer
 }
 
-func newTally() *tally {
-	t := &tally{findings: map[string]*check.Finding{}, failed: map[entry]bool{}, late: map[*person]bool{}}
+func newTally(patience time.Duration) *tally {
+	t := &tally{patience: patience, findings: map[string]*check.Finding{}, failed: map[entry]bool{}, late: map[*person]bool{}}
 	for _, name := range checks {
 		t.findings[name] = &check.Finding{Name: name}
 	}
@@ -125,10 +125,10 @@ func (t *tally) deadline(name string) time.Time {
 	}
 	for _, finding := range t.findings {
 		if finding.Broken > 0 {
-			return time.Now().Add(patienceBroken)
+			return time.Now().Add(min(t.patience, patienceBroken))
 		}
 	}
-	return time.Now().Add(patience)
+	return time.Now().Add(t.patience)
 }
 
 // result counts the people, and returns the findings.

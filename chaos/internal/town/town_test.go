@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"qianma/chaos/check"
 	"qianma/cluster/access"
@@ -80,7 +81,7 @@ func TestTheSmallestTownMeetsEveryMistake(t *testing.T) {
 
 func TestAPersonIsMissedOnceAndForGood(t *testing.T) {
 	people := filter(newTown(1, 1, PeopleMin(1), 1).people, func(p *person) bool { return p.infected })[:4]
-	tally, wrong := newTally(), errors.New("wrong")
+	tally, wrong := newTally(time.Minute), errors.New("wrong")
 	tally.record(checkIdentified, people[0], wrong)
 	tally.record(checkIdentified, people[0], wrong)
 	tally.recordLate(people[1], wrong)
@@ -135,7 +136,7 @@ func TestWrongAnswersOfGatesAreFound(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			display := topology.Process{Carrier: "unicom", Subsystem: catalog.Display, HTTP: "127.0.0.1:1"}
-			r := &Rehearsal{tally: newTally(), province: &province{
+			r := &Rehearsal{tally: newTally(time.Minute), province: &province{
 				topology: &topology.Topology{Carriers: []string{"unicom"}, Processes: []topology.Process{display}},
 				http:     &http.Client{Transport: &gateServer{strings.Split(c.colours, ",")}},
 			}}
