@@ -116,6 +116,7 @@ func New(c Config) *API {
 	shared, replica, codes := path.Core, path.Replica, path.Codes
 	declared, book, forRounds := path.Outbreaks, path.Peers, path.Rounds
 	o := &office.Office{Core: shared, Kinds: allKinds, Version: c.Version, RestrictedSince: citizens.RestrictedSince(codes), Outside: codes.Contributed}
+	o.HasCovidIn = declared.HasCovidIn
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	o.Swabbed = swabbed.Reader{Core: shared, Carriers: c.AskParticulars}
 	drafts := outbreaks.Drafts{Board: declared, Check: datapolicy.CheckDisease}

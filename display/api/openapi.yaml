@@ -1713,7 +1713,7 @@ paths:
       x-scope: division
       summary: Add up to 1000 rows to lists, with a result for each row
       description: >-
-        A row with new information is accepted. A row that is already in force or awaiting approval is a duplicate. Warnings on accepted rows: cell_unread, handed_over, case_corrected, already_ended, outside_period, begins_again, end_kept, terms_left_over, below_rules, listed_twice, added, home_unknown, changed, already_restricted.
+        A row with new information is accepted. A row that is already in force or awaiting approval is a duplicate. Warnings on accepted rows: cell_unread, handed_over, case_corrected, already_ended, outside_period, begins_again, end_kept, terms_left_over, below_rules, listed_twice, added, outside_outbreak, home_unknown, changed, already_restricted.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

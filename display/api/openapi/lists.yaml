@@ -274,7 +274,7 @@ paths:
       description: >-
         A row with new information is accepted. A row that is already in force or awaiting approval is a duplicate.
         Warnings on accepted rows: cell_unread, handed_over, case_corrected, already_ended, outside_period,
-        begins_again, end_kept, terms_left_over, below_rules, listed_twice, added, home_unknown, changed,
+        begins_again, end_kept, terms_left_over, below_rules, listed_twice, added, outside_outbreak, home_unknown, changed,
         already_restricted.
       parameters:
         - $ref: "common.yaml#/components/parameters/IdempotencyKey"

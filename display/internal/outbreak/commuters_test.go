@@ -1,9 +1,12 @@
 package outbreak_test
 
 import (
+	"path"
+	"strings"
 	"testing"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	pb "qianma/middle-store/middlestorepb"
@@ -57,5 +60,21 @@ func TestALocalOutbreakCoversWhoeverWasRestrictedThere(t *testing.T) {
 			s.Imposed(commuter, office, "confirmed", "")
 			s.WantCode(commuter, want, "")
 		})
+	}
+}
+
+func TestAnOfficeWithoutAnOutbreakIsWarnedWhenItRestricts(t *testing.T) {
+	for _, officer := range []access.Caller{Maker, Neighbour} {
+		s, commuter := localOutbreak(t)
+		_, _, head := s.As(officer, "POST", "/v1/lists", `{"reference":"G1","reason":"close_contact"}`)
+		for route, body := range map[string]string{
+			"/v1/restrictions": Naming(commuter, `,"reason":"confirmed","evidence":"case 7"`),
+			RowsPath:           RowsJSON(path.Base(head.Get("Location")), "", commuter),
+		} {
+			_, said, _ := s.As(officer, "POST", route, body)
+			if warned := strings.Contains(said, "has no outbreak of COVID-19"); warned != (officer.Division == "520102") {
+				t.Errorf("%s tells %s: %s", route, officer.Division, said)
+			}
+		}
 	}
 }

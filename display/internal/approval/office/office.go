@@ -34,6 +34,8 @@ type Office struct {
 	// RestrictedSince returns the start, in Unix ms, of the oldest reason that now restricts a person under
 	// any linked document, or math.MaxInt64 if there is none. It fails if a document cannot be read.
 	RestrictedSince func(context.Context, identity.Person) (int64, error)
+	// HasCovidIn reports whether an outbreak of COVID-19 is, or may be, in force in any part of a division.
+	HasCovidIn func(division string, now int64) bool
 	// Outside returns the tests and doses of other provinces that count under one document.
 	Outside func(document identity.Person, s *rules.State, now int64) *pb.Person
 }

@@ -316,3 +316,12 @@ func Touches(r machine.Reader, id, division string, now int64) bool {
 		return o.Covers(division) || colour.Within(o.Division, division)
 	})
 }
+
+// HasCovidIn is like Touches for COVID-19, on a recent reading. Without a reading it returns true.
+func (b *Board) HasCovidIn(division string, now int64) bool {
+	r := b.Recent(now)
+	return r == nil || r.Any(now, func(o *Outbreak) bool {
+		overlaps := o.Covers(division) || colour.Within(o.Division, division)
+		return o.Disease == disease.Covid && overlaps
+	})
+}

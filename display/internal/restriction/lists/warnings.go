@@ -59,6 +59,8 @@ func (b *batch) warningFor(d *draft, rec *roster.Record, table *editions.Table, 
 		return rest.CodeAdded
 	case len(live) > 0:
 		return rest.CodeChanged
+	case !b.req.Office.HasCovidIn(f.Source, now):
+		return rest.CodeNoCovidHere
 	case !b.req.Visit.Knows(in.Division):
 		return rest.CodeHomeUnknown
 	case slices.ContainsFunc(rec.Held, func(h rules.Held) bool { return h.Fact.Level >= f.Level && rec.Restricts(&h, now) }):

@@ -215,7 +215,7 @@ func duplicateOf(snap *office.Snapshot, f *displaypb.Restricted, h *rules.Held) 
 	return rowOf(snap, &existing)
 }
 
-// newRow is like rowOf, but adds a warning if a rule service's row has no effect now.
+// newRow is like rowOf, but adds a warning if the row may have no effect now.
 func newRow(req *office.Request, f *displaypb.Restricted) office.Row {
 	row := rowOf(req.Snapshot, f)
 	switch {
@@ -223,6 +223,8 @@ func newRow(req *office.Request, f *displaypb.Restricted) office.Row {
 		row.Doubt = rest.CodeOutsidePeriod
 	case event.ByRule(f) && isSuperseded(req.Snapshot, f):
 		row.Doubt = rules.CodeReplaced
+	case !req.Office.HasCovidIn(f.Source, req.At):
+		row.Doubt = rest.CodeNoCovidHere
 	}
 	return row
 }

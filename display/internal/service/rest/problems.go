@@ -46,6 +46,7 @@ const (
 	CodeBeginsAgain   = "begins_again"       // accepted; it returns to an earlier reason or names another case, with a new term
 	CodeCaseCorrected = "case_corrected"     // accepted; it names another case, and is taken as the same contact
 	CodeAlreadyEnded  = "already_ended"      // accepted; time or tests have ended it, and it does not begin again
+	CodeNoCovidHere   = "outside_outbreak"   // accepted; the restricting office has no outbreak of COVID-19
 	CodeHomeUnknown   = "home_unknown"       // accepted; the province has no such county as the row names
 	CodeHandedOver    = "handed_over"        // accepted; the row waits on a list of the county where the person lives
 	CodeAdded         = "added"              // accepted; the row joins what is in force under its reference, which stays
@@ -95,6 +96,7 @@ var table = map[string]words{
 	CodeAlready:       {"the person is restricted as strictly for another reason already", "each reason ends by itself; if this row is to replace the other, that one's office has to release it"},
 	CodeBelowRules:    {"the row's level is lower than the one that the rules give its reason", "if the level is the colour that the person had before, withdraw the list and send it without levels"},
 	CodeListedTwice:   {"the person stands on this list more than once", "nothing needs to be done: the higher level and the later end count. While the list waits, qianma list withdraw LIST --person takes a person's rows back"},
+	CodeNoCovidHere:   {"this office's territory has no outbreak of COVID-19, so the restriction changes the person's colour only if an outbreak elsewhere covers them", "check the person's code; to restrict them, declare an outbreak here (qianma outbreak declare), or ask the office that has the outbreak"},
 	CodeOutsidePeriod: {"time or tests have ended the row, or it has not begun, so it does not restrict the person now", "if its days are those of a stay, a journey or an earlier code, withdraw the list and send it without from and until (--ignore HEADER)"},
 	CodeCellUnread:    {"a day or condition of the row cannot be read, so that of the earlier version stays, and may free the person too early", "if it has changed, send the file again with the whole day, such as 2022-03-08; for days as well as tests, write 两次阴性 and the first day of the tests in a column negatives_after"},
 	CodeLeftOver:      {"the person has become a case, and the row still has the colour, beginning, end or tests of their earlier reason; those cells do not count", "if they are meant for the case, impose it as a single restriction"},

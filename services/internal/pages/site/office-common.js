@@ -127,6 +127,7 @@ function rowsOutcome(receipt, done) {
   const kept = rows.length > 0 && retentionOutcome(rows[0]);
   if (kept) return kept;
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
+  if (rows.some((row) => (row.details || {}).remark === "outside_outbreak")) return { tone: "warn", text: dotted(ui.t("awaits"), ui.t("outsideOutbreak")) };
   if (rows.some((row) => (row.details || {}).remark === "other_swabs_voided")) return { tone: "warn", text: dotted(ui.t("awaits"), ui.t("voidsOtherSwabs")) };
   if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };
   if (rows.some((row) => row.code === "still_joined")) return { tone: "warn", text: ui.t("stillJoined") };
