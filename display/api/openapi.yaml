@@ -5115,11 +5115,11 @@ paths:
     get:
       operationId: showPositives
       tags: [tasks]
-      x-roles: [officer, approver]
+      x-roles: [officer, approver, sre]
       x-scope: division
       summary: Count the tubes whose result is not negative, by state
       description: >-
-        Each tube is in exactly one state and one division, for as long as its result can colour a code. A pool has the state and division of its most pressing task.
+        Each tube is in exactly one state and one division, for as long as its result can colour a code. A pool has the state and division of its most pressing task. An SRE gets empty barcodes, and nothing finer than a county.
       parameters:
         - name: division
           in: query

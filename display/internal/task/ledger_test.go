@@ -65,6 +65,7 @@ func TestAPositiveWithoutASwabGoesThroughTheLedger(t *testing.T) {
 	g.Later(2 * time.Hour)
 	wantLedger(g, "stray 1/1 T0001")
 	wantOverdueMetric(g, "stray", 1)
+	g.Hears(Caller("watch", "", access.SRE), "/v1/positives?division=520103001", "", `"overdue":1,"oldest":{"tube":"","division":"520103"`)
 	g.Hears(Neighbour, "/v1/positives?division=520103", "", "scope_forbidden")
 	g.Hears(Neighbour, "/v1/positives", "", `"tubes":0,"overdue":0,"states"`)
 

@@ -74,7 +74,7 @@ func (h *Handler) LedgerPart(otherDiseases func() []Result) core.Part {
 	l.publish(newLedger("", nil))
 	return core.Part{
 		Routes: []web.Route{
-			{Pattern: "GET /v1/positives", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopeDivision), Handler: l.show},
+			{Pattern: "GET /v1/positives", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.SRE).Within(access.ScopeDivision), Handler: l.show},
 		},
 		Jobs:    []jobs.Job{{Name: "ledger", Every: 15 * time.Second, Begin: jobs.Single(l.measure)}},
 		Metrics: []prometheus.Collector{l.tubes, l.overdue},
@@ -86,6 +86,11 @@ func (l *ledger) show(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	c := web.Visit(r).Caller
+	isOutsider := c != nil && c.Roles&access.RolesOf(access.Officer, access.Approver) == 0
+	if isOutsider { // a village's count could identify somebody
+		q.division = core.County(q.division)
+	}
 	if err := l.board.refresh(r.Context()); err != nil { // so that officers see their own acts
 		return err
 	}
@@ -93,7 +98,19 @@ func (l *ledger) show(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if isOutsider {
+		out.hideTubes()
+	}
 	return web.WriteJSON(w, http.StatusOK, out)
+}
+
+// hideTubes leaves what an SRE needs to answer the alert: the county to call.
+func (l *Ledger) hideTubes() {
+	for _, line := range l.States {
+		if line.Oldest != nil {
+			line.Oldest.Tube, line.Oldest.Division = "", core.County(line.Oldest.Division)
+		}
+	}
 }
 
 // measure updates the metrics. A display that cannot count exports none, so that the alert follows the other displays.
