@@ -55,6 +55,17 @@ unpack "$here"
 if [ -z "${QIANMA:-}" ] && ! command -v qianma >/dev/null; then unpack "$here/spare"; fi
 qianma=${QIANMA:-$(command -v qianma)} || fail "qianma is not installed here: put its package into this folder, or run apply with --package"
 
+# A unit's limits reach only a new supervisor, so the unit is installed before the supervisor is replaced.
+if [ "$service" ]; then
+	unit=/etc/systemd/system/qianma.service
+	if [ -e $unit ] || ! cmp -s "$here/qianma.service" /usr/lib/systemd/system/qianma.service; then
+		wanted=$(sed "s|/usr/bin/qianma|$qianma|" "$here/qianma.service")
+		[ "$wanted" = "$(cat $unit 2>/dev/null)" ] || installed=yes
+		printf '%s\n' "$wanted" >$unit
+	fi
+	systemctl daemon-reload
+fi
+
 running=
 if [ -e "$lock" ] && ! flock -n "$lock" true; then running=yes; fi
 if [ "$running" ] && [ "$installed" ]; then # it leaves its processes to the new one
@@ -69,10 +80,6 @@ if [ "$service" ]; then
 	"$qianma" host --data "$data" --take "$here/parcel"
 	# Running stores delete files meanwhile, so only the delivery has to succeed.
 	chown -Rf --from=root:root qianma:qianma "$data" || chown -R qianma:qianma "$data/parcels"
-	if [ -e /etc/systemd/system/qianma.service ] || ! cmp -s "$here/qianma.service" /usr/lib/systemd/system/qianma.service; then
-		sed "s|/usr/bin/qianma|$qianma|" "$here/qianma.service" >/etc/systemd/system/qianma.service
-	fi
-	systemctl daemon-reload
 	systemctl enable --now qianma
 else
 	"$qianma" host --data "$data" --take "$here/parcel"
