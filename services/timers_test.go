@@ -10,10 +10,11 @@ import (
 )
 
 // Goal: the timers run the command wherever it is installed: the .tar.gz has it below /usr/local.
-// Method: each ExecStart runs with stand-ins for runuser and qianma on the path.
+// Method: each ExecStart runs with stand-ins for runuser, setpriv and qianma on the path.
 func TestTimersFindTheCommand(t *testing.T) {
 	dir := t.TempDir()
-	for name, text := range map[string]string{"runuser": `shift 3; [ "$1" = qianma ] && exec "$@"`, "qianma": "echo found", "data": ""} {
+	const switchUser = `while [ "$1" != -- ]; do shift; done; shift; [ "$1" = qianma ] && exec "$@"`
+	for name, text := range map[string]string{"runuser": switchUser, "setpriv": switchUser, "qianma": "echo found", "data": ""} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+text+"\n"), 0o755); err != nil {
 			t.Fatal(err)
 		}
