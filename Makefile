@@ -205,7 +205,7 @@ ci: ## check, alerts, test, most of test-all and compare-data, with the time of 
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
-        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills rehearsal libraries package six-hosts two-clouds upgrade-hosts try-arm64
+        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills rehearsal libraries package six-hosts two-clouds guest upgrade-hosts try-arm64
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
@@ -335,6 +335,17 @@ six-hosts: package ## as root: from a package and six machines, made of namespac
 two-clouds: build ## as root: deploy over sshd to hosts behind NAT, then lose a carrier and the control directory
 	@services/package/install-tools openssh-server openssh-client iproute2 nftables nginx curl
 	@QIANMA_BIN=$(CURDIR)/bin QIANMA_CLOUDS=1 go test -tags system -run TestTwoClouds -count 1 -v -timeout 30m ./services/systemtest
+
+# The package of an earlier revision, built without the compiler's profile. With $(MAKE), a dry run would build it.
+bin/guest/%.deb:
+	@set -eo pipefail; tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; git archive $* | tar -x -C "$$tree"; \
+	  make -C "$$tree" package VERSION=$* OPTIMISE=-trimpath; install -D -m 644 "$$tree"/dist/*.deb $@
+
+.PHONY: guest
+guest: package bin/guest/$(RELEASE).deb ## as root: the .deb under systemd in a qemu guest; SUITES=install or upgrade for one
+	@services/package/install-tools qemu-system-x86 e2fsprogs
+	@apt-get update -qq # for the guest's packages
+	@services/package/guest/run dist/*.deb bin/guest/$(RELEASE).deb $(SUITES)
 
 .PHONY: moves
 moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
