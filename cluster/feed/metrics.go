@@ -80,6 +80,9 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(ch, heldDesc, float64(l.Held), o)
 		gauge(ch, knownDesc, float64(l.Known), o)
 		gauge(ch, divergedDesc, truth(l.Diverged), o)
+		if s.isRetired(l.Origin) && l.Held == l.Known {
+			continue // it is complete, and does not age
+		}
 		age := c.f.cfg.Clock.Elapsed() - c.f.opened
 		if as := l.AsOf(); !as.IsZero() {
 			age = now.Sub(as)
@@ -103,9 +106,7 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 // isRetired reports whether a later incarnation has replaced an origin. Its last facts may have been
 // lost with its disks, and then its age grows although the link works.
 func (s Status) isRetired(o fact.Origin) bool {
-	return slices.ContainsFunc(s.Origins, func(l Lag) bool {
-		return TopicOf(l.Origin) == TopicOf(o) && l.Origin.Incarnation > o.Incarnation
-	})
+	return slices.ContainsFunc(s.Origins, func(l Lag) bool { return replaces(l.Origin, o) })
 }
 
 func counter(ch chan<- prometheus.Metric, d *prometheus.Desc, v uint64, labels ...string) {

@@ -63,6 +63,7 @@ func (f *Follower) watch(ctx context.Context, now time.Duration) {
 	f.look()
 	for _, t := range f.order {
 		t.sweep()
+		f.forgetLost(t, now)
 		if t.needs() && !t.pulling && t.due == 0 {
 			t.tried = nil
 			t.arm(now + f.cfg.StallDelay)
@@ -153,6 +154,7 @@ func (f *Follower) call(ctx context.Context, timeout time.Duration, do func(cont
 func (f *Follower) compare(s *source, told fact.Catalog, asked time.Time, now time.Duration) {
 	vouched := told.Since(asked)
 	s.leaderless = !told.Vouched || told.Age > leaderlessAfter
+	clear(s.told)
 	for o, m := range told.Marks {
 		if !f.cfg.Want(o) {
 			continue

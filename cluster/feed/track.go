@@ -34,6 +34,7 @@ type track struct {
 
 	nearSeq  uint64        // highest sequence number a near source told of
 	bypassAt time.Duration // when to stop waiting for near sources; zero: not waiting
+	lostAt   time.Duration // when the missing facts count as lost; zero: they may still come
 
 	foldAt    time.Duration // not before, after a failed fold
 	foldDelay time.Duration
