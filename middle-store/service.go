@@ -55,6 +55,7 @@ type Service struct {
 
 	mu        sync.Mutex
 	store     *store.Store // nil while a peer is being copied
+	copyPhase copyPhase
 	followers map[string]*feed.Follower
 	diverged  []feed.Divergence // bounded; kept for operations
 	began     time.Duration     // when following began, of Elapsed
@@ -81,7 +82,13 @@ func Open(cfg node.Config) (*Service, error) {
 	if s.store, err = store.Open(s.config); err != nil {
 		return nil, errors.Join(err, base.Close())
 	}
-	s.server = serve.New(serve.Config{Name: cfg.Name, Clock: base.Clock, Freshness: s.freshness, NucleicNow: func() []serve.Peer { return s.peers(fold.Nucleic) }})
+	if !s.store.Complete() {
+		s.copyPhase = copyingNear
+	}
+	s.server = serve.New(serve.Config{
+		Name: cfg.Name, Clock: base.Clock, Freshness: s.freshness, PromisesCopy: s.promisesCopy,
+		NucleicNow: func() []serve.Peer { return s.peers(fold.Nucleic) },
+	})
 	base.RPC.Permit(serve.Callers)
 	s.server.Register(base.RPC)
 	s.sums.Shards, s.sums.Open = 1, s.server.Pin
@@ -136,40 +143,6 @@ func (s *Service) run(ctx context.Context) error {
 	}
 	s.server.Use(s.store)
 	s.Log.Info("answering", "facts", s.store.Facts())
-	return nil
-}
-
-// copyFromPeer takes the store of another middle store, of this carrier
-// first. With none to be had the store is left as it is, to be completed by
-// replay.
-func (s *Service) copyFromPeer(ctx context.Context) error {
-	peers := s.peers(subsystem)
-	if len(peers) == 0 {
-		return nil
-	}
-	s.mu.Lock()
-	st := s.store
-	s.store = nil
-	s.mu.Unlock()
-	if err := st.Close(); err != nil {
-		return err
-	}
-	for _, p := range peers {
-		start := s.Clock.Elapsed()
-		facts, err := store.Take(ctx, s.config, p)
-		if err == nil {
-			s.Log.Info("copied a peer's store", "peer", p.Name, "facts", facts, "took", s.Clock.Elapsed()-start)
-			break
-		}
-		s.Log.Info("no copy to be had", "peer", p.Name, "why", err)
-	}
-	st, err := store.Open(s.config)
-	if err != nil {
-		return err
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.store = st
 	return nil
 }
 

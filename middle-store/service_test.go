@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -286,6 +287,11 @@ func TestEmptyReplicaCopiesAPeer(t *testing.T) {
 	for _, name := range []string{"unicom-middlestore-1", "unicom-middlestore-2"} {
 		p.until(name+" answers from the copy", func() bool { return p.ask(name, 1).Status == "negative" })
 		p.level(name, "mobile-middlestore-1")
+	}
+	_, metrics := p.get("mobile-middlestore-1", "/metrics")
+	copies := regexp.MustCompile(`server_calls_total.*` + middlestorepb.MethodCheckpointOpen + `.* (\d+)`).FindSubmatch(metrics)
+	if copies == nil || string(copies[1]) != "1" {
+		t.Errorf("want one copy across the link, got %q", copies)
 	}
 }
 

@@ -27,6 +27,8 @@ type Config struct {
 	Nucleic []Peer
 	// NucleicNow takes its place where replicas come and go.
 	NucleicNow func() []Peer
+	// PromisesCopy reports whether a peer that asks for a copy should wait until there is a store. nil: never.
+	PromisesCopy func(peer string) bool
 }
 
 // freshFor is how long an account of freshness is good for: a lookup costs
@@ -262,6 +264,10 @@ func (s *Server) openCopy(_ context.Context, raw []byte) ([]byte, error) {
 	var req middlestorepb.CheckpointOpenRequest
 	if req.Decode(raw) != nil {
 		return nil, notACopy()
+	}
+	promised := s.cfg.PromisesCopy != nil && s.cfg.PromisesCopy(req.By)
+	if promised && !s.Ready() {
+		return nil, problem.New(problem.Overloaded, "this middle store is copying a peer itself", "wait for it").After(time.Second)
 	}
 	st, err := s.current()
 	if err != nil {
