@@ -62,6 +62,8 @@ func (p *Provider) load() (k *known, err error) {
 	switch {
 	case err != nil: // its text may quote the secret
 		return nil, p.mistake("the file is not a JSON object", "look for a missing or extra comma or quote")
+	case errors.Is(staffErr, errSettingOutsideStaff):
+		return nil, p.mistake(staffErr.Error(), `check the spelling of "staff", and its braces`)
 	case staffErr != nil:
 		return nil, p.mistake("the field staff has an unknown setting", "see the table of settings in docs/operate/access.md")
 	case !private(k.Issuer):

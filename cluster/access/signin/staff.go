@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"regexp"
+	"strings"
 
 	"qianma/cluster/access"
 )
@@ -26,17 +28,28 @@ func (p *Provider) StaffPolicy() access.StaffPolicy {
 	return policy
 }
 
-// parseStaffPolicy reads the field staff of the provider's file, and refuses a misspelt setting.
+// policyKey matches the JSON keys that show that a file is meant to have a policy.
+var policyKey = regexp.MustCompile(`(?i)"(staff|require_provider|emergency_operators|shift_hours|idle_minutes)"\s*:`)
+
+var errSettingOutsideStaff = errors.New("a setting of the policy is outside the field staff")
+
+// parseStaffPolicy reads the field staff of the provider's file. It refuses a misspelt or misplaced setting.
 func parseStaffPolicy(file []byte) (policy access.StaffPolicy, err error) {
-	if !bytes.Contains(file, []byte(`"staff"`)) { // a file without a policy may be broken without locking anybody out
+	if !policyKey.Match(file) { // a file without a policy may be broken without locking anybody out
 		return policy, nil
 	}
-	var fields struct{ Staff json.RawMessage }
-	if err := json.Unmarshal(file, &fields); err != nil || fields.Staff == nil {
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(file, &fields); err != nil {
 		return policy, err
 	}
-	strict := json.NewDecoder(bytes.NewReader(fields.Staff))
-	strict.DisallowUnknownFields()
-	err = strict.Decode(&policy)
+	for name, value := range fields {
+		if strings.EqualFold(name, "staff") {
+			strict := json.NewDecoder(bytes.NewReader(value))
+			strict.DisallowUnknownFields()
+			err = errors.Join(err, strict.Decode(&policy))
+		} else if policyKey.MatchString(`"` + name + `":` + string(value)) {
+			return policy, errSettingOutsideStaff
+		}
+	}
 	return policy, err
 }

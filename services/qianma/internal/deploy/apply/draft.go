@@ -7,13 +7,11 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/access/signin"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/internal/provincefiles"
@@ -124,6 +122,9 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, err
 	}
 	d.noteAccessProblems(l)
+	if err := d.checkProvider(l); err != nil {
+		return nil, err
+	}
 	if o.folders {
 		d.answers = nil // folders are compared with folders
 	}
@@ -155,13 +156,10 @@ func (d *draft) hostReports() map[string]control.Host {
 	return hosts
 }
 
-// noteAccessProblems warns if a restored province admits everybody, or if provider.json is invalid.
+// noteAccessProblems warns if a restored province admits everybody.
 func (d *draft) noteAccessProblems(l province.Layout) {
 	if d.file.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
 		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
-	}
-	if err := signin.Check(filepath.Join(l.Secrets(), signin.File)); err != nil {
-		d.notes = append(d.notes, "nobody can sign in at the provider: "+problem.From(err).Message+"; "+problem.From(err).Fix)
 	}
 }
 
