@@ -81,5 +81,9 @@ func (o *overlay) read(name string) ([]byte, error) {
 	if err != nil || path.Ext(name) != ".html" {
 		return content, err
 	}
-	return []byte(strings.NewReplacer("</title>", "</title>"+o.head, "</main>", "</main>"+o.footer).Replace(string(content))), nil
+	page := strings.Replace(string(content), "</title>", "</title>"+o.head, 1)
+	if before, after, found := strings.CutLast(page, "</main>"); found {
+		page = before + "</main>" + o.footer + after
+	}
+	return []byte(page), nil
 }

@@ -33,11 +33,12 @@ func TestPagesShowTheProvincesOwnFiles(t *testing.T) {
 	for name, want := range map[string]string{
 		"index.html":  `href="/page/privacy.html"`,
 		"office.html": "湘ICP备&lt;1&gt;号",
+		"ops.html":    `id="legal"`,
 		noticePage:    "<p>处理者</p>\n<p>&lt;b&gt;</p>",
 		firstScript:   `{"43":"湖南省"}`,
 	} {
-		if !strings.Contains(serve(name), want) {
-			t.Errorf("%s lacks %s", name, want)
+		if n := strings.Count(serve(name), want); n != 1 {
+			t.Errorf("%s has %s %d times", name, want, n)
 		}
 	}
 }
