@@ -132,6 +132,9 @@ func (c *clouds) deploy() {
 
 	c.on("pu", "mkdir /etc/nginx/qianma/local && echo 'mistake;' >/etc/nginx/qianma/local/own.conf")
 	c.says(false, "qianma apply", `unknown directive "mistake"`, "proxy 10.188.2.5: unchanged")
+	// A port that is taken passes nginx -t, and fails only in the master.
+	c.on("pu", "echo 'listen 22;' >/etc/nginx/qianma/local/own.conf && echo >>/etc/nginx/nginx.conf")
+	c.says(false, "qianma apply", "nginx refused to reload")
 	c.on("pu", "rm /etc/nginx/qianma/local/own.conf")
 	c.on("m1", "nft add rule ip cloud firewall ip saddr 10.188.1.11 ip length gt 1400 drop")
 	c.says(false, "qianma doctor", "small packets reach m1")

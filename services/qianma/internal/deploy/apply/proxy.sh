@@ -11,7 +11,31 @@ fail() {
 	exit 1
 }
 
-command -v nginx >/dev/null || fail "nginx is not installed"
+install_nginx() {
+	if command -v apt-get >/dev/null; then
+		export DEBIAN_FRONTEND=noninteractive
+		apt-get install -qq nginx || { apt-get update -qq && apt-get install -qq nginx; }
+	else
+		yum install -q -y nginx
+	fi
+}
+
+workers() {
+	grep -ls "^PPid:[[:space:]]*$(cat /run/nginx.pid)\$" /proc/[0-9]*/status || true
+}
+
+# nginx -s reload only sends a signal. The master starts new workers if it accepts the files.
+reload() {
+	before=$(workers)
+	nginx -s reload
+	for _ in $(seq 50); do
+		if workers | grep -qvxF "$before"; then return; fi
+		sleep 0.2
+	done
+	fail "nginx refused to reload, and serves its old configuration: $(grep -F '[emerg]' /var/log/nginx/error.log | tail -n 2)"
+}
+
+command -v nginx >/dev/null || install_nginx || fail "nginx could not be installed: install your distribution's package"
 main=$(nginx -V 2>&1 | sed -n 's/.*--conf-path=\([^ ]*\).*/\1/p')
 [ -f "$main" ] || fail "nginx -V names no configuration file: use your distribution's nginx"
 live=${main%/*}
@@ -39,7 +63,7 @@ if ! nginx -s reopen 2>/dev/null; then
 	if [ -d /run/systemd/system ]; then systemctl enable -q --now nginx; else nginx; fi
 	echo started
 elif [ -e "$pending" ]; then
-	nginx -s reload
+	reload
 	echo reloaded
 else
 	echo unchanged
