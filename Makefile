@@ -113,7 +113,7 @@ stage:
 	  $$q manual man >share/man/man1/qianma.1 && $$q manual bash >share/bash-completion/completions/qianma && \
 	  $$q manual zsh >share/zsh/site-functions/_qianma && $$q manual fish >share/fish/vendor_completions.d/qianma.fish
 	@cp services/qianma/internal/deploy/apply/qianma.service services/package/qianma-*@.* $(STAGE)/lib/systemd/system/
-	@mkdir -p $(STAGE)/share/qianma && cp services/package/watch/{alerts.yaml,board.json,prometheus.yaml} $(STAGE)/share/qianma/
+	@mkdir -p $(STAGE)/share/qianma && cp services/package/watch/{alerts.yaml,board.json,prometheus.yaml,set-up-monitoring} $(STAGE)/share/qianma/
 	@cp -r services/package/nginx $(STAGE)/share/qianma/
 	@cp -r services/package/servers $(STAGE)/share/qianma/
 	@cp -r README.md README.zh-CN.md CHANGELOG.md LICENSE docs $(STAGE)/share/doc/qianma/
