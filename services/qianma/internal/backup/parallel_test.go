@@ -67,15 +67,38 @@ func TestARestoreWaitsWhileAProcessMakesProgress(t *testing.T) {
 		err := awaitBacklog(t.Context(), time.Second, func() (backlog, error) {
 			polls++
 			return backlog{facts: 100 - min(100, polls), preparing: polls >= 100 && polls < 200}, nil
-		})
+		}, func(string) {})
 		if err != nil || polls != 200 {
 			t.Errorf("after %d polls: %v", polls, err)
 		}
 		for want, fault := range map[string]error{"lacks 7 facts": nil, "is unreachable": errors.New("connection refused")} {
-			err := awaitBacklog(t.Context(), time.Second, func() (backlog, error) { return backlog{facts: 7}, fault })
+			err := awaitBacklog(t.Context(), time.Second, func() (backlog, error) { return backlog{facts: 7}, fault }, func(string) {})
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want %q", err, want)
 			}
+		}
+	})
+}
+
+// Goal: a restore says what it waits for, and does not wait for hours for a store that dies while it compacts.
+func TestARestoreReportsALongWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var lines []string
+		ask := func() (backlog, error) {
+			switch len(lines) {
+			case 0:
+				return backlog{facts: 7, preparing: true}, nil
+			case 1:
+				return backlog{preparing: true}, nil
+			}
+			return backlog{}, errors.New("connection refused")
+		}
+		err := awaitBacklog(t.Context(), time.Second, ask, func(state string) { lines = append(lines, state) })
+		if len(lines) != 2 || lines[0] != "lacks 7 facts" || !strings.HasPrefix(lines[1], "has all facts") {
+			t.Errorf("reported %q", lines)
+		}
+		if err == nil || !strings.Contains(err.Error(), "is unreachable") {
+			t.Errorf("got %v for a store that is down", err)
 		}
 	})
 }

@@ -17,6 +17,8 @@ import (
 
 const (
 	backlogInterval = 250 * time.Millisecond
+	// progressInterval is between two lines about a process that the restore still waits for.
+	progressInterval = 30 * time.Second
 	// maxPreparation bounds the wait for a middle store that has all facts, but merges and fills its cache.
 	maxPreparation = 2 * time.Hour
 )
@@ -27,17 +29,29 @@ type backlog struct {
 	preparing bool
 }
 
+func (b backlog) String() string {
+	if b.facts > 0 {
+		return fmt.Sprintf("lacks %d facts", b.facts)
+	}
+	return "has all facts, but answers slowly until it has compacted and filled its cache"
+}
+
 // awaitServing returns when the processes behind a code have the restored facts, and the middle stores are
 // merged and warm. The facts are durable already, so a process that is down or stuck gets only a note.
 func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *world.World, restored map[fact.Origin]uint64) error {
 	out.Println("waiting until codes can be served at full speed; the restore is not lost if you interrupt this")
 	faults := make([]error, len(w.Topology.Processes))
 	var all sync.WaitGroup
+	var printing sync.Mutex
 	for i, p := range w.Topology.Processes {
 		if slices.Contains([]string{catalog.MiddleStore, catalog.Display, catalog.CodeServer}, p.Subsystem) {
-			all.Go(func() {
-				faults[i] = awaitBacklog(ctx, c.Wait, func() (backlog, error) { return backlogOf(ctx, w, p, restored) })
-			})
+			ask := func() (backlog, error) { return backlogOf(ctx, w, p, restored) }
+			report := func(state string) {
+				printing.Lock()
+				defer printing.Unlock()
+				out.Printf("waiting: %s %s\n", p.Name, state)
+			}
+			all.Go(func() { faults[i] = awaitBacklog(ctx, c.Wait, ask, report) })
 		}
 	}
 	if all.Wait(); ctx.Err() != nil {
@@ -58,15 +72,21 @@ func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *world.W
 }
 
 // awaitBacklog polls until a backlog is empty. It gives up when the backlog has not changed for as long as
-// patience, or if the process has never answered.
-func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backlog, error)) error {
+// patience, or if the process has never answered. It reports what it waits for at each progressInterval.
+func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backlog, error), report func(state string)) error {
 	const firstAnswerWithin = 3 * time.Second
 	var last backlog
+	reported := time.Now()
 	for deadline := time.Now().Add(firstAnswerWithin); ; {
 		now, err := ask()
+		state := now.String()
 		switch {
 		case err != nil:
 			err = fmt.Errorf("is unreachable: %w", err)
+			state = err.Error()
+			if giveUp := time.Now().Add(patience); last.preparing && giveUp.Before(deadline) {
+				last, deadline = backlog{}, giveUp // a store that is down does not compact
+			}
 		case now == backlog{}:
 			return nil
 		case now != last && now.preparing:
@@ -80,6 +100,10 @@ func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backl
 		}
 		if err != nil && time.Now().After(deadline) {
 			return err
+		}
+		if time.Since(reported) >= progressInterval {
+			report(state)
+			reported = time.Now()
 		}
 		select {
 		case <-ctx.Done():
