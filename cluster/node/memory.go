@@ -9,6 +9,14 @@ func (c Config) spareMiB() int { return max(0, c.MemoryMiB-smallMiB) }
 // display take seven tenths.
 func (c Config) stateCacheMiB() int { return 24 + c.spareMiB()/8 }
 
+// memTableMiB is the size of each shard's memtables. A shard keeps two in the heap, so with many
+// shards they are smaller, and together take about a quarter of the memory.
+func (c Config) memTableMiB(shards int) int {
+	const least, most = 4, 16
+	share := max(c.MemoryMiB, smallMiB) / 8 / max(1, shards)
+	return min(max(share, least), most)
+}
+
 // OpenFiles is how many files each of so many stores of this process may keep open. Most of what
 // the system allows is left to connections.
 func (c Config) OpenFiles(stores int) int {

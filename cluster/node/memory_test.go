@@ -26,3 +26,17 @@ func TestStoresFollowMemory(t *testing.T) {
 		t.Errorf("one of four stores opens %d files", got)
 	}
 }
+
+// Goal: the memtables of a default deployment's shards leave room for the caches.
+func TestShardsShareTheMemoryOfMemTables(t *testing.T) {
+	const shards, tablesEach = 12, 2
+	for _, memory := range []int{320, 512, 1024, 2048} {
+		c := Config{MemoryMiB: memory}
+		if all := shards * tablesEach * c.memTableMiB(shards); all > memory/3 {
+			t.Errorf("memtables take %d of %d MiB", all, memory)
+		}
+		if got := c.memTableMiB(1); got != 16 {
+			t.Errorf("%d MiB: a single shard has memtables of %d MiB", memory, got)
+		}
+	}
+}

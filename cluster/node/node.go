@@ -69,7 +69,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 }
 
 func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config {
-	layout := n.layoutOf(n.Topology)
+	layout, shards := n.layoutOf(n.Topology), n.Topology.ShardsOf(n.Config.Subsystem)
 	return replica.Config{
 		Name:       n.Config.Name,
 		Carrier:    n.Config.Carrier,
@@ -78,7 +78,7 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 		Others:     layout.Others,
 		Layout:     layout,
 		Refilling:  func(shard int) bool { l := n.level.Load(); return l != nil && l.refilling(shard) },
-		Shards:     n.Topology.ShardsOf(n.Config.Subsystem),
+		Shards:     shards,
 		Dir:        filepath.Join(n.Config.Dir, "replica"),
 		FS:         n.FS,
 		Machine:    machines,
@@ -93,7 +93,7 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 		Repeatable: true, // identity follows from content: a fact judged again is a duplicate
 		Tuning: replica.Tuning{
 			Leaderless: leaderless, Lease: lease(n.Config.Subsystem),
-			StateCache: n.Config.stateCacheMiB(), StateFiles: n.Config.OpenFiles(n.Topology.ShardsOf(n.Config.Subsystem)),
+			StateCache: n.Config.stateCacheMiB(), StateMemTable: n.Config.memTableMiB(shards), StateFiles: n.Config.OpenFiles(shards),
 		},
 	}
 }
