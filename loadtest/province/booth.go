@@ -2,10 +2,13 @@ package province
 
 import (
 	"bytes"
+	"fmt"
 	"net/url"
 
+	"qianma/cluster/machine"
 	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
+	"qianma/loadtest/population"
 )
 
 // writeSwabs forms a booth's request at a peak: a whole tube, which also asks whether the other
@@ -21,6 +24,8 @@ func (t *Target) writeSwabs(op *drive.Op) {
 		}
 		return
 	}
+	t.scratch = population.AppendTube(t.scratch[:0], op.Samples[0].Tube)
+	c.Key = inShardOf(t.scratch, c.Key)
 	c.Path = append(c.Path, "/v1/registrations/batch?listed=true"...)
 	if len(booth.unconfirmed) > 0 {
 		c.Path = append(append(c.Path, "&confirm="...), booth.unconfirmed...)
@@ -33,6 +38,11 @@ func (t *Target) writeSwabs(op *drive.Op) {
 		op.Body = t.appendSample(op.Body, &op.Samples[i])
 	}
 	op.Body = append(op.Body, "]}"...)
+}
+
+// inShardOf replaces the end of a key as the booth page does, so that the tube's shard keeps the key.
+func inShardOf(tube, key []byte) []byte {
+	return fmt.Appendf(key[:len(key)-4], "%04x", machine.ShardOfName(tube, 1<<16))
 }
 
 // confirmSwabs keeps the receipt for the booth's next request. A booth of 0.3 repeats its request instead.

@@ -2,6 +2,7 @@ package province
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
+	"qianma/cluster/machine"
 	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/population"
@@ -59,6 +61,21 @@ func TestIdempotencyKeysAreUUIDsOfTheirTime(t *testing.T) {
 				t.Fatalf("%s is of %v", key, time.Unix(sec, nsec))
 			}
 			seen[key] = true
+		}
+	}
+}
+
+// Goal: with any number of shards, a tube needs one commit. The booth page's test has the same endings.
+func TestABoothsKeyIsInItsTubesShard(t *testing.T) {
+	for tube, ending := range map[string]string{"TUBE1": "0ecf", "GY00000006": "0002"} {
+		key := string(inShardOf([]byte(tube), target(t, Binary).appendKey(nil, new(drive.Op))))
+		if !strings.HasSuffix(key, ending) {
+			t.Errorf("the key of %s is %s, want the ending %s", tube, key, ending)
+		}
+		for shards := 1; shards <= 64; shards++ {
+			if machine.ShardOfRequest(machine.KeyOf(key), shards) != machine.ShardOfName([]byte(tube), shards) {
+				t.Errorf("with %d shards, %s and its key are in different shards", shards, tube)
+			}
 		}
 	}
 }

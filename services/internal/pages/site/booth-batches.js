@@ -77,11 +77,22 @@ function batchOf(first) {
   return end < 0 ? unsent : unsent.slice(0, Math.max(end, 1));
 }
 
+// newKeyFor returns a key that the tube's own shard keeps, which saves the server a second commit. The last
+// four digits of a key choose its shard, so they are the tube's hash, as in the server's machine.ShardOfName.
+function newKeyFor(tube) {
+  if (typeof BigInt !== "function") return newKey(); // any key is correct
+  const multiply = (a, b) => BigInt.asUintN(64, a * BigInt(b));
+  let hash = BigInt("0xcbf29ce484222325");
+  for (const letter of tube) hash = multiply(hash ^ BigInt(letter.charCodeAt(0)), "0x100000001b3");
+  hash = multiply(hash ^ (hash >> BigInt(33)), "0xff51afd7ed558ccd");
+  return newKey().slice(0, -4) + (hash >> BigInt(48)).toString(16).padStart(4, "0");
+}
+
 // sendBatch sends rows of one tube. Whatever its answer leaves open is then asked row by row.
 async function sendBatch(rows) {
   const repeat = Boolean(rows[0].batch);
   if (!repeat) { // from now on a carrier may have them, whatever becomes of this page
-    const batch = newKey();
+    const batch = newKeyFor(rows[0].body.tube);
     for (const e of rows) Object.assign(e, { tried: true, batch });
     await queue.save(rows);
   }

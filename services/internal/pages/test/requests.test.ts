@@ -76,6 +76,19 @@ test("a booth sends its stored rows under their old keys, and confirms stored re
   assert.equal(run("queue.entries.map((row) => row.state).join()"), "both,both,both,both,both");
 });
 
+// TestABoothsKeyIsInItsTubesShard checks the same endings against the server's hash.
+test("a tube's key ends with the hash that chooses the tube's shard", async () => {
+  const { run, requests } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const send = (tube: string) => run(`sendBatch([{ id: "1", state: "here", body: { tube: "${tube}" } }])`);
+  await send("TUBE1");
+  await send("GY00000006");
+  run("BigInt = undefined");
+  await send("TUBE1");
+  const keys = requests.map(({ key }) => key ?? "");
+  for (const key of keys) assert.match(key, /^[0-9a-f-]{14}7[0-9a-f-]{21}$/);
+  assert.deepEqual([keys[0].slice(-4), keys[1].slice(-4), new Set(keys).size], ["0ecf", "0002", 3]);
+});
+
 test("a booth that is refused for overload sends no more requests than usual", async () => {
   const { run, requests, clock } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
   run(`const KEPT_ANYWAY = [], working = ask, refusedAt = [];
