@@ -299,7 +299,7 @@ end-to-end: build ## one province of real processes: the README's first steps, a
 system: build ## real processes of both carriers: kills, losses, partitions, pages (in pictures/); ONLY=TestPages/booth
 	@rm -rf pictures; export QIANMA_BIN=$(CURDIR)/bin QIANMA_PICTURES=$(if $(CI),,$(CURDIR)/pictures); failed=0; \
 	  $(call gotest,-tags system -short -run '$(ONLY)' -skip '^TestEndToEnd$$' -parallel $(PROVINCES) -count 1 -timeout 55m ./services/systemtest,-each) || failed=1; \
-	  $(call gotest,-tags system -run '$(or $(ONLY),^TestProcesses)' -count 1 -timeout 20m ./chaos/internal/modeltest) && exit $$failed
+	  $(call gotest,-tags system -run '$(or $(ONLY),^TestProcesses)' -count 1 -p 1 -timeout 20m ./chaos/internal/modeltest ./loadtest/internal/prove) && exit $$failed
 
 # The last release, which `make compare` takes unless BASE names another revision.
 RELEASE := 3866c856

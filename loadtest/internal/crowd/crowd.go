@@ -96,9 +96,10 @@ func (c *Crowd) arrive(ctx context.Context, due time.Time, urgent bool) Outcome 
 	return outcome
 }
 
-// Capacity returns how many people are served in a second while inFlight of them ask at all times. It first warms up for two seconds.
-func (c *Crowd) Capacity(ctx context.Context, inFlight int, length time.Duration) float64 {
-	from := time.Now().Add(2 * time.Second)
+// Capacity returns how many people are served in a second while inFlight of them ask at all times.
+// It does not count the warm-up, in which a slowed process opens its connections and fills its caches.
+func (c *Crowd) Capacity(ctx context.Context, inFlight int, warmUp, length time.Duration) float64 {
+	from := time.Now().Add(warmUp)
 	ctx, cancel := context.WithDeadline(ctx, from.Add(length))
 	defer cancel()
 	var served atomic.Int64

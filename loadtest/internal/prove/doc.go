@@ -18,6 +18,8 @@
 //   - The goal is not met if under 90% of the requests were served or refused during the overload.
 //   - It is not met either if the run served over 1.25 times the measured capacity, which was then wrong.
 //   - A run of people is invalid if the generator sent 1% of them over half a second late.
+//   - The gate's goal is missed unless everybody who turned red was stopped during an overload, and never passed
+//     again. It is also missed if no healthy person passed.
 //
 // # CPU figures
 //

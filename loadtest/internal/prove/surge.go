@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"qianma/loadtest/cost"
@@ -21,11 +22,12 @@ import (
 )
 
 // The steps in this file overload one tier behind nginx. That tier is held to a share of a core, so
-// that the generator takes nothing from it.
+// that the generator takes nothing from it. With larger shares, sending and refusing ten times the
+// capacity would saturate two cores.
 const (
-	codeServerShare = .1
+	codeServerShare = .07
 	proxyShare      = .1
-	nucleicShare    = .2 // heartbeats alone need almost a tenth of a core
+	nucleicShare    = .12
 )
 
 // Requests in flight to find a tier's capacity. They stay below the proxy's limits and queues.
@@ -85,26 +87,54 @@ type morningRun struct {
 
 // surge overloads a proxy, then a code server, and then both carriers while one of them is lost.
 func (r *stepRun) surge(ctx context.Context) error {
-	if _, err := r.signInPeople(ctx); err != nil {
-		return err
-	}
-	m := &morningRun{stepRun: r}
-	e, err := province.LoadEndpoints(r.data())
+	m, err := r.prepareMorning(ctx)
 	if err != nil {
-		return err
-	}
-	err = province.EachPhone(e, population.New(1, uint32(r.people)), func(person, credential string) {
-		m.phones = append(m.phones, crowd.Phone{Person: person, Credential: credential})
-	})
-	if err != nil {
-		return err
-	}
-	if m.gate, err = r.newGate(ctx, e); err != nil {
 		return err
 	}
 	err = errors.Join(m.withCrowd(ctx, proxyShare, m.slowProxy), m.withCrowd(ctx, 1, m.slowCodeServers))
-	r.record(gateRefusesRed, m.gate.judge())
+	if err == nil {
+		r.record(gateRefusesRed, m.gate.judge())
+	}
 	return err
+}
+
+// prepareMorning signs everybody in. A few people go to the gate, and the others are the crowd.
+func (r *stepRun) prepareMorning(ctx context.Context) (*morningRun, error) {
+	if r.people <= gatePeople {
+		return nil, fmt.Errorf("a surge needs more than %d people", gatePeople)
+	}
+	if _, err := r.signInPeople(ctx); err != nil {
+		return nil, err
+	}
+	r.catchUp(ctx)
+	e, err := province.LoadEndpoints(r.data())
+	if err != nil {
+		return nil, err
+	}
+	var phones []crowd.Phone
+	err = province.EachPhone(e, population.New(1, uint32(r.people)), func(person, credential string) {
+		phones = append(phones, crowd.Phone{Person: person, Credential: credential})
+	})
+	if err != nil {
+		return nil, err
+	}
+	g, err := newGate(ctx, e, phones[:gatePeople])
+	return &morningRun{stepRun: r, phones: phones[gatePeople:], gate: g}, err
+}
+
+// runWithGate runs phases, of which the first is an overload. The gate scans during that phase only.
+// A quarter into it, a group of the gate's people turns red, unless it is the healthy group.
+func (m *morningRun) runWithGate(ctx context.Context, c *crowd.Crowd, p *proxy, group int, phases ...crowd.Phase) (visits crowd.Visits, err error) {
+	overloaded, cancel := context.WithTimeout(ctx, phases[0].Length)
+	defer cancel()
+	var running sync.WaitGroup
+	running.Go(func() { m.gate.watch(overloaded, p) })
+	running.Go(func() { visits = c.Run(ctx, phases...) })
+	if group != healthyGroup && pause(ctx, phases[0].Length/4) {
+		err = m.gate.turnRed(ctx, group)
+	}
+	running.Wait()
+	return visits, err
 }
 
 // withCrowd runs f with new proxies, and a crowd that goes to the first of them.
@@ -124,6 +154,16 @@ func (m *morningRun) withCrowd(ctx context.Context, share float64, f func(contex
 
 var errNobodyServed = errors.New("nobody was served before the overload")
 
+// capacity measures how many people the slowed tier serves in a second, beside the gate's scans.
+func (m *morningRun) capacity(ctx context.Context, c *crowd.Crowd, p *proxy, inFlight int) float64 {
+	ctx, cancel := context.WithCancel(ctx)
+	var scanning sync.WaitGroup
+	defer scanning.Wait()
+	defer cancel()
+	scanning.Go(func() { m.gate.uncounted().watch(ctx, p) })
+	return c.Capacity(ctx, inFlight, m.probe, m.length)
+}
+
 func (m *morningRun) overload(capacity, times float64) crowd.Phase {
 	return crowd.Phase{Length: m.length, Rate: times * capacity, Urgent: urgentShare * capacity}
 }
@@ -135,14 +175,14 @@ func (m *morningRun) slowProxy(ctx context.Context, c *crowd.Crowd, proxies []*p
 		return err
 	}
 	return throttled([]int{worker}, proxyShare, func() error {
-		capacity := c.Capacity(ctx, handshakesInFlight, m.probe)
+		capacity := m.capacity(ctx, c, proxies[0], handshakesInFlight)
 		if capacity == 0 {
 			return errNobodyServed
 		}
-		defer m.gate.watch(ctx, proxies[0])()
 		overload := m.overload(capacity, slices.Max(m.overloads))
-		m.record(urgentAtProxy, surgeRun{c.Run(ctx, overload), overload, capacity}.judgeUrgent())
-		return nil
+		visits, err := m.runWithGate(ctx, c, proxies[0], proxyGroup, overload)
+		m.record(urgentAtProxy, surgeRun{visits, overload, capacity}.judgeUrgent())
+		return err
 	})
 }
 
@@ -152,16 +192,23 @@ func (m *morningRun) slowCodeServers(ctx context.Context, c *crowd.Crowd, proxie
 		return err
 	}
 	return throttled(pids, codeServerShare, func() error {
-		capacity := c.Capacity(ctx, codesInFlight, m.probe)
+		capacity := m.capacity(ctx, c, proxies[0], codesInFlight)
 		if capacity == 0 {
 			return errNobodyServed
 		}
-		defer m.gate.watch(ctx, proxies[0])()
 		var run surgeRun
 		var all []measurement
-		for _, times := range m.overloads {
+		for i, times := range m.overloads {
+			group := healthyGroup
+			if i == len(m.overloads)-1 {
+				group = codeServerGroup
+			}
 			overload, calm := m.overload(capacity, times), crowd.Phase{Length: m.after, Rate: capacity / 3}
-			run = surgeRun{c.Run(ctx, overload, calm), overload, capacity}
+			visits, err := m.runWithGate(ctx, c, proxies[0], group, overload, calm)
+			if err != nil {
+				return err
+			}
+			run = surgeRun{visits, overload, capacity}
 			all = append(all, combine(run.judgeServed(), run.judgeRecovery(calm.Length)))
 		}
 		m.record(phoneOverload, worstOf(all))
@@ -181,11 +228,11 @@ func (m *morningRun) loseCarrier(ctx context.Context, c *crowd.Crowd, survivor, 
 		killed <- err
 	}()
 	overload := m.overload(2*capacity, slices.Max(m.overloads))
-	run := surgeRun{c.Run(ctx, overload), overload, capacity}
-	if err := <-killed; err != nil {
+	visits, err := m.runWithGate(ctx, c, survivor, healthyGroup, overload)
+	if err := errors.Join(err, <-killed); err != nil {
 		return err
 	}
-	m.record(carrierLost, run.judgeShare())
+	m.record(carrierLost, surgeRun{visits, overload, capacity}.judgeShare())
 	return nil
 }
 

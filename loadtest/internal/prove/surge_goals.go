@@ -24,7 +24,7 @@ var (
 	urgentAtServers = &goal{name: "people without a saved code, at the overloaded code server", wanted: "0.99 served within 3 s", target: nearlyAll}
 	urgentAtProxy   = &goal{name: "the same at an overloaded proxy", wanted: urgentAtServers.wanted, target: nearlyAll}
 	carrierLost     = &goal{name: "a carrier is lost during the overload", wanted: "0.85 of the survivor's capacity served", target: served.target}
-	gateRefusesRed  = &goal{name: "meanwhile, saved green codes of positive people at a gate", wanted: "none passes", atMost: true}
+	gateRefusesRed  = &goal{name: "meanwhile, saved green codes of people who turn red", wanted: "a gate passes none after 60 s", target: 60, atMost: true}
 
 	surgeGoals = []*goal{phoneOverload, urgentAtServers, urgentAtProxy, carrierLost, gateRefusesRed}
 )

@@ -71,3 +71,26 @@ func TestOnlyUrgentPeopleLeaveASilentAddress(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestAGateMustStopWhoeverTurnedRed(t *testing.T) {
+	for name, c := range map[string]struct {
+		healthy string
+		red     []string // the instructions, 40 s apart; "": the gate asks for a document
+		want    verdict
+	}{
+		"stopped":              {"pass", []string{"pass", "", "stop", ""}, held},
+		"stopped too late":     {"pass", []string{"pass", "pass", "pass", "stop"}, missed},
+		"passes again":         {"pass", []string{"stop", "pass"}, missed},
+		"never heard of":       {"pass", []string{"pass", ""}, missed},
+		"nobody passes at all": {"", []string{"stop"}, missed},
+	} {
+		start := time.Now()
+		healthy, red := new(holder), &holder{turnsRed: true, redSince: start}
+		healthy.count(c.healthy, start)
+		for i, instruction := range c.red {
+			red.count(instruction, start.Add(time.Duration(i)*40*time.Second))
+		}
+		g := gate{holders: []*holder{healthy, red}}
+		expect(t, name, g.judge(), c.want, "of 1 were stopped")
+	}
+}
