@@ -358,6 +358,13 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of probes at {{ $labels.carrier }} fail or take over 10 s to reach the code'
           runbook: 'docs/alerts.md#qianmaresultslate'
+      - alert: QianmaProxyRefuses
+        expr: 'qianma_probe_refused_ratio > 0.1 and time() - qianma_probe_timestamp_seconds < 180'
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the proxy of {{ $labels.carrier }} refuses {{ $value | humanizePercentage }} of phones with a saved code'
+          runbook: 'docs/alerts.md#qianmaproxyrefuses'
       - alert: QianmaProbeFails
         expr: 'qianma_probe_success == 0 and time() - qianma_probe_timestamp_seconds < 180'
         for: 3m

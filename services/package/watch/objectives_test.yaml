@@ -94,6 +94,18 @@ tests:
           - {labels: '{alertname="QianmaResultsLate", severity="critical"}', value: 1}
           - {labels: '{alertname="QianmaResultsLate", severity="warning"}', value: 1}
           - {labels: '{alertname="QianmaProbeFails", severity="warning"}', value: 1}
+  - name: one proxy refuses a crowd, and the other proxy a burst
+    interval: 1m
+    input_series:
+      - {series: 'qianma_probe_timestamp_seconds{carrier="unicom"}', values: '0+60x9'}
+      - {series: 'qianma_probe_refused_ratio{carrier="unicom"}', values: '0.7x9'}
+      - {series: 'qianma_probe_timestamp_seconds{carrier="mobile"}', values: '0+60x9'}
+      - {series: 'qianma_probe_refused_ratio{carrier="mobile"}', values: '0 0.1 0.1 0.7 0x5'}
+    promql_expr_test:
+      - expr: 'count by (carrier) (ALERTS{alertstate="firing", alertname="QianmaProxyRefuses"})'
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{carrier="unicom"}', value: 1}
   - name: every public address fails
     interval: 1m
     input_series:

@@ -40,7 +40,11 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	results := make([]Result, len(p.Names()))
 	var wg sync.WaitGroup
 	for i, carrier := range p.Names() {
-		wg.Go(func() { results[i] = run(bounded, p, carrier) })
+		wg.Go(func() {
+			refused := refusedShare(bounded, p, carrier)
+			results[i] = run(bounded, p, carrier)
+			results[i].RefusedShare = refused
+		})
 	}
 	wg.Wait()
 	if ctx.Err() != nil {
@@ -51,6 +55,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	} else {
 		for _, r := range results {
 			out.Println(r.String())
+			if r.Overloaded() {
+				out.Println(r.Refusals())
+			}
 		}
 	}
 	if err := errors.Join(err, c.save(p.Name, results)); err != nil {
@@ -98,6 +105,11 @@ func (r Result) String() string {
 	return text
 }
 
+// Refusals describes RefusedShare.
+func (r Result) Refusals() string {
+	return fmt.Sprintf("the proxy of %s refuses about %.0f%% of phones with a saved code", r.Carrier, 100*r.RefusedShare)
+}
+
 func lastFile(data string) string { return filepath.Join(data, "metrics", "probe.json") }
 
 // Last returns the results of the last probe; none if there was none, or they cannot be read.
@@ -136,6 +148,7 @@ func metrics(name string, results []Result) string {
 	gauge("qianma_probe_code_success", "1 if the probe got a code from current data.", func(r Result) float64 { return number[r.Failed != StepCode] })
 	gauge("qianma_probe_code_seconds", "How long the probe waited for a code; 0 if it got none.", func(r Result) float64 { return r.CodeSeconds })
 	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed or sent no swab.", func(r Result) float64 { return r.DeliverySeconds })
+	gauge("qianma_probe_refused_ratio", "Share of ten requests through the proxy, as from phones with a saved code, that were refused for overload.", func(r Result) float64 { return r.RefusedShare })
 	results = slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return r.Replication == nil })
 	gauge("qianma_probe_replication_success", "1 if the probe's result reached the other carrier's code; absent if that carrier serves no codes.", func(r Result) float64 { return number[r.Replication.Arrived] })
 	gauge("qianma_probe_replication_seconds", "Time from the probe's result to the other carrier's code, or until the probe gave up.", func(r Result) float64 { return r.Replication.Seconds })

@@ -40,9 +40,10 @@ type Result struct {
 	Failed          string    `json:"failed,omitempty"` // the step that failed
 	Error           string    `json:"error,omitempty"`
 	CodeSeconds     float64   `json:"code_seconds"`
-	DeliverySeconds float64   `json:"delivery_seconds"` // from sending the result until the code shows it
+	DeliverySeconds float64   `json:"delivery_seconds"`       // from sending the result until the code shows it
+	RefusedShare    float64   `json:"refused_share,omitzero"` // of phones with a saved code, from 0 to 1
 
-	// Replication is the same for the other carrier's code. It is nil if that carrier serves no codes.
+	// Replication is DeliverySeconds for the other carrier's code. It is nil if that carrier serves no codes.
 	Replication *Replication `json:"replication,omitempty"`
 }
 
@@ -55,6 +56,9 @@ type Replication struct {
 
 // Partitioned reports whether the other carrier serves codes without the result.
 func (r Result) Partitioned() bool { return r.Replication != nil && !r.Replication.Arrived }
+
+// Overloaded reports whether so many phones are refused that it is no mere burst.
+func (r Result) Overloaded() bool { return r.RefusedShare > 0.1 } // as QianmaProxyRefuses
 
 // CodeOnly reports whether the probe passed without sending a swab, because COVID-19 has no outbreak.
 func (r Result) CodeOnly() bool { return r.Failed == "" && r.DeliverySeconds == 0 }

@@ -86,6 +86,24 @@ func TestTheProbeReadsItsResultAtTheOtherCarrier(t *testing.T) {
 	}
 }
 
+// Method: like nginx, a fake proxy refuses only requests that have seen and name no process.
+func TestTheProbeSeesTheProxysRefusals(t *testing.T) {
+	var asked atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		canWait := r.URL.Path == "/v1/code" && r.URL.Query().Get("seen") != ""
+		if canWait && asked.Add(1)%2 == 0 {
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+	}))
+	defer server.Close()
+	for display, want := range map[string]float64{server.URL + "/unicom-display-1": 0.5, server.URL: 0} {
+		p := &province.Province{Passes: &access.Passes{Data: t.TempDir()}, Carriers: map[string]map[string][]string{"unicom": {"display": {display}}}}
+		if got := refusedShare(t.Context(), p, "unicom"); got != want {
+			t.Errorf("%s: %v, want %v", display, got, want)
+		}
+	}
+}
+
 // Outside an outbreak no result reaches a code, so the probe must neither send a result nor wait for it.
 func TestTheProbeWritesNothingOutsideAnOutbreak(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -179,7 +179,11 @@ func (o *Overview) diagnoseCodes(s Service) {
 }
 
 func (o *Overview) diagnoseProbe(carrier string) {
-	switch r := o.recentProbe(carrier); {
+	r := o.recentProbe(carrier)
+	if r.Overloaded() {
+		o.report("overload", "%s", r.Refusals())
+	}
+	switch {
 	case r.Failed != "":
 		o.report("probe_failed", "the last probe of %s", r)
 	case r.CodeSeconds > slowSeconds:

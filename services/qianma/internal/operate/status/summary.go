@@ -31,6 +31,9 @@ func (o *Overview) verdict(out *term.Output) string {
 	at := map[string][]string{}
 	var probeGotNone []string // status bypasses the proxies, so only the probe sees them fail
 	for _, s := range o.Service {
+		if s.Codes == codesServed && o.recentProbe(s.Carrier).Overloaded() {
+			s.Codes = codesShed
+		}
 		at[s.Codes] = append(at[s.Codes], s.Carrier)
 		if o.recentProbe(s.Carrier).Failed == probe.StepCode {
 			probeGotNone = append(probeGotNone, s.Carrier)

@@ -114,6 +114,8 @@ func TestTheProbeShowsAProxyFault(t *testing.T) {
 	for want, result := range map[string]probe.Result{
 		"Codes may not reach residents":           {Carrier: "mobile", At: now, Failed: probe.StepCode},
 		"! the last probe of mobile waited 3.0 s": {Carrier: "mobile", At: now, CodeSeconds: 3},
+		"! the proxy of mobile refuses about 90%": {Carrier: "mobile", At: now, RefusedShare: 0.9},
+		"Codes are degraded":                      {Carrier: "mobile", At: now, RefusedShare: 0.9},
 		"Codes are served  ":                      {Carrier: "mobile", At: now.Add(-time.Hour), Failed: probe.StepCode},
 	} {
 		o := sixHosts()
