@@ -288,11 +288,13 @@ func (f *follower) followRecords() error {
 	return f.markChanged(subjects)
 }
 
-// followRuleSet rechecks all tubes under a new rule set, which may change how long any tube colours.
+// followRuleSet rechecks all tubes when the rules change how a tube colours. Other changes, such as a grace
+// period in an overload, must not cost a recheck.
 func (f *follower) followRuleSet() {
 	active, progress := f.reader.RuleSets.Active(f.reader.Now()), f.store.Progress()
-	if ruleSet := fmt.Sprint(active.Name, " ", active.Version); ruleSet != progress.RuleSet {
-		progress.RuleSet = ruleSet
+	terms := fmt.Sprint(active.Positive, active.PoolPositive, active.Conflict, active.Inconclusive, active.Reach())
+	if terms != progress.RuleSet {
+		progress.RuleSet = terms
 		f.store.SetProgress(progress)
 		f.beginRecheck()
 	}

@@ -43,7 +43,7 @@ type Progress struct {
 	Cursor  pb.Cursor // in the middle store
 	Reach   int64     // how many milliseconds back the reports were listed
 	Basis   string    // names the outbreaks under which the tubes were read
-	RuleSet string    // name and version
+	RuleSet string    // its terms for tubes
 	Walked  string    // the last tube of the round-robin walk
 	Recheck Recheck
 }
