@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/audit"
 	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
@@ -92,6 +93,29 @@ func TestOnlyAGateLearnsASavedCodesNewResult(t *testing.T) {
 	if status, got, _ := g.As(Caller("lab-1", "", access.Lab), "POST", verifyCurrent, body); status != 403 {
 		t.Errorf("a lab got %d %s", status, got)
 	}
+}
+
+func TestAKeptTokenTellsNoBadNewsUnrecorded(t *testing.T) {
+	g, gate, p := NewEnforced(t), Caller("gate-1", "520103", access.Gate), Somebody(1)
+	setTest(g.Display, p, pb.OutcomeNegative, 10, 20*time.Hour)
+	saved := g.Show(p, "&include=offline").OfflineToken
+	server := g.Peer(func(c *api.Config) { c.LooksDir = t.TempDir() })
+	scan := func(want string) { server.Told(gate, verifyCurrent, want, `{"token":%q}`, saved) }
+	wantLooks := func(want int) {
+		t.Helper()
+		if entries, _ := server.API.LooksAt(t.Context(), new(PhoneOf(p)), audit.Query{Person: p.String()}); len(entries) != want {
+			t.Errorf("the holder is shown %d lookups, want %d", len(entries), want)
+		}
+	}
+	for range access.LooksPerMinute - 1 {
+		scan(`"instruction":"pass"`)
+	}
+	wantLooks(0)
+	g.Imposed(p, "520103", "confirmed", "")
+	scan(`"instruction":"stop"`)
+	wantLooks(1)
+	scan("rate_exceeded")
+	server.Told(gate, "/v1/verify", `"instruction":"stop"`, `{"person":%q}`, p)
 }
 
 func TestAnOfflineTokenEndsWhenAKnownRestrictionStarts(t *testing.T) {

@@ -11,6 +11,8 @@
 //
 //   - `POST /v1/verify` checks a QR token. With `document` or `person`, it also returns the current code in
 //     `present`. Checking a token alone is not recorded.
+//   - A check with `?current=true` counts as a lookup unless its instruction is `pass`. These checks have a rate
+//     limit of their own, as high as that of lookups.
 //   - A gate that looks up a card gets the colour, the masked name and an `instruction`: `pass`, `ask`,
 //     `stop`, or `register` for an unknown person. It gets no reasons and no risk level.
 //   - `valid`, `reason` and `belongs` describe the token. Without a token, they are `false`, `malformed`

@@ -21,10 +21,16 @@ import (
 const searchLimit = time.Second
 
 // current returns the present code of a valid offline token's holder, or nil if that is in any doubt.
-// The check is not recorded: a record would be a trail of where healthy people have been.
+//
+// A person who may pass is not recorded: that would be a trail of where healthy people have been. Any other
+// answer counts as a lookup, so that nobody learns bad news from a kept token without the holder seeing it.
 func (h *handler) current(r *http.Request, c *token.Claims) (*code.Current, error) {
-	if bad := web.Visit(r).Proved(access.Gate, access.Officer); bad != nil {
+	v := web.Visit(r)
+	if bad := v.Proved(access.Gate, access.Officer); bad != nil {
 		return nil, bad
+	}
+	if err := h.looks.LimitSavedCodes(v); err != nil {
+		return nil, err
 	}
 	first, last, ok := locator.Range(h.Hasher, c)
 	if !ok {
@@ -37,7 +43,14 @@ func (h *handler) current(r *http.Request, c *token.Claims) (*code.Current, erro
 	if !found {
 		return nil, nil
 	}
-	return h.Current(r.Context(), holder)
+	current, err := h.Current(r.Context(), holder)
+	if current == nil || current.Instruction == "pass" {
+		return current, err
+	}
+	if h.recordLookup(v, holder, "") != nil {
+		return nil, nil // an error would itself give the news away
+	}
+	return current, nil
 }
 
 // holderWithSession searches this process's own copy of the sessions, which has nearly everybody with a phone.

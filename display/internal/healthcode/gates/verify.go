@@ -125,23 +125,33 @@ func (h *handler) lookUp(r *http.Request, p identity.Person, place string) (*cod
 	if place != "" && !rules.IsDivision(place) {
 		return nil, rest.Explain(rules.CodeDivision)
 	}
-	byGate := v.Caller != nil && v.Caller.Roles.Has(access.Gate) && !v.Caller.Roles.Has(access.Officer)
-	if byGate {
-		if err := h.looks.Take(v, p, place); err != nil {
-			return nil, err
-		}
-	} else if bad := h.ActFor(v, p); bad != nil {
-		return nil, bad
+	if err := h.recordLookup(v, p, place); err != nil {
+		return nil, err
 	}
 	out, err := h.Present(r.Context(), p, place)
 	if err != nil {
 		return nil, err
 	}
-	if byGate && v.Enforced() { // the level would reveal whether the person is a case or a contact
+	if isGate(v) && v.Enforced() { // the level would reveal whether the person is a case or a contact
 		out.Level, out.Reasons = out.Colour, []code.AnswerReason{}
 	}
 	_ = h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { out.Name, _ = h.Masked(r, displaypb.Person(p)) }) // the name is optional
 	return out, nil
+}
+
+func isGate(v *access.Visit) bool {
+	return v.Caller != nil && v.Caller.Roles.Has(access.Gate) && !v.Caller.Roles.Has(access.Officer)
+}
+
+// recordLookup records that the caller looks up p, or returns why the caller may not.
+func (h *handler) recordLookup(v *access.Visit, p identity.Person, place string) error {
+	if isGate(v) {
+		return h.looks.Take(v, p, place)
+	}
+	if bad := h.ActFor(v, p); bad != nil {
+		return bad
+	}
+	return nil
 }
 
 // named returns the person whom the request names.
