@@ -45,14 +45,26 @@ func (b *browser) savedCodes(w *world) {
 			b.t.Errorf("the servers are %s, and the gate says %q", name, eval[string](b, `$("say").textContent`))
 		}
 	}
+	b.holds("an unconfirmed code gets no tick", `$("shape").textContent === SHAPES.unknown`)
 	b.run(`fetch = realFetch; window.realAsk = ask; ask = () => new Promise(() => {})`)
 	b.holds("a fresh code needs no server", scanSays(w.token(healthy, "green"), "pass"))
 
 	b.run(`ask = (path, o) => path.includes("current") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, { body: o.body })) : realAsk(path, o)`)
 	b.run(`await check(%q); release()`, outdated)
 	b.holds("a late answer corrects the verdict", `says(T().stop)`)
-	b.run(`await check(%q); await check(%q); $("callBack").click(); release()`, outdated, w.token(healthy, "green"))
+	b.run(`await check(%q); await check(%q); fill($("callBack"), []); release()`, outdated, w.token(healthy, "green"))
 	b.holds("after the next scan it calls the person back", `says(T().pass) && $("callBack").textContent.includes(T().stop)`)
+	b.holds("a full-screen verdict does not cover the warning", `(() => {
+		document.body.dataset.full = "true";
+		const box = $("callBack").firstChild.getBoundingClientRect();
+		return $("callBack").contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
+	})()`)
+
+	b.run(`ask = (path, o) => path.includes("verify") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, o)) : new Promise(() => {})`)
+	b.holds("a card does not wait for servers that were silent", fmt.Sprintf(`line.is("silent"), lookUp({ person: %q }, () => false).then(() => says(T().unsure))`, w.person(restricted)))
+	b.run(`release()`)
+	b.holds("a late answer corrects the card's verdict", `says(T().stop)`)
+	b.holds("a server may pass a card on stale data", `judge({ colour: "green", instruction: "pass", stale: true }, []), says(T().pass)`)
 	b.holds("the server's instruction decides", `judge({ colour: "green", instruction: "ask" }, []), says(T().passManaged)`)
 
 	b.run(`$("rule").value = "48"`)

@@ -8,11 +8,11 @@ const AGAIN = 1500;                // an answer fills the screen for so long; a 
 let keys = store.read("keys", { at: 0, keys: [] });
 let count = store.read("count", { day: "", n: 0 });
 const QUICK = { limit: 1200, within: 2000 }; // people stand and wait: two doors are asked, then the kept keys decide
-const CONFIRM_WAIT = 200;          // so long a saved code's verdict waits for the server; a later answer corrects it
+const CONFIRM_WAIT = 200;          // so long a verdict waits for a server that may be silent; a later answer corrects it
 const TOKEN_HOURS = 124;           // the greatest age of a test that a token states
 const COMPARE = 60e3;              // so long a card can be compared with the code before it
 let last = { text: "", at: 0 }, before = "", timer = 0; // before: the last answer, in few words
-let checks = 0; // an answer that comes after the next person's check has begun is dropped
+let checks = 0; // an answer that comes after the next person's check has begun is no verdict
 let shown = { claims: null, token: "", at: 0 }; // the last code: its claims, and its text if it was a saved one
 
 async function fetchKeys() {
@@ -103,7 +103,8 @@ function judge(code, notes, check, title) {
   const test = code.colour === "green" && hours && t.testWithin(Math.ceil(hours)); // beside another colour it would read as a reason to admit
   const more = [t.colours[code.colour], code.under_management && t.monitored, test, code.stale && t.staleCode];
   const verdict = (colour, what, step, sound) => {
-    say(colour, SHAPES[colour], what, more.concat(notes).filter(Boolean).join(" · "), colour === "green" && step !== "pass");
+    const unconfirmed = saved && what === t.showCard; // from two steps away, a tick reads as "Pass"
+    say(colour, unconfirmed ? SHAPES.unknown : SHAPES[colour], what, more.concat(notes).filter(Boolean).join(" · "), colour === "green" && step !== "pass");
     $("step").textContent = spoken(t.steps[step]);
     answered(sound);
   };
@@ -115,7 +116,8 @@ function judge(code, notes, check, title) {
   if (rule && !hasRequiredTest(code, age)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
   if (code.instruction && code.instruction !== "pass") return verdict("green", t.passManaged, check || (code.stale ? "compare" : "monitored"), "ask");
   if (code.under_management) return verdict("green", title || (check ? t.passDoubt : t.passManaged), check || "monitored", "ask");
-  if (check || code.stale) return verdict("green", title || t.passDoubt, check || "compare", "ask");
+  const isStaleToken = code.stale && !code.instruction; // a server's instruction allows for the age of its data
+  if (check || isStaleToken) return verdict("green", title || t.passDoubt, check || "compare", "ask");
   verdict("green", t.pass, "pass", "good");
 }
 
@@ -192,47 +194,67 @@ async function checkSaved(token, claims) {
     judge(current, [note]);
   };
   const asked = claims.colour === "green" ? currentOf(token) : Promise.resolve();
-  const prompt = await Promise.race([asked, new Promise((done) => setTimeout(done, CONFIRM_WAIT))]);
+  const prompt = await promptly(asked);
   if (mine === checks) {
     if (signIn.needed()) return ready();
     if (prompt) return confirm(prompt);
     const comparable = !line.kind || claims.holder !== undefined;
     judge(claims, [note, comparable && t.compareCard], comparable ? "saved" : "compare", t.showCard);
   }
-  asked.then((late) => {
-    if (!late) return;
-    const passes = late.instruction === "pass";
-    if (mine === checks && (!passes || time.now() - scannedAt < QUICK.within)) { // later, "Pass" could be taken for the next person's
-      count.n--; // the person has been counted
-      confirm(late);
-    } else if (!passes) callBack(scannedAt, late);
-  });
+  asked.then((late) => late && correctVerdict(mine, scannedAt, late, () => confirm(late)));
 }
 
-// callBack warns of a person whose answer came after the next scan. It stays until it is tapped.
+// promptly is what was asked, or undefined if that takes longer than a queue can wait.
+const promptly = (asked) => Promise.race([asked, new Promise((done) => setTimeout(done, CONFIRM_WAIT))]);
+
+// correctVerdict acts on a code that came after the verdict of its check. showVerdict replaces that verdict.
+function correctVerdict(checkNumber, scannedAt, code, showVerdict) {
+  const passes = code.instruction ? code.instruction === "pass" : code.colour === "green"; // release 0.4 gives no instruction
+  const personMayHaveLeft = time.now() - scannedAt >= QUICK.within;
+  if (checkNumber !== checks) {
+    if (!passes) callBack(scannedAt, code);
+    return;
+  }
+  if (passes && personMayHaveLeft) return; // "Pass" could be taken for the next person's
+  count.n--; // the person has been counted
+  showVerdict();
+}
+
+// callBack warns of a person whose answer came after the next scan. Each warning stays until it is tapped.
 function callBack(scannedAt, { instruction }) {
   const t = T();
-  $("callBack").textContent = spoken(t.callBack(clock(scannedAt, "second"), instruction === "stop" ? t.stop : t.ask));
+  const warning = element("p", spoken(t.callBack(clock(scannedAt, "second"), instruction === "stop" ? t.stop : t.ask)));
+  warning.onclick = () => warning.remove();
+  $("callBack").appendChild(warning);
   signal("bad");
 }
 
 // lookUp judges the present code of who, {document} or {person}. A saved code that was shown just
 // before is compared with it. offline answers where the province does not.
+// Once the servers have been found silent, the queue no longer waits for them.
 async function lookUp(who, offline) {
-  const t = T(), mine = checks, token = time.now() - shown.at < COMPARE ? shown.token : "";
-  try {
-    const { present, belongs } = await (await ask("/v1/verify?neighbours=true", { body: Object.assign({ token }, who) })).json();
-    if (mine !== checks) return;
+  const t = T(), mine = checks, scannedAt = time.now(), token = scannedAt - shown.at < COMPARE ? shown.token : "";
+  const confirm = ({ present, belongs }) => {
     shown = { claims: null, token: "", at: 0 };
     if (present.known === false) return unsure(t.unknownGate);
     const other = token && !belongs;
     judge(present, [present.name, who.person && t.paperCard, token && (other ? t.otherCard : t.sameCard)], (who.person || other) && "compare");
+  };
+  const judgeOffline = async (why) => {
+    if (!(await offline())) unsure(who.person ? t.paperOffline : t[(why || "silent") + "Nothing"]);
+  };
+  const asked = ask("/v1/verify?neighbours=true", { body: Object.assign({ token }, who) }).then((r) => r.json());
+  try {
+    const answer = await (line.kind ? promptly(asked) : asked);
+    if (answer && mine === checks) return confirm(answer);
+    if (mine === checks) await judgeOffline(line.kind);
+    asked.then((late) => correctVerdict(mine, scannedAt, late.present, () => confirm(late)), () => { /* the offline verdict stands */ });
   } catch (e) {
     if (mine !== checks) return;
     if (e.signedOut || /_forbidden$/.test(e.code)) return say("none", "", t.deviceTrouble, t.errors[e.code]); // no verdict, and not counted
     if (e.kind === "refused") { say("unknown", SHAPES.unknown, t.errors[e.code] || t.errors.other(e.code), ""); return answered("bad"); }
     if (e.code === "rate_exceeded") return unsure(t.tooManyCards); // the list of the day lacks other counties
-    if (!(await offline())) unsure(who.person ? t.paperOffline : t[(e.kind || "silent") + "Nothing"]);
+    await judgeOffline(e.kind);
   }
 }
 
@@ -318,7 +340,6 @@ $("ask").onsubmit = (event) => {
 };
 catchScans("text");
 $("answer").onclick = small;
-$("callBack").onclick = () => { $("callBack").textContent = ""; };
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
 $("rule").value = store.get("venueRule") || "0";
 $("rule").onchange = () => store.set("venueRule", $("rule").value);
