@@ -3,6 +3,7 @@ package person_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -181,15 +183,19 @@ func TestTheOfficeLearnsOfFailedMessages(t *testing.T) {
 	}
 }
 
-func TestOneDisplaySendsForItsCarrier(t *testing.T) {
-	gw := newGateway(t)
-	leader := NewEnforced(t, gw.connect)
-	follower := leader.Peer(func(c *api.Config) {
+func followerOf(leader *Enforced) *Enforced {
+	return leader.Peer(func(c *api.Config) {
 		c.Webhook.AskLeader = func(ctx context.Context, request []byte) ([]byte, bool) {
 			reply, _ := leader.API.TellMessages(ctx, request)
 			return reply, false
 		}
 	})
+}
+
+func TestOneDisplaySendsForItsCarrier(t *testing.T) {
+	gw := newGateway(t)
+	leader := NewEnforced(t, gw.connect)
+	follower := followerOf(leader)
 	leader.FoundPositive(applicant(leader, MotherID, withPhone), "TUBE1")
 	gw.wantNew(".*红码.*", leader, follower)
 
@@ -200,6 +206,91 @@ func TestOneDisplaySendsForItsCarrier(t *testing.T) {
 	gw.wantNew(".*红码.*", follower)
 	if n := gw.requests.Load(); n != 2 {
 		t.Errorf("%d requests for two messages", n)
+	}
+}
+
+func TestALeadersOldMessageDoesNotStandForAColourThatReturns(t *testing.T) {
+	gw := newGateway(t)
+	leader := NewEnforced(t, gw.connect)
+	follower, p := followerOf(leader), applicant(leader, MotherID, withPhone)
+	wantFromFollower := func(pattern string) {
+		t.Helper()
+		gw.wantNew("", follower)
+		leader.Later(10 * time.Minute)
+		gw.wantNew(pattern, follower)
+	}
+	leader.FoundPositive(p, "TUBE1")
+	gw.wantNew(".*红码.*", leader, follower)
+	leader.Later(15 * 24 * time.Hour)
+	wantFromFollower(".*绿码.*")
+	leader.FoundPositive(p, "TUBE2")
+	wantFromFollower(".*红码.*")
+}
+
+// faultyDisk opens no store while it is failing.
+type faultyDisk struct {
+	vfs.FS
+	failing bool
+}
+
+func (d *faultyDisk) Lock(name string) (io.Closer, error) {
+	if d.failing {
+		return nil, syscall.ENOSPC
+	}
+	return d.FS.Lock(name)
+}
+
+func TestAFullDiskLosesNoMessageAndHoldsUpTheSweep(t *testing.T) {
+	gw, disk := newGateway(t), &faultyDisk{FS: vfs.NewMem()}
+	g := NewEnforced(t, gw.connect, func(c *api.Config) { c.Webhook.FS, c.Webhook.Dir = disk, "outbox" })
+	p := applicant(g, MotherID, withPhone)
+	restriction := RestrictionID(g.Accept("/v1/restrictions", RestrictionJSON(p, "")))
+	gw.wantNew(".*红码.*", g)
+	if err := g.API.Close(); err != nil {
+		t.Fatal(err)
+	}
+	disk.failing = true
+	g.Accept("/v1/releases", ReleaseJSON(p, restriction))
+	g.Erases(applicant(g, FatherID, ""))
+	g.BothVote()
+	if g.Pass("sweep-outbox") == nil {
+		t.Error("an outbox that is not open counts as swept")
+	}
+	for range 100 {
+		if g.Pass("webhook-settings") == nil {
+			t.Fatal("the full disk is not reported")
+		}
+	}
+	disk.failing = false
+	gw.wantNew(".*绿码.*", g)
+	g.MustPass("sweep-outbox")
+}
+
+func TestACorruptOutboxIsReplaced(t *testing.T) {
+	gw, dir := newGateway(t), filepath.Join(t.TempDir(), "outbox")
+	g := NewEnforced(t, gw.connect, func(c *api.Config) { c.Webhook.FS, c.Webhook.Dir = vfs.Default, dir })
+	g.ApprovedList(applicant(g, MotherID, withPhone))
+	gw.status.Store(http.StatusServiceUnavailable)
+	gw.wantNew("", g)
+	if err := g.API.Close(); err != nil {
+		t.Fatal(err)
+	}
+	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))
+	content, err := os.ReadFile(tables[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	content[10]++
+	if err := os.WriteFile(tables[0], content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if errors.Join(g.Pass("webhook-settings"), g.Pass("webhook-review"), g.Pass("webhook-settings")) == nil {
+		t.Error("the corruption is not reported")
+	}
+	gw.status.Store(0)
+	gw.wantNew(".*红码.*", g)
+	if err := g.API.Close(); err != nil {
+		t.Fatal(err)
 	}
 }
 

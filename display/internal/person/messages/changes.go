@@ -69,12 +69,17 @@ func (s *Service) noteColour(e *code.Evaluation) error {
 			return stored
 		}
 		var cause colour.Reason
-		if shown != plainGreen {
+		if shown != plainGreen && len(e.Verdict.Reasons) > 0 {
 			cause = firstCause(&e.Verdict)
 		}
 		// With the last id in it, the id is new even if a colour returns for the same cause.
 		occasion := fmt.Sprintln(lowestDocument(e), last.ID, shown.Colour, shown.Managed, cause.Since)
-		return s.newMessage(key, e.Who, shown, cmp.Or(cause.Source, last.Office), occasion)
+		next := s.newMessage(key, e.Who, shown, cmp.Or(cause.Source, last.Office), occasion)
+		next.After = last.After
+		if last.State == sent {
+			next.After = last.At
+		}
+		return next
 	})
 }
 

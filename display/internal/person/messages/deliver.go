@@ -106,8 +106,9 @@ func (s *Service) send(ctx context.Context, group []request) error {
 		}
 	}
 	var outage error
-	if allFailed && pause == 0 {
-		pause, outage = gatewayPause, fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", results[0])
+	if onlyThrottled := 0 < pause && pause < gatewayPause; allFailed && !onlyThrottled {
+		pause = max(pause, gatewayPause)
+		outage = fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", results[0])
 	}
 	s.pausedUntil.Store(s.Now() + min(pause, maxRetryPause).Milliseconds())
 	return outage
@@ -145,7 +146,7 @@ func (s *Service) followLeader(ctx context.Context, page []*message) (own []*mes
 	now := s.Now()
 	for _, m := range page {
 		next := *m
-		if theirs := ofLeader[m.Key]; theirs != nil && theirs.News == m.News {
+		if theirs := ofLeader[m.Key]; theirs.standsFor(m) {
 			next.ID, next.State = theirs.ID, theirs.State
 		} else if m.age(now) >= leaderGrace {
 			own = append(own, m)

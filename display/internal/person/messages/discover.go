@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"io/fs"
 	"maps"
 	"time"
 
@@ -147,9 +149,32 @@ func (s *Service) expire(m *message) error {
 	return s.outbox.replace(m, nil)
 }
 
-// Sweep returns the steps of a pass that takes erased people off the disk.
+var errUnswept = errors.New("the outbox is not open, so erased people may remain in it: see the failures of the job webhook-settings")
+
+// Sweep returns the steps of a pass that takes erased people off the disk. The steps fail while an outbox
+// exists that is not open.
 func (s *Service) Sweep(terms *retention.Terms) jobs.Step {
-	walk := s.walk(func(ctx context.Context, page []*message) error {
+	_ = s.configure(context.Background()) // after a start the outbox may not be open yet; the settings' job reports errors
+	var swept *outbox
+	var step jobs.Step
+	return func(ctx context.Context) (done bool, err error) {
+		s.opening.RLock()
+		defer s.opening.RUnlock()
+		if !s.outbox.isUsable() {
+			if _, err := s.config.FS.Stat(s.config.Dir); errors.Is(err, fs.ErrNotExist) {
+				return true, nil
+			}
+			return false, errUnswept
+		}
+		if swept != s.outbox { // reopening loses the last deletions
+			swept, step = s.outbox, s.deleteErased(terms)
+		}
+		return step(ctx)
+	}
+}
+
+func (s *Service) deleteErased(terms *retention.Terms) jobs.Step {
+	return s.walk(func(ctx context.Context, page []*message) error {
 		for _, m := range page {
 			if m.At > terms.ErasedUntil(retention.Person(m.Person)) {
 				continue
@@ -163,8 +188,6 @@ func (s *Service) Sweep(terms *retention.Terms) jobs.Step {
 		}
 		return nil
 	})
-	_ = s.configure(context.Background()) // after a start the outbox may not be open yet; the settings' job reports errors
-	return s.whileOn(func() jobs.Step { return walk })()
 }
 
 // walk returns steps that visit all messages, a page at a time.

@@ -54,6 +54,17 @@ type message struct {
 	State   state  `json:"state"`
 	At      int64  `json:"at"`                // when this display noticed the news
 	NextTry int64  `json:"next_try,omitzero"` // 0: the state is final
+	// After is the At of the last earlier message on the topic that was sent, or 0.
+	After int64 `json:"after,omitzero"`
+}
+
+// standsFor reports whether another display's message makes it needless to send own. The ids differ if the
+// displays have seen different colours before. Equal news then suffices, unless the person has had other news since.
+func (m *message) standsFor(own *message) bool {
+	if m == nil || m.News != own.News {
+		return false
+	}
+	return m.ID == own.ID || m.At > own.After
 }
 
 func (m *message) age(now int64) time.Duration { return time.Duration(now-m.At) * time.Millisecond }

@@ -69,6 +69,9 @@ func openOutbox(fs vfs.FS, dir string, log *slog.Logger) (_ *outbox, err error) 
 	return o, nil
 }
 
+// isUsable reports whether the outbox is open, and has not failed.
+func (o *outbox) isUsable() bool { return o != nil && o.healthy.Err() == nil }
+
 // flush writes to disk what is only in memory, if that is more than the given size.
 func (o *outbox) flush(aboveBytes int64) error {
 	if o.unflushed.Load() <= aboveBytes {
@@ -88,7 +91,7 @@ func (o *outbox) purge(ctx context.Context) error {
 	return o.pace.Purge(ctx, o.db)
 }
 
-// checked reports an error as a failure of the outbox, which is then replaced.
+// checked reports an error as a failure of the outbox, which is then reopened.
 func (o *outbox) checked(err error) error {
 	if err != nil {
 		o.failure.Report(err)

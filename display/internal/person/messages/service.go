@@ -1,6 +1,7 @@
 package messages
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/raftlog"
 	"qianma/cluster/web"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/code"
@@ -25,9 +27,6 @@ import (
 
 // pageSize is how many people or messages one step of a job handles.
 const pageSize = 512
-
-// maxFailedOpens is how often in a row an outbox may fail to open before it is given up as damaged.
-const maxFailedOpens = 12
 
 // Config connects the service to its process. The zero value sends nothing.
 type Config struct {
@@ -62,8 +61,7 @@ type Service struct {
 
 	configuring sync.Mutex   // held while the outbox may be opened or closed
 	opening     sync.RWMutex // held for reading while the outbox is used
-	outbox      *outbox      // nil while the webhook is off
-	failedOpens int
+	outbox      *outbox      // nil while the webhook is off, or the outbox cannot be opened
 
 	checking    sync.Mutex   // keeps an older evaluation from overwriting a newer
 	pausedUntil atomic.Int64 // no request is made before this time
@@ -105,7 +103,7 @@ func (s *Service) whileOn(begin func() jobs.Step) func() jobs.Step {
 		return func(ctx context.Context) (done bool, err error) {
 			s.opening.RLock()
 			defer s.opening.RUnlock()
-			if s.outbox == nil || s.outbox.healthy.Err() != nil {
+			if !s.outbox.isUsable() {
 				return true, nil
 			}
 			return step(ctx)
@@ -123,32 +121,35 @@ func (s *Service) configure(context.Context) error {
 		s.gateway.Store(g)
 	}
 	wanted := g != nil || invalid != nil
-	isOpen := s.outbox != nil && s.outbox.healthy.Err() == nil
-	if wanted && isOpen {
+	if wanted && s.outbox.isUsable() {
 		return errors.Join(invalid, s.outbox.flush(0))
 	}
 	return errors.Join(invalid, s.reopen(wanted))
 }
 
-// reopen deletes an outbox that has failed or is not wanted. If one is wanted, it opens it.
-func (s *Service) reopen(wanted bool) (err error) {
+// reopen closes the outbox, and opens it again if it is wanted. A full disk or a failed read passes, so
+// only a corrupt outbox is replaced. The other displays have its messages too.
+func (s *Service) reopen(wanted bool) error {
 	s.opening.Lock()
 	defer s.opening.Unlock()
 	fs, dir := s.config.FS, s.config.Dir
+	var failure error
 	if s.outbox != nil {
-		err, s.outbox = s.outbox.db.Close(), nil
-	} else if wanted {
-		if s.outbox, err = openOutbox(fs, dir, s.Logger); err == nil {
-			s.failedOpens = 0
-			s.sources.Touched.Begin()
-			return nil
-		}
-		if s.failedOpens++; s.failedOpens < maxFailedOpens {
-			return err
-		}
+		failure = cmp.Or(context.Cause(s.outbox.healthy), s.outbox.db.Close())
+		s.outbox = nil
+	}
+	if wanted && !raftlog.IsCorruption(failure) {
+		s.outbox, failure = openOutbox(fs, dir, s.Logger)
+	}
+	if s.outbox != nil {
+		s.sources.Touched.Begin()
+		return nil
 	}
 	s.sources.Touched.Lose()
-	return errors.Join(err, fs.RemoveAll(dir)) // the next pass opens an empty outbox, if one is wanted
+	if !wanted || raftlog.IsCorruption(failure) {
+		return errors.Join(failure, fs.RemoveAll(dir))
+	}
+	return failure
 }
 
 // Close writes the outbox to disk. Call it after the jobs have ended.
