@@ -7764,7 +7764,7 @@ components:
             from_high: {type: object}
             from_medium: {type: object}
             from_elsewhere: {type: object}
-        validity_in_tokens: {type: boolean, description: "Let QR tokens state a test's remaining validity. See the QR format first."}
+        validity_in_tokens: {type: boolean, description: "Whether QR tokens state a test's remaining validity. If absent, they do so for tests older than 124 hours."}
         grace: {$ref: "#/components/schemas/Grace"}
         area_refresh:
           type: object

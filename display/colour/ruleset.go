@@ -84,7 +84,8 @@ type RuleSet struct {
 	Trips       Trips       `json:"trips,omitzero"`
 	Grace       Grace       `json:"grace,omitzero"`
 	// ValidityInTokens lets tokens state a test's remaining validity in their level, which then exceeds 5.
-	ValidityInTokens bool `json:"validity_in_tokens,omitzero"`
+	// If it is nil, they do so only for a valid test that is too old for their flags.
+	ValidityInTokens *bool `json:"validity_in_tokens,omitzero"`
 
 	ready compiled
 }

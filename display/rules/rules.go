@@ -241,7 +241,7 @@ func (j *judge) ruleSet(f *displaypb.RuleSetPublished) (machine.Status, string) 
 		return machine.Rejected, CodeDocument
 	case (rs.AreaRefresh != colour.AreaRefresh{} || rs.Trips != colour.Trips{}) && j.version < versionAreas: // as a build that cannot read it
 		return machine.Rejected, CodeDocument
-	case (rs.Grace != colour.Grace{} || rs.ValidityInTokens) && j.version < versionGrace:
+	case (rs.Grace != colour.Grace{} || rs.ValidityInTokens != nil) && j.version < versionGrace:
 		return machine.Rejected, CodeDocument
 	case !j.time(f.At) || f.EffectiveFrom < epoch:
 		return machine.Rejected, CodeTime

@@ -4,7 +4,7 @@ import "time"
 
 // Flags cannot prove that a test is valid if it is older than 124 hours, or if the rule set counts
 // from the lab's report. The upper five bits of Claims.Level then state the remaining validity,
-// but only if the rule set asks for that: a verifier may expect a level from 1 to 5.
+// subject to the rule set's validity_in_tokens.
 const (
 	validityShift    = 3
 	validityStep     = 2 * time.Hour

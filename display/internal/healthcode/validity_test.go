@@ -31,12 +31,16 @@ func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
 	for _, rule := range []struct {
 		hours int
 		from  string
-		lag   int // hours from the swab to the time that counts
-	}{{24, "sampled", 0}, {48, "sampled", 0}, {120, "sampled", 0}, {168, "sampled", 0}, {48, "reported", 6}} {
+		lag   int    // hours from the swab to the time that counts
+		more  string // a further member of the rule set
+	}{
+		{24, "sampled", 0, ""}, {48, "sampled", 0, ""}, {120, "sampled", 0, ""}, {168, "sampled", 0, ""},
+		{48, "reported", 6, `, "validity_in_tokens": true`},
+	} {
 		t.Run(fmt.Sprint(rule.hours, rule.from), func(t *testing.T) {
 			h := NewDisplay(t, 1)
 			h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from": "sampled"`, fmt.Sprintf(`"hours":%d,"counted_from":%q`, rule.hours, rule.from),
-				`"words": {}`, `"validity_in_tokens": true`))
+				`"words": {}`, `"words": {}`+rule.more))
 			h.Wait()
 			p := (&Enforced{Display: h}).PersonOf(MotherID)
 			for _, hoursLeft := range []int{-1, 1, 5, 17} {
@@ -66,9 +70,9 @@ func TestAnswersAndTokensFollowTheRuleSetsValidity(t *testing.T) {
 	}
 }
 
-func TestATokensLevelIsItsRiskLevelUnlessTheRuleSetOptsIn(t *testing.T) {
+func TestATokensLevelIsItsRiskLevelIfTheRuleSetOptsOut(t *testing.T) {
 	h, p := NewDisplay(t, 1), Somebody(1)
-	h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from"`, `"hours": 168, "counted_from"`))
+	h.Accept("/v1/rule-sets", RulesJSON(t, 1, Now, `"hours": 72, "counted_from"`, `"hours": 168, "counted_from"`, `"words": {}`, `"validity_in_tokens": false`))
 	h.Wait()
 	h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomeNegative, 10, 150*time.Hour)}})
 	claims, err := token.Verify(h.PublishedKeys(), h.Show(p, "").Token, h.Clock.Now())

@@ -28,15 +28,16 @@ func (c *Evaluation) pendingSince() int64 {
 // statesValidity reports whether the person's tokens must state the test's remaining validity,
 // because a gate that goes by the swab's age would call a valid test expired.
 func (c *Evaluation) statesValidity() bool {
-	if !c.Rules.ValidityInTokens {
-		return false
-	}
 	validUntil := c.validUntil()
 	if c.Verdict.Colour != colour.ShowGreen || validUntil <= c.Input.Now {
 		return false
 	}
+	tooOldForFlags := c.negative() == token.NoNegative
+	if c.Rules.ValidityInTokens == nil {
+		return tooOldForFlags
+	}
 	validUntilByAge := c.Rules.ValidUntil(&colour.Test{Sampled: c.negativeSampled()})
-	return c.negative() == token.NoNegative || validUntilByAge < validUntil
+	return *c.Rules.ValidityInTokens && (tooOldForFlags || validUntilByAge < validUntil)
 }
 
 // levelClaim returns the claim Level of the person's tokens.

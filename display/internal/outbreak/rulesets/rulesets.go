@@ -113,7 +113,7 @@ func (h *Handler) validate(req *office.Request, rs *colour.RuleSet) error {
 	if err := h.validateGrace(rs, req.At); err != nil {
 		return err
 	}
-	if rs.ValidityInTokens && h.Version(rules.RuleSetShard) < versionGrace {
+	if rs.ValidityInTokens != nil && h.Version(rules.RuleSetShard) < versionGrace {
 		return problem.New(problem.Unsupported, "not all processes can read validity_in_tokens yet", "finish the upgrade first")
 	}
 	if later := h.RuleSets.Overtaking(rs, req.At); later != nil && req.Visit.Enforced() {
