@@ -84,12 +84,41 @@ func BenchmarkWebhook(b *testing.B) {
 		}
 	}
 	await(people / 4)
+	peak := w.displayPeakMiB("unicom")
 	w.must("kill", "--carrier", "unicom", "--hold")
 	await(people)
 	if _, ids := gateway.accepted(); ids != people {
 		b.Errorf("%d ids for %d people", ids, people)
 	}
 	b.ReportMetric(time.Since(recovered).Seconds(), "s/delivery")
+	if peak = max(peak, w.displayPeakMiB("mobile")); peak > displayLimitMiB {
+		b.Errorf("a display has used %d MiB", peak)
+	}
+	b.ReportMetric(float64(peak), "MiB/display")
+}
+
+// displayLimitMiB is the soft limit that the default memory setting gives a display.
+const displayLimitMiB = 512
+
+// displayPeakMiB returns the most resident memory that a display of the carrier has had.
+func (w *world) displayPeakMiB(carrier string) (peak int) {
+	commands, _ := filepath.Glob("/proc/*/cmdline")
+	for _, file := range commands {
+		command, _ := os.ReadFile(file)
+		if !strings.Contains(string(command), filepath.Join(w.data, carrier, carrier+"-display-")) {
+			continue
+		}
+		status, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "status"))
+		_, value, _ := strings.Cut(string(status), "VmHWM:")
+		var kiB int
+		if _, err := fmt.Sscan(value, &kiB); err == nil {
+			peak = max(peak, kiB>>10)
+		}
+	}
+	if peak == 0 {
+		w.t.Errorf("no display of %s is running", carrier)
+	}
+	return peak
 }
 
 func (w *world) approveListWithPhones(people int) {
