@@ -126,6 +126,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 		Closing:        api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		AskParticulars: s.askParticulars(),
 		Webhook:        webhook,
+		Reminders:      codepath.RemindersOf(n.Base),
 		AskBookings: func(ctx context.Context, p identity.Person) ([]byte, error) {
 			return n.BriefOf(ctx, catalog.Nucleic, p)
 		},

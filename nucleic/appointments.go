@@ -9,8 +9,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"qianma/cluster/catalog"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
+	"qianma/cluster/reminder"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
 	"qianma/nucleic/internal/appointments/booking"
@@ -20,7 +22,7 @@ import (
 // tendPace is between two looks for provisional bookings while nothing is stalled.
 const tendPace = 3 * time.Second
 
-// openSales has this process sell seats, and answer the other carrier about them.
+// openSales has this process sell seats, and answer the other carrier and display about them.
 func openSales(n *node.Node, proposer machine.Proposer) *sales.Seller {
 	s := &sales.Seller{
 		Proposer: proposer, Replica: n.Replica, Clock: n.Clock, Calls: n.Calls, Carrier: n.Config.Carrier, Carriers: slices.Sorted(slices.Values(n.Topology.Carriers)),
@@ -32,6 +34,8 @@ func openSales(n *node.Node, proposer machine.Proposer) *sales.Seller {
 		n.RPC.Permit(map[string]rpc.Callers{method: {Kin: true}})
 		n.RPC.Handle(method, handle)
 	}
+	n.RPC.Permit(map[string]rpc.Callers{reminder.Method: {Subsystems: []string{catalog.Display, catalog.CodeServer}}})
+	n.RPC.Handle(reminder.Method, s.Reminders)
 	tend(n, &sales.Tender{Seller: s})
 	return s
 }

@@ -109,6 +109,8 @@ type Config struct {
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
 	// SearchAudit reads the audit logs for a person's copy. Nil: no copy is whole.
 	SearchAudit export.AuditSearch
+	// Reminders supply the bookings and the notices of searches in a code's next steps.
+	Reminders codepath.Reminders
 	// AskBookings reads a person's bookings for that copy. Nil: there are none.
 	AskBookings export.AskBookings
 	// AskParticulars reads the document, name and telephone of swabs at each carrier. Nil: swabs have none.
@@ -193,7 +195,7 @@ func (c *Config) codePath() codepath.Config {
 		},
 		OtherCarriers: c.Closing.Topology.Others(c.Carrier),
 		Keys:          c.Keys, Cache: c.Cache.codes, IssuePass: c.IssuePass,
-		Pages: c.Pages, PageOrigins: c.doors, DoorsVersion: c.DoorsVersion,
+		Pages: c.Pages, PageOrigins: c.doors, DoorsVersion: c.DoorsVersion, Reminders: c.Reminders,
 		LooksDir: c.LooksDir, AskLooks: c.AskLooks, SweepFiles: c.SweepFiles, Shown: c.Shown, Traces: c.Traces,
 	}
 }

@@ -54,6 +54,7 @@ type Config struct {
 	Pages       *web.Static
 	PageOrigins func() []string
 	LooksDir    string
+	Reminders   codepath.Reminders
 	SweepFiles  bool
 	Shown       *minutes.Log
 	Traces      *trace.Tracer
@@ -85,7 +86,7 @@ func NewHandler(cfg Config) *Handler {
 			Source: cfg.Source, Hasher: cfg.Secrets.Hasher, Vault: cfg.Secrets.Vault, Clock: cfg.Clock, Logger: cfg.Logger,
 		},
 		OtherCarriers: cfg.OtherCarriers, Keys: cfg.Secrets.Keys, Cache: cfg.Cache.codes, IssuePass: cfg.IssuePass,
-		Pages: cfg.Pages, PageOrigins: cfg.PageOrigins, DoorsVersion: cfg.DoorsVersion,
+		Pages: cfg.Pages, PageOrigins: cfg.PageOrigins, DoorsVersion: cfg.DoorsVersion, Reminders: cfg.Reminders,
 		LooksDir: cfg.LooksDir, SweepFiles: cfg.SweepFiles, Shown: cfg.Shown, Traces: cfg.Traces,
 	})
 	path.Parts = append(path.Parts, core.Part{PhoneJobs: []jobs.Job{path.FollowPositives()}})

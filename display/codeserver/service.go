@@ -58,7 +58,7 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 		Name: cfg.Name, Carrier: cfg.Carrier, OtherCarriers: b.Topology.Others(cfg.Carrier), Division: cfg.Division,
 		Facts: s.facts, Cache: cache, Source: s.tests.Source, Secrets: secrets, IssuePass: b.IssuePass,
 		Pages: pages, PageOrigins: func() []string { return b.Current().PageOrigins() }, DoorsVersion: b.DoorsVersion,
-		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, Shown: s.shown,
+		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, Shown: s.shown, Reminders: codepath.RemindersOf(b),
 		Clock: b.Clock, Logger: b.Log, Traces: b.Traces,
 	})
 	s.handler.Register(b.Web)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/reminder"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	"qianma/nucleic/internal/appointments/sales"
@@ -213,4 +215,25 @@ func TestASiteKeepsItsCountyBehindACut(t *testing.T) {
 	above.publish(listing("division", countyB))
 	c.selling.Carriers, c.selling.Holders = []string{"mobile", "unicom"}, func(string) []string { return nil }
 	wantIn(t, above.ok("POST", "/v1/sites/batch", m{"rows": []m{listing("division", countyA)}}), "site_not_moved")
+}
+
+func TestRemindersAreTheBookingsThatStand(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.officer.publish(listing())
+	moved := c.phone(1).ok("POST", bookings, c.wish(1, 0)).str("booking")
+	c.phone(1).ok("POST", bookings, c.wish(1, time.Hour, "replaces", moved))
+	cancelled := c.phone(2).ok("POST", bookings, c.wish(2, 0)).str("booking")
+	c.phone(2).ok("POST", bookings+"/cancel", m{"person": c.someone(2), "booking": cancelled})
+
+	var copied reminder.Copy
+	if done, err := copied.Refresh(c.seller().Reminders, 0, 1<<20)(t.Context()); !done {
+		t.Fatal(err)
+	}
+	booked := reminder.Reminder{Kind: reminder.Booked, Where: "甲秀楼", Start: noon.Add(time.Hour).UnixMilli(), End: noon.Add(90 * time.Minute).UnixMilli()}
+	for n, want := range map[int][]reminder.Reminder{1: {booked}, 2: nil} {
+		p, _ := identity.ParsePerson(c.someone(n))
+		if got, _ := copied.Of(p, 0); !slices.Equal(got, want) {
+			t.Errorf("person %d has %+v, want %+v", n, got, want)
+		}
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
+	"qianma/cluster/reminder"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
 	"qianma/display/placespb"
@@ -85,6 +86,8 @@ func open(cfg node.Config) (*service, error) {
 	n.RPC.Handle(placespb.MethodBasis, a.Basis)
 	n.RPC.Handle(placespb.MethodContacts, a.Contacts)
 	n.RPC.Handle(methodDays, a.Days)
+	n.RPC.Permit(map[string]rpc.Callers{reminder.Method: {Subsystems: []string{catalog.Display, catalog.CodeServer}}})
+	n.RPC.Handle(reminder.Method, a.Reminders)
 	s.followOutbreaks()
 	n.Serve()
 	ctx, stop := context.WithCancel(context.Background())

@@ -70,6 +70,7 @@ func (b *browser) bookAndBeSwabbed(links demoLinks) {
 
 	b.home()
 	b.holds("the first screen shows the booking", `$("todo").textContent.includes("Booked for")`)
+	b.holds("the code's answer has it too", `refresh().then(() => current().last.answer.next_steps.some((step) => step.code === "booked"))`)
 
 	booth.run(`nav.go("swabs"); await take("BOOKED-0001"); await take(%q); nav.go("bookings")`, parent)
 	booth.holds("the booth has the booking as scanned, unless midnight lies between", fmt.Sprintf(`showBookings().then(() => $("booked").querySelector("[data-tone=good]") || civilDay(Date.parse(%q)) !== today())`, start))

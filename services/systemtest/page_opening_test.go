@@ -8,7 +8,7 @@ const apiRequests = `performance.getEntriesByType("resource").map((e) => new URL
 // opensWithOneRequest opens the phone again after its passes have ended, and counts its requests.
 func (b *browser) opensWithOneRequest() {
 	b.t.Helper()
-	b.holds("the first visit is over", `store.get("doorsVersion") && current().applied !== undefined && !current().appealed && (current().found || !runsPlaces())`)
+	b.holds("the first visit is over", `store.get("doorsVersion") && current().applied !== undefined && !current().appealed`)
 	b.run(`const held = session.read(), { person } = current();
 		held.passes[person] = "." + btoa(JSON.stringify({ exp: 1, persons: [person] }));
 		store.write("session", held)`)

@@ -142,6 +142,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	w.says(list, "search", "list", search) // a repeat
 	listed := `refresh().then(() => current().last.answer.reasons.some((r) => r.code === "spacetime" && r.level !== "green") === %t)`
 	b.open(home)
+	b.holds("the code brings the notice", `refresh().then(() => Boolean($("todo").querySelector("[data-step=found]")))`)
 	b.holds("the parent is told, and not yet listed", `$("news").textContent.includes("A search by") && `+fmt.Sprintf(listed, false))
 	b.open(links["approver"].url)
 	b.review("Contacts from a search")

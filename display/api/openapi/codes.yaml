@@ -560,13 +560,14 @@ components:
           type: string
           description: >-
             One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document,
-            round, round_missed, test_valid, test_advised, nothing and apply. More values may be added.
+            round, round_missed, test_valid, test_advised, nothing, apply, booked and found. More values may be added.
         text: {type: string}
         bookable: {type: boolean, description: A test at a public site between `from` and `until` fulfils the step.}
         tests_done: {type: integer, description: "For release_tests, the number of tests done. Absent if 0."}
         tests_needed: {type: integer}
         from: {type: string, format: date-time, description: Swabs taken before this time do not count.}
         until: {type: string, format: date-time}
+        booked: {type: boolean, description: The person has booked a test that fulfils the step.}
         notice: {type: boolean, description: Show the step above the code until the person has acknowledged it.}
         appears_at: {type: string, format: date-time, description: Do not show the step before this time.}
         expires_at: {type: string, format: date-time, description: Do not show the step from this time on.}

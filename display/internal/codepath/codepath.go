@@ -52,6 +52,7 @@ type Config struct {
 	DoorsVersion  func() string
 	LooksDir      string
 	AskLooks      func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
+	Reminders     Reminders
 	SweepFiles    bool
 	Shown         *minutes.Log
 	Traces        *trace.Tracer
@@ -140,6 +141,7 @@ func (p *Path) parts(cfg *Config) []core.Part {
 		figures.ShownPart(p.Codes, cfg.Shown),
 		{PhoneRoutes: site.Part().PhoneRoutes},
 		{PhoneJobs: upkeep},
+		{PhoneJobs: p.reminderJobs(cfg.Reminders)},
 	}
 }
 

@@ -34,8 +34,8 @@
 //     idempotency key books nothing.
 //   - Each run of `qianma booking` is a new request. After an unknown outcome, run `qianma booking list` at
 //     each carrier first.
-//   - The phone fetches nearby counties' sites and sorts them itself, so its position is never sent. It
-//     stores no bookings. Family members are booked separately.
+//   - The phone fetches nearby counties' sites and sorts them itself, so its position is never sent.
+//     Family members are booked separately.
 //   - A booth ticks off bookings whose QR code it has scanned, but not ID cards. This needs a network.
 //   - If a guardian's access token does not name the ward, nucleic asks display for the consent. While display is
 //     unreachable, that booking gets `unavailable`.

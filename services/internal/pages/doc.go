@@ -138,9 +138,8 @@
 // request, even if the page is reopened. After a refusal it waits 30 seconds, and twice as long after each
 // further refusal, up to ten minutes plus jitter. "Refresh" still asks at once.
 //
-// The next steps come from the answer's `next_steps`, which `display/internal/healthcode/steps` computes. The
-// phone adds its saved bookings and the notices of contact searches, which an opening cannot have: it waits for
-// neither nucleic nor places.
+// The next steps come from the answer's `next_steps`, which `display/internal/healthcode/steps` computes. An
+// answer's bookings can be minutes old, so the phone prefers those that its booking screen has just read.
 //
 // # Probes and retries
 //

@@ -137,7 +137,7 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	b = strconv.AppendBool(append(b, `,"known":`...), c.known())
 	b = strconv.AppendBool(append(b, `,"under_management":`...), v.Managed)
 	b = c.appendReasons(append(b, `,"reasons":[`...), q.lang)
-	h.planSteps(c, q.lang)
+	h.planSteps(c, q.viewer, q.lang)
 	b = c.appendSteps(append(b, ']'))
 	b = c.appendNucleic(append(b, `,"nucleic":`...), now)
 	b = appendDoses(append(b, `,"doses":`...), c.Person)

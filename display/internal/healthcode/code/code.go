@@ -39,7 +39,7 @@ func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64
 	c.body = h.appendAnswer(c.body[:0], c, q, now)
 	upToDate := !c.Input.Behind && !c.Verdict.Blind
 	worthCaching := c.crowded || !c.source.Stood // see crowdWithin
-	if q.isDefault() && upToDate && worthCaching {
+	if q.isDefault() && upToDate && worthCaching && !c.hasReminders {
 		h.cacheAnswer(c, q.person, now)
 	}
 	if h.traces != nil {
@@ -177,6 +177,7 @@ func (h *Handler) showCode(w http.ResponseWriter, r *http.Request) error {
 
 // answer writes the code for a request that has been admitted and authorized.
 func (h *Handler) answer(w http.ResponseWriter, r *http.Request, q *query) error {
+	q.viewer = viewerOf(web.Visit(r))
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
 	if err := h.render(r.Context(), c, q, h.Now()); err != nil {

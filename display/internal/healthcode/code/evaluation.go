@@ -71,6 +71,8 @@ type Evaluation struct {
 	savedBuffer pb.Person                           // buffer for what is saved in the last-known copy
 	crowded     bool                                // the person's code was made within crowdWithin before this one
 	reread      func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
+
+	hasReminders bool // the answer depends on who asks
 }
 
 // signed is a token with its end, in Unix seconds.

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"sync/atomic"
 
+	"qianma/cluster/reminder"
 	"qianma/cluster/trace"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
@@ -24,6 +25,8 @@ type Handler struct {
 	Shown atomic.Int64
 	// HasPrivacyNotice makes /plain link to the province's notice.
 	HasPrivacyNotice bool
+	// Bookings and Notices are copies of what nucleic and places hold. Jobs refresh them.
+	Bookings, Notices reminder.Copy
 
 	contributors []Contributor
 	cache        *Cache

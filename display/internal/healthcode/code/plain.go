@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	province "qianma/cluster/moment"
@@ -36,6 +37,7 @@ type PlainPage struct {
 	SignIn bool            // the form signs in, and does not look a code up
 	Family int             // how many people are signed in on the browser
 	Shown  int             // which of them Person is, from 1
+	Caller *access.Caller  // who asks; nil if anonymous
 }
 
 // PlainBadDocument is the notice for a malformed document number.
@@ -91,7 +93,7 @@ func (h *Handler) showPlainCode(w http.ResponseWriter, r *http.Request) error {
 	if bad := web.Visit(r).Person(person); bad != nil {
 		return bad
 	}
-	page := PlainPage{Status: http.StatusOK, Person: person}
+	page := PlainPage{Status: http.StatusOK, Person: person, Caller: web.Visit(r).Caller}
 	if rest.Doubtful(document) {
 		page.Notice = plainDoubtful
 	}
@@ -105,7 +107,7 @@ func (h *Handler) WritePlain(w http.ResponseWriter, r *http.Request, page PlainP
 		v.Members = append(v.Members, i+1)
 	}
 	if page.Person != (identity.Person{}) {
-		if err := h.fillPlain(r.Context(), &v); err != nil {
+		if err := h.fillPlain(r.Context(), &v, viewer{page.Caller, web.Visit(r).Enforced()}); err != nil {
 			return err
 		}
 		h.countShown(r, page.Person)
@@ -120,11 +122,11 @@ func (h *Handler) WritePlain(w http.ResponseWriter, r *http.Request, page PlainP
 	return plainPage.Execute(w, &v)
 }
 
-func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
+func (h *Handler) fillPlain(ctx context.Context, v *plainView, by viewer) error {
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
 	now := h.Now()
-	q := query{person: v.Person, qr: true, lang: colour.ZH}
+	q := query{person: v.Person, qr: true, lang: colour.ZH, viewer: by}
 	if err := h.render(ctx, c, &q, now); err != nil {
 		return err
 	}
@@ -163,7 +165,12 @@ func (h *Handler) addPlainReasons(v *plainView, c *Evaluation) {
 		v.Reasons = append(v.Reasons, text)
 	}
 	for _, step := range c.steps {
-		if step.AppearsAt.IsZero() && step.Code != "apply" { // this page has no form to apply
+		switch {
+		case !step.AppearsAt.IsZero():
+		case step.Code == "apply": // this page has no form to apply
+		case step.Notice && v.Notice == "":
+			v.Notice = step.Text
+		default:
 			v.Reasons = append(v.Reasons, step.Text)
 		}
 	}

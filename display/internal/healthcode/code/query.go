@@ -27,6 +27,7 @@ type query struct {
 	holder  string // the result of SealHolder, or ""
 	seenRaw string
 	seen    seen
+	viewer  viewer
 
 	opening         *openings  // nil unless the request is GET /v1/opening
 	saved           offlineTag // identifies the offline token that the phone holds

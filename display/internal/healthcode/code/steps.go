@@ -15,13 +15,16 @@ type AnswerStep = steps.Step
 func (c *Evaluation) AddStep(s AnswerStep) { c.steps = append(c.steps, s) }
 
 // planSteps sets c.steps, the most pressing first. It runs the contributors, which also sets c.members.
-func (h *Handler) planSteps(c *Evaluation, lang colour.Lang) {
-	c.steps = append(c.steps[:0], steps.Next(c.Rules, &c.Input, &c.Verdict, lang)...)
+func (h *Handler) planSteps(c *Evaluation, v viewer, lang colour.Lang) {
+	notices, bookings := h.remindersFor(v, c)
+	c.steps = steps.AppendNotices(c.steps[:0], notices, &c.Input, c.Verdict.Level, lang)
+	c.steps = append(c.steps, steps.Next(c.Rules, &c.Input, &c.Verdict, lang)...)
 	h.answerContributed(c, lang)
 	if c.Verdict.Level <= colour.Green && c.known() {
 		tests := steps.Tests{ValidUntil: c.validUntil(), PendingSince: c.pendingSince()}
 		c.steps = steps.AppendAdvice(c.steps, &c.Input, tests, lang)
 	}
+	c.steps = steps.AppendBookings(c.steps, bookings, c.Input.Now, lang)
 	if c.mustApply {
 		c.AddStep(steps.Apply(c.known(), lang))
 	}

@@ -18,6 +18,9 @@ func (s *Step) AppendJSON(b []byte) []byte {
 	b = appendCount(b, `,"tests_needed":`, s.TestsNeeded)
 	b = appendTime(b, `,"from":`, s.From)
 	b = appendTime(b, `,"until":`, s.Until)
+	if s.Booked {
+		b = append(b, `,"booked":true`...)
+	}
 	if s.Notice {
 		b = append(b, `,"notice":true`...)
 	}

@@ -23,6 +23,8 @@ type Step struct {
 	TestsNeeded int       `json:"tests_needed,omitempty"`
 	From        time.Time `json:"from,omitzero"`
 	Until       time.Time `json:"until,omitzero"`
+	// Booked reports whether the person has booked a test that fulfils the step.
+	Booked bool `json:"booked,omitempty"`
 	// Notice marks news that the colour does not convey. Clients show it above the code.
 	Notice bool `json:"notice,omitempty"`
 	// A saved answer shows the step from AppearsAt until ExpiresAt. Either may be zero.

@@ -127,6 +127,7 @@ func (h *Handler) showPlain(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return h.refuse(w, r, c, err)
 	}
+	page.Caller = &permitted
 	if v := web.Visit(r); !slices.Contains(permitted.Persons, page.Person.String()) {
 		v.Caller = &permitted // proved by the cookie
 		if bad := h.ActFor(v, page.Person); bad != nil {

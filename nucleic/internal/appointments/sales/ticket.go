@@ -1,11 +1,14 @@
 package sales
 
 import (
+	"context"
+	"encoding/json/v2"
 	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/moment"
+	"qianma/cluster/reminder"
 	"qianma/nucleic/internal/appointments/booking"
 )
 
@@ -47,4 +50,14 @@ func TicketOf(r machine.Reader, b *booking.Record, bookings []*booking.Record) T
 		t.Name, t.Address, t.SiteClosed = s.Name, s.Address, !booking.Serves(s, b.Start)
 	}
 	return t
+}
+
+// Reminders answers reminder.Method from this process's replica.
+func (s *Seller) Reminders(ctx context.Context, cursor []byte) ([]byte, error) {
+	var page reminder.Page
+	err := s.read(ctx, false, func(r machine.Reader) { page = booking.Reminders(r, s.Clock.Now().UnixMilli(), cursor) })
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(page)
 }

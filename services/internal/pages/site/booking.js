@@ -105,8 +105,9 @@ function bookingsOf(p, move) {
     if (JSON.stringify(bookings) !== JSON.stringify(held)) ui.put(list, bookings.map((b) => bookingItem(p, b, () => move(p, b), () => send("/v1/bookings/cancel", { booking: b.booking }).then(cancelled))));
     held = bookings;
   };
-  const remember = () => { // for the first screen, which does not ask nucleic
+  const remember = () => { // for the first screen, until the code's next steps have caught up
     p.bookings = held.map(({ start, end, name, site, state }) => ({ start, end, name: name || site, state }));
+    p.bookingsAt = time.now();
     keep();
   };
   const follow = (tries) => {

@@ -1,9 +1,8 @@
-// Posters, the diary, consents, and what searches tell. What a scan shows never depends on a consent.
-// Each person on the phone has diary, agreed (on this phone), revision (at the last agreement), withdrawn (not yet confirmed), unsent and found.
+// Posters, the diary and consents. What a scan shows never depends on a consent.
+// Each person on the phone has diary, agreed (on this phone), revision (at the last agreement), withdrawn (not yet confirmed) and unsent.
 "use strict";
 
-const DIARY_LIFE = 14 * 86400e3, UNSENT_LIFE = 86400e3, FOUND_PACE = 120e3, POSITION_PACE = 300e3, POSITION_HOLD = 120e3, PRIVATE_STAY = 4 * 3600e3;
-const foundAsked = {}; // by person
+const DIARY_LIFE = 14 * 86400e3, UNSENT_LIFE = 86400e3, POSITION_PACE = 300e3, POSITION_HOLD = 120e3, PRIVATE_STAY = 4 * 3600e3;
 let justOpened = true, sendingVisits = false;
 let holdsPosition = false; // the page may have been opened to scan the poster of a private place
 
@@ -88,27 +87,15 @@ function sendPosition(p) {
   }, () => { /* the screen stays the same */ }, { timeout: 15000, enableHighAccuracy: true });
 }
 
-function readFound(p) {
-  if (Math.abs(time.now() - foundAsked[p.person]) < FOUND_PACE) return;
-  foundAsked[p.person] = time.now();
-  askPlaces(p, "/v1/found").then(({ found }) => {
-    p.found = found;
-    keep();
-    show();
-  }, () => { /* what it was told stays */ });
-}
-
 // tendVisits runs whenever a code is drawn. A position is taken when the page is opened or returned to, and at no refresh.
 function tendVisits(p) {
   for (const one of people) Object.assign(one, { diary: younger(one.diary, DIARY_LIFE), unsent: younger(one.unsent, UNSENT_LIFE) });
+  for (const one of people) delete one.found; // release 0.4 saved the notices of searches there
   if (justOpened && !document.hidden) {
     justOpened = false;
     sendPosition(p);
   }
   if (!document.hidden) sendVisits(); // a hidden tab does not know that the one in view holds a position
-  // A search finds only those who share visits, and tells its case. A new phone asks once, for what its predecessor shared.
-  const mayBeFound = sharesVisits(p) || p.last.answer.level !== "green" || !p.found;
-  if (mayBeFound && !busyFor()) readFound(p);
 }
 
 function tendPlaces() {
@@ -190,6 +177,5 @@ screens.visits = (box, p) => {
   ui.put(box, [switches, diary, counts].map((part) => [ui.el("h2", {}, ui.t(part.id)), part]));
   drawDiary(diary, p);
   drawSearchCounts(counts);
-  readFound(p);
   return readTrips(p).then(() => drawSwitches(switches, p));
 };

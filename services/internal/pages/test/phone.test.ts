@@ -165,12 +165,13 @@ test("a refused phone that can wait doubles its wait until it is answered", asyn
   assert.equal(await secondsAfterRefusal(), 150);
 });
 
-test("a contact is asked to test until they are swabbed", () => {
-  const person = { ...greenPerson(), found: [{ as: "venue", office: "520100", day: "2022-09-05", test_after: after(0) }] };
-  assert.match(stepsOf(person)[0].text, /get tested/);
-  assert.ok(stepsOf(person)[0].notice);
-  saveAnswer(person, answer({ nucleic: { status: "negative", sampled_at: after(-HOUR), pending_since: after(1) } }));
-  assert.doesNotMatch(stepsOf(person)[0].text, /get tested/);
+test("a booking that was just cancelled is hidden until the answers have caught up", () => {
+  const person = { ...greenPerson(), bookings: [], bookingsAt: now };
+  for (const shown of [0, 1]) {
+    saveAnswer(person, answer({ next_steps: [{ code: "booked", text: "" }] }));
+    now += HOUR;
+    assert.equal(stepsOf(person).length, shown);
+  }
 });
 
 test("phone and mini-program change a saved answer's steps when the server says", () => {
@@ -194,10 +195,11 @@ test("only a booking that counts replaces the offer to book", () => {
   const offered = [1, 2, 5].map((hours) => {
     const steps = stepsOf({
       ...person,
+      bookingsAt: now,
       bookings: [{ start: after(hours * HOUR), end: after((hours + 0.5) * HOUR), name: "Gym" }],
     });
     assert.match(steps[1].text, /Booked for today.*Gym/);
-    return steps[0].bookable;
+    return !steps[0].booked;
   });
   assert.deepEqual(offered, [true, false, true]);
 });

@@ -161,6 +161,15 @@ func (a *API) Contacts(ctx context.Context, request []byte) ([]byte, error) {
 	return json.Marshal(found)
 }
 
+// Reminders answers reminder.Method.
+func (a *API) Reminders(ctx context.Context, cursor []byte) ([]byte, error) {
+	page, err := a.searches.Reminders(ctx, string(cursor))
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(page)
+}
+
 // Basis answers placespb.MethodBasis.
 func (a *API) Basis(ctx context.Context, reference []byte) ([]byte, error) {
 	b, err := a.searches.Basis(ctx, string(reference))

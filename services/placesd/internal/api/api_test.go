@@ -15,6 +15,7 @@ import (
 	"qianma/cluster/access/accesstest"
 	"qianma/cluster/geo"
 	"qianma/cluster/machine"
+	"qianma/cluster/reminder"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
 	"qianma/cluster/web"
@@ -162,7 +163,7 @@ func TestMainzIsRefused(t *testing.T) {
 	c.api.searches.Local, c.api.searches.Most = 2, 2
 	c.finds(s, 2, 3)
 	c.finds(s, 2, 3)
-	c.told(phone(2), told, `"office":"520103","as":"venue","day":"2022-09-05","test_after":"2022-09-05T12:00:01+08:00"}]`, "")
+	c.told(phone(2), told, `"office":"520103","as":"venue","day":"2022-09-05"}]`, "")
 	c.exports(1, `"as":"case"`)
 	c.told(access.Caller{}, "/v1/reports/searches", `"office":"520103","searches":1,"found":2,"refused":4`, "")
 	shown := c.told(officer, s, `"people":2`, "")
@@ -266,4 +267,25 @@ func TestACopySaysThatTheOtherCarrierMayHaveMore(t *testing.T) {
 	p.a.exports(1, `{"visits":0,"partial":true}`)
 	p.meet()
 	p.a.exports(1, `{"visits":0,"agreed":["venues"]}`)
+}
+
+func TestASearchHasRemindersForItsCaseAndItsContacts(t *testing.T) {
+	c := newProvince(t, access.Enforce).a
+	c.scans(c.poster("小店", "shop"), 1, 2)
+	c.scans(c.poster("别处", "shop"), 3)
+	c.finds(c.asks(1), 2)
+	var copied reminder.Copy
+	if done, err := copied.Refresh(c.api.Reminders, 0, 1<<20)(t.Context()); !done {
+		t.Fatal(err)
+	}
+	start, end := c.api.Today().Start(), (c.api.Today() + 14).Start()
+	for n, want := range map[int][]reminder.Reminder{
+		1: {{Kind: reminder.Case, Where: "520103", Start: start, End: end}},
+		2: {{Kind: reminder.Venue, Where: "520103", Start: start, End: end, ActAfter: c.api.Now()}},
+		3: nil,
+	} {
+		if got, _ := copied.Of(somebody(n), 0); !slices.Equal(got, want) {
+			t.Errorf("person %d has %+v, want %+v", n, got, want)
+		}
+	}
 }

@@ -762,7 +762,6 @@ components:
         office: {type: string}
         day: {type: string}
         as: {type: string, enum: [venue, position, case]}
-        test_after: {type: string, format: date-time, description: A contact is asked for a swab after this time.}
     Office:
       type: object
       properties:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/reminder"
 	"qianma/cluster/web"
 	"qianma/display/placespb"
 	"qianma/services/internal/daykeys"
@@ -143,9 +144,8 @@ func (h *Handler) showAll(r *http.Request) (out page, err error) {
 func Told(held store.Held, documents ...factpb.Person) (all []placespb.Found) {
 	for _, p := range documents {
 		for _, f := range store.Indexed[*factpb.Found](held, daykeys.Told.Of(p)) {
-			as := cmp.Or(map[string]string{"": "case", visits.Position: visits.Position}[f.Type], "venue")
 			if f.At > held.Erased(p) {
-				all = append(all, placespb.Found{Search: f.Search, Office: f.Office, As: as, Day: daykeys.DayOf(f.At).String()})
+				all = append(all, placespb.Found{Search: f.Search, Office: f.Office, As: string(kindOf(f)), Day: daykeys.DayOf(f.At).String()})
 			}
 		}
 	}
@@ -153,34 +153,26 @@ func Told(held store.Held, documents ...factpb.Person) (all []placespb.Found) {
 	return slices.Compact(all)
 }
 
-// notice is an entry of GET /v1/found.
-type notice struct {
-	placespb.Found
-	// TestAfter asks a contact for a swab after this time.
-	TestAfter time.Time `json:"test_after,omitzero"`
-}
-
-// noticeOf asks a contact for a swab after the search, or on a later day than the meeting.
-func noticeOf(held store.Held, f placespb.Found) notice {
-	if f.As == "case" {
-		return notice{Found: f}
+// kindOf says how a search concerns a person.
+func kindOf(f *factpb.Found) reminder.Kind {
+	switch f.Type {
+	case "":
+		return reminder.Case
+	case visits.Position:
+		return reminder.Position
 	}
-	day, _ := daykeys.ParseDay(f.Day)
-	nextDay := (day + 1).Start()
-	return notice{f, core.Time(min(nextDay, cmp.Or(stateOf(held, f.Search).firstRan, nextDay)))}
+	return reminder.Venue
 }
 
 // showFound is GET /v1/found.
-func (h *Handler) showFound(r *http.Request) (map[string][]notice, error) {
+func (h *Handler) showFound(r *http.Request) (map[string][]placespb.Found, error) {
 	documents, err := h.OwnDocuments(r, core.Who{Person: r.URL.Query().Get("person")})
 	if err != nil {
 		return nil, err
 	}
-	out := map[string][]notice{"found": nil}
+	out := map[string][]placespb.Found{"found": nil}
 	return out, h.Read(r.Context(), func(held store.Held) error {
-		for _, f := range Told(held, documents...) {
-			out["found"] = append(out["found"], noticeOf(held, f))
-		}
+		out["found"] = Told(held, documents...)
 		return nil
 	})
 }

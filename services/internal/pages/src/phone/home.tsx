@@ -125,7 +125,7 @@ function Notice({ person }: PersonProps) {
   );
 }
 
-function StepItem({ code, text, bookable, from, until, hasCode }: Step & { hasCode: boolean }) {
+function StepItem({ code, text, bookable, booked, from, until, hasCode }: Step & { hasCode: boolean }) {
   const button = (label: string, onClick: () => void) => (
     <button type="button" onClick={onClick}>
       {label}
@@ -136,7 +136,7 @@ function StepItem({ code, text, bookable, from, until, hasCode }: Step & { hasCo
       <span>
         <Unbroken text={spoken(text)} />
       </span>
-      {bookable && button(t.book, () => openScreen("booking", { step: { from, until } }))}
+      {bookable && !booked && button(t.book, () => openScreen("booking", { step: { from, until } }))}
       {code === "booked" && button(t.view, () => openScreen("booking"))}
       {code === "apply" && button(hasCode ? t.fillIn : t.apply, () => openScreen("apply"))}
     </li>

@@ -32,10 +32,9 @@ export interface Person {
   agreed?: string[];
   withdrawn?: string[];
   askedAboutVisits?: boolean;
-  /** The contact searches that concern the person. */
-  found?: { as: "venue" | "position" | "case"; office: string; day: string; test_after?: string }[];
-  /** As the booking screen last read them. */
+  /** As the booking screen read them at `bookingsAt`. */
   bookings?: { start: string; end: string; name: string; state: string }[];
+  bookingsAt?: number;
   /** The ids of the notices that were acknowledged. */
   acknowledged?: string[];
 }

@@ -2,11 +2,12 @@
 
 import type { components } from "@api/display";
 import { codeView, isAhead } from "./code";
-import { DAY, momentName, withMomentName } from "./days";
+import { momentName, withMomentName } from "./days";
 import type { Answer, PersonWithCode } from "./model";
-import { searchTexts, t } from "./texts";
+import { t } from "./texts";
 
-const SEARCH_NOTICE_LIFE = 14 * DAY;
+/** An answer can lack a booking, or still have a cancelled booking, for as long as this. */
+const BOOKING_LAG = 600e3;
 
 /** `id` is the same in every language and on every day. */
 export type Step = components["schemas"]["NextStep"] & { id: string };
@@ -20,18 +21,25 @@ export function counts({ start, end }: { start: string; end: string }, { from, u
 
 export function stepsOf(person: PersonWithCode): Step[] {
   if (codeView(person).lapsed) return [{ id: "lapsed", code: "lapsed", text: t.lapsed }];
-  const { answer } = person.last;
+  const { answer, at } = person.last;
+  // A code server may not have heard of an application yet.
+  const mayApply = !person.applied && !session.isWard(person.person);
+  const steps = answerSteps(answer).filter((step) => step.code !== "apply" || mayApply);
+  const knowsBetter = at < (person.bookingsAt ?? 0) + BOOKING_LAG;
+  return knowsBetter ? withOwnBookings(steps, person) : steps;
+}
+
+/** Replaces the answer's bookings with those that the booking screen has just read. */
+function withOwnBookings(steps: Step[], person: PersonWithCode): Step[] {
   const bookings = (person.bookings ?? []).filter((booking) => isAhead(booking.end));
-  const asked = [...searchNotices(person), ...answerSteps(answer)].map((step) =>
-    bookings.some((booking) => counts(booking, step)) ? { ...step, bookable: false } : step,
-  );
+  const asked = steps
+    .filter((step) => step.code !== "booked")
+    .map((step) => ({ ...step, booked: bookings.some((booking) => counts(booking, step)) }));
   const booked = bookings.map(({ start, name, state }) => {
     const text = t.booked(momentName(start), name) + (state === "confirmed" ? "" : t.unconfirmed);
     return { id: start, code: "booked", text };
   });
-  // A code server may not have heard of an application yet.
-  const mayApply = !person.applied && !session.isWard(person.person);
-  return [...asked, ...booked].filter((step) => step.code !== "apply" || mayApply);
+  return [...asked, ...booked];
 }
 
 function answerSteps({ next_steps = [], later_steps = [] }: Answer): Step[] {
@@ -43,19 +51,4 @@ function answerSteps({ next_steps = [], later_steps = [] }: Answer): Step[] {
       id: [step.code, step.from].join(),
       text: withMomentName(withMomentName(step.text, step.from), step.until),
     }));
-}
-
-/** A restricted contact gets their tests from the answer's steps. */
-function searchNotices({ found = [], last: { answer } }: PersonWithCode): Step[] {
-  const sampledAt = Date.parse(answer.nucleic?.pending_since ?? answer.nucleic?.sampled_at ?? "") || 0;
-  const recent = found.filter(({ day }) => day > civilDay(time.now() - SEARCH_NOTICE_LIFE));
-  // Release 0.4 sends no test_after.
-  return recent.map(({ as: role, office, day, test_after = `${day}T23:59+08:00` }) => {
-    // The names of places load after the code is shown.
-    const text = searchTexts[role](typeof placeOf === "function" ? placeOf(office) : searchTexts.anOffice, day);
-    const notice = role !== "case" && sampledAt < Date.parse(test_after);
-    const step = { id: [role, office, day].join(), code: "found", text, notice };
-    const needsTest = notice && answer.level === "green";
-    return needsTest ? { ...step, text: text + searchTexts.getTested, bookable: true } : step;
-  });
 }

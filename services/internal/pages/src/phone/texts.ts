@@ -246,21 +246,3 @@ export const t = catalogue(
     cancel: "Cancel",
   },
 );
-
-/** How a contact search concerns the person. */
-export const searchTexts = catalogue(
-  {
-    venue: (office: string, day: string) => `${office}排查发现：${day} 您与阳性者同在一个场所。`,
-    position: (office: string, day: string) => `${office}排查发现：${day} 您曾在阳性者附近（800 米、10 分钟以内）。`,
-    case: (office: string, day: string) => `${office}因您的阳性结果，于 ${day} 发起了接触排查。`,
-    anOffice: "疾控部门",
-    getTested: "请做核酸检测。",
-  },
-  {
-    venue: (office, day) => `A search by ${office} found that you shared a venue with a case on ${day}.`,
-    position: (office, day) => `A search by ${office} found you within 800 m and ten minutes of a case on ${day}.`,
-    case: (office, day) => `After your positive test, ${office} asked on ${day} who was near you.`,
-    anOffice: "disease control",
-    getTested: " Please get tested.",
-  },
-);
