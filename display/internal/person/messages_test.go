@@ -372,5 +372,5 @@ func TestAPositiveWhoNeverAppliedIsToldAtTheTelephoneOfTheirSwab(t *testing.T) {
 	sealed := sealer.Seal(nil, p[:], particulars.Particulars{Name: "张示例", Phone: "19900000003"}, Now)
 	held = append(held, particulars.Found{Query: particulars.Query{Person: p, Barcode: "TUBE1"}, Sealed: sealed})
 	g.FoundPositive(p, "TUBE1")
-	gw.wantNew("19900000003 您的健康码已变为红码.*", g)
+	gw.wantNew(`19900000003 张\*\*的健康码已变为红码.*`, g)
 }

@@ -13,6 +13,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/rules"
+	"qianma/display/vault"
 )
 
 // recipient is where a person's messages go.
@@ -53,6 +54,7 @@ func (s *Service) recipientsOf(snap *office.Snapshot, page []*message) []recipie
 	for _, swab := range swabs {
 		for _, to := range lacking[swab.Person] {
 			to.phone, to.ofGuardian = cmp.Or(to.phone, swab.Given.Phone), false
+			to.maskedName = cmp.Or(to.maskedName, vault.Citizen{Name: swab.Given.Name}.Masked())
 			to.synthetic = to.synthetic || synthetic.IsLabel(swab.Barcode) || isSyntheticNumber(swab.Given.Document.Number)
 		}
 	}
