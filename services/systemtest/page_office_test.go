@@ -492,7 +492,7 @@ func (o officePage) missPositives() {
 		ask = (path, o) => path.startsWith("/v1/tasks?") ? Promise.resolve(new Response('{"tasks":[],"positives_unknown":true}')) : asks(path, o);
 		const drawn = views.inbox("positive").finally(() => { ask = asks; });
 		const text = ui.el("div", {}, await drawn).textContent;
-		return text.includes(ui.t("positivesUnknown")) && !text.includes(ui.t("noTasks"));
+		return text.includes(ui.t("positivesUnknown")) && !text.includes(ui.t("noTasks")) && !text.includes("Nothing is unclaimed");
 	})()`)
 }
 

@@ -34,7 +34,7 @@ func (b *browser) team(w *world) {
 	b.enter(eval[string](b, `ui.t("toDivision")`), township)
 	b.look("office-selection")
 	b.tap("Hand these on")
-	b.holds("the selection is handed on", `$("inboxView").textContent.includes(ui.t("officeDone"))`)
+	b.holds("the selection is handed on", `$("inboxView").textContent.includes("50 handed on")`)
 	b.enter("Place", township)
 	b.holds("the township has just those", `$("inbox").tBodies[0].rows.length === 50 && $("inboxView").querySelector(".pager").hidden`)
 	b.tap("Select this page", "Take these")

@@ -44,7 +44,7 @@ export async function taskDetails(task: Task): Promise<Node> {
         <p>
           <a href="#inbox">← {ui.t("backToAll")}</a>
         </p>
-        <Action label={t.takeNext} run={takeNext} />
+        <Action label={t.takeNext} run={() => storeNote(task).then(takeNext)} />
       </div>
       <section id="task" class="panel">
         <h2>{taskTitle(task)}</h2>
@@ -95,20 +95,23 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
 const notesOf = ({ notes }: Contact) =>
   ui.timeline(notes.map(({ at, operator, note }) => ({ at, title: staff(operator), text: note })));
 
-function formsOf(task: Task): Node[] {
-  const note = input("note", { id: "taskNote" });
-  const storeNote = async () => {
-    if (note.input.value.trim()) await actOn([task], "noted", { note: note.input.value });
-    note.input.value = "";
-  };
-  const noteForm = inlineForm({ label: ui.t("addNote"), fields: { note }, run: () => storeNote().then(redraw) });
-  noteForm.classList.add("decision"); // so that it is hidden once the task is decided
-  return [noteForm, ...decisionsOf(task, storeNote)];
+/** Stores what is typed in the note's field, so that leaving the task does not lose it. */
+async function storeNote(task: Task) {
+  const field = document.querySelector<HTMLInputElement>("#taskNote");
+  if (!field?.value.trim()) return;
+  await actOn([task], "noted", { note: field.value });
+  field.value = "";
 }
 
-/** A decision ends the officer's work on a task, so a note that is still in its field is stored first. */
-function decisionsOf(task: Task, storeNote: () => Promise<void>): Node[] {
-  const act = (what: string, values?: object) => storeNote().then(() => actOn([task], what, values));
+function formsOf(task: Task): Node[] {
+  const note = input("note", { id: "taskNote" });
+  const noteForm = inlineForm({ label: ui.t("addNote"), fields: { note }, run: () => storeNote(task).then(redraw) });
+  noteForm.classList.add("decision"); // so that it is hidden once the task is decided
+  return [noteForm, ...decisionsOf(task)];
+}
+
+function decisionsOf(task: Task): Node[] {
+  const act = (what: string, values?: object) => storeNote(task).then(() => actOn([task], what, values));
   const handOn = decision({
     label: ui.t("handOn"),
     fields: { to: placeInput("toDivision") },
@@ -118,7 +121,7 @@ function decisionsOf(task: Task, storeNote: () => Promise<void>): Node[] {
     return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: () => act("done") }), handOn];
 
   const match = async ({ kind, number, country, approver }: Values) => {
-    await storeNote();
+    await storeNote(task);
     return write("/v1/leads/match", {
       task: task.task,
       document: documentOf(kind, number, country),

@@ -13,10 +13,15 @@ declare function download(name: string, text: string): void;
 
 const ROWS_A_REQUEST = 1000;
 
+/** A file is also read on later days, so it never says "today". */
+function withDate(moment: string): string {
+  const at = Date.parse(moment);
+  return `${civilDay(at)} ${clock(at, "second")}`;
+}
+
 function rowOf(task: Task): string[] {
-  const due = Date.parse(task.due);
-  const title = dotted(task.urgent && ui.t("urgent"), taskTitle(task), taskSubject(task));
-  return [placeName(task.division), task.name ?? "", task.phone ?? "", title, `${civilDay(due)} ${clock(due, "second")}`, ""];
+  const title = dotted(task.urgent && ui.t("urgent"), taskTitle(task), taskSubject(task, withDate));
+  return [placeName(task.division), task.name ?? "", task.phone ?? "", title, withDate(task.due), ""];
 }
 
 export async function downloadMine(filter: Filter) {

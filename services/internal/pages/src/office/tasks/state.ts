@@ -6,6 +6,8 @@ import { t } from "./texts";
 
 export const place = {
   filter: { tab: may("officer") ? "unclaimed" : "all" } as Filter,
+  /** The filter to return to after a look at one tube. */
+  beforeTube: undefined as Filter | undefined,
   /** Where each page up to the shown page begins. */
   cursors: [""],
   selected: new Set<string>(),
@@ -18,8 +20,11 @@ export function turnTo(cursors: string[]) {
   Object.assign(place, { cursors, selected: new Set(), scrollY: 0 });
 }
 
+/** Changes the filter. An empty `tube` restores the filter from before that tube was chosen. */
 export function narrow(change: Partial<Filter>) {
-  place.filter = { ...place.filter, ...change };
+  if (change.tube) place.beforeTube = place.filter;
+  const restored = change.tube === "" && place.filter.tube ? place.beforeTube : undefined;
+  place.filter = { ...(restored ?? place.filter), ...change };
   turnTo([""]);
 }
 
@@ -35,6 +40,10 @@ export async function takeUp(task: Task) {
 }
 
 export async function takeNext() {
-  const task = await claimNext(place.filter);
+  let task = await claimNext(place.filter);
+  if (!task && place.filter.tube) {
+    task = await claimNext({ ...(place.beforeTube ?? place.filter), tube: "" });
+    if (task) narrow({ tube: "" });
+  }
   return task ? open(task) : { tone: "info", text: t.noneUnclaimed };
 }

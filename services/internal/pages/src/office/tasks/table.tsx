@@ -51,6 +51,8 @@ const Cell = ({ label, children }: { label?: string; children: ComponentChildren
 function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) {
   const title = <strong>{dotted(task.urgent && ui.t("urgent"), taskTitle(task))}</strong>;
   const pressing = task.urgent || task.kind === "positive";
+  // Only the officer in charge can read a name that was given with a swab.
+  const name = task.name || (task.person && task.tube && !isMine(task) ? t.nameAfterClaim : undefined);
   return (
     <tr data-tube={task.tube} data-tone={pressing ? "bad" : undefined}>
       <Cell>
@@ -80,7 +82,7 @@ function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) 
         {task.also_claimed_by && <p class="notice">{doubleClaim(task)}</p>}
       </Cell>
       <Cell label="who">
-        <Classic of={task.name} build={() => (task.person ? personLink(task.person, task.name) : task.name)} />
+        <Classic of={name} build={() => (task.person ? personLink(task.person, name) : name)} />
         <Classic of={task.phone} build={() => telephone(task)} />
       </Cell>
       <Cell label="handledIn">{placeName(task.division)}</Cell>

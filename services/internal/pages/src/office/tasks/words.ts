@@ -9,14 +9,14 @@ declare function withoutSearchID(reference?: string): string;
 
 export const taskTitle = (task: Task) => (task.results_conflict ? reasonWord("results_conflict") : word("taskKinds", task.kind));
 
-export function taskSubject(task: Task): string {
+export function taskSubject(task: Task, when = (moment: string) => ui.when(moment)): string {
   return dotted(
     diseaseWord(task.disease),
     word("diseaseCauses", task.cause),
     word("needs", task.need),
     reasonWord(task.reason),
     withoutSearchID(task.reference),
-    task.tube && (task.sampled_at && !task.no_swab ? ui.t("tubeOf", task.tube, ui.when(task.sampled_at)) : task.tube),
+    task.tube && (task.sampled_at && !task.no_swab ? ui.t("tubeOf", task.tube, when(task.sampled_at)) : task.tube),
     task.day,
     ...(task.from ?? []).map(provinceName),
     word("originRisks", task.risk),

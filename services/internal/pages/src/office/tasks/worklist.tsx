@@ -80,10 +80,11 @@ const selection = {
 const selectedTasks = () => shown?.tasks.filter(selection.has) ?? [];
 
 async function actOnSelection(act: "claimed" | "handed_on", more?: object) {
-  const said = outcome(await actOn(selectedTasks(), act, more));
+  const tasks = selectedTasks();
+  const said = outcome(await actOn(tasks, act, more));
   place.selected.clear();
   if (act === "claimed") narrow({ tab: "mine" });
-  await reload(typeof said === "string" ? { tone: "good", text: said } : said);
+  await reload(typeof said === "string" ? { tone: "good", text: t[act](tasks.length) } : said);
 }
 
 function Worklist() {
@@ -124,7 +125,9 @@ function Page(page: TaskPage) {
           onTube={place.filter.tube ? undefined : showTube}
         />
       )}
-      {!tasks.length && !page.positives_unknown && <p class="empty">{ui.t("noTasks")}</p>}
+      {!tasks.length && !page.positives_unknown && (
+        <p class="empty">{place.filter.tab === "unclaimed" ? t.seeMine : ui.t("noTasks")}</p>
+      )}
       <Pager next={next} />
     </>
   );
