@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/grid"
+	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
@@ -182,7 +183,7 @@ func (f *File) omitAwaited(row *record.Row) {
 		return
 	}
 	for i, field := range f.summary.Fields {
-		mayHoldResult := field == "outcome" || f.meaning.IsSecondResult(f.summary.Header[i])
+		mayHoldResult := field == "outcome" || hints.IsSecondResult(f.meaning, f.summary.Header[i])
 		if mayHoldResult && celltext.Clean(row.Cells[i]) != "" {
 			return
 		}

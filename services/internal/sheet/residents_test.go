@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"qianma/services/internal/sheet"
+	"qianma/services/internal/sheet/profile"
 )
 
 func TestAHouseholdRegister(t *testing.T) {
@@ -21,7 +22,11 @@ func TestAHouseholdRegister(t *testing.T) {
 	if err := os.WriteFile(path, []byte(register), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	file, err := sheet.Open(path, sheet.Residents, sheet.Options{})
+	survey, err := sheet.Survey(path, sheet.Residents, sheet.Options{}, profile.Answers{"户籍状态:死亡": profile.Omit})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := sheet.Open(path, sheet.Residents, sheet.Options{Profile: survey.Profile})
 	if err != nil {
 		t.Fatal(err)
 	}

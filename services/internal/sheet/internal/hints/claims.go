@@ -23,7 +23,7 @@ type Claim struct {
 func Dispute(m *mapping.Meaning, cells []record.OtherCell, claim Claim) *record.OtherCell {
 	for i := range cells {
 		c := &cells[i]
-		if claim.isDisputedBy(m, c.Name, c.Cell) && !m.IsSilenced(c.Name) && !m.IsConfirmed(c.Name, c.Cell) {
+		if claim.isDisputedBy(m, c.Name, c.Cell) && !m.IsSilenced(c.Name) && !IsWaived(m, c.Name, c.Cell) {
 			return c
 		}
 	}

@@ -74,7 +74,7 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"measures": lists, "liftings": reliefs, "excuses": reliefs,
 		"areas":     newExclusions(`解除|解封|(?:降|调整?|转)为低风险(?:地?区)?`, `lifted`, `管控|in force`, others),
 		"sites":     newExclusions(`(?:^|已)(?:停用|关闭|关停|撤点|暂停(?:开放|服务|采样)?)$`, `^closed$`, `启用|开放`, anyOthers),
-		"residents": newExclusions(`(?:^|已)(?:死亡|迁出|注销)(?:注销)?$`, `^(?:deceased|moved away)$`, `在册`, `证件|身份证|联系|手机|医保|婚姻|配偶`),
+		"residents": newExclusions(voidWords, `invalid`, `valid`, anyOthers), // the sender confirms its own states
 		"vehicles":  newExclusions(`驳回`, `rejected`, `申请`, anyOthers),
 		"recovered": newExclusions(`排除|转绿|剔除|无效|复阳|未出院|未治愈|仍在院|暂[不缓]出院`, `excluded?|invalid`, `需要?赋码|需要?管控|出院|治愈|康复`, others),
 		"registrations": newExclusions(`[未待]采样?集?|采[样集]失败|退[费检]|拒采|拒检|拒绝采样|弃检|缺检|未到场?|未参加|无效`, `not (?:sampled|collected|swabbed)|refused|no show|absent|invalid`,
@@ -83,7 +83,6 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"doses": newExclusions(`未接?种|没有?接?种|未能接种|[未没]打(?:针|疫苗|$)|未注射|接种失败|漏种|爽约|拒种|拒绝|暂缓|缓种|待接种|已?预约|未到场?|无效`, `not (?:vaccinated|given|administered|done)|unvaccinated|scheduled|booked|refused|declined|deferred|contraindicated|no show|absent|invalid`,
 			`接种|接种疫苗|注射|vaccinated|given|administered`, anyOthers+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
 	}
-	byKind["residents"].state = lazyregexp.New(`^(?:户籍|户口|人口)状态$`)
 	byKind["registrations"].act = lazyregexp.New(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
 	byKind["doses"].act = lazyregexp.New(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
 	const plans = `(?:手术|[出入住转]院|行程|打印)` // which a positive upsets

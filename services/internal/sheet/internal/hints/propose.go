@@ -23,6 +23,8 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	switch {
 	case ExclusionsOf(m) == nil:
 		return profile.Descriptive
+	case m.Kind.Name == schema.Residents.Name && isOtherState(bareHeader(header)): // it may say who has died or left
+		return profile.Watched
 	case isTest, m.IsList(), mapping.LabelOf(header).Zone, m.Kind.Name == schema.Vehicles.Name:
 		return profile.Auto
 	case schema.IsDescriptive(celltext.HeaderKey(header)):
@@ -49,7 +51,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 
 // mayHoldResults reports whether the rules of results read a column, or compare it with the outcome.
 func mayHoldResults(m *mapping.Meaning, header string, cells []string) bool {
-	if matchesAny(celltext.HeaderKey(header), ChannelHeader, mapping.LaterResult, lexicon.FlagHeader, DiseaseHeader, ValueHeader, UnitHeader) {
+	if matchesAny(celltext.HeaderKey(header), ChannelHeader, LaterResult, lexicon.FlagHeader, DiseaseHeader, ValueHeader, UnitHeader) {
 		return true
 	}
 	return !mapping.FreeLabel.MatchString(celltext.Spaced(header)) && slices.ContainsFunc(cells, func(cell string) bool {

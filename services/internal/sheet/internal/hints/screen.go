@@ -11,7 +11,7 @@ import (
 // Screen decides what an unread cell of a table or of JSON makes of its row; nil: the row counts.
 // The sender's profile comes first. A result is held for a new value later, once it is known to be negative.
 func Screen(m *mapping.Meaning, c *StatusColumn, cell string, values []string) *reject.Reject {
-	if m.IsConfirmed(c.fullHeader, cell) {
+	if IsWaived(m, c.fullHeader, cell) {
 		c.verdict = Counts // for a ditto mark below
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
-	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/reject"
 )
@@ -66,7 +65,7 @@ func (o *observation) rank() rank {
 // contradictsNegative weighs what decides nothing: Ct values, or a second result.
 func (o *observation) contradictsNegative(bound float64) bool {
 	if o.outcome != "" {
-		return o.outcome == "positive" || o.outcome != "negative" && mapping.LaterResult.MatchString(o.name)
+		return o.outcome == "positive" || o.outcome != "negative" && hints.LaterResult.MatchString(o.name)
 	}
 	ct, ok := lexicon.LowestCt(o.value)
 	return ok && ct < bound || hints.SpeaksAgainstNegative(o.value)

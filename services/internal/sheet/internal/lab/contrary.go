@@ -39,7 +39,7 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 		return reject.Hold{Place: place, Says: reject.SaysContrary}.Reject("results_differ", "", "ask the lab, and fix the row; "+fix)
 	}
 	for _, f := range row.Others {
-		if r.meaning.IsSecondResult(f.Name) && r.disagrees(row, f.Cell) {
+		if hints.IsSecondResult(r.meaning, f.Name) && r.disagrees(row, f.Cell) {
 			return &reject.Reject{Code: "results_differ", Subject: celltext.Clip(f.Name), Message: f.String() + " has another result, which does not fit a negative",
 				Fix: "ask the lab which result is final, and write that result in both columns"}
 		}

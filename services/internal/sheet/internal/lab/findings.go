@@ -8,7 +8,6 @@ import (
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
-	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
@@ -196,7 +195,7 @@ func (r *findingReader) take(row *labRow) bool {
 		case r.isOfUnrelatedPathogen(&o):
 		case o.test.Class == lexicon.Threshold && (virus != nil || r.hasRival(row, own.Test)): // of either test
 			r.leave(row, o.name)
-		case o.test.Class == lexicon.Threshold && mapping.LaterResult.MatchString(o.name):
+		case o.test.Class == lexicon.Threshold && hints.LaterResult.MatchString(o.name):
 			r.add(row, lexicon.Listing{Test: own.Test, Measure: true}, o.name, o.value)
 		case o.test.Class == lexicon.Threshold && !o.test.Virus:
 			r.add(row, lexicon.Listing{Test: own.Test, Measure: true, Unit: lexicon.UnitCt}, o.name, o.value)

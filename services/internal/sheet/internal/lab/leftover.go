@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"qianma/services/internal/sheet/internal/celltext"
+	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
-	"qianma/services/internal/sheet/internal/mapping"
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
@@ -161,5 +161,5 @@ func (r *findingReader) doubtDashes(row *labRow, beside []observation) {
 
 func (r *findingReader) isLaterResult(o record.OtherCell) bool {
 	_, err := r.lexicon.Outcome(o.Cell)
-	return err == nil && mapping.LaterResult.MatchString(o.Name)
+	return err == nil && hints.LaterResult.MatchString(o.Name)
 }

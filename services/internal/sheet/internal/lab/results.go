@@ -85,7 +85,7 @@ func Open(o *table.Opener, source record.Source) record.Source {
 	for i, header := range s.Header {
 		t, ok := m.TestColumn(header)
 		_, meant := m.Words[m.Key(header)]
-		if unknown := !ok && !meant; unknown && r.outcome >= 0 && mapping.LaterResult.MatchString(header) {
+		if unknown := !ok && !meant; unknown && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
 			t, ok = lexicon.Test{Class: lexicon.Threshold}, true // like a Ct value it decides nothing, but may contradict a negative
 		}
 		if s.Fields[i] != "" || !ok {

@@ -1,13 +1,5 @@
 package mapping
 
-import (
-	"strings"
-
-	"qianma/services/internal/lazyregexp"
-	"qianma/services/internal/sheet/internal/celltext"
-	"qianma/services/internal/sheet/internal/lexicon"
-)
-
 // Builtin returns the meaning of the same kind without anything that the sender has said.
 func (m *Meaning) Builtin() *Meaning {
 	if m.builtin == nil {
@@ -33,30 +25,4 @@ func (m *Meaning) BuiltinField(header string) string {
 		return ""
 	}
 	return m.Kind.Columns[column].Field
-}
-
-// LaterResult is the header of a second column of results.
-var LaterResult = lazyregexp.New(`(?i)(?:复[检核查测]|[更修]正后?|最终|确[认证])(?:检测)?结[果论]|\b(?:retest|repeat|corrected|final|confirmatory)[ _]result`)
-
-// IsSecondResult reports whether a column that is not read as the outcome states an outcome too.
-// No profile or option keeps such a column from contradicting a negative.
-func (m *Meaning) IsSecondResult(header string) bool {
-	if !m.Kind.Tested() {
-		return false
-	}
-	is, known := m.secondResults[header]
-	if known {
-		return is
-	}
-	is = m.BuiltinField(header) == "outcome"
-	if !is && LaterResult.MatchString(header) {
-		is = !m.Lexicon.Test(header).IsForeign() && !ElsewhereHeader.MatchString(celltext.Spaced(header))
-	}
-	if m.secondResults == nil || len(m.secondResults) > lexicon.MaxNames {
-		m.secondResults = map[string]bool{}
-	}
-	if len(header) <= lexicon.MaxNameBytes {
-		m.secondResults[strings.Clone(header)] = is
-	}
-	return is
 }

@@ -51,7 +51,7 @@ type Meaning struct {
 	OmitsUnknownTests bool // the profile says so
 	omittedWords      []omittedWord
 	builtin           *Meaning        // see Builtin
-	secondResults     map[string]bool // see IsSecondResult
+	SecondResults     map[string]bool // the cache of hints.IsSecondResult
 
 	// For the Account:
 	Shown    *Layout

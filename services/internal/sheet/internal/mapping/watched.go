@@ -93,7 +93,7 @@ func (m *Meaning) decisionOn(header, cell string) (decision string, named bool) 
 // IsConfirmed reports whether the sender has said that rows with this cell are taken.
 func (m *Meaning) IsConfirmed(header, cell string) bool {
 	decision, named := m.decisionOn(header, cell)
-	return named && decision == profile.Take && !m.IsSecondResult(header)
+	return named && decision == profile.Take
 }
 
 // OmitByProfile omits a row for a cell, if the sender has said so. A positive with a value that nobody

@@ -472,7 +472,7 @@ func (o *objects) set(name, cell string) *reject.Reject {
 	switch {
 	case read:
 	case at < 0, o.meaning.IsOverruled(name, at):
-		if cell != "" && !o.meaning.IsConfirmed(name, cell) {
+		if cell != "" && !hints.IsWaived(o.meaning, name, cell) {
 			o.others = append(o.others, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell})
 		}
 		if o.meaning.Mended = o.meaning.Mended || name == "fix"; !slices.Contains(mapping.Told, name) {

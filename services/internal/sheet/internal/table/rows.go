@@ -159,7 +159,7 @@ func (t *tableRows) othersOf(r *grid.Record) []record.OtherCell {
 		if headed := i < len(t.layout.Head); headed && (t.isKnown(i) || t.summary.Fields[i] != "") {
 			continue
 		}
-		if cell = celltext.Clean(cell); cell != "" && !t.meaning.IsConfirmed(t.layout.Column(i).Name, cell) {
+		if cell = celltext.Clean(cell); cell != "" && !hints.IsWaived(t.meaning, t.layout.Column(i).Name, cell) {
 			t.others = append(t.others, record.OtherCell{OtherColumn: t.layout.Column(i), Cell: cell})
 		}
 	}
