@@ -86,9 +86,10 @@ type File struct {
 	carried string // the options that its rows brought along
 	muted   []int  // cells under a header for reasons, which only those options have ignored
 
-	options       Options
-	contacts      contactColumns
-	objectHeaders []string // in JSON, the fields among which contacts were found
+	options            Options
+	contacts           contactColumns
+	objectHeaders      []string // in JSON, the fields among which contacts were found
+	objectsHadContacts bool     // in JSON, some row had a name or a telephone
 }
 
 // Open finds out what the file at path is. It keeps no file open.

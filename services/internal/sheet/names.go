@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -59,11 +58,16 @@ func (f *File) contactsToSend() contactColumns {
 func (f *File) contactsAmong(headers []string) contactColumns {
 	kind, found := f.meaning.Kind, contactColumns{}
 	usual := map[string][]string{nameRole: kind.Columns[kind.At(schema.Dropped)].Headers, phoneRole: Leads.Columns[Leads.At(phoneRole)].Headers}
+	var keys []string
+	for _, header := range headers {
+		keys = append(keys, celltext.HeaderKey(header))
+	}
 	for role, words := range usual {
 		at := slices.IndexFunc(headers, func(header string) bool { return f.roleOf(header) == role })
 		for _, word := range words {
 			if at < 0 {
-				at = slices.IndexFunc(headers, func(header string) bool { return isOwnHeader(header, word) })
+				wordKey := celltext.HeaderKey(word)
+				at = slices.IndexFunc(keys, func(key string) bool { return isOwnHeader(key, wordKey) })
 			}
 		}
 		if at >= 0 {
@@ -81,47 +85,54 @@ func (f *File) roleOf(header string) string {
 }
 
 // isOwnHeader reports whether a header is the word, said of the swabbed person: 患者姓名, but not 采样员姓名.
-func isOwnHeader(header, word string) bool {
-	whose, found := strings.CutSuffix(celltext.HeaderKey(header), celltext.HeaderKey(word))
+func isOwnHeader(headerKey, wordKey string) bool {
+	whose, found := strings.CutSuffix(headerKey, wordKey)
 	return found && mapping.IsTheSubject(whose)
 }
 
 // HasUnconfirmedNames reports whether the file has names or telephones about which its sender has not decided.
+// For JSON, that is known only after Each.
 func (f *File) HasUnconfirmedNames() bool {
 	decided := f.options.Profile != nil && f.options.Profile.Names != ""
-	return len(f.contacts) > 0 && !decided && !f.options.SendNames
+	hasContacts := len(f.contacts) > 0 || f.objectsHadContacts
+	return hasContacts && !decided && !f.options.SendNames
 }
 
 func (f *File) addContact(row *record.Row) {
-	if f.contacts == nil || !f.options.sendsNames() {
+	if !carriesContacts(f.meaning.Kind) {
 		return
 	}
-	cells, columns := row.Cells, f.contacts
-	if f.summary.Header == nil {
-		cells, columns = f.contactsOfObject(row.Cells[0])
+	isJSON := f.summary.Header == nil
+	if isJSON {
+		f.findContactFields(row.Fields)
+	}
+	if !f.options.sendsNames() {
+		return
 	}
 	cell := func(role string) string {
-		if at, found := columns[role]; found {
-			return celltext.Clean(cells[at])
+		at, found := f.contacts[role]
+		switch {
+		case !found:
+			return ""
+		case isJSON:
+			return row.Fields[at].Cell
 		}
-		return ""
+		return celltext.Clean(row.Cells[at])
 	}
 	row.JSON = withContact(row.JSON, cell(nameRole), cell(phoneRole))
 }
 
-// contactsOfObject reads a row of JSON as a table of one row.
-func (f *File) contactsOfObject(text string) (cells []string, _ contactColumns) {
-	var object map[string]any
-	_ = json.Unmarshal([]byte(text), &object) // loose JSON is sent without names
-	headers := slices.Sorted(maps.Keys(object))
-	for _, header := range headers {
-		cell, _ := object[header].(string)
-		cells = append(cells, cell)
+// findContactFields sets f.contacts for a row of JSON, which has its own headers. Most rows repeat the previous row's.
+func (f *File) findContactFields(fields []record.OtherCell) {
+	if slices.EqualFunc(fields, f.objectHeaders, func(field record.OtherCell, header string) bool { return field.Name == header }) {
+		return
 	}
-	if !slices.Equal(headers, f.objectHeaders) { // they are the same in nearly every row
-		f.objectHeaders, f.contacts = headers, f.contactsAmong(headers)
+	f.objectHeaders = f.objectHeaders[:0]
+	for _, field := range fields {
+		f.objectHeaders = append(f.objectHeaders, field.Name)
 	}
-	return cells, f.contacts
+	f.contacts = f.contactsAmong(f.objectHeaders)
+	f.objectsHadContacts = f.objectsHadContacts || len(f.contacts) > 0
 }
 
 // withContact adds a name and a telephone to a registration, unless they are unusable.

@@ -126,6 +126,25 @@ func TestNamesLeaveOnlyAfterAConfirmation(t *testing.T) {
 	}
 }
 
+func TestNamesInJSONAreSentOrPointedOut(t *testing.T) {
+	const swab = `{"tube":"T1","pool":1,"site":"S","身份证号":"11010519491231002X","sampled_at":"2022-01-10 08:00"`
+	for _, row := range []string{
+		swab + `,"姓名":"张三","联系电话":13800000000}`,
+		swab + `,"患者":{"姓名":"张三","联系电话":"13800000000"}}`,
+		swab + `,"name":"张三","phone":"13800000000",}`,
+		fmt.Sprintf(`{"input":%q}`, swab+`,"name":"张三","phone":"13800000000"}`), // a rejected row
+	} {
+		wantRows(t, "registrations", row, sheet.Options{SendNames: true}, "ok:张三:13800000000", "name", "phone")
+		file, err := sheet.OpenBytes([]byte(row+"\n"+swab+"}\n"), sheet.Kinds["registrations"], sheet.Options{})
+		if err == nil {
+			err = file.Each(func(sheet.Row) error { return nil })
+		}
+		if err != nil || !file.HasUnconfirmedNames() {
+			t.Errorf("%s: the names are dropped in silence (%v)", row, err)
+		}
+	}
+}
+
 // The sample of the members that release 0.5 adds to the stored format.
 func TestAStoredProfileWithAllMembersOpens(t *testing.T) {
 	opt := storedProfile(t, `{"profile": 1, "kind": "registrations", "names": "send", "day_only": "earliest", "chosen": ["tube"],

@@ -47,7 +47,8 @@ type objects struct {
 	values []string
 	names  mapping.FieldNames // of the row at hand
 
-	others   []record.OtherCell             // of the row at hand
+	all      []record.OtherCell             // the fields of the row at hand
+	others   []record.OtherCell             // those that are not read
 	told     map[string]string              // the fields of it that an earlier upload added
 	name     record.OtherCell               // its person's
 	statuses map[string]*hints.StatusColumn // by the names of such fields
@@ -315,7 +316,7 @@ func (o *objects) hand(raw []byte, line int, fn func(record.Row) error) error {
 	clear(o.told)
 	o.judge.KeepStated(nil)
 	row.JSON, row.Reject = o.read(raw)
-	row.Stated = o.judge.Stated
+	row.Stated, row.Fields = o.judge.Stated, o.all
 	for _, f := range o.others {
 		if !o.meaning.Mended && slices.Contains(mapping.Told, f.Name) {
 			o.summary.Ignore(f.Name)
@@ -395,6 +396,7 @@ func (o *objects) ready() []string {
 
 func (o *objects) parse(raw []byte) (inner string, bad *reject.Reject) {
 	o.names.Reset()
+	o.all = o.all[:0]
 	o.row.Reset(bytes.NewBuffer(raw))
 	o.others, o.name, o.own = o.others[:0], record.OtherCell{}, o.own[:0]
 	return o.fields("")
@@ -458,6 +460,7 @@ func (o *objects) value(name string) (inner string, bad *reject.Reject) {
 
 func (o *objects) set(name, cell string) *reject.Reject {
 	cell = celltext.Clean(cell)
+	o.all = append(o.all, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell})
 	at, read := o.names.Take(o.meaning, name, cell)
 	if at >= 0 && schema.IsName(o.judge.Kind.Columns[at].Field) {
 		o.name = record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell}
