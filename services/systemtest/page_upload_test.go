@@ -11,6 +11,7 @@ import (
 // swabs and results from one file.
 func (b *browser) upload(w *world) {
 	choose := func(text string) {
+		b.holds("a file can be chosen", `$("file") !== null`)
 		b.run(`const given = new DataTransfer(); given.items.add(new File([%q], "day.csv")); $("file").files = given.files; $("file").dispatchEvent(new Event("change"))`, text)
 	}
 	answer := func(question, value string) {
@@ -34,6 +35,8 @@ func (b *browser) upload(w *world) {
 	b.holds("a template is offered", `fetch(document.querySelector("a[download]").href).then((r) => r.ok)`)
 	row := "\n" + number + ",1201,B2201,1," + ago.Format(time.DateOnly) + ",王医生,"
 	doses := "身份证号,疫苗编码,批号,剂次,日子,医生,备注" + row + "补种"
+	b.holds("no file can leave before the sender agrees", `$("agree") && !$("file")`)
+	click("agree")
 	choose(doses)
 	answer("日子", "day")
 	answer("set:code_system", "cn")

@@ -46,9 +46,17 @@ interface Opened {
   parts: Part[];
 }
 
+/** The key under which this browser remembers that files of swabs, with their names, may leave it. */
+const AGREED = "mayReadSwabFiles";
+
 function Upload({ kind }: { kind: Kind }) {
   const [opened, setOpened] = useState<Opened>();
   const { busy, error, run } = useAction();
+  const [agreed, setAgreed] = useState(kind !== "registrations" || store.read(AGREED, false));
+  const agree = () => {
+    store.write(AGREED, true);
+    setAgreed(true);
+  };
   const open = (source: File, hidden = "") =>
     run(async () => {
       setOpened(undefined);
@@ -64,13 +72,33 @@ function Upload({ kind }: { kind: Kind }) {
           </a>
         </div>
         <p class="hint">{kind === "pupils" ? t.pupilsHint : t.recordsHint}</p>
-        <FileField id="file" label={busy ? t.reading : t.chooseFile} disabled={busy} onFile={open} />
+        {agreed ? (
+          <FileField id="file" label={busy ? t.reading : t.chooseFile} disabled={busy} onFile={open} />
+        ) : (
+          <Agreement onAgree={agree} />
+        )}
         <p class="notice" data-tone="bad" role="alert">
           {error || null}
         </p>
       </section>
       {opened && <Reading {...opened} reopen={(hidden) => open(opened.source, hidden)} />}
       <SavedProfiles />
+    </div>
+  );
+}
+
+/** The province reads the file, so the names in it leave this computer before any question about columns. */
+function Agreement({ onAgree }: { onAgree(): void }) {
+  return (
+    <div>
+      <p class="notice" data-tone="info">
+        {t.wholeFile}
+      </p>
+      <p class="actions">
+        <button id="agree" type="button" class="main" onClick={onAgree}>
+          {t.agree}
+        </button>
+      </p>
     </div>
   );
 }

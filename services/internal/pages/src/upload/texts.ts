@@ -14,6 +14,9 @@ export const t = catalogue(
     pupils: "入托入学接种查验",
     recordsHint: "选择 Excel 或 CSV 文件，最多 10,000 行。先核对，再上报。",
     pupilsHint: "选择有证件号码的学生名单（Excel 或 CSV）。学校只能查验监护人已授权的儿童。",
+    wholeFile:
+      "所选文件会整个发给省平台读取，包括其中的姓名和电话。平台不保存文件；姓名和电话经您确认后才保存。不想让它们离开本机的，请先删去这两列，或改用上报程序。",
+    agree: "同意，继续",
     template: "下载模板",
     chooseFile: "选择文件",
     reading: "正在读取…",
@@ -89,8 +92,11 @@ export const t = catalogue(
     positives: (rows) => `${rows} rows are positive.`,
     doses: "Upload doses",
     pupils: "Check a class",
-    recordsHint: "Choose your system's Excel or CSV export, up to 10,000 rows. It is validated before anything is sent.",
+    recordsHint: "Choose your system's Excel or CSV export, up to 10,000 rows. It is validated before anything is stored.",
     pupilsHint: "Choose a class list with document numbers. A school sees only children whose guardians have agreed.",
+    wholeFile:
+      "The whole file, with its names and telephones, goes to the province to be read. The province keeps no file, and keeps names and telephones only if you confirm that. To keep them on this computer, delete their columns first, or use the uploader.",
+    agree: "Agree and continue",
     template: "Download a template",
     chooseFile: "Choose a file",
     reading: "Reading…",
