@@ -34,7 +34,7 @@ func (p *program) guide(ctx context.Context) {
 }
 
 func isEnrolled() bool {
-	home := enrolment.FindHome(os.Getenv("QIANMA_PASS"), "", "")
+	home, _ := enrolment.FindHome(os.Getenv("QIANMA_PASS"), "", "") // the upload reports the error
 	return len(enrolment.OpenTokens(home.Dir)) > 0
 }
 

@@ -168,7 +168,10 @@ func (c *fileCommand) uploadFile(ctx context.Context, out *term.Output, cfg Conf
 	return r, err
 }
 
-type resumeCommand struct{ options }
+type resumeCommand struct {
+	options
+	Moved bool `help:"The province has changed all its addresses: also send the rows that were spooled for other addresses."`
+}
 
 // Run resumes the unfinished uploads in the spool.
 func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
@@ -177,7 +180,7 @@ func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	show := newShow("spool")
-	cfg.Progress = show.progress
+	cfg.Progress, cfg.moved = show.progress, c.Moved
 	reports := reportPrinter{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
 	files, err := Resume(ctx, cfg, find, reports.add)
 	show.stop()

@@ -86,7 +86,7 @@ func withEnrolment(f Flags, home enrolment.Home) Flags {
 		return f
 	}
 	f.Endpoints = cmp.Or(f.Endpoints, path)
-	if named, err := readEndpoints(f.Endpoints); err == nil && named.Authority == enrolledAt.Authority {
+	if named, err := readEndpoints(f.Endpoints); err == nil && !named.id().differsFrom(enrolledAt.id()) {
 		f.Pass = cmp.Or(f.Pass, home.Dir)
 	}
 	return f
@@ -94,13 +94,19 @@ func withEnrolment(f Flags, home enrolment.Home) Flags {
 
 // config locates the sender's home and the province. It also returns a function that lists the carriers of a subsystem.
 func (o *options) config(ctx context.Context) (Config, func(string) []Carrier, error) {
-	o.home = enrolment.FindHome(o.Pass, o.Data, o.Endpoints)
+	var err error
+	if o.home, err = enrolment.FindHome(o.Pass, o.Data, o.Endpoints); err != nil {
+		return Config{}, nil, err
+	}
 	flags := withEnrolment(o.Flags, o.home)
 	d, err := locate(ctx, flags)
 	if err != nil {
 		return Config{}, nil, err
 	}
 	cfg := Config{Passes: d.passes, Tokens: enrolment.OpenTokens(flags.Pass), Spool: o.Spool, Workers: o.Workers, Settle: o.Settle, GiveUp: o.GiveUp}
+	if len(flags.Endpoint) == 0 { // single nodes do not identify their province
+		cfg.province = d.id()
+	}
 	if cfg.Spool == "" {
 		cfg.Spool, cfg.earlierSpools = o.home.Spool(), o.home.Earlier
 	}

@@ -39,7 +39,7 @@ func (c *enrolCommand) Run(ctx context.Context, out *term.Output) (err error) {
 	if err != nil {
 		return err
 	}
-	if before, err := readEndpoints(kept); err == nil && before.Authority != d.Authority {
+	if before, err := readEndpoints(kept); err == nil && before.id().differsFrom(d.id()) {
 		return problem.New("enrolled_elsewhere", home.Dir+" is enrolled at another province", "name another folder with --out, or delete that folder if it was for practice")
 	}
 	token, err := home.Enrol(ctx, d.client(enrolTimeout), c.Code)

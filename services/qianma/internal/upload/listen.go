@@ -37,6 +37,7 @@ type listenCommand struct {
 	Rejected    string        `help:"Folder for rejected rows; default: SPOOL/rejected." type:"path" placeholder:"DIR"`
 	BothAcks    bool          `help:"Answer a message that asks for both (MSH-15 and MSH-16) with CA and then AA or AE; default: with one of them."`
 	Connections int           `help:"Connections at most." default:"64"`
+	Moved       bool          `help:"The province has changed all its addresses: also send the rows that were spooled for other addresses."`
 
 	allow []netip.Prefix
 }
@@ -91,6 +92,9 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer l.inbox.close()
+	if err := cfg.bindInbox(l.inbox); err != nil {
+		return err
+	}
 	port, err := net.Listen("tcp", c.MLLP)
 	if err != nil {
 		return problem.Wrap(err, problem.Unavailable, "nothing can listen on "+c.MLLP+": "+err.Error(), "end what listens there, or name another address with --mllp")
@@ -123,7 +127,7 @@ func (c *listenCommand) labConfig(ctx context.Context) (Config, error) {
 		return Config{}, err
 	}
 	c.Store.Within(shared.home)
-	cfg.Spool = cfg.listenerSpool()
+	cfg.Spool, cfg.moved = cfg.listenerSpool(), c.Moved
 	cfg.Kind = sheet.Kinds["results"]
 	cfg.Carriers, cfg.Rejected = find(cfg.Kind.Subsystem), cmp.Or(c.Rejected, filepath.Join(cfg.Spool, "rejected"))
 	if cfg.Reading, err = c.Reading.Options(map[string]string{"lab": c.Lab}, cfg.Kind); err != nil {

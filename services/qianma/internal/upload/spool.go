@@ -54,7 +54,8 @@ type meta struct {
 	Key      string   `json:"key,omitzero"`    // the id of the key that encrypted Sealed
 	Sealed   []byte   `json:"sealed,omitzero"` // Header, Options and Notes, encrypted
 
-	Begun time.Time `json:"begun,omitzero"` // when the upload began; only for sites, where newer rows replace older rows
+	Province provinceID `json:"province,omitzero"` // for which the rows were spooled
+	Begun    time.Time  `json:"begun,omitzero"`    // when the upload began; only for sites, where newer rows replace older rows
 }
 
 // format is what this build writes. An entry gets formatNewest only if it has a row with a warning, so that
@@ -199,6 +200,7 @@ func spoolFile(cfg *Config, work *work, source Source) (*entry, error) {
 // fill parses the file, and moves the resulting blocks into the entry.
 func (e *entry) fill(cfg *Config, work *work, source Source) error {
 	m := meta{Format: format, Kind: cfg.Kind.Name, Source: source.Name, Batch: batchRows, Nonce: rand.Text(), Rejected: cfg.Rejected, Beside: source.beside()}
+	m.Province = cfg.province
 	if e.resumed {
 		m.Round, m.Nonce = e.meta.Round, e.meta.Nonce
 	}

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/problem"
 	"qianma/services/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
@@ -99,6 +100,20 @@ func TestProfilesAndSpoolsOfTheOldPlaceAreFound(t *testing.T) {
 		if cfg.Spool != filepath.Join(pass, "spool") || len(profiles) != 1 || len(entries) != 1 {
 			t.Error(cfg.Spool, profiles, entries)
 		}
+	}
+}
+
+func TestADamagedListOfOldPlacesIsReportedAndKept(t *testing.T) {
+	const damaged = `["D:\lis\data\spool"]`
+	o := options{Flags: newNucleic(t, influenza).flags}
+	o.Pass = enrolledFolder(t)
+	put(t, o.Pass, "earlier-spools.json", damaged)
+	if err := os.Mkdir(filepath.Join(o.Data, "spool"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	_, _, err := o.config(t.Context())
+	if kept := text(t, filepath.Join(o.Pass, "earlier-spools.json")); !problem.Is(err, "earlier_spools_unreadable") || kept != damaged {
+		t.Error(err, kept)
 	}
 }
 

@@ -35,6 +35,8 @@ type Config struct {
 
 	siteTokens    enrolment.Tokens // if there are any, they replace Tokens for swabs and doses
 	earlierSpools []string         // their entries are resumed too
+	province      provinceID       // where the rows go
+	moved         bool             // rows are sent even if they were spooled for another provinceID
 
 	surveyed  surveyed   // only for a list of restrictions
 	published *published // if nil, Reading supplies the published tests
@@ -145,6 +147,9 @@ func resume(ctx context.Context, cfg Config, carriers func(subsystem string) []C
 	}
 	if err != nil {
 		return nil, fmt.Errorf("spool entry %s: %w", home, err)
+	}
+	if err := cfg.checkProvince(home, m.Province); err != nil {
+		return nil, err
 	}
 	kind, ok := sheet.KindNamed(m.Kind)
 	if !ok {

@@ -39,7 +39,11 @@ func (c *check) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	c.Layout.Within(enrolment.FindHome(c.Pass, c.Data, c.Endpoints))
+	home, err := enrolment.FindHome(c.Pass, c.Data, c.Endpoints)
+	if err != nil {
+		return err
+	}
+	c.Layout.Within(home)
 	if opt, err = c.Layout.Settle(ctx, out, reading.File{Path: c.File, Kind: sheet.Pupils, Options: opt, Columns: c.Reading.Columns}); err != nil {
 		return err
 	}

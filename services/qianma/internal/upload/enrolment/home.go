@@ -13,6 +13,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/atomicfile"
+	"qianma/cluster/problem"
 	"qianma/services/client"
 )
 
@@ -42,7 +43,7 @@ func UserHome() (string, error) {
 
 // FindHome returns the home for the flags --pass, --data and --endpoints. It is the enrolled folder, or else a data
 // directory that was named or has a province, or else UserHome.
-func FindHome(pass, data, endpoints string) Home {
+func FindHome(pass, data, endpoints string) (Home, error) {
 	usualData, _ := filepath.Abs("data") // without a working directory there is no such folder
 	h := Home{Dir: cmp.Or(data, usualData)}
 	olderData := []string{h.Dir}
@@ -55,10 +56,10 @@ func FindHome(pass, data, endpoints string) Home {
 	} else if user, err := UserHome(); err == nil && h.Dir == usualData && !hasProvince(data) {
 		h.Dir = user
 	} else {
-		return h
+		return h, nil
 	}
-	h.findEarlier(olderData)
-	return h
+	err := h.findEarlier(olderData)
+	return h, err
 }
 
 func hasProvince(data string) bool {
@@ -84,10 +85,14 @@ func enrolledFolder(pass string) string {
 }
 
 // findEarlier looks for spools in data directories, and records them, so that they are found from anywhere.
-func (h *Home) findEarlier(dataDirs []string) {
+// A damaged record is an error: without it, profiles would stop applying and rows would wait unnoticed.
+func (h *Home) findEarlier(dataDirs []string) error {
 	record := filepath.Join(h.Dir, earlierFile)
 	if raw, err := os.ReadFile(record); err == nil {
-		_ = json.Unmarshal(raw, &h.Earlier) // a damaged record is written again
+		if err := json.Unmarshal(raw, &h.Earlier); err != nil {
+			return problem.Wrap(err, "earlier_spools_unreadable", record+" is damaged, so older profiles and spools cannot be found",
+				"fix that list of folders; or delete it, and upload once from each directory that has a data/spool")
+		}
 	}
 	recorded := len(h.Earlier)
 	for _, data := range dataDirs {
@@ -101,6 +106,7 @@ func (h *Home) findEarlier(dataDirs []string) {
 		_ = atomicfile.Replace(record, raw, 0o600) // the folder may be read-only
 	}
 	h.Earlier = slices.DeleteFunc(h.Earlier, func(spool string) bool { return !isReadable(spool) })
+	return nil
 }
 
 // Enrol adds an enrolment to the home. It takes precedence over the older enrolments with the same role.

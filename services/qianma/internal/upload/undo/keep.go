@@ -89,7 +89,11 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 		return nil, 0, problem.Wrap(err, problem.NotFound, "without the province's person.key the rows of --keep cannot be recognized; nothing was retracted", "run the command where the data directory has its secrets")
 	}
 	kept = map[string]bool{}
-	c.Store.Within(enrolment.FindHome(c.Pass, c.Data, c.Endpoints))
+	home, err := enrolment.FindHome(c.Pass, c.Data, c.Endpoints)
+	if err != nil {
+		return nil, 0, err
+	}
+	c.Store.Within(home)
 	for _, path := range c.Keep {
 		options, err := c.Store.Apply(path, kind, options)
 		if err != nil {
