@@ -79,6 +79,38 @@ func TestWatchSurvivesItsTokenACarrierAndARestart(t *testing.T) {
 	}
 }
 
+// Ten files are at one carrier only, and all are due for a retry when the eleventh arrives.
+func TestANewFileDoesNotWaitForTheBacklogOfALostCarrier(t *testing.T) {
+	s, dir := newSite(t), t.TempDir()
+	s.with(func() { s.level = levelCommitted })
+	w, told := watch(t, dir, s)
+	w.cfg.Settle, w.quiet = time.Millisecond, 0
+	add := func(first, last int) {
+		t.Helper()
+		for n := first; n <= last; n++ {
+			put(t, dir, fmt.Sprintf("%02d.csv", n), results+fmt.Sprintf("T%04d,L,positive,2022-01-10 12:00,2022-01-10 13:00\n", n))
+		}
+		for _, f := range w.seen {
+			f.retryAt = time.Now().Add(-time.Second)
+		}
+		*told, w.backlog.nextTurn = nil, time.Time{}
+		if err := w.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	add(1, 10)
+	add(11, 11)
+	if len(*told) != 2 || !strings.HasPrefix((*told)[1], "11.csv") {
+		t.Errorf("want one retry and then the new file, got %q", *told)
+	}
+	s.with(func() { s.level = levelReplicated })
+	add(12, 12)
+	add(13, 13)
+	if done := tree(t, filepath.Join(dir, "done")); len(done) != 13 {
+		t.Error(done)
+	}
+}
+
 // Release 0.4 kept both below the working directory. Once seen, they are found from any directory.
 func TestProfilesAndSpoolsOfTheOldPlaceAreFound(t *testing.T) {
 	old, n, pass := t.TempDir(), newNucleic(t, influenza), enrolledFolder(t)

@@ -93,6 +93,7 @@ type watcher struct {
 	report      func(*Report, error)
 	seen        map[string]*waiting
 	partitioned bool // the last upload was left unreplicated, so uploads wait only briefly for replication
+	backlog     backlog
 
 	viewersHoldFiles bool // see held.go
 
@@ -155,6 +156,7 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 	if err != nil {
 		return 0, err
 	}
+	w.backlog.advance(time.Now())
 	present, skipped, tried := map[string]*waiting{}, map[string]bool{}, false
 	for _, n := range names {
 		name, path := n.Name(), filepath.Join(w.dir, n.Name())
@@ -174,10 +176,11 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 			f = &waiting{info: info, since: time.Now()}
 		}
 		present[name] = f
-		if time.Now().Before(f.retryAt) && w.once {
+		awaitsRetry := time.Now().Before(f.retryAt) || slices.ContainsFunc(f.entries, w.backlog.holds)
+		if awaitsRetry && w.once {
 			continue
 		}
-		if time.Since(f.since) < w.quiet || time.Now().Before(f.retryAt) || w.awaitsWriter(path, f) {
+		if time.Since(f.since) < w.quiet || awaitsRetry || w.awaitsWriter(path, f) {
 			left++
 			continue
 		}
@@ -222,17 +225,22 @@ func watchSkipReason(n fs.DirEntry) string {
 func (w *watcher) resume(ctx context.Context) error {
 	homes, err := w.cfg.unfinished()
 	for _, home := range homes {
+		id := filepath.Base(home)
+		if w.backlog.holds(id) {
+			continue
+		}
 		m, err := metaOf(home)
 		if err != nil || m.Beside != w.source(m.Source).beside() || ctx.Err() != nil {
 			continue // the entry belongs to another folder
 		}
 		if f := w.seen[m.Source]; f != nil {
 			untried := f.entries == nil && f.retryAt.IsZero()
-			if untried || slices.Contains(f.entries, filepath.Base(home)) {
+			if untried || slices.Contains(f.entries, id) {
 				continue // uploading the file in the folder will, or may, finish this entry
 			}
 		}
 		r, err := resume(ctx, w.config(), w.find, home)
+		w.backlog.record(id, err)
 		w.partitioned = errors.Is(err, ErrSpooled)
 		if err != nil {
 			w.unsettled = true
@@ -331,6 +339,7 @@ func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, prof
 			work.remove() // the copy is not encrypted
 		}
 		r, err := drain(ctx, cfg, e)
+		w.backlog.record(e.id, err)
 		w.partitioned = errors.Is(err, ErrSpooled)
 		if err != nil {
 			unfinished = err
