@@ -99,12 +99,14 @@ func (s *surveyor) askAboutFields() {
 		copied := c.SameAs != "" && s.Profile.Set[c.Field] == c.SameAs
 		inherited := s.Mismatch != nil && s.Profile.Set[c.Field] != "" // from another layout, so it may be wrong here
 		proposed := inherited || s.proposedField != "" && c.Field == s.proposedField
-		if !missing && !answered && !copied && !proposed {
+		savedPool := c.Field == "pool" && s.confirmed.Set[c.Field] != "" // a site changes it from round to round
+		if isAsked := missing || answered || copied || proposed || savedPool; !isAsked {
 			continue
 		}
 		if q.Answer = cmp.Or(s.answers[q.ID], s.Profile.Set[c.Field]); c.Field == schema.CodeSystem {
 			q.Choices = []profile.Choice{{Value: "cn", Label: "国家疫苗编码"}, {Value: "cvx", Label: "美国 CVX 编码"}}
 		}
+		q.Confirmed = savedPool && !inherited && q.Answer == s.confirmed.Set[c.Field]
 		if copied {
 			label := "同" + m.Kind.Columns[m.Kind.At(c.SameAs)].Chinese()
 			q.Answer, q.Choices, q.NeedsColumn = c.SameAs, []profile.Choice{{Value: c.SameAs, Label: label}}, false

@@ -174,3 +174,23 @@ func TestTheFirstOfTwoEqualHeadersDoesNotSilenceTheSecond(t *testing.T) {
 		wantRows(t, "results", file, confirmed(t, "results", file, sheet.Options{}, nil), "results_differ")
 	}
 }
+
+func TestTheOnlyWorksheetIsNoQuestion(t *testing.T) {
+	rows := cellsXML("试管编号", "采样点", "身份证号", "采样时间") + cellsXML("T001", "S", "11010519491231002X", "2022-01-10 08:00")
+	file := packed(t, xlsxParts("", map[string]string{"xl/worksheets/sheet1.xml": "<worksheet><sheetData>" + rows + "</sheetData></worksheet>"}))
+	wantQuestions(t, surveyOf(t, "registrations", string(file), sheet.Options{}, nil), "试管编号=tube 采样点=site 身份证号=document.number 采样时间=sampled_at set:pool=")
+}
+
+func TestASavedPoolCanBeChanged(t *testing.T) {
+	const file = "试管编号,采样点,身份证号,采样时间\nT001,S,11010519491231002X,2022-01-10 08:00\n"
+	saved := confirmed(t, "registrations", file, sheet.Options{}, profile.Answers{"set:pool": "10"})
+	s := surveyOf(t, "registrations", file, saved, nil)
+	if last := s.Questions[len(s.Questions)-1]; s.Open || last.ID != "set:pool" || last.Answer != "10" {
+		t.Errorf("open: %t; %+v", s.Open, last)
+	}
+	wantQuestions(t, surveyOf(t, "registrations", file, saved, profile.Answers{"set:pool": "20"}), "set:pool=20")
+}
+
+func TestACountBelowTheNamesIsATotal(t *testing.T) {
+	wantRows(t, "registrations", "序号,姓名,"+swabHead+"\n1,张三,T1"+swabTail+"\n2,李三行,,,,,\n合计,2人,,,,,\n", sheet.Options{}, "ok invalid")
+}

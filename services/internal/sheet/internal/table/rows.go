@@ -253,6 +253,7 @@ func (t *tableRows) isNote(cells []string) bool {
 			return false
 		case (field == "tube" || field == parse.DocumentNumber || field == "person") && len(cell) >= 4 && celltext.IsASCII(celltext.Plain(cell)):
 			return false
+		case schema.IsName(field) && isTotal(first) && totalCount.MatchString(cell): // 合计, 30人
 		case (schema.IsName(field) || field == "words") && !isTotal(cell) && !celltext.IsRemark(cell):
 			return false
 		case celltext.IsRemark(cell):

@@ -26,7 +26,7 @@ func (o *Opener) worksheets(t grid.Table, names []string, use func(sheets []int)
 		found, err := mapping.FindLayout(t, o.Meaning)
 		switch {
 		case errors.Is(err, mapping.ErrEmpty):
-		case err != nil && found == nil:
+		case err != nil && (found == nil || len(names) == 1): // the only worksheet cannot be left out
 			return nil, err
 		case err != nil && (found.Known > 2 || o.Meaning.Kind.Name == schema.RiskAreas.Name) && len(names) > 1 && !o.Meaning.IsIgnored(name): // a table that lacks something: nobody is left out for that
 			o.Meaning.NoteObstacle(name)
