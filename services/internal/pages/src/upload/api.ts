@@ -71,6 +71,11 @@ export interface Report {
   doubtful: FileRow[];
 }
 
+/** Rows that went to several shards have a receipt from each shard. */
+function isReplicated({ receipt, receipts }: nucleic["schemas"]["WriteAnswer"]): boolean {
+  return (receipts ?? [receipt]).every((shard) => shard?.level === "replicated");
+}
+
 /** Validates or stores the rows. Storing them again changes nothing, so a failed upload may be repeated. */
 export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, route: "check" | "batch"): Promise<Report> {
   const report: Report = {
@@ -93,7 +98,7 @@ export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, 
     }
     report.accepted += answer.accepted + (answer.conflict ?? 0);
     report.duplicate += answer.duplicate;
-    if (answer.rejected < batch.length && answer.receipt?.level !== "replicated") report.replicated = false;
+    if (answer.rejected < batch.length && !isReplicated(answer)) report.replicated = false;
     for (const { row, status, code, message, fix } of answer.rows) {
       const list = status === "rejected" ? report.rejected : report.doubtful;
       if (code && status !== "duplicate") list.push({ ...batch[row], code, message, fix });

@@ -83,8 +83,9 @@ export function Layout({ id = "layout", title, survey: first, resurvey, onSaved 
 
 const isAboutColumn = (question: Question) => question.topic === "column";
 
-function wording({ topic, subject, rival, rows = 0 }: Question): string {
+function wording({ id, topic, subject, rival, rows = 0 }: Question): string {
   if (rival) return t.aboutRival(subject);
+  if (id === "set:pool") return t.aboutPool;
   if (topic === "other") return t.aboutOther(subject);
   if (topic === "unit") return t.aboutUnit(subject);
   if (topic === "day") return t.aboutDay;

@@ -5,6 +5,7 @@ import { useAction } from "./action";
 import { type Kind, type Part, type RecordKind, readFile, readParts } from "./api";
 import { classic } from "./classic";
 import { FileField, Layout, SavedProfiles } from "./layout";
+import { notesOfParts } from "./notes";
 import { Pupils } from "./pupils";
 import { Records } from "./records";
 import { t } from "./texts";
@@ -109,7 +110,7 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
   const { kind, file } = parts[0];
   const hiddenRows = file.rows.filter((r) => r.code === "hidden" && !r.omitted).length;
   const readable = parts.filter((part) => part.file.rows.length > 0);
-  const notes = new Set(([] as string[]).concat(...parts.map((part) => classic.notesOf(part.file))));
+  const onlySwabs = readable.length === 1 && readable[0].kind === "registrations";
   return (
     <div>
       {parts.map(
@@ -127,7 +128,7 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
       )}
       <section class="panel">
         <h2>{source.name}</h2>
-        {[...notes].map((note) => (
+        {notesOfParts(parts).map((note) => (
           <p key={note} class="hint">
             {note}
           </p>
@@ -143,7 +144,7 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
             </button>
           </p>
         )}
-        {kind === "registrations" && !readable.some((part) => part.kind === "results") && (
+        {onlySwabs && (
           <p class="hint">
             {t.onlySwabs} <a href="/lab">{t.labPage}</a>
           </p>
