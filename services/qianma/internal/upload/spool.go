@@ -170,7 +170,7 @@ func (e *entry) retire() error {
 	if err := os.Remove(filepath.Join(e.dir, blocksFile)); err != nil {
 		return err
 	}
-	return errors.Join(os.RemoveAll(e.dir), syncPath(filepath.Dir(e.dir)))
+	return errors.Join(removeDir(e.dir), syncPath(filepath.Dir(e.dir)))
 }
 
 // spoolFile parses the copy of a file into its entry, durably. It also parses the file of an interrupted
@@ -190,7 +190,7 @@ func spoolFile(cfg *Config, work *work, source Source) (*entry, error) {
 	}
 	if err := e.fill(cfg, work, source); err != nil {
 		if !e.resumed {
-			err = errors.Join(err, os.RemoveAll(home))
+			err = errors.Join(err, removeDir(home))
 		}
 		return nil, errors.Join(err, e.close())
 	}

@@ -87,3 +87,5 @@ func unlinkOpen(f *os.File) (string, error) {
 	}
 	return path, os.Remove(f.Name())
 }
+
+func removeDir(dir string) error { return os.RemoveAll(dir) }

@@ -96,3 +96,12 @@ func syncPath(path string) error {
 	}
 	return errors.Join(f.Sync(), f.Close())
 }
+
+// removeDir removes a directory with its files. os.RemoveAll alone needs a system call that Wine lacks.
+func removeDir(dir string) error {
+	files, _ := os.ReadDir(dir) // RemoveAll reports whatever stays
+	for _, f := range files {
+		_ = os.Remove(filepath.Join(dir, f.Name()))
+	}
+	return os.RemoveAll(dir)
+}

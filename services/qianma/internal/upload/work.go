@@ -56,7 +56,7 @@ func newWork(spool string) (*work, error) {
 	}
 	lock, err := lockDir(dir)
 	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(dir))
+		return nil, errors.Join(err, removeDir(dir))
 	}
 	return &work{dir: dir, lock: lock}, nil
 }
@@ -68,7 +68,7 @@ func (w *work) remove() {
 	if w.copy != nil {
 		_ = w.copy.Close()
 	}
-	_ = os.RemoveAll(w.dir) // what stays is swept by the next upload
+	_ = removeDir(w.dir) // what stays is swept by the next upload
 	if w.lock != nil {
 		_ = w.lock.Close()
 	}
@@ -99,7 +99,7 @@ func sweep(spool string) {
 		}
 		if lock, err := lockDir(path); err == nil {
 			if copied || leftOver(path) { // an upload may have filled it before the lock was taken
-				_ = os.RemoveAll(path)
+				_ = removeDir(path)
 			}
 			_ = lock.Close()
 		}
