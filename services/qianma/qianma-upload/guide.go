@@ -35,7 +35,7 @@ func (p *program) guide(ctx context.Context) {
 
 func isEnrolled() bool {
 	home, _ := enrolment.FindHome(os.Getenv("QIANMA_PASS"), "", "") // the upload reports the error
-	return len(enrolment.OpenTokens(home.Dir)) > 0
+	return home.IsEnrolled()
 }
 
 // ask returns the typed line, or "q" when the input or the program ends.

@@ -1,14 +1,17 @@
 package main
 
 import (
+	"bufio"
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
 
 	"qianma/services/qianma/internal/cli/locale"
+	"qianma/services/qianma/internal/cli/term"
 )
 
 func TestTheUploaderLinksNoServer(t *testing.T) {
@@ -39,5 +42,14 @@ func TestAllHelpIsTranslated(t *testing.T) {
 				t.Error(command.Name, flag.Name)
 			}
 		}
+	}
+}
+
+func TestANewComputerIsAskedForItsCode(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	var shown strings.Builder
+	p := &program{out: term.New(&shown, &shown), keyboard: bufio.NewScanner(strings.NewReader("q\n"))}
+	if p.run(t.Context(), nil); !strings.Contains(shown.String(), "Type your one-time code") {
+		t.Error(&shown)
 	}
 }

@@ -156,8 +156,11 @@ func (c *fileCommand) uploadFile(ctx context.Context, out *term.Output, cfg Conf
 	show := &show{stop: func() {}}
 	cfg.Progress = func(p Progress) { show.progress(p) }
 	cfg.settleLayout = func(path string) (sheet.Options, error) {
-		defer func() { show = newShow(source.Name) }() // progress would overwrite the questions
-		return c.settleLayout(ctx, out, &cfg, source, path)
+		opt, err := c.settleLayout(ctx, out, &cfg, source, path)
+		if err == nil {
+			show = newShow(source.Name) // only now, because progress would overwrite the questions
+		}
+		return opt, err
 	}
 	before, _ := os.Stat(source.Path) // nil for standard input
 	r, err := upload(ctx, cfg, source)

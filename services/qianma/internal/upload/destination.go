@@ -82,7 +82,7 @@ func (d *destination) products(ctx context.Context, token *enrolment.Token) func
 func withEnrolment(f Flags, home enrolment.Home) Flags {
 	path := filepath.Join(home.Dir, enrolment.EndpointsFile)
 	enrolledAt, err := readEndpoints(path)
-	if err != nil || len(f.Endpoint) > 0 || len(enrolment.OpenTokens(home.Dir)) == 0 {
+	if err != nil || len(f.Endpoint) > 0 || !home.IsEnrolled() {
 		return f
 	}
 	f.Endpoints = cmp.Or(f.Endpoints, path)

@@ -201,9 +201,9 @@ func Explain(err error) string {
 	text := locale.Explain(err)
 	switch untranslated := text == err.Error(); {
 	case errors.Is(err, ErrSpooled):
-		return locale.Pick(text, "还有记录没有确认送达两地机房。记录已存在本机，不会丢失：自动上报会继续重试，手动上报请稍后运行 qianma-upload resume。")
+		return locale.Pick(text, "还有记录没有确认送达两地机房。记录已存在本机，不会丢失：自动上报会继续重试，手动上报请稍后把文件再传一次，或运行 qianma-upload resume。")
 	case errors.Is(err, ErrKindUnknown):
-		return locale.Pick(text, "看不出文件里是什么。请运行 qianma-upload 文件名，按提示选择并确认各列。")
+		return locale.Pick(text, "看不出文件里是什么。请打开 qianma-upload，把文件拖进窗口，按提示选择并确认各列。")
 	case untranslated && errors.As(err, new(unreadable)):
 		return locale.Pick(text, locale.Fault("unreadable_file", "")+text)
 	}

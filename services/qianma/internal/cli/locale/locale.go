@@ -116,6 +116,9 @@ func Notes(s *sheet.Summary) []string {
 	for i, note := range s.NoteDetails {
 		var values []string
 		for n, value := range note.Values {
+			if note.Code == "profile" {
+				value = fieldInProfile.ReplaceAllStringFunc(value, fieldInChinese)
+			}
 			values = append(values, "$"+strconv.Itoa(n+1), value)
 		}
 		notes[i] = cmp.Or(strings.NewReplacer(values...).Replace(site.Notes()[note.Code]), notes[i])
@@ -124,6 +127,20 @@ func Notes(s *sheet.Summary) []string {
 		notes[len(notes)-1] = "没有读的列：" + strings.Join(s.Ignored, "、")
 	}
 	return notes
+}
+
+// fieldInProfile matches the fields among a profile's values: pool=10, tested_at=reported_at.
+var fieldInProfile = regexp.MustCompile(`\w+=|\w+_at\b`)
+
+func fieldInChinese(match string) string {
+	field := strings.TrimSuffix(match, "=")
+	for _, name := range []string{"registrations", "results", "doses"} {
+		kind := sheet.Kinds[name]
+		if at := kind.At(field); at >= 0 {
+			return kind.Columns[at].Chinese() + match[len(field):]
+		}
+	}
+	return match
 }
 
 // Explain words an error, with what to do about it.
@@ -142,7 +159,7 @@ func adviceFor(err error) string {
 	if !IsChinese() {
 		return ""
 	}
-	const confirm = "请运行 qianma-upload 文件名，确认各列的含义。"
+	const confirm = "请打开 qianma-upload，把文件拖进窗口，确认各列的含义。"
 	var missing interface{ Columns() []string }
 	var rivals interface{ Rivals() []string }
 	var file *fs.PathError

@@ -44,3 +44,17 @@ func TestFaultsAndNotesReadAsOnThePages(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAnOrdinaryReportHasNoEnglish(t *testing.T) {
+	SetChinese(true)
+	defer SetChinese(false)
+	var s sheet.Summary
+	s.Note("profile", "read with the profile %s", "1, pool=10, tested_at=reported_at")
+	report := Notes(&s)[0]
+	for _, code := range []string{"check_digit", "birth_date", "other_kind"} {
+		report += Fault(code, code)
+	}
+	if regexp.MustCompile(`[a-z]`).MatchString(report) {
+		t.Error(report)
+	}
+}

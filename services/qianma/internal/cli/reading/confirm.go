@@ -182,7 +182,7 @@ func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed 
 			if d.survey.Refusal == "" {
 				return true, nil
 			}
-			d.printLine(locale.Pick("the file cannot be read yet: "+d.survey.Refusal, "还不能读取这个文件：请先回答标有 ? 的问题。"))
+			d.printLine(locale.Pick("the file cannot be read yet: "+d.survey.Refusal, "还不能读取这个文件：请输入标有 ? 的问题的序号，先回答它。"))
 		default:
 			if line, err = d.choose(ctx, keyboard, line); err != nil {
 				return false, err

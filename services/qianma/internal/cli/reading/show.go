@@ -95,6 +95,9 @@ func inChinese(q *profile.Question) string {
 	case profile.AboutUnit:
 		return fmt.Sprintf("“%s”是本单位吗", cell)
 	case profile.AboutField:
+		if q.ID == "set:pool" {
+			return "每管最多几人（填 1、5、10 或 20）"
+		}
 		return fmt.Sprintf("各行的“%s”是什么", q.Subject)
 	case profile.AboutText:
 		return fmt.Sprintf("表格以外的文字“%s”", q.Subject)

@@ -35,6 +35,9 @@ type Home struct {
 // Spool is the folder of unfinished uploads and of profiles.
 func (h Home) Spool() string { return filepath.Join(h.Dir, spoolDir) }
 
+// IsEnrolled reports whether the home holds an enrolment.
+func (h Home) IsEnrolled() bool { return len(devicesIn(h.Dir)) > 0 }
+
 // UserHome is the home of a sender that names no other: %AppData%\qianma, or ~/.config/qianma.
 func UserHome() (string, error) {
 	dir, err := os.UserConfigDir()
