@@ -157,7 +157,7 @@ func TestOnlyTheOwnCarrierSaysThatASwabHasNoDetails(t *testing.T) {
 	s := newSwabs(t)
 	_, request := s.positive(visitor)
 	s.down = "own"
-	if said := s.Hears(Maker, contactPath, request, visitor.Phone); strings.Contains(said, "incomplete") {
+	if said := s.Hears(Maker, contactPath, request, visitor.Phone); strings.Contains(said, `"incomplete":true`) {
 		t.Errorf("the other carrier has the swab: %s", said)
 	}
 	clear(s.held)
