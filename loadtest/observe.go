@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/fact"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/crash"
@@ -39,7 +40,7 @@ func observe(meter *cost.Meter, e *province.Endpoints, carriers []string) *obser
 	o := &observer{meter: meter, endpoints: e, carriers: carriers, stop: cancel,
 		http: &http.Client{Timeout: 2 * time.Second}}
 	if e != nil {
-		o.http.Transport = e.Passes().Transport(&http.Transport{TLSClientConfig: e.TLS()})
+		o.http.Transport = e.Passes().Transport(&http.Transport{TLSClientConfig: e.TLS()}, access.SRE)
 	}
 	o.last = meter.Usage()
 	o.wg.Go(func() {
