@@ -136,7 +136,16 @@ func (r *run) may(ctx context.Context) error {
 	}
 	r.o.Say("waiting for the steady state")
 	unequal := differences(r.w)
-	if ill := settle(ctx, steadyMax, func(ctx context.Context) []string { return well(ctx, r.w, r.Needs, unequal) }); len(ill) > 0 {
+	said := ""
+	check := func(ctx context.Context) []string {
+		ill := well(ctx, r.w, r.Needs, unequal)
+		if len(ill) > 0 && ill[0] != said {
+			said = ill[0]
+			r.o.Say("not yet: %s", said)
+		}
+		return ill
+	}
+	if ill := settle(ctx, steadyMax, check); len(ill) > 0 {
 		return fmt.Errorf("the steady state does not hold: %v", ill[:min(len(ill), 6)])
 	}
 	plans, err := r.Plan(ctx, r.w, r.o.Seed)
