@@ -10,6 +10,7 @@ func TestARestartedStoreAnswersOnlyOnceCaughtUp(t *testing.T) {
 	const store = "unicom-middlestore-1"
 	p := newProvince(t)
 	p.openNodes(everyNode...)
+	p.commit("mobile-nucleic-1", registered(9, "T8")) // an origin without facts is known only at its carrier
 	p.openStores(store)
 	for i, tube := range []string{"T1", "T2"} {
 		who := byte(i + 1)
