@@ -7,14 +7,14 @@ export function notesOfParts(parts: Part[]): string[] {
   for (const { file } of parts) {
     for (const [i, note] of classic.notesOf(file).entries()) {
       const details = file.note_details?.[i];
-      const isRead = details?.code === "column_unread" && parts.some((part) => readsField(part.file, details.values[0]));
+      const isRead = details?.code === "column_unread" && parts.some((part) => readsField(part.file, details.values?.[0]));
       if (!isRead) notes.add(details?.code === "profile" ? withFieldLabels(note, file) : note);
     }
   }
   return [...notes];
 }
 
-function readsField({ rows, survey }: ParsedFile, header: string): boolean {
+function readsField({ rows, survey }: ParsedFile, header?: string): boolean {
   const role = survey?.questions.find(({ id }) => id === header)?.answer ?? "";
   return rows.length > 0 && !["", "auto", "descriptive", "watched"].includes(role);
 }
