@@ -195,7 +195,6 @@ func (s *Service) follow() error {
 			cfg := feed.FollowerConfig{
 				Name: fmt.Sprintf("%s/%d", sub, shard), Broker: s.Broker, Sink: sink, OnDivergence: s.noteDivergence,
 				Clock: s.Clock, Logger: s.Log, Metrics: s.Web.Metrics(), Gather: node.Gather, LocalWait: localWait,
-				StallDelay: node.StallDelay(s.Topology.ShardsOf(sub)),
 			}
 			for _, c := range carriers {
 				cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: c, Subsystem: sub, Shard: shard})

@@ -47,10 +47,6 @@ type PublisherConfig struct {
 	Replicated  func(fact.Origin) uint64
 	WindowBytes int // what may be under way to that carrier however slow the link is
 
-	// Round replaces Gather while it returns more than 0. The next publication then waits until the
-	// time is a multiple of the round, so that the publishers of all shards wake the broker together.
-	Round func() time.Duration
-
 	BatchBytes   int           // most bytes handed to the broker at once, which bounds what is in flight; 0: 4 MiB
 	BacklogFacts uint64        // a broker further behind than this is not filled up: followers pull; 0: 200,000
 	Gather       time.Duration // least time between two publications, so that small blocks travel together; 0: none
@@ -62,9 +58,6 @@ type PublisherConfig struct {
 func (c *PublisherConfig) fill() error {
 	if c.Outbox == nil || c.Broker == nil {
 		return errors.New("feed: a publisher needs an outbox and a broker")
-	}
-	if c.Round == nil {
-		c.Round = func() time.Duration { return 0 }
 	}
 	c.Clock = cmp.Or(c.Clock, clock.Real)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
@@ -176,20 +169,15 @@ const busyFacts = 50
 // the other carrier's replicas an fsync, whatever its size, so a busy publisher waits longer.
 // Its followers, which gather too, then take each publication at once.
 func (p *Publisher) gather(ctx context.Context, facts uint64) {
-	wait := p.cfg.Gather * 7 / 4
-	switch round := p.cfg.Round(); {
-	case round > 0:
-		now := p.cfg.Clock.Now()
-		wait = now.Truncate(round).Add(round).Sub(now)
+	switch {
 	case p.cfg.Gather <= 0:
-		return
 	case facts < busyFacts:
 		p.pause(ctx, p.cfg.Gather, nil)
-		return
-	}
-	select {
-	case <-ctx.Done():
-	case <-p.cfg.Clock.After(wait):
+	default:
+		select {
+		case <-ctx.Done():
+		case <-p.cfg.Clock.After(p.cfg.Gather * 7 / 4):
+		}
 	}
 }
 

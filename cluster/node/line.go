@@ -21,15 +21,6 @@ import (
 // one.
 const Gather = 100 * time.Millisecond
 
-// StallDelay is how long a follower waits for the broker before it pulls. Publishers of
-// many shards wait longer at a peak, which must not look like a stall.
-func StallDelay(shards int) time.Duration {
-	if shards < replica.PeakShards {
-		return 300 * time.Millisecond
-	}
-	return 600 * time.Millisecond
-}
-
 // windowBytes is what a subsystem may have under way in the broker on a link of unknown speed:
 // two seconds at 2 Mbit/s.
 const windowBytes = 512 << 10
@@ -54,7 +45,6 @@ func (n *Node) openLine(shard int) (*line, error) {
 		cfg := feed.PublisherConfig{
 			Outbox: outbox{n.Replica, shard}, Broker: n.Broker,
 			Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Name: l.topic, Gather: Gather,
-			Round: func() time.Duration { return 2 * n.Replica.PeakRound() },
 		}
 		if len(n.Topology.Others(n.Config.Carrier)) > 0 {
 			cfg.Replicated = func(o fact.Origin) uint64 { return n.Replica.PeerHolds(shard, o) }
@@ -174,7 +164,7 @@ func (l *line) follow() (*feed.Follower, error) {
 	}
 	cfg := feed.FollowerConfig{
 		Name: l.topic, Broker: n.Broker, Sink: n.Traced("replicate", ingest{n.Replica, l.shard}), Want: l.foreign, SourcesNow: l.sources,
-		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather, StallDelay: StallDelay(n.Replica.Shards()),
+		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather,
 	}
 	for _, carrier := range others {
 		cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: carrier, Subsystem: n.Config.Subsystem, Shard: l.shard})

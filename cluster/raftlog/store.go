@@ -24,7 +24,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -53,9 +52,6 @@ type Config struct {
 	// WindowBytes is how much of each group's newest entries is kept in memory
 	// for the followers that are keeping up. Default 8 MiB.
 	WindowBytes int
-	// MinSyncInterval returns the least time between two fsyncs. Writes wait for their fsync in
-	// any case, so an interval makes more of them share it. Default: none.
-	MinSyncInterval func() time.Duration
 }
 
 func (c *Config) setDefaults() {
@@ -122,7 +118,6 @@ func Open(cfg Config) (*Store, error) {
 		L0CompactionThreshold:       16,   // most of it is cut before it would pay to be sorted
 		L0StopWritesThreshold:       1000, // entries die by truncation; never stall the log for compactions
 		BytesPerSync:                1 << 20,
-		WALMinSyncInterval:          cfg.MinSyncInterval,
 	}
 	opts.Levels[0].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
 	if s.db, s.pace, err = OpenDB(cfg.Dir, opts); err != nil {

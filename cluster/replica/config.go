@@ -146,10 +146,6 @@ const (
 	MaxProposalBytes = 6 << 20
 )
 
-// logWindowBytes is how much of each group's newest log stays in memory. The groups share the
-// process's writes, so they share 8 MiB too; but each keeps the entries of one full message.
-func logWindowBytes(shards int) int { return max(messageBytes, 8<<20/shards) }
-
 func (t *Tuning) setDefaults() {
 	t.Heartbeat = cmp.Or(t.Heartbeat, Heartbeat)
 	t.Lease = cmp.Or(t.Lease, t.Heartbeat/2)

@@ -35,10 +35,8 @@ func (w *writer) dispatch() {
 // enough for a large entry is waiting: an entry costs three replicas the same
 // whether it carries one fact or a hundred.
 func (w *writer) gather(sent time.Time) {
-	peakRound := w.peakRound()
-	round := max(peakRound, w.layout.Load().round(w.cfg.Tuning.Gather))
-	isIdle := peakRound == 0 && time.Since(sent) >= round
-	if isIdle || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
+	round := w.layout.Load().round(w.cfg.Tuning.Gather)
+	if time.Since(sent) >= round || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
 		return
 	}
 	t := time.NewTimer(untilTurn(time.Now(), round, w.router.raft.leads()))

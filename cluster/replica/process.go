@@ -13,7 +13,7 @@ import (
 )
 
 // process is what the groups of this process share. Nothing in it changes once they
-// run, but for dying, peak, sealed and layout.
+// run, but for dying, sealed and layout.
 type process struct {
 	cfg     Config
 	life    string // of Config.Dir
@@ -24,7 +24,6 @@ type process struct {
 	metrics *metrics
 	purging chan struct{} // holds one while a group purges
 	dying   atomic.Bool   // Config.Fatal was called
-	peak    peakDetector
 
 	sealed atomic.Pointer[time.Time] // until when no write is committed here
 

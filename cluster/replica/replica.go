@@ -68,8 +68,6 @@ func openDirectory(cfg Config) (*Replica, error) {
 	r.disk, err = raftlog.Open(raftlog.Config{
 		Dir: cfg.FS.PathJoin(cfg.Dir, "log"), FS: cfg.FS, Logger: cfg.Logger, Fatal: r.fatal,
 		MemTableBytes: t.LogMemTable << 20, CacheBytes: (2*t.LogMemTable + 4) << 20,
-		WindowBytes:     logWindowBytes(cfg.Shards),
-		MinSyncInterval: r.minSyncInterval,
 	})
 	if err != nil {
 		return nil, err
@@ -219,7 +217,6 @@ func (r *Replica) Shards() int { return r.cfg.Shards }
 
 // Propose implements machine.Proposer, at the leader and everywhere else.
 func (r *Replica) Propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {
-	r.peak.observe(&p, shard, r.cfg.Shards)
 	g, far, err := r.serving(shard)
 	switch {
 	case err != nil:
