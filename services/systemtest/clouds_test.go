@@ -128,6 +128,9 @@ func (c *clouds) deploy() {
 	c.says(true, "qianma probe", "at mobile after", "at unicom after")
 	c.says(true, "curl -sSk https://a.code.example/v1/doors", "电信云") // the probe has verified the certificate
 	c.says(true, "qianma doctor", "reaches all")
+	eventually(c.t, "the supervisors see their processes ready", func() bool {
+		return !strings.Contains(c.types("qianma processes"), "starting")
+	})
 	c.says(true, "qianma backup backups && mkdir safe && cp -R data/ca data/secrets safe/")
 
 	c.on("pu", "mkdir /etc/nginx/qianma/local && echo 'mistake;' >/etc/nginx/qianma/local/own.conf")

@@ -28,6 +28,7 @@ type Spec struct {
 	Dir        string   // its data directory; when it is deleted the process is started again, empty
 	Log        string   // file for its output
 	HTTP       string   // host:port where /readyz answers
+	Listen     string   // behind NAT: the private IP address at which this host reaches HTTP
 	Stage      int      // stages stop from the highest to the lowest
 	Early      bool     // starts before the other processes, in the order of Stage
 	Wrap       []string // command that the program is started under, e.g. in a network namespace

@@ -13,13 +13,14 @@ import (
 	"syscall"
 	"time"
 
+	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/host/control"
 )
 
 // probe polls /readyz while the process runs, at a longer interval once it is ready.
 func (k *keeper) probe(c *child) {
 	for {
-		h := k.s.checkReady(k.spec.HTTP)
+		h := k.s.checkReady(topology.Inside(k.spec.Listen, k.spec.HTTP))
 		k.recordProbe(c, h)
 		wait := k.s.tune.ProbeFast
 		if h.ready {

@@ -196,7 +196,7 @@ func spec(l province.Layout, p topology.Process) supervise.Spec {
 	s := catalog.Of(p.Subsystem)
 	return supervise.Spec{
 		Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem, ConfigFile: l.Config(p),
-		Dir: l.Process(p), Log: l.Log(p), HTTP: p.HTTP, Stage: s.Stage, Early: s.Kind == catalog.Transport, Nice: s.Nice,
+		Dir: l.Process(p), Log: l.Log(p), HTTP: p.HTTP, Listen: p.Listen, Stage: s.Stage, Early: s.Kind == catalog.Transport, Nice: s.Nice,
 		MemoryLimit: func() int64 { return l.MemoryLimit(p, supervise.HostMiB()) },
 	}
 }
