@@ -207,6 +207,10 @@ func (t *taker) readRecords(ctx context.Context, from files, witnessed map[strin
 	var unreachable []string
 	records = map[string]bool{}
 	for _, p := range nodes(t.w.Topology) {
+		if t.isOnSilentHost(p.Name) { // each attempt would wait for its timeout
+			unreachable = append(unreachable, p.Name)
+			continue
+		}
 		var raw []byte
 		if witnessed[p.Name], err = from.lines(ctx, p, localstate.Witnessed); err == nil {
 			raw, err = from.lines(ctx, p, localstate.Records)
@@ -227,6 +231,11 @@ func (t *taker) readRecords(ctx context.Context, from files, witnessed map[strin
 		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are unreachable or of release 0.2: "+province.And(unreachable))
 	}
 	return reachable, records, nil
+}
+
+// isOnSilentHost reports whether a process's supervisor did not answer when the backup began.
+func (t *taker) isOnSilentHost(process string) bool {
+	return slices.ContainsFunc(t.hosts, func(h fleet.Holding) bool { return !h.Answers && slices.Contains(h.Processes, process) })
 }
 
 // copyAuditLogs copies the changed segments of the reachable processes' logs, and carries the other logs forward.

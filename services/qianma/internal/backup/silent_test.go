@@ -1,0 +1,24 @@
+package backup
+
+import (
+	"strings"
+	"testing"
+
+	"qianma/chaos/world"
+	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/host/fleet"
+	"qianma/services/qianma/internal/province"
+)
+
+func TestASilentHostIsNotAskedForEachProcess(t *testing.T) {
+	process := topology.Process{Name: "mobile-nucleic-1", Node: "127.0.0.1:1"}
+	backup := &taker{
+		w:     &world.World{Topology: &topology.Topology{Processes: []topology.Process{process}}},
+		hosts: []fleet.Holding{{Host: province.Host{Processes: []string{process.Name}}}},
+	}
+	asked := map[string][]byte{}
+	_, _, err := backup.readRecords(t.Context(), files{layout: province.Layout(t.TempDir())}, asked)
+	if err != nil || len(asked) > 0 || !strings.Contains(strings.Join(backup.notes, ""), process.Name) {
+		t.Errorf("asked %v, noted %q: %v", asked, backup.notes, err)
+	}
+}
