@@ -16,8 +16,7 @@ func TestASilentHostIsNotAskedForEachProcess(t *testing.T) {
 		w:     &world.World{Topology: &topology.Topology{Processes: []topology.Process{process}}},
 		hosts: []fleet.Holding{{Host: province.Host{Processes: []string{process.Name}}}},
 	}
-	asked := map[string][]byte{}
-	_, _, err := backup.readRecords(t.Context(), files{layout: province.Layout(t.TempDir())}, asked)
+	asked, _, err := backup.readRecords(t.Context(), files{layout: province.Layout(t.TempDir())}, map[string][]byte{})
 	if err != nil || len(asked) > 0 || !strings.Contains(strings.Join(backup.notes, ""), process.Name) {
 		t.Errorf("asked %v, noted %q: %v", asked, backup.notes, err)
 	}

@@ -208,6 +208,7 @@ func (t *taker) readRecords(ctx context.Context, from files, witnessed map[strin
 	records = map[string]bool{}
 	for _, p := range nodes(t.w.Topology) {
 		if t.isOnSilentHost(p.Name) { // each attempt would wait for its timeout
+			witnessed[p.Name] = nil
 			unreachable = append(unreachable, p.Name)
 			continue
 		}
