@@ -74,6 +74,8 @@ func request(ctx context.Context, transport *http.Transport, method, url string,
 	switch {
 	case err != nil:
 		return Unanswered
+	case res.StatusCode == http.StatusTooManyRequests && res.Header.Get("X-Served-By") != "":
+		return Shed
 	case res.StatusCode == http.StatusTooManyRequests:
 		return Refused
 	case res.StatusCode != http.StatusOK:

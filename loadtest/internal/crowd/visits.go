@@ -13,7 +13,8 @@ const (
 	Unanswered Outcome = iota
 	Served             // a fresh code that a gate accepts
 	Useless            // a code that a gate does not accept
-	Refused            // 429
+	Refused            // 429 from the proxy
+	Shed               // 429 from a process, which costs it about half an answer
 	Failed             // any other status
 	outcomes
 )

@@ -82,6 +82,9 @@ func (s surgeRun) judgeShare() measurement {
 		m.verdict = invalid
 		m.text += ", which was measured too low"
 	}
+	if shed, useless := c.Outcomes[crowd.Shed], c.Outcomes[crowd.Useless]; shed+useless > 0 {
+		m.text += fmt.Sprintf("; the servers shed %d and gave %d old codes", shed, useless)
+	}
 	return m
 }
 
