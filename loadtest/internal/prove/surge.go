@@ -25,7 +25,7 @@ import (
 // that the generator takes nothing from it. With larger shares, sending and refusing ten times the
 // capacity would saturate two cores.
 const (
-	codeServerShare = .07
+	codeServerShare = .1
 	proxyShare      = .1
 	nucleicShare    = .12
 )
