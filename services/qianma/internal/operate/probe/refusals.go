@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -14,6 +15,8 @@ const (
 	refusalSamples = 10
 	// sampleEvery keeps a sample from taking the place that the sample before has just left.
 	sampleEvery = 50 * time.Millisecond
+	// nothingSeen is the parameter seen of a saved code that rests on no data.
+	nothingSeen = ".0"
 )
 
 // refusedShare estimates the share of phones with a saved code that a carrier refuses for overload. No process
@@ -25,7 +28,8 @@ func refusedShare(ctx context.Context, p *province.Province, carrier string) flo
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestMax)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, origin+"/v1/code?seen=.0&person="+NewPerson().String(), nil)
+	request := displayapi.ShowCode(displayapi.ShowCodeParams{Person: NewPerson().String(), Seen: nothingSeen}).Request()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, origin+request.Path, nil)
 	if err != nil {
 		return 0
 	}
@@ -39,7 +43,10 @@ func refusedShare(ctx context.Context, p *province.Province, carrier string) flo
 		if res.StatusCode == http.StatusTooManyRequests {
 			refused++
 		}
-		time.Sleep(sampleEvery)
+		select {
+		case <-time.After(sampleEvery):
+		case <-ctx.Done():
+		}
 	}
 	return float64(refused) / refusalSamples
 }
