@@ -689,7 +689,10 @@ type NextStep struct {
 	// Bookable A test at a public site between `from` and `until` fulfils the step.
 	Bookable bool `json:"bookable,omitzero"`
 
-	// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document, round, round_missed, test_valid, test_advised, nothing and apply. More values may be added.
+	// Booked The person has booked a test that fulfils the step.
+	Booked bool `json:"booked,omitzero"`
+
+	// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document, round, round_missed, test_valid, test_advised, nothing, apply, booked and found. More values may be added.
 	Code string `json:"code"`
 
 	// ExpiresAt Do not show the step from this time on.

@@ -1126,7 +1126,10 @@ type NextStep struct {
 	// Bookable A test at a public site between `from` and `until` fulfils the step.
 	Bookable bool `json:"bookable,omitzero"`
 
-	// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document, round, round_missed, test_valid, test_advised, nothing and apply. More values may be added.
+	// Booked The person has booked a test that fulfils the step.
+	Booked bool `json:"booked,omitzero"`
+
+	// Code One of isolate, follow_order, retest, test, await_result, release_tests, wait, see_reasons, show_document, round, round_missed, test_valid, test_advised, nothing, apply, booked and found. More values may be added.
 	Code string `json:"code"`
 
 	// ExpiresAt Do not show the step from this time on.
@@ -1213,7 +1216,7 @@ type Presence struct {
 	AsOf   Moment `json:"as_of"`
 	Colour Colour `json:"colour"`
 
-	// Instruction What a gate should do. `register` means that there is no record, so the gate should write down the person's details. `ask` means that a guard must decide: the code is yellow or orange, or it is green but under management or stale.
+	// Instruction What a gate should do. `register` means that there is no record, so the gate should write down the person's details. `ask` means that a guard must decide: the code is yellow or orange, or it is green but under management or stale. A code that is stale only because one carrier is unreachable gets `pass`.
 	Instruction string `json:"instruction,omitzero"`
 
 	// Known False if the province has no record of the person. A green colour then has no meaning.
