@@ -64,6 +64,7 @@ no_conclusion: |
   - negative genes with `-` as the control;
   - an outcome of `CT` or `新冠CT`, which may be a scan, unless the order or method says nucleic acid.
 out_of_territory: A list's row cannot be handed over if the person lives in another province, or the request has no access token.
+outside_outbreak: The restriction is accepted. It changes the code only if the person lives, was swabbed or was restricted where an outbreak is in force.
 person_preserved: An order for everybody blocks erasures once its period has begun.
 person_restricted: |
   A restriction is active or scheduled, in any scope. A restriction that negative tests have ended normally does not count.
@@ -95,6 +96,9 @@ results_differ: |
   - A Ct value below 35 under `FAM` or `O基因Ct`, or in two other channels.
   - A sign of a failed or unreviewed test: `标本状态: 不合格`, `是否审核: 否`, `扩增曲线: 异常`, `质控结果: 失控`, `漏液`, `内标未出`, or HL7's SPM-21.
   - `是否阳性: 是`, or a flag such as `P`, `POS`, `A`, `H` or `+` in OBX-8 or under `标志`.
+spooled_elsewhere: >-
+  The endpoints share neither an address nor a CA with those for which the rows were spooled. That is also true of a province
+  that was restored at new addresses. The rows stay in the spool.
 still_restricted: A release that is approved without any warning has left the person plain green.
 swab_counted: >-
   Outside an outbreak, swabs are counted but not stored. A counted swab blocks the report if its day lies between 12 hours before the sampling
