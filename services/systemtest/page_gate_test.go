@@ -44,6 +44,8 @@ func (b *browser) gate(w *world) {
 	give(known.number)
 	b.holds("the person's own card fits", `document.body.dataset.colour === "red" && document.getElementById("more").textContent.indexOf(spoken(T().sameCard)) > 0`)
 	b.offline(false)
+	// Until the gate has heard a server again, a slow lookup gets two verdicts: offline, and then the server's.
+	b.holds("the gate notices the network", `fetchKeys().then(() => !line.kind)`)
 	eval[bool](b, `window.told = []; window.tells = answered; answered = (kind) => { tells(kind); told.push(document.getElementById("more").textContent); }; true`)
 	give(known.number)
 	b.holds("a document's number is looked up", `told.length === 1 && document.body.dataset.colour === "red" && !document.getElementById("state").textContent`)
