@@ -40,7 +40,7 @@ func (c *enrolCommand) Run(ctx context.Context, out *term.Output) (err error) {
 		return err
 	}
 	if before, err := readEndpoints(kept); err == nil && before.id().differsFrom(d.id()) {
-		return problem.New("enrolled_elsewhere", home.Dir+" is enrolled at another province", "name another folder with --out, or delete that folder if it was for practice")
+		return problem.New("enrolled_elsewhere", home.Dir+" is enrolled at another province", "name another folder with --out, or delete that folder if it was for practice; if the province has only changed its addresses, replace endpoints.json there")
 	}
 	token, err := home.Enrol(ctx, d.client(enrolTimeout), c.Code)
 	if err != nil {
