@@ -150,14 +150,16 @@ func (w *watcher) run(ctx context.Context) error {
 	return nil // cancellation is the normal way to stop
 }
 
-// scan uploads the complete files in order of name. It returns how many files wait for a later scan.
+// scan uploads the complete files, swabs first and otherwise in order of name. It returns how many files wait for a later scan.
 func (w *watcher) scan(ctx context.Context) (left int, err error) {
 	names, err := os.ReadDir(w.dir)
 	if err != nil {
 		return 0, err
 	}
-	w.backlog.advance(time.Now())
+	now := time.Now() // so that files that arrive together become ready together
+	w.backlog.advance(now)
 	present, skipped, tried := map[string]*waiting{}, map[string]bool{}, false
+	var ready []string
 	for _, n := range names {
 		name, path := n.Name(), filepath.Join(w.dir, n.Name())
 		info, err := os.Lstat(path) // on Windows, the folder lists an open file with an old size
@@ -173,14 +175,22 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 		}
 		f := w.seen[name]
 		if f == nil || !unchanged(path, f.info) {
-			f = &waiting{info: info, since: time.Now()}
+			f = &waiting{info: info, since: now}
 		}
 		present[name] = f
-		awaitsRetry := time.Now().Before(f.retryAt) || slices.ContainsFunc(f.entries, w.backlog.holds)
+		awaitsRetry := now.Before(f.retryAt) || slices.ContainsFunc(f.entries, w.backlog.holds)
 		if awaitsRetry && w.once {
 			continue
 		}
-		if time.Since(f.since) < w.quiet || awaitsRetry || w.awaitsWriter(path, f) {
+		if now.Sub(f.since) < w.quiet || awaitsRetry || w.awaitsWriter(path, f) {
+			left++
+			continue
+		}
+		ready = append(ready, name)
+	}
+	for _, name := range w.swabsFirst(ready) {
+		f := present[name]
+		if ctx.Err() != nil || !unchanged(filepath.Join(w.dir, name), f.info) { // the earlier uploads took time
 			left++
 			continue
 		}
@@ -205,6 +215,24 @@ func (w *watcher) scan(ctx context.Context) (left int, err error) {
 		w.resumeAt = time.Now().Add(retryInterval)
 	}
 	return left, err
+}
+
+// swabsFirst moves the files that hold only swabs to the front, so that results find their swabs.
+func (w *watcher) swabsFirst(names []string) []string {
+	if len(names) < 2 {
+		return names
+	}
+	profiles, _ := w.store.All() // the upload reports this error, and that of an unreadable file
+	var swabs, others []string
+	for _, name := range names {
+		held, _ := w.contentsOf(filepath.Join(w.dir, name), profiles)
+		if len(held.kinds) == 1 && held.kinds[0].Path == registrationsPath {
+			swabs = append(swabs, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return append(swabs, others...)
 }
 
 // watchSkipReason returns why an entry of the folder is not uploaded, or "" if it is uploaded.

@@ -270,3 +270,16 @@ func TestWatchOverwritesNothing(t *testing.T) {
 		t.Errorf("told:\n%s", all)
 	}
 }
+
+func TestWatchSendsSwabsBeforeTheirResults(t *testing.T) {
+	dir := t.TempDir()
+	put(t, dir, "结果.csv", results+result("T0001")) // the first by name
+	put(t, dir, "采样.csv", header+"T0001,10,s1,hk_macau_permit,H00000001,2022-01-10 08:30:00\n")
+	w, told := watch(t, dir, newSite(t))
+	if err := w.run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Join(*told, " "); got != "采样.csv 结果.csv" {
+		t.Errorf("uploaded %s, want the swabs first", got)
+	}
+}
