@@ -49,6 +49,18 @@ func markBareDay(row *record.Row) {
 	}
 }
 
+// timeAtFault returns the time field to check in a rejected row. A row names only its first fault, which can hide
+// a date without a time.
+func (s *surveyor) timeAtFault(rejectedField string) string {
+	switch {
+	case strings.HasSuffix(rejectedField, "_at"):
+		return rejectedField
+	case s.file.meaning.Kind.Tested():
+		return "tested_at"
+	}
+	return "sampled_at"
+}
+
 // askAboutDays asks what a date without a time means, if a swab or a result was rejected for having no time.
 func (s *surveyor) askAboutDays() {
 	answer := cmp.Or(s.answers[profile.DayQuestion], s.Profile.DayOnly)

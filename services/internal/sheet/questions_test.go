@@ -99,6 +99,13 @@ func TestADateWithoutATimeIsTheStartOfItsDay(t *testing.T) {
 	}
 }
 
+func TestOneConfirmationAsksAboutCodedResultsAndDays(t *testing.T) {
+	const file = "条码,实验室,结果,报告日期\nT1,L,1,2022-01-10\nT2,L,2,2022-01-10\n"
+	if s := surveyOf(t, "results", file, sheet.Options{}, nil); s.Profile.DayOnly != profile.Earliest {
+		t.Errorf("no question about the dates: %+v", s.Questions)
+	}
+}
+
 func TestNamesLeaveOnlyAfterAConfirmation(t *testing.T) {
 	const file = swabHead + ",采样员姓名,患者姓名,联系电话\nT1" + swabTail + ",李四,张三,13800000000\n"
 	existing := confirmed(t, "registrations", file, sheet.Options{}, nil)
@@ -193,4 +200,14 @@ func TestASavedPoolCanBeChanged(t *testing.T) {
 
 func TestACountBelowTheNamesIsATotal(t *testing.T) {
 	wantRows(t, "registrations", "序号,姓名,"+swabHead+"\n1,张三,T1"+swabTail+"\n2,李三行,,,,,\n合计,2人,,,,,\n", sheet.Options{}, "ok invalid")
+}
+
+func TestAUnitInATotalRaisesNoWarning(t *testing.T) {
+	notes := func(count string) string {
+		_, s := rowsOf(t, "registrations", "序号,姓名,"+swabHead+"\n1,张三,T1"+swabTail+"\n合计,"+count+",,,,,\n", sheet.Options{})
+		return strings.Join(s.Notes, "\n")
+	}
+	if got, want := notes("1人"), notes(""); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

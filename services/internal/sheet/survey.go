@@ -207,7 +207,7 @@ func (s *surveyor) countRow(row *record.Row) {
 		if len(c.samples) < maxSamples && !slices.Contains(c.samples, cell) {
 			c.samples = append(c.samples, strings.Clone(cell))
 		}
-		if strings.HasSuffix(bad.Field, "_at") && s.fieldAt(i) == s.sourceOf(bad.Field) && isBareDay(cell) {
+		if row.Reject != nil && s.fieldAt(i) == s.sourceOf(s.timeAtFault(bad.Field)) && isBareDay(cell) {
 			s.bareDays = valueCount{cell: strings.Clone(cell), rows: s.bareDays.rows + 1}
 		}
 		if isUnknownWord(m, s.fieldAt(i), cell, bad) {

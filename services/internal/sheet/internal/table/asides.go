@@ -48,6 +48,9 @@ func (t *tableRows) weighLine(cells []string, place func() string, heads bool) e
 	text, s := celltext.AloneIn(cells), &t.section
 	if isSum(cells) {
 		for _, cell := range cells {
+			if bareCount.MatchString(celltext.Clean(cell)) {
+				continue
+			}
 			if celltext.Leaves(lexicon.RoutineWords, strings.TrimLeft(celltext.Spaced(cell), "合总小共累计数以下空白无")) || celltext.HoldsNumber(cell) {
 				t.asides.Point(cell, place)
 			}

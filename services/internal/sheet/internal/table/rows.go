@@ -278,12 +278,15 @@ func isSum(cells []string) bool {
 			return false
 		case !total:
 			total = true
-		case !celltext.IsAmount(cell):
+		case !celltext.IsAmount(cell) && !bareCount.MatchString(cell):
 			return false
 		}
 	}
 	return total
 }
+
+// bareCount matches a cell that has only a number of people, rows or tubes.
+var bareCount = lazyregexp.New(`^共?[0-9]{1,6}[人条份管]$`)
 
 // field is what a cell's column means.
 func (t *tableRows) field(cell int) string {
