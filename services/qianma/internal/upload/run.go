@@ -35,6 +35,9 @@ func newRun(cfg Config, e *entry) *run {
 	r := &run{cfg: cfg, entry: e, nonce: rand.Text(), origins: map[string]bool{}}
 	r.sender = newSender(&r.cfg, cfg.Kind.Path)
 	r.sender.begun = e.meta.Begun
+	if cfg.partitioned {
+		r.sender.lastUnreplicated = time.Now()
+	}
 	r.lastAnswer.Store(time.Now().UnixNano())
 	return r
 }

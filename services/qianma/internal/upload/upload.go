@@ -36,6 +36,7 @@ type Config struct {
 	siteTokens    enrolment.Tokens // if there are any, they replace Tokens for swabs and doses
 	earlierSpools []string         // their entries are resumed too
 	province      provinceID       // where the rows go
+	partitioned   bool             // the last upload was not replicated, so commits do not wait for replication
 	moved         bool             // rows are sent even if they were spooled for another provinceID
 
 	surveyed  surveyed   // only for a list of restrictions

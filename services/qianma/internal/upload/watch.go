@@ -288,7 +288,7 @@ func (w *watcher) source(name string) Source {
 func (w *watcher) config() Config {
 	cfg := w.cfg
 	if w.partitioned {
-		cfg.Settle = min(cfg.Settle, time.Second)
+		cfg.Settle, cfg.partitioned = min(cfg.Settle, time.Second), true
 	}
 	return cfg
 }
