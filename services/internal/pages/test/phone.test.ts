@@ -87,6 +87,7 @@ test("a party is as good as its worst member", () => {
   const withCompanion = (changes: object) => partyView([greenPerson(), { last: { answer: answer(changes), at: now } }]);
   assert.equal(withCompanion({}).worst.colour, "green");
   assert.equal(withCompanion({ colour: "red" }).worst.colour, "red");
+  assert.equal(withCompanion({ colour: "red", nucleic: { status: "positive" } }).worst.test, undefined);
   assert.equal(withCompanion({ under_management: true, word: "Managed" }).worst.word, "Managed");
   assert.equal(withCompanion({ nucleic: { status: "none" } }).withoutTest, 1);
   const lapsed = withCompanion({ token_expires_at: after(-HOUR) });

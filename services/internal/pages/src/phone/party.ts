@@ -19,7 +19,9 @@ function memberView(person: Person): MemberView {
   if (!last) return { name, colour: "unknown", word: t.unavailable, fresh: false, warning: "" };
   const { answer } = last;
   const lacksTest = !isFree(answer) && !hasValidTest(answer);
-  return { ...codeView({ ...person, last }), name, managed: answer.under_management, test: testView(answer), lacksTest };
+  // Beside another colour, a result would give a diagnosis away, or read as a reason to admit.
+  const test = answer.colour === "green" ? testView(answer) : undefined;
+  return { ...codeView({ ...person, last }), name, managed: answer.under_management, test, lacksTest };
 }
 
 const rank = ({ colour, managed }: MemberView) => 2 * WORST_FIRST.indexOf(colour) + (managed ? 0 : 1);
