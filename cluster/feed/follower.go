@@ -53,6 +53,9 @@ type FollowerConfig struct {
 	// Want picks the origins to follow out of what sources and broker tell of;
 	// nil: those of Topics. It must refuse origins that the sink writes itself.
 	Want func(fact.Origin) bool
+	// Own returns the origin that the sink writes itself, whose earlier incarnations are retired.
+	// It must be safe for concurrent use. nil: the sink writes none.
+	Own func() (o fact.Origin, known bool)
 	// OnDivergence is called, once for each, from the follower's goroutine; it
 	// must not block. nil: only logged and counted.
 	OnDivergence func(Divergence)

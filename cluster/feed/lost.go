@@ -16,6 +16,15 @@ func replaces(later, earlier fact.Origin) bool {
 	return TopicOf(later) == TopicOf(earlier) && later.Incarnation > earlier.Incarnation
 }
 
+// isFormerSelf reports whether the sink's own origin has replaced an origin. No follower tracks its own origin.
+func (f *Follower) isFormerSelf(o fact.Origin) bool {
+	if f.cfg.Own == nil {
+		return false
+	}
+	own, known := f.cfg.Own()
+	return known && replaces(own, o)
+}
+
 // forgetLost stops waiting for facts that a carrier announced and then lost with its disks. Their
 // senders upload them again, under new addresses. If a source offers them after all, they are pulled.
 func (f *Follower) forgetLost(t *track, now time.Duration) {

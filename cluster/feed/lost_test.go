@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/feed/feedtest"
@@ -61,4 +63,35 @@ func TestAFollowerStopsWaitingOnlyForLostFacts(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A growing age would keep QianmaBehind firing at a rebuilt carrier.
+func TestARebuiltCarriersFormerOriginDoesNotAge(t *testing.T) {
+	former := feedtest.Origin("unicom", 0, 1)
+	for carrier, wantAge := range map[string]bool{"unicom": false, "mobile": true} {
+		synctest.Test(t, func(t *testing.T) {
+			source, metrics := feedtest.NewStore(), prometheus.NewRegistry()
+			source.Grow(former, 5, 10)
+			f, err := feed.OpenFollower(feed.FollowerConfig{
+				Topics: topics(former), Sink: feedtest.NewStore(), Sources: []feed.Peer{peer("a", "unicom", source)}, Clock: simulated,
+				Metrics: metrics, Own: func() (fact.Origin, bool) { return feedtest.Origin(carrier, 0, 2), true },
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer f.Close()
+			<-time.After(time.Minute)
+			families, err := metrics.Gather()
+			if err != nil {
+				t.Fatal(err)
+			}
+			hasAge := false
+			for _, family := range families {
+				hasAge = hasAge || family.GetName() == "qianma_feed_age_seconds"
+			}
+			if hasAge != wantAge {
+				t.Errorf("at %s, the age is exported: %t, want %t", carrier, hasAge, wantAge)
+			}
+		})
+	}
 }

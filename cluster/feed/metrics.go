@@ -80,7 +80,8 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(ch, heldDesc, float64(l.Held), o)
 		gauge(ch, knownDesc, float64(l.Known), o)
 		gauge(ch, divergedDesc, truth(l.Diverged), o)
-		if s.isRetired(l.Origin) && l.Held == l.Known {
+		retired := s.isRetired(l.Origin) || c.f.isFormerSelf(l.Origin)
+		if retired && l.Held == l.Known {
 			continue // it is complete, and does not age
 		}
 		age := c.f.cfg.Clock.Elapsed() - c.f.opened
@@ -88,7 +89,7 @@ func (c *followerCollector) Collect(ch chan<- prometheus.Metric) {
 			age = now.Sub(as)
 			gauge(ch, ageDesc, age.Seconds(), o)
 		}
-		if c.f.isFar(l.Origin.Carrier) && !s.isRetired(l.Origin) {
+		if c.f.isFar(l.Origin.Carrier) && !retired {
 			gauge(ch, farAgeDesc, age.Seconds(), o)
 		}
 	}

@@ -165,6 +165,7 @@ func (l *line) follow() (*feed.Follower, error) {
 	cfg := feed.FollowerConfig{
 		Name: l.topic, Broker: n.Broker, Sink: n.Traced("replicate", ingest{n.Replica, l.shard}), Want: l.foreign, SourcesNow: l.sources,
 		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather,
+		Own: func() (fact.Origin, bool) { return n.Replica.Own(l.shard) },
 	}
 	for _, carrier := range others {
 		cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: carrier, Subsystem: n.Config.Subsystem, Shard: l.shard})
