@@ -134,6 +134,9 @@ func (r *run) may(ctx context.Context) error {
 	if err := fault.Meets(r.w, r.Needs); err != nil {
 		return err
 	}
+	if err := checkPlainHTTP(ctx, r.w.Topology.Processes); err != nil {
+		return err
+	}
 	r.o.Say("waiting for the steady state")
 	unequal := differences(r.w)
 	said := ""
