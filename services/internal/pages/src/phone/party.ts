@@ -19,8 +19,8 @@ function memberView(person: Person): MemberView {
   if (!last) return { name, colour: "unknown", word: t.unavailable, fresh: false, warning: "" };
   const { answer } = last;
   const lacksTest = !isFree(answer) && !hasValidTest(answer);
-  // Beside another colour, a result would give a diagnosis away, or read as a reason to admit.
-  const test = answer.colour === "green" ? testView(answer) : undefined;
+  const latest = testView(answer);
+  const test = latest.tone === "bad" ? undefined : latest; // the doorkeeper needs the colour, and no diagnosis
   return { ...codeView({ ...person, last }), name, managed: answer.under_management, test, lacksTest };
 }
 
