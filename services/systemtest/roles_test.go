@@ -212,7 +212,7 @@ func said(op *openapi3.Operation, name string) (out []string) {
 // bound are the roles whose pass is held against what a scope names. The others of a
 // route look at anybody, and are written down.
 var bound = map[string][]string{
-	"site": {"booth", "feeder"}, "lab": {"lab"}, "division": {"officer", "approver", "operator", "rules", "gate"}, "person": {"citizen"},
+	"site": {"booth", "feeder"}, "lab": {"lab"}, "division": {"officer", "approver", "operator", "rules", "gate", "sre"}, "person": {"citizen"},
 }
 
 // wanted is the code that a cell must be refused with; "": none.
