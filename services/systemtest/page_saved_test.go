@@ -61,7 +61,9 @@ func (b *browser) savedCodes(w *world) {
 	})()`)
 
 	b.run(`ask = (path, o) => path.includes("verify") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, o)) : new Promise(() => {})`)
-	b.holds("a card does not wait for servers that were silent", fmt.Sprintf(`line.is("silent"), lookUp({ person: %q }, () => false).then(() => says(T().unsure))`, w.person(restricted)))
+	cardIsUnsure := fmt.Sprintf(`lookUp({ person: %q }, () => false).then(() => says(T().unsure))`, w.person(restricted))
+	b.holds("the first card of an outage gets a verdict, and finds the servers silent", `line.is(""), `+cardIsUnsure+`.then((unsure) => unsure && line.kind === "silent")`)
+	b.holds("a card does not wait for servers that were silent", cardIsUnsure)
 	b.run(`release()`)
 	b.holds("a late answer corrects the card's verdict", `says(T().stop)`)
 	b.holds("a server may pass a card on stale data", `judge({ colour: "green", instruction: "pass", stale: true }, []), says(T().pass)`)

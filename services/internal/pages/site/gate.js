@@ -194,7 +194,7 @@ async function checkSaved(token, claims) {
     judge(current, [note]);
   };
   const asked = claims.colour === "green" ? currentOf(token) : Promise.resolve();
-  const prompt = await promptly(asked);
+  const prompt = await promptly(asked, CONFIRM_WAIT);
   if (mine === checks) {
     if (signIn.needed()) return ready();
     if (prompt) return confirm(prompt);
@@ -204,8 +204,8 @@ async function checkSaved(token, claims) {
   asked.then((late) => late && correctVerdict(mine, scannedAt, late, () => confirm(late)));
 }
 
-// promptly is what was asked, or undefined if that takes longer than a queue can wait.
-const promptly = (asked) => Promise.race([asked, new Promise((done) => setTimeout(done, CONFIRM_WAIT))]);
+// promptly is what was asked, or undefined if that takes longer than wait ms.
+const promptly = (asked, wait) => Promise.race([asked, new Promise((done) => setTimeout(done, wait))]);
 
 // correctVerdict acts on a code that came after the verdict of its check. showVerdict replaces that verdict.
 function correctVerdict(checkNumber, scannedAt, code, showVerdict) {
@@ -231,7 +231,7 @@ function callBack(scannedAt, { instruction }) {
 
 // lookUp judges the present code of who, {document} or {person}. A saved code that was shown just
 // before is compared with it. offline answers where the province does not.
-// Once the servers have been found silent, the queue no longer waits for them.
+// The first card that gets no answer marks the servers as silent, and the queue then no longer waits for them.
 async function lookUp(who, offline) {
   const t = T(), mine = checks, scannedAt = time.now(), token = scannedAt - shown.at < COMPARE ? shown.token : "";
   const confirm = ({ present, belongs }) => {
@@ -243,9 +243,11 @@ async function lookUp(who, offline) {
   const judgeOffline = async (why) => {
     if (!(await offline())) unsure(who.person ? t.paperOffline : t[(why || "silent") + "Nothing"]);
   };
+  const lastHeard = line.heard;
   const asked = ask("/v1/verify?neighbours=true", { body: Object.assign({ token }, who) }).then((r) => r.json());
   try {
-    const answer = await (line.kind ? promptly(asked) : asked);
+    const answer = await promptly(asked, line.kind ? CONFIRM_WAIT : QUICK.limit);
+    if (!answer && line.heard === lastHeard) line.is(line.kind || "silent");
     if (answer && mine === checks) return confirm(answer);
     if (mine === checks) await judgeOffline(line.kind);
     asked.then((late) => correctVerdict(mine, scannedAt, late.present, () => confirm(late)), () => { /* the offline verdict stands */ });
