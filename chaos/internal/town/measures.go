@@ -28,15 +28,13 @@ const (
 
 var measures = []measure{
 	{reason: "initial_positive", suits: (*person).isPositive, verify: (*Rehearsal).verifyNextSteps},
-	{reason: "close_contact", suits: livesElsewhere, verify: (*Rehearsal).verifyStopped},
+	{reason: "close_contact", suits: isHealthyCommuter, verify: (*Rehearsal).verifyStopped},
 	{reason: "spacetime", suits: (*person).isFree, verify: (*Rehearsal).verifyQuestioned},
 	{reason: "sealed_zone", from: lockdownIn, suits: (*person).isFree, verify: (*Rehearsal).verifyOfflineToken},
 }
 
-func livesElsewhere(p *person) bool {
-	knownCommuter := p.role == commuter && p.introduction != stranger
-	return knownCommuter && p.isFree()
-}
+// isHealthyCommuter reports whether nothing but a restriction can bring a person under the town's outbreak.
+func isHealthyCommuter(p *person) bool { return p.isKnownCommuter() && p.isFree() && !p.everHeld }
 
 // hasCard reports whether a synthetic office may decide about the person, which needs a reserved resident number.
 func (p *person) hasCard() bool { return p.document.Kind == "resident" }

@@ -3,6 +3,7 @@ package town
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -87,6 +88,28 @@ func (p *person) positiveTube() *tube {
 func (p *person) isPositive() bool { return p.positiveTube() != nil }
 
 func (p *person) isFree() bool { return !p.isPositive() }
+
+func (p *person) isKnownCommuter() bool { return p.role == commuter && p.introduction != stranger }
+
+// hardCases are the people whom the province can stop or call by only one means.
+var hardCases = []func(*person) bool{
+	(*person).isKnownCommuter,
+	func(p *person) bool { return p.introduction == registered && p.phone != "" },
+	func(p *person) bool { return p.introduction == signedIn },
+	func(p *person) bool {
+		return p.document.Kind == "guardian_child" && p.guardian.introduction != stranger && p.guardian.phone != ""
+	},
+}
+
+// moveHardCasesFirst brings one person of each hard case to the front of a queue, if the queue has such a person.
+func moveHardCasesFirst(queue []*person) {
+	for _, isCase := range hardCases {
+		if i := slices.IndexFunc(queue, isCase); i >= 0 {
+			queue[0], queue[i] = queue[i], queue[0]
+			queue = queue[1:]
+		}
+	}
+}
 
 // contactGiven returns the name and the telephone number that the province was given for a positive person.
 func (p *person) contactGiven() (name, phone string) {

@@ -144,10 +144,14 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 			mistaken := caseKinds[plainKinds:]
 			kind = mistaken[(i+(casesMin-plainKinds)*len(t.districts))%len(mistaken)]
 		}
+		if isFirstPool := i == plainKinds-1; isFirstPool {
+			moveHardCasesFirst(people)
+		}
 		filled := fill(kind.size, kind.mistake)
 		filled.watched = true
 		pick(random, filled.people).infected = kind.mistake != falsePositive
 	}
+	moveHardCasesFirst(people) // the first healthy tube is watched
 	for i := 0; len(people) > 0; i++ {
 		m := noMistake
 		if random.IntN(10) == 0 {

@@ -79,6 +79,20 @@ func TestTheSmallestTownMeetsEveryMistake(t *testing.T) {
 	}
 }
 
+func TestEveryHardCaseIsInAPositivePoolAndInAWatchedHealthyPool(t *testing.T) {
+	for seed := range uint64(20) {
+		people := watched(newTown(seed, 1, 1000, 1).tubes)
+		for _, outcome := range []string{positive, negative} {
+			pooled := filter(people, func(p *person) bool { return p.tube.size > 1 && p.tube.trueOutcome() == outcome })
+			for i, isCase := range hardCases {
+				if len(filter(pooled, isCase)) == 0 {
+					t.Errorf("seed %d: no %s pool has hard case %d", seed, outcome, i)
+				}
+			}
+		}
+	}
+}
+
 func TestAPersonIsMissedOnceAndForGood(t *testing.T) {
 	people := filter(newTown(1, 1, PeopleMin(1), 1).people, func(p *person) bool { return p.infected })[:4]
 	tally, wrong := newTally(time.Minute), errors.New("wrong")

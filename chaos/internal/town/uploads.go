@@ -21,14 +21,13 @@ import (
 
 const tubesPerRequest = 50
 
-// schedule is when tubes are filled, tested and reported, as times before the rehearsal began.
-type schedule struct{ sampled, tested, reported time.Duration }
+// schedule is when tubes are filled and tested, as times before the rehearsal began.
+type schedule struct{ sampled, tested time.Duration }
 
 var (
-	roundTimes      = schedule{9 * time.Hour, 6 * time.Hour, 5 * time.Hour}
-	correctionTimes = schedule{9 * time.Hour, 6 * time.Hour, 4 * time.Hour}
-	retestTimes     = schedule{3 * time.Hour, 2 * time.Hour, time.Hour}
-	recoveryTimes   = schedule{50 * time.Minute, 20 * time.Minute, 10 * time.Minute}
+	roundTimes    = schedule{9 * time.Hour, 6 * time.Hour}
+	retestTimes   = schedule{3 * time.Hour, 2 * time.Hour}
+	recoveryTimes = schedule{50 * time.Minute, 20 * time.Minute}
 )
 
 func (r *Rehearsal) ago(d time.Duration) string { return r.began.Add(-d).UTC().Format(time.RFC3339) }
@@ -182,12 +181,22 @@ func (r *Rehearsal) postRows(ctx context.Context, by access.Caller, path string,
 	return r.write(ctx, by, request, len(rows), level)
 }
 
+// reportedAt dates a report. A stray is old, so that its grace period is over. Other reports are new: a home
+// that was given after a positive report frees nobody, so an earlier date would hide how commuters are treated.
+func (r *Rehearsal) reportedAt(matchesSwabs bool) string {
+	const strayAge = 5 * time.Hour
+	if !matchesSwabs {
+		return r.ago(strayAge)
+	}
+	return time.Now().UTC().Format(time.RFC3339Nano)
+}
+
 // resultRow returns a row for the lab to send, and notes it for the ledger.
-func (r *Rehearsal) resultRow(barcode, status, outcome string, times schedule) object {
+func (r *Rehearsal) resultRow(barcode, status, outcome string, times schedule, reportedAt string) object {
 	if outcome == positive {
 		r.reportedPositive[barcode] = true
 	}
-	row := object{"tube": barcode, "lab": labID, "status": status, "tested_at": r.ago(times.tested), "reported_at": r.ago(times.reported)}
+	row := object{"tube": barcode, "lab": labID, "status": status, "tested_at": r.ago(times.tested), "reported_at": reportedAt}
 	if outcome != "" {
 		row["outcome"] = outcome
 	}
@@ -205,7 +214,7 @@ func (r *Rehearsal) sendResults(ctx context.Context, tubes []*tube, times schedu
 		var rows []object
 		for _, t := range batch {
 			barcode, outcome := t.firstReport()
-			rows = append(rows, r.resultRow(barcode, "final", outcome, times))
+			rows = append(rows, r.resultRow(barcode, "final", outcome, times, r.reportedAt(t.swabsSent && barcode == t.barcode)))
 		}
 		receipt, err := r.postRows(ctx, lab, "/v1/results/batch", rows, level)
 		if err != nil {
@@ -239,12 +248,13 @@ func (r *Rehearsal) correctMistakes(ctx context.Context) error {
 		return err
 	}
 	var rows []object
+	now := r.reportedAt(true)
 	for _, t := range r.town.tubes {
 		switch t.mistake {
 		case mistyped:
-			rows = append(rows, r.resultRow(t.typo(), "withdrawn", "", correctionTimes), r.resultRow(t.barcode, "final", t.trueOutcome(), correctionTimes))
+			rows = append(rows, r.resultRow(t.typo(), "withdrawn", "", roundTimes, now), r.resultRow(t.barcode, "final", t.trueOutcome(), roundTimes, now))
 		case falseNegative, falsePositive:
-			rows = append(rows, r.resultRow(t.barcode, "corrected", t.trueOutcome(), correctionTimes))
+			rows = append(rows, r.resultRow(t.barcode, "corrected", t.trueOutcome(), roundTimes, now))
 		}
 		t.reported, t.typoSent = t.trueOutcome(), false
 	}

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/retention"
+	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/disease"
@@ -49,7 +50,8 @@ func homesOf(c *core.Core, documents residence.Documents) (all []home, ok bool) 
 		for document, state := range documents {
 			hasRows = hasRows || len(state.Held) > 0
 			rules.EachApplication(shardOf(displaypb.Person(document)), displaypb.Person(document), func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-				if residence.IsHome(c, a.Division) {
+				isDrillHome := synthetic.IsDivision(a.Division) // has no office, and only invented residents
+				if isDrillHome || residence.IsHome(c, a.Division) {
 					all = append(all, home{a.Division, a.At})
 				}
 			})
