@@ -27,22 +27,30 @@ func (c *Crowd) open(ctx context.Context, person int, urgent bool) Outcome {
 		return request(ctx, transport, http.MethodGet, proxy.Shared+path+"&seen=.0", signedIn)
 	}
 
-	outcomes := make(chan Outcome, 2)
-	go func() { outcomes <- request(ctx, transport, http.MethodGet, proxy.Shared+path, signedIn) }()
+	first, hedged := make(chan Outcome, 1), make(chan Outcome, 1)
+	go func() { first <- request(ctx, transport, http.MethodGet, proxy.Shared+path, signedIn) }()
 	select {
-	case outcome := <-outcomes:
+	case outcome := <-first:
 		return outcome
 	case <-time.After(hedgeAfter):
 	}
 	go func() {
 		preflight := http.Header{"Origin": {proxy.Shared}, "Access-Control-Request-Method": {http.MethodGet}}
 		request(ctx, transport, http.MethodOptions, proxy.Reserved+path, preflight) // only its cost matters
-		outcomes <- request(ctx, transport, http.MethodGet, proxy.Reserved+path, signedIn)
+		hedged <- request(ctx, transport, http.MethodGet, proxy.Reserved+path, signedIn)
 	}()
-	if first := <-outcomes; first != Unanswered {
-		return first
+	select {
+	case outcome := <-first:
+		if outcome == Unanswered {
+			return <-hedged
+		}
+		return outcome
+	case outcome := <-hedged:
+		if hasCode := outcome == Served || outcome == Useless; hasCode {
+			return outcome
+		}
+		return <-first
 	}
-	return <-outcomes
 }
 
 // ownTransport returns a transport whose connections end with the visit, also in the middle of a handshake.

@@ -9,6 +9,7 @@ let keys = store.read("keys", { at: 0, keys: [] });
 let count = store.read("count", { day: "", n: 0 });
 const QUICK = { limit: 1200, within: 2000 }; // people stand and wait: two doors are asked, then the kept keys decide
 const CONFIRM_WAIT = 200;          // so long a verdict waits for a server that may be silent; a later answer corrects it
+const CARD_WAIT = 3000;            // so long a card waits while servers seem well: enough for one to time out and the next to answer
 const TOKEN_HOURS = 124;           // the greatest age of a test that a token states
 const COMPARE = 60e3;              // so long a card can be compared with the code before it
 let last = { text: "", at: 0 }, before = "", timer = 0; // before: the last answer, in few words
@@ -246,7 +247,7 @@ async function lookUp(who, offline) {
   const lastHeard = line.heard;
   const asked = ask("/v1/verify?neighbours=true", { body: Object.assign({ token }, who) }).then((r) => r.json());
   try {
-    const answer = await promptly(asked, line.kind ? CONFIRM_WAIT : QUICK.limit);
+    const answer = await promptly(asked, line.kind ? CONFIRM_WAIT : CARD_WAIT);
     if (!answer && line.heard === lastHeard) line.is(line.kind || "silent");
     if (answer && mine === checks) return confirm(answer);
     if (mine === checks) await judgeOffline(line.kind);

@@ -147,6 +147,25 @@ test("only an urgent phone leaves a silent shared name for the reserved address"
   assert.ok(atSharedName.givesUp(1), "the first request does not move on once the second is answered");
 });
 
+test("a refusal at the reserved address does not discard the answer that is under way", async () => {
+  let atSharedName: AskOptions;
+  let answerFirst: (response: Response) => void;
+  provide({
+    doors: { reserved: () => "https://a.code.example" },
+    ask: (_: string, options: AskOptions) => {
+      if (options.origin) {
+        setImmediate(() => answerFirst(Response.json({ triesNoOther: atSharedName.givesUp(1) })));
+        return Promise.reject({ kind: "busy" });
+      }
+      atSharedName = options;
+      return new Promise((resolve) => {
+        answerFirst = resolve;
+      });
+    },
+  });
+  assert.deepEqual(await fetchCode({ person: "p_a" }), { triesNoOther: true });
+});
+
 test("a refused phone that can wait doubles its wait until it is answered", async (t) => {
   let random = 0;
   t.mock.method(Math, "random", () => random);

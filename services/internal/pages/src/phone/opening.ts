@@ -52,15 +52,21 @@ function askPatiently(path: string, options: AskOptions): Promise<Response> {
   return ask(path, { ...options, givesUp: (timeouts) => !isFullRound && timeouts >= (doors.reserved() ? 1 : 2) });
 }
 
-/** Asks at the page's own origin first, which on an ordinary day saves a connection and a preflight. */
+/**
+ * Asks at the page's own origin first, which on an ordinary day saves a connection and a preflight.
+ * If the reserved address refuses, the first request may still be served, but it tries no further address.
+ */
 function askUrgently(path: string, options: AskOptions): Promise<Response> {
   const origin = doors.reserved();
   let settled = false;
+  let refusal: Trouble | undefined;
   return new Promise<Response>((resolve, reject) => {
-    ask(path, { ...options, givesUp: () => settled }).then(resolve, reject);
+    ask(path, { ...options, givesUp: () => settled || Boolean(refusal) }).then(resolve, (error) => reject(refusal ?? error));
     setTimeout(() => {
       if (settled || !origin) return;
-      ask(path, { ...options, origin }).then(resolve, (error: Trouble) => error.kind === "busy" && reject(error));
+      ask(path, { ...options, origin }).then(resolve, (error: Trouble) => {
+        if (error.kind === "busy") refusal = error;
+      });
     }, HEDGE_AFTER);
   }).finally(() => {
     settled = true;
