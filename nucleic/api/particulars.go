@@ -46,13 +46,16 @@ func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.P
 	}
 }
 
+// versionWait is as long as a write waits for a leader in cluster/node. After that, the sender should try another process.
+const versionWait = 1500 * time.Millisecond
+
 // awaitVersion waits until this process has caught up with a shard once. Before that, its rules version
 // may differ from the leader's, and a swab could lose its particulars.
 func (a *API) awaitVersion(ctx context.Context, shard int) error {
 	if _, caughtUp := a.caughtUp.Load(shard); caughtUp {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, commitWait)
+	ctx, cancel := context.WithTimeout(ctx, versionWait)
 	defer cancel()
 	view, err := a.proposer.View(ctx, shard, true)
 	if err != nil {

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"math"
 	"path/filepath"
@@ -247,4 +248,29 @@ func TestAProcessThatHasNotCaughtUpTakesNoSwabWithoutItsParticulars(t *testing.T
 	c := newSealing(t, access.Enforce, func(c *api.Config) { c.Proposer = blind{c.Proposer} })
 	c.booth.refused(503, "unavailable", "POST", "/v1/registrations", c.byCard())
 	c.booth.refused(503, "unavailable", "POST", "/v1/registrations/batch", m{"rows": []m{c.byCard()}})
+}
+
+// leaderless is a proposer at a carrier that is starting. It notes how long a view would have waited.
+type leaderless struct {
+	machine.Proposer
+	patience chan time.Duration
+}
+
+func (l leaderless) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
+	if !linearizable {
+		return l.Proposer.View(ctx, shard, false)
+	}
+	deadline, _ := ctx.Deadline()
+	l.patience <- time.Until(deadline)
+	return nil, context.DeadlineExceeded
+}
+
+// Goal: a booth moves on from a carrier that is starting within the three seconds that a lost carrier may cost it.
+func TestAStartingProcessHoldsNoSwabForLong(t *testing.T) {
+	patience := make(chan time.Duration, 1)
+	c := newSealing(t, access.Enforce, func(c *api.Config) { c.Proposer = leaderless{c.Proposer, patience} })
+	c.booth.refused(503, "unavailable", "POST", "/v1/registrations", c.byCard())
+	if limit := <-patience; limit > 2*time.Second {
+		t.Errorf("the swab would have waited for %s", limit)
+	}
 }
