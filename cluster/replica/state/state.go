@@ -180,17 +180,19 @@ func loadLedger(db pebble.Reader) (*ledger, error) {
 }
 
 // findOrigin looks up the id of an origin. There are few: a handful of
-// incarnations of two carriers.
+// incarnations of two carriers. It seeks to each id, because Next would step through
+// every version of a row, and each commit adds a version.
 func findOrigin(db pebble.Reader, o fact.Origin) (id uint32, ok bool, err error) {
 	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceOrigin}, UpperBound: []byte{spaceOrigin + 1}})
 	if err != nil {
 		return 0, false, err
 	}
 	name := o.String()
-	for it.First(); it.Valid() && !ok; it.Next() {
+	for found := it.First(); found; found = it.SeekGE(originKey(id + 1)) {
 		v := it.Value()
-		if len(v) > len(name) && int(v[0]) == len(name) && string(v[1:1+len(name)]) == name {
-			id, ok = binary.BigEndian.Uint32(it.Key()[1:]), true
+		id = binary.BigEndian.Uint32(it.Key()[1:])
+		if ok = len(v) > len(name) && int(v[0]) == len(name) && string(v[1:1+len(name)]) == name; ok {
+			break
 		}
 	}
 	return id, ok, errors.Join(it.Error(), it.Close())
