@@ -194,7 +194,7 @@ func (s *Service) follow() error {
 			}
 			cfg := feed.FollowerConfig{
 				Name: fmt.Sprintf("%s/%d", sub, shard), Broker: s.Broker, Sink: sink, OnDivergence: s.noteDivergence,
-				Clock: s.Clock, Logger: s.Log, Metrics: s.Web.Metrics(), Gather: node.Gather, LocalWait: localWait,
+				Clock: s.Clock, Logger: s.Log, Metrics: s.Web.Metrics(), Gather: node.Gather, LocalWait: localWait, StallDelay: s.StallDelay(sub),
 			}
 			for _, c := range carriers {
 				cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: c, Subsystem: sub, Shard: shard})

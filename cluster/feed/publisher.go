@@ -47,6 +47,10 @@ type PublisherConfig struct {
 	Replicated  func(fact.Origin) uint64
 	WindowBytes int // what may be under way to that carrier however slow the link is
 
+	// Interval replaces Gather if it is set. After a publication the next waits until the time is a multiple of
+	// Interval, so that the publishers of many shards wake the broker and its followers together.
+	Interval time.Duration
+
 	BatchBytes   int           // most bytes handed to the broker at once, which bounds what is in flight; 0: 4 MiB
 	BacklogFacts uint64        // a broker further behind than this is not filled up: followers pull; 0: 200,000
 	Gather       time.Duration // least time between two publications, so that small blocks travel together; 0: none
@@ -167,17 +171,26 @@ const busyFacts = 50
 
 // gather waits after a publication of so many facts. Each publication costs both brokers and
 // the other carrier's replicas an fsync, whatever its size, so a busy publisher waits longer.
-// Its followers, which gather too, then take each publication at once.
+// Its followers, which gather too, then take each publication at once. With an Interval, the
+// publisher waits for its next multiple instead.
 func (p *Publisher) gather(ctx context.Context, facts uint64) {
 	switch {
+	case p.cfg.Interval > 0:
+		now := p.cfg.Clock.Now()
+		p.sleep(ctx, now.Truncate(p.cfg.Interval).Add(p.cfg.Interval).Sub(now))
 	case p.cfg.Gather <= 0:
 	case facts < busyFacts:
 		p.pause(ctx, p.cfg.Gather, nil)
 	default:
-		select {
-		case <-ctx.Done():
-		case <-p.cfg.Clock.After(p.cfg.Gather * 7 / 4):
-		}
+		p.sleep(ctx, p.cfg.Gather*7/4)
+	}
+}
+
+// sleep waits for exactly d, or the end.
+func (p *Publisher) sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-p.cfg.Clock.After(d):
 	}
 }
 

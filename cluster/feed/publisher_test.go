@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/feed/feedtest"
@@ -59,6 +60,32 @@ func TestPublisherFollowsLeadership(t *testing.T) {
 	if _, err := reg.Gather(); err != nil {
 		t.Error(err)
 	}
+}
+
+// Goal: an idle shard publishes at once, and busy shards publish at the same moment.
+func TestPublishersOfManyShardsPublishTogether(t *testing.T) {
+	const interval = 240 * time.Millisecond
+	now, broker := clock.NewManual(time.Unix(0, 0).Truncate(interval)), feed.NewMemory(0)
+	var origins []fact.Origin
+	for shard := range 2 {
+		now.Advance(interval / 3)
+		o, store := feedtest.Origin("unicom", uint16(shard), 1), feedtest.NewStore()
+		publisher(t, feed.PublisherConfig{Outbox: store, Broker: broker, Clock: now, Gather: time.Hour, Interval: interval})
+		store.Lead(o, true)
+		growth(store, o, 1)
+		feedtest.Eventually(t, "the first block is published, and the publisher waits", func() bool { return now.Waiting() == shard+1 })
+		growth(store, o, 1)
+		origins = append(origins, o)
+	}
+	allPublished := func(facts uint64) bool {
+		return last(t, broker, origins[0]) == facts && last(t, broker, origins[1]) == facts
+	}
+	now.Advance(interval/3 - time.Millisecond)
+	if !allPublished(2) || now.Waiting() != 2 {
+		t.Fatal("a publisher did not wait for the interval")
+	}
+	now.Advance(time.Millisecond)
+	feedtest.Eventually(t, "both publish when the interval ends", func() bool { return allPublished(4) })
 }
 
 // A broker that lost much is not filled with history.

@@ -21,6 +21,21 @@ import (
 // one.
 const Gather = 100 * time.Millisecond
 
+// publishInterval is the interval at which a subsystem's shards publish together, or 0 if each has its own pace. A publication costs
+// fsyncs, a raft entry at the other carrier and a dozen messages, however few facts it has.
+func publishInterval(shards int) time.Duration {
+	const manyShards = 4
+	if shards < manyShards {
+		return 0
+	}
+	return 240 * time.Millisecond
+}
+
+// StallDelay is how long a follower of a subsystem waits for the broker before it pulls.
+func (b *Base) StallDelay(subsystem string) time.Duration {
+	return 300*time.Millisecond + publishInterval(b.Topology.ShardsOf(subsystem))
+}
+
 // windowBytes is what a subsystem may have under way in the broker on a link of unknown speed:
 // two seconds at 2 Mbit/s.
 const windowBytes = 512 << 10
@@ -44,7 +59,7 @@ func (n *Node) openLine(shard int) (*line, error) {
 	if n.Broker != nil {
 		cfg := feed.PublisherConfig{
 			Outbox: outbox{n.Replica, shard}, Broker: n.Broker,
-			Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Name: l.topic, Gather: Gather,
+			Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Name: l.topic, Gather: Gather, Interval: publishInterval(n.Replica.Shards()),
 		}
 		if len(n.Topology.Others(n.Config.Carrier)) > 0 {
 			cfg.Replicated = func(o fact.Origin) uint64 { return n.Replica.PeerHolds(shard, o) }
@@ -164,7 +179,7 @@ func (l *line) follow() (*feed.Follower, error) {
 	}
 	cfg := feed.FollowerConfig{
 		Name: l.topic, Broker: n.Broker, Sink: n.Traced("replicate", ingest{n.Replica, l.shard}), Want: l.foreign, SourcesNow: l.sources,
-		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather,
+		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather, StallDelay: n.StallDelay(n.Config.Subsystem),
 		Own: func() (fact.Origin, bool) { return n.Replica.Own(l.shard) },
 	}
 	for _, carrier := range others {

@@ -81,7 +81,7 @@ func (f *follower) openFeed(shard int) error {
 		Name: fmt.Sprintf("%s/%d", catalog.Display, shard), Broker: b.Broker, Sink: f,
 		SourcesNow: func() []feed.Peer { return f.sources(shard) },
 		Gather:     node.Gather, FoldBytes: foldBytes, PullBytes: foldBytes, BufferBytes: 2 * foldBytes, LocalWait: localWait,
-		Clock: b.Clock, Logger: b.Log, Metrics: b.Web.Metrics(),
+		Clock: b.Clock, Logger: b.Log, Metrics: b.Web.Metrics(), StallDelay: b.StallDelay(catalog.Display),
 	}
 	for _, carrier := range f.carriers {
 		cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: carrier, Subsystem: catalog.Display, Shard: shard})
