@@ -11,10 +11,17 @@ import (
 // nothing is kept of the answer. It is for work about everybody, which must not drive
 // out what phones ask for.
 func (s *Source) Many(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, Kind, error) {
+	return s.ManyPromptly(ctx, persons, Window{Since: since})
+}
+
+// ManyPromptly is Many for a caller that may need fewer tubes.
+func (s *Source) ManyPromptly(ctx context.Context, persons []pb.PersonID, w Window) (*pb.LookupResponse, Kind, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, None, err
 	}
-	return s.lanes.Load().any.ask(s.question(persons, since))
+	req := s.question(persons, w.Since)
+	req.NegativeBy = w.negativeBy()
+	return s.lanes.Load().any.ask(req)
 }
 
 // ManyPatiently is Many for a decision, which can wait longer than a code: where no store has

@@ -12,7 +12,11 @@ func (s *Stores) trim(p pb.Person, since, negativeBy int64, assays bool) pb.Pers
 	if negativeBy == 0 || assays {
 		return p
 	}
-	oldest, hasNegative := Now.Add(-time.Hour).UnixMilli()-(negativeBy-since), false
+	now := Now.UnixMilli()
+	for _, f := range s.Fresh {
+		now = max(now, f.AsOf)
+	}
+	oldest, hasNegative := now-time.Hour.Milliseconds()-(negativeBy-since), false
 	for i, t := range p.Tubes {
 		if hasNegative && t.SampledAt < oldest {
 			p.Tubes, p.MoreTubes = p.Tubes[:i], true

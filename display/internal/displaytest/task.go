@@ -17,8 +17,13 @@ import (
 
 // FoundPositive adds an own positive tube of now to a person's tests, and returns when it was sampled.
 func (h *Display) FoundPositive(p identity.Person, tube string) time.Time {
+	return h.Found(p, tube, pb.OutcomePositive)
+}
+
+// Found is FoundPositive with any outcome.
+func (h *Display) Found(p identity.Person, tube string, outcome pb.Outcome) time.Time {
 	at := h.Clock.Now()
-	one := pb.Tube{Tube: tube, Pool: 1, Outcome: pb.OutcomePositive, SampledAt: at.UnixMilli(), ReportedAt: at.UnixMilli()}
+	one := pb.Tube{Tube: tube, Pool: 1, Outcome: outcome, SampledAt: at.UnixMilli(), ReportedAt: at.UnixMilli()}
 	h.Stores.Know(p, pb.Person{Tubes: slices.Concat([]pb.Tube{one}, h.Stores.people[pb.PersonID(p)].Tubes)})
 	h.Later(time.Minute)
 	return at

@@ -21,6 +21,7 @@ func TestACaseIsCalledOnce(t *testing.T) {
 	}{
 		"the first positive is discharged": {[]string{"call", "positive", "discharge"}, 0},
 		"the first positives grow old":     {[]string{"call", "ten days", "positive", "ten days", "positive", "ten days"}, 0},
+		"a negative lies in between":       {[]string{"call", "ten days", "positive", "negative", "ten days"}, 0},
 		"nobody has called":                {[]string{"positive", "discharge"}, 1},
 		"positive after the discharge":     {[]string{"call", "discharge", "positive"}, 1},
 		"positive again after weeks":       {[]string{"call", "ten days", "ten days", "positive"}, 1},
@@ -40,6 +41,9 @@ func TestACaseIsCalledOnce(t *testing.T) {
 					g.Accept("/v1/tasks/batch", ActJSON(before[0].Task, "done", "n20", ""))
 				case "positive":
 					g.FoundPositive(p, fmt.Sprint("LATER", i))
+				case "negative":
+					g.Found(p, fmt.Sprint("LATER", i), pb.OutcomeNegative)
+					g.Later(time.Hour)
 				case "discharge":
 					g.Approves(g.Propose("/v1/discharges", DischargeJSON(p, "TUBE1", sampled)), Taken)
 				case "ten days":
@@ -50,6 +54,22 @@ func TestACaseIsCalledOnce(t *testing.T) {
 				t.Errorf("want %d tasks: %+v", c.owed, got)
 			}
 		})
+	}
+}
+
+// Goal: a pool's task costs no more after a month of tests.
+func TestAPoolsMemberIsReadOnlyWithinTheRulesReach(t *testing.T) {
+	const day = 24 * time.Hour
+	g, pool := NewEnforced(t), Tested(pb.OutcomePositive, 10, 6*time.Hour)
+	pool.Tube = "POOL"
+	g.Stores.Know(Somebody(1), pb.Person{Tubes: []pb.Tube{pool, Tested(pb.OutcomeNegative, 10, 2*day), Tested(pb.OutcomeNegative, 10, 30*day)}})
+	g.Later(time.Minute)
+	g.MustPass("positives")
+	if trimmed := g.Stores.Trimmed.Load(); trimmed == 0 {
+		t.Error("the stores were asked for all tests")
+	}
+	if owed := g.OwedBy(Maker); len(owed) != 1 {
+		t.Errorf("want the pool's task: %+v", owed)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"qianma/cluster/identity"
 	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -16,6 +17,38 @@ import (
 func needsOlderTests(s *rules.State, now int64) bool {
 	unexpired := func(h rules.Held) bool { return now < h.Fact.Until }
 	return len(s.Joins) > 0 || len(s.Extra) > 0 || slices.ContainsFunc(s.Held, unexpired)
+}
+
+// isOwnFinding reports whether a tube holds one person's swab, and is positive or in conflict. The person's task then
+// depends on their older positives, because a case is called only once.
+func isOwnFinding(t pb.Tube) bool {
+	return t.Pool == 1 && (t.Conflict || t.Outcome == pb.OutcomePositive)
+}
+
+// deepen replaces answers of source.Recent by full answers, for people who need older tests or have a finding of their own.
+func (h *Handler) deepen(ctx context.Context, tests lookup, w source.Window, people []pb.PersonID, answers []source.Answer) error {
+	c, bases := evaluations.Get().(*Evaluation), h.shardBases()
+	defer evaluations.Put(c)
+	var ids []pb.PersonID
+	var places []int
+	for i, a := range answers {
+		if !a.Person.MoreTubes {
+			continue
+		}
+		h.findLocalState(c, identity.Person(people[i]), bases)
+		if needsOlderTests(&c.state, w.Now) || slices.ContainsFunc(a.Person.Tubes, isOwnFinding) {
+			ids, places = append(ids, people[i]), append(places, i)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	w.Depth = source.Full
+	full, err := tests.answers(ctx, ids, w)
+	for i := range full {
+		answers[places[i]] = full[i]
+	}
+	return err
 }
 
 // addOlderTests replaces answers of source.Recent by full answers, for those entries that need them. answerOf

@@ -30,7 +30,7 @@ func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Eval
 // and evaluation. fn must call Judge itself. Tests are loaded at least as far back as the rule set's Reach.
 // Nothing is cached, so that the entries which phones need are not evicted.
 func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
-	return evaluateMany(ctx, h, lookup{source.Batch, h.Source.Many, h.Source.NotBehind}, people, now, fn)
+	return evaluateMany(ctx, h, h.promptLookup(), source.Full, people, now, fn)
 }
 
 // waveBatch is large enough for a middle store to treat the lookup as a scan, which yields to codes.
@@ -38,7 +38,17 @@ const waveBatch = 2 * source.Batch
 
 // EvaluateWave is EvaluateMany for a background job that may find millions of people positive.
 func (h *Handler) EvaluateWave(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
-	return evaluateMany(ctx, h, lookup{waveBatch, h.Source.ManyInTurn, h.Source.UpdateKnown}, people, now, fn)
+	return evaluateMany(ctx, h, h.waveLookup(), source.Full, people, now, fn)
+}
+
+// EvaluateSwabbed is EvaluateMany, or in a wave EvaluateWave, for the people of positive tubes. Most of them only
+// share a pool, so their tests from before the rules' reach are not loaded.
+func (h *Handler) EvaluateSwabbed(ctx context.Context, people []identity.Person, wave bool, now int64, fn func(i int, c *Evaluation)) error {
+	tests := h.promptLookup()
+	if wave {
+		tests = h.waveLookup()
+	}
+	return evaluateMany(ctx, h, tests, source.Recent, people, now, fn)
 }
 
 // UpdateLastKnown refreshes the tests that this process has kept for any of the people. It skips
@@ -59,29 +69,53 @@ var errNoStore error = problem.New(problem.Unavailable, "no middle store answers
 // lookup is a way to get many people's tests from the middle stores.
 type lookup struct {
 	batch  int // people in one call
-	ask    func(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, source.Kind, error)
+	ask    func(context.Context, []pb.PersonID, source.Window) (*pb.LookupResponse, source.Kind, error)
 	accept func(context.Context, pb.PersonID, source.Answer) source.Answer
 }
 
-func evaluateMany(ctx context.Context, h *Handler, tests lookup, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
+func (h *Handler) promptLookup() lookup {
+	return lookup{source.Batch, h.Source.ManyPromptly, h.Source.NotBehind}
+}
+
+func (h *Handler) waveLookup() lookup {
+	return lookup{waveBatch, h.Source.ManyToDepth, h.Source.UpdateKnown}
+}
+
+// answers returns an answer for each person.
+func (l lookup) answers(ctx context.Context, people []pb.PersonID, w source.Window) ([]source.Answer, error) {
+	resp, kind, err := l.ask(ctx, people, w)
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), errNoStore)
+	}
+	all := make([]source.Answer, len(people))
+	for i := range all {
+		all[i] = source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp}
+	}
+	return all, nil
+}
+
+func evaluateMany(ctx context.Context, h *Handler, tests lookup, depth source.Depth, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
 	h.Await(ctx, rules.RuleSetShard)
 	rs, on := h.RuleSets.Current(now)
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
-	at := 0
+	window, at := source.Window{Since: now - rs.Reach().Milliseconds(), Now: now, Depth: depth}, 0
 	for part := range slices.Chunk(people, tests.batch) {
 		ids := make([]pb.PersonID, len(part))
 		for i := range part {
 			ids[i] = pb.PersonID(part[i])
 		}
-		resp, kind, err := tests.ask(ctx, ids, now-rs.Reach().Milliseconds())
+		answers, err := tests.answers(ctx, ids, window)
+		if err == nil && depth == source.Recent {
+			err = h.deepen(ctx, tests, window, ids, answers)
+		}
 		if err != nil {
-			return cmp.Or(ctx.Err(), errNoStore)
+			return err
 		}
 		bases := h.shardBases()
 		for i := range part {
 			c.Rules, c.basis = rs, on
-			c.source = tests.accept(ctx, ids[i], source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
+			c.source = tests.accept(ctx, ids[i], answers[i])
 			h.findLocalState(c, part[i], bases)
 			h.findRest(ctx, c, part[i], nil, now)
 			fn(at+i, c)

@@ -8,6 +8,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/rules"
 	"qianma/display/source"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // Preview shows how a decision would change people's codes. It evaluates each person twice: as stored, and
@@ -19,7 +20,10 @@ func (h *Handler) Preview(ctx context.Context, people []identity.Person, reread 
 		c.Judge(now, h.Division, "")
 		return colour.Verdict{Level: c.Verdict.Level, Colour: c.Verdict.Colour, Blind: c.Verdict.Blind, Reasons: slices.Clone(c.Verdict.Reasons)}
 	}
-	return evaluateMany(ctx, h, lookup{source.Batch, h.Source.ManyPatiently, h.Source.NotBehind}, people, now, func(i int, c *Evaluation) {
+	patiently := func(ctx context.Context, people []pb.PersonID, w source.Window) (*pb.LookupResponse, source.Kind, error) {
+		return h.Source.ManyPatiently(ctx, people, w.Since)
+	}
+	return evaluateMany(ctx, h, lookup{source.Batch, patiently, h.Source.NotBehind}, source.Full, people, now, func(i int, c *Evaluation) {
 		before := judge(c)
 		reread(people[i], &c.state)
 		c.reread = reread

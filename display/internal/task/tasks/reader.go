@@ -74,11 +74,7 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		people[i] = identity.Person(swabs[i].Person)
 	}
 	var failed error
-	evaluate := p.codes.EvaluateMany
-	if wave {
-		evaluate = p.codes.EvaluateWave
-	}
-	err = evaluate(ctx, people, snap.At, func(i int, e *code.Evaluation) {
+	err = p.codes.EvaluateSwabbed(ctx, people, wave, snap.At, func(i int, e *code.Evaluation) {
 		e.Judge(snap.At, p.Division, "")
 		swab, r := &swabs[i], readings[swabs[i].Tube]
 		r.readAgainAt(swab.SampledAt + reach + 1)
