@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -52,9 +51,8 @@ func aged(run func(*stepRun, context.Context) error) func(*stepRun, context.Cont
 		if err := checkDisk(r.dir, "a copy of the aged province", diskUse(r.keptData())); err != nil {
 			return err
 		}
-		// os.CopyFS would lose the modes of the keys.
-		if out, err := exec.CommandContext(ctx, "cp", "-a", r.keptData(), r.data()).CombinedOutput(); err != nil {
-			return errors.Join(fmt.Errorf("copying the aged province: %w: %s", err, out), os.RemoveAll(r.data()))
+		if err := copyProvince(ctx, r.keptData(), r.data()); err != nil {
+			return errors.Join(fmt.Errorf("copying the aged province: %w", err), os.RemoveAll(r.data()))
 		}
 		r.isAged = true
 		return r.withProvince(ctx, func() error { return run(r, ctx) }, r.agedFlags()...)

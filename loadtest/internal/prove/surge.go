@@ -30,11 +30,12 @@ const (
 	nucleicShare    = .12
 )
 
-// Requests in flight to find a tier's capacity. They stay below the proxy's limits and queues.
+// Requests in flight to find a tier's capacity. They stay within the proxy's limits and queues. An upload mostly
+// waits for its raft entry to gather. Booths use the whole limit of three processes, or that wait would set the rate.
 const (
 	codesInFlight      = 48
 	handshakesInFlight = 8
-	tubesInFlight      = 64
+	tubesInFlight      = 96
 )
 
 // urgentShare of a tier's capacity is the rate of people without a usable saved code.
