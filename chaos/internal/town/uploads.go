@@ -181,8 +181,8 @@ func (r *Rehearsal) postRows(ctx context.Context, by access.Caller, path string,
 	return r.write(ctx, by, request, len(rows), level)
 }
 
-// reportedAt dates a report. A stray is old, so that its grace period is over. Other reports are new: a home
-// that was given after a positive report frees nobody, so an earlier date would hide how commuters are treated.
+// reportedAt dates a report. Strays are backdated past their grace period. Other reports are dated now: the province
+// ignores a home that was given after a positive report, so backdating would hide faults about commuters.
 func (r *Rehearsal) reportedAt(matchesSwabs bool) string {
 	const strayAge = 5 * time.Hour
 	if !matchesSwabs {
