@@ -90,7 +90,9 @@ func (s *Store) Changes(epoch, after uint64) (out middlestorepb.ChangesResponse,
 		return out, err
 	}
 	defer leave()
-	out.Head.Marks = s.held.Load().marks // before the position, so that they are not ahead of it
+	s.publishing.RLock()
+	defer s.publishing.RUnlock()
+	out.Head.Marks = s.held.Load().marks
 	out.Changed, out.Head.Position = s.changes.since(epoch, after)
 	out.Head.Epoch = s.changes.epoch
 	return out, nil

@@ -132,6 +132,9 @@ type Store struct {
 	tableOptions sstable.WriterOptions
 	full         chan struct{} // holds one: the memtable is to be flushed
 
+	// publishing makes a parcel's rows, changes and marks appear to lookups at one moment.
+	publishing sync.RWMutex
+
 	views   atomic.Pointer[[]memtable.View] // what lookups read beside db
 	changes *changes
 	reports reportLog
@@ -434,8 +437,7 @@ func (p *parcel) foldOrder(from fact.Origin, o order) {
 	}
 }
 
-// commit lets lookups see the rows, names what has changed, and lets them see the new
-// marks, in this order.
+// commit lets lookups see the rows, the names of what has changed, and the new marks.
 func (s *Store) commit(p *parcel) {
 	if p.facts == 0 {
 		return
@@ -445,11 +447,16 @@ func (s *Store) commit(p *parcel) {
 	s.named, s.namedTubes = appendSubjects(s.named[:0], s.namedTubes[:0], keys)
 	s.sweeps.spare(keys)
 	s.dirty = true
-	s.tubes.Change(s.namedTubes, s.show)
-	s.changes.add(append(s.named, p.erased...))
-	s.reports.add(keys)
+	held := newHeld(p.origins)
+	s.tubes.Change(s.namedTubes, func() {
+		s.publishing.Lock()
+		defer s.publishing.Unlock()
+		s.show()
+		s.changes.add(append(s.named, p.erased...))
+		s.reports.add(keys)
+		s.held.Store(held)
+	})
 	s.warmer.add(keys)
-	s.held.Store(newHeld(p.origins))
 	s.folded.Add(p.facts)
 	s.aside.Add(p.aside)
 	if p.ordered || s.sweeps.behind.Load() {
@@ -457,15 +464,14 @@ func (s *Store) commit(p *parcel) {
 	}
 }
 
-// State is what an answer is not older than.
+// State says which facts an answer rests on.
 type State struct {
 	Marks           middlestorepb.Marks
 	Epoch, Position uint64 // of Changes
 }
 
 // Read works out persons for emit, in the order asked, and returns the state that
-// what was read is not older than. What emit is given is valid only during the
-// call.
+// was read. What emit is given is valid only during the call.
 func (s *Store) Read(persons []middlestorepb.PersonID, w fold.Window, emit func(i int, p *middlestorepb.Person)) (State, error) {
 	return s.read(func(r *fold.Reader, it *rows) error {
 		counters := &s.codeReads
@@ -484,9 +490,10 @@ func (s *Store) read(work func(*fold.Reader, *rows) error) (State, error) {
 		return State{}, err
 	}
 	defer leave()
-	// Before the iterator, so that it can only be newer.
+	s.publishing.RLock()
 	state, tubes := State{s.held.Load().marks, s.changes.epoch, s.changes.position()}, s.tubes.View()
 	it, err := s.newRows()
+	s.publishing.RUnlock()
 	if err != nil {
 		return State{}, err
 	}

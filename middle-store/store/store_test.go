@@ -614,6 +614,23 @@ func TestReadIsNeverOlderThanItsMarks(t *testing.T) {
 	}
 }
 
+// A phone sends back the marks of its last answer. If they were older than the answer's rows, a
+// store that lags could take the phone back to an earlier result without a warning.
+func TestReadIsNeverNewerThanItsMarks(t *testing.T) {
+	s := open(t, vfs.NewMem())
+	c := chainOf("unicom", fold.Nucleic)
+	key := middlestorepb.OriginKey(c.origin.String())
+	const blocks = 2000
+	defer foldOneByOne(t, s, c, blocks).Wait()
+	for marked := uint64(0); marked < blocks && !t.Failed(); {
+		next, known := marked+1, false
+		state, err := s.Read([]middlestorepb.PersonID{middlestorepb.PersonID(person(int(next)))}, fold.Window{Tubes: 6}, func(_ int, p *middlestorepb.Person) { known = len(p.Tubes) == 1 })
+		if marked = state.Marks.Seq(key); err != nil || known && marked < next {
+			t.Fatalf("block %d was read, with marks of %d: %v", next, marked, err)
+		}
+	}
+}
+
 // TestHalfABlockIsNoBlock: a block that turns out to be malformed leaves none of
 // its rows, and those before it all of theirs.
 func TestHalfABlockIsNoBlock(t *testing.T) {
