@@ -46,8 +46,8 @@ func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.P
 	}
 }
 
-// versionWait is as long as a write waits for a leader in cluster/node. After that, the sender should try another process.
-const versionWait = 1500 * time.Millisecond
+// versionWait is short, because a sender tries every process of a starting carrier before it tries the other carrier.
+const versionWait = 500 * time.Millisecond
 
 // awaitVersion waits until this process has caught up with a shard once. Before that, its rules version
 // may differ from the leader's, and a swab could lose its particulars.

@@ -270,7 +270,8 @@ func TestAStartingProcessHoldsNoSwabForLong(t *testing.T) {
 	patience := make(chan time.Duration, 1)
 	c := newSealing(t, access.Enforce, func(c *api.Config) { c.Proposer = leaderless{c.Proposer, patience} })
 	c.booth.refused(503, "unavailable", "POST", "/v1/registrations", c.byCard())
-	if limit := <-patience; limit > 2*time.Second {
-		t.Errorf("the swab would have waited for %s", limit)
+	const processesOfACarrier = 3
+	if limit := processesOfACarrier * <-patience; limit > 2*time.Second {
+		t.Errorf("the swab would have waited for %s at the carrier", limit)
 	}
 }
