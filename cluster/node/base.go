@@ -192,6 +192,7 @@ func (b *Base) Serve() {
 	if b.Mux != nil {
 		b.wg.Go(func() { b.stopOn(b.RPC.Serve(b.Mux.RPC())) })
 	}
+	b.stopOn(b.Web.Open())
 	b.wg.Go(func() { b.stopOn(b.Web.Serve()) })
 	ctx, cancel := context.WithCancel(context.Background())
 	b.watch = cancel

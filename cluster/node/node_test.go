@@ -80,6 +80,12 @@ func (p *pair) open(carrier string) {
 
 func (p *pair) openOne(proc topology.Process) {
 	p.t.Helper()
+	p.start(proc).Serve()
+}
+
+// start opens a node that does not serve yet.
+func (p *pair) start(proc topology.Process) *Node {
+	p.t.Helper()
 	ca, err := pki.LoadAuthority(filepath.Join(p.dir, "ca"))
 	must(p.t, err)
 	dir := filepath.Join(p.dir, proc.Carrier, proc.Name)
@@ -95,8 +101,8 @@ func (p *pair) openOne(proc topology.Process) {
 	}
 	n, err := Open(config, func(int) machine.Machine { return words{} })
 	must(p.t, err)
-	n.Serve()
 	p.nodes[proc.Name] = n
+	return n
 }
 
 func (p *pair) close(name string) {

@@ -16,11 +16,11 @@ import (
 	"qianma/cluster/web"
 )
 
-// openWeb opens the public port, for HTTP and HTTPS.
+// openWeb prepares the public port, for HTTP and HTTPS. Serve opens it.
 func (b *Base) openWeb(files pki.Files, metrics *prometheus.Registry) (err error) {
 	c := web.Config{
 		Addr: b.Config.HTTP, Name: b.Config.Name, Version: Build(), Logger: b.Log, Clock: b.Clock, Metrics: metrics, Guard: b.access.Guard,
-		Hosts: slices.Concat(b.Config.Names, b.Topology.PublicNames()),
+		Hosts: slices.Concat(b.Config.Names, b.Topology.PublicNames()), OpenLater: true,
 	}
 	if _, err := os.Stat(filepath.Join(b.Config.Dir, topology.FrozenFile)); err == nil {
 		c.Frozen = true

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -14,6 +15,22 @@ import (
 	"qianma/cluster/access/signin"
 	"qianma/cluster/pki"
 )
+
+// Goal: clients do not wait in the kernel's queue of a process that is still opening its stores.
+func TestAStartingProcessRefusesConnections(t *testing.T) {
+	p := newPair(t)
+	proc := p.top.Processes[0]
+	n := p.start(proc)
+	if c, err := net.Dial("tcp", proc.HTTP); err == nil {
+		c.Close()
+		t.Error("the port took a connection before the process served")
+	}
+	n.Serve()
+	c, err := net.Dial("tcp", proc.HTTP)
+	must(t, err)
+	c.Close()
+	p.start(p.top.Processes[1]) // closes without ever serving
+}
 
 // TestThePublicPortAnswersHTTPS to whoever trusts the province's authority, and leads pages
 // that came that way to doors that they may ask.

@@ -124,7 +124,9 @@ func (d *door) rise(g *guest, gone bool) {
 func (d *door) Close() error {
 	d.once.Do(func() {
 		close(d.done)
-		d.err = d.Listener.Close()
+		if err := d.Listener.Close(); !errors.Is(err, net.ErrClosed) { // see Config.OpenLater
+			d.err = err
+		}
 	})
 	return d.err
 }

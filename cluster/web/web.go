@@ -37,6 +37,9 @@ import (
 type Config struct {
 	// Addr is the host:port to listen on.
 	Addr string
+	// OpenLater makes New only check that Addr is free. The kernel refuses connections until Open,
+	// so clients of a process that is starting go to another process instead of waiting.
+	OpenLater bool
 	// Name is the process's name in the topology, Version its build. Every
 	// answer carries the name, so that a reader knows who spoke.
 	Name, Version string
@@ -161,6 +164,9 @@ func New(cfg Config) (*Server, error) {
 		cfg.Connections = connections
 	}
 	l, err := net.Listen("tcp", cfg.Addr)
+	if err == nil && cfg.OpenLater {
+		err = l.Close()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -192,9 +198,18 @@ func New(cfg Config) (*Server, error) {
 	case err != nil && isSocket(cfg.Operations): // some file systems have none, and nobody else needs it
 		cfg.Logger.Warn("operations have no socket of their own: the public port answers them", "error", err)
 	case err != nil:
-		return nil, errors.Join(fmt.Errorf("the listener of operations: %w", err), l.Close())
+		return nil, errors.Join(fmt.Errorf("the listener of operations: %w", err), s.lis.Close())
 	}
 	return s, nil
+}
+
+// Open opens the port of a server with Config.OpenLater. Call it once, before Serve and Close.
+func (s *Server) Open() error {
+	l, err := net.Listen("tcp", s.cfg.Addr)
+	if err == nil {
+		s.lis.Listener = l
+	}
+	return err
 }
 
 // Addr is where the server really listens, when port 0 was asked for.
