@@ -20,7 +20,7 @@ const (
 
 	sampleEvery   = 2 * time.Second
 	windowSamples = 5
-	// startSamples is how long a process that has restarted may hold a request and then answer 503.
+	// startSamples is how long a process that has restarted may hold a request and then refuse it.
 	// A phone asks another process meanwhile.
 	startSamples = 15
 )
@@ -32,8 +32,9 @@ type codeCounts struct {
 	declined   float64 // the part of all that a code server answered with 503; the proxy then asks a display
 	atDisplays float64 // the part of all that displays answered
 
-	unavailable float64 // the part of failed that a display answered with 503
-	startedAt   float64 // of the process, in Unix seconds
+	unavailable  float64 // the part of failed that a display answered with 503 or 504
+	withoutTests float64 // a display's lookups that no store answered; it may then have refused the request
+	startedAt    float64 // of the process, in Unix seconds
 }
 
 // protectUsers calls abort when codes miss their objectives on a deployed province. The function
@@ -99,14 +100,14 @@ func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
 		switch {
 		case err != nil:
 		case name == "qianma_display_answers_total" && has(`source="none"`) && isDisplay:
-			c.failed += value // answered, but without the tests; a code server declines instead
+			c.withoutTests += value // a code server declines instead
 		case !has(`pattern="GET /v1/code"`) && !has(`pattern="GET /v1/opening"`):
 		case name == "qianma_http_requests_total":
 			c.all += value
 			switch {
 			case has(`status="503"`) && !isDisplay:
 				c.declined += value
-			case has(`status="503"`):
+			case has(`status="503"`), has(`status="504"`) && isDisplay:
 				c.unavailable += value
 				c.failed += value
 			case has(`status="5`), has(`status="429"`):
@@ -180,15 +181,16 @@ func (c *codeCounts) add(more codeCounts) {
 	c.atDisplays += more.atDisplays
 }
 
+// since also counts the codes that were shown without tests as failed. A refused lookup counts once.
 func (c *codeCounts) since(before codeCounts) codeCounts {
 	return codeCounts{
-		all: c.all - before.all, failed: c.failed - before.failed, slow: c.slow - before.slow,
+		all: c.all - before.all, failed: max(c.failed-before.failed, c.withoutTests-before.withoutTests), slow: c.slow - before.slow,
 		declined: c.declined - before.declined, atDisplays: c.atDisplays - before.atDisplays,
 		unavailable: c.unavailable - before.unavailable,
 	}
 }
 
-// withoutStartup leaves out the 503s and the waits. Every other failure still counts.
+// withoutStartup leaves out the 503s, the 504s and the waits. Every other failure still counts.
 func (c *codeCounts) withoutStartup() codeCounts {
 	return codeCounts{all: c.all - c.declined - c.unavailable, failed: c.failed - c.unavailable, atDisplays: c.atDisplays - c.unavailable}
 }

@@ -49,8 +49,11 @@ qianma_display_answers_total{source="none"} %[1]d
 }
 
 func TestADisplayThatStartsAgainDoesNotStopADrill(t *testing.T) {
-	display := func(startedAt, status, n int) codeCounts {
-		return parseCodeCounts(catalog.Display, fmt.Sprintf("process_start_time_seconds %d\nqianma_http_requests_total{pattern=\"GET /v1/code\",status=\"%d\"} %d\n", startedAt, status, n))
+	display := func(startedAt, status, n, withoutStore int) codeCounts {
+		return parseCodeCounts(catalog.Display, fmt.Sprintf(`process_start_time_seconds %d
+qianma_http_requests_total{pattern="GET /v1/code",status="%d"} %d
+qianma_display_answers_total{source="none"} %d
+`, startedAt, status, n, withoutStore))
 	}
 	for _, c := range []struct {
 		name                       string
@@ -60,12 +63,14 @@ func TestADisplayThatStartsAgainDoesNotStopADrill(t *testing.T) {
 		{"503 while it starts", 200, 503, startSamples, false},
 		{"503 long after its start", 200, 503, startSamples + 1, true},
 		{"503 without a restart", 100, 503, 1, true},
+		{"504 while it starts", 200, 504, 1, false},
 		{"500 while it starts", 200, 500, 1, true},
+		{"codes without tests while it starts", 200, 200, 1, true},
 	} {
-		w := codeWindow{last: map[string]codeCounts{"lost": display(100, 200, 5), "other": display(100, 200, 0)}, starting: map[string]int{}}
+		w := codeWindow{last: map[string]codeCounts{"lost": display(100, 200, 5, 0), "other": display(100, 200, 0, 0)}, starting: map[string]int{}}
 		var harm error
 		for i := 1; i <= c.samples && harm == nil; i++ {
-			harm = w.add(map[string]codeCounts{"lost": display(c.startedAt, c.status, 137*i), "other": display(100, 200, 240*i)})
+			harm = w.add(map[string]codeCounts{"lost": display(c.startedAt, c.status, 137*i, 59*i), "other": display(100, 200, 240*i, 0)})
 		}
 		if (harm != nil) != c.stops {
 			t.Errorf("%s: %v", c.name, harm)
