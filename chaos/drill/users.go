@@ -181,7 +181,8 @@ func (c *codeCounts) add(more codeCounts) {
 	c.atDisplays += more.atDisplays
 }
 
-// since also counts the codes that were shown without tests as failed. A refused lookup counts once.
+// since returns the increase from before. A lookup without tests may also be a failed request, so the larger
+// of the two counts is taken as the failures.
 func (c *codeCounts) since(before codeCounts) codeCounts {
 	return codeCounts{
 		all: c.all - before.all, failed: max(c.failed-before.failed, c.withoutTests-before.withoutTests), slow: c.slow - before.slow,

@@ -192,7 +192,10 @@ func (b *Base) Serve() {
 	if b.Mux != nil {
 		b.wg.Go(func() { b.stopOn(b.RPC.Serve(b.Mux.RPC())) })
 	}
-	b.stopOn(b.Web.Open())
+	if err := b.Web.Open(); err != nil {
+		b.Fatal(err)
+		return
+	}
 	b.wg.Go(func() { b.stopOn(b.Web.Serve()) })
 	ctx, cancel := context.WithCancel(context.Background())
 	b.watch = cancel

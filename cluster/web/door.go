@@ -124,7 +124,7 @@ func (d *door) rise(g *guest, gone bool) {
 func (d *door) Close() error {
 	d.once.Do(func() {
 		close(d.done)
-		if err := d.Listener.Close(); !errors.Is(err, net.ErrClosed) { // see Config.OpenLater
+		if err := d.Listener.Close(); !errors.Is(err, net.ErrClosed) { // with Config.OpenLater, it is closed until Open
 			d.err = err
 		}
 	})

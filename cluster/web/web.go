@@ -203,7 +203,8 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// Open opens the port of a server with Config.OpenLater. Call it once, before Serve and Close.
+// Open opens the port of a server with Config.OpenLater. Call it once, before Serve.
+// Close works without Open, but must not run at the same time.
 func (s *Server) Open() error {
 	l, err := net.Listen("tcp", s.cfg.Addr)
 	if err == nil {

@@ -437,7 +437,7 @@ func (p *parcel) foldOrder(from fact.Origin, o order) {
 	}
 }
 
-// commit lets lookups see the rows, the names of what has changed, and the new marks.
+// commit publishes a parcel's rows, changed subjects and marks together.
 func (s *Store) commit(p *parcel) {
 	if p.facts == 0 {
 		return
