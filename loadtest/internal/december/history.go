@@ -163,9 +163,14 @@ func (c *City) KeepTests(ctx context.Context, days int) error {
 // lastPerson is never positive, and so can be erased.
 func (c *City) lastPerson() int { return int(c.people.N) - 1 }
 
-// EraseLast erases the city's last person, which gives every store something to sweep.
+// EraseLast erases the city's last person, which gives every store something to sweep. Carriers may not vote
+// on an erasure for twelve hours. EraseLast therefore also preserves the first person, which triggers a vote.
 func (c *City) EraseLast(ctx context.Context) error {
-	return decide(ctx, c.staff(access.Officer), c.staff(access.Approver), "/v1/erasures", object{"document": c.document(c.lastPerson())})
+	officer, approver := c.staff(access.Officer), c.staff(access.Approver)
+	if err := decide(ctx, officer, approver, "/v1/erasures", object{"document": c.document(c.lastPerson())}); err != nil {
+		return err
+	}
+	return decide(ctx, officer, approver, "/v1/preservations", object{"document": c.document(0), "case": "load test"})
 }
 
 // Count reads all pages of the figures by colour, and returns how many people they cover.
