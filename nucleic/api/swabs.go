@@ -23,13 +23,9 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	}
 	q, swabs := &query{api: a, ctx: ctx, views: map[int]machine.View{}}, make([]nucleicpb.Swab, 0, usualPool*len(tubes))
 	q.prefetch(each(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
-	lacking, readers := false, map[int]machine.Reader{}
+	lacking := false
 	for _, code := range tubes {
-		shard := a.shardOf([]byte(code))
-		if readers[shard] == nil {
-			readers[shard] = newSparseReader(q.view(shard))
-		}
-		t, ok := rules.ReadTube(readers[shard], []byte(code))
+		t, ok := q.tube([]byte(code))
 		if lacking = lacking || !ok || len(t.Members) == 0; !ok {
 			continue
 		}

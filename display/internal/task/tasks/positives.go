@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/machine"
 	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -103,14 +102,10 @@ func findingOf(swab *pb.Swab, e *code.Evaluation) int {
 func (p *tubeReader) homesOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evaluation, colouredAt int64) (home, today string, err error) {
 	var own *rules.State
 	var then string
-	ownShard := &repeatReader{Reader: snap.Tx.Reader(displaypb.Person(e.Who))}
 	for document, state := range e.States() {
 		own = cmp.Or(own, state)
 		id := displaypb.Person(document)
-		var shard machine.Reader = ownShard
-		if document != e.Who {
-			shard = snap.Tx.Reader(id)
-		}
+		shard := snap.Tx.Reader(id)
 		if lives := p.Residence(shard, state, id); lives != "" {
 			today, then = cmp.Or(today, lives), cmp.Or(then, p.ResidenceAt(shard, state, id, colouredAt))
 		}
@@ -119,7 +114,8 @@ func (p *tubeReader) homesOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalu
 	if roster.SameProvince(then, fallback) {
 		return then, today, nil
 	}
-	home, err = roster.HomeAt(p.Core, ownShard, own, displaypb.Person(e.Who), colouredAt, fallback)
+	who := displaypb.Person(e.Who)
+	home, err = roster.HomeAt(p.Core, snap.Tx.Reader(who), own, who, colouredAt, fallback)
 	return home, today, err
 }
 
