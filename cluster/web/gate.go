@@ -102,6 +102,7 @@ type gate struct {
 	mu       sync.Mutex
 	requests int // at work
 	taken    int // their slots; the last request to enter may exceed the limit
+	throttle throttle
 	// Of *waiter, the oldest in front. No deferrable request gets a slot while another waits.
 	waiting, deferrable list.List
 }
@@ -130,7 +131,7 @@ func (g *gate) tryEnter() bool {
 }
 
 func (g *gate) take(weight int) bool {
-	free := g.taken < g.limit.Concurrent
+	free := g.taken < g.limit.Concurrent-g.throttle.withheld
 	if free {
 		g.requests++
 		g.taken += weight
@@ -179,6 +180,7 @@ func (g *gate) leave(weight int) {
 	defer g.mu.Unlock()
 	g.requests--
 	g.taken -= weight
+	g.throttle.update(g.clock.Elapsed(), weight, g.taken, g.limit.Concurrent)
 	for {
 		next := cmp.Or(g.waiting.Front(), g.deferrable.Front())
 		if next == nil {
