@@ -45,11 +45,7 @@ func (r Replica) View(ctx context.Context, shard int, linearizable bool) (machin
 	if err != nil {
 		return nil, err
 	}
-	own, first := &peeker{from: r.Proposer, shard: shard}, &peeker{from: r.Proposer, shard: firstShard}
-	noneErasedHere := retention.HeadOf(own).Erasures == 0 && own.err == nil
-	if noneErasedHere && (shard == firstShard || retention.HeadOf(first).Erasures == 0) {
-		return v, nil
-	}
+	own := &peeker{from: r.Proposer, shard: shard}
 	return &view{hiding{v, own.erased}, v, own}, nil
 }
 
