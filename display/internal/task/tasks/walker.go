@@ -25,8 +25,9 @@ const (
 
 	// idlePause separates batches while no change was missed, if there is a wave or nobody asks for tasks.
 	idlePause = 10 * time.Second
-	// waveRest times the duration of a batch separates batches in a wave, so the walk takes 2% of a processor.
-	waveRest = 50
+	// restFactor times the duration of a batch separates batches, so the walk takes 2% of a processor here, in nucleic
+	// and in the middle store together. Only a walk that makes up for missed changes outside a wave does not rest.
+	restFactor = 50
 )
 
 // due returns how many tubes the walk should read now.
@@ -42,7 +43,10 @@ func (w *walker) due(now int64, wave bool) int {
 		batch, pause = batch*debtFactor, 0
 	}
 	if wave { // a larger batch would only make codes wait longer at the middle store
-		batch, pause = min(batch, watchedBatch), max(pause, waveRest*w.took)
+		batch = min(batch, watchedBatch)
+	}
+	if wave || w.debt == 0 {
+		pause = max(pause, restFactor*w.took)
 	}
 	if rested := time.Duration(now-w.walkedAt) * time.Millisecond; rested.Abs() < pause {
 		return 0
