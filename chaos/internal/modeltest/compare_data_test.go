@@ -4,11 +4,13 @@ package modeltest
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"qianma/chaos/internal/compare"
@@ -41,7 +43,7 @@ var liveFields = []string{
 	".versions.pages", ".versions.doors", "/progress body.next", "/missed body.next",
 	".hours_since_sampling", ".hours_waiting", ".appeal.hours", ".appeals.hours", ".sites.open", ".sites.queue",
 	"/v1/retention body.now", "/v1/trips body.at",
-	".reasons.text", ".next_steps", // they depend on the hours since a test; compare-requests compares them under a driven clock
+	".reasons.text", ".next_steps", ".negative_within_h", // they depend on the hours since a test; compare-requests compares them under a driven clock
 }
 
 // TestStoredDataGivesSameAnswers has the older build fill a province and read it. This build then
@@ -106,7 +108,8 @@ func chooseReads(explorer *compare.Explorer, recorder *compare.Recorder) (reads 
 	return reads
 }
 
-// awaitStable renews the answers until background jobs change them no more.
+// awaitStable renews the answers until background jobs change them no more. On a slow machine two reads can agree
+// before the display's first scan has ended, so no answer may still wait for that scan.
 func awaitStable(p *processes, reads []compare.Event) error {
 	return p.Until(func() error {
 		report := compare.NewReport(compare.Data, liveFields...)
@@ -114,6 +117,9 @@ func awaitStable(p *processes, reads []compare.Event) error {
 			answer, err := read.Request.Send(p)
 			if err != nil {
 				return err
+			}
+			if strings.Contains(answer.Body, `"follow_ups_unknown":true`) {
+				return errors.New("the display has not finished its first scan")
 			}
 			report.Add(read.Request, read.Answer, answer)
 			reads[i].Answer = answer
