@@ -327,7 +327,7 @@ var taskKinds = []*kinds.Kind{
 			{Code: CodeTaskClosed, Message: "the task is closed: it is known who it is about, or that it leads to nobody", Fix: "a lead that was returned can be handed on to another division"},
 			{Code: CodeTaskTaken, Message: "another officer is in charge of this task", Fix: "GET /v1/tasks says who; the claim ends when they hand it on, or a day after they last did something. Under enforce an office above the county can claim it at once, and a colleague once it is overdue and has lain for 15 minutes"},
 			{Code: CodeNotInCharge, Message: "only the officer in charge of the task may do this", Fix: "claim the task first"},
-			{Code: CodeAct, Message: "this is nothing that is done about a task of this kind", Fix: "send claimed, handed_on, noted or done; for a lead returned with a reason in place of done"},
+			{Code: CodeAct, Message: "this act does not apply to a task of this kind", Fix: "send claimed, handed_on, noted or done; for a lead returned with a reason in place of done"},
 			{Code: codeStillOpen, Message: "the restriction was refused, so the task stays open", Fix: "look at why it was refused, then match the lead again"},
 		},
 	}),

@@ -63,7 +63,7 @@ const (
 	CodeTaskClosed    = casework.CodeTaskClosed  // it is known who the lead is, or that it leads to nobody
 	CodeTaskTaken     = casework.CodeTaskTaken   // somebody else is in charge
 	CodeNotInCharge   = casework.CodeNotInCharge // who acts has not claimed the task
-	CodeAct           = casework.CodeAct         // nothing that is done about a task of this kind
+	CodeAct           = casework.CodeAct         // the act does not apply to a task of this kind
 
 	CodeJoinNotHereYet = "join_not_here_yet" // accepted; it will hold when the join arrives
 )

@@ -65,7 +65,7 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 		select {
 		case r := <-replies:
 			if r.err == nil {
-				c.retries.refund(retried) // so a few slow stores never keep a lookup from the others
+				c.retries.refund(retried) // a retry that brings an answer costs no budget
 				return r.resp, r.kind, nil
 			}
 			faults = append(faults, r.err)
@@ -75,7 +75,7 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 			switch {
 			case !r.late:
 				launch()
-			case hasNext() && c.retries.spend(): // the late store may have done the work all the same
+			case hasNext() && c.retries.spend(): // a retry after a timeout can double the stores' work
 				retried++
 				launch()
 			}

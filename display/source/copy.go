@@ -226,7 +226,7 @@ func (c *Copy) release(k kept) {
 	}
 }
 
-// isBehind is behind for other goroutines than the writer.
+// isBehind calls behind under the locks that the writer would hold.
 func (c *Copy) isBehind() bool {
 	c.writing.Lock()
 	defer c.writing.Unlock()

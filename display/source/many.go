@@ -14,7 +14,7 @@ func (s *Source) Many(ctx context.Context, persons []pb.PersonID, since int64) (
 	return s.ManyPromptly(ctx, persons, Window{Since: since})
 }
 
-// ManyPromptly is Many for a caller that may need fewer tubes.
+// ManyPromptly is Many with a Window. Like a code's lookup, it soon gives up on a slow store.
 func (s *Source) ManyPromptly(ctx context.Context, persons []pb.PersonID, w Window) (*pb.LookupResponse, Kind, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, None, err
@@ -42,7 +42,7 @@ func (s *Source) ManyInTurn(ctx context.Context, persons []pb.PersonID, since in
 	return s.ManyToDepth(ctx, persons, Window{Since: since})
 }
 
-// ManyToDepth is ManyInTurn for a caller that may need fewer tubes.
+// ManyToDepth is ManyInTurn with a Window. It waits for a slow store.
 func (s *Source) ManyToDepth(ctx context.Context, persons []pb.PersonID, w Window) (resp *pb.LookupResponse, kind Kind, err error) {
 	req := s.question(persons, w.Since)
 	req.NegativeBy = w.negativeBy()

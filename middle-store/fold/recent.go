@@ -13,8 +13,10 @@ func (r *Reader) readRecentTubes(it Iterator, p *person) {
 	hasNegative, hasRepeat := false, false
 	for i := range swabs {
 		s := &swabs[i]
+		beforeReach := s.sampledAt < r.window.Since
+		olderThanLastRead := i > 0 && s.sampledAt < swabs[i-1].sampledAt // of two swabs with one time, either may decide
 		// Which of two registrations in one tube counts is decided later, so such a person is read in full.
-		if hasNegative && !hasRepeat && s.sampledAt < min(r.window.Since, swabs[i-1].sampledAt) {
+		if hasNegative && !hasRepeat && beforeReach && olderThanLastRead {
 			p.swabEnd, p.more = p.swab+int32(i), true
 			return
 		}
@@ -23,8 +25,8 @@ func (r *Reader) readRecentTubes(it Iterator, p *person) {
 			s.tube = int32(len(r.tubes)) - 1
 		}
 		hasRepeat = hasRepeat || r.mayRepeat(s, swabs[i+1:])
-		isShown := s.sampledAt >= r.window.Since || i < r.window.Tubes
-		if !hasNegative && isShown && s.sampledAt <= r.window.NegativeBy {
+		isInAnswer := !beforeReach || i < r.window.Tubes
+		if !hasNegative && isInAnswer && s.sampledAt <= r.window.NegativeBy {
 			test := r.test(s)
 			hasNegative = test.Counts() == nucleicpb.OutcomeNegative
 		}

@@ -21,8 +21,8 @@ import (
 // tableBytes is about the keys and values of one table.
 const tableBytes = 4 << 20
 
-// Every second flush makes Pebble rewrite up to 64 MB, however few rows it has. A large store therefore waits
-// for a table's worth of rows, but for no more than maxFlushIntervals.
+// After every two flushes Pebble rewrites up to 64 MB, however few rows were flushed. A large store therefore
+// waits for a table's worth of rows, but for no more than maxFlushIntervals.
 const maxFlushIntervals = 15
 
 // tend flushes and lets forgotten copies go, until Close.

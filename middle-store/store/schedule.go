@@ -38,8 +38,9 @@ func (t SweepTurn) allows(now, sweptAt, idleAt int64) bool {
 		return isPartOfNight(now, t.Index/sweepDays, storesPerNight) && moment.DayOf(sweptAt) != today
 	}
 	// A store that was down during its turn cannot wait for the next turn, because erasures have a deadline.
-	missedTurn := idleAt < (today-daysSinceTurn).Start()+nightBegins.Milliseconds()
-	overdue := missedTurn && today-moment.DayOf(sweptAt) > sweepDays
+	turnBegan := (today - daysSinceTurn).Start() + nightBegins.Milliseconds()
+	hadWorkAtTurn := idleAt < turnBegan
+	overdue := hadWorkAtTurn && today-moment.DayOf(sweptAt) > sweepDays
 	return overdue && isPartOfNight(now, t.Index, stores)
 }
 

@@ -20,6 +20,7 @@ const (
 	// agedMax is how long an aged province is reused. Its tests grow older meanwhile, and fewer are in the rules' reach.
 	agedMax = 12 * time.Hour
 
+	// stageLoaded is the last stage. The province is complete once it is done.
 	stageLoaded = "comparing replicas"
 )
 

@@ -26,7 +26,7 @@ func freshCodes(name string) *goal {
 }
 
 const (
-	// Guizhou's peak of tests, and the openings beside it, as shares of scale.rate.
+	// Guizhou's peak of tests, and the openings beside it, as shares of scale.rate: 1,300 and 2,000 a second at full scale.
 	agedTestShare, agedOpeningShare = .13, .2
 	// agedWaves is how many runs of phones the step has. Each has other people.
 	agedWaves = 4
@@ -77,6 +77,9 @@ func judgeFresh(g *goal, l load) measurement {
 	m := measurement{verdict: heldIf(allFresh && g.meets(p99)), value: p99}
 	m.text = fmt.Sprintf("%s of %s served at %s/s, %.1f%% of them old, p99 %s ms",
 		whole(float64(l.Acked)), whole(float64(asked)), whole(l.AchievedPerS), 100*max(0, l.StaleShare), whole(p99))
+	if l.Acked < asked { // the p99 above includes the retries of refused phones
+		m.text += fmt.Sprintf("; a served request's p99 %s ms", whole(l.ServiceMS.P99))
+	}
 	return m.showTests(l)
 }
 
@@ -100,8 +103,8 @@ func (r *stepRun) meter(work func() error) (spent, error) {
 	return s, err
 }
 
-// each is the µs of some subsystems for each of n operations: in all, and beyond the rate of the background.
-func (s spent) each(n int, background spent, subsystems ...string) (all, added float64) {
+// microsPerOp returns the CPU of some subsystems for each of n operations, with and without what the booths cost alone.
+func (s spent) microsPerOp(n int, background spent, subsystems ...string) (all, added float64) {
 	for _, name := range subsystems {
 		all += s.cpu[name]
 		added += s.cpu[name] - background.cpu[name]*s.took.Seconds()/background.took.Seconds()
@@ -123,12 +126,12 @@ func (m *agedMorning) costs(ctx context.Context) error {
 		return err
 	}
 	seeks, err := m.seeksEach(ctx, "code")
-	all, added := codes.each(int(l.Acked), background, catalog.MiddleStore)
+	all, added := codes.microsPerOp(int(l.Acked), background, catalog.MiddleStore)
 	lookup := measurement{verdict: heldIf(agedLookup.meets(seeks)), value: seeks, text: agedLookup.ratio(seeks) + " seeks", run: l.dir}
 	if err != nil {
 		lookup.verdict, lookup.text = notMeasured, oneLine(err)
 	}
-	lookup.text += fmt.Sprintf("; %s µs, or %s with uploads and background work", whole(added), whole(all))
+	lookup.text += fmt.Sprintf("; %s µs, or %s without uploads and background work", whole(all), whole(added))
 	m.record(agedLookup, lookup)
 	return m.countCost(ctx, background)
 }
@@ -148,7 +151,7 @@ func (m *agedMorning) countCost(ctx context.Context, background spent) error {
 	if err != nil {
 		return err
 	}
-	all, added := counts.each(counted, background, catalog.MiddleStore, catalog.Display)
+	all, added := counts.microsPerOp(counted, background, catalog.MiddleStore, catalog.Display)
 	text := fmt.Sprintf("%s µs in displays and middle stores, or %s without uploads and background work", whole(all), whole(added))
 	if seeks, err := m.seeksEach(ctx, "scan"); err == nil {
 		text += fmt.Sprintf("; %.2f seeks", seeks)
