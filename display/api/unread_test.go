@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
+	"qianma/cluster/retention"
 	"qianma/cluster/seal"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
@@ -99,8 +100,15 @@ func TestAnAppealThatDoesNotOpenIsNotApproved(t *testing.T) {
 	g.Told(chen, "/v1/approvals", "who filed the appeal", `{"proposal":%q}`, id)
 }
 
-// peekless is a replica whose views work, and that fails to peek at one person.
+// peekless is a replica whose views work, and that fails to peek at one person's rows.
 type peekless struct{ failingReplica }
+
+func (u peekless) Peek(shard int, key []byte) ([]byte, bool, error) {
+	if key[0] == retention.Table { // a view asks whether the person is erased
+		return u.Proposer.Peek(shard, key)
+	}
+	return u.failingReplica.Peek(shard, key)
+}
 
 func (u peekless) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
 	return u.Proposer.View(ctx, shard, linearizable)

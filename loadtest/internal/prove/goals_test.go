@@ -149,7 +149,7 @@ func TestOneOldOrRefusedCodeIsAMiss(t *testing.T) {
 func TestBackgroundCPUIsReportedBothWays(t *testing.T) {
 	background := spent{map[string]float64{"middlestore": 1}, 10 * time.Second}
 	wave := spent{map[string]float64{"middlestore": 6, "nucleic": 9}, 20 * time.Second}
-	if all, added := wave.each(40_000, background, "middlestore"); all != 150 || added != 100 {
+	if all, added := wave.microsPerOp(40_000, background, "middlestore"); all != 150 || added != 100 {
 		t.Errorf("%v µs in all, and %v added", all, added)
 	}
 }
