@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"qianma/loadtest/internal/digits"
 )
@@ -198,10 +199,13 @@ func (a *Audit) match(q int, s Seen) *verdict {
 	return &verdict{a.newest(q), "lost"}
 }
 
-// Overtaken says whether a person shows a test that another run took after this
-// one had ended, and takes it down: what is behind it is looked for in its tube.
+// Overtaken reports whether another run's test hides a person's newest test, which is then looked for in its tube.
+// A later test hides it, and so does an earlier positive, which a pooled negative does not end.
 func (a *Audit) Overtaken(q int, s Seen) bool {
-	if !a.l.Later || !s.Found || s.Sampled <= a.last {
+	isLater := a.l.Later && s.Sampled > a.last
+	isPositive := s.Status == "positive" || s.Status == "pool_positive_retest"
+	isEarlierPositive := isPositive && s.Sampled < a.l.Head.Start.Truncate(time.Second).UnixMilli() && a.l.At(a.newest(q)).Outcome != Positive
+	if !s.Found || !isLater && !isEarlierPositive {
 		return false
 	}
 	a.behind[a.newest(q)] = true

@@ -12,6 +12,24 @@ func head() Head {
 	return Head{Run: "r", Start: time.UnixMilli(1_663_300_000_000), People: 1000, TubeBase: 77, Stride: 2, Part: 1, Carriers: []string{"unicom", "mobile"}}
 }
 
+func TestAnEarlierPositiveHidesAPooledNegativeThatItsTubeMustHold(t *testing.T) {
+	for swabs, lost := range map[int]int64{1: 0, 0: 1} {
+		l := New(head())
+		l.Add(Entry{Person: 1, Tube: 0, Sampled: 1000, State: Acked, Pool: 10})
+		a, yesterday := l.Audit(), l.Head.Start.Add(-24*time.Hour).UnixMilli()
+		if a.Overtaken(0, Seen{Found: true, Sampled: yesterday, Status: "negative"}) {
+			t.Fatal("an earlier negative excuses a missing test")
+		}
+		if !a.Overtaken(0, Seen{Found: true, Sampled: yesterday, Status: "pool_positive_retest"}) {
+			t.Fatal("an earlier positive pool counts as a lost test")
+		}
+		a.SeenTube(0, "unicom", swabs)
+		if got := a.Close(1, true); got.Lost != lost {
+			t.Errorf("with %d swabs in the tube: %+v, want %d lost", swabs, got, lost)
+		}
+	}
+}
+
 func TestAFileHoldsEveryEntryAndNoticesDamage(t *testing.T) {
 	l := New(head())
 	for i := range uint32(100_000) {
