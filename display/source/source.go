@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"qianma/cluster/clock"
 	"qianma/display/lru"
 	pb "qianma/middle-store/middlestorepb"
@@ -37,6 +39,7 @@ type Source struct {
 
 	follower atomic.Pointer[Follower]
 	heardAt  atomic.Int64 // when the last question that a store answered was asked, as elapsed
+	warning  rate.Sometimes // that no store answers
 	recent   recentPositives
 	places   placeCache
 
@@ -102,6 +105,7 @@ func Open(cfg Config) (*Source, error) {
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.slow, s.calls, s.kept = newBudget(), newWorkers(s.ctx), lru.New[pb.PersonID, record](cmp.Or(cfg.StandingBytes, standingBytes))
 	s.health = &health{clock: cfg.Clock}
+	s.warning.Interval = 10 * time.Second
 	s.Retire(cfg.Retired)
 	s.places.tubes = lru.New[[16]byte, tubePlaces](placesBytes)
 	s.lanes.Store(s.newLanes(cfg.Own, cfg.Others))
@@ -181,7 +185,9 @@ func (s *Source) ask(l *lane, depth Depth, persons []pb.PersonID) (*pb.LookupRes
 	req.Subjects, req.NegativeBy = true, Window{req.Since, s.cfg.Clock.Now().UnixMilli(), depth}.negativeBy()
 	resp, kind, err := l.chain.ask(req)
 	if err != nil {
-		s.cfg.Logger.Warn("no middle store answers; showing what was last known here", "error", err)
+		s.warning.Do(func() {
+			s.cfg.Logger.Warn("no middle store answers; codes come from the last-known copy, or are refused", "error", err)
+		})
 		return nil, None
 	}
 	s.heardAt.Store(int64(asked))
