@@ -38,7 +38,7 @@ type Source struct {
 	retired atomic.Pointer[map[uint64]bool]
 
 	follower atomic.Pointer[Follower]
-	heardAt  atomic.Int64 // when the last question that a store answered was asked, as elapsed
+	heardAt  atomic.Int64   // when the last question that a store answered was asked, as elapsed
 	warning  rate.Sometimes // that no store answers
 	recent   recentPositives
 	places   placeCache
