@@ -20,7 +20,9 @@ var forbidden = regexp.MustCompile(strings.Join([]string{
 
 // TestNothingOfTheOfficeIsLinked asks the linker which symbols it keeps, and why.
 func TestNothingOfTheOfficeIsLinked(t *testing.T) {
-	out, err := exec.Command("go", "build", "-ldflags=-w -dumpdep", "-o", os.DevNull, ".").CombinedOutput()
+	// Go caches the linker's output with the main package, and would print the list again at every `make build`.
+	// A harmless compiler flag gives this build its own entry in the cache.
+	out, err := exec.Command("go", "build", "-gcflags=-e", "-ldflags=-w -dumpdep", "-o", os.DevNull, ".").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
