@@ -6,7 +6,7 @@ import (
 )
 
 // stores are the files of a process with personal data that its peers have too, and its looks of gates.
-var stores = anyOf(`CARRIER/PROCESS/(replica|store|nats|days|last-known|tasks|looks|(proposals|access\.records)(\.new|\.swept|\.tmp)?)`)
+var stores = anyOf(`CARRIER/PROCESS/(replica|mirror|store|nats|days|last-known|tasks|outbox|looks|(proposals|access\.records)(\.new|\.swept|\.tmp)?)`)
 
 // Retire deletes the stores of a stopped process that has left the province, where no erasure or
 // expiry would reach them. Its audit logs stay.

@@ -221,6 +221,19 @@ func TestARetiredProcessLosesItsKeysOfTheDay(t *testing.T) {
 	}
 }
 
+func TestARetiredProcessLosesItsMirrorAndOutbox(t *testing.T) {
+	dir := string(newFixture(t).Layout)
+	for process, name := range map[string]string{"unicom-codeserver-1": "mirror", "unicom-display-1": "outbox"} {
+		store := filepath.Join(dir, "unicom", process, name)
+		check(os.MkdirAll(store, 0o700))
+		check(os.WriteFile(filepath.Join(store, "1.sst"), nil, 0o600))
+		check(Retire(dir, process))
+		if _, err := os.Stat(store); err == nil {
+			t.Errorf("the %s of %s is left", name, process)
+		}
+	}
+}
+
 func TestTheProxiesFilesAreKnown(t *testing.T) {
 	entry := fs.FileInfoToDirEntry(must(os.Stat("files.go")))
 	for name, want := range map[string]fate{"secrets/proxy.key": withData, "proxies.json": stays, "secrets/icp-filing.txt": stays} {
