@@ -98,6 +98,8 @@ func weightOf(class Class, bodyBytes int64) int {
 type gate struct {
 	limit Limit
 	clock clock.Clock
+	// isThrottled is for vital requests, which are all short. A slow report or status says nothing about the process.
+	isThrottled bool
 
 	mu       sync.Mutex
 	requests int // at work
@@ -180,7 +182,9 @@ func (g *gate) leave(weight int) {
 	defer g.mu.Unlock()
 	g.requests--
 	g.taken -= weight
-	g.throttle.update(g.clock.Elapsed(), weight, g.taken, g.limit.Concurrent)
+	if g.isThrottled {
+		g.throttle.update(g.clock.Elapsed(), weight, g.taken, g.limit.Concurrent)
+	}
 	for {
 		next := cmp.Or(g.waiting.Front(), g.deferrable.Front())
 		if next == nil {

@@ -13,9 +13,10 @@ type crowdedGate struct {
 	time *clock.Manual
 }
 
-func newCrowdedGate(slots int) crowdedGate {
+func newCrowdedGate(t *testing.T, class Class, slots int) crowdedGate {
 	c := clock.NewManual(time.Unix(1e9, 0))
-	return crowdedGate{newGate(Limit{Concurrent: slots}, c), c}
+	s := newServer(t, Config{Clock: c, Limits: map[Class]Limit{class: {Concurrent: slots}}})
+	return crowdedGate{s.gates[class], c}
 }
 
 // serve finishes requests at a rate for some seconds, and returns how many are at work afterwards.
@@ -33,7 +34,7 @@ func (g crowdedGate) serve(perSecond, seconds int) (atWork int) {
 }
 
 func TestASlowProcessHoldsAboutASecondOfWork(t *testing.T) {
-	g := newCrowdedGate(512)
+	g := newCrowdedGate(t, Vital, 512)
 	if got := g.serve(2000, 5); got != 512 {
 		t.Errorf("a fast process has %d requests at work, want all 512", got)
 	}
@@ -52,7 +53,7 @@ func TestASlowProcessHoldsAboutASecondOfWork(t *testing.T) {
 }
 
 func TestABurstAfterAQuietHourGetsAllSlots(t *testing.T) {
-	g := newCrowdedGate(512)
+	g := newCrowdedGate(t, Vital, 512)
 	for range 3 {
 		g.tryEnter()
 		g.time.Advance(20 * time.Minute)
@@ -61,5 +62,11 @@ func TestABurstAfterAQuietHourGetsAllSlots(t *testing.T) {
 	g.time.Advance(time.Minute)
 	if got := g.serve(1000, 1); got != 512 {
 		t.Errorf("%d requests are at work, want 512", got)
+	}
+}
+
+func TestSlowRequestsOfOperatorsKeepTheirSlots(t *testing.T) {
+	if got := newCrowdedGate(t, Operations, 32).serve(2, 20); got != 32 {
+		t.Errorf("%d requests are at work, want all 32", got)
 	}
 }
