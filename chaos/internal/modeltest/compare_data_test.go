@@ -43,7 +43,7 @@ var liveFields = []string{
 	".versions.pages", ".versions.doors", "/progress body.next", "/missed body.next",
 	".hours_since_sampling", ".hours_waiting", ".appeal.hours", ".appeals.hours", ".sites.open", ".sites.queue",
 	"/v1/retention body.now", "/v1/trips body.at",
-	".reasons.text", ".next_steps", ".negative_within_h", // they depend on the hours since a test; compare-requests compares them under a driven clock
+	".reasons.text", ".next_steps", // they depend on the hours since a test; compare-requests compares them under a driven clock
 }
 
 // TestStoredDataGivesSameAnswers has the older build fill a province and read it. This build then
