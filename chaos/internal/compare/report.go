@@ -18,6 +18,7 @@ import (
 type Report struct {
 	suite    Suite
 	volatile []string
+	ageSteps map[string]int64 // by how route and field end
 
 	answers     int
 	accepted    map[string]bool // by route: the older build accepted a request
@@ -45,7 +46,21 @@ func (d difference) String() string {
 // NewReport returns an empty report. Volatile names the fields that are not compared, by how route
 // and field end: ".as_of", "/v1/trips body.at".
 func NewReport(suite Suite, volatile ...string) *Report {
-	return &Report{suite: suite, volatile: volatile, accepted: map[string]bool{}, olderFields: map[string]bool{}}
+	return &Report{suite: suite, volatile: volatile, ageSteps: map[string]int64{}, accepted: map[string]bool{}, olderFields: map[string]bool{}}
+}
+
+// AllowAgeing names a field that grows in steps as time passes. A newer answer may be one step ahead.
+func (r *Report) AllowAgeing(field string, step int64) { r.ageSteps[field] = step }
+
+func (r *Report) hasOnlyAged(c change) bool {
+	for end, step := range r.ageSteps {
+		if strings.HasSuffix(c.field, end) {
+			was, _ := c.was.(json.Number)
+			age, err := was.Int64()
+			return err == nil && age > 0 && c.is == json.Number(strconv.FormatInt(age+step, 10))
+		}
+	}
+	return false
 }
 
 // Add compares two answers to a request.
@@ -69,7 +84,7 @@ func (r *Report) Add(request Request, was, is Answer) {
 			diff(route+" location", was.Location, is.Location),
 			diff(route+" body", older, newer))
 	}
-	for _, c := range changes {
+	for _, c := range slices.DeleteFunc(changes, r.hasOnlyAged) {
 		r.differences = append(r.differences, difference{c, r.answers, request})
 	}
 }

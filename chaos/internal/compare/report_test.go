@@ -62,6 +62,29 @@ func TestPlantedDifferencesAreReported(t *testing.T) {
 	}
 }
 
+func TestAnAgeMayGrowByOneStep(t *testing.T) {
+	for _, c := range []struct {
+		was, is string
+		same    bool
+	}{
+		{`{"age":12}`, `{"age":14}`, true},
+		{`{"age":12}`, `{"age":16}`, false},
+		{`{"age":12}`, `{"age":13}`, false},
+		{`{"age":12}`, `{"age":10}`, false},
+		{`{"age":12}`, `{"age":"14"}`, false},
+		{`{"age":12}`, `{}`, false},
+		{`{"age":0}`, `{"age":2}`, false}, // 0 means that there is nothing to age
+		{`{"due":12}`, `{"due":14}`, false},
+	} {
+		report := NewReport(Data)
+		report.AllowAgeing(".age", 2)
+		report.Add(Request{Route: "display GET /v1/record"}, Answer{Status: 200, Body: c.was}, Answer{Status: 200, Body: c.is})
+		if err := report.Check(nil); (err == nil) != c.same {
+			t.Errorf("%s, then %s: got %v", c.was, c.is, err)
+		}
+	}
+}
+
 func TestACorrectionAcceptsOnlyItsOwnDifferences(t *testing.T) {
 	was, corrected := tasks(taskA, taskB, taskC), tasks(taskA, taskC)
 	listed := acceptWithReasons(t, reportOf(Requests, was, corrected, was))

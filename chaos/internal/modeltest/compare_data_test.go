@@ -46,6 +46,13 @@ var liveFields = []string{
 	".reasons.text", ".next_steps", // they depend on the hours since a test; compare-requests compares them under a driven clock
 }
 
+// newDataReport returns a report for two reads that are minutes apart.
+func newDataReport() *compare.Report {
+	report := compare.NewReport(compare.Data, liveFields...)
+	report.AllowAgeing(".negative_within_h", 2)
+	return report
+}
+
 // TestStoredDataGivesSameAnswers has the older build fill a province and read it. This build then
 // starts on the same folders, and must give the same answers.
 func TestStoredDataGivesSameAnswers(t *testing.T) {
@@ -77,7 +84,7 @@ func TestStoredDataGivesSameAnswers(t *testing.T) {
 	var report *compare.Report
 	var unanswered error
 	_ = p.Until(func() error { // worklists are rebuilt after a start; conclude reports what still differs
-		report = compare.NewReport(compare.Data, liveFields...)
+		report = newDataReport()
 		unanswered = compare.Replay(p, reads, report)
 		return cmp.Or(unanswered, report.Check(listedCorrections()))
 	})
@@ -112,7 +119,7 @@ func chooseReads(explorer *compare.Explorer, recorder *compare.Recorder) (reads 
 // before the display's first scan has ended, so no answer may still wait for that scan.
 func awaitStable(p *processes, reads []compare.Event) error {
 	return p.Until(func() error {
-		report := compare.NewReport(compare.Data, liveFields...)
+		report := newDataReport()
 		for i, read := range reads {
 			answer, err := read.Request.Send(p)
 			if err != nil {
