@@ -221,6 +221,13 @@ func (g *gate) full() (taken, waiting int) {
 	return g.requests, g.waiting.Len() + g.deferrable.Len()
 }
 
+// withheldShare is the part of the slots that the throttle withholds.
+func (g *gate) withheldShare() float64 {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return float64(g.throttle.withheld) / float64(g.limit.Concurrent)
+}
+
 // slot is what a request that was let through holds until it is done, or has
 // nothing left to do but wait.
 type slot struct {

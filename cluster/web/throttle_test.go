@@ -1,6 +1,7 @@
 package web
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -10,13 +11,14 @@ import (
 // crowdedGate is a gate at which a request is always waiting.
 type crowdedGate struct {
 	*gate
-	time *clock.Manual
+	time   *clock.Manual
+	server *Server
 }
 
 func newCrowdedGate(t *testing.T, class Class, slots int) crowdedGate {
 	c := clock.NewManual(time.Unix(1e9, 0))
 	s := newServer(t, Config{Clock: c, Limits: map[Class]Limit{class: {Concurrent: slots}}})
-	return crowdedGate{s.gates[class], c}
+	return crowdedGate{s.gates[class], c, s}
 }
 
 // serve finishes requests at a rate for some seconds, and returns how many are at work afterwards.
@@ -49,6 +51,19 @@ func TestASlowProcessHoldsAboutASecondOfWork(t *testing.T) {
 	}
 	if got := g.serve(2000, 2); got != 512 {
 		t.Errorf("two seconds after it is fast again, %d requests are at work, want all 512", got)
+	}
+}
+
+func TestMetricsShowWithheldSlots(t *testing.T) {
+	g := newCrowdedGate(t, Vital, 512)
+	for _, c := range []struct {
+		perSecond int
+		want      string
+	}{{2000, "0"}, {1, "0.875"}, {2000, "0"}} {
+		g.serve(c.perSecond, 2)
+		if metrics := do(g.server, "GET", "/metrics", "").Body.String(); !strings.Contains(metrics, "\nqianma_http_withheld_slots_ratio "+c.want+"\n") {
+			t.Errorf("at %d requests a second the share is %v, and /metrics should show %s", c.perSecond, g.withheldShare(), c.want)
+		}
 	}
 }
 
