@@ -2,7 +2,9 @@ package source_test
 
 import (
 	"context"
+	"log/slog"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -69,4 +71,23 @@ func TestSlowStoresDoNotUseUpTheRetriesAtAHealthyStore(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestSilentStoresDoNotFloodTheLog(t *testing.T) {
+	const lookups = 100
+	var log strings.Builder
+	s := &stores{plays: map[string]play{"own": dead}}
+	src, err := source.Open(source.Config{Caller: s, Own: []string{"own"}, Clock: brisk{standing()}, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n := range byte(lookups) {
+		src.Get(t.Context(), person(n), nil)
+	}
+	if err := src.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if lines := strings.Count(log.String(), "no middle store answers"); lines == 0 || lines > lookups/10 {
+		t.Errorf("%d failed lookups wrote %d warnings", lookups, lines)
+	}
 }
