@@ -90,7 +90,7 @@ func TestAppointments(t *testing.T) {
 	for e.day = 1; e.day <= 8; e.day++ {
 		e.setDay(w)
 		e.await("", e.day, e.day-2)
-		w.must("backup", w.backups())
+		w.must("backup", w.backups(), "--keep", "3") // without a retention policy, only --keep removes backups
 	}
 	if copies, _ := e.scan([]string{firstToBook}); len(copies) > 0 {
 		t.Errorf("a week after its day: %v", copies)
