@@ -67,6 +67,9 @@ func (o *Overview) diagnose() {
 	}
 	for _, s := range up {
 		o.diagnoseCodes(s)
+		if s.shedsUploads() {
+			o.report("overload", "nucleic at %s refuses %d%% of its requests", s.Carrier, 100*s.UploadsRefused/s.UploadRequests)
+		}
 	}
 	o.reportQuorums(votersAlive) // listed after overload, which is the likely cause when the voters still run
 	for _, s := range up {

@@ -54,6 +54,9 @@ type Service struct {
 	Requests uint64 `json:"requests"`
 	Failed   uint64 `json:"failed"`
 	Slow     uint64 `json:"slow"`
+	// UploadRequests are those that its nucleic answered in the last minute. UploadsRefused got 429.
+	UploadRequests uint64 `json:"upload_requests"`
+	UploadsRefused uint64 `json:"uploads_refused"`
 
 	otherAge time.Duration // of the other carrier's data in its codes
 }
@@ -91,7 +94,11 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 	wg.Wait()
 	for i := range o.Service {
 		for k, process := range r.Processes {
-			if process.Carrier == o.Service[i].Carrier && catalog.Of(process.Subsystem).SignsTokens {
+			switch {
+			case process.Carrier != o.Service[i].Carrier:
+			case process.Subsystem == catalog.Nucleic:
+				o.Service[i].addUploads(monitors[k])
+			case catalog.Of(process.Subsystem).SignsTokens:
 				o.Service[i].addTraffic(process.Subsystem, monitors[k])
 			}
 		}
@@ -161,16 +168,30 @@ func (s *Service) addTraffic(subsystem string, m monitor.Report) {
 	}
 }
 
+func (s *Service) addUploads(m monitor.Report) {
+	for _, point := range m.Traffic {
+		s.UploadRequests += point.Requests
+		s.UploadsRefused += point.Refused
+	}
+}
+
+// shedsUploads reports whether nucleic has a quorum, but refused too many of the last minute's requests.
+func (s *Service) shedsUploads() bool {
+	return s.Uploads && exceeds(s.UploadsRefused, s.UploadRequests, failedShareMax)
+}
+
+// exceeds reports whether the bad requests are more than a share of all requests.
+func exceeds(bad, all uint64, share float64) bool {
+	return bad >= badRequestsMin && float64(bad) > share*float64(all)
+}
+
 // rateTraffic downgrades Codes if the last minute's requests, or the check itself, missed the objectives.
 func (s *Service) rateTraffic() {
-	exceeds := func(n uint64, share float64) bool {
-		return n >= badRequestsMin && float64(n) > share*float64(s.Requests)
-	}
 	switch {
 	case s.Codes == codesDown || s.Codes == codesOld:
-	case exceeds(s.Failed, failedShareMax):
+	case exceeds(s.Failed, s.Requests, failedShareMax):
 		s.Codes = codesShed
-	case exceeds(s.Slow, slowShareMax) || s.CodeSeconds > slowSeconds:
+	case exceeds(s.Slow, s.Requests, slowShareMax) || s.CodeSeconds > slowSeconds:
 		s.Codes = codesSlow
 	}
 }

@@ -81,6 +81,8 @@ func (o *Overview) serviceTable(out *term.Output) []string {
 		}
 		if !s.Uploads {
 			uploads = out.Paint(term.Bad, "no quorum")
+		} else if s.shedsUploads() {
+			uploads = out.Paint(term.Warn, "partly refused")
 		}
 		rows = append(rows, []string{s.Carrier, codes, uploads, ops.Count(s.Requests), ops.Count(s.Failed), ops.Count(s.Slow)})
 	}
