@@ -67,8 +67,8 @@ func (o *Overview) diagnose() {
 	}
 	for _, s := range up {
 		o.diagnoseCodes(s)
-		if s.shedsUploads() {
-			o.report("overload", "nucleic at %s refuses %d%% of its requests", s.Carrier, 100*s.UploadsRefused/s.UploadRequests)
+		if s.nucleicIsOverloaded() {
+			o.report("overload", "nucleic at %s refuses %d%% of its requests", s.Carrier, 100*s.NucleicRefused/s.NucleicRequests)
 		}
 	}
 	o.reportQuorums(votersAlive) // listed after overload, which is the likely cause when the voters still run

@@ -54,9 +54,9 @@ type Service struct {
 	Requests uint64 `json:"requests"`
 	Failed   uint64 `json:"failed"`
 	Slow     uint64 `json:"slow"`
-	// UploadRequests are those that its nucleic answered in the last minute. UploadsRefused got 429.
-	UploadRequests uint64 `json:"upload_requests"`
-	UploadsRefused uint64 `json:"uploads_refused"`
+	// NucleicRequests are those that its nucleic answered in the last minute. NucleicRefused got 429.
+	NucleicRequests uint64 `json:"nucleic_requests"`
+	NucleicRefused  uint64 `json:"nucleic_refused"`
 
 	otherAge time.Duration // of the other carrier's data in its codes
 }
@@ -97,7 +97,7 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 			switch {
 			case process.Carrier != o.Service[i].Carrier:
 			case process.Subsystem == catalog.Nucleic:
-				o.Service[i].addUploads(monitors[k])
+				o.Service[i].addNucleicTraffic(monitors[k])
 			case catalog.Of(process.Subsystem).SignsTokens:
 				o.Service[i].addTraffic(process.Subsystem, monitors[k])
 			}
@@ -168,16 +168,16 @@ func (s *Service) addTraffic(subsystem string, m monitor.Report) {
 	}
 }
 
-func (s *Service) addUploads(m monitor.Report) {
+func (s *Service) addNucleicTraffic(m monitor.Report) {
 	for _, point := range m.Traffic {
-		s.UploadRequests += point.Requests
-		s.UploadsRefused += point.Refused
+		s.NucleicRequests += point.Requests
+		s.NucleicRefused += point.Refused
 	}
 }
 
-// shedsUploads reports whether nucleic has a quorum, but refused too many of the last minute's requests.
-func (s *Service) shedsUploads() bool {
-	return s.Uploads && exceeds(s.UploadsRefused, s.UploadRequests, failedShareMax)
+// nucleicIsOverloaded reports whether nucleic has a quorum, but refused too many of the last minute's requests.
+func (s *Service) nucleicIsOverloaded() bool {
+	return s.Uploads && exceeds(s.NucleicRefused, s.NucleicRequests, failedShareMax)
 }
 
 // exceeds reports whether the bad requests are more than a share of all requests.

@@ -81,8 +81,8 @@ func (o *Overview) serviceTable(out *term.Output) []string {
 		}
 		if !s.Uploads {
 			uploads = out.Paint(term.Bad, "no quorum")
-		} else if s.shedsUploads() {
-			uploads = out.Paint(term.Warn, "partly refused")
+		} else if s.nucleicIsOverloaded() {
+			uploads = out.Paint(term.Warn, "overloaded")
 		}
 		rows = append(rows, []string{s.Carrier, codes, uploads, ops.Count(s.Requests), ops.Count(s.Failed), ops.Count(s.Slow)})
 	}

@@ -127,15 +127,15 @@ func TestTheProbeShowsAProxyFault(t *testing.T) {
 	}
 }
 
-func TestTheFirstScreenShowsRefusedUploads(t *testing.T) {
+func TestTheFirstScreenShowsAnOverloadedNucleic(t *testing.T) {
 	for refused, wantsProblem := range map[uint64]bool{0: false, 12: false, 400: true} {
 		o := sixHosts()
 		for range 2 { // replicas
-			o.Service[1].addUploads(monitor.Report{Traffic: []monitor.Point{{Requests: 1000, Refused: refused}}})
+			o.Service[1].addNucleicTraffic(monitor.Report{Traffic: []monitor.Point{{Requests: 1000, Refused: refused}}})
 		}
 		o.diagnose()
 		screen := strings.Join(o.summary(new(term.Output)), "\n")
-		for _, sign := range []string{"! nucleic at mobile refuses 40% of its requests  (docs/incidents/overload.md)", "partly refused"} {
+		for _, sign := range []string{"! nucleic at mobile refuses 40% of its requests  (docs/incidents/overload.md)", "overloaded"} {
 			if strings.Contains(screen, sign) != wantsProblem {
 				t.Errorf("with %d of 1000 refused, want %q: %t\n%s", refused, sign, wantsProblem, screen)
 			}
