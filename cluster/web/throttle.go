@@ -5,8 +5,8 @@ import "time"
 const (
 	// throttlePeriod is the time in which a process should finish the requests that hold slots.
 	throttlePeriod = time.Second
-	// leastShare of the slots is never withheld.
-	leastShare = 8
+	// minOpenDivisor divides the limit into the number of slots that are never withheld.
+	minOpenDivisor = 8
 )
 
 // throttle withholds slots while a process is too slow for all of them.
@@ -31,11 +31,11 @@ func (t *throttle) update(now time.Duration, freed, taken, limit int) {
 	if now-t.began < throttlePeriod {
 		return
 	}
-	least, open := max(1, limit/leastShare), limit-t.withheld
+	least, open := max(1, limit/minOpenDivisor), limit-t.withheld
 	if isBehind := t.takenAtStart > max(t.freed, least); isBehind {
-		open = max(least, t.freed*3/4)
+		open = max(least, t.freed*3/4) // a little less than the process finishes in a period
 	} else {
-		open = max(open+max(1, open/8), t.freed/2) // a process that is fast again gets all slots back at once
+		open = max(open+max(1, open/8), t.freed/2) // grow by an eighth, or at once if the process is fast again
 	}
 	*t = throttle{withheld: max(0, limit-open), began: now, takenAtStart: taken}
 }

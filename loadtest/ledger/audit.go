@@ -60,7 +60,7 @@ type Report struct {
 	Acked    int64 `json:"acked"`    // tests that must be there
 	Checked  int64 `json:"checked"`  // of these, looked for at every carrier
 	Visible  int64 `json:"visible"`  // seen in their person's code, and right, at every carrier
-	Hidden   int64 `json:"hidden"`   // behind a newer test of their person, of this run or of another, and counted in their tubes at every carrier
+	Hidden   int64 `json:"hidden"`   // behind a newer test or an earlier positive of their person, and counted in their tubes at every carrier
 	Lost     int64 `json:"lost"`     // not seen at some carrier
 	Wrong    int64 `json:"wrong"`    // seen with another status
 	Repeated int64 `json:"repeated"` // more swabs in a tube than were sent; one that several carriers show is one
@@ -202,14 +202,18 @@ func (a *Audit) match(q int, s Seen) *verdict {
 // Overtaken reports whether another run's test hides a person's newest test, which is then looked for in its tube.
 // A later test hides it, and so does an earlier positive, which a pooled negative does not end.
 func (a *Audit) Overtaken(q int, s Seen) bool {
-	isLater := a.l.Later && s.Sampled > a.last
-	isPositive := s.Status == "positive" || s.Status == "pool_positive_retest"
-	isEarlierPositive := isPositive && s.Sampled < a.l.Head.Start.Truncate(time.Second).UnixMilli() && a.l.At(a.newest(q)).Outcome != Positive
-	if !s.Found || !isLater && !isEarlierPositive {
+	if !s.Found {
 		return false
 	}
-	a.behind[a.newest(q)] = true
-	return true
+	isLater := a.l.Later && s.Sampled > a.last
+	isPositive := s.Status == "positive" || s.Status == "pool_positive_retest"
+	isBeforeRun := s.Sampled < a.l.Head.Start.Truncate(time.Second).UnixMilli()
+	isEarlierPositive := isPositive && isBeforeRun && a.l.At(a.newest(q)).Outcome != Positive
+	isHidden := isLater || isEarlierPositive
+	if isHidden {
+		a.behind[a.newest(q)] = true
+	}
+	return isHidden
 }
 
 // newest is a person's newest acknowledged test.
