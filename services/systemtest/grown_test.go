@@ -156,8 +156,7 @@ func TestMovesToHostsThatNobodyKnew(t *testing.T) {
 	f.must(append([]string{"start"}, lost...)...)
 	eventually(t, "the empty store answers", func() bool {
 		var store struct{ Answers bool }
-		f.get(lost[0], "/v1/status", &store)
-		return store.Answers
+		return f.tryGet(lost[0], "/v1/status", &store) == nil && store.Answers
 	})
 	if both, err := f.code(residentOf(2)); err != nil || both["unicom"].Colour == "green" {
 		t.Errorf("whose positive is lost is %s: %v", both["unicom"].gist(), err)

@@ -115,14 +115,19 @@ func (w *world) post(process, path string, body, into any) {
 // get reads an answer of a process.
 func (w *world) get(process, path string, into any) {
 	w.t.Helper()
-	res, err := w.client().Get(w.url(process) + path)
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	defer res.Body.Close()
-	if err := json.NewDecoder(io.LimitReader(res.Body, 1<<20)).Decode(into); err != nil {
+	if err := w.tryGet(process, path, into); err != nil {
 		w.t.Fatalf("%s: %v", path, err)
 	}
+}
+
+// tryGet is get for a process that may not listen yet.
+func (w *world) tryGet(process, path string, into any) error {
+	res, err := w.client().Get(w.url(process) + path)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	return json.NewDecoder(io.LimitReader(res.Body, 1<<20)).Decode(into)
 }
 
 // person is a document's pseudonym.
