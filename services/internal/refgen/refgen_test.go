@@ -23,7 +23,7 @@ func sample(t *testing.T) *source {
 			const codeLate = "late" // the swab is old
 			func desc(name, help string) { prometheus.NewDesc("qianma_tubes_"+name, help) }
 			var _ = []any{
-				problem.New(problem.Invalid, fmt.Sprintf("%d rows", n), "send "+limit),
+				problem.New(problem.Invalid, fmt.Sprintf("%d rows, %d%% of all", n, share), "send "+limit),
 				Refusal{Code: codeFull, Message: "full", Fix: "open a tube"},
 				map[string][2]string{sealed: {"it is sealed", "use another tube"}},
 				summary.Note("merged", "cells are merged"),
@@ -42,7 +42,7 @@ func sample(t *testing.T) *source {
 
 func TestCodesAreFoundWithTheirMessages(t *testing.T) {
 	want := map[string]codeEntry{
-		"invalid":     {explanations: []explanation{{"… rows", "send …"}}},
+		"invalid":     {explanations: []explanation{{"… rows, …% of all", "send …"}}},
 		"tube_full":   {explanations: []explanation{{"full", "open a tube"}}},
 		"tube_sealed": {explanations: []explanation{{"it is sealed", "use another tube"}}},
 		"merged":      {explanations: []explanation{{"cells are merged", ""}}},

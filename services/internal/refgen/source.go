@@ -150,7 +150,7 @@ func (s *source) text(f *goFile, expr ast.Expr) string {
 		return ""
 	case *ast.BasicLit:
 		if text, err := strconv.Unquote(e.Value); err == nil {
-			return formatVerb.ReplaceAllString(text, variable)
+			return strings.ReplaceAll(formatVerb.ReplaceAllString(text, variable), "%%", "%")
 		}
 	case *ast.BinaryExpr:
 		return strings.ReplaceAll(s.text(f, e.X)+s.text(f, e.Y), variable+variable, variable)
