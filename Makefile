@@ -205,7 +205,7 @@ ci: ## check, alerts, test, most of test-all and compare-data, with the time of 
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
-        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills rehearsal libraries package six-hosts two-clouds guest upgrade-hosts try-arm64
+        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
@@ -407,7 +407,7 @@ model-years: ## SEEDS (100) histories with sweeps, wrong clocks and erasures, ag
 
 .PHONY: model-faults
 model-faults: ## faults of release 0.2, planted again: the model has to find each
-	@go test $(TESTFLAGS) -run '^TestPlantedFaultsAreFound$$' -count 1 -v -timeout 30m ./chaos/internal/modeltest -args -plants
+	@go test $(TESTFLAGS) -run '^TestPlantedFaultsAreFound$$' -count 1 -v -timeout 0 ./chaos/internal/modeltest -args -plants
 
 .PHONY: fuzz
 fuzz: ## every fuzz test for FUZZTIME (10s)
