@@ -61,7 +61,7 @@ func (r *realm) copy(path, name string) {
 func TestSixHosts(t *testing.T) {
 	r := newRealm(t)
 	defer r.explain() // while the machines are on
-	r.step("deploy", func() { r.deploy(r.pack); r.serve() })
+	r.step("deploy", func() { r.deploy("qianma", r.pack); r.serve() })
 	r.busy("replace", r.replace)
 	r.busy("rotate", r.rotate)
 	r.busy("upgrade", r.upgrade)
@@ -78,7 +78,7 @@ func TestSixHosts(t *testing.T) {
 // to this build, go back, and come again for good.
 func TestSixHostsFromRelease01(t *testing.T) {
 	r := newRealm(t)
-	older := olderBuild(t, release01)
+	older, lastWithoutCodeServers := olderBuild(t, release01), olderBuild(t, release03)
 	defer r.explain()
 	r.step("deploy", func() {
 		r.unpack()
@@ -88,7 +88,10 @@ func TestSixHostsFromRelease01(t *testing.T) {
 			r.types("install -m 755 " + name + " next/qianma-0.1/lib/qianma/" + name)
 		}
 		r.types(packed("0.1"))
-		r.deploy("0.1.tar.gz", "access: observe  # release 0.1 knows no passes", "shards: {nucleic: 1}  # and places no shards")
+		// Release 0.1 cannot deploy. This build would add code servers, which cannot follow such old displays.
+		r.copy(filepath.Join(lastWithoutCodeServers, "qianma"), "qianma-0.3")
+		r.types("chmod +x qianma-0.3")
+		r.deploy("./qianma-0.3", "0.1.tar.gz", "access: observe  # release 0.1 knows no passes", "shards: {nucleic: 1}  # and places no shards")
 		r.serve()
 	})
 	for _, way := range []struct{ name, build string }{{"forward", "next"}, {"back", "0.1"}, {"again", "next"}} {
@@ -134,11 +137,11 @@ func (r *realm) explain() {
 var aHost = regexp.MustCompile(`(?m)^  (\w+): \{carrier: \w+, address: ([\d.]+)`)
 
 // deploy does what the page says under "First deployment".
-func (r *realm) deploy(pack string, more ...string) {
+func (r *realm) deploy(command, pack string, more ...string) {
 	r.t.Helper()
 	begun := time.Now()
 	r.types("dpkg -i " + r.pack)
-	example := r.types("qianma plan --example | tee province.yaml")
+	example := r.types(command + " plan --example | tee province.yaml")
 	for _, h := range aHost.FindAllStringSubmatch(example, -1) {
 		r.hosts[h[1]] = r.machine(h[1], h[2])
 	}
@@ -148,8 +151,8 @@ func (r *realm) deploy(pack string, more ...string) {
 	for _, line := range append(more, "proxies: ["+deskAddress+"]  # it speaks plain HTTP for qianma load and drill") {
 		r.types("echo '" + line + "' >>province.yaml")
 	}
-	r.types("qianma plan")
-	r.types("qianma apply --package " + pack)
+	r.types(command + " plan")
+	r.types(command + " apply --package " + pack)
 	r.healthy()
 	r.t.Logf("deployed in %s", time.Since(begun).Round(time.Second))
 }
