@@ -41,8 +41,10 @@
 //
 // In each of these situations, the store recovers without an operator:
 //
-//   - It was down: it pulls the missed facts from any replica. If it was down for longer than the retention
-//     period, it receives compacted blocks and sweeps.
+//   - It was down: it pulls the missed facts from any replica.
+//   - It was down for longer than the retention period: the logs may have deleted a correction that it never
+//     read. The process exits when it has caught up to a current retention vote. At the next start the store is
+//     empty, and copies a peer.
 //   - It is empty: it copies a Pebble checkpoint from a peer, preferably of its own carrier, and installs it by a
 //     rename. Without a peer, it replays the logs, with the same outcome.
 //   - A copy is interrupted: the store retries for a minute and resumes. If the peer has restarted, it tries the next

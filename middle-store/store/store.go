@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,8 +36,8 @@ type Config struct {
 	Clock  clock.Clock  // default: the machine's
 	Logger *slog.Logger // default: silent
 	// Fatal is called once, with why, when the disk has failed or holds other
-	// bytes than were written. It must make the process stop and must not wait
-	// for the store. Default: only logged.
+	// bytes than were written, or the store has missed a retention period. It must make
+	// the process stop and must not wait for the store. Default: only logged.
 	Fatal func(error)
 	// CacheBytes is the block cache. Default 32 MiB.
 	CacheBytes int
@@ -109,23 +110,25 @@ var ErrFailed = errors.New("middle-store: the disk failed")
 
 // Store is an open middle store.
 type Store struct {
-	cfg  Config
-	home home
-	db   *pebble.DB
-	pace *compaction.Pace
-	fail *raftlog.Failure
-	live atomic.Bool // Open is over: failures are the node's, not the caller's
+	cfg        Config
+	home       home
+	generation uint64 // the number of the open directory in home
+	db         *pebble.DB
+	pace       *compaction.Pace
+	fail       *raftlog.Failure
+	live       atomic.Bool // Open is over: failures are the node's, not the caller's
 
 	inUse  sync.RWMutex // held for reading while db is in use
 	closed bool
 
-	mu         sync.Mutex // held while folding
-	folder     fold.Folder
-	table      memtable.Table
-	frozen     memtable.View // the memtable that is being flushed
-	dirty      bool          // folded since the last flush
-	named      []uint32      // subjects of the parcel
-	namedTubes []uint32      // those of its tubes and boxes
+	mu              sync.Mutex // held while folding
+	folder          fold.Folder
+	table           memtable.Table
+	frozen          memtable.View // the memtable that is being flushed
+	dirty           bool          // folded since the last flush
+	foldedCompacted bool          // a compacted block was folded since the store was opened
+	named           []uint32      // subjects of the parcel
+	namedTubes      []uint32      // those of its tubes and boxes
 
 	flushing     sync.Mutex // held during a flush; taken before mu
 	tables       uint64     // written since the start
@@ -162,7 +165,7 @@ type Store struct {
 
 // Open opens the store, or makes an empty one: where there is none, where the
 // keys are of another layout or the files of a later build, and where the last run
-// found damage.
+// found damage or a missed retention period.
 func Open(cfg Config) (*Store, error) {
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
@@ -204,6 +207,7 @@ func (s *Store) openCurrent(current uint64) error {
 }
 
 func (s *Store) openGeneration(n uint64) error {
+	s.generation = n
 	s.fail = raftlog.NewFailure(s.cfg.Logger, func(err error) { s.failed(n, err) })
 	opts := options(s.cfg)
 	opts.Logger, opts.EventListener = s.fail, s.fail.Listener()
@@ -243,10 +247,10 @@ func options(cfg Config) *pebble.Options {
 	return o
 }
 
-// failed is told once that the disk cannot be trusted. Damage condemns the
-// generation, so that the next start fetches a sound one.
+// failed stops the process. After corruption or a missed retention period it also condemns
+// the generation, so that the next start discards it.
 func (s *Store) failed(generation uint64, err error) {
-	if raftlog.IsCorruption(err) {
+	if raftlog.IsCorruption(err) || errors.Is(err, errMissedRetention) {
 		s.home.condemn(generation)
 	}
 	if s.cfg.Fatal != nil && s.live.Load() {
@@ -370,6 +374,10 @@ func (s *Store) FoldHashed(ctx context.Context, blocks []fact.Block, sums []fact
 		}
 	}
 	s.commit(p)
+	if errors.Is(err, errMissedRetention) && s.fail.Err() == nil {
+		s.fail.Refuse(err)
+		s.failed(s.generation, err)
+	}
 	return err
 }
 
@@ -406,6 +414,10 @@ func (p *parcel) fold(b *fact.Block, sum fact.Digest) error {
 		}
 		return true
 	})
+	p.s.foldedCompacted = p.s.foldedCompacted || b.Compacted() // otherwise the logs have deleted nothing
+	if p.s.foldedCompacted && slices.ContainsFunc(orders, func(o order) bool { return p.s.orders.missedRetention(b.Origin, o.fact) }) {
+		err = errMissedRetention
+	}
 	if err != nil { // half a block is no block
 		p.s.table.Truncate(rows)
 		p.s.folder.Forget()

@@ -50,8 +50,13 @@ type orders struct {
 type vote struct {
 	fact    []byte
 	number  uint64
+	at      int64 // of votedAt
 	flushed bool
+	loaded  bool // read from disk by Open
 }
+
+// votedAt is when a carrier voted. While the carrier's clock is behind, Trusted is nearer to the truth.
+func votedAt(v retention.Vote) int64 { return max(v.At, v.Trusted) }
 
 func newOrders() *orders {
 	return &orders{votes: map[string]vote{}, erasures: map[retention.Person][]int64{}}
@@ -74,7 +79,7 @@ func (o *orders) fold(w fold.Writer, from fact.Origin, data []byte) bool {
 	}
 	key := votesPrefix(from.Subsystem, int(from.Shard)) + v.Carrier
 	if held := o.votes[key]; isVote && cmp.Or(cmp.Compare(v.Number, held.number), bytes.Compare(data, held.fact)) > 0 {
-		o.votes[key] = vote{fact: bytes.Clone(data), number: v.Number}
+		o.votes[key] = vote{fact: bytes.Clone(data), number: v.Number, at: votedAt(v)}
 		o.version++
 	}
 	return isErasure || isVote
@@ -87,7 +92,8 @@ func (o *orders) flush(w fold.Writer) {
 	for key, v := range o.votes {
 		if !v.flushed {
 			w.Set([]byte(key), v.fact)
-			o.votes[key] = vote{v.fact, v.number, true}
+			v.flushed = true
+			o.votes[key] = v
 		}
 	}
 }
@@ -107,7 +113,7 @@ func (o *orders) load(key, value []byte) error {
 	if !ok {
 		return errors.Join(errLayout, errors.New("an unreadable vote"))
 	}
-	o.votes[string(key)] = vote{bytes.Clone(value), v.Number, true}
+	o.votes[string(key)] = vote{fact: bytes.Clone(value), number: v.Number, at: votedAt(v), flushed: true, loaded: true}
 	return nil
 }
 

@@ -12,13 +12,14 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"qianma/chaos/internal/oracle"
 	"qianma/cluster/checksum"
 	"qianma/cluster/retention"
 	"qianma/middle-store/store"
 )
 
-// absence is longer than the period of tests and its margin.
-const absence = 40 * 24 * time.Hour
+// longDowntime is longer than the period of tests and its margin.
+const longDowntime = 40 * 24 * time.Hour
 
 // peopleTable has a row for each swab.
 const peopleTable = "'p'"
@@ -29,17 +30,23 @@ type absentee struct {
 	left     time.Time
 }
 
-// comeBack has it catch up, be compared with a store that was never away, and go down again.
-func (a *absentee) comeBack(p *memory) error {
+// comeBack does nothing until the store has been down for downtime. It then catches the store up, compares
+// it with a store that stayed up, and closes it.
+func (a *absentee) comeBack(p *memory, downtime time.Duration) error {
 	if a.carrier == nil {
 		a.carrier = &carrier{p: p, disk: vfs.NewMem()}
-	} else if p.Now().Sub(a.left) < absence {
+	} else if p.Now().Sub(a.left) < downtime {
 		return nil
 	}
+	period := oracle.Periods[oracle.Tests]
+	missedRetention := p.Now().Sub(a.left) > time.Duration(period)*24*time.Hour
 	a.left = p.Now()
-	a.openStore()
-	for _, from := range p.carriers {
-		a.fold(from)
+	if stopped := a.catchUp(p); stopped != nil {
+		if check(a.store.Close()); !missedRetention {
+			return fmt.Errorf("a middle store was down for less than %d days, and stopped: %w", period, stopped)
+		}
+		a.folded = carrier{}.folded // its supervisor starts it again
+		check(a.catchUp(p))
 	}
 	var differs error
 	got, want := sumsOf(a.store), sumsOf(p.carriers[0].store)
@@ -49,6 +56,12 @@ func (a *absentee) comeBack(p *memory) error {
 		differs = fmt.Errorf("a middle store that was away has %+v, and one that was not %+v", got, want)
 	}
 	return errors.Join(differs, a.store.Close())
+}
+
+// catchUp opens the store, and folds what both carriers have.
+func (a *absentee) catchUp(p *memory) error {
+	a.openStore()
+	return errors.Join(a.fold(p.carriers[0]), a.fold(p.carriers[1]))
 }
 
 // sumsOf waits for the sweep that a store owes.

@@ -88,9 +88,9 @@ func must[T any](v T, err error) T {
 // package synctest, which tells when the jobs have come to rest.
 type memory struct {
 	*secrets
-	clock    *clock.Manual
-	carriers [2]*carrier
-	absentee absentee
+	clock     *clock.Manual
+	carriers  [2]*carrier
+	absentees [2]absentee
 
 	mu    sync.Mutex
 	cutAt time.Time // zero: the carriers are connected
@@ -185,9 +185,9 @@ func (p *memory) replicate() (connected bool, blocks int) {
 	defer p.mu.Unlock()
 	connected = p.cutAt.IsZero()
 	for i, c := range p.carriers {
-		c.fold(c)
+		check(c.fold(c))
 		if other := p.carriers[1-i]; connected {
-			c.fold(other)
+			check(c.fold(other))
 			blocks += c.nucleic.pull(other.nucleic) + c.display.pull(other.display)
 		}
 		c.codes.follow()
@@ -196,13 +196,16 @@ func (p *memory) replicate() (connected bool, blocks int) {
 }
 
 // fold brings the middle store up to a carrier's nucleic.
-func (c *carrier) fold(from *carrier) {
+func (c *carrier) fold(from *carrier) error {
 	for shard := range shards {
 		if news := from.nucleic.Blocks(shard)[c.folded[from.index][shard]:]; len(news) > 0 {
-			check(c.store.Fold(context.Background(), news))
+			if err := c.store.Fold(context.Background(), news); err != nil {
+				return err
+			}
 			c.folded[from.index][shard] += len(news)
 		}
 	}
+	return nil
 }
 
 // lastContact is up to when each carrier holds what the other does.

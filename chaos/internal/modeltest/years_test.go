@@ -105,7 +105,7 @@ func (p *memory) Sweep(ahead time.Duration, carriers ...int) error {
 		c.wall.ahead = 0
 	}
 	if connected, _ := p.replicate(); connected && err == nil && ahead == 0 && len(carriers) == 2 {
-		return p.absentee.comeBack(p)
+		return errors.Join(p.absentees[0].comeBack(p, 0), p.absentees[1].comeBack(p, longDowntime))
 	}
 	return err
 }
