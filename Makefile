@@ -214,7 +214,7 @@ release-check: ## as root: every suite that CI omits, with one table of results;
 check: gofmt released-names vet staticcheck reference-check api-check ## gofmt, the exported names of the releases, vet, staticcheck, the generated reference and clients
 
 gofmt:
-	@bad=$$(gofmt -l $$(git ls-files '*.go' 2>/dev/null || find . -name '*.go')); \
+	@bad=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go' 2>/dev/null || find . -name '*.go')); \
 	  if [ -n "$$bad" ]; then echo "not formatted: $$bad"; exit 1; fi
 
 released-names:
@@ -385,7 +385,7 @@ sim-bookings: ## SEEDS (10000) schedules of bookings with partitions, lost disks
 
 .PHONY: system-bookings
 system-bookings: build ## bookings on a province, until they have left every file, and after a restore
-	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestAppointments$$' -count 1 ./services/systemtest
+	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestAppointments$$' -count 1 -v ./services/systemtest
 
 .PHONY: bench-bookings
 bench-bookings: ## the CPU of 26,000 sites and a million bookings on one replica

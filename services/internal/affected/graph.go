@@ -13,13 +13,27 @@ const modulePath = "qianma"
 // do not import. Every change affects them.
 var sourceReaders = []string{
 	"qianma/cluster/release", "qianma/services", "qianma/services/qianma",
-	"qianma/services/internal/pages", "qianma/services/internal/pages/bundle",
+	"qianma/services/internal/pages", "qianma/services/internal/pages/bundle", "qianma/services/pbgen",
 }
 
 // goPackage has the fields of `go list`. Deps is transitive; the imports of tests are direct.
 type goPackage struct {
 	ImportPath                      string
 	Deps, TestImports, XTestImports []string
+	Dir                             string
+	TestGoFiles, XTestGoFiles       []string
+
+	testSource string // the text of all test files
+}
+
+// testsMention reports whether the package's tests probably read a file: a string in them ends with the file's name.
+// Go files are left to the imports.
+func (p goPackage) testsMention(file string) bool {
+	if file == "" || path.Ext(file) == ".go" {
+		return false
+	}
+	name := path.Base(file) + `"`
+	return strings.Contains(p.testSource, `"`+name) || strings.Contains(p.testSource, "/"+name)
 }
 
 // graph holds the module's packages by import path.
@@ -48,7 +62,8 @@ func (g graph) affectedBy(files []string) []string {
 		return changed[importPath] || slices.ContainsFunc(g[importPath].Deps, isChanged)
 	}
 	for importPath, p := range g {
-		if isRebuilt(importPath) || slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), isRebuilt) {
+		testsAreRebuilt := slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), isRebuilt)
+		if isRebuilt(importPath) || testsAreRebuilt || slices.ContainsFunc(files, p.testsMention) {
 			affected = append(affected, importPath)
 		}
 	}

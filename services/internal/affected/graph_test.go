@@ -12,6 +12,7 @@ func TestAffectedBy(t *testing.T) {
 		"qianma/fixture": {Deps: []string{"qianma/base"}},
 		"qianma/tested":  {XTestImports: []string{"qianma/fixture"}},
 		"qianma/top":     {Deps: []string{"qianma/tested"}},
+		"qianma/reader":  {testSource: `read("../docs/columns.md"); read(dir, "alerts.yaml"); create("base.go")`},
 	}
 	for file, want := range map[string]string{
 		"base/base.go":        "base fixture tested",
@@ -19,8 +20,11 @@ func TestAffectedBy(t *testing.T) {
 		"base/base_test.go":   "base",
 		"base/testdata/a.txt": "base",
 		"tested/tested.go":    "tested top",
-		"go.mod":              "base fixture tested top",
+		"go.mod":              "base fixture reader tested top",
 		"docs/README.md":      "",
+		"docs/columns.md":     "reader",
+		"top/alerts.yaml":     "reader top",
+		"docs/mns.md":         "",
 		"":                    "",
 	} {
 		var got []string

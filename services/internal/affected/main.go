@@ -10,6 +10,8 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -30,7 +32,7 @@ func main() {
 }
 
 func listPackages() (graph, error) {
-	list := exec.Command("go", "list", "-tags=system", "-json=ImportPath,Deps,TestImports,XTestImports", "./...")
+	list := exec.Command("go", "list", "-tags=system", "-json=ImportPath,Deps,TestImports,XTestImports,Dir,TestGoFiles,XTestGoFiles", "./...")
 	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
@@ -41,6 +43,13 @@ func listPackages() (graph, error) {
 		var p goPackage
 		if err := stream.Decode(&p); err != nil {
 			return nil, err
+		}
+		for _, name := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
+			source, err := os.ReadFile(filepath.Join(p.Dir, name))
+			if err != nil {
+				return nil, err
+			}
+			p.testSource += string(source)
 		}
 		packages[p.ImportPath] = p
 	}
