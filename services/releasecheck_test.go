@@ -9,6 +9,7 @@ import (
 )
 
 // TestReleaseCheckResumes runs the script in a repository whose three suites pass, fail and skip a test.
+// The last suite can also edit the tree.
 func TestReleaseCheckResumes(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
@@ -17,7 +18,7 @@ func TestReleaseCheckResumes(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(repository, ".ci"), os.DirFS(filepath.Join(root(t), ".ci"))); err != nil {
 		t.Fatal(err)
 	}
-	const makefile = "good:\n\ttrue\nbad:\n\ttest -e bin/fixed\nidle:\n\ttest -e bin/fixed || echo '--- SKIP: TestX'\n"
+	const makefile = "good:\n\ttrue\nbad:\n\ttest -e bin/fixed\nidle:\n\ttest -e bin/fixed || echo '--- SKIP: TestX'\n\ttest ! -e bin/edits || touch edited\n"
 	if err := os.WriteFile(filepath.Join(repository, "Makefile"), []byte(makefile), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +30,8 @@ func TestReleaseCheckResumes(t *testing.T) {
 		{"git init -q && echo bin >.gitignore && " + commit, `good +passed.*\nbad +FAILED.*\nidle +SKIPPED`, false},
 		{"touch bin/fixed", `^== bad.*\n== idle.*\n\nSUITE.*\ngood +passed`, true},
 		{"touch change", `commit or remove your changes`, false},
-		{commit, `^== good`, true},
+		{commit + " && touch bin/edits", `^== good(?s:.*)changed while idle ran`, false},
+		{"rm bin/edits edited", `^== idle`, true},
 	} {
 		shell := exec.Command("bash", "-c", step.before+" && .ci/release-check good bad idle")
 		shell.Dir, shell.Env = repository, []string{"PATH=" + os.Getenv("PATH")}
