@@ -85,6 +85,7 @@ func linkedRules(s *source) (map[string]bool, error) {
 }
 
 // writeComment renders a Go comment. Unlike comment.Printer's Markdown, it keeps backticks as inline code.
+// It omits a paragraph that guides programmers through the files, which begins with "Start reading at".
 func writeComment(p *page, text string) {
 	for _, block := range new(comment.Parser).Parse(text).Content {
 		switch b := block.(type) {
@@ -102,7 +103,9 @@ func writeComment(p *page, text string) {
 				fmt.Fprintln(p, marker, oneLine(item.Content...))
 			}
 		default:
-			p.paragraph("%s", oneLine(b))
+			if line := oneLine(b); !strings.HasPrefix(line, "Start reading at ") {
+				p.paragraph("%s", line)
+			}
 		}
 	}
 }

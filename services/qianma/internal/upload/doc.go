@@ -18,7 +18,6 @@
 // Start reading at upload.go. spool.go, block.go and journal.go define the files on disk. run.go and send.go
 // send batches. report.go and rejects.go report on rows. watch.go watches a folder. listen.go stores HL7
 // messages in the inbox (inbox.go), and forward.go sends their rows.
-//
 // The package also builds without the province's own packages, for qianma-upload: see standalone.go, and
 // system_windows.go for what differs on Windows.
 //
