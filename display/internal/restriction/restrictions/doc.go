@@ -13,7 +13,10 @@
 //	Thu  It reports case A again.                  Refused: that event was released.
 //	Fri  It reports a contact with case B.         A new event, which starts on Friday.
 //
-// Start reading at restrictRow in restrict.go. Package restriction defines reference, edition and case.
+// Start reading at restrictRow in restrict.go.
+//
+// A "reference" is an office's own number for a restriction or list. Sending the same reference again makes a
+// new "edition". A "case" is the infected person whom a row's evidence names.
 //
 // These rules describe `enforce` mode. An "event" is one real cause for a restriction, such as one contact
 // with one case. "Exposures" are the reasons close contact, secondary contact, same place and time, and
