@@ -30,7 +30,7 @@ func TestReleaseCheckResumes(t *testing.T) {
 		{"git init -q && echo bin >.gitignore && " + commit, `good +passed.*\nbad +FAILED.*\nidle +SKIPPED`, false},
 		{"touch bin/fixed", `^== bad.*\n== idle.*\n\nSUITE.*\ngood +passed`, true},
 		{"touch change", `commit or remove your changes`, false},
-		{commit + " && touch bin/edits", `^== good(?s:.*)changed while idle ran`, false},
+		{commit + " && touch bin/edits", `^== good(?s:.*)\nidle +CHANGED`, false},
 		{"rm bin/edits edited", `^== idle`, true},
 	} {
 		shell := exec.Command("bash", "-c", step.before+" && .ci/release-check good bad idle")

@@ -26,8 +26,8 @@ type goPackage struct {
 	testSource string // the text of all test files
 }
 
-// testsMention reports whether the package's tests probably read a file: a string in them ends with the file's name.
-// Go files are left to the imports.
+// testsMention reports whether the package's tests probably read a file: they quote its name, alone or
+// at the end of a path. It ignores Go files, which the import graph covers.
 func (p goPackage) testsMention(file string) bool {
 	if file == "" || path.Ext(file) == ".go" {
 		return false
