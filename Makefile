@@ -411,9 +411,10 @@ model-faults: ## faults of release 0.2, planted again: the model has to find eac
 
 .PHONY: fuzz
 fuzz: ## every fuzz test for FUZZTIME (10s)
-	@set -e; grep -rl --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u | while read -r dir; do \
+	@failed=; for dir in $$(grep -rl --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
 	  for f in $$(grep -ho '^func Fuzz[A-Za-z0-9_]*' $$dir/*_test.go | cut -c6- | sort -u); do \
-	    echo "== $$dir $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$dir; done; done
+	    echo "== $$dir $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$dir || failed="$$failed $$dir/$$f"; done; done; \
+	  [ -z "$$failed" ] || { echo "fuzz: failed:$$failed"; exit 1; }
 
 # bin/prove holds the plain server, which gets no help from the compiler's profile.
 .PHONY: bin/prove

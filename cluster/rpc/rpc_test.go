@@ -474,12 +474,13 @@ func TestOneHandlerPerMethod(t *testing.T) {
 func FuzzAnswer(f *testing.F) {
 	f.Add([]byte{})
 	f.Add([]byte{kindAnswer, 'x'})
+	f.Add([]byte{kindAnswer | kindStreamed, 'x'})
 	f.Add(append([]byte{kindProblem}, encodeProblem(problem.New(problem.NotFound, "m", "f").After(time.Second))...))
 	f.Add([]byte("\x01{}"))
 	f.Add([]byte{2})
 	f.Fuzz(func(t *testing.T, in []byte) {
 		got, err := open(in)
-		if err == nil && (in[0] != kindAnswer || !bytes.Equal(got, in[1:])) {
+		if err == nil && (in[0]&^kindStreamed != kindAnswer || !bytes.Equal(got, in[1:])) {
 			t.Fatalf("%q became %q", in, got)
 		}
 		if err != nil && problem.From(err).Code == "" {
