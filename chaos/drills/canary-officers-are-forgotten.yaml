@@ -1,7 +1,8 @@
 name: canary-officers-are-forgotten
-says: "A leader of display calls what officers decide duplicates, as a fault in its rules could make it. Approvals and releases are acknowledged and held by nobody, and the checkers must notice."
+says: "A leader of display calls what officers decide duplicates, as a fault in its rules could make it. Releases are acknowledged and held by nobody, and the checkers must notice."
 row: the drills themselves
+# This carrier's officer cannot open a list meanwhile. The fault lasts until the other carrier's officer has sent releases here.
 steps:
-  - {at: 2s, fault: omit, target: leader(display@unicom), job: judge-fact, nth: 2, for: 10s}
+  - {at: 2s, fault: omit, target: leader(display@unicom), job: judge-fact, nth: 1, for: 60s}
 limits: {processes: 1}
 must_fail: decided
