@@ -38,6 +38,7 @@ type Server struct {
 	http   *http.Server
 	prefix string
 	rest   *rest
+	turns  turns
 
 	closing atomic.Bool
 	emptied sync.Once
@@ -54,7 +55,7 @@ type Server struct {
 // hs, which belongs to it from here on. With a TLSConfig the same port answers HTTPS too:
 // the first byte of a connection tells.
 func New(hs *http.Server, prefix string) *Server {
-	s := &Server{http: hs, prefix: prefix, open: map[*conn]struct{}{}, empty: make(chan struct{})}
+	s := &Server{http: hs, prefix: prefix, turns: newTurns(), open: map[*conn]struct{}{}, empty: make(chan struct{})}
 	s.rest = &rest{conns: make(chan net.Conn), done: make(chan struct{})}
 	if told := hs.ConnState; told != nil {
 		hs.ConnState = func(c net.Conn, state http.ConnState) {
@@ -63,6 +64,9 @@ func New(hs *http.Server, prefix string) *Server {
 			}
 			if t, secure := c.(*tls.Conn); secure {
 				c = t.NetConn()
+			}
+			if h, secure := c.(*handshakeConn); secure {
+				c = h.Conn
 			}
 			switch r, again := c.(*resumed); {
 			case !again:

@@ -1,6 +1,9 @@
 package plain
 
-import "crypto/tls"
+import (
+	"crypto/tls"
+	"errors"
+)
 
 // handshake is the first byte of TLS. No request begins with it.
 const handshake = 0x16
@@ -13,10 +16,13 @@ func (c *conn) beginsTLS() bool {
 // startTLS completes the handshake, within the warden's bound for a request's head. It is
 // false if that fails, or if the connection was handed to net/http for HTTP/2.
 func (c *conn) startTLS() bool {
-	secure := tls.Server(&resumed{Conn: c.Conn, ahead: c.buf[:c.held]}, c.s.http.TLSConfig)
+	under := &handshakeConn{Conn: &resumed{Conn: c.Conn, ahead: c.buf[:c.held]}, raw: c.raw, turns: c.s.turns}
+	secure := tls.Server(under, c.s.http.TLSConfig)
 	c.buf, c.held = make([]byte, room), 0
-	if err := secure.Handshake(); err != nil {
-		c.logf("plain: TLS handshake: %v", err)
+	if err := under.handshake(secure); err != nil {
+		if !errors.Is(err, errClientLeft) {
+			c.logf("plain: TLS handshake: %v", err)
+		}
 		return false
 	}
 	state := secure.ConnectionState()

@@ -1,0 +1,74 @@
+package plain
+
+import (
+	"crypto/tls"
+	"errors"
+	"net"
+	"runtime"
+	"syscall"
+)
+
+// turns bounds how many TLS handshakes compute at once, and leaves a processor for other work.
+//
+// A client that times out connects again. Without a bound, those handshakes delay raft's heartbeats, the
+// shards lose their leaders, and so every client keeps timing out.
+type turns chan struct{}
+
+func newTurns() turns { return make(turns, max(1, runtime.GOMAXPROCS(0)-1)) }
+
+var errClientLeft = errors.New("the client left before its turn")
+
+// handshakeConn lies under a TLS connection. During the handshake, it holds a turn from the end of each
+// read to the next read or write. A slow client therefore holds no turn.
+type handshakeConn struct {
+	net.Conn
+	raw      syscall.RawConn
+	turns    turns // nil after the handshake
+	hasTurn  bool
+	answered bool // something was written
+}
+
+func (c *handshakeConn) Read(p []byte) (int, error) {
+	if c.turns == nil {
+		return c.Conn.Read(p)
+	}
+	c.endTurn()
+	n, err := c.Conn.Read(p)
+	if n == 0 {
+		return n, err
+	}
+	c.turns <- struct{}{}
+	c.hasTurn = true
+	// After our answer, a client may send its request and end its direction.
+	if !c.answered && hungUp(c.raw) {
+		return 0, errClientLeft
+	}
+	return n, err
+}
+
+func (c *handshakeConn) Write(p []byte) (int, error) {
+	if c.turns != nil {
+		c.endTurn()
+		c.answered = true
+	}
+	return c.Conn.Write(p)
+}
+
+// NetConn lets package web find the socket.
+func (c *handshakeConn) NetConn() net.Conn { return c.Conn }
+
+func (c *handshakeConn) endTurn() {
+	if c.hasTurn {
+		c.hasTurn = false
+		<-c.turns
+	}
+}
+
+// handshake completes the handshake of secure, which lies on c.
+func (c *handshakeConn) handshake(secure *tls.Conn) error {
+	defer func() {
+		c.endTurn()
+		c.turns = nil
+	}()
+	return secure.Handshake()
+}
