@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// turns bounds how many TLS handshakes compute at once, and leaves a processor for other work.
+// turns bounds how many TLS handshakes compute at once: one fewer than there are processors, but at least one.
 //
 // A client that times out connects again. Without a bound, those handshakes delay raft's heartbeats, the
 // shards lose their leaders, and so every client keeps timing out.
@@ -18,14 +18,16 @@ func newTurns() turns { return make(turns, max(1, runtime.GOMAXPROCS(0)-1)) }
 
 var errClientLeft = errors.New("the client left before its turn")
 
-// handshakeConn lies under a TLS connection. During the handshake, it holds a turn from the end of each
-// read to the next read or write. A slow client therefore holds no turn.
+// handshakeConn lies under a TLS connection. It holds a turn from the end of each read to the next read or
+// write, so a slow client holds no turn.
+//
+// Turns end with the server's first write, which normally follows the key exchange and the signature.
+// A handshake that has cost this much never waits behind new handshakes.
 type handshakeConn struct {
 	net.Conn
-	raw      syscall.RawConn
-	turns    turns // nil after the handshake
-	hasTurn  bool
-	answered bool // something was written
+	raw     syscall.RawConn
+	turns   turns // nil after the first write
+	hasTurn bool
 }
 
 func (c *handshakeConn) Read(p []byte) (int, error) {
@@ -39,8 +41,7 @@ func (c *handshakeConn) Read(p []byte) (int, error) {
 	}
 	c.turns <- struct{}{}
 	c.hasTurn = true
-	// After our answer, a client may send its request and end its direction.
-	if !c.answered && hungUp(c.raw) {
+	if hungUp(c.raw) {
 		return 0, errClientLeft
 	}
 	return n, err
@@ -49,7 +50,7 @@ func (c *handshakeConn) Read(p []byte) (int, error) {
 func (c *handshakeConn) Write(p []byte) (int, error) {
 	if c.turns != nil {
 		c.endTurn()
-		c.answered = true
+		c.turns = nil
 	}
 	return c.Conn.Write(p)
 }
@@ -66,9 +67,6 @@ func (c *handshakeConn) endTurn() {
 
 // handshake completes the handshake of secure, which lies on c.
 func (c *handshakeConn) handshake(secure *tls.Conn) error {
-	defer func() {
-		c.endTurn()
-		c.turns = nil
-	}()
+	defer c.endTurn()
 	return secure.Handshake()
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"runtime"
 	"sync/atomic"
 	"testing"
@@ -82,9 +82,9 @@ func TestHandshakesOfClientsThatLeftAreNotComputed(t *testing.T) {
 		h.send(t, hello).Close()
 	}
 	until(t, "the clients have left", func() bool { return h.count(func(c *conn) bool { return hungUp(c.raw) }) == left })
-	patient := h.send(t, hello)
+	h.send(t, hello)
 	h.resume()
-	_, _ = io.Copy(io.Discard, patient)
+	until(t, "the client that stayed is served", func() bool { return int(h.computed.Load()) > turns })
 	until(t, "all handshakes have ended", func() bool { return h.count(func(*conn) bool { return true }) == 0 })
 	if got := int(h.computed.Load()); got != turns+1 {
 		t.Errorf("%d handshakes were computed, want %d", got, turns+1)
@@ -101,4 +101,26 @@ func TestSlowClientsHoldNoTurn(t *testing.T) {
 	until(t, "the halves are read", func() bool { return h.count(func(c *conn) bool { return !waiting(c.raw) }) == slow })
 	h.send(t, hello)
 	until(t, "a whole hello is answered", func() bool { return h.computed.Load() == 1 })
+}
+
+func TestAnsweredHandshakesDoNotWaitBehindNewHandshakes(t *testing.T) {
+	issuer := httptest.NewTLSServer(nil)
+	defer issuer.Close()
+	s := start(t, &http.Server{Handler: http.NotFoundHandler(), TLSConfig: &tls.Config{Certificates: issuer.TLS.Certificates}})
+	transport := issuer.Client().Transport.(*http.Transport)
+	// The client calls this between the server's answer and its own last message.
+	transport.TLSClientConfig.VerifyConnection = func(tls.ConnectionState) error {
+		for range cap(s.turns) {
+			s.turns <- struct{}{}
+			t.Cleanup(func() { <-s.turns })
+		}
+		return nil
+	}
+	var served atomic.Bool
+	go func() {
+		if response, err := issuer.Client().Get("https://" + s.lis.Addr().String()); err == nil {
+			served.Store(response.Body.Close() == nil)
+		}
+	}()
+	until(t, "the request is served while all turns are taken", served.Load)
 }
