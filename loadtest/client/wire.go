@@ -213,7 +213,8 @@ func parseHead(p []byte) (head, bool) {
 	if len(p) < 14 || string(p[:7]) != "HTTP/1." || p[8] != ' ' {
 		return h, false
 	}
-	h.close = p[7] == '0'
+	http10 := p[7] == '0'
+	h.close = http10
 	for _, d := range p[9:12] {
 		if d < '0' || d > '9' {
 			return h, false
@@ -230,6 +231,9 @@ func parseHead(p []byte) (head, bool) {
 			return h, false
 		}
 		p = p[end+2:]
+	}
+	if http10 && h.chunked {
+		return h, false // HTTP/1.0 has no chunks
 	}
 	return h, h.status >= 100
 }
