@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// turns bounds how many TLS handshakes compute at once: one fewer than there are processors, but at least one.
+// turns bounds how many TLS handshakes compute their first answer at once. The limit is GOMAXPROCS-1, and at least 1.
 //
 // A client that times out connects again. Without a bound, those handshakes delay raft's heartbeats, the
 // shards lose their leaders, and so every client keeps timing out.
@@ -21,8 +21,8 @@ var errClientLeft = errors.New("the client left before its turn")
 // handshakeConn lies under a TLS connection. It holds a turn from the end of each read to the next read or
 // write, so a slow client holds no turn.
 //
-// Turns end with the server's first write, which normally follows the key exchange and the signature.
-// A handshake that has cost this much never waits behind new handshakes.
+// After the server's first write, a handshake takes no more turns, so it never waits behind new handshakes.
+// The signature precedes that write, except after a HelloRetryRequest. TLS 1.2 computes its shared secret later.
 type handshakeConn struct {
 	net.Conn
 	raw     syscall.RawConn

@@ -84,7 +84,7 @@ func TestHandshakesOfClientsThatLeftAreNotComputed(t *testing.T) {
 	until(t, "the clients have left", func() bool { return h.count(func(c *conn) bool { return hungUp(c.raw) }) == left })
 	h.send(t, hello)
 	h.resume()
-	until(t, "the client that stayed is served", func() bool { return int(h.computed.Load()) > turns })
+	until(t, "the remaining client's handshake is computed", func() bool { return int(h.computed.Load()) > turns })
 	until(t, "all handshakes have ended", func() bool { return h.count(func(*conn) bool { return true }) == 0 })
 	if got := int(h.computed.Load()); got != turns+1 {
 		t.Errorf("%d handshakes were computed, want %d", got, turns+1)
