@@ -165,10 +165,26 @@ func (e *epidemic) await(part string, swept, purged int) {
 			var status struct{ Shards []shard }
 			e.forgets.get(name, "/v1/status", &status)
 			return len(status.Shards) > 0 && !slices.ContainsFunc(status.Shards, func(s shard) bool {
-				return s.Swept.Before(e.at(swept)) || purged >= 0 && !s.Purged.IsZero() && s.Purged.Before(e.at(purged))
+				return !e.isSweepOf(swept, s.Swept) || purged >= 0 && !s.Purged.IsZero() && s.Purged.Before(e.at(purged))
 			})
 		})
 	}
+}
+
+// isSweepOf reports whether a sweep belongs to a day or to a later day. A process accepts a jump of
+// its clock only after it has asked its peers, so a sweep that follows the day's votes can still be
+// stamped with the day before.
+func (e *epidemic) isSweepOf(day int, stamp time.Time) bool {
+	if !stamp.Before(e.at(day)) {
+		return true
+	}
+	type vote struct{ At time.Time }
+	var retention struct{ Votes []vote }
+	e.forgets.get("unicom-display-1", "/v1/retention", &retention)
+	corrected := stamp.Add(24 * time.Hour)
+	return len(retention.Votes) > 0 && !slices.ContainsFunc(retention.Votes, func(v vote) bool {
+		return v.At.Before(e.at(day)) || corrected.Before(v.At)
+	})
 }
 
 func (e *epidemic) check() {
