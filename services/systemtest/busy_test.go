@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
@@ -23,12 +24,19 @@ import (
 // codes are shown.
 var rate = cmp.Or(os.Getenv("QIANMA_RATE"), "100")
 
+// someDone matches the progress of a load that has had answers.
+var someDone = regexp.MustCompile(`done +[1-9]\d*/s`)
+
 // busy is a step during which tests are uploaded and codes are shown. Everything that was
 // acknowledged has to be there afterwards, and every code to be answered.
 func (r *realm) busy(name string, do func()) {
 	r.step(name, func() {
-		r.types(fmt.Sprintf("{ qianma load day --rate %s --displays %[1]s --people 100000 --seed %d --duration 1h --read-back=-1 --shared --quiet --out load/%s >%[3]s.txt 2>&1 & echo $! >load.pid; }",
+		r.types(fmt.Sprintf("{ qianma load day --rate %s --displays %[1]s --people 100000 --seed %d --duration 1h --read-back=-1 --shared --out load/%s >%[3]s.txt 2>&1 & echo $! >load.pid; }",
 			rate, len(r.loads)+1, name))
+		eventually(r.t, "the load has begun", func() bool {
+			progress, _ := os.ReadFile(filepath.Join(r.desk.disk, "root", name+".txt"))
+			return someDone.Match(progress)
+		})
 		r.watch(do)
 		r.types("kill $(cat load.pid)")
 		result := filepath.Join(r.desk.disk, "root/load", name, "result.json")
@@ -81,19 +89,23 @@ func (r *realm) watch(do func()) {
 	var eyes sync.WaitGroup
 	var faults []string
 	looks := 0
+	lookAtAll := func() {
+		for _, p := range r.people {
+			n, wrong := r.look(client, p)
+			looks += n
+			if wrong != "" {
+				faults = append(faults, time.Now().Format(time.TimeOnly)+" "+wrong)
+			}
+		}
+	}
 	eyes.Go(func() {
+		defer lookAtAll() // a step can end before the first pause does
 		for {
 			select {
 			case <-end:
 				return
 			case <-time.After(200 * time.Millisecond):
-			}
-			for _, p := range r.people {
-				n, wrong := r.look(client, p)
-				looks += n
-				if wrong != "" {
-					faults = append(faults, time.Now().Format(time.TimeOnly)+" "+wrong)
-				}
+				lookAtAll()
 			}
 		}
 	})
