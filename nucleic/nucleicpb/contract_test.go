@@ -241,6 +241,9 @@ func FuzzDecode(f *testing.F) {
 		}
 		stripUnknown(m)
 		stripUnknown(again)
+		if amended := md.Fields().ByName("amended"); m.Has(amended) { // Amended holds its result by value: absent is empty
+			m.Mutable(amended).Message().Mutable(amended.Message().Fields().ByName("result"))
+		}
 		if !proto.Equal(m, again) {
 			t.Fatalf("protobuf reads %v, we read %v", m, again)
 		}
