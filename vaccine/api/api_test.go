@@ -538,12 +538,14 @@ func FuzzDoseRow(f *testing.F) {
 	a := New(Config{Proposer: machinetest.NewProposer(1, rules.New), Hasher: hasher, Clock: clock.NewManual(now)})
 	f.Add([]byte(doseJSON(somebody(1), 1, "2022-01-05")))
 	f.Add([]byte(`{"document":{"kind":"resident","number":"110101202311012176"},"dose":1,"day":"2022-01-05"}`))
+	f.Add([]byte(`{"document":{"kind":"resident","number":"110101202311012176"},"product":"CVX 01","day":"2022-01-05"}`))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		c := a.readRow(t.Context(), nil, raw)
 		if c.Problem != nil {
 			return
 		}
-		if got, err := vaccinepb.Decode(c.Command); err != nil || got.Kind != vaccinepb.KindDoseGiven {
+		got, err := vaccinepb.Decode(c.Command)
+		if isDose := got.Kind == vaccinepb.KindDoseGiven || got.Kind == vaccinepb.KindImmunised; err != nil || !isDose {
 			t.Fatalf("a row became %x: %v", c.Command, err)
 		}
 	})

@@ -106,10 +106,10 @@ func (c *Catalogue) IdentifyStrictly(name string) (*Product, error) {
 	if err != nil || p.ID == Covid {
 		return p, err
 	}
-	if digits, stated := splitNational(name); digits == "" || stated || c.isPublished(name) {
-		return p, nil
+	if isBareCVX(name) && !c.isPublished(name) {
+		return nil, ErrCodeSystem
 	}
-	return nil, ErrCodeSystem
+	return p, nil
 }
 
 // IsMisread reports whether a dose has one of China's codes for its product, and the vaccine that

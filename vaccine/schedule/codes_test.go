@@ -26,3 +26,17 @@ func TestEveryNationalCodeAndNameMeansItsProduct(t *testing.T) {
 		}
 	}
 }
+
+// Exports write -1 for "unknown", and pad their own codes with zeros.
+func TestOnlyAStatedCVXCodeMeansAnotherVaccine(t *testing.T) {
+	for _, name := range []string{"1", "01", "3.0", "-1", "-01", ":3", "00003", "000020"} {
+		if p, err := Shipped().IdentifyStrictly(name); !errors.Is(err, ErrCodeSystem) {
+			t.Errorf("%q is taken for a vaccine: %t, error %v", name, p != nil, err)
+		}
+	}
+	for name, want := range map[string]string{"CVX-01": "dtap", "cvx 00003": "mmr", "511": Covid} {
+		if p, err := Shipped().IdentifyStrictly(name); err != nil || p.ID != want {
+			t.Errorf("%q is not %s: %v", name, want, err)
+		}
+	}
+}

@@ -99,6 +99,11 @@ func IsCVX(name string) bool {
 	return strings.HasPrefix(name, "cvx") && cvx.MatchString(name)
 }
 
+// isBareCVX reports whether keyOf reads a name as a CVX code, although the name does not say so.
+func isBareCVX(name string) bool {
+	return cvx.MatchString(strings.TrimSpace(norm.NFKC.String(name))) && !IsCVX(name)
+}
+
 // IsNumber reports whether a name is a bare number.
 func IsNumber(name string) bool { return name != "" && strings.Trim(name, "0123456789.") == "" }
 
