@@ -241,9 +241,8 @@ func FuzzDecode(f *testing.F) {
 		}
 		stripUnknown(m)
 		stripUnknown(again)
-		if amended := md.Fields().ByName("amended"); m.Has(amended) { // Amended holds its result by value: absent is empty
-			m.Mutable(amended).Message().Mutable(amended.Message().Fields().ByName("result"))
-		}
+		stripEmpty(m)
+		stripEmpty(again)
 		if !proto.Equal(m, again) {
 			t.Fatalf("protobuf reads %v, we read %v", m, again)
 		}
@@ -262,6 +261,21 @@ func stripUnknown(m protoreflect.Message) {
 	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		if fd.Kind() == protoreflect.MessageKind {
 			stripUnknown(v.Message())
+		}
+		return true
+	})
+}
+
+// stripEmpty clears the empty messages inside a fact's body. The codec holds them by value, so it
+// cannot tell an empty message from an absent message.
+func stripEmpty(m protoreflect.Message) {
+	m.Range(func(fd protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		if fd.Kind() != protoreflect.MessageKind || fd.IsList() {
+			return true
+		}
+		stripEmpty(v.Message())
+		if fd.ContainingOneof() == nil && proto.Size(v.Message().Interface()) == 0 {
+			m.Clear(fd)
 		}
 		return true
 	})
