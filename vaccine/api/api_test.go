@@ -26,6 +26,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/vaccine/rules"
+	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"
 )
 
@@ -545,7 +546,9 @@ func FuzzDoseRow(f *testing.F) {
 			return
 		}
 		got, err := vaccinepb.Decode(c.Command)
-		if isDose := got.Kind == vaccinepb.KindDoseGiven || got.Kind == vaccinepb.KindImmunised; err != nil || !isDose {
+		isCovid := got.Kind == vaccinepb.KindDoseGiven
+		isAnother := got.Kind == vaccinepb.KindImmunised && schedule.Shipped().Product(got.Immunised.Vaccine) != nil
+		if isDose := isCovid || isAnother; err != nil || !isDose {
 			t.Fatalf("a row became %x: %v", c.Command, err)
 		}
 	})
