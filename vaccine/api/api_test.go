@@ -539,7 +539,7 @@ func FuzzDoseRow(f *testing.F) {
 	a := New(Config{Proposer: machinetest.NewProposer(1, rules.New), Hasher: hasher, Clock: clock.NewManual(now)})
 	f.Add([]byte(doseJSON(somebody(1), 1, "2022-01-05")))
 	f.Add([]byte(`{"document":{"kind":"resident","number":"110101202311012176"},"dose":1,"day":"2022-01-05"}`))
-	f.Add([]byte(`{"document":{"kind":"resident","number":"110101202311012176"},"product":"CVX 01","day":"2022-01-05"}`))
+	f.Add([]byte(`{"person":"p_2222222222222222222222222a","product":"CVX 01","day":"2022-01-05"}`))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		c := a.readRow(t.Context(), nil, raw)
 		if c.Problem != nil {
