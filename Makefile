@@ -23,10 +23,15 @@ CI_DRILLS := 9
 # The Go that builds everything, as go.mod names it; an older one that is installed fetches it.
 export GOTOOLCHAIN := $(shell sed -n 's/^toolchain //p' go.mod)
 
+# Every build is without cgo, like the package. With cgo, Pebble keeps its caches outside the
+# Go heap, where the memory limit does not see them. Only the race detector switches it on.
+export CGO_ENABLED := 0
+
 # The compiler, the linker and the analysers trade memory for fewer garbage collections.
-# No flag here may change what is compiled: make and a plain `go test` share one build cache.
+# The compiler writes no debug data, which the linker would discard. Without the checkout's path
+# in the programs, several checkouts share one build cache.
 TOOL_ENV := env GOGC=400 GOMEMLIMIT=3GiB
-export GOFLAGS := '-toolexec=$(TOOL_ENV)' $(GOFLAGS)
+export GOFLAGS := '-toolexec=$(TOOL_ENV)' -trimpath -gcflags=all=-dwarf=false $(GOFLAGS)
 
 # What `make unit`, `make vet` and `make staticcheck` look at.
 PACKAGES ?= ./...
@@ -37,10 +42,7 @@ export RAPID_SEED ?= 1
 # What is shipped or measured is optimised by a profile of a province at work
 # (services/profile). That compiles every dependency once more.
 # Without the trace page of gRPC, which nothing serves, the linker can drop unused methods: 5 MiB a process.
-OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -trimpath -gcflags=all=-dwarf=true -tags=grpcnotrace
-
-# Shipped programs link no C library, so they run on any Linux.
-optimised stage uploader bench bench-compare: export CGO_ENABLED := 0
+OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo' -tags=grpcnotrace
 
 # Where goroutines share state. Of these packages, .ci/race selects what runs under the
 # race detector; `make race RACE=./...` selects from all.
@@ -97,7 +99,7 @@ build: ## build all binaries into bin/
 .PHONY: optimised
 optimised: ## build all binaries into bin/ as they are shipped, with the compiler's profile
 	@mkdir -p bin
-	go build $(OPTIMISE) -ldflags '$(LDFLAGS)' -o bin/ $(BINARIES:%=./services/%)
+	go build $(OPTIMISE) -ldflags '-w $(LDFLAGS)' -o bin/ $(BINARIES:%=./services/%)
 
 # What an installation consists of, below its prefix.
 STAGE := dist/stage
@@ -123,7 +125,7 @@ stage:
 
 .PHONY: uploader
 uploader: ## the sites' uploader for Windows and Linux, in dist/uploader/
-	for system in windows linux; do GOOS=$$system GOARCH=$(ARCH) go build -trimpath -tags standalone -ldflags '-s -w $(LDFLAGS)' -o dist/uploader/ $(UPLOADER) || exit; done
+	for system in windows linux; do GOOS=$$system GOARCH=$(ARCH) go build -tags standalone -ldflags '-s -w $(LDFLAGS)' -o dist/uploader/ $(UPLOADER) || exit; done
 	@GOARCH= go run ./services/internal/notices -version $(VERSION) -out dist/uploader dist/uploader/qianma-upload*
 
 .PHONY: package
