@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/compaction"
 	"qianma/cluster/format"
 	"qianma/cluster/raftlog"
+	"qianma/cluster/retention"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -29,7 +30,33 @@ import (
 // a crash loses the newest minute or so of it. And it is nobody's end: when its
 // disk fails, as a full one does, it holds and takes nothing until it is opened
 // again.
-type Copy struct {
+type Copy struct{ store copyStore }
+
+// copyStore hides Pebble's types. Go compiles the generics of every type that an imported type reaches, so a
+// *pebble.DB among Copy's fields would have each package that uses a Source compile Pebble's B-trees again.
+type copyStore interface {
+	put(pb.PersonID, *pb.Person, *pb.LookupResponse)
+	putVital(context.Context, pb.PersonID, *pb.Person, *pb.LookupResponse) error
+	get(pb.PersonID) (*pb.LookupResponse, bool)
+	isBehind() bool
+	sweepSteps(t *retention.Terms, assaysFrom map[string]int64) func(context.Context) (done bool, err error)
+	close() error
+}
+
+// Put queues what a store answered about a person.
+func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
+	c.store.put(person, p, batch)
+}
+
+// Get returns the copy of a person.
+func (c *Copy) Get(person pb.PersonID) (*pb.LookupResponse, bool) { return c.store.get(person) }
+
+// Close writes what is queued, makes it durable and closes. It may be called
+// twice; nothing may be asked or put afterwards.
+func (c *Copy) Close() error { return c.store.close() }
+
+// pebbleCopy is the only copyStore.
+type pebbleCopy struct {
 	cfg   CopyConfig
 	db    *pebble.DB
 	pace  *compaction.Pace
@@ -78,7 +105,7 @@ type kept struct {
 	value  []byte
 	vital  bool // it is written even if flushes are behind
 
-	unwritten *[]byte // its entry in Copy.unwritten, or nil
+	unwritten *[]byte // its entry in pebbleCopy.unwritten, or nil
 }
 
 const (
@@ -110,7 +137,7 @@ func OpenCopy(cfg CopyConfig) (*Copy, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	c := &Copy{cfg: cfg, queue: make(chan kept, copyQueue), full: make(chan struct{}, 1), stop: make(chan struct{})}
+	c := &pebbleCopy{cfg: cfg, queue: make(chan kept, copyQueue), full: make(chan struct{}, 1), stop: make(chan struct{})}
 	if err := c.open(); err != nil {
 		cfg.Logger.Warn("the last-known copy cannot be read and is begun anew", "error", err)
 		if err := errors.Join(cfg.FS.RemoveAll(cfg.Dir), c.open()); err != nil {
@@ -118,10 +145,10 @@ func OpenCopy(cfg CopyConfig) (*Copy, error) {
 		}
 	}
 	c.wg.Go(c.write)
-	return c, nil
+	return &Copy{c}, nil
 }
 
-func (c *Copy) open() error {
+func (c *pebbleCopy) open() error {
 	broken := make(chan struct{}) // Pebble says so with its locks held
 	c.broken, c.fail = broken, raftlog.NewFailure(c.cfg.Logger.With("store", "last-known"), func(error) { close(broken) })
 	// Pebble charges memtables to the cache: the one being written, and one kept for reuse.
@@ -164,7 +191,7 @@ func (c *Copy) open() error {
 // copyFormat is that of keys and records. A copy of a later one is begun anew.
 const copyFormat = 1
 
-func (c *Copy) checkFormat() error {
+func (c *pebbleCopy) checkFormat() error {
 	if err := raftlog.MakeDir(c.cfg.FS, c.cfg.Dir); err != nil {
 		return err
 	}
@@ -178,8 +205,7 @@ func generationKey(g uint32) []byte {
 
 func recordOf(g uint32, p pb.PersonID) []byte { return append(generationKey(g), p[:]...) }
 
-// Put queues what a store answered about a person.
-func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
+func (c *pebbleCopy) put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
 	if c.fail.Err() != nil {
 		return
 	}
@@ -194,9 +220,9 @@ func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
 	}
 }
 
-// putVital is Put for a record that must not be dropped. It waits for room in the queue. The caller
+// putVital is put for a record that must not be dropped. It waits for room in the queue. The caller
 // bounds memory by pausing while isBehind is true.
-func (c *Copy) putVital(ctx context.Context, person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) error {
+func (c *pebbleCopy) putVital(ctx context.Context, person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) error {
 	k := c.prepare(person, p, batch)
 	k.vital = true
 	select {
@@ -211,7 +237,7 @@ func (c *Copy) putVital(ctx context.Context, person pb.PersonID, p *pb.Person, b
 }
 
 // prepare encodes a record for the queue. Call release once the record is written or dropped.
-func (c *Copy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) kept {
+func (c *pebbleCopy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) kept {
 	k := kept{person: person, value: encode(p, batch)}
 	if len(findingsOf(p)) > 0 {
 		k.unwritten = new(k.value)
@@ -220,14 +246,14 @@ func (c *Copy) prepare(person pb.PersonID, p *pb.Person, batch *pb.LookupRespons
 	return k
 }
 
-func (c *Copy) release(k kept) {
+func (c *pebbleCopy) release(k kept) {
 	if k.unwritten != nil {
 		c.unwritten.CompareAndDelete(k.person, k.unwritten)
 	}
 }
 
 // isBehind calls behind under the locks that the writer would hold.
-func (c *Copy) isBehind() bool {
+func (c *pebbleCopy) isBehind() bool {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	c.mu.RLock()
@@ -245,8 +271,7 @@ func encode(p *pb.Person, batch *pb.LookupResponse) []byte {
 	return one.AppendTail(pb.AppendPerson(make([]byte, 0, 256+64*len(p.Tubes)), p))
 }
 
-// Get returns the copy of a person.
-func (c *Copy) Get(person pb.PersonID) (*pb.LookupResponse, bool) {
+func (c *pebbleCopy) get(person pb.PersonID) (*pb.LookupResponse, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	if c.gone || c.fail.Err() != nil {
@@ -278,7 +303,7 @@ const flushEvery = 30 * time.Second
 const copyLinger = 200 * time.Millisecond
 
 // write is the one goroutine that writes.
-func (c *Copy) write() {
+func (c *pebbleCopy) write() {
 	flush := c.cfg.Clock.After(flushEvery)
 	dirty := false
 	for {
@@ -303,7 +328,7 @@ func (c *Copy) write() {
 }
 
 // gather lets records queue up for the next commit.
-func (c *Copy) gather() {
+func (c *pebbleCopy) gather() {
 	if len(c.queue) >= copyBatch {
 		return
 	}
@@ -317,7 +342,7 @@ func (c *Copy) gather() {
 
 // end closes a store whose disk has failed. Pebble would try the same flush again
 // and again, without a pause.
-func (c *Copy) end() error {
+func (c *pebbleCopy) end() error {
 	c.sweeping.Lock()
 	defer c.sweeping.Unlock()
 	c.mu.Lock()
@@ -326,14 +351,14 @@ func (c *Copy) end() error {
 	return c.db.Close()
 }
 
-func (c *Copy) log(err error) {
+func (c *pebbleCopy) log(err error) {
 	if err != nil {
 		c.cfg.Logger.Warn("writing the last-known copy", "error", err)
 	}
 }
 
 // commit writes one record and whatever else waits.
-func (c *Copy) commit(k kept) error {
+func (c *pebbleCopy) commit(k kept) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if c.fail.Err() != nil || !k.vital && c.behind() {
@@ -362,7 +387,7 @@ func (c *Copy) commit(k kept) error {
 }
 
 // behind reports whether too much waits for a flush.
-func (c *Copy) behind() bool {
+func (c *pebbleCopy) behind() bool {
 	if c.ahead < memTable {
 		return false
 	}
@@ -375,7 +400,7 @@ func (c *Copy) behind() bool {
 
 // turn begins a new generation when the newest has half of the bound, and
 // drops the one before it.
-func (c *Copy) turn() error {
+func (c *pebbleCopy) turn() error {
 	if c.size < c.cfg.MaxBytes/2 {
 		return nil
 	}
@@ -399,9 +424,7 @@ func (c *Copy) turn() error {
 	return err
 }
 
-// Close writes what is queued, makes it durable and closes. It may be called
-// twice; nothing may be asked or put afterwards.
-func (c *Copy) Close() error {
+func (c *pebbleCopy) close() error {
 	c.once.Do(func() {
 		close(c.stop)
 		c.wg.Wait()
@@ -410,7 +433,7 @@ func (c *Copy) Close() error {
 	return c.err
 }
 
-func (c *Copy) finish() error {
+func (c *pebbleCopy) finish() error {
 	if c.gone { // by the writer, which has ended
 		return errors.Join(c.fail.Err(), c.ended)
 	}

@@ -14,11 +14,12 @@ import (
 // People with a test and three doses, who looked at any time of a day on which tests arrived.
 func TestAGenerationOfTheCopyHoldsAProvince(t *testing.T) {
 	const people, province, day, noon = 20_000, 38_000_000, 86_400_000, 1646107200000
-	c, err := OpenCopy(CopyConfig{Dir: "copy", FS: vfs.NewMem()})
+	opened, err := OpenCopy(CopyConfig{Dir: "copy", FS: vfs.NewMem()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
+	defer opened.Close()
+	c := opened.store.(*pebbleCopy)
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range people {
 		var id pb.PersonID
@@ -52,11 +53,12 @@ func TestAGenerationOfTheCopyHoldsAProvince(t *testing.T) {
 
 // Pebble charges memtables to the block cache, and they must leave room for blocks.
 func TestTheCopyCachesBlocks(t *testing.T) {
-	c, err := OpenCopy(CopyConfig{Dir: "copy", FS: vfs.NewMem()})
+	opened, err := OpenCopy(CopyConfig{Dir: "copy", FS: vfs.NewMem()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
+	defer opened.Close()
+	c := opened.store.(*pebbleCopy)
 	value := make([]byte, 4<<10)
 	for i := range 3 * memTable / len(value) { // until memtables have their full size
 		if err := c.db.Set(recordOf(1, pb.PersonID{byte(i), byte(i >> 8)}), value, pebble.NoSync); err != nil {

@@ -164,7 +164,7 @@ func (s *Source) keepFindings(ctx context.Context, person pb.PersonID, a Answer)
 	if s.cfg.Copy == nil {
 		return nil
 	}
-	return s.cfg.Copy.putVital(ctx, person, a.Person, a.Batch)
+	return s.cfg.Copy.store.putVital(ctx, person, a.Person, a.Batch)
 }
 
 // updateTold replaces t in memory, and reports whether the person has or had a finding.

@@ -94,7 +94,7 @@ func (f *Follower) step(ctx context.Context) (done bool, err error) {
 	if len(stores) == 0 {
 		return false, errNoStore
 	}
-	if s.cfg.Copy != nil && s.cfg.Copy.isBehind() {
+	if s.cfg.Copy != nil && s.cfg.Copy.store.isBehind() {
 		return true, nil
 	}
 	if now-f.turnedAt > returnAfter {

@@ -69,11 +69,15 @@ func isEmpty(p *pb.Person) bool {
 // copy, and then off its disk. They must have ended before the copy is closed. assaysFrom is, by disease,
 // the time before which assays have expired with their outbreak.
 func (s *Source) Sweep(t *retention.Terms, assaysFrom map[string]int64) func(context.Context) (done bool, err error) {
-	c, next := s.cfg.Copy, []byte{recordKey}
+	if s.cfg.Copy == nil {
+		return func(context.Context) (bool, error) { return true, nil }
+	}
+	return s.cfg.Copy.store.sweepSteps(t, assaysFrom)
+}
+
+func (c *pebbleCopy) sweepSteps(t *retention.Terms, assaysFrom map[string]int64) func(context.Context) (done bool, err error) {
+	next := []byte{recordKey}
 	return func(ctx context.Context) (bool, error) {
-		if c == nil {
-			return true, nil
-		}
 		c.sweeping.Lock()
 		defer c.sweeping.Unlock()
 		if err := c.fail.Err(); err != nil {
@@ -94,7 +98,7 @@ func (s *Source) Sweep(t *retention.Terms, assaysFrom map[string]int64) func(con
 const sweepStep = 2048
 
 // sweep rewrites the records from a key on, and returns where to go on; nil: they were the last.
-func (c *Copy) sweep(t *retention.Terms, assaysFrom map[string]int64, from []byte) (next []byte, err error) {
+func (c *pebbleCopy) sweep(t *retention.Terms, assaysFrom map[string]int64, from []byte) (next []byte, err error) {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if c.behind() {
@@ -132,7 +136,7 @@ func (c *Copy) sweep(t *retention.Terms, assaysFrom map[string]int64, from []byt
 }
 
 // purge also removes the earlier versions of records, and the generations that were dropped.
-func (c *Copy) purge(ctx context.Context) error {
+func (c *pebbleCopy) purge(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan error)

@@ -15,11 +15,12 @@ import (
 func TestTheCopyForgets(t *testing.T) {
 	const today = 19000 * retention.Day
 	dir := t.TempDir()
-	c, err := OpenCopy(CopyConfig{Dir: dir})
+	opened, err := OpenCopy(CopyConfig{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
+	defer opened.Close()
+	c := opened.store.(*pebbleCopy)
 	erased, other, preserved := md5.Sum([]byte("a")), md5.Sum([]byte("b")), md5.Sum([]byte("c"))
 	p := &pb.Person{HasDoses: true, Doses: pb.Doses{Count: 1, LastDay: 18000}, Tubes: []pb.Tube{{SampledAt: today - 1}, {SampledAt: today - 40*retention.Day}}}
 	p.Assays = []pb.Assay{{Disease: "measles", SampledAt: today - 2}}
@@ -42,7 +43,7 @@ func TestTheCopyForgets(t *testing.T) {
 	terms := retention.Agree([]retention.Vote{{
 		Carrier: "unicom", At: today, Erasures: today, Horizons: retention.Horizons{retention.Tests: today - 30*retention.Day}, Preserved: []retention.Preserved{{Person: preserved}},
 	}}, []retention.Erasure{{Person: erased, Until: today}})
-	s := &Source{cfg: Config{Copy: c}}
+	s := &Source{cfg: Config{Copy: opened}}
 	s.Hide(func(p pb.PersonID) int64 { return terms.ErasedUntil(p) })
 	if !isEmpty(s.lastKnown(erased).Person) {
 		t.Error("the erased person is shown")
