@@ -28,12 +28,14 @@ var (
 	release02 = release{"release 0.2", "186629e", "go1.27.3", "QIANMA_RELEASE_02"}
 	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03"}
 	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04"}
+	release05 = release{"release 0.5", "068f4a32", "go1.27.3", "QIANMA_RELEASE_05"}
 )
 
 func TestUpgradeFromRelease01(t *testing.T) { upgradeFrom(t, release01) }
 func TestUpgradeFromRelease02(t *testing.T) { upgradeFrom(t, release02) }
 func TestUpgradeFromRelease03(t *testing.T) { upgradeFrom(t, release03) }
 func TestUpgradeFromRelease04(t *testing.T) { upgradeFrom(t, release04) }
+func TestUpgradeFromRelease05(t *testing.T) { upgradeFrom(t, release05) }
 
 // upgradeFrom takes a province that a release made to this build while
 // tests are uploaded and codes are shown: process by process, back again, over for
