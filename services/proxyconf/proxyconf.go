@@ -103,20 +103,25 @@ func hasCarrier(processes []topology.Process, carrier string) bool {
 	return slices.ContainsFunc(processes, func(p topology.Process) bool { return p.Carrier == carrier })
 }
 
+// maxFails is how many requests to a server must fail within 3 s before nginx stops using the server for 3 s. A timeout
+// counts as a failure, and the code servers' slow answers coincide, because they read the same middle stores. With
+// nginx's default of 1, a hiccup would send every phone to the other carrier. Under load, a dead server fails ten requests at once.
+const maxFails = 10
+
 // upstream returns an nginx upstream block in which the other carrier's processes are backups. With
 // least_conn, a silent process cannot collect all the requests that a limit admits.
 func upstream(name, carrier string, processes []topology.Process) string {
 	text := "upstream qianma-" + name + " {\n    least_conn;\n"
 	own := hasCarrier(processes, carrier)
 	for _, p := range processes {
-		backup := ""
+		fails, backup := maxFails, ""
 		if p.Carrier != carrier && own {
 			backup = " backup"
 			if name == "displays" { // never mark the last resort as failed, or nginx could be left without any server
-				backup = " max_fails=0 backup"
+				fails = 0
 			}
 		}
-		text += fmt.Sprintf("    server %s fail_timeout=3s%s;\n", p.HTTP, backup)
+		text += fmt.Sprintf("    server %s fail_timeout=3s max_fails=%d%s;\n", p.HTTP, fails, backup)
 	}
 	return text + "    " + upstreamOptions + "\n}\n"
 }

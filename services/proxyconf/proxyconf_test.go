@@ -36,6 +36,16 @@ limit_conn qianma_uploads 320;
 	}
 }
 
+func TestOneSlowAnswerRemovesNoServer(t *testing.T) {
+	processes := []topology.Process{{Carrier: "unicom", HTTP: "10.0.0.1:1"}, {Carrier: "mobile", HTTP: "10.0.1.1:1"}}
+	for name, backupFails := range map[string]string{"codes": "10", "displays": "0"} {
+		want := "server 10.0.0.1:1 fail_timeout=3s max_fails=10;\n    server 10.0.1.1:1 fail_timeout=3s max_fails=" + backupFails + " backup;\n"
+		if got := upstream(name, "unicom", processes); !strings.Contains(got, want) {
+			t.Errorf("got\n%swant\n%s", got, want)
+		}
+	}
+}
+
 func TestEveryMistakeIsReported(t *testing.T) {
 	s := Settings{
 		ServerCores: -1,
