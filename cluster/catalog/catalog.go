@@ -28,6 +28,8 @@ var All = []Subsystem{
 	{
 		Name: Nucleic, Kind: Raft, Replicas: 3, Port: 10, Stage: 3, MemoryMiB: 320,
 		Keys: []string{"person.key", "contact.key"}, Traced: true, Nice: 1,
+		// Twelve replicas lie evenly on 3, 4, 6 and 12 hosts. Each further shard costs CPU at any load.
+		DeployedShards: 4,
 	},
 	{
 		Name: Vaccine, Kind: Raft, Replicas: 3, Port: 20, Stage: 3, MemoryMiB: 96,
@@ -103,6 +105,8 @@ type Subsystem struct {
 	// Mirror is set for a read model that keeps the same rows as the one subsystem that it follows.
 	Mirror   bool
 	OneShard bool // it cannot be cut into more
+	// DeployedShards is how many shards a new deployment has, unless its hosts need more. 0 means one.
+	DeployedShards int
 	// Stage is when it stops: the highest first, so callers before those they call.
 	Stage     int
 	MemoryMiB int      // soft limit of a process's heap

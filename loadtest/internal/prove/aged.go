@@ -12,8 +12,10 @@ import (
 	"qianma/loadtest/internal/december"
 )
 
+// deployedShards is the number of nucleic's shards in a default deployment.
+var deployedShards = catalog.Of(catalog.Nucleic).DeployedShards
+
 const (
-	deployedShards = 12 // of nucleic in a default deployment
 	// keptBeyondPolicy is how many days of expired tests a store holds just before it sweeps.
 	keptBeyondPolicy = 7
 	shortestPolicy   = 30 // days

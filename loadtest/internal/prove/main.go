@@ -137,7 +137,7 @@ func parse(args []string) (*proof, error) {
 	p.out, err = filepath.Abs(filepath.Join(p.out, p.start.UTC().Format("20060102-150405")))
 	p.kept = filepath.Join(filepath.Dir(p.out), fmt.Sprintf("%s-%d", *name, p.residents))
 	if h := p.history; p.residents == 0 {
-		p.kept = filepath.Join(filepath.Dir(p.out), fmt.Sprintf("aged-%d-phones%d-days%d-every%d-singles%d", p.agedPeople, p.agedPhones(), h.Days, h.EveryDays, h.SinglesPercent))
+		p.kept = filepath.Join(filepath.Dir(p.out), fmt.Sprintf("aged-%d-shards%d-phones%d-days%d-every%d-singles%d", p.agedPeople, deployedShards, p.agedPhones(), h.Days, h.EveryDays, h.SinglesPercent))
 	}
 	return p, err
 }

@@ -115,6 +115,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	}
 	d.adoptPlacements()
 	d.placeShards(o)
+	d.noteShardLimits()
 	if err := d.refuseOlderBuilds(); err != nil {
 		return nil, err
 	}

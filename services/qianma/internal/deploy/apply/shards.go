@@ -48,12 +48,23 @@ func shardsOf(f *inventory.File, l province.Layout) (map[string]int, error) {
 		plan, err = province.Layout(l.Seed()).ReadPlan()
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		plan.Shards, err = map[string]int{catalog.Nucleic: inventory.DefaultShards}, nil
+		plan.Shards, err = map[string]int{catalog.Nucleic: f.DefaultShards()}, nil
 	}
 	shards := map[string]int{}
 	maps.Copy(shards, plan.Shards)
 	maps.Copy(shards, f.Shards)
 	return shards, err
+}
+
+// noteShardLimits tells whoever plans a new province what its number of shards allows, while the number can still be chosen.
+func (d *draft) noteShardLimits() {
+	if len(d.before) > 0 {
+		return
+	}
+	shards := d.site.Topology.ShardsOf(catalog.Nucleic)
+	hosts := shards * cmp.Or(d.file.Replicas, topology.Copies)
+	d.notes = append(d.notes, fmt.Sprintf("nucleic's shards (%d) can fill %d hosts at each carrier, and only a restore changes their number; "+
+		"more shards take no more tests on the same hosts, and cost CPU at any load: see scale.md#shards of the manual", shards, hosts))
 }
 
 // adoptPlacements takes newer placements from the hosts. The data directory may be an old copy, and processes reject

@@ -51,7 +51,7 @@ func drafted(t *testing.T, l province.Layout, more string) (*draft, error) {
 
 // TestShardsArePlacedWhenTheFileAsks and not before. Apply begins with the holders that they have.
 func TestShardsArePlacedWhenTheFileAsks(t *testing.T) {
-	const one, two = "shards: {nucleic: 1}", "shards: {nucleic: 2}"
+	const one, two, twelve = "shards: {nucleic: 1}", "shards: {nucleic: 2}", "shards: {nucleic: 12}"
 	for _, c := range []struct {
 		name, from, to   string
 		release02        bool
@@ -59,9 +59,12 @@ func TestShardsArePlacedWhenTheFileAsks(t *testing.T) {
 		placed           bool
 		moves, processes int
 	}{
-		{"new", unicom(3), unicom(3), false, 12, 3, true, 0, 3},
-		{"a fourth host", unicom(3), unicom(4), false, 12, 3, true, 9, 4},
-		{"the fourth leaves", unicom(4), unicom(3), false, 12, 3, true, 9, 4},
+		{"new", unicom(3), unicom(3), false, 4, 3, true, 0, 3},
+		{"new, with as many hosts as replicas", unicom(12), unicom(12), false, 4, 3, true, 0, 12},
+		{"new, with more hosts", unicom(13), unicom(13), false, 5, 3, true, 0, 13},
+		{"a fourth host", unicom(3), unicom(4), false, 4, 3, true, 3, 4},
+		{"twelve shards, which the file no longer names", unicom(3) + twelve, unicom(4), false, 12, 3, true, 9, 4},
+		{"the fourth leaves", unicom(4) + twelve, unicom(3), false, 12, 3, true, 9, 4},
 		{"0.2", unicom(3) + one, unicom(3), true, 1, 3, false, 0, 3},
 		{"0.2 with five votes", unicom(5) + two, unicom(5) + two, true, 2, 5, false, 0, 5},
 		{"0.2 with fewer votes", unicom(5) + two, unicom(5) + "replicas: 3", true, 2, 5, true, 2, 5},
@@ -77,6 +80,19 @@ func TestShardsArePlacedWhenTheFileAsks(t *testing.T) {
 		if placed != c.placed || m.Version > 1 || len(moves) != c.moves || now.ShardsOf("nucleic") != c.shards ||
 			len(now.Holders("unicom", "nucleic", 0)) != c.holders || len(now.Select("unicom", "nucleic")) != c.processes {
 			t.Errorf("%s: %v, %v", c.name, m, moves)
+		}
+	}
+}
+
+func TestOnlyAFirstPlanSaysHowManyHostsTheShardsFill(t *testing.T) {
+	const want = "shards (4) can fill 12 hosts"
+	for l, isNew := range map[province.Layout]bool{province.Layout(t.TempDir()): true, having(t, unicom(3), false): false} {
+		d, err := drafted(t, l, unicom(3))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if notes := strings.Join(d.notes, "\n"); strings.Contains(notes, want) != isNew {
+			t.Errorf("new: %v, notes: %s", isNew, notes)
 		}
 	}
 }

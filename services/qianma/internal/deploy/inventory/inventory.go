@@ -43,7 +43,7 @@ type File struct {
 	Names     []string       `yaml:"names"`          // Host names that clients use, such as code.example.
 	Traces    string         `yaml:"traces"`         // An OpenTelemetry collector. By default nothing is traced.
 	Ratio     float64        `yaml:"traces_ratio"`   // The fraction of tubes to trace. Default: 0.001.
-	Shards    map[string]int `yaml:"shards"`         // Raft groups by subsystem, fixed at creation. Default: 12 for nucleic, 1 for the others.
+	Shards    map[string]int `yaml:"shards"`         // Raft groups by subsystem, fixed at creation. Default: 4 for nucleic, or more if its hosts need them; 1 for the others.
 	Replicas  int            `yaml:"replicas"`       // Replicas of each nucleic and vaccine shard at a carrier: 3 or 5. Default: 3, or the current number.
 	MoveMiB   int            `yaml:"move_mib_per_s"` // The rate limit for moving a shard. Default: 64.
 	Drills    bool           `yaml:"drills"`         // Allows drills to inject faults inside processes.

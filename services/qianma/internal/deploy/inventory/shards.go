@@ -1,17 +1,23 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/province"
 )
 
-// DefaultShards is how many shards of nucleic a new province has: they lie evenly on 3, 4, 6, 9,
-// 12, 18 and 36 hosts of a carrier.
-const DefaultShards = 12
+// DefaultShards returns how many shards of nucleic a new province has: the catalog's number, or as
+// many as give a replica to each host of the larger carrier.
+func (f *File) DefaultShards() int {
+	hosts := max(len(f.Running(province.Carriers[0], catalog.Nucleic)), len(f.Running(province.Carriers[1], catalog.Nucleic)))
+	replicas := cmp.Or(f.Replicas, topology.Copies)
+	return max(catalog.Of(catalog.Nucleic).DeployedShards, (hosts+replicas-1)/replicas)
+}
 
 // Placeable reports whether a subsystem's processes may each hold some of its shards. A display
 // reads all of its own.
