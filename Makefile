@@ -1,4 +1,4 @@
-# Everything a person or a machine does here is one target; `make help` lists
+# Everything a person or a machine does here is one target; `make help-all` lists
 # them. The variables of a bench target are listed at the head of its script in
 # loadtest/. Only Go is assumed: tools run through `go run` at the version in go.mod
 # (benchstat at that in loadtest/bench-compare).
@@ -74,15 +74,21 @@ gotest = (set -o pipefail; go test -json $(TESTFLAGS) $(1) | go run ./services/i
 PROVINCES ?= 2
 
 # $(call group,TITLE,PATTERN) lists the targets whose names match; with a third argument -v, the others.
-group = echo; echo '$(1)'; grep -hE '^[a-z-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -E $(3) '^($(2)):' | awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
-TO_TRY     := help|up|demo|down
-TO_INSTALL := optimised|package|install|uninstall
-TO_DEVELOP := build|quick|test|check|unit|end-to-end|generate|pages|api|reference|compare|clean
-TO_MERGE   := ci|test-all|race|system|model-ci|drill-ci|compare-data|alerts
+group = echo '$(1)'; grep -hE '^[a-z0-9-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -E $(3) '^($(2)):' | awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'; echo
+TO_TRY     := up|demo|tour|down
+TO_INSTALL := optimised|uploader|package|install|uninstall
+TO_DEVELOP := help|help-all|build|quick|test|check|unit|end-to-end|generate|pages|api|reference|compare|clean
+TO_MERGE   := ci|test-all|race|system|model-ci|drill-ci|compare-data|alerts|check-pages
 TO_MEASURE := prove|profile|bench[a-z-]*
 
-.PHONY: help
-help: ## list the targets
+.PHONY: help help-all
+help: ## list the everyday targets
+	@$(call group,Trying it,$(TO_TRY))
+	@$(call group,Installing it,package|install)
+	@$(call group,Changing the code,build|quick|test|check|ci|prove)
+	@echo 'make help-all lists the rest: single suites, benchmarks, generators and release checks.'
+
+help-all: ## list all targets
 	@$(call group,Trying it,$(TO_TRY))
 	@$(call group,Installing it,$(TO_INSTALL))
 	@$(call group,Changing the code,$(TO_DEVELOP))
@@ -129,7 +135,7 @@ uploader: ## the sites' uploader for Windows and Linux, in dist/uploader/
 	@GOARCH= go run ./services/internal/notices -version $(VERSION) -out dist/uploader dist/uploader/qianma-upload*
 
 .PHONY: package
-package: stage uploader ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for Kunpeng and Phytium hosts
+package: stage uploader ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for ARM
 	@set -e; version=$$($(NATIVE) --version); arch=$(ARCH); rm -f dist/*.deb dist/*.rpm dist/*.tar.gz; \
 	  tar -C dist --owner 0 --group 0 --transform "s,^stage,qianma-$$version," -czf dist/qianma-$$version-linux-$$arch.tar.gz stage; \
 	  for kind in deb rpm; do [ $$kind = deb ] || version=$${version//-/.}; VERSION=$$version ARCH=$$arch GOARCH= GOFLAGS= go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0 package \
@@ -163,29 +169,20 @@ check-pages: ## type check, lint and unit tests of the pages' source; needs npm
 libraries: ## check the carried JavaScript libraries against their published packages; needs npm
 	@services/package/libraries
 
-.PHONY: alert-drills
-alert-drills: build ## cause what alerts are for, on a province that Prometheus watches: each fires, and is silent otherwise
-	@QIANMA_ALERTS=1 QIANMA_BIN=$(CURDIR)/bin go test -tags system -run TestAlerts -count 1 -v -timeout 30m ./services/systemtest/...
-
 .PHONY: up
 up: build ## start a province in DATA (./data); ARGS go to qianma up
 	@exec bin/qianma up --data $(DATA) $(ARGS)
 
 .PHONY: demo
-demo: build ## a province in ./data-demo with an invented week in it, and a link for each user; ARGS go to qianma demo
+demo: build ## a province with an invented week, and a link for each user
 	@bin/qianma demo $(ARGS)
-
-.PHONY: screenshots
-screenshots: build ## retake docs/screenshots.png from the demo; needs chromium
-	@command -v chromium >/dev/null || { echo 'screenshots: there is no chromium on PATH'; exit 1; }
-	@QIANMA_BIN=$(CURDIR)/bin QIANMA_SCREENSHOTS=$(CURDIR)/docs/screenshots.png go test $(TESTFLAGS) -tags system -run '^TestDemo$$' -count 1 ./services/systemtest
 
 .PHONY: down
 down: ## stop the province in DATA
 	@bin/qianma down --data $(DATA)
 
 .PHONY: quick
-quick: ## checks and unit tests of what your changes affect, or the last commit; BASE=REVISION for all since then
+quick: ## checks and unit tests of what your changes affect
 	@.ci/quick
 
 .PHONY: test
@@ -202,7 +199,7 @@ HAS_RELEASE = $(shell git rev-parse --quiet --verify '$(RELEASE)^{commit}' 2>/de
 STAGES ?= background:check,race-build,model-ci unit background:check-pages,alerts end-to-end system \
           $(if $(HAS_RELEASE),compare-data,$(warning git lacks $(RELEASE): compare-data is left out)) drill-ci wait race
 .PHONY: ci
-ci: ## check, alerts, test, most of test-all and compare-data, with the time of each stage; STAGES='unit race' runs only those
+ci: ## all that CI runs; STAGES='unit race' runs only those
 	@RACE='$(RACE_CI)' .ci/stages $(STAGES)
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
@@ -213,7 +210,7 @@ release-check: ## as root: every suite that CI omits, with one table of results;
 	@.ci/release-check $(RELEASE_SUITES)
 
 .PHONY: check gofmt released-names vet staticcheck
-check: gofmt released-names vet staticcheck reference-check api-check ## gofmt, the exported names of the releases, vet, staticcheck, the generated reference and clients
+check: gofmt released-names vet staticcheck reference-check api-check ## gofmt, vet, staticcheck, released names and generated files
 
 gofmt:
 	@bad=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go' 2>/dev/null || find . -name '*.go')); \
@@ -228,6 +225,19 @@ vet:
 
 staticcheck:
 	GOGC=400 GOMEMLIMIT=6GiB go tool staticcheck -tags system $(PACKAGES)
+
+# govulncheck is not in go.mod: only this target builds it. VULNDB can name a mirror, or a copy as file:///PATH.
+GOVULNCHECK := bin/tools/v1.11.0/govulncheck
+VULNDB      ?= https://vuln.go.dev
+bin/tools/%/govulncheck:
+	GOBIN=$(CURDIR)/$(@D) go install golang.org/x/vuln/cmd/govulncheck@$*
+
+.PHONY: vulncheck
+vulncheck: $(GOVULNCHECK) ## known vulnerabilities that the code can reach; needs the database at VULNDB
+	@about=$$(timeout 60 $< -db '$(VULNDB)' -version 2>&1); grep -q '^DB updated' <<<"$$about" || { echo "$$about"; \
+	  echo 'vulncheck: NOTHING WAS CHECKED, because the vulnerability database $(VULNDB) cannot be read.'; \
+	  echo '  what to do: run this on a machine that reaches it, or set VULNDB to a mirror or to file:///PATH of a copy'; exit 1; } >&2
+	$(TOOL_ENV) $< -db '$(VULNDB)' $(PACKAGES)
 
 .PHONY: generate
 generate: pages ## write the Go code of the contracts from their .proto files, and the pages' bundles
@@ -316,27 +326,81 @@ compare-requests:
 compare-data: build ## data that BASE stored opens in this build, and gives the same answers
 	@BASE='$(or $(BASE),$(RELEASE))' RELEASE=$(RELEASE) chaos/compare data
 
-.PHONY: years
+# One rule runs the system tests and benchmarks that have a target of their own.
+# SYSTEM_ARGS are a target's arguments of `go test`, and SYSTEM_ENV is its environment.
+SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves system-bookings exchange places restore-erased \
+        bench-travel bench-exchange bench-pages bench-webhook bench-years bench-scale
+.PHONY: $(SYSTEM_TARGETS)
+$(SYSTEM_TARGETS):
+	@QIANMA_BIN=$(CURDIR)/bin $(SYSTEM_ENV) go test $(TESTFLAGS) -tags system -count 1 -v -timeout 60m ./services/systemtest $(SYSTEM_ARGS)
+
+# $(call benchmark,PATTERN,BENCHTIME)
+benchmark = -run '^$$' -bench '$(1)' -benchtime $(2) -timeout 0
+
+alert-drills: build ## cause what alerts are for, on a province that Prometheus watches: each fires, and is silent otherwise
+alert-drills: SYSTEM_ARGS = -run TestAlerts
+alert-drills: SYSTEM_ENV = QIANMA_ALERTS=1
+
+screenshots: has-chromium build ## retake docs/screenshots.png from the demo; needs chromium
+screenshots: SYSTEM_ARGS = -run '^TestDemo$$'
+screenshots: SYSTEM_ENV = QIANMA_SCREENSHOTS=$(CURDIR)/docs/screenshots.png
+
 years: build ## three years of one province in four minutes: what ends is renewed, and it serves throughout
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run TestThreeYears -count 1 -v -timeout 30m ./services/systemtest/...
+years: SYSTEM_ARGS = -run TestThreeYears
 
-.PHONY: upgrade
 upgrade: build ## a province of each release comes to this build, goes back and comes again, under load; FROM=0.2 for one
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run 'TestUpgradeFromRelease$(subst .,,$(FROM))' -count 1 -v -timeout 60m ./services/systemtest/...
+upgrade: SYSTEM_ARGS = -run 'TestUpgradeFromRelease$(subst .,,$(FROM))'
 
-.PHONY: readers
 readers: build ## add and remove a non-voting display and two middle stores through province.yaml
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestReadersComeAndGo$$' -count 1 -v -timeout 20m ./services/systemtest
+readers: SYSTEM_ARGS = -run '^TestReadersComeAndGo$$'
 
-.PHONY: six-hosts
 six-hosts: package ## as root: from a package and six machines, made of namespaces, to a province that serves
-	@QIANMA_BIN=$(CURDIR)/$(STAGE)/lib/qianma QIANMA_PACKAGE=$$(ls $(CURDIR)/dist/*.deb) \
-	  go test -tags system -run 'TestSixHosts$(BEGIN)$$' -count 1 -v -timeout 60m ./services/systemtest/...
+six-hosts: SYSTEM_ARGS = -run 'TestSixHosts$(BEGIN)$$'
+six-hosts: SYSTEM_ENV = QIANMA_BIN=$(CURDIR)/$(STAGE)/lib/qianma QIANMA_PACKAGE=$$(ls $(CURDIR)/dist/*.deb)
 
-.PHONY: two-clouds
-two-clouds: build ## as root: deploy over sshd to hosts behind NAT, then lose a carrier and the control directory
+two-clouds: build cloud-tools ## as root: deploy over sshd to hosts behind NAT, then lose a carrier and the control directory
+two-clouds: SYSTEM_ARGS = -run TestTwoClouds
+two-clouds: SYSTEM_ENV = QIANMA_CLOUDS=1
+
+moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
+moves: SYSTEM_ARGS = -run '^TestMoves'
+
+system-bookings: build ## bookings on a province, until they have left every file, and after a restore
+system-bookings: SYSTEM_ARGS = -run '^TestAppointments$$'
+
+exchange: build ## real provinces: a ring of three, a link down for CUT (5m), carriers partitioned and lost, a restore
+exchange: SYSTEM_ARGS = -run '^TestExchange' -exchange.cut $(or $(CUT),5m)
+
+places: build ## a province gains trips and visits, has its clocks jump, and is restored
+places: SYSTEM_ARGS = -run '^TestPlacesFromGainToRestore$$'
+
+restore-erased: build ## a restore from an older backup brings no erased person back
+restore-erased: SYSTEM_ARGS = -run '^TestARestoreBringsNoErasedPersonBack$$'
+
+bench-travel: build ## the CPU time of ARRIVALS (100000) and ten statements about each, in two real provinces
+bench-travel: SYSTEM_ARGS = $(call benchmark,TravelDay,1x) -exchange.arrivals $(or $(ARRIVALS),100000)
+
+bench-exchange: build ## time 100 results from one real province to the code in another
+bench-exchange: SYSTEM_ARGS = $(call benchmark,Exchange,100x)
+
+bench-pages: optimised ## how long a phone waits for its code on a slow line; a minute, with Chromium
+bench-pages: SYSTEM_ARGS = $(call benchmark,PhoneOnSlow4G,10x)
+
+bench-webhook: optimised ## tell 100,000 people through a gateway that fails for ten minutes, and lose a carrier
+bench-webhook: SYSTEM_ARGS = $(call benchmark,Webhook,1x)
+
+bench-years: build ## DAYS (120) of PEOPLE (2000) under a period of 30 days: disks level off, and a scan finds nothing that should be gone
+bench-years: SYSTEM_ARGS = $(call benchmark,^BenchmarkYears$$,1x) -args -days $(or $(DAYS),120) -people $(or $(PEOPLE),2000)
+
+bench-scale: build ## the same tests and codes on 3, 6 and 12 hosts of a carrier: what each process costs; six minutes
+bench-scale: SYSTEM_ARGS = $(call benchmark,^BenchmarkScale$$,1x) -args -scale-tests $(or $(TESTS),1300) -scale-codes $(or $(CODES),3000)
+
+.PHONY: has-chromium cloud-tools
+has-chromium:
+	@command -v chromium >/dev/null || { echo 'screenshots: there is no chromium on PATH'; exit 1; }
+
+cloud-tools:
 	@services/package/install-tools openssh-server openssh-client iproute2 nftables nginx curl
-	@QIANMA_BIN=$(CURDIR)/bin QIANMA_CLOUDS=1 go test -tags system -run TestTwoClouds -count 1 -v -timeout 30m ./services/systemtest
 
 # The package of an earlier revision, built without the compiler's profile. With $(MAKE), a dry run would build it.
 bin/guest/%.deb:
@@ -348,10 +412,6 @@ guest: package bin/guest/$(RELEASE).deb ## as root: the .deb under systemd in a 
 	@services/package/install-tools qemu-system-x86 e2fsprogs
 	@apt-get update -qq # for the guest's packages
 	@services/package/guest/run dist/*.deb bin/guest/$(RELEASE).deb $(SUITES)
-
-.PHONY: moves
-moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestMoves' -count 1 -v -timeout 30m ./services/systemtest
 
 .PHONY: upgrade-hosts
 upgrade-hosts: ## as root: six machines with the programs of release 0.1 come to this build, go back and come again
@@ -384,10 +444,6 @@ sim-ci: ## every named schedule of the simulation, replayed, and 20 seeds of it;
 .PHONY: sim-bookings
 sim-bookings: ## SEEDS (10000) schedules of bookings with partitions, lost disks and restores
 	@go test $(TESTFLAGS) -run '^TestSchedules' -v -count 1 ./nucleic/internal/appointments/sales -args -schedules $(or $(SEEDS),10000)
-
-.PHONY: system-bookings
-system-bookings: build ## bookings on a province, until they have left every file, and after a restore
-	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestAppointments$$' -count 1 -v ./services/systemtest
 
 .PHONY: bench-bookings
 bench-bookings: ## the CPU of 26,000 sites and a million bookings on one replica
@@ -443,18 +499,6 @@ profile: build ## measure services/province.pgo anew, which optimises builds; fo
 bench-audit: ## search an audit log of ten million entries; 3 GiB of disk for some minutes
 	go test ./cluster/audit -run '^$$' -bench Search -benchtime 1x -entries 10000000 -v
 
-.PHONY: exchange
-exchange: build ## real provinces: a ring of three, a link down for CUT (5m), carriers partitioned and lost, a restore
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestExchange' -count 1 -v -timeout 30m ./services/systemtest -exchange.cut $(or $(CUT),5m)
-
-.PHONY: bench-travel
-bench-travel: build ## the CPU time of ARRIVALS (100000) and ten statements about each, in two real provinces
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench TravelDay -benchtime 1x -timeout 0 ./services/systemtest -exchange.arrivals $(or $(ARRIVALS),100000)
-
-.PHONY: bench-exchange
-bench-exchange: build ## time 100 results from one real province to the code in another
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Exchange -benchtime 100x ./services/systemtest
-
 .PHONY: bench-peers
 bench-peers: optimised bin/prove ## our speed and that of PostgreSQL; as root, an hour
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-peers
@@ -471,35 +515,9 @@ bench-officers: optimised ## lists, people freed, a draft of the rules and workl
 bench-outside: optimised ## check our load generator against wrk; as root
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-outside
 
-.PHONY: bench-pages
-bench-pages: optimised ## how long a phone waits for its code on a slow line; a minute, with Chromium
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench PhoneOnSlow4G -benchtime 10x ./services/systemtest
-
-.PHONY: bench-webhook
-bench-webhook: optimised ## tell 100,000 people through a gateway that fails for ten minutes, and lose a carrier
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Webhook -benchtime 1x -timeout 1h ./services/systemtest
-
 .PHONY: bench-growth
 bench-growth: optimised bin/prove ## what grows with the population, restarts, an emptied middle store
 	@QIANMA=bin/qianma loadtest/bench-growth
-
-.PHONY: bench-years
-bench-years: build ## DAYS (120) of PEOPLE (2000) under a period of 30 days: disks level off, and a scan finds nothing that should be gone
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkYears$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
-	  -args -days $(or $(DAYS),120) -people $(or $(PEOPLE),2000)
-
-.PHONY: bench-scale
-bench-scale: build ## the same tests and codes on 3, 6 and 12 hosts of a carrier: what each process costs; six minutes
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkScale$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
-	  -args -scale-tests $(or $(TESTS),1300) -scale-codes $(or $(CODES),3000)
-
-.PHONY: places
-places: build ## a province gains trips and visits, has its clocks jump, and is restored
-	QIANMA_BIN=$(CURDIR)/bin go test -tags system -count 1 -v -run '^TestPlacesFromGainToRestore$$' ./services/systemtest
-
-.PHONY: restore-erased
-restore-erased: build ## a restore from an older backup brings no erased person back
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -count 1 -v -run '^TestARestoreBringsNoErasedPersonBack$$' ./services/systemtest
 
 .PHONY: bench-search
 bench-search: ## searches near a case behind VISITS (7 million) of one day
