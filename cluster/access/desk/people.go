@@ -1,13 +1,16 @@
 package desk
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
+	"qianma/cluster/access"
 	"qianma/cluster/access/signin"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -57,7 +60,7 @@ func (d *Desk) browse(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	var address string
-	if b.Attempt, address, err = d.Provider.Begin(r.Context(), public+donePath); err != nil {
+	if b.Attempt, address, err = d.Provider.BeginAs(r.Context(), public+donePath, b.Role); err != nil {
 		return err
 	}
 	raw, err := json.Marshal(&b)
@@ -166,6 +169,9 @@ func (d *Desk) signedIn(r *http.Request, a signin.Attempt, state, code, role str
 		return "", err
 	}
 	c, pass, err := d.Grants.SignedIn(who.Principal, role, who.Persons, d.Clock.Now())
+	if err != nil || !isSelf(c) {
+		err = cmp.Or(who.CheckStaff(), err) // so one factor does not even reveal who has a grant
+	}
 	if err != nil {
 		return "", err
 	}
@@ -173,6 +179,11 @@ func (d *Desk) signedIn(r *http.Request, a signin.Attempt, state, code, role str
 	v.Caller = &c // proved just now
 	v.Wrote("signed in")
 	return pass, nil
+}
+
+// isSelf reports whether a caller can act only for certain persons.
+func isSelf(c access.Caller) bool {
+	return c.Roles == access.RolesOf(access.Self) && !slices.Contains(c.Persons, access.EveryPerson)
 }
 
 // emergency is POST /v1/access/emergency: an operator asks for a pass for somebody who

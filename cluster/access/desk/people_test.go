@@ -10,12 +10,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/access/signin"
 	"qianma/cluster/access/signin/signintest"
 	"qianma/cluster/clock"
 	"qianma/cluster/gossip"
+	"qianma/cluster/identity"
 	"qianma/cluster/web"
 )
 
@@ -128,6 +130,54 @@ func TestAPageAtAnotherAddressIsToldSo(t *testing.T) {
 		q := url.Values{"to": {"/office"}, "from": {from}, "key": {strings.Repeat("A", 43) + "="}}
 		if got := r.send(httptest.NewRequest("GET", "/v1/access/sign-in?"+q.Encode(), nil)).Header.Get("Location"); !strings.HasPrefix(got, want) {
 			t.Errorf("from %s to %q", from, got)
+		}
+	}
+}
+
+// Goal: one factor, even an hour ago, gives a citizen's pass and never a pass of staff.
+// Method: zhang.wei is an officer and a citizen; li.na is only a citizen.
+func TestOnlyStaffNeedTwoFactors(t *testing.T) {
+	r, idp, fiveMinutes := open(t), signintest.Start(t), 300
+	r.provider(t.TempDir(), signin.Config{Issuer: idp.URL, Client: "qianma", Persons: "codes", ACR: []string{"high"}, MaxAge: &fiveMinutes})
+	line, _, _, err := r.Grants.Grant(access.Wish{Principal: "zhang.wei", Roles: []string{"officer"}}, nil, r.Clock.Now())
+	if err == nil {
+		_, err = r.Grants.Take(line)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	const signedIn, refused = http.StatusSeeOther, http.StatusUnauthorized
+	for _, c := range []struct {
+		name, role, acr string
+		age             time.Duration // 0: the provider does not say
+		want            int
+	}{
+		{"li.na", "citizen", "", 0, signedIn},
+		{"li.na", "citizen", "", time.Hour, signedIn},
+		{"li.na", "citizen", "", 13 * time.Hour, refused},
+		{"li.na", "officer", "", time.Second, refused},
+		{"zhang.wei", "citizen", "", time.Hour, signedIn},
+		{"zhang.wei", "officer", "", time.Second, refused},
+		{"zhang.wei", "citizen,officer", "", time.Second, refused},
+		{"zhang.wei", "", "", time.Second, refused},
+		{"zhang.wei", "officer", "high", time.Hour, refused},
+		{"zhang.wei", "officer", "high", time.Second, signedIn},
+	} {
+		claims := map[string]any{"codes": identity.Person{1}.String()}
+		if c.age > 0 {
+			claims["auth_time"] = r.Clock.Now().Add(-c.age).Unix()
+		}
+		idp.Is(signintest.Identity{Subject: c.name, ACR: c.acr, More: claims})
+		first := r.send(httptest.NewRequest("GET", "/v1/access/sign-in?role="+c.role, nil))
+		form := first.Header.Get("Location")
+		asStaff := strings.Contains(form, "acr_values=high") || strings.Contains(form, "max_age=300")
+		if asStaff == (c.role == "citizen") {
+			t.Errorf("%+v: the provider is asked %s", c, form)
+		}
+		back := httptest.NewRequest("GET", idp.Visit(t, form), nil)
+		back.AddCookie(first.Cookies()[0])
+		if got := r.send(back); got.StatusCode != c.want || strings.HasPrefix(got.Header.Get("Location"), "/#pass=") != (c.want == signedIn) {
+			t.Errorf("%+v: %s, to %q", c, got.Status, got.Header.Get("Location"))
 		}
 	}
 }

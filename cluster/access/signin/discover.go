@@ -70,7 +70,7 @@ func (p *Provider) load() (k *known, err error) {
 		return nil, p.mistake("the field issuer is missing, or does not begin with https://", "copy it from the provider's /.well-known/openid-configuration")
 	case k.Client == "":
 		return nil, p.mistake("the field client is missing", "write the province's client id at the provider")
-	case k.maxAge() < 0:
+	case k.maxAgeStaff() < 0:
 		return nil, p.mistake("the field max_age is negative", "write a number of seconds")
 	case k.Authority == "":
 		return k, nil

@@ -38,7 +38,7 @@ type Config struct {
 	// Public is how browsers reach the province: https://code.example. Its path
 	// /v1/access/sign-in/done is registered at the provider.
 	Public string `json:"public,omitempty"`
-	// ACR are the values of acr that stand for two factors; the first is asked for.
+	// ACR are the values of acr that stand for two factors; the first is asked of staff.
 	// Without them amr has to show two.
 	ACR       []string `json:"acr,omitempty"`
 	Scopes    []string `json:"scopes,omitempty"`    // beside openid
@@ -48,19 +48,23 @@ type Config struct {
 	// Authority is a PEM file beside this one, with the certificate authority of a provider
 	// that the machine does not trust.
 	Authority string `json:"authority,omitempty"`
-	// MaxAge is how many seconds ago somebody may have authenticated at the provider, which
-	// then has to say when. Without it twelve hours are asked for, and checked if it says.
+	// MaxAge is how many seconds ago staff may have authenticated at the provider, which then has
+	// to say when. Without it, and for citizens, twelve hours are asked for, and checked if it says.
 	MaxAge *int `json:"max_age,omitempty"`
 	// Staff limits how staff sign in, and for how long.
 	Staff access.StaffPolicy `json:"staff,omitzero"`
 }
 
-func (c *Config) maxAge() int {
+const maxAgeDefault = 12 * 60 * 60 // seconds
+
+func (c *Config) maxAgeStaff() int {
 	if c.MaxAge == nil {
-		return 12 * 60 * 60
+		return maxAgeDefault
 	}
 	return *c.MaxAge
 }
+
+func (c *Config) maxAgeSelf() int { return max(c.maxAgeStaff(), maxAgeDefault) }
 
 // attemptMax is how long a sign-in may take, from the provider's form to the end.
 const attemptMax = 10 * time.Minute
@@ -77,6 +81,17 @@ type Attempt struct {
 type Person struct {
 	Principal string
 	Persons   []string // pseudonyms that the provider vouches for
+
+	checkStaff func() error
+}
+
+// CheckStaff returns an error unless the person has shown what staff must show: two factors, within
+// max_age. Whoever gives a Person more than a citizen's own rights must call it.
+func (who Person) CheckStaff() error {
+	if who.checkStaff == nil {
+		return errOne
+	}
+	return who.checkStaff()
 }
 
 // Provider is the identity provider of a province.
@@ -161,21 +176,31 @@ func (p *Provider) Public(ctx context.Context) (string, error) {
 	return k.Config.Public, nil
 }
 
-// Begin is an attempt, and the address where the person signs in.
+// Begin is an attempt, and the address where the person signs in. It asks for what staff must show.
 func (p *Provider) Begin(ctx context.Context, redirect string) (a Attempt, address string, err error) {
+	return p.BeginAs(ctx, redirect, "")
+}
+
+// BeginAs is Begin for somebody who wants a role. A citizen is not asked for two factors.
+func (p *Provider) BeginAs(ctx context.Context, redirect, role string) (a Attempt, address string, err error) {
 	k, err := p.open(ctx)
 	if err != nil {
 		return a, "", err
 	}
 	a = Attempt{Redirect: redirect, State: rand.Text(), Nonce: rand.Text(), Verifier: oauth2.GenerateVerifier()}
-	options := []oauth2.AuthCodeOption{oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier), oauth2.SetAuthURLParam("max_age", strconv.Itoa(k.maxAge()))}
-	if len(k.ACR) > 0 {
+	options := []oauth2.AuthCodeOption{oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)}
+	maxAge := k.maxAgeStaff()
+	if role == access.Self.String() {
+		maxAge = k.maxAgeSelf()
+	} else if len(k.ACR) > 0 {
 		options = append(options, oauth2.SetAuthURLParam("acr_values", k.ACR[0]))
 	}
+	options = append(options, oauth2.SetAuthURLParam("max_age", strconv.Itoa(maxAge)))
 	return a, k.flow(redirect).AuthCodeURL(a.State, options...), nil
 }
 
-// Finish is who an attempt has shown somebody to be.
+// Finish is who an attempt has shown somebody to be. A citizen, for whom the provider names
+// persons, need not pass Person.CheckStaff; everybody else has passed it.
 func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (who Person, err error) {
 	k, err := p.open(ctx)
 	if err != nil {
@@ -209,29 +234,43 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (w
 	return p.read(k, id)
 }
 
+// authentication is how and when somebody authenticated at the provider. All of it is optional.
+type authentication struct {
+	ACR      string   `json:"acr"`
+	AMR      []string `json:"amr"`
+	AuthTime float64  `json:"auth_time"`
+}
+
+func (a authentication) isOlderThan(seconds int, now time.Time) bool {
+	return a.AuthTime != 0 && now.Sub(time.Unix(int64(a.AuthTime), 0)) > time.Duration(seconds)*time.Second+attemptMax
+}
+
+func (p *Provider) checkStaff(k *known, a authentication) error {
+	switch {
+	case !two(k.ACR, a.ACR, a.AMR):
+		if len(k.ACR) > 0 || len(a.AMR) == 0 {
+			p.log("the provider does not confirm two factors: compare the field acr", fmt.Errorf("it says acr %.64q and amr %.16q", a.ACR, a.AMR))
+		}
+		return errOne
+	case a.AuthTime == 0 && k.MaxAge != nil:
+		return p.mistake("max_age is set, and the provider does not send the claim auth_time", "have the provider send it, or leave max_age out")
+	case a.isOlderThan(k.maxAgeStaff(), p.clock.Now()):
+		return errOld
+	}
+	return nil
+}
+
 // read takes from an identity what the province wants to know.
 func (p *Provider) read(k *known, id *oidc.IDToken) (who Person, err error) {
-	var factors struct {
-		ACR      string   `json:"acr"`
-		AMR      []string `json:"amr"`
-		AuthTime float64  `json:"auth_time"`
-	}
+	var shown authentication
 	var all map[string]any
-	if id.Claims(&factors) != nil || id.Claims(&all) != nil {
+	if id.Claims(&shown) != nil || id.Claims(&all) != nil {
 		return who, errNot
 	}
-	if !two(k.ACR, factors.ACR, factors.AMR) {
-		if len(k.ACR) > 0 || len(factors.AMR) == 0 {
-			p.log("the provider does not confirm two factors: compare the field acr", fmt.Errorf("it says acr %.64q and amr %.16q", factors.ACR, factors.AMR))
-		}
-		return who, errOne
-	}
-	switch age := p.clock.Now().Sub(time.Unix(int64(factors.AuthTime), 0)); {
-	case factors.AuthTime == 0 && k.MaxAge != nil:
-		return who, p.mistake("max_age is set, and the provider does not send the claim auth_time", "have the provider send it, or leave max_age out")
-	case factors.AuthTime != 0 && age > time.Duration(k.maxAge())*time.Second+attemptMax:
+	if shown.isOlderThan(k.maxAgeSelf(), p.clock.Now()) {
 		return who, errOld
 	}
+	who.checkStaff = func() error { return p.checkStaff(k, shown) }
 	who.Principal = id.Subject
 	if k.Principal != "" {
 		if who.Principal, _ = all[k.Principal].(string); who.Principal == "" {
@@ -248,6 +287,9 @@ func (p *Provider) read(k *known, id *oidc.IDToken) (who Person, err error) {
 	}
 	if k.Document != "" {
 		err = p.addDocument(&who, all[k.Document])
+	}
+	if err == nil && len(who.Persons) == 0 {
+		err = who.CheckStaff()
 	}
 	return who, err
 }

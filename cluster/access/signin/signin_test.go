@@ -76,6 +76,9 @@ func TestSignIn(t *testing.T) {
 			c.hand(&a, &state, &code)
 		}
 		got, err := p.Finish(t.Context(), a, state, code)
+		if err == nil {
+			err = got.CheckStaff()
+		}
 		if err != nil {
 			got.Principal = string(problem.From(err).Code)
 		}
