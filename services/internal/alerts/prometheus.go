@@ -4,5 +4,5 @@ package alerts
 // They need the metrics of several processes, of the probe or of backups.
 var PrometheusOnly = []string{
 	"QianmaNoCodes", "QianmaCodesFail", "QianmaCodesSlow", "QianmaResultsLate", "QianmaProxyRefuses", "QianmaProbeFails", "QianmaProbeStale",
-	"QianmaBackupOld", "QianmaBackupUnverified", "QianmaBackupUnknown", "QianmaNoTargets",
+	"QianmaProxyCertificate", "QianmaBackupOld", "QianmaBackupUnverified", "QianmaBackupUnknown", "QianmaNoTargets",
 }

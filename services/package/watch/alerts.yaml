@@ -365,6 +365,21 @@ groups:
         annotations:
           summary: 'the proxy of {{ $labels.carrier }} refuses {{ $value | humanizePercentage }} of phones with a saved code'
           runbook: 'docs/alerts.md#qianmaproxyrefuses'
+      # The last hour counts, so that a failed handshake does not resolve the alert.
+      - alert: QianmaProxyCertificate
+        expr: '(max_over_time(qianma_probe_certificate_expiry_timestamp_seconds[1h]) - time()) / 86400 < 7'
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the certificate of the proxy of {{ $labels.carrier }} has {{ $value | humanize }} days left'
+          runbook: 'docs/alerts.md#qianmaproxycertificate'
+      - alert: QianmaProxyCertificate
+        expr: '(max_over_time(qianma_probe_certificate_expiry_timestamp_seconds[1h]) - time()) / 86400 < 14'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the certificate of the proxy of {{ $labels.carrier }} has {{ $value | humanize }} days left'
+          runbook: 'docs/alerts.md#qianmaproxycertificate'
       - alert: QianmaProbeFails
         expr: 'qianma_probe_success == 0 and time() - qianma_probe_timestamp_seconds < 180'
         for: 3m

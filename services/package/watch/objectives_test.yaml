@@ -106,6 +106,20 @@ tests:
         eval_time: 3m
         exp_samples:
           - {labels: '{carrier="unicom"}', value: 1}
+  - name: certificates with 5, 10 and 30 days left, and one that was renewed
+    interval: 1m
+    input_series:
+      - {series: 'qianma_probe_certificate_expiry_timestamp_seconds{carrier="a"}', values: '432000x10 stale'}
+      - {series: 'qianma_probe_certificate_expiry_timestamp_seconds{carrier="b"}', values: '864000x20'}
+      - {series: 'qianma_probe_certificate_expiry_timestamp_seconds{carrier="c"}', values: '2592000x20'}
+      - {series: 'qianma_probe_certificate_expiry_timestamp_seconds{carrier="d"}', values: '432000x10 8640000x10'}
+    promql_expr_test:
+      - expr: 'count by (carrier, severity) (ALERTS{alertstate="firing", alertname="QianmaProxyCertificate"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{carrier="a", severity="critical"}', value: 1}
+          - {labels: '{carrier="a", severity="warning"}', value: 1}
+          - {labels: '{carrier="b", severity="warning"}', value: 1}
   - name: every public address fails
     interval: 1m
     input_series:

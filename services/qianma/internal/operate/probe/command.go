@@ -41,9 +41,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	var wg sync.WaitGroup
 	for i, carrier := range p.Names() {
 		wg.Go(func() {
-			refused := refusedShare(bounded, p, carrier)
+			expires, refused := certificateExpiry(bounded, p, carrier), refusedShare(bounded, p, carrier)
 			results[i] = run(bounded, p, carrier)
-			results[i].RefusedShare = refused
+			results[i].CertificateExpires, results[i].RefusedShare = expires, refused
 		})
 	}
 	wg.Wait()
@@ -57,6 +57,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 			out.Println(r.String())
 			if r.Overloaded() {
 				out.Println(r.Refusals())
+			}
+			if warning := r.CertificateWarning(); warning != "" {
+				out.Println(warning)
 			}
 		}
 	}
@@ -149,7 +152,10 @@ func metrics(name string, results []Result) string {
 	gauge("qianma_probe_code_seconds", "How long the probe waited for a code; 0 if it got none.", func(r Result) float64 { return r.CodeSeconds })
 	gauge("qianma_probe_delivery_seconds", "Time from the probe's result to its code; 0 if the probe failed or sent no swab.", func(r Result) float64 { return r.DeliverySeconds })
 	gauge("qianma_probe_refused_ratio", "Share of ten requests through the proxy, as from phones with a saved code, that were refused for overload.", func(r Result) float64 { return r.RefusedShare })
-	results = slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return r.Replication == nil })
+	all := results
+	results = slices.DeleteFunc(slices.Clone(all), func(r Result) bool { return r.CertificateExpires.IsZero() })
+	gauge("qianma_probe_certificate_expiry_timestamp_seconds", "When the certificate at the carrier's public address expires; absent without a proxy or a handshake.", func(r Result) float64 { return float64(r.CertificateExpires.Unix()) })
+	results = slices.DeleteFunc(slices.Clone(all), func(r Result) bool { return r.Replication == nil })
 	gauge("qianma_probe_replication_success", "1 if the probe's result reached the other carrier's code; absent if that carrier serves no codes.", func(r Result) float64 { return number[r.Replication.Arrived] })
 	gauge("qianma_probe_replication_seconds", "Time from the probe's result to the other carrier's code, or until the probe gave up.", func(r Result) float64 { return r.Replication.Seconds })
 	return b.String()

@@ -43,6 +43,8 @@ type Result struct {
 	DeliverySeconds float64   `json:"delivery_seconds"`       // from sending the result until the code shows it
 	RefusedShare    float64   `json:"refused_share,omitzero"` // of phones with a saved code, from 0 to 1
 
+	CertificateExpires time.Time `json:"certificate_expires,omitzero"` // of the proxy; zero if the probe saw no certificate
+
 	// Replication is DeliverySeconds for the other carrier's code. It is nil if that carrier serves no codes.
 	Replication *Replication `json:"replication,omitempty"`
 }

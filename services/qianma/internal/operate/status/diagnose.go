@@ -38,6 +38,8 @@ var runbooks = map[string]string{
 	"old_data":     "docs/alerts.md#qianmaoldcodes",
 	"host_down":    "docs/alerts.md#qianmaprocessdown",
 	"not_ready":    "docs/alerts.md#qianmaprocessdown",
+
+	"proxy_certificate": "docs/alerts.md#qianmaproxycertificate",
 }
 
 func (o *Overview) report(code, format string, args ...any) {
@@ -185,6 +187,9 @@ func (o *Overview) diagnoseProbe(carrier string) {
 	r := o.recentProbe(carrier)
 	if r.Overloaded() {
 		o.report("overload", "%s", r.Refusals())
+	}
+	if warning := r.CertificateWarning(); warning != "" {
+		o.report("proxy_certificate", "%s", warning)
 	}
 	switch {
 	case r.Failed != "":

@@ -115,6 +115,7 @@ func TestTheProbeShowsAProxyFault(t *testing.T) {
 		"Codes may not reach residents":           {Carrier: "mobile", At: now, Failed: probe.StepCode},
 		"! the last probe of mobile waited 3.0 s": {Carrier: "mobile", At: now, CodeSeconds: 3},
 		"! the proxy of mobile refuses about 90%": {Carrier: "mobile", At: now, RefusedShare: 0.9},
+		"proxy of mobile expires in 2.0 days":     {Carrier: "mobile", At: now, CertificateExpires: now.Add(48 * time.Hour)},
 		"Codes are degraded":                      {Carrier: "mobile", At: now, RefusedShare: 0.9},
 		"Codes are served  ":                      {Carrier: "mobile", At: now.Add(-time.Hour), Failed: probe.StepCode},
 	} {
