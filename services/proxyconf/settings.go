@@ -13,7 +13,7 @@ import (
 type Settings struct {
 	// ServerCores is how many cores each code server and nucleic process can use. It sizes the limits.
 	ServerCores int `yaml:"server_cores" json:"server_cores,omitempty"`
-	// Reserved lists, by carrier, where the carrier's own name reaches its proxy: a local address, a port
+	// Reserved lists, by carrier, where the carrier's own name reaches its proxies: a local address, a port
 	// or both. Each entry is a listener whose queue the crowd at the shared name cannot fill.
 	Reserved map[string][]string `yaml:"reserved" json:"reserved,omitempty"`
 	// IPv6 makes the proxies listen on IPv6 too.

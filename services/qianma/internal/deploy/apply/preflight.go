@@ -31,23 +31,19 @@ func (j *job) runPreflight(ctx context.Context, logins map[string]loginFacts) er
 	ctx, cancel := context.WithTimeout(ctx, j.Wait)
 	defer cancel()
 	p := &preflight{job: j, agents: map[string]*agent{}, found: map[control.Finding][]string{}}
-	p.onEachHost(func(h province.Host) { p.examine(ctx, h, logins[h.Name]) })
+	loginToEach(p.site.Hosts, func(_ int, h province.Host) { p.examine(ctx, h, logins[h.Name]) })
 	if len(p.agents) > 0 {
 		j.out.Println("checking " + list(slices.Sorted(maps.Keys(p.agents))) + " before anything is installed")
-		p.onEachHost(func(h province.Host) { p.connect(ctx, h) })
+		var wg sync.WaitGroup
+		for _, h := range p.site.Hosts {
+			wg.Go(func() { p.connect(ctx, h) })
+		}
+		wg.Wait()
 	}
 	for _, a := range p.agents {
 		a.close()
 	}
 	return p.verdict()
-}
-
-func (p *preflight) onEachHost(do func(province.Host)) {
-	var wg sync.WaitGroup
-	for _, h := range p.site.Hosts {
-		wg.Go(func() { do(h) })
-	}
-	wg.Wait()
 }
 
 // record keeps a machine's findings. A check that could not run is no reason to refuse the machine.

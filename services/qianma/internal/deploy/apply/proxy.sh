@@ -35,6 +35,24 @@ reload() {
 	fail "nginx refused to reload, and serves its old configuration: $(grep -F '[emerg]' /var/log/nginx/error.log | tail -n 2)"
 }
 
+# can_bind ADDRESS. Without ip, nginx -t decides.
+can_bind() {
+	case $1 in *:*) family=ipv6 ;; *) family=ipv4 ;; esac
+	[ "$(sysctl -n "net.$family.ip_nonlocal_bind" 2>/dev/null)" = 1 ] || ! command -v ip >/dev/null ||
+		ip route get "$1" 2>/dev/null | grep -q '^local '
+}
+
+# All proxies of a carrier get one file with its reserved addresses, and each can bind only its own.
+keep_own_listeners() {
+	reserved=$(sed -n 's/^listen \[\{0,1\}\([0-9a-f.:]*\)\]\{0,1\}:[0-9]* .*/\1/p' "$1" | grep -vxF :: || true)
+	own=
+	for address in $reserved; do
+		if can_bind "$address"; then own=$address; else sed -i "/^listen \[\{0,1\}$address\]\{0,1\}:[0-9]* /d" "$1"; fi
+	done
+	[ -z "$reserved" ] || [ -n "$own" ] ||
+		fail "this machine has none of the reserved addresses: add its own to proxy.reserved, or set ip_nonlocal_bind=1 for a floating address"
+}
+
 command -v nginx >/dev/null || install_nginx || fail "nginx could not be installed: install your distribution's package"
 main=$(nginx -V 2>&1 | sed -n 's/.*--conf-path=\([^ ]*\).*/\1/p')
 [ -f "$main" ] || fail "nginx -V names no configuration file: use your distribution's nginx"
@@ -42,6 +60,7 @@ live=${main%/*}
 
 user=$(sed -n 's/^[[:space:]]*user[[:space:]]\{1,\}\([^;]*\);.*/\1/p' "$main")
 sed -i "s/^user [^;]*;/user ${user:-nobody};/" "$here/nginx/nginx.conf"
+keep_own_listeners "$here/nginx/qianma/admission.conf"
 
 cp -RL "$live" "$here/trial" 2>/dev/null || true # nginx reports a dangling link if it matters
 cp -R "$here/nginx/." "$here/trial/"

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 )
@@ -32,6 +34,19 @@ func login(h province.Host) string {
 		return h.SSH
 	}
 	return h.SSH + "@" + cmp.Or(h.DNS, h.Address)
+}
+
+// loginsMax keeps below sshd's default MaxStartups: past ten logins under way, a bastion drops new ones at random.
+const loginsMax = 8
+
+// loginToEach calls do, which may log in once, for all hosts concurrently, and waits for all calls.
+func loginToEach(hosts []province.Host, do func(i int, h province.Host)) {
+	var logins errgroup.Group
+	logins.SetLimit(loginsMax)
+	for i, h := range hosts {
+		logins.Go(func() error { do(i, h); return nil })
+	}
+	_ = logins.Wait()
 }
 
 // errorLines is how many of the last lines of ssh an error shows.

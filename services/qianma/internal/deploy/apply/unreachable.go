@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/operate/status"
@@ -27,14 +26,12 @@ func (j *job) checkHosts(ctx context.Context) error {
 	}
 	hosts := slices.DeleteFunc(slices.Clone(j.site.Hosts), j.isDraining)
 	facts, loginErrs := make([]loginFacts, len(hosts)), make([]error, len(hosts))
-	var wg sync.WaitGroup
-	for i, h := range hosts {
+	loginToEach(hosts, func(i int, h province.Host) {
 		_, answers := j.answer(h)
 		if install := !answers || len(j.Package) > 0; install && h.SSH != "" {
-			wg.Go(func() { facts[i], loginErrs[i] = j.probe(ctx, h) })
+			facts[i], loginErrs[i] = j.probe(ctx, h)
 		}
-	}
-	wg.Wait()
+	})
 	logins := map[string]loginFacts{}
 	for i, h := range hosts {
 		switch err := loginErrs[i]; {
