@@ -18,6 +18,9 @@ import (
 	cdx "github.com/CycloneDX/cyclonedx-go"
 )
 
+// specVersion is not the library's default, 1.7, which tools such as Dependency-Track refuse.
+const specVersion = cdx.SpecVersion1_6
+
 func main() {
 	version := flag.String("version", "", "the version of the programs")
 	out := flag.String("out", ".", "the `folder` to write to")
@@ -42,7 +45,8 @@ func run(version, out string, programs []string) error {
 		fmt.Fprintf(&licences, "%s\n%s %s\nSource: %s\n\n%s\n", strings.Repeat("=", 80), c.name, c.version, c.source, text)
 	}
 	var sbom bytes.Buffer
-	if err := cdx.NewBOMEncoder(&sbom, cdx.BOMFileFormatJSON).SetPretty(true).Encode(billOfMaterials(version, components)); err != nil {
+	encoder := cdx.NewBOMEncoder(&sbom, cdx.BOMFileFormatJSON).SetPretty(true)
+	if err := encoder.EncodeVersion(billOfMaterials(version, components), specVersion); err != nil {
 		return err
 	}
 	return errors.Join(

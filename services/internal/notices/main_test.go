@@ -21,6 +21,9 @@ func TestLinkedModulesAreListed(t *testing.T) {
 			t.Errorf("%s does not have %q once (%v)", name, want, err)
 		}
 	}
+	if sbom, _ := os.ReadFile(filepath.Join(out, "sbom.cdx.json")); !strings.Contains(string(sbom), `"specVersion": "1.6"`) {
+		t.Errorf("the list is not CycloneDX 1.6: %.200s", sbom)
+	}
 }
 
 func TestEveryBrowserLibraryIsListed(t *testing.T) {
