@@ -260,8 +260,11 @@ func (l leaderless) View(ctx context.Context, shard int, linearizable bool) (mac
 	if !linearizable {
 		return l.Proposer.View(ctx, shard, false)
 	}
-	deadline, _ := ctx.Deadline()
-	l.patience <- time.Until(deadline)
+	if deadline, bounded := ctx.Deadline(); bounded {
+		l.patience <- time.Until(deadline)
+	} else {
+		l.patience <- 24 * time.Hour // for ever
+	}
 	return nil, context.DeadlineExceeded
 }
 
