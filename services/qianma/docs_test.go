@@ -79,7 +79,7 @@ func model(t *testing.T) *kong.Node {
 // unknown is what a piece of code names and the command line does not have.
 func unknown(root *kong.Node, code string) (out []string) {
 	for _, m := range typed.FindAllStringSubmatch(code, -1) {
-		if why := wrong(root, strings.Fields(m[1])); why != "" {
+		if why := wrong(root, withHelpFlag(strings.Fields(m[1]))); why != "" {
 			out = append(out, "qianma"+m[1]+": "+why)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -70,24 +71,63 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	return nil
 }
 
-// printOverview names the top-level commands on one screen.
+// firstCommands are those that a newcomer needs, in the order of need.
+var firstCommands = []struct{ name, purpose string }{
+	{"demo", "Start a province with sample data, and a link for each kind of user"},
+	{"up", "Start an empty province on this machine"},
+	{"down", "Stop a province"},
+	{"status", "See whether people are served, and what is wrong"},
+	{"upload", "Upload a file of swabs, results, doses or restrictions"},
+	{"code", "Show a person's health code"},
+	{"drill", "Run a chaos drill: inject faults, and check that nothing is lost"},
+	{"load", "Run a load test, and read back every acknowledged write"},
+	{"apply", "Deploy a province to several hosts, or change it"},
+}
+
+// printOverview describes the first commands and names all others, on one screen.
 func printOverview(w io.Writer, app *kong.Application) {
 	fmt.Fprintf(w, "Usage: qianma <command> [flags]\n\n%s\n\n", app.Help)
-	for _, group := range groups {
-		var names []string
-		for _, command := range app.Children {
-			if command.Group != nil && command.Group.Key == group.Key {
-				names = append(names, command.Name)
-			}
-		}
-		fmt.Fprintf(w, "  %-13s%s\n", group.Title, strings.Join(names, " "))
+	described := map[string]bool{}
+	for _, command := range firstCommands {
+		fmt.Fprintf(w, "  %-8s%s\n", command.name, command.purpose)
+		described[command.name] = true
 	}
-	fmt.Fprint(w, `
-  qianma demo              start a province with sample data
-  qianma status            see whether people are served
-  qianma COMMAND --help    flags and examples of a command
-  qianma --help-all        every command, with a description
-`)
+	var others []string
+	for _, command := range app.Children {
+		if !command.Hidden && !described[command.Name] {
+			others = append(others, command.Name)
+		}
+	}
+	slices.Sort(others)
+	line := "More:"
+	fmt.Fprintln(w)
+	for _, name := range others {
+		if len(line)+1+len(name) > screenWidth {
+			fmt.Fprintln(w, line)
+			line = " "
+		}
+		line += " " + name
+	}
+	fmt.Fprintf(w, "%s\n\n'qianma help COMMAND' shows flags and examples; '--help-all' describes all.\n", line)
+}
+
+const screenWidth = 80
+
+// withHelpFlag turns `help COMMAND` into `COMMAND --help`. It drops all flags.
+func withHelpFlag(args []string) []string {
+	if len(args) == 0 || args[0] != "help" {
+		return args
+	}
+	var command []string
+	for _, word := range args[1:] {
+		if strings.HasPrefix(word, "-") {
+			break
+		}
+		if word != "help" {
+			command = append(command, word)
+		}
+	}
+	return append(command, "--help")
 }
 
 type helpAllFlag bool

@@ -40,3 +40,31 @@ func TestExamplesAreShownAndValid(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstCommandsExist(t *testing.T) {
+	for _, command := range firstCommands {
+		if help := helpOf(t, command.name+" --help"); !strings.HasPrefix(help, "Usage: qianma "+command.name) {
+			t.Errorf("%s:\n%s", command.name, help)
+		}
+	}
+}
+
+func TestHelpIsACommand(t *testing.T) {
+	for args, same := range map[string]string{
+		"help":                    "--help",
+		"help help":               "--help",
+		"help --help":             "--help",
+		"help drill":              "drill --help",
+		"help upload results":     "upload results --help",
+		"help load":               "load --help",
+		"help down --data ./data": "down --help",
+	} {
+		if got, want := helpOf(t, args), helpOf(t, same); got != want {
+			t.Errorf("qianma %s:\n%s\nwant:\n%s", args, got, want)
+		}
+	}
+	var out strings.Builder
+	if code := run([]string{"help", "stauts"}, &out, &out); code != usage || !strings.Contains(out.String(), `"status"`) {
+		t.Errorf("a misspelt command: exit status %d\n%s", code, &out)
+	}
+}

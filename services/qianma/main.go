@@ -158,7 +158,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	context.AfterFunc(ctx, stop)
 	defer stop()
 	out := term.New(stdout, stderr)
-	left := -1
+	args, left := withHelpFlag(args), -1
 	parser, err := kong.New(grammarFor(args),
 		kong.Name("qianma"),
 		kong.Description("A provincial health-code platform that stays up."),
