@@ -35,7 +35,7 @@ Object.assign(TEXTS.zh, {
   checkCarrier: "在控制机上运行 `qianma status`，分清是机房故障还是线路中断。不必手动切换；留意另一方是否出现限流。恢复后用 `qianma verify` 核对两地数据。",
   unreadyAdvice: "刚启动的进程追上数据后会自行就绪。迟迟不好，运行 `qianma status` 并查看它的日志。",
   missingMeans: "有回应的进程都没有这些数据。缺少核酸或亮码的数据时，没有人是绿码。",
-  missingAdvice: "正在恢复备份的，再运行一次 `qianma restore`。否则先启动停止的进程；磁盘全部丢失的，见 `docs/recovery.md`。",
+  missingAdvice: "正在恢复备份的，再运行一次 `qianma restore`。否则先启动停止的进程；磁盘全部丢失的，见 `docs/incidents/recovery.md`。",
   muteMeans: "这些进程已就绪，但没有报告流量和告警：曲线里没有它们。", muteAdvice: "旧版本不报告，升级完成即可。否则运行 `qianma status` 并查看它的日志。",
 
   lastHour: "最近一小时", noSamples: "还没有数据：进程每 15 秒记录一次", uncounted: (who) => `曲线不含${who}：看不到它们的记录。`,
@@ -101,7 +101,7 @@ Object.assign(TEXTS.en, {
     "for refused requests. Once it is back, run `qianma verify`.",
   unreadyAdvice: "A process that has just started is ready once it has caught up. If this lasts, run `qianma status` and read its log.",
   missingMeans: "No process that answers holds them. While those of tests or codes are missing, nobody is green.",
-  missingAdvice: "If a restore is under way, run `qianma restore` again. Otherwise start what is down; if all disks are lost, see `docs/recovery.md`.",
+  missingAdvice: "If a restore is under way, run `qianma restore` again. Otherwise start what is down; if all disks are lost, see `docs/incidents/recovery.md`.",
   muteMeans: "These processes are ready but report no traffic and no alerts, so the charts lack them.",
   muteAdvice: "Older builds do not report, so finish the upgrade. Otherwise run `qianma status` and read the log.",
 
