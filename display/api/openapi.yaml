@@ -1677,7 +1677,7 @@ paths:
       x-scope: division
       summary: Get the rows of a list, up to 1000 per page
       description: >-
-        An officer of the list's office gets names and telephone numbers. An approver gets masked names. The lookup of each person is audited.
+        An officer of the list's office gets the names and telephone numbers that this office has sent. Other names, and all names for an approver, are masked. The lookup of each person is audited.
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
         - $ref: "#/components/parameters/List"
@@ -2858,6 +2858,10 @@ paths:
                   person: {$ref: "#/components/schemas/Person"}
                   at: {type: string, format: date-time}
                   whole: {type: boolean, description: Every data source was reachable.}
+                  masked:
+                    type: boolean
+                    description: >-
+                      Names, telephones and numbers from before the caller's sign-in code or consent are masked. A sign-in code from a second issuer, or a sign-in at the identity provider, shows them.
                   missing:
                     type: array
                     items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}

@@ -235,8 +235,8 @@ paths:
       x-scope: division
       summary: Get the rows of a list, up to 1000 per page
       description: >-
-        An officer of the list's office gets names and telephone numbers. An approver gets masked names. The lookup of
-        each person is audited.
+        An officer of the list's office gets the names and telephone numbers that this office has sent. Other names, and
+        all names for an approver, are masked. The lookup of each person is audited.
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
         - $ref: "#/components/parameters/List"

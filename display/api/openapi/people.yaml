@@ -408,6 +408,11 @@ paths:
                   person: {$ref: "common.yaml#/components/schemas/Person"}
                   at: {type: string, format: date-time}
                   whole: {type: boolean, description: Every data source was reachable.}
+                  masked:
+                    type: boolean
+                    description: >-
+                      Names, telephones and numbers from before the caller's sign-in code or consent are masked. A sign-in
+                      code from a second issuer, or a sign-in at the identity provider, shows them.
                   missing:
                     type: array
                     items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}

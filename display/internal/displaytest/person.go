@@ -197,15 +197,21 @@ type signedIn struct {
 // Call wants a request to be refused with a code; "": to succeed.
 func (s *SignIns) Call(want, pass, method, path, body string) (out signedIn) {
 	s.T.Helper()
+	text := s.Text(pass, method, path, body)
+	if err := json.Unmarshal([]byte(text), &out); err != nil || out.Code != want {
+		s.T.Fatalf("%s %s: want %q, got %s", method, path, want, text)
+	}
+	return out
+}
+
+// Text sends a request with a pass, if there is one, and returns the response's body.
+func (s *SignIns) Text(pass, method, path, body string) string {
 	r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
 	if pass != "" {
 		r.Header.Set("Authorization", "Bearer "+pass)
 	}
 	s.Server.ServeHTTP(w, r)
-	if err := json.Unmarshal(w.Body.Bytes(), &out); err != nil || out.Code != want {
-		s.T.Fatalf("%s %s: want %q, got %d %s", method, path, want, w.Code, w.Body)
-	}
-	return out
+	return w.Body.String()
 }
 
 func (s *SignIns) Pass(c access.Caller) string {

@@ -61,7 +61,7 @@ func TestAnAcceptedAppealFrees(t *testing.T) {
 			t.Fatalf("%s", r.Raw)
 		}
 		h.Colours("orange", p)
-		if h.Read(h.Get("/v1/appeals?person="+p.String()), &got); got.Appeals[0].State != "accepted" || got.Appeals[0].Text != "I was not on that train" || got.Appeals[0].Declarant != "mother" || got.Appeals[0].Reason != "seen the ticket" {
+		if h.Read(h.Get("/v1/appeals?person="+p.String()), &got); got.Appeals[0].State != "accepted" || got.Appeals[0].Text != "I was not on that train" || got.Appeals[0].Declarant != "m**" || got.Appeals[0].Reason != "seen the ticket" {
 			t.Fatalf("%+v", got)
 		}
 		if r := answer("refused", "n18", ""); r.Body.Code != rules.CodeAppealClosed {

@@ -137,7 +137,7 @@ func TestOnlyWhoIsInChargeSeesATelephone(t *testing.T) {
 	if status, told := open(wang); status != http.StatusOK || !strings.Contains(told, LeadPhone) || !strings.Contains(told, LeadName) || !strings.Contains(told, "rang") {
 		t.Fatalf("%d %s", status, told)
 	}
-	if len(looks) != 1 || looks[0].Caller.Principal != "wang" || looks[0].Route != "POST /v1/tasks/contact" || looks[0].Person == "" {
+	if len(looks) != 2 || !strings.HasPrefix(looks[1].Why, "contact opened") || looks[0].Caller.Principal != "wang" || looks[0].Route != "POST /v1/tasks/contact" || looks[0].Person == "" {
 		t.Fatalf("written down: %+v", looks)
 	}
 	_, after, _ := g.As(wang, "GET", "/v1/tasks?division=520103", "")

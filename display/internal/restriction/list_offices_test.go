@@ -107,7 +107,7 @@ func TestNamesOfAListReachWhoIsInCharge(t *testing.T) {
 	list := g.ListOf("")
 	g.Says(Maker, "/v1/lists/rows/batch", RowsJSON(list, fmt.Sprintf(`,"division":"520102","name":%q,"phone":%q`, LeadName, LeadPhone), Somebody(1)), `"accepted":1`)
 	looks = nil
-	if g.Says(Maker, "/v1/lists/"+list+"/rows", "", LeadPhone); len(looks) != 1 || looks[0].Person != Somebody(1).String() {
+	if g.Says(Maker, "/v1/lists/"+list+"/rows", "", LeadPhone); len(looks) != 2 || looks[1].Why != "contact opened: as sent by 520103" || looks[0].Person != Somebody(1).String() {
 		t.Errorf("on record: %+v", looks)
 	}
 	unsaid := g.Says(First, "/v1/lists/"+list+"/rows", "", "王**") + string(g.Get("/v1/lists/"+list+"/rows").Raw)

@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/display/vault"
 )
 
 // Answer is what GET /v1/arrivals says.
@@ -112,7 +113,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	tx := h.Begin(r.Context())
-	out := Of(h.Core, h.book, tx, false, tx.Documents(person)...)
+	out := Of(h.Core, h.book, tx, nil, tx.Documents(person)...)
 	if len(out.Measures) > 0 && !h.covidCovers(person, tx.State(displaypb.Person(person))) {
 		for i := range out.Measures {
 			out.Measures[i].Level = ""
@@ -133,9 +134,9 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// Of returns the travel records of the documents, with telephone numbers if withPhones is set. Failed reads are
-// recorded in tx, so the answer is valid only if tx.Close returns nil.
-func Of(c *core.Core, book *peers.Book, tx *core.Tx, withPhones bool, documents ...identity.Person) Answer {
+// Of returns the travel records of the documents, with the telephones that disclose returns, unless it is nil. Failed
+// reads are recorded in tx, so the answer is valid only if tx.Close returns nil.
+func Of(c *core.Core, book *peers.Book, tx *core.Tx, disclose func(storedAt int64, details vault.Citizen) vault.Citizen, documents ...identity.Person) Answer {
 	out := Answer{Arrivals: []Arrival{}, Tests: []Test{}, Doses: []Dose{}, Measures: []Measure{}, FollowedBy: []Follower{}}
 	now, peersShard := c.Now(), tx.Shard(peers.Shard)
 	var entries []stored.Entry
@@ -146,10 +147,10 @@ func Of(c *core.Core, book *peers.Book, tx *core.Tx, withPhones bool, documents 
 	}
 	for _, a := range travel.Arrivals(entries, now) {
 		arrival := arrivalAnswer(a, a.Followings(entries, book.In(peersShard), c.RuleSets.Active(now), c.Division, now), now)
-		if withPhones {
+		if disclose != nil {
 			details, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
 			tx.Fail(err)
-			arrival.Phone = details.Phone
+			arrival.Phone = disclose(a.At, details).Phone
 		}
 		out.Arrivals = append(out.Arrivals, arrival)
 	}

@@ -24,8 +24,8 @@
 // do not count. A city's or province's code counts only if it is narrower than the office. Tasks and
 // offline restriction lists use the same division.
 //
-// Names and telephones are encrypted separately for each office. The list's officers see them, and
-// approvers see masked names. Tasks prefer the list's details, then the application's, then a linked
+// Names and telephones are encrypted separately for each office. A list's officers see those that their
+// office has sent. Other names, and all names for approvers, are masked. Tasks prefer the list's details, then the application's, then a linked
 // document's.
 //
 // Each display builds its [Index] after a start. Until the index is ready, requests scan all records.

@@ -38,8 +38,9 @@
 //     because the eight may have displaced somebody else's declaration.
 //   - The device declares or applies: the record names the issuer. An application does not move a
 //     restricted person to another county.
-//   - The device asks about the time before it signed in: with one code, earlier lookups name no gate, and
-//     earlier trips stay closed.
+//   - The device asks about the time before it signed in: with one code, earlier lookups name no gate,
+//     earlier trips stay closed, and earlier names, telephones and document numbers are masked. If the person
+//     has an older device, that also holds for later ones. A code from a second issuer lifts these limits.
 //   - The issuer approves the acceptance of a later appeal from a device, also for another person on that
 //     phone: `own_proposal`. The same applies to whoever gave or holds the `citizen` grant that sent the
 //     appeal.

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/person/citizens"
+	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -60,12 +61,9 @@ func (h *Handler) reportedFacts(ctx context.Context, p identity.Person, in citiz
 	return []displaypb.Body{application}, nil
 }
 
-// nation stands for a province that has no division code.
-const nation = "100000"
-
-// contactFacts returns a fact with a name and telephone, as if from a list of the province, unless they are known.
+// contactFacts returns a fact with a name and telephone, as if from a list of no office, unless they are known.
 func (h *Handler) contactFacts(shard machine.Reader, p identity.Person, in citizens.Reported) ([]displaypb.Body, error) {
-	f := &displaypb.ContactListed{Person: displaypb.Person(p), Source: cmp.Or(h.Division, nation), At: h.Now()}
+	f := &displaypb.ContactListed{Person: displaypb.Person(p), Source: core.NoOffice, At: h.Now()}
 	known, err := h.Contact(shard, f.Person, f.Source)
 	given := vault.Citizen{Name: cmp.Or(in.Name, known.Name), Phone: cmp.Or(in.Phone, known.Phone)}
 	unchanged := given.Name == known.Name && given.Phone == known.Phone

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/moment"
 	"qianma/display/displaypb"
+	"qianma/display/internal/service/core"
 )
 
 const never = math.MaxInt64
@@ -46,33 +47,47 @@ func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.P
 // all days. That is the day after TrailFrom. A slip's issuer could make themselves a guardian, so a
 // guardian also sees only the days after the consent was given.
 func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.Person) (string, error) {
-	var from int64
-	pseudonyms := []string{p.String()}
-	if !slices.Contains(c.Persons, p.String()) {
-		m, err := ds.core.Delegation(c, p)
-		if err != nil {
-			return "", err
-		}
-		from, pseudonyms = m.GivenAt, c.Persons
-		if m.Role == "" {
-			from = never
-		}
+	from, err := ds.historyFrom(ctx, c, p, func(m core.Mandate) int64 { return m.GivenAt })
+	if err != nil || from == 0 {
+		return "", err
 	}
-	for _, name := range pseudonyms {
+	return (moment.DayOf(min(from, ds.core.Now())) + 1).String(), nil
+}
+
+// DetailsFrom implements core.Sessions, by the rule of TripsFrom. The exception is a guardian whom an officer
+// entered: an approver has confirmed that consent, so the guardian also sees earlier details.
+func (Reader) DetailsFrom(ctx context.Context, c *core.Core, caller *access.Caller, p identity.Person) (int64, error) {
+	return (&Devices{core: c}).historyFrom(ctx, caller, p, func(m core.Mandate) int64 {
+		if m.Role == "guardian" && m.Officer != "" {
+			return 0
+		}
+		return m.GivenAt
+	})
+}
+
+// historyFrom is TrailFrom for a caller who is p or has p's consent. consentFrom returns the time from which a
+// consent opens p's history.
+func (ds *Devices) historyFrom(ctx context.Context, c *access.Caller, p identity.Person, consentFrom func(core.Mandate) int64) (int64, error) {
+	if slices.Contains(c.Persons, p.String()) {
+		return ds.TrailFrom(ctx, c, p)
+	}
+	m, err := ds.core.Delegation(c, p)
+	if err != nil || m.Role == "" {
+		return never, err
+	}
+	from := consentFrom(m)
+	for _, name := range c.Persons {
 		person, err := identity.ParsePerson(name)
 		if err != nil {
-			return "", err
+			return never, err
 		}
 		at, err := ds.TrailFrom(ctx, c, person)
 		if err != nil {
-			return "", err
+			return never, err
 		}
 		from = max(from, at)
 	}
-	if from == 0 {
-		return "", nil
-	}
-	return (moment.DayOf(min(from, ds.core.Now())) + 1).String(), nil
+	return from, nil
 }
 
 // trailFrom computes TrailFrom from p's own sessions. child reports whether p is signed in as the child

@@ -17,8 +17,9 @@ type Copy struct {
 	Person    string           `json:"person"`
 	At        string           `json:"at"`
 	Whole     bool             `json:"whole"`
-	Missing   []string         `json:"missing"`  // the parts whose source was unreachable or behind
-	LeftOut   []string         `json:"left_out"` // what no export includes
+	Masked    bool             `json:"masked,omitzero"` // details from before the caller's sign-in code or consent are masked
+	Missing   []string         `json:"missing"`         // the parts whose source was unreachable or behind
+	LeftOut   []string         `json:"left_out"`        // what no export includes
 	Code      *code.Presence   `json:"code"`
 	Documents []*Document      `json:"documents"` // the requested document comes first
 	Appeals   []appeals.Answer `json:"appeals"`

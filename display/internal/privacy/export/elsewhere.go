@@ -4,9 +4,11 @@ import (
 	"context"
 	"reflect"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/privacy/datapolicy"
+	"qianma/display/internal/service/disclosure"
 )
 
 // HeldElsewhere returns a function that reports whether display, nucleic or vaccine has records of a person. It
@@ -14,7 +16,7 @@ import (
 func HeldElsewhere(o *office.Office, bookings AskBookings) datapolicy.Elsewhere {
 	h := &handler{Office: o, bookings: bookings}
 	return func(ctx context.Context, p identity.Person) (found, sure bool) {
-		g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), out: new(Copy)}
+		g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), response: disclosure.To(new(access.Visit)), out: new(Copy)}
 		defer g.snap.Close()
 		d := g.open(p, true)
 		d.erased = max(d.erased, h.Erased(d.id))

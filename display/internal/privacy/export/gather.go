@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/restriction/appeals"
 	"qianma/display/internal/restriction/measures"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
@@ -39,6 +40,8 @@ type builder struct {
 	h        *handler
 	snap     *office.Snapshot
 	tx       *core.Tx
+	response *disclosure.Response
+	asPerson disclosure.Own
 	tested   roster.Tested
 	subjects []taskSubject
 	cases    []string // texts that may identify a case whom the person met: see noteCase
@@ -54,7 +57,11 @@ type taskSubject struct {
 // gather builds a person's export, and also returns the documents that it covers. Names and numbers are shown
 // in full only under the document unmasked.
 func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked identity.Person) (*Copy, []identity.Person, error) {
-	g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx)}
+	asPerson, err := disclosure.OwnOf(ctx, h.Core, v, person)
+	if err != nil {
+		return nil, nil, err
+	}
+	g := &builder{h: h, snap: h.Open(ctx), tx: h.Begin(ctx), response: disclosure.To(v), asPerson: asPerson}
 	defer g.snap.Close()
 	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
 	g.markLaggingShards()
@@ -78,15 +85,14 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 		d.addTasks()
 		d.withholdTexts()
 	}
-	err := g.addAppeals(person, all)
+	err = g.addAppeals(person, all)
 	g.out.Whole = len(g.out.Missing) == 0
 	return g.out, documents, cmp.Or(err, g.tx.Close(), g.snap.Err())
 }
 
 // addAppeals adds the person's appeals. The first document in all decides which texts are withheld.
 func (g *builder) addAppeals(person identity.Person, all []*document) error {
-	asPerson := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
-	filed, err := appeals.Of(g.snap, asPerson, person)
+	filed, err := appeals.ForExport(g.snap, g.response, g.asPerson, person)
 	g.out.Appeals = filed
 	g.markMissingIf(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Sealed && a.Text == "" })) // the decryption key has not arrived
 	for i := range g.out.Appeals {

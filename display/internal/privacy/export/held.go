@@ -17,6 +17,7 @@ import (
 	"qianma/display/internal/restriction/measures"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/help"
@@ -51,20 +52,32 @@ func add[T any](d *document, to *[]T, at int64, item T) {
 }
 
 // unseal is show for encrypted details.
-func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
+func (d *document) unseal(storedAt int64, p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	details, err := d.h.Unseal(p, keyID, sealed)
 	d.markMissingIf(partDisplay, err != nil)
-	return d.show(details)
+	return d.show(storedAt, details)
 }
 
-// show masks personal details under a linked document. It also adds the number and telephone to d.own, so
-// that texts which contain them are not withheld.
-func (d *document) show(details vault.Citizen) vault.Citizen {
-	d.own = append(d.own, details.Number, details.Phone)
-	if d.joined {
-		details.Name, details.Number, details.Phone = details.Masked(), identity.MaskNumber(details.Number), ""
+// show returns details as the caller may see them. Texts that repeat a disclosed number or telephone are not
+// withheld, and texts that repeat a masked name are.
+func (d *document) show(storedAt int64, details vault.Citizen) vault.Citizen {
+	shown := d.response.Disclose(d.purpose().StoredAt(storedAt), identity.Person(d.id), details)
+	d.own = append(d.own, shown.Number, shown.Phone)
+	if shown != details && !d.joined {
+		d.cases, d.out.Masked = append(d.cases, details.Name), true
 	}
-	return details
+	if shown.Note != details.Note { // a name may stand beside the masked number
+		shown.Note = withheld
+	}
+	return shown
+}
+
+// purpose is the caller's, except under a linked document.
+func (d *document) purpose() disclosure.Own {
+	if d.joined {
+		return disclosure.Own{}
+	}
+	return d.asPerson
 }
 
 func contactOf(at int64, details vault.Citizen, division string) Contact {
@@ -90,10 +103,10 @@ func (d *document) addDisplayRecords() {
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
 		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source, f.Reason})
 	})
-	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, !d.joined, identity.Person(d.id))
+	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, d.show, identity.Person(d.id))
 	d.Vehicles = vehicles.Of(d.h.Core, d.tx, identity.Person(d.id))
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
-		details := d.unseal(d.id, f.KeyID, f.Sealed)
+		details := d.unseal(f.At, d.id, f.KeyID, f.Sealed)
 		add(d, &d.Help, f.At, Help{contactOf(f.At, details, f.Division), id.String(), f.Need, f.Urgent, details.Note})
 		d.subjects = append(d.subjects, taskSubject{id, id.String()})
 	})
@@ -103,13 +116,17 @@ func (d *document) addDisplayRecords() {
 func (d *document) addIdentity(s *rules.State) {
 	d.Division = d.h.Residence(d.shard, s, d.id)
 	if kind, keyID, sealed, ok := rules.DocumentOf(d.shard, d.id); ok {
-		d.Kind, d.Number = kind, d.unseal(d.id, keyID, sealed).Number
+		var storedAt int64 // without an application, the number counts as older than every session
+		if application, _, applied := rules.Citizen(d.shard, d.id); applied {
+			storedAt = application.At
+		}
+		d.Kind, d.Number = kind, d.unseal(storedAt, d.id, keyID, sealed).Number
 	}
 	rules.EachApplication(d.shard, d.id, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
-		add(d, &d.Applications, f.At, contactOf(f.At, d.unseal(d.id, f.KeyID, f.Sealed), f.Division))
+		add(d, &d.Applications, f.At, contactOf(f.At, d.unseal(f.At, d.id, f.KeyID, f.Sealed), f.Division))
 	})
 	core.EachContact(d.shard, d.id, func(f *displaypb.ContactListed) {
-		add(d, &d.Contacts, f.At, contactOf(f.At, d.unseal(d.id, f.KeyID, f.Sealed), f.Source))
+		add(d, &d.Contacts, f.At, contactOf(f.At, d.unseal(f.At, d.id, f.KeyID, f.Sealed), f.Source))
 	})
 	for _, j := range s.Joins {
 		link := Join{Source: j.Source, Parted: j.Parted}
@@ -164,7 +181,7 @@ func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
 		rules.EachLead(d.tx.Shard(shard), list, func(t *rules.Task) bool {
 			if f := t.Lead; t.Match == d.id {
-				details := d.unseal(f.Person, f.KeyID, f.Sealed)
+				details := d.unseal(f.At, f.Person, f.KeyID, f.Sealed)
 				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), details.Name, details.Phone, f.Division, details.Note})
 				d.addActs(t, list.String())
 			}
@@ -216,7 +233,7 @@ func (d *document) addActs(t *rules.Task, subject string) {
 	for _, act := range t.Acts {
 		var details vault.Citizen
 		if act.KeyID != "" {
-			details = d.unseal(act.Person, act.KeyID, act.Sealed)
+			details = d.unseal(act.At, act.Person, act.KeyID, act.Sealed)
 		}
 		d.Tasks = append(d.Tasks, Act{rest.FormatTime(act.At), subject, act.Act.String(), act.Operator, details.Note, act.Division})
 	}

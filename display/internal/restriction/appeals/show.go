@@ -16,6 +16,7 @@ import (
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/caseload"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/decisions"
 	"qianma/display/rules"
@@ -120,16 +121,36 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 	if core.ByOfficer(v, person) && v.Enforced() {
 		all = slices.DeleteFunc(all, func(a Appeal) bool { return !v.Covers(a.Division) && !v.Covers(a.Fact.Division) })
 	}
+	purposeOf, err := disclosure.ForRequest(snap.Context, snap.Office.Core, v, person)
+	if err != nil {
+		return nil, err
+	}
+	return withTexts(snap, disclosure.To(v), purposeOf, person, all, core.ByOfficer(v, person))
+}
+
+// ForExport is Of for the person's own export, even if the guardian who takes it is an officer too.
+func ForExport(snap *office.Snapshot, response *disclosure.Response, own disclosure.Own, person identity.Person) ([]Answer, error) {
+	all, err := ofPerson(snap, person)
+	if err != nil {
+		return nil, err
+	}
+	return withTexts(snap, response, own.ForRequest, person, all, false)
+}
+
+func withTexts(snap *office.Snapshot, response *disclosure.Response, purposeOf disclosure.RequestPurpose, person identity.Person, all []Appeal, toOffice bool) (_ []Answer, err error) {
 	slices.SortFunc(all, compareRank)
 	out := make([]Answer, len(all))
 	for i, a := range all {
-		if out[i], err = a.show(snap, core.ByOfficer(v, person)); err != nil {
+		if out[i], err = a.show(snap, toOffice); err != nil {
 			return nil, err
 		}
 		out[i].Person = person.String() // the document that the caller can name
 		out[i].Sealed = a.Fact.KeyID != ""
 		if details, err := snap.Office.Vault.Open(a.person(), a.Fact.KeyID, a.Fact.Sealed); err == nil {
-			out[i].Text, out[i].Declarant = details.Note, details.Name+a.Fact.Declarant // release 0.1 stored the name in the fact instead
+			details.Name += a.Fact.Declarant // release 0.1 stored the name in the fact instead
+			why := purposeOf(disclosure.OpenRequest{Division: a.Division, Closed: a.Closed != nil}, a.Fact.At)
+			details = response.Disclose(why, person, details)
+			out[i].Text, out[i].Declarant = details.Note, details.Name
 		}
 	}
 	return out, nil

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/restriction/editions"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
@@ -66,7 +66,7 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 		Rows []RowAnswer `json:"rows"`
 		Next string      `json:"next,omitempty"`
 	}{[]RowAnswer{}, found.next}
-	tx := h.Begin(r.Context())
+	tx, response := h.Begin(r.Context()), disclosure.To(v)
 	reviser, revisions := editions.NewReviser(h.Office, tx, snap.At), preview.Revisions{}
 	err = h.roster.Each(r.Context(), slices.Values(people), func(rec *roster.Record) bool {
 		answer, ok := RowAnswer{State: "missing"}, true
@@ -76,7 +76,9 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 		found.rows = found.rows[1:] // Each visits the people in the order of the rows
 		if ok {
 			answer.Kind, answer.Person = "restriction", rec.Person.String()
-			h.addContact(&answer, v, rec, l.Opened.Source)
+			if v.Caller != nil {
+				h.addContact(&answer, response, rec, l.Opened.Source)
+			}
 			out.Rows = append(out.Rows, answer)
 		}
 		return true
@@ -169,17 +171,13 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 	return out, true
 }
 
-// addContact fills in who a row's person is, if the caller covers the list's office. An officer gets the
-// full name and telephone number, and an approver only the masked name. The document number is always
-// masked.
-func (h *Handler) addContact(out *RowAnswer, v *access.Visit, rec *roster.Record, source string) {
-	if v.Caller == nil || !v.Covers(source) {
-		return
-	}
-	contact, err := h.Contact(rec.Reader, displaypb.Person(rec.Person), source)
+// addContact fills in who a row's person is. Anybody can be put on a list, so only the name and telephone that
+// the list's office has sent itself are shown in full. The document number is always masked.
+func (h *Handler) addContact(out *RowAnswer, response *disclosure.Response, rec *roster.Record, source string) {
+	person := displaypb.Person(rec.Person)
+	known, err := h.Contact(rec.Reader, person, source)
 	out.ContactUnreadable = err != nil // one such row must not hide the others from the approver
-	out.Name, out.Number = contact.Masked(), identity.MaskNumber(contact.Number)
-	if v.Caller.Roles.Has(access.Officer) {
-		out.Name, out.Phone = contact.Name, contact.Phone
-	}
+	sent, _ := h.SentBy(rec.Reader, person, source)
+	sent = response.Disclose(disclosure.Sender{Office: source}, rec.Person, sent)
+	out.Name, out.Phone, out.Number = cmp.Or(sent.Name, known.Masked()), sent.Phone, identity.MaskNumber(known.Number)
 }

@@ -21,6 +21,9 @@ type Sessions interface {
 	// Slip describes the sign-in code with which the caller's device signed in for p. UsedAt is zero if the
 	// device needed no code.
 	Slip(ctx context.Context, c *Core, caller *access.Caller, p identity.Person) (Slip, error)
+	// DetailsFrom returns the time, in Unix ms, up to which p's names and telephones stay masked for a caller
+	// who is p or acts for p. 0 masks none, and math.MaxInt64, which other callers get, masks all.
+	DetailsFrom(ctx context.Context, c *Core, caller *access.Caller, p identity.Person) (int64, error)
 	// SignedInBy reports whether any device had signed in for p, by the time at, with a sign-in code from
 	// issuer. It returns ErrFilerUnknown if a session or a code cannot be read.
 	SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error)
@@ -34,6 +37,11 @@ func (c *Core) Delegation(caller *access.Caller, p identity.Person) (Mandate, er
 // SlipOf is Sessions.Slip.
 func (c *Core) SlipOf(ctx context.Context, caller *access.Caller, p identity.Person) (Slip, error) {
 	return c.sessions.Slip(ctx, c, caller, p)
+}
+
+// DetailsFrom is Sessions.DetailsFrom.
+func (c *Core) DetailsFrom(ctx context.Context, caller *access.Caller, p identity.Person) (int64, error) {
+	return c.sessions.DetailsFrom(ctx, c, caller, p)
 }
 
 // SignedInBy is Sessions.SignedInBy.

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/keyspace"
 	"qianma/display/internal/store/kinds"
@@ -17,6 +18,10 @@ import (
 )
 
 var spaceContact = keyspace.Declare('L', "contact details from lists", keyspace.PersonInKey)
+
+// NoOffice is the source of the contact details that a real-name service reports. It is the nation's code, so
+// that no office of the province reads them as its own.
+const NoOffice = "100000"
 
 // contactTimeSize is the size of the time that precedes the fact in a value, in bytes.
 const contactTimeSize = 8
@@ -58,6 +63,14 @@ func (c *Config) ListedContact(r machine.Reader, p displaypb.Person, office stri
 	return c.Unseal(p, newest.KeyID, newest.Sealed)
 }
 
+// SentBy returns the contact details that an office has sent with its own lists.
+func (c *Config) SentBy(r machine.Reader, p displaypb.Person, office string) (vault.Citizen, error) {
+	if !rules.IsDivision(office) || office == NoOffice {
+		return vault.Citizen{}, nil
+	}
+	return c.ListedContact(r, p, office)
+}
+
 // EachContact calls fn with a person's newest contact details from each office.
 func EachContact(r machine.Reader, p displaypb.Person, fn func(*displaypb.ContactListed)) {
 	r.Scan(contactKey(p, ""), append(contactKey(p, ""), 0xff), func(_, value []byte) bool {
@@ -85,6 +98,20 @@ func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (o
 	if out.Name == "" || out.Phone == "" {
 		fill(c.ListedContact(r, p, ""))
 	}
+	return out, err
+}
+
+// LocalContact is Contact without what offices elsewhere, and real-name services, have sent beside the application.
+func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string) (out vault.Citizen, err error) {
+	if _, keyID, sealed, ok := rules.DocumentOf(r, p); ok {
+		out, err = c.Unseal(p, keyID, sealed)
+	}
+	EachContact(r, p, func(f *displaypb.ContactListed) {
+		if colour.Meet(f.Source, division) {
+			listed, readErr := c.Unseal(p, f.KeyID, f.Sealed)
+			out.Name, out.Phone, err = cmp.Or(out.Name, listed.Name), cmp.Or(out.Phone, listed.Phone), cmp.Or(err, readErr)
+		}
+	})
 	return out, err
 }
 

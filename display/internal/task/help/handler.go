@@ -17,6 +17,7 @@ import (
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
@@ -138,12 +139,23 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if bad := h.ActFor(v, person); bad != nil {
 		return bad
 	}
+	purposeOf, err := disclosure.ForRequest(r.Context(), h.Core, v, person)
+	if err != nil {
+		return err
+	}
+	response := disclosure.To(v)
 	err = h.ReadNewest(r.Context(), h.ShardOf(person), func(view machine.View) {
 		for _, x := range slices.Backward(requestsSince(view, ofPerson(displaypb.Person(person)), h.Now()-listedFor)) {
-			one := h.answerOf(x, rules.TaskOf(view, x.id, x.Person))
-			if !core.ByOfficer(v, person) || !v.Enforced() || v.Covers(one.Division) {
-				all = append(all, one)
+			one := answerOf(x, rules.TaskOf(view, x.id, x.Person))
+			if core.ByOfficer(v, person) && v.Enforced() && !v.Covers(one.Division) {
+				continue
 			}
+			if said, err := h.Vault.Open(x.Person, x.KeyID, x.Sealed); err == nil {
+				why := purposeOf(disclosure.OpenRequest{Division: one.Division, Closed: one.State == "done"}, x.At)
+				said = response.Disclose(why, person, said)
+				one.Text, one.Phone = said.Note, said.Phone
+			}
+			all = append(all, one)
 		}
 	})
 	if err != nil {
@@ -152,7 +164,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, map[string][]Answer{"requests": all})
 }
 
-func (h handler) answerOf(x request, t *rules.Task) Answer {
+func answerOf(x request, t *rules.Task) Answer {
 	out := Answer{
 		Task: tasks.ID(x.id, x.Person), Need: x.Need, Urgent: x.Urgent, State: "open", Division: cmp.Or(t.Division, x.Division),
 		At: rest.FormatTime(x.At), Due: rest.FormatTime(x.due()),
@@ -161,9 +173,6 @@ func (h handler) answerOf(x request, t *rules.Task) Answer {
 		out.State = "done"
 	} else if t.State == rules.TaskClaimed {
 		out.State = "claimed"
-	}
-	if said, err := h.Vault.Open(x.Person, x.KeyID, x.Sealed); err == nil {
-		out.Text, out.Phone = said.Note, said.Phone
 	}
 	return out
 }

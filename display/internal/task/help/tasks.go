@@ -15,7 +15,7 @@ import (
 )
 
 // kind is the Task.Kind of a request for help.
-const kind = "help"
+const kind = tasks.KindHelp
 
 // Source is the tasks.Source of requests for help.
 type Source struct{ Open *caseload.Index[*tasks.Task] }

@@ -129,6 +129,7 @@ const (
 	KindPool     = "pool"     // somebody in a positive pool has to be tested alone
 	KindStray    = "stray"    // a positive result cannot be attributed to people with certainty
 	KindArrival  = "arrival"  // somebody has declared that they come here
+	KindHelp     = "help"     // somebody asks for medicine, food or care
 	KindOutside  = "outside"  // a measure or positive of another province colours somebody here
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list
 )

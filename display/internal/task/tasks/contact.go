@@ -11,6 +11,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/travel"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/vault"
@@ -55,7 +56,8 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if acts.State != rules.TaskClaimed || acts.Operator != in.Operator {
+	response, why := disclosure.To(v), disclosure.ClaimedTask{Officer: in.Operator, Division: task.Division, Acts: acts}
+	if !response.Permits(why) {
 		return rest.Explain(rules.CodeNotInCharge)
 	}
 	if bad := v.Person(identity.Person(acts.Person)); bad != nil {
@@ -82,18 +84,26 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 		unread = h.addSwab(snap, &out, identity.Person(acts.Person), task.Details.Tube)
 	}
 	guardians := guardiansOf(snap, identity.Person(acts.Person), cmp.Or(out.Document, document))
-	if err := h.addGuardian(snap, v, task, &out, guardians); err != nil {
+	out.disclose(response, why)
+	if err := h.addGuardian(snap, v, task, why, &out, guardians); err != nil {
 		return err
 	}
 	if out.isEmpty() {
 		return cmp.Or(unread, errNoContact(task))
 	}
 	if out.Document.Number != "" {
-		v.Did("identity opened: task "+acts.About.String(), identity.Person(acts.Person))
 		v.Flush()
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// disclose passes the details of the task's person through the response.
+func (c *Contact) disclose(response *disclosure.Response, why disclosure.ClaimedTask) {
+	person := identity.Person(why.Acts.Person)
+	shown := response.Disclose(why, person, vault.Citizen{Name: c.Name, Number: c.Document.Number, Phone: c.Phone, Note: c.Note})
+	c.Name, c.Document.Number, c.Phone, c.Note = shown.Name, shown.Number, shown.Phone, shown.Note
+	c.SwabPhone = response.Disclose(why, person, vault.Citizen{Number: c.Document.Number, Phone: c.SwabPhone}).Phone // with the number, it shares the audit entry
 }
 
 func (c *Contact) isEmpty() bool {
@@ -146,8 +156,20 @@ func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Ta
 	if acts.Lead != nil {
 		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
-	return h.storedContact(snap, identity.Person(acts.Person), task.Details.Source)
+	person := identity.Person(acts.Person)
+	v, err := snap.ViewOf(person)
+	if err != nil {
+		return vault.Citizen{}, err
+	}
+	if _, _, applied := rules.Citizen(v, acts.Person); applied && task.needsNoSecondPerson() {
+		return h.LocalContact(v, acts.Person, task.Division)
+	}
+	return h.storedContact(snap, person, task.Details.Source)
 }
+
+// needsNoSecondPerson reports whether one officer can bring a task about, without a lab or an approver. That officer
+// can also enter the application that gives a stranger a home in their county.
+func (t *Task) needsNoSecondPerson() bool { return t.Kind == KindArrival || t.Kind == KindHelp }
 
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
 // office source. Linked documents supply what the person's own document lacks.

@@ -5,11 +5,14 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
+	"qianma/display/vault"
 )
 
 type guardian struct {
@@ -39,11 +42,12 @@ func guardiansOf(snap *office.Snapshot, p identity.Person, document identity.Doc
 // An office can bind any guardian and create most kinds of task by itself, so those tasks must not reveal
 // another county's residents. Only a lab can make a child positive. That child's parents may work far away, and
 // the office gets their telephone if it has no other.
-func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, out *Contact, guardians []identity.Person) error {
+func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, why disclosure.ClaimedTask, out *Contact, guardians []identity.Person) error {
 	hasPhone := out.Phone != ""
 	if hasPhone && !task.isAboutSwab() {
 		return snap.Err()
 	}
+	why.OfGuardian = true
 	mayCrossCounties := task.isAboutSwab() && !hasPhone
 	for _, p := range guardians {
 		home, err := snap.ResidenceAt(p, residence.Latest)
@@ -54,7 +58,7 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		if !isLocal && !mayCrossCounties {
 			continue
 		}
-		details, err := h.storedContact(snap, p, "")
+		details, err := h.guardianContact(snap, task, p)
 		if err != nil {
 			return err
 		}
@@ -67,15 +71,26 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		if details.Phone == "" {
 			continue
 		}
-		out.Guardian = &guardian{Phone: details.Phone}
-		if isLocal {
-			out.Guardian.Name = details.Name
+		if !isLocal {
+			details.Name = ""
 		}
+		details = disclosure.To(v).Disclose(why, p, details)
+		out.Guardian = &guardian{Name: details.Name, Phone: details.Phone}
 		out.Phone = cmp.Or(out.Phone, details.Phone)
-		v.Did("telephone opened for a ward's task", p)
 		break
 	}
 	return snap.Err()
+}
+
+func (h *Handler) guardianContact(snap *office.Snapshot, task *Task, guardian identity.Person) (vault.Citizen, error) {
+	if !task.needsNoSecondPerson() {
+		return h.storedContact(snap, guardian, "")
+	}
+	v, err := snap.ViewOf(guardian)
+	if err != nil {
+		return vault.Citizen{}, err
+	}
+	return h.LocalContact(v, displaypb.Person(guardian), task.Division)
 }
 
 // servesCountyOf reports whether the caller's office is within or above the county of a home, which may be unknown.

@@ -15,9 +15,11 @@ import (
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/restriction/lists"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
+	"qianma/display/vault"
 )
 
 // Answer is a task in a response.
@@ -403,6 +405,7 @@ func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 func (h *Handler) addNames(snap *office.Snapshot, v *access.Visit, tasks []Answer) error {
 	var named []identity.Person
 	me, _ := v.Operator("")
+	response := disclosure.To(v)
 	for i := range tasks {
 		a := &tasks[i]
 		if v.Caller == nil || !v.Covers(a.Division) {
@@ -410,9 +413,9 @@ func (h *Handler) addNames(snap *office.Snapshot, v *access.Visit, tasks []Answe
 		}
 		a.encoded = nil
 		details, _ := h.contactOf(snap, a.task, a.acts) // a task is listed even if its details cannot be decrypted
-		if a.Name = details.Masked(); a.acts.State == rules.TaskClaimed && a.acts.Operator == me {
-			a.Name, a.Phone = details.Name, details.Phone
-		}
+		why := disclosure.ClaimedTask{Officer: me, Division: a.Division, Acts: a.acts}
+		shown := response.Disclose(why, identity.Person(a.task.Person), vault.Citizen{Name: details.Name, Phone: details.Phone})
+		a.Name, a.Phone = shown.Name, shown.Phone
 		if a.Name+a.Phone != "" {
 			named = append(named, identity.Person(a.task.Person))
 		}
