@@ -10,11 +10,11 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math/bits"
-	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/pace"
 	"qianma/cluster/retention"
 )
 
@@ -92,24 +92,17 @@ type Snapshot interface {
 	Close() error
 }
 
-// Throttle keeps a walk over a whole store to half a core. The zero value is ready.
+// Throttle paces a walk over a whole store. The zero value is ready.
 type Throttle struct {
 	bytes int
-	since time.Time
+	loop  pace.Loop
 }
 
 // Read counts bytes that were read, and now and then rests. It fails when ctx has ended.
 func (t *Throttle) Read(ctx context.Context, bytes int) error {
-	if t.bytes == 0 {
-		t.since = time.Now()
-	}
-	if t.bytes += bytes; t.bytes < 1<<20 {
+	if t.bytes += bytes; t.bytes < 16<<10 { // a row takes little longer than reading the clock
 		return nil
 	}
 	t.bytes = 0
-	select {
-	case <-time.After(min(time.Since(t.since), time.Second)):
-	case <-ctx.Done():
-	}
-	return ctx.Err()
+	return t.loop.Next(ctx)
 }

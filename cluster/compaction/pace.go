@@ -8,25 +8,27 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"qianma/cluster/pace"
 )
 
-// A table is written in steps: stepBytes in one call, and then a rest that is a
-// multiple of what the step took by the clock, up to a bound. Where others want
-// the processor a step takes longer, and so does the rest.
+// A table is written in steps of stepBytes, each in one call. The shares are of one processor.
 const (
 	stepBytes = 128 << 10
 
-	flushFactor = 10
-	flushMax    = 100 * time.Millisecond
+	flushShare = 1.0 / 11
+	flushMax   = 100 * time.Millisecond
 
-	// Those of a compaction while no flush has come since it began. The more have,
+	// These hold for a compaction while no flush has come since it began. The more have,
 	// the shorter it rests: it takes most of the time that there is until the next
 	// one is due, whatever the load, and never more.
-	compactionFactor = 30
-	compactionMax    = 300 * time.Millisecond
+	compactionShare = 1.0 / 31
+	compactionMax   = 300 * time.Millisecond
 
-	// A purge has a whole store to rewrite within a day.
-	purgeFactor = 4
+	// These hold while the pacer allows: for a purge, which has a whole store to rewrite
+	// within a day, and after SetRestFactor.
+	purgeShare = 0.2
+	eagerShare = 0.5
 )
 
 // Pace says whether a store's tables are written at a walk. They are until the
@@ -76,8 +78,8 @@ func (p *Pace) Hurry() (done func()) {
 	return func() { p.waiting.Add(-1) }
 }
 
-// SetRestFactor lets compactions rest at most so many times as long as they work. It is for a store
-// whose reads pay for every level that is not compacted yet.
+// SetRestFactor lets compactions rest at most so many times as long as they work, and less while the
+// pacer allows. It is for a store whose reads pay for every level that is not compacted yet.
 func (p *Pace) SetRestFactor(factor int) { p.factor.Store(int32(factor)) }
 
 // Compact is db.Compact of a range of keys.
@@ -117,27 +119,28 @@ func (p *Pace) isBacklog(i pebble.FlushInfo) bool {
 	return i.Input > 1 && i.InputBytes >= p.memTableBytes
 }
 
-// rest returns how long whoever writes a table of the category rests after a
-// step that took so long.
-func (p *Pace) rest(category vfs.DiskWriteCategory, took time.Duration) time.Duration {
+// share returns the share of whoever writes a table of the category.
+func (p *Pace) share(category vfs.DiskWriteCategory) pace.Share {
+	unpaced := pace.Share{Least: 1}
 	if p.opening.Load() || p.stalled.Load() || p.closing.Load() {
-		return 0
+		return unpaced
 	}
 	if category == categoryFlush {
 		if p.queued.Load() || p.waiting.Load() > 0 {
-			return 0
+			return unpaced
 		}
-		return min(flushFactor*took, flushMax)
+		return pace.Share{Least: flushShare, Most: flushShare, MaxRest: flushMax}
 	}
-	factor := time.Duration(compactionFactor)
+	least, most := compactionShare, compactionShare
+	if factor := p.factor.Load(); factor > 0 {
+		least, most = 1/float64(1+factor), eagerShare
+	}
 	if len(p.purging) > 0 {
-		factor = purgeFactor
+		least, most = compactionShare, max(most, purgeShare)
 	}
-	if limit := p.factor.Load(); limit > 0 {
-		factor = min(factor, time.Duration(limit))
-	}
-	left := max(0, p.limit-p.owed.Load())
-	return min(factor*took, compactionMax) * time.Duration(left) / time.Duration(p.limit)
+	left := float64(max(0, p.limit-p.owed.Load())) / float64(p.limit) // of each rest
+	raised := func(share float64) float64 { return 1 / (1 + left*(1/share-1)) }
+	return pace.Share{Least: raised(least), Most: raised(most), MaxRest: time.Duration(left * float64(compactionMax))}
 }
 
 // Pebble's own names for what it writes tables for.
@@ -189,7 +192,8 @@ func (w *walker) Write(p []byte) (int, error) {
 			if err := w.flush(); err != nil {
 				return n, err
 			}
-			w.rest()
+			_ = pace.Rest(context.Background(), w.pace.share(w.category), time.Since(w.since))
+			w.since = time.Now()
 		}
 		n += took
 	}
@@ -202,13 +206,6 @@ func (w *walker) flush() error {
 		w.held = 0
 	}
 	return w.failed
-}
-
-func (w *walker) rest() {
-	if rest := w.pace.rest(w.category, time.Since(w.since)); rest > 0 {
-		<-time.After(rest)
-	}
-	w.since = time.Now()
 }
 
 // Sync implements vfs.File.

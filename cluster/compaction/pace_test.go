@@ -71,6 +71,23 @@ func write(t *testing.T, fs vfs.FS, category vfs.DiskWriteCategory, n int) time.
 	return took
 }
 
+// How many times as long as it works a flush or a compaction rests.
+const flushFactor, compactionFactor = 10, 30
+
+// rest is the rest after a step on a quiet host.
+func (p *Pace) rest(category vfs.DiskWriteCategory, took time.Duration) time.Duration {
+	shortest, _ := p.share(category).Rests(took)
+	return shortest
+}
+
+func TestAPurgeYieldsUnderPressure(t *testing.T) {
+	p := &Pace{limit: 8, purging: make(chan struct{}, 1)}
+	p.purging <- struct{}{}
+	if quiet, pressed := p.share(categoryCompaction).Rests(time.Millisecond); quiet != 4*time.Millisecond || pressed != compactionFactor*time.Millisecond {
+		t.Errorf("a purge rests %v on a quiet host, and up to %v under pressure", quiet, pressed)
+	}
+}
+
 func TestTablesAreWrittenAtAWalk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDisk()

@@ -21,7 +21,7 @@ var keyEnd = bytes.Repeat([]byte{0xff}, 32)
 //
 // The store stays in use, but must not be closed meanwhile, and must have no range keys. Purge
 // waits for the snapshots and iterators that are open, and for a failed disk until ctx ends.
-// It may rewrite every table, on a fifth of a core. Calls take turns.
+// It may rewrite every table, as background work. Calls take turns.
 func (p *Pace) Purge(ctx context.Context, db *pebble.DB) error {
 	return p.PurgeRange(ctx, db, []byte{}, keyEnd)
 }

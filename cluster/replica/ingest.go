@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/pace"
 	"qianma/cluster/replica/state"
 )
 
@@ -52,7 +53,7 @@ func (c *otherCarrier) ingest(ctx context.Context, blocks []fact.Block) error {
 func (c *otherCarrier) yieldToWrites(took time.Duration) {
 	if c.writes.isBusy() {
 		c.metrics.madeWay.Inc()
-		pause(c.ctx, min(took, ingestTime))
+		_ = pace.Rest(c.ctx, pace.Share{Least: 0.5, Most: 0.5, MaxRest: ingestTime}, took)
 	}
 }
 

@@ -208,6 +208,3 @@ func (*mirrorShard) leads() bool                                       { return 
 func (*mirrorShard) barrier() error                                    { return nil }
 func (*mirrorShard) reserve(context.Context) (func(), error)           { return func() {}, nil }
 func (*mirrorShard) purgeBefore(context.Context, uint64) (bool, error) { return true, nil }
-
-// isBusy has a sweep rest for as long as it works: a mirror is there to answer readers.
-func (*mirrorShard) isBusy() bool { return true }

@@ -3,6 +3,7 @@ package replica
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
+	"qianma/cluster/pace"
 	"qianma/cluster/replica/state"
 	"qianma/cluster/retention"
 )
@@ -19,6 +21,10 @@ import (
 const (
 	// sweepBytes is how much of a chain one entry sweeps: some 3,000 facts, for which writes wait.
 	sweepBytes = 256 << 10
+	// pacedFacts is the least remainder of a chain that is paced. A small store is swept at once.
+	pacedFacts = 1000
+	// usualStep stands for the duration of a step until one has been measured.
+	usualStep = 20 * time.Millisecond
 	// sweepPasses bounds how often a round walks the chains, for facts that go only after others.
 	sweepPasses = 4
 	// sweepRetry is the pause after a sweep that failed.
@@ -30,7 +36,7 @@ const (
 type sweeper struct {
 	*shared
 	raft    originLog
-	writes  turns
+	writes  reserver
 	running atomic.Bool
 	stuck   atomic.Pointer[leftover] // nil: its last round left nothing
 
@@ -39,6 +45,12 @@ type sweeper struct {
 	terms   retention.TermsCache
 	spans   map[fact.Origin][]span // of each chain from its beginning, without a gap
 	spansOf [3]uint64              // the terms that they hold for; see forgetSpans
+	took    time.Duration          // by the last paced step
+}
+
+// reserver gives an entry its turn between those of the writer.
+type reserver interface {
+	reserve(context.Context) (release func(), err error)
 }
 
 // waiter is a retention.Forgetter with facts that an erasure takes only after something else has happened.
@@ -154,7 +166,7 @@ func (s *sweeper) pass(t *retention.Terms) (found bool, err error) {
 				spans = append(spans, known[0])
 				continue
 			}
-			next, swept, err := s.step(t, o, after)
+			next, swept, err := s.step(t, o, after, marks[o].Seq-after >= pacedFacts)
 			if err != nil {
 				return false, fmt.Errorf("%s after %d: %w", o, after, err)
 			}
@@ -165,17 +177,18 @@ func (s *sweeper) pass(t *retention.Terms) (found bool, err error) {
 	return found, nil
 }
 
-// step reads one span and sweeps it if need be. While writes come it rests for as long as it worked.
-func (s *sweeper) step(t *retention.Terms, o fact.Origin, after uint64) (next span, swept bool, err error) {
+// step reads one span and sweeps it if need be. It rests beforehand, because an erasure starts all
+// groups of all processes at the same moment.
+func (s *sweeper) step(t *retention.Terms, o fact.Origin, after uint64, paced bool) (next span, swept bool, err error) {
+	if paced {
+		_ = pace.Rest(s.ctx, pace.Share{}, cmp.Or(s.took, usualStep))
+		defer func(began time.Time) { s.took = time.Since(began) }(time.Now())
+	}
 	if s.ctx.Err() != nil || !s.raft.leads() {
 		return next, false, errNotLeader
 	}
-	start := time.Now()
 	if next, swept, err = s.read(t, o, after); swept && err == nil {
 		err = s.commit(state.Sweep{Origin: o.String(), After: next.after, Last: next.last})
-	}
-	if s.writes.isBusy() {
-		pause(s.ctx, time.Since(start))
 	}
 	return next, swept, err
 }

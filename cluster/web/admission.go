@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 )
 
@@ -28,6 +29,9 @@ func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, weight int) (*g
 	if e.class != Operations {
 		s.turnstile.Load().pass()
 		level, congested := s.threshold.read()
+		if e.class == Vital {
+			pace.Serving(level > 0)
+		}
 		if level > 0 {
 			w.Header()[busyHeader] = busySeconds
 		}

@@ -64,7 +64,6 @@ import (
 	"qianma/display/internal/service/listfile"
 	"qianma/display/internal/service/pages"
 	"qianma/display/internal/service/remote"
-	"qianma/display/internal/service/scanpace"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/task/help"
@@ -147,7 +146,7 @@ func New(c Config) *API {
 				consent.Recheck, paperreport.Recheck(book, made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
-	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger, path.Overloaded)}
+	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger)}
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts, HurryLeader: c.HurryLeader})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell
@@ -216,9 +215,6 @@ var degradingRoutes = []string{
 	"GET /plain", "POST /plain",
 }
 
-// scanRoutes evaluate up to everybody, page by page.
-var scanRoutes = []string{"POST /v1/rule-sets/what-if", "GET /v1/rounds/{round}/progress"}
-
 // routes are all routes. Those that this process does not serve say so with the status at which
 // every client goes on to the next.
 func (a *API) routes() []web.Route {
@@ -232,9 +228,6 @@ func (a *API) routes() []web.Route {
 		}
 		for _, r := range p.Routes {
 			r.Handler = a.path.Reads.Guard(r.Handler)
-			if a.HostIsBusy != nil && slices.Contains(scanRoutes, r.Pattern) {
-				r.Handler = scanpace.Wrap(r.Handler, a.Clock, a.HostIsBusy)
-			}
 			if strings.HasPrefix(r.Pattern, http.MethodPost) {
 				r.Handler = web.Lingering(r.Handler)
 			}

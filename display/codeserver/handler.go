@@ -90,7 +90,7 @@ func NewHandler(cfg Config) *Handler {
 		LooksDir: cfg.LooksDir, SweepFiles: cfg.SweepFiles, Shown: cfg.Shown, Traces: cfg.Traces,
 	})
 	path.Parts = append(path.Parts, core.Part{PhoneJobs: []jobs.Job{path.FollowPositives()}})
-	return &Handler{facts: cfg.Facts, path: path, runner: jobs.NewRunner(cfg.Clock, cfg.Logger, path.Overloaded)}
+	return &Handler{facts: cfg.Facts, path: path, runner: jobs.NewRunner(cfg.Clock, cfg.Logger)}
 }
 
 var errCatchingUp = problem.New(problem.Unavailable, "this code server is catching up with the displays, and does not know all restrictions yet",

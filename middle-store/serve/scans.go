@@ -2,59 +2,48 @@ package serve
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
 
-	"qianma/cluster/clock"
+	"qianma/cluster/pace"
 	"qianma/cluster/rpc"
 )
 
 // scanSlots keeps work about many people to a quarter of a store's processors, however many
 // displays ask. Codes have their own slots. Each display has only a few scans in flight, which bounds the queue.
 //
-// With fewer than four processors even one slot is too much, so the slot rests after each scan
-// while codes are being looked up.
-type scanSlots struct {
-	clock      clock.Clock
-	taken      chan struct{}
-	restFactor float64     // times the duration of a scan
-	servedCode atomic.Bool // since the last scan ended
-}
+// A slot rests after each scan as the pacer says: the display that asks may be on a quiet host.
+type scanSlots chan struct{}
 
 const (
 	processorsPerSlot = 4
-	maxScanRest       = 200 * time.Millisecond
 	// maxCodeBatch is the most people that a lookup for codes has. A larger lookup is a scan.
 	maxCodeBatch = 256
 )
 
-func newScanSlots(c clock.Clock, processors int) *scanSlots {
-	return &scanSlots{
-		clock: c, taken: make(chan struct{}, max(1, processors/processorsPerSlot)),
-		restFactor: max(0, processorsPerSlot/float64(processors)-1),
-	}
+var scanShare = pace.Share{Least: pace.Awaited.Least, MaxRest: 200 * time.Millisecond}
+
+func newScanSlots(processors int) scanSlots {
+	return make(scanSlots, max(1, processors/processorsPerSlot))
 }
 
 // acquire waits for a slot, until the caller gives up.
-func (s *scanSlots) acquire(ctx context.Context) (release func(), err error) {
+func (s scanSlots) acquire(ctx context.Context) (release func(), err error) {
 	select {
-	case s.taken <- struct{}{}:
+	case s <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	began := s.clock.Elapsed()
+	began := time.Now()
 	return func() {
-		rest := time.Duration(s.restFactor * float64(s.clock.Elapsed()-began))
-		if s.servedCode.Swap(false) && rest > 0 {
-			time.AfterFunc(min(rest, maxScanRest), func() { <-s.taken })
-			return
-		}
-		<-s.taken
+		go func(took time.Duration) {
+			_ = pace.Rest(context.Background(), scanShare, took)
+			<-s
+		}(time.Since(began))
 	}, nil
 }
 
 // limit makes a handler hold a slot.
-func (s *scanSlots) limit(scan rpc.Handler) rpc.Handler {
+func (s scanSlots) limit(scan rpc.Handler) rpc.Handler {
 	return func(ctx context.Context, request []byte) ([]byte, error) {
 		release, err := s.acquire(ctx)
 		if err != nil {

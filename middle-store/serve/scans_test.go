@@ -5,9 +5,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
-	"time"
-
-	"qianma/cluster/clock"
 )
 
 func TestScansUseAQuarterOfTheProcessors(t *testing.T) {
@@ -15,7 +12,7 @@ func TestScansUseAQuarterOfTheProcessors(t *testing.T) {
 		var started atomic.Int32
 		finish := make(chan struct{})
 		defer close(finish)
-		scan := newScanSlots(clock.Real, 8).limit(func(context.Context, []byte) ([]byte, error) {
+		scan := newScanSlots(8).limit(func(context.Context, []byte) ([]byte, error) {
 			started.Add(1)
 			<-finish
 			return nil, nil
@@ -37,19 +34,4 @@ func TestScansUseAQuarterOfTheProcessors(t *testing.T) {
 		finish <- struct{}{}
 		want("after the callers gave up", 3)
 	})
-}
-
-func TestOnOneProcessorScansRestWhileCodesAreServed(t *testing.T) {
-	const scanTime = 10 * time.Millisecond
-	for codes, want := range map[bool]time.Duration{false: scanTime, true: 4 * scanTime} {
-		synctest.Test(t, func(t *testing.T) {
-			slots, began := newScanSlots(clock.Real, 1), time.Now()
-			release, _ := slots.acquire(t.Context())
-			slots.servedCode.Store(codes)
-			time.AfterFunc(scanTime, release)
-			if _, err := slots.acquire(t.Context()); err != nil || time.Since(began) != want {
-				t.Errorf("with codes %t, the next scan began after %v on the test's clock, want %v: %v", codes, time.Since(began), want, err)
-			}
-		})
-	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/checksum"
 	"qianma/cluster/clock"
+	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 	"qianma/cluster/rpc"
 	"qianma/middle-store/fold"
@@ -41,7 +42,7 @@ type Server struct {
 	store atomic.Pointer[store.Store]
 	// replica counts the failed calls to nucleic, and so says which replica is asked.
 	replica atomic.Uint32
-	scans   *scanSlots
+	scans   scanSlots
 	lookups lookupSlots
 
 	asking sync.Mutex
@@ -72,7 +73,7 @@ func New(cfg Config) *Server {
 	if cfg.NucleicNow == nil {
 		cfg.NucleicNow = func() []Peer { return cfg.Nucleic }
 	}
-	s := &Server{cfg: cfg, scans: newScanSlots(cfg.Clock, runtime.GOMAXPROCS(0))}
+	s := &Server{cfg: cfg, scans: newScanSlots(runtime.GOMAXPROCS(0))}
 	s.lookups = make(lookupSlots, lookupsPerProcessor*runtime.GOMAXPROCS(0))
 	s.work.New = func() any { return &work{size: 1 << 10} }
 	return s
@@ -126,7 +127,7 @@ func (s *Server) lookup(ctx context.Context, raw []byte) ([]byte, error) {
 	}
 	acquire := s.lookups.acquire
 	if forCodes := w.req.Subjects; forCodes {
-		s.scans.servedCode.Store(true)
+		pace.Serving(false)
 	} else if len(w.req.Persons) > maxCodeBatch {
 		acquire = s.scans.acquire
 	}

@@ -34,8 +34,7 @@
 //   - Levels are merged, because a lookup visits every level. The store rewrites a span of 256 MiB when a quarter
 //     of the span is above the last level.
 //
-// All of this continues during uploads. Compactions that keep up use half a processor at most. With fewer than
-// four processors they use a quarter, and filling the cache uses half.
+// All of this continues during uploads.
 //
 // # Recovery
 //

@@ -27,15 +27,10 @@ const (
 	usualSublevels = 4
 	maxSublevels   = 20
 	stallCheck     = 50 * time.Millisecond
-)
 
-// compactionRestFactor is how many times as long as it works a compaction rests, while it keeps up.
-func compactionRestFactor() int {
-	if hasSpareProcessors() {
-		return 1
-	}
-	return 3
-}
+	// compactionRestFactor guarantees compactions a quarter of a processor.
+	compactionRestFactor = 3
+)
 
 func (s *Store) sublevels() int { return int(s.db.Metrics().Levels[0].Sublevels) }
 

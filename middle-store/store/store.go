@@ -217,7 +217,7 @@ func (s *Store) openGeneration(n uint64) error {
 	if err != nil {
 		return err
 	}
-	pace.SetRestFactor(compactionRestFactor())
+	pace.SetRestFactor(compactionRestFactor)
 	opts.EnsureDefaults()
 	s.db, s.pace, s.tableOptions = db, pace, opts.MakeWriterOptions(0, db.TableFormat())
 	if err := s.load(); err != nil {

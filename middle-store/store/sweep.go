@@ -258,7 +258,7 @@ func (r *rows) sweep(ctx context.Context, t *retention.Terms, change func(key []
 	return errors.Join(walk.close(), r.failed)
 }
 
-// throttled is a walk on half a core, which fails when ctx ends.
+// throttled is a paced walk, which fails when ctx ends.
 type throttled struct {
 	*rows
 	ctx      context.Context

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"context"
 	"iter"
-	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"qianma/cluster/pace"
 	"qianma/middle-store/fold"
 )
 
@@ -22,9 +22,6 @@ const (
 	// gatherResults is how long results collect, so that they are read in key order and share disk blocks.
 	gatherResults = 500 * time.Millisecond
 )
-
-// hasSpareProcessors reports whether one processor's background work leaves enough for lookups.
-func hasSpareProcessors() bool { return runtime.GOMAXPROCS(0) >= 4 }
 
 // warmer is the work that keeps the tube cache full.
 type warmer struct {
@@ -131,21 +128,17 @@ func (s *Store) cacheResulted(ctx context.Context, results [][]byte) {
 	}
 }
 
-// cacheStep does one read, and reports whether the next may follow. Without spare processors, it then rests
-// for as long as it has worked.
+// cacheStep does one read, and reports whether the next may follow.
 func (s *Store) cacheStep(ctx context.Context, read func(*fold.Reader, *rows) error) bool {
 	began := time.Now()
 	if _, err := s.read(read); err != nil {
 		s.cfg.Logger.Warn("filling the tube cache", "err", err)
 		return false
 	}
-	if !hasSpareProcessors() {
-		sleep(ctx, time.Since(began))
-	}
-	return ctx.Err() == nil
+	return pace.Rest(ctx, pace.Awaited, time.Since(began)) == nil
 }
 
-// sleep paces background work, which goes by the machine's time and not by Config.Clock.
+// sleep goes by the machine's time and not by Config.Clock.
 func sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-ctx.Done():

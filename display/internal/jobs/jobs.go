@@ -1,8 +1,7 @@
 // Package jobs runs a display's background work so that it does not delay codes.
 //
 // A job runs in passes, such as one scan of all people, and a pass consists of short steps. After each step
-// the runner rests, to keep the job within its share of a processor. For example, with a Share of 0.1, a
-// step of 100 ms is followed by a rest of 900 ms.
+// the runner rests as the process's pacer says (package pace).
 //
 // A step that fails, panics or exceeds its deadline is counted in the metrics, and the pass continues from
 // its position. A step that never returns blocks only its own job: the job starts no further step, and Run
@@ -23,6 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/pace"
 )
 
 // Job is work that is done again and again.
@@ -36,10 +36,13 @@ type Job struct {
 	Aligned bool
 	// Share is the part of one processor's time that a pass may take. 0: DefaultShare.
 	Share float64
-	// Urgent lets a pass take MaxShare, except while the process is overloaded.
+	// Deferrable lets the pacer slow a pass below its Share, which is otherwise guaranteed.
+	Deferrable bool
+	// Urgent marks a pass that somebody waits for. It takes MaxShare, or what Within needs, except while
+	// the process is overloaded.
 	Urgent bool
 	// Within is the target duration of a pass, and needs Progress. A pass that would take longer at its
-	// Share gets up to MaxShare, except while the process is overloaded.
+	// Share gets up to MaxShare, as far as the pacer allows.
 	Within time.Duration
 	// WithinNow replaces Within if the target can change during a pass. It is called between steps.
 	WithinNow func() time.Duration
@@ -80,6 +83,9 @@ const (
 // MaxShare is the share of an urgent job, and the most that a job gets to meet its Within.
 const MaxShare = 0.5
 
+// ScanShare is the share of a request that evaluates everybody. Its rests are short, since it has a deadline.
+var ScanShare = pace.Share{Least: 0.05, MaxRest: 100 * time.Millisecond}
+
 const (
 	retryPause = 5 * time.Second // after a step that failed
 	// maxFailures consecutive failures abandon a pass, because its partial results are becoming stale.
@@ -97,22 +103,21 @@ const (
 
 // Runner runs jobs. It is also the prometheus.Collector of their metrics.
 type Runner struct {
-	overloaded func() bool
-	clock      clock.Clock
-	log        *slog.Logger
-	failures   *prometheus.CounterVec
-	passes     *prometheus.CounterVec
-	seconds    *prometheus.CounterVec
-	stuck      *prometheus.GaugeVec
+	clock    clock.Clock
+	log      *slog.Logger
+	failures *prometheus.CounterVec
+	passes   *prometheus.CounterVec
+	seconds  *prometheus.CounterVec
+	stuck    *prometheus.GaugeVec
 }
 
-// NewRunner returns a runner. While overloaded returns true, no job exceeds its Share in order to finish on time.
-func NewRunner(c clock.Clock, log *slog.Logger, overloaded func() bool) *Runner {
+// NewRunner returns a runner.
+func NewRunner(c clock.Clock, log *slog.Logger) *Runner {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
 	return &Runner{
-		clock: c, log: log, overloaded: overloaded,
+		clock: c, log: log,
 		failures: counter("qianma_display_job_failures_total", "Steps of background jobs that ended in an error or a panic, or did not end at their deadline.", "name", "cause"),
 		passes:   counter("qianma_display_job_passes_total", "Completed runs of background jobs.", "name"),
 		seconds:  counter("qianma_display_job_seconds_total", "Time that the steps of background jobs took.", "name"),
@@ -188,19 +193,20 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		took := r.clock.Elapsed() - began
 		r.seconds.WithLabelValues(j.Name).Add(took.Seconds())
 		// Time beyond the deadline does not lengthen the rest, because the process may have been paused.
-		rest := r.rest(j, min(took, j.Deadline), j.progress()-before)
+		took = min(took, j.Deadline)
 		switch {
 		case err != nil:
 			r.recordFailure(j, err, failures == 0)
 			failures++
-			rest = max(retryPause, min(rest, j.Every))
+			Sleep(ctx, r.clock, max(retryPause, min(pace.RestAt(j.Share, took), j.Every)))
 		case done:
 			r.passes.WithLabelValues(j.Name).Inc()
 			return
 		default:
 			failures = 0
+			_ = pace.Rest(ctx, j.share(took, j.progress()-before), took)
 		}
-		if !Sleep(ctx, r.clock, rest) {
+		if ctx.Err() != nil {
 			return
 		}
 	}
@@ -220,19 +226,19 @@ func (j *Job) within() time.Duration {
 	return j.WithinNow()
 }
 
-// rest returns the pause after a step that lasted took and completed the fraction part of its pass. It aims
-// to finish the pass in j.Within, at a share between j.Share and MaxShare.
-func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
-	at := func(share float64) time.Duration { return time.Duration(float64(took) * (1/share - 1)) }
-	switch overloaded := r.overloaded(); {
-	case j.Urgent && !overloaded:
-		return at(MaxShare)
-	case part <= 0 || overloaded:
-		return at(j.Share)
+// share returns the job's share after a step that lasted took and completed the fraction part of its pass.
+func (j *Job) share(took time.Duration, part float64) pace.Share {
+	s := pace.Share{Least: j.Share, Most: j.Share, Urgent: j.Urgent}
+	if j.Deferrable {
+		s.Least = 0
 	}
-	onSchedule := time.Duration(part*float64(j.within())) - took
-	shortest, longest := at(MaxShare), at(j.Share)
-	return min(max(onSchedule, shortest), longest)
+	if part > 0 {
+		onSchedule := float64(took) / max(part*float64(j.within()), 1)
+		s.Most = max(j.Share, min(onSchedule, MaxShare))
+	} else if j.Urgent && j.Progress == nil {
+		s.Most = MaxShare
+	}
+	return s
 }
 
 // panicError is the error for a recovered panic. It has the panic's type and stack, but not its value, which

@@ -20,7 +20,7 @@ import (
 func run(t *testing.T, d time.Duration, check func(*Runner), jobs ...Job) string {
 	t.Helper()
 	var log bytes.Buffer
-	r := NewRunner(clock.Real, slog.New(slog.NewTextHandler(&log, nil)), func() bool { return false })
+	r := NewRunner(clock.Real, slog.New(slog.NewTextHandler(&log, nil)))
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	r.Run(ctx, jobs...)
@@ -59,22 +59,23 @@ func TestAJobKeepsToItsShare(t *testing.T) {
 
 func TestALongPassEndsWithinItsTime(t *testing.T) {
 	for name, c := range map[string]struct {
-		steps      int // of a second each
-		overloaded bool
-		urgent     bool
-		want       time.Duration
+		steps  int // of a second each
+		urgent bool
+		want   time.Duration
 	}{
 		"short, at its share": {steps: 10, want: 1000 * time.Second},
 		"long, in its time":   {steps: 900, want: time.Hour},
 		"at the most":         {steps: 3600, want: 2 * time.Hour},
 		"urgent":              {steps: 10, urgent: true, want: 20 * time.Second},
-		"urgent, overloaded":  {steps: 10, urgent: true, overloaded: true, want: 1000 * time.Second},
-		"overloaded":          {steps: 900, overloaded: true, want: 25 * time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			r := NewRunner(clock.Real, slog.New(slog.DiscardHandler), func() bool { return c.overloaded })
+			r := NewRunner(clock.Real, slog.New(slog.DiscardHandler))
 			done, began := 0, time.Now()
-			r.Run(t.Context(), Job{Name: "scan", Urgent: c.urgent, Within: time.Hour, Progress: func() float64 { return float64(done) / float64(c.steps) }, Begin: func() Step {
+			progress := func() float64 { return float64(done) / float64(c.steps) }
+			if c.urgent {
+				progress = nil
+			}
+			r.Run(t.Context(), Job{Name: "scan", Urgent: c.urgent, Within: time.Hour, Progress: progress, Begin: func() Step {
 				return func(context.Context) (bool, error) {
 					if done == c.steps {
 						return true, nil
@@ -92,11 +93,11 @@ func TestALongPassEndsWithinItsTime(t *testing.T) {
 }
 
 func TestAPassFollowsAChangingTarget(t *testing.T) {
-	r, target := NewRunner(clock.Real, slog.New(slog.DiscardHandler), func() bool { return false }), time.Duration(0)
+	var target time.Duration
 	j := &Job{Share: DefaultShare, WithinNow: func() time.Duration { return target }}
 	for _, target = range []time.Duration{24 * time.Hour, time.Hour} {
-		if got, want := r.rest(j, time.Second, 1.0/1024), target/1024-time.Second; got != want {
-			t.Errorf("within %v: a rest of %v, want %v", target, got, want)
+		if got, _ := j.share(time.Second, 1.0/1024).Rests(time.Second); got != target/1024-time.Second {
+			t.Errorf("within %v: a rest of %v", target, got)
 		}
 	}
 }

@@ -10,12 +10,14 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strings"
 	"syscall"
 
 	"qianma/cluster/divisions"
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
+	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 	"qianma/services/internal/alerts"
 	"qianma/services/internal/memory"
@@ -80,6 +82,7 @@ func run(ctx context.Context, name, what string, args []string, out io.Writer, o
 
 func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service, error)) error {
 	footprint.Settle(footprint.Config{Procs: cfg.Procs, HeapMiB: memory.SoftLimit(cfg.Subsystem, cfg.MemoryMiB)})
+	pace.Start(filepath.Join(filepath.Dir(cfg.Topology), "serving"))
 	cfg.Alerts = alerts.Rules()
 	own, err := provincefiles.Read(cfg.Secrets, cfg.Division)
 	if err != nil {

@@ -9,15 +9,16 @@ import (
 	"strings"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/pace"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
-	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
 	"qianma/display/source"
 )
@@ -160,9 +161,9 @@ func (w *walk) run(ctx context.Context) (err error) {
 }
 
 func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
-	pacer := scanpace.From(ctx)
+	pacer := pace.Loop{Share: jobs.ScanShare}
 	take := func(who *rules.Entry, e *code.Evaluation) {
-		pacer.Step(ctx)
+		_ = pacer.Next(ctx)
 		w.take(who, e)
 	}
 	for seen := 0; seen < pagePeople && len(w.People) < rest.PageRows; seen += stepPeople {

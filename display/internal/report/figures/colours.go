@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/rest"
-	"qianma/display/internal/service/scanpace"
 	"qianma/display/rules"
 	"qianma/display/source"
 )
@@ -152,9 +153,9 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	}
 	shown := disclosureTo(web.Visit(r), true) // a trial is not published, so officers always get exact counts
 	t := trial{active: active, draft: draft, province: h.Division, now: now, shown: shown, changes: map[Turn]int{}}
-	pacer := scanpace.From(r.Context())
+	pacer := pace.Loop{Share: jobs.ScanShare}
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, source.Recent, now, func(who *rules.Entry, c *code.Evaluation) {
-		pacer.Step(r.Context())
+		_ = pacer.Next(r.Context())
 		if home, included := within.countyOf(who, c); included {
 			t.add(home, c)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/moment"
+	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -25,10 +26,9 @@ import (
 )
 
 const (
-	gateListMost       = 2_000_000 // people: more than any county has, and what a browser can store
-	gateListInline     = 100_000   // people: a longer list is made by a job, and not within a request
-	gateListPart       = 5000      // people whose documents are looked up between two rests
-	gateListRestFactor = 3         // after each part, rest this many times as long as the part took
+	gateListMost   = 2_000_000 // people: more than any county has, and what a browser can store
+	gateListInline = 100_000   // people: a longer list is made by a job, and not within a request
+	gateListPart   = 5000      // people whose documents are looked up between two rests
 )
 
 var errGateListPending = problem.New(problem.Unavailable, "the list of this division is long, and is being made", "ask again in a minute; the list that the gate has counts until midnight").After(20 * time.Second)
@@ -87,15 +87,15 @@ func (h *Handler) gateListOf(ctx context.Context, division string) ([]byte, erro
 		if raw, err := h.continueGateList(ctx, draft); raw != nil || err != nil {
 			return raw, err
 		}
-		if !jobs.Sleep(ctx, h.Clock, gateListRestFactor*(h.Clock.Elapsed()-began)) { // codes go first
-			return nil, ctx.Err()
+		if err := pace.Rest(ctx, pace.Awaited, h.Clock.Elapsed()-began); err != nil {
+			return nil, err
 		}
 	}
 }
 
 // gateListJob makes the long lists that gates have asked for, one a pass. It holds no bulk slot.
 func (h *Handler) gateListJob() jobs.Job {
-	return jobs.Job{Name: "gate-lists", Every: 2 * time.Second, Share: 1.0 / (1 + gateListRestFactor), Urgent: true, Begin: func() jobs.Step {
+	return jobs.Job{Name: "gate-lists", Every: 2 * time.Second, Share: pace.Awaited.Least, Urgent: true, Begin: func() jobs.Step {
 		var draft *gateListDraft
 		return func(ctx context.Context) (done bool, err error) {
 			division := h.gateLists.firstQueued()

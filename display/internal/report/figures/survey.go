@@ -50,7 +50,7 @@ const (
 )
 
 func (s *survey) job() jobs.Job {
-	return jobs.Job{Name: "survey", Every: surveyPause, Hurry: s.wanted, Share: surveyShare, Within: urgentSurvey, Progress: s.urgentProgress, Begin: s.begin}
+	return jobs.Job{Name: "survey", Every: surveyPause, Hurry: s.wanted, Share: surveyShare, Urgent: true, Within: urgentSurvey, Progress: s.urgentProgress, Begin: s.begin}
 }
 
 // urgentProgress returns the completed fraction of the pass while gates can get no list for today, that is,

@@ -16,7 +16,7 @@ import (
 func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.Job {
 	var cache retention.TermsCache
 	var swept string
-	return jobs.Job{Name: name, Every: 5 * time.Second, Share: 0.1, Deadline: 6 * time.Hour, Begin: func() jobs.Step {
+	return jobs.Job{Name: name, Every: 5 * time.Second, Share: 0.1, Deferrable: true, Deadline: 6 * time.Hour, Begin: func() jobs.Step {
 		var step jobs.Step
 		var round string
 		return func(ctx context.Context) (done bool, err error) {

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"qianma/cluster/pace"
 	"qianma/display/internal/task/taskstore"
 )
 
@@ -25,9 +26,9 @@ const (
 
 	// idlePause separates batches while no change was missed, if there is a wave or nobody asks for tasks.
 	idlePause = 10 * time.Second
-	// restFactor times the duration of a batch separates batches, so the walk takes 2% of a processor here, in nucleic
-	// and in the middle store together. Only a walk that makes up for missed changes outside a wave does not rest.
-	restFactor = 50
+	// walkShare is the walk's part of a processor here, in nucleic and in the middle store together.
+	// Only a walk that makes up for missed changes outside a wave takes more.
+	walkShare = 0.02
 )
 
 // due returns how many tubes the walk should read now.
@@ -46,7 +47,7 @@ func (w *walker) due(now int64, wave bool) int {
 		batch = min(batch, watchedBatch)
 	}
 	if wave || w.debt == 0 {
-		pause = max(pause, restFactor*w.took)
+		pause = max(pause, pace.RestAt(walkShare, w.took))
 	}
 	if rested := time.Duration(now-w.walkedAt) * time.Millisecond; rested.Abs() < pause {
 		return 0

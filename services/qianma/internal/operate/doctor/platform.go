@@ -32,11 +32,7 @@ func checkSystemd(version int, levelIfOld string) control.Finding {
 
 // checkPlatform reports how this system protects codes when CPU is short.
 func checkPlatform() []control.Finding {
-	pacing := "CPU pressure"
-	if _, err := os.ReadFile("/proc/pressure/cpu"); err != nil {
-		pacing = "idle time, since the kernel has no PSI"
-	}
-	found := []control.Finding{checkPriority(), finding("scans", control.Fine, "paced by "+pacing, "")}
+	found := []control.Finding{checkPriority()}
 	if version := systemdVersion(); version > 0 {
 		found = append(found, checkSystemd(version, control.Note))
 	}

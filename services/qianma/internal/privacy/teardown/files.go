@@ -34,7 +34,7 @@ var fates = []struct {
 }{
 	{stays, anyOf(
 		`(topology|endpoints|targets|province|hosts|host|former|proxies|removed|links|wire|doctor|doctor-PROCESS)\.json`,
-		`supervisor\.lock|control\.sock|held|public|metrics|package|builds|programs`,
+		`supervisor\.lock|control\.sock|held|serving|public|metrics|package|builds|programs`,
 		`closing/((mandate|journal|certificate|(data|audit)-receipt)\.json|receipts\.key)|monitoring/ca\.pem`,
 		`ca/(ca\.pem|issued\.json)|secrets/(issuers\.json|keys\.json|divisions\.csv|(privacy-notice|icp-filing)\.txt|\.lock)`,
 		`parcel|parcels/(next|DIGEST/host\.json)`, // systemd starts a supervisor only where parcel leads somewhere
