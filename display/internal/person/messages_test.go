@@ -39,6 +39,7 @@ type gateway struct {
 	file     string
 	status   atomic.Int32 // 0: it accepts
 	requests atomic.Int32
+	hold     func(request int32) // delays a reply; it may be nil
 
 	mu    sync.Mutex
 	ids   map[string]bool
@@ -62,7 +63,9 @@ func (gw *gateway) write(settings string) {
 func (gw *gateway) connect(c *api.Config) { c.Webhook.File, c.SweepFiles = gw.file, true }
 
 func (gw *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	gw.requests.Add(1)
+	if n := gw.requests.Add(1); gw.hold != nil {
+		gw.hold(n)
+	}
 	body, _ := io.ReadAll(r.Body)
 	verifier, _ := webhooks.NewWebhook(webhookSecret)
 	var got struct{ Data struct{ Phone, Text string } }
@@ -181,6 +184,48 @@ func TestTheOfficeLearnsOfFailedMessages(t *testing.T) {
 		gw.wantNew("", g)
 		wantMessages(g, list, messages.Counts{Enabled: true, Failed: 1})
 	}
+}
+
+// listWithPhones restricts so many applicants.
+func listWithPhones(g *Enforced, people int) string {
+	var all []identity.Person
+	for i := range people {
+		all = append(all, applicant(g, fmt.Sprintf("52010319900101%03d0", i), withPhone))
+	}
+	return g.ApprovedList(all...)
+}
+
+// The gateway withholds its first ten replies until all other messages, more than a page, have arrived.
+func TestSlowRepliesHoldUpNoOtherMessage(t *testing.T) {
+	const people, slow = 600, 10
+	gw, allArrived := newGateway(t), make(chan struct{})
+	gw.hold = func(request int32) {
+		if request == people {
+			close(allArrived)
+		} else if request <= slow {
+			<-allArrived
+		}
+	}
+	g := NewEnforced(t, gw.connect)
+	list := listWithPhones(g, people)
+	gw.wantNew("(?s).*红码.*", g)
+	wantMessages(g, list, messages.Counts{Enabled: true, Sent: people})
+}
+
+func TestAnOutagePausesDelivery(t *testing.T) {
+	const people, connections = 200, 64
+	gw := newGateway(t)
+	g := NewEnforced(t, gw.connect)
+	list := listWithPhones(g, people)
+	gw.status.Store(http.StatusBadGateway)
+	gw.wantNew("", g)
+	g.MustPass("webhook-deliver")
+	if n := gw.requests.Load(); n < connections || n >= 2*connections {
+		t.Errorf("%d requests to a gateway that takes none", n)
+	}
+	gw.status.Store(0)
+	gw.wantNew("(?s).*红码.*", g)
+	wantMessages(g, list, messages.Counts{Enabled: true, Sent: people})
 }
 
 func followerOf(leader *Enforced) *Enforced {

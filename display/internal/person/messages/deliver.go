@@ -7,11 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
+	"qianma/cluster/pace"
 	"qianma/display/displaypb"
 	"qianma/display/internal/jobs"
 )
@@ -19,33 +18,115 @@ import (
 const (
 	// leaderGrace is how long a display waits for its leader to notice a message, before it sends the message itself.
 	leaderGrace = 10 * time.Minute
-	// gatewayPause follows a group of requests that have all failed, unless the gateway asks for another pause.
-	gatewayPause     = 15 * time.Second
-	deliveryDeadline = (pageSize/connections + 1) * requestTimeout
+	// gatewayPause follows an outage of the gateway, unless the gateway asks for another pause.
+	gatewayPause = 15 * time.Second
+	// deliveryPeriod is how long a pass takes new pages. A page of requests that all time out fits in the deadline.
+	deliveryPeriod   = 5 * time.Minute
+	deliveryDeadline = deliveryPeriod + (pageSize/connections+2)*requestTimeout
+	// duePoll is how often a pass looks for new messages while it awaits slow replies.
+	duePoll = 500 * time.Millisecond
 )
 
-// beginDelivery handles the messages that are due.
-func (s *Service) beginDelivery() jobs.Step {
+// deliveryShare applies to preparing messages. Waiting for the gateway is not work.
+var deliveryShare = pace.Share{Least: 0.1, Most: jobs.MaxShare, Urgent: true}
+
+// delivery is one pass over the messages that are due. Its pool of workers outlives each page, so a slow
+// reply occupies one connection and holds up no other message.
+type delivery struct {
+	*Service
+	replies  chan reply
+	inFlight int
+	answered bool  // the gateway has given a final answer
+	failures int   // attempts since its last final answer
+	cause    error // of the last of those failures
+	err      error // of the outbox
+}
+
+type reply struct {
+	to  *message
+	err error
+}
+
+// deliver is the only step of its pass, and paces itself.
+func (s *Service) deliver(ctx context.Context) (done bool, err error) {
+	d := &delivery{Service: s, replies: make(chan reply, connections)}
+	err = d.sendDue(ctx)
+	for d.inFlight > 0 {
+		d.receive(<-d.replies)
+	}
+	if isOutage := d.failures >= connections || d.failures > 0 && !d.answered; isOutage {
+		d.pauseFor(gatewayPause)
+		err = fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", d.cause)
+	}
+	return true, cmp.Or(d.err, err)
+}
+
+func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
 	var after message
-	return func(ctx context.Context) (done bool, err error) {
-		if s.isPaused() {
-			return true, nil
+	for end := time.Now().Add(deliveryPeriod); d.mayContinue(ctx) && time.Now().Before(end); {
+		began := time.Now()
+		page, err := d.outbox.due(after, d.Now())
+		if err != nil || len(page) == 0 && d.inFlight == 0 {
+			return cmp.Or(err, unreadable)
 		}
-		page, err := s.outbox.due(after, s.Now())
-		if err != nil || len(page) == 0 {
-			return true, err
+		if len(page) == 0 {
+			select {
+			case r := <-d.replies:
+				d.receive(r)
+			case <-time.After(duePoll):
+			}
+			continue
 		}
 		after = *page[len(page)-1]
-		if page, err = s.followLeader(ctx, page); err != nil {
-			return false, err
+		if page, err = d.followLeader(ctx, page); err != nil {
+			return err
 		}
-		requests, unreadable := s.prepare(ctx, page)
-		for group := range slices.Chunk(requests, connections) {
-			if err := s.send(ctx, group); err != nil || s.isPaused() {
-				return true, err
+		requests, err := d.prepare(ctx, page)
+		unreadable = cmp.Or(unreadable, err)
+		_ = pace.Rest(ctx, deliveryShare, time.Since(began))
+		for _, r := range requests {
+			if !d.start(ctx, r) {
+				return unreadable
 			}
 		}
-		return false, unreadable
+	}
+	return unreadable
+}
+
+func (d *delivery) mayContinue(ctx context.Context) bool {
+	return ctx.Err() == nil && d.err == nil && d.failures < connections && !d.isPaused() && d.outbox.isUsable()
+}
+
+// start posts a request as soon as a worker is free. It returns false if the pass has to end instead.
+func (d *delivery) start(ctx context.Context, r request) bool {
+	for len(d.replies) > 0 || d.inFlight == connections {
+		d.receive(<-d.replies)
+	}
+	g := d.gateway.Load()
+	if g == nil || !d.mayContinue(ctx) {
+		return false
+	}
+	d.inFlight++
+	go func() { d.replies <- reply{r.message, g.post(ctx, d.client, r.ID, r.body, d.Clock.Now())} }()
+	return true
+}
+
+// receive records a reply, and obeys its Retry-After.
+func (d *delivery) receive(r reply) {
+	d.inFlight--
+	outcome, retryAfter := outcomeOf(r.err)
+	d.err = cmp.Or(d.err, d.record(r.to, outcome))
+	d.pauseFor(retryAfter)
+	if isThrottled := 0 < retryAfter && retryAfter < gatewayPause; outcome != waiting {
+		d.answered, d.failures = true, 0
+	} else if !isThrottled {
+		d.failures, d.cause = d.failures+1, r.err
+	}
+}
+
+func (d *delivery) pauseFor(pause time.Duration) {
+	if pause > 0 {
+		d.pausedUntil.Store(max(d.pausedUntil.Load(), d.Now()+min(pause, maxRetryPause).Milliseconds()))
 	}
 }
 
@@ -82,36 +163,6 @@ func (s *Service) prepare(ctx context.Context, page []*message) (requests []requ
 		failure = cmp.Or(failure, err)
 	}
 	return requests, failure
-}
-
-// send posts requests side by side. If the gateway takes none, it pauses delivery and returns the cause.
-func (s *Service) send(ctx context.Context, group []request) error {
-	g := s.gateway.Load()
-	if g == nil {
-		return nil
-	}
-	results := make([]error, len(group))
-	var posting sync.WaitGroup
-	for i, r := range group {
-		posting.Go(func() { results[i] = g.post(ctx, s.client, r.ID, r.body, s.Clock.Now()) })
-	}
-	posting.Wait()
-
-	pause, allFailed := time.Duration(0), true
-	for i, r := range group {
-		outcome, retryAfter := outcomeOf(results[i])
-		pause, allFailed = max(pause, retryAfter), allFailed && outcome == waiting
-		if err := s.record(r.message, outcome); err != nil {
-			return err
-		}
-	}
-	var outage error
-	if onlyThrottled := 0 < pause && pause < gatewayPause; allFailed && !onlyThrottled {
-		pause = max(pause, gatewayPause)
-		outage = fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", results[0])
-	}
-	s.pausedUntil.Store(s.Now() + min(pause, maxRetryPause).Milliseconds())
-	return outage
 }
 
 // outcomeOf classifies the result of a request. Only 422 is final: gateways answer a wrong signature with

@@ -91,7 +91,7 @@ func (s *Service) Part() core.Part {
 			{Name: "webhook-positives", Every: 10 * time.Second, Share: 0.05, Begin: s.whileOn(s.beginPositives)},
 			{Name: "webhook-searches", Every: 10 * time.Second, Share: 0.05, Begin: s.whileOn(s.beginSearches)},
 			{Name: "webhook-review", Every: time.Minute, Share: 0.02, Begin: s.whileOn(s.beginReview)},
-			{Name: "webhook-deliver", Every: 2 * time.Second, Share: 0.1, Urgent: true, Deadline: deliveryDeadline, Begin: s.whileOn(s.beginDelivery)},
+			{Name: "webhook-deliver", Every: 2 * time.Second, Share: 0.1, Deadline: deliveryDeadline, Begin: s.whileOn(func() jobs.Step { return s.deliver })},
 		},
 	}
 }
