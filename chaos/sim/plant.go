@@ -100,10 +100,10 @@ var plants = map[string]plant{
 `},
 	}},
 	"death-by-timeout": {"a leader whose process is gone is waited for", []replacement{
-		{"cluster/replica/election.go", "		case n.isGone(id):", `		case !planted("death-by-timeout") && n.isGone(id):`},
+		{"cluster/replica/election.go", "	if state == leaderAnswers {", `	if state == leaderAnswers || planted("death-by-timeout") && state == leaderGone {`},
 	}},
 	"hang-by-timeout": {"a leader that hangs is waited for", []replacement{
-		{"cluster/replica/election.go", "		case n.isUnresponsive(ra, id):", `		case !planted("hang-by-timeout") && n.isUnresponsive(ra, id):`},
+		{"cluster/replica/election.go", "	if !p.agreed {", `	if !p.agreed || planted("hang-by-timeout") && state == leaderSilent {`},
 	}},
 	"old-answers-count": {"a linearizable read counts answers to messages from before the question", []replacement{
 		{"cluster/replica/confirm.go", "	asked := f.begun()\n", `	if planted("old-answers-count") {

@@ -105,5 +105,6 @@ func (s *Schedule) tuning() json.RawMessage {
 // into snapshots, and who was away needs one. Times are those of production.
 const tuning = `{
 	"SnapshotEntries": 64, "SnapshotBytes": 8192, "TrailingLogs": 24, "TrailingBytes": 1,
-	"Sample": 4, "KeyAge": 20000000000, "LogMemTable": 1, "StateMemTable": 1, "StateCache": 2, "Leaderless": 1500000000, "Lease": 1200000000
+	"Sample": 4, "KeyAge": 20000000000, "LogMemTable": 1, "StateMemTable": 1, "StateCache": 2, "Leaderless": 1500000000,
+	"Election": 3000000000, "Lease": 3000000000
 }`

@@ -117,7 +117,7 @@ type Subsystem struct {
 	Keys        []string
 	SignsTokens bool // its hosts get the keys of tokens
 	Traced      bool // it sends spans where the province has a collector
-	ShortLease  bool // its leaders step down after half the usual time without a majority
+	ShortLease  bool // its leaders soon step down without a majority, even if that costs elections on a starved host
 	// Omissions are the jobs of its own that a drill can have it skip, each with the effect.
 	Omissions map[string]string
 }

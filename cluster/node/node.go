@@ -70,6 +70,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 
 func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config {
 	layout, shards := n.layoutOf(n.Topology), n.Topology.ShardsOf(n.Config.Subsystem)
+	patience := raftPatience(n.Config.Subsystem)
 	return replica.Config{
 		Name:       n.Config.Name,
 		Carrier:    n.Config.Carrier,
@@ -92,7 +93,7 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 		Build:      buildOf(),
 		Repeatable: true, // identity follows from content: a fact judged again is a duplicate
 		Tuning: replica.Tuning{
-			Leaderless: leaderless, Lease: lease(n.Config.Subsystem),
+			Leaderless: leaderless, Election: patience, Lease: patience,
 			StateCache: n.Config.stateCacheMiB(), StateMemTable: n.Config.memTableMiB(shards), StateFiles: n.Config.OpenFiles(shards),
 		},
 	}
@@ -103,18 +104,16 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 // coming back.
 const leaderless = 1500 * time.Millisecond
 
-// lease is how long a process leads without a word from a majority; 0 leaves it
-// to replica, which takes half of what followers wait before one of them stands.
-// All of that is no less safe: a linearizable read asks a majority anyway. With
-// half of it, overload held up the majority's answers for longer than the lease,
-// leaders stepped down, and the elections refused up to 14,083 registrations in a
-// run; with all of it none were refused. A subsystem that tells how old its data
-// may be (replica.Heard) keeps to the half.
-func lease(subsystem string) time.Duration {
+// raftPatience is how long raft's leaders and followers wait for each other. On a starved virtual machine a message
+// can take seconds, and each election then stops a shard's writes and adds work. The followers' probes still replace
+// a dead leader within a second. A long lease is safe, because a linearizable read asks a majority anyway.
+//
+// A subsystem that tells how old its data may be (replica.Heard) gets 0, which means replica's short defaults.
+func raftPatience(subsystem string) time.Duration {
 	if catalog.Of(subsystem).ShortLease {
 		return 0
 	}
-	return replica.Heartbeat
+	return 3 * time.Second
 }
 
 // LeaderHTTP is the base address of the process that leads the shard, as the

@@ -94,8 +94,9 @@ const patience = 30 * time.Second
 
 // Tuning has a good default for every field that is zero.
 type Tuning struct {
-	Heartbeat     time.Duration // silence after which a follower stands for election; the constant
-	Lease         time.Duration // silence after which a leader steps down; half of Heartbeat; raft allows all of it
+	Heartbeat     time.Duration // paces the ticks and probes by which followers replace a dead leader; the constant
+	Election      time.Duration // silence after which a follower stands although no probe has told it to; Heartbeat
+	Lease         time.Duration // silence after which a leader steps down; half of Election; raft allows all of it
 	CommitTimeout time.Duration // how soon an idle follower hears of a commit; 400 ms
 	RPCTimeout    time.Duration // of one raft message; 3 s
 	// Leaderless is how long nobody may be known to lead before a write is
@@ -148,7 +149,8 @@ const (
 
 func (t *Tuning) setDefaults() {
 	t.Heartbeat = cmp.Or(t.Heartbeat, Heartbeat)
-	t.Lease = cmp.Or(t.Lease, t.Heartbeat/2)
+	t.Election = cmp.Or(t.Election, t.Heartbeat)
+	t.Lease = cmp.Or(t.Lease, t.Election/2)
 	t.CommitTimeout = cmp.Or(t.CommitTimeout, 400*time.Millisecond)
 	t.RPCTimeout = cmp.Or(t.RPCTimeout, 3*time.Second)
 	t.Leaderless = cmp.Or(t.Leaderless, patience)

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -11,71 +12,102 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// watchLeader notices a leader whose process is gone. Its port refuses, or the
-// process is back and does not lead: nobody does, so waiting for the election
-// timeout helps no one. Members stand in turn, so that they do not split the
-// vote. A leader that is merely silent may be cut off from this member alone: it
-// is left to the timeout, unless a majority has not heard from it either.
+// Raft's own timeouts (Tuning.Election) are long, so that a group on a starved host keeps its leader. This file
+// replaces a dead leader sooner. A follower that hears nothing asks the leader and the other voters, and stands
+// only on their answers. If the answers are slow too, the group is short of CPU, and an election would not help.
+
+// slowLeaderFactor is how many times as long as the other followers a silent leader may take to answer.
+const slowLeaderFactor = 10
+
+// quiet is the silence after which a follower asks. Raft sends a heartbeat within a fifth of Election.
+func (t *Tuning) quiet() time.Duration { return max(t.Heartbeat/3, t.Election/4) }
+
+// leaderState is what a follower learns by asking its leader.
+type leaderState int
+
+const (
+	leaderAnswers leaderState = iota // and still leads
+	leaderGone                       // its port refuses, or the process no longer leads
+	leaderSilent
+)
+
+// watchLeader starts a probe if this follower has not heard from a leader lately.
 func (n *raftNode) watchLeader() {
-	quiet := n.cfg.Tuning.Heartbeat / 3
-	ra := n.living()
-	if ra == nil || n.probing.Load() || ra.State() != raft.Follower || time.Since(ra.LastContact()) < quiet {
+	in := n.instance()
+	if in == nil || !n.missesLeader(in) || !n.isVoter(in.raft) {
 		return
 	}
-	address, id := ra.LeaderWithID()
-	if address == "" || id == n.self {
-		return
-	}
-	rank, voter := n.rank(ra, id)
-	if !voter || !n.probing.CompareAndSwap(false, true) {
-		return
-	}
-	n.fork(func() {
-		defer n.probing.Store(false)
-		why := ""
-		switch {
-		case n.isUnresponsive(ra, id):
-			why = "a majority has not heard from it"
-		case n.isGone(id):
-			why = "its process is gone or does not lead"
-		default:
+	n.spawnOnce(&n.probing, func() {
+		_, leader := in.raft.LeaderWithID()
+		why, rank := n.reasonToStand(in.raft, leader)
+		if why == "" {
 			return
 		}
-		turn := quiet / 2
-		if n.layout.Load().placed() { // several groups elect at once, and one split vote is everybody's pause
-			turn = quiet // more than the members' last heartbeats and looks lie apart
-		}
-		pause(n.ctx, time.Duration(rank)*turn+rand.N(quiet/8))
-		if _, now := ra.LeaderWithID(); now == id && time.Since(ra.LastContact()) >= quiet && ra.State() == raft.Follower {
-			n.log.Info("standing for election", "leader", id, "why", why)
+		// Members stand in turn, so that they do not split the vote. A turn is longer than their ticks lie apart.
+		turn := max(n.cfg.Tuning.quiet()/2, n.cfg.Tuning.Heartbeat/4)
+		pause(n.ctx, time.Duration(rank)*turn+rand.N(turn/8))
+		if _, now := in.raft.LeaderWithID(); now == leader && n.missesLeader(in) {
+			n.log.Info("standing for election", "leader", leader, "why", why)
 			n.campaign()
 		}
 	})
 }
 
-// rank is this member's place among the voters that remain.
-func (n *raftNode) rank(ra *raft.Raft, leader raft.ServerID) (rank int, voter bool) {
-	var ids []raft.ServerID
+func (n *raftNode) missesLeader(in *raftInstance) bool {
+	silence := min(time.Since(in.raft.LastContact()), time.Since(in.started))
+	return in.raft.State() == raft.Follower && silence >= n.cfg.Tuning.quiet()
+}
+
+func (n *raftNode) isVoter(ra *raft.Raft) bool { return slices.Contains(votersOf(ra), n.self) }
+
+func votersOf(ra *raft.Raft) (ids []raft.ServerID) {
 	for _, s := range ra.GetConfiguration().Configuration().Servers {
-		if s.Suffrage == raft.Voter && s.ID != leader {
+		if s.Suffrage == raft.Voter {
 			ids = append(ids, s.ID)
 		}
 	}
-	slices.Sort(ids)
-	rank = slices.Index(ids, n.self)
-	return rank, rank >= 0
+	return ids
 }
 
-// isGone reports whether the leader's process surely does not lead any more.
-func (n *raftNode) isGone(id raft.ServerID) bool {
-	name, life := splitID(id)
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.Tuning.Heartbeat/3)
-	defer cancel()
-	if err := n.ping(ctx, name, life); err != nil {
-		return errors.Is(err, syscall.ECONNREFUSED)
+// reasonToStand returns why this follower should stand, or "", and how many members should stand before it.
+// The leader is "" if none is known: after a start, or after an election that nobody won.
+func (n *raftNode) reasonToStand(ra *raft.Raft, leader raft.ServerID) (why string, rank int) {
+	state := leaderGone
+	if leader != "" {
+		state = n.askLeader(leader, n.cfg.Tuning.Heartbeat*2/3)
 	}
-	h, err := n.askHello(ctx, name)
-	return err == nil && (h.life != life || h.leader != name)
+	if state == leaderAnswers {
+		return "", 0
+	}
+	p := n.pollVoters(ra, leader)
+	if !p.agreed {
+		return "", 0
+	}
+	switch {
+	case leader == "":
+		return "a majority knows no leader", p.rank
+	case state == leaderGone:
+		return "its process is gone or does not lead", p.rank
+	case n.askLeader(leader, slowLeaderFactor*p.took) != leaderAnswers:
+		return "it does not answer, and a majority has not heard from it", p.rank
+	}
+	return "", 0
+}
+
+func (n *raftNode) askLeader(id raft.ServerID, limit time.Duration) leaderState {
+	name, life := splitID(id)
+	ctx, cancel := context.WithTimeout(n.ctx, limit)
+	defer cancel()
+	if err := n.ping(ctx, name, life); errors.Is(err, syscall.ECONNREFUSED) {
+		return leaderGone
+	}
+	switch h, err := n.askHello(ctx, name); {
+	case err != nil:
+		return leaderSilent
+	case h.life == life && h.leader == name:
+		return leaderAnswers
+	}
+	return leaderGone
 }
 
 // ping checks that a process's port is open. Where the dialer can, it spares the TLS handshake:
@@ -93,43 +125,46 @@ func (n *raftNode) ping(ctx context.Context, name, life string) error {
 	return err
 }
 
-// isUnresponsive reports whether a majority has heard nothing from the leader for about
-// the shortest time after which one of them would stand by itself. To wait for
-// raft's own timeouts takes up to twice as long and longer: they are random,
-// and who still believes in a leader refuses its vote.
-func (n *raftNode) isUnresponsive(ra *raft.Raft, id raft.ServerID) bool {
-	silence := n.cfg.Tuning.Heartbeat
-	if time.Since(ra.LastContact()) < silence {
-		return false
+// poll is what the other voters have answered to a member that misses its leader.
+type poll struct {
+	agreed bool          // a majority misses a leader
+	took   time.Duration // until that majority had answered
+	rank   int           // of this member among those who miss a leader
+}
+
+// pollVoters asks the voters other than the leader. Longer logs rank first, because a candidate with a shorter log would lose.
+func (n *raftNode) pollVoters(ra *raft.Raft, leader raft.ServerID) poll {
+	voters := votersOf(ra)
+	var others []string
+	for _, id := range voters {
+		if name, _ := splitID(id); id != n.self && id != leader {
+			others = append(others, name)
+		}
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, silence/3)
-	defer cancel()
-	voters, agree := 0, 0
-	for _, s := range ra.GetConfiguration().Configuration().Servers {
-		if s.Suffrage != raft.Voter {
+	last, _ := n.logs.LastIndex()
+	began, missing := time.Now(), 1 // this member
+	p := poll{agreed: len(voters) == 1}
+	for name, h := range n.hellos(others, n.cfg.Tuning.Heartbeat/3) {
+		if h.leader == name {
+			return poll{}
+		}
+		if !slices.Contains(voters, serverID(name, h.life)) || h.silent < n.cfg.Tuning.quiet() {
 			continue
 		}
-		voters++
-		switch name, life := splitID(s.ID); s.ID {
-		case id:
-		case n.self: // counts as a voter only: who is in no group yet has heard nobody and is no majority
-			agree++
-		default:
-			h, err := n.askHello(ctx, name)
-			if err == nil && h.life == life && !h.leads && h.silent >= silence*2/3 {
-				agree++
-			}
+		if missing++; missing == len(voters)/2+1 {
+			p.agreed, p.took = true, time.Since(began)
+		}
+		if cmp.Or(cmp.Compare(last, h.last), n.layout.Load().compareLeaders(n.shard, name, n.cfg.Name)) < 0 {
+			p.rank++
 		}
 	}
-	return agree > voters/2
+	return p
 }
 
 // campaign makes this follower a candidate at once, the way a leader hands over:
 // raft has no other way for it. The message goes through the group's own port.
 func (n *raftNode) campaign() {
-	n.mu.Lock()
-	in := n.inst
-	n.mu.Unlock()
+	in := n.instance()
 	if in == nil {
 		return
 	}

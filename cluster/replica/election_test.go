@@ -2,6 +2,7 @@ package replica
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,9 +82,9 @@ func aloneInSilence(t *testing.T) bool {
 	for asked < 20 {
 		hung := false
 		if time.Since(ra.LastContact()) >= silence {
-			hung, asked = g.raft.isUnresponsive(ra, lead.group0().raft.self), asked+1
+			hung, asked = g.raft.pollVoters(ra, lead.group0().raft.self).agreed, asked+1
 		}
-		if time.Since(heard) >= silence/2 {
+		if time.Since(heard) >= g.cfg.Tuning.quiet() {
 			return false
 		}
 		if hung || len(stood) > 0 {
@@ -101,7 +102,81 @@ func TestWhoIsInNoGroupCallsNobodyHung(t *testing.T) {
 	w := newWorld(t, abc...)
 	w.start(abc[1])
 	n := w.node(abc[1])
-	if n.group0().raft.isUnresponsive(raftOf(n), serverID(abc[0], "another")) {
+	if n.group0().raft.pollVoters(raftOf(n), serverID(abc[0], "another")).agreed {
 		t.Fatal("a process that is in no group called a leader hung")
+	}
+}
+
+// Goal: a leader whose raft messages are late is not deposed while it answers. Method: only raft's connections are
+// partitioned. Once both followers miss the leader, one is asked whether it would stand. If the lease has ended by
+// then, the answer says nothing, and another carrier is tried.
+func TestALeaderThatAnswersIsNotDeposed(t *testing.T) {
+	for range 10 {
+		w := newWorld(t, abc...)
+		w.callsPass = true
+		w.tune = func(c *Config) {
+			c.Tuning.Heartbeat, c.Tuning.Election, c.Tuning.Lease = 3*time.Second, 4*time.Second, 4*time.Second
+		}
+		w.startAll()
+		lead := w.leader()
+		follower := w.node(w.besides(lead)[0])
+		n, leader := follower.group0().raft, lead.group0().raft.self
+		until(t, "a follower to be a member", n.isMember)
+		w.split([]string{lead.name}, w.besides(lead))
+		leads := func() bool { return raftOf(lead).State() == raft.Leader }
+		until(t, "a majority to miss the leader", func() bool { return !leads() || n.pollVoters(raftOf(follower), leader).agreed })
+		why, _ := n.reasonToStand(raftOf(follower), leader)
+		ledThroughout := leads()
+		w.stop()
+		if ledThroughout {
+			if why != "" {
+				t.Fatalf("a follower stands because %s", why)
+			}
+			return
+		}
+	}
+	t.Fatal("no leader kept its lease for long enough")
+}
+
+// Goal: of two members that know no leader, the longer log stands first. Method: a follower misses an entry, and
+// the leader dies. Both followers restart with timeouts of an hour, and are asked.
+func TestTheLongerLogStandsFirst(t *testing.T) {
+	w := three(t, func(c *Config) { c.Tuning.Heartbeat = 2 * time.Second })
+	lead := w.leader()
+	w.equal()
+	behind, ahead := w.besides(lead)[0], w.besides(lead)[1]
+	w.node(behind).crash()
+	if err := lead.group0().raft.barrier(); err != nil {
+		t.Fatal(err)
+	}
+	lead.crash()
+	w.node(ahead).crash()
+	w.tune = func(c *Config) { c.Tuning.Heartbeat = time.Hour }
+	restarted := map[string]*node{behind: w.start(behind), ahead: w.start(ahead)}
+	for name, want := range map[string]int{ahead: 0, behind: 1} {
+		n := restarted[name].group0().raft
+		var why string
+		var rank int
+		until(t, name+" to find a reason to stand", func() bool {
+			why, rank = n.reasonToStand(n.living(), "")
+			return why != ""
+		})
+		if rank != want {
+			t.Errorf("%s has rank %d, want %d", name, rank, want)
+		}
+	}
+}
+
+func TestShardsPreferDifferentLeaders(t *testing.T) {
+	spread, placed := Layout{Peers: abc}, Layout{Peers: abc, Version: 1, Holders: [][]string{{"c", "a", "b"}, {"c", "b", "a"}}}
+	for _, c := range []struct {
+		layout *Layout
+		shard  int
+		want   string
+	}{{&spread, 0, "abc"}, {&spread, 1, "bca"}, {&spread, 5, "cab"}, {&placed, 0, "cab"}, {&placed, 1, "cba"}} {
+		order := slices.SortedFunc(slices.Values(abc), func(a, b string) int { return c.layout.compareLeaders(c.shard, a, b) })
+		if got := strings.Join(order, ""); got != c.want {
+			t.Errorf("shard %d of version %d: %s, want %s", c.shard, c.layout.Version, got, c.want)
+		}
 	}
 }

@@ -17,7 +17,7 @@ const (
 // leaves the flag set, and the leader refuses every entry for ever
 // (hashicorp/raft#696).
 func (n *raftNode) watchTransfer() {
-	if since := n.stuck.Load(); since != 0 && time.Since(time.Unix(0, since)) > 2*n.cfg.Tuning.Heartbeat {
+	if since := n.stuck.Load(); since != 0 && time.Since(time.Unix(0, since)) > 2*n.cfg.Tuning.Election {
 		n.renew(guardTransfer)
 	}
 }

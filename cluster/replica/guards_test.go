@@ -195,7 +195,7 @@ func TestASnapshotBehindAnElectionIsOfTheState(t *testing.T) {
 // Method: a raft that is shut down still queues some calls, by chance.
 func TestGuardUnansweredCall(t *testing.T) {
 	t.Parallel()
-	store, conf := raft.NewInmemStore(), raftConfig(&Tuning{Heartbeat: time.Second, Lease: time.Second, CommitTimeout: time.Second}, "a")
+	store, conf := raft.NewInmemStore(), raftConfig(&Tuning{Election: time.Second, Lease: time.Second, CommitTimeout: time.Second}, "a")
 	conf.LogOutput = io.Discard
 	_, trans := raft.NewInmemTransport("a")
 	ra, err := raft.NewRaft(conf, new(raft.MockFSM), store, store, raft.NewInmemSnapshotStore(), trans)

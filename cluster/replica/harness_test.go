@@ -32,13 +32,14 @@ func TestMain(m *testing.M) { leaktest.Main(m) }
 
 // world is a carrier's worth of processes in this one, over loopback TCP.
 type world struct {
-	t      testing.TB
-	names  []string
-	shards int
-	disks  map[string]vfs.FS
-	tune   func(*Config)
-	hang   bool // a call across a cut link waits for its end, in place of being refused
-	log    *slog.Logger
+	t         testing.TB
+	names     []string
+	shards    int
+	disks     map[string]vfs.FS
+	tune      func(*Config)
+	hang      bool // a call across a cut link waits for its end, in place of being refused
+	callsPass bool // a cut link still carries calls, but not raft's messages
+	log       *slog.Logger
 
 	mu    sync.Mutex
 	addrs map[string]string
@@ -191,7 +192,7 @@ type gated struct {
 }
 
 func (g gated) Call(ctx context.Context, to, method string, req []byte) ([]byte, error) {
-	cut := g.w.severed(g.from, to)
+	cut := g.w.severed(g.from, to) && !g.w.callsPass
 	if cut && g.w.hang {
 		<-ctx.Done()
 		return nil, outcomeUnknown(ctx.Err())

@@ -14,22 +14,23 @@ import (
 // raftInstance is one raft.Raft with what belongs to it alone. The guards replace it when
 // the library is stuck.
 type raftInstance struct {
-	raft   *raft.Raft
-	trans  *transport
-	notify chan bool // whether it leads
-	obs    *raft.Observer
-	seen   chan raft.Observation
-	done   chan struct{}
-	wait   sync.WaitGroup
-	uses   int           // calls that wait for an answer of raft; guarded by raftNode.mu
-	idle   chan struct{} // closed when uses has come to 0 after the instance was retired
+	raft    *raft.Raft
+	started time.Time
+	trans   *transport
+	notify  chan bool // whether it leads
+	obs     *raft.Observer
+	seen    chan raft.Observation
+	done    chan struct{}
+	wait    sync.WaitGroup
+	uses    int           // calls that wait for an answer of raft; guarded by raftNode.mu
+	idle    chan struct{} // closed when uses has come to 0 after the instance was retired
 }
 
 // raftConfig is for all instances of a group.
 func raftConfig(t *Tuning, self raft.ServerID) *raft.Config {
 	conf := raft.DefaultConfig()
 	conf.LocalID = self
-	conf.HeartbeatTimeout, conf.ElectionTimeout = t.Heartbeat, t.Heartbeat
+	conf.HeartbeatTimeout, conf.ElectionTimeout = t.Election, t.Election
 	conf.LeaderLeaseTimeout = t.Lease
 	conf.CommitTimeout = t.CommitTimeout
 	conf.MaxAppendEntries = messageEntries
@@ -45,7 +46,7 @@ func raftConfig(t *Tuning, self raft.ServerID) *raft.Config {
 
 // newInstance starts raft on a log and a state.
 func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *state.FSM, l *layer, timeout time.Duration, f *followers, resume resumer, rate func(raft.ServerID) int64) (*raftInstance, error) {
-	in := &raftInstance{notify: make(chan bool, 64), seen: make(chan raft.Observation, 16),
+	in := &raftInstance{started: time.Now(), notify: make(chan bool, 64), seen: make(chan raft.Observation, 16),
 		done: make(chan struct{}), idle: make(chan struct{})}
 	conf.NotifyCh = in.notify
 	in.trans = newTransport(l, timeout, conf.Logger, f, logs)

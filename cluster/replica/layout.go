@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -40,6 +41,22 @@ func (l *Layout) round(gather time.Duration) time.Duration {
 		return gather
 	}
 	return gather * time.Duration(12+min(len(l.Peers), 12)) / 12
+}
+
+// compareLeaders orders two processes by which should rather lead a shard. Without a placement, each shard
+// begins at another process, so that the leaders are spread.
+func (l *Layout) compareLeaders(shard int, a, b string) int {
+	names, first := l.holders(shard), 0
+	if !l.placed() {
+		first = shard
+	}
+	place := func(name string) int {
+		if i := slices.Index(names, name); i >= 0 {
+			return (i + len(names) - first%len(names)) % len(names)
+		}
+		return len(names)
+	}
+	return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a, b))
 }
 
 // wants reports whether a process is to have a copy of a shard.

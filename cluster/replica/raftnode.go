@@ -75,14 +75,19 @@ func (n *raftNode) use() (in *raftInstance, done func(), err error) {
 	}, nil
 }
 
-// living is raft for looking at; nil while there is none.
-func (n *raftNode) living() *raft.Raft {
+// instance is the current instance, for looking at; nil while there is none.
+func (n *raftNode) instance() *raftInstance {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.inst == nil {
-		return nil
+	return n.inst
+}
+
+// living is raft for looking at; nil while there is none.
+func (n *raftNode) living() *raft.Raft {
+	if in := n.instance(); in != nil {
+		return in.raft
 	}
-	return n.inst.raft
+	return nil
 }
 
 // leader is who leads, as far as this replica knows; "" when it does not.
