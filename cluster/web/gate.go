@@ -98,13 +98,10 @@ func weightOf(class Class, bodyBytes int64) int {
 type gate struct {
 	limit Limit
 	clock clock.Clock
-	// isThrottled is for vital requests, which are all short. A slow report or status says nothing about the process.
-	isThrottled bool
 
 	mu       sync.Mutex
 	requests int // at work
 	taken    int // their slots; the last request to enter may exceed the limit
-	throttle throttle
 	// Of *waiter, the oldest in front. No deferrable request gets a slot while another waits.
 	waiting, deferrable list.List
 }
@@ -133,7 +130,7 @@ func (g *gate) tryEnter() bool {
 }
 
 func (g *gate) take(weight int) bool {
-	free := g.taken < g.limit.Concurrent-g.throttle.withheld
+	free := g.taken < g.limit.Concurrent
 	if free {
 		g.requests++
 		g.taken += weight
@@ -182,9 +179,6 @@ func (g *gate) leave(weight int) {
 	defer g.mu.Unlock()
 	g.requests--
 	g.taken -= weight
-	if g.isThrottled {
-		g.throttle.update(g.clock.Elapsed(), weight, g.taken, g.limit.Concurrent)
-	}
 	for {
 		next := cmp.Or(g.waiting.Front(), g.deferrable.Front())
 		if next == nil {
@@ -219,13 +213,6 @@ func (g *gate) full() (taken, waiting int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.requests, g.waiting.Len() + g.deferrable.Len()
-}
-
-// withheldShare is the part of the slots that the throttle withholds.
-func (g *gate) withheldShare() float64 {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return float64(g.throttle.withheld) / float64(g.limit.Concurrent)
 }
 
 // slot is what a request that was let through holds until it is done, or has

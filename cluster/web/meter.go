@@ -59,7 +59,7 @@ func newMeter(s *Server) *meter {
 		gauge("qianma_http_body_bytes", "Bytes of request bodies held.", nil, func() float64 { return float64(s.held.Load()) }),
 		gauge("qianma_http_pressure", "Overload: 0 none, 1 optional requests are refused, 2 normal ones too.", nil, func() float64 { return min(2, math.Ceil(level())) }),
 		gauge("qianma_http_admission_level", "Priority below which requests are refused: up to 1 optional, 2 normal, 3 phones with a saved code, 4 vital.", nil, level),
-		gauge("qianma_http_withheld_slots_ratio", "Share of the slots for vital requests that are withheld because the process is too slow.", nil, s.gates[Vital].withheldShare),
+		gauge("qianma_http_withheld_slots_ratio", "Always 0: no slots are withheld. Use qianma_http_admission_level.", nil, func() float64 { return 0 }),
 		gauge("qianma_build_info", "Name, version and Go version of this process; always 1.", prometheus.Labels{"name": s.cfg.Name, "version": s.cfg.Version, "go": runtime.Version()}, func() float64 { return 1 }))
 	return m
 }

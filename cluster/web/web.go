@@ -175,7 +175,6 @@ func New(cfg Config) (*Server, error) {
 	for c := range s.gates {
 		s.gates[c] = newGate(cfg.limit(Class(c)), cfg.Clock)
 	}
-	s.gates[Vital].isThrottled = true
 	s.threshold.clock, s.socketDelay = cfg.Clock, waitedInSocket
 	s.meter = newMeter(s)
 	base, abort := context.WithCancel(context.Background())
