@@ -35,7 +35,7 @@ func (w *writer) dispatch() {
 // enough for a large entry is waiting: an entry costs three replicas the same
 // whether it carries one fact or a hundred.
 func (w *writer) gather(sent time.Time) {
-	round := w.layout.Load().round(w.cfg.Tuning.Gather)
+	round := w.round()
 	if time.Since(sent) >= round || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
 		return
 	}
@@ -46,6 +46,19 @@ func (w *writer) gather(sent time.Time) {
 	case <-w.queue.ripe:
 	case <-w.ctx.Done():
 	}
+}
+
+// manyShards is the number of shards from which their entries cost more than the facts in them.
+const manyShards = 4
+
+// round is the time between two messages of a busy writer. Each shard pays for its own entries, so many shards
+// gather for longer.
+func (w *writer) round() time.Duration {
+	round := w.layout.Load().round(w.cfg.Tuning.Gather)
+	if w.cfg.Shards >= manyShards {
+		return max(round, w.cfg.Tuning.Gather*3/2)
+	}
+	return round
 }
 
 // untilTurn is how long it is until a busy writer sends. All forward when a round begins by their

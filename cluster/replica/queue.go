@@ -22,6 +22,7 @@ type verdict struct {
 type call struct {
 	proposal machine.Proposal
 	size     int
+	hurried  bool // a claim that does not wait for a round
 	here     bool // came from another replica: must not be forwarded again
 	tries    int
 	since    time.Time
@@ -45,7 +46,8 @@ type callQueue struct {
 	tail   *call
 	calls  int
 	bytes  int
-	bulk   int // commands of the calls that are batches
+	bulk   int // commands of the calls that are batches, and ripeCommands for each hurried call
+	claims claimRate
 	closed bool
 	wake   chan struct{} // holds one
 	ripe   chan struct{} // holds one while bulk is enough for an entry
@@ -81,6 +83,7 @@ func (q *callQueue) push(c *call) error {
 	case q.calls >= q.maxCalls || q.bytes+c.size > q.maxBytes && q.calls > 0:
 		return errCrowded
 	}
+	c.hurried = len(c.proposal.Commands) == 0 && q.claims.isRare(c.since)
 	q.link(c, q.tail, nil)
 	q.signal()
 	return nil
@@ -140,6 +143,9 @@ func (q *callQueue) unlink(c *call) {
 // ripen counts a call in or out of the bulk.
 func (q *callQueue) ripen(c *call, sign int) {
 	n := len(c.proposal.Commands)
+	if c.hurried {
+		n = ripeCommands
+	}
 	if n < batchCommands {
 		return
 	}

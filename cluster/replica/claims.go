@@ -1,0 +1,21 @@
+package replica
+
+import "time"
+
+// A claim is a call without commands: it only reserves an idempotency key. Its request, such as a lab's batch for
+// several shards, sends its commands afterwards, and would wait for two rounds. So claims skip their round while
+// they are rare. Frequent claims wait like other calls, because each would cost an entry.
+const (
+	claimSpacing = 125 * time.Millisecond // the mean interval down to which claims are rare
+	claimBurst   = 8 * claimSpacing
+)
+
+// claimRate is a leaky bucket that every claim fills, hurried or not. A lasting crowd of claims therefore keeps it full.
+type claimRate struct{ emptyAt time.Time }
+
+// isRare counts a claim.
+func (r *claimRate) isRare(now time.Time) bool {
+	level := min(max(r.emptyAt.Sub(now), 0)+claimSpacing, 2*claimBurst)
+	r.emptyAt = now.Add(level)
+	return level <= claimBurst
+}
