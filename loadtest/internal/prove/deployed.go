@@ -15,7 +15,7 @@ import (
 // The steps in this file have the deployed shape: access is enforced, and the load is what the
 // pages send, over TLS, with credentials for each device.
 
-// deployed makes a step of parts that share an enforcing province.
+// deployed makes a step of parts that share an enforcing province with a deployment's shards.
 func deployed(parts ...func(*stepRun, context.Context) error) func(*stepRun, context.Context) error {
 	return func(r *stepRun, ctx context.Context) error {
 		return r.withProvince(ctx, func() (err error) {
@@ -23,7 +23,7 @@ func deployed(parts ...func(*stepRun, context.Context) error) func(*stepRun, con
 				err = errors.Join(err, part(r, ctx))
 			}
 			return err
-		}, "--access", "enforce")
+		}, shardFlags(deployedShards)...)
 	}
 }
 

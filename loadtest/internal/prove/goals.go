@@ -36,7 +36,7 @@ var (
 	fewCopiesBatch  = &goal{name: "batches against the same", wanted: "for comparison"}
 )
 
-const peakRate = "10,000/s (a third of the plain server at most)"
+const peakRate = "10,000/s (a sixth of the plain server, if that answers under 45,000/s)"
 
 // goals are in the order of the table.
 var goals = slices.Concat([]*goal{tubes, killed, proxiedTubes, cold, proxiedCold}, surgeGoals, []*goal{boothOverload},
@@ -136,13 +136,22 @@ func judgeWrites(l load, plain float64, detail string) measurement {
 	b := l.Ledger
 	readBack := l.sampled || b.Checked == b.Acked
 	m := measurement{verdict: heldIf(l.Code() == report.Held && readBack), value: l.AchievedPerS / plain}
-	m.text = fmt.Sprintf("%s/s, p99 %s ms%s; %s of %s read back; lost %d, wrong %d, repeated %d", whole(l.AchievedPerS), whole(l.ResponseMS.P99),
-		detail, whole(float64(b.Checked)), whole(float64(b.Acked)), b.Lost, b.Wrong, b.Repeated)
+	m.text = fmt.Sprintf("%s/s of %s offered, p99 %s ms%s; %s of %s read back; lost %d, wrong %d, repeated %d", whole(l.AchievedPerS), whole(l.OfferedPerS),
+		whole(l.ResponseMS.P99), detail, whole(float64(b.Checked)), whole(float64(b.Acked)), b.Lost, b.Wrong, b.Repeated)
 	if l.Code() != report.Held {
 		m.text += " (" + l.Why() + ")"
 	}
-	return m.of(l)
+	m = m.of(l)
+	if l.isOverloaded() {
+		m.text += fmt.Sprintf("; overloaded, with %.0f%% of the CPU in the generator", 100*l.GeneratorShare)
+		if m.verdict == invalid { // the generator is late because the machine is full, and that is the answer
+			m.verdict = missed
+		}
+	}
+	return m
 }
+
+func (l load) isOverloaded() bool { return l.AchievedPerS < keptUp*l.OfferedPerS }
 
 func judgeTubes(l load, plain float64) measurement {
 	m := judgeWrites(l, plain, "; CPU a test: "+l.PartyCPU.String())

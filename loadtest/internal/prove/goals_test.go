@@ -64,6 +64,17 @@ func TestWritesHoldOnlyWhenAllWasReadBack(t *testing.T) {
 	expect(t, "a long gap", judgeKilled(stalled, time.Second, plain), missed, "write gap 3,001 ms")
 }
 
+func TestASlowMachineGetsATrueAnswer(t *testing.T) {
+	for plain, want := range map[float64]float64{90_000: 10_000, 45_000: 10_000, 44_999: 7499, 30_000: 5000} {
+		if got := (&stepRun{proof: &proof{scale: scales["full"]}, plain: plain}).peakRate(); got != want {
+			t.Errorf("beside a plain server of %v/s, %v tests/s are offered, want %v", plain, got, want)
+		}
+	}
+	overloaded := good(5000, func(r *report.Result) { r.AchievedPerS, r.GeneratorShare, r.Valid = 3100, .21, false })
+	expect(t, "what was accepted", judgeTubes(overloaded, plain), missed, "3,100/s of 5,000 offered")
+	expect(t, "the generator's share", judgeTubes(overloaded, plain), missed, "overloaded, with 21% of the CPU in the generator")
+}
+
 func TestRatesAreJudgedAgainstThePlainServer(t *testing.T) {
 	found := func(rate float64) search {
 		return search{Found: loadtest.Found{Rate: rate, Confirmed: []*report.Result{good(rate).Result}}, tries: []load{good(rate)}}

@@ -225,13 +225,13 @@ func (r *stepRun) load(ctx context.Context, profile string, args ...any) (load, 
 	return l, r.decode(ctx, l.Result, slices.Concat([]any{"load", "run", profile, "--quiet", "--read-back=-1", "--out", l.dir}, r.route, args)...)
 }
 
-// valid makes a run once more if the generator was late in it, unless it broke the ledger.
+// valid makes a run once more if the generator was late in it, unless it broke the ledger or overloaded the machine.
 func (r *stepRun) valid(run func() (load, error)) (load, error) {
 	l, err := run()
 	if r.brief {
 		return r.evenIfLate(l, err)
 	}
-	if err != nil || l.Code() != report.InvalidRun {
+	if err != nil || l.Code() != report.InvalidRun || l.isOverloaded() {
 		return l, err
 	}
 	r.note("a run was repeated: " + strings.Join(l.Invalid, "; "))

@@ -48,7 +48,19 @@ var steps = []step{
 	{"brief", []*goal{signIns, cold, tubes}, deployed((*stepRun).morning, (*stepRun).tubes), never},
 }
 
-// booths are at a peak. A slow machine is asked for a third of its plain server's rate.
+// plainForPeak is the plain server's rate from which a machine is asked for the whole peak.
+const plainForPeak = 45_000
+
+// peakRate is the rate of booths that this machine is asked for. A slow machine gets less than its proportion,
+// because part of a province's cost does not shrink with the rate.
+func (r *stepRun) peakRate() float64 {
+	if r.plain >= plainForPeak {
+		return r.rate
+	}
+	return min(r.rate, math.Floor(r.plain/6))
+}
+
+// booths are at a peak.
 func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
 	if r.isAged { // its carriers vote on retention, and votes are facts too
 		args = append(args, "--shared")
@@ -56,7 +68,7 @@ func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
 	if r.brief {
 		args = append(args, "--patience", r.length)
 	}
-	return r.pageLoad(ctx, "booth", append(args, "--rate", min(r.rate, r.plain/3), "--duration", r.length, "--warm", r.length/10)...)
+	return r.pageLoad(ctx, "booth", append(args, "--rate", r.peakRate(), "--duration", r.length, "--warm", r.length/10)...)
 }
 
 // boothsReadBack reads back a late run too: what that has lost is lost.
