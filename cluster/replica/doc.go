@@ -89,7 +89,7 @@
 // # Rounds between placed shards
 //
 // Every process forwards to every leader, so the number of messages grows with processes times shards. Busy processes
-// therefore send in synchronised rounds: 120 ms with 6 processes and 160 ms with 12 or more, instead of the usual 80
+// therefore send in synchronised rounds: 120 ms with 6 processes and 160 ms with 12 or more, instead of the usual 80 or 120
 // ms. Leaders commit a quarter of a round later.
 //
 // Under load, a commit can thus wait a round and a quarter, and a write with an idempotency key usually takes two
