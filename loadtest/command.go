@@ -32,6 +32,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"qianma/loadtest/client"
+	"qianma/loadtest/console"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/hist"
@@ -85,7 +86,7 @@ type Shape struct {
 // Reach is what a run is made against, and how.
 type Reach struct {
 	Target      string        `help:"qianma or postgres." enum:"qianma,postgres,jetstream-kv,etcd" default:"qianma"`
-	Data        string        `help:"Data directory of the province." default:"./data"`
+	Data        string        `help:"Data directory of the province." default:"./data" env:"QIANMA_DATA"`
 	Endpoints   string        `help:"File with the endpoints of a province elsewhere." aliases:"endpoint"`
 	Scheme      string        `help:"${enum}. auto: https for the pages' profiles, else as the endpoints say." enum:"auto,https,http" default:"auto"`
 	Reconnect   bool          `help:"Open a new connection for every request, with a full TLS handshake."`
@@ -121,10 +122,11 @@ type RunCommand struct {
 	Shape
 	Reach
 	Limits
+	Guards
 	Out        string `help:"Directory for result.json, report.html and the ledger; empty: a new one under DATA/load."`
 	Output     string `short:"o" help:"Output: ${enum}." enum:"text,json" default:"text"`
 	Verbose    bool   `short:"v" help:"Print the whole report."`
-	Quiet      bool   `short:"q" help:"Do not show progress."`
+	Quiet      bool   `short:"q" help:"Show no progress, and print the verdict in one line."`
 	Generators int    `help:"Number of load generator processes. They share the rate, --closed and the people." default:"1"`
 	Pprof      bool   `help:"Keep a CPU profile of every process beside the result."`
 
@@ -150,6 +152,18 @@ func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 		return err
 	}
 	defer stop()
+	if isBare(k) && console.IsTerminal(os.Stdin) && console.IsTerminal(k.Stderr) {
+		if err := c.confirm(ctx, os.Stdin, k.Stderr, system); err != nil {
+			return err
+		}
+	}
+	if !c.Unmetered { // a generator is guarded by the process that started it
+		var end func()
+		if ctx, end, err = c.begin(ctx, system, c.Profile, k.Stderr); err != nil {
+			return err
+		}
+		defer end()
+	}
 	if err := os.MkdirAll(c.Out, 0o755); err != nil {
 		return err
 	}
@@ -158,7 +172,7 @@ func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 		return err
 	}
 	view := newLive(k.Stderr, c.Quiet)
-	o.Live, o.Say = view.show, view.say
+	o.Live, o.Say, o.Progress = view.show, view.say, view.reading()
 	finish := c.profileProcesses(ctx, system)
 	var res *report.Result
 	if c.Generators > 1 {
@@ -168,6 +182,9 @@ func (c *RunCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	}
 	finish()
 	view.done()
+	if why := stopReason(ctx); why != nil && err != nil {
+		err = fmt.Errorf("%s: %w", why[0], err)
+	}
 	if res == nil || c.Unmetered { // whoever meters judges the joint result
 		return err
 	}
@@ -213,13 +230,20 @@ func (c *RunCommand) print(k *kong.Context, res *report.Result, unwritten error)
 			return err
 		}
 	} else {
-		fmt.Fprint(k.Stdout, res.Text(c.Verbose))
+		if c.Quiet {
+			fmt.Fprint(k.Stdout, res.Text(c.Verbose))
+		} else {
+			res.PrintSummary(k.Stdout, c.Verbose)
+		}
 		if unwritten == nil {
 			fmt.Fprintf(k.Stdout, "report: %s\n", filepath.Join(c.Out, "report.html"))
 		}
 	}
 	if unwritten != nil {
 		return fmt.Errorf("%s: %s; not all of what came of it could be read back and written down: %w", res.Profile, res.Verdict(), unwritten)
+	}
+	if isSummary := c.Output != "json" && !c.Quiet; isSummary && res.Code() != report.Held {
+		return verdict{res.Code(), res.Profile + ": " + res.Outcome()}
 	}
 	return Outcome(res)
 }

@@ -23,6 +23,7 @@ type FindMaxCommand struct {
 	Shape
 	Reach
 	Limits
+	Guards
 	Probe     time.Duration `help:"How long each try lasts." default:"20s"`
 	Confirm   int           `help:"Runs that must hold the objectives at the reported rate." default:"3"`
 	Tolerance float64       `help:"How close to the highest rate to come." default:"0.05"`
@@ -44,6 +45,11 @@ func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 		return err
 	}
 	defer stop()
+	ctx, end, err := c.begin(ctx, system, c.Profile, k.Stderr)
+	if err != nil {
+		return err
+	}
+	defer end()
 	view := newLive(k.Stderr, c.Quiet)
 	start := c.Rate
 	if start == 0 {
@@ -58,6 +64,9 @@ func (c *FindMaxCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 		return err
 	case err != nil:
 		found.interrupt()
+		for _, why := range stopReason(ctx) {
+			fmt.Fprintln(k.Stderr, why)
+		}
 	}
 	return c.print(k, found)
 }
@@ -93,7 +102,7 @@ func (c *FindMaxCommand) tries(ctx context.Context, system System, view *live) f
 			return nil, ctx.Err() // what was interrupted says nothing of the rate
 		}
 		if err == nil {
-			view.say(fmt.Sprintf("%.0f/s: %s", rate, strings.SplitN(res.Text(false), "\n", 3)[1]))
+			view.say(fmt.Sprintf("%.0f/s: %s: %s", rate, res.Profile, res.Outcome()))
 		}
 		return res, err
 	}
@@ -270,7 +279,7 @@ func (c *MergeCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	}
 	res.Headline()
 	judge(res, c.objectives(res.Profile))
-	return (&RunCommand{Out: c.Out, Output: c.Output}).print(k, res, Publish(res, c.Out))
+	return (&RunCommand{Out: c.Out, Output: c.Output, Quiet: c.Quiet}).print(k, res, Publish(res, c.Out))
 }
 
 // mergeParts reads the results and, where there are any, the ledgers.

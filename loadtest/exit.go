@@ -17,17 +17,22 @@ const (
 	CouldNotRun = crash.Code
 )
 
-const exitHelp = `Exit codes: 0 objectives held; 1 an objective was missed; 2 the ledger is broken (an acknowledged test
+const exitHelp = `Exit codes: 0 passed; 1 an objective was missed; 2 the ledger is broken (an acknowledged test
 was lost, wrong or repeated, or facts were committed that nobody sent); 3 the run is invalid (the generator could
-not keep up, or the run was interrupted); 64 the command line cannot be read; 70 the run could not be made, what came of it
+not keep up, or the run was interrupted or stopped); 64 the command line cannot be read; 70 the run could not be made, what came of it
 could not be written down, or the generator itself failed. find-max: 2 as soon as any try broke the ledger; 1 when no rate held;
 3 when none did because of the generator, or the search was interrupted. compare: 64 for results that cannot be compared.`
+
+const examples = `Examples:
+
+    qianma load booth --rate 2000 --duration 30s    # 2,000 tests a second, all read back
+    qianma load find-max booth                      # the highest rate that passes`
 
 // Help is what --help says beside the flags.
 func (*Command) Help() string { return exitHelp }
 
 // Help is what --help says beside the flags.
-func (*RunCommand) Help() string { return profilesHelp() + "\n\n" + exitHelp }
+func (*RunCommand) Help() string { return examples + "\n\n" + profilesHelp() + "\n\n" + exitHelp }
 
 // Help is what --help says beside the flags.
 func (*FindMaxCommand) Help() string { return profilesHelp() + "\n\n" + exitHelp }

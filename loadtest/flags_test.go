@@ -175,8 +175,8 @@ func TestEveryProfileIsExplained(t *testing.T) {
 		}
 	}
 	for _, want := range []string{
-		"10000 tests a second; held: tests p99 250 ms, visible p99 1,000 ms, 99.0% acknowledged in time, none failed",
-		"1000 displays a second; held: displays p99 1,000 ms, none failed, 50.0% of the displays show a test",
+		"10000 tests a second; objectives: tests p99 250 ms, visible p99 1,000 ms, 99.0% acknowledged in time, none failed",
+		"1000 displays a second; objectives: displays p99 1,000 ms, none failed, 50.0% of the displays show a test",
 		"as before after 5.0 s, refusals p99 2,000 ms",
 		"Output: text,json.",
 	} {

@@ -20,7 +20,7 @@ func profilesHelp() string {
 		if loadsEverybody(p.Name) {
 			rate = "as many " + mainStream(p.Name) + " as are taken"
 		}
-		fmt.Fprintf(&b, "    %-9s %s\n    %-9s %s; held: %s\n", p.Name, p.What, "", rate, report.Usual(p.Name).Text(streams(p.Name)))
+		fmt.Fprintf(&b, "    %-9s %s\n    %-9s %s; objectives: %s\n", p.Name, p.What, "", rate, report.Usual(p.Name).Text(streams(p.Name)))
 	}
 	return strings.TrimRight(b.String(), "\n")
 }

@@ -4,72 +4,55 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"qianma/loadtest/console"
 	"qianma/loadtest/drive"
 )
 
 // live is what a terminal shows while a run lasts: a block that is drawn over
 // itself, or, where nobody can see it move, a line now and then.
-type live struct {
-	w      io.Writer
-	quiet  bool
-	screen bool
-	drawn  int // lines of the block on the screen
-}
+type live struct{ screen *console.Screen }
 
 func newLive(w io.Writer, quiet bool) *live {
-	l := &live{w: w, quiet: quiet}
-	if f, ok := w.(*os.File); ok {
-		st, err := f.Stat()
-		l.screen = err == nil && st.Mode()&os.ModeCharDevice != 0 && os.Getenv("TERM") != "dumb"
+	if quiet {
+		w = io.Discard
 	}
-	return l
+	return &live{console.New(w)}
 }
 
 // every is how many seconds lie between two lines where nothing can be redrawn.
 const every = 10
 
 func (l *live) show(v View) {
-	if l.quiet {
-		return
-	}
-	if !l.screen {
-		if v.Second%every == 0 {
-			fmt.Fprintln(l.w, strings.Join(lines(v), "; "))
+	switch {
+	case l.screen.Live():
+		block := lines(v)
+		if v.Length > 0 {
+			block[0] = console.Bar(float64(v.Second)/v.Length.Seconds()) + "  " + block[0]
 		}
-		return
-	}
-	l.wipe()
-	block := lines(v)
-	for _, s := range block {
-		fmt.Fprintln(l.w, s)
-	}
-	l.drawn = len(block)
-}
-
-func (l *live) wipe() {
-	if l.drawn > 0 {
-		fmt.Fprintf(l.w, "\x1b[%dA\x1b[J", l.drawn)
-		l.drawn = 0
+		l.screen.Show(block...)
+	case v.Second%every == 0:
+		l.screen.Say(strings.Join(lines(v), "; "))
 	}
 }
 
 func (l *live) say(text string) {
-	if !l.quiet {
-		l.wipe()
-		fmt.Fprintln(l.w, text)
-	}
+	l.done()
+	l.screen.Say(text)
 }
 
-func (l *live) done() {
-	if l.screen {
-		l.wipe()
+// reading returns what draws the progress of a read-back; nil where nothing can be redrawn.
+func (l *live) reading() func(share float64) {
+	if !l.screen.Live() {
+		return nil
 	}
+	return func(share float64) { l.screen.Show(console.Bar(share) + "  read back") }
 }
+
+func (l *live) done() { l.screen.Show() }
 
 // lines says what happened in the last second.
 func lines(v View) []string {
@@ -90,11 +73,23 @@ func lines(v View) []string {
 			text += "  " + codes
 		}
 		out = append(out, text)
+		if at := servedAt(s, v.Carriers); at != "" {
+			out = append(out, fmt.Sprintf("%-13s %s", "", at))
+		}
 	}
 	if v.Visible.Count > 0 {
 		out = append(out, fmt.Sprintf("visible       p50 %.0f ms  p99 %.0f ms", v.Visible.P50, v.Visible.P99))
 	}
 	return append(out, system(v)...)
+}
+
+// servedAt says how a stream's last second was shared among the carriers.
+func servedAt(s *drive.Stream, carriers []string) string {
+	var parts []string
+	for i, c := range s.ByCarrier {
+		parts = append(parts, fmt.Sprintf("%s %.0f/s", carriers[i], c.Answered[len(c.Answered)-1]))
+	}
+	return strings.Join(parts, "  ")
 }
 
 func retriesOf(s *drive.Stream) int64 {

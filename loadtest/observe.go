@@ -53,13 +53,16 @@ func observe(meter *cost.Meter, e *province.Endpoints, carriers []string) *obser
 func (o *observer) run(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
+	start := time.Now()
 	for second := 1; ; second++ {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
+		at := int(time.Since(start).Seconds()) // a process that hangs makes the ticker skip seconds
 		m := o.moment(ctx, second)
+		m.At = at
 		o.mu.Lock()
 		o.moments = append(o.moments, m)
 		if o.endpoints != nil && second%2 == 0 {
@@ -70,7 +73,7 @@ func (o *observer) run(ctx context.Context) {
 }
 
 func (o *observer) moment(ctx context.Context, second int) report.Moment {
-	m := report.Moment{At: second, CPU: map[string]float64{}}
+	m := report.Moment{CPU: map[string]float64{}}
 	o.mu.Lock()
 	if err := o.meter.Sample(); err != nil {
 		o.note("processes could not be metered in some seconds: " + err.Error())
@@ -86,14 +89,13 @@ func (o *observer) moment(ctx context.Context, second int) report.Moment {
 	o.mu.Unlock()
 	if o.endpoints != nil && second%2 == 0 {
 		m.Lag = lag(o.marks(ctx), o.carriers)
-		m.Breakers = o.breakers(ctx)
+		m.Breakers, m.BreakersKnown = o.breakers(ctx)
 	}
 	return m
 }
 
 // breakers counts those that are not closed, as each carrier's display says.
-func (o *observer) breakers(ctx context.Context) int {
-	open := 0
+func (o *observer) breakers(ctx context.Context) (open int, known bool) {
 	for _, c := range o.carriers {
 		var status struct {
 			Breakers []struct {
@@ -102,6 +104,7 @@ func (o *observer) breakers(ctx context.Context) int {
 		}
 		for _, base := range o.endpoints.Carriers[c]["display"] {
 			if o.get(ctx, base+"/v1/status", &status) == nil {
+				known = true
 				break
 			}
 		}
@@ -111,7 +114,7 @@ func (o *observer) breakers(ctx context.Context) int {
 			}
 		}
 	}
-	return open
+	return open, known
 }
 
 func (o *observer) note(text string) {

@@ -24,7 +24,7 @@ type PhonesCommand struct {
 	Zipf      float64  `help:"Zipf exponent: how much more often some people refresh than others." default:"1.1"`
 	Cold      float64  `help:"Share of requests for people chosen evenly from everybody." default:"0.1"`
 	Carriers  []string `help:"Carriers to use; empty: all."`
-	Data      string   `help:"Data directory of the province." default:"./data"`
+	Data      string   `help:"Data directory of the province." default:"./data" env:"QIANMA_DATA"`
 	Endpoints string   `help:"File with the endpoints of a province elsewhere." aliases:"endpoint"`
 }
 

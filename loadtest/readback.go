@@ -31,6 +31,7 @@ type readback struct {
 	asked   int
 	say     func(string)  // of a reading that lasts; nil: nobody
 	told    time.Duration // when it was said last
+	draw    func(share float64)
 	notes   []string
 	own     time.Duration // see Reading
 	err     error         // why nothing can be said
@@ -52,6 +53,8 @@ type Reading struct {
 	Absent time.Duration // how long a carrier may leave everything unanswered; 0: absentMost
 	Own    time.Duration // how long to wait for a carrier's own middle stores; 0: answers from elsewhere count
 	Say    func(text string)
+	// Progress replaces what Say is told of the progress. It is called a few times a second.
+	Progress func(share float64)
 }
 
 // settleUsual is how long is looked for what is missing.
@@ -62,7 +65,7 @@ const settleUsual = 15 * time.Second
 // with a *Silent: nothing is known of any test then, and a question takes its
 // whole patience each.
 func ReadBack(ctx context.Context, t drive.Target, l *ledger.Ledger, how Reading) (ledger.Report, []string, error) {
-	r := &readback{audit: l.Audit(), names: l.Head.Carriers, settle: cmp.Or(how.Settle, settleUsual), width: 128, say: how.Say, own: how.Own}
+	r := &readback{audit: l.Audit(), names: l.Head.Carriers, settle: cmp.Or(how.Settle, settleUsual), width: 128, say: how.Say, draw: how.Progress, own: how.Own}
 	reading, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	e := newEar(t, r.names, how, giveUp)
@@ -210,6 +213,9 @@ func (r *readback) answered(q question, op *drive.Op) {
 	}
 	q.seen = ledger.Seen{Found: op.View.Found, Sampled: op.View.Sampled, Status: op.View.Status}
 	q.swabs, q.borrowed = op.View.Swabs, r.own > 0 && !q.tube && op.View.Borrowed
+	if lostResult := q.tube && op.View.Status == "pending" && r.audit.Reported(q.n); lostResult {
+		q.swabs = 0 // none of its tests is complete
+	}
 	pleased := false
 	if q.tube {
 		pleased = r.audit.TubePleases(q.n, q.swabs)
@@ -224,11 +230,18 @@ func (r *readback) answered(q question, op *drive.Op) {
 }
 
 // sayEvery is between two words of a reading that lasts.
-const sayEvery = 10 * time.Second
+const (
+	sayEvery  = 10 * time.Second
+	drawEvery = 250 * time.Millisecond
+)
 
 // progress says now and then how far the reading is: everybody's takes minutes.
 func (r *readback) progress(now time.Duration) {
-	if r.say != nil && now-r.told >= sayEvery {
+	switch {
+	case r.draw != nil && now-r.told >= drawEvery:
+		r.told = now
+		r.draw(float64(r.asked) / float64(len(r.todo)))
+	case r.draw == nil && r.say != nil && now-r.told >= sayEvery:
 		r.told = now
 		r.say(fmt.Sprintf("asked %d of %d questions, %d of them to be asked again", r.asked, len(r.todo), len(r.missed)))
 	}

@@ -10,10 +10,12 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"qianma/cluster/release"
 	"qianma/loadtest/client"
+	"qianma/loadtest/console"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/hist"
@@ -58,6 +60,12 @@ type Options struct {
 	Command    string            // how the run was asked for, to be printed with the result; may be empty
 	Live       func(View)        // called once a second, may be nil
 	Say        func(text string) // a line about what happens now, may be nil
+
+	// The following may be nil.
+	Begun    func(start time.Time)           // called before the first arrival, with the zero of the run's clock
+	Until    <-chan struct{}                 // closing it ends the plan early, and the run stays valid
+	Wrap     func(drive.Target) drive.Target // stands between the driver and the load's target
+	Progress func(share float64)             // see Reading
 }
 
 // View is what can be seen of a run while it lasts.
@@ -68,6 +76,9 @@ type View struct {
 	Open    int
 	Visible hist.Summary
 	Late    int64
+
+	Carriers []string
+	Length   time.Duration // of the plan; 0: the run lasts as long as it takes
 }
 
 // Run makes one load run and audits it. What could not be written down is an
@@ -98,7 +109,8 @@ type run struct {
 	watch   *observer
 	machine report.Machine
 	halted  bool
-	unkept  error // why the ledger is not on the disk: a full one costs the files, not the figures
+	stopped []string // why a guard halted the run
+	unkept  error    // why the ledger is not on the disk: a full one costs the files, not the figures
 }
 
 // crowded is how long phones and booths try for in a surge: as long as one request
@@ -131,8 +143,12 @@ func prepare(o Options) (*run, error) {
 	if o.Profile == "surge" && cfg.Patience == 0 {
 		cfg.Patience = crowded
 	}
-	cfg.Tick = r.tick
-	r.target, r.driver = target, drive.New(cfg, target)
+	cfg.Tick, cfg.Carriers = r.tick, len(o.System.Carriers)
+	driven := target
+	if o.Wrap != nil {
+		driven = o.Wrap(target)
+	}
+	r.target, r.driver = target, drive.New(cfg, driven)
 	head := ledger.Head{Synthetic: true, Run: r.name, Start: now, Seed: o.Seed, People: o.People.N, TubeBase: base,
 		Stride: max(1, o.Parts), Part: o.Part, Carriers: o.System.Carriers}
 	if r.profile, err = profiles.Build(o.Settings, r.driver, len(o.System.Carriers), head); err == nil && o.Out != "" {
@@ -195,18 +211,32 @@ func (r *run) drive(ctx context.Context) error {
 	// Times that cross the wire are in milliseconds; the start must be one.
 	r.start = r.start.Truncate(time.Millisecond)
 	r.profile.Begin(r.start)
+	if r.o.Begun != nil {
+		r.o.Begun(r.start)
+	}
 	err := r.driver.Run(ctx, r.start, r.profile.Flush)
-	r.halted = ctx.Err() != nil
+	r.halted, r.stopped = ctx.Err() != nil, stopReason(ctx)
 	return err
 }
 
 const spareProcs = 8
 
 func (r *run) tick(second int) {
-	if r.o.Live != nil {
-		m, _ := r.watch.seen()
-		r.o.Live(View{second, r.driver.Streams(), m, r.driver.Open(), r.profile.Visible.Summary(), r.driver.Pace.Late})
+	select {
+	case <-r.o.Until:
+		r.driver.EndPlans()
+	default:
 	}
+	if r.o.Live == nil {
+		return
+	}
+	v := View{Second: second, Streams: r.driver.Streams(), Open: r.driver.Open(), Visible: r.profile.Visible.Summary(),
+		Late: r.driver.Pace.Late, Carriers: r.o.System.Carriers}
+	v.Moment, _ = r.watch.seen()
+	if !loadsEverybody(r.o.Profile) {
+		v.Length = r.profile.Main.Plan.Duration()
+	}
+	r.o.Live(v)
 }
 
 func (r *run) source() cost.Source {
@@ -259,15 +289,10 @@ const outsideShare = .05
 
 // outside says that somebody else was at work on the machine.
 func outside(res *report.Result) string {
-	rest := res.BusyCPU
-	for _, u := range res.Roles {
-		rest -= u.CPU
-	}
-	whole := res.DurationS * float64(res.Machine.Cores)
-	if len(res.Roles) < 2 || rest < outsideShare*whole {
+	if res.OthersShare() < outsideShare {
 		return ""
 	}
-	return fmt.Sprintf("%.0f%% of the machine's processor time went to processes that are no part of this run", 100*rest/whole)
+	return fmt.Sprintf("%.0f%% of the machine's processor time went to processes that are no part of this run", 100*res.OthersShare())
 }
 
 // invalidShare is how many arrivals in a hundred the generator may take up
@@ -297,7 +322,7 @@ func (r *run) validate(res *report.Result) {
 		res.Invalid = append(res.Invalid, fmt.Sprintf("the generator is saturated: it took up %.1f%% of the arrivals more than %v late", 100*share, drive.Tolerance))
 	}
 	if r.halted {
-		res.Invalid = append(res.Invalid, interrupted)
+		res.Invalid = append(append(res.Invalid, interrupted), r.stopped...)
 	}
 	if pace.Arrivals == 0 {
 		res.Invalid = append(res.Invalid, "nothing arrived")
@@ -339,8 +364,8 @@ func (r *run) check(ctx context.Context, res *report.Result) error {
 	if r.o.Rest != nil {
 		r.o.Rest(ctx)
 	}
-	r.say("reading back %d tests at %d carriers", l.Count()[ledger.Acked], len(l.Head.Carriers))
-	how := Reading{Sample: r.o.ReadBack, Settle: r.o.Settle, Absent: r.o.Absent, Say: r.o.Say}
+	r.say("reading back %s tests at %s", console.Count(l.Count()[ledger.Acked]), strings.Join(l.Head.Carriers, " and "))
+	how := Reading{Sample: r.o.ReadBack, Settle: r.o.Settle, Absent: r.o.Absent, Say: r.o.Say, Progress: r.o.Progress}
 	return noteUnread(Check(ctx, r.o.System, l, how, res), res, r.o.Out)
 }
 

@@ -113,11 +113,14 @@ func (c *RunCommand) spread(ctx context.Context, o Options) (*report.Result, err
 	if ours != nil && l != nil {
 		ours.read(context.WithoutCancel(ctx), res.Facts)
 	}
+	if halted {
+		res.Invalid = append(res.Invalid, stopReason(ctx)...)
+	}
 	var unread error
 	if l != nil && halted {
 		noteCut(res, c.Out)
 	} else if l != nil && c.ReadBack >= 0 {
-		how := Reading{Sample: c.ReadBack, Settle: c.Settle, Say: o.Say}
+		how := Reading{Sample: c.ReadBack, Settle: c.Settle, Say: o.Say, Progress: o.Progress}
 		unread = noteUnread(Check(ctx, o.System, l, how, res), res, c.Out)
 	}
 	res.Headline()

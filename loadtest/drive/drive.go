@@ -36,6 +36,7 @@ type Config struct {
 	Quantum     time.Duration    // arrivals this close together are made together; 0: 1 ms
 	Closed      int              // above 0: no schedule; this many operations are kept in flight
 	Tick        func(second int) // called once a second, may be nil
+	Carriers    int              // of the target; 0: streams have no ByCarrier
 }
 
 func (c Config) withDefaults() Config {
@@ -74,6 +75,9 @@ type Stream struct {
 	failed  int64
 	refused int64
 	gaps    gaps
+
+	ByCarrier []CarrierSeries // by the carrier that answered
+	answers   []answers       // of this second, by carrier
 }
 
 func (s *Stream) weight() int64 { return int64(max(1, s.Weight)) }
@@ -114,6 +118,7 @@ func (d *Driver) Add(s *Stream) {
 	for k := range s.Kinds {
 		s.Kinds[k] = NewTally()
 	}
+	s.ByCarrier, s.answers = make([]CarrierSeries, d.cfg.Carriers), make([]answers, d.cfg.Carriers)
 	d.streams = append(d.streams, s)
 }
 
@@ -151,6 +156,15 @@ func (d *Driver) Halt() {
 		s.over = true
 	}
 	d.halted = true
+}
+
+// EndPlans ends the arrivals as if every plan had been written to end now. What is open is drained.
+func (d *Driver) EndPlans() {
+	for _, s := range d.streams {
+		if !s.over {
+			s.over, s.Plan = true, s.Plan.Until(d.Now())
+		}
+	}
 }
 
 // hurry bounds the draining once somebody has interrupted the run. It is enough for a request
@@ -439,8 +453,18 @@ func (s *Stream) answered(op *Op) {
 	switch {
 	case op.Kind == Display && op.View.Stale:
 		s.old++
+		s.countAt(op.Carrier, answers{all: 1, old: 1})
 	case op.Kind != Report && op.Kind != ReportBatch: // results follow from what arrived
-		s.served += op.rows() - int64(len(op.Row))
+		taken := op.rows() - int64(len(op.Row))
+		s.served += taken
+		s.countAt(op.Carrier, answers{all: taken})
+	}
+}
+
+func (s *Stream) countAt(carrier int, more answers) {
+	if carrier < len(s.answers) {
+		s.answers[carrier].all += more.all
+		s.answers[carrier].old += more.old
 	}
 }
 
@@ -471,6 +495,11 @@ func (s *Stream) second(at, open int) Second {
 		Served:  float64(s.served),
 	}
 	s.last, s.failed, s.refused, s.served, s.old = u, 0, 0, 0, 0
+	for i, a := range s.answers {
+		c := &s.ByCarrier[i]
+		c.Answered, c.Old = append(c.Answered, float64(a.all)), append(c.Old, float64(a.old))
+	}
+	clear(s.answers)
 	for _, w := range s.windows {
 		if w != nil && w.Count() > 0 {
 			w.Reset()

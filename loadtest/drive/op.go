@@ -67,7 +67,7 @@ func (o Outcome) String() string { return outcomeNames[o] }
 type View struct {
 	Found   bool
 	Sampled int64  // Unix ms of the newest test
-	Status  string // of the newest test
+	Status  string // of the newest test, or of a tube
 	Swabs   int    // in a tube
 	Stale   bool
 	// Borrowed: no middle store of the carrier that was asked had a part in the code.

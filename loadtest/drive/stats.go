@@ -195,6 +195,15 @@ type Second struct {
 	Served  float64 `json:"served"` // units whose own arrival was answered well: a test registered, a fresh code shown
 }
 
+// CarrierSeries is what one carrier did for one stream, second by second.
+type CarrierSeries struct {
+	Answered []float64 `json:"answered"` // swabs registered, or codes shown
+	Old      []float64 `json:"old"`      // of those codes: said that their data was old
+}
+
+// answers is one second of a CarrierSeries.
+type answers struct{ all, old int64 }
+
 // Calm says whether nothing failed in the second, its p99 was at most so many ms, and nine
 // tenths of what it asked for was answered in it: a second without any answer is not calm.
 func (s Second) Calm(p99 float64) bool {

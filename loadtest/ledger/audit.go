@@ -53,7 +53,10 @@ type Audit struct {
 
 type span struct{ from, to uint32 }
 
-type members struct{ sure, perhaps uint8 }
+type members struct {
+	sure, perhaps uint8
+	reported      bool // its result was acknowledged
+}
 
 // Report is the outcome of an audit.
 type Report struct {
@@ -143,6 +146,7 @@ func (a *Audit) member(e *Entry) {
 	switch e.State {
 	case Registered, Acked:
 		a.tubes[e.Tube].sure++
+		a.tubes[e.Tube].reported = a.tubes[e.Tube].reported || e.State == Acked
 	case Started, Unknown:
 		a.tubes[e.Tube].perhaps++
 	}
@@ -243,6 +247,9 @@ func (a *Audit) Seen(q int, carrier string, s Seen) {
 	}
 	a.first(Ref{What: v.what, Test: v.entry, Tube: a.l.Head.TubeNumber(e.Tube), Carrier: carrier, Seen: s.Status})
 }
+
+// Reported says whether a tube's result was acknowledged.
+func (a *Audit) Reported(ordinal uint32) bool { return a.tubes[ordinal].reported }
 
 // TubePleases says whether a tube may hold that many swabs.
 func (a *Audit) TubePleases(ordinal uint32, swabs int) bool {

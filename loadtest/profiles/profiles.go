@@ -42,6 +42,7 @@ type Settings struct {
 	Positive float64       // share of tubes that are positive
 	Skew     float64       // of who refreshes; 0: 1.1
 	Cold     float64       // share of displays drawn from everybody alike
+	Askers   uint32        // above 0: only the first so many people refresh
 	Roam     bool          // each refresh of a phone goes to any node of any carrier
 	Watches  float64       // tests a second whose visibility is timed; 0: see watches; below 0: none
 	Unseen   time.Duration // a watched test that takes longer to show is given up; 0: 30 s
@@ -223,6 +224,9 @@ func (p *Profile) build() error {
 		p.Main = p.openings(steady)
 	case "booth":
 		p.Main = p.booths(steady)
+		if s.Displays > 0 {
+			p.displays(schedule.Constant(s.Displays, steady.Duration()))
+		}
 	case "verify", "gate":
 		p.Main = p.verify(steady)
 	case "day":
@@ -297,7 +301,11 @@ func (p *Profile) even(plan schedule.Plan) *schedule.Schedule {
 // draw is who refreshes next; generators of one run draw different people.
 func (p *Profile) draw() *population.Draw {
 	s := p.Settings
-	return Draw(s.People, s.Draw, p.part, s.Skew, s.Cold)
+	people := s.People
+	if s.Askers > 0 {
+		people = population.New(s.Seed, min(s.Askers, people.N))
+	}
+	return Draw(people, s.Draw, p.part, s.Skew, s.Cold)
 }
 
 // Draw is who asks in the display profile, in order.

@@ -164,6 +164,7 @@ func word(p []byte) string {
 // readTube counts the swabs in a tube that are not void.
 func readTube(a []byte) drive.View {
 	var tube struct {
+		Outcome string `json:"outcome"`
 		Members []struct {
 			Live bool `json:"live"`
 		} `json:"members"`
@@ -171,7 +172,7 @@ func readTube(a []byte) drive.View {
 	if json.Unmarshal(a, &tube) != nil {
 		return drive.View{}
 	}
-	v := drive.View{Found: true}
+	v := drive.View{Found: true, Status: tube.Outcome}
 	for _, m := range tube.Members {
 		if m.Live {
 			v.Swabs++

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"math"
@@ -13,7 +14,23 @@ type point struct{ x, y float64 }
 
 type line struct {
 	name   string
-	points []point
+	points []point // a y that is NaN was not measured
+	class  string  // of the style sheet; "": a colour by the line's place
+}
+
+func (l line) classAt(i int) string { return cmp.Or(l.class, fmt.Sprintf("s%d", i%8)) }
+
+// Shade marks a stretch of x, such as a fault.
+type Shade struct {
+	From, To float64
+	Label    string
+	Light    bool // the fault is being undone
+}
+
+// Remark is a word above the plot, which begins at an x.
+type Remark struct {
+	At   float64
+	Text string
 }
 
 // chart is a line chart as inline SVG. Colours come from the page, so that it
@@ -24,12 +41,19 @@ type chart struct {
 	whole bool   // y counts things: there is none between 1 and 2
 	log   bool   // y is logarithmic
 	tail  bool   // x is 1/(1-q), logarithmic: 90%, 99%, 99.9% stand equally apart
+
+	shades  []Shade
+	remarks []Remark
+	until   float64 // above 0: x runs from 0 to here at least
 }
+
+// known reports whether a point was measured. An unknown value is a gap, never zero.
+func (c *chart) known(p point) bool { return !math.IsNaN(p.y) && (!c.log || p.y > 0) }
 
 const (
 	width, height      = 720.0, 220.0
 	left, right        = 64.0, 12.0
-	top, bottom        = 10.0, 28.0
+	top, bottom        = 20.0, 28.0
 	plotWide, plotHigh = width - left - right, height - top - bottom
 )
 
@@ -64,7 +88,7 @@ func (c *chart) spans() (x, y span, ok bool) {
 	x, y = span{math.Inf(1), math.Inf(-1)}, span{math.Inf(1), math.Inf(-1)}
 	for _, l := range c.lines {
 		for _, p := range l.points {
-			if c.log && p.y <= 0 {
+			if !c.known(p) {
 				continue
 			}
 			x.from, x.to = min(x.from, p.x), max(x.to, p.x)
@@ -78,7 +102,10 @@ func (c *chart) spans() (x, y span, ok bool) {
 	if c.log {
 		y.from, y.to = math.Pow(10, math.Floor(math.Log10(y.from))), math.Pow(10, math.Ceil(math.Log10(y.to)))
 	} else {
-		y.from = 0
+		y.from, y.to = 0, y.to*1.05 // the highest line stays clear of the edge
+	}
+	if c.until > 0 {
+		x = span{0, max(x.to, c.until)}
 	}
 	if y.to <= y.from {
 		y.to = y.from + 1
@@ -97,39 +124,76 @@ func place(v float64, s span, log bool) float64 {
 	return (v - s.from) / (s.to - s.from)
 }
 
+// svg is the chart with its key, for a page; "" if no point is known.
 func (c *chart) svg() string {
-	x, y, ok := c.spans()
-	if !ok {
+	body := c.body()
+	if body == "" {
 		return ""
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, `<svg viewBox="0 0 %v %v" role="img" aria-label="chart">`, width, height)
-	c.grid(&b, x, y)
+	fmt.Fprintf(&b, `<svg viewBox="0 0 %v %v" role="img" aria-label="chart">%s</svg><p class="key">`, width, height, body)
 	for i, l := range c.lines {
-		fmt.Fprintf(&b, `<path class="s%d" d="`, i%8)
-		pen := "M"
-		for _, p := range l.points {
-			if c.log && p.y <= 0 {
-				pen = "M" // nothing was measured there: a gap, not a fall to nothing
-				continue
-			}
-			fmt.Fprintf(&b, "%s%.1f %.1f", pen, left+plotWide*place(p.x, x, c.tail), top+plotHigh*(1-place(p.y, y, c.log)))
-			pen = "L"
-		}
-		fmt.Fprintf(&b, `"><title>%s</title></path>`, html.EscapeString(l.name))
-	}
-	b.WriteString(`</svg><p class="key">`)
-	for i, l := range c.lines {
-		fmt.Fprintf(&b, `<span class="s%d">%s</span> `, i%8, html.EscapeString(l.name))
+		fmt.Fprintf(&b, `<span class="%s">%s</span> `, l.classAt(i), html.EscapeString(l.name))
 	}
 	b.WriteString(`</p>`)
 	return b.String()
 }
 
-func (c *chart) grid(b *strings.Builder, x, y span) {
-	c.levels(b, y)
-	c.marks(b, x)
+// body is the shades, the axes and the lines.
+func (c *chart) body() string {
+	x, y, ok := c.spans()
+	if !ok {
+		return ""
+	}
+	var b strings.Builder
+	c.shade(&b, x)
+	c.levels(&b, y)
+	c.marks(&b, x)
+	for i, l := range c.lines {
+		fmt.Fprintf(&b, `<path class="%s" d="`, l.classAt(i))
+		drawing := false
+		for _, p := range l.points {
+			if !c.known(p) {
+				drawing = false
+				continue
+			}
+			at := fmt.Sprintf("%.1f,%.1f", left+plotWide*place(p.x, x, c.tail), top+plotHigh*(1-place(p.y, y, c.log)))
+			if !drawing {
+				b.WriteString("M" + at) // with the line to itself, a point between two gaps is a dot
+			}
+			b.WriteString("L" + at)
+			drawing = true
+		}
+		fmt.Fprintf(&b, `"><title>%s</title></path>`, html.EscapeString(l.name))
+	}
+	return b.String()
 }
+
+// shade draws the shades and the remarks. A shade has no label if an earlier label is in the way.
+func (c *chart) shade(b *strings.Builder, x span) {
+	at := func(v float64) float64 { return left + plotWide*min(max(place(v, x, false), 0), 1) }
+	var labels strings.Builder
+	free := 0.0
+	for _, s := range c.shades {
+		class, label := "fault", html.EscapeString(s.Label)
+		if s.Light {
+			class = "undo"
+		}
+		fmt.Fprintf(b, `<rect x="%.1f" y="0" width="%.1f" height="%v" class="%s"><title>%s</title></rect>`, at(s.From), max(1, at(s.To)-at(s.From)), top+plotHigh, class, label)
+		wide := labelLetter * float64(len(s.Label))
+		if from := min(at(s.From)+4, width-wide); !s.Light && from >= free {
+			fmt.Fprintf(&labels, `<text x="%.1f" y="13" class="label">%s</text>`, from, label)
+			free = from + wide
+		}
+	}
+	for _, r := range c.remarks {
+		fmt.Fprintf(&labels, `<line class="grid" x1="%.1f" x2="%.1[1]f" y1="0" y2="%v"/><text x="%.1f" y="13">%s</text>`, at(r.At), top+plotHigh, at(r.At)+4, html.EscapeString(r.Text))
+	}
+	b.WriteString(labels.String())
+}
+
+// labelLetter is about as wide as a letter of a shade's label.
+const labelLetter = 6.0
 
 // levels draws the lines across, each with its value.
 func (c *chart) levels(b *strings.Builder, y span) {

@@ -104,12 +104,12 @@ func TestWhatIsVisibleSaysOfHowFewItIs(t *testing.T) {
 func TestAnInvalidRunIsNotShownAsHeld(t *testing.T) {
 	r := sample(1, 1)
 	r.Judge(Usual("scan"))
-	if page := pageOf(t, r); !strings.Contains(page, `<span class="held">held`) || strings.Contains(page, `class="unjudged"`) {
+	if page := pageOf(t, r); !strings.Contains(page, `<span class="passed">passed`) || strings.Contains(page, `class="unjudged"`) {
 		t.Error("a valid run is shown as one that is not judged")
 	}
 	r.Valid, r.Invalid = false, []string{"the run was interrupted"}
 	page := pageOf(t, r)
-	if strings.Contains(page, `class="held"`) || !strings.Contains(page, `<span class="unjudged">held, in a run that is invalid`) {
+	if strings.Contains(page, `class="held"`) || strings.Contains(page, `class="passed"`) || !strings.Contains(page, `<span class="unjudged">passed, in a run that is invalid`) {
 		t.Error("an invalid run has green rows")
 	}
 	if n := strings.Count(page, `<dd class="unjudged">`); n != 2 {

@@ -50,7 +50,8 @@ func (r *Result) HTML() ([]byte, error) {
 	err = page.Execute(&b, map[string]any{
 		"R": r, "Charts": r.charts(), "Settings": string(settings), "Codes": r.codes(), "Heads": r.heads(), "Quantiles": quantiles,
 		"Class": [...]string{"held", "missed", "broken", "broken"}[r.Code()],
-		"When":  r.Start.UTC().Format(time.RFC1123),
+		"Word":  [...]string{"passed", "failed", "failed, with data lost or wrong", "invalid"}[r.Code()], "Busy": BusyNote(r.OthersShare()),
+		"When": r.Start.UTC().Format(time.RFC1123),
 	})
 	return b.Bytes(), err
 }
@@ -90,6 +91,7 @@ func (r *Result) charts() []Figure {
 			out = append(out, Figure{title, note, template.HTML(svg)})
 		}
 	}
+	plot := func(p *Plot) { add(p.Title, p.Note, *p.chart()) }
 	bar := func(title, note string, h *hist.Hist) {
 		if svg := histogram(h); svg != "" {
 			out = append(out, Figure{title, note, template.HTML(svg)})
@@ -97,6 +99,9 @@ func (r *Result) charts() []Figure {
 	}
 	for i := range r.Streams {
 		s := &r.Streams[i]
+		if len(s.ByCarrier) > 0 {
+			plot(CarrierPlot(s.Name+" a second, by carrier", r.Carriers, s.Series, s.ByCarrier))
+		}
 		add(s.Name+": asked and done", "a second; asked is the schedule's, whatever the system did", chart{lines: []line{
 			series("asked", s.Series, func(p drive.Second) float64 { return p.Asked }),
 			series("done", s.Series, func(p drive.Second) float64 { return p.Done }),
@@ -117,7 +122,7 @@ func (r *Result) charts() []Figure {
 		add(r.Elsewhere(), "ms from the intended upload of the result, against the share that took longer", chart{lines: []line{tail("visible", r.Visible)}, log: true, tail: true})
 	}
 	add("processors by role", "cores", r.cores())
-	add("behind", "facts of a carrier that the other does not have yet", r.lags())
+	plot(BacklogPlot(r.Carriers, r.Seconds))
 	return out
 }
 
@@ -155,22 +160,6 @@ func (r *Result) cores() chart {
 	c := chart{unit: "s"}
 	for _, role := range sorted(byRole) {
 		c.lines = append(c.lines, *byRole[role])
-	}
-	return c
-}
-
-func (r *Result) lags() chart {
-	c := chart{unit: "s", whole: true}
-	for _, carrier := range r.Carriers {
-		l := line{name: carrier}
-		for _, m := range r.Seconds {
-			if n, ok := m.Lag[carrier]; ok {
-				l.points = append(l.points, point{float64(m.At), float64(n)})
-			}
-		}
-		if len(l.points) > 0 {
-			c.lines = append(c.lines, l)
-		}
 	}
 	return c
 }

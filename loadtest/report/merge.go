@@ -182,9 +182,27 @@ func mergeStream(parts []*Result, i int) (Stream, error) {
 			out.Kinds[k].Merge(t)
 		}
 		out.Series = mergeSeries(out.Series, s.Series)
+		for c, series := range s.ByCarrier {
+			if c == len(out.ByCarrier) {
+				out.ByCarrier = append(out.ByCarrier, drive.CarrierSeries{})
+			}
+			sum := &out.ByCarrier[c]
+			sum.Answered, sum.Old = addSeries(sum.Answered, series.Answered), addSeries(sum.Old, series.Old)
+		}
 	}
 	out.settle(0)
 	return out, nil
+}
+
+// addSeries adds a series to sum, second by second.
+func addSeries(sum, series []float64) []float64 {
+	for i, v := range series {
+		if i == len(sum) {
+			sum = append(sum, 0)
+		}
+		sum[i] += v
+	}
+	return sum
 }
 
 // mergeSeries adds rates; of percentiles of seconds it keeps the worse, which

@@ -150,6 +150,7 @@ type Stream struct {
 	ByKind     map[string]hist.Summary `json:"response_by_kind_ms"`
 	Kinds      map[string]*drive.Tally `json:"kinds"`
 	Series     []drive.Second          `json:"series"`
+	ByCarrier  []drive.CarrierSeries   `json:"by_carrier,omitempty"` // in the order of Result.Carriers
 }
 
 // Moment is what was seen of the system in one second.
@@ -158,6 +159,8 @@ type Moment struct {
 	CPU      map[string]float64 `json:"cpu,omitempty"`      // cores, by role
 	Lag      map[string]int64   `json:"lag,omitempty"`      // facts of a carrier that the other has not yet
 	Breakers int                `json:"breakers,omitempty"` // not closed
+	// BreakersKnown says that some display was asked for its breakers in this second, and answered.
+	BreakersKnown bool `json:"breakers_known,omitempty"`
 }
 
 // Facts compares what was acknowledged with what the origins committed.
@@ -211,7 +214,7 @@ type Machine struct {
 
 // Sum reads a stream out of its driver.
 func Sum(s *drive.Stream, took time.Duration) Stream {
-	out := Stream{Name: s.Name, Unit: s.Unit, Units: s.Units, InTime: s.InTime, Series: s.Series, Kinds: map[string]*drive.Tally{}}
+	out := Stream{Name: s.Name, Unit: s.Unit, Units: s.Units, InTime: s.InTime, Series: s.Series, ByCarrier: s.ByCarrier, Kinds: map[string]*drive.Tally{}}
 	for k, t := range s.Kinds {
 		if t.Started > 0 {
 			out.Kinds[drive.Kind(k).String()] = t
@@ -275,6 +278,18 @@ func (r *Result) Headline() {
 	_, r.FoundShare = r.shown(func(t *drive.Tally) int64 { return t.Found })
 	_, r.StaleShare = r.shown(func(t *drive.Tally) int64 { return t.Stale })
 	r.price()
+}
+
+// OthersShare is the share of the machine that other programs used during the run; 0 if unknown.
+func (r *Result) OthersShare() float64 {
+	rest, whole := r.BusyCPU, r.DurationS*float64(r.Machine.Cores)
+	for _, u := range r.Roles {
+		rest -= u.CPU
+	}
+	if onlyGenerator := len(r.Roles) < 2; onlyGenerator || whole == 0 {
+		return 0
+	}
+	return min(max(rest/whole, 0), 1)
 }
 
 // RepeatedText is how often something was there twice, or that nobody looked.

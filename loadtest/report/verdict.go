@@ -164,6 +164,7 @@ func (r *Result) latency(what string, got hist.Summary, want float64, ifNone str
 const (
 	fewResponses = 1000
 	fewNote      = "p99 of only "
+	inTimeCheck  = " acknowledged in time, share"
 )
 
 func (r *Result) judgeStream(o Objectives, s *Stream) {
@@ -175,7 +176,7 @@ func (r *Result) judgeStream(o Objectives, s *Stream) {
 	}
 	if o.Achieved > 0 && !r.Closed {
 		got := float64(max(0, s.InTime-s.stale())) / float64(max(1, s.Units.Asked))
-		r.Checks = append(r.Checks, Check{s.Name + " acknowledged in time, share", o.Achieved, got, got >= o.Achieved})
+		r.Checks = append(r.Checks, Check{s.Name + inTimeCheck, o.Achieved, got, got >= o.Achieved})
 	}
 	if o.Failures >= 0 {
 		u := s.Units
@@ -271,19 +272,28 @@ func (r *Result) Why() string {
 	return b.String()
 }
 
-// Text is the report a terminal shows.
+// Text is the report with its verdict in one line, for scripts.
 func (r *Result) Text(verbose bool) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %s/s", number(r.AchievedPerS), r.Unit)
-	for _, h := range r.heads() {
-		fmt.Fprintf(&b, "   %s", h)
-	}
-	fmt.Fprintf(&b, "   tries beyond the first %s, refused %s\n", count(r.Retries), count(r.Refusals))
-	fmt.Fprintf(&b, "%s: %s", r.Profile, r.Why())
+	fmt.Fprintf(&b, "%s\n%s: %s", r.headline(), r.Profile, r.Why())
 	if len(r.NotMeasured) > 0 {
 		fmt.Fprintf(&b, "; not measured: %s", strings.Join(r.NotMeasured, ", "))
 	}
 	b.WriteByte('\n')
+	return b.String() + r.findings(verbose)
+}
+
+func (r *Result) headline() string {
+	text := number(r.AchievedPerS) + " " + r.Unit + "/s"
+	for _, h := range r.heads() {
+		text += "   " + h.String()
+	}
+	return fmt.Sprintf("%s   tries beyond the first %s, refused %s", text, count(r.Retries), count(r.Refusals))
+}
+
+// findings is what follows the verdict.
+func (r *Result) findings(verbose bool) string {
+	var b strings.Builder
 	if r.Closed {
 		b.WriteString("closed: each answer paced the next request, so the latencies are not those of an open system\n")
 	}

@@ -56,6 +56,20 @@ func Surge(base, times float64, before, climb, hold, after time.Duration) Plan {
 	}
 }
 
+// Until returns the beginning of a plan.
+func (p Plan) Until(end time.Duration) (out Plan) {
+	for _, phase := range p {
+		if end < phase.For {
+			phase.To, phase.For = phase.From+(phase.To-phase.From)*float64(end)/float64(phase.For), end
+		}
+		if phase.For > 0 {
+			out = append(out, phase)
+		}
+		end -= phase.For
+	}
+	return out
+}
+
 // Parse reads "1000:30s,1000-10000:60s,10000:2m".
 func Parse(text string) (Plan, error) {
 	var p Plan

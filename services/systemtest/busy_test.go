@@ -31,7 +31,7 @@ var someDone = regexp.MustCompile(`done +[1-9]\d*/s`)
 // acknowledged has to be there afterwards, and every code to be answered.
 func (r *realm) busy(name string, do func()) {
 	r.step(name, func() {
-		r.types(fmt.Sprintf("{ qianma load day --rate %s --displays %[1]s --people 100000 --seed %d --duration 1h --read-back=-1 --shared --out load/%s >%[3]s.txt 2>&1 & echo $! >load.pid; }",
+		r.types(fmt.Sprintf("{ QIANMA_HARM_USERS=true qianma load day --rate %s --displays %[1]s --people 100000 --seed %d --duration 1h --read-back=-1 --shared --out load/%s >%[3]s.txt 2>&1 & echo $! >load.pid; }",
 			rate, len(r.loads)+1, name))
 		eventually(r.t, "the load has begun", func() bool {
 			progress, _ := os.ReadFile(filepath.Join(r.desk.disk, "root", name+".txt"))

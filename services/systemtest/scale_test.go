@@ -134,7 +134,7 @@ func (f *farm) meter(work func()) (used perProcess, seconds float64) {
 
 // offer runs a load at unicom, and returns how much was done. Response times are not judged.
 func (f *farm) offer(args ...string) float64 {
-	out, err := f.try(append([]string{"load"}, append(args, "--people", scalePeople, "--carriers", "unicom", "--shared", "--read-back=200", "--watch=-1", "-q", "-o", "json")...)...)
+	out, err := f.try(append([]string{"load"}, append(args, "--people", scalePeople, "--carriers", "unicom", "--shared", "--harm-users", "--read-back=200", "--watch=-1", "-q", "-o", "json")...)...)
 	var r struct {
 		Sent, Acked, Lost, Wrong, Repeated float64
 		Stale                              float64 `json:"stale_share"`
@@ -172,7 +172,7 @@ func measureScale(b *testing.B, hosts int) []scaleRow {
 	f.equal()
 	<-time.After(settling)
 	// Not measured: connections are made, and the stores cache what was loaded.
-	_, _ = f.try("load", "display", "--rate", "1000", "--duration", scaleTime.String(), "--cold", "1", "--draw", "2", "--people", scalePeople, "--carriers", "unicom", "--shared", "--watch=-1", "-q")
+	_, _ = f.try("load", "display", "--rate", "1000", "--duration", scaleTime.String(), "--cold", "1", "--draw", "2", "--people", scalePeople, "--carriers", "unicom", "--shared", "--harm-users", "--watch=-1", "-q")
 	idle, rested := f.meter(func() { <-time.After(*scaleTime) })
 	for name := range idle {
 		idle[name] *= 1000 / rested

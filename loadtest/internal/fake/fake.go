@@ -32,19 +32,20 @@ import (
 
 // Lies is how the province misbehaves; the zero value is honest.
 type Lies struct {
-	LoseEvery      int64         // every n-th registration is acknowledged and not kept
-	RepeatEvery    int64         // every n-th registration is kept twice
-	DoubleEvery    int64         // of every n-th result two facts are committed, which no tube shows
-	DropReplyEvery int64         // every n-th write is done and its connection cut
-	RefuseEvery    int64         // every n-th write gets 429
-	RejectEvery    int64         // every n-th registration row is rejected
-	NoTubes        bool          // it cannot be asked what is in a tube
-	Hint           bool          // refusals carry Retry-After
-	Lag            time.Duration // until the other carrier shows what this one took
-	Owes           func() bool   // whether mobile says, this time, that it lacks the last fact
-	Others         bool          // somebody else writes all the time
-	Borrows        bool          // displays answer from the other carrier's middle store
-	Stale          bool          // displays say that what they show is old
+	LoseEvery       int64         // every n-th registration is acknowledged and not kept
+	LoseFirstResult bool          // the first result is acknowledged and not kept
+	RepeatEvery     int64         // every n-th registration is kept twice
+	DoubleEvery     int64         // of every n-th result two facts are committed, which no tube shows
+	DropReplyEvery  int64         // every n-th write is done and its connection cut
+	RefuseEvery     int64         // every n-th write gets 429
+	RejectEvery     int64         // every n-th registration row is rejected
+	NoTubes         bool          // it cannot be asked what is in a tube
+	Hint            bool          // refusals carry Retry-After
+	Lag             time.Duration // until the other carrier shows what this one took
+	Owes            func() bool   // whether mobile says, this time, that it lacks the last fact
+	Others          bool          // somebody else writes all the time
+	Borrows         bool          // displays answer from the other carrier's middle store
+	Stale           bool          // displays say that what they show is old
 }
 
 // Province is the fake. All fields are set before the first request.
@@ -377,8 +378,9 @@ func (p *Province) result(carrier string, row []byte, isBinary bool) string {
 		t = &tube{}
 		p.tubes[number] = t
 	}
-	t.outcome, t.carrier, t.resulted = outcome, carrier, time.Now()
-	p.results.Add(1)
+	if first := p.results.Add(1) == 1; !first || !p.LoseFirstResult {
+		t.outcome, t.carrier, t.resulted = outcome, carrier, time.Now()
+	}
 	if every(&p.results, p.DoubleEvery) {
 		p.commit()
 	}
@@ -397,7 +399,11 @@ func (p *Province) tube(w http.ResponseWriter, r *http.Request) {
 		refuse(w, 404, "not_found")
 		return
 	}
-	fmt.Fprintf(w, `{"tube":%q,"members":[%s]}`, r.PathValue("tube"), strings.TrimSuffix(strings.Repeat(`{"person":"p_x","live":true},`, len(t.swabs)), ","))
+	outcome := "pending"
+	if !t.resulted.IsZero() {
+		outcome = t.outcome.String()
+	}
+	fmt.Fprintf(w, `{"tube":%q,"outcome":%q,"members":[%s]}`, r.PathValue("tube"), outcome, strings.TrimSuffix(strings.Repeat(`{"person":"p_x","live":true},`, len(t.swabs)), ","))
 }
 
 func (p *Province) code(carrier string) http.HandlerFunc {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"qianma/loadtest"
+	"qianma/loadtest/baseline"
 	"qianma/loadtest/report"
 )
 
@@ -74,7 +75,7 @@ type proof struct {
 
 func main() {
 	if len(os.Args) == 2 && os.Args[1] == servePlainArg {
-		servePlain()
+		baseline.Serve()
 		return
 	}
 	if len(os.Args) == 3 && os.Args[1] == serveSignerArg {
@@ -236,4 +237,10 @@ func oneLine(err error) string {
 
 func (p *proof) say(format string, args ...any) {
 	fmt.Fprintf(p.log, "%6s  %s\n", time.Since(p.start).Round(time.Second), fmt.Sprintf(format, args...))
+}
+
+const servePlainArg = "serve-plain"
+
+func measurePlain(ctx context.Context, length time.Duration) (float64, error) {
+	return baseline.Measure(ctx, []string{servePlainArg}, length)
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"qianma/loadtest"
+	"qianma/loadtest/baseline"
 	"qianma/loadtest/report"
 )
 
@@ -176,7 +177,7 @@ func TestSettings(t *testing.T) {
 func TestOnlyGoodAnswersMeasureThePlainServer(t *testing.T) {
 	for _, status := range []int{http.StatusOK, http.StatusNotFound} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
-		rate, err := saturate(t.Context(), s.URL, 10*time.Millisecond)
+		rate, err := baseline.Saturate(t.Context(), s.URL, 10*time.Millisecond)
 		s.Close()
 		if ok := status == http.StatusOK; (err == nil) != ok || (rate > 0) != ok {
 			t.Errorf("status %d: %v/s, %v", status, rate, err)

@@ -19,6 +19,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"qianma/loadtest/baseline"
 	"qianma/loadtest/client"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/province"
@@ -41,7 +42,7 @@ func serveSigner(certificates string) error {
 		return err
 	}
 	sign := func(w http.ResponseWriter, _ *http.Request) {
-		body := make([]byte, plainBytes)
+		body := make([]byte, baseline.Bytes)
 		copy(body, ed25519.Sign(key, body[:signedBytes]))
 		_, _ = w.Write(body)
 	}
@@ -82,9 +83,9 @@ func (r *stepRun) signerCPU(ctx context.Context, rate float64) (us float64, err 
 	if err != nil {
 		return 0, err
 	}
-	return withServer(ctx, []string{serveSignerArg, dir}, func(url string, pid int) (float64, error) {
+	return baseline.WithServer(ctx, []string{serveSignerArg, dir}, func(url string, pid int) (float64, error) {
 		trust := province.Endpoints{Data: dir, Authority: certificate}
-		loop, err := client.Open(client.Config{PerNode: plainConnections, TLS: trust.TLS()})
+		loop, err := client.Open(client.Config{PerNode: baseline.Connections, TLS: trust.TLS()})
 		if err != nil {
 			return 0, err
 		}
@@ -93,7 +94,7 @@ func (r *stepRun) signerCPU(ctx context.Context, rate float64) (us float64, err 
 		if err != nil {
 			return 0, err
 		}
-		if err := offer(ctx, loop, server, plainConnections, 0); err != nil { // the handshakes
+		if err := offer(ctx, loop, server, baseline.Connections, 0); err != nil { // the handshakes
 			return 0, err
 		}
 		meter, err := cost.Begin(cost.With(nil, cost.Process{Role: "signer", PID: pid}))

@@ -1,4 +1,7 @@
-package main
+// Package baseline measures a machine's speed, so that results can be compared between machines.
+//
+// The unit is a plain net/http server with an answer of the size of a code, asked as fast as it answers.
+package baseline
 
 import (
 	"bufio"
@@ -17,34 +20,32 @@ import (
 	"qianma/loadtest/client"
 )
 
-// The plain server is the unit of this machine's speed: net/http with an answer of the size
-// of a code, asked as fast as it answers.
+// The size of an answer, and how many requests are in flight.
 const (
-	plainBytes       = 800
-	plainConnections = 64
-	servePlainArg    = "serve-plain"
+	Bytes       = 800
+	Connections = 64
 )
 
-// servePlain prints its address and serves until its standard input is closed.
-func servePlain() {
+// Serve prints its address and serves until its standard input is closed.
+func Serve() {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return
 	}
-	body := bytes.Repeat([]byte("x"), plainBytes)
+	body := bytes.Repeat([]byte("x"), Bytes)
 	go http.Serve(l, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(body) }))
 	fmt.Printf("http://%s\n", l.Addr())
 	_, _ = io.Copy(io.Discard, os.Stdin)
 }
 
-// measurePlain starts the plain server as a process of its own, and measures it.
-func measurePlain(ctx context.Context, length time.Duration) (float64, error) {
-	return withServer(ctx, []string{servePlainArg}, func(url string, _ int) (float64, error) { return saturate(ctx, url, length) })
+// Measure returns the plain server's answers a second. With args, this program must call Serve.
+func Measure(ctx context.Context, args []string, length time.Duration) (float64, error) {
+	return WithServer(ctx, args, func(url string, _ int) (float64, error) { return Saturate(ctx, url, length) })
 }
 
-// withServer starts this program as a server for as long as measure takes.
-func withServer(ctx context.Context, args []string, measure func(url string, pid int) (float64, error)) (float64, error) {
+// WithServer starts this program as a server for as long as measure takes.
+func WithServer(ctx context.Context, args []string, measure func(url string, pid int) (float64, error)) (float64, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return 0, err
@@ -68,9 +69,9 @@ func withServer(ctx context.Context, args []string, measure func(url string, pid
 	return measure(strings.TrimSpace(url), cmd.Process.Pid)
 }
 
-// saturate keeps a request in flight on every connection, and returns the answers a second.
-func saturate(ctx context.Context, url string, length time.Duration) (float64, error) {
-	loop, err := client.Open(client.Config{PerNode: plainConnections})
+// Saturate keeps a request in flight on every connection, and returns the answers a second.
+func Saturate(ctx context.Context, url string, length time.Duration) (float64, error) {
+	loop, err := client.Open(client.Config{PerNode: Connections})
 	if err != nil {
 		return 0, err
 	}
@@ -79,7 +80,7 @@ func saturate(ctx context.Context, url string, length time.Duration) (float64, e
 	if err != nil {
 		return 0, err
 	}
-	for range plainConnections {
+	for range Connections {
 		loop.Start(server, &client.Call{Path: []byte("/")})
 	}
 	var answers float64
