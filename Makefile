@@ -173,6 +173,10 @@ libraries: ## check the carried JavaScript libraries against their published pac
 up: build ## start a province in DATA (./data); ARGS go to qianma up
 	@exec bin/qianma up --data $(DATA) $(ARGS)
 
+.PHONY: tour
+tour: build ## see the whole design in three minutes; writes tour-report/
+	@exec bin/qianma tour $(ARGS)
+
 .PHONY: demo
 demo: build ## a province with an invented week, and a link for each user
 	@bin/qianma demo $(ARGS)
@@ -204,7 +208,7 @@ ci: ## all that CI runs; STAGES='unit race' runs only those
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
 RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
-        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
+        alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills tour-faults rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
@@ -423,6 +427,10 @@ drill-ci: build ## nine drills on provinces of their own
 	  if [ $$code = 1 ] && [ "$$(ls drill-reports/*/report.json 2>/dev/null | wc -l)" -ge $(CI_DRILLS) ]; then \
 	    echo 'an objective of time was missed and no invariant broken: speed is judged by make drills, on a quiet machine'; \
 	  else exit $$code; fi
+
+.PHONY: tour-faults
+tour-faults: build ## the tour must fail with each planted fault, and clean up after Ctrl-C
+	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestTourFaults$$' -count 1 -v -timeout 20m ./services/systemtest
 
 .PHONY: drills
 drills: build ## all drills but the longest; the results are in drill-reports/index.html

@@ -25,7 +25,6 @@ import (
 	"github.com/alecthomas/kong"
 
 	"qianma/chaos/agent"
-	"qianma/chaos/check"
 	"qianma/chaos/drill"
 	"qianma/chaos/drills"
 	"qianma/chaos/fault"
@@ -34,25 +33,28 @@ import (
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/synthetic"
+	"qianma/loadtest/console"
 )
 
 // Command is `qianma drill`.
 type Command struct {
-	List     List     `cmd:"" help:"List the drills."`
-	Faults   Faults   `cmd:"" help:"List the faults that a drill can cause."`
-	Show     Show     `cmd:"" help:"Print a drill file."`
-	Validate Validate `cmd:"" help:"Check a drill file; reports every fault in it."`
-	Plan     Plan     `cmd:"" help:"Show what a drill would do now and how it would undo it. Changes nothing."`
-	Run      Run      `cmd:"" help:"Run a drill."`
-	Suite    Suite    `cmd:"" help:"Run a set of drills: ci (nine), nightly (all but the longest) or game-day (all)."`
-	Abort    Abort    `cmd:"" help:"End the running drill and undo its faults."`
-	Recover  Recover  `cmd:"" help:"Undo faults that a drill has left behind, and check that they are gone."`
-	Status   Status   `cmd:"" help:"Show the faults that are active now."`
-	History  History  `cmd:"" help:"List the reports of this province."`
-	Compare  Compare  `cmd:"" help:"Compare two reports."`
-	Table    Table    `cmd:"" help:"Write a page with the results of all reports in a directory."`
-	Lever    Lever    `cmd:"" help:"Stop all drills and refuse new ones, or allow them again."`
-	Agent    Agent    `cmd:"" hidden:"" help:"Cause one fault and undo it."`
+	List     List           `cmd:"" help:"List the drills."`
+	Faults   Faults         `cmd:"" help:"List the faults that a drill can cause."`
+	Show     Show           `cmd:"" help:"Print a drill file."`
+	Validate Validate       `cmd:"" help:"Check a drill file; reports every fault in it."`
+	Plan     Plan           `cmd:"" help:"Show what a drill would do now and how it would undo it. Changes nothing."`
+	Run      Run            `cmd:"" help:"Run a drill."`
+	Suite    Suite          `cmd:"" help:"Run a set of drills: ci (nine), nightly (all but the longest) or game-day (all)."`
+	Abort    Abort          `cmd:"" help:"End the running drill and undo its faults. Also ends load runs."`
+	Recover  Recover        `cmd:"" help:"Undo faults that a drill has left behind, and check that they are gone."`
+	Status   Status         `cmd:"" help:"Show the faults that are active now."`
+	History  History        `cmd:"" help:"List the reports of this province."`
+	Compare  Compare        `cmd:"" help:"Compare two reports."`
+	Table    Table          `cmd:"" help:"Write a page with the results of all reports in a directory."`
+	Lever    Lever          `cmd:"" help:"Stop all drills and load runs and refuse new ones, or allow them again."`
+	Agent    Agent          `cmd:"" hidden:"" help:"Cause one fault and undo it."`
+	Keeper   keeper         `cmd:"" hidden:"" help:"Run a temporary province until the standard input ends."`
+	Baseline baselineServer `cmd:"" hidden:"" help:"Run the server that measures this machine's speed."`
 }
 
 // Where is which province a drill is about.
@@ -76,17 +78,14 @@ func (v verdict) ExitCode() int { return v.Code() }
 // List is `qianma drill list`.
 type List struct{}
 
-// Run prints a line for each drill.
+// Run prints the drills, grouped by what they break.
 func (*List) Run(k *kong.Context) error {
 	all, err := drill.All()
 	if err != nil {
 		return err
 	}
-	t := tabwriter.NewWriter(k.Stdout, 0, 4, 2, ' ', 0)
-	for _, d := range all {
-		fmt.Fprintf(t, "%s\t%s\t%s\n", d.Name, d.Duration().Round(time.Second), d.Says)
-	}
-	return t.Flush()
+	printList(k.Stdout, all, console.Width(k.Stdout))
+	return nil
 }
 
 // Faults is `qianma drill faults`.
@@ -209,7 +208,7 @@ type Run struct {
 	Runs   int           `help:"Run the drill this many times, each with the next seed, and summarise the results." default:"1"`
 	For    time.Duration `help:"How long traffic goes on after the last fault; default: as the drill says."`
 	Report string        `help:"Directory of the report; empty: a new one under DATA/drills/reports." type:"path"`
-	Watch  bool          `help:"Print events as they happen."`
+	Watch  bool          `help:"Print events as they happen, also if the output is not a terminal."`
 	Output string        `short:"o" enum:"text,json" default:"text"`
 }
 
@@ -225,7 +224,7 @@ func (c *Run) Run(ctx context.Context, k *kong.Context) error {
 	if c.Runs > 1 {
 		return c.often(ctx, k, d)
 	}
-	rep, err := rehearse(ctx, d, c.Data, c.Seed, c.Report, says(k.Stderr, c.Watch))
+	rep, err := rehearse(ctx, d, c.Data, c.Seed, c.Report, newView(k.Stderr, c.Watch))
 	if err != nil {
 		return err
 	}
@@ -239,65 +238,30 @@ func (c *Run) Run(ctx context.Context, k *kong.Context) error {
 	return errors.Join(err, outcome(rep))
 }
 
-func says(out io.Writer, aloud bool) func(string, ...any) {
-	if !aloud {
-		return nil
-	}
-	return func(format string, args ...any) {
-		fmt.Fprintf(out, "%s %s\n", time.Now().Format("15:04:05.000Z07:00"), fmt.Sprintf(format, args...))
-	}
-}
-
-func rehearse(ctx context.Context, d *drill.Drill, data string, seed uint64, out string, say func(string, ...any)) (*report.Report, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
+func rehearse(ctx context.Context, d *drill.Drill, data string, seed uint64, out string, v *view) (*report.Report, error) {
 	if seed == 0 {
 		seed = rand.Uint64N(1 << 32)
 	}
-	return d.Run(ctx, drill.Options{Data: data, Seed: seed, Out: out, Agent: []string{self, "drill", "agent", "--data", data}, Say: say})
+	o, err := runOptions(data, seed, out)
+	if err != nil {
+		return nil, err
+	}
+	v.attach(d, &o)
+	defer v.screen.Show()
+	return d.Run(ctx, o)
+}
+
+// runOptions are those of a drill whose agents are this program.
+func runOptions(data string, seed uint64, out string) (drill.Options, error) {
+	self, err := os.Executable()
+	return drill.Options{Data: data, Seed: seed, Out: out, Agent: []string{self, "drill", "agent", "--data", data}}, err
 }
 
 func outcome(r *report.Report) error {
 	if r.Verdict == report.Held {
 		return nil
 	}
-	return verdict{r.Verdict, r.Name + ": " + string(r.Verdict)}
-}
-
-func summary(out io.Writer, r *report.Report) {
-	fmt.Fprintf(out, "%s: %s (seed %d)\n", r.Name, r.Verdict, r.Seed)
-	for _, w := range r.Why {
-		fmt.Fprintf(out, "  %s\n", w)
-	}
-	if r.Verdict == report.Refused || r.Verdict == report.Aborted {
-		return
-	}
-	if r.People != nil {
-		printPeople(out, r.People)
-		for _, f := range r.Findings {
-			if len(f.First) > 0 {
-				fmt.Fprintf(out, "  first failure of %s: %s\n", f.Name, f.First[0])
-			}
-		}
-		return
-	}
-	orNever := func(ms float64) string {
-		if ms < 0 {
-			return "never"
-		}
-		return fmt.Sprintf("%.0f ms", ms)
-	}
-	fmt.Fprintf(out, "  first sign %s, through again %s, longest write gap %.0f ms\n", orNever(r.DetectedMS), orNever(r.RecoveredMS), r.LongestWriteGap)
-	fmt.Fprintf(out, "  uploads %.3f%%, displays %.3f%% (p99 %.0f ms); lost %d, repeated %d, silently stale %d\n", r.UploadSuccess, r.DisplaySuccess, r.DisplayP99, r.Lost, r.Repeated, r.StaleGreen)
-	fmt.Fprintf(out, "  equal %.0f ms after; undo shown by the system: %v\n", r.ConvergedMS, r.UndoVerified)
-}
-
-func printPeople(out io.Writer, people *check.People) {
-	for _, line := range people.Lines() {
-		fmt.Fprintf(out, "  %s\n", line)
-	}
+	return verdict{r.Verdict, r.Name + " " + r.Verdict.Words()}
 }
 
 // Abort is `qianma drill abort`.
@@ -380,7 +344,7 @@ func (c *History) Run(k *kong.Context) error {
 	}
 	t := tabwriter.NewWriter(k.Stdout, 0, 4, 2, ' ', 0)
 	for _, e := range all {
-		fmt.Fprintf(t, "%s\t%s\t%s\tseed %d\t%s\n", e.Start.UTC().Format("2006-01-02 15:04:05 UTC"), e.Name, e.Verdict, e.Seed, filepath.Dir(e.Page))
+		fmt.Fprintf(t, "%s\t%s\t%s\tseed %d\t%s\n", e.Start.UTC().Format("2006-01-02 15:04:05 UTC"), e.Name, e.Words(), e.Seed, filepath.Dir(e.Page))
 	}
 	return t.Flush()
 }
@@ -480,8 +444,8 @@ func writeTable(dir string) error {
 
 // Lever is `qianma drill lever`.
 type Lever struct {
-	Engage  Engage  `cmd:"" help:"Stop all drills and refuse new ones."`
-	Release Release `cmd:"" help:"Allow drills again."`
+	Engage  Engage  `cmd:"" help:"Stop all drills and load runs, and refuse new ones."`
+	Release Release `cmd:"" help:"Allow drills and load runs again."`
 }
 
 // Engage is `qianma drill lever engage`.

@@ -31,7 +31,7 @@ func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error 
 	var all []*report.Report
 	for n := range c.Runs {
 		seed := first + uint64(n)
-		rep, err := rehearse(ctx, d, c.Data, seed, filepath.Join(dir, fmt.Sprintf("seed-%d", seed)), says(k.Stderr, c.Watch))
+		rep, err := rehearse(ctx, d, c.Data, seed, filepath.Join(dir, fmt.Sprintf("seed-%d", seed)), newView(k.Stderr, c.Watch))
 		if err != nil {
 			return err
 		}
@@ -56,7 +56,7 @@ func (c *Run) often(ctx context.Context, k *kong.Context, d *drill.Drill) error 
 		fmt.Fprintf(k.Stdout, "  %s\n", filepath.Join(dir, "index.html"))
 	}
 	if t.Verdict != report.Held {
-		return verdict{t.Verdict, fmt.Sprintf("%s: %d of %d runs held", d.Name, t.Held, t.Runs)}
+		return verdict{t.Verdict, fmt.Sprintf("%s: %d of %d runs passed", d.Name, t.Held, t.Runs)}
 	}
 	return nil
 }
@@ -117,12 +117,12 @@ func rank(sorted []float64, share float64) float64 {
 }
 
 func (t *Total) print(out io.Writer) {
-	fmt.Fprintf(out, "%s, %d runs: %d held; worst: %s\n", t.Name, t.Runs, t.Held, t.Verdict)
+	fmt.Fprintf(out, "%s, %d runs: %d passed; the worst %s\n", t.Name, t.Runs, t.Held, t.Verdict.Words())
 	if t.People != nil {
 		printPeople(out, t.People)
 		return
 	}
-	fmt.Fprintf(out, "  longest write gap: median %.0f ms, p99 %.0f ms; uploads at least %.3f%%, displays at least %.3f%%\n",
+	fmt.Fprintf(out, "  longest pause in uploads: median %.0f ms, p99 %.0f ms; uploads at least %.3f%%, codes at least %.3f%%\n",
 		t.WriteGapP50, t.WriteGapP99, t.UploadSuccess, t.DisplaySuccess)
 	fmt.Fprintf(out, "  lost %d, repeated %d, silently stale %d\n", t.Lost, t.Repeated, t.StaleGreen)
 }

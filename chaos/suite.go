@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -92,9 +91,9 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 	if err := writeTable(c.Report); err != nil {
 		return err
 	}
-	fmt.Fprintf(k.Stdout, "%d drills, worst: %s; %s\n", len(list), worst, filepath.Join(c.Report, "index.html"))
+	fmt.Fprintf(k.Stdout, "%d drills; the worst %s\nreport: %s\n", len(list), worst.Words(), filepath.Join(c.Report, "index.html"))
 	if worst != report.Held {
-		return verdict{worst, "suite " + c.Name + ": " + string(worst)}
+		return verdict{worst, "suite " + c.Name + " " + worst.Words()}
 	}
 	return nil
 }
@@ -164,11 +163,7 @@ func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []
 		if err != nil {
 			return worst, err
 		}
-		v := rep.Judged()
-		worst = report.Worse(worst, v)
-		if v != rep.Verdict {
-			fmt.Fprintf(k.Stdout, "  as a canary: %s\n", v)
-		}
+		worst = report.Worse(worst, rep.Judged())
 	}
 	return worst, nil
 }
@@ -181,7 +176,7 @@ const tries = 2
 // is run once more; what was judged stands.
 func (c *Suite) rehearse(ctx context.Context, k *kong.Context, d *drill.Drill, data string) (*report.Report, error) {
 	for try := 1; ; try++ {
-		rep, err := rehearse(ctx, d, data, c.Seed, filepath.Join(c.Report, d.Name), says(k.Stderr, true))
+		rep, err := rehearse(ctx, d, data, c.Seed, filepath.Join(c.Report, d.Name), newView(k.Stderr, true))
 		if err != nil {
 			return nil, err
 		}
@@ -240,47 +235,18 @@ func (c *Suite) drills() ([]*drill.Drill, error) {
 	return out, nil
 }
 
-// upMax and downMax bound bringing the suite's own province up, and taking it
-// down.
-const (
-	upMax   = 5 * time.Minute
-	downMax = 3 * time.Minute
-)
-
 // province is the one that is named, or one of the suite's own.
 func (c *Suite) province(ctx context.Context, k *kong.Context, links string, first *drill.Drill) (data string, down func(), err error) {
 	if c.Data != "" {
 		return c.Data, func() {}, nil
 	}
-	self, err := os.Executable()
-	if err != nil {
-		return "", nil, err
-	}
-	dir, err := os.MkdirTemp("", "qianma-suite-*")
-	if err != nil {
-		return "", nil, err
-	}
-	data = filepath.Join(dir, "data")
-	down = func() {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), downMax)
-		defer cancel()
-		cmd := exec.CommandContext(ctx, self, "down", "--data", data)
-		cmd.Stdout, cmd.Stderr = k.Stderr, k.Stderr
-		if cmd.Run() == nil {
-			_ = os.RemoveAll(dir)
-		}
-	}
-	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--wait", upMax.String(), "--links", links, "--data", data)
+	flags := []string{"--links", links}
 	if first.Town != nil {
-		cmd.Args = append(cmd.Args, "--access", "enforce")
+		flags = append(flags, "--access", "enforce")
 	}
 	if first.Traffic.Visits > 0 {
-		cmd.Args = append(cmd.Args, "--with", catalog.Places)
+		flags = append(flags, "--with", catalog.Places)
 	}
-	cmd.Stdout, cmd.Stderr = k.Stderr, k.Stderr
-	if err := cmd.Run(); err != nil {
-		down()
-		return "", nil, errors.Join(errors.New("the suite's own province did not come up"), err)
-	}
-	return data, down, nil
+	fmt.Fprintln(k.Stderr, "starting a province:", strings.Join(flags, " "))
+	return startProvince(ctx, k.Stderr, flags...)
 }

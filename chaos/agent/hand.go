@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 	"qianma/chaos/fault"
 	"qianma/chaos/wire"
 	"qianma/chaos/world"
+	"qianma/loadtest/guard"
 )
 
 // Hand is the drill's end of one agent.
@@ -258,10 +258,4 @@ func harmful(ctx context.Context, w *world.World) ([]wire.Rule, error) {
 }
 
 // Pulled reports whether the lever is pulled, as a problem.
-func Pulled(h Home) error {
-	if !h.Engaged() {
-		return nil
-	}
-	by, _ := os.ReadFile(h.Lever())
-	return fmt.Errorf("the lever is pulled (%s): no drill may run until: qianma drill lever release", strings.TrimSpace(string(by)))
-}
+func Pulled(h Home) error { return guard.Controls(h).Pulled() }

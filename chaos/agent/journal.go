@@ -22,13 +22,14 @@ import (
 	"syscall"
 
 	"qianma/chaos/fault"
+	"qianma/loadtest/guard"
 )
 
 // Home is where drills keep their own files in a province's directory.
 type Home string
 
 // At is the home in a data directory.
-func At(data string) Home { return Home(filepath.Join(data, "drills")) }
+func At(data string) Home { return Home(guard.At(data)) }
 
 func (h Home) join(part string) string { return filepath.Join(string(h), part) }
 
@@ -36,13 +37,13 @@ func (h Home) join(part string) string { return filepath.Join(string(h), part) }
 func (h Home) Journals() string { return h.join("journal") }
 
 // Lever is the file whose presence stops all drills and refuses new ones.
-func (h Home) Lever() string { return h.join("lever") }
+func (h Home) Lever() string { return guard.Controls(h).Lever() }
 
 // Lock is the file that the running drill holds.
 func (h Home) Lock() string { return h.join("lock") }
 
 // Abort is the file that tells the running drill to end.
-func (h Home) Abort() string { return h.join("abort") }
+func (h Home) Abort() string { return guard.Controls(h).Abort() }
 
 // Reports is the directory of all reports.
 func (h Home) Reports() string { return h.join("reports") }

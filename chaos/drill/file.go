@@ -8,11 +8,6 @@
 // death), each fault is taken away by its agent and the system is asked whether
 // it is gone.
 //
-// # Aborting to protect users
-//
-// The thresholds count real and synthetic requests together. A process whose metrics time out counts as serving
-// nothing. A code server's 503 counts as a failure only while no display is reachable to take over the request.
-//
 // When a drill ends, it withdraws every list of the synthetic office 529800, including the lists of a drill that was
 // killed.
 package drill
@@ -58,6 +53,10 @@ type Drill struct {
 	MustFail   string            `yaml:"must_fail" json:"must_fail,omitempty"` // the invariant that a canary breaks
 	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // of the province: links that are proxied, or carriers in namespaces
 	Town       *Town             `yaml:"town" json:"town,omitempty"`           // in place of traffic
+
+	// Paced fits the drill to the machine's speed. A step is over only when every replica has caught
+	// up, and the traffic ends After the last step. No drill file can set it.
+	Paced bool `yaml:"-" json:"-"`
 }
 
 // Step is a fault at its time.
@@ -69,6 +68,10 @@ type Step struct {
 	// DrainAfter notes what has been written so long into the fault. The fault ends when every holder
 	// has all of that, and the drill fails if For is over first.
 	DrainAfter fault.Duration `yaml:"drain_after" json:"drain_after,omitzero"`
+
+	// No drill file can set these.
+	Rest time.Duration `yaml:"-" json:"-"` // with Then: between the step before and this step
+	With bool          `yaml:"-" json:"-"` // begins when the step before begins
 }
 
 // Limits bound what a drill may take.

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -15,7 +13,7 @@ import (
 
 	"qianma/chaos/agent"
 	"qianma/chaos/world"
-	"qianma/cluster/pki"
+	"qianma/cluster/exercise"
 	"qianma/cluster/problem"
 	"qianma/cluster/registry"
 )
@@ -69,27 +67,9 @@ func writeAt(f *os.File, s string) error {
 // far takes the lock in the first carrier's etcd. Only a lock that somebody
 // holds is an error.
 func (l *lock) far(ctx context.Context, w *world.World) error {
-	carrier := w.Topology.Carriers[0]
-	backbones := w.Topology.Select(carrier, "backbone")
-	if len(backbones) == 0 {
-		l.note("this province's etcd is elsewhere: only drills on this machine are kept apart")
-		return nil
-	}
-	cfg := registry.Config{Carrier: carrier, Name: "drill", Topology: w.Topology, CallTimeout: time.Second}
-	scheme := "http://"
-	b := backbones[0]
-	dir := filepath.Join(w.Data, b.Carrier, b.Name, "tls")
-	files := pki.Files{CA: filepath.Join(w.Data, "ca", "ca.pem"), Cert: filepath.Join(dir, b.Name+".pem"), Key: filepath.Join(dir, b.Name+".key")}
-	if tls, err := pki.Client(files); err == nil {
-		scheme, cfg.TLS = "https://", tls
-	}
-	if _, _, err := net.SplitHostPort(b.Etcd); err != nil {
-		return nil
-	}
-	cfg.Endpoints = []string{scheme + b.Etcd}
 	var err error
-	if l.reg, err = registry.Open(cfg); err != nil {
-		l.note("the lock in etcd was not taken: " + err.Error())
+	if l.reg, err = exercise.OpenRegistry(w.Data, w.Topology, w.Topology.Carriers[0]); err != nil {
+		l.note("the lock in etcd was not taken, so only drills on this machine are kept apart: " + err.Error())
 		return nil
 	}
 	bounded, cancel := context.WithTimeout(ctx, etcdMax)

@@ -107,7 +107,7 @@ func gap(tries []traffic.Try, from, until time.Duration) (longest time.Duration)
 // success reads the shares of the streams.
 func success(r *report.Report, l *traffic.Load) {
 	for _, s := range l.Result.Streams {
-		r.Streams = append(r.Streams, report.Stream{Name: s.Name, Units: s.Units, Series: s.Series})
+		r.Streams = append(r.Streams, report.Stream{Name: s.Name, Units: s.Units, Series: s.Series, ByCarrier: s.ByCarrier})
 		share := 100 * float64(s.Units.Acked) / float64(max(1, s.Units.Asked))
 		if s.Name == "displays" {
 			r.DisplaySuccess, r.DisplayP99 = share, s.ResponseMS.P99
@@ -116,6 +116,7 @@ func success(r *report.Report, l *traffic.Load) {
 		}
 	}
 	r.Moments, r.Machine, r.Commit, r.Version = l.Result.Seconds, l.Result.Machine, l.Result.Commit, l.Result.Version
+	r.Carriers, r.Ledger, r.OthersShare = l.Result.Carriers, l.Result.Ledger, l.Result.OthersShare()
 	r.Lost, r.Repeated = l.Result.Lost+l.Result.Wrong, l.Result.Repeated
 	if b := l.Result.Ledger; b != nil {
 		for _, x := range b.First {

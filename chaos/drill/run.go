@@ -19,6 +19,8 @@ import (
 	"qianma/chaos/traffic"
 	"qianma/chaos/world"
 	"qianma/cluster/access"
+	"qianma/cluster/exercise"
+	"qianma/loadtest/console"
 	"qianma/loadtest/ledger"
 )
 
@@ -29,13 +31,23 @@ type Options struct {
 	Out   string   // directory of the report; empty: a new one under the province's
 	Agent []string // command that becomes an agent
 	Say   func(format string, args ...any)
+	Again string // the command that repeats the run; empty: qianma drill run
+	// Temporary says that the province is deleted afterwards, so the drill need not withdraw its lists.
+	Temporary bool
+
+	// These may be nil, and may be called from several goroutines at once.
+	Reached func(stage Stage, step int) // step is 0 at a stage of the whole drill
+	Live    func(Progress)              // once a second while traffic flows
+	Reading func(share float64)         // while the tests are read back
 }
 
 // Bounds of what surrounds a drill.
 const (
-	steadyMax   = 3 * time.Minute // for the province to be well before
-	settleLost  = time.Minute     // for what is missing to turn up
-	electionMax = time.Minute     // for a step's target to have a leader
+	steadyMax   = 3 * time.Minute  // for the province to be well before
+	settleLost  = time.Minute      // for what is missing to turn up
+	settlePaced = 10 * time.Second // the same in a paced drill, which somebody is watching
+	catchUpMax  = time.Minute      // for the replicas after a step of a paced drill
+	electionMax = time.Minute      // for a step's target to have a leader
 )
 
 // Run runs a drill and reports. The error, when there is no report, is why it
@@ -55,7 +67,7 @@ func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 		Drill: d, o: o, w: w, home: home, id: fmt.Sprintf("%s%d", agent.Marked, time.Now().UnixMilli()),
 		rep: &report.Report{Name: d.Name, Says: d.Says, Row: d.Row, Seed: o.Seed, Start: time.Now(), Objectives: d.Objectives,
 			MustFail: d.MustFail, UndoVerified: true, ConvergedMS: -1,
-			Again: fmt.Sprintf("qianma drill run %s --seed %d --data %s", d.Name, o.Seed, w.Data)},
+			Again: cmp.Or(o.Again, fmt.Sprintf("qianma drill run %s --seed %d --data %s", d.Name, o.Seed, w.Data))},
 	}
 	if r.o.Out == "" {
 		r.o.Out = filepath.Join(home.Reports(), fmt.Sprintf("%s-%s", time.Now().UTC().Format("20060102-150405"), d.Name))
@@ -68,11 +80,14 @@ func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 		return r.rep, r.rep.Save(r.o.Out)
 	}
 	defer r.lock.Close()
+	defer exercise.Announce(w.Data, exercise.Drill, d.Name)()
 	if err := r.rehearse(ctx); err != nil {
 		r.rep.Why = append(r.rep.Why, err.Error())
 	}
-	if err := traffic.WithdrawLists(context.WithoutCancel(ctx), w.Topology, &access.Passes{Data: w.Data}); err != nil {
-		r.rep.Notes = append(r.rep.Notes, err.Error()+"; the next drill withdraws what is left")
+	if !o.Temporary {
+		if err := traffic.WithdrawLists(context.WithoutCancel(ctx), w.Topology, &access.Passes{Data: w.Data}); err != nil {
+			r.rep.Notes = append(r.rep.Notes, err.Error()+"; the next drill withdraws what is left")
+		}
 	}
 	r.rep.Judge()
 	return r.rep, errors.Join(r.rep.Save(r.o.Out), r.keep())
@@ -137,7 +152,7 @@ func (r *run) may(ctx context.Context) error {
 	if err := checkPlainHTTP(ctx, r.w.Topology.Processes); err != nil {
 		return err
 	}
-	r.o.Say("waiting for the steady state")
+	r.o.Say("checking that the province is healthy")
 	unequal := differences(r.w)
 	said := ""
 	check := func(ctx context.Context) []string {
@@ -215,18 +230,22 @@ func (r *run) rehearse(ctx context.Context) error {
 			}
 		}()
 	}
-	load, calm := make(chan loaded, 1), make(chan time.Duration, 1)
-	r.begun = r.h.Now()
-	go func() {
-		l, err := traffic.Run(ctx, traffic.Options{Data: r.w.Data, Shape: r.Traffic, Duration: r.Duration(), Seed: r.o.Seed,
-			Out: filepath.Join(r.o.Out, "load"), History: r.h, Settle: settleLost,
-			Rest: func(ctx context.Context) { r.converge(ctx, calm) }})
-		load <- loaded{l, err}
-	}()
-	r.o.Say("traffic flows: %g tests and %g displays a second", r.Traffic.Tests, r.Traffic.Displays)
+	calm, ended := make(chan time.Duration, 1), make(chan struct{})
+	load, err := r.startLoad(ctx, calm, ended)
+	if err != nil {
+		r.rep.Verdict = report.Aborted
+		return err
+	}
+	r.reach(Loaded, 0)
+	r.o.Say("sending %s tests and %s codes a second", console.Count(r.Traffic.Tests), console.Count(r.Traffic.Displays))
 	stopProtecting := r.protectUsers(ctx, cancel)
 	failed := r.steps(ctx)
-	if failed == nil {
+	switch {
+	case failed != nil:
+	case r.Paced:
+		wait(ctx, r.After.D())
+		close(ended)
+	default:
 		wait(ctx, r.begun+r.Duration()-r.h.Now())
 	}
 	failed = errors.Join(stopProtecting(), failed)
@@ -249,6 +268,32 @@ func (r *run) rehearse(ctx context.Context) error {
 	}
 	r.judge(ctx, got.load, until)
 	return nil
+}
+
+// startLoad returns when the load sends its first request, so that faults and charts share a clock.
+// The load ends with the drill's duration, or in a paced drill when ended is closed.
+func (r *run) startLoad(ctx context.Context, calm <-chan time.Duration, ended <-chan struct{}) (<-chan loaded, error) {
+	load, begun := make(chan loaded, 1), make(chan time.Time)
+	o := traffic.Options{Data: r.w.Data, Shape: r.Traffic, Duration: r.Duration(), Seed: r.o.Seed,
+		Out: filepath.Join(r.o.Out, "load"), History: r.h, Settle: settleLost,
+		Rest:  func(ctx context.Context) { r.converge(ctx, calm) },
+		Begun: func(start time.Time) { begun <- start },
+		Until: ended, Live: r.showProgress, Progress: r.o.Reading}
+	if r.Paced {
+		o.Duration, o.Settle = lengthMax.D(), settlePaced
+	}
+	go func() {
+		l, err := traffic.Run(ctx, o)
+		load <- loaded{l, err}
+	}()
+	select {
+	case start := <-begun:
+		r.begun = start.Sub(r.h.Start)
+		r.rep.TrafficStart = r.begun
+		return load, nil
+	case got := <-load:
+		return nil, got.err
+	}
 }
 
 // preload tests everybody beforehand, and waits until both carriers hold those tests.
@@ -280,7 +325,7 @@ func (r *run) heed(ctx context.Context, cancel func()) {
 		case <-time.After(lookAgain):
 		}
 		if _, err := os.Stat(r.home.Abort()); err == nil || r.home.Engaged() {
-			r.o.Say("somebody ends the drill")
+			r.o.Say("an operator has stopped the drill")
 			cancel()
 			return
 		}
@@ -302,20 +347,27 @@ func (r *run) steps(ctx context.Context) error {
 	faults := make([]error, len(r.Steps))
 	r.rep.Faults = make([]report.Fault, len(r.Steps))
 	var wg sync.WaitGroup
-	over := make([]chan struct{}, len(r.Steps))
+	due, over := make([]chan struct{}, len(r.Steps)), make([]chan struct{}, len(r.Steps))
 	for i, s := range r.Steps {
-		over[i] = make(chan struct{})
+		due[i], over[i] = make(chan struct{}), make(chan struct{})
 		wg.Go(func() {
 			defer close(over[i])
 			wait(ctx, r.begun+(r.Steady+s.At).D()-r.h.Now())
 			if s.Then && i > 0 {
 				<-over[i-1] // which sees ctx end as well
+				wait(ctx, s.Rest)
 			}
+			if s.With && i > 0 {
+				<-due[i-1]
+			}
+			close(due[i])
 			if ctx.Err() != nil {
 				return
 			}
 			if faults[i] = r.step(ctx, i, s); faults[i] != nil {
 				cancel()
+			} else if r.Paced {
+				r.catchUp(ctx, i)
 			}
 		})
 	}
@@ -336,17 +388,27 @@ func (r *run) step(ctx context.Context, i int, s Step) error {
 		return err
 	}
 	defer r.leave(p)
-	r.o.Say("%s %v %s", s.Fault, p.Targets, s.Target)
+	r.reach(Injecting, i)
+	r.o.Say("%s", f.Words())
 	if p.Traffic {
 		err = r.surge(ctx, s)
 	} else {
-		err = r.bring(ctx, p, f, s)
+		err = r.bring(ctx, p, i, s)
 	}
 	if err != nil {
 		f.Error = err.Error()
 	}
 	f.To = r.now()
+	r.reach(Undone, i)
 	return err
+}
+
+// catchUp waits after a step until every replica has what was written until then.
+func (r *run) catchUp(ctx context.Context, i int) {
+	if len(settle(ctx, catchUpMax, r.w.CatchingUp())) == 0 {
+		r.rep.Faults[i].CaughtUp = r.now()
+		r.reach(CaughtUp, i)
+	}
 }
 
 // find finds out what a step is about to hit. After the loss before it a group
@@ -380,7 +442,8 @@ func (r *run) leave(p fault.Plan) {
 }
 
 // bring has an agent bring the fault, lets it last, and has it taken away.
-func (r *run) bring(ctx context.Context, p fault.Plan, f *report.Fault, s Step) error {
+func (r *run) bring(ctx context.Context, p fault.Plan, i int, s Step) error {
+	f := &r.rep.Faults[i]
 	h, err := agent.Raise(ctx, r.o.Agent, p)
 	if h == nil {
 		return err
@@ -396,13 +459,15 @@ func (r *run) bring(ctx context.Context, p fault.Plan, f *report.Fault, s Step) 
 			r.mu.Unlock()
 		}
 	}
+	f.Undoing = r.now()
+	r.reach(Undoing, i)
 	if undo := h.Undo(ctx); undo != nil {
 		r.mu.Lock()
 		r.rep.UndoVerified = false
 		r.mu.Unlock()
 		return errors.Join(err, undo)
 	}
-	r.o.Say("%s is gone", s.Fault)
+	r.o.Say("undone: %s", f.Words())
 	return err
 }
 
@@ -510,7 +575,8 @@ func (r *run) converge(ctx context.Context, calm <-chan time.Duration) {
 	case <-ctx.Done():
 		return
 	}
-	r.o.Say("calm: waiting until all are equal, before everybody is read back")
+	r.reach(Calm, 0)
+	r.o.Say("traffic has ended; waiting for the replicas, then reading back")
 	if len(settle(ctx, r.Quiet.D(), differences(r.w))) == 0 {
 		r.rep.ConvergedMS = millis(r.h.Now() - since)
 	}
@@ -519,7 +585,7 @@ func (r *run) converge(ctx context.Context, calm <-chan time.Duration) {
 // quiet waits until all of both carriers hold the same, now that nothing is
 // written or read any more.
 func (r *run) quiet(ctx context.Context, since time.Duration) {
-	r.o.Say("quiet: waiting until all are equal")
+	r.o.Say("comparing the replicas once more")
 	differ := settle(ctx, r.Quiet.D(), differences(r.w))
 	f := check.Finding{Name: check.Equal, Looked: 1, Broken: len(differ), First: differ[:min(len(differ), 10)]}
 	if len(differ) == 0 && r.rep.ConvergedMS < 0 {
@@ -536,8 +602,12 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	success(r.rep, l)
 	tries := append(l.Tries, r.extra...)
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
+	measureFaults(r.rep, l.Tries, r.begun, r.Steady.D())
 	requireLoad(r.rep, loadEnd(tries)-r.begun)
-	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
+	found := append(check.History(r.h, r.Owes), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
+	if slices.Contains(r.invariants(), check.Resources) { // it may wait for a minute
+		found = append(found, r.resources(ctx))
+	}
 	found = append(found, check.CodeServers(r.h)...)
 	for i := range found {
 		if found[i].Name == check.Lost {

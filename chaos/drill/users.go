@@ -2,40 +2,11 @@ package drill
 
 import (
 	"context"
-	"fmt"
-	"strconv"
-	"strings"
 	"sync"
-	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/loadtest/guard"
 )
-
-// A drill stops at the thresholds of the critical burn-rate alerts:
-// 14.4 times the rates that 99.9% available and 99% within a second allow.
-const (
-	failedShareMax = 14.4 * 0.001
-	slowShareMax   = 14.4 * 0.01
-	badCodesMin    = 10 // fewer are no evidence
-
-	sampleEvery   = 2 * time.Second
-	windowSamples = 5
-	// startSamples is how long a process that has restarted may hold a request and then refuse it.
-	// A phone asks another process meanwhile.
-	startSamples = 15
-)
-
-// codeCounts counts requests for codes.
-type codeCounts struct {
-	all, failed, slow float64
-
-	declined   float64 // the part of all that a code server answered with 503; the proxy then asks a display
-	atDisplays float64 // the part of all that displays answered
-
-	unavailable  float64 // the part of failed that a display answered with 503 or 504
-	withoutTests float64 // a display's lookups that no store answered; it may then have refused the request
-	startedAt    float64 // of the process, in Unix seconds
-}
 
 // protectUsers calls abort when codes miss their objectives on a deployed province. The function
 // that it returns ends the watch, and says why abort was called.
@@ -43,155 +14,25 @@ func (r *run) protectUsers(ctx context.Context, abort func()) (stop func() error
 	if r.w.Hosts == nil || r.Limits.HarmUsers {
 		return func() error { return nil }
 	}
+	users := guard.Users{PhonesRun: true}
+	for _, p := range r.w.Topology.Processes {
+		if catalog.Of(p.Subsystem).SignsTokens {
+			metrics := func(ctx context.Context) ([]byte, error) { return r.w.Text(ctx, p.Name, "/metrics") }
+			users.Sources = append(users.Sources, guard.CodeSource{Name: p.Name, Subsystem: p.Subsystem, Metrics: metrics})
+		}
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	var harm error
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		window := codeWindow{last: r.countCodes(ctx), starting: map[string]int{}}
-		for harm == nil {
-			wait(ctx, sampleEvery)
-			counts := r.countCodes(ctx)
-			if ctx.Err() != nil {
-				return
-			}
-			harm = window.add(counts)
+		if harm = users.AwaitHarm(ctx); harm != nil {
+			r.o.Say("%v", harm)
+			abort()
 		}
-		r.o.Say("%v", harm)
-		abort()
 	})
 	return func() error {
 		cancel()
 		watching.Wait()
 		return harm
 	}
-}
-
-// countCodes reads the counters of every process that serves codes and answers.
-func (r *run) countCodes(ctx context.Context) map[string]codeCounts {
-	counts := map[string]codeCounts{}
-	var mu sync.Mutex
-	var wg sync.WaitGroup
-	for _, p := range r.w.Topology.Processes {
-		if !catalog.Of(p.Subsystem).SignsTokens {
-			continue
-		}
-		wg.Go(func() {
-			if metrics, err := r.w.Text(ctx, p.Name, "/metrics"); err == nil {
-				mu.Lock()
-				defer mu.Unlock()
-				counts[p.Name] = parseCodeCounts(p.Subsystem, string(metrics))
-			}
-		})
-	}
-	wg.Wait()
-	return counts
-}
-
-func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
-	isDisplay := subsystem == catalog.Display
-	for line := range strings.Lines(metrics) {
-		if text, ok := strings.CutPrefix(line, "process_start_time_seconds "); ok {
-			c.startedAt, _ = strconv.ParseFloat(strings.TrimSpace(text), 64)
-		}
-		series, text, _ := strings.Cut(line, "} ")
-		name, labels, _ := strings.Cut(series, "{")
-		has := func(label string) bool { return strings.Contains(labels, label) }
-		value, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
-		switch {
-		case err != nil:
-		case name == "qianma_display_answers_total" && has(`source="none"`) && isDisplay:
-			c.withoutTests += value // a code server declines instead
-		case !has(`pattern="GET /v1/code"`) && !has(`pattern="GET /v1/opening"`):
-		case name == "qianma_http_requests_total":
-			c.all += value
-			switch {
-			case has(`status="503"`) && !isDisplay:
-				c.declined += value
-			case has(`status="503"`), has(`status="504"`) && isDisplay:
-				c.unavailable += value
-				c.failed += value
-			case has(`status="5`), has(`status="429"`):
-				c.failed += value
-			}
-		case has(`le="+Inf"`): // buckets are cumulative: slow is all requests minus those within a second
-			c.slow += value
-		case has(`le="1"`):
-			c.slow -= value
-		}
-	}
-	if isDisplay {
-		c.atDisplays = c.all
-	}
-	return c
-}
-
-// codeWindow holds what the province answered in its last few samples.
-type codeWindow struct {
-	last     map[string]codeCounts // by process
-	samples  []codeCounts
-	starting map[string]int // by process: samples left of its start
-}
-
-// add takes the counters of the processes, and returns how users are harmed, if they are.
-func (w *codeWindow) add(counts map[string]codeCounts) error {
-	var sample, sum codeCounts
-	for name, now := range counts {
-		before, seen := w.last[name]
-		if restarted := now.all < before.all || now.startedAt > before.startedAt+1; restarted {
-			before, w.starting[name] = codeCounts{}, startSamples
-		}
-		w.last[name] = now
-		answered := now.since(before)
-		if w.starting[name] > 0 {
-			w.starting[name]--
-			answered = answered.withoutStartup()
-		}
-		if seen {
-			sample.add(answered)
-		}
-	}
-	w.samples = append(w.samples[max(0, len(w.samples)+1-windowSamples):], sample)
-	for _, s := range w.samples {
-		sum.add(s)
-	}
-	// A declined request counts once, at its display. It has failed if no display answers.
-	if sum.atDisplays > 0 {
-		sum.all -= sum.declined
-	} else {
-		sum.failed += sum.declined
-	}
-
-	const stopped = "stopped to protect users: "
-	switch {
-	case sum.failed >= badCodesMin && sum.failed > failedShareMax*sum.all:
-		return fmt.Errorf(stopped+"%.0f of %.0f codes failed", sum.failed, sum.all)
-	case sum.slow >= badCodesMin && sum.slow > slowShareMax*sum.all:
-		return fmt.Errorf(stopped+"%.0f of %.0f codes took over a second", sum.slow, sum.all)
-	case sum.all == 0 && len(w.samples) == windowSamples: // the drill's own phones never pause
-		return fmt.Errorf(stopped+"no code was served for %s", windowSamples*sampleEvery)
-	}
-	return nil
-}
-
-func (c *codeCounts) add(more codeCounts) {
-	c.all += more.all
-	c.failed += more.failed
-	c.slow += more.slow
-	c.declined += more.declined
-	c.atDisplays += more.atDisplays
-}
-
-// since returns the increase from before. A lookup without tests may also be a failed request, so the larger
-// of the two counts is taken as the failures.
-func (c *codeCounts) since(before codeCounts) codeCounts {
-	return codeCounts{
-		all: c.all - before.all, failed: max(c.failed-before.failed, c.withoutTests-before.withoutTests), slow: c.slow - before.slow,
-		declined: c.declined - before.declined, atDisplays: c.atDisplays - before.atDisplays,
-		unavailable: c.unavailable - before.unavailable,
-	}
-}
-
-// withoutStartup leaves out the 503s, the 504s and the waits. Every other failure still counts.
-func (c *codeCounts) withoutStartup() codeCounts {
-	return codeCounts{all: c.all - c.declined - c.unavailable, failed: c.failed - c.unavailable, atDisplays: c.atDisplays - c.unavailable}
 }

@@ -18,6 +18,7 @@ import (
 	"qianma/chaos/fault"
 	"qianma/chaos/traffic"
 	"qianma/loadtest/drive"
+	"qianma/loadtest/ledger"
 	loads "qianma/loadtest/report"
 )
 
@@ -74,6 +75,34 @@ type Fault struct {
 	Injected float64        `json:"injected_ms"`
 	To       float64        `json:"to_ms"` // when its undo was shown
 	Error    string         `json:"error,omitempty"`
+
+	Undoing  float64 `json:"undoing_ms,omitempty"`   // when its undo began
+	CaughtUp float64 `json:"caught_up_ms,omitempty"` // when every replica had caught up; 0: not seen
+	// RecoveredMS is the time from the fault until requests succeeded promptly again; 0: no request noticed it.
+	RecoveredMS float64 `json:"recovered_after_ms"`
+	During      Period  `json:"during"` // from Injected to Undoing
+}
+
+// Period is how the requests fared that were due in a stretch of time.
+type Period struct {
+	Seconds float64 `json:"seconds"`
+	Tests   Answers `json:"tests"` // swabs that were to be registered
+	Codes   Answers `json:"codes"`
+	// OldAfterMS is from when on every code stated the age of its data; about the whole period if none did.
+	OldAfterMS float64 `json:"old_after_ms"`
+}
+
+// InTime is how long an answer may take, with all its tries, to count as in time.
+const InTime = 2 * time.Second
+
+// Answers counts tests or codes. A percentile is -1 if too many were never answered.
+type Answers struct {
+	Asked    int     `json:"asked"`
+	Answered int     `json:"answered"`
+	InTime   int     `json:"in_time"`
+	Old      int     `json:"old"` // codes that stated the age of their data
+	P50MS    float64 `json:"p50_ms"`
+	P99MS    float64 `json:"p99_ms"`
 }
 
 // Report is a drill that has ended. The first fields are stable.
@@ -83,7 +112,7 @@ type Report struct {
 	Seed            uint64  `json:"seed"`
 	Injected        int     `json:"injected"`
 	DetectedMS      float64 `json:"detected_ms"`          // until the first sign of it; -1: none
-	RecoveredMS     float64 `json:"recovered_ms"`         // until clients were through again for good
+	RecoveredMS     float64 `json:"recovered_ms"`         // until the last request that failed or was slow; see also Fault
 	LongestWriteGap float64 `json:"longest_write_gap_ms"` // of one carrier's clients
 	UploadSuccess   float64 `json:"upload_success"`       // in a hundred
 	DisplaySuccess  float64 `json:"display_success"`      // in a hundred
@@ -114,6 +143,13 @@ type Report struct {
 	MustFail   string           `json:"must_fail,omitempty"` // the invariant that a canary breaks
 	Machine    loads.Machine    `json:"machine"`
 
+	Carriers     []string       `json:"carriers,omitempty"`
+	TrafficStart time.Duration  `json:"traffic_start,omitempty"` // on the clock of Changes
+	Steady       Period         `json:"steady,omitzero"`         // before the first fault, without the warm-up
+	Ledger       *ledger.Report `json:"ledger,omitempty"`        // the read-back of the load
+	OthersShare  float64        `json:"others_cpu_share"`        // of the machine, used by other programs
+	Dir          string         `json:"-"`                       // where it was saved
+
 	// People is set by a drill with a town, which measures none of the figures of traffic.
 	People *check.People `json:"people,omitempty"`
 }
@@ -123,6 +159,8 @@ type Stream struct {
 	Name   string         `json:"name"`
 	Units  drive.Units    `json:"units"`
 	Series []drive.Second `json:"series"`
+
+	ByCarrier []drive.CarrierSeries `json:"by_carrier,omitempty"` // in the order of Report.Carriers
 }
 
 // Judge sets the verdict from what was measured and found.
@@ -170,24 +208,15 @@ func (r *Report) Judged() Verdict {
 }
 
 func (r *Report) objectives() {
-	o := r.Objectives
-	most := func(what string, got float64, limit fault.Duration) {
-		if ms := float64(limit.D()) / 1e6; limit > 0 && (got > ms || got < 0) {
-			r.Why = append(r.Why, fmt.Sprintf("%s: %.0f ms, asked for at most %.0f", what, got, ms))
+	for _, m := range r.measures() {
+		switch {
+		case m.met():
+		case m.share:
+			r.Why = append(r.Why, fmt.Sprintf("%s: %.3f%%, asked for at least %.3f%%", m.name, m.value, m.limit))
+		default:
+			r.Why = append(r.Why, fmt.Sprintf("%s: %.0f ms, asked for at most %.0f", m.name, m.value, m.limit))
 		}
 	}
-	least := func(what string, got, limit float64) {
-		if got < limit {
-			r.Why = append(r.Why, fmt.Sprintf("%s: %.3f%%, asked for at least %.3f%%", what, got, limit))
-		}
-	}
-	most("longest write gap", r.LongestWriteGap, o.WriteGap)
-	most("display p99", r.DisplayP99, o.DisplayP99)
-	most("first sign", r.DetectedMS, o.Detected)
-	most("recovered", r.RecoveredMS, o.Recovered)
-	most("converged", r.ConvergedMS, o.Converged)
-	least("upload success", r.UploadSuccess, o.UploadSuccess)
-	least("display success", r.DisplaySuccess, o.DisplaySuccess)
 	for _, f := range r.Findings {
 		if f.Looked == 0 && f.Broken == 0 {
 			r.Why = append(r.Why, f.Name+": nothing was looked at")
@@ -203,6 +232,7 @@ func (r *Report) Save(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+	r.Dir = dir
 	raw, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		return err

@@ -32,13 +32,13 @@ func TestEveryDrillIsInTheTables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{`href="a-drill/report.html"`, `href="seed-7/report.html"`, ">broken, as it must be<", ">42<", "1234 ms", "never"} {
+	for _, want := range []string{`href="a-drill/report.html"`, `href="seed-7/report.html"`, ">passed, because the checks found the planted fault<", ">42<", "1.2 s", "never"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page has no %s", want)
 		}
 	}
 	text := string(Markdown(all))
-	for _, want := range []string{"2 drills", "| a-drill | a row | held |", "| a-canary (canary: must break lost) | another | broken, as it must be |", "| 42 |", "| 1234 ms | 7 |", "| never | 7 |"} {
+	for _, want := range []string{"2 drills", "| a-drill | a row | passed |", "| a-canary (canary: must break lost) | another | passed, because the checks found the planted fault |", "| 42 |", "| 1.2 s | 7 |", "| never | 7 |"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the text has no %q:\n%s", want, text)
 		}

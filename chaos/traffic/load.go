@@ -14,12 +14,14 @@ import (
 
 	"qianma/chaos/model"
 	"qianma/loadtest"
+	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/ledger"
 	"qianma/loadtest/population"
 	"qianma/loadtest/profiles"
 	"qianma/loadtest/province"
 	"qianma/loadtest/report"
+	"qianma/loadtest/schedule"
 )
 
 // Shape is a load as a drill asks for it.
@@ -38,6 +40,15 @@ type Shape struct {
 
 	// CodeServers has phones of people whose colours are known ask every code server.
 	CodeServers bool `yaml:"code_servers" json:"code_servers,omitzero"`
+
+	// Booths, if set, replaces Tests. No drill file can set it.
+	Booths *Booths `yaml:"-" json:"-"`
+}
+
+// Booths is a mass test as the booth page sends it. A booth keeps each tube until it is acknowledged.
+type Booths struct {
+	Plan   schedule.Plan // tests a second
+	Phones uint32        // how many people keep their code open
 }
 
 // Try is one try of one operation of the load.
@@ -56,6 +67,12 @@ type Try struct {
 	NoRetryAfter bool `json:"no_retry_after,omitempty"`
 	// Untested is a code that showed no test and did not say that its data was old.
 	Untested bool `json:"untested,omitempty"`
+
+	Due     time.Duration `json:"due"`               // when the operation should have begun, on the history's clock
+	Swabs   int           `json:"swabs,omitempty"`   // that it registers
+	Phone   bool          `json:"phone,omitempty"`   // a phone asked for its code
+	Old     bool          `json:"old,omitempty"`     // the code stated the age of its data
+	Retried bool          `json:"retried,omitempty"` // it was not the operation's first try
 }
 
 // OK reports whether the try did what it was to do.
@@ -73,6 +90,9 @@ type Load struct {
 // a minute, and what is missing is looked for during another.
 const absentMost = 5 * time.Minute
 
+// boothConnections is how many connections booths keep to each node, as in `qianma load booth`.
+const boothConnections = 128
+
 // Options are a load to be made.
 type Options struct {
 	Data     string
@@ -85,6 +105,12 @@ type Options struct {
 	Morning  bool                  // of a surge: only phones ask, and everybody equally often
 	Settle   time.Duration         // how long to look for what is missing
 	Rest     func(context.Context) // called when all was sent, before anything is read back; may be nil
+
+	// These are as in loadtest.Options, and may be nil.
+	Begun    func(start time.Time)
+	Until    <-chan struct{}
+	Live     func(loadtest.View)
+	Progress func(share float64)
 
 	preload bool
 }
@@ -117,21 +143,22 @@ func Run(ctx context.Context, o Options) (*Load, error) {
 	if ack == "" {
 		ack = string(model.Committed)
 	}
-	system, err := loadtest.Province(e, nil, province.Config{People: people, Ack: ack, Format: province.Binary, Passes: e.Passes(), CodeServers: true})
+	cfg := province.Config{People: people, Ack: ack, Format: province.Binary, Passes: e.Passes(), CodeServers: true}
+	if o.Shape.Booths != nil {
+		cfg.Pages, cfg.Format, cfg.Scheme = province.CurrentPages, province.NDJSON, "https"
+		cfg.Client = client.Config{TLS: e.TLS(), PerNode: boothConnections, Gather: 500 * time.Microsecond}
+	}
+	system, err := loadtest.Province(e, nil, cfg)
 	if err != nil {
 		return nil, err
 	}
 	t := &tap{h: o.History, surge: o.Surge, began: map[*drive.Op]time.Duration{}, last: map[*drive.Op]int{}}
-	open := system.Open
-	system.Open = func(run string) (drive.Target, error) {
-		target, err := open(run)
-		if err != nil || t.Target != nil { // reading back is no traffic
-			return target, err
-		}
+	settings := o.settings(system, people)
+	settings.Wrap = func(target drive.Target) drive.Target {
 		t.Target = target
-		return t, nil
+		return t
 	}
-	result, book, err := loadtest.Run(ctx, o.settings(system, people))
+	result, book, err := loadtest.Run(ctx, settings)
 	return &Load{result, book, t.tries}, err
 }
 
@@ -145,7 +172,11 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 	}
 	out := loadtest.Options{Settings: s, System: system, Out: o.Out, Settle: o.Settle, Rest: o.Rest,
 		Shared: true, // a drill writes beside its load
-		Absent: absentMost}
+		Absent: absentMost, Begun: o.Begun, Until: o.Until, Live: o.Live, Progress: o.Progress}
+	if b := o.Shape.Booths; b != nil {
+		out.Profile, out.Plan, out.Askers, out.Cold, out.Watches = "booth", b.Plan, b.Phones, 1, -1
+		out.Drive.Tries, out.Drive.Patience, out.Drive.Open = 100, time.Minute, 1_000_000
+	}
 	if o.Surge || o.preload {
 		out.ReadBack, out.Watches, out.Unmetered, out.Out = -1, -1, true, ""
 	}
@@ -167,9 +198,15 @@ type tap struct {
 	drive.Target
 	h     *model.History
 	surge bool
+	start time.Duration // of the load, on the history's clock
 	began map[*drive.Op]time.Duration
 	tries []Try
 	last  map[*drive.Op]int // index of an operation's last try
+}
+
+func (t *tap) Begin(start time.Time) {
+	t.start = start.Sub(t.h.Start)
+	t.Target.Begin(start)
 }
 
 func (t *tap) Start(op *drive.Op) {
@@ -188,6 +225,7 @@ func (t *tap) Poll(wait time.Duration, done func(*drive.Op)) error {
 			Outcome: op.Outcome.String(), Code: op.Code, Surge: t.surge, Took: op.Ended - op.Intended,
 			NoRetryAfter: op.Outcome == drive.Refused && op.RetryAfter < 0,
 			Untested:     op.Kind == drive.Display && op.Outcome == drive.OK && !op.View.Found && !op.View.Stale,
+			Due:          t.start + op.Intended, Swabs: len(op.Samples), Phone: op.Phone, Old: op.View.Stale, Retried: op.Tries > 1,
 		})
 		delete(t.began, op)
 		done(op)

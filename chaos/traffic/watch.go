@@ -91,6 +91,19 @@ func (o *Watch) see(what, now string) {
 	}
 }
 
+// Ready counts the processes of a carrier, and those that were ready at the last look.
+func (o *Watch) Ready(carrier string) (ready, all int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, p := range o.w.Topology.Select(carrier, "") {
+		all++
+		if o.last[p.Name] == world.Ready {
+			ready++
+		}
+	}
+	return ready, all
+}
+
 // Gauge also notes when a gauge of a process leaves zero, and when it is back:
 // that is how the system tells of what no client feels. It must not be called
 // after Close.

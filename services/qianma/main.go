@@ -60,6 +60,7 @@ type commands struct {
 	Up          up.Command        `cmd:"" group:"start" help:"Start a province on this machine and keep it running."`
 	Down        ops.Down          `cmd:"" group:"start" help:"Stop a province in order."`
 	Demo        demo.Command      `cmd:"" group:"start" help:"Start a province with an invented week in it, and print a link for each kind of user."`
+	Tour        chaos.Tour        `cmd:"" group:"start" help:"See the design in three minutes: 10,000 tests a second, a carrier killed, nothing lost."`
 	SampleDay   sampleday.Command `cmd:"" name:"sample-day" group:"start" help:"Write a synthetic testing day as spreadsheets."`
 	ShowVersion versionCommand    `cmd:"" name:"version" group:"start" help:"Print the version and the platform."`
 

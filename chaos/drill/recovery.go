@@ -1,0 +1,114 @@
+package drill
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"qianma/chaos/fault"
+	"qianma/chaos/report"
+	"qianma/chaos/traffic"
+	"qianma/loadtest/hist"
+)
+
+// calmFor is how long no request may suffer before clients count as recovered.
+const calmFor = 2 * time.Second
+
+// measureFaults notes how clients fared before the faults and under each fault.
+// begun is when the traffic began, on the history's clock.
+func measureFaults(r *report.Report, tries []traffic.Try, begun, steady time.Duration) {
+	requests := slices.DeleteFunc(slices.Clone(tries), func(t traffic.Try) bool {
+		ofClient := t.Write || t.Phone // the load's own checks ask one carrier, even if it is dead
+		return t.Again || !ofClient
+	})
+	slices.SortStableFunc(requests, func(a, b traffic.Try) int { return cmp.Compare(a.Due, b.Due) })
+	at := func(ms float64) time.Duration { return begun + time.Duration(ms)*time.Millisecond }
+
+	warmUp := steady / 5
+	r.Steady = period(requests, begun+warmUp, begun+steady)
+	for i := range r.Faults {
+		f := &r.Faults[i]
+		onset, injected, undoing := at(f.From), at(max(f.From, f.Injected)), at(cmp.Or(f.Undoing, f.To))
+		if f.Spec.Fault == "power-cut" {
+			onset += fault.CutAfter
+		}
+		f.During = period(requests, injected, undoing)
+		f.RecoveredMS = millis(recovery(requests, onset, injected, undoing))
+	}
+}
+
+// suffered reports whether a request failed in the end, or was slow.
+func suffered(t *traffic.Try) bool { return !t.OK() || t.Took > slow }
+
+// recovery is the time from a fault until the end of the trouble that followed it. The trouble is the
+// requests that the fault made try again, and those that suffered, up to the first calm. A
+// slow request long after that, as when a carrier returns, does not prolong the failover.
+func recovery(requests []traffic.Try, onset, injected, undoing time.Duration) time.Duration {
+	recovered, calmAt := onset, undoing+calmFor
+	for i := range requests {
+		t := &requests[i]
+		if t.Due > calmAt {
+			break
+		}
+		interrupted := t.Retried && t.Due <= injected
+		if t.End > onset && (interrupted || suffered(t)) {
+			recovered = max(recovered, t.End)
+			calmAt = recovered + calmFor
+		}
+	}
+	return recovered - onset
+}
+
+// period sums up the requests that were due in a stretch of time.
+func period(requests []traffic.Try, from, to time.Duration) report.Period {
+	var swabs, codes tally
+	lastCurrent := from
+	for i := range requests {
+		switch t := &requests[i]; {
+		case t.Due < from || t.Due >= to:
+		case t.Swabs > 0:
+			swabs.add(t, t.Swabs)
+		case t.Phone:
+			codes.add(t, 1)
+			if t.OK() && !t.Old {
+				lastCurrent = t.Due
+			}
+		}
+	}
+	return report.Period{Seconds: max(0, to-from).Seconds(), Tests: swabs.sum(), Codes: codes.sum(), OldAfterMS: millis(lastCurrent - from)}
+}
+
+type tally struct {
+	report.Answers
+	requests int
+	took     []time.Duration // of those that were answered
+}
+
+func (c *tally) add(t *traffic.Try, units int) {
+	c.requests++
+	c.Asked += units
+	if !t.OK() {
+		return
+	}
+	c.took = append(c.took, t.Took)
+	c.Answered += units
+	if t.Took <= report.InTime {
+		c.InTime += units
+	}
+	if t.Old {
+		c.Old += units
+	}
+}
+
+func (c *tally) sum() report.Answers {
+	slices.Sort(c.took)
+	percentile := func(p int) float64 {
+		rank := (c.requests*p + 99) / 100
+		if rank == 0 || rank > len(c.took) {
+			return -1
+		}
+		return hist.Millis(c.took[rank-1])
+	}
+	c.P50MS, c.P99MS = percentile(50), percentile(99)
+	return c.Answers
+}

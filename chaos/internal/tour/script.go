@@ -1,0 +1,154 @@
+// Package tour is what `qianma tour` shows: one drill in five scenes, the promises that the
+// drill's report must keep, and a picture of both.
+//
+// It sends nothing and breaks nothing itself. Every figure comes from the drill's report.
+package tour
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"qianma/chaos/check"
+	"qianma/chaos/drill"
+	"qianma/chaos/fault"
+	"qianma/chaos/model"
+	"qianma/chaos/traffic"
+	"qianma/cluster/mishap"
+	"qianma/loadtest/console"
+	"qianma/loadtest/schedule"
+)
+
+// Rates of tests a second.
+const (
+	RateGoal = 10_000
+	RateMin  = 100
+	RateMax  = 30_000 // beyond it, the read-back takes many minutes
+)
+
+// BaselineForGoal is the speed of a machine, in the baseline server's answers a second, that
+// carries both carriers at RateGoal.
+const BaselineForGoal = 45_000
+
+// RateFor is the rate that a machine allows. A slow machine gets less than its proportion,
+// because part of a province's cost does not shrink with the rate.
+func RateFor(baseline float64) float64 {
+	if baseline >= BaselineForGoal {
+		return RateGoal
+	}
+	return max(RateMin, 100*math.Floor(baseline/6/100))
+}
+
+// Plant is a fault that the tour does not announce to its promises. The tour must then fail.
+type Plant string
+
+// The plants.
+const (
+	LoseTests Plant = "lose-tests" // during the failover, a leader acknowledges tests that it does not store
+	CodesWait Plant = "codes-wait" // whatever serves codes hangs for as long as nucleic is down
+)
+
+// The targets of the three faults.
+const (
+	carrier      = "carrier:unicom"
+	testServers  = "all(nucleic)"
+	middleStores = "all(middlestore)"
+)
+
+const (
+	steady      = 15 * time.Second
+	carrierDown = 12 * time.Second
+	// peak is how long the full rate lasts: until well after the carrier's return.
+	peak       = steady + carrierDown + 13*time.Second
+	outage     = 8 * time.Second // of a subsystem
+	rest       = 5 * time.Second // between two scenes
+	trafficMax = 10 * time.Minute
+)
+
+// Script is a tour at a rate.
+type Script struct {
+	Rate  float64 // tests a second, until the carrier has returned
+	Plant Plant
+}
+
+// laterRate leaves a small machine room for the backlogs that the outages cause.
+func (s Script) laterRate() float64 { return max(RateMin, s.Rate/5) }
+
+func (s Script) codeRate() float64 { return max(100, math.Round(s.Rate/20)) }
+
+// Drill is the tour's traffic and faults.
+func (s Script) Drill() *drill.Drill {
+	kill := func(target string, length time.Duration) fault.Spec {
+		return fault.Spec{Fault: "kill", Target: target, For: fault.Duration(length)}
+	}
+	steps := []drill.Step{
+		{Spec: kill(carrier, carrierDown)},
+		{Spec: kill(testServers, outage), At: fault.Duration(peak + rest - steady), Then: true, Rest: rest},
+		{Spec: kill(middleStores, outage), Then: true, Rest: rest},
+	}
+	switch s.Plant {
+	case LoseTests:
+		omit := fault.Spec{Fault: "omit", Target: "leader(nucleic@mobile)", Job: string(mishap.JudgeFact), Nth: 10, For: fault.Duration(rest)}
+		steps = slices.Insert(steps, 1, drill.Step{Spec: omit, With: true})
+	case CodesWait:
+		for _, target := range []string{"all(codeserver)", "all(display)"} {
+			steps = slices.Insert(steps, 2, drill.Step{Spec: fault.Spec{Fault: "pause", Target: target, For: fault.Duration(outage)}, With: true})
+		}
+	}
+	booths := &traffic.Booths{
+		Plan:   slices.Concat(schedule.Constant(s.Rate, peak), schedule.Constant(s.laterRate(), trafficMax)),
+		Phones: uint32(2 * s.codeRate()),
+	}
+	return &drill.Drill{
+		Name: "tour", Says: "A carrier, then all of nucleic, then all middle stores are killed, while booths and phones run.",
+		// People are tested several times. That bounds the read-back, which finds their earlier tests in the tubes.
+		Traffic: traffic.Shape{Tests: s.Rate, Displays: s.codeRate(), People: uint32(5 * s.Rate), Booths: booths},
+		Steady:  fault.Duration(steady), Steps: steps, After: fault.Duration(rest), Quiet: fault.Duration(time.Minute), Paced: true,
+		Limits:     drill.Limits{Carriers: 2, Quorum: "may be lost"},
+		Invariants: []string{check.Lost, check.StaleGreen, check.Equal}, Owes: model.Committed,
+	}
+}
+
+// Scenes is how many there are.
+const Scenes = 5
+
+// NarrateAt returns what is said after so many whole seconds of traffic.
+func (s Script) NarrateAt(elapsed time.Duration) string {
+	if elapsed != peak || s.laterRate() == s.Rate {
+		return ""
+	}
+	return fmt.Sprintf("the peak is over: booths now send %s tests a second", console.Count(s.laterRate()))
+}
+
+// Narrate returns what is said when the drill reaches a stage of a step. scene is above 0 if the
+// text opens a scene. Nothing is said of a plant.
+func (s Script) Narrate(stage drill.Stage, step drill.Step) (scene int, text string) {
+	switch stage {
+	case drill.Loaded:
+		return 1, fmt.Sprintf("Booths send %s tests a second to two active carriers, while phones ask for %s codes a second.", console.Count(s.Rate), console.Count(s.codeRate()))
+	case drill.Calm:
+		return 5, "Every acknowledged test is read back at both carriers, and all replicas are compared."
+	}
+	type cue struct {
+		target string
+		stage  drill.Stage
+	}
+	switch (cue{step.Target, stage}) {
+	case cue{carrier, drill.Injecting}:
+		return 2, "Every process of the carrier unicom is killed under that load, so its booths and phones move to mobile."
+	case cue{carrier, drill.Undoing}:
+		return 0, "unicom starts again"
+	case cue{carrier, drill.CaughtUp}:
+		return 0, "unicom has caught up with mobile"
+	case cue{testServers, drill.Injecting}:
+		return 3, "The testing cluster is killed at both carriers: booths keep their swabs, and codes go on, because they read only the middle stores."
+	case cue{testServers, drill.Undoing}:
+		return 0, "testing starts again, and booths send what they have kept"
+	case cue{middleStores, drill.Injecting}:
+		return 4, "All middle stores are killed: tests go on, and codes come from the last-known copy and state their age."
+	case cue{middleStores, drill.Undoing}:
+		return 0, "the middle stores start again"
+	}
+	return 0, ""
+}

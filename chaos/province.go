@@ -1,0 +1,104 @@
+package chaos
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// upMax and downMax bound starting a temporary province, and stopping it.
+const (
+	upMax   = 5 * time.Minute
+	downMax = 3 * time.Minute
+)
+
+// startProvince starts a temporary province with flags of `qianma up`. down stops it and deletes its
+// data. A keeper process does both, so the province also ends if this process is killed.
+func startProvince(ctx context.Context, stderr io.Writer, flags ...string) (data string, down func(), err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return "", nil, err
+	}
+	cmd := exec.Command(self, append([]string{"drill", "keeper", "--"}, flags...)...)
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { // these would name another province
+		return strings.HasPrefix(v, "QIANMA_ENDPOINTS=") || strings.HasPrefix(v, "QIANMA_PASS=")
+	})
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // out of reach of the terminal's Ctrl-C
+	cmd.Stderr = stderr
+	lease, errIn := cmd.StdinPipe()
+	answer, errOut := cmd.StdoutPipe()
+	if err := errors.Join(errIn, errOut); err != nil {
+		return "", nil, err
+	}
+	if err := cmd.Start(); err != nil {
+		return "", nil, err
+	}
+	down = func() {
+		_ = lease.Close()
+		_ = cmd.Wait() // it has printed its error
+	}
+	defer context.AfterFunc(ctx, func() { _ = lease.Close() })()
+	line, err := bufio.NewReader(answer).ReadString('\n')
+	if err != nil {
+		down()
+		return "", nil, errors.New("the temporary province did not start")
+	}
+	return strings.TrimSuffix(line, "\n"), down, nil
+}
+
+// keeper is the process behind startProvince.
+type keeper struct {
+	Flags []string `arg:"" optional:"" help:"Flags of 'qianma up'."`
+}
+
+// Run starts a province and prints its data directory. When the standard input ends, it removes the province.
+func (c *keeper) Run(ctx context.Context) error {
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // it outlives its reader
+	dir, err := os.MkdirTemp("", "qianma-province-*")
+	if err != nil {
+		return err
+	}
+	data := filepath.Join(dir, "data")
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() { // ends with the process
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		cancel()
+	}()
+
+	// `up` is not interrupted: `down` might miss a supervisor that is still starting.
+	errUp := qianma(upMax+time.Minute, append([]string{"up", "--detach", "--wait", upMax.String(), "--data", data}, c.Flags...)...)
+	if errUp == nil {
+		fmt.Println(data)
+		<-ctx.Done()
+	}
+	errDown := qianma(downMax, "down", "--data", data)
+	if _, err := os.Stat(filepath.Join(data, "topology.json")); err == nil && errDown != nil {
+		return errors.Join(errUp, fmt.Errorf("%s is left: %w", dir, errDown))
+	}
+	return errors.Join(errUp, os.RemoveAll(dir))
+}
+
+// qianma runs this program. Its output is shown only if it fails.
+func qianma(limit time.Duration, args ...string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	if out, err := exec.CommandContext(ctx, self, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("qianma %s: %w\n%s", args[0], err, out)
+	}
+	return nil
+}
