@@ -2575,7 +2575,7 @@ paths:
       x-scope: division
       summary: Enter the rows of a household register
       description: >-
-        Each row becomes the person's application, and replaces an earlier row of a register. A row is a duplicate if it changes nothing, or if the person has an application from any other source. Repeating a request is safe.
+        Each row becomes the person's application, and replaces the county's earlier entry. A row is a duplicate if it changes nothing, or if the person has an application from any other source. An optional field that cannot be read gives a warning: township_unknown, phone_shortened or guardian_unread. A row with an `action` changes only entries of registers: a removal warns with own_application if the person has also applied in the county, and is rejected with resident_restricted while anything colours their code. Repeating a request is safe.
       parameters:
         - $ref: "#/components/parameters/Ack"
         - $ref: "#/components/parameters/Wait"
@@ -3684,7 +3684,7 @@ paths:
                         division: {type: string}
                         kind:
                           type: string
-                          enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, arrivals, helps]
+                          enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, arrivals, helps, nonresidents]
                           description: >-
                             `tests` counts people who missed a test. `endings` counts restrictions that end within a day.
                         open: {type: integer}
@@ -4114,7 +4114,7 @@ paths:
       x-scope: division
       summary: Discharge a recovered person, so that a positive test no longer affects the code
       description: >-
-        Needs a second person's approval. The result itself is not changed. It must be positive or in conflict, both when the discharge is proposed and when it is approved.
+        Needs a second person's approval. The result itself is not changed. It must be positive or in conflict, both when the discharge is proposed and when it is approved. Without `tube`, one decision covers every positive test that the person has when it is proposed, and the response has a row for each.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -5210,6 +5210,10 @@ paths:
                   document:
                     description: The whole document, only for the task of a tube.
                     allOf: [{$ref: "#/components/schemas/Document"}]
+                  doubtful:
+                    type: boolean
+                    description: >-
+                      The number in `document` cannot be right, so the swab's real owner may still be green. Ask for the right number, and move the swab with `rebind` in nucleic's `POST /v1/corrections`.
                   swab_phone: {type: string, description: "The telephone that was given with the swab, if it differs from `phone`."}
                   guardian:
                     type: object
@@ -7123,13 +7127,20 @@ components:
           items:
             type: object
             additionalProperties: false
-            required: [document, name]
+            description: A row without `action` needs `document` and `name`. Any other row needs `document` or `person`.
             properties:
+              action:
+                type: string
+                enum: [remove, undo, restore]
+                description: >-
+                  `remove` withdraws the entries that the county of `division` has made for the person, unless the row names another township than the current entry. `undo` withdraws `entry`, so that the previous entry counts again. `restore` brings back `entry` after a withdrawal.
+              person: {$ref: "#/components/schemas/Person"}
+              entry: {type: string, description: "The id of an application that came from a register, for `undo` and `restore`."}
               document: {$ref: "#/components/schemas/Document"}
-              name: {type: string, minLength: 1, maxLength: 150}
-              phone: {type: string, maxLength: 32}
+              name: {type: string, maxLength: 150}
+              phone: {type: string, description: "Of over 32 bytes, the whole numbers that fit are kept."}
               division: {type: string, description: "The code of the home's county, township or village. The default is the caller's office."}
-              township: {type: string, description: "The township's name, if `division` is a county."}
+              township: {type: string, description: "The township's official or everyday name, if `division` is a county."}
               guardian:
                 type: object
                 additionalProperties: false
@@ -7501,11 +7512,11 @@ components:
       type: object
       additionalProperties: false
       description: Send exactly one of `document` and `person`.
-      required: [tube, evidence]
+      required: [evidence]
       properties:
         document: {$ref: "#/components/schemas/Document"}
         person: {$ref: "#/components/schemas/Person"}
-        tube: {type: string, minLength: 4, maxLength: 64}
+        tube: {type: string, minLength: 4, maxLength: 64, description: Leave it out to record a recovery from all positive tests.}
         sampled_at:
           type: string
           format: date-time
@@ -7636,7 +7647,7 @@ components:
         counts:
           type: object
           description: >-
-            The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due. Only people whose home is known from an application, a household register or a list are counted.
+            The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, elsewhere, listed, due. Only people whose home is known from an application, a household register or a list are counted.
           additionalProperties: {type: object, additionalProperties: {type: integer}}
         people:
           type: array
@@ -7929,13 +7940,14 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
+      enum: [lead, positive, pool, nonresident, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
       description: |
         The kind of task.
 
         - `lead`: identify the person behind a telephone number.
         - `positive`: a person's single tube is positive.
         - `pool`: a person in a positive pool needs a single test.
+        - `nonresident`: somebody whom another county calls has had a positive swab here.
         - `stray`: it is unclear whom a tube's positive result belongs to.
         - `handover`: another county has restricted or transferred a local resident.
         - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.

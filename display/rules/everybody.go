@@ -14,7 +14,9 @@ type Entry struct {
 	Person   displaypb.Person
 	Division string // where the person lives: DivisionOf
 	Applied  bool   // for a code; Division is then that of the application
-	record   stored.Record
+	// Elsewhere says that an earlier application or a list names another division.
+	Elsewhere bool
+	record    stored.Record
 }
 
 // Fill fills s with what is held; it is State.Read.
@@ -57,6 +59,7 @@ func Entries(r machine.Reader, behind, last displaypb.Person, most int) (out []E
 		}
 		if f, err := displaypb.Decode(value); err == nil {
 			if c, ok := f.(*displaypb.CitizenApplied); ok {
+				e.Elsewhere = e.Elsewhere || e.Applied && e.Division != c.Division
 				e.Division, e.Applied = c.Division, true
 			}
 		}
@@ -82,7 +85,9 @@ func together(all []Entry, until displaypb.Person) (out []Entry) {
 			continue
 		}
 		if known := &out[len(out)-1]; !known.Applied {
-			known.Division, known.Applied = e.Division, e.Applied
+			known.Division, known.Applied, known.Elsewhere = e.Division, e.Applied, e.Elsewhere
+		} else if e.Division != known.Division {
+			known.Elsewhere = true
 		}
 	}
 	return out

@@ -112,8 +112,11 @@ paths:
       x-scope: division
       summary: Enter the rows of a household register
       description: >-
-        Each row becomes the person's application, and replaces an earlier row of a register. A row is a duplicate if it
-        changes nothing, or if the person has an application from any other source. Repeating a request is safe.
+        Each row becomes the person's application, and replaces the county's earlier entry. A row is a duplicate if it
+        changes nothing, or if the person has an application from any other source. An optional field that cannot be
+        read gives a warning: township_unknown, phone_shortened or guardian_unread. A row with an `action` changes only
+        entries of registers: a removal warns with own_application if the person has also applied in the county, and
+        is rejected with resident_restricted while anything colours their code. Repeating a request is safe.
       parameters:
         - $ref: "common.yaml#/components/parameters/Ack"
         - $ref: "common.yaml#/components/parameters/Wait"
@@ -655,13 +658,22 @@ components:
           items:
             type: object
             additionalProperties: false
-            required: [document, name]
+            description: A row without `action` needs `document` and `name`. Any other row needs `document` or `person`.
             properties:
+              action:
+                type: string
+                enum: [remove, undo, restore]
+                description: >-
+                  `remove` withdraws the entries that the county of `division` has made for the person, unless the row
+                  names another township than the current entry. `undo` withdraws `entry`, so that the previous entry
+                  counts again. `restore` brings back `entry` after a withdrawal.
+              person: {$ref: "common.yaml#/components/schemas/Person"}
+              entry: {type: string, description: "The id of an application that came from a register, for `undo` and `restore`."}
               document: {$ref: "common.yaml#/components/schemas/Document"}
-              name: {type: string, minLength: 1, maxLength: 150}
-              phone: {type: string, maxLength: 32}
+              name: {type: string, maxLength: 150}
+              phone: {type: string, description: "Of over 32 bytes, the whole numbers that fit are kept."}
               division: {type: string, description: "The code of the home's county, township or village. The default is the caller's office."}
-              township: {type: string, description: "The township's name, if `division` is a county."}
+              township: {type: string, description: "The township's official or everyday name, if `division` is a county."}
               guardian:
                 type: object
                 additionalProperties: false

@@ -272,7 +272,7 @@ paths:
                           type: string
                           enum:
                             [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings,
-                             conflicts, outsides, arrivals, helps]
+                             conflicts, outsides, arrivals, helps, nonresidents]
                           description: >-
                             `tests` counts people who missed a test. `endings` counts restrictions that end within a
                             day.

@@ -276,7 +276,8 @@ paths:
       summary: Discharge a recovered person, so that a positive test no longer affects the code
       description: >-
         Needs a second person's approval. The result itself is not changed. It must be positive or in conflict, both
-        when the discharge is proposed and when it is approved.
+        when the discharge is proposed and when it is approved. Without `tube`, one decision covers every positive test
+        that the person has when it is proposed, and the response has a row for each.
       parameters:
         - $ref: "common.yaml#/components/parameters/IdempotencyKey"
         - $ref: "common.yaml#/components/parameters/Ack"
@@ -532,11 +533,11 @@ components:
       type: object
       additionalProperties: false
       description: Send exactly one of `document` and `person`.
-      required: [tube, evidence]
+      required: [evidence]
       properties:
         document: {$ref: "common.yaml#/components/schemas/Document"}
         person: {$ref: "common.yaml#/components/schemas/Person"}
-        tube: {type: string, minLength: 4, maxLength: 64}
+        tube: {type: string, minLength: 4, maxLength: 64, description: Leave it out to record a recovery from all positive tests.}
         sampled_at:
           type: string
           format: date-time

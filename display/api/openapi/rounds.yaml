@@ -202,8 +202,8 @@ components:
           type: object
           description: >-
             The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated,
-            unknown, unplaced, moved_in, listed, due. Only people whose home is known from an application, a household
-            register or a list are counted.
+            unknown, unplaced, moved_in, elsewhere, listed, due. Only people whose home is known from an application, a
+            household register or a list are counted.
           additionalProperties: {type: object, additionalProperties: {type: integer}}
         people:
           type: array

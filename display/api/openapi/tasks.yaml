@@ -349,6 +349,11 @@ paths:
                   document:
                     description: The whole document, only for the task of a tube.
                     allOf: [{$ref: "common.yaml#/components/schemas/Document"}]
+                  doubtful:
+                    type: boolean
+                    description: >-
+                      The number in `document` cannot be right, so the swab's real owner may still be green. Ask for the
+                      right number, and move the swab with `rebind` in nucleic's `POST /v1/corrections`.
                   swab_phone: {type: string, description: "The telephone that was given with the swab, if it differs from `phone`."}
                   guardian:
                     type: object
@@ -456,13 +461,14 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
+      enum: [lead, positive, pool, nonresident, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
       description: |
         The kind of task.
 
         - `lead`: identify the person behind a telephone number.
         - `positive`: a person's single tube is positive.
         - `pool`: a person in a positive pool needs a single test.
+        - `nonresident`: somebody whom another county calls has had a positive swab here.
         - `stray`: it is unclear whom a tube's positive result belongs to.
         - `handover`: another county has restricted or transferred a local resident.
         - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.

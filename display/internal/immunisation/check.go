@@ -2,7 +2,6 @@ package immunisation
 
 import (
 	"encoding/json/jsontext"
-	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
+	"qianma/display/internal/service/residence"
 	"qianma/display/rules"
 	"qianma/vaccine/schedule"
 )
@@ -164,7 +164,7 @@ func (h *handler) isOutsideTerritory(snap *office.Snapshot, v *access.Visit, p *
 	}
 	for _, d := range p.documents {
 		if view, err := snap.ViewOf(d); err == nil { // gather has opened the view
-			places = append(places, h.ResidenceAt(view, snap.StateOf(d), displaypb.Person(d), math.MaxInt64))
+			places = append(places, residence.Division(h.Core, view, snap.StateOf(d), displaypb.Person(d)))
 		}
 	}
 	var counties []string

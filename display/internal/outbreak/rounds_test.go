@@ -425,3 +425,52 @@ func TestARoundIsANextStep(t *testing.T) {
 		t.Errorf("released: %s", got)
 	}
 }
+
+// Goal: a round of 520103 uses the rule of package residence. Each story is one person's past.
+func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T) {
+	const number = "11010519491231002X"
+	for story, want := range map[string]string{
+		"entered:520103":                               "due",
+		"entered:520103 swabbed:520103":                "due",
+		"entered:520103 swabbed:520102":                "elsewhere",
+		"entered:520103 swabbed:520102 nucleic_down":   "unknown",
+		"entered:520103 swabbed:520102 swabbed:520103": "due",
+		"entered:520103 removed:520103":                "",
+		"entered:520102 entered:520103":                "due",
+		"entered:520103 entered:520102":                "",
+		"entered:520103 entered:520102 swabbed:520103": "due",
+		"entered:520102 entered:520103 swabbed:520102": "",
+		"entered:520102 swabbed:520103":                "",
+		"entered:520102 listed:520103":                 "isolated",
+		"applied:520103 swabbed:520102 removed:520103": "due",
+	} {
+		t.Run(story, func(t *testing.T) {
+			s := newRound(t, "")
+			p := s.PersonOf(number)
+			s.Stores.Sites = map[int64]string{}
+			for step := range strings.FieldsSeq(story) {
+				what, county, _ := strings.Cut(step, ":")
+				row := fmt.Sprintf(`"document":%s,"name":"王示例","division":%q`, Resident(number), county)
+				switch s.Later(time.Minute); what {
+				case "entered":
+					s.Told(Provincial, "/v1/residents/batch", Taken, `{"rows":[{%s}]}`, row)
+				case "removed":
+					s.Told(Provincial, "/v1/residents/batch", Taken, `{"rows":[{"action":"remove",%s}]}`, row)
+				case "applied":
+					s.Told(PhoneOf(p), "/v1/citizens", Taken, `{%s}`, row)
+				case "listed":
+					s.ListsAsLivingIn(p, county)
+				case "swabbed":
+					s.Stores.Sites[s.Found(p, step, pb.OutcomeNegative).UnixMilli()] = county
+				default:
+					s.Stores.Kill("nucleic")
+				}
+			}
+			s.Until(15)
+			page := s.Missed("")
+			if got := strings.Join(slices.Collect(maps.Keys(page.Counts["520103"])), " "); got != want || (len(page.People) == 1) != (want == "due") {
+				t.Errorf("%v with %d people named, want %q", page.Counts, len(page.People), want)
+			}
+		})
+	}
+}

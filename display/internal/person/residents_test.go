@@ -9,7 +9,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/divisions"
+	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
+	"qianma/display/rules"
 )
 
 const (
@@ -43,12 +45,12 @@ func TestARegisterIsEnteredOnceAndABadRowLosesNoOther(t *testing.T) {
 		mother, mother, residentRow(MotherID, `,"phone":"2"`),
 		residentRow("12", ""),
 		residentRow(FatherID, `,"division":"520302"`),
-		residentRow(FatherID, `,"township":"无此镇"`),
+		residentRow(FatherID, `,"entry":"f_1"`),
 		residentRow(childID, `,"guardian":{"document":`+Resident(MotherID)+`}`),
 	)
 	for _, path := range []string{"/v1/residents/check", residentsPath} {
 		wantApplications(g, MotherID)
-		g.Hears(Maker, path, body, `"accepted":2,"duplicate":1`, `"rejected":4`, "scope_forbidden", "no township of this name", "an earlier row")
+		g.Hears(Maker, path, body, `"accepted":2,"duplicate":1`, `"rejected":4`, "scope_forbidden", "action is unknown", "an earlier row")
 	}
 	g.Later(time.Hour)
 	g.Hears(Maker, residentsPath, body, `"accepted":0,"duplicate":3`, `"level":"committed"`)
@@ -78,14 +80,127 @@ func TestABetterSourceOfAHomeIsNotOverwritten(t *testing.T) {
 	wantApplications(g, MotherID, "520103001 1", "520103002 1", "520103002 2", "520102 3")
 }
 
-func TestARegisterTakesNobodyFromAnotherCounty(t *testing.T) {
+func TestARegisterTakesNobodyWhoHasAppliedOrIsPositiveInAnotherCounty(t *testing.T) {
 	g := NewEnforced(t)
-	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, "")), Taken)
+	g.Hears(Maker, "/v1/citizens", residentRow(MotherID, `,"division":"520103"`), Taken)
 	g.FoundPositive(g.PersonOf(FatherID), "TUBE1")
-	rows := registerOf(residentRow(MotherID, ""), residentRow(MotherID, ""), residentRow(FatherID, ""), residentRow(childID, ""))
-	g.Hears(Caller("he", "520302", access.Officer), residentsPath, rows, `"accepted":1`, `"rejected":3`, "another county")
+	mother := residentRow(MotherID, `,"guardian":{"document":`+Resident(childID)+`}`)
+	g.Hears(villager, residentsPath, registerOf(mother, residentRow(FatherID, ""), residentRow(childID, "")), `"accepted":1`, `"rejected":2`, "another county")
 	wantApplications(g, MotherID, "520103")
 	wantApplications(g, FatherID)
+}
+
+var villager = Caller("he", "520302", access.Officer)
+
+func TestACountyEntersSomebodyWhomAnotherRegisterHas(t *testing.T) {
+	g := NewEnforced(t)
+	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, `,"phone":"1"`), residentRow(FatherID, "")), `"accepted":2`)
+	g.Later(time.Hour)
+	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, "")), Taken)
+	g.Hears(Maker, "/v1/citizens", residentRow(FatherID, `,"division":"520103"`), Taken)
+	g.Later(time.Hour)
+	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, `,"phone":"1"`), residentRow(FatherID, "")), `"duplicate":2`)
+	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, `,"phone":"2"`)), Taken)
+	wantApplications(g, MotherID, "520302 1", "520302 2", "520103 1")
+	wantApplications(g, FatherID, "520302", "520103")
+}
+
+func TestADoubtfulOptionalCellLosesNobody(t *testing.T) {
+	for _, c := range []struct{ cells, warning, want string }{
+		{`,"township":"无此镇"`, "township_unknown", "520103"},
+		{`,"phone":"19900000001（儿子）、19900000002（女儿）"`, "phone_shortened", "520103 19900000001/19900000002"},
+		{`,"phone":"0851-85000000 19900000002 19900000003"`, "phone_shortened", "520103 0851-85000000/19900000002"},
+		{`,"phone":"１９９０００００００１"`, "phone_shortened", "520103 19900000001"},
+		{`,"phone":"本人没有电话，请找村委会转告"`, "phone_shortened", "520103"},
+		{`,"guardian":{"document":` + Resident("12") + `}`, "guardian_unread", "520103"},
+	} {
+		g := NewEnforced(t)
+		for _, path := range []string{"/v1/residents/check", residentsPath} {
+			g.Hears(Maker, path, registerOf(residentRow(MotherID, c.cells)), Taken, c.warning)
+		}
+		wantApplications(g, MotherID, c.want)
+	}
+}
+
+func removal(number, more string) string {
+	return fmt.Sprintf(`{"action":"remove","document":%s%s}`, Resident(number), more)
+}
+
+func TestARemovalWithdrawsOnlyTheCountysOwnEntries(t *testing.T) {
+	g := NewEnforced(t)
+	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, "")), Taken)
+	for _, phone := range []string{"1", "2"} {
+		g.Later(time.Hour)
+		g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, `,"phone":"`+phone+`"`), residentRow(FatherID, "")), `"rejected":0`)
+	}
+	g.Later(time.Hour)
+	g.Hears(PhoneOf(g.PersonOf(FatherID)), "/v1/citizens", residentRow(FatherID, `,"phone":"3","division":"520103"`), Taken)
+	edition := registerOf(removal(MotherID, ""), removal(FatherID, ""), removal(childID, ""))
+	g.Hears(villager, residentsPath, registerOf(removal(MotherID, `,"division":"520103"`)), "scope_forbidden")
+	for _, path := range []string{"/v1/residents/check", residentsPath} {
+		wantApplications(g, MotherID, "520302", "520103 1", "520103 2")
+		g.Hears(Maker, path, edition, `"accepted":2,"duplicate":1`, "own_application")
+	}
+	wantApplications(g, MotherID, "520302")
+	wantApplications(g, FatherID, "520103 3")
+	g.Hears(Maker, residentsPath, registerOf(removal(MotherID, "")), `"duplicate":1`, `"level":"committed"`)
+	g.Hears(Maker, residentsPath+"?ack=replicated", registerOf(removal(childID, "")), `"duplicate":1`, `"level":"replicated"`)
+	g.Later(time.Hour)
+	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, "")), Taken)
+	wantApplications(g, MotherID, "520302", "520103")
+}
+
+func TestARemovalSparesSomebodyWhoIsStillThereOrPositive(t *testing.T) {
+	g := NewEnforced(t)
+	here := residentRow(MotherID, `,"division":"520103002"`)
+	g.Hears(Maker, residentsPath, registerOf(here, residentRow(FatherID, "")), `"accepted":2`)
+	g.Hears(Maker, residentsPath, registerOf(removal(MotherID, `,"division":"520103001"`)), `"duplicate":1`)
+	g.Hears(Maker, residentsPath, registerOf(removal(MotherID, ""), here), `"duplicate":2`)
+	wantApplications(g, MotherID, "520103002")
+	g.FoundPositive(g.PersonOf(FatherID), "TUBE1")
+	for _, by := range []access.Caller{Maker, Provincial} {
+		g.Hears(by, residentsPath, registerOf(removal(FatherID, `,"division":"520103"`)), "resident_restricted")
+	}
+	wantApplications(g, FatherID, "520103")
+}
+
+func TestAnUploadOfARegisterIsUndone(t *testing.T) {
+	g := NewEnforced(t)
+	mother := g.PersonOf(MotherID)
+	newest := func(action string) string {
+		var id displaypb.ID
+		for shard := range g.Proposer.Shards() {
+			view, err := g.Proposer.View(t.Context(), shard, false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, found, ok := rules.Citizen(view, displaypb.Person(mother)); ok {
+				id = found
+			}
+			_ = view.Close()
+		}
+		return registerOf(fmt.Sprintf(`{"action":%q,"person":%q,"entry":%q}`, action, mother, id))
+	}
+	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, `,"phone":"1"`)), Taken)
+	restore := newest("restore")
+	g.Later(time.Hour)
+	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, `,"phone":"2"`)), Taken)
+	undo := newest("undo")
+	g.Hears(villager, residentsPath, undo, "scope_forbidden")
+	g.Hears(Maker, residentsPath, undo, Taken)
+	g.Hears(Maker, residentsPath, undo, `"duplicate":1`)
+	wantApplications(g, MotherID, "520103 1")
+
+	g.Hears(Maker, residentsPath, registerOf(removal(MotherID, "")), Taken)
+	wantApplications(g, MotherID)
+	g.Hears(Maker, residentsPath, restore, Taken)
+	g.Hears(Maker, residentsPath, restore, `"duplicate":1`)
+	wantApplications(g, MotherID, "520103 1")
+
+	g.Later(time.Hour)
+	g.Hears(PhoneOf(mother), "/v1/citizens", residentRow(MotherID, `,"phone":"3","division":"520103"`), Taken)
+	g.Hears(Maker, residentsPath, newest("undo"), `"duplicate":1`)
+	wantApplications(g, MotherID, "520103 1", "520103 3")
 }
 
 func TestARegisterDoesNotUndoAnErasure(t *testing.T) {

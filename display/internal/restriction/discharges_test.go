@@ -244,3 +244,27 @@ func TestAnAppealNamesOneUseOfALabel(t *testing.T) {
 	g.Accepted(g.Appealed(p, fmt.Sprintf(`,"tube":"TUBE1","sampled_at":%q`, earlier.Format(time.RFC3339)))[0])
 	g.Colours("red", p)
 }
+
+func TestOneDecisionRecordsARecovery(t *testing.T) {
+	g := NewEnforced(t)
+	p, _ := g.Resident()
+	recovery := fmt.Sprintf(`{"person":%q,"evidence":"form 9"}`, p)
+	g.Answers(Maker, "/v1/discharges", recovery, "test_unknown")
+	for day := range 6 {
+		g.FoundPositive(p, fmt.Sprint("TUBE", day))
+		g.Later(WholeDay)
+	}
+	g.Answers(Neighbour, "/v1/discharges", recovery, Forbidden)
+	id := g.Propose("/v1/discharges", recovery)
+	g.Colours("red", p)
+	g.Approves(id, NoRemark)
+	g.Colours("green", p)
+	g.Answers(Maker, "/v1/discharges", recovery, `"duplicate":1`)
+
+	g.FoundPositive(p, "RELAPSE1")
+	g.Colours("red", p)
+	id = g.Propose("/v1/discharges", recovery)
+	g.FoundPositive(p, "RELAPSE2")
+	g.Approves(id, "still_restricted")
+	g.Colours("red", p)
+}

@@ -45,6 +45,8 @@
 //     only on nucleic's worklist.
 //   - `pool`: it reopens 12 hours after a call without a swab, or when the retest is inconclusive, invalid
 //     or a day without a result. `?tube=` selects one pool.
+//   - `nonresident`: it tells the county of a positive swab about somebody whom another county calls. There
+//     is none if the county calls anybody else in the pool, or took an earlier positive swab of the case.
 //   - `stray`: it names a tube (package nucleic/rules), and goes to the swab's county. A positive or
 //     inconclusive result without any swab is a stray 15 minutes after its report time. It goes to the county
 //     with which its lab's id begins, else to the province, and ends when the swab arrives.
@@ -61,7 +63,7 @@
 //     test was entered, else the province.
 //   - `conflict`: it stays for 30 days, or until done. The province's own are under its division code.
 //
-// `positive` and `pool` tasks appear within seconds, in the person's county (package office), and end when
+// `positive` and `pool` tasks appear within seconds, where the person is (package residence), and end when
 // the tube stops colouring the code. A person is called again if a pooled or conflicting swab turns out to
 // be their own positive, but not if a withdrawn positive is restored. These tasks are stored on disk. After
 // an outage, a display checks all tubes again, up to 200 a second, and responses have `tubes_to_check`. New tasks

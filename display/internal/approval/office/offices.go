@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/territory"
@@ -224,11 +225,12 @@ func Meets(offices []string, division string) bool {
 
 // counties returns the counties of a province that are responsible for a person. It uses the first source that has any:
 //
-//  1. the person's home (HomeOf), and the divisions in swabbed;
+//  1. the home that the person or an office has stated, and the divisions in swabbed;
 //  2. where the person tested positive;
 //  3. the offices that restrict the person, and the county in their resident number;
 //  4. the same sources for each linked document.
 //
+// Without a stated home, the counties whose registers have the person follow those of the first two sources.
 // A county that the province does not have never ends the search. It comes last, so that its prefecture can still act.
 func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province string, swabbed []string) ([]string, error) {
 	found := countySet{office: s.Office, province: province}
@@ -241,10 +243,19 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 		if err != nil {
 			return nil, err
 		}
-		found.add(s.Office.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), since))
+		known := residence.Of(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), since)
+		if known.IsStated() {
+			found.add(known.Home("").Division)
+		}
 		found.add(swabbed...)
-		if len(found.known) == 0 {
+		registerSuffices := known.IsOnlyRegistered() && since == residence.Latest // nothing colours the code
+		if len(found.known) == 0 && !registerSuffices {
 			found.add(s.positiveDivisions(document)...)
+		}
+		if known.IsOnlyRegistered() {
+			for _, entry := range known.Homes() {
+				found.add(entry.Division)
+			}
 		}
 		if len(found.known) == 0 {
 			s.addFallbackCounties(&found, v, document, doc)

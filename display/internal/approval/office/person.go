@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/display/internal/service/residence"
 )
 
 // Masked is enough of a name and a number to compare with a card, and too little to learn either.
@@ -35,18 +36,24 @@ func (s *Snapshot) RestrictedSince(p identity.Person) int64 {
 	return since
 }
 
-// ResidenceAt returns a person's home at the given time, from the first linked document that has a home, or "".
+// ResidenceAt returns a person's home at the given time, or "".
 func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
+	known, err := s.SourcesAt(p, at)
+	return known.Home("").Division, err
+}
+
+// SourcesAt returns what says where a person lived at the given time. p's own document comes first.
+func (s *Snapshot) SourcesAt(p identity.Person, at int64) (known residence.Sources, _ error) {
 	for _, document := range s.Documents(p) {
 		v, err := s.ViewOf(document)
 		if err != nil {
-			return "", err
+			return residence.Sources{}, err
 		}
-		if home := s.Office.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), at); home != "" {
-			return home, nil
+		if known.AddLinked(residence.Of(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), at)); known.IsStated() {
+			break
 		}
 	}
-	return "", nil
+	return known, nil
 }
 
 // CountiesOf returns this province's counties that are responsible for a person, starting with their home.

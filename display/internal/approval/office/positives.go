@@ -80,6 +80,20 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 	return found, nil
 }
 
+// Positives returns a person's positive tests under all linked documents, including those of other provinces.
+// It returns ErrTestsUnknown if any could be missing.
+func (s *Snapshot) Positives(p identity.Person) (found []Finding, err error) {
+	isPositive := func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive }
+	for _, document := range s.Documents(p) {
+		own, known := s.findingsOf(document, s.At, isPositive)
+		if !known {
+			return nil, ErrTestsUnknown
+		}
+		found = slices.Concat(found, own, matching(document, s.Outside(document), isPositive))
+	}
+	return found, nil
+}
+
 // Swabbed returns the divisions in which a person was swabbed for the given tests. A test with a
 // SampledAt matches the swab that is nearest in time; a test without it matches every sampling of its
 // barcode.

@@ -12,6 +12,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/stored"
@@ -141,7 +142,8 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 //  3. where a lead found the person;
 //  4. the imposing office.
 //
-// Other provinces and unknown counties are ignored. The code of a city or province can only narrow the office.
+// A household register comes after a lead, and after a county that restricts the person as a case: both have met
+// the person. Other provinces and unknown counties are ignored. The code of a city or province can only narrow the office.
 func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
 	return homeBy(c, c.Knows, r, s, h)
 }
@@ -158,10 +160,11 @@ func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.St
 			office = narrowed(office, division)
 		}
 	}
+	met := core.IsCase(h.Fact.Cause)
 	if found := foundIn(r, s, h); core.NamesCounty(found) && knows(found) && SameProvince(found, office) {
-		office = found
+		office, met = found, true
 	}
-	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), office)
+	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), office, met)
 }
 
 // inProvince reports whether a division in an office's list lies in this province.
@@ -201,40 +204,45 @@ func narrowed(division, inside string) string {
 	return division
 }
 
-// HomeAt returns where a person lived at the given time according to their applications, or else home.
-// The first later application can only narrow the result, so nobody leaves a worklist by applying again.
-// If the document had no application by then, HomeAt reads the linked documents. If such a read fails,
-// HomeAt returns its best guess with the error.
+// HomeAt returns where a person lived at the given time according to their applications, or else home, which
+// is where they were swabbed. The first later application can only narrow the result, so nobody leaves a worklist
+// by applying again. If the document had no application by then, HomeAt reads the linked documents. If such a
+// read fails, HomeAt returns its best guess with the error.
 func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) (string, error) {
-	return homeAtBy(c, c.Knows, r, s, p, at, home)
+	return homeAtBy(c, c.Knows, r, s, p, at, home, true)
 }
 
-func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) (_ string, err error) {
-	var before, after string // from the last application up to at, and from the first after it
+// homeAtBy is HomeAt with a custom test of whether a division is known. met says that the person was met in home.
+func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string, met bool) (_ string, err error) {
+	var known residence.Sources // the applications up to at
+	var metIn, after string     // after is from the first later application
+	if met && core.NamesCounty(home) && knows(home) {
+		metIn = home
+	}
 	read := func(r machine.Reader, p displaypb.Person) {
-		rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
+		rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
 			switch {
-			case !knows(c.Division):
-			case !core.NamesCounty(c.Division):
-				home = narrowed(home, c.Division)
-			case c.At <= at:
-				before = c.Division
+			case !knows(a.Division):
+			case !core.NamesCounty(a.Division):
+				home = narrowed(home, a.Division)
+			case a.At <= at:
+				known.Add(c, a)
 			default:
-				after = cmp.Or(after, c.Division)
+				after = cmp.Or(after, a.Division)
 			}
 		})
 	}
-	if read(r, p); before == "" && len(s.Joins) > 0 {
+	if read(r, p); !known.IsStated() && len(s.Joins) > 0 {
 		joined := c.Joined(identity.Person(p), s, core.Basis{})
 		err = joined.Err
 		for _, other := range joined.Persons {
 			err = cmp.Or(err, c.ReadLocal(c.ShardOf(other), func(r machine.Reader) { read(r, displaypb.Person(other)) }))
-			if before != "" {
+			if known.IsStated() {
 				break
 			}
 		}
 	}
-	if SameProvince(before, home) {
+	if before := known.Home(metIn).Division; SameProvince(before, home) {
 		home = before
 	}
 	if after != "" && colour.Within(after, home) {

@@ -147,9 +147,10 @@ func (r *round) checkExcuse(snap *office.Snapshot, f *displaypb.RoundExcused) st
 			listed = listed || slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == r.reference() && core.InForce(&h, snap.At) })
 		}
 	}
-	home := residence.At(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
+	known := residence.Read(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
+	isOwn := func(home residence.Home) bool { return r.meets(home.Division) && access.Above(f.Source, home.Division) }
 	switch {
-	case !r.meets(home.Division) || !access.Above(f.Source, home.Division):
+	case !slices.ContainsFunc(known.Homes(), isOwn):
 		return codeNotOwed
 	case listed:
 		return codeListed

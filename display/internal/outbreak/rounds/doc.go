@@ -26,8 +26,9 @@
 //
 // # Who is due
 //
-// A person's home comes from their newest application under any linked document, or else from an active
-// list. People with neither are not in any round. The first status that fits applies:
+// A person's home comes from their newest application under any linked document, else from an active list, else
+// from a household register. If several registers have them, the county of their last swab decides. People without
+// a home are not in any round. The first status that fits applies:
 //
 //   - `tested`, `tested_late`: they have a valid swab from during the round, or after it.
 //   - `excused`: they were excused from this round.
@@ -39,6 +40,7 @@
 //   - `listed`: another office listed them for this round, even if it later released or removed them. A
 //     removal is ignored if a different office's list had them in force at the time. Only `missed` uses
 //     this status.
+//   - `elsewhere`: only a register places them here, and their last swab was taken in a county outside the round.
 //   - `due`: none of the above.
 //
 // A person is `isolated` if any of these holds:
@@ -78,5 +80,6 @@
 //     erasure.
 //   - An excuse approved at one carrier, while the other approves the list during a partition, releases
 //     nobody.
+//   - The phone of somebody who is `elsewhere` still asks for the test, until they give their own home.
 //   - A person who registers a new home outside the round's area leaves the round.
 package rounds

@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -137,7 +138,8 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	now, all := h.Now(), []answer{}
 	err := h.ReadNewest(r.Context(), shard, func(v machine.View) {
 		for _, one := range slices.Backward(markLapsed(h.outbreaks.Board.In(v), now, closingFrom(v, now-shownTime)...)) {
-			if !rules.IsDivision(own) || one.meets(own) {
+			isInTerritory := !rules.IsDivision(own) || one.meets(own)
+			if isInTerritory && !synthetic.Hidden(one.Source, own) {
 				all = append(all, one.answerAt(now))
 			}
 		}

@@ -28,7 +28,9 @@ const (
 	movedIn    standing = "moved_in" // after the opening
 	due        standing = "due"
 
-	listedElsewhere standing = "listed" // in the place of due, to an office that would list them a second time
+	// Only a walk has these, in the place of due.
+	elsewhere       standing = "elsewhere" // a register has them here, and their last swab was taken outside the round
+	listedElsewhere standing = "listed"    // to an office that would list them a second time
 )
 
 const (
@@ -70,7 +72,8 @@ func (r *round) movedInSinceOpening(c *core.Core, read residence.Reader, e *code
 	if appliedBefore := home.Since != 0 && home.Since <= r.Opens; appliedBefore {
 		return false
 	}
-	return !r.covers(residence.At(c, read, r.unended(e), r.Opens).Division)
+	then := residence.Read(c, read, r.unended(e), r.Opens)
+	return !slices.ContainsFunc(then.Homes(), func(h residence.Home) bool { return r.covers(h.Division) })
 }
 
 // isUnread reports whether some of the evaluated person's tests or restrictions may be missing.

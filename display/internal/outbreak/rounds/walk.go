@@ -72,6 +72,7 @@ type walk struct {
 	asOf     int64
 	tx       *core.Tx
 	named    []identity.Person
+	awaiting []resident // whose place depends on a swab that is yet to be looked up
 }
 
 func (h handler) openWalk(r *http.Request, names bool) (w *walk, err error) {
@@ -168,6 +169,7 @@ func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
 	}
 	for seen := 0; seen < pagePeople && len(w.People) < rest.PageRows; seen += stepPeople {
 		n, last, err := w.codes.EvaluateAll(ctx, w.after, stepPeople, w.RuleSets.Active(w.now), source.Full, w.now, take)
+		w.placeBySwabs(ctx)
 		if w.after = last; err != nil || n < stepPeople {
 			return true, err
 		}
@@ -186,7 +188,8 @@ func (w *walk) readCounty(ctx context.Context) (done bool, err error) {
 		return slices.ContainsFunc(state.Waiting, func(row rules.Held) bool { return row.Fact.Reference == w.round.reference() })
 	}}
 	for !people.PageFull(pagePeople) && len(w.People) < rest.PageRows {
-		if err := w.codes.EvaluateSelected(ctx, &people, w.now, w.take); err != nil || people.Done() {
+		err := w.codes.EvaluateSelected(ctx, &people, w.now, w.take)
+		if w.placeBySwabs(ctx); err != nil || people.Done() {
 			return true, err
 		}
 	}
@@ -200,56 +203,8 @@ func (w *walk) concerns(home string) bool {
 
 // mayLiveHere rules out most of the province by the entry alone.
 func (w *walk) mayLiveHere(who *rules.Entry) bool {
-	appliedElsewhere := who.Applied && !w.concerns(who.Division) && residence.IsHome(w.Core, who.Division)
+	appliedElsewhere := who.Applied && !who.Elsewhere && !w.concerns(who.Division) && residence.IsHome(w.Core, who.Division)
 	return who.Division != "" && !appliedElsewhere
-}
-
-// take counts a person. When listing, it also reports a person who is on the office's pending list but is not
-// due: in Unread if their standing is unknown, and otherwise in Cleared.
-func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
-	status, to := w.count(who, e), &w.Cleared
-	if status == due || !w.listing {
-		return
-	}
-	if status == unknown {
-		to = &w.Unread
-	}
-	for _, state := range e.States() {
-		for i := range state.Waiting {
-			row := &state.Waiting[i]
-			onOwnList := row.Fact.Source == w.division && row.Fact.Reference == w.round.reference()
-			if onOwnList && row.Fact.Person == who.Person {
-				*to = slices.Compact(append(*to, listed{row.List.String(), e.Who.String()}))
-			}
-		}
-	}
-}
-
-// count adds a person to the page, and returns their standing, or "" if it skips them. A person with linked
-// documents is counted once, under the document that gives their home.
-func (w *walk) count(who *rules.Entry, e *code.Evaluation) standing {
-	if !w.mayLiveHere(who) {
-		return ""
-	}
-	home := residence.At(w.Core, w.tx.Reader, e.States(), latest)
-	if home.Document != e.Who || !w.concerns(home.Division) {
-		return ""
-	}
-	e.Judge(w.now, w.Division, "")
-	status, township := w.round.standingOf(w.Core, w.outbreaks, w.tx.Reader, e, home), home.Division[:min(len(home.Division), townshipDigits)]
-	if status == due && w.listing && w.round.isListedByOtherOffice(w.Core, w.division, e) {
-		status = listedElsewhere
-	}
-	if w.Counts[township] == nil {
-		w.Counts[township] = map[standing]int{}
-	}
-	w.Counts[township][status]++
-	w.asOf = min(w.asOf, e.RecordsAsOf())
-	if status == due && w.names {
-		name, number := w.Masked(w.tx.Reader(who.Person), who.Person)
-		w.People, w.named = append(w.People, owing{e.Who.String(), office.Masked{Name: name, Number: number}, home.Division}), append(w.named, e.Who)
-	}
-	return status
 }
 
 // cursorName is the vault's name for page cursors. A cursor is encrypted, because it may be the pseudonym of a

@@ -1,6 +1,7 @@
 package citizens
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -114,18 +115,20 @@ func hasAppliedAt(shard machine.Reader, person displaypb.Person, at int64) (appl
 }
 
 // MayApplyFor checks that an officer may enter an application for the person. An application determines
-// the responsible county. So if the person has a home in the province or is restricted, the officer must
-// belong to, or cover, the county that is responsible now. Callers other than officers always pass.
+// the responsible county. So if the person has a stated home in the province or is restricted, the officer
+// must belong to, or cover, the county that is responsible now. Callers other than officers always pass.
 func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document) error {
 	v := req.Visit
 	if v.Covers(kinds.Province) || !core.ByOfficer(v, p) {
 		return nil
 	}
-	home, err := req.HomeOf(p)
-	if err != nil {
+	since := req.RestrictedSince(p)
+	known, err := req.SourcesAt(p, since)
+	if err := cmp.Or(err, req.Err()); err != nil {
 		return err
 	}
-	if !roster.SameProvince(home, v.Home()) && req.RestrictedSince(p) == never {
+	hasStatedHome := known.IsStated() && roster.SameProvince(known.Home("").Division, v.Home())
+	if !hasStatedHome && since == never {
 		return nil
 	}
 	return req.InCounty(p, doc)

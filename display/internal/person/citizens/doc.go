@@ -31,4 +31,9 @@
 //
 // A household register and a real-name service also make applications (see [Reported]). Neither replaces an
 // application that the person or an officer entered, and a register does not replace a real-name service's.
+//
+// An application from a register is an entry. Several counties can each have entries for one person, and package
+// residence chooses among them. A county's changed row replaces its own entry, and stays behind the entry of a county
+// that entered the person later. A removal is a correction of each of the county's entries, so it needs no kind of
+// fact of its own.
 package citizens

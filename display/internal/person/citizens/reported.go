@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/vault"
@@ -20,7 +21,7 @@ type Origin string
 
 // The origins.
 const (
-	FromRegister Origin = "register"
+	FromRegister Origin = residence.RegisterOrigin
 	FromRealName Origin = "realname"
 	fromPerson   Origin = "" // the person applied, or an officer did for them
 )
@@ -57,6 +58,9 @@ func (in *Reported) Validate() *problem.Problem {
 func (in Reported) Application(c *core.Core, r machine.Reader, p identity.Person, origin Origin) (f *displaypb.CitizenApplied, isNew bool, err error) {
 	at := c.Now()
 	if held, _, ok := rules.Citizen(r, displaypb.Person(p)); ok {
+		if own := overtakenEntry(c, r, held, in.Division); own != nil && origin == FromRegister {
+			held, at = own, own.At // so that a county's next edition does not take the person back
+		}
 		details, err := c.Unseal(held.Person, held.KeyID, held.Sealed)
 		if err != nil {
 			return nil, false, err
@@ -80,4 +84,19 @@ func (in Reported) Application(c *core.Core, r machine.Reader, p identity.Person
 	}
 	f.KeyID, f.Sealed, err = c.Vault.Seal(p, vault.Citizen{Name: in.Name, Number: document.Number, Phone: in.Phone, Origin: string(origin)})
 	return f, true, err
+}
+
+// overtakenEntry returns the newest entry of a division's county, if another county's register has entered the person
+// since. Otherwise it returns nil. newest is the person's newest application.
+func overtakenEntry(c *core.Core, r machine.Reader, newest *displaypb.CitizenApplied, division string) *displaypb.CitizenApplied {
+	county := core.County(division)
+	if core.County(newest.Division) == county || !residence.IsEntry(c, newest) {
+		return nil
+	}
+	for _, e := range slices.Backward(entriesOf(c, r, newest.Person, county)) {
+		if !e.withdrawn {
+			return e.CitizenApplied
+		}
+	}
+	return nil
 }

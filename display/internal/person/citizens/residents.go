@@ -3,8 +3,11 @@ package citizens
 import (
 	"cmp"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/text/width"
 
 	"qianma/cluster/divisions"
 	"qianma/cluster/identity"
@@ -29,8 +32,6 @@ var (
 		"leave the row out; the person can apply again, on a phone or at an office")
 	errResidentHome = problem.New(rest.CodeDivisionUnknown, "the home is not in a county of this province",
 		"give the code of the county or township; for a whole file, add --division CODE")
-	errResidentTownship = problem.New(rest.CodeDivisionUnknown, "the county has no township of this name, or several",
-		"write the township's full name, or give its nine-digit code as the division")
 	errResidentTwice = rest.Invalid("an earlier row has this document with other details", "check both numbers, and keep one row for each person")
 )
 
@@ -39,8 +40,12 @@ type resident struct {
 	Reported
 	Township string    `json:"township"` // by name, if Division is a county
 	Guardian *rest.Who `json:"guardian"`
+	Action   action    `json:"action"`
+	Person   string    `json:"person"` // in place of the document, except in a row that enters somebody
+	Entry    string    `json:"entry"`  // the id of the application to undo or restore
 
-	index            int // in the request
+	index            int    // in the request
+	warning          string // the code of what is odd about an optional cell
 	person, guardian identity.Person
 	application      *displaypb.CitizenApplied
 	isNew            bool // the application is not stored yet
@@ -56,10 +61,11 @@ type register struct {
 	*Handler
 	req     *office.Request
 	rows    []office.Row
-	first   map[identity.Person]*resident
+	first   map[identity.Person]*resident // of the rows that enter somebody
 	changed []*resident
+	staying []*resident // whom a row removes, although they have applied in the county
 
-	townships map[string][]divisions.Division // by county
+	townships map[string]*townships // by county
 }
 
 // addResidents is POST /v1/residents/batch.
@@ -79,6 +85,10 @@ func (h *Handler) addResidents(w http.ResponseWriter, r *http.Request) error {
 	}
 	batch.changed = slices.DeleteFunc(batch.changed, func(in *resident) bool { return sent.Outcomes[in.index].Status == machine.Rejected })
 	batch.audit("")
+	batch.warnOfStaying(sent.Outcomes)
+	if len(receipts) == 0 && slices.ContainsFunc(batch.rows, office.Row.IsHeld) {
+		receipts = []machine.Receipt{{Level: req.Options.Ack}} // nothing was stored, so the sender has nothing to wait for
+	}
 	return web.WriteRows(w, receipts, sent.Outcomes, h.Explain)
 }
 
@@ -92,6 +102,12 @@ func (h *Handler) checkResidents(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	for i, row := range batch.rows {
+		if row.IsHeld() {
+			outcomes[i] = web.Outcome{Status: machine.Duplicate}
+		}
+	}
+	batch.warnOfStaying(outcomes)
 	return web.WriteRows(w, nil, outcomes, h.Explain)
 }
 
@@ -102,7 +118,7 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 		return nil, err
 	}
 	defer release()
-	batch := &register{Handler: h, first: map[identity.Person]*resident{}, townships: map[string][]divisions.Division{}}
+	batch := &register{Handler: h, first: map[identity.Person]*resident{}, townships: map[string]*townships{}}
 	if batch.req, batch.rows, err = office.ReadBatch(h.Office, w, r, office.Interactive, batch.rowOf); err != nil {
 		return nil, err
 	}
@@ -111,7 +127,8 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 	}
 	batch.req.Snapshot = h.Open(r.Context())
 	defer batch.req.Close()
-	if err := batch.refuseOtherCounties(); err != nil {
+	batch.keepEntered()
+	if err := batch.refuseForbidden(); err != nil {
 		return nil, err
 	}
 	for _, in := range batch.changed {
@@ -128,6 +145,9 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 // rowOf returns a resident's row. A row that changes nothing repeats the stored application, so that it is a
 // duplicate with a receipt, which tells the uploader whether both carriers have it.
 func (b *register) rowOf(req *office.Request, in *resident) office.Row {
+	if in.index = req.Index; in.Action != enter {
+		return b.amend(req, in)
+	}
 	if bad := b.validate(req, in); bad != nil {
 		return office.Refused(bad)
 	}
@@ -154,25 +174,35 @@ func (b *register) rowOf(req *office.Request, in *resident) office.Row {
 	if in.binds {
 		row.More = []office.Row{b.RowOf(&displaypb.GuardianBound{Person: displaypb.Person(in.person), Guardian: displaypb.Person(in.guardian), At: req.At})}
 	}
-	if in.index = req.Index; b.first[in.person].isNew || in.binds {
+	if !in.Doubtful() { // a mistyped number matters more
+		row.Doubt = in.warning
+	}
+	if b.first[in.person].isNew || in.binds {
 		b.changed = append(b.changed, in)
 	}
 	return row
 }
 
-// validate checks a row, and sets its pseudonyms and its Division.
+// validate checks a row that enters somebody, and sets its pseudonyms and its Division. An optional cell that
+// cannot be read costs a warning, and never the person.
 func (b *register) validate(req *office.Request, in *resident) (bad *problem.Problem) {
+	if in.Person != "" || in.Entry != "" {
+		return errResidentAction
+	}
 	if in.person, _, bad = b.Identify(&rest.Who{Document: in.Document}); bad != nil {
 		return bad
 	}
 	if in.Guardian != nil {
 		if in.guardian, _, bad = b.Identify(in.Guardian); bad != nil {
-			return bad
+			in.Guardian, in.warning = nil, rest.CodeGuardianUnread
 		}
 		// A register may name the head of a household in the head's own row too.
 		if in.guardian == in.person || b.Erased(displaypb.Person(in.guardian)) > 0 {
 			in.Guardian = nil
 		}
+	}
+	if len(strings.TrimSpace(in.Phone)) > rest.MaxPhone {
+		in.Phone, in.warning = shortenPhone(in.Phone), rest.CodePhoneShortened
 	}
 	if bad := in.Validate(); bad != nil {
 		return bad
@@ -198,10 +228,12 @@ func (b *register) homeOf(req *office.Request, in *resident) (string, *problem.P
 	if _, coded := divisions.Code(in.Division).Township(); in.Township != "" && !coded {
 		county := core.County(home)
 		if b.townships[county] == nil {
-			b.townships[county] = divisions.In(county)
+			b.townships[county] = townshipsOf(divisions.Own(), county)
 		}
-		if home = townshipNamed(b.townships[county], in.Township); home == "" {
-			return "", errResidentTownship
+		if township := b.townships[county].codeOf(in.Township); township != "" {
+			home = township
+		} else {
+			in.warning = rest.CodeTownshipUnknown
 		}
 	}
 	return home, req.Visit.Over(home)
@@ -215,29 +247,24 @@ func IsHomeInProvince(c *core.Core, division string) bool {
 	return residence.IsHome(c, division) && (c.Division == "" || roster.SameProvince(division, c.Division))
 }
 
-// townshipNamed returns the code of the township with a name, or else of the only township whose name is
-// longer or shorter at its end, as 大营路 and 大营路街道办事处 are. Otherwise it returns "".
-func townshipNamed(townships []divisions.Division, name string) string {
-	var similar []string
-	for _, township := range townships {
-		if township.Name == name || township.Code == name {
-			return township.Code
-		}
-		if strings.HasPrefix(township.Name, name) || strings.HasPrefix(name, township.Name) {
-			similar = append(similar, township.Code)
-		}
+// wholeNumber has the digits of a landline without its area code, or more.
+var wholeNumber = regexp.MustCompile(`\+?[0-9][0-9-]{5,18}[0-9]`)
+
+// shortenPhone returns as many of a cell's telephone numbers as can be stored, without the words between them.
+func shortenPhone(cell string) string {
+	numbers := wholeNumber.FindAllString(width.Narrow.String(cell), rest.MaxPhone)
+	for len(strings.Join(numbers, "/")) > rest.MaxPhone {
+		numbers = numbers[:len(numbers)-1]
 	}
-	if len(similar) != 1 {
-		return ""
-	}
-	return similar[0]
+	return strings.Join(numbers, "/")
 }
 
-// refuseOtherCounties applies MayApplyFor to the rows that change something. That needs several lookups for a
-// person, so one evaluation of the batch first finds the few who are restricted or live elsewhere.
-func (b *register) refuseOtherCounties() error {
+// refuseForbidden refuses the changes that one officer may not make. That needs several lookups for a person, so
+// one evaluation of the batch first finds the few who are restricted.
+func (b *register) refuseForbidden() error {
 	req := b.req
-	if req.Visit.Caller == nil || req.Visit.Covers(kinds.Province) {
+	coversAll := req.Visit.Caller == nil || req.Visit.Covers(kinds.Province)
+	if coversAll && !slices.ContainsFunc(b.changed, (*resident).withdraws) {
 		return nil
 	}
 	people, restricted := make([]identity.Person, len(b.changed)), make([]bool, len(b.changed))
@@ -252,15 +279,13 @@ func (b *register) refuseOtherCounties() error {
 		return err
 	}
 	for i, in := range b.changed {
-		home, err := req.ResidenceAt(in.person, residence.Latest)
-		if err != nil {
-			return err
-		}
-		livesElsewhere := home != "" && !req.Visit.Covers(home)
-		if !restricted[i] && !livesElsewhere {
+		if in.withdraws() {
+			if restricted[i] {
+				b.rows[in.index] = office.Refused(rest.Explain(rest.CodeResidentRestricted))
+			}
 			continue
 		}
-		if err := MayApplyFor(req, in.person, in.Document); problem.Is(err, problem.ScopeForbidden) {
+		if err := b.mayEnter(in, restricted[i]); problem.Is(err, problem.ScopeForbidden) {
 			b.rows[in.index] = office.Refused(problem.From(err))
 		} else if err != nil {
 			return err
@@ -270,11 +295,24 @@ func (b *register) refuseOtherCounties() error {
 	return nil
 }
 
+// mayEnter is MayApplyFor, with a shortcut for the many who are free and have no stated home elsewhere.
+func (b *register) mayEnter(in *resident, restricted bool) error {
+	known, err := b.req.SourcesAt(in.person, residence.Latest)
+	livesElsewhere := known.IsStated() && !b.req.Visit.Covers(known.Home("").Division)
+	if err != nil || !restricted && !livesElsewhere {
+		return err
+	}
+	return MayApplyFor(b.req, in.person, in.Document)
+}
+
 // audit records each change under its person.
 func (b *register) audit(remark string) {
 	for _, in := range b.changed {
 		if in.isNew {
 			b.req.Visit.Did("entered from a household register"+remark, in.person)
+		}
+		if in.withdraws() {
+			b.req.Visit.Did(withdrawalReasons[in.Action]+remark, in.person)
 		}
 		if in.binds {
 			b.req.Visit.Did("guardian bound"+remark, in.person, in.guardian)

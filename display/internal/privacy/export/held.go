@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/disclosure"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/help"
@@ -114,7 +115,7 @@ func (d *document) addDisplayRecords() {
 
 // addIdentity adds the document's number, home, applications, listed contact details and links.
 func (d *document) addIdentity(s *rules.State) {
-	d.Division = d.h.Residence(d.shard, s, d.id)
+	d.Division = residence.Division(d.h.Core, d.shard, s, d.id)
 	if kind, keyID, sealed, ok := rules.DocumentOf(d.shard, d.id); ok {
 		var storedAt int64 // without an application, the number counts as older than every session
 		if application, _, applied := rules.Citizen(d.shard, d.id); applied {

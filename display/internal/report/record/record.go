@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/restriction/measures"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
@@ -214,7 +215,7 @@ func (r *Record) addDocument(snap *office.Snapshot, p identity.Person, tests ros
 		Kind:      kind,
 		Joined:    directLinks(s),
 		Masked:    snap.MaskedOf(p),
-		Division:  snap.Office.Residence(v, s, displaypb.Person(p)),
+		Division:  residence.Division(snap.Office.Core, v, s, displaypb.Person(p)),
 		Guardians: bindings(stored.RecordOf(v, displaypb.Person(p))),
 	})
 	for i := range s.Held {

@@ -19,11 +19,9 @@ func isDiagnosed(c displaypb.Cause) bool {
 	return c == displaypb.Confirmed || c == displaypb.Asymptomatic
 }
 
-func isCase(c displaypb.Cause) bool { return isDiagnosed(c) || c == displaypb.InitialPositive }
-
 // becomesCase reports whether cause is an infection that was unknown, or only suspected, under the earlier cause.
 func becomesCase(cause, earlier displaypb.Cause) bool {
-	return isCase(cause) && cause != earlier && !isDiagnosed(earlier)
+	return core.IsCase(cause) && cause != earlier && !isDiagnosed(earlier)
 }
 
 // rowsBeforeCase returns the table's rows from before f's person became a case. It includes rows that
@@ -70,7 +68,7 @@ func (t *Table) unchangedCells(in *Stated, f *displaypb.Restricted, earlier []ru
 // dropLeftOver resets the left-over cells of a case's row, where they are more lenient than the rule
 // set. It reports whether it reset any.
 func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) (dropped bool) {
-	if !t.Strict || !isCase(f.Cause) {
+	if !t.Strict || !core.IsCase(f.Cause) {
 		return false
 	}
 	same := t.unchangedCells(in, f, t.rowsBeforeCase(f, handed))
@@ -123,7 +121,7 @@ func KeepsEnd(in Stated, r *Reading, live []*rules.Held, term time.Duration) boo
 // KeepsLeftOver reports whether a case's row has left-over cells that its upload could not detect. The
 // earlier row was on the same list, hidden by a partition, or under a document that was linked later.
 func KeepsLeftOver(c *core.Core, s *rules.State, h *rules.Held) bool {
-	if !h.IsListRow() || !isCase(h.Fact.Cause) {
+	if !h.IsListRow() || !core.IsCase(h.Fact.Cause) {
 		return false
 	}
 	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // on an error, the next periodic survey tries again

@@ -30,8 +30,11 @@ type dischargeInput struct {
 var errWhichPositive = problem.New(problem.Conflict, "the person's newest positive under this label is discharged, and an earlier one is not",
 	"name the earlier one by its sampled_at, which GET /v1/record shows")
 
+var errNoPositive = problem.New(rest.CodeTestUnknown, "no positive test of this person is known here",
+	"check the document; name the tube to discharge results that conflict. A result of a moment ago is on its way")
+
 // discharge is POST /v1/discharges. It records that a person has recovered from a positive test. The
-// result itself is unchanged, but no longer affects the code.
+// result itself is unchanged, but no longer affects the code. Without a tube, it covers all of their positives.
 func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
@@ -43,6 +46,9 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if bad := req.Source(&in.Source); bad != nil {
 		return bad
 	}
+	if in.Tube == "" && in.SampledAt == (web.Time{}) {
+		return h.recordRecovery(req, in, person)
+	}
 	found, readErr := req.FindingsIn(person, in.Tube, rest.TimeOr(in.SampledAt, 0), func(t *pb.Tube) bool {
 		return t.Outcome == pb.OutcomePositive || t.Conflict && MarksKnown(req.Snapshot, displaypb.Person(person))
 	})
@@ -53,10 +59,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if err := addDischargingOffice(req, in, person, test); err != nil {
 		return err
 	}
-	f := &displaypb.Discharged{
-		Person: displaypb.Person(person), Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0), Evidence: in.Evidence,
-		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
-	}
+	f := in.factOf(req, person, in.Tube, rest.TimeOr(in.SampledAt, 0))
 	var alreadyDischarged bool
 	switch {
 	case len(found) > 0: // store it under the swabbed document, so that it survives unlinking
@@ -92,12 +95,54 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	return req.SubmitOne(row)
 }
 
+func (in *dischargeInput) factOf(req *office.Request, document identity.Person, tube string, sampledAt int64) *displaypb.Discharged {
+	return &displaypb.Discharged{
+		Person: displaypb.Person(document), Tube: tube, SampledAt: sampledAt, Evidence: in.Evidence,
+		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
+	}
+}
+
+// recordRecovery discharges every positive that a person has now, in one decision. Each test gets a fact of its
+// own, so a positive that arrives afterwards still counts.
+func (h *Handler) recordRecovery(req *office.Request, in *dischargeInput, person identity.Person) error {
+	positives, err := req.Positives(person)
+	if err != nil {
+		return err
+	}
+	if len(positives) == 0 {
+		return errNoPositive
+	}
+	if err := addDischargingOffice(req, in, person, positives...); err != nil {
+		return err
+	}
+	var rows []office.Row
+	for _, t := range positives {
+		if core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf) {
+			continue
+		}
+		f := in.factOf(req, t.Person, t.Tube, t.SampledAt)
+		if MarksKnown(req.Snapshot, f.Person) {
+			limitDischarge(f, &t.Test, req.Visit.Enforced())
+		}
+		rows = append(rows, h.RowOf(f))
+	}
+	switch {
+	case len(rows) == 0:
+		return req.SubmitHeld(h.RowOf(in.factOf(req, positives[0].Person, positives[0].Tube, positives[0].SampledAt)))
+	case rows[0].Awaits():
+		return req.Propose(rows, req.DocumentFact(person, in.Document))
+	case len(rows) == 1:
+		return req.SubmitOne(rows[0])
+	}
+	return req.Submit(rows)
+}
+
 // addDischargingOffice adds the office that is responsible for a discharge to the request: the county in
 // which the person lives or was swabbed, or the province if that county is unknown.
-func addDischargingOffice(req *office.Request, in *dischargeInput, person identity.Person, test office.Finding) error {
+func addDischargingOffice(req *office.Request, in *dischargeInput, person identity.Person, tests ...office.Finding) error {
 	var swabbed []string
 	if req.Visit.Caller != nil { // without an access token, no office is checked
-		swabbed = req.Swabbed(person, test)
+		swabbed = req.Swabbed(person, tests...)
 	}
 	known, err := req.Concerns(person, in.Document, in.Source, swabbed...)
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/hex"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -440,44 +439,6 @@ func (c *Core) Matched(id displaypb.ID, read ReadShard) (people []identity.Perso
 		})
 	}
 	return people, err
-}
-
-// Residence returns the division where a person lives, or "" if it is unknown. It uses the newest
-// application, or else the newest row of a list in force. Waiting and withdrawn lists are ignored, so that
-// they give no office authority over the person. So are applications and rows that name no known county.
-func (c *Core) Residence(r machine.Reader, s *rules.State, p displaypb.Person) string {
-	return c.ResidenceAt(r, s, p, math.MaxInt64)
-}
-
-// ResidenceAt is Residence without the applications and the restrictions that begin after a moment.
-func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person, at int64) (division string) {
-	rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-		if a.At <= at && NamesCounty(a.Division) && c.Knows(a.Division) {
-			division = a.Division
-		}
-	})
-	if division != "" {
-		return division
-	}
-	return c.ListedResidenceAt(r, s, at)
-}
-
-// ListedResidenceAt is ResidenceAt for a person whose applications name no home.
-func (c *Core) ListedResidenceAt(r machine.Reader, s *rules.State, at int64) (division string) {
-	var newest int64
-	for i := range s.Held {
-		h := &s.Held[i]
-		if h.List == (displaypb.ID{}) || h.Fact.At <= newest {
-			continue
-		}
-		if at != math.MaxInt64 && Began(s, h) > at {
-			continue
-		}
-		if stated := rules.RowDivision(r, h); NamesCounty(stated) && c.Knows(stated) {
-			division, newest = stated, h.Fact.At
-		}
-	}
-	return division
 }
 
 // EachRow calls fn with each row of a list and its shard, until fn returns false. after is a cursor from

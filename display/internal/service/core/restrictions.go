@@ -51,6 +51,11 @@ func InForce(h *rules.Held, now int64) bool {
 	return h.ReleasedAt == 0 && now >= h.Fact.From && now < h.End()
 }
 
+// IsCase reports whether a cause says that the restricted person is infected.
+func IsCase(c displaypb.Cause) bool {
+	return c == displaypb.Confirmed || c == displaypb.Asymptomatic || c == displaypb.InitialPositive
+}
+
 // Began returns when a restriction began to colour the code. That is its stated start, or the time of the
 // first edition with that start if that is later. For example, a contact from 1 March that was first listed
 // on 3 March began on 3 March.

@@ -1,10 +1,18 @@
-// Package residence finds the division in which a person lives. The result is the same for each of the
-// person's linked documents.
+// Package residence has the rule that says where a person is. The first of these sources decides:
+//
+//  1. the newest application that the person, an officer or a real-name service has made;
+//  2. the address on an office's list;
+//  3. the place where the person was met, which is usually the place of a swab;
+//  4. the newest entry of a household register.
+//
+// A register says who exists, and a third of its people live elsewhere. It only adds the township if a
+// list or a swab has named its county. A list whose restriction has ended comes after a register.
+//
+// Pending and withdrawn lists are ignored, so that they give no office authority over a person. So are
+// addresses that name no known county.
 package residence
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"iter"
 	"math"
@@ -25,31 +33,16 @@ type Documents = iter.Seq2[identity.Person, *rules.State]
 // Home is where a person lives.
 type Home struct {
 	Division string          // "" if unknown
-	Document identity.Person // the document under which the division was stated
-	Since    int64           // the time of the application; 0 if the division comes from a list
+	Document identity.Person // the document under which the division is stored; zero for the place of a swab
+	Since    int64           // the time of the application or entry; 0 if the division comes from a list or a swab
 }
 
 // Latest is the time to pass to At for the current home.
 const Latest = math.MaxInt64
 
-// At returns a person's home at the given time. It uses the newest application up to then under any
-// document, or else a list's row. The higher document id breaks a tie.
-func At(c *core.Core, read Reader, all Documents, at int64) (best Home) {
-	for document, state := range all {
-		p, one := displaypb.Person(document), Home{Document: document}
-		rules.EachApplication(read(p), p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-			if a.At <= at && IsHome(c, a.Division) {
-				one.Division, one.Since = a.Division, a.At
-			}
-		})
-		if one.Division == "" && len(state.Held) > 0 {
-			one.Division = c.ListedResidenceAt(read(p), state, at)
-		}
-		if one.Division != "" && cmp.Or(cmp.Compare(one.Since, best.Since), bytes.Compare(one.Document[:], best.Document[:])) > 0 {
-			best = one
-		}
-	}
-	return best
+// At returns a person's home at the given time, for a caller who knows of no swab.
+func At(c *core.Core, read Reader, all Documents, at int64) Home {
+	return Read(c, read, all, at).Home("")
 }
 
 // IsHome reports whether a division can be a home: it is known, and is a county or lies within a county.

@@ -33,6 +33,12 @@ const (
 
 	CodeDivisionUnknown = "division_unknown"
 
+	CodeTownshipUnknown    = "township_unknown" // accepted; the resident is entered under the county
+	CodePhoneShortened     = "phone_shortened"  // accepted; only the first numbers of the cell are kept
+	CodeGuardianUnread     = "guardian_unread"  // accepted; the resident is entered without the guardian
+	CodeOwnApplication     = "own_application"  // accepted; the removed resident keeps their own application
+	CodeResidentRestricted = "resident_restricted"
+
 	CodeListClosed    = "list_closed"
 	CodeTerritory     = "out_of_territory"
 	CodeChanged       = "changed"            // accepted; something else was in force under the reference
@@ -89,6 +95,12 @@ var table = map[string]words{
 	CodeColourUnknown:      {"it is in force; the person's colour is not known, because their tests or restrictions cannot be read now", "look at GET /v1/record before telling them that they are free"},
 
 	CodeDivisionUnknown: {"the province has no county with this code; nothing was done", "correct the code; a new county or zone is known once it has an officer or approver"},
+
+	CodeTownshipUnknown:    {"the county has no township of this name, or several, so the person is entered without it", "write the township's name of today, or give its nine-digit code as the division, and send the row again"},
+	CodePhoneShortened:     {"the telephone cell has over 32 bytes, so only the whole numbers that fit are kept", "nothing needs to be done if the first number reaches the person"},
+	CodeGuardianUnread:     {"the guardian's document cannot be read, so the person is entered without a guardian", "correct the guardian's number, and send the row again"},
+	CodeOwnApplication:     {"the person has applied in this county, and a register does not remove an application: rounds still count them", "if they have moved, have them change their home; if they have died, withdraw the application with POST /v1/corrections"},
+	CodeResidentRestricted: {"the person is restricted or positive, and an office may need their name and telephone; they stay in the register", "send the row again when nothing colours their code"},
 
 	CodeListClosed:    {"the list takes no more rows: it is approved or withdrawn, or has waited for seven days", "open its next version with POST /v1/lists, under the same reference"},
 	CodeTerritory:     {"the person lives outside the territory of the list", "hand the row to the division where the person lives"},

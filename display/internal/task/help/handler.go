@@ -105,7 +105,8 @@ func (h handler) divisionOf(req *office.Request, p identity.Person, doc *identit
 	if err != nil {
 		return "", err
 	}
-	home, err := req.ResidenceAt(p, math.MaxInt64) // help goes to where they are now
+	known, err := req.SourcesAt(p, math.MaxInt64) // help goes to where they are now
+	home := known.Home(county).Division
 	if roster.SameProvince(home, h.Division) {
 		county = core.County(home)
 	}

@@ -132,6 +132,8 @@ const (
 	KindHelp     = "help"     // somebody asks for medicine, food or care
 	KindOutside  = "outside"  // a measure or positive of another province colours somebody here
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list
+
+	KindNonresident = "nonresident" // somebody whom another county calls has had a positive swab here
 )
 
 // counted returns the task's contribution to a Count.

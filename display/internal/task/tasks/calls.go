@@ -18,9 +18,9 @@ type calls struct {
 	store  *taskstore.Store
 }
 
-// applyActs sets a stored task's queue, deadline, Closed and Gates from the acts in t. A task that is done
-// is closed, except that a member of a pool is called again if their retest is late or gave no usable
-// result.
+// applyActs sets a stored task's queue, deadline and Closed from the acts in t, and adds to its Gates. A task that
+// is done is closed, except that a member of a pool is called again if their retest is late or gave no
+// usable result.
 func applyActs(task *taskstore.Task, t *rules.Task) {
 	acts := summarize(t)
 	if untouched := t.DoneAt == 0 && t.Division == ""; untouched {
@@ -37,7 +37,11 @@ func applyActs(task *taskstore.Task, t *rules.Task) {
 	}
 	task.Position.Due, task.Closed = since+callWithin.Milliseconds(), done && !awaitsRetest
 	if task.Queue.Kind != KindStray {
-		task.Gates = slices.Compact(append([]string{task.Home, cmp.Or(task.Lives, task.Home)}, acts.HandedTo...))
+		for _, division := range append([]string{task.Home, task.Lives}, acts.HandedTo...) {
+			if division != "" && !slices.Contains(task.Gates, division) {
+				task.Gates = append(task.Gates, division)
+			}
+		}
 	}
 }
 

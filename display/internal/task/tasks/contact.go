@@ -25,6 +25,7 @@ type Contact struct {
 	Notes []note `json:"notes"`          // from officers' acts
 
 	Document   identity.Document `json:"document,omitzero"`    // only in the task of a tube
+	Doubtful   bool              `json:"doubtful,omitempty"`   // the document's number cannot be right
 	SwabPhone  string            `json:"swab_phone,omitempty"` // given with the swab, if it differs from Phone
 	Guardian   *guardian         `json:"guardian,omitempty"`
 	Incomplete bool              `json:"incomplete,omitempty"` // what was given with swabs could not be read
@@ -82,6 +83,7 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	if task.isAboutSwab() {
 		out.Document = document
 		unread = h.addSwab(snap, &out, identity.Person(acts.Person), task.Details.Tube)
+		out.Doubtful = rest.Doubtful(&out.Document)
 	}
 	guardians := guardiansOf(snap, identity.Person(acts.Person), cmp.Or(out.Document, document))
 	out.disclose(response, why)

@@ -145,9 +145,9 @@ func (h *Handler) KnowsPositives() bool {
 }
 
 // Positives returns the people of a division whose own or pooled test is positive or in conflict, whether or
-// not they were called, and the people of each Lister. People may repeat. A person belongs to their home at
-// the time of the test, their home now, and each division to which their task was handed on. unread is the
-// number of positive tubes in the whole province whose people are not known yet.
+// not they were called, and the people of each Lister. People may repeat. A person belongs to the county of
+// the swab, their home at the time of the test, their home now, and each division to which their task was
+// handed on. unread is the number of positive tubes in the whole province whose people are not known yet.
 func (h *Handler) Positives(division string) (people []displaypb.Person, unread int, err error) {
 	wanted := func(home string) bool { return colour.Meet(home, division) && !synthetic.Hidden(home, division) }
 	for _, l := range h.listers {

@@ -43,7 +43,7 @@ func (p *tubeReader) taskOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalua
 	}
 	person, test, tube := displaypb.Person(swab.Person), &e.Input.Tests[at], &e.Person.Tubes[at]
 	lifted := liftedIn(e.States(), tube)
-	reported := max(test.Reported, tube.Outlives+1) // a swab that came after an erasure is not hidden with it
+	reported := beginningOf(test, tube)
 	if lifted != "" {
 		reported = max(reported, r.ReportedAt)
 	}
@@ -73,9 +73,15 @@ func (p *tubeReader) taskOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evalua
 			return nil, err
 		}
 	}
+	if place := p.knownPlaceOf(swab); place != "" {
+		task.Gates = []string{core.County(place)}
+	}
 	applyActs(task, acts)
 	return task, nil
 }
+
+// beginningOf returns when a test's task begins. A swab that came after an erasure is not hidden with it.
+func beginningOf(test *colour.Test, tube *pb.Tube) int64 { return max(test.Reported, tube.Outlives+1) }
 
 // findingOf returns the index of a swab among its person's tests, or -1 unless the test is positive or
 // in conflict. A person can be in a tube under two documents; the test that decides is preferred.
@@ -97,26 +103,42 @@ func findingOf(swab *pb.Swab, e *code.Evaluation) int {
 }
 
 // homesOf returns the division that must call a person, and where the person lives today, which may be "".
-// As for appeals and discharges, home is where they lived at colouredAt, when their code changed colour, or
-// else where they were swabbed.
+// As for appeals and discharges, home is where package residence places them at colouredAt, when their code
+// changed colour.
 func (p *tubeReader) homesOf(snap *office.Snapshot, swab *pb.Swab, e *code.Evaluation, colouredAt int64) (home, today string, err error) {
+	var then residence.Sources
+	if today = p.sourcesAt(snap, e, residence.Latest).Home("").Division; today != "" {
+		then = p.sourcesAt(snap, e, colouredAt)
+	}
 	var own *rules.State
-	var then string
-	for document, state := range e.States() {
-		own = cmp.Or(own, state)
-		id := displaypb.Person(document)
-		shard := snap.Tx.Reader(id)
-		if lives := p.Residence(shard, state, id); lives != "" {
-			today, then = cmp.Or(today, lives), cmp.Or(then, p.ResidenceAt(shard, state, id, colouredAt))
-		}
+	for _, own = range e.States() {
+		break
 	}
 	fallback := p.fallbackHome(swab, own, snap.At)
-	if roster.SameProvince(then, fallback) {
-		return then, today, nil
+	home = then.Home(p.knownPlaceOf(swab)).Division
+	if isStored := len(then.Homes()) > 0; isStored && roster.SameProvince(home, fallback) {
+		return home, today, nil
 	}
 	who := displaypb.Person(e.Who)
 	home, err = roster.HomeAt(p.Core, snap.Tx.Reader(who), own, who, colouredAt, fallback)
 	return home, today, err
+}
+
+// sourcesAt is Snapshot.SourcesAt for an evaluated person.
+func (p *tubeReader) sourcesAt(snap *office.Snapshot, e *code.Evaluation, at int64) (known residence.Sources) {
+	for document, state := range e.States() {
+		id := displaypb.Person(document)
+		known.AddLinked(residence.Of(p.Core, snap.Tx.Reader(id), state, id, at))
+	}
+	return known
+}
+
+// knownPlaceOf returns where a swab was taken, or "" unless that lies in a known county.
+func (p *tubeReader) knownPlaceOf(swab *pb.Swab) string {
+	if place := p.placeOf(swab); residence.IsHome(p.Core, place) {
+		return place
+	}
+	return ""
 }
 
 // fallbackHome returns where a swab was taken. If that county is unknown, it returns a county that
@@ -228,6 +250,11 @@ func calledBefore(snap *office.Snapshot, e *code.Evaluation, at int) (*taskstore
 
 func isOwnPositive(t *colour.Test) bool { return t.Single && t.Outcome == colour.OutcomePositive }
 
+// coloursAsCase reports whether a test is the person's own positive, and still colours the code.
+func coloursAsCase(e *code.Evaluation, t *colour.Test) bool {
+	return isOwnPositive(t) && !t.Discharged && e.Input.Now-t.Sampled < positiveLasts(e)
+}
+
 // positiveLasts returns how long after its swab a positive colours the code, in milliseconds.
 func positiveLasts(e *code.Evaluation) int64 {
 	return int64(e.Rules.Positive.Hours) * time.Hour.Milliseconds()
@@ -245,9 +272,7 @@ func decides(e *code.Evaluation, at int) bool {
 	switch e.Verdict.Status {
 	case colour.StatusPositive:
 		for i := range slices.Backward(e.Input.Tests) {
-			t := &e.Input.Tests[i]
-			stillColours := !t.Discharged && e.Input.Now-t.Sampled < positiveLasts(e)
-			if isOwnPositive(t) && stillColours {
+			if t := &e.Input.Tests[i]; coloursAsCase(e, t) {
 				return t == test
 			}
 		}

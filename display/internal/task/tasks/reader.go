@@ -81,13 +81,17 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		r.watch(swab, e)
 		r.enterBySwab(stateOfSwab(swab, e), p.placeOf(swab))
 		r.behind = r.behind || !e.Covers(followed)
-		task, err := p.taskOf(snap, swab, e, r)
-		failed = cmp.Or(failed, err)
-		if task != nil && task.Since > p.Erased(task.Position.Person) { // a middle store may not have the erasure yet
-			r.add(task)
+		call, callErr := p.taskOf(snap, swab, e, r)
+		nonresident, err := p.nonresidentTask(snap, swab, e, call)
+		failed = cmp.Or(failed, callErr, err)
+		for _, task := range [...]*taskstore.Task{call, nonresident} {
+			if task != nil && task.Since > p.Erased(task.Position.Person) { // a middle store may not have the erasure yet
+				r.add(task)
+			}
 		}
 	})
 	for _, r := range readings {
+		r.dropNeedlessNonresidents()
 		r.finish(wave)
 		enterByTasks(r.Tube, r.now)
 	}

@@ -77,11 +77,15 @@ func (r *reading) enterBySwab(state, division string) {
 // enterByTasks gives a tube with tasks the state and division of its most pressing task. It schedules a read for
 // when a task begins, which changes the state.
 func enterByTasks(tube *taskstore.Tube, now int64) {
+	entered := false
 	for i := range tube.Tasks {
 		stored := &tube.Tasks[i]
+		if stored.Queue.Kind == KindNonresident { // the tube counts for the county that calls
+			continue
+		}
 		task := queuedTask(stored.Queue, stored.Position)
-		if entry := entryOf(&task, stored.Closed, tube.ReportedAt, now); i == 0 || comparePressing(entry, tube.Entry) < 0 {
-			tube.Entry = entry
+		if entry := entryOf(&task, stored.Closed, tube.ReportedAt, now); !entered || comparePressing(entry, tube.Entry) < 0 {
+			tube.Entry, entered = entry, true
 		}
 		if task.Since > now {
 			tube.NextRead = min(tube.NextRead, task.Since)

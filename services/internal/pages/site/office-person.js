@@ -90,12 +90,22 @@ const heldRestriction = ({ person, restriction: r }, record) => ui.el("div", { c
 // findingOf is the reason that a test gives and a discharge ends, if any.
 const findingOf = (test) => test.outcome === "conflict" ? "results_conflict" : test.outcome === "positive" && isSingle(test) && "positive";
 
-const heldPositive = ({ person, at, test }, record) => ui.el("div", { class: "held" },
-  ui.el("h3", {}, reasonWord(findingOf(test))), heldUnder({ person }, record), ui.el("p", {}, ui.t("tubeOf", test.tube, ui.when(at))),
-  decision({
-    label: ui.t("discharge"), fields: { evidence: input("dischargeWhy"), approver: approverField() },
-    run: (values) => writeToBoth("/v1/discharges", signed(Object.assign(partyOf(person), { tube: test.tube, sampled_at: at }, values))),
-  }));
+// heldFinding offers one discharge for some tests of one reason. Several are a recovery, which names no tube.
+function heldFinding(tests, record) {
+  const { person, at, test } = tests[0], which = tests.length === 1 && { tube: test.tube, sampled_at: at };
+  return ui.el("div", { class: "held" }, ui.el("h3", {}, reasonWord(findingOf(test))),
+    tests.map((e) => [heldUnder({ person: e.person }, record), ui.el("p", {}, ui.t("tubeOf", e.test.tube, ui.when(e.at)))]),
+    decision({
+      label: ui.t("discharge"), fields: { evidence: input("dischargeWhy"), approver: approverField() },
+      run: (values) => writeToBoth("/v1/discharges", signed(Object.assign(partyOf(person), which, values))),
+    }));
+}
+
+function heldFindings(record) {
+  const colouring = record.entries.filter((e) => e.test && !e.test.discharged && record.code.reasons.some((r) => r.code === findingOf(e.test)));
+  const positives = colouring.filter((e) => e.test.outcome === "positive"), conflicts = colouring.filter((e) => e.test.outcome === "conflict");
+  return [positives, ...conflicts.map((e) => [e])].filter((tests) => tests.length).map((tests) => heldFinding(tests, record));
+}
 
 // stillColours reports whether a declaration counts: its reason says how long one lasts.
 const stillColours = (code, { at, declaration }) => code.reasons.some((r) => declaration[r.code.replace(/^declared_/, "")] &&
@@ -112,7 +122,7 @@ views.person = async () => {
   if (!shownPerson) return [];
   const record = await read("/v1/record", { person: shownPerson, lang: apiLang() }), code = record.code, entries = record.entries;
   const held = entries.filter((e) => e.restriction && /^(in_force|not_begun)$/.test(e.restriction.state)).map((e) => heldRestriction(e, record))
-    .concat(entries.filter((e) => e.test && !e.test.discharged && code.reasons.some((r) => r.code === findingOf(e.test))).map((e) => heldPositive(e, record)))
+    .concat(heldFindings(record))
     .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map((e) => heldDeclaration(e, record)))
     .concat(heldMeasures(record));
   const appeals = entries.map((e) => e.appeal).filter((a) => a && a.state === "open"), waiting = appeals.length && await waitingAnswers();

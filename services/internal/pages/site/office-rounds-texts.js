@@ -10,7 +10,7 @@ Object.assign(TEXTS.zh, {
   excuse: "登记免检", excuseHint: "只对本轮有效。隔离中和刚接种疫苗的人不用登记。", excusedNumbers: "证件号码（多人用逗号分开）", nthPerson: (n) => `第 ${n} 人：`, theOthers: "其余：",
   endRound: "取消本轮", endRoundHint: "取消后没有人算作漏检。已生效的名单须另行撤回。",
   roundStates: { announced: "尚未开始", open: "进行中", uploading: "已截止，等待上传", closed: "已截止，可生成名单", past: "已结束", ended: "已取消" },
-  standings: { due: "未检", tested: "已采样", tested_late: "截止后补检", excused: "免检", isolated: "隔离管控中", vaccinated: "刚接种疫苗", moved_in: "开始后迁入", unplaced: "乡镇不详", unknown: "暂时查不到", listed: "其他单位已列入" },
+  standings: { due: "未检", tested: "已采样", tested_late: "截止后补检", excused: "免检", isolated: "隔离管控中", vaccinated: "刚接种疫苗", moved_in: "开始后迁入", elsewhere: "上次在外地采样", unplaced: "乡镇不详", unknown: "暂时查不到", listed: "其他单位已列入" },
 });
 Object.assign(TEXTS.zh.proposedKinds, { round: "发起区域检测", round_end: "取消区域检测", round_excuse: "本轮免检" });
 Object.assign(TEXTS.zh.refusals, {
@@ -31,7 +31,7 @@ Object.assign(TEXTS.en, {
   excuse: "Excuse", excuseHint: "For this round alone. People in isolation or with a fresh dose need none.", excusedNumbers: "Numbers of documents, with commas", nthPerson: (n) => `Person ${n}: `, theOthers: "The others: ",
   endRound: "Call it off", endRoundHint: "Nobody has missed it then. A list in force has to be withdrawn by itself.",
   roundStates: { announced: "Announced", open: "Open", uploading: "Closed, uploads awaited", closed: "Closed, can be listed", past: "Past", ended: "Called off" },
-  standings: { due: "Due", tested: "Swabbed", tested_late: "Swabbed late", excused: "Excused", isolated: "In isolation", vaccinated: "Just vaccinated", moved_in: "Moved in", unplaced: "Township unknown", unknown: "Cannot be read", listed: "Listed by another office" },
+  standings: { due: "Due", tested: "Swabbed", tested_late: "Swabbed late", excused: "Excused", isolated: "In isolation", vaccinated: "Just vaccinated", moved_in: "Moved in", elsewhere: "Last swabbed elsewhere", unplaced: "Township unknown", unknown: "Cannot be read", listed: "Listed by another office" },
 });
 Object.assign(TEXTS.en.proposedKinds, { round: "Call a round of tests", round_end: "Call a round off", round_excuse: "Excuse from a round" });
 Object.assign(TEXTS.en.refusals, {

@@ -1,7 +1,7 @@
 // Rounds of tests: calling one, how far it has come, excuses, and the list of those who missed it.
 "use strict";
 
-const STANDINGS = ["due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown", "listed"];
+const STANDINGS = ["due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "elsewhere", "unplaced", "unknown", "listed"];
 
 const roundState = (r) => ui.tag({ open: "good", announced: "info", uploading: "info", closed: "warn" }[r.state], word("roundStates", r.state));
 const roundPlaces = (r) => r.divisions.map(placeName).join(ui.t("comma"));

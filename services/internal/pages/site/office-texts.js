@@ -78,7 +78,7 @@ Object.assign(TEXTS.zh, {
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
     positive: "核酸阳性", pool: "混管阳性", stray: "阳性归属待核查", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
-    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", arrival: "来返报备", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
+    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", nonresident: "外区县居民在本地检出阳性", arrival: "来返报备", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
   },
   needs: {
     medicine: "需要药品", food: "需要食物", care: "需要照护",
@@ -281,7 +281,7 @@ Object.assign(TEXTS.zh, {
   },
   workKinds: {
     appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", helps: "居民求助",
-    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控", arrivals: "来返报备",
+    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控", nonresidents: "外区县居民阳性", arrivals: "来返报备",
   },
   // Rules.
   ruleSets: "现行和历次规则", version: "版本", whatChanged: "改动", builtIn: "初始规则", takeBack: "撤回这套规则",
@@ -425,7 +425,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    stray: "Whose is this positive?", spared: "Released, and restricted again", softened: "May be milder than was meant", outside: "Found in another province", arrival: "Arrival", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    stray: "Whose is this positive?", spared: "Released, and restricted again", softened: "May be milder than was meant", outside: "Found in another province", nonresident: "Positive here, lives elsewhere", arrival: "Arrival", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",
@@ -637,7 +637,7 @@ Object.assign(TEXTS.en, {
   },
   workKinds: {
     appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", helps: "Requests for help",
-    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted again", softeneds: "Softened unseen", outsides: "From other provinces", arrivals: "Arrivals",
+    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted again", softeneds: "Softened unseen", outsides: "From other provinces", nonresidents: "Positive non-residents", arrivals: "Arrivals",
   },
   // Rules.
   ruleSets: "Rules now and before", version: "Version", whatChanged: "What changed", builtIn: "The first rules", takeBack: "Take these rules back",

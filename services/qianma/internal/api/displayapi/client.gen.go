@@ -1784,6 +1784,7 @@ type Task = string
 // - `lead`: identify the person behind a telephone number.
 // - `positive`: a person's single tube is positive.
 // - `pool`: a person in a positive pool needs a single test.
+// - `nonresident`: somebody whom another county calls has had a positive swab here.
 // - `stray`: it is unclear whom a tube's positive result belongs to.
 // - `handover`: another county has restricted or transferred a local resident.
 // - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
@@ -1820,6 +1821,7 @@ type TaskRow struct {
 	// - `lead`: identify the person behind a telephone number.
 	// - `positive`: a person's single tube is positive.
 	// - `pool`: a person in a positive pool needs a single test.
+	// - `nonresident`: somebody whom another county calls has had a positive swab here.
 	// - `stray`: it is unclear whom a tube's positive result belongs to.
 	// - `handover`: another county has restricted or transferred a local resident.
 	// - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
@@ -1933,7 +1935,7 @@ type Turnout struct {
 	// Cleared Only from the `missed` route: the list and person of each row that is not yet in force and whose person is no longer due.
 	Cleared []struct{ List, Person string } `json:"cleared,omitzero"`
 
-	// Counts The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due. Only people whose home is known from an application, a household register or a list are counted.
+	// Counts The number of people by township, and then by status: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, elsewhere, listed, due. Only people whose home is known from an application, a household register or a list are counted.
 	Counts map[string]map[string]int `json:"counts"`
 
 	// List Only from the `missed` route: the body for POST /v1/lists.

@@ -14,7 +14,7 @@ import (
 	"qianma/services/qianma/internal/cli/term"
 )
 
-var standings = []string{"due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown", "listed"}
+var standings = []string{"due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "elsewhere", "unplaced", "unknown", "listed"}
 
 // readTurnout adds up all pages.
 func readTurnout(pageAfter func(cursor string) (displayapi.Turnout, error)) (*displayapi.Turnout, error) {

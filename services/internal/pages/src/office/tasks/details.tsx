@@ -52,7 +52,9 @@ export async function taskDetails(task: Task): Promise<Node> {
         <p id="doubleClaim" class="notice" role="alert">
           {lost ? contact : null}
         </p>
-        {!lost && <Classic build={() => [factsOf(task, contact, request), notesOf(contact), formsOf(task)]} />}
+        {!lost && (
+          <Classic build={() => [factsOf(task, contact, request), moveFormOf(task, contact), notesOf(contact), formsOf(task)]} />
+        )}
       </section>
     </>,
   );
@@ -73,6 +75,8 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
   return ui.facts([
     who && [ui.t("who"), who],
     card && [word("documentKinds", card.kind), dotted(card.country, card.number)],
+    contact.doubtful && [ui.t("note"), ui.tag("bad", t.doubtfulNumber)],
+    task.kind === "nonresident" && [ui.t("note"), t.calledElsewhere],
     !isAboutNobody(task) && [ui.t("telephone"), telephone({ phone }) || noTelephone],
     guardian && [t.guardian, [guardian.name, " ", telephone(guardian)]],
     contact.incomplete && [ui.t("note"), ui.tag("warn", t.contactIncomplete)],
@@ -90,6 +94,18 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
     [ui.t("handledIn"), placeName(task.division)],
     [ui.t("due"), dueCell(task.due, task.overdue)],
   ]);
+}
+
+/** Moves a swab with a mistyped number to its owner, with the name and telephone that were given for it. */
+function moveFormOf(task: Task, contact: Contact): Node | undefined {
+  if (!contact.doubtful) return;
+  const move = ({ kind, number, country }: Values) => {
+    const phone = contact.swab_phone ?? contact.phone;
+    const rebind = { document: documentOf(kind, number, country), sampled_at: task.sampled_at, name: contact.name, phone };
+    const correction = { tube: task.tube, document: contact.document, rebind, reason: t.numberMistyped, operator: me.operator };
+    return writeToBoth("/v1/corrections", correction, "nucleic");
+  };
+  return decision({ id: "moveSwab", label: t.moveSwab, kind: "main", fields: documentFields(), run: move });
 }
 
 const notesOf = ({ notes }: Contact) =>

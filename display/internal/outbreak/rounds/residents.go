@@ -1,0 +1,166 @@
+package rounds
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approval/office"
+	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
+	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// resident is what a walk keeps of an evaluated person, until it knows where they are.
+type resident struct {
+	person   identity.Person
+	known    residence.Sources
+	homes    []possibleHome // those that concern the walk
+	pending  []listed       // their rows on the office's pending list for the round
+	lastSwab swab           // zero unless its place matters
+}
+
+type possibleHome struct {
+	residence.Home
+	status standing // if the person is there
+}
+
+type swab struct {
+	tube      string
+	sampledAt int64
+}
+
+// take counts a person, or leaves that to placeBySwabs.
+func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
+	one := resident{person: e.Who}
+	if w.listing {
+		one.pending = w.pendingRows(who, e)
+	}
+	if w.mayLiveHere(who) {
+		one.known = residence.Read(w.Core, w.tx.Reader, e.States(), latest)
+		one.homes = w.possibleHomes(one.known, e)
+	}
+	swabMatters := len(one.homes) > 0 && (one.homes[0].status == due || len(one.known.Homes()) > 1)
+	if swabMatters && one.known.IsOnlyRegistered() {
+		one.lastSwab = lastSwabOf(e)
+	}
+	if one.lastSwab != (swab{}) {
+		w.awaiting = append(w.awaiting, one)
+	} else {
+		w.count(&one, w.locate(&one, ""))
+	}
+}
+
+func (w *walk) pendingRows(who *rules.Entry, e *code.Evaluation) (rows []listed) {
+	for _, state := range e.States() {
+		for i := range state.Waiting {
+			row := &state.Waiting[i]
+			onOwnList := row.Fact.Source == w.division && row.Fact.Reference == w.round.reference()
+			if onOwnList && row.Fact.Person == who.Person {
+				rows = append(rows, listed{row.List.String(), e.Who.String()})
+			}
+		}
+	}
+	return slices.Compact(rows)
+}
+
+// possibleHomes returns a person's standing in each of their homes that concerns the walk. A person with linked
+// documents is counted once, under the document that gives their home.
+func (w *walk) possibleHomes(known residence.Sources, e *code.Evaluation) (homes []possibleHome) {
+	for _, home := range known.Homes() {
+		if home.Document != e.Who || !w.concerns(home.Division) {
+			continue
+		}
+		e.Judge(w.now, w.Division, "")
+		status := w.round.standingOf(w.Core, w.outbreaks, w.tx.Reader, e, home)
+		if status == due && w.listing && w.round.isListedByOtherOffice(w.Core, w.division, e) {
+			status = listedElsewhere
+		}
+		homes, w.asOf = append(homes, possibleHome{home, status}), min(w.asOf, e.RecordsAsOf())
+	}
+	return homes
+}
+
+// lastSwabOf returns a person's newest swab in this province, or zero.
+func lastSwabOf(e *code.Evaluation) swab {
+	for i := range e.Input.Tests {
+		if t := &e.Person.Tubes[i]; !core.IsOutside(t.Tube) {
+			return swab{strings.Clone(t.Tube), t.SampledAt}
+		}
+	}
+	return swab{}
+}
+
+// placeBySwabs asks where the awaiting people were last swabbed, and counts them. If nucleic does not answer,
+// none of them is due.
+func (w *walk) placeBySwabs(ctx context.Context) {
+	for some := range slices.Chunk(w.awaiting, pb.MaxSwabTubes) {
+		var tubes []pb.Positive
+		for i := range some {
+			tubes = append(tubes, pb.Positive{Tube: some[i].lastSwab.tube})
+		}
+		slices.SortFunc(tubes, func(a, b pb.Positive) int { return strings.Compare(a.Tube, b.Tube) }) // nucleic reads sorted tubes faster
+		swabs, err := w.Source.Swabs(ctx, slices.Compact(tubes))
+		places := map[swab]string{}
+		for i := range swabs {
+			if s := &swabs[i]; residence.IsHome(w.Core, s.Division) {
+				places[swab{s.Tube, s.SampledAt}] = s.Division
+			}
+		}
+		for i := range some {
+			home := w.locate(&some[i], places[some[i].lastSwab])
+			if err != nil && home.status == due {
+				home.status = unknown
+			}
+			w.count(&some[i], home)
+		}
+	}
+	w.awaiting = w.awaiting[:0]
+}
+
+// locate returns the home under which the walk counts a person, or zero. A swab alone makes nobody a resident,
+// so somebody who was swabbed in a county without an entry for them is counted under their register.
+func (w *walk) locate(one *resident, swabbedIn string) possibleHome {
+	home := one.known.Home(swabbedIn)
+	bySwabAlone := home.Document == identity.Person{}
+	if bySwabAlone {
+		home = one.known.Home("")
+	}
+	i := slices.IndexFunc(one.homes, func(h possibleHome) bool { return h.Home == home })
+	switch {
+	case i < 0:
+		return possibleHome{}
+	case bySwabAlone && one.homes[i].status == due && !w.round.meets(core.County(swabbedIn)):
+		return possibleHome{home, elsewhere}
+	}
+	return one.homes[i]
+}
+
+// count adds a person to the page. It also reports a person who is on the office's pending list but is not due:
+// in Unread if their standing is unknown, and otherwise in Cleared.
+func (w *walk) count(one *resident, home possibleHome) {
+	switch home.status {
+	case due:
+		if w.names {
+			document := displaypb.Person(one.person)
+			name, number := w.Masked(w.tx.Reader(document), document)
+			w.People, w.named = append(w.People, owing{one.person.String(), office.Masked{Name: name, Number: number}, home.Division}), append(w.named, one.person)
+		}
+	case unknown:
+		w.Unread = append(w.Unread, one.pending...)
+	default:
+		w.Cleared = append(w.Cleared, one.pending...)
+	}
+	if home.status == "" {
+		return
+	}
+	township := home.Division[:min(len(home.Division), townshipDigits)]
+	if w.Counts[township] == nil {
+		w.Counts[township] = map[standing]int{}
+	}
+	w.Counts[township][home.status]++
+}

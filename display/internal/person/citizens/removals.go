@@ -1,0 +1,192 @@
+package citizens
+
+import (
+	"cmp"
+	"slices"
+
+	"qianma/cluster/divisions"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approval/office"
+	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
+	"qianma/display/internal/service/rest"
+	"qianma/display/internal/store/stored"
+	"qianma/display/rules"
+)
+
+// action is what a row of a register does.
+type action string
+
+const (
+	enter   action = ""
+	remove  action = "remove"  // withdraws all entries that the row's county has made for a person
+	undo    action = "undo"    // withdraws one entry, so that the previous entry counts again
+	restore action = "restore" // brings back one entry that was withdrawn
+)
+
+// withdrawalReasons are stored with the corrections. By these texts, qianma upload undo tells a removal from other corrections.
+var withdrawalReasons = map[action]string{
+	remove: "removed from the household register",
+	undo:   "the upload of a household register was undone",
+}
+
+// anonymousClerk is the operator of a removal that came without an access token.
+const anonymousClerk = "household register"
+
+var errResidentAction = rest.Invalid("the row's action is unknown, or does not go with its other fields",
+	"enter a person by document, without an action; send remove with a document or person, and undo or restore also with an entry")
+
+func (in *resident) withdraws() bool { return in.Action == remove || in.Action == undo }
+
+// entry is an application that came from a household register.
+type entry struct {
+	*displaypb.CitizenApplied
+	id        displaypb.ID
+	withdrawn bool
+}
+
+// entriesOf returns a person's entries within a division, the oldest first.
+func entriesOf(c *core.Core, r machine.Reader, p displaypb.Person, division string) (entries []entry) {
+	record, prefix := stored.RecordOf(r, p), stored.CitizenPrefix(p)
+	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
+		f, _ := displaypb.Decode(slices.Clone(value))
+		if a, ok := f.(*displaypb.CitizenApplied); ok && colour.Within(a.Division, division) && residence.IsEntry(c, a) {
+			id := displaypb.ID(key[len(key)-len(displaypb.ID{}):])
+			entries = append(entries, entry{a, id, record.Has(stored.TagWithdrawn, id[:])})
+		}
+		return true
+	})
+	return entries
+}
+
+// amend returns the row for any action but enter.
+func (b *register) amend(req *office.Request, in *resident) office.Row {
+	namesEntry := in.Action == undo || in.Action == restore
+	if !namesEntry && in.Action != remove || namesEntry != (in.Entry != "") {
+		return office.Refused(errResidentAction)
+	}
+	var bad *problem.Problem
+	if in.person, _, bad = b.Identify(&rest.Who{Document: in.Document, Person: in.Person}); bad != nil {
+		return office.Refused(bad)
+	}
+	if in.Division != "" && !rules.IsDivision(in.Division) {
+		return office.Refused(rest.Explain(rules.CodeDivision))
+	}
+	if namesEntry {
+		return b.amendEntry(req, in)
+	}
+	return b.remove(req, in)
+}
+
+// remove returns the row that withdraws a person's entries in the row's county.
+func (b *register) remove(req *office.Request, in *resident) office.Row {
+	home, bad := b.homeOf(req, in)
+	if bad != nil {
+		return office.Refused(bad)
+	}
+	person, county := displaypb.Person(in.person), core.County(home)
+	shard := req.Tx.Reader(person)
+	if own, _, ok := rules.Citizen(shard, person); ok && core.County(own.Division) == county && !residence.IsEntry(b.Core, own) {
+		b.staying = append(b.staying, in)
+	}
+	entries := entriesOf(b.Core, shard, person, county)
+	if len(entries) == 0 {
+		return office.Held()
+	}
+	standing := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.withdrawn })
+	if len(standing) == 0 {
+		return b.withdrawal(req, in, entries[len(entries)-1:])
+	}
+	current := standing[len(standing)-1]
+	if inOtherTownship(current.Division, home) { // the person has moved within the county
+		return office.Held()
+	}
+	if bad := req.Visit.Over(current.Division); bad != nil {
+		return office.Refused(bad)
+	}
+	return b.withdrawal(req, in, standing)
+}
+
+func inOtherTownship(a, b string) bool {
+	first, firstNamed := divisions.Code(a).Township()
+	second, secondNamed := divisions.Code(b).Township()
+	return firstNamed && secondNamed && first != second
+}
+
+// withdrawal returns the corrections of some entries as one row. An entry that is withdrawn already gives a
+// duplicate with a receipt, which tells the uploader whether both carriers have the withdrawal.
+func (b *register) withdrawal(req *office.Request, in *resident, entries []entry) office.Row {
+	operator, _ := req.Visit.Operator("")
+	var rows []office.Row
+	for _, e := range entries {
+		rows = append(rows, b.RowOf(&displaypb.Corrected{
+			Person: e.Person, Target: e.id, Operator: cmp.Or(operator, anonymousClerk), Reason: withdrawalReasons[in.Action], At: req.At,
+		}))
+	}
+	if !entries[0].withdrawn {
+		b.changed = append(b.changed, in)
+	}
+	rows[0].More = rows[1:]
+	return rows[0]
+}
+
+// amendEntry returns the row that undoes or restores one entry. It leaves alone an application of any other
+// origin, since the sender cannot tell the two apart.
+func (b *register) amendEntry(req *office.Request, in *resident) office.Row {
+	id, err := displaypb.ParseID(in.Entry)
+	if err != nil {
+		return office.Refused(rest.Explain(rest.CodeInvalidFact))
+	}
+	person := displaypb.Person(in.person)
+	entries := entriesOf(b.Core, req.Tx.Reader(person), person, in.Division)
+	i := slices.IndexFunc(entries, func(e entry) bool { return e.id == id })
+	if i < 0 {
+		return office.Held()
+	}
+	named := entries[i]
+	if bad := req.Visit.Over(named.Division); bad != nil {
+		return office.Refused(bad)
+	}
+	switch {
+	case in.Action == undo:
+		return b.withdrawal(req, in, entries[i:i+1])
+	case !named.withdrawn:
+		return office.Held()
+	case b.Erased(person) > 0:
+		return office.Refused(errResidentErased)
+	}
+	// A withdrawal is final, so a copy takes the entry's place in time. A repeat makes the same copy.
+	restored := *named.CitizenApplied
+	restored.At++
+	isCopy := func(e entry) bool { return e.At == restored.At && slices.Equal(e.Sealed, restored.Sealed) }
+	if in.isNew = !slices.ContainsFunc(entries, isCopy); in.isNew {
+		b.changed = append(b.changed, in)
+	}
+	return b.RowOf(&restored)
+}
+
+// keepEntered cancels the removal of anybody whom another row of the request enters. A register has both rows
+// for a person who has moved away and come back.
+func (b *register) keepEntered() {
+	b.changed = slices.DeleteFunc(b.changed, func(in *resident) bool {
+		cancelled := in.Action == remove && b.first[in.person] != nil
+		if cancelled {
+			b.rows[in.index] = office.Held()
+		}
+		return cancelled
+	})
+}
+
+// warnOfStaying puts a warning on each removal of somebody who has applied in the county. A response lists no
+// duplicates, so the row counts as accepted even if the register had no entry to withdraw.
+func (b *register) warnOfStaying(outcomes []web.Outcome) {
+	for _, in := range b.staying {
+		if out := outcomes[in.index]; out.Problem == nil && out.Status != machine.Rejected {
+			outcomes[in.index] = web.Outcome{Status: machine.Accepted, Code: rest.CodeOwnApplication}
+		}
+	}
+}
