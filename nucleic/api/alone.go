@@ -73,7 +73,9 @@ func (c *aloneCheck) mark(r *http.Request, rows []row, outcomes []web.Outcome) e
 				}
 			})
 			for _, i := range part {
-				if s := swabs[i]; c.reachesOthers(rules.ReadLabel(view, s.Tube), &s, c.times[i]) {
+				s := swabs[i]
+				isOther := func(o *nucleicpb.Registered) bool { return !bytes.Equal(o.Person, s.Person) }
+				if reachesOthers(rules.ReadLabel(view, s.Tube), &s, c.times[i], isOther, c.stores) {
 					outcomes[i] = web.Outcome{Status: machine.Conflicts, Code: findings.TubeShared, Problem: errNotAlone}
 				}
 			}
@@ -87,14 +89,15 @@ func (c *aloneCheck) mark(r *http.Request, rows []row, outcomes []web.Outcome) e
 }
 
 // reachesOthers reports whether somebody else is in the use of a swab, in that of one of the times, or in one between them.
-func (c *aloneCheck) reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Time) bool {
+// sent says that the swab was submitted, so that it has a use even if the label lacks it.
+func reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, times []*web.Time, isOther func(*nucleicpb.Registered) bool, sent bool) bool {
 	var all, others, span []int64
 	for i := range l.Swabs {
 		o := &l.Swabs[i]
 		switch {
 		case o.Void:
 			continue
-		case !bytes.Equal(o.Person, s.Person):
+		case isOther(&o.Registered):
 			others = append(others, o.SampledAt)
 		case o.Near(s.Person, s.SampledAt): // the time that is held counts, not that of a duplicate
 			span = append(span, o.SampledAt)
@@ -104,7 +107,7 @@ func (c *aloneCheck) reachesOthers(l *nucleicpb.Label, s *nucleicpb.Registered, 
 	if len(others) == 0 || slices.Contains(times, nil) {
 		return len(others) > 0
 	}
-	if len(span) == 0 && c.stores { // it is only counted
+	if len(span) == 0 && sent { // it is only counted
 		all, span = append(all, s.SampledAt), append(span, s.SampledAt)
 	}
 	for _, t := range times {

@@ -45,7 +45,7 @@ type FileOptions struct {
 
 	Swabs     bool   // the file is read as registrations, and not as results
 	Site      string // whose swabs they are; "": the file has to say
-	WithSwabs bool   // the file of results also holds their swabs, so a row without a result is omitted
+	WithSwabs bool   // the file holds both swabs and results, so a row without a result is omitted
 }
 
 // Reader is read as a FileReader, which passes over the options that read does not know.
@@ -150,7 +150,8 @@ func (a *API) readFile(w http.ResponseWriter, r *http.Request) error {
 
 // readSwabFile is POST /v1/registrations/file.
 func (a *API) readSwabFile(w http.ResponseWriter, r *http.Request) error {
-	return a.serveFile(w, r, FileOptions{Swabs: true, Site: r.URL.Query().Get("site")})
+	query := r.URL.Query()
+	return a.serveFile(w, r, FileOptions{Swabs: true, Site: query.Get("site"), WithSwabs: query.Get("with_results") == "true"})
 }
 
 // serveFile answers with the rows of a file. It stores nothing.

@@ -361,6 +361,10 @@ paths:
           in: query
           description: The sender's site. It is used if the file names no site, and the survey asks whether other names mean it.
           schema: {$ref: "#/components/schemas/Id"}
+        - name: with_results
+          in: query
+          description: The file also holds the swabs' results, so the survey asks whether its numbers are the site's own.
+          schema: {type: boolean}
         - name: hidden
           in: query
           description: >-
@@ -1198,6 +1202,42 @@ paths:
                 stale: false
         default: {$ref: "#/components/responses/Problem"}
   /v1/tubes:
+    get:
+      operationId: findTubes
+      tags: [tubes]
+      x-roles: [booth, lab, officer, approver]
+      summary: Find the tubes that have a printed number
+      description: >-
+        Several sites may print the same number. Lists the tubes with that number that the caller may get, each with the code that all other routes take.
+      parameters:
+        - {name: number, in: query, required: true, schema: {type: string, maxLength: 32}, example: T2209050001}
+      responses:
+        "200":
+          description: The tubes.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tubes]
+                properties:
+                  tubes:
+                    type: array
+                    items:
+                      type: object
+                      required: [tube, site, sampled_at]
+                      properties:
+                        tube: {type: string}
+                        site: {type: string}
+                        sampled_at: {type: string, format: date-time, nullable: true}
+              example:
+                tubes: [{tube: T2209050001, site: "520103-001", sampled_at: "2022-09-05T00:30:00Z"}]
+        "403": {$ref: "#/components/responses/Problem"}
+        "422": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/Problem"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+        "504": {$ref: "#/components/responses/Problem"}
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: openTube
       tags: [tubes]
@@ -1459,6 +1499,69 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "422": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/Problem"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Problem"}
+        "504": {$ref: "#/components/responses/Problem"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/registrations/tubes:
+    post:
+      operationId: chooseTubes
+      tags: [tubes]
+      x-roles: [booth]
+      summary: Get the codes under which to send specimens whose numbers may not be unique
+      description: >-
+        For a sender of both swabs and results. Put each row's code into `tube` of its swab and of its result. The code is the printed number, or the number with a suffix for the row's site. A swab that is stored keeps its code, unless its result would count for another site's people. A row that is invalid, or names another site than the caller's, keeps its number. Nothing is stored.
+      parameters:
+        - name: numbers
+          in: query
+          required: true
+          description: >-
+            `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days.
+          schema: {type: string, enum: [own, unknown]}
+          example: own
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [rows]
+              additionalProperties: false
+              properties:
+                rows:
+                  type: array
+                  minItems: 1
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required: [tube, site]
+                    description: >-
+                      A Registration, with the times of its result in `alone_at`. For a result that names no patient, leave out the person, and give the time of the test as `sampled_at`.
+                    properties:
+                      tube: {type: string}
+                      site: {type: string}
+            example:
+              rows:
+                - tube: "202209050001"
+                  site: "520103-001"
+                  document: {kind: resident, number: "529900199001280017"}
+                  sampled_at: "2022-09-05T00:30:00Z"
+      responses:
+        "200":
+          description: The code of each row.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tubes]
+                properties:
+                  tubes: {type: array, items: {type: string}}
+              example: {tubes: [202209050001-GZQNH7S4]}
+        "400": {$ref: "#/components/responses/Problem"}
+        "403": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "422": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/Problem"}
@@ -1902,7 +2005,7 @@ components:
             required: [id, topic, subject, answer]
             properties:
               id: {type: string}
-              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names]}
+              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names, numbers, missing]}
               subject: {type: string}
               samples: {type: array, items: {type: string}}
               rows: {type: integer}

@@ -214,6 +214,10 @@ paths:
           in: query
           description: The sender's site. It is used if the file names no site, and the survey asks whether other names mean it.
           schema: {$ref: "common.yaml#/components/schemas/Id"}
+        - name: with_results
+          in: query
+          description: The file also holds the swabs' results, so the survey asks whether its numbers are the site's own.
+          schema: {type: boolean}
         - name: hidden
           in: query
           description: >-
@@ -609,7 +613,7 @@ components:
             required: [id, topic, subject, answer]
             properties:
               id: {type: string}
-              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names]}
+              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names, numbers, missing]}
               subject: {type: string}
               samples: {type: array, items: {type: string}}
               rows: {type: integer}

@@ -794,6 +794,27 @@ func ListTests() Operation[ListTestsResponse] {
 	return newOperation[ListTestsResponse]("GET", path, nil)
 }
 
+// FindTubesParams holds parameters of FindTubes.
+type FindTubesParams struct {
+	Number string `json:"number"`
+}
+
+// FindTubesResponse is the response of FindTubes.
+type FindTubesResponse struct {
+	Tubes []struct {
+		SampledAt string `json:"sampled_at"`
+		Site      string `json:"site"`
+		Tube      string `json:"tube"`
+	} `json:"tubes"`
+}
+
+// FindTubes is GET /v1/tubes: find the tubes that have a printed number.
+func FindTubes(params FindTubesParams) Operation[FindTubesResponse] {
+	path := "/v1/tubes"
+	path = withQuery(path, map[string]any{"number": params.Number})
+	return newOperation[FindTubesResponse]("GET", path, nil)
+}
+
 // ShowTube is GET /v1/tubes/{tube}: get a tube's full record, including voided and conflicting entries.
 func ShowTube(barcode string) Operation[Tube] {
 	segment0 := url.PathEscape(barcode)

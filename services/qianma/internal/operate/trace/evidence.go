@@ -3,12 +3,16 @@ package trace
 import (
 	"context"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/api/nucleicapi"
@@ -21,6 +25,7 @@ const pending = "pending"
 type evidence struct {
 	person, barcode string
 	carriers        []*carrier
+	namesakes       []string // the codes of other sites' tubes with the same printed number
 }
 
 // carrier is what one carrier answered. A field is nil if its subsystem gave no answer.
@@ -88,6 +93,9 @@ func resolve(ctx context.Context, api *client.Client, document client.Document) 
 // collect finds the tube of a person, or a person of the tube, and reads both.
 func (e *evidence) collect(ctx context.Context) error {
 	if e.person == "" {
+		if err := e.findTube(ctx); err != nil {
+			return err
+		}
 		if err := e.readTube(ctx); err != nil {
 			return err
 		}
@@ -109,6 +117,37 @@ func (e *evidence) collect(ctx context.Context) error {
 		e.barcode, e.person = newest.Test.Tube, newest.Person // it may be under a linked document
 	}
 	return e.readTube(ctx)
+}
+
+// findTube replaces a printed number with the code of its tube. A site that numbers its own specimens adds a suffix.
+func (e *evidence) findTube(ctx context.Context) error {
+	var mu sync.Mutex
+	sites := map[string]string{} // by code
+	err := e.atEachCarrier(func(c *carrier) error {
+		var found *struct{ Tubes []struct{ Tube, Site string } }
+		if err := get(ctx, c.api, nucleicapi.FindTubes(nucleicapi.FindTubesParams{Number: e.barcode}).Request(), &found); err != nil || found == nil {
+			return err
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, t := range found.Tubes {
+			sites[t.Tube] = t.Site
+		}
+		return nil
+	})
+	codes := slices.Sorted(maps.Keys(sites))
+	if _, isExact := sites[e.barcode]; err != nil || len(codes) == 0 || isExact {
+		e.namesakes = slices.DeleteFunc(codes, func(code string) bool { return code == e.barcode })
+		return err
+	}
+	if len(codes) == 1 {
+		e.barcode = codes[0]
+		return nil
+	}
+	for i, code := range codes {
+		codes[i] = code + " at site " + sites[code]
+	}
+	return problem.New(problem.Invalid, "several tubes have this number: "+strings.Join(codes, "; "), "give --tube one of these codes")
 }
 
 func (e *evidence) readTube(ctx context.Context) error {
@@ -172,7 +211,7 @@ func (r *record) swab(barcode string) *entry {
 		return nil
 	}
 	for i, e := range r.Entries {
-		if e.Test != nil && e.Test.Province == "" && (barcode == "" || e.Test.Tube == barcode) {
+		if e.Test != nil && e.Test.Province == "" && (barcode == "" || hasNumber(e.Test.Tube, barcode)) {
 			return &r.Entries[i]
 		}
 	}
@@ -216,4 +255,10 @@ func (t *tube) resultFor(person string) (outcome string, reports []labEvent) {
 		return pending, nil
 	}
 	return t.Outcome, t.Results
+}
+
+// hasNumber reports whether a tube's code is a printed number, with or without a site's suffix.
+func hasNumber(code, number string) bool {
+	prefix, _ := nucleicpb.CutSiteTube(code)
+	return code == number || prefix == nucleicpb.SiteTubePrefix(number)
 }

@@ -44,6 +44,9 @@ func (e *evidence) trace() Trace {
 	} {
 		step := stage.check()
 		step.Stage = stage.name
+		if len(out.Passed) == 0 && len(e.namesakes) > 0 {
+			step.Detail += "; other tubes with this number: " + strings.Join(e.namesakes, ", ")
+		}
 		if step.Code != "" {
 			out.Stop = &step
 			break

@@ -1,0 +1,199 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"net/http"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// Hospitals number their specimens alike, so a printed number may be unique only at its site. Such a tube is
+// stored under its nucleicpb.SiteTube. One route here tells a sender which code to use, and the other lets staff
+// find the code by the printed number.
+
+// specimen is a row of POST /v1/registrations/tubes.
+type specimen struct {
+	number, siteTube []byte
+	swab             nucleicpb.Registered // without a person, SampledAt is the time of a test
+	resultTimes      []*web.Time
+}
+
+// chooseTubes is POST /v1/registrations/tubes. It stores nothing.
+func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
+	numbers := r.URL.Query().Get("numbers")
+	if numbers != "own" && numbers != "unknown" {
+		return problem.New(problem.Invalid, "numbers is neither own nor unknown", "say own if the site assigns its numbers itself; numbers that are unique in the province need no request")
+	}
+	tubes, specimens, s := []string{}, map[int]*specimen{}, spaceOf(r)
+	err := web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
+		var in batchRegistration
+		if web.Decode(raw, &in) == nil {
+			if one := a.specimenOf(s, &in); one != nil {
+				specimens[len(tubes)] = one
+			}
+		}
+		tubes = append(tubes, in.Tube) // the batch says what is wrong with an invalid row
+		return nil
+	})
+	if err = cmp.Or(err, s.err); err != nil {
+		return err
+	}
+	err = a.read(r, func(q *query) error {
+		q.prefetchLabels(specimens)
+		for i, one := range specimens {
+			if one.needsSiteTube(q.label(one.number), q.label(one.siteTube), numbers == "own") {
+				tubes[i] = string(one.siteTube)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return web.WriteJSON(w, http.StatusOK, map[string][]string{"tubes": tubes})
+}
+
+// specimenOf returns nil if the row is invalid, or names a site that is not the caller's.
+func (a *API) specimenOf(s *space, in *batchRegistration) *specimen {
+	if in.Tube == "" || len(in.Tube) > rules.MaxTube || s.placeAtSite(in.Site, in.Division, &in.Operator) != nil {
+		return nil
+	}
+	one := &specimen{
+		number: []byte(in.Tube), siteTube: []byte(nucleicpb.SiteTube(in.Site, in.Tube)),
+		swab:        nucleicpb.Registered{Site: []byte(in.Site), SampledAt: or(in.SampledAt, a.now())},
+		resultTimes: slices.DeleteFunc(in.AloneAt, func(t *web.Time) bool { return t == nil }),
+	}
+	if in.Person == "" && in.Document == nil {
+		return one
+	}
+	person, _, bad := a.known(&in.who)
+	if bad != nil {
+		return nil
+	}
+	one.swab.Person = person[:]
+	return one
+}
+
+// needsSiteTube reports whether a specimen belongs under its site's code, given what both codes hold.
+//
+// A swab that is stored stays where it is, so that a file which is sent again is a duplicate. It moves only if
+// its result would count for another site's people.
+func (s *specimen) needsSiteTube(printed, own *nucleicpb.Label, numbersAreOwn bool) bool {
+	if s.swab.Person == nil {
+		inPrinted, inOwn := s.lastSwabOfSite(printed), s.lastSwabOfSite(own)
+		if inPrinted == nil {
+			return numbersAreOwn || inOwn != nil
+		}
+		return inOwn != nil && inOwn.SampledAt >= inPrinted.SampledAt ||
+			reachesOtherSites(printed, &inPrinted.Registered, s.resultTimes)
+	}
+	if s.heldIn(own) != nil {
+		return true
+	}
+	if held := s.heldIn(printed); held != nil {
+		return !held.Void && reachesOtherSites(printed, &held.Registered, s.resultTimes)
+	}
+	return numbersAreOwn || slices.ContainsFunc(printed.Swabs, s.competesWith)
+}
+
+// heldIn returns the specimen's swab in a label, preferably a live revision of it, or nil.
+func (s *specimen) heldIn(l *nucleicpb.Label) (held *nucleicpb.Specimen) {
+	for i := range l.Swabs {
+		if o := &l.Swabs[i]; o.Near(s.swab.Person, s.swab.SampledAt) && (held == nil || held.Void) {
+			held = o
+		}
+	}
+	return held
+}
+
+// lastSwabOfSite returns the site's last swab in a label before the time of a test, or nil.
+func (s *specimen) lastSwabOfSite(l *nucleicpb.Label) (last *nucleicpb.Specimen) {
+	for i := range l.Swabs {
+		o := &l.Swabs[i]
+		precedes := o.SampledAt <= s.swab.SampledAt+nucleicpb.Skew.Milliseconds()
+		if precedes && bytes.Equal(o.Site, s.swab.Site) && (last == nil || o.SampledAt > last.SampledAt) {
+			last = o
+		}
+	}
+	return last
+}
+
+// competesWith reports whether another site took a swab so near in time that a result could be about either.
+func (s *specimen) competesWith(o nucleicpb.Specimen) bool {
+	apart := max(o.SampledAt-s.swab.SampledAt, s.swab.SampledAt-o.SampledAt)
+	return !o.Void && !bytes.Equal(o.Site, s.swab.Site) && apart <= swabAgeMax.Milliseconds()
+}
+
+func reachesOtherSites(l *nucleicpb.Label, held *nucleicpb.Registered, times []*web.Time) bool {
+	ofOtherSite := func(o *nucleicpb.Registered) bool { return !bytes.Equal(o.Site, held.Site) }
+	return reachesOthers(l, held, times, ofOtherSite, true)
+}
+
+func (q *query) label(code []byte) *nucleicpb.Label {
+	return rules.ReadLabel(q.view(q.api.shardOf(code)), code)
+}
+
+func (q *query) prefetchLabels(specimens map[int]*specimen) {
+	byShard := map[int][][]byte{}
+	for _, s := range specimens {
+		for _, code := range [][]byte{s.number, s.siteTube} {
+			shard := q.api.shardOf(code)
+			byShard[shard] = append(byShard[shard], code)
+		}
+	}
+	for shard, codes := range byShard {
+		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
+			for _, code := range codes {
+				rules.ReadLabel(ahead, code)
+			}
+		})
+	}
+}
+
+// foundTube is an entry in the answer of GET /v1/tubes.
+type foundTube struct {
+	Tube      string  `json:"tube"`
+	Site      string  `json:"site"`
+	SampledAt *string `json:"sampled_at"`
+}
+
+// numberSitesMax bounds the codes that a search for a printed number reads in one shard.
+const numberSitesMax = 1000
+
+// findTubes is GET /v1/tubes. It lists the caller's tubes that have a printed number.
+func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
+	number := r.URL.Query().Get("number")
+	if number == "" || len(number) > rules.MaxTube {
+		return explain(rules.InvalidTube)
+	}
+	found := []foundTube{}
+	err := a.read(r, func(q *query) error {
+		codes := [][]byte{[]byte(number)}
+		for shard := range a.proposer.Shards() {
+			codes = append(codes, rules.SiteTubesOf(q.view(shard), number, numberSitesMax)...)
+		}
+		for _, code := range codes {
+			t, ok := q.wholeTube(code)
+			if !ok || !q.trim(t) {
+				continue
+			}
+			entry := foundTube{Tube: string(code), SampledAt: moment(firstSampled(t))}
+			if len(t.Members) > 0 {
+				entry.Site = string(t.Members[0].Site)
+			}
+			found = append(found, entry)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(found, func(a, b foundTube) int { return cmp.Compare(a.Tube, b.Tube) })
+	return web.WriteJSON(w, http.StatusOK, map[string][]foundTube{"tubes": found})
+}
