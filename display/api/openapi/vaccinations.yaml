@@ -342,7 +342,7 @@ components:
             required: [id, topic, subject, answer]
             properties:
               id: {type: string}
-              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names]}
+              topic: {type: string, enum: [column, value, word, field, text, other, unit, day, names, numbers, missing]}
               subject: {type: string}
               samples: {type: array, items: {type: string}}
               rows: {type: integer}

@@ -45,12 +45,14 @@ type Options struct {
 	// Profile is what the sender has confirmed about the layout; it may be nil. Columns and Set go before it.
 	Profile *profile.Profile
 
-	// Unit is the sender's own lab or site. A survey asks whether other names in that column mean it.
+	// Unit is the sender's own lab or site. A survey asks whether other names in that column mean it; see also wardColumn.
 	Unit string
 	// SendNames adds names and telephones to swabs, whatever the profile says.
 	SendNames bool
 	// Combined says that the file is read both as swabs and as results. A row without an outcome is then no fault.
 	Combined bool
+	// SendsBoth says that the sender is both a site and a lab. A survey then asks about its specimen numbers.
+	SendsBoth bool
 
 	maxLines int // see openSample
 }
@@ -122,6 +124,7 @@ func openAs(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 }
 
 func openWithProfile(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	opt.Profile = withoutHeadAsName(opt.Profile)
 	opt, err := withProfile(opt, &kind)
 	if err != nil {
 		return nil, err

@@ -128,6 +128,7 @@ func TestProposalsRejectNoSwabOrDose(t *testing.T) {
 }
 
 func TestNoOrderOfColumnsChangesAResult(t *testing.T) {
+	var files, withRows int
 	rapid.Check(t, func(t *rapid.T) {
 		layout := drawLayout(t, "results")
 		first, later := drawDay(t, layout), drawDay(t, layout)
@@ -141,6 +142,9 @@ func TestNoOrderOfColumnsChangesAResult(t *testing.T) {
 		if !maps.Equal(got, want) {
 			t.Fatalf("with a profile:\n got %v\nwant %v", got, want)
 		}
+		if files++; len(got) > 0 {
+			withRows++
+		}
 		for _, c := range later {
 			for row, cell := range c.cells {
 				if cell == "阳性" && strings.Contains(got[row+2], "negative") {
@@ -149,6 +153,9 @@ func TestNoOrderOfColumnsChangesAResult(t *testing.T) {
 			}
 		}
 	})
+	if 2*withRows < files { // about five in six do
+		t.Errorf("only %d of %d files had a row to send, so little was compared", withRows, files)
+	}
 }
 
 func TestEverySpellingOfAHeaderSelectsItsProfile(t *testing.T) {

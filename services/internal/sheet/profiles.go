@@ -32,6 +32,9 @@ func withProfile(opt Options, kind *schema.Kind) (Options, error) {
 		columns[text] = ""
 	}
 	for header, c := range p.Columns {
+		if kind.Name != Residents.Name && slices.Contains(slices.Collect(maps.Values(c.Values)), profile.Remove) && !c.IsField() {
+			return opt, problem.New(profile.CodeInvalid, "only a register's rows can remove people", "write omit in place of remove")
+		}
 		if c.Role == phoneRole && carriesContacts(kind) {
 			columns[header] = ""
 		} else if c.IsField() {
@@ -171,10 +174,26 @@ func (f *File) applyAnswers(row *record.Row) {
 			row.Warning = cmp.Or(row.Warning, f.meaning.ListByProfile(other.Name, other.Cell))
 		}
 	}
+	if f.removes(row) {
+		row.JSON = append(row.JSON[:len(row.JSON)-1], `,"action":"remove"}`...)
+	}
 	f.addContact(row)
 	if f.options.readsDays() {
 		markBareDay(row)
 	}
+}
+
+// removes reports whether a register's row has a value for which the sender removes the person.
+func (f *File) removes(row *record.Row) bool {
+	if f.meaning.Watched == nil || f.meaning.Kind.Name != Residents.Name {
+		return false
+	}
+	for i, header := range f.header() {
+		if i < len(row.Cells) && f.meaning.Removes(header, row.Cells[i]) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(row.Fields, func(field record.OtherCell) bool { return f.meaning.Removes(field.Name, field.Cell) })
 }
 
 // omitAwaited omits a swab's row that has no result yet: see Options.Combined.

@@ -118,6 +118,8 @@ func (s *surveyor) askAboutFields() {
 
 var decisions = []profile.Choice{{Value: profile.Take, Label: "照常上报"}, {Value: profile.Omit, Label: "不上报"}, {Value: profile.Hold, Label: "留下待核对"}, {Value: profile.Auto, Label: "自动识别"}}
 
+var registerDecisions = slices.Insert(slices.Clone(decisions), 1, profile.Choice{Value: profile.Remove, Label: "已死亡、迁出或有误，从名册中移除"})
+
 // askAboutValues asks about the new values of watched columns, and the unknown words of fields.
 func (s *surveyor) askAboutValues() {
 	for i, header := range s.file.header() {
@@ -163,7 +165,11 @@ func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
 		values = nil
 	}
 	for _, v := range s.withAnswered(header, values) {
-		s.askAboutCell(profile.AboutValue, header, v, decisions, s.proposeDecision(header, v))
+		if m.Kind.Name == Residents.Name { // only the clerk knows which words mean that somebody has died or left
+			s.askAboutCell(profile.AboutValue, header, v, registerDecisions, "")
+		} else {
+			s.askAboutCell(profile.AboutValue, header, v, decisions, s.proposeDecision(header, v))
+		}
 	}
 	s.askAboutOthers(header, choices, other, m.UsualForOtherValues())
 }

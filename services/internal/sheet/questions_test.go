@@ -2,6 +2,7 @@ package sheet_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -101,8 +102,15 @@ func TestADateWithoutATimeIsTheStartOfItsDay(t *testing.T) {
 
 func TestOneConfirmationAsksAboutCodedResultsAndDays(t *testing.T) {
 	const file = "条码,实验室,结果,报告日期\nT1,L,1,2022-01-10\nT2,L,2,2022-01-10\n"
-	if s := surveyOf(t, "results", file, sheet.Options{}, nil); s.Profile.DayOnly != profile.Earliest {
-		t.Errorf("no question about the dates: %+v", s.Questions)
+	s := surveyOf(t, "results", file, sheet.Options{}, nil)
+	for _, id := range []string{"结果:1", "结果:2", profile.DayQuestion} {
+		if !slices.ContainsFunc(s.Questions, func(q profile.Question) bool { return q.ID == id && !q.Confirmed }) {
+			t.Errorf("%s is not asked: %+v", id, s.Questions)
+		}
+	}
+	_, rows := confirmAndRead(t, sheet.Kinds["results"], file, sheet.Options{}, profile.Answers{"结果:1": "negative", "结果:2": "positive"})
+	if len(rows) != 2 || !strings.Contains(rows[0], `"negative"`) || !strings.Contains(rows[1], `"positive"`) || !strings.Contains(rows[1], `"day_only":true`) {
+		t.Errorf("after one confirmation: %s", rows)
 	}
 }
 

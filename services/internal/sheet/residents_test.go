@@ -22,7 +22,7 @@ func TestAHouseholdRegister(t *testing.T) {
 	if err := os.WriteFile(path, []byte(register), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	survey, err := sheet.Survey(path, sheet.Residents, sheet.Options{}, profile.Answers{"户籍状态:死亡": profile.Omit})
+	survey, err := sheet.Survey(path, sheet.Residents, sheet.Options{}, profile.Answers{"户籍状态:死亡": profile.Omit, "户籍状态:正常": profile.Take, "备注:配偶死亡": profile.Take, "备注:外出务工": profile.Take})
 	if err != nil {
 		t.Fatal(err)
 	}

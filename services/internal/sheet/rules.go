@@ -14,7 +14,7 @@ import (
 func rulesOf(f *File) record.Rules {
 	switch m := f.meaning; m.Kind.Name {
 	case "registrations":
-		return newSwabRules(m)
+		return newSwabRules(m, &f.options)
 	case "doses":
 		return doses.NewRules(m, f.judge.Zone, &f.summary)
 	case schema.Restrictions.Name:
@@ -35,19 +35,35 @@ type swabRules struct {
 	record.CommonRules
 	meaning    *mapping.Meaning
 	poolColumn int
+
+	siteColumn int
+	ownSite    string
+	wardHeader string // see wardColumn
+	isNewWard  bool   // in the current row
 }
 
 // newSwabRules returns the rules of registrations.
-func newSwabRules(m *mapping.Meaning) record.Rules {
-	return &swabRules{meaning: m, poolColumn: m.Kind.At("pool")}
+func newSwabRules(m *mapping.Meaning, opt *Options) record.Rules {
+	return &swabRules{meaning: m, poolColumn: m.Kind.At("pool"), siteColumn: m.Kind.At("site"), ownSite: opt.Unit, wardHeader: opt.wardColumn()}
 }
 
-// Prepare gives a pool that states no size, 混采, the size of the options.
+// Prepare gives a pool that states no size, 混采, the size of the options, and a new ward the sender's site.
 func (s *swabRules) Prepare(values []string) *reject.Reject {
+	site := values[s.siteColumn]
+	if s.isNewWard = s.wardHeader != "" && site != "" && site != s.ownSite; s.isNewWard {
+		values[s.siteColumn] = s.ownSite
+	}
 	if parse.IsUnsizedPool(values[s.poolColumn]) {
 		if size, _ := parse.Pool(s.meaning.Fixed[s.poolColumn], nil); size != "" && size != "1" {
 			values[s.poolColumn] = size
 		}
 	}
 	return nil
+}
+
+// Review lists a row of a new ward.
+func (s *swabRules) Review(row *record.Row) {
+	if s.isNewWard && row.Reject == nil {
+		row.Warning = newWard(s.wardHeader)
+	}
 }

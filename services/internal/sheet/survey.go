@@ -122,7 +122,9 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	s.askAboutValues()
 	s.askAboutTexts()
 	s.askAboutDays()
+	s.askAboutMissing()
 	s.askAboutNames()
+	s.askAboutNumbers()
 	return &s.Survey, s.validate()
 }
 
@@ -149,8 +151,13 @@ func (s *surveyor) takeAnswers(headers []string) {
 			if s.Profile.Columns[id].Role != answer {
 				s.Profile.Columns[id] = profile.Column{Role: cmp.Or(answer, profile.Descriptive)}
 			}
+			if answer == nameRole && mapping.IsOfHouseholdHead(id) {
+				s.choose(nameRole)
+			}
 		case topic == "set":
 			s.setField(subject, answer)
+		case topic == "column" && (subject == phoneRole || subject == townshipField):
+			s.takeMissing(subject, answer, headers)
 		case topic == "text":
 			s.setIgnored(subject, answer == profile.Ignore)
 		}
@@ -282,7 +289,7 @@ func (s *surveyor) validate() error {
 	for id, answer := range s.answers {
 		i := slices.IndexFunc(s.Questions, func(q profile.Question) bool { return q.ID == id })
 		if i < 0 {
-			return problem.New(profile.CodeInvalid, "an answer matches no question about this file", "write the question as the survey has it: HEADER, HEADER:VALUE, other:HEADER, set:FIELD or text:TEXT")
+			return problem.New(profile.CodeInvalid, "an answer matches no question about this file", "write the question as the survey has it: HEADER, HEADER:VALUE, other:HEADER, set:FIELD, column:FIELD or text:TEXT")
 		}
 		q := &s.Questions[i]
 		if q.NeedsColumn {

@@ -154,8 +154,8 @@ func (m *match) respelled() *Profile {
 	return &p
 }
 
-// stopsRows reports whether the sender has said that some value of the column omits or holds its row.
+// stopsRows reports whether the sender has said that some value of the column omits, holds or removes its row.
 func (c Column) stopsRows() bool {
 	decisions := append(slices.Collect(maps.Values(c.Values)), c.Other)
-	return slices.Contains(decisions, Omit) || slices.Contains(decisions, Hold)
+	return slices.Contains(decisions, Omit) || slices.Contains(decisions, Hold) || slices.Contains(decisions, Remove)
 }

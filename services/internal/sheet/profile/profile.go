@@ -33,9 +33,10 @@ type Profile struct {
 	CodeSystem  string            `json:"code_system,omitempty"`  // of vaccines that are bare numbers: "cn" or "cvx"
 	Ignore      []string          `json:"ignore,omitempty"`       // titles and worksheets that say nothing about the rows
 
-	Chosen  []string `json:"chosen,omitempty"`   // fields with several columns, among which the sender has chosen
+	Chosen  []string `json:"chosen,omitempty"`   // fields whose column the sender has chosen, or has said that there is none
 	DayOnly string   `json:"day_only,omitempty"` // what a date without a time means: Earliest or Hold
 	Names   string   `json:"names,omitempty"`    // whether swabs carry names and telephones: Send or Keep
+	Numbers string   `json:"numbers,omitempty"`  // who assigns the specimen numbers: Own or Shared
 
 	// Mismatch is set by Find if the file only nearly matches. Such a profile is a draft to confirm, and reads no file.
 	Mismatch *Mismatch `json:"-"`
@@ -50,6 +51,12 @@ const (
 	Keep = "keep"
 )
 
+// Who assigns the numbers of a sender's specimens.
+const (
+	Own    = "own"    // the sender, so another site may use the same numbers
+	Shared = "shared" // they are barcodes that are unique in the province
+)
+
 // The roles of a column that holds no field.
 const (
 	Descriptive = "descriptive" // its cells are never looked at
@@ -62,13 +69,15 @@ const (
 	Take = "take"
 	Omit = "omit"
 	Hold = "hold"
-	List = "list" // only for Column.Other: a swab or dose is read as without a profile, and reported
+	// Remove is only for a register: the person has died or left, so earlier editions' entries end.
+	Remove = "remove"
+	List   = "list" // only for Column.Other: a swab or dose is read as without a profile, and reported
 )
 
 // Column is what one column means.
 type Column struct {
 	Role string // the name of a field, Descriptive, Watched or Auto
-	// Values maps cells to Take, Omit or Hold in a watched column, and to the field's terms in any other.
+	// Values maps cells to Take, Omit, Hold or Remove in a watched column, and to the field's terms in any other.
 	Values map[string]string
 	// Other decides the cells that Values lacks. If it is empty, swabs and doses get List, and other rows Hold.
 	// Take still lets the built-in vocabulary stop a row. In a column of tests, Omit skips the unknown tests.
@@ -85,12 +94,13 @@ type storedColumn struct {
 	Take   []string          `json:"take,omitempty"`
 	Omit   []string          `json:"omit,omitempty"`
 	Hold   []string          `json:"hold,omitempty"`
+	Remove []string          `json:"remove,omitempty"`
 	Auto   []string          `json:"auto,omitempty"`
 	Other  string            `json:"other,omitempty"`
 }
 
 func (s *storedColumn) lists() map[string]*[]string {
-	return map[string]*[]string{Take: &s.Take, Omit: &s.Omit, Hold: &s.Hold, Auto: &s.Auto}
+	return map[string]*[]string{Take: &s.Take, Omit: &s.Omit, Hold: &s.Hold, Remove: &s.Remove, Auto: &s.Auto}
 }
 
 // MarshalJSON writes the short form where it is enough.
@@ -185,7 +195,7 @@ func New(kind string, headers []string) *Profile {
 func (p *Profile) Merge(other *Profile) {
 	p.Name, p.ConfirmedBy = cmp.Or(other.Name, p.Name), other.ConfirmedBy
 	p.CodeSystem, p.Ignore = other.CodeSystem, slices.Clone(other.Ignore)
-	p.Chosen, p.DayOnly, p.Names = slices.Clone(other.Chosen), other.DayOnly, other.Names
+	p.Chosen, p.DayOnly, p.Names, p.Numbers = slices.Clone(other.Chosen), other.DayOnly, other.Names, other.Numbers
 	maps.Copy(p.Set, other.Set)
 	for header, c := range other.Columns {
 		p.Columns[header] = Column{c.Role, maps.Clone(c.Values), c.Other}

@@ -37,13 +37,21 @@ const (
 	AboutUnit   = "unit"   // is this name the sender's own lab or site?
 	AboutDay    = "day"    // what does a date without a time mean?
 	AboutNames  = "names"  // may names and telephones be sent?
+
+	AboutNumbers = "numbers" // are the specimen numbers the sender's own?
+	AboutMissing = "missing" // no column is recognised as this optional field: which is it?
 )
 
 // The IDs of the questions that are asked at most once.
 const (
 	DayQuestion   = "time:day_only"
 	NamesQuestion = "contact:names"
+
+	NumbersQuestion = "tube:numbers"
 )
+
+// None answers that no column holds a missing field.
+const None = "none"
 
 // The answers to a question about a text.
 const (
@@ -53,7 +61,7 @@ const (
 
 // Question is one thing that a sender may decide.
 type Question struct {
-	ID      string   `json:"id"` // "HEADER", "HEADER:CELL", "other:HEADER", "set:FIELD", "text:TEXT", DayQuestion or NamesQuestion
+	ID      string   `json:"id"` // "HEADER", "HEADER:CELL", "other:HEADER", "set:FIELD", "text:TEXT", "column:FIELD", or a question that is asked once
 	Topic   string   `json:"topic"`
 	Subject string   `json:"subject"`           // a header, a field's Chinese name, or the text
 	Samples []string `json:"samples,omitempty"` // a few cells of the column, or the cell that is asked about

@@ -23,7 +23,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	switch {
 	case ExclusionsOf(m) == nil:
 		return profile.Descriptive
-	case m.Kind.Name == schema.Residents.Name && isOtherState(bareHeader(header)): // it may say who has died or left
+	case m.Kind.Name == schema.Residents.Name && (isOtherState(bareHeader(header)) || matchesAny(h, AboutRow, asks)): // it may say who has died or left
 		return profile.Watched
 	case isTest, m.IsList(), mapping.LabelOf(header).Zone, m.Kind.Name == schema.Vehicles.Name:
 		return profile.Auto

@@ -1,6 +1,7 @@
 package lists
 
 import (
+	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/schema"
@@ -8,18 +9,22 @@ import (
 
 type residentRules struct {
 	record.CommonRules
-	personColumn, guardianColumn int
-	guardian                     string // the number in the current row
+	personColumn, guardianColumn, townshipColumn int
+	guardian                                     string // the number in the current row
 }
 
 // NewResidentRules returns the rules of a household register.
 func NewResidentRules(k *schema.Kind) record.Rules {
-	return &residentRules{personColumn: k.At("person"), guardianColumn: k.At("guardian")}
+	return &residentRules{personColumn: k.At("person"), guardianColumn: k.At("guardian"), townshipColumn: k.At("township")}
 }
 
 // Prepare drops the register's own number for a person, because an application needs a document.
+// It also drops an unreadable township, which must not lose the person.
 func (r *residentRules) Prepare(values []string) *reject.Reject {
 	values[r.personColumn] = ""
+	if township := values[r.townshipColumn]; celltext.IsGarbled(township) || celltext.IsError(township) {
+		values[r.townshipColumn] = ""
+	}
 	return nil
 }
 

@@ -72,6 +72,9 @@ func (m *Meaning) guess(l *Layout, taken []bool) {
 		if m.Kind.Name == "doses" && bystander.MatchString(key) { // under 医生姓名, one child would seem to have several names
 			continue
 		}
+		if m.Kind.Name == "residents" && IsOfHouseholdHead(key) {
+			continue
+		}
 		if c, ok := m.loose[LooseKey(key)]; ok && c >= 0 && !taken[c] && m.Kind.Needs(c) {
 			found[c] = append(found[c], i)
 		}
@@ -86,3 +89,6 @@ func (m *Meaning) guess(l *Layout, taken []bool) {
 
 // IsTheSubject reports whether a part of a header's key says no more than whom every row is about, as 患者 does.
 func IsTheSubject(key string) bool { return synonyms.Replace(key) == "" }
+
+// IsOfHouseholdHead reports whether a register's column is about the head of the household, and not about the row's member.
+func IsOfHouseholdHead(header string) bool { return strings.Contains(header, "户主") }

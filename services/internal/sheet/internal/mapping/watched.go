@@ -90,10 +90,16 @@ func (m *Meaning) decisionOn(header, cell string) (decision string, named bool) 
 	return column.Other, false
 }
 
-// IsConfirmed reports whether the sender has said that rows with this cell are taken.
+// IsConfirmed reports whether the sender has said that rows with this cell are sent.
 func (m *Meaning) IsConfirmed(header, cell string) bool {
 	decision, named := m.decisionOn(header, cell)
-	return named && decision == profile.Take
+	return named && (decision == profile.Take || decision == profile.Remove)
+}
+
+// Removes reports whether the sender has said that a register's rows with this cell remove their people.
+func (m *Meaning) Removes(header, cell string) bool {
+	decision, _ := m.decisionOn(header, cell)
+	return decision == profile.Remove
 }
 
 // OmitByProfile omits a row for a cell, if the sender has said so. A positive with a value that nobody
@@ -118,7 +124,11 @@ func (m *Meaning) HoldByProfile(header, cell string) *reject.Reject {
 	if decision, _ := m.decisionOn(header, cell); decision != profile.Hold {
 		return nil
 	}
-	return unconfirmedUnder(header)
+	held := unconfirmedUnder(header)
+	if m.Kind.Name == "residents" {
+		held.Fix += ", or =remove for somebody who has died or left"
+	}
+	return held
 }
 
 // ListByProfile returns the warning for a row that is sent with a new value, or nil.

@@ -210,3 +210,18 @@ func BirthDate(s string, zone *time.Location) (string, error) {
 }
 
 var CodeSystem = Choice(ValueWords["code_system"], nil, "cn for China's vaccine codes, or cvx")
+
+// telephoneSizeMax is the length of a telephone number with its country's code.
+const telephoneSizeMax = len("+8613800000000")
+
+// telephones reads a cell with one number as Code does. Several numbers, or a number with a remark, stay as they are.
+func telephones(s string, zone *time.Location) (string, error) {
+	if celltext.IsGarbled(s) {
+		return "", reject.Invalid("some characters are lost", "type the cell again")
+	}
+	one, err := Code(s, zone)
+	if hasSeveralParts := len(strings.Fields(s)) > 1; hasSeveralParts && (err != nil || len(one) > telephoneSizeMax) {
+		return s, nil
+	}
+	return one, err
+}

@@ -26,6 +26,8 @@ type Row struct {
 	Path    string         // of its batch endpoint, where that is not the kind's: FindingsPath
 	Wanted  bool           // of a result: it is known to be of SARS-CoV-2 nucleic acid or of a published test
 
+	Registration []byte // of a result: the swab in its own row, where the caller has read the file as both
+
 	Fields []OtherCell   // of JSON: every field, read or not; valid until fn returns
 	Others []OtherCell   // that were not read
 	Stated []string      // of a list: the values before they were judged, by the kind's columns

@@ -61,6 +61,10 @@ func (d *dialogue) legend(q *profile.Question) string {
 		return "a date without a time: earliest (the earliest moment that is possible on that day), hold"
 	case q.Topic == profile.AboutNames:
 		return q.Subject + ": send (so that the office can call a positive), keep (they stay on this computer)"
+	case q.Topic == profile.AboutMissing:
+		return q.ID + ": no column is recognised as " + strings.TrimPrefix(q.ID, "column:") + "; name it: " + list(q.Choices)
+	case q.Topic == profile.AboutNumbers:
+		return q.ID + ": own (you number specimens yourself, so another site may use the same numbers), shared (barcodes that are unique in the province)"
 	case q.Topic == profile.AboutColumn:
 		return "a column: " + list(d.survey.Roles) + "\n  (descriptive: never read; watched: each value is confirmed once; auto: as without a profile)"
 	case q.NeedsColumn:
@@ -103,6 +107,10 @@ func inChinese(q *profile.Question) string {
 		return fmt.Sprintf("表格以外的文字“%s”", q.Subject)
 	case profile.AboutDay:
 		return "只有日期、没有时间的行"
+	case profile.AboutMissing:
+		return fmt.Sprintf("哪一列是“%s”", q.Subject)
+	case profile.AboutNumbers:
+		return "样本编号是本单位自己编的吗"
 	case profile.AboutNames:
 		return fmt.Sprintf("是否上报“%s”", q.Subject)
 	}

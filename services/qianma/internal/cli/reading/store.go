@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/internal/sheet/profile"
@@ -127,5 +128,5 @@ func saveProfile(path string, p *profile.Profile) error {
 	if err = errors.Join(err, next.Sync(), next.Close()); err != nil {
 		return err
 	}
-	return os.Rename(next.Name(), path)
+	return atomicfile.Rename(next.Name(), path)
 }
