@@ -54,11 +54,10 @@ func (p *program) uploadFiles(ctx context.Context, args []string) error {
 	if p.keyboard == nil || !errors.Is(err, upload.ErrKindUnknown) {
 		return err
 	}
-	kinds := map[string][]string{"1": {"registrations"}, "2": {"results"}, "3": {"registrations", "results"}, "4": {"doses"}}
-	for _, kind := range kinds[p.ask(ctx, locale.Text("What does the file hold? 1: swabs; 2: results; 3: both; 4: doses"))] {
-		if err = p.command(ctx, slices.Concat([]string{kind}, args)...); err != nil {
-			break
-		}
+	kinds := map[string][]string{"1": {"registrations"}, "2": {"results"}, "3": {"files", "--both"}, "4": {"doses"}, "5": {"residents"}}
+	command, chosen := kinds[p.ask(ctx, locale.Text("What does the file hold? 1: swabs; 2: results; 3: both; 4: doses; 5: a household register"))]
+	if !chosen {
+		return err
 	}
-	return err
+	return p.command(ctx, slices.Concat(command, args)...)
 }

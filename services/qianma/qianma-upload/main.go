@@ -72,7 +72,7 @@ func (p *program) command(ctx context.Context, args ...string) error {
 	printedHelp := false
 	parser, err := kong.New(&grammar,
 		kong.Name("qianma-upload"),
-		kong.Description(locale.Text("Uploads swabs, results and doses. Run it without arguments to be guided.")),
+		kong.Description(locale.Text("Uploads swabs, results, doses and household registers. Run it without arguments to be guided.")),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.PostBuild(translateHelp),
 		kong.Vars{"version": release.Of(version)},

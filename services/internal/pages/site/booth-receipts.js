@@ -58,5 +58,11 @@ const receipts = {
     queue.pump();
   },
 
+  // giveUp has the rows whose receipts are overdue sent to the other carrier: a row has had to go that way.
+  giveUp() {
+    const overdue = receipts.unconfirmed().filter((e) => Math.abs(Date.now() - e.receipt.at) > SHARE_RETRY);
+    for (const e of overdue) Object.assign(e, { receipt: null, waited: true });
+  },
+
   forget(entries) { for (const e of entries) e.receipt = null; },
 };

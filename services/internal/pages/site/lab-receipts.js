@@ -11,7 +11,7 @@ const keptReceipts = () => store.read("receipts:" + lab, []);
 
 // addToReceipt notes the answer to some rows, each of which has a tube, and keeps the receipt.
 function addToReceipt(receipt, answer, rows) {
-  const receipts = answer.receipts || [answer.receipt || {}], remarks = new Map(answer.rows.map((r) => [r.row, r]));
+  const receipts = receiptsOf(answer), remarks = new Map(answer.rows.map((r) => [r.row, r]));
   const waits = answer.rows.filter((r) => r.code === "awaits_approval").length;
   receipt[receipts.every((r) => r.level === "replicated") ? "both" : "one"] += answer.accepted + answer.duplicate + answer.conflict - waits;
   receipt.waits += waits;

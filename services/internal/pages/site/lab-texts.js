@@ -33,7 +33,8 @@ Object.assign(TEXTS.zh, {
   boxUnknown: "没有收样：查不到这个箱。请核对箱号；采样点还没有上传的，可以逐管收样。", boxHolds: (n) => `箱内应有 ${n} 管，请清点。箱号重复使用的，此数含以前各趟。`,
   tubeUnknown: "此管还没有登记任何人：请核对条码，或请采样点上传。",
   singleTitle: "上报或更正一管的结果", whichTest: "检测项目", covidTest: "新冠核酸", singleWhat: "要办的事", asFinal: "上报新结果", asCorrected: "更正已报的结果", asWithdrawn: "撤回已报的结果",
-  chooseOutcome: "请选择", testedAt: "检测时间（北京时间，不填即现在）", singleCheck: "核对", singleSend: "确认上报", tubeForm: "试管编号是 4 到 32 个字母、数字或短横",
+  chooseOutcome: "请选择", testedAt: "检测时间（北京时间，不填即现在）", singleCheck: "核对", singleSend: "确认上报", severalTubes: (codes) => `有几支试管都印着这个编号，请填写其中一个完整编号：${codes}`,
+  tubeForm: "试管编号是 4 到 32 个字母、数字或短横",
   peopleInTube: "管内人数", outcomeNow: "现在的结果", outcomeToSend: "将要上报", nothingToCorrect: "查不到本机构对这一管、这个项目的结果，请核对。只计数的结果请用文件更正",
   nameTest: (at) => `已保存的最近一次结果检测于 ${at}，条码此后可能又用过。要改的正是这一次，请填写它的检测时间；其他的请用文件更正`,
   notForCovid: "这一管是为其他传染病采的样。请选择它的检测项目",
@@ -86,6 +87,7 @@ Object.assign(TEXTS.en, {
   singleTitle: "Report or correct one tube's result", whichTest: "Test", covidTest: "COVID-19 nucleic acid",
   singleWhat: "What to do", asFinal: "Report a new result", asCorrected: "Correct a result",
   asWithdrawn: "Withdraw a result", chooseOutcome: "Choose", testedAt: "Tested at (China time; now if left empty)", singleCheck: "Check", singleSend: "Report",
+  severalTubes: (codes) => `Several tubes have this number. Enter the full code: ${codes}`,
   tubeForm: "A tube's code has 4 to 32 letters, digits or hyphens", peopleInTube: "People in it", outcomeNow: "Result now", outcomeToSend: "To be reported",
   nothingToCorrect: "No result of this lab is kept for this tube and test. Check both. One that was only counted is corrected in a file",
   nameTest: (at) => `The newest kept result was tested ${at}, and the label may have been used since. ` +

@@ -153,13 +153,22 @@ function mayMeanAnother(result, statedAt, ifNew) {
 
 const remarkOn = async (result) => (await patient(routeOf(result) + "/check", { body: { rows: [result] } })).rows[0];
 
+// codesOfNumber lists this lab's tubes with a printed number. A site that numbers its own specimens adds a suffix to it.
+const codesOfNumber = (number) => getJSON("/v1/tubes?number=" + number).then(({ tubes }) => tubes.map((t) => t.tube), () => []);
+
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
 async function checkSingle() {
-  const tube = $("oneTube").value.trim(), status = $("oneStatus").value, now = new Date(time.now()).toISOString(), edit = edits;
+  let tube = $("oneTube").value.trim();
+  const status = $("oneStatus").value, now = new Date(time.now()).toISOString(), edit = edits;
   const result = { tube, lab, status, tested_at: $("oneTested").value ? $("oneTested").value.slice(0, 16) + ":00+08:00" : now, reported_at: now };
   Object.assign(result, chosenTest());
   if (status !== "withdrawn") result.outcome = $("oneOutcome").value;
   if (!/^[0-9A-Za-z-]{4,32}$/.test(tube)) return ui.invalid($("oneTube"), ui.t("tubeForm"));
+  if (status !== "final") {
+    const codes = await codesOfNumber(tube);
+    if (codes.length > 1 && !codes.includes(tube)) return { tone: "bad", text: ui.t("severalTubes", codes.join(" ")) };
+    if (codes.length === 1) result.tube = tube = codes[0];
+  }
   const held = result.disease ? null : await getJSON("/v1/tubes/" + tube).catch(orNothing); // its uses and outcome are COVID-19's
   if (status === "final" && held && isForOtherDiseases(held)) return { tone: "bad", text: ui.t("notForCovid") };
   if (status !== "final") {

@@ -30,6 +30,7 @@ async function patient(path, options) {
   for (let unsure = false; ;) {
     try {
       const answer = await ask(path, Object.assign({ subsystem: "nucleic", limit: 20000 }, options)).then((r) => r.json());
+      if (path.includes("/batch?")) await shareRows(path.split("?")[0], options.body.rows, answer, { subsystem: "nucleic" });
       unanswered--;
       showLine();
       return answer;

@@ -6,14 +6,15 @@ const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a r
 // A booth sends a tube every 90 s or so. Retries after a few seconds would multiply an overload.
 const PAUSE_OVERLOADED = [30000, 60000, 120000];
 const AWAIT_REPLICATED = "ack=replicated&wait=2s";
+const SHARED_PATHS = ["/v1/registrations", "/v1/doses"], SHARE_RETRY = 30000;
 
 const backoff = (failures, pauses = PAUSE) => pauses[Math.min(failures, pauses.length - 1)] * (0.5 + Math.random());
 
-// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, code, text, proposal, details, note}.
+// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, origin, code, text, proposal, details, note}.
 // mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
 // meant: it was sent again in spite of an objection. behindProposal: it was refused while a change of its tube waited for an approver.
 // repeated: its row was uploaded before. batch: the key that it shares with other rows. alone: it joins no batch.
-// receipt: see booth-receipts.js.
+// receipt: see booth-receipts.js. waited: it has waited for replication in vain, and goes to the other carrier next.
 // state: "here", on this device alone; "safe", one carrier has it; "both"; "refused".
 const queue = {
   entries: [], // in the order in which they are sent
@@ -23,6 +24,7 @@ const queue = {
   name: "", tab: newKey(),
   db: null, busy: false, failures: 0, refusals: 0, timer: 0,
   notBefore: 0, // of performance.now(): a busy server is left alone until then, whatever is scanned
+  shareAt: 0,   // of performance.now(): the other carrier is left alone until then
   failed: new WeakMap(), // when an entry last got no answer
 
   // Each tab has a copy of the entries in its memory, so only the one that opened them last works.
@@ -122,6 +124,8 @@ const queue = {
 
   async send(entry) {
     const batch = batchOf(entry);
+    if (entry.state === "safe" && entry.waited && await queue.share(batch)) return;
+    for (const e of batch) e.waited = e.state === "safe";
     if (batch.length > 1) return sendBatch(batch);
     const repeat = entry.tried, objection = !repeat && await objectionTo(entry);
     if (!queue.entries.includes(entry)) return; // undone meanwhile
@@ -129,6 +133,22 @@ const queue = {
     else if (objection) queue.refuse(Object.assign(entry, objection), false);
     else await queue.post(entry, repeat);
     await queue.save([entry]);
+  },
+
+  // share sends swabs or doses that stay at one carrier to the other, and reports whether that has taken them.
+  async share(entries) {
+    const [{ path, subsystem, origin }] = entries;
+    if (!SHARED_PATHS.includes(path) || !origin || performance.now() < queue.shareAt) return false;
+    const answer = { receipt: { origin }, rows: [] }, query = subsystem === "nucleic" ? "?listed=true" : "";
+    await shareRows(path + "/batch" + query, entries.map((e) => e.body), answer, { subsystem });
+    if (answer.receipt.level !== "replicated") {
+      queue.shareAt = performance.now() + SHARE_RETRY;
+      return false;
+    }
+    for (const e of entries) if (e.state === "safe") Object.assign(e, { state: "both", receipt: null });
+    receipts.giveUp();
+    await queue.save(entries);
+    return true;
   },
 
   async post(entry, repeat) {
@@ -159,11 +179,12 @@ const queue = {
   // acknowledge notes that the carrier which answered has an entry.
   acknowledge(entry, answer, response) {
     const { origin, last } = answer.receipt || {};
-    const replicated = (answer.receipts || [answer.receipt || {}]).every((r) => r.level === "replicated"); // a box has a receipt for each shard
+    const replicated = receiptsOf(answer).every((r) => r.level === "replicated"); // a box has a receipt for each shard
     const { carrier = "" } = doors.list.find((d) => response.url.indexOf(d.url + "/") === 0) || {};
     const secondCarrier = Boolean(entry.carrier && carrier) && carrier !== entry.carrier;
     if (entry.state === "both") return; // a receipt was confirmed meanwhile
     entry.carrier = entry.carrier || carrier;
+    entry.origin = receiptsOf(answer).map((r) => r.origin).find(Boolean) || entry.origin;
     entry.state = replicated || secondCarrier ? "both" : "safe";
     if (entry.state === "both") receipts.nextAt = 0;
     // A receipt covers only the facts that its request made, so no duplicate.

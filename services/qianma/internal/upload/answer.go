@@ -53,13 +53,17 @@ func read(res *client.Response, b *batch) (*answer, error) {
 		counts: counts{Accepted: r.Accepted, Duplicate: r.Duplicate, Conflict: r.Conflict, Rejected: r.Rejected},
 		level:  levelCommitted, carrier: res.Carrier, replayed: r.Replayed, origins: r.Origins,
 	}
-	if r.Replicated {
+	storedNothing := r.Accepted+r.Conflict == 0 && len(r.Origins) == 0 // as when a register removes people whom nobody entered
+	if r.Replicated || storedNothing {
 		a.level = levelReplicated
 	}
 	if b.rows[0].Path == sheet.FindingsPath {
 		a.Findings = a.Accepted + a.Conflict
 	}
 	for _, r := range r.Rows {
+		if r.Status == "duplicate" { // with a warning
+			r.Status = statusAccepted
+		}
 		if r.Code == "counted" { // not a problem, so the row is not reported
 			a.Findings, a.Counted = max(a.Findings-1, 0), a.Counted+1
 		} else if r.Row >= 0 && r.Row < len(b.rows) {

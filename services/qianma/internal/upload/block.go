@@ -22,7 +22,7 @@ import (
 // reading the batches before it:
 //
 //	length(4) checksum(4) key(8) sealed s2 of: row …
-//	row = number line worksheet json cells state, and of a row that is not sent code message fix
+//	row = number line worksheet json cells state [swab], and of a row that is not sent code message fix
 //
 // Numbers are uvarints, and strings are prefixed with their length. key identifies the key in the spool's key
 // ring that encrypted the block.
@@ -46,6 +46,9 @@ const (
 var rowPaths = []string{"", sheet.FindingsPath, registrationsPath}
 
 const pathStep = 4
+
+// rowHasSwab is added to the state of a result whose own row's swab follows. Since format 6.
+const rowHasSwab = 64
 
 var registrationsPath = sheet.Kinds["registrations"].Path
 
@@ -196,13 +199,21 @@ func appendRow(dst []byte, r *sheet.Row) []byte {
 	why, state := cmp.Or(r.Reject, r.Warning), path+rowRejected
 	switch {
 	case why == nil:
-		return append(dst, path+rowToSend)
+		state = path + rowToSend
 	case r.Reject == nil:
 		state = path + rowWarned
 	case why.Omitted:
 		state = path + rowOmitted
 	}
-	dst = appendText(append(dst, state), why.Code)
+	if r.Registration == nil {
+		dst = append(dst, state)
+	} else {
+		dst = appendText(append(dst, state+rowHasSwab), r.Registration)
+	}
+	if why == nil {
+		return dst
+	}
+	dst = appendText(dst, why.Code)
 	dst = appendText(dst, why.Message)
 	return appendText(dst, why.Fix)
 }
@@ -256,6 +267,9 @@ func decodeRows(raw []byte) ([]sheet.Row, error) {
 			r.Cells[i] = string(d.text())
 		}
 		state := d.number()
+		if state >= rowHasSwab {
+			state, r.Registration = state-rowHasSwab, d.text()
+		}
 		if state/pathStep >= len(rowPaths) {
 			return nil, errDamaged
 		}

@@ -26,10 +26,22 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	if err != nil {
 		return nil, unreadable{err}
 	}
+	numbering, err := cfg.numbering()
+	if err != nil {
+		return nil, err
+	}
+	swabs, err := cfg.pairing(w.source, numbering)
+	if err != nil {
+		return nil, err
+	}
 	c := &checker{cfg: &cfg, report: &Report{File: source.Name, results: cfg.Kind.Name == "results"}, sender: newSender(&cfg, cfg.Kind.Path)}
 	c.sender.checks = true
-	defer c.sender.api.HTTP.CloseIdleConnections()
-	err = f.Each(func(row sheet.Row) error { return c.add(ctx, f, &row) })
+	c.sender.setNumbering(&cfg, numbering)
+	defer c.sender.close()
+	err = f.Each(func(row sheet.Row) error {
+		swabs.pair(&row)
+		return c.add(ctx, f, &row)
+	})
 	if err == nil {
 		err = c.flush(ctx)
 	}

@@ -21,17 +21,18 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// SenderCommands are the subcommands for sites, labs and clinics. `qianma upload` and qianma-upload share them.
+// SenderCommands are the subcommands for sites, labs, clinics and county offices. `qianma upload` and qianma-upload share them.
 type SenderCommands struct {
-	Enrol         enrolCommand    `cmd:"" help:"Enrol this computer with a one-time code, so that uploads need no further flags."`
-	Files         fileCommand     `cmd:"" help:"Upload swabs, results or doses, as the columns say. A file may hold both swabs and results."`
-	Registrations fileCommand     `cmd:"" help:"Upload who was swabbed into which tube."`
-	Results       fileCommand     `cmd:"" help:"Upload what the lab found in each tube."`
-	Doses         fileCommand     `cmd:"" help:"Upload doses of any vaccine."`
-	Template      templateCommand `cmd:"" help:"Write an empty workbook for a kind of file."`
-	Watch         watchCommand    `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
-	Listen        listenCommand   `cmd:"" help:"Take a lab system's results as HL7 v2 over MLLP, and upload them, until it is ended."`
-	Resume        resumeCommand   `cmd:"" help:"Go on with every file that the spool still holds."`
+	Enrol         enrolCommand     `cmd:"" help:"Enrol this computer with a one-time code, so that uploads need no further flags."`
+	Files         fileCommand      `cmd:"" help:"Upload swabs, results or doses, as the columns say. A file may hold both swabs and results."`
+	Registrations fileCommand      `cmd:"" help:"Upload who was swabbed into which tube."`
+	Results       fileCommand      `cmd:"" help:"Upload what the lab found in each tube."`
+	Doses         fileCommand      `cmd:"" help:"Upload doses of any vaccine."`
+	Residents     residentsCommand `cmd:"" help:"Upload a household register: names, telephones and homes."`
+	Template      templateCommand  `cmd:"" help:"Write an empty workbook for a kind of file."`
+	Watch         watchCommand     `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
+	Listen        listenCommand    `cmd:"" help:"Take a lab system's results as HL7 v2 over MLLP, and upload them, until it is ended."`
+	Resume        resumeCommand    `cmd:"" help:"Go on with every file that the spool still holds."`
 }
 
 // SetKinds must be called before a subcommand runs.
@@ -65,15 +66,17 @@ type fileCommand struct {
 	Check    bool                 `help:"Read and validate every row, and change nothing."`
 
 	SendNames bool `help:"Send the names and telephones in files of swabs, so that the office can call a positive."`
+	Both      bool `hidden:"" help:"The files hold swabs with their results, whatever their headers say."`
 
-	kind     sheet.Kind        // if zero, each file's columns decide
-	shared   map[string]string // values of fields that other flags give
-	list     map[string]string // see Config
-	surveyed surveyed
-	answers  map[string][]string // --answer by kind, if the file at hand holds two kinds
-	newRows  int                 // rows that the province took, or would take, as new
-	rejected int
-	kept     int // rows that are neither rejected nor omitted
+	kind        sheet.Kind        // if zero, each file's columns decide
+	shared      map[string]string // values of fields that other flags give
+	list        map[string]string // see Config
+	surveyed    surveyed
+	answers     map[string][]string // --answer by kind, if the file at hand holds two kinds
+	swabReading *sheet.Options      // how the swabs of the file at hand were read
+	newRows     int                 // rows that the province took, or would take, as new
+	rejected    int
+	kept        int // rows that are neither rejected nor omitted
 }
 
 // Validate checks that all files exist before any file is uploaded.
@@ -115,6 +118,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 		if ctx.Err() != nil {
 			break
 		}
+		c.swabReading = nil
 		held, err := c.contentsOf(&cfg, source)
 		if err != nil {
 			reports.add(nil, named(err, source, len(sources)))
@@ -155,12 +159,18 @@ func (c *fileCommand) uploadFile(ctx context.Context, out *term.Output, cfg Conf
 	}
 	show := &show{stop: func() {}}
 	cfg.Progress = func(p Progress) { show.progress(p) }
-	cfg.settleLayout = func(path string) (sheet.Options, error) {
-		opt, err := c.settleLayout(ctx, out, &cfg, source, path)
+	cfg.settleLayout = func(cfg *Config, path string) (err error) {
+		cfg.Reading, err = c.settleLayout(ctx, out, cfg, source, path)
+		if cfg.Kind.Name == swabKind.Name {
+			c.swabReading = new(cfg.Reading)
+		} else if cfg.swabReading = c.swabReading; cfg.swabReading == nil {
+			profiles, _ := c.Layout.All() // settling the layout has reported the error
+			cfg.swabReading = swabProfileOf(path, cfg, profiles)
+		}
 		if err == nil {
 			show = newShow(source.Name) // only now, because progress would overwrite the questions
 		}
-		return opt, err
+		return err
 	}
 	before, _ := os.Stat(source.Path) // nil for standard input
 	r, err := upload(ctx, cfg, source)

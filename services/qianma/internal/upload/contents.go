@@ -77,6 +77,9 @@ func (c candidate) waits() bool { return problem.Is(c.refusal, profile.CodeMisma
 
 // detect finds what a file holds. If the sender can be asked, that includes kinds which need answers first.
 func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) (found contents, _ error) {
+	if cfg.sendsOnlyRegisters() {
+		return contents{kinds: []sheet.Kind{sheet.Residents}}, nil
+	}
 	var all, plausible []candidate
 	for _, kind := range senderKinds() {
 		c := candidateFor(path, kind, cfg.Reading, profiles)
@@ -93,6 +96,8 @@ func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) 
 			found.kinds = append(found.kinds, c.kind)
 		case c.waits():
 			return contents{}, c.refusal
+		case c.kind.Name == swabKind.Name && cfg.ownSite() != "" && lacksProfile(path, plausible, cfg, profiles):
+			return contents{}, errSwabsUnread(c.refusal)
 		default:
 			found.note = locale.Sprintf("the file also seems to hold %s, which were not sent; confirm their columns with: qianma upload files FILE", name)
 			siteTokens, _ := cfg.tokensFor(registrationsPath) // many labs' exports repeat swabs that a booth has registered
@@ -106,6 +111,19 @@ func detect(path string, cfg *Config, profiles []*profile.Profile, canAsk bool) 
 		return contents{}, errors.New("it is not clear what it holds; say it with --kind")
 	}
 	return found, nil
+}
+
+// lacksProfile reports whether the file has results whose layout the sender has never confirmed. A sender who has
+// confirmed only the results of a layout means to send them without swabs.
+func lacksProfile(path string, plausible []candidate, cfg *Config, profiles []*profile.Profile) bool {
+	return slices.ContainsFunc(plausible, func(c candidate) bool {
+		return c.kind.Tested() && reading.WithProfile(path, c.kind, cfg.Reading, profiles).Profile == nil
+	})
+}
+
+// sendsOnlyRegisters reports whether the sender is an office, and neither a site nor a lab.
+func (c *Config) sendsOnlyRegisters() bool {
+	return c.maySend(sheet.Residents) && !slices.ContainsFunc(senderKinds(), c.maySend)
 }
 
 func (c *Config) maySend(kind sheet.Kind) bool {
@@ -158,9 +176,11 @@ func (c *fileCommand) contentsOf(cfg *Config, source Source) (contents, error) {
 	}
 	defer copied.remove()
 	profiles, _ := c.Layout.All() // settling the layout reports the error
-	found, err := detect(copied.source, cfg, profiles, true)
-	if err != nil {
-		return contents{}, err
+	found := contents{kinds: []sheet.Kind{swabKind, sheet.Kinds["results"]}}
+	if !c.Both {
+		if found, err = detect(copied.source, cfg, profiles, true); err != nil {
+			return contents{}, err
+		}
 	}
 	if c.Check && len(found.kinds) > 1 && found.note == "" {
 		found.note = locale.Text("a check stores no swabs, so it may report that results have none")

@@ -15,6 +15,9 @@
 // spool keeps the rows, so that they can be sent to the other carrier if a carrier is lost after acknowledging
 // them. A finished file is removed from the spool.
 //
+// In a partition, swabs, results and doses that stay unreplicated are also sent to the other carrier, and are then
+// at both (share.go). Withdrawals, and rows that the other carrier rejects, wait for replication.
+//
 // Start reading at upload.go. spool.go, block.go and journal.go define the files on disk. run.go and send.go
 // send batches. report.go and rejects.go report on rows. watch.go watches a folder. listen.go stores HL7
 // messages in the inbox (inbox.go), and forward.go sends their rows.
@@ -43,6 +46,14 @@
 // the upload stops with `scope_forbidden` and keeps the spool.
 //
 // Omitted rows do not make --strict fail.
+//
+// # Swabs with their results
+//
+// A result names no patient, so each result of a combined file is spooled with the swab of its row (pairing.go). Before
+// a batch of results, the uploader asks for the code of each tube, and registers those swabs again (numbers.go). A
+// result whose swab is rejected, or whose single tube holds somebody else, is rejected with `swab_rejected`.
+// With `tube:numbers=shared`, a result is still sent if its swab is unreadable or another site's. The swabs of a
+// combined file are kept in memory while its results are read.
 //
 // # Watching a folder
 //
@@ -90,7 +101,7 @@
 // message gets AE. A specimen whose results all got AE is not registered.
 //
 // A result counts for everybody in its tube, so it is sent only after its swab is accepted or a duplicate.
-// Otherwise it is rejected with `swab_rejected`. Each swab carries its results' times in `alone_at`, and
+// Otherwise it is rejected with `swab_rejected`. Both go under the code that --numbers leads to. Each swab carries its results' times in `alone_at`, and
 // gets `tube_shared` if somebody else is in any sampling that those times span.
 //
 //   - If a booth registered the patient alone in the tube, at any site or time, the result is sent.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	"qianma/cluster/atomicfile"
 )
 
 // Builds of format 2 kept the blocks unsealed, in the file `blocks`, behind a head of
@@ -48,7 +50,7 @@ func (e *entry) sealOpenBlocks() (err error) {
 	if err = errors.Join(err, w.out.Flush(), out.Sync(), out.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(path+".tmp", path); err != nil {
+	if err := atomicfile.Rename(path+".tmp", path); err != nil {
 		return err
 	}
 	e.meta.Format = format

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,6 +26,8 @@ type forwarder struct {
 	log   *listenLog
 	nonce string // part of this run's idempotency keys
 
+	numbering func() numbering
+
 	mu      sync.Mutex
 	waiting []*progress   // parcels that are committed but not replicated
 	wake    chan struct{} // signalled when waiting grows
@@ -36,6 +39,9 @@ type progress struct {
 	done     map[int]bool // rows that need not be sent again: both carriers hold them, or they were rejected
 	answered map[int]bool // rows that have been reported and counted
 	failed   map[int]bool // rows that were rejected or in conflict
+
+	tubes    map[int]string // the code of each row's tube; nil until the province has chosen them
+	unshared []int          // results whose swabs the other carrier has not taken
 }
 
 // parcelEvery is the minimum interval between parcels that are not full. Without it, a partition would leave a
@@ -55,9 +61,9 @@ func (f *forwarder) senders(level string) senders {
 }
 
 func (s senders) close() {
-	s.lab.api.HTTP.CloseIdleConnections()
-	s.site.api.HTTP.CloseIdleConnections()
-	s.check.api.HTTP.CloseIdleConnections()
+	s.lab.close()
+	s.site.close()
+	s.check.close()
 }
 
 // run commits parcels until ctx is done.
@@ -75,7 +81,7 @@ func (f *forwarder) run(ctx context.Context) {
 			continue
 		}
 		begun, state := time.Now(), &progress{parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}}
-		if !f.settle(ctx, s, state, levelCommitted) {
+		if !f.commit(ctx, s, state) {
 			f.mu.Lock()
 			f.waiting = append(f.waiting, state)
 			f.mu.Unlock()
@@ -87,49 +93,69 @@ func (f *forwarder) run(ctx context.Context) {
 	}
 }
 
-// replicate resends committed parcels until both carriers hold them.
+// replicate resends committed parcels until both carriers hold them. In a partition, a new parcel goes to the other
+// carrier at once, and does not wait for earlier parcels that only replication can finish.
 func (f *forwarder) replicate(ctx context.Context) {
 	s := f.senders(levelReplicated)
 	defer s.close()
-	for ctx.Err() == nil {
+	var backlog []*progress
+	for try := 0; ctx.Err() == nil; try++ {
 		f.mu.Lock()
 		waiting := f.waiting
 		f.waiting = nil
 		f.mu.Unlock()
-		if len(waiting) == 0 {
+		for _, state := range waiting {
+			if !s.lab.mayShare() || !s.site.mayShare() {
+				backlog = append(backlog, state)
+			} else if removed, _ := f.attempt(ctx, s, state, levelReplicated); !removed {
+				backlog = append(backlog, state)
+			}
+		}
+		if len(backlog) == 0 {
 			await(ctx, f.wake)
 			continue
 		}
-		for _, state := range waiting {
-			f.settle(ctx, s, state, levelReplicated)
+		removed, err := f.attempt(ctx, s, backlog[0], levelReplicated)
+		if removed {
+			backlog, try = backlog[1:], 0
+			continue
+		}
+		if err == nil {
+			backlog = append(backlog[1:], backlog[0])
+		}
+		_ = pause(ctx, try, retryAfter(err)) // the loop sees the end of ctx
+	}
+}
+
+// commit sends a parcel until a carrier has committed it, and reports whether it was removed from the inbox.
+func (f *forwarder) commit(ctx context.Context, s senders, state *progress) (removed bool) {
+	for try := 0; ; try++ {
+		removed, err := f.attempt(ctx, s, state, levelCommitted)
+		if err == nil || pause(ctx, try, retryAfter(err)) != nil {
+			return removed
 		}
 	}
 }
 
-// settle sends a parcel until it has reached the level, and reports whether it was removed from the inbox.
-func (f *forwarder) settle(ctx context.Context, s senders, state *progress, level string) (removed bool) {
-	for try := 0; ; try++ {
-		removed, err := f.send(ctx, s, state, level)
-		if ctx.Err() != nil {
-			return false
-		}
-		f.log.reportAttempt(level, err)
-		if removed || (err == nil && level == levelCommitted) {
-			return removed
-		}
-		var after time.Duration
-		if t, ok := errors.AsType[*sendError](err); ok {
-			after = t.retryAfter
-		}
-		if pause(ctx, try, after) != nil {
-			return false
-		}
+// attempt is send with a log of its outcome.
+func (f *forwarder) attempt(ctx context.Context, s senders, state *progress, level string) (removed bool, err error) {
+	if removed, err = f.send(ctx, s, state); ctx.Err() != nil {
+		return false, ctx.Err()
 	}
+	f.log.reportAttempt(level, err)
+	return removed, err
+}
+
+func retryAfter(err error) time.Duration {
+	if t, ok := errors.AsType[*sendError](err); ok {
+		return t.retryAfter
+	}
+	return 0
 }
 
 // send makes one attempt to send a parcel, and removes the parcel if all its rows are done. No result is sent
 // before every swab of the parcel has an answer.
-func (f *forwarder) send(ctx context.Context, s senders, state *progress, level string) (removed bool, _ error) {
+func (f *forwarder) send(ctx context.Context, s senders, state *progress) (removed bool, _ error) {
 	messages, err := f.inbox.messages(state.parcel)
 	rows := slices.Concat(messages...)
 	damaged := errors.Is(err, errDamaged)
@@ -157,22 +183,50 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	if err := f.record(state, refused, &answer{level: levelReplicated}); err != nil {
 		return err
 	}
-	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
+	if err := f.chooseTubes(ctx, s.site, state, messages, slices.Concat(swabs, checked)); err != nil {
 		return err
 	}
-	if err := f.deliver(ctx, s.check, state, checked); err != nil {
+	refusedElsewhere, err := f.deliver(ctx, s.site, state, swabs)
+	if err != nil {
 		return err
 	}
-	var held []sheet.Row
-	for _, message := range messages {
-		held = append(held, state.heldBack(message)...)
+	eachPair(messages, func(swab, result *sheet.Row) {
+		if slices.Contains(refusedElsewhere, swab.Number) && !slices.Contains(state.unshared, result.Number) {
+			state.unshared = append(state.unshared, result.Number)
+		}
+	})
+	if _, err := f.deliver(ctx, s.check, state, checked); err != nil {
+		return err
 	}
+	held := state.heldBack(messages)
 	if err := f.record(state, held, &answer{level: levelReplicated, counts: counts{Rejected: len(held)}}); err != nil {
 		return err
 	}
 	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
-	return f.deliver(ctx, s.lab, state, results)
+	_, err = f.deliver(ctx, s.lab, state, results)
+	return err
 }
+
+// chooseTubes learns, once for a parcel, under which code each swab and its results are sent.
+func (f *forwarder) chooseTubes(ctx context.Context, s *sender, state *progress, messages [][]sheet.Row, swabs []sheet.Row) error {
+	if state.tubes != nil {
+		return nil
+	}
+	tubes := map[int]string{}
+	for part := range slices.Chunk(swabs, batchRows) {
+		chosen, sendErr := s.chooseTubes(ctx, f.numbering(), &batch{number: state.batchNumber(), rows: part})
+		if sendErr != nil {
+			return sendErr
+		}
+		maps.Copy(tubes, chosen)
+	}
+	eachPair(messages, func(swab, result *sheet.Row) { tubes[result.Number] = tubes[swab.Number] })
+	state.tubes = tubes
+	return nil
+}
+
+// batchNumber selects the first carrier.
+func (state *progress) batchNumber() int { return int(state.begun().UnixMicro() & 0xffff) }
 
 // pendingRows sorts the rows that are not done into swabs to register, swabs only to check, results, and rows
 // that were refused locally.
@@ -215,28 +269,39 @@ func reportsOn(message []sheet.Row, swab *sheet.Row) bool {
 	})
 }
 
-// heldBack rejects the results of a message whose swab has failed. A result names no patient, so it would count
-// for whoever is in the tube. A message's swabs stand before its results.
-func (state *progress) heldBack(message []sheet.Row) (held []sheet.Row) {
-	var failed [][2]string
-	for _, row := range message {
-		var result struct{ Tube, Disease string }
-		switch {
-		case row.Path == registrationsPath:
-			if state.failed[row.Number] {
-				failed = append(failed, [2]string{swabCell(&row, "tube"), swabCell(&row, "disease")})
+// heldBack rejects the results whose swab has failed. A result names no patient, so it would count for whoever is
+// in the tube.
+func (state *progress) heldBack(messages [][]sheet.Row) (held []sheet.Row) {
+	eachPair(messages, func(swab, result *sheet.Row) {
+		isHeld := len(held) > 0 && held[len(held)-1].Number == result.Number
+		if state.failed[swab.Number] && !state.done[result.Number] && !isHeld {
+			held = append(held, *result)
+			held[len(held)-1].Reject = swabRejected(result.Number)
+		}
+	})
+	return held
+}
+
+// eachPair calls fn for each result with each of its swabs. A message's swabs stand before its results.
+func eachPair(messages [][]sheet.Row, fn func(swab, result *sheet.Row)) {
+	for _, message := range messages {
+		swabs := 0
+		for i := range message {
+			var result struct{ Tube, Disease string }
+			if message[i].Path == registrationsPath {
+				swabs++
+				continue
 			}
-		case len(failed) == 0 || state.done[row.Number] || json.Unmarshal(row.JSON, &result) != nil:
-		case slices.Contains(failed, [2]string{result.Tube, result.Disease}):
-			row.Reject = &sheet.Reject{
-				Row: row.Number, Code: "swab_rejected",
-				Message: "the swab of the message's patient was rejected or is in conflict, so the result may count for somebody else; it is held back",
-				Fix:     "find the cause in the file of rejected registrations, and have the site check who is in the tube; then upload this row with the right tube",
+			if swabs == 0 || json.Unmarshal(message[i].JSON, &result) != nil {
+				continue
 			}
-			held = append(held, row)
+			for j := range swabs {
+				if swab := &message[j]; swabCell(swab, "tube") == result.Tube && swabCell(swab, "disease") == result.Disease {
+					fn(swab, &message[i])
+				}
+			}
 		}
 	}
-	return held
 }
 
 // swabCell returns a column of a swab. It reads the cells, because a locally rejected swab has no JSON.
@@ -249,24 +314,22 @@ func swabCell(swab *sheet.Row, column string) string {
 
 // deliver sends rows in order. The idempotency key depends on the rows, because a retry leaves out the
 // rejected rows: if they were resent, they could take effect after the rows that followed them.
-func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
+func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) (refusedElsewhere []int, _ error) {
 	for part := range slices.Chunk(rows, batchRows) {
-		a, sendErr := s.deliver(ctx, &batch{
-			number: int(state.begun().UnixMicro() & 0xffff), // selects the first carrier
-			key:    key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))),
-			rows:   part,
-		})
+		b := &batch{number: state.batchNumber(), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part, unshared: state.unshared}
+		a, sendErr := s.deliver(ctx, b.inTubes(state.tubes))
 		if sendErr != nil {
-			return sendErr
+			return nil, sendErr
 		}
+		refusedElsewhere = append(refusedElsewhere, a.refusedElsewhere...)
 		if s.checks { // nothing is stored, so there is nothing to count or to wait for
 			a = &answer{level: levelReplicated, notices: a.notices}
 		}
 		if err := f.record(state, part, a); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+	return refusedElsewhere, nil
 }
 
 // record writes the rows that have a notice to the daily files, and only then marks the rows as answered.

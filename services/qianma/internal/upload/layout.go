@@ -7,17 +7,27 @@ import (
 	"slices"
 
 	"qianma/services/internal/sheet"
+	"qianma/services/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 // settle has the copy of a source read with the profile of its layout.
-func (c *Config) settle(w *work) (err error) {
-	if c.settleLayout != nil {
-		c.Reading, err = c.settleLayout(w.source)
+func (c *Config) settle(w *work) error {
+	if c.settleLayout == nil {
+		return nil
 	}
-	return err
+	return c.settleLayout(c, w.source)
+}
+
+// swabProfileOf returns the options with the profile that a file of results has as a file of swabs. It returns nil
+// for any other kind.
+func swabProfileOf(path string, cfg *Config, profiles []*profile.Profile) *sheet.Options {
+	if cfg.Kind.Name != "results" {
+		return nil
+	}
+	return &sheet.Options{Profile: sheet.FindProfile(path, swabKind, sheet.Options{}, profiles)}
 }
 
 // hasProfiles is false for lists: they are made by hand, differ each time, and have a second approver.
@@ -33,7 +43,7 @@ func (c *fileCommand) settleLayout(ctx context.Context, out *term.Output, cfg *C
 	}
 	tokens, role := cfg.tokensFor(cfg.Kind.Path)
 	layout.NoQuestions = layout.NoQuestions || source.Path == "-"
-	return layout.Settle(ctx, out, reading.File{Path: path, Kind: cfg.Kind, Options: cfg.Reading, Unit: tokens.Unit(role), Columns: c.Reading.Columns, Check: c.Check})
+	return layout.Settle(ctx, out, reading.File{Path: path, Kind: cfg.Kind, Options: cfg.Reading, Unit: tokens.Unit(role), SendsBoth: cfg.ownSite() != "", Columns: c.Reading.Columns, Check: c.Check})
 }
 
 // mayNeedAnswers reports whether a profile could settle why a file or some of its rows were refused.
@@ -66,6 +76,13 @@ func (l *listener) followProfile(store *reading.Store) error {
 	}
 	l.sayProfile(store)
 	return nil
+}
+
+// numbering is how the listener's specimen numbers are sent. flag goes before the profile.
+func (l *listener) numbering(flag string) numbering {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return numbering{Numbers: cmp.Or(flag, l.cfg.Reading.Numbers(), numbersUnknown)}
 }
 
 // sayProfile logs how messages are read.

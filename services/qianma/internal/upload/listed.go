@@ -30,6 +30,9 @@ func isRegular(path string) bool {
 // open opens the copy of a file. If a list came through a pipe, survey could not read it, so open collects its
 // contacts.
 func (cfg *Config) open(path string) (*sheet.File, error) {
+	if cfg.Kind.Name == swabKind.Name {
+		return cfg.openSwabs(path, cfg.Reading)
+	}
 	f, err := sheet.Open(path, cfg.Kind, cfg.Reading)
 	if err != nil || !cfg.surveyed.piped {
 		return f, err

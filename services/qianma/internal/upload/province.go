@@ -21,7 +21,6 @@ type Flags = province.Flags
 type Command struct {
 	SenderCommands
 	Restrictions listCommand         `cmd:"" help:"Upload a list of people who are restricted together, once a second person approves it."`
-	Residents    residentsCommand    `cmd:"" help:"Upload a household register: names, telephones and homes."`
 	Sites        sitesCommand        `cmd:"" help:"Publish testing sites with their positions, hours and seats."`
 	Areas        officer.UploadAreas `cmd:"" help:"Declare the risk areas of a table or GeoJSON, or import the national list."`
 	Stays        staysCommand        `cmd:"" help:"Upload in which cities a telephone company's customers were, for their trip cards."`

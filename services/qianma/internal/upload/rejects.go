@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
 	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
@@ -158,7 +159,7 @@ func (r *rejects) save() (string, error) {
 			case !empty(path):
 				continue
 			}
-			err = os.Rename(r.temp, path) // a script created the empty file to reserve the name
+			err = atomicfile.Rename(r.temp, path) // a script created the empty file to reserve the name
 		}
 		if err = errors.Join(err, syncPath(filepath.Dir(path))); err != nil {
 			return "", r.writeError(err)

@@ -35,9 +35,7 @@ func newRun(cfg Config, e *entry) *run {
 	r := &run{cfg: cfg, entry: e, nonce: rand.Text(), origins: map[string]bool{}}
 	r.sender = newSender(&r.cfg, cfg.Kind.Path)
 	r.sender.begun = e.meta.Begun
-	if cfg.partitioned {
-		r.sender.lastUnreplicated = time.Now()
-	}
+	r.sender.setNumbering(&r.cfg, e.meta.numbering)
 	r.lastAnswer.Store(time.Now().UnixNano())
 	return r
 }
@@ -45,7 +43,7 @@ func newRun(cfg Config, e *entry) *run {
 // run sends batches until all are committed at a carrier, and then repeats the batches that are not yet
 // replicated. The phases are separate so that a partition between the carriers never delays a commit.
 func (r *run) run(ctx context.Context) error {
-	defer r.sender.api.HTTP.CloseIdleConnections()
+	defer r.sender.close()
 	for !r.entry.reached(levelCommitted) {
 		if err := r.pass(ctx, levelCommitted); err != nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())

@@ -39,6 +39,8 @@ type batch struct {
 	number int
 	key    string
 	rows   []sheet.Row // only rows that have JSON
+
+	unshared []int // the numbers of rows that must not be sent to the other carrier
 }
 
 func (b *batch) body() []byte {
@@ -55,7 +57,12 @@ func (b *batch) body() []byte {
 // halves splits a batch in two. Each half gets its own idempotency key.
 func (b *batch) halves() [2]*batch {
 	n := len(b.rows) / 2
-	return [2]*batch{{number: b.number, key: b.key + "a", rows: b.rows[:n]}, {number: b.number, key: b.key + "b", rows: b.rows[n:]}}
+	return [2]*batch{b.part("a", b.rows[:n]), b.part("b", b.rows[n:])}
+}
+
+// part returns some of the batch's rows as a batch whose idempotency key has a suffix.
+func (b *batch) part(suffix string, rows []sheet.Row) *batch {
+	return &batch{number: b.number, key: b.key + suffix, rows: rows, unshared: b.unshared}
 }
 
 // answer is the server's result for a batch.
@@ -66,6 +73,8 @@ type answer struct {
 	notices  []Notice
 	replayed bool     // the server replayed its response to an earlier request with the same key
 	origins  []string // the origins of the receipts
+
+	refusedElsewhere []int // the numbers of rows that the other carrier has not taken as they are
 }
 
 // join merges the answer for another part of the batch into a.
@@ -73,6 +82,7 @@ func (a *answer) join(o *answer) {
 	a.add(o.counts, 1)
 	a.notices = append(a.notices, o.notices...)
 	a.replayed, a.origins = a.replayed || o.replayed, append(a.origins, o.origins...)
+	a.refusedElsewhere = append(a.refusedElsewhere, o.refusedElsewhere...)
 	if o.level != levelReplicated {
 		a.level = o.level
 	}
@@ -116,15 +126,20 @@ type sender struct {
 	carriers []string      // the carriers that take turns in being tried first
 	begun    time.Time     // requests state their age since this time, unless it is zero
 
+	numbering  numbering
+	swabs      *sender // registers the swabs of results; see deliverResults
+	sharesRows bool    // see share
+
 	mu               sync.Mutex
 	lastUnreplicated time.Time // when a response was last committed but not replicated
+	lastShareFailed  time.Time
 	// awaitReplication is set once all batches are committed.
 	awaitReplication bool
 }
 
 func newSender(cfg *Config, path string) *sender {
 	s := &sender{path: path, giveUp: cfg.GiveUp}
-	s.timeout = &timeoutTransport{next: cfg.Passes.Transport(&http.Transport{MaxIdleConnsPerHost: cfg.Workers}, access.UsualRole(path))}
+	s.timeout = &timeoutTransport{next: cfg.Passes.Transport(&http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: cfg.Workers}, access.UsualRole(path))}
 	if cfg.Kind.Name == sheet.Sites.Name {
 		s.begun = time.Now()
 	}
@@ -141,7 +156,28 @@ func newSender(cfg *Config, path string) *sender {
 			s.carriers = append(s.carriers, c.Name)
 		}
 	}
+	_, isSendersKind := sheet.Kinds[cfg.Kind.Name]
+	s.sharesRows = isSendersKind && len(cfg.Carriers) > 1
+	if cfg.partitioned {
+		s.lastUnreplicated = time.Now()
+	}
 	return s
+}
+
+// setNumbering must be called before the first batch, and after checks is set.
+func (s *sender) setNumbering(cfg *Config, n numbering) {
+	s.numbering = n
+	if n.Numbers != "" && s.path != registrationsPath {
+		s.swabs = newSender(cfg, registrationsPath)
+		s.swabs.checks = s.checks
+	}
+}
+
+func (s *sender) close() {
+	s.api.HTTP.CloseIdleConnections()
+	if s.swabs != nil {
+		s.swabs.close()
+	}
 }
 
 // wait is how long a request asks the carrier to wait for replication. After an unreplicated response,
@@ -152,10 +188,10 @@ const (
 	committedOnlyFor = 10 * time.Second
 )
 
-// deliver sends a batch. Findings have their own endpoint and idempotency key, and are sent after the other
+// deliverRows sends a batch as it is. Findings have their own endpoint and idempotency key, and are sent after the other
 // rows.
-func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
-	results, findings := batch{number: b.number, key: b.key}, batch{number: b.number, key: b.key + "f"}
+func (s *sender) deliverRows(ctx context.Context, b *batch) (*answer, *sendError) {
+	results, findings := b.part("", nil), b.part("f", nil)
 	for _, row := range b.rows {
 		if row.Path == sheet.FindingsPath {
 			findings.rows = append(findings.rows, row)
@@ -163,7 +199,7 @@ func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
 			results.rows = append(results.rows, row)
 		}
 	}
-	return s.deliverParts(ctx, &results, &findings)
+	return s.deliverParts(ctx, results, findings)
 }
 
 func (s *sender) deliverParts(ctx context.Context, parts ...*batch) (*answer, *sendError) {
@@ -209,18 +245,14 @@ func (s *sender) deliverOne(ctx context.Context, b *batch) (*answer, *sendError)
 	return s.deliverParts(ctx, halves[:]...)
 }
 
-// send tries each node at most once. The batch's number selects the first carrier, so that a retry reaches the
-// carrier that stored the first response.
+// send tries each node at most once.
 func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 	path := cmp.Or(b.rows[0].Path, s.path)
 	if s.checks {
 		path = strings.TrimSuffix(path, "/batch") + "/check"
 	}
-	r := client.Request{Path: path + "?" + s.query(), Body: b.body(), Key: b.key}
-	if len(s.carriers) > 0 {
-		r.Prefer = s.carriers[b.number%len(s.carriers)]
-	}
-	res, err := s.try(ctx, r)
+	shares := s.mayShare()
+	res, err := s.try(ctx, client.Request{Path: path + "?" + s.query(shares), Body: b.body(), Key: b.key, Prefer: s.firstCarrier(b)})
 	if err != nil {
 		return nil, sendErrorOf(err)
 	}
@@ -232,8 +264,19 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 		s.mu.Lock()
 		s.lastUnreplicated = time.Now()
 		s.mu.Unlock()
+		if shares {
+			s.share(ctx, path, b, a)
+		}
 	}
 	return a, nil
+}
+
+// firstCarrier selects a carrier by the batch's number, so that a retry reaches the carrier that stored the first response.
+func (s *sender) firstCarrier(b *batch) string {
+	if len(s.carriers) == 0 {
+		return ""
+	}
+	return s.carriers[b.number%len(s.carriers)]
 }
 
 // try sends a request to each node in turn, and adapts the time limit to how long that took.
@@ -254,14 +297,18 @@ func (s *sender) setLevel(level string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.awaitReplication = level == levelReplicated
+	if s.swabs != nil {
+		s.swabs.setLevel(level)
+	}
 }
 
-// query returns the query parameters with the acknowledgement level and its timeout.
-func (s *sender) query() string {
+// query returns the query parameters with the acknowledgement level and its timeout. A request does not wait for
+// replication if the sender would share its rows anyway.
+func (s *sender) query(shares bool) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := url.Values{"ack": {levelReplicated}, "wait": {wait.String()}}
-	if !s.awaitReplication && time.Since(s.lastUnreplicated) < committedOnlyFor {
+	if shares || !s.awaitReplication && time.Since(s.lastUnreplicated) < committedOnlyFor {
 		q = url.Values{"ack": {levelCommitted}}
 	}
 	return q.Encode()

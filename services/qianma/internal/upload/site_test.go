@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +19,8 @@ import (
 
 	"qianma/services/internal/sheet"
 )
+
+const chooseTubesPath = "/v1/registrations/tubes"
 
 // site is a stand-in for one carrier: it keeps rows by tube and person, and
 // keys with the answer of then, as the API promises.
@@ -30,6 +34,7 @@ type site struct {
 	before func(n int, w http.ResponseWriter) bool
 	whole  func(body string) (status int, answer string) // 0: the rows are judged
 	after  func(n int) (lose bool)
+	chosen string // the answer of chooseTubesPath; "": the route is unknown
 	level  string
 	posts  int
 	life   int // how often it was restored
@@ -80,6 +85,13 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+	if r.URL.Path == chooseTubesPath {
+		if s.chosen == "" {
+			w.WriteHeader(http.StatusNotFound)
+		}
+		fmt.Fprint(w, cmp.Or(s.chosen, `{"code":"not_found","message":"m"}`))
+		return
+	}
 	if strings.HasSuffix(r.URL.Path, "/check") {
 		held := maps.Clone(s.rows)
 		fmt.Fprint(w, strings.Replace(s.commit(body), "REPLAYED", "false", 1))
@@ -102,6 +114,9 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, strings.NewReplacer("LEVEL", s.level, "REPLAYED", fmt.Sprint(replayed)).Replace(s.keys[key]))
 }
 
+// aloneAt is a question that comes with a swab, and no part of it.
+var aloneAt = regexp.MustCompile(`,"alone_at":\[.*?\]`)
+
 func (s *site) commit(body []byte) string {
 	var in struct{ Rows []json.RawMessage }
 	if err := json.Unmarshal(body, &in); err != nil {
@@ -110,9 +125,9 @@ func (s *site) commit(body []byte) string {
 	count := map[string]int{}
 	told := []string{}
 	for i, raw := range in.Rows {
-		row := string(raw)
+		row := aloneAt.ReplaceAllString(string(raw), "")
 		status, code, odd := strings.Cut(s.judge(row), " ")
-		if odd && (status == statusRejected || s.rows[row] == 0) {
+		if odd && (status == statusRejected || s.rows[row] == 0 || code == "tube_shared") {
 			told = append(told, fmt.Sprintf(`{"row":%d,"status":%q,"code":%q,"message":"why","fix":"how"}`, i, status, code))
 		}
 		switch {

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 )
@@ -56,13 +57,15 @@ type meta struct {
 
 	Province provinceID `json:"province,omitzero"` // for which the rows were spooled
 	Begun    time.Time  `json:"begun,omitzero"`    // when the upload began; only for sites, where newer rows replace older rows
+
+	numbering
 }
 
-// format is what this build writes. An entry gets formatNewest only if it has a row with a warning, so that
-// release 0.4 can finish the others.
+// An entry gets the oldest format that holds it, so that earlier builds can finish most entries.
 const (
-	format       = 4
-	formatNewest = 5
+	format         = 4
+	formatWarnings = 5 // a row has a warning
+	formatNewest   = 6 // it has a numbering, and its results may have their swabs
 )
 
 // blocksFile and journalFile are names within an entry.
@@ -225,7 +228,7 @@ func (e *entry) fill(cfg *Config, work *work, source Source) error {
 		_ = e.blocks.close() // the blocks of the interrupted upload
 		e.blocks = nil
 	}
-	if err := os.Rename(work.path(blocksFile), filepath.Join(e.dir, blocksFile)); err != nil {
+	if err := atomicfile.Rename(work.path(blocksFile), filepath.Join(e.dir, blocksFile)); err != nil {
 		return err
 	}
 	if e.blocks, err = openBlocks(e.dir); err != nil {
@@ -327,7 +330,7 @@ func writeSynced(path string, raw []byte) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
 	}
-	return os.Rename(path+".tmp", path)
+	return atomicfile.Rename(path+".tmp", path)
 }
 
 // metaOf reads an entry's meta without locking the entry.

@@ -13,6 +13,8 @@ import (
 	"sync"
 
 	"golang.org/x/sys/windows"
+
+	"qianma/cluster/atomicfile"
 )
 
 // renameNew renames a file, and fails with fs.ErrExist where the name is taken.
@@ -21,7 +23,7 @@ func renameNew(from, to string) error {
 	target, targetErr := windows.UTF16PtrFromString(to)
 	err := cmp.Or(sourceErr, targetErr)
 	if err == nil {
-		err = windows.MoveFileEx(source, target, windows.MOVEFILE_WRITE_THROUGH)
+		err = atomicfile.Retry(func() error { return windows.MoveFileEx(source, target, windows.MOVEFILE_WRITE_THROUGH) })
 	}
 	if err != nil {
 		return &os.LinkError{Op: "rename", Old: from, New: to, Err: err}

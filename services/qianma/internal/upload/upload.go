@@ -30,14 +30,17 @@ type Config struct {
 	GiveUp   time.Duration    // how long to go on while no carrier answers; 0: for ever
 	Progress func(Progress)
 
-	// settleLayout replaces Reading once the source has been copied to path; it may be nil.
-	settleLayout func(path string) (sheet.Options, error)
+	// settleLayout completes Reading and swabReading once the source has been copied to path; it may be nil.
+	settleLayout func(cfg *Config, path string) error
 
 	siteTokens    enrolment.Tokens // if there are any, they replace Tokens for swabs and doses
 	earlierSpools []string         // their entries are resumed too
 	province      provinceID       // where the rows go
 	partitioned   bool             // the last upload was not replicated, so commits do not wait for replication
 	moved         bool             // rows are sent even if they were spooled for another provinceID
+
+	// swabReading reads a file of results as swabs. Unless Reading is Combined, only its profile's Numbers counts.
+	swabReading *sheet.Options
 
 	surveyed  surveyed   // only for a list of restrictions
 	published *published // if nil, Reading supplies the published tests

@@ -355,9 +355,15 @@ func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, prof
 	if held.incomplete {
 		f.reason = held.note + "\n"
 	}
+	var swabReading *sheet.Options
 	for _, kind := range held.kinds {
 		cfg := held.config(w.config(), kind, w.find)
 		cfg.Reading = reading.WithProfile(work.source, kind, cfg.Reading, profiles)
+		if kind.Name == swabKind.Name {
+			swabReading = new(cfg.Reading)
+		} else if cfg.swabReading = swabReading; swabReading == nil {
+			cfg.swabReading = swabProfileOf(work.source, &cfg, profiles)
+		}
 		e, err := spoolFile(&cfg, work, w.source(f.read.name))
 		if err != nil {
 			return false, err

@@ -288,7 +288,7 @@ func TestAPartitionedWatcherCommitsWithoutWaiting(t *testing.T) {
 	w, _ := watch(t, t.TempDir(), newSite(t))
 	for partitioned, want := range map[bool]string{false: "ack=replicated", true: "ack=committed"} {
 		w.partitioned = partitioned
-		if got := newRun(w.config(), new(entry)).sender.query(); !strings.HasPrefix(got, want) {
+		if got := newRun(w.config(), new(entry)).sender.query(false); !strings.HasPrefix(got, want) {
 			t.Errorf("partitioned %t: the first request has %s, want %s", partitioned, got, want)
 		}
 	}

@@ -174,6 +174,13 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	if err != nil {
 		return unreadable{err}
 	}
+	if m.numbering, err = cfg.numbering(); err != nil {
+		return unreadable{err}
+	}
+	swabs, err := cfg.pairing(w.source, m.numbering)
+	if err != nil {
+		return unreadable{err}
+	}
 	ring, err := openRing(filepath.Dir(w.dir))
 	if err != nil {
 		return err
@@ -189,9 +196,10 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		m.Rows++
 		cfg.reportRowsRead(m.Rows)
 		cfg.markListed(f, &r)
+		swabs.pair(&r)
 		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
 		if r.Warning != nil {
-			m.Format = formatNewest
+			m.Format = formatWarnings
 		}
 		writeErr = b.add(&r)
 		return writeErr
@@ -201,6 +209,9 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	}
 	if err := errors.Join(writeErr, b.flush(), b.out.Flush(), out.Sync()); err != nil {
 		return err
+	}
+	if m.Numbers != "" {
+		m.Format = formatNewest
 	}
 	s := f.Summary()
 	m.Header, m.Type, m.List = s.Header, s.Format, cfg.editionOf(&s)

@@ -37,6 +37,14 @@ async function traceTube(label: string, whose?: string): Promise<Trace> {
   return { finding: whereabouts(person, views), tube };
 }
 
+/** Traces each tube with a printed number: several sites may use the same number. */
+async function traceNumber(number: string): Promise<Trace[]> {
+  const found = await atEachCarrier<{ tubes: { tube: string }[] }>("/v1/tubes", { number }, "nucleic");
+  const codes = new Set<string>();
+  for (const answer of found) for (const { tube } of answer?.tubes ?? []) codes.add(tube);
+  return Promise.all((codes.size ? [...codes] : [number]).map((code) => traceTube(code)));
+}
+
 async function tracePerson({ kind, number, country }: Values): Promise<Trace> {
   const { person } = await read<{ person: string }>("/v1/persons/resolve", null, {
     body: { document: documentOf(kind, number, country) },
@@ -53,11 +61,12 @@ async function tracePerson({ kind, number, country }: Values): Promise<Trace> {
 export const traceView = () => mount(<Tracer />);
 
 function Tracer() {
-  const [trace, setTrace] = useState<Trace>();
-  const form = (label: string, fields: Record<string, Node>, find: (values: Values) => Promise<Trace>) => {
+  const [traces, setTraces] = useState<Trace[]>([]);
+  const form = (label: string, fields: Record<string, Node>, find: (values: Values) => Promise<Trace | Trace[]>) => {
     const run = async (values: Values) => {
-      setTrace(undefined);
-      setTrace(await find(values));
+      setTraces([]);
+      const found = await find(values);
+      setTraces(Array.isArray(found) ? found : [found]);
     };
     return inlineForm({ label, fields, run });
   };
@@ -66,16 +75,18 @@ function Tracer() {
       <Classic build={() => form(t.byPerson, documentFields(), tracePerson)} />
       <Classic
         build={() =>
-          form(t.byTube, { tube: ui.field({ label: t.tube, required: true, maxlength: 32 }) }, ({ tube }) => traceTube(tube))
+          form(t.byTube, { tube: ui.field({ label: t.tube, required: true, maxlength: 32 }) }, ({ tube }) => traceNumber(tube))
         }
       />
       <div role="status">
-        {trace && (
-          <p class="notice" data-tone={trace.finding === "arrived" ? "good" : "warn"}>
-            {findings[trace.finding]}
-          </p>
-        )}
-        {trace?.tube && <Stations tube={trace.tube} />}
+        {traces.map((trace) => (
+          <div key={trace.tube?.tube}>
+            <p class="notice" data-tone={trace.finding === "arrived" ? "good" : "warn"}>
+              {findings[trace.finding]}
+            </p>
+            {trace.tube && <Stations tube={trace.tube} />}
+          </div>
+        ))}
       </div>
     </div>
   );

@@ -58,6 +58,10 @@ declare function apiLang(): "zh" | "en";
 declare function clock(at: number, form?: "second"): string;
 declare function civilDay(at: number): string;
 
+// share.js
+/** Sends a batch's unreplicated rows to the other carrier, and updates the answer's receipts. */
+declare function shareRows<Answer>(path: string, rows: unknown[], answer: Answer, options: AskOptions): Promise<Answer>;
+
 // signin.js
 declare const signInForm: { why(trouble: Trouble): string };
 

@@ -1,6 +1,7 @@
 import type { components } from "@api/display";
 import type { components as nucleic } from "@api/nucleic";
 import { classic, type Fault } from "./classic";
+import { chooseTubes, holdsResult, lacksSwab, type Numbers, swabFinder, timesOf } from "./numbers";
 import { type Answers, fileForm } from "./profiles";
 
 /** The kinds of file whose rows are stored. */
@@ -20,8 +21,16 @@ async function optionsFor(kind: Kind) {
   return { subsystem, limit: LIMIT, pass: kind === "results" ? await classic.labPass() : undefined };
 }
 
-export async function readFile(kind: Kind, file: Blob, hidden: string, answers?: Answers): Promise<ParsedFile> {
+export interface Reading {
+  hidden: string;
+  /** The file holds both swabs and results. */
+  combined?: boolean;
+  answers?: Answers;
+}
+
+export async function readFile(kind: Kind, file: Blob, { hidden, combined, answers }: Reading): Promise<ParsedFile> {
   const query = new URLSearchParams(hidden ? { hidden } : {});
+  if (kind === "registrations" && combined) query.set("with_results", "true");
   const form = { file: fileForm(file, answers), form: true, limit: LIMIT };
   if (kind === "results") {
     query.set("lab", classic.labUnit());
@@ -44,7 +53,7 @@ export interface Part<K extends Kind = Kind> {
 
 /** Reads a file as the chosen kind. A file that is given as swabs may also hold their results, or doses instead. */
 export async function readParts(kind: Kind, source: Blob, hidden: string): Promise<Part[]> {
-  const readAs = async (kind: Kind) => ({ kind, file: await readFile(kind, source, hidden) });
+  const readAs = async (kind: Kind, combined = false) => ({ kind, file: await readFile(kind, source, { hidden, combined }) });
   const chosen = await readAs(kind);
   if (kind !== "registrations" || !chosen.file.survey) return [chosen];
   if (!chosen.file.survey.recognised && !chosen.file.rows.length) {
@@ -54,7 +63,7 @@ export async function readParts(kind: Kind, source: Blob, hidden: string): Promi
   if (!classic.mayActAsLab()) return [chosen];
   // A lab's ended sign-in must not keep the swabs back. The page then says that no results were read.
   const results = await readAs("results").catch(() => undefined);
-  return results?.file.survey?.recognised ? [chosen, results] : [chosen];
+  return results?.file.survey?.recognised ? [await readAs(kind, true), results] : [chosen];
 }
 
 function* batches(rows: FileRow[], size: number) {
@@ -76,8 +85,73 @@ function isReplicated({ receipt, receipts }: nucleic["schemas"]["WriteAnswer"]):
   return (receipts ?? [receipt]).every((shard) => shard?.level === "replicated");
 }
 
+type Route = "check" | "batch";
+type Fields = Record<string, unknown>;
+
+/** Validates or stores one batch. Rows that stay at one carrier are sent to the other too. */
+async function post(name: string, route: Route, rows: Fields[], options: AskOptions) {
+  const path = `/v1/${name}/${route}`;
+  const query = route === "batch" ? "?ack=replicated&wait=5s" : "";
+  const send = async () => (await ask(path + query, { ...options, body: { rows }, key: newKey() })).json();
+  let answer = await send();
+  if (answer.rows.some(({ code }: Fault) => code === "unknown_field")) {
+    rows = rows.map((row) => ({ ...row, name: undefined, phone: undefined })); // release 0.4 knows neither
+    answer = await send();
+  }
+  return route === "batch" ? shareRows(path, rows, answer, options) : answer;
+}
+
+const SWAB_REJECTED = {
+  code: "swab_rejected",
+  message: "the patient's swab was rejected or is in conflict, so the result may count for somebody else; it is held back",
+  fix: "fix the swab in this row, and upload the row again",
+};
+
+/** A row of the file, and what is sent for it. */
+interface Outgoing {
+  source: FileRow;
+  fields: Fields;
+}
+
+/** The swabs of a file that also holds results, and what its sender has said about its numbers. */
+export interface Pairing {
+  swabs: FileRow[];
+  numbers?: Numbers;
+}
+
+/**
+ * Registers the swab of each result, which is usually a duplicate by now. Returns the results whose tubes hold their
+ * swabs, each under the code of its tube.
+ */
+async function withSwabs(results: FileRow[], { swabs, numbers = "unknown" }: Pairing, route: Route): Promise<Outgoing[]> {
+  const swabOf = swabFinder(swabs);
+  const outgoing = results.filter((r) => !lacksSwab(swabOf(r), numbers)).map((source) => ({ source, fields: { ...source.row } }));
+  const paired = outgoing.filter(({ source }) => swabOf(source)?.row);
+  if (!paired.length) return outgoing;
+  const specimens: Fields[] = paired.map(({ source, fields }) => ({ ...swabOf(source)?.row, alone_at: timesOf(fields) }));
+  for (const [i, tube] of (await chooseTubes(specimens, numbers)).entries()) {
+    Object.assign(paired[i].fields, { tube });
+    // Nobody is alone in a pool, and a check cannot tell a new sampling from the last.
+    const asksAlone = specimens[i].pool === "1" && route === "batch";
+    Object.assign(specimens[i], { tube, alone_at: asksAlone ? specimens[i].alone_at : undefined });
+  }
+  const answer = await post("registrations", route, specimens, await optionsFor("registrations"));
+  const held = new Set<Outgoing>();
+  for (const remark of answer.rows) if (holdsResult(remark, numbers)) held.add(paired[remark.row]);
+  return outgoing.filter((result) => !held.has(result));
+}
+
+async function prepare(kind: RecordKind, rows: FileRow[], route: Route, pairing?: Pairing): Promise<Outgoing[]> {
+  if (kind === "results" && pairing) return withSwabs(rows, pairing, route);
+  const outgoing = rows.map((source) => ({ source, fields: { ...source.row } }));
+  if (kind !== "registrations") return outgoing;
+  const specimens = outgoing.map(({ fields }) => fields);
+  for (const [i, tube] of (await chooseTubes(specimens, pairing?.numbers)).entries()) Object.assign(specimens[i], { tube });
+  return outgoing;
+}
+
 /** Validates or stores the rows. Storing them again changes nothing, so a failed upload may be repeated. */
-export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, route: "check" | "batch"): Promise<Report> {
+export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, route: Route, pairing?: Pairing) {
   const report: Report = {
     accepted: 0,
     duplicate: 0,
@@ -85,27 +159,34 @@ export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, 
     rejected: rows.filter((r) => !r.row && !r.omitted),
     doubtful: rows.filter((r) => r.warning).map((r) => ({ ...r, ...r.warning })),
   };
-  const query = route === "batch" ? "?ack=replicated&wait=5s" : "";
   const options = await optionsFor(kind);
   const records = rows.filter((r) => r.row && !r.isFinding);
   const findings = rows.filter((r) => r.isFinding);
   for (const batch of [...batches(records, RECORDS_AT_ONCE), ...batches(findings, RECORDS_AT_ONCE)]) {
-    const path = `/v1/${batch[0].isFinding ? "findings" : kind}/${route}${query}`;
-    const post = async (rows: unknown[]) => (await ask(path, { ...options, body: { rows }, key: newKey() })).json();
-    let answer = await post(batch.map((r) => r.row));
-    if (answer.rows.some(({ code }: Fault) => code === "unknown_field")) {
-      answer = await post(batch.map((r) => ({ ...r.row, name: undefined, phone: undefined }))); // release 0.4 knows neither
-    }
+    const outgoing = await prepare(kind, batch, route, pairing);
+    const sent = new Set(outgoing.map(({ source }) => source));
+    report.rejected.push(...batch.filter((r) => !sent.has(r)).map((r) => ({ ...r, ...SWAB_REJECTED })));
+    if (!outgoing.length) continue;
+    const fields = outgoing.map((row) => row.fields);
+    const answer = await post(batch[0].isFinding ? "findings" : kind, route, fields, options);
     report.accepted += answer.accepted + (answer.conflict ?? 0);
     report.duplicate += answer.duplicate;
-    if (answer.rejected < batch.length && !isReplicated(answer)) report.replicated = false;
+    if (answer.rejected < outgoing.length && !isReplicated(answer)) report.replicated = false;
     for (const { row, status, code, message, fix } of answer.rows) {
       const list = status === "rejected" ? report.rejected : report.doubtful;
-      if (code && status !== "duplicate") list.push({ ...batch[row], code, message, fix });
+      if (code && status !== "duplicate") list.push({ ...outgoing[row].source, code, message, fix });
     }
   }
   report.rejected.sort((a, b) => a.line - b.line);
   return report;
+}
+
+/** Returns the pairing of a file whose first part is swabs. */
+export function pairingOf(parts: Part[]): Pairing | undefined {
+  const [{ kind, file }] = parts;
+  if (kind !== "registrations") return undefined;
+  const answered = file.survey?.profile.numbers as Numbers | undefined;
+  return { swabs: file.rows, numbers: answered ?? (parts.length > 1 ? "unknown" : undefined) };
 }
 
 export interface PupilResult extends Fault {

@@ -90,6 +90,8 @@ function wording({ id, topic, subject, rival, rows = 0 }: Question): string {
   if (topic === "unit") return t.aboutUnit(subject);
   if (topic === "day") return t.aboutDay;
   if (topic === "names") return t.aboutNames(subject);
+  if (topic === "numbers") return t.aboutNumbers;
+  if (topic === "missing") return t.aboutMissing(subject);
   if (topic === "value") return t.aboutValue(subject, rows);
   if (topic === "word") return t.aboutWord(subject, rows);
   if (topic === "field") return t.aboutField(subject);

@@ -121,7 +121,7 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
               id={kind === "results" ? "resultLayout" : "layout"}
               title={t[kind]}
               survey={survey}
-              resurvey={(answers) => readFile(kind, source, hidden, answers)}
+              resurvey={(answers) => readFile(kind, source, { hidden, combined: parts.length > 1, answers })}
               onSaved={() => reopen(hidden)}
             />
           ),

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "./action";
-import { type FileRow, type Part, type RecordKind, type Report, submitRecords } from "./api";
+import { type FileRow, type Part, pairingOf, type RecordKind, type Report, submitRecords } from "./api";
 import { classic } from "./classic";
 import { Table } from "./table";
 import { t } from "./texts";
@@ -28,7 +28,7 @@ export function Records({ parts, name }: { parts: Part<RecordKind>[]; name: stri
     run(async () => {
       const reports: Report[] = [];
       for (const part of parts) {
-        const report = await submitRecords(part, route);
+        const report = await submitRecords(part, route, pairingOf(parts));
         reports.push(route === "check" && reports.length > 0 ? beforeSwabs(report) : report);
       }
       setState({ reports, sent: route === "batch" });

@@ -26,6 +26,12 @@
 // reported, or shown to the approver. A COVID-19 swab is skipped if voiding it would void a swab for
 // another disease that must stay; upload that swab with a higher revision first.
 //
+// # Registers
+//
+// Undoing residents retracts the entries that registers made in the period, so the previous edition counts again,
+// and brings back the people whom they removed. People's own applications and guardians stay. --keep spares the
+// people of a file: with a period that covers all editions, that removes everybody whom the newest edition lacks.
+//
 // # Findings
 //
 // Undoing results also withdraws findings, which needs the lab's access token and retracts that lab's

@@ -62,7 +62,11 @@ func (l *ledger) protect(m *nucleicpb.Found) {
 // checkWithdrawal returns an error if withdrawing m would also withdraw a protected finding.
 func (l *ledger) checkWithdrawal(m *nucleicpb.Found) error {
 	var reports []nucleicpb.Resulted
-	for _, other := range l.protected[string(m.Result.Tube)] {
+	protected := l.protected[string(m.Result.Tube)]
+	if prefix, ok := nucleicpb.CutSiteTube(string(m.Result.Tube)); ok { // as --keep has it
+		protected = slices.Concat(protected, l.protected[prefix])
+	}
+	for _, other := range protected {
 		if other.SameTest(m) {
 			reports = append(reports, other.Result)
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -22,6 +23,9 @@ import (
 // The province does not store duplicates, so only the fixed file (--keep) shows which rows of the wrong upload
 // were correct. A stored row stays if the fixed file has a row with the same key. The functions below compute
 // the keys.
+
+// siteSuffix matches the end of a nucleicpb.SiteTube in a key.
+var siteSuffix = regexp.MustCompile(`-[A-Z2-7]{8}"`)
 
 func swabKey(m *nucleicpb.Registered) string {
 	return fmt.Sprintf("%q %x %d %q %d", m.Tube, m.Person, m.Pool, m.Site, m.SampledAt)
@@ -62,7 +66,7 @@ func dayOf(m *vaccinepb.DoseGiven) string {
 
 // fileRow is a row of any kind, as an upload sends it.
 type fileRow struct {
-	Person, Tube, Site, Lab, Outcome, Status, Product, Vaccine, Batch, Day, Disease, Test, Value string
+	Person, Tube, Site, Lab, Outcome, Status, Product, Vaccine, Batch, Day, Disease, Test, Value, Action string
 
 	Document   *identity.Document
 	Pool       json.RawMessage
@@ -78,7 +82,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 	if len(c.Keep) == 0 {
 		return nil, 0, nil
 	}
-	kind := sheet.Kinds[c.Kind]
+	kind, _ := sheet.KindNamed(c.Kind) // the command line has checked it
 	options, err := c.Reading.Options(nil, kind)
 	if err != nil {
 		return nil, 0, err
@@ -126,9 +130,12 @@ func (c *Command) addKeptRows(f *sheet.File, hasher *identity.Hasher, kept map[s
 			unread++
 			return nil
 		}
-		kept[in.key(c.Kind, hasher)] = true
-		if in.Test != "" {
-			c.keptFindings = append(c.keptFindings, in.found())
+		for _, tube := range []string{in.Tube, nucleicpb.SiteTubePrefix(in.Tube)} {
+			in.Tube = tube
+			kept[in.key(c.Kind, hasher)] = true
+			if in.Test != "" {
+				c.keptFindings = append(c.keptFindings, in.found())
+			}
 		}
 		return nil
 	})
@@ -158,6 +165,9 @@ func (in *fileRow) key(kind string, hasher *identity.Hasher) string {
 		if doc, _, err := in.Document.Normalize(); err == nil {
 			person = hasher.Person(doc)
 		}
+	}
+	if kind == residentsKind {
+		return residentKey(person, in.Action != "")
 	}
 	if kind == "doses" {
 		return doseKey(&vaccinepb.DoseGiven{Person: vaccinepb.Person(person), Product: in.Product, Batch: in.Batch, Dose: in.Dose, Site: in.Site}, cmp.Or(in.Vaccine, schedule.Covid), in.Day)

@@ -25,12 +25,13 @@ type source struct {
 	Operator string `help:"Rows that this operator entered." placeholder:"NAME"`
 	Device   string `help:"Rows of this device." placeholder:"NAME"`
 	Batch    string `help:"Doses of this batch." placeholder:"NAME"`
+	Division string `help:"Residents of this county or township." placeholder:"CODE"`
 }
 
 // filters returns the flags that are set, by name.
 func (s *source) filters() map[string]string {
 	out := map[string]string{}
-	for name, value := range map[string]string{"site": s.Site, "lab": s.Lab, "operator": s.Operator, "device": s.Device, "batch": s.Batch} {
+	for name, value := range map[string]string{"site": s.Site, "lab": s.Lab, "operator": s.Operator, "device": s.Device, "batch": s.Batch, "division": s.Division} {
 		if value != "" {
 			out[name] = value
 		}
@@ -41,7 +42,7 @@ func (s *source) filters() map[string]string {
 // For each kind of row: the subsystem that stores it, the filters that apply, and the header of its table.
 var (
 	subsystems = map[string]string{"registrations": "nucleic", "results": "nucleic", "doses": "vaccine"}
-	fields     = map[string][]string{"registrations": {"site", "operator", "device"}, "results": {"lab", "operator"}, "doses": {"site", "operator", "batch"}}
+	fields     = map[string][]string{"registrations": {"site", "operator", "device"}, "results": {"lab", "operator"}, "doses": {"site", "operator", "batch"}, residentsKind: {"division"}}
 	heads      = map[string][]string{
 		"registrations": {"TUBE", "SITE", "SAMPLED"},
 		"results":       {"TUBE", "LAB", "OUTCOME", "TESTED"},
@@ -280,6 +281,9 @@ func (l *ledger) addVaccineFact(o fact.Origin, at time.Time, raw []byte) error {
 
 // spares reports whether a file of --keep has a row with this key, and records the match.
 func (l *ledger) spares(key string) bool {
+	if !l.keepKeys[key] { // the file has the printed number, and the province may hold it with a site's suffix
+		key = strings.Replace(key, siteSuffix.FindString(key), `-"`, 1)
+	}
 	if l.keepKeys[key] {
 		l.kept[key] = true
 	}

@@ -24,10 +24,10 @@ import (
 type Command struct {
 	province.Flags
 	source
-	Kind string        `arg:"" help:"What was uploaded: ${enum}." enum:"registrations,results,doses"`
+	Kind string        `arg:"" help:"What was uploaded: ${enum}." enum:"registrations,results,doses,residents"`
 	From string        `help:"When the province began to take the rows in, such as '2026-03-12 14:00'." required:"" placeholder:"TIME"`
 	To   string        `help:"When it had taken them in; now if left out." placeholder:"TIME"`
-	Why  string        `help:"Why the rows are retracted, in a sentence without names: it stays with each of them." required:"" placeholder:"TEXT"`
+	Why  string        `help:"Why the rows are retracted, in a sentence without names: it stays with each swab, result or dose." required:"" placeholder:"TEXT"`
 	By   string        `help:"Your name, if no access token gives it." placeholder:"NAME"`
 	Yes  bool          `short:"y" help:"Do it without asking."`
 	Wait time.Duration `help:"Longest wait for an answer to one row." default:"1m"`
@@ -63,6 +63,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	from, to, err := span(c.From, c.To, time.Now())
 	if err != nil {
 		return err
+	}
+	if c.Kind == residentsKind {
+		return c.undoResidents(ctx, out, from, to)
 	}
 	rows, corrected, err := c.find(ctx, out, from, to)
 	if err != nil {
@@ -148,16 +151,20 @@ func (c *Command) loadProducts(ctx context.Context) error {
 
 // printOmissions reports unreachable carriers, the rows that --keep spares, and its unreadable rows.
 func (c *Command) printOmissions(out *term.Output, r *reader, l *ledger, unread int) {
-	for carrier, heard := range r.heard {
-		if !heard {
-			out.Printf("%s does not answer: rows that only it holds are not seen; run the same command again when it is back\n", carrier)
-		}
-	}
+	r.printUnheard(out)
 	if len(c.Keep) > 0 {
 		out.Printf("%d %s stay, because --keep repeats them\n", len(l.kept), c.Kind)
 	}
 	if unread > 0 {
 		out.Printf("%d rows of --keep cannot be read, and keep nothing: qianma upload %s FILE --check says why\n", unread, c.Kind)
+	}
+}
+
+func (r *reader) printUnheard(out *term.Output) {
+	for carrier, heard := range r.heard {
+		if !heard {
+			out.Printf("%s does not answer: rows that only it holds are not seen; run the same command again when it is back\n", carrier)
+		}
 	}
 }
 

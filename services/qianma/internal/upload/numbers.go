@@ -1,0 +1,205 @@
+package upload
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"qianma/cluster/problem"
+	"qianma/nucleic/nucleicpb"
+	"qianma/services/internal/sheet"
+	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/services/qianma/internal/cli/locale"
+)
+
+// A result names a tube and no patient, and two hospitals may print the same number. A sender of both swabs and
+// results therefore asks the province under which code each specimen goes, and sends a result only once that tube
+// has taken the swab of the result's own row.
+
+// numbering says how the specimen numbers of an upload become the codes of tubes.
+type numbering struct {
+	// Numbers is profile.Own, profile.Shared or numbersUnknown. It is empty if the sender sends only swabs or only results.
+	Numbers string `json:"numbers,omitzero"`
+	// Site is the sender's site, for results that have no swab in their row.
+	Site string `json:"site,omitzero"`
+}
+
+// numbersUnknown stands for the answer of a sender who has not been asked yet.
+const numbersUnknown = "unknown"
+
+func (n numbering) mayChangeNumbers() bool {
+	return n.Numbers == profile.Own || n.Numbers == numbersUnknown
+}
+
+// deliver sends a batch. Its answer has the batch's row numbers.
+func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
+	switch {
+	case s.swabs != nil:
+		return s.deliverResults(ctx, b)
+	case s.numbering.mayChangeNumbers():
+		tubes, sendErr := s.chooseTubes(ctx, s.numbering, b)
+		if sendErr != nil {
+			return nil, sendErr
+		}
+		b = b.inTubes(tubes)
+	}
+	return s.deliverRows(ctx, b)
+}
+
+// deliverResults registers the swab of each result, which is usually a duplicate by now, and then sends the results
+// whose tubes hold their swabs. Asking again with each batch makes it independent of what earlier runs were told.
+func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendError) {
+	specimens, swabs := &batch{number: b.number}, &batch{number: b.number, key: b.key + "s"}
+	for _, result := range b.rows {
+		specimen, swab := s.specimenOf(&result)
+		if specimen != nil {
+			specimens.rows = append(specimens.rows, sheet.Row{Number: result.Number, JSON: specimen})
+		}
+		if swab != nil {
+			swabs.rows = append(swabs.rows, sheet.Row{Number: result.Number, JSON: swab})
+		}
+	}
+	tubes, sendErr := s.swabs.chooseTubes(ctx, s.numbering, specimens)
+	if sendErr != nil {
+		return nil, sendErr
+	}
+	registered, sendErr := s.swabs.deliverRows(ctx, swabs.inTubes(tubes))
+	if sendErr != nil {
+		return nil, sendErr
+	}
+	results, held := b.inTubes(tubes), &answer{level: registered.level}
+	results.unshared = registered.refusedElsewhere
+	refusals := noticesByRow(registered.notices)
+	results.rows = slices.DeleteFunc(results.rows, func(result sheet.Row) bool {
+		if !s.numbering.holdsResult(refusals[result.Number]) {
+			return false
+		}
+		held.Rejected++
+		held.addNotice(*noticeOfReject(locale.Reject(swabRejected(result.Number))), result.Number)
+		return true
+	})
+	a, sendErr := s.deliverRows(ctx, results)
+	if sendErr == nil {
+		a.join(held)
+	}
+	return a, sendErr
+}
+
+// holdsResult reports whether the province's notice about a swab, which may be nil, keeps the swab's result back.
+// Under shared barcodes, a lab's file may repeat the swabs of other sites.
+func (n numbering) holdsResult(t *Notice) bool {
+	if t == nil || t.Status == statusAccepted {
+		return false
+	}
+	return n.Numbers != profile.Shared || t.Code != string(problem.ScopeForbidden)
+}
+
+func swabRejected(row int) *sheet.Reject {
+	return &sheet.Reject{
+		Row: row, Code: "swab_rejected",
+		Message: "the patient's swab was rejected or is in conflict, so the result may count for somebody else; it is held back",
+		Fix:     "find the cause among the rejected registrations, and have the site check who is in the tube; then upload this row again",
+	}
+}
+
+// resultFields are the fields of a result or finding that decide for whom it counts.
+type resultFields struct {
+	Tube     string     `json:"tube"`
+	Status   string     `json:"status"`
+	Revision int        `json:"revision"`
+	Tested   *time.Time `json:"tested_at"`
+	Received *time.Time `json:"received_at"`
+	DayOnly  bool       `json:"day_only"`
+}
+
+// times returns the times by which the province assigns the result to a sampling. nil is an unknown time.
+func (r *resultFields) times() []*time.Time {
+	times := []*time.Time{r.Tested}
+	if r.DayOnly && r.Tested != nil { // the province allows for clocks, so this reaches to the end of the day
+		times[0] = new(r.Tested.Add(24*time.Hour - nucleicpb.Skew - time.Second))
+	}
+	if amends := r.Status != "" || r.Revision > 1; amends && r.Received != nil {
+		times = append(times, r.Received)
+	}
+	return times
+}
+
+// specimenOf returns a result's row for chooseTubes, and the swab to register before it. Either may be nil.
+func (s *sender) specimenOf(result *sheet.Row) (specimen, swab []byte) {
+	var fields resultFields
+	_ = json.Unmarshal(result.JSON, &fields) // the reader wrote it
+	times, _ := json.Marshal(fields.times())
+	if result.Registration == nil {
+		if s.numbering.Site == "" {
+			return nil, nil
+		}
+		specimen, _ = json.Marshal(map[string]any{"tube": fields.Tube, "site": s.numbering.Site, "sampled_at": fields.times()[0], "alone_at": json.RawMessage(times)})
+		return specimen, nil
+	}
+	swab = result.Registration
+	specimen = slices.Concat(swab[:len(swab)-1], []byte(`,"alone_at":`), times, []byte("}"))
+	// Nobody is alone in a pool, and a check cannot tell a new sampling from the last.
+	if isSingle := bytes.Contains(swab, []byte(`"pool":"1"`)); isSingle && !s.checks {
+		swab = specimen
+	}
+	return specimen, swab
+}
+
+// chooseTubes returns the code of each row's tube, by row number. It returns nil if the numbers stay as they are.
+func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch) (map[int]string, *sendError) {
+	if !n.mayChangeNumbers() || len(specimens.rows) == 0 {
+		return nil, nil
+	}
+	var chosen struct{ Tubes []string }
+	request := nucleicapi.ChooseTubes(nucleicapi.ChooseTubesParams{Numbers: n.Numbers}, nucleicapi.ChooseTubesRequest{}).Request()
+	request.Body, request.Prefer = specimens.body(), s.firstCarrier(specimens) // the rows are encoded already
+	res, err := s.try(ctx, request)
+	if err != nil {
+		sendErr := sendErrorOf(err)
+		if sendErr.Code != string(problem.NotFound) && sendErr.kind != failureBadRows {
+			return nil, sendErr
+		}
+		chosen.Tubes = n.chooseLocally(specimens.rows)
+	} else if res.Decode(&chosen) != nil || len(chosen.Tubes) != len(specimens.rows) {
+		return nil, &sendError{Code: string(problem.Unavailable), Message: "the answer has no code for each tube", where: res.Carrier}
+	}
+	tubes := map[int]string{}
+	for i, row := range specimens.rows {
+		tubes[row.Number] = chosen.Tubes[i]
+	}
+	return tubes, nil
+}
+
+// chooseLocally stands in for a process that lacks the route, or cannot read the batch.
+func (n numbering) chooseLocally(specimens []sheet.Row) (tubes []string) {
+	for _, row := range specimens {
+		var specimen struct{ Tube, Site string }
+		_ = json.Unmarshal(row.JSON, &specimen) // the reader wrote it
+		if n.Numbers == profile.Own {
+			specimen.Tube = nucleicpb.SiteTube(specimen.Site, specimen.Tube)
+		}
+		tubes = append(tubes, specimen.Tube)
+	}
+	return tubes
+}
+
+// inTubes returns a copy of the batch whose rows have these codes, by row number.
+func (b *batch) inTubes(tubes map[int]string) *batch {
+	moved := *b
+	moved.rows = slices.Clone(b.rows)
+	for i := range moved.rows {
+		row := &moved.rows[i]
+		if tube := tubes[row.Number]; tube != "" {
+			row.JSON = bytes.Replace(row.JSON, tubeField(tubeOf(row.JSON)), tubeField(tube), 1)
+		}
+	}
+	return &moved
+}
+
+func tubeField(code string) []byte {
+	quoted, _ := json.Marshal(code)
+	return append([]byte(`"tube":`), quoted...)
+}

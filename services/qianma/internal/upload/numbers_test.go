@@ -1,0 +1,145 @@
+package upload
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/nucleic/nucleicpb"
+	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/cli/reading"
+	"qianma/services/qianma/internal/cli/term"
+)
+
+const combinedHeader = "条码,混采方式,采样点,身份证号,采样时间,实验室,结果,检测时间,报告时间\n"
+
+func combinedRow(tube, patient, outcome string) string {
+	return fmt.Sprintf("%s,1,S,%s,2022-01-10 08:00,L,%s,2022-01-10 12:00,2022-01-10 13:00\n", tube, patient, outcome)
+}
+
+// uploadCombined sends a file of swabs and results with `files` or `watch`, and returns what was printed.
+func uploadCombined(t *testing.T, n *nucleic, command, content string, answers ...string) string {
+	t.Helper()
+	dir, shared := t.TempDir(), options{Flags: n.flags, Settle: time.Minute}
+	put(t, dir, "day.csv", content)
+	var said bytes.Buffer
+	files := fileCommand{options: shared, Files: []string{filepath.Join(dir, "day.csv")}, Layout: reading.Confirmation{Confirm: answers != nil, Answer: answers}}
+	err := error(nil)
+	if files.Check = command == "watch"; !files.Check || answers != nil {
+		err = files.Run(t.Context(), term.New(&said, &said))
+	}
+	if watch := (watchCommand{options: shared, Dir: dir, Once: true}); err == nil && command == "watch" {
+		err = watch.Run(t.Context(), term.New(&said, &said))
+	}
+	if err != nil {
+		t.Fatal(err, &said)
+	}
+	return said.String()
+}
+
+// stored returns the rows that the stand-in holds, and that contain a text.
+func (s *site) stored(text string) (rows []string) {
+	s.with(func() {
+		for row := range s.rows {
+			if strings.Contains(row, text) {
+				rows = append(rows, row)
+			}
+		}
+	})
+	return rows
+}
+
+func TestAResultIsNotSentForATubeThatRefusedItsRowsSwab(t *testing.T) {
+	const other = "520103199003070010"
+	for _, command := range []string{"files", "watch"} {
+		for _, c := range []struct {
+			patient, answer, numbers string
+			held                     bool
+		}{
+			{other, "rejected tube_full", "", true}, {other, "conflict tube_shared", "", true}, {other, "rejected pool_mismatch", "own", true},
+			{other, "rejected tube_full", "shared", true}, {other, "rejected scope_forbidden", "", true}, {"5201", "", "", true},
+			{other, "rejected scope_forbidden", "shared", false}, {"5201", "", "shared", false}, {other, "accepted check_digit", "", false},
+		} {
+			n := newNucleic(t, influenza)
+			n.judge = func(row string) string {
+				if strings.Contains(row, other) {
+					return c.answer
+				}
+				return ""
+			}
+			var answers []string
+			if c.numbers != "" {
+				answers = []string{"tube:numbers=" + c.numbers}
+			}
+			said := uploadCombined(t, n, command, combinedHeader+combinedRow("T0001", c.patient, "阳性")+combinedRow("T0002", resident, "阴性"), answers...)
+			if held := n.stored(`"positive"`) == nil; held != c.held || strings.Contains(said, "swab_rejected") != c.held || len(n.stored(`"negative"`)) != 1 {
+				t.Errorf("%s, %+v: sent\n%s\n%s", command, c, n.all(), said)
+			}
+		}
+	}
+}
+
+func TestASwabAndItsResultGoUnderTheSameCode(t *testing.T) {
+	const moved = `{"tubes":["T0001-MOVEDXXX"]}`
+	for name, c := range map[string]struct {
+		numbers, chosen, want string
+	}{
+		"the province moves the tube":      {"", moved, "T0001-MOVEDXXX"},
+		"shared barcodes stay":             {"shared", moved, "T0001"},
+		"own numbers, without the route":   {"own", "", nucleicpb.SiteTube("S", "T0001")},
+		"not asked yet, without the route": {"", "", "T0001"},
+	} {
+		for _, command := range []string{"files", "watch", "listen"} {
+			n := newNucleic(t, influenza)
+			n.chosen = c.chosen
+			if command == "listen" {
+				l := listen(t, listenCommand{Flags: n.flags, Site: "S", Numbers: c.numbers})
+				l.send(message("T0001", "94500-6 阳性 F"))
+				l.drained()
+			} else {
+				uploadCombined(t, n, command, combinedHeader+combinedRow("T0001", resident, "阳性"), "tube:numbers="+c.numbers)
+			}
+			rows, inTube := n.stored(`"tube"`), n.stored(`"tube":"`+c.want+`"`)
+			if len(rows) != len(inTube) || n.stored(`"positive"`) == nil || n.stored(resident) == nil {
+				t.Errorf("%s, %s: want all rows in %s, got %s", name, command, c.want, rows)
+			}
+		}
+	}
+}
+
+// The run ends before any result is sent. The spool alone must know each result's swab.
+func TestAResumedResultStillWaitsForItsSwab(t *testing.T) {
+	s, spool := newSite(t), t.TempDir()
+	s.before = func(_ int, w http.ResponseWriter) bool {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return true
+	}
+	cfg := config(spool, s)
+	cfg.Kind, cfg.Reading.Combined, cfg.swabReading, cfg.GiveUp = sheet.Kinds["results"], true, new(sheet.Options), time.Nanosecond
+	path := write(t, "day.csv", combinedHeader+combinedRow("T0001", resident, "阳性")+combinedRow("T0002", "520103199003070010", "阴性"))
+	if _, err := Run(t.Context(), cfg, source(path)); err == nil {
+		t.Fatal("the upload has finished without a province")
+	}
+	s.with(func() {
+		s.before, s.judge = nil, func(row string) string {
+			return map[bool]string{true: "rejected tube_full"}[strings.Contains(row, resident)]
+		}
+	})
+	homes, _ := pending(spool)
+	r, err := resume(t.Context(), config(spool), func(string) []Carrier { return cfg.Carriers }, homes[0])
+	if err != nil || r.Accepted != 1 || !slices.Equal(said(r), []string{"rejected swab_rejected 1"}) || s.stored(`"positive"`) != nil {
+		t.Error(r, err, s.rows)
+	}
+}
+
+func TestAStoredResultWithItsSwabOpens(t *testing.T) {
+	rows, err := decodeRows([]byte("\x01\x02\x00\x02{}\x00\x40\x07{\"a\":1}"))
+	if err != nil || rows[0].Reject != nil || string(rows[0].JSON) != "{}" || string(rows[0].Registration) != `{"a":1}` {
+		t.Error(rows, err)
+	}
+}

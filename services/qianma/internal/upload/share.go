@@ -1,0 +1,90 @@
+package upload
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"time"
+
+	"qianma/services/client"
+	"qianma/services/internal/sheet"
+)
+
+// In a partition, a row that one carrier has committed does not reach the other, where a positive would stay green.
+// A sender that reaches both therefore delivers such rows to the other carrier itself. Swabs, results and doses are
+// identified by their content, so the two copies merge into one fact.
+
+// shareRetry is how long a sender leaves the other carrier alone after failing to reach it.
+const shareRetry = 10 * time.Second
+
+// mayShare reports whether unreplicated rows are sent to the other carrier now. That begins once all rows are
+// committed, so that an unreachable carrier delays no commit.
+func (s *sender) mayShare() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.sharesRows && s.awaitReplication && time.Since(s.lastShareFailed) >= shareRetry
+}
+
+// share sends the rows that one carrier has committed to the other carrier. If that commits them all, first
+// becomes replicated.
+func (s *sender) share(ctx context.Context, path string, b *batch, first *answer) {
+	notices := noticesByRow(first.notices)
+	copied, complete := &batch{number: b.number, key: b.key + "o"}, true
+	for _, row := range b.rows {
+		switch t := notices[row.Number]; {
+		case t != nil && t.Status == statusRejected:
+		case isWithdrawal(&row) || slices.Contains(b.unshared, row.Number):
+			complete = false
+		default:
+			copied.rows = append(copied.rows, row)
+		}
+	}
+	if len(copied.rows) == 0 {
+		return
+	}
+	second := s.sendToOther(ctx, path, copied, first)
+	if second == nil {
+		s.mu.Lock()
+		s.lastShareFailed = time.Now()
+		s.mu.Unlock()
+		return
+	}
+	for number, t := range noticesByRow(second.notices) {
+		isNewConflict := t.Status == statusConflict && (notices[number] == nil || notices[number].Status != statusConflict)
+		if t.Status == statusRejected || isNewConflict {
+			first.refusedElsewhere = append(first.refusedElsewhere, number)
+		}
+	}
+	if complete && second.Rejected == 0 {
+		first.level = levelReplicated
+	}
+}
+
+// sendToOther returns the answer of the carrier that did not give the first answer, or nil.
+func (s *sender) sendToOther(ctx context.Context, path string, b *batch, first *answer) *answer {
+	r := client.Request{Path: path + "?ack=" + levelCommitted, Body: b.body(), Key: key(b.key, int(sumOf(b.rows)), 0, "")}
+	for carrier := range s.api.Endpoints {
+		if carrier != first.carrier {
+			r.Prefer = carrier
+		}
+	}
+	res, err := s.api.Try(ctx, r)
+	if err != nil {
+		return nil
+	}
+	second, err := read(res, b)
+	if err != nil {
+		return nil
+	}
+	sameLog := slices.ContainsFunc(second.origins, func(origin string) bool { return slices.Contains(first.origins, origin) })
+	if second.carrier == first.carrier || sameLog {
+		return nil
+	}
+	return second
+}
+
+// isWithdrawal reports whether a row withdraws a result. It is left to replication: each carrier would fill in its
+// missing times, and the later copy could withdraw a result that has followed it.
+func isWithdrawal(row *sheet.Row) bool {
+	return bytes.Contains(row.JSON, []byte(`"status":"withdrawn"`))
+}
