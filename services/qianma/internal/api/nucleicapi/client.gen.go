@@ -707,6 +707,32 @@ func Register(body Registration) Operation[WriteAnswer] {
 	return newOperation[WriteAnswer]("POST", path, body)
 }
 
+// ChooseTubesRequest is the request body of ChooseTubes.
+type ChooseTubesRequest struct {
+	Rows []struct {
+		Site string `json:"site"`
+		Tube string `json:"tube"`
+	} `json:"rows"`
+}
+
+// ChooseTubesParams holds parameters of ChooseTubes.
+type ChooseTubesParams struct {
+	// Numbers `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days.
+	Numbers string `json:"numbers"`
+}
+
+// ChooseTubesResponse is the response of ChooseTubes.
+type ChooseTubesResponse struct {
+	Tubes []string `json:"tubes"`
+}
+
+// ChooseTubes is POST /v1/registrations/tubes: get the codes under which to send specimens whose numbers may not be unique.
+func ChooseTubes(params ChooseTubesParams, body ChooseTubesRequest) Operation[ChooseTubesResponse] {
+	path := "/v1/registrations/tubes"
+	path = withQuery(path, map[string]any{"numbers": params.Numbers})
+	return newOperation[ChooseTubesResponse]("POST", path, body)
+}
+
 // Report is POST /v1/results: report the result of a tube.
 func Report(body Result) Operation[WriteAnswer] {
 	path := "/v1/results"
