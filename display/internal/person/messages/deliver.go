@@ -35,11 +35,11 @@ var deliveryShare = pace.Share{Least: 0.1, Most: jobs.MaxShare, Urgent: true}
 type delivery struct {
 	*Service
 	replies  chan reply
-	inFlight int
-	answered bool  // the gateway has given a final answer
-	failures int   // attempts since its last final answer
-	cause    error // of the last of those failures
-	err      error // of the outbox
+	inFlight map[string]bool // by the messages' keys
+	answered bool            // the gateway has given a final answer
+	failures int             // attempts since its last final answer
+	cause    error           // of the last of those failures
+	err      error           // of the outbox
 }
 
 type reply struct {
@@ -49,9 +49,9 @@ type reply struct {
 
 // deliver is the only step of its pass, and paces itself.
 func (s *Service) deliver(ctx context.Context) (done bool, err error) {
-	d := &delivery{Service: s, replies: make(chan reply, connections)}
+	d := &delivery{Service: s, replies: make(chan reply, connections), inFlight: map[string]bool{}}
 	err = d.sendDue(ctx)
-	for d.inFlight > 0 {
+	for len(d.inFlight) > 0 {
 		d.receive(<-d.replies)
 	}
 	if isOutage := d.failures >= connections || d.failures > 0 && !d.answered; isOutage {
@@ -66,7 +66,7 @@ func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
 	for end := time.Now().Add(deliveryPeriod); d.mayContinue(ctx) && time.Now().Before(end); {
 		began := time.Now()
 		page, err := d.outbox.due(after, d.Now())
-		if err != nil || len(page) == 0 && d.inFlight == 0 {
+		if err != nil || len(page) == 0 && len(d.inFlight) == 0 {
 			return cmp.Or(err, unreadable)
 		}
 		if len(page) == 0 {
@@ -97,27 +97,29 @@ func (d *delivery) mayContinue(ctx context.Context) bool {
 	return ctx.Err() == nil && d.err == nil && d.failures < connections && !d.isPaused() && d.outbox.isUsable()
 }
 
-// start posts a request as soon as a worker is free. It returns false if the pass has to end instead.
+// start posts a request as soon as a worker is free, and the message that it replaces has its reply.
+// It returns false if the pass has to end instead.
 func (d *delivery) start(ctx context.Context, r request) bool {
-	for len(d.replies) > 0 || d.inFlight == connections {
+	for len(d.replies) > 0 || len(d.inFlight) == connections || d.inFlight[r.Key] {
 		d.receive(<-d.replies)
 	}
 	g := d.gateway.Load()
 	if g == nil || !d.mayContinue(ctx) {
 		return false
 	}
-	d.inFlight++
+	d.inFlight[r.Key] = true
 	go func() { d.replies <- reply{r.message, g.post(ctx, d.client, r.ID, r.body, d.Clock.Now())} }()
 	return true
 }
 
 // receive records a reply, and obeys its Retry-After.
 func (d *delivery) receive(r reply) {
-	d.inFlight--
+	delete(d.inFlight, r.to.Key)
 	outcome, retryAfter := outcomeOf(r.err)
 	d.err = cmp.Or(d.err, d.record(r.to, outcome))
 	d.pauseFor(retryAfter)
-	if isThrottled := 0 < retryAfter && retryAfter < gatewayPause; outcome != waiting {
+	isThrottled := 0 < retryAfter && retryAfter < gatewayPause
+	if outcome != waiting {
 		d.answered, d.failures = true, 0
 	} else if !isThrottled {
 		d.failures, d.cause = d.failures+1, r.err
