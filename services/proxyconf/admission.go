@@ -12,7 +12,8 @@ const (
 	// canWaitPerCore keeps a core busy, but builds no queue that the process would spend CPU on shedding.
 	canWaitPerCore = 24
 	urgentPerCore  = 96
-	uploadsPerCore = 32
+	// uploadsPerCore is larger than it takes to keep a core busy, because an upload mostly waits for its round.
+	uploadsPerCore = 48
 )
 
 // From storesWithRounds middle stores on, a code server collects up to lookupsPerBatch lookups for each

@@ -26,7 +26,7 @@ limit_conn qianma_can_wait 1008;
 limit_conn qianma_urgent 3168;
 limit_conn qianma_process_can_wait 336;
 limit_conn qianma_process_urgent 1056;
-limit_conn qianma_uploads 320;
+limit_conn qianma_uploads 480;
 `
 	if got := strings.ReplaceAll(p.admission(), " "+listenOptions, ""); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)

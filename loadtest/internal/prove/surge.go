@@ -35,7 +35,7 @@ const (
 const (
 	codesInFlight      = 48
 	handshakesInFlight = 8
-	tubesInFlight      = 96
+	tubesInFlight      = 144
 )
 
 // urgentShare of a tier's capacity is the rate of people without a usable saved code.
