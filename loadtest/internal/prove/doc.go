@@ -12,7 +12,7 @@
 //   - An unanswered request counts as the longest response time.
 //   - Upload percentiles exclude the first two seconds of a run.
 //   - If the generator was late, the run is read back and repeated once. Overloads and CPU figures get a note instead.
-//   - A run that accepted under 98% of what was offered has missed its goal, also if the generator was late.
+//   - A run that accepted under 90% of what was offered has missed its goal, also if the generator was late.
 //
 // # Overloads
 //

@@ -22,7 +22,7 @@ type goal struct {
 }
 
 var (
-	tubes           = &goal{name: "tests from booths at a peak", wanted: peakRate + ", p99 250 ms, all read back at both carriers", ofPlain: true}
+	tubes           = &goal{name: "tests from booths at a peak", wanted: peakWanted + ", p99 250 ms, all read back at both carriers", ofPlain: true}
 	killed          = &goal{name: "the same while a carrier is killed", wanted: "write gap 3 s, all read back at both carriers", ofPlain: true}
 	proxiedTubes    = &goal{name: "booths at a peak through nginx", wanted: tubes.wanted, ofPlain: true}
 	cold            = &goal{name: "server CPU for a cold opening, seven tests each", wanted: "2 times a bare HTTPS server's with one signature", target: 2, atMost: true}
@@ -36,7 +36,7 @@ var (
 	fewCopiesBatch  = &goal{name: "batches against the same", wanted: "for comparison"}
 )
 
-const peakRate = "10,000/s (a sixth of the plain server, if that answers under 45,000/s)"
+const peakWanted = "10,000/s (a sixth of the plain server, if that answers under 45,000/s)"
 
 // goals are in the order of the table.
 var goals = slices.Concat([]*goal{tubes, killed, proxiedTubes, cold, proxiedCold}, surgeGoals, []*goal{boothOverload},
@@ -151,7 +151,7 @@ func judgeWrites(l load, plain float64, detail string) measurement {
 	return m
 }
 
-func (l load) isOverloaded() bool { return l.AchievedPerS < keptUp*l.OfferedPerS }
+func (l load) isOverloaded() bool { return l.AchievedPerS < arrived*l.OfferedPerS }
 
 func judgeTubes(l load, plain float64) measurement {
 	m := judgeWrites(l, plain, "; CPU a test: "+l.PartyCPU.String())

@@ -12,7 +12,7 @@ import (
 
 var (
 	shardCost  = &goal{name: "nucleic's CPU for a booth's test, default shards against one", wanted: "1.15 times", target: 1.15, atMost: true}
-	roundTests = &goal{name: "a city's round of tests, for 800 s", wanted: peakRate + ", p99 300 ms, none lost"}
+	roundTests = &goal{name: "a city's round of tests, for 800 s", wanted: peakWanted + ", p99 300 ms, none lost"}
 	roundCodes = freshCodes("meanwhile, an opening for every 20 tests")
 )
 
