@@ -24,8 +24,7 @@ const Gather = 100 * time.Millisecond
 // publishInterval is the interval at which a subsystem's shards publish together, or 0 if each has its own pace. A publication costs
 // fsyncs, a raft entry at the other carrier and a dozen messages, however few facts it has.
 func publishInterval(shards int) time.Duration {
-	const manyShards = 4
-	if shards < manyShards {
+	if shards < replica.ManyShards {
 		return 0
 	}
 	return 240 * time.Millisecond

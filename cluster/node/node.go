@@ -106,7 +106,7 @@ const leaderless = 1500 * time.Millisecond
 
 // raftPatience is how long raft's leaders and followers wait for each other. On a starved virtual machine a message
 // can take seconds, and each election then stops a shard's writes and adds work. The followers' probes still replace
-// a dead leader within a second. A long lease is safe, because a linearizable read asks a majority anyway.
+// a killed leader within a second, and a silent one within two. A long lease is safe, because a linearizable read asks a majority anyway.
 //
 // A subsystem that tells how old its data may be (replica.Heard) gets 0, which means replica's short defaults.
 func raftPatience(subsystem string) time.Duration {

@@ -13,8 +13,8 @@ const (
 // claimRate is a leaky bucket that every claim fills, hurried or not. A lasting crowd of claims therefore keeps it full.
 type claimRate struct{ emptyAt time.Time }
 
-// isRare counts a claim.
-func (r *claimRate) isRare(now time.Time) bool {
+// add counts a claim, and reports whether claims are rare.
+func (r *claimRate) add(now time.Time) (rare bool) {
 	level := min(max(r.emptyAt.Sub(now), 0)+claimSpacing, 2*claimBurst)
 	r.emptyAt = now.Add(level)
 	return level <= claimBurst

@@ -7,6 +7,16 @@ import (
 	"qianma/cluster/machine"
 )
 
+func TestManyShardsGatherForLonger(t *testing.T) {
+	for shards, want := range map[int]time.Duration{1: 80, 3: 80, 4: 120, 12: 120} {
+		w := &writer{shared: &shared{process: &process{}}}
+		w.cfg.Shards = shards
+		if w.cfg.Tuning.setDefaults(); w.round() != want*time.Millisecond {
+			t.Errorf("%d shards have rounds of %s", shards, w.round())
+		}
+	}
+}
+
 func TestOnlyRareClaimsEndTheGathering(t *testing.T) {
 	q, now := newQueue(1000, 1<<20), time.Unix(1e9, 0)
 	// hurried sends a hundred claims at an interval, and counts those that would leave at once.

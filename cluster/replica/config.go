@@ -94,7 +94,7 @@ const patience = 30 * time.Second
 
 // Tuning has a good default for every field that is zero.
 type Tuning struct {
-	Heartbeat     time.Duration // paces the ticks and probes by which followers replace a dead leader; the constant
+	Heartbeat     time.Duration // paces the ticks and probes by which followers replace a dead leader; 1.2 s
 	Election      time.Duration // silence after which a follower stands although no probe has told it to; Heartbeat
 	Lease         time.Duration // silence after which a leader steps down; half of Election; raft allows all of it
 	CommitTimeout time.Duration // how soon an idle follower hears of a commit; 400 ms

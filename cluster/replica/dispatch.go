@@ -48,14 +48,14 @@ func (w *writer) gather(sent time.Time) {
 	}
 }
 
-// manyShards is the number of shards from which their entries cost more than the facts in them.
-const manyShards = 4
+// ManyShards is the number of shards from which their entries cost more than the facts in them.
+const ManyShards = 4
 
 // round is the time between two messages of a busy writer. Each shard pays for its own entries, so many shards
 // gather for longer.
 func (w *writer) round() time.Duration {
 	round := w.layout.Load().round(w.cfg.Tuning.Gather)
-	if w.cfg.Shards >= manyShards {
+	if w.cfg.Shards >= ManyShards {
 		return max(round, w.cfg.Tuning.Gather*3/2)
 	}
 	return round

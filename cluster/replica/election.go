@@ -19,8 +19,8 @@ import (
 // slowLeaderFactor is how many times as long as the other followers a silent leader may take to answer.
 const slowLeaderFactor = 10
 
-// quiet is the silence after which a follower asks. Raft sends a heartbeat within a fifth of Election.
-func (t *Tuning) quiet() time.Duration { return max(t.Heartbeat/3, t.Election/4) }
+// silenceBeforeProbe is how long a follower waits before it asks. Raft sends a heartbeat within a fifth of Election.
+func (t *Tuning) silenceBeforeProbe() time.Duration { return max(t.Heartbeat/3, t.Election/4) }
 
 // leaderState is what a follower learns by asking its leader.
 type leaderState int
@@ -39,13 +39,11 @@ func (n *raftNode) watchLeader() {
 	}
 	n.spawnOnce(&n.probing, func() {
 		_, leader := in.raft.LeaderWithID()
-		why, rank := n.reasonToStand(in.raft, leader)
+		why, wait := n.reasonToStand(in.raft, leader)
 		if why == "" {
 			return
 		}
-		// Members stand in turn, so that they do not split the vote. A turn is longer than their ticks lie apart.
-		turn := max(n.cfg.Tuning.quiet()/2, n.cfg.Tuning.Heartbeat/4)
-		pause(n.ctx, time.Duration(rank)*turn+rand.N(turn/8))
+		pause(n.ctx, wait+rand.N(n.cfg.Tuning.Heartbeat/24))
 		if _, now := in.raft.LeaderWithID(); now == leader && n.missesLeader(in) {
 			n.log.Info("standing for election", "leader", leader, "why", why)
 			n.campaign()
@@ -55,7 +53,7 @@ func (n *raftNode) watchLeader() {
 
 func (n *raftNode) missesLeader(in *raftInstance) bool {
 	silence := min(time.Since(in.raft.LastContact()), time.Since(in.started))
-	return in.raft.State() == raft.Follower && silence >= n.cfg.Tuning.quiet()
+	return in.raft.State() == raft.Follower && silence >= n.cfg.Tuning.silenceBeforeProbe()
 }
 
 func (n *raftNode) isVoter(ra *raft.Raft) bool { return slices.Contains(votersOf(ra), n.self) }
@@ -69,12 +67,15 @@ func votersOf(ra *raft.Raft) (ids []raft.ServerID) {
 	return ids
 }
 
-// reasonToStand returns why this follower should stand, or "", and how many members should stand before it.
+// reasonToStand returns why this follower should stand, or "", and how long it should wait first.
 // The leader is "" if none is known: after a start, or after an election that nobody won.
-func (n *raftNode) reasonToStand(ra *raft.Raft, leader raft.ServerID) (why string, rank int) {
-	state := leaderGone
+//
+// Each rank waits one turn, so that the members do not split the vote. A turn exceeds the time by which their
+// probes can differ: a tick, and the wait for a silent leader.
+func (n *raftNode) reasonToStand(ra *raft.Raft, leader raft.ServerID) (why string, wait time.Duration) {
+	state, turn := leaderGone, n.cfg.Tuning.Heartbeat/3
 	if leader != "" {
-		state = n.askLeader(leader, n.cfg.Tuning.Heartbeat*2/3)
+		state = n.askLeader(leader, 2*turn)
 	}
 	if state == leaderAnswers {
 		return "", 0
@@ -83,13 +84,14 @@ func (n *raftNode) reasonToStand(ra *raft.Raft, leader raft.ServerID) (why strin
 	if !p.agreed {
 		return "", 0
 	}
+	wait = time.Duration(p.rank) * turn
 	switch {
 	case leader == "":
-		return "a majority knows no leader", p.rank
+		return "a majority knows no leader", wait
 	case state == leaderGone:
-		return "its process is gone or does not lead", p.rank
+		return "its process is gone or does not lead", wait
 	case n.askLeader(leader, slowLeaderFactor*p.took) != leaderAnswers:
-		return "it does not answer, and a majority has not heard from it", p.rank
+		return "it does not answer, and a majority has not heard from it", 3 * wait
 	}
 	return "", 0
 }
@@ -135,6 +137,7 @@ type poll struct {
 // pollVoters asks the voters other than the leader. Longer logs rank first, because a candidate with a shorter log would lose.
 func (n *raftNode) pollVoters(ra *raft.Raft, leader raft.ServerID) poll {
 	voters := votersOf(ra)
+	leaderName, _ := splitID(leader)
 	var others []string
 	for _, id := range voters {
 		if name, _ := splitID(id); id != n.self && id != leader {
@@ -145,10 +148,10 @@ func (n *raftNode) pollVoters(ra *raft.Raft, leader raft.ServerID) poll {
 	began, missing := time.Now(), 1 // this member
 	p := poll{agreed: len(voters) == 1}
 	for name, h := range n.hellos(others, n.cfg.Tuning.Heartbeat/3) {
-		if h.leader == name {
-			return poll{}
+		if knowsAnotherLeader := h.leader != "" && h.leader != leaderName; knowsAnotherLeader {
+			return poll{} // that voter leads, or asks its leader itself
 		}
-		if !slices.Contains(voters, serverID(name, h.life)) || h.silent < n.cfg.Tuning.quiet() {
+		if !slices.Contains(voters, serverID(name, h.life)) || h.silent < n.cfg.Tuning.silenceBeforeProbe() {
 			continue
 		}
 		if missing++; missing == len(voters)/2+1 {

@@ -84,7 +84,7 @@ func aloneInSilence(t *testing.T) bool {
 		if time.Since(ra.LastContact()) >= silence {
 			hung, asked = g.raft.pollVoters(ra, lead.group0().raft.self).agreed, asked+1
 		}
-		if time.Since(heard) >= g.cfg.Tuning.quiet() {
+		if time.Since(heard) >= g.cfg.Tuning.silenceBeforeProbe() {
 			return false
 		}
 		if hung || len(stood) > 0 {
@@ -107,44 +107,55 @@ func TestWhoIsInNoGroupCallsNobodyHung(t *testing.T) {
 	}
 }
 
-// Goal: a leader whose raft messages are late is not deposed while it answers. Method: only raft's connections are
-// partitioned. Once both followers miss the leader, one is asked whether it would stand. If the lease has ended by
-// then, the answer says nothing, and another carrier is tried.
+// Goal: a leader whose raft messages are late is not deposed while it answers, also if it answers as slowly as a
+// starved host does. Method: only raft's connections are partitioned, and calls are delayed. Once both followers miss
+// the leader, one is asked whether it would stand. If the lease has ended by then, another carrier is tried.
 func TestALeaderThatAnswersIsNotDeposed(t *testing.T) {
-	for range 10 {
-		w := newWorld(t, abc...)
-		w.callsPass = true
-		w.tune = func(c *Config) {
-			c.Tuning.Heartbeat, c.Tuning.Election, c.Tuning.Lease = 3*time.Second, 4*time.Second, 4*time.Second
-		}
-		w.startAll()
-		lead := w.leader()
-		follower := w.node(w.besides(lead)[0])
-		n, leader := follower.group0().raft, lead.group0().raft.self
-		until(t, "a follower to be a member", n.isMember)
-		w.split([]string{lead.name}, w.besides(lead))
-		leads := func() bool { return raftOf(lead).State() == raft.Leader }
-		until(t, "a majority to miss the leader", func() bool { return !leads() || n.pollVoters(raftOf(follower), leader).agreed })
-		why, _ := n.reasonToStand(raftOf(follower), leader)
-		ledThroughout := leads()
-		w.stop()
-		if ledThroughout {
-			if why != "" {
-				t.Fatalf("a follower stands because %s", why)
+	for name, c := range map[string]struct{ leader, follower time.Duration }{
+		"at once": {}, "slowly, like the other follower": {1300 * time.Millisecond, 250 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for range 10 {
+				if keepsItsLead(t, c.leader, c.follower) {
+					return
+				}
 			}
-			return
-		}
+			t.Fatal("no leader kept its lease for long enough")
+		})
 	}
-	t.Fatal("no leader kept its lease for long enough")
 }
 
-// Goal: of two members that know no leader, the longer log stands first. Method: a follower misses an entry, and
-// the leader dies. Both followers restart with timeouts of an hour, and are asked.
+func keepsItsLead(t *testing.T, leaderDelay, followerDelay time.Duration) (ledThroughout bool) {
+	w := newWorld(t, abc...)
+	defer w.stop()
+	w.callsPass = true
+	w.tune = func(c *Config) {
+		c.Tuning.Heartbeat, c.Tuning.Election, c.Tuning.Lease, c.Tuning.RPCTimeout = 1800*time.Millisecond, 8*time.Second, 8*time.Second, time.Minute
+	}
+	w.startAll()
+	lead := w.leader()
+	w.equal()
+	follower, leader := w.node(w.besides(lead)[0]), lead.group0().raft.self
+	n := follower.group0().raft
+	w.delays.Store(&map[string]time.Duration{lead.name: leaderDelay, follower.name: followerDelay, w.besides(lead)[1]: followerDelay})
+	w.split([]string{lead.name}, w.besides(lead))
+	leads := func() bool { return raftOf(lead).State() == raft.Leader }
+	until(t, "a majority to miss the leader", func() bool { return !leads() || n.pollVoters(raftOf(follower), leader).agreed })
+	why, _ := n.reasonToStand(raftOf(follower), leader)
+	if ledThroughout = leads(); ledThroughout && why != "" {
+		t.Fatalf("a follower stands because %s", why)
+	}
+	return ledThroughout
+}
+
+// Goal: of two members that know no leader, the longer log stands first. Method: the follower that the layout prefers
+// misses an entry, and the leader dies. Both followers restart with timeouts of an hour, and are asked.
 func TestTheLongerLogStandsFirst(t *testing.T) {
 	w := three(t, func(c *Config) { c.Tuning.Heartbeat = 2 * time.Second })
 	lead := w.leader()
 	w.equal()
-	behind, ahead := w.besides(lead)[0], w.besides(lead)[1]
+	behind, ahead := slices.Min(w.besides(lead)), slices.Max(w.besides(lead))
 	w.node(behind).crash()
 	if err := lead.group0().raft.barrier(); err != nil {
 		t.Fatal(err)
@@ -152,17 +163,16 @@ func TestTheLongerLogStandsFirst(t *testing.T) {
 	lead.crash()
 	w.node(ahead).crash()
 	w.tune = func(c *Config) { c.Tuning.Heartbeat = time.Hour }
-	restarted := map[string]*node{behind: w.start(behind), ahead: w.start(ahead)}
-	for name, want := range map[string]int{ahead: 0, behind: 1} {
-		n := restarted[name].group0().raft
+	for name, restarted := range map[string]*node{behind: w.start(behind), ahead: w.start(ahead)} {
+		n := restarted.group0().raft
 		var why string
-		var rank int
+		var wait time.Duration
 		until(t, name+" to find a reason to stand", func() bool {
-			why, rank = n.reasonToStand(n.living(), "")
+			why, wait = n.reasonToStand(n.living(), "")
 			return why != ""
 		})
-		if rank != want {
-			t.Errorf("%s has rank %d, want %d", name, rank, want)
+		if waits := wait > 0; waits != (name == behind) {
+			t.Errorf("%s waits for %s; the shorter log is that of %s", name, wait, behind)
 		}
 	}
 }

@@ -37,8 +37,9 @@ type world struct {
 	shards    int
 	disks     map[string]vfs.FS
 	tune      func(*Config)
-	hang      bool // a call across a cut link waits for its end, in place of being refused
-	callsPass bool // a cut link still carries calls, but not raft's messages
+	hang      bool                                     // a call across a cut link waits for its end, in place of being refused
+	callsPass bool                                     // a cut link still carries calls, but not raft's messages
+	delays    atomic.Pointer[map[string]time.Duration] // of the calls to each process
 	log       *slog.Logger
 
 	mu    sync.Mutex
@@ -192,6 +193,9 @@ type gated struct {
 }
 
 func (g gated) Call(ctx context.Context, to, method string, req []byte) ([]byte, error) {
+	if delays := g.w.delays.Load(); delays != nil {
+		pause(ctx, (*delays)[to])
+	}
 	cut := g.w.severed(g.from, to) && !g.w.callsPass
 	if cut && g.w.hang {
 		<-ctx.Done()

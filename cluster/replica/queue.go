@@ -83,7 +83,7 @@ func (q *callQueue) push(c *call) error {
 	case q.calls >= q.maxCalls || q.bytes+c.size > q.maxBytes && q.calls > 0:
 		return errCrowded
 	}
-	c.hurried = len(c.proposal.Commands) == 0 && q.claims.isRare(c.since)
+	c.hurried = len(c.proposal.Commands) == 0 && q.claims.add(c.since)
 	q.link(c, q.tail, nil)
 	q.signal()
 	return nil

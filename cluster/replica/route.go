@@ -22,7 +22,7 @@ type router struct {
 }
 
 // hint is who leads according to another process. It serves a process that is
-// not a member (any more, or yet), whom raft tells nothing.
+// not a member (any more, or yet), whom raft tells nothing, and a member that has just restarted.
 type hint struct {
 	leader string
 	at     time.Time
@@ -81,20 +81,24 @@ func (r *router) isLeaderless(now time.Time) bool {
 	return now.Sub(r.routed) > r.cfg.Tuning.Leaderless
 }
 
-// lookAround looks for a hint, if this process is outside its group.
+// lookAround looks for a hint, if this process knows no leader. Raft calls a restarted member only after its
+// back-off. A member takes only a leader's own word, because the others may still name a dead one.
 func (r *router) lookAround() {
 	if h := r.hint.Load(); h != nil && time.Since(h.at) < hintAge/2 {
 		return
 	}
-	if name, _ := r.raft.leader(); name != "" || r.raft.isMember() {
+	if name, _ := r.raft.leader(); name != "" {
 		return
 	}
+	isMember := r.raft.isMember()
 	r.spawnOnce(&r.looking, func() {
 		for _, p := range r.layout.Load().holders(r.shard) {
 			if p == r.cfg.Name {
 				continue
 			}
-			if h, err := r.askHello(r.ctx, p); err == nil && h.leader != "" && h.leader != r.cfg.Name {
+			h, err := r.askHello(r.ctx, p)
+			namesAnother := err == nil && h.leader != "" && h.leader != r.cfg.Name
+			if namesAnother && (h.leads || !isMember) {
 				r.hint.Store(&hint{leader: h.leader, at: time.Now()})
 				r.changed.notify()
 				return
