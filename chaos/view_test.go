@@ -43,7 +43,7 @@ func TestADrillSpeaksPlainlyAndAgreesWithItsJSON(t *testing.T) {
 		Name: "carrier-lost", Seed: 7, UndoVerified: true, Carriers: []string{"unicom", "mobile"}, OthersShare: .62, TrafficStart: time.Second,
 		RecoveredMS: 18596, LongestWriteGap: 3715, UploadSuccess: 100, DisplaySuccess: 99.957, DisplayP99: 76, ConvergedMS: 1120,
 		Objectives: report.Objectives{WriteGap: fault.Duration(3 * time.Second), DisplaySuccess: 99.9},
-		Faults:     []report.Fault{{ID: "1", Spec: fault.Spec{Fault: "kill", Target: "carrier:unicom"}, Targets: make([]string, 13), RecoveredMS: 240}},
+		Faults:     []report.Fault{{ID: "1", Spec: fault.Spec{Fault: "kill", Target: "carrier:unicom"}, Targets: make([]string, 13), RecoveredMS: 240, Undoing: 15_000, UndoSlowestMS: 2417}},
 		Findings:   []check.Finding{{Name: check.Lost, Looked: 2340}},
 		Changes:    []traffic.Change{{At: 9590133914, What: "unicom-nucleic-1: held"}, {At: 9600 * time.Millisecond, What: "unicom-nucleic-2: held"}},
 	}
@@ -65,7 +65,7 @@ func TestADrillSpeaksPlainlyAndAgreesWithItsJSON(t *testing.T) {
 	}
 
 	shared := []string{
-		"killed carrier:unicom (13 processes)", "clients recovered 240 ms after the fault",
+		"killed carrier:unicom (13 processes)", "clients recovered 240 ms after the fault; while it was undone, the slowest request took 2.4 s",
 		"FAILED longest pause in uploads 3.7 s at most 3 s", "passed codes that were served 99.95% at least 99.9%",
 		"passed acknowledged tests lost, wrong or repeated 0 of 2,340 none", "p99 of codes 76 ms", "replicas were equal 1.1 s",
 		"failed an objective", "Other programs used 62% of this machine",

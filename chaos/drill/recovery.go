@@ -34,7 +34,18 @@ func measureFaults(r *report.Report, tries []traffic.Try, begun, steady time.Dur
 		}
 		f.During = period(requests, injected, undoing)
 		f.RecoveredMS = millis(recovery(requests, onset, injected, undoing))
+		f.UndoSlowestMS = millis(slowest(requests, undoing, at(f.To)))
 	}
+}
+
+// slowest is the longest time of a request that was due in a stretch of time.
+func slowest(requests []traffic.Try, from, to time.Duration) (longest time.Duration) {
+	for i := range requests {
+		if t := &requests[i]; t.Due >= from && t.Due < to {
+			longest = max(longest, t.Took)
+		}
+	}
+	return longest
 }
 
 // suffered reports whether a request failed in the end, or was slow.

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -32,6 +33,9 @@ func TestRecoveryIsTimedFromTheFault(t *testing.T) {
 		r := &report.Report{Faults: []report.Fault{{Spec: fault.Spec{Fault: "kill"}, From: 10_000, Injected: 10_200, Undoing: 25_000, To: 30_000}}}
 		if measureFaults(r, c.requests, 0, 5*time.Second); r.Faults[0].RecoveredMS != c.wantMS {
 			t.Errorf("%s: recovered after %g ms, want %g", name, r.Faults[0].RecoveredMS, c.wantMS)
+		}
+		if got, atReturn := r.Faults[0].UndoSlowestMS, strings.Contains(name, "return"); (got == 2600) != atReturn {
+			t.Errorf("%s: the slowest request of the undo took %g ms", name, got)
 		}
 	}
 }

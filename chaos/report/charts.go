@@ -36,7 +36,7 @@ func (r *Report) RatePlots() (plots []*loads.Plot) {
 
 func (r *Report) charts() (figures []loads.Figure) {
 	times := &loads.Plot{Title: "Response time, p99 in ms", Note: "Logarithmic. A gap is a second without any answer.", Unit: "s", Log: true}
-	failures := &loads.Plot{Title: "Requests that failed, a second", Note: "After all their tries.", Unit: "s"}
+	failures := &loads.Plot{Title: "Requests that failed, a second", Note: "After all their tries.", Unit: "s", Whole: true}
 	var seconds int
 	for _, s := range r.Streams {
 		seconds = max(seconds, len(s.Series))
@@ -49,6 +49,9 @@ func (r *Report) charts() (figures []loads.Figure) {
 	}
 	for _, p := range append(r.RatePlots(), times, failures, loads.BacklogPlot(r.Carriers, r.Moments), loads.BreakerPlot(r.Moments)) {
 		p.Shades, p.Until = shades, float64(seconds)
+		if len(figures) == 0 {
+			p.Note = "Dark shading: the fault is active. Light shading: it is being undone."
+		}
 		if f := p.Figure(); f.SVG != "" {
 			figures = append(figures, f)
 		}

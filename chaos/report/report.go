@@ -81,6 +81,8 @@ type Fault struct {
 	// RecoveredMS is the time from the fault until requests succeeded promptly again; 0: no request noticed it.
 	RecoveredMS float64 `json:"recovered_after_ms"`
 	During      Period  `json:"during"` // from Injected to Undoing
+	// UndoSlowestMS is the longest time of a request that was due while the fault was being undone.
+	UndoSlowestMS float64 `json:"undo_slowest_ms"`
 }
 
 // Period is how the requests fared that were due in a stretch of time.

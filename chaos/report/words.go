@@ -131,12 +131,16 @@ func (f *Fault) Words() string {
 	return cmp.Or(verbs[f.Spec.Fault], f.Spec.Fault+" at") + " " + target
 }
 
-// Recovery says how long clients noticed the fault.
+// Recovery says how long clients noticed the fault, and whether they noticed its undo.
 func (f *Fault) Recovery() string {
-	if f.RecoveredMS == 0 {
-		return "no request failed or took over a second"
+	text := "clients were not interrupted"
+	if f.RecoveredMS > 0 {
+		text = "clients recovered " + console.Millis(f.RecoveredMS) + " after the fault"
 	}
-	return "clients recovered " + console.Millis(f.RecoveredMS) + " after the fault"
+	if recoveredFirst := f.From+f.RecoveredMS < f.Undoing; recoveredFirst && f.UndoSlowestMS > 1000 {
+		text += "; while it was undone, the slowest request took " + console.Millis(f.UndoSlowestMS)
+	}
+	return text
 }
 
 // Event is a line of the timeline.

@@ -14,12 +14,12 @@ type Plot struct {
 	Title, Note string
 	Unit        string // of x
 	Log         bool   // y is logarithmic, and what is not above 0 is a gap
+	Whole       bool   // y counts things, so its axis has no fractions
 	Shades      []Shade
 	Remarks     []Remark
 	Until       float64 // above 0: x runs from 0 to here at least, so that plots line up
 
 	lines []line
-	whole bool
 }
 
 // Line adds a line of n points, in the order of x. A y that is NaN is unknown, and leaves a gap.
@@ -38,12 +38,12 @@ func (p *Plot) Figure() Figure {
 }
 
 func (p *Plot) chart() *chart {
-	return &chart{lines: p.lines, unit: p.Unit, log: p.Log, whole: p.whole, shades: p.Shades, remarks: p.Remarks, until: p.Until}
+	return &chart{lines: p.lines, unit: p.Unit, log: p.Log, whole: p.Whole, shades: p.Shades, remarks: p.Remarks, until: p.Until}
 }
 
 // CarrierPlot shows what each carrier answered in each second, their sum, and what was offered.
 func CarrierPlot(title string, carriers []string, offered []drive.Second, answered []drive.CarrierSeries) *Plot {
-	p := &Plot{Title: title, Unit: "s", whole: true}
+	p := &Plot{Title: title, Unit: "s", Whole: true}
 	add := func(name, class string, values []float64) {
 		p.Line(name, len(values), func(i int) (x, y float64) { return float64(i) + .5, values[i] })
 		p.lines[len(p.lines)-1].class = class
@@ -81,7 +81,7 @@ func withoutIdle(values []float64) []float64 {
 
 // BacklogPlot shows how many facts of each carrier the other does not have yet.
 func BacklogPlot(carriers []string, moments []Moment) *Plot {
-	p := &Plot{Title: "Facts that one carrier has and the other has not yet", Note: "A gap means unknown: a carrier did not answer.", Unit: "s", whole: true}
+	p := &Plot{Title: "Facts that one carrier has and the other has not yet", Note: "A gap means unknown: a carrier did not answer.", Unit: "s", Whole: true}
 	for _, carrier := range carriers {
 		p.sampled("of "+carrier, moments, func(m Moment) (float64, bool) {
 			n, known := m.Lag[carrier]
@@ -93,7 +93,7 @@ func BacklogPlot(carriers []string, moments []Moment) *Plot {
 
 // BreakerPlot shows how many of the displays' circuit breakers are not closed.
 func BreakerPlot(moments []Moment) *Plot {
-	p := &Plot{Title: "Open circuit breakers", Note: "Of one display at each carrier that answered.", Unit: "s", whole: true}
+	p := &Plot{Title: "Open circuit breakers", Note: "Of one display at each carrier that answered.", Unit: "s", Whole: true}
 	p.sampled("open or half open", moments, func(m Moment) (float64, bool) { return float64(m.Breakers), m.BreakersKnown })
 	return p
 }
