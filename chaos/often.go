@@ -117,7 +117,7 @@ func rank(sorted []float64, share float64) float64 {
 }
 
 func (t *Total) print(out io.Writer) {
-	fmt.Fprintf(out, "%s, %d runs: %d passed; the worst %s\n", t.Name, t.Runs, t.Held, t.Verdict.Words())
+	fmt.Fprintf(out, "\n%s: %d of %d runs passed\n", t.Name, t.Held, t.Runs)
 	if t.People != nil {
 		printPeople(out, t.People)
 		return

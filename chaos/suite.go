@@ -91,7 +91,7 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 	if err := writeTable(c.Report); err != nil {
 		return err
 	}
-	fmt.Fprintf(k.Stdout, "%d drills; the worst %s\nreport: %s\n", len(list), worst.Words(), filepath.Join(c.Report, "index.html"))
+	fmt.Fprintf(k.Stdout, "\nsuite %s, %d drills: %s\nreport: %s\n", c.Name, len(list), worst.Words(), filepath.Join(c.Report, "index.html"))
 	if worst != report.Held {
 		return verdict{worst, "suite " + c.Name + " " + worst.Words()}
 	}

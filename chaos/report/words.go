@@ -100,7 +100,7 @@ func (r *Report) Rows() []console.Objective {
 		}
 	}
 	for _, f := range r.Findings {
-		row := console.Objective{Verdict: console.PassedIf(Passes(f)), What: cmp.Or(violations[f.Name], f.Name), Value: console.Count(f.Broken), Limit: "none"}
+		row := console.Objective{Verdict: console.PassedIf(Passes(f)), What: cmp.Or(violations[f.Name], "failures of the check "+f.Name), Value: console.Count(f.Broken), Limit: "none"}
 		if f.Name != check.Equal {
 			row.Value += " of " + console.Count(f.Looked)
 		}

@@ -43,4 +43,10 @@ func TestAnAnnouncementEndsWithItsRunOrExpires(t *testing.T) {
 	expect("while one load run lasts", time.Now(), phones)
 	endPhones()
 	expect("afterwards", time.Now())
+
+	stored := `{"kind":"drill","name":"tour","since":"2022-09-05T08:00:00Z"}`
+	if _, err := r.Put(t.Context(), "exercise.drill", []byte(stored), registry.Newest); err != nil {
+		t.Fatal(err)
+	}
+	expect("as it is stored", time.Now(), Run{Drill, "tour", time.Date(2022, 9, 5, 8, 0, 0, 0, time.UTC)})
 }
