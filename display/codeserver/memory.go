@@ -15,10 +15,10 @@ const (
 )
 
 // boundMemory keeps the process within its memory setting until the context ends. A wave of infections
-// fills the mirror's block cache, the lists' row ids and the remembered positives. The caches of
-// tokens and of middle-store answers shrink to make room.
+// fills the mirror's block cache, the lists' row ids and the remembered positives. The cache of
+// tokens shrinks to make room.
 func (s *Service) boundMemory(ctx context.Context, cache *Cache) {
-	budget := footprint.NewBudget(max(s.Config.MemoryMiB, budgetMinMiB), cache.codes.Tokens(), s.tests.Source.Answers())
+	budget := footprint.NewBudget(max(s.Config.MemoryMiB, budgetMinMiB), cache.codes.Tokens())
 	for jobs.Sleep(ctx, s.Clock, budgetInterval) {
 		budget.Adjust()
 	}

@@ -26,6 +26,6 @@ type Answer struct {
 	Batch *pb.LookupResponse
 	// Behind: older than the marks that were asked for, or than a finding that the process was told of.
 	Behind bool
-	// Stood: no store was asked, because its earlier answer stands.
+	// Stood is always false, because no answer is cached.
 	Stood bool
 }

@@ -177,7 +177,7 @@ func (b *batcher) pause(last time.Duration) bool {
 		return true
 	}
 	select {
-	case <-b.clock.After(b.timing.align(b.clock.Now(), left, b.timing.linger)):
+	case <-b.clock.After(b.timing.align(b.clock.Now(), left)):
 	case <-b.full:
 	case <-b.ctx.Done():
 		return false

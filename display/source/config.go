@@ -57,7 +57,7 @@ type Config struct {
 	Floor func() pb.Marks
 	// Retired are the keys of origins that no store will hold again: their shards are gone.
 	Retired map[uint64]bool
-	// StandingBytes bounds the answers of stores that are kept in memory. 0: 32 MiB.
+	// StandingBytes is ignored, because no answer is cached.
 	StandingBytes int64
 	Clock         clock.Clock
 	Logger        *slog.Logger

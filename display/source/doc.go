@@ -3,27 +3,18 @@
 // own last-known copy.
 //
 // It promises an answer within a second whatever is dead, paused or cut off, and
-// that the answer says where it comes from and how old it is. What a store
-// answered is given again while the store says that nothing of it has changed
-// (standing). Requests that come together travel together: one call asks for up
-// to Batch persons, and a request waits for company only within linger behind
-// the call before. What a store answered is written to the last-known copy lazily; losing the end of it
-// in a crash only makes it older.
+// that the answer says where it comes from and how old it is. Requests that come
+// together travel together: one call asks for up to Batch persons, and a request
+// waits for company only within linger behind the call before. What a store answered
+// is written to the last-known copy lazily; losing the end of it in a crash only
+// makes it older.
+//
+// It caches no answer. Most codes are a person's first of the day, and the proxy
+// spreads a phone's refreshes over all code servers.
 //
 // It refuses to interpret: colours and words are made elsewhere. Everything
 // here is safe for concurrent use; an Answer is shared by all who asked
 // together and must not be changed.
-//
-// # Cache invalidation
-//
-// The reader polls a middle store for changed subjects, which are hashes of people, tubes and boxes.
-//
-//   - A code usually lags the middle store by 0.4 s, and by 1.3 s at most.
-//   - A hash collision costs one extra lookup. It never hides a change.
-//   - The reader empties its cache if the store is unreachable, has restarted, or has had over 65,536 changes
-//     since the last poll.
-//   - The reader switches stores only after three polls have timed out, at 0.8 s each. Switching empties the
-//     cache, which adds load just when the stores are slow.
 //
 // # Hedging and timeouts
 //
@@ -71,10 +62,8 @@
 //
 //   - Batches: each store gets its own batch. Busy displays send in rounds that their clocks synchronise. A
 //     round lasts 15 ms for each store, up to 100 ms. A batch of 32 people is sent at once.
-//   - Invalidation: a display polls each store for changes, every third round when busy, and uses 4 MiB for
-//     each store.
 //   - A store is dead, slow or still catching up: lookups of its people go to the display's next store, then at
-//     the other carrier. The other people's answers stay cached.
+//     the other carrier.
 //   - Many stores hang: after four timeouts no further store is asked for that batch.
 //   - Counts, lists and other work about many people: each display sends all such work to one store.
 package source

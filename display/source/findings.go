@@ -1,5 +1,28 @@
 package source
 
+// This file keeps a lagging middle store from turning a positive person green.
+//
+// A finding is a test that is positive or in doubt. A store's marks say how many facts of each origin it has
+// folded. When an answer lacks a finding that an earlier answer had, the marks tell a correction from a lag:
+//
+//	Store A, at mark 5, answers "positive".   The process remembers the finding, with mark 5.
+//	Store B, at mark 3, answers "negative".   B has not reached the finding. Its answer is not believed.
+//	Store B, at mark 6, answers "negative".   B has passed the finding, so a correction has removed it.
+//
+// The rules, and where to check each:
+//
+//  1. An answer is outdated if it lacks a known finding, and its marks are below the finding's: outdates.
+//  2. An outdated answer is replaced by a newer answer of another store or of the last-known copy. If there is
+//     none, it is marked Behind: NotBehind and findCovering.
+//  3. An outdated answer never changes what is known, and never reaches the copy: NotBehind, keepFindings,
+//     Extend and Keep.
+//  4. Every other answer of a store replaces what is known. If it has or corrects a finding, it also goes to the
+//     copy: learn.
+//  5. A restart empties the memory, so for a while findings are looked up in the copy: loadFindingsFromCopy.
+//
+// Marks are compared for each person. After a partition or the loss of a carrier, no store may have all that the
+// process has ever heard of, and one comparison for everybody would make every code stale.
+
 import (
 	"context"
 	"slices"
@@ -10,17 +33,17 @@ import (
 )
 
 const (
-	// findingsFor is how long after a store last told of a finding another may not lack it. A store
-	// that is further behind is stale by its age, and facts can be lost for good.
+	// findingsFor is how long a finding is remembered after a store last reported it. The memory must end, because
+	// facts can be lost for good. A store that lags by more than this is stale by the age of its data.
 	findingsFor = time.Hour
-	// restoreFor is how long after its start a process looks in the copy for what it was told before.
-	// That costs a read for each code while a carrier is silent; later, such data is stale by its age.
+	// restoreFor is how long after its start a process looks for findings in the copy. That costs a read for each
+	// code while a carrier is unreachable. Later, data from before the start is stale by its age.
 	restoreFor = 15 * time.Minute
-	// findingsBytes bounds what is remembered. It is apart from the caches, which a crowd empties.
+	// findingsBytes bounds the remembered findings. They have memory of their own, so that a crowd cannot evict them.
 	findingsBytes = 16 << 20
 )
 
-// finding is a test that is positive or in doubt.
+// finding is a test that is positive or in doubt. Findings are compared with ==.
 type finding struct {
 	sampled  int64
 	outcome  pb.Outcome
@@ -28,104 +51,168 @@ type finding struct {
 	results  string
 }
 
-// told is what stores have told this process of one person's findings.
-type told struct {
-	findings []finding
-	marks    pb.Marks      // of the first answer that had them all
-	at       time.Duration // of the last, as elapsed
-}
-
-func findingsOf(p *pb.Person) (out []finding) {
+// findingsOf returns the findings among a person's tests of all diseases.
+func findingsOf(p *pb.Person) (found []finding) {
 	for i := range p.Tubes {
 		t := &p.Tubes[i]
-		if t.Conflict || t.Outcome != pb.OutcomePending && t.Outcome != pb.OutcomeNegative && t.Outcome != pb.OutcomeInvalid {
+		isHarmless := t.Outcome == pb.OutcomePending || t.Outcome == pb.OutcomeNegative || t.Outcome == pb.OutcomeInvalid
+		if t.Conflict || !isHarmless {
 			// A decoded string shares its memory with the whole batch, which a finding outlives.
-			out = append(out, finding{t.SampledAt, t.Outcome, t.Conflict, strings.Clone(t.Findings)})
+			found = append(found, finding{t.SampledAt, t.Outcome, t.Conflict, strings.Clone(t.Findings)})
 		}
 	}
 	for i := range p.Assays {
-		if a := &p.Assays[i]; a.Conflict || a.Outcome == pb.OutcomePositive || a.Outcome == pb.OutcomeInconclusive {
-			out = append(out, finding{a.SampledAt, a.Outcome, a.Conflict, a.Disease + " " + a.Test})
+		a := &p.Assays[i]
+		if a.Conflict || a.Outcome == pb.OutcomePositive || a.Outcome == pb.OutcomeInconclusive {
+			found = append(found, finding{a.SampledAt, a.Outcome, a.Conflict, a.Disease + " " + a.Test})
 		}
 	}
-	return out
+	return found
 }
 
-// missedBy reports whether an answer lacks a finding, and is not new enough to have corrected it.
-func (t *told) missedBy(a *Answer) bool {
-	if a.Batch.Marks.Covers(t.marks) {
-		return false
-	}
-	has := findingsOf(a.Person)
-	return slices.ContainsFunc(t.findings, func(f finding) bool { return !slices.Contains(has, f) })
+// knownFindings is what stores have reported to this process about one person. The zero value has no finding,
+// and outdates no answer.
+type knownFindings struct {
+	findings   []finding
+	marks      pb.Marks      // of the first answer that had exactly these findings
+	reportedAt time.Duration // of the last such answer, as clock.Elapsed
 }
 
-func (s *Source) recall(person pb.PersonID) (told, bool) {
-	t, ok := s.told.Get(person)
-	if !ok || s.cfg.Clock.Elapsed()-t.at > findingsFor {
-		return told{}, false
+func (k *knownFindings) isEmpty() bool { return len(k.findings) == 0 }
+
+// outdates reports whether an answer lacks a known finding, and is too old to contain its correction.
+func (k *knownFindings) outdates(a *Answer) bool {
+	if a.Batch.Marks.Covers(k.marks) {
+		return false // the store has passed the findings, so whatever it lacks was corrected
 	}
-	return t, true
+	answered := findingsOf(a.Person)
+	for _, f := range k.findings {
+		if !slices.Contains(answered, f) {
+			return true
+		}
+	}
+	return false
 }
 
-// restore recalls from the copy what the process was told before its start, if the answer may lack that:
-// its data reaches less far than the start.
-func (s *Source) restore(person pb.PersonID, a *Answer) (told, bool) {
-	now := s.cfg.Clock.Elapsed()
-	if a.Kind == LastKnown || now-s.opened > restoreFor {
-		return told{}, false
+// knownFindingsOf returns the findings that a store has reported within findingsFor. It reads only memory.
+func (s *Source) knownFindingsOf(person pb.PersonID) knownFindings {
+	known, ok := s.findings.Get(person)
+	if !ok || s.cfg.Clock.Elapsed()-known.reportedAt > findingsFor {
+		return knownFindings{}
 	}
-	wall := s.cfg.Clock.Now()
-	start := wall.Add(s.opened - now).UnixMilli()
-	if !slices.ContainsFunc(a.Batch.Freshness, func(f pb.Freshness) bool { return f.AsOf < start }) {
-		return told{}, false
-	}
-	kept := s.lastKnown(person)
-	if kept.Batch == nil {
-		return told{}, false
-	}
-	if t := (told{findingsOf(kept.Person), kept.Batch.Marks, now - wall.Sub(time.UnixMilli(kept.Batch.AnsweredAt))}); len(t.findings) > 0 {
-		s.remember(person, t)
-	}
-	return s.recall(person)
+	return known
 }
 
-func (s *Source) remember(person pb.PersonID, t told) {
-	s.told.Put(person, t, 64*len(t.findings)+16*len(t.marks))
+func (s *Source) setKnownFindings(person pb.PersonID, known knownFindings) {
+	const findingBytes, markBytes = 64, 16
+	s.findings.Put(person, known, findingBytes*len(known.findings)+markBytes*len(known.marks))
 }
 
-// HasFinding reports whether a store has lately told of a test of the person that is positive or in doubt.
+// HasFinding reports whether a store has lately reported a test of the person that is positive or in doubt.
 func (s *Source) HasFinding(person pb.PersonID) bool {
-	_, ok := s.recall(person)
-	return ok
+	known := s.knownFindingsOf(person)
+	return !known.isEmpty()
 }
 
-// NotBehind returns a, unless that is from before a finding which this process has been told of:
-// then the answer of a store or of the copy that is not, or else a, marked Behind. An answer with a
-// finding, or with its correction, goes to the copy whoever asked, and every time: the copy may drop it.
-//
-// It goes by the person and not by all that the process has heard, because after a cut or a lost
-// carrier no store may cover that, and everybody's code would be stale.
+// NotBehind returns an answer that is not older than the person's known findings. That is a itself, or else an
+// answer of another store or of the copy. If there is no such answer, it returns a, marked Behind.
 func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) Answer {
 	if a.Kind == None {
 		return a
 	}
 	a = s.hide(person, a)
-	t, known := s.recall(person)
-	if !known {
-		t, _ = s.restore(person, &a)
+	known := s.knownFindingsOf(person)
+	if known.isEmpty() && s.mayPredateStart(&a) {
+		known = s.loadFindingsFromCopy(person)
 	}
-	if t.missedBy(&a) {
-		if a.Kind == LastKnown { // the stores have just been asked
+
+	if a.Kind == LastKnown { // no store has answered, so there is nobody to ask, and nothing to learn
+		if known.outdates(&a) {
 			a.Behind = true
-			return a
 		}
-		a = s.insist(ctx, person, t.marks, a)
+		return a
 	}
-	if a.Kind != LastKnown && !t.missedBy(&a) {
-		s.note(person, t, &a)
+	if known.outdates(&a) {
+		a = s.findCovering(ctx, person, known.marks, a)
+	}
+	if a.Kind != LastKnown && !known.outdates(&a) {
+		s.learn(person, known, &a)
 	}
 	return a
+}
+
+// findCovering returns an answer whose marks are at least the wanted marks. It asks the stores, and then the copy.
+// If neither has such an answer, it returns fallback, marked Behind.
+func (s *Source) findCovering(ctx context.Context, person pb.PersonID, wanted pb.Marks, fallback Answer) Answer {
+	if ctx.Err() == nil {
+		req := s.question([]pb.PersonID{person}, s.since(s.reach.Load()))
+		req.Seen, req.StaleOK = wanted, false // a store that is behind refuses, and the next store is asked
+		resp, kind, err := s.lanes.Load().of(person).chain.ask(req)
+		if err == nil && len(resp.Persons) == 1 && resp.Marks.Covers(wanted) {
+			return s.hide(person, Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
+		}
+	}
+	copied := s.lastKnown(person)
+	if copied.Kind != None && copied.Batch.Marks.Covers(wanted) {
+		return copied
+	}
+	fallback.Behind = true
+	return fallback
+}
+
+// mayPredateStart reports whether a store's answer may lack what this process knew before it restarted: the process
+// has started within restoreFor, and some of the store's data ends before that start.
+func (s *Source) mayPredateStart(a *Answer) bool {
+	uptime := s.cfg.Clock.Elapsed() - s.opened
+	if a.Kind == LastKnown || uptime > restoreFor {
+		return false
+	}
+	startedAt := s.cfg.Clock.Now().Add(-uptime).UnixMilli()
+	return slices.ContainsFunc(a.Batch.Freshness, func(f pb.Freshness) bool { return f.AsOf < startedAt })
+}
+
+// loadFindingsFromCopy puts the findings of the person's last-known copy into memory, and returns them.
+// They keep their age, so findings from more than findingsFor ago are not returned.
+func (s *Source) loadFindingsFromCopy(person pb.PersonID) knownFindings {
+	copied := s.lastKnown(person)
+	if copied.Kind == None {
+		return knownFindings{}
+	}
+	age := s.cfg.Clock.Now().Sub(time.UnixMilli(copied.Batch.AnsweredAt))
+	loaded := knownFindings{findings: findingsOf(copied.Person), marks: copied.Batch.Marks, reportedAt: s.cfg.Clock.Elapsed() - age}
+	if !loaded.isEmpty() {
+		s.setKnownFindings(person, loaded)
+	}
+	return s.knownFindingsOf(person)
+}
+
+// learn takes in a store's answer that known does not outdate. An answer with a finding or its correction goes to
+// the copy whoever has asked, and every time, because the copy may drop a write.
+func (s *Source) learn(person pb.PersonID, known knownFindings, a *Answer) {
+	if hasOrHadFinding := s.replaceKnownFindings(person, known, a); hasOrHadFinding {
+		s.Keep(person, a)
+	}
+}
+
+// replaceKnownFindings replaces known in memory by the findings of an answer that it does not outdate. It
+// reports whether either has a finding.
+func (s *Source) replaceKnownFindings(person pb.PersonID, known knownFindings, a *Answer) (hasOrHadFinding bool) {
+	answered := findingsOf(a.Person)
+	if len(answered) == 0 {
+		wasCorrected := !known.isEmpty()
+		if wasCorrected {
+			s.findings.Drop(person)
+		}
+		return wasCorrected
+	}
+	// Unchanged findings keep their first marks. With later marks, a correction would be believed only
+	// from a store that is as far as the newest answer in everything else too.
+	if !slices.Equal(answered, known.findings) {
+		known = knownFindings{findings: answered, marks: slices.Clone(a.Batch.Marks)}
+	}
+	known.reportedAt = s.cfg.Clock.Elapsed()
+	s.setKnownFindings(person, known)
+	return true
 }
 
 // UpdateKnown is NotBehind for a person of whom this process has kept something, so that the copy
@@ -142,42 +229,21 @@ func (s *Source) HasKept(person pb.PersonID) bool {
 	return s.HasFinding(person) || s.lastKnown(person).Kind != None
 }
 
-// note takes in the findings of a store's answer that is not behind t, or that they are corrected.
-func (s *Source) note(person pb.PersonID, t told, a *Answer) {
-	if s.updateTold(person, t, a) {
-		s.Keep(person, a)
-	}
-}
-
-// keepFindings is note for the Follower, which meets a person only once, so the copy must not drop the write.
+// keepFindings is learn for the Follower. The Follower meets a person only once, so this write waits for room in
+// the copy's queue, and is never dropped.
 func (s *Source) keepFindings(ctx context.Context, person pb.PersonID, a Answer) error {
 	a = s.hide(person, a)
-	t, _ := s.recall(person)
-	if t.missedBy(&a) || isEmpty(a.Person) && s.erasedUntil(person) > 0 {
+	known := s.knownFindingsOf(person)
+	if known.outdates(&a) || s.isWhollyErased(person, &a) {
 		return nil
 	}
-	if s.updateTold(person, t, &a) {
+	if hasOrHadFinding := s.replaceKnownFindings(person, known, &a); hasOrHadFinding {
 		s.recent.add(person, s.cfg.Clock.Elapsed())
-	} else if !s.HasKept(person) { // there is no earlier finding to correct
-		return nil
+	} else if !s.HasKept(person) {
+		return nil // the copy has no earlier finding to correct
 	}
 	if s.cfg.Copy == nil {
 		return nil
 	}
 	return s.cfg.Copy.store.putVital(ctx, person, a.Person, a.Batch)
-}
-
-// updateTold replaces t in memory, and reports whether the person has or had a finding.
-func (s *Source) updateTold(person pb.PersonID, t told, a *Answer) bool {
-	switch has := findingsOf(a.Person); {
-	case len(has) > 0:
-		if !slices.Equal(has, t.findings) {
-			t = told{findings: has, marks: slices.Clone(a.Batch.Marks)}
-		}
-		t.at = s.cfg.Clock.Elapsed()
-		s.remember(person, t)
-	case len(t.findings) > 0:
-		s.told.Drop(person)
-	}
-	return len(t.findings) > 0
 }

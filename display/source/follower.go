@@ -46,6 +46,17 @@ const (
 	followerBatch = 2 * Batch
 )
 
+// extent is how much a listing covers.
+type extent struct {
+	reach  int64 // of tests, in milliseconds
+	assays bool
+}
+
+func (e extent) covers(want extent) bool {
+	hasAssays := e.assays || !want.assays
+	return e.reach >= want.reach && hasAssays
+}
+
 // Follow returns the source's follower. Call it once. From then on MayLackFinding depends on the follower's steps.
 func (s *Source) Follow() *Follower {
 	f := &Follower{
@@ -63,8 +74,8 @@ func (s *Source) MayLackFinding(person pb.PersonID, a *Answer) bool {
 	if a.Kind == MiddleStore || a.Kind == OtherCarrier {
 		return false
 	}
-	if t, known := s.recall(person); known && (a.Kind == None || t.missedBy(a)) { // the copy has dropped the write
-		return true
+	if known := s.knownFindingsOf(person); !known.isEmpty() && (a.Kind == None || known.outdates(a)) {
+		return true // the copy has dropped the write
 	}
 	f := s.follower.Load()
 	if f == nil {
@@ -139,7 +150,7 @@ func (f *Follower) poll(ctx context.Context, store storeClient) (atEnd bool, err
 	}
 	f.cursors[store.name] = page.Cursor
 	s := f.source
-	wanted := extent{s.reach.Load(), s.wantsAssays(), Recent}
+	wanted := extent{s.reach.Load(), s.wantsAssays()}
 	if !page.Resumed || wanted != f.listed {
 		f.listed = wanted
 		f.covid.listFrom(s.since(wanted.reach))

@@ -30,6 +30,11 @@ func (s *Source) hide(person pb.PersonID, a Answer) Answer {
 	return a
 }
 
+// isWhollyErased reports whether the person is erased, and the answer has nothing from after that.
+func (s *Source) isWhollyErased(person pb.PersonID, a *Answer) bool {
+	return isEmpty(a.Person) && s.erasedUntil(person) > 0
+}
+
 // without is a person without what is erased up to a time, and without expired tests. It is p
 // itself where nothing goes.
 func without(p *pb.Person, erased int64, expired func(sampledAt int64) bool, outbreakOver func(pb.Assay) bool) *pb.Person {

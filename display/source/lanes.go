@@ -20,11 +20,10 @@ const (
 	rangeBits = 10
 )
 
-// lane is the way to the stores for the people of one store: that one is asked first, and followed.
+// lane is the way to the stores for the people of one store: that one is asked first.
 type lane struct {
-	chain  *chain
-	batch  [Recent + 1]*batcher // by depth
-	stands *standing
+	chain *chain
+	batch [Recent + 1]*batcher // by depth
 }
 
 // lanes are those for one set of stores. They never change.
@@ -56,7 +55,7 @@ func (s *Source) newLanes(own, others []string) *lanes {
 	ctx, cancel := context.WithCancel(s.ctx)
 	l := &lanes{own: slices.Clone(own), others: slices.Clone(others), any: s.newChain(own, others), cancel: cancel}
 	if len(own) < spreadFrom {
-		l.all = []*lane{s.newLane(ctx, l.any, timing{linger: linger, pace: pace, enough: Batch})}
+		l.all = []*lane{s.newLane(ctx, l.any, timing{linger: linger, enough: Batch})}
 	} else {
 		// The rest stay in this display's order, so that displays share out the people of a dead store.
 		for i := range own {
@@ -84,9 +83,9 @@ func storeOf(keyRange int, stores []string) (chosen int) {
 }
 
 func (s *Source) newLane(ctx context.Context, c *chain, t timing) *lane {
-	l := &lane{chain: c, stands: newStanding(ctx, s.cfg, t, c.peers[:c.own], s.kept, s.met)}
+	l := &lane{chain: c}
 	for depth := range Recent + 1 {
-		l.batch[depth] = newBatcher(ctx, s, t, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, depth, persons) })
+		l.batch[depth] = newBatcher(ctx, s, t, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(c, depth, persons) })
 	}
 	return l
 }
@@ -97,7 +96,6 @@ func (l *lanes) close() {
 		for _, b := range one.batch {
 			b.wait()
 		}
-		one.stands.wait()
 	}
 }
 

@@ -16,26 +16,22 @@ import (
 // farm is eight stores of a carrier. Its tests run in a bubble, where time passes when all wait.
 type farm struct {
 	stores
-	t       *testing.T
-	names   []string
-	ledgers []*ledger
+	t     *testing.T
+	names []string
 }
 
 func newFarm(t *testing.T) *farm {
 	f := &farm{t: t, stores: stores{plays: map[string]play{"other": holds(0)}}}
 	for i := range 8 {
-		name, l := fmt.Sprint("unicom-middlestore-", i+1), newLedger(uint64(i+1))
-		f.names, f.ledgers = append(f.names, name), append(f.ledgers, l)
+		name := fmt.Sprint("unicom-middlestore-", i+1)
+		f.names = append(f.names, name)
 		f.plays[name] = func(ctx context.Context, req *pb.LookupRequest) (*pb.LookupResponse, error) {
-			resp, err := l.lookup(ctx, req)
+			resp, err := holds(0)(ctx, req)
 			if err == nil {
 				resp.ServedBy = name
 			}
 			return resp, err
 		}
-	}
-	f.ring = func(peer string, req pb.ChangesRequest) (*pb.ChangesResponse, error) {
-		return f.ledgers[slices.Index(f.names, peer)].changes(req)
 	}
 	return f
 }
@@ -49,36 +45,34 @@ func (f *farm) display(own ...string) *source.Source {
 	return s
 }
 
-// crowd has 256 people ask in each of some rounds, and returns their last answers and whose those are.
-func (f *farm) crowd(s *source.Source, rounds int) (answers [256]source.Answer, from [256]int) {
-	for range rounds {
-		var asking sync.WaitGroup
-		for i := range answers {
-			asking.Go(func() {
-				if answers[i] = s.Get(f.t.Context(), person(byte(i)), nil); answers[i].Kind != source.MiddleStore {
-					f.t.Errorf("person %d has an answer of %v", i, answers[i].Kind)
-					return
-				}
-				from[i] = int(answers[i].Batch.Epoch) - 1
-			})
-		}
-		asking.Wait()
-		<-time.After(100 * time.Millisecond)
+// crowd has 256 people ask at once, and returns which store has answered each.
+func (f *farm) crowd(s *source.Source) (from [256]int) {
+	var asking sync.WaitGroup
+	for i := range from {
+		asking.Go(func() {
+			a := s.Get(f.t.Context(), person(byte(i)), nil)
+			if a.Kind != source.MiddleStore {
+				f.t.Errorf("person %d has an answer of %v", i, a.Kind)
+				return
+			}
+			from[i] = slices.Index(f.names, a.Batch.ServedBy)
+		})
 	}
-	return answers, from
+	asking.Wait()
+	return from
 }
 
 func TestDisplaysSpreadPeopleAlikeAndANewStoreMovesOnlyItsOwn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFarm(t)
-		if _, from := f.crowd(f.display(f.names[:2]...), 1); from != [256]int{} {
+		if from := f.crowd(f.display(f.names[:2]...)); from != [256]int{} {
 			t.Error("of two stores, the preferred one was not asked about everybody")
 		}
 		s := f.display(f.names[:7]...)
-		_, before := f.crowd(s, 1)
+		before := f.crowd(s)
 		s.SetStores(f.names, nil)
-		_, after := f.crowd(s, 1)
-		if _, other := f.crowd(f.display(slices.Concat(f.names[3:], f.names[:3])...), 1); other != after {
+		after := f.crowd(s)
+		if other := f.crowd(f.display(slices.Concat(f.names[3:], f.names[:3])...)); other != after {
 			t.Error("two displays ask different stores about a person")
 		}
 		shares := make([]int, 8)
@@ -93,29 +87,17 @@ func TestDisplaysSpreadPeopleAlikeAndANewStoreMovesOnlyItsOwn(t *testing.T) {
 	})
 }
 
-// Goal: answers stand at every store, and a change ends one, also while its store is dead and has
-// not heard of the change. The others' answers stand meanwhile.
-func TestEachStoreEndsTheAnswersOfItsPeople(t *testing.T) {
+func TestADeadStoreMovesOnlyItsOwnPeople(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFarm(t)
 		s := f.display(f.names...)
-		_, home := f.crowd(s, 3)
-		for change := range uint32(2) {
-			for i, l := range f.ledgers {
-				if change == 1 && i == home[9] {
-					l.set(func(l *ledger) { l.silent = true })
-				} else {
-					l.change(person(9))
-				}
-			}
-			answers, from := f.crowd(s, 6)
-			for i, a := range answers {
-				if moved := change == 1 && home[i] == home[9]; !a.Stood || moved != (from[i] != home[i]) {
-					t.Fatalf("change %d, person %d of store %d: from %d, stood %v", change, i, home[i], from[i], a.Stood)
-				}
-			}
-			if got := answers[9].Person.Tubes[0].Pool; got != change+1 {
-				t.Fatalf("%d of %d changes are shown", got, change+1)
+		home := f.crowd(s)
+		f.mu.Lock()
+		f.plays[f.names[home[9]]] = dead
+		f.mu.Unlock()
+		for i, store := range f.crowd(s) {
+			if moved, hasLostStore := store != home[i], home[i] == home[9]; moved != hasLostStore {
+				t.Errorf("person %d of store %d was answered by store %d", i, home[i], store)
 			}
 		}
 	})

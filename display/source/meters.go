@@ -8,9 +8,6 @@ type meters struct {
 	batches prometheus.Counter
 	persons prometheus.Counter
 	hedges  prometheus.Counter
-	stood   prometheus.Counter
-	follows [lost + 1]prometheus.Counter
-	turns   prometheus.Counter
 }
 
 func newMeters(reg prometheus.Registerer) *meters {
@@ -20,24 +17,25 @@ func newMeters(reg prometheus.Registerer) *meters {
 	answers := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "qianma_display_answers_total", Help: "Codes answered, by where their data came from.",
 	}, []string{"source"})
-	follows := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "qianma_display_follows_total", Help: "Calls to a middle store for changes, by outcome.",
-	}, []string{"end"})
 	m := &meters{
 		batches: counter("qianma_display_lookups_total", "Calls made for batches of persons."),
 		persons: counter("qianma_display_lookup_persons_total", "Persons asked about in them."),
 		hedges:  counter("qianma_display_lookup_hedges_total", "Times a second store was asked because the first was slow."),
-		stood:   counter("qianma_display_answers_stood_total", "Answers that were kept and stood: no store was asked."),
-		turns:   counter("qianma_display_follow_turns_total", "Times another middle store was followed: what was kept does not stand there."),
 	}
 	for k := range m.answers {
 		m.answers[k] = answers.WithLabelValues(Kind(k).String())
 	}
-	for e := range m.follows {
-		m.follows[e] = follows.WithLabelValues(ending(e).String())
+	// Dashboards may still name the metrics of a cache of answers.
+	stood := counter("qianma_display_answers_stood_total", "Always 0: answers of middle stores are not cached.")
+	turns := counter("qianma_display_follow_turns_total", "Always 0: answers of middle stores are not cached.")
+	follows := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "qianma_display_follows_total", Help: "Always 0: answers of middle stores are not cached.",
+	}, []string{"end"})
+	for _, end := range []string{"said", "late", "lost"} {
+		follows.WithLabelValues(end)
 	}
 	if reg != nil {
-		reg.MustRegister(answers, m.batches, m.persons, m.hedges, m.stood, follows, m.turns)
+		reg.MustRegister(answers, m.batches, m.persons, m.hedges, stood, follows, turns)
 	}
 	return m
 }

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -27,15 +26,14 @@ type Source struct {
 	slow   *budget
 	health *health
 	calls  *workers
-	kept   *lru.Map[pb.PersonID, record]
-	told   *lru.Map[pb.PersonID, told]
 	opened time.Duration // as elapsed
 	met    *meters
 	reach  atomic.Int64 // milliseconds
 	erased atomic.Pointer[func(pb.PersonID) int64]
 	assays atomic.Pointer[assayNeeds]
 
-	retired atomic.Pointer[map[uint64]bool]
+	retired  atomic.Pointer[map[uint64]bool]
+	findings *lru.Map[pb.PersonID, knownFindings]
 
 	follower atomic.Pointer[Follower]
 	heardAt  atomic.Int64   // when the last question that a store answered was asked, as elapsed
@@ -52,7 +50,7 @@ type assayNeeds struct {
 }
 
 // Reach says how long a test can still decide a colour: every tube that was sampled
-// since then is asked for. What was answered for less is asked again.
+// since then is asked for.
 func (s *Source) Reach(d time.Duration) {
 	if ms := d.Milliseconds(); s.reach.Load() != ms { // said with every code: nobody is to wait for the line it stands in
 		s.reach.Store(ms)
@@ -60,7 +58,7 @@ func (s *Source) Reach(d time.Duration) {
 }
 
 // WantAssays says when the tests of other diseases than COVID-19 can decide a colour. Only then are they asked
-// for, and what was answered without them is asked again. Their swabs may be COVID-19's, and matter from since on.
+// for. Their swabs may be COVID-19's, and matter from since on.
 func (s *Source) WantAssays(now func() bool, since func() int64) {
 	s.assays.Store(&assayNeeds{now, since})
 }
@@ -101,9 +99,9 @@ func Open(cfg Config) (*Source, error) {
 	if cfg.Guard == nil {
 		cfg.Guard = unguarded{}
 	}
-	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), told: lru.New[pb.PersonID, told](findingsBytes), opened: cfg.Clock.Elapsed()}
+	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), findings: lru.New[pb.PersonID, knownFindings](findingsBytes), opened: cfg.Clock.Elapsed()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.slow, s.calls, s.kept = newBudget(), newWorkers(s.ctx), lru.New[pb.PersonID, record](cmp.Or(cfg.StandingBytes, standingBytes))
+	s.slow, s.calls = newBudget(), newWorkers(s.ctx)
 	s.health = &health{clock: cfg.Clock}
 	s.warning.Interval = 10 * time.Second
 	s.Retire(cfg.Retired)
@@ -122,9 +120,6 @@ func (s *Source) Close() error {
 	return nil
 }
 
-// Answers returns the cache of middle-store answers. Its initial bound is Config.StandingBytes.
-func (s *Source) Answers() lru.Resizable { return s.kept }
-
 // Retire replaces Config.Retired. The caller must not change the map afterwards.
 func (s *Source) Retire(origins map[uint64]bool) { s.retired.Store(&origins) }
 
@@ -140,23 +135,15 @@ func (s *Source) Current(seen pb.Marks) pb.Marks {
 // Get finds out about one person. It always returns an answer; with seen, one
 // that is older than seen only if no store reached has more, and says so.
 func (s *Source) Get(ctx context.Context, person pb.PersonID, seen pb.Marks) Answer {
-	return s.GetInto(ctx, person, seen, new(pb.Person))
+	return s.Find(ctx, person, Full, seen)
 }
 
-// GetInto is Get that decodes an answer that stands into room, whose memory is used again.
-func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks, room *pb.Person) Answer {
-	return s.GetToDepth(ctx, person, Full, seen, room)
-}
-
-// GetToDepth is GetInto for a caller that may need fewer tubes. The answer can have more than depth asks for.
-func (s *Source) GetToDepth(ctx context.Context, person pb.PersonID, depth Depth, seen pb.Marks, room *pb.Person) Answer {
+// Find is Get for a caller that may need fewer tubes. The answer can have more than depth asks for.
+func (s *Source) Find(ctx context.Context, person pb.PersonID, depth Depth, seen pb.Marks) Answer {
 	if depth == Recent && s.HasFinding(person) {
 		depth = Full // an answer without an old finding would look like a lagging store's
 	}
-	a, ok := s.lanes.Load().of(person).stands.get(person, extent{s.reach.Load(), s.wantsAssays(), depth}, room)
-	if !ok || !a.Batch.Marks.Covers(seen) {
-		a = s.lookUp(ctx, person, depth)
-	}
+	a := s.lookUp(ctx, person, depth)
 	silent := a.Kind == None
 	if silent {
 		a = s.lastKnown(person)
@@ -166,7 +153,7 @@ func (s *Source) GetToDepth(ctx context.Context, person pb.PersonID, depth Depth
 	case silent && (s.cfg.isBusy() || s.StoresAreSlow()): // everybody of the batch would ask again, each alone
 		a.Behind = true
 	default:
-		a = s.insist(ctx, person, seen, a)
+		a = s.findCovering(ctx, person, seen, a)
 	}
 	if a = s.NotBehind(ctx, person, a); a.Batch != nil && !a.Behind {
 		a.Behind = !a.Batch.Marks.Covers(seen) // it may be another answer now
@@ -179,11 +166,12 @@ func (s *Source) GetToDepth(ctx context.Context, person pb.PersonID, depth Depth
 }
 
 // ask is the batcher's way to the stores.
-func (s *Source) ask(l *lane, depth Depth, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
-	reach, asked := s.reach.Load(), s.cfg.Clock.Elapsed()
-	req := s.question(persons, s.since(reach))
-	req.Subjects, req.NegativeBy = true, Window{req.Since, s.cfg.Clock.Now().UnixMilli(), depth}.negativeBy()
-	resp, kind, err := l.chain.ask(req)
+func (s *Source) ask(stores *chain, depth Depth, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
+	asked := s.cfg.Clock.Elapsed()
+	req := s.question(persons, s.since(s.reach.Load()))
+	req.Subjects = true // tells the store that codes wait for this lookup
+	req.NegativeBy = Window{req.Since, s.cfg.Clock.Now().UnixMilli(), depth}.negativeBy()
+	resp, kind, err := stores.ask(req)
 	if err != nil {
 		s.warning.Do(func() {
 			s.cfg.Logger.Warn("no middle store answers; codes come from the last-known copy, or are refused", "error", err)
@@ -191,27 +179,7 @@ func (s *Source) ask(l *lane, depth Depth, persons []pb.PersonID) (*pb.LookupRes
 		return nil, None
 	}
 	s.heardAt.Store(int64(asked))
-	if kind == MiddleStore {
-		l.stands.put(persons, resp, extent{reach, req.Assays, depth}, asked)
-	}
 	return resp, kind
-}
-
-// insist asks for an answer not older than what the reader has seen.
-func (s *Source) insist(ctx context.Context, person pb.PersonID, seen pb.Marks, have Answer) Answer {
-	req := s.question([]pb.PersonID{person}, s.since(s.reach.Load()))
-	req.Seen, req.StaleOK = seen, false
-	if ctx.Err() == nil {
-		resp, kind, err := s.lanes.Load().of(person).chain.ask(req)
-		if err == nil && len(resp.Persons) == 1 && resp.Marks.Covers(seen) {
-			return s.hide(person, Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
-		}
-	}
-	if known := s.lastKnown(person); known.Batch != nil && known.Batch.Marks.Covers(seen) {
-		return known
-	}
-	have.Behind = true
-	return have
 }
 
 // Since asks for all tubes of a person that were sampled from a moment on. It is for
@@ -235,8 +203,8 @@ func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, ma
 	a := s.hide(person, Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
 	// This store may be ahead of the first. A finding beyond reach is not remembered: other answers lack it.
 	inReach := func(f finding) bool { return resp.AnsweredAt-f.sampled <= s.reach.Load() }
-	if t, _ := s.recall(person); !t.missedBy(&a) && slices.ContainsFunc(findingsOf(a.Person), inReach) {
-		s.note(person, t, &a)
+	if known := s.knownFindingsOf(person); !known.outdates(&a) && slices.ContainsFunc(findingsOf(a.Person), inReach) {
+		s.learn(person, known, &a)
 	}
 	return a, true
 }
@@ -255,10 +223,11 @@ func (s *Source) lastKnown(person pb.PersonID) Answer {
 // Keep writes what a store answered about a person to the last-known copy,
 // some time soon, unless the answer is from before a finding.
 func (s *Source) Keep(person pb.PersonID, a *Answer) {
-	if s.cfg.Copy == nil || a.Kind != MiddleStore && a.Kind != OtherCarrier || isEmpty(a.Person) && s.erasedUntil(person) > 0 {
+	isFromStore := a.Kind == MiddleStore || a.Kind == OtherCarrier
+	if s.cfg.Copy == nil || !isFromStore || s.isWhollyErased(person, a) {
 		return
 	}
-	if t, _ := s.recall(person); !t.missedBy(a) { // the finding may have come after the answer
+	if known := s.knownFindingsOf(person); !known.outdates(a) { // the finding may have come after the answer
 		s.cfg.Copy.Put(person, a.Person, a.Batch)
 	}
 }

@@ -5,7 +5,6 @@ import "time"
 // timing is when a lane calls its store.
 type timing struct {
 	linger time.Duration // between two batches
-	pace   time.Duration // between two questions about changes
 	enough int           // so many people leave at once
 	rounds bool
 }
@@ -15,13 +14,13 @@ type timing struct {
 // displays call when one begins by their clocks. A wrong clock costs a round at most.
 func roundsOf(stores int) timing {
 	round := min(time.Duration(stores)*15*time.Millisecond, 100*time.Millisecond)
-	return timing{linger: round, pace: 3 * round, enough: 32, rounds: true}
+	return timing{linger: round, enough: 32, rounds: true}
 }
 
-// align returns wait, or in rounds the time until the next period begins.
-func (t timing) align(now time.Time, wait, period time.Duration) time.Duration {
+// align returns wait, or in rounds the time until the next round begins.
+func (t timing) align(now time.Time, wait time.Duration) time.Duration {
 	if !t.rounds {
 		return wait
 	}
-	return now.Truncate(period).Add(period).Sub(now)
+	return now.Truncate(t.linger).Add(t.linger).Sub(now)
 }

@@ -203,7 +203,7 @@ func unreadable(err error) error {
 // window is which tubes a request asks for.
 func window(req *middlestorepb.LookupRequest, now int64) fold.Window {
 	w := fold.Window{Tubes: int(req.Tubes), Since: req.Since, All: req.Since != 0, NegativeBy: req.NegativeBy, Assays: req.Assays}
-	w.Scan = !req.Subjects // lookups for codes ask for subjects, because their answers are cached
+	w.Scan = !req.Subjects // lookups for codes ask for subjects
 	if req.WholeImmunisations {
 		w.Immunisations = fold.Whole
 	} else if req.Immunisations {

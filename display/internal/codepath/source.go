@@ -36,7 +36,7 @@ func OpenTests(n *node.Base, floor func() pb.Marks) (*Tests, error) {
 	own, others := stores(n, n.Current())
 	s, err := source.Open(source.Config{
 		Caller: n.Calls, Guard: n.Breakers, Own: own, Others: others, Copy: kept, Floor: floor,
-		StandingBytes: memory / 5, Busy: n.Web.Overloaded,
+		Busy:  n.Web.Overloaded,
 		Fell:  func() { n.Breakers.Fell(lookup) },
 		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(),
 	})

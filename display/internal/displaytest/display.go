@@ -90,9 +90,8 @@ type Stores struct {
 	Fresh  []pb.Freshness
 	dead   map[string]bool
 	Calls  int
-	Late   int           // so many of the next calls run out of time
-	Since  atomic.Int64  // of the last lookup
-	Epoch  atomic.Uint64 // not 0: the stores say that nothing changes
+	Late   int          // so many of the next calls run out of time
+	Since  atomic.Int64 // of the last lookup
 
 	Overloaded atomic.Bool  // every lookup is refused
 	Trimmed    atomic.Int64 // answers that left out old tubes
@@ -118,9 +117,6 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 	}
 	if method == pb.MethodAssayPositives || method == pb.MethodAssaySwabs {
 		return s.assays(peer, method)
-	}
-	if epoch := s.Epoch.Load(); epoch != 0 && method == pb.MethodChanges {
-		return (&pb.ChangesResponse{Head: pb.LookupResponse{Epoch: epoch, Freshness: freshAsOf(Now)}}).Append(nil), nil
 	}
 	var req pb.LookupRequest
 	if err := req.Decode(raw); err != nil {
@@ -148,7 +144,6 @@ func (s *Stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		held = s.frozen
 	}
 	resp := &pb.LookupResponse{Marks: pb.Marks{{Origin: 7, Seq: held.seq}}, Freshness: s.Fresh, AnsweredAt: Now.Add(s.Ahead).UnixMilli(), ServedBy: peer}
-	resp.Epoch = s.Epoch.Load()
 	if !resp.Marks.Covers(req.Seen) {
 		if !req.StaleOK {
 			return nil, errors.New(pb.CodeBehind)

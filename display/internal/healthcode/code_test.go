@@ -8,15 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/gates"
 	"qianma/display/internal/service/keyring"
-	"qianma/display/source"
 	"qianma/display/token"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -385,46 +382,5 @@ func TestVaccinationsComeFromTheMiddleStoreWithTheirAge(t *testing.T) {
 	p = Somebody(2)
 	if r := h.Get("/v1/vaccinations?person=" + p.String()); r.Status != http.StatusServiceUnavailable || r.Header.Get("Retry-After") == "" {
 		t.Fatalf("%d: %s", r.Status, r.Raw)
-	}
-}
-
-// frozen is a patient clock by which no time passes, so that answers stand for good.
-type frozen struct{ Patient }
-
-func (frozen) Elapsed() time.Duration { return 0 }
-
-// Goal: answers that stand share memory without mixing people up, and are kept whole
-// only for a crowd.
-func TestAnswersThatStand(t *testing.T) {
-	h := NewDisplay(t, 1)
-	h.Stores.Epoch.Store(1)
-	src, err := source.Open(source.Config{Caller: h.Stores, Own: []string{"own"}, Clock: frozen{Patient{Clock: clock.Real}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer src.Close()
-	h.API.Internals().Core.Source = src
-	ill, untested := Somebody(1), Somebody(2)
-	h.Stores.Know(ill, pb.Person{Subjects: []uint32{1}, Tubes: []pb.Tube{Tested(pb.OutcomePositive, 1, time.Hour)}})
-	h.Stores.Know(untested, pb.Person{Subjects: []uint32{2}})
-	look := func(p identity.Person) (fresh bool) {
-		a, fresh := h.ShowFresh(p)
-		if (a.Colour == "red") != (p == ill) {
-			t.Fatalf("the colour of somebody else: %+v", a)
-		}
-		return fresh
-	}
-	for _, p := range []identity.Person{ill, untested} {
-		for calls, end := -1, time.Now().Add(time.Minute); calls != h.Stores.Called(); h.Wait() {
-			if calls = h.Stores.Called(); !look(p) || time.Now().After(end) {
-				t.Fatal("no answer ever stood")
-			}
-		}
-	}
-	if !look(ill) || !look(untested) || !look(ill) {
-		t.Error("an answer was kept for one phone")
-	}
-	if look(ill) {
-		t.Error("no answer was kept for a crowd")
 	}
 }

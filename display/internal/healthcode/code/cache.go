@@ -30,7 +30,6 @@ type cachedToken struct {
 	green   bool
 	kept    uint64 // digest of the person's entry in the last-known copy
 	keptAt  int64  // Unix ms
-	madeAt  int64  // of the last code; Unix ms
 
 	mustApply         bool
 	applicationReadAt int64 // Unix ms

@@ -15,10 +15,6 @@ const (
 	// answerTTL is how long a cached response is reused. New facts show within this time, and many
 	// simultaneous requests about one person cost one lookup.
 	answerTTL = 300 // milliseconds
-	// crowdWithin limits the caching of responses that needed no lookup in a middle store. Such a response
-	// is cached only if the person's previous code was made within this time. Most people's codes are
-	// requested by one phone, twice a minute, and would never hit the cache.
-	crowdWithin = 1000 // milliseconds
 	// resaveInterval is how often unchanged tests are saved to the last-known copy again, so that the copy stays
 	// recent enough to use.
 	resaveInterval = 10 * 60 * 1000 // milliseconds
@@ -38,8 +34,7 @@ func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64
 	c.seen = c.appendSeen(c.seen[:0], q.seen)
 	c.body = h.appendAnswer(c.body[:0], c, q, now)
 	upToDate := !c.Input.Behind && !c.Verdict.Blind
-	worthCaching := c.crowded || !c.source.Stood // see crowdWithin
-	if q.isDefault() && upToDate && worthCaching && !c.hasReminders {
+	if q.isDefault() && upToDate && !c.hasReminders {
 		h.cacheAnswer(c, q.person, now)
 	}
 	if h.traces != nil {
@@ -81,7 +76,6 @@ func (h *Handler) evaluateAndSign(ctx context.Context, c *Evaluation, q *query, 
 	h.signOnline(c, q.person, &cached, now)
 	h.saveLastKnown(c, q.person, &cached, now)
 	h.checkApplication(c, &cached, now)
-	c.crowded, cached.madeAt = now-cached.madeAt < crowdWithin, now
 	h.cache.tokens.Put(q.person, cached, len(cached.text))
 	h.signOfflineIfWanted(c, q, now)
 	if q.place != "" {

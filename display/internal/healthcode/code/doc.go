@@ -71,9 +71,8 @@
 // # Limits
 //
 //   - Cache of finished answers: 1/64 of `memory`.
-//   - Cache of tokens: a fifth of `memory`, and at least 64 MiB.
-//   - Cache of middle-store answers: a fifth of `memory`. In a code server, this cache and the cache of tokens
-//     instead share what the rest of the heap leaves; see footprint.Budget.
+//   - Cache of tokens: a fifth of `memory`, and at least 64 MiB. In a code server, it instead gets what the rest
+//     of the heap leaves; see footprint.Budget.
 //   - Last-known copy: `last_known_mib` on disk: 16 GiB, which holds 38 million people twice.
 //   - People waiting for a middle store: 16,384; beyond that the last-known copy answers at once.
 //   - Codes evaluated at a time: 4 for each processor, so that calls to middle stores and raft are not starved.

@@ -66,10 +66,8 @@ type Evaluation struct {
 	added       contributed
 	joined      []source.Answer                     // the tests and doses of the linked documents
 	further     pb.Marks                            // watermarks of the lookups for linked documents and older tests
-	room        pb.Person                           // buffer for the source's answer
 	applied     bool                                // the person applied for a code; looked up only where nothing else is known of them
 	savedBuffer pb.Person                           // buffer for what is saved in the last-known copy
-	crowded     bool                                // the person's code was made within crowdWithin before this one
 	reread      func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
 
 	hasReminders bool // the answer depends on who asks

@@ -26,7 +26,7 @@ func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) 
 	if q.olderTests || needsOlderTests(&c.state, now) {
 		depth = source.Full
 	}
-	c.source = h.Source.GetToDepth(ctx, pb.PersonID(q.person), depth, q.seen.marks, &c.room)
+	c.source = h.Source.Find(ctx, pb.PersonID(q.person), depth, q.seen.marks)
 	h.findRest(ctx, c, q.person, q.seen.marks, now)
 	c.Known(h, q.person)
 }

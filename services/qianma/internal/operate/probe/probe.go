@@ -125,7 +125,7 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 	booth, lab := p.API(carrier, requestMax, access.Booth), p.API(carrier, requestMax, access.Lab)
 	person, tube := NewPerson(), fmt.Sprintf("%sP%015X", synthetic.LabelPrefix, rand.Uint64N(1<<60))
 
-	// The code comes first, so that a display has a cached answer that the result must replace.
+	// The code comes first, so that a display has a cached token that the result must replace.
 	code, err := AskCode(ctx, phone, person)
 	if err == nil && !code.IsCurrent() {
 		err = errors.New("the code says that its data is missing")
