@@ -56,6 +56,17 @@ func (s *Store) Merge(size uint64) error {
 // Levels is how many levels a lookup visits.
 func (s *Store) Levels() int { return s.db.Metrics().ReadAmp() }
 
+// Tables counts the store's tables, and their value blocks.
+func (s *Store) Tables() (tables, valueBlocks int, err error) {
+	levels, err := s.db.SSTables(pebble.WithProperties())
+	for _, level := range levels {
+		for _, table := range level {
+			tables, valueBlocks = tables+1, valueBlocks+int(table.Properties.NumValueBlocks)
+		}
+	}
+	return tables, valueBlocks, err
+}
+
 // CacheIsCurrent reports whether the tubes of all folded results have been read into the cache.
 func (s *Store) CacheIsCurrent() bool { return !s.warmer.lagsBy(1) }
 

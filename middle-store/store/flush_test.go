@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/fact"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/store"
+	"qianma/vaccine/vaccinepb"
 )
 
 func createsTable(op errorfs.Op) bool {
@@ -137,4 +138,28 @@ func TestAFullMemtableIsFlushed(t *testing.T) {
 	if open(t, disk.CrashClone(vfs.CrashCloneCfg{})).Facts() == 0 {
 		t.Error("the first block is in memory alone")
 	}
+}
+
+// A dose in a value block would cost each lookup another read and a decompression.
+func TestDosesStayInTheirDataBlock(t *testing.T) {
+	s, doses := open(t, vfs.NewMem()), chainOf("unicom", fold.Vaccine)
+	check := func(when string, err error) {
+		t.Helper()
+		tables, valueBlocks, countErr := s.Tables()
+		if err = errors.Join(err, countErr); err != nil || tables == 0 || valueBlocks > 0 {
+			t.Errorf("after %s: %d tables have %d value blocks: %v", when, tables, valueBlocks, err)
+		}
+	}
+	for half := range 2 { // the tables overlap, so that a compaction rewrites them
+		var facts [][]byte
+		for who := half; who < 100; who += 2 {
+			for _, given := range []vaccinepb.DoseGiven{{Dose: 1, Day: 18900}, {Dose: 2, Day: 18930}, {Dose: 3, Day: 19000}} {
+				given.Person, given.Product, given.Batch, given.Site = vaccinepb.Person(person(who)), "A", "B", "S"
+				facts = append(facts, given.AppendFact(nil))
+			}
+		}
+		mustFold(t, s, doses.cut(facts...))
+		check("a flush", s.Flush())
+	}
+	check("a compaction", s.Compact())
 }

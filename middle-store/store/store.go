@@ -220,6 +220,7 @@ func (s *Store) openGeneration(n uint64) error {
 	pace.SetRestFactor(compactionRestFactor)
 	opts.EnsureDefaults()
 	s.db, s.pace, s.tableOptions = db, pace, opts.MakeWriterOptions(0, db.TableFormat())
+	s.tableOptions.DisableValueBlocks = true // as for compactions: see options
 	if err := s.load(); err != nil {
 		return errors.Join(err, db.Close())
 	}
@@ -244,6 +245,11 @@ func options(cfg Config) *pebble.Options {
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
 	o.Levels[len(o.Levels)-1].FilterPolicy = pebble.NoFilterPolicy
+	// Pebble takes the rows of one prefix for versions of one key, and would move the values of all but the
+	// first into value blocks at the end of their table. A lookup reads all of a person's doses.
+	o.Experimental.SpanPolicyFunc = func([]byte) (pebble.SpanPolicy, []byte, error) {
+		return pebble.SpanPolicy{DisableValueSeparationBySuffix: true}, nil, nil
+	}
 	return o
 }
 
