@@ -70,7 +70,7 @@ func TestDisplayImportsGoDownward(t *testing.T) {
 
 // The hot path depends on no other part, also not through a package that it imports.
 func TestCodeImportsNoOtherPart(t *testing.T) {
-	shared := []string{"code", "core", "rest", "jobs", "kinds", "decisions", "event", "keyspace", "readahead", "readguard", "territory", "signer", "rowset", "references", "stored", "listindex", "casework", "rulemerge", "keyring", "jsonout", "steps", "locator"}
+	shared := []string{"code", "core", "rest", "jobs", "kinds", "decisions", "event", "keyspace", "readahead", "readguard", "territory", "signer", "rowset", "references", "stored", "listindex", "casework", "rulemerge", "keyring", "jsonout", "steps", "locator", "signedin", "residence"}
 	packages := displayFiles(t)
 	by := map[string]string{"display/internal/healthcode/code": ""}
 	for next := slices.Collect(maps.Keys(by)); len(next) > 0; next = next[1:] {

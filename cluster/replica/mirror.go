@@ -138,6 +138,14 @@ func (m *Mirror) View(shard int) (machine.View, error) {
 	return v, closing(err)
 }
 
+// AwaitFolds waits for the folds and sweep steps that are under way. Views then show every change of which a
+// machine had told its watcher before the call.
+func (m *Mirror) AwaitFolds() {
+	for _, s := range m.shards {
+		s.awaitApply()
+	}
+}
+
 // Peek reads one key of a shard.
 func (m *Mirror) Peek(shard int, key []byte) (value []byte, found bool, err error) {
 	value, found, err = m.shards[shard].fsm.Peek(key)
@@ -201,6 +209,11 @@ func (s *mirrorShard) apply(kind state.Kind, payload []byte) (any, error) {
 		return nil, err
 	}
 	return answer, nil
+}
+
+func (s *mirrorShard) awaitApply() {
+	s.applying.Lock()
+	defer s.applying.Unlock()
 }
 
 func (s *mirrorShard) leader() (string, bool)                          { return s.cfg.Name, true }

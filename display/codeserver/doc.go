@@ -42,5 +42,6 @@
 //
 // The metric `qianma_codeserver_data_age_seconds` is the data's age. `/readyz` fails while the code server is
 // catching up with a peer. If no process knows the restrictions, as before a restore, it passes after about
-// 17 seconds, and requests still get 503.
+// 17 seconds, and requests still get 503. For up to ten minutes after a start, `/readyz` also waits until the
+// sessions are in memory; codes are answered meanwhile.
 package codeserver

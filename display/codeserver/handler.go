@@ -16,6 +16,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/codepath"
 	"qianma/display/internal/healthcode/code"
+	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
 	"qianma/display/minutes"
@@ -23,6 +24,7 @@ import (
 )
 
 // Facts is a copy of display's facts, folded by Cache.Machines. Nothing is ever proposed to it.
+// Sessions are kept in memory only if it also has the method AwaitFolds of replica.Mirror.
 type Facts interface {
 	machine.Proposer
 	// AsOf returns when the copy last had all facts of some carrier, and of the carriers beside
@@ -90,6 +92,9 @@ func NewHandler(cfg Config) *Handler {
 		LooksDir: cfg.LooksDir, SweepFiles: cfg.SweepFiles, Shown: cfg.Shown, Traces: cfg.Traces,
 	})
 	path.Parts = append(path.Parts, core.Part{PhoneJobs: []jobs.Job{path.FollowPositives()}})
+	if mirror, ok := cfg.Facts.(interface{ AwaitFolds() }); ok {
+		path.Parts = append(path.Parts, core.Part{PhoneJobs: []jobs.Job{path.UseSessions(cfg.Cache.sessions, mirror.AwaitFolds)}})
+	}
 	return &Handler{facts: cfg.Facts, path: path, runner: jobs.NewRunner(cfg.Clock, cfg.Logger)}
 }
 
@@ -135,14 +140,19 @@ func (h *Handler) RunJobs(ctx context.Context) {
 	h.runner.Run(ctx, all...)
 }
 
-// Cache holds recent answers and tokens, and drops the answers that a new fact outdates.
+// Cache holds recent answers, tokens and the sessions, and drops what a new fact outdates.
 type Cache struct {
-	changes core.Changes
-	codes   *code.Cache
+	changes  core.Changes
+	codes    *code.Cache
+	sessions *signedin.Table
 }
 
-// NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.
-func NewCache(answers, tokens int64) *Cache { return &Cache{codes: code.NewCache(answers, tokens)} }
+// NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB. It has room for three million sessions.
+func NewCache(answers, tokens int64) *Cache { return newCache(answers, tokens, sessionBytes(0)) }
+
+func newCache(answers, tokens, sessions int64) *Cache {
+	return &Cache{codes: code.NewCache(answers, tokens), sessions: signedin.NewTable(sessions)}
+}
 
 // Machines makes display's state machines, which tell the cache what they fold.
 func (c *Cache) Machines(h *identity.Hasher) func(shard int) machine.Machine {
@@ -160,11 +170,13 @@ func (w watcher) Touched(p displaypb.Person) {
 	}
 	w.changes.People.Add(1)
 	w.codes.Drop(identity.Person(p))
+	w.sessions.Drop(p)
 }
 
 func (watcher) Acted(displaypb.ID, displaypb.Person) {}
 
 func (w watcher) Replaced() {
+	w.sessions.Clear()
 	w.changes.People.Add(1)
 	w.Touched(displaypb.Person{})
 }

@@ -16,7 +16,7 @@ const (
 
 // boundMemory keeps the process within its memory setting until the context ends. A wave of infections
 // fills the mirror's block cache, the lists' row ids and the remembered positives. The cache of
-// tokens shrinks to make room.
+// tokens shrinks to make room for those, and for the table of sessions.
 func (s *Service) boundMemory(ctx context.Context, cache *Cache) {
 	budget := footprint.NewBudget(max(s.Config.MemoryMiB, budgetMinMiB), cache.codes.Tokens())
 	for jobs.Sleep(ctx, s.Clock, budgetInterval) {

@@ -46,7 +46,8 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 		return nil, err
 	}
 	s := &Service{Base: b}
-	cache := NewCache(codepath.CacheBytes(cfg.MemoryMiB))
+	answerBytes, tokenBytes := codepath.CacheBytes(cfg.MemoryMiB)
+	cache := newCache(answerBytes, tokenBytes, sessionBytes(cfg.MemoryMiB))
 	if s.facts, err = openFollower(b, cache.Machines(secrets.Hasher)); err != nil {
 		return nil, errors.Join(err, b.Close())
 	}
@@ -64,6 +65,7 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 	s.handler.Register(b.Web)
 	s.registerCalls()
 	s.registerStatus()
+	s.registerSessions(cache.sessions)
 	b.Serve()
 
 	var ctx context.Context

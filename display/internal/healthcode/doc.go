@@ -5,6 +5,7 @@
 //   - locator lets servers find the holder of an offline token.
 //   - looks limits and audits the lookups of gates and booths.
 //   - roster indexes the people whose code is restricted now.
+//   - signedin keeps the sessions and homes that openings need in a code server's memory.
 //   - steps tells a person what to do next to get a green code.
 //
 // The offline list for gates needs a scan of all people, so report/figures builds it.

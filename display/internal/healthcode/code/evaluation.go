@@ -6,7 +6,9 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/colour"
+	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/residence"
 	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -66,11 +68,15 @@ type Evaluation struct {
 	added       contributed
 	joined      []source.Answer                     // the tests and doses of the linked documents
 	further     pb.Marks                            // watermarks of the lookups for linked documents and older tests
-	applied     bool                                // the person applied for a code; looked up only where nothing else is known of them
+	applied     bool                                // the person applied for a code; false may also mean that nobody has looked
 	savedBuffer pb.Person                           // buffer for what is saved in the last-known copy
 	reread      func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
 
 	hasReminders bool // the answer depends on who asks
+
+	session    signedin.Ref   // the query's
+	home       residence.Home // valid if isHomeRead
+	isHomeRead bool
 }
 
 // signed is a token with its end, in Unix seconds.

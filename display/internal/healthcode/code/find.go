@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/source"
@@ -28,6 +29,8 @@ func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) 
 	}
 	c.source = h.Source.Find(ctx, pb.PersonID(q.person), depth, q.seen.marks)
 	h.findRest(ctx, c, q.person, q.seen.marks, now)
+	c.session = q.session
+	c.applied = c.Resident().HasApplied
 	c.Known(h, q.person)
 }
 
@@ -38,7 +41,7 @@ func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
 		return true
 	}
 	// An application is not in the person's record, and costs a scan.
-	err := h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, c.applied = rules.Citizen(r, displaypb.Person(p)) })
+	err := h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { c.applied = HasApplied(r, displaypb.Person(p)) })
 	if err != nil {
 		c.basis = core.Basis{}
 	}
@@ -62,6 +65,7 @@ func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person
 	c.others = c.others[:0]
 	c.documents, c.joined, c.further = nil, nil, nil
 	c.Input.Cut, c.applied = false, false
+	c.session, c.isHomeRead = signedin.Ref{}, false
 	if len(c.state.Joins) > 0 {
 		c.documents = h.findJoined(ctx, c, p, seen)
 	}

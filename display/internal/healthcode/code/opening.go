@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/jsonout"
 	"qianma/display/rules"
@@ -21,8 +22,9 @@ import (
 // Authenticator knows which devices are signed in.
 type Authenticator interface {
 	// Authenticate checks that a device's credential allows showing p's code, and returns the device's
-	// identity. It reads this process's own data, and checks no signature.
-	Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, error)
+	// identity. It reads this process's own data, and checks no signature. The Ref is zero unless p's session
+	// was found in memory.
+	Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, signedin.Ref, error)
 	// Knows reports whether Authenticate would succeed at once, without asking another process.
 	Knows(credential string, p identity.Person) bool
 }
@@ -85,7 +87,7 @@ func (o *openings) show(w http.ResponseWriter, r *http.Request) error {
 func (o *openings) admitAndAuthorize(r *http.Request, q *query) error {
 	credential, isDevice := access.DeviceCredential(r.Header["Authorization"])
 	if !isDevice {
-		if err := o.authorize(r, q.person); err != nil {
+		if err := o.authorize(r, q); err != nil {
 			return err
 		}
 		return o.codes.admit(r, q)
@@ -96,17 +98,18 @@ func (o *openings) admitAndAuthorize(r *http.Request, q *query) error {
 	if err := q.admit(r, urgent); err != nil {
 		return err
 	}
-	return o.authorize(r, q.person)
+	return o.authorize(r, q)
 }
 
-// authorize checks that the request's device credential, or else its access token, allows showing p's code.
-func (o *openings) authorize(r *http.Request, p identity.Person) error {
-	visit := web.Visit(r)
+// authorize checks that the request's device credential, or else its access token, allows showing the code.
+func (o *openings) authorize(r *http.Request, q *query) error {
+	visit, p := web.Visit(r), q.person
 	if credential, ok := access.DeviceCredential(r.Header["Authorization"]); ok {
-		caller, err := o.config.Devices.Authenticate(r.Context(), credential, p)
+		caller, session, err := o.config.Devices.Authenticate(r.Context(), credential, p)
 		if err != nil {
 			return err
 		}
+		q.session = session
 		if bad := visit.Authenticated(&caller); bad != nil {
 			return bad
 		}

@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
+	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
@@ -28,6 +29,7 @@ type query struct {
 	seenRaw string
 	seen    seen
 	viewer  viewer
+	session signedin.Ref // of the person, if the request came with a session that is in memory
 
 	opening         *openings  // nil unless the request is GET /v1/opening
 	saved           offlineTag // identifies the offline token that the phone holds

@@ -5,7 +5,6 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/steps"
-	"qianma/display/rules"
 )
 
 // AnswerStep is something that the person should do next.
@@ -37,7 +36,7 @@ const applicationTTL = 2 * 60 * 1000 // milliseconds
 // result is cached beside the token.
 func (h *Handler) checkApplication(c *Evaluation, cached *cachedToken, now int64) {
 	switch {
-	case c.applied || !c.known(): // Known has just looked
+	case c.applied || !c.known(): // find has just looked
 		cached.mustApply = !c.applied
 	case now-cached.applicationReadAt >= applicationTTL:
 		cached.mustApply, cached.applicationReadAt = h.lacksApplication(c), now
@@ -49,7 +48,7 @@ func (h *Handler) checkApplication(c *Evaluation, cached *cachedToken, now int64
 func (h *Handler) lacksApplication(c *Evaluation) bool {
 	for document := range c.States() {
 		applied := false
-		err := h.ReadLocal(h.ShardOf(document), func(r machine.Reader) { _, _, applied = rules.Citizen(r, displaypb.Person(document)) })
+		err := h.ReadLocal(h.ShardOf(document), func(r machine.Reader) { applied = HasApplied(r, displaypb.Person(document)) })
 		if applied || err != nil {
 			return false
 		}

@@ -4,27 +4,22 @@ import (
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/jsonout"
-	"qianma/display/internal/service/residence"
 )
 
 // nearHome returns the person's home township if it has an area, or else their county if it has an area, or
 // else "".
 func (b *Board) nearHome(e *code.Evaluation) string {
-	if s := b.recent(e.Input.Now); len(s.near) > 0 {
-		return b.nearIn(s, e)
+	s := b.recent(e.Input.Now)
+	if len(s.near) == 0 {
+		return ""
+	}
+	switch home := e.Home(b.core).Division; {
+	case s.Has(home):
+		return townshipOf(home)
+	case home != "" && s.Has(home[:countyDigits]):
+		return home[:countyDigits]
 	}
 	return ""
-}
-
-func (b *Board) nearIn(s *Reading, e *code.Evaluation) (division string) {
-	residence.Local(b.core, e.States(), func(home residence.Home, _ residence.Reader) {
-		if s.Has(home.Division) {
-			division = townshipOf(home.Division)
-		} else if home.Division != "" && s.Has(home.Division[:countyDigits]) {
-			division = home.Division[:countyDigits]
-		}
-	})
-	return division
 }
 
 // appendAnswer implements code.Contributor.Answer.

@@ -97,8 +97,11 @@ func (b *board) onCode(e *code.Evaluation) (shown []notice) {
 	if len(s.all) == 0 || swabbed(e, s.opensLast, latest) {
 		return nil
 	}
-	residence.Local(b.Core, e.States(), func(home residence.Home, read residence.Reader) { shown = b.notices(s, e, home, read) })
-	return shown // none where a shard cannot be read: the code says that it lacks data
+	home := e.Home(b.Core)
+	if !residence.OnDemand(b.Core, func(read residence.Reader) { shown = b.notices(s, e, home, read) }) {
+		return nil // the code says that it lacks data
+	}
+	return shown
 }
 
 func (b *board) notices(s *reading, e *code.Evaluation, home residence.Home, read residence.Reader) (shown []notice) {

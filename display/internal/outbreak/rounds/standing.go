@@ -52,7 +52,7 @@ func (r *round) standingOf(c *core.Core, declared Outbreaks, read residence.Read
 		return tested
 	case swabbed(e, r.Opens, latest):
 		return testedLate
-	case r.excuses(read, e.States()):
+	case !e.Resident().HasNoExcuse && r.excuses(read, e.States()):
 		return excused
 	case r.findsIsolated(c, e), r.hadOtherDisease(declared, e, max(e.Input.Now, r.Opens)):
 		return isolated

@@ -107,6 +107,12 @@ func isExcused(reader machine.Reader, p displaypb.Person, round displaypb.ID) (f
 	return found
 }
 
+// HasAnyExcuse reports whether a document has an excuse from any round.
+func HasAnyExcuse(reader machine.Reader, p displaypb.Person) (found bool) {
+	EachExcuse(reader, p, func(*displaypb.RoundExcused) { found = true })
+	return found
+}
+
 // EachExcuse calls fn with every excuse that is held under a document.
 func EachExcuse(reader machine.Reader, p displaypb.Person, fn func(*displaypb.RoundExcused)) {
 	prefix := excusePrefix(p)

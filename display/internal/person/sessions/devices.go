@@ -13,18 +13,22 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 )
 
 // Devices knows which devices are signed in, and renews their passes. It writes nothing.
 type Devices struct {
+	// Table is asked before the rows, when a device shows a code. It may be nil.
+	Table *signedin.Table
+
 	core  *core.Core
 	issue Issuer
 }
 
 // NewDevices returns a Devices that reads sessions from c, and signs passes with issue.
-func NewDevices(c *core.Core, issue Issuer) *Devices { return &Devices{c, issue} }
+func NewDevices(c *core.Core, issue Issuer) *Devices { return &Devices{core: c, issue: issue} }
 
 // RenewalPart is POST /v1/sessions/passes.
 func (ds *Devices) RenewalPart() core.Part {
@@ -71,7 +75,7 @@ func (ds *Devices) signedIn(read reader, d device, p identity.Person) error {
 	var all []session
 	shard := ds.core.ShardOf(p)
 	err := read(shard, func(r machine.Reader) { all = liveSessions(r, displaypb.Person(p), d.id[:], ds.core.Now()) })
-	ok := slices.ContainsFunc(all, func(s session) bool { return s.Proof != byGuardian })
+	ok := slices.ContainsFunc(all, session.isUnconditional)
 	if err == nil && !ok && len(all) > 0 {
 		ok, err = ds.soleGuardian(read, d.owner, p)
 	}
@@ -118,21 +122,53 @@ func (ds *Devices) admit(ctx context.Context, d device, p identity.Person) (acce
 	return ds.permit(ds.core.ReadLocal, d, p)
 }
 
+// isUnconditional reports whether a live session counts whatever is recorded about other people.
+func (s session) isUnconditional() bool { return s.Proof != byGuardian }
+
+// Unconditional returns a person's sessions on all devices that signedIn accepts without a further read.
+func Unconditional(r machine.Reader, p displaypb.Person, now int64) (all []signedin.Session) {
+	for _, s := range liveSessions(r, p, nil, now) {
+		if s.isUnconditional() {
+			all = append(all, signedin.Session{Device: s.Device, Until: s.Until})
+		}
+	}
+	return all
+}
+
+// findInTable is the usual case of permit, from memory: the owner and p are both signed in on the device.
+// It returns p's session. If it returns false, permit decides.
+func (ds *Devices) findInTable(d device, p identity.Person) (signedin.Ref, bool) {
+	now := ds.core.Now()
+	own, ok := ds.Table.Find(displaypb.Person(d.owner), d.id, now)
+	if !ok || p == d.owner {
+		return own, ok
+	}
+	return ds.Table.Find(displaypb.Person(p), d.id, now)
+}
+
 // Authenticate implements code.Authenticator.
-func (ds *Devices) Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, error) {
+func (ds *Devices) Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, signedin.Ref, error) {
 	d, err := parseCredential(credential)
 	if err != nil {
-		return access.Caller{}, errCredential
+		return access.Caller{}, signedin.Ref{}, errCredential
 	}
-	return ds.admit(ctx, d, p)
+	if session, ok := ds.findInTable(d, p); ok {
+		return d.caller(p), session, nil
+	}
+	caller, err := ds.admit(ctx, d, p)
+	return caller, signedin.Ref{}, err
 }
 
 // Knows implements code.Authenticator.
 func (ds *Devices) Knows(credential string, p identity.Person) bool {
 	d, err := parseCredential(credential)
-	if err == nil {
-		_, err = ds.permit(ds.core.ReadLocal, d, p)
+	if err != nil {
+		return false
 	}
+	if _, ok := ds.findInTable(d, p); ok {
+		return true
+	}
+	_, err = ds.permit(ds.core.ReadLocal, d, p)
 	return err == nil
 }
 

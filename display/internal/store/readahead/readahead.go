@@ -24,8 +24,8 @@ const (
 )
 
 // tables are read ahead. Tasks are not ordered by person, but few restrictions have any, so one window
-// often covers them all.
-var tables = [...]byte{stored.SpacePerson, stored.SpaceCitizen, stored.SpaceHome, stored.SpaceNumber, stored.SpaceTask}
+// often covers them all. Few people have an excuse from a round, too.
+var tables = [...]byte{stored.SpacePerson, stored.SpaceCitizen, stored.SpaceHome, stored.SpaceNumber, stored.SpaceTask, stored.SpaceRound}
 
 // View is a machine.View that reads ahead. It belongs to one goroutine.
 type View struct {
