@@ -4,6 +4,7 @@ package modeltest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -14,8 +15,8 @@ import (
 
 	"qianma/chaos/internal/history"
 	"qianma/cluster/access"
-	"qianma/cluster/catalog"
 	"qianma/cluster/clock"
+	"qianma/cluster/fact"
 	"qianma/cluster/web"
 	"qianma/display/codeserver"
 	"qianma/display/source"
@@ -25,12 +26,13 @@ import (
 type codeServer struct {
 	*group
 	carrier  *carrier
+	server   *web.Server
 	source   *source.Source
 	followed [2][shards]int // blocks of each carrier
 }
 
-// open wires it as its daemon does.
-func (s *codeServer) open() *codeserver.Handler {
+// open wires it as its daemon does. facts is s, or what wraps s.
+func (s *codeServer) open(facts codeserver.Facts) *codeserver.Handler {
 	c, name := s.carrier, history.Carriers[s.carrier.index]
 	s.Origin.Incarnation = 2 // so that its carrier's blocks come from elsewhere
 	cache := codeserver.NewCache(0, 0)
@@ -38,13 +40,18 @@ func (s *codeServer) open() *codeserver.Handler {
 	s.source = must(source.Open(source.Config{Caller: c, Own: []string{name + "-middlestore-1"}, Clock: unhurried{s.p.clock}}))
 	handler := codeserver.NewHandler(codeserver.Config{
 		Name: name + "-codeserver-1", Carrier: name, OtherCarriers: []string{history.Carriers[1-c.index]}, Division: history.Division,
-		Facts: s, Cache: cache, Source: s.source, Clock: &c.wall, Logger: slog.New(slog.DiscardHandler),
-		Secrets: codeserver.Secrets{Hasher: s.p.hasher, Vault: s.p.vault, Keys: s.p.tokens[c.index]},
+		Facts: facts, Cache: cache, Source: s.source, Clock: &c.wall, Logger: slog.New(slog.DiscardHandler),
+		Secrets:   codeserver.Secrets{Hasher: s.p.hasher, Vault: s.p.vault, Keys: s.p.tokens[c.index]},
+		IssuePass: func(access.Caller, time.Duration) (string, error) { return "unused", nil }, DoorsVersion: func() string { return "1" },
 	})
 	guard := must(access.NewGuard(access.Config{Province: provinceName, Mode: access.Enforce, Keys: s.p.issuers[c.index], Clock: s.p.clock}))
-	c.servers[catalog.CodeServer] = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name + "-codeserver-1", Guard: guard, Clock: clock.NewManual(epoch)}))
-	handler.Register(c.servers[catalog.CodeServer])
+	s.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: name + "-codeserver-1", Guard: guard, Clock: clock.NewManual(epoch)}))
+	handler.Register(s.server)
 	return handler
+}
+
+func (s *codeServer) close() error {
+	return errors.Join(s.server.Close(context.Background()), s.source.Close())
 }
 
 func (s *codeServer) AsOf() (newest, others time.Time) {
@@ -56,8 +63,8 @@ func (s *codeServer) Sync(context.Context) bool {
 	return connected
 }
 
-// follow folds the facts that the carrier's display holds. The caller holds memory.mu.
-func (s *codeServer) follow() {
+// follow folds the facts that the carrier's display holds, and returns their blocks. The caller holds memory.mu.
+func (s *codeServer) follow() (folded []fact.Block) {
 	for i, from := range s.p.carriers {
 		for shard := range shards {
 			blocks := from.display.Blocks(shard)
@@ -65,9 +72,11 @@ func (s *codeServer) follow() {
 				blocks = blocks[:s.carrier.display.ingested[shard]]
 			}
 			check(s.Ingest(shard, blocks[s.followed[i][shard]:]))
+			folded = append(folded, blocks[s.followed[i][shard]:]...)
 			s.followed[i][shard] = len(blocks)
 		}
 	}
+	return folded
 }
 
 // compare repeats a request for a code, and wants the display's whole answer. The history holds that
@@ -80,7 +89,7 @@ func (s *codeServer) compare(r *http.Request, display *httptest.ResponseRecorder
 	s.follow()
 	s.p.mu.Unlock()
 	own := httptest.NewRecorder()
-	s.carrier.servers[catalog.CodeServer].ServeHTTP(own, r)
+	s.server.ServeHTTP(own, r)
 	if own.Code == http.StatusServiceUnavailable && strings.Contains(display.Body.String(), `"blind":true`) {
 		return nil // it refuses where a display lacks data
 	}

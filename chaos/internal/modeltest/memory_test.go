@@ -108,6 +108,7 @@ type carrier struct {
 	nucleic  *group
 	display  *group
 	codes    *codeServer
+	phones   *phoneServer
 	disk     vfs.FS
 	folded   [2][shards]int // blocks of each carrier's nucleic that the middle store has
 	store    *store.Store
@@ -135,6 +136,7 @@ func newMemory(s *secrets) *memory {
 	for i := range p.carriers {
 		p.carriers[i] = &carrier{p: p, index: i, wall: wallClock{Clock: p.clock}, nucleic: p.newGroup(i, "nucleic"), display: p.newGroup(i, "display"), disk: vfs.NewMem()}
 		p.carriers[i].codes = &codeServer{group: p.newGroup(i, "display"), carrier: p.carriers[i]}
+		p.carriers[i].phones = newPhoneServer(p.carriers[i])
 	}
 	for _, c := range p.carriers {
 		c.start()
@@ -191,6 +193,7 @@ func (p *memory) replicate() (connected bool, blocks int) {
 			blocks += c.nucleic.pull(other.nucleic) + c.display.pull(other.display)
 		}
 		c.codes.follow()
+		c.phones.follow()
 	}
 	return connected, blocks
 }
@@ -308,8 +311,9 @@ func (c *carrier) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var jobs sync.WaitGroup
 	jobs.Go(func() { api.RunJobs(ctx) })
-	handler := c.codes.open()
-	jobs.Go(func() { handler.RunJobs(ctx) })
+	codes, phones := c.codes.open(c.codes), c.phones.open(c.phones)
+	jobs.Go(func() { codes.RunJobs(ctx) })
+	jobs.Go(func() { phones.RunJobs(ctx) })
 	c.stopJobs = func() {
 		cancel()
 		jobs.Wait()
@@ -321,7 +325,7 @@ func (c *carrier) stop() {
 	for _, s := range c.servers {
 		check(s.Close(context.Background()))
 	}
-	check(errors.Join(c.source.Close(), c.codes.source.Close(), c.store.Close()))
+	check(errors.Join(c.source.Close(), c.codes.close(), c.phones.close(), c.store.Close()))
 }
 
 func (p *memory) Close() {
@@ -354,7 +358,7 @@ func (p *memory) Serve(carrier int, subsystem string, r *http.Request) (*http.Re
 	r.Host, r.RemoteAddr = "localhost", "127.0.0.1:1"
 	w := httptest.NewRecorder()
 	p.carriers[carrier].servers[subsystem].ServeHTTP(w, r)
-	err := p.carriers[carrier].codes.compare(r, w)
+	err := errors.Join(p.carriers[carrier].codes.compare(r, w), p.carriers[carrier].phones.compareOpening(r, w))
 	p.run(time.Millisecond) // no two requests have the same time
 	return w.Result(), err
 }

@@ -87,7 +87,12 @@ func TestProductAgreesWithTheModel(t *testing.T) {
 			playStory(t, *story, play)
 			return
 		}
+		before := openingsFromTable.Load()
 		playSeeds(t, *seeds, history.Draw, play)
+		served := openingsFromTable.Load() - before
+		if t.Logf("the table of sessions has served %d openings", served); served == 0 && *steps >= 50 {
+			t.Error("the histories do not test the table of sessions")
+		}
 	})
 }
 

@@ -99,7 +99,7 @@ func (p *memory) Sweep(ahead time.Duration, carriers ...int) error {
 	for _, i := range carriers {
 		c := p.carriers[i]
 		for shard := range shards {
-			err = errors.Join(err, c.display.Sweep(shard), c.codes.Sweep(shard), c.nucleic.Sweep(shard))
+			err = errors.Join(err, c.display.Sweep(shard), c.codes.Sweep(shard), c.phones.Sweep(shard), c.nucleic.Sweep(shard))
 		}
 		synctest.Wait()
 		c.wall.ahead = 0
