@@ -4,18 +4,22 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
+	"qianma/cluster/identity"
 	"qianma/loadtest/internal/fake"
 	"qianma/loadtest/province"
 	"qianma/loadtest/report"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // runPages runs a profile of 40 people against a fake, which has no certificate.
@@ -88,5 +92,52 @@ func TestPhonesAskACodeServerAndThenADisplay(t *testing.T) {
 	runPages(t, p, "signin")
 	if res := runPages(t, p, "phone --rate 200 --duration 200ms"); res.Acked != 40 || openings.Load() != 40 {
 		t.Errorf("of 40 phones %d asked a code server, and %d got a code", openings.Load(), res.Acked)
+	}
+}
+
+func TestPhonesOpenAsOnAMorning(t *testing.T) {
+	t.Parallel()
+	const origin, newest = 7, 1000
+	var mu sync.Mutex
+	renewals, openings, withMarks := map[string]int{}, 0, 0
+	codeServer := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/v1/opening" {
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		query := r.URL.Query()
+		text, _, _ := strings.Cut(query.Get("seen"), ".")
+		marks, err := pb.ParseMarks(text)
+		if err != nil || marks.Seq(origin) >= newest || query.Get("holder") == "" {
+			t.Errorf("a phone sends %s: %v", r.URL.RawQuery, err)
+		}
+		if query.Get("offline") != "none" {
+			renewals[query.Get("person")]++
+		}
+		openings++
+		withMarks += len(marks)
+		fmt.Fprintf(w, `{"seen":"%s.0"}`, pb.Marks{{Origin: origin, Seq: newest}})
+	})
+	server := httptest.NewServer(codeServer)
+	defer server.Close()
+	p := fake.New(t, fake.Lies{})
+	for _, processes := range p.Endpoints.Carriers {
+		processes[province.CodeServer] = []string{server.URL}
+	}
+	raw, err := json.Marshal(p.Endpoints)
+	if err := errors.Join(err, os.WriteFile(filepath.Join(p.Dir, "endpoints.json"), raw, 0o600), identity.NewKey(filepath.Join(p.Dir, "secrets", "contact.key"))); err != nil {
+		t.Fatal(err)
+	}
+	runPages(t, p, "phone --closed 1 --duration 1s")
+	mu.Lock()
+	defer mu.Unlock()
+	for person, n := range renewals {
+		if n != 1 {
+			t.Errorf("%s has renewed the offline token %d times", person, n)
+		}
+	}
+	if len(renewals) != min(40, openings) || withMarks != openings-1 {
+		t.Errorf("of %d openings, %d renew the offline token, and %d have marks", openings, len(renewals), withMarks)
 	}
 }

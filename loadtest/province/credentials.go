@@ -3,16 +3,19 @@ package province
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"hash"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/seal"
 	"qianma/loadtest/population"
 )
 
@@ -22,6 +25,7 @@ type credentials struct {
 	province string
 	issuer   *access.Keys
 	secrets  hash.Hash
+	holders  *seal.Ring // nil if the data directory lacks the key
 }
 
 func openCredentials(e *Endpoints, carrier string) (*credentials, error) {
@@ -34,7 +38,14 @@ func openCredentials(e *Endpoints, carrier string) (*credentials, error) {
 	if err := errors.Join(errKey, errIssuer); err != nil {
 		return nil, fmt.Errorf("this profile signs its devices in with the province's keys; run it where the data directory is: %w", err)
 	}
-	return &credentials{e.Province, issuer, hmac.New(sha256.New, key)}, nil
+	c := &credentials{province: e.Province, issuer: issuer, secrets: hmac.New(sha256.New, key)}
+	switch holders, err := seal.Load(filepath.Join(dir, "contact.key")); {
+	case err == nil:
+		c.holders = holders
+	case !errors.Is(err, fs.ErrNotExist):
+		return nil, err
+	}
+	return c, nil
 }
 
 // devicePass is the pass of the nth device of a role.
@@ -60,17 +71,58 @@ func (c *credentials) appendSecret(dst []byte, p identity.Person) []byte {
 	return hex.AppendEncode(dst, c.secrets.Sum(nil)[:16])
 }
 
-// EachPhone calls f with everybody's pseudonym, and the device credential that the profile signin gives their phone.
-func EachPhone(e *Endpoints, people *population.People, f func(person, credential string)) error {
+// appendOpening appends the path of a person's opening, without the parameters that describe the saved code.
+// holder is the encrypted resident number, which a real phone has kept since it signed in.
+func (c *credentials) appendOpening(dst []byte, p identity.Person, number string) []byte {
+	dst = append(p.Append(append(dst, openingPath...)), "&lang=zh"...)
+	if c.holders == nil {
+		return dst
+	}
+	key, sealed := c.holders.Seal([]byte(`{"number":"resident:`+number+`"}`), p[:])
+	dst = append(append(append(dst, "&holder="...), key...), '.')
+	return base64.RawURLEncoding.AppendEncode(dst, sealed)
+}
+
+// Phones describes the phones of the profiles signin and phone. It is for one goroutine at a time.
+type Phones struct {
+	credentials *credentials
+	hasher      *identity.Hasher
+}
+
+// OpenPhones reads the province's keys.
+func OpenPhones(e *Endpoints) (*Phones, error) {
 	carriers, _ := e.Pick(nil) // all of them: no error
 	c, errCredentials := openCredentials(e, carriers[0])
 	hasher, errHasher := e.Hasher()
-	if err := errors.Join(errCredentials, errHasher); err != nil {
+	return &Phones{c, hasher}, errors.Join(errCredentials, errHasher)
+}
+
+// Phone is what a person's phone sends.
+type Phone struct {
+	Person, Secret string
+	Credential     string // follows "Device" in the header Authorization
+	FirstOpening   string // the path and query
+}
+
+// Of returns the phone of the person with a resident number.
+func (all *Phones) Of(number string) Phone {
+	p := all.hasher.Person(identity.Document{Kind: identity.Resident, Number: number})
+	secret := string(all.credentials.appendSecret(nil, p))
+	return Phone{
+		Person: p.String(), Secret: secret, Credential: p.String() + "." + secret,
+		FirstOpening: string(all.credentials.appendOpening(nil, p, number)) + savedCode + outdatedOffline,
+	}
+}
+
+// EachPhone calls f with everybody's pseudonym, and the device credential that the profile signin gives their phone.
+func EachPhone(e *Endpoints, people *population.People, f func(person, credential string)) error {
+	phones, err := OpenPhones(e)
+	if err != nil {
 		return err
 	}
 	for i := range people.N {
-		p := hasher.Person(identity.Document{Kind: identity.Resident, Number: string(people.AppendNumber(nil, i))})
-		f(p.String(), p.String()+"."+string(c.appendSecret(nil, p)))
+		phone := phones.Of(string(people.AppendNumber(nil, i)))
+		f(phone.Person, phone.Credential)
 	}
 	return nil
 }

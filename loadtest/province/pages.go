@@ -166,6 +166,7 @@ func (t *Target) continueFromPage(op *drive.Op) bool {
 		t.confirmSwabs(op)
 		return false
 	}
+	t.noteOpening(op)
 	return t.requestCode03(op)
 }
 

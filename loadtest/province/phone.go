@@ -2,17 +2,20 @@ package province
 
 import (
 	"bytes"
+	"cmp"
+	"strings"
 
 	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 const (
 	openingPath = "/v1/opening?person="
 	renewalPath = "/v1/sessions/passes"
 
-	// offlineEvery is how many openings there are for each that renews the offline token.
-	offlineEvery = 4
+	// outdatedOffline is the tag of an offline token from long ago, which a server replaces.
+	outdatedOffline = "&offline=000000010000000000"
 )
 
 // appendSession appends a JSON object that names a phone's session.
@@ -40,7 +43,7 @@ func (t *Target) writeSignIn(op *drive.Op) {
 }
 
 // writeOpening forms the request of a phone that opens its page after a pause, with a saved code
-// and an expired pass.
+// and an expired pass. A person's first opening of a run also renews the offline token, as each morning.
 func (t *Target) writeOpening(op *drive.Op) {
 	c := &op.Call
 	if op.Tries == 1 {
@@ -52,14 +55,49 @@ func (t *Target) writeOpening(op *drive.Op) {
 		c.Path, op.Body = append(c.Path, renewalPath...), t.appendSession(op.Body, op.Person)
 		return
 	}
+	document := t.document(op.Person)
 	p := t.person(op.Person)
 	t.scratch = t.credentials.appendSecret(append(p.Append(t.scratch[:0]), '.'), p)
 	c.Post, c.AuthScheme, c.Pass = false, "Device", string(t.scratch)
-	c.Path = append(p.Append(append(c.Path, openingPath...)), "&lang=zh"+savedCode...)
-	if op.Person%offlineEvery != 0 { // a page sends the tag of its saved token, to the same effect
+	c.Home = 0 // a proxy sends each request to the server with the fewest connections
+	c.Path = t.credentials.appendOpening(c.Path, p, document.Number)
+	c.Path = append(c.Path, cmp.Or(t.earlierSeen, savedCode)...)
+	if isFirst := !op.HoldsBack && !t.opened.has(op.Person); isFirst {
+		c.Path = append(c.Path, outdatedOffline...)
+	} else { // a page sends the tag of its saved token, to the same effect
 		c.Path = append(c.Path, "&offline=none"...)
 	}
 }
+
+// noteOpening remembers that a person's phone has a new offline token, if the answer is an opening's.
+func (t *Target) noteOpening(op *drive.Op) {
+	if !bytes.HasPrefix(op.Call.Path, []byte(openingPath)) {
+		return
+	}
+	t.opened.add(op.Person)
+	if t.earlierSeen == "" {
+		t.earlierSeen = seenEarlier(op.Call.Answer)
+	}
+}
+
+// seenEarlier returns the parameter seen of a phone that last had an answer long before this one, or "".
+func seenEarlier(answer []byte) string {
+	text, _, _ := strings.Cut(string(unquote(field(answer, "seen"))), ".")
+	marks, err := pb.ParseMarks(text)
+	if err != nil || len(marks) == 0 {
+		return ""
+	}
+	for i := range marks {
+		marks[i].Seq = (marks[i].Seq + 1) / 2
+	}
+	return "&seen=" + marks.String() + ".0"
+}
+
+// peopleSet has a bit for each person, by the person's index divided by 64.
+type peopleSet map[uint32]uint64
+
+func (s peopleSet) add(person uint32)      { s[person/64] |= 1 << (person % 64) }
+func (s peopleSet) has(person uint32) bool { return s[person/64]&(1<<(person%64)) != 0 }
 
 // openingExtras is what a phone fetches besides its code. Today a proxy answers for the page from
 // its cache, so a run without a proxy leaves the page out. In 0.3 all requests reached a display.

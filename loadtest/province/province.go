@@ -75,6 +75,8 @@ type Target struct {
 	devices     []device          // by Op.Device, less 1
 	proxied     bool              // pages reach the displays through a proxy
 	requests    map[string]*int64 // that pages sent, by route
+	opened      peopleSet         // whose phones have had an opening in this run
+	earlierSeen string            // the parameter seen of all phones; "" before the first answer
 }
 
 // CodePath is where a phone asks for a code; its person follows.
@@ -149,7 +151,7 @@ func Open(cfg Config) (*Target, error) {
 	}
 	name := fnv.New64a()
 	_, _ = name.Write([]byte(cfg.Run))
-	t := &Target{cfg: cfg, loop: loop, run: name.Sum64(), known: map[uint32]identity.Person{}, requests: map[string]*int64{}}
+	t := &Target{cfg: cfg, loop: loop, run: name.Sum64(), known: map[uint32]identity.Person{}, requests: map[string]*int64{}, opened: peopleSet{}}
 	if cfg.Client.TLS == nil {
 		t.cfg.Scheme = "http"
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -129,13 +128,13 @@ func (c *City) Vaccinate(ctx context.Context, part int) error {
 	return c.uploadFacts(ctx, access.Booth, catalog.Vaccine, "/v1/doses/batch", doses)
 }
 
-// Apply has each person of a part apply for a code.
+// Apply has each person of a part apply for a code, with a home in a township of Guiyang.
 func (c *City) Apply(ctx context.Context, part int) error {
 	requests, ctx := errgroup.WithContext(ctx)
 	requests.SetLimit(applicants)
 	for person, end := c.bounds(part); person < end && ctx.Err() == nil; person++ {
 		requests.Go(func() error {
-			application := object{"document": c.document(person), "name": "测试", "division": counties[person%len(counties)]}
+			application := object{"document": c.document(person), "name": "测试", "division": homeOf(person)}
 			_, err := c.as(access.Citizen, c.nth(catalog.Display, person)).write(ctx, "/v1/citizens", application)
 			return err
 		})
@@ -149,14 +148,11 @@ func (c *City) Apply(ctx context.Context, part int) error {
 
 // KeepTests publishes a retention policy for tests.
 func (c *City) KeepTests(ctx context.Context, days int) error {
-	keys, err := access.OpenKeys(filepath.Join(c.endpoints.Data, "secrets"), "unicom")
+	keys, err := c.issuer()
 	if err != nil {
 		return err
 	}
-	second := c.staff(access.Operator)
-	second.Pass = func(context.Context, *client.Client) (string, error) {
-		return keys.Issue(c.endpoints.Province, access.Caller{Principal: "load-operator", Roles: access.RolesOf(access.Operator)}, time.Now(), 0)
-	}
+	second := c.named(keys, access.Operator, "load-operator", c.nth(catalog.Display, 0))
 	return decide(ctx, c.staff(access.Operator), second, "/v1/retention", object{"days": object{"tests": days}})
 }
 
@@ -180,7 +176,7 @@ func (c *City) Count(ctx context.Context) (people int, err error) {
 			Next   string
 			People int
 		}
-		if _, err := c.staff(access.Officer).call(ctx, "/v1/figures?division="+synthetic.Prefecture+after, nil, &page); err != nil {
+		if _, err := c.staff(access.Officer).call(ctx, "/v1/figures?division="+roundOffice+after, nil, &page); err != nil {
 			return people, err
 		}
 		if people += page.People; page.Next == "" {

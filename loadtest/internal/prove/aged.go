@@ -96,7 +96,7 @@ func (r *stepRun) loadAged(ctx context.Context, k *checkpoint) error {
 		{"the retention policy", 1, func(int) error { return city.KeepTests(ctx, max(shortestPolicy, history.Days-keptBeyondPolicy)) }},
 		{"doses", city.Parts(), func(part int) error { return city.Vaccinate(ctx, part) }},
 		{"applications", city.Parts(), func(part int) error { return city.Apply(ctx, part) }},
-		{"sign-ins", 1, func(int) error { return r.signIn(ctx, r.agedPhones()) }},
+		{"sign-ins", 1, func(int) error { return city.SignIn(ctx, r.agedPhones()) }},
 		{"days of tests", history.Days, func(day int) error { return city.TestDay(ctx, history, day) }},
 		{stageLoaded, 1, func(int) error { return r.awaitEqual(ctx) }},
 	} {

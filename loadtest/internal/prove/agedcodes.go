@@ -1,13 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/december"
 )
 
@@ -36,26 +37,50 @@ func (p *proof) agedPhones() int {
 	return min(p.agedPeople, agedWaves*int(p.rate*agedOpeningShare*p.length.Seconds()))
 }
 
-// agedMorning is the step aged.
+func (p *proof) boothRate() float64 { return p.rate * agedTestShare }
+
+// waveRate is the openings a second of one wave. A slow machine is asked for a twenty-fifth of its plain server's
+// rate, unless -openings names a rate. No wave has more openings than phones.
+func (r *stepRun) waveRate() float64 {
+	allPhones := float64(r.agedPhones()) / agedWaves / r.length.Seconds()
+	return min(allPhones, cmp.Or(r.openingRate, math.Ceil(r.plain/25)))
+}
+
+// agedMorning is the aged province on a morning with a round, a risk area and busy booths.
 type agedMorning struct {
 	*stepRun
 	city  *december.City
 	waves int
 }
 
+// agedMorning is the step aged.
 func (r *stepRun) agedMorning(ctx context.Context) error {
+	return r.duringMorning(ctx, agedGoals, func(m *agedMorning) error {
+		return errors.Join(m.costs(ctx), m.whileCounting(ctx), m.whileRestarting(ctx), m.whileSweeping(ctx))
+	})
+}
+
+// duringMorning begins a morning, and has measure record the goals.
+func (r *stepRun) duringMorning(ctx context.Context, goals []*goal, measure func(*agedMorning) error) error {
 	city, err := r.agedCity()
 	if err != nil {
 		return err
 	}
+	if err := city.BeginMorning(ctx); err != nil {
+		return err
+	}
+	for _, address := range city.Addresses(catalog.CodeServer) {
+		if err := r.await(ctx, time.Second/4, readyMax/4, func() error { return city.CheckMorning(ctx, address) }); err != nil {
+			return fmt.Errorf("%w; if an earlier prove has built the aged province, delete %s", err, r.kept)
+		}
+	}
 	stopBooths := r.beside(ctx, "booths", func(r *stepRun, ctx context.Context) error {
-		_, err := r.load(ctx, "booth", "--people", r.agedPeople, "--rate", r.rate*agedTestShare, "--duration", commandMax, "--watch=-1", "--shared")
+		_, err := r.load(ctx, "booth", "--people", r.agedPeople, "--rate", r.boothRate(), "--duration", commandMax, "--watch=-1", "--shared")
 		return err
 	})
-	m := &agedMorning{stepRun: r, city: city}
-	err = errors.Join(m.costs(ctx), m.whileCounting(ctx), m.whileRestarting(ctx), m.whileSweeping(ctx))
+	err = measure(&agedMorning{stepRun: r, city: city})
 	if stopped := stopBooths(); stopped != nil {
-		for _, g := range agedGoals { // without booths, the figures would flatter
+		for _, g := range goals { // without booths, the figures would flatter
 			r.measured[g] = r.measured[g][:r.round-1]
 		}
 		return stopped
@@ -67,8 +92,7 @@ func (r *stepRun) agedMorning(ctx context.Context) error {
 func (m *agedMorning) wave(ctx context.Context) (load, error) {
 	part := m.waves
 	m.waves++
-	rateOfAllParts := float64(m.agedPhones()) / m.length.Seconds()
-	return m.load(ctx, "phone", "--people", m.agedPhones(), "--draw", 1, "--part", part, "--parts", agedWaves, "--rate", rateOfAllParts, "--duration", m.length)
+	return m.load(ctx, "phone", "--people", m.agedPhones(), "--draw", 1, "--part", part, "--parts", agedWaves, "--rate", agedWaves*m.waveRate(), "--duration", m.length)
 }
 
 func judgeFresh(g *goal, l load) measurement {
@@ -83,63 +107,27 @@ func judgeFresh(g *goal, l load) measurement {
 	return m.showTests(l)
 }
 
-// spent is the CPU seconds of each subsystem during some work.
-type spent struct {
-	cpu  map[string]float64
-	took time.Duration
-}
-
-func (r *stepRun) meter(work func() error) (spent, error) {
-	meter, err := cost.Begin(cost.Supervisor(r.data()))
-	if err != nil {
-		return spent{}, err
-	}
-	start := time.Now()
-	err = errors.Join(work(), meter.Sample())
-	s := spent{map[string]float64{}, time.Since(start)}
-	for _, u := range meter.Usage() {
-		s.cpu[u.Role] = u.CPU
-	}
-	return s, err
-}
-
-// microsPerOp returns the CPU of some subsystems for each of n operations, with and without what the booths cost alone.
-func (s spent) microsPerOp(n int, background spent, subsystems ...string) (all, added float64) {
-	for _, name := range subsystems {
-		all += s.cpu[name]
-		added += s.cpu[name] - background.cpu[name]*s.took.Seconds()/background.took.Seconds()
-	}
-	return 1e6 * all / float64(n), 1e6 * added / float64(n)
-}
-
-// costs measures a wave and a count, and between them what the booths cost alone.
+// costs measures a wave's seeks, and a count's CPU.
 func (m *agedMorning) costs(ctx context.Context) error {
 	pause(ctx, m.pause) // the booths sign in and connect
-	var l load
-	codes, err := m.meter(func() (err error) { l, err = m.wave(ctx); return err })
+	l, err := m.wave(ctx)
 	if err != nil {
 		return err
 	}
 	m.record(agedCodes, judgeFresh(agedCodes, l))
-	background, err := m.meter(func() error { pause(ctx, m.probe); return ctx.Err() })
-	if err != nil {
-		return err
-	}
 	seeks, err := m.seeksEach(ctx, "code")
-	all, added := codes.microsPerOp(int(l.Acked), background, catalog.MiddleStore)
 	lookup := measurement{verdict: heldIf(agedLookup.meets(seeks)), value: seeks, text: agedLookup.ratio(seeks) + " seeks", run: l.dir}
 	if err != nil {
 		lookup.verdict, lookup.text = notMeasured, oneLine(err)
 	}
-	lookup.text += fmt.Sprintf("; %s µs, or %s without uploads and background work", whole(all), whole(added))
 	m.record(agedLookup, lookup)
-	return m.countCost(ctx, background)
+	return m.countCost(ctx)
 }
 
-func (m *agedMorning) countCost(ctx context.Context, background spent) error {
-	counted := 0
+func (m *agedMorning) countCost(ctx context.Context) error {
+	counted, start := 0, time.Now()
 	counts, err := m.meter(func() error {
-		for start := time.Now(); time.Since(start) < m.probe; {
+		for time.Since(start) < m.probe {
 			people, err := m.city.Count(ctx)
 			if err != nil || float64(people) < nearlyAll*float64(m.agedPeople) {
 				return errors.Join(fmt.Errorf("the count has found %d of %d people", people, m.agedPeople), err)
@@ -151,8 +139,8 @@ func (m *agedMorning) countCost(ctx context.Context, background spent) error {
 	if err != nil {
 		return err
 	}
-	all, added := counts.microsPerOp(counted, background, catalog.MiddleStore, catalog.Display)
-	text := fmt.Sprintf("%s µs in displays and middle stores, or %s without uploads and background work", whole(all), whole(added))
+	all, perSecond := counts.microsPerOp(counted, catalog.MiddleStore, catalog.Display), float64(counted)/time.Since(start).Seconds()
+	text := fmt.Sprintf("%s µs at %s people/s, in displays and middle stores that also take %s tests/s", whole(all), whole(perSecond), whole(m.boothRate()))
 	if seeks, err := m.seeksEach(ctx, "scan"); err == nil {
 		text += fmt.Sprintf("; %.2f seeks", seeks)
 	}

@@ -26,7 +26,7 @@
 //
 //   - A figure is not measured if idle use is half of it, or if 2% of the codes were refused or old.
 //   - The goal is missed if under 99% of the codes showed a test.
-//   - The steps aged and shards subtract no idle use from the CPU that they judge.
+//   - The steps openings, aged and shards subtract no idle use from the CPU that they judge.
 //
 // # Rounds
 //

@@ -40,7 +40,7 @@ const peakWanted = "10,000/s (a sixth of the plain server, if that answers under
 
 // goals are in the order of the table.
 var goals = slices.Concat([]*goal{tubes, killed, proxiedTubes, cold, proxiedCold}, surgeGoals, []*goal{boothOverload},
-	[]*goal{signIns, single, ten, peerSingle, peerBatch, fewCopiesSingle, fewCopiesBatch}, agedGoals, []*goal{shardCost, roundTests, roundCodes})
+	[]*goal{signIns, single, ten, peerSingle, peerBatch, fewCopiesSingle, fewCopiesBatch}, openingGoals, agedGoals, []*goal{shardCost, roundTests, roundCodes})
 
 const (
 	codeP99   = 100  // ms

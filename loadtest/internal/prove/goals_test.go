@@ -157,11 +157,27 @@ func TestOneOldOrRefusedCodeIsAMiss(t *testing.T) {
 	}
 }
 
-func TestBackgroundCPUIsReportedBothWays(t *testing.T) {
-	background := spent{map[string]float64{"middlestore": 1}, 10 * time.Second}
-	wave := spent{map[string]float64{"middlestore": 6, "nucleic": 9}, 20 * time.Second}
-	if all, added := wave.microsPerOp(40_000, background, "middlestore"); all != 150 || added != 100 {
-		t.Errorf("%v µs in all, and %v added", all, added)
+func TestCPUIsAddedUpByProcessOrSubsystem(t *testing.T) {
+	wave := spent{{"store-1", "middlestore", 4}, {"store-2", "middlestore", 2}, {"nucleic-1", "nucleic", 9}}
+	if all, one := wave.microsPerOp(40_000, "middlestore"), wave.microsPerOp(40_000, "store-2"); all != 150 || one != 50 {
+		t.Errorf("%v µs in all stores, and %v in one", all, one)
+	}
+}
+
+func TestTheSearchFindsTheHighestRateOfOpenings(t *testing.T) {
+	for _, capacity := range []float64{700, 3000, 4100, 9000, 20_000} {
+		highestHeld, lowestFailed, rate := 0.0, 0.0, 4000.0
+		for try := 0; try < rateTriesMax && rate > 0; try++ {
+			if rate <= capacity {
+				highestHeld = rate
+			} else {
+				lowestFailed = rate
+			}
+			rate = nextRate(highestHeld, lowestFailed)
+		}
+		if highestHeld*rateTolerance < capacity || rate != 0 {
+			t.Errorf("found %v of %v, and would try %v", highestHeld, capacity, rate)
+		}
 	}
 }
 

@@ -155,7 +155,7 @@ func TestTheProvinceIsAlwaysTakenDown(t *testing.T) {
 }
 
 func TestSettings(t *testing.T) {
-	usual := 7
+	usual := 8
 	if nginxPath() != "" {
 		usual += 3
 	}

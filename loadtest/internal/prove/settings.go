@@ -16,6 +16,7 @@ type settings struct {
 
 	confirm, peerWorkers int
 
+	openingRate        float64
 	fillRate, warmRate float64
 	settleMax          time.Duration
 
@@ -29,6 +30,7 @@ func (s *settings) declare(flags *flag.FlagSet) {
 	flags.IntVar(&s.history.Days, "days", 37, "days of tests in the aged province")
 	flags.IntVar(&s.history.EveryDays, "every", 2, "days between two tests of a person there")
 	flags.IntVar(&s.history.SinglesPercent, "singles", 0, "percentage of those tests that are in single tubes")
+	flags.Float64Var(&s.openingRate, "openings", 0, "openings a second in the aged province, up to the scale's; 0: a twenty-fifth of the plain server")
 	flags.DurationVar(&s.custom.length, "duration", 0, "length of a run at a fixed rate; 0: the scale's")
 	flags.DurationVar(&s.custom.probe, "probe", 0, "length of one try of a search; 0: the scale's")
 	flags.IntVar(&s.confirm, "confirm", 1, "runs that must hold at the rate that a search has found")
@@ -49,6 +51,9 @@ func (s *settings) applyTo(to *scale) error {
 	h := s.history
 	if h.EveryDays < 1 || h.Days < h.EveryDays || h.SinglesPercent < 0 || h.SinglesPercent > 100 {
 		return errors.New("-every must be from 1 to -days, and -singles from 0 to 100")
+	}
+	if s.openingRate != 0 && !(s.openingRate >= 1) {
+		return errors.New("-openings must be 1 or more")
 	}
 	to.length, to.probe = cmp.Or(s.custom.length, to.length), cmp.Or(s.custom.probe, to.probe)
 	if min(to.length, to.probe) < time.Second {

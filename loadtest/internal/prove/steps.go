@@ -41,6 +41,7 @@ var steps = []step{
 	{"postgres-single", []*goal{peerSingle, fewCopiesSingle}, (*stepRun).peerSingle, withPeers},
 	{"ten", []*goal{ten}, (*stepRun).ten, always},
 	{"postgres-batch", []*goal{peerBatch, fewCopiesBatch}, (*stepRun).peerBatch, withPeers},
+	{"openings", openingGoals, aged((*stepRun).agedOpenings), always},
 	{"aged", agedGoals, aged((*stepRun).agedMorning), always},
 	{"shards", []*goal{shardCost}, (*stepRun).shards, always},
 	{"round", []*goal{roundTests, roundCodes}, (*stepRun).cityRound, never},
