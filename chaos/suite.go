@@ -134,11 +134,11 @@ func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
 
 // shares are the drills that may follow one another on a province of the
 // suite's own. A canary breaks it in earnest, unless it only lies to the
-// checkers, and perhaps for good: it has one to itself.
+// checkers, and perhaps for good: it has one to itself. So has a drill that names its shards.
 func shares(list []*drill.Drill) (out [][]*drill.Drill) {
 	var well []*drill.Drill
 	for _, d := range list {
-		if d.MustFail != "" && d.Plant == "" {
+		if breaksProvince := d.MustFail != "" && d.Plant == ""; breaksProvince || d.Shards > 0 {
 			out = append(out, []*drill.Drill{d})
 		} else {
 			well = append(well, d)
@@ -246,6 +246,9 @@ func (c *Suite) province(ctx context.Context, k *kong.Context, links string, fir
 	}
 	if first.Traffic.Visits > 0 {
 		flags = append(flags, "--with", catalog.Places)
+	}
+	if first.Shards > 0 {
+		flags = append(flags, "--shards", fmt.Sprintf("%s=%d", catalog.Nucleic, first.Shards))
 	}
 	fmt.Fprintln(k.Stderr, "starting a province:", strings.Join(flags, " "))
 	return startProvince(ctx, k.Stderr, flags...)

@@ -53,6 +53,7 @@ type Drill struct {
 	MustFail   string            `yaml:"must_fail" json:"must_fail,omitempty"` // the invariant that a canary breaks
 	Needs      string            `yaml:"needs" json:"needs,omitempty"`         // of the province: links that are proxied, or carriers in namespaces
 	Town       *Town             `yaml:"town" json:"town,omitempty"`           // in place of traffic
+	Shards     int               `yaml:"shards" json:"shards,omitempty"`       // of nucleic, if a suite starts the province; 0: one
 
 	// Paced fits the drill to the machine's speed. A step is over only when every replica has caught
 	// up, and the traffic ends After the last step. No drill file can set it.
@@ -97,6 +98,7 @@ const mayLose = "may be lost"
 const (
 	fileMax   = 64 << 10
 	stepsMax  = 100
+	shardsMax = 64
 	listedMax = 1_000_000 // people on its list
 	testedMax = 100       // tests of each person beforehand
 	lengthMax = fault.Duration(2 * time.Hour)
@@ -123,6 +125,9 @@ func (d *Drill) Validate() error {
 	bad := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	if d.Name == "" || strings.ContainsAny(d.Name, " /\\.") {
 		bad("name %q must be one word, as the file is called", d.Name)
+	}
+	if d.Shards < 0 || d.Shards > shardsMax {
+		bad("shards is %d: write 1 to %d, or leave it out", d.Shards, shardsMax)
 	}
 	if d.Says == "" {
 		bad("says is empty: what is lost, and what must hold, in plain words")

@@ -1,5 +1,5 @@
 name: node-without-cpu
-says: "The leader of a nucleic cluster gets a twentieth of one CPU. It is slow, not dead; the others do not wait for it."
+says: "The leader of a nucleic cluster gets a twentieth of one CPU. It is slow, not dead, and uploads go on."
 row: one node of any cluster, or several minority nodes at once
 steps:
   - {at: 2s, fault: cpu-starvation, target: leader(nucleic@unicom), share: 0.05, for: 12s}
