@@ -142,7 +142,7 @@ func (c *Tour) chooseRate(ctx context.Context, n *narrator) (rate, speed float64
 	rate = tour.RateFor(speed)
 	allows := "enough for 10,000 tests a second."
 	if rate < tour.RateGoal {
-		allows = fmt.Sprintf("10,000 tests a second need %s, so this tour sends %s.", console.Count(tour.BaselineForGoal), console.Count(rate))
+		allows = fmt.Sprintf("10,000 tests a second need %s, so this tour sends %s.", console.Count(baseline.ForGoal), console.Count(rate))
 	}
 	n.say(fmt.Sprintf("A bare HTTP server answers %s requests a second here: %s", console.Count(speed), allows))
 	return rate, speed, nil

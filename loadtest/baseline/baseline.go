@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"os"
@@ -25,6 +26,21 @@ const (
 	Bytes       = 800
 	Connections = 64
 )
+
+// A machine whose baseline server answers ForGoal requests a second carries both carriers at Goal tests a second.
+const (
+	Goal    = 10_000
+	ForGoal = 45_000
+)
+
+// PeakRate is the tests a second that a machine is asked for. A slow machine gets less than its proportion,
+// because part of a province's cost does not shrink with the rate.
+func PeakRate(speed float64) float64 {
+	if speed >= ForGoal {
+		return Goal
+	}
+	return 100 * math.Floor(speed/6/100)
+}
 
 // Serve prints its address and serves until its standard input is closed.
 func Serve() {

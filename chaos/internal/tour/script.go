@@ -16,29 +16,20 @@ import (
 	"qianma/chaos/model"
 	"qianma/chaos/traffic"
 	"qianma/cluster/mishap"
+	"qianma/loadtest/baseline"
 	"qianma/loadtest/console"
 	"qianma/loadtest/schedule"
 )
 
 // Rates of tests a second.
 const (
-	RateGoal = 10_000
+	RateGoal = baseline.Goal
 	RateMin  = 100
 	RateMax  = 30_000 // beyond it, the read-back takes many minutes
 )
 
-// BaselineForGoal is the speed of a machine, in the baseline server's answers a second, that
-// carries both carriers at RateGoal.
-const BaselineForGoal = 45_000
-
-// RateFor is the rate that a machine allows. A slow machine gets less than its proportion,
-// because part of a province's cost does not shrink with the rate.
-func RateFor(baseline float64) float64 {
-	if baseline >= BaselineForGoal {
-		return RateGoal
-	}
-	return max(RateMin, 100*math.Floor(baseline/6/100))
-}
+// RateFor is the rate that a machine of some speed allows.
+func RateFor(speed float64) float64 { return max(RateMin, baseline.PeakRate(speed)) }
 
 // Plant is a fault that the tour does not announce to its promises. The tour must then fail.
 type Plant string

@@ -65,7 +65,7 @@ func TestWritesHoldOnlyWhenAllWasReadBack(t *testing.T) {
 }
 
 func TestASlowMachineGetsATrueAnswer(t *testing.T) {
-	for plain, want := range map[float64]float64{90_000: 10_000, 45_000: 10_000, 44_999: 7499, 30_000: 5000} {
+	for plain, want := range map[float64]float64{90_000: 10_000, 45_000: 10_000, 44_999: 7400, 30_000: 5000} {
 		if got := (&stepRun{proof: &proof{scale: scales["full"]}, plain: plain}).peakRate(); got != want {
 			t.Errorf("beside a plain server of %v/s, %v tests/s are offered, want %v", plain, got, want)
 		}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"qianma/loadtest/baseline"
 	"qianma/loadtest/province"
 	"qianma/loadtest/report"
 )
@@ -49,17 +50,8 @@ var steps = []step{
 	{"brief", []*goal{signIns, cold, tubes}, deployed((*stepRun).morning, (*stepRun).tubes), never},
 }
 
-// plainForPeak is the plain server's rate from which a machine is asked for the whole peak.
-const plainForPeak = 45_000
-
-// peakRate is the rate of booths that this machine is asked for. A slow machine gets less than its proportion,
-// because part of a province's cost does not shrink with the rate.
-func (r *stepRun) peakRate() float64 {
-	if r.plain >= plainForPeak {
-		return r.rate
-	}
-	return min(r.rate, math.Floor(r.plain/6))
-}
+// peakRate is the rate of booths that this machine is asked for.
+func (r *stepRun) peakRate() float64 { return min(r.rate, baseline.PeakRate(r.plain)) }
 
 // booths are at a peak.
 func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
