@@ -96,10 +96,10 @@ func TestAFullClassIsRefusedAndLeavesRoomForTheOthers(t *testing.T) {
 		{"/v1/verify", 96},
 		{"/unicom-display-1/v1/opening?seen=a.0", 24},
 		{"/unicom-display-2/v1/opening?seen=a.0", 24},
-		{"/unicom-nucleic-1/v1/registrations/batch?ack=replicated", 32},
-		{"/unicom-nucleic-1/v1/registrations/batch", 32},
-		{"/unicom-nucleic-1/v1/sites", 32},
-		{"/unicom-nucleic-1/v1/results", 32},
+		{"/unicom-nucleic-1/v1/registrations/batch?ack=replicated", 48},
+		{"/unicom-nucleic-1/v1/registrations/batch", 48},
+		{"/unicom-nucleic-1/v1/sites", 48},
+		{"/unicom-nucleic-1/v1/results", 48},
 	} {
 		url, admitted := "https://"+p.reserved+class.path, 0
 		for admitted <= class.limit && isAdmitted(url) {
