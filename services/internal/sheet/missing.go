@@ -15,7 +15,8 @@ import (
 
 const townshipField = "township"
 
-var telephoneDigits = lazyregexp.New(`(?:[0-9][ -]?){7}`)
+// telephoneDigits matches a telephone number, and no date.
+var telephoneDigits = lazyregexp.New(`[0-9]{7}|[0-9]{3}[ -][0-9]{4}[ -][0-9]{4}`)
 
 // takeMissing applies an answer that names the column of a field.
 func (s *surveyor) takeMissing(field, header string, headers []string) {
@@ -42,7 +43,8 @@ func (s *surveyor) askWhichColumn(field, subject string, settled bool) {
 	q.Answer = s.answers[q.ID]
 	possible := false
 	for i, header := range s.file.header() {
-		if s.fieldAt(i) != schema.Unknown && header != q.Answer || !slices.Contains(s.file.ownHeaders(), header) {
+		isFree := s.fieldAt(i) == schema.Unknown && s.Profile.Columns[header].Role != profile.Watched
+		if !isFree && header != q.Answer || !slices.Contains(s.file.ownHeaders(), header) {
 			continue
 		}
 		q.Choices = append(q.Choices, profile.Choice{Value: header, Label: header})

@@ -87,6 +87,10 @@ func TestTheConfirmationAsksForTelephoneAndTownship(t *testing.T) {
 	if survey, _ = confirmAndRead(t, sheet.Kinds["registrations"], swabs, sheet.Options{}, nil); !openQuestion(survey, "column:phone") {
 		t.Errorf("%+v", survey.Questions)
 	}
+	const dated = swabHead + ",报告时间\nT1" + swabTail + ",2022-01-10 13:00\n"
+	if survey, _ = confirmAndRead(t, sheet.Kinds["registrations"], dated, sheet.Options{}, nil); openQuestion(survey, "column:phone") {
+		t.Error("a file without any telephone number is asked for that column")
+	}
 	if _, rows = confirmAndRead(t, sheet.Kinds["registrations"], swabs, sheet.Options{}, profile.Answers{"column:phone": "家长电话"}); !strings.HasSuffix(rows[0], `"phone":"19900000001"}`) {
 		t.Error(rows)
 	}

@@ -59,6 +59,13 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 				}).AppendFact(nil)
 			},
 		},
+		"results under a site's own numbers": {
+			"tube,lab,outcome,tested_at,reported_at\nT001,lab-1,阳性,2022-03-12 20:00,2022-03-12 20:00",
+			func(number string) []byte {
+				tube := []byte(nucleicpb.SiteTube("gy-1", number))
+				return (&nucleicpb.Resulted{Tube: tube, Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, TestedAt: at, ReportedAt: at}).AppendFact(nil)
+			},
+		},
 		"results withdrawn without times": {
 			"tube,lab,outcome,tested_at,reported_at,status\nT001,lab-1,,,,withdrawn",
 			func(tube string) []byte {
@@ -85,7 +92,8 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 			if err = errors.Join(err, l.fold(fact.Origin{}, noon, c.fact("T001")), l.fold(fact.Origin{}, noon, c.fact("T002"))); err != nil || unread > 0 {
 				t.Fatal(unread, err)
 			}
-			if rows, _ := l.remaining(); len(rows) != 1 || len(l.kept) != 1 || !slices.Contains(rows[0].shown, "T002") {
+			isSecond := func(cell string) bool { return cell == "T002" || cell == nucleicpb.SiteTube("gy-1", "T002") }
+			if rows, _ := l.remaining(); len(rows) != 1 || len(l.kept) != 1 || !slices.ContainsFunc(rows[0].shown, isSecond) {
 				t.Errorf("taken back: %+v; the file says %v", rows, right)
 			}
 		})

@@ -281,8 +281,8 @@ func (l *ledger) addVaccineFact(o fact.Origin, at time.Time, raw []byte) error {
 
 // spares reports whether a file of --keep has a row with this key, and records the match.
 func (l *ledger) spares(key string) bool {
-	if !l.keepKeys[key] { // the file has the printed number, and the province may hold it with a site's suffix
-		key = strings.Replace(key, siteSuffix.FindString(key), `-"`, 1)
+	if suffix := siteSuffix.FindString(key); suffix != "" && !l.keepKeys[key] { // the file has the printed number
+		key = strings.Replace(key, suffix, `-"`, 1)
 	}
 	if l.keepKeys[key] {
 		l.kept[key] = true
