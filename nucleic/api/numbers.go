@@ -168,7 +168,7 @@ const numberSitesMax = 1000
 
 // findTubes is GET /v1/tubes. It lists the caller's tubes that have a printed number.
 func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
-	number := r.URL.Query().Get("number")
+	number := r.URL.Query().Get("printed")
 	if number == "" || len(number) > rules.MaxTube {
 		return explain(rules.InvalidTube)
 	}

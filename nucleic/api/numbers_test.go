@@ -52,7 +52,7 @@ func TestStaffFindTheirTubesByThePrintedNumber(t *testing.T) {
 		who  *door
 		want int
 	}{"the province": {c.door, 2}, "a county": {c.officerA, 1}, "a site": {c.booth, 1}, "a lab that has neither": {c.lab, 0}} {
-		found := each.who.ok("GET", "/v1/tubes?number=TUBE1", nil).json["tubes"].([]any)
+		found := each.who.ok("GET", "/v1/tubes?printed=TUBE1", nil).json["tubes"].([]any)
 		if len(found) != each.want || each.who == c.booth && found[0].(m)["tube"] != atB {
 			t.Errorf("%s finds %v", name, found)
 		}

@@ -1210,7 +1210,7 @@ paths:
       description: >-
         Several sites may print the same number. Lists the tubes with that number that the caller may get, each with the code that all other routes take.
       parameters:
-        - {name: number, in: query, required: true, schema: {type: string, maxLength: 32}, example: T2209050001}
+        - {name: printed, in: query, required: true, schema: {type: string, maxLength: 32}, example: T2209050001}
       responses:
         "200":
           description: The tubes.

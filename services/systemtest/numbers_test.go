@@ -163,7 +163,7 @@ func sentInAPartition(t *testing.T, h *numberer) {
 	heal()
 	h.equal()
 	var found struct{ Tubes []struct{ Tube string } }
-	h.get("mobile-nucleic-1", "/v1/tubes?number="+ill.number, &found)
+	h.get("mobile-nucleic-1", "/v1/tubes?printed="+ill.number, &found)
 	if len(found.Tubes) != 1 || strings.Count(out, "accepted 1 + duplicate 0") != 2 {
 		t.Fatalf("the printed number finds %v after\n%s", found, out)
 	}
@@ -214,7 +214,7 @@ func pagesInAPartition(t *testing.T, w *world, other *numberer) {
 	heal()
 	w.equal()
 	var found struct{ Tubes []any }
-	w.get("mobile-nucleic-1", "/v1/tubes?number=20279997002", &found)
+	w.get("mobile-nucleic-1", "/v1/tubes?printed=20279997002", &found)
 	if got := w.status("mobile", untested.document); got != "pending" || len(found.Tubes) > 0 {
 		t.Errorf("the other hospital's patient is %s; the row without a swab has made %v", got, found.Tubes)
 	}

@@ -494,6 +494,9 @@ func (s *sampler) object(schema *openapi3.Schema) any {
 	if strings.HasPrefix(s.pattern, "POST /v1/consents") {
 		scopes = append(scopes, "group")
 	}
+	if strings.HasPrefix(s.pattern, "POST /v1/residents/") { // required unless the row has an action
+		scopes = append([]string{"document", "name"}, scopes...)
+	}
 	if s.booth { // a booth corrects registrations, which name a person
 		scopes = append(scopes, "person")
 	}

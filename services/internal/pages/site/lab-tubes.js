@@ -154,7 +154,7 @@ function mayMeanAnother(result, statedAt, ifNew) {
 const remarkOn = async (result) => (await patient(routeOf(result) + "/check", { body: { rows: [result] } })).rows[0];
 
 // codesOfNumber lists this lab's tubes with a printed number. A site that numbers its own specimens adds a suffix to it.
-const codesOfNumber = (number) => getJSON("/v1/tubes?number=" + number).then(({ tubes }) => tubes.map((t) => t.tube), () => []);
+const codesOfNumber = (number) => getJSON("/v1/tubes?printed=" + number).then(({ tubes }) => tubes.map((t) => t.tube), () => []);
 
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
 async function checkSingle() {

@@ -39,7 +39,7 @@ async function traceTube(label: string, whose?: string): Promise<Trace> {
 
 /** Traces each tube with a printed number: several sites may use the same number. */
 async function traceNumber(number: string): Promise<Trace[]> {
-  const found = await atEachCarrier<{ tubes: { tube: string }[] }>("/v1/tubes", { number }, "nucleic");
+  const found = await atEachCarrier<{ tubes: { tube: string }[] }>("/v1/tubes", { printed: number }, "nucleic");
   const codes = new Set<string>();
   for (const answer of found) for (const { tube } of answer?.tubes ?? []) codes.add(tube);
   return Promise.all((codes.size ? [...codes] : [number]).map((code) => traceTube(code)));

@@ -822,7 +822,7 @@ func ListTests() Operation[ListTestsResponse] {
 
 // FindTubesParams holds parameters of FindTubes.
 type FindTubesParams struct {
-	Number string `json:"number"`
+	Printed string `json:"printed"`
 }
 
 // FindTubesResponse is the response of FindTubes.
@@ -837,7 +837,7 @@ type FindTubesResponse struct {
 // FindTubes is GET /v1/tubes: find the tubes that have a printed number.
 func FindTubes(params FindTubesParams) Operation[FindTubesResponse] {
 	path := "/v1/tubes"
-	path = withQuery(path, map[string]any{"number": params.Number})
+	path = withQuery(path, map[string]any{"printed": params.Printed})
 	return newOperation[FindTubesResponse]("GET", path, nil)
 }
 

@@ -125,7 +125,7 @@ func (e *evidence) findTube(ctx context.Context) error {
 	sites := map[string]string{} // by code
 	err := e.atEachCarrier(func(c *carrier) error {
 		var found *struct{ Tubes []struct{ Tube, Site string } }
-		if err := get(ctx, c.api, nucleicapi.FindTubes(nucleicapi.FindTubesParams{Number: e.barcode}).Request(), &found); err != nil || found == nil {
+		if err := get(ctx, c.api, nucleicapi.FindTubes(nucleicapi.FindTubesParams{Printed: e.barcode}).Request(), &found); err != nil || found == nil {
 			return err
 		}
 		mu.Lock()
