@@ -20,6 +20,10 @@ type Group struct {
 	Identified int `json:"identified"`
 	Stopped    int `json:"stopped"`
 	Missed     int `json:"missed"` // in any of the three ways
+
+	// Whether an officer learned these depends on what was sent, so their absence is no miss.
+	WithName  int `json:"with_name"`
+	WithPhone int `json:"with_phone"`
 }
 
 func (g Group) String() string {
@@ -32,6 +36,8 @@ func (g *Group) add(more Group) {
 	g.Identified += more.Identified
 	g.Stopped += more.Stopped
 	g.Missed += more.Missed
+	g.WithName += more.WithName
+	g.WithPhone += more.WithPhone
 }
 
 // Add adds the counts of another run.
@@ -50,6 +56,7 @@ func (p *People) Lines() []string {
 		fmt.Sprintf("people %d: wrongly stopped %d", p.Town, p.WronglyStopped),
 		"infected " + p.Infected.String(),
 		"in positive tubes " + p.InPositiveTubes.String(),
+		fmt.Sprintf("of those, the officer had a name for %d, and a telephone for %d", p.InPositiveTubes.WithName, p.InPositiveTubes.WithPhone),
 		fmt.Sprintf("stray positives %d: without a task %d", p.Strays, p.StraysWithoutTask),
 	}
 }

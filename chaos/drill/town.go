@@ -55,6 +55,7 @@ func (d *Drill) Writes() []string {
 	return []string{
 		fmt.Sprintf("swabs and results of %d people, in tubes that begin with %s; names of about half of them", d.Town.People, synthetic.LabelPrefix),
 		"officers' actions on their tasks, discharges, and four restrictions, which are released at the end",
+		"two household registers, and two rounds in synthetic counties, which are ended",
 	}
 }
 

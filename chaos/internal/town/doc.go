@@ -1,10 +1,10 @@
 // Package town takes an invented town through a round of tests, retests and release, and counts the
 // people whom a province misses.
 //
-// The town knows who is infected, and what its booths and its lab have sent. From that alone it knows
-// who must be called and stopped. It imports no rule of the province, and uses only public routes and
-// `qianma upload`. Its requests are written by hand, so that they stay those of existing clients, and
-// so that it can measure an older release.
+// The town knows who is infected, where each person really is, and what its booths and labs have sent.
+// From that alone it knows who must be called and stopped, and by which county. It imports no rule of
+// the province, and uses only public routes and `qianma upload`. Its requests are written by hand, so
+// that they stay those of existing clients, and so that it can measure an older release.
 //
 // # Districts
 //

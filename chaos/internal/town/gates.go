@@ -148,7 +148,8 @@ func (r *Rehearsal) checkBooths(ctx context.Context, people []*person) {
 	})
 }
 
-// checkOfflineLists looks for each positive person on the lists of the town and of the commuters' township.
+// checkOfflineLists looks for each positive person on the list of the town, which swabbed them, and for a commuter
+// who has given a home also on the list of that township.
 // Displays cache a list for minutes, so a rehearsal can do this only once.
 func (r *Rehearsal) checkOfflineLists(ctx context.Context, people []*person) error {
 	var inTown, atHome token.GateList
@@ -160,12 +161,8 @@ func (r *Rehearsal) checkOfflineLists(ctx context.Context, people []*person) err
 	}
 	for _, p := range filter(people, (*person).isPositive) {
 		card := p.document.Kind + ":" + p.document.Number
-		listedAtHome := p.role == commuter && atHome.Has(card)
-		var failure error
-		if !inTown.Has(card) && !listedAtHome {
-			failure = errors.New("the card is not on the offline list")
-		}
-		r.tally.record(checkOfflineList, p, failure)
+		r.tally.record(checkOfflineList, p, errorIf(!inTown.Has(card), "the card is not on the town's offline list"))
+		r.tally.record(checkOfflineList, p, errorIf(p.hasToldOfHome() && !atHome.Has(card), "the card is not on the offline list of their home"))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/topology"
+	"qianma/services/client"
 )
 
 const evidence = "a drill"
@@ -131,24 +132,44 @@ func (r *Rehearsal) release(ctx context.Context, p *person) error {
 	return r.decide(ctx, supervisor, "/v1/releases", object{"document": p.document, "restrictions": ids, "reason": evidence, "evidence": evidence})
 }
 
-// discharge has cases recover and test negative. They stay red until the office discharges their positive test.
-func (r *Rehearsal) discharge(ctx context.Context, cases []*person) error {
+// retestCases gives each case a single tube, and reports its true outcome.
+func (r *Rehearsal) retestCases(ctx context.Context, cases []*person, times schedule) error {
 	var tubes []*tube
 	for _, p := range cases {
-		p.recovered = true
 		tubes = append(tubes, r.town.newTube(1, []*person{p}))
 	}
-	if err := r.sendSwabs(ctx, tubes, recoveryTimes, replicated); err != nil {
+	if err := r.sendSwabs(ctx, tubes, times, replicated); err != nil {
 		return err
 	}
-	if err := r.sendResults(ctx, tubes, recoveryTimes, replicated); err != nil {
+	return r.sendResults(ctx, tubes, times, replicated)
+}
+
+// discharge has cases recover and test negative. They stay red until the office records their recovery, in one decision.
+func (r *Rehearsal) discharge(ctx context.Context, cases []*person) error {
+	for _, p := range cases {
+		p.recovered = true
+	}
+	if err := r.retestCases(ctx, cases, recoveryTimes); err != nil {
 		return err
 	}
 	pause(ctx, r.config.StopWithin)
 	r.checkGates(ctx, cases)
-	return forEach(ctx, cases, func(p *person) error {
-		err := r.decide(ctx, supervisor, "/v1/discharges", object{"document": p.document, "tube": p.positiveTube().barcode, "evidence": evidence})
+	err := forEach(ctx, cases, func(p *person) error {
+		body := object{"document": p.document, "evidence": evidence}
+		err := r.decide(ctx, supervisor, "/v1/discharges", body)
+		if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == "test_unknown" { // as release 0.5 answers
+			body["tube"] = p.positiveTube().barcode
+			err = r.decide(ctx, supervisor, "/v1/discharges", body)
+		}
 		p.discharged = err == nil
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	expect(ctx, r.tally, checkRecovered, cases, func(p *person) error {
+		seen, unanswered := r.visitGates(ctx, p)
+		return errors.Join(firstThat(seen, sighting.accuses), unanswered)
+	})
+	return nil
 }

@@ -1,6 +1,7 @@
 package town
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,11 +15,15 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/topology"
+	"qianma/services/client"
 )
 
 type task struct {
 	Task, Kind, Person, Division, Tube string
 }
+
+// nonresident is the kind of task that tells a county of a positive whom another county calls.
+const nonresident = "nonresident"
 
 func countyOf(division string) string { return division[:min(6, len(division))] }
 
@@ -94,14 +99,20 @@ func (w *worklists) findNone(ctx context.Context, matches func(task) bool) error
 func (r *Rehearsal) checkOffice(ctx context.Context, tubes []*tube) {
 	lists, people := &worklists{province: r.province}, filter(watched(tubes), (*person).isPositive)
 	expect(ctx, r.tally, checkTask, people, func(p *person) (err error) {
-		p.task, err = lists.find(ctx, func(t task) bool { return t.Person == p.pseudonym && t.Tube == p.positiveTube().barcode })
+		p.task, err = lists.find(ctx, func(t task) bool {
+			return t.Person == p.pseudonym && t.Tube == p.positiveTube().barcode && t.Kind != nonresident
+		})
 		if err != nil {
 			return err
 		}
-		if county := countyOf(p.task.Division); county != townCounty && county != countyOf(p.home) {
-			return fmt.Errorf("the task went to %s, where the person neither lives nor was swabbed", county)
+		if county := countyOf(p.task.Division); county != p.county() {
+			return fmt.Errorf("the task went to %s, and the person is in %s", county, p.county())
 		}
 		return nil
+	})
+	expect(ctx, r.tally, checkTownTold, people, func(p *person) (err error) {
+		p.townsTask, err = lists.find(ctx, func(t task) bool { return t.Tube == p.positiveTube().barcode && countyOf(t.Division) == townCounty })
+		return err
 	})
 	expect(ctx, r.tally, checkStray, filter(tubes, (*tube).isStray), func(stray *tube) error {
 		barcode, _ := stray.firstReport()
@@ -114,18 +125,25 @@ func (r *Rehearsal) checkOffice(ctx context.Context, tubes []*tube) {
 type contact struct {
 	Name, Phone string
 	Document    document
+	Doubtful    bool
+}
+
+// claimAndOpen has an officer claim a person's task, unless that is done, and open their details.
+func (r *Rehearsal) claimAndOpen(ctx context.Context, p *person) (contact, error) {
+	if p.claimed != p.task.Task {
+		if err := r.act(ctx, p.task, p.index, "claimed"); err != nil {
+			return contact{}, err
+		}
+		p.claimed = p.task.Task
+	}
+	return r.openContact(ctx, officerFor(p), p)
 }
 
 func (r *Rehearsal) checkContacts(ctx context.Context, people []*person) {
 	unclaimed := filter(people, func(p *person) bool { return p.claimed != p.task.Task })
 	expect(ctx, r.tally, checkIdentified, people, func(p *person) error {
-		if p.claimed != p.task.Task {
-			if err := r.act(ctx, p, "claimed"); err != nil {
-				return err
-			}
-			p.claimed = p.task.Task
-		}
-		got, err := r.openContact(ctx, officerFor(p), p)
+		got, err := r.claimAndOpen(ctx, p)
+		p.learned.Name, p.learned.Phone = cmp.Or(got.Name, p.learned.Name), cmp.Or(got.Phone, p.learned.Phone)
 		if err == nil && got.Document != p.document {
 			return errors.New("the officer in charge does not learn the document")
 		}
@@ -163,10 +181,11 @@ func officerFor(p *person) access.Caller {
 	return staff(access.Officer, countyOf(p.task.Division), p.index)
 }
 
-func (r *Rehearsal) act(ctx context.Context, p *person, act string) error {
-	request := atDisplay("/v1/tasks/batch", object{"rows": []object{{"task": p.task.Task, "act": act}}})
-	request.Prefer = r.carrier(p.index)
-	_, err := r.write(ctx, officerFor(p), request, 1, committed)
+// act has the nth officer of a task's county record an action.
+func (r *Rehearsal) act(ctx context.Context, t task, n int, act string) error {
+	request := atDisplay("/v1/tasks/batch", object{"rows": []object{{"task": t.Task, "act": act}}})
+	request.Prefer = r.carrier(n)
+	_, err := r.write(ctx, staff(access.Officer, countyOf(t.Division), n), request, 1, committed)
 	return err
 }
 
@@ -180,7 +199,17 @@ func (r *Rehearsal) openContact(ctx context.Context, by access.Caller, p *person
 // callPeople has the officers finish the tasks that they have claimed.
 func (r *Rehearsal) callPeople(ctx context.Context, people []*person) error {
 	claimed := filter(people, func(p *person) bool { return p.claimed != "" && p.claimed == p.task.Task })
-	return forEach(ctx, claimed, func(p *person) error { return r.act(ctx, p, "done") })
+	return forEach(ctx, claimed, func(p *person) error { return r.act(ctx, p.task, p.index, "done") })
+}
+
+// traceNonresidents has the town finish its tasks about the cases whom another county calls.
+func (r *Rehearsal) traceNonresidents(ctx context.Context, cases []*person) error {
+	return forEach(ctx, filter(cases, func(p *person) bool { return p.townsTask.Kind == nonresident }), func(p *person) error {
+		if err := r.act(ctx, p.townsTask, p.index, "claimed"); err != nil {
+			return err
+		}
+		return r.act(ctx, p.townsTask, p.index, "done")
+	})
 }
 
 // checkNothingLeft expects no task about the town's tubes, now that every mistake is corrected and every case called.
@@ -188,5 +217,29 @@ func (r *Rehearsal) checkNothingLeft(ctx context.Context) {
 	lists := &worklists{province: r.province}
 	expect(ctx, r.tally, checkAccounted, []topic{"the worklists"}, func(topic) error {
 		return lists.findNone(ctx, func(t task) bool { return strings.HasPrefix(t.Tube, barcodePrefix(r.town.run)) })
+	})
+}
+
+// checkWrongNumbers has the officers call the positives whose numbers were mistyped. An officer who is told that the
+// number cannot be right asks for it, and moves the swab. Otherwise nobody notices, and the person stays green.
+func (r *Rehearsal) checkWrongNumbers(ctx context.Context) {
+	lists := &worklists{province: r.province}
+	people := filter(r.town.people, func(p *person) bool { return p.tube.hasWrongNumber })
+	expect(ctx, r.tally, checkDoubtful, people, func(p *person) (err error) {
+		if p.task, err = lists.find(ctx, func(t task) bool { return t.Tube == p.tube.barcode }); err != nil {
+			return err
+		}
+		got, err := r.claimAndOpen(ctx, p)
+		if err != nil {
+			return err
+		}
+		if !got.Doubtful {
+			return errors.New("the officer is not told that the number fails its check digit")
+		}
+		rebind := object{"document": p.document, "name": got.Name, "phone": got.Phone}
+		body := object{"tube": p.tube.barcode, "document": got.Document, "rebind": rebind, "reason": evidence}
+		_, err = r.write(ctx, officerFor(p), client.Request{Subsystem: catalog.Nucleic, Path: "/v1/corrections", Body: body}, 1, replicated)
+		p.tube.hasWrongNumber = err != nil
+		return err
 	})
 }

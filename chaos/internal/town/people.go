@@ -8,9 +8,10 @@ import (
 )
 
 // The town's counties are in the synthetic range, above those of the load generator and the sample day.
+// Display takes the first two for homes, although no office has them.
 const (
 	townCounty      = "529897"
-	commuterCounty  = "529898"
+	commuterCounty  = "529898" // also where the migrants come from
 	unrelatedCounty = "529899"
 )
 
@@ -27,6 +28,7 @@ const (
 	resident role = "resident"
 	child    role = "child"
 	commuter role = "commuter"
+	migrant  role = "migrant" // lives in the town, and is in the register of their native village
 	visitor  role = "visitor"
 )
 
@@ -52,8 +54,9 @@ type person struct {
 	introduction introduction
 	document     document
 	name         string
-	phone        string // empty: the person has no phone
-	home         string // a township; empty for a visitor
+	phone        string   // empty: the person has no phone
+	home         string   // the township where the person really lives; empty for a visitor
+	registers    []string // the townships whose registers have the person
 	guardian     *person
 	infected     bool
 
@@ -64,8 +67,10 @@ type person struct {
 	recovered  bool
 	discharged bool
 	everHeld   bool
-	task       task   // about the positive tube
-	claimed    string // the task that an officer claimed last
+	task       task    // about the positive tube
+	claimed    string  // the task that an officer claimed last
+	townsTask  task    // that tells the town of the positive tube
+	learned    contact // by the officer in charge
 }
 
 func (p *person) String() string {
@@ -78,7 +83,7 @@ func (p *person) positiveTube() *tube {
 	if p.retest != nil && p.retest.reported != "" {
 		newest = p.retest
 	}
-	if p.discharged || !newest.swabsSent || newest.reported != positive {
+	if p.discharged || !newest.swabsSent || newest.hasWrongNumber || newest.reported != positive {
 		return nil
 	}
 	return newest
@@ -91,9 +96,25 @@ func (p *person) isFree() bool { return !p.isPositive() }
 
 func (p *person) isKnownCommuter() bool { return p.role == commuter && p.introduction != stranger }
 
+// hasToldOfHome reports whether the person lives outside the town, and has said so themselves.
+func (p *person) hasToldOfHome() bool {
+	return p.role == commuter && (p.introduction == applied || p.introduction == signedIn)
+}
+
+// county returns where an officer can reach the person. A commuter who has given no home is found at work.
+func (p *person) county() string {
+	if p.hasToldOfHome() {
+		return countyOf(p.home)
+	}
+	return townCounty
+}
+
+func (p *person) isOnlyInVillageRegister() bool { return p.role == migrant && len(p.registers) == 1 }
+
 // hardCases are the people whom the province can stop or call by only one means.
 var hardCases = []func(*person) bool{
 	(*person).isKnownCommuter,
+	(*person).isOnlyInVillageRegister,
 	func(p *person) bool { return p.introduction == registered && p.phone != "" },
 	func(p *person) bool { return p.introduction == signedIn },
 	func(p *person) bool {
@@ -104,11 +125,19 @@ var hardCases = []func(*person) bool{
 // moveHardCasesFirst brings one person of each hard case to the front of a queue, if the queue has such a person.
 func moveHardCasesFirst(queue []*person) {
 	for _, isCase := range hardCases {
-		if i := slices.IndexFunc(queue, isCase); i >= 0 {
-			queue[0], queue[i] = queue[i], queue[0]
+		if moveFirst(queue, isCase) {
 			queue = queue[1:]
 		}
 	}
+}
+
+// moveFirst brings the first person who fits to the front of a queue, and reports whether anybody fits.
+func moveFirst(queue []*person, fits func(*person) bool) bool {
+	i := slices.IndexFunc(queue, fits)
+	if i >= 0 {
+		queue[0], queue[i] = queue[i], queue[0]
+	}
+	return i >= 0
 }
 
 // contactGiven returns the name and the telephone number that the province was given for a positive person.
@@ -144,6 +173,9 @@ func (c *census) next() *person {
 	} else {
 		c.makeAdult(p)
 	}
+	if p.introduction == registered && p.registers == nil {
+		p.registers = []string{p.home}
+	}
 	return p
 }
 
@@ -162,9 +194,15 @@ func (c *census) makeAdult(p *person) {
 		return
 	case n < 18:
 		p.role, p.home = commuter, township(commuterCounty, c.run)
+	case n < 26:
+		p.role, p.home, p.introduction = migrant, township(townCounty, c.run), registered
+		if p.registers = []string{township(commuterCounty, c.run)}; c.chance(30) {
+			p.registers = append(p.registers, p.home)
+		}
+		return
 	default:
 		p.role, p.home = resident, township(townCounty, c.run)
-		if c.chance(18) {
+		if c.chance(20) {
 			c.parent = p
 		}
 	}
@@ -200,6 +238,16 @@ func (c *census) card(born time.Time) document {
 		sum = (sum + int(digit-'0')) * 2 % 11
 	}
 	return document{Kind: "resident", Number: digits + string("10X98765432"[sum])}
+}
+
+// mistyped returns a card's number with a wrong last digit, which no other card has.
+func (d document) mistyped() document {
+	last := len(d.Number) - 1
+	wrong := "0"
+	if d.Number[last:] == wrong {
+		wrong = "1"
+	}
+	return document{Kind: d.Kind, Number: d.Number[:last] + wrong}
 }
 
 func (c *census) name() string {

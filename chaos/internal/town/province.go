@@ -168,7 +168,11 @@ func (p *province) write(ctx context.Context, by access.Caller, r client.Request
 		}
 		if _, proposal, waits := strings.Cut(res.Header.Get("Location"), "?proposal="); waits {
 			approval := client.Request{Subsystem: r.Subsystem, Path: "/v1/approvals", Body: object{"proposal": proposal}, Prefer: res.Carrier}
-			return p.write(ctx, staff(access.Approver, by.Division, 0), approval, 1, level)
+			var proposed struct{ Accepted int } // a recovery has a row for each positive
+			if err := res.Decode(&proposed); err != nil {
+				return client.Receipt{}, err
+			}
+			return p.write(ctx, staff(access.Approver, by.Division, 0), approval, max(1, proposed.Accepted), level)
 		}
 		receipt, err := res.Receipt(rows)
 		if err == nil && receipt.Err() != nil {

@@ -96,12 +96,17 @@ func (r *Rehearsal) prepare(ctx context.Context) error {
 	if err := r.introduce(ctx); err != nil {
 		return err
 	}
-	return forEach(ctx, watched(r.town.tubes), func(p *person) error {
-		var resolved struct{ Person string }
-		_, err := r.call(ctx, staff(access.Booth, townCounty, p.index), atDisplay("/v1/persons/resolve", object{"document": p.document}), &resolved)
-		p.pseudonym = resolved.Person
+	return forEach(ctx, watched(r.town.tubes), func(p *person) (err error) {
+		p.pseudonym, err = r.resolve(ctx, p.document, p.index)
 		return err
 	})
+}
+
+// resolve has the nth booth ask for a document's pseudonym.
+func (r *Rehearsal) resolve(ctx context.Context, d document, n int) (string, error) {
+	var resolved struct{ Person string }
+	_, err := r.call(ctx, staff(access.Booth, townCounty, n), atDisplay("/v1/persons/resolve", object{"document": d}), &resolved)
+	return resolved.Person, err
 }
 
 func (r *Rehearsal) testDistricts(ctx context.Context) error {
@@ -111,6 +116,7 @@ func (r *Rehearsal) testDistricts(ctx context.Context) error {
 		return err
 	}
 	r.audit(ctx, districts[0])
+	r.tally.record(checkAccepted, topic("the second edition of the register"), r.uploadRegister(ctx, townCounty, secondEdition))
 	for i, fault := range r.config.Faults {
 		before, during := districts[1+2*i], districts[2+2*i]
 		r.begin("before " + fault.Name)
@@ -187,8 +193,14 @@ func (r *Rehearsal) correct(ctx context.Context) error {
 	if err := r.correctMistakes(ctx); err != nil {
 		return err
 	}
+	r.checkWrongNumbers(ctx)
 	r.audit(ctx, filter(r.town.tubes, func(t *tube) bool { return t.mistake != noMistake }))
-	return r.checkOfflineLists(ctx, watched(r.town.tubes))
+	if err := r.checkOfflineLists(ctx, watched(r.town.tubes)); err != nil {
+		return err
+	}
+	r.begin("the offices' rounds")
+	r.tally.record(checkRounds, topic("the rounds"), r.checkWhoIsDue(ctx))
+	return nil
 }
 
 // retest calls the members of positive pools, and gives each a single tube.
@@ -217,14 +229,21 @@ func (r *Rehearsal) retest(ctx context.Context) error {
 	return nil
 }
 
-// isolateAndRelease calls the cases, restricts a few people and frees them again. Then the whole town goes to the gates.
+// isolateAndRelease calls the cases and retests them, restricts a few people and frees them again. Then the whole town goes to the gates.
 func (r *Rehearsal) isolateAndRelease(ctx context.Context) error {
 	r.begin("isolation")
 	people := watched(r.town.tubes)
 	cases := filter(people, (*person).isPositive)
-	if err := r.callPeople(ctx, cases); err != nil {
+	if err := errors.Join(r.callPeople(ctx, cases), r.traceNonresidents(ctx, cases)); err != nil {
 		return err
 	}
+	isolated := filter(cases, (*person).hasCard)
+	for _, times := range isolationTimes {
+		if err := r.retestCases(ctx, isolated, times); err != nil {
+			return err
+		}
+	}
+	r.checkLedger(ctx)
 	r.checkNothingLeft(ctx)
 	restricted, err := r.imposeMeasures(ctx, people)
 	if err != nil {
@@ -234,7 +253,7 @@ func (r *Rehearsal) isolateAndRelease(ctx context.Context) error {
 	if err := forEach(ctx, restricted, func(p *person) error { return r.release(ctx, p) }); err != nil {
 		return err
 	}
-	if err := r.discharge(ctx, filter(cases, (*person).hasCard)); err != nil {
+	if err := r.discharge(ctx, isolated); err != nil {
 		return err
 	}
 	r.checkGates(ctx, r.town.people)

@@ -13,10 +13,12 @@ import (
 
 // The checks of a rehearsal, as its report names them.
 const (
-	checkTask        = "task"         // a positive person is on the worklist of a county, at every carrier
+	checkTask        = "task"         // a positive person is on the worklist of the county where they are, at every carrier
+	checkTownTold    = "town_told"    // the county that took a positive swab has a task about the tube
 	checkIdentified  = "identified"   // the officer in charge learns the document
 	checkTelephone   = "telephone"    // and the name and telephone number, if anybody sent them
 	checkPrivate     = "private"      // an officer of another county learns nothing
+	checkDoubtful    = "doubtful"     // the officer learns that a number is mistyped, and can move the swab
 	checkStray       = "stray"        // a positive result that matches no swab is a task
 	checkLabWarned   = "lab_warned"   // and the lab gets a warning of its own for it
 	checkStopped     = "stopped"      // no server passes the card or the fresh code of a positive person
@@ -24,13 +26,15 @@ const (
 	checkSingleTube  = "single_tube"  // a booth is told whom not to pool
 	checkOfflineList = "offline_list" // the list of an offline gate has every positive person
 	checkMeasures    = "measures"     // turnstiles, offline tokens and next steps agree with restrictions
+	checkRounds      = "rounds"       // residents are due in a round, and nobody who has died or lives elsewhere
+	checkRecovered   = "recovered"    // one decision frees a case who had several positive swabs
 	checkAccounted   = "accounted"    // the office's counts and worklist agree with the town
 	checkAccepted    = "accepted"     // the province takes the names that the town sends
 )
 
 var checks = []string{
-	checkTask, checkIdentified, checkTelephone, checkPrivate, checkStray, checkLabWarned, checkStopped, checkFree,
-	checkSingleTube, checkOfflineList, checkMeasures, checkAccounted, checkAccepted,
+	checkTask, checkTownTold, checkIdentified, checkTelephone, checkPrivate, checkDoubtful, checkStray, checkLabWarned, checkStopped, checkFree,
+	checkSingleTube, checkOfflineList, checkMeasures, checkRounds, checkRecovered, checkAccounted, checkAccepted,
 }
 
 const (
@@ -168,6 +172,8 @@ func (t *tally) count(group *check.Group, p *person) {
 	group.People++
 	add(&group.GivenTask, hasTask)
 	add(&group.Identified, identified)
+	add(&group.WithName, p.learned.Name != "")
+	add(&group.WithPhone, p.learned.Phone != "")
 	add(&group.Stopped, stopped)
 	add(&group.Missed, !hasTask || !identified || !stopped)
 }

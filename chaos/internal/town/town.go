@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"qianma/cluster/synthetic"
+	"qianma/nucleic/nucleicpb"
 )
 
 const (
@@ -30,11 +31,17 @@ const (
 	typingBooth  booth = "booth that types names"
 	fileBooth    booth = "booth that uploads a file"
 	offlineBooth booth = "offline booth"
+
+	// A hospital sends swabs with their results, in one file. Both count their specimens from 1.
+	firstHospital  booth = "first hospital"
+	secondHospital booth = "second hospital"
 )
 
-var booths = []booth{cardBooth, typingBooth, fileBooth, offlineBooth}
+var booths = []booth{cardBooth, typingBooth, fileBooth, offlineBooth, firstHospital, secondHospital}
 
-func (b booth) sendsNames() bool { return b == typingBooth || b == fileBooth }
+func (b booth) isHospital() bool { return b == firstHospital || b == secondHospital }
+
+func (b booth) sendsNames() bool { return b == typingBooth || b == fileBooth || b.isHospital() }
 
 func (b booth) site() string { return fmt.Sprintf("%s-%02d", townCounty, 1+slices.Index(booths, b)) }
 
@@ -47,10 +54,12 @@ const (
 	mistyped              // the lab reports under a barcode that no tube has
 	falseNegative         // the lab enters the wrong result
 	falsePositive
+	wrongNumber // the booth mistypes the person's number
 )
 
 type tube struct {
-	barcode string
+	barcode string // as the province has it
+	printed string // a hospital's own number
 	size    int
 	people  []*person
 	booth   booth
@@ -61,6 +70,8 @@ type tube struct {
 	swabsSent bool
 	reported  string // the outcome under the right barcode
 	typoSent  bool   // the outcome stands under a mistyped barcode
+
+	hasWrongNumber bool // the swab stands under a mistyped number
 }
 
 func (t *tube) String() string { return "tube " + t.barcode }
@@ -100,6 +111,8 @@ type town struct {
 	tubes     []*tube   // of the round
 	districts [][]*tube // the same tubes
 	labels    int       // barcodes used
+	serials   int       // numbers that each hospital has used
+	departed  []departure
 }
 
 func newTown(seed uint64, run, people, faults int) *town {
@@ -108,6 +121,7 @@ func newTown(seed uint64, run, people, faults int) *town {
 	for range people {
 		t.people = append(t.people, c.next())
 	}
+	t.departed = c.departures(t.people)
 	districts := 1 + 2*faults
 	for i := range districts {
 		tubes := t.newDistrict(random, t.people[i*people/districts:(i+1)*people/districts])
@@ -138,6 +152,26 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 		}
 		return filled
 	}
+	single := func(fits func(*person) bool, m mistake, infected bool) *tube {
+		moveFirst(people, fits)
+		filled := fill(1, m)
+		filled.watched, filled.people[0].infected = true, infected
+		return filled
+	}
+	single((*person).isOnlyInVillageRegister, noMistake, true)
+	single((*person).hasToldOfHome, noMistake, true)
+	typed := single(func(p *person) bool { return isPlain(p) && p.phone != "" }, wrongNumber, true)
+	typed.booth, typed.hasWrongNumber = typingBooth, true
+	if duringFault := len(t.districts) > 0 && len(t.districts)%2 == 0; !duringFault { // the uploader waits for both carriers
+		for _, infectedAt := range []booth{firstHospital, secondHospital} {
+			t.serials++
+			for _, hospital := range []booth{firstHospital, secondHospital} {
+				own := single(isPlain, noMistake, hospital == infectedAt)
+				own.booth, own.printed = hospital, fmt.Sprintf("%sH%03d", barcodePrefix(t.run), t.serials)
+				own.barcode = nucleicpb.SiteTube(hospital.site(), own.printed)
+			}
+		}
+	}
 	for i := range max(casesMin, len(people)/peoplePerCase) {
 		kind := caseKinds[i%len(caseKinds)]
 		if kind.mistake != noMistake {
@@ -161,6 +195,9 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 	}
 	return tubes
 }
+
+// isPlain reports whether a person is an adult with a card, and no hard case.
+func isPlain(p *person) bool { return p.role == resident && p.introduction == stranger }
 
 // newTube labels a tube. The booths that are online take turns.
 func (t *town) newTube(size int, people []*person) *tube {

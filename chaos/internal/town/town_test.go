@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -53,10 +54,11 @@ func TestATownIsUntidy(t *testing.T) {
 		least, most int // percent
 		applies     func(*person) bool
 	}{
-		"unknown before the round": {55, 70, func(p *person) bool { return p.introduction == stranger }},
+		"unknown before the round": {50, 70, func(p *person) bool { return p.introduction == stranger }},
 		"without a phone":          {23, 27, func(p *person) bool { return p.phone == "" }},
 		"children":                 {10, 15, func(p *person) bool { return p.role == child }},
 		"commuters":                {8, 13, func(p *person) bool { return p.role == commuter }},
+		"migrants":                 {5, 9, func(p *person) bool { return p.role == migrant }},
 		"visitors":                 {3, 7, func(p *person) bool { return p.role == visitor }},
 		"uploaded late":            {5, 10, func(p *person) bool { return p.tube.mistake == lateSwabs }},
 	} {
@@ -73,7 +75,7 @@ func TestTheSmallestTownMeetsEveryMistake(t *testing.T) {
 			met[tube.mistake] = tube.watched
 		}
 	}
-	want := map[mistake]bool{noMistake: true, lateSwabs: true, mistyped: true, falseNegative: true, falsePositive: true}
+	want := map[mistake]bool{noMistake: true, lateSwabs: true, mistyped: true, falseNegative: true, falsePositive: true, wrongNumber: true}
 	if !reflect.DeepEqual(met, want) {
 		t.Errorf("got %v, want %v", met, want)
 	}
@@ -88,6 +90,25 @@ func TestEveryHardCaseIsInAPositivePoolAndInAWatchedHealthyPool(t *testing.T) {
 				if len(filter(pooled, isCase)) == 0 {
 					t.Errorf("seed %d: no %s pool has hard case %d", seed, outcome, i)
 				}
+			}
+		}
+	}
+}
+
+func TestEverySmallTownHasThePeopleWhomARegisterOrANumberMisplaces(t *testing.T) {
+	for seed := range uint64(20) {
+		town := newTown(seed, 1, 400, 1)
+		for name, fits := range map[string]func(*person) bool{
+			"migrant": (*person).isOnlyInVillageRegister, "commuter": (*person).hasToldOfHome,
+			"mistyped number": func(p *person) bool { return p.tube.hasWrongNumber && p.hasCard() && p.phone != "" },
+			"patient whose number a healthy patient has too": func(p *person) bool {
+				return slices.ContainsFunc(town.tubes, func(other *tube) bool {
+					return other.booth.isHospital() && other.printed == p.tube.printed && other.trueOutcome() == negative
+				})
+			},
+		} {
+			if !slices.ContainsFunc(town.people, func(p *person) bool { return p.infected && p.tube.size == 1 && fits(p) }) {
+				t.Errorf("seed %d: no %s is infected", seed, name)
 			}
 		}
 	}

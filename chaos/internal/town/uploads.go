@@ -28,6 +28,9 @@ var (
 	roundTimes    = schedule{9 * time.Hour, 6 * time.Hour}
 	retestTimes   = schedule{3 * time.Hour, 2 * time.Hour}
 	recoveryTimes = schedule{50 * time.Minute, 20 * time.Minute}
+
+	// isolationTimes stand for the days on which a case is retested, and still positive.
+	isolationTimes = []schedule{{115 * time.Minute, 105 * time.Minute}, {95 * time.Minute, 85 * time.Minute}, {75 * time.Minute, 65 * time.Minute}}
 )
 
 func (r *Rehearsal) ago(d time.Duration) string { return r.began.Add(-d).UTC().Format(time.RFC3339) }
@@ -37,15 +40,9 @@ func (r *Rehearsal) introduce(ctx context.Context) error {
 	by := func(how introduction) []*person {
 		return filter(r.town.people, func(p *person) bool { return p.introduction == how })
 	}
-	register := [][]string{{"姓名", "身份证号", "联系电话", "区划代码", "监护人身份证号"}}
-	for _, p := range by(registered) {
-		guardian := ""
-		if p.guardian != nil {
-			guardian = p.guardian.document.Number
-		}
-		register = append(register, []string{p.name, p.document.Number, p.phone, p.home, guardian})
+	for _, county := range []string{commuterCounty, townCounty} {
+		r.tally.record(checkAccepted, topic("the register of "+county), r.uploadRegister(ctx, county, firstEdition))
 	}
-	r.tally.record(checkAccepted, topic("the household register"), r.uploadFile(ctx, supervisor, "residents", register))
 
 	r.tally.record(checkAccepted, topic("names at sign-in"), forEach(ctx, by(signedIn), func(p *person) error {
 		body := object{"document": p.document, "name": p.name, "phone": p.phone, "division": p.home}
@@ -68,7 +65,7 @@ func (r *Rehearsal) introduce(ctx context.Context) error {
 func (r *Rehearsal) sendSwabs(ctx context.Context, tubes []*tube, times schedule, level ack) error {
 	for _, b := range booths {
 		filled := filter(tubes, func(t *tube) bool { return t.booth == b })
-		if len(filled) == 0 {
+		if len(filled) == 0 || b.isHospital() { // a hospital's swabs come with their results
 			continue
 		}
 		var err error
@@ -121,6 +118,9 @@ func (r *Rehearsal) swabRows(tubes []*tube, times schedule, names bool) (rows []
 	for _, t := range tubes {
 		for _, p := range t.people {
 			row := object{"tube": t.barcode, "pool": t.size, "site": t.booth.site(), "sampled_at": r.ago(times.sampled), "document": p.document}
+			if t.hasWrongNumber {
+				row["document"] = p.document.mistyped()
+			}
 			if names {
 				row["name"], row["phone"] = p.name, p.phone
 			}
@@ -142,34 +142,74 @@ func (r *Rehearsal) uploadSwabs(ctx context.Context, tubes []*tube, times schedu
 			rows = append(rows, []string{t.barcode, strconv.Itoa(t.size), t.booth.site(), r.ago(times.sampled), kinds[d.Kind], d.Number, d.Country, p.name, p.phone})
 		}
 	}
-	return r.uploadFile(ctx, unit(access.Booth, fileBooth.site()), "registrations", rows)
+	return r.uploadFile(ctx, upload{by: unit(access.Booth, fileBooth.site()), kind: "registrations", rows: rows})
+}
+
+// uploadHospitals has each hospital upload one file of swabs with their results. The second swabs half an hour later.
+func (r *Rehearsal) uploadHospitals(ctx context.Context, tubes []*tube, times schedule) {
+	outcomes := map[string]string{positive: "阳性", negative: "阴性"}
+	for i, hospital := range []booth{firstHospital, secondHospital} {
+		own := filter(tubes, func(t *tube) bool { return t.booth == hospital })
+		if len(own) == 0 {
+			continue
+		}
+		site, ownLab := hospital.site(), hospital.site()+"-LAB"
+		sampled := r.ago(times.sampled - time.Duration(i)*30*time.Minute)
+		rows := [][]string{{"样本编号", "混采方式", "采样点", "采样时间", "身份证号", "姓名", "联系电话", "检测机构", "检测结果", "检测时间", "报告时间"}}
+		for _, t := range own {
+			p := t.people[0]
+			rows = append(rows, []string{t.printed, "单管", site, sampled, p.document.Number, p.name, p.phone, ownLab, outcomes[t.trueOutcome()], r.ago(times.tested), r.reportedAt(true)})
+			if t.swabsSent, t.reported = true, t.trueOutcome(); t.reported == positive {
+				r.reportedPositive[t.barcode] = true
+			}
+		}
+		err := r.uploadFile(ctx, upload{by: unit(access.Lab, ownLab), site: unit(access.Booth, site), kind: "files", rows: rows, answers: []string{"tube:numbers=own"}})
+		r.tally.record(checkAccepted, topic("the files of the "+hospital), err)
+	}
+}
+
+// upload is a table for `qianma upload`.
+type upload struct {
+	by      access.Caller
+	site    access.Caller // sends the swabs, if the table also has results
+	kind    string
+	rows    [][]string
+	answers []string // to the uploader's questions about the layout
 }
 
 // uploadFile has `qianma upload` send a table, with a spool of its own.
-func (r *Rehearsal) uploadFile(ctx context.Context, by access.Caller, kind string, rows [][]string) error {
-	token, err := r.token(by)
-	if err != nil {
-		return err
-	}
+func (r *Rehearsal) uploadFile(ctx context.Context, u upload) error {
 	dir, err := os.MkdirTemp("", "qianma-town-*")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
 	var table bytes.Buffer
-	if err := csv.NewWriter(&table).WriteAll(rows); err != nil {
+	tableFile := filepath.Join(dir, u.kind+".csv")
+	if err := errors.Join(csv.NewWriter(&table).WriteAll(u.rows), os.WriteFile(tableFile, table.Bytes(), 0o600)); err != nil {
 		return err
 	}
-	tableFile, tokenFile := filepath.Join(dir, kind+".csv"), filepath.Join(dir, "pass")
-	if err := errors.Join(os.WriteFile(tableFile, table.Bytes(), 0o600), os.WriteFile(tokenFile, []byte(token), 0o600)); err != nil {
-		return err
+	args := []string{
+		"upload", u.kind, tableFile, "--data", r.config.Data, "--spool", filepath.Join(dir, "spool"), "--profiles", filepath.Join(dir, "profiles"),
+		"--confirm", "--strict",
+	}
+	for flag, caller := range map[string]access.Caller{"pass": u.by, "site-pass": u.site} {
+		if caller.Principal == "" {
+			continue
+		}
+		token, err := r.token(caller)
+		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, flag), []byte(token), 0o600)); err != nil {
+			return err
+		}
+		args = append(args, "--"+flag, filepath.Join(dir, flag))
+	}
+	for _, answer := range u.answers {
+		args = append(args, "--answer", answer)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callMax)
 	defer cancel()
-	said, err := exec.CommandContext(ctx, r.config.Command, "upload", kind, tableFile, "--data", r.config.Data, "--pass", tokenFile,
-		"--spool", filepath.Join(dir, "spool"), "--profiles", filepath.Join(dir, "profiles"), "--confirm", "--strict").CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("qianma upload %s: %w: %.1000s", kind, err, bytes.TrimSpace(said))
+	if said, err := exec.CommandContext(ctx, r.config.Command, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("qianma upload %s: %w: %.1000s", u.kind, err, bytes.TrimSpace(said))
 	}
 	return nil
 }
@@ -205,8 +245,9 @@ func (r *Rehearsal) resultRow(barcode, status, outcome string, times schedule, r
 
 // sendResults sends the lab's first reports. The positives go last, so that the gates' deadline counts from their receipt.
 func (r *Rehearsal) sendResults(ctx context.Context, tubes []*tube, times schedule, level ack) error {
+	r.uploadHospitals(ctx, tubes, times)
 	byOutcome := map[string][]*tube{}
-	for _, t := range tubes {
+	for _, t := range filter(tubes, func(t *tube) bool { return !t.booth.isHospital() }) {
 		_, outcome := t.firstReport()
 		byOutcome[outcome] = append(byOutcome[outcome], t)
 	}

@@ -33,6 +33,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
 	"qianma/display/internal/service/pages"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/store/forget"
 	"qianma/display/internal/store/readguard"
 	"qianma/display/minutes"
@@ -81,8 +82,10 @@ type Path struct {
 	server *web.Server // nil before Register
 }
 
-// knows reports whether the access guard of the server knows a division.
-func (p *Path) knows(division string) bool { return p.server == nil || p.server.Knows(division) }
+// knows reports whether the access guard of the server knows a division, or the rehearsal's people live there.
+func (p *Path) knows(division string) bool {
+	return p.server == nil || p.server.Knows(division) || residence.IsOfRehearsal(division)
+}
 
 // Overloaded reports whether the server's requests are waiting for a processor.
 func (p *Path) Overloaded() bool { return p.server != nil && p.server.Overloaded() }

@@ -41,7 +41,7 @@ func (h handler) call(req *office.Request, in *callInput) error {
 		return h.Explain(codeDivisions)
 	}
 	for _, d := range in.Divisions {
-		if bad := req.Recipient(d); bad != nil {
+		if bad := req.Recipient(d); bad != nil && !residence.IsOfRehearsal(d) {
 			return bad
 		}
 	}

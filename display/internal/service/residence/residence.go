@@ -50,6 +50,13 @@ func IsHome(c *core.Core, division string) bool {
 	return core.NamesCounty(division) && c.Knows(division)
 }
 
+// IsOfRehearsal reports whether a division lies in one of the two synthetic counties of the rehearsal. No office can
+// be granted there, but they are known, so that the rehearsal meets the rule that real people meet.
+func IsOfRehearsal(division string) bool {
+	county := core.County(division)
+	return county == "529897" || county == "529898"
+}
+
 // Local calls fn with a person's current home according to the local replica. It never waits for a quorum.
 // If a shard cannot be opened, fn is not called.
 func Local(c *core.Core, all Documents, fn func(Home, Reader)) {

@@ -135,10 +135,12 @@ func (p *tubeReader) sourcesAt(snap *office.Snapshot, e *code.Evaluation, at int
 
 // knownPlaceOf returns where a swab was taken, or "" unless that lies in a known county.
 func (p *tubeReader) knownPlaceOf(swab *pb.Swab) string {
-	if place := p.placeOf(swab); residence.IsHome(p.Core, place) {
-		return place
+	place := p.placeOf(swab)
+	hidesRealTube := synthetic.IsDivision(place) && !synthetic.IsLabel(swab.Tube)
+	if hidesRealTube || !residence.IsHome(p.Core, place) {
+		return ""
 	}
-	return ""
+	return place
 }
 
 // fallbackHome returns where a swab was taken. If that county is unknown, it returns a county that
