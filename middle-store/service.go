@@ -16,6 +16,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
 	"qianma/cluster/feed"
@@ -50,6 +52,8 @@ type Service struct {
 	tail   *feed.Tail // for replicas that lack what was taken last
 	sums   checksum.Server
 
+	resultDelay prometheus.Histogram
+
 	cancel context.CancelFunc
 	work   sync.WaitGroup
 
@@ -65,11 +69,12 @@ type Service struct {
 // not complete is completed first, behind the open doors.
 func Open(cfg node.Config) (*Service, error) {
 	cfg.Subject = nucleicpb.Subject
+	cfg.Charted = []string{"qianma_middlestore_result_delay_seconds"}
 	base, err := node.OpenBase(cfg)
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{Base: base, tail: feed.NewTail(tailBytes), followers: map[string]*feed.Follower{}}
+	s := &Service{Base: base, tail: feed.NewTail(tailBytes), followers: map[string]*feed.Follower{}, resultDelay: newResultDelay()}
 	s.config = store.Config{
 		Dir: filepath.Join(cfg.Dir, "store"), FS: base.FS, Clock: base.Clock, Logger: base.Log, Fatal: base.Fatal,
 		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 * 2 / 5, OpenFiles: cfg.OpenFiles(1),
@@ -190,7 +195,7 @@ func (s *Service) follow() error {
 		for shard := range s.Topology.ShardsOf(sub) {
 			sink := s.tail.Before(s.store)
 			if sub == fold.Nucleic { // whose tubes traces follow
-				sink = s.Traced("fold", sink)
+				sink = s.Traced("fold", timedSink{sink, s})
 			}
 			cfg := feed.FollowerConfig{
 				Name: fmt.Sprintf("%s/%d", sub, shard), Broker: s.Broker, Sink: sink, OnDivergence: s.noteDivergence,
@@ -321,7 +326,7 @@ func (s *Service) publish() {
 		}
 		return nil
 	})
-	s.Web.Metrics().MustRegister(collector{s}, costCollector{s})
+	s.Web.Metrics().MustRegister(collector{s}, costCollector{s}, s.resultDelay)
 }
 
 // openStore returns nil while a peer is being copied.

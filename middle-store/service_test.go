@@ -407,3 +407,24 @@ func TestACopiedStoreAnswersOnlyOnceLevel(t *testing.T) {
 		t.Errorf("its first answer is %+v", first)
 	}
 }
+
+func TestResultsAreTimed(t *testing.T) {
+	const store = "unicom-middlestore-1"
+	p := newProvince(t)
+	p.openNodes(everyNode...)
+	p.openStores(store)
+	p.until("the store is ready", func() bool { code, _ := p.get(store, "/readyz"); return code == http.StatusOK })
+	p.commit("unicom-nucleic-1", registered(1, "T1"), registered(2, "T2"), registered(3, "T3"), negative("T1"))
+	p.commit("mobile-nucleic-1", negative("T2"))
+	p.until("the results of both carriers are timed, and no swab", func() bool {
+		families, err := p.stores[store].Web.Metrics().Gather()
+		must(t, err)
+		for _, family := range families {
+			if family.GetName() == "qianma_middlestore_result_delay_seconds" {
+				timed := family.GetMetric()[0].GetHistogram()
+				return timed.GetSampleCount() == 2 && timed.GetSampleSum() > 0
+			}
+		}
+		return false
+	})
+}

@@ -46,6 +46,7 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 	}
 	tubes := max(cfg.MemoryMiB, 256) << 20 / 4 / max(1, t.ShardsOf(cfg.Subsystem)) // bytes: a quarter of all
 	cfg.Subject = nucleicpb.Subject
+	cfg.Charted = []string{"qianma_tests_total", "qianma_feed_other_carrier_age_seconds"}
 	n, err := node.Open(cfg, func(int) machine.Machine { return rules.NewKeyed(tubes, hasher) })
 	if err != nil {
 		return nil, err

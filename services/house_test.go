@@ -49,7 +49,7 @@ var arrows = withStrangers(map[string][]string{
 	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal", "services/package", "services/proxyconf"},
 	"services/proxyconf":    {"cluster/catalog", "cluster/topology"},
 	"services/pbgen":        {"pb"},
-	"services/systemtest":   {"pb", "cluster/access/signin/signintest"},
+	"services/systemtest":   {"pb", "cluster/access/signin/signintest", "cluster/exercise"},
 })
 
 // withStrangers draws the arrows of each subsystem of raft groups: its folder imports

@@ -39,6 +39,8 @@ type Config struct {
 	Counts func(pattern string) bool
 	// Gauges name metrics without labels whose last values are reported.
 	Gauges []string
+	// Charted name the metrics whose course is kept, in Point.Metrics.
+	Charted []string
 	// Rules are evaluated at every sample.
 	Rules []Rule
 	// Replicas is how many processes this one's group should have.
@@ -64,6 +66,7 @@ type Monitor struct {
 	// Only the goroutine that samples uses these.
 	view    View
 	total   totals
+	charted map[string]float64       // the totals of charted counters and histograms at the last sample
 	pending map[string]time.Duration // by alert: the elapsed time at which its condition began to hold
 
 	mu     sync.Mutex
@@ -74,9 +77,10 @@ type Monitor struct {
 // first sample counts all requests so far.
 func New(cfg Config) *Monitor {
 	return &Monitor{
-		cfg:    cfg,
-		view:   View{Replicas: cfg.Replicas, elapsed: cfg.Clock.Elapsed()},
-		report: Report{StepSeconds: Step.Seconds(), Bounds: []float64{}, Traffic: []Point{}, Alerts: []Alert{}, Gauges: map[string]float64{}},
+		cfg:     cfg,
+		charted: map[string]float64{},
+		view:    View{Replicas: cfg.Replicas, elapsed: cfg.Clock.Elapsed()},
+		report:  Report{StepSeconds: Step.Seconds(), Bounds: []float64{}, Traffic: []Point{}, Alerts: []Alert{}, Gauges: map[string]float64{}},
 	}
 }
 
@@ -106,7 +110,7 @@ func (m *Monitor) Sample() {
 	v.advance(families, m.cfg.Clock.Now(), m.cfg.Clock.Elapsed())
 	total := totalsOf(v, m.cfg.Counts)
 	point := total.since(m.total, v.Now.Add(-m.cfg.Offset).Round(Step).UTC(), v.elapsed-v.previous)
-	m.total = total
+	m.total, point.Metrics = total, m.chart()
 	report := Report{
 		StepSeconds: Step.Seconds(), SampledAt: v.Now.UTC(), Bounds: total.bounds,
 		Traffic: keep(m.Report(time.Time{}).Traffic, point), Alerts: m.evaluate(), Gauges: map[string]float64{},

@@ -155,3 +155,33 @@ func TestRunSamplesAtItsOffsetAndDatesAtMultiplesOfTheStep(t *testing.T) {
 		})
 	}
 }
+
+func TestChartedMetricsAreKeptWithTheTraffic(t *testing.T) {
+	rows := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "rows"}, []string{"kind"})
+	age := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "age"}, []string{"origin"})
+	delay := prometheus.NewHistogram(prometheus.HistogramOpts{Name: "delay"})
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(rows, age, delay)
+	p := &process{clock: clock.NewManual(began)}
+	p.Monitor = New(Config{Metrics: registry, Clock: p.clock, Charted: []string{"rows", "age", "delay", "absent"}})
+
+	rows.WithLabelValues("a").Add(3)
+	rows.WithLabelValues("b").Add(4)
+	age.WithLabelValues("a").Set(2.5)
+	age.WithLabelValues("b").Set(1)
+	delay.Observe(1)
+	p.after(Step)
+	rows.WithLabelValues("a").Add(2)
+	age.Reset()
+	delay.Observe(.25)
+	delay.Observe(.5)
+	traffic := p.after(Step).Traffic
+	for i, want := range []map[string]float64{
+		{"rows": 7, "age": 2.5, "delay_sum": 1, "delay_count": 1},
+		{"rows": 2, "delay_sum": .75, "delay_count": 2},
+	} {
+		if got := traffic[i].Metrics; !reflect.DeepEqual(got, want) {
+			t.Errorf("sample %d has %v, want %v", i, got, want)
+		}
+	}
+}

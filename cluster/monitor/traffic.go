@@ -16,6 +16,9 @@ type Point struct {
 	// Latency counts the requests in each of Report.Bounds, and last those above all of them.
 	// Counts add up over processes, as percentiles do not.
 	Latency []uint64 `json:"latency,omitempty"`
+	// Metrics has those of Config.Charted that the process has: the growth of a counter, the greatest
+	// series of a gauge, and the growth of a histogram's NAME_sum and NAME_count.
+	Metrics map[string]float64 `json:"metrics,omitempty"`
 }
 
 // totals are the counters of traffic since the process started.

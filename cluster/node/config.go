@@ -78,6 +78,8 @@ type Config struct {
 	// Alerts are what the process watches itself for. The program says them, no file does.
 	// Nil: it takes no samples, and GET /v1/monitor stays empty.
 	Alerts []monitor.Rule `json:"-"`
+	// Charted name the subsystem's own metrics of which GET /v1/monitor keeps an hour.
+	Charted []string `json:"-"`
 
 	// Drills lets drills break this process from inside (package mishap). A
 	// process that is not told so cannot be reached by them: leave it out where

@@ -15,9 +15,10 @@ import (
 func (b *Base) openMonitor() {
 	b.monitor = monitor.New(monitor.Config{
 		Metrics: b.Web.Metrics(), Clock: b.Clock, Logger: b.Log, Rules: b.Config.Alerts, ReplicasNow: b.voters,
-		Offset: rand.N(monitor.Step / 2),
-		Counts: func(pattern string) bool { return b.Web.ClassOf(pattern) != web.Operations },
-		Gauges: []string{"qianma_disk_free_bytes", "qianma_disk_size_bytes"},
+		Offset:  rand.N(monitor.Step / 2),
+		Counts:  func(pattern string) bool { return b.Web.ClassOf(pattern) != web.Operations },
+		Gauges:  []string{"qianma_disk_free_bytes", "qianma_disk_size_bytes"},
+		Charted: b.Config.Charted,
 	})
 	b.Web.HandleClass(web.Operations, "GET /v1/monitor", func(w http.ResponseWriter, r *http.Request) (err error) {
 		var after time.Time

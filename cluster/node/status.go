@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"qianma/cluster/breaker"
+	"qianma/cluster/exercise"
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/replica"
@@ -59,6 +60,8 @@ type StatusAnswer struct {
 	// Placements are the versions of the maps that the process goes by, under carrier/subsystem.
 	// A build that reads its topology only at its start lacks the field.
 	Placements map[string]uint64 `json:"placements"`
+	// Exercises are the drill and the load run that are under way.
+	Exercises []exercise.Run `json:"exercises,omitempty"`
 }
 
 // Marks turns marks into their JSON form.
@@ -73,7 +76,7 @@ func (b *Base) Describe() StatusAnswer {
 	a := StatusAnswer{
 		Process: b.Config.Name, Carrier: b.Config.Carrier, Subsystem: b.Config.Subsystem, Version: Build(),
 		Broker: b.road != nil && b.road.Connected(), Registry: b.Registry.Up(), Alarms: b.Registry.Alarms(), Breakers: b.Breakers.States(), Feeds: map[string]feed.Status{},
-		Ends: b.Web.EndsNow(),
+		Ends: b.Web.EndsNow(), Exercises: exercise.UnderWay(b.Registry, b.Clock.Now()),
 	}
 	a.Placements = map[string]uint64{}
 	for _, m := range b.Current().Placements {

@@ -543,6 +543,16 @@ paths:
                   process: {type: string}
                   carrier: {type: string}
                   version: {type: string}
+                  exercises:
+                    type: array
+                    description: The drill and the load run that are under way, if any.
+                    items:
+                      type: object
+                      required: [kind, name, since]
+                      properties:
+                        kind: {type: string, enum: [drill, load]}
+                        name: {type: string}
+                        since: {type: string, format: date-time}
               example: {process: unicom-display-1, carrier: unicom, version: "0.4.0"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/marks:
@@ -616,6 +626,12 @@ paths:
                           description: >-
                             The number of requests in each bucket of latency_bounds, followed by the number above the
                             last bound.
+                        metrics:
+                          type: object
+                          additionalProperties: {type: number}
+                          description: >-
+                            A few metrics by name: the growth of a counter, the greatest series of a gauge, and the
+                            growth of a histogram's NAME_sum and NAME_count.
                   alerts:
                     type: array
                     items:

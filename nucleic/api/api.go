@@ -17,6 +17,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/identity"
@@ -88,6 +90,7 @@ type API struct {
 	enforced bool     // by the server that it is registered with
 
 	appointments *appointments.Handler
+	tests        prometheus.Counter
 }
 
 // New returns the door.
@@ -102,7 +105,7 @@ func New(c Config) *API {
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
-	a.appointments = a.newAppointments(&c)
+	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()
 	return a
 }
 

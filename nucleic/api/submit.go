@@ -153,10 +153,10 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	outcomes := []web.Outcome{{Status: receipt.Rows[0].Status, Code: receipt.Rows[0].Code}}
 	added := markAddedParticulars(outcomes)
 	a.record(r, rows, outcomes, "")
-	if receipt.Replayed {
-		if err := a.markEnded(r, rows, outcomes); err != nil {
-			return err
-		}
+	if !receipt.Replayed {
+		a.countTests(rows, outcomes)
+	} else if err := a.markEnded(r, rows, outcomes); err != nil {
+		return err
 	}
 	announce(w, outcomes)
 	unmatched := markUnmatched(rows, outcomes)
@@ -223,10 +223,10 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	}
 	markAddedParticulars(outcomes)
 	a.record(r, rows, outcomes, "")
-	if slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed }) {
-		if err := a.markEnded(r, rows, outcomes); err != nil {
-			return err
-		}
+	if !slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed }) {
+		a.countTests(rows, outcomes)
+	} else if err := a.markEnded(r, rows, outcomes); err != nil {
+		return err
 	}
 	announce(w, outcomes)
 	for _, mark := range marks {

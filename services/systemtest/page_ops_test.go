@@ -3,12 +3,18 @@
 package systemtest
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"qianma/cluster/exercise"
 )
 
 // opsWell is true of an operations page that finds nothing wrong with the province. Where the
@@ -33,16 +39,27 @@ func (b *browser) operator(w *world) {
 	b.signIn(w, w.url("mobile-display-2")+"/ops", "sre-1", "--role", "sre")
 	b.holds("all is well", opsWell(b.t))
 	w.green()
+	lastSwab := time.Now()
 	b.holds("requests are drawn from what the processes kept", `document.querySelectorAll("#charts .plot").length >= 2 &&
 		processesOf("", "nucleic").some((p) => seen[p.name].traffic.some((point) => point.requests > 0 && point.latency.length > 1))`)
 	b.holds("every process that should reports", `!document.querySelector(".cause:not([data-alert])")`)
+	b.holds("the overview has the tests a second, the lag, and a result's time to a code", `/\d/.test($("flow-tests").textContent) &&
+		/\d m?s/.test($("flow-lag").textContent) && ["tests", "lag", "delay"].every((id) => document.querySelector("#" + id + " .plot"))`)
 	b.look("ops-well")
+	endDrill := exercise.Announce(w.data, exercise.Drill, "by-hand")
+	defer endDrill()
+	b.holds("a drill is named", `$("exercises").textContent.includes("A drill is under way: by-hand")`)
+	w.says("DRILL by-hand is under way", "status")
 	w.must("kill", "--carrier", "unicom", "--subsystem", "nucleic", "--hold")
 	b.holds("who is gone is seen", `document.getElementById("whole").dataset.well === "false" && document.querySelectorAll(".unseen").length === 3`)
 	b.holds("it is one cause with its runbook, and people are served by the other carrier", `
 		document.querySelectorAll(".cause[data-alert=QianmaProcessDown]").length === 1 && document.querySelector(".cause[data-alert=QianmaProcessDown] code") &&
 		$("service-nucleic").textContent === ui.t("serviceStates.partly", carrierName("mobile"))`)
 	b.holds("the others know when they last heard of it", `lastHeard(processesOf("unicom", "nucleic")) > 0`)
+	b.holds("the advice names the drill", `$("causes").textContent.includes("The drill is the likely cause")`)
+	b.look("ops-during-a-drill")
+	endDrill()
+	b.holds("without the drill it is an outage", `!$("exercises").textContent && !$("causes").textContent.includes("drill")`)
 	b.look("ops-nucleic-gone")
 	eval[bool](b, `nav.go("processes"); true`)
 	b.holds("who is unseen stands first", `document.querySelector("#table td").textContent.indexOf("unicom-nucleic-") === 0`)
@@ -67,6 +84,21 @@ func (b *browser) operator(w *world) {
 	b.look("ops-report")
 	b.do(chromedp.NavigateBack())
 	b.holds("the province is there again", `!document.getElementById("now").hidden`)
+	b.countsTests(w, lastSwab)
+}
+
+// countsTests wants the samples that the page draws to add up to the tests that a load run's JSON has acknowledged.
+func (b *browser) countsTests(w *world, lastSwab time.Time) {
+	const counted = `flatten(doors.list.map((p) => seenOf(p).traffic)).reduce((sum, point) => sum + ((point.metrics || {}).qianma_tests_total || 0), 0)`
+	b.holds("earlier swabs are counted", fmt.Sprintf(`processesOf("", "nucleic").every((p) => Date.parse((seenOf(p).report || {}).sampled_at) > %d)`, lastSwab.UnixMilli()))
+	before, folder := eval[int](b, counted), b.t.TempDir()
+	out, _ := w.try("load", "booth", "--rate", "100", "--duration", "2s", "--shared", "--out", folder) // whatever its verdict
+	var run struct{ Acked int }
+	if raw, err := os.ReadFile(filepath.Join(folder, "result.json")); err != nil || json.Unmarshal(raw, &run) != nil || run.Acked == 0 {
+		b.t.Fatalf("load: %v\n%s", err, out)
+	}
+	b.holds(fmt.Sprintf("the run's %d tests are counted and drawn", run.Acked),
+		fmt.Sprintf(`%s === %d && flowOf(doors.list, trafficSteps().slice(-8)).some((step) => step.tests > 1)`, counted, before+run.Acked))
 }
 
 // diagnoses tells the page what processes might have said, and wants what it makes of that: the

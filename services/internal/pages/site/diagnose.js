@@ -53,6 +53,12 @@ function alertsNow() {
   }));
 }
 
+// exercisesNow are the drill and the load run that any process knows of: {kind, name, since}, the drill first.
+function exercisesNow() {
+  const all = flatten(doors.list.filter(answers).map((p) => (seenOf(p).status || {}).exercises || []));
+  return ["drill", "load"].map((kind) => all.find((run) => run.kind === kind)).filter(Boolean);
+}
+
 // explains reports whether an alert follows from these processes being out.
 function explains(out, a) {
   const has = (carrier, subsystem) => out.some((p) => p.carrier === carrier && p.subsystem === subsystem);

@@ -39,7 +39,15 @@ Object.assign(TEXTS.zh, {
   muteMeans: "这些进程已就绪，但没有报告流量和告警：曲线里没有它们。", muteAdvice: "旧版本不报告，升级完成即可。否则运行 `qianma status` 并查看它的日志。",
 
   lastHour: "最近一小时", noSamples: "还没有数据：进程每 15 秒记录一次", uncounted: (who) => `曲线不含${who}：看不到它们的记录。`,
-  charts: { requests: "每秒请求数", errors: "出错比例", latency: "响应时间", failed: "失败（5xx）", refused: "限流（429）" },
+  charts: { requests: "每秒请求数", errors: "出错比例", latency: "响应时间", failed: "失败（5xx）", refused: "限流（429）",
+    tests: "每秒检测数", lag: "两地同步延迟", delay: "结果到码用时" },
+  flowNotes: {
+    tests: (at) => `两个机房新登记的采样，${at}`, lag: (at) => `对方机房的检测数据有多旧，${at}`,
+    delay: "从结果入库到亮码可以读到，平均值", noResults: "最近两分钟没有结果",
+  },
+  underWay: { drill: (name, at) => `正在演练：${name}，${at} 开始`, load: (name, at) => `正在压测：${name}，${at} 开始` },
+  underWayMeans: "本页的故障和流量可能由它引起。影响到群众的，运行 `qianma drill abort` 中止。",
+  exerciseAdvice: { drill: "多半是演练造成的，演练会自行恢复。演练结束后仍然如此：", load: "可能是压测造成的。压测结束后仍然如此：" },
   opsLimits: "本页每 2 秒直接询问各进程。进程重启后曲线从头记录。备份是否按时完成，本页看不到。",
 
   states: { ready: "就绪", unready: "未就绪", unseen: "看不到" }, cannotSee: "从这里看不到", leaderMark: "主",
@@ -107,7 +115,18 @@ Object.assign(TEXTS.en, {
 
   lastHour: "The last hour", noSamples: "No data yet. Processes take a sample every 15 s",
   uncounted: (who) => `Not in the charts, because unseen: ${who}.`,
-  charts: { requests: "Requests a second", errors: "Errors", latency: "Latency", failed: "failed (5xx)", refused: "refused (429)" },
+  charts: { requests: "Requests a second", errors: "Errors", latency: "Latency", failed: "failed (5xx)", refused: "refused (429)",
+    tests: "Tests a second", lag: "Lag between carriers", delay: "Result to code" },
+  flowNotes: {
+    tests: (at) => `New swabs at both carriers, ${at}`, lag: (at) => `Age of the other carrier's tests, ${at}`,
+    delay: "Mean time from its commit until codes can read it", noResults: "No result in the last two minutes",
+  },
+  underWay: { drill: (name, at) => `A drill is under way: ${name}, since ${at}`, load: (name, at) => `A load run is under way: ${name}, since ${at}` },
+  underWayMeans: "It may cause the faults and the traffic on this page. If people suffer, end it with `qianma drill abort`.",
+  exerciseAdvice: {
+    drill: "The drill is the likely cause, and undoes its faults itself. If this outlasts the drill: ",
+    load: "The load run may be the cause. If this outlasts the run: ",
+  },
   opsLimits: "This page asks each process every 2 s. A process that restarts begins its hour again. Backups are not seen from here.",
 
   states: { ready: "ready", unready: "not ready", unseen: "unseen" }, cannotSee: "cannot be seen from here", leaderMark: "leader",
@@ -128,5 +147,9 @@ Object.assign(TEXTS.en, {
 
   runKinds: { drill: "drill", load: "load" }, noRuns: "No reports yet", noRunsHint: "Make one with `qianma drill run` or `qianma load`",
   allRuns: "← Back to drills and load runs", noReport: "This report cannot be had now",
-  runVerdicts: {},
+  runVerdicts: {
+    "held": "passed", "objectives held": "passed", "missed": "failed: an objective", "objectives missed": "failed: an objective",
+    "broken": "failed: wrong data", "ledger broken": "failed: wrong data", "broken, as it must be": "passed: the planted fault was found",
+    "invalid run": "invalid run", "refused": "refused", "aborted": "aborted", "undo incomplete": "a fault was not undone",
+  },
 });

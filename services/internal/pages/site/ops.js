@@ -66,6 +66,15 @@ function adviceOf(c) {
   return c.alert ? runbookOf(c.alert, 2) : ui.t(c.kind + "Advice");
 }
 
+// exerciseAdvice goes before the advice for what the run that is under way can have caused. A load run stops no process.
+function exerciseAdvice(c) {
+  const [run] = exercisesNow(), possible = run && !LASTING.includes(c.alert) && (run.kind === "drill" || c.kind !== "unseen");
+  return possible ? ui.t("exerciseAdvice." + run.kind) : "";
+}
+
+const showExercises = () => update($("exercises"), exercisesNow().map((run) =>
+  ui.notice("info", ui.t("underWay." + run.kind, run.name, ui.when(Date.parse(run.since), { seconds: true })), withCode(ui.t("underWayMeans")))));
+
 const VALUES = {
   QianmaDiskLow: percent, QianmaServerErrors: percent, QianmaSyncSlow: percent,
   QianmaPartition: (s) => ui.span(1000 * s), QianmaBehind: (s) => ui.span(1000 * s), QianmaClockOff: (s) => rounded(s) + " s",
@@ -89,7 +98,7 @@ function showCause(c, services) {
     c.kind !== "mute" && c.kind !== "missing" && [ui.t("sinceLabel"), since],
     [ui.t("effectLabel"), effectOf(c, services)],
     where && [ui.t("whereLabel"), where],
-    [ui.t("adviceLabel"), withCode(adviceOf(c))],
+    [ui.t("adviceLabel"), withCode(exerciseAdvice(c) + adviceOf(c))],
     names.length > 0 && [ui.t("alertsLabel"), names.map((name) => [ui.el("a", { href: "#alerts/" + name }, name), " "])],
   ]));
 }
@@ -103,6 +112,20 @@ function showServices(services) {
     note: !s.sum ? "" : !s.sum.requests ? ui.t("noRequests") :
       ui.t("trafficNow", rounded(s.sum.requests), percent((s.sum.failed + s.sum.refused) / s.sum.requests), millis(percentile(s.sum, 0.99) || 0)),
   }))));
+}
+
+const LAG_LONG = 20e3, DELAY_LONG = 10e3; // as in `qianma status`, and the objective of a result's time
+
+function showFlow(steps) {
+  const flow = observing() ? flowOf(doors.list, steps.slice(-8)) : [], now = flow[flow.length - 1] || { tests: null, lag: null };
+  const delay = flow.map((f) => f.delay).filter((ms) => ms !== null).pop(); // a quiet province has a result a minute, the probe's
+  const sampled = (what) => ui.t("flowNotes." + what, ui.when(steps[steps.length - 1], { seconds: true })); // up to a minute ago
+  update($("flow"), ui.figures([
+    { id: "flow-tests", label: ui.t("charts.tests"), value: now.tests === null ? null : rounded(now.tests), note: sampled("tests") },
+    { id: "flow-lag", label: ui.t("charts.lag"), value: now.lag === null ? null : millis(now.lag), tone: now.lag > LAG_LONG ? "warn" : "", note: sampled("lag") },
+    { id: "flow-delay", label: ui.t("charts.delay"), value: delay === undefined ? null : millis(delay), tone: delay > DELAY_LONG ? "warn" : "",
+      note: ui.t(delay === undefined ? "flowNotes.noResults" : "flowNotes.delay") },
+  ]));
 }
 
 // verdict is the first line: [well, tone, headline, what follows it]. well is "" where nothing can be said.
@@ -120,16 +143,19 @@ function verdict({ services, causes }) {
 
 // Charts are left alone while somebody reads their numbers.
 function showCharts(steps) {
-  const all = processesOf("", subject), sums = trafficOf(all, steps), drawn = JSON.stringify([lang, subject, steps[0], sums]);
+  const all = processesOf("", subject), sums = trafficOf(all, steps), flows = carriersOf(doors.list).map((c) => [c, flowOf(processesOf(c), steps)]);
+  const drawn = JSON.stringify([lang, subject, steps[0], sums, flows]);
   const uncounted = all.filter((p) => !seenOf(p).traffic.length && (!answers(p) || !seenOf(p).report));
   update($("uncounted"), observing() && uncounted.length > 0 && ui.t("uncounted", whoIs(uncounted)));
-  if (drawn === chartsDrawn || (chartsDrawn && $("charts").querySelector("[open]"))) return;
+  if (drawn === chartsDrawn || (chartsDrawn && $("hour").querySelector("[open]"))) return;
   chartsDrawn = drawn;
-  const stops = () => Array.from($("charts").querySelectorAll(".plot, summary")), focused = stops().indexOf(document.activeElement);
+  const stops = () => Array.from($("hour").querySelectorAll(".plot, summary")), focused = stops().indexOf(document.activeElement);
   const empty = ui.t(sums.some(Boolean) ? "noRequests" : "noSamples");
   const chart = (id, series, format) => ui.chart({ id, title: ui.t("charts." + id), x: steps, step: "second", series, format, empty });
   const requests = (carrier) => trafficOf(processesOf(carrier, subject), steps).map((s) => s && s.requests);
   const share = (kind) => sums.map((s) => s && (s.requests ? s[kind] / s.requests : 0));
+  const byCarrier = (what) => flows.map(([carrier, flow]) => ({ name: carrierName(carrier), values: flow.map((f) => f[what]) }));
+  ui.put($("flowCharts"), chart("tests", byCarrier("tests"), rounded), chart("lag", byCarrier("lag"), millis), chart("delay", byCarrier("delay"), millis));
   ui.put($("charts"),
     chart("requests", carriersOf(all).map((c) => ({ name: carrierName(c), values: requests(c) })), rounded),
     chart("errors", [["failed", "bad"], ["refused", "warn"]].map(([kind, tone]) => ({ name: ui.t("charts." + kind), tone, values: share(kind) })), percent),
@@ -233,9 +259,11 @@ function show() {
 
 function draw() {
   const steps = trafficSteps(), found = diagnose(steps), causes = observing() ? found.causes : [];
+  showExercises();
   showVerdict(verdict(found));
   update($("causes"), causes.map((c) => showCause(c, found.services)));
   showServices(found.services);
+  showFlow(steps);
   for (const s of SERVICES) $("subject-" + s).setAttribute("aria-pressed", s === subject);
   showCharts(steps);
   const troubled = (carrier) => !processesOf(carrier).every(isReady), carriers = carriersOf(doors.list);

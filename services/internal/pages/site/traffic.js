@@ -12,20 +12,37 @@ function trafficSteps() {
   return Array.from({ length: 1 + (last - first) / STEP }, (_, i) => first + i * STEP);
 }
 
-// trafficOf is, for each step, what some processes answered in a second: {requests, failed, refused,
-// latency}, or null where none of them tells. A sample that came late is spread over the steps it covers.
-function trafficOf(processes, steps) {
-  const sums = steps.map(() => null);
+// pointsOf is, for each step, the samples that some processes took of it. A sample that came late belongs to all steps that it covers.
+function pointsOf(processes, steps) {
+  const points = steps.map(() => []);
   for (const point of flatten(processes.map((p) => seenOf(p).traffic))) {
     const end = Math.round((point.at - steps[0]) / STEP), covers = Math.max(1, Math.round(1000 * point.seconds / STEP));
-    for (let i = Math.max(0, end - covers + 1); point.seconds > 0 && i <= end && i < steps.length; i++) {
-      const sum = sums[i] = sums[i] || { requests: 0, failed: 0, refused: 0, latency: [] };
-      for (const name of ["requests", "failed", "refused"]) sum[name] += (point[name] || 0) / point.seconds;
-      (point.latency || []).forEach((n, bucket) => { sum.latency[bucket] = (sum.latency[bucket] || 0) + n / point.seconds; });
-    }
+    for (let i = Math.max(0, end - covers + 1); point.seconds > 0 && i <= end && i < steps.length; i++) points[i].push(point);
   }
-  return sums;
+  return points;
 }
+
+// trafficOf is, for each step, what some processes answered in a second: {requests, failed, refused,
+// latency}, or null where none of them tells.
+const trafficOf = (processes, steps) => pointsOf(processes, steps).map((points) => {
+  const sum = { requests: 0, failed: 0, refused: 0, latency: [] };
+  for (const point of points) {
+    for (const name of ["requests", "failed", "refused"]) sum[name] += (point[name] || 0) / point.seconds;
+    (point.latency || []).forEach((n, bucket) => { sum.latency[bucket] = (sum.latency[bucket] || 0) + n / point.seconds; });
+  }
+  return points.length ? sum : null;
+});
+
+// flowOf is, for each step, how tests moved through some processes: {tests, lag, delay}. tests are those of a
+// second, lag is the age of the other carrier's tests, and delay is a result's mean time to a middle store.
+// Times are in milliseconds, and what no process tells is null.
+const flowOf = (processes, steps) => pointsOf(processes, steps).map((points) => {
+  const having = (name) => points.filter((point) => name in (point.metrics || {}));
+  const rate = (name) => having(name).length ? having(name).reduce((sum, point) => sum + point.metrics[name] / point.seconds, 0) : null;
+  const LAG = "qianma_feed_other_carrier_age_seconds", DELAY = "qianma_middlestore_result_delay_seconds";
+  const lags = having(LAG).map((point) => 1000 * point.metrics[LAG]), results = rate(DELAY + "_count");
+  return { tests: rate("qianma_tests_total"), lag: lags.length ? Math.max(...lags) : null, delay: results ? 1000 * rate(DELAY + "_sum") / results : null };
+});
 
 // percentile is in milliseconds, and null without requests. Like Prometheus it takes the requests of a
 // bucket to lie evenly in it, and gives the highest bound for those above all bounds.

@@ -17,7 +17,6 @@ for (const page of readdirSync("site").filter((file) => file.endsWith(".html")))
       runInContext(readFileSync(`site/${file}`, "utf8"), context);
     }
     const { zh, en } = runInContext("TEXTS", context);
-    delete zh.runVerdicts; // their keys are the English
     assert.deepEqual(keysOf(en).sort(), keysOf(zh).sort());
   });
 }

@@ -70,7 +70,7 @@ func (c *Command) show(out *term.Output, r Overview) error {
 	}
 	lines := r.summary(out)
 	if c.Detail {
-		lines = slices.Insert(Lines(out, r.Report), 1, r.problemLines(out, len(r.Problems))...)
+		lines = slices.Insert(Lines(out, r.Report), 1, append(r.exerciseLines(out), r.problemLines(out, len(r.Problems))...)...)
 	}
 	if c.Watch && out.TTY {
 		out.Repaint(lines)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/exercise"
 	"qianma/cluster/monitor"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/nodeapi"
@@ -32,6 +33,9 @@ type Overview struct {
 	Machines []Machine      `json:"machines"`
 	BackupAt time.Time      `json:"backup_at,omitzero"` // of the last backup taken from this data directory
 	Probe    []probe.Result `json:"probe,omitempty"`
+	Flow     Flow           `json:"flow"`
+	// Exercises are the drill and the load run that are under way. They may be the cause of the problems.
+	Exercises []exercise.Run `json:"exercises,omitempty"`
 }
 
 // What a carrier does with a request for a code.
@@ -108,6 +112,7 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 		o.BackupAt, o.Probe = lastBackup(p), probe.Last(p.Data)
 	}
 	o.Alerts = alertsOf(r.Processes, monitors)
+	o.Flow, o.Exercises = flowOf(monitors), exercisesOf(r.Processes)
 	o.diagnose()
 	return o
 }

@@ -20,10 +20,10 @@ const (
 // summary is the first screen of an incident.
 func (o *Overview) summary(out *term.Output) []string {
 	lines := []string{o.verdict(out), headline(out, o.Report)}
-	lines = append(lines, o.problemLines(out, problemsMax)...)
+	lines = slices.Concat(lines, o.exerciseLines(out), o.problemLines(out, problemsMax))
 	lines = append(append(lines, notices(out, o.Report)...), "")
 	lines = append(append(lines, o.serviceTable(out)...), "")
-	lines = append(lines, "alerts  "+o.alertLine(out), "backup  "+o.backupLine(out), "probe   "+o.probeLine(out), "")
+	lines = append(lines, "tests   "+o.Flow.String(), "alerts  "+o.alertLine(out), "backup  "+o.backupLine(out), "probe   "+o.probeLine(out), "")
 	return append(lines, o.machineTable(out)...)
 }
 

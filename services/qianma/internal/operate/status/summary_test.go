@@ -158,3 +158,46 @@ func TestAnAlertIsListedOnce(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestADrillIsNamedBeforeItsEffects(t *testing.T) {
+	o := sixHosts()
+	o.lose("u1", "u2", "u3")
+	o.Find("mobile-display-1").Status = []byte(`{"exercises": [{"kind": "load", "name": "booth", "since": "2026-01-16T02:00:00Z"}]}`)
+	for _, name := range []string{"mobile-nucleic-2", "mobile-nucleic-3"} {
+		o.Find(name).Status = []byte(`{"exercises": [{"kind": "drill", "name": "carrier-lost", "since": "2026-01-16T02:00:00Z"}]}`)
+	}
+	o.Exercises = exercisesOf(o.Processes)
+	o.diagnose()
+	lines := o.summary(new(term.Output))
+	for i, want := range []string{"DRILL carrier-lost is under way", "LOAD RUN booth is under way", "! carrier unicom is down"} {
+		if !strings.HasPrefix(lines[2+i], want) {
+			t.Errorf("want %q:\n%s", want, strings.Join(lines, "\n"))
+		}
+	}
+}
+
+func TestTheFlowOfTestsIsSummedOverProcesses(t *testing.T) {
+	process := func(samples ...map[string]float64) (r monitor.Report) {
+		for _, metrics := range samples {
+			r.Traffic = append(r.Traffic, monitor.Point{Seconds: 15, Metrics: metrics})
+		}
+		return r
+	}
+	type m = map[string]float64
+	for want, monitors := range map[string][]monitor.Report{
+		"unknown; lag between carriers unknown": {process(nil), {}},
+		"0 a second in the last minute; lag between carriers 0.5 s": {
+			process(m{testsMetric: 0, lagMetric: .5}), process(m{delayMetric + "_sum": 0, delayMetric + "_count": 0}),
+		},
+		"300 a second in the last minute; lag between carriers 2.0 s; result to code 0.4 s": {
+			process(m{testsMetric: 1500, lagMetric: 60}, m{testsMetric: 4500, lagMetric: 1}),
+			process(m{testsMetric: 1500, lagMetric: 2}),
+			process(m{delayMetric + "_sum": 1, delayMetric + "_count": 9}),
+			process(m{delayMetric + "_sum": 3, delayMetric + "_count": 1}),
+		},
+	} {
+		if got := flowOf(monitors).String(); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

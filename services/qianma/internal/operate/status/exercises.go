@@ -1,0 +1,36 @@
+package status
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"qianma/cluster/exercise"
+	"qianma/services/qianma/internal/cli/term"
+	"qianma/services/qianma/internal/operate/ops"
+)
+
+// exercisesOf returns the drill and the load run that any process knows of, the drill first.
+func exercisesOf(processes []Process) (runs []exercise.Run) {
+	for _, p := range processes {
+		var says struct{ Exercises []exercise.Run }
+		if json.Unmarshal(p.Status, &says) == nil {
+			runs = append(runs, says.Exercises...)
+		}
+	}
+	slices.SortStableFunc(runs, func(a, b exercise.Run) int { return cmp.Compare(a.Kind, b.Kind) })
+	return slices.CompactFunc(runs, func(a, b exercise.Run) bool { return a.Kind == b.Kind })
+}
+
+func (o *Overview) exerciseLines(out *term.Output) (lines []string) {
+	for _, run := range o.Exercises {
+		kind := "DRILL"
+		if run.Kind == exercise.Load {
+			kind = "LOAD RUN"
+		}
+		text := fmt.Sprintf("%s %s is under way, for %s", kind, term.Line(run.Name), ops.Ago(run.Since))
+		lines = append(lines, out.Paint(term.Warn, text)+"; qianma drill abort ends it")
+	}
+	return lines
+}
