@@ -4,12 +4,16 @@ package systemtest
 
 import (
 	"context"
+	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/creack/pty"
 )
 
 const deployGuide = "docs/operate/deploy.md"
@@ -53,6 +57,24 @@ func allCommandsOf(t *testing.T, page string) string {
 // Every command must succeed, and the output must contain each of the wanted texts.
 func (w *world) follow(script string, wanted ...string) {
 	w.t.Helper()
+	w.followWith((*exec.Cmd).CombinedOutput, script, wanted...)
+}
+
+// inTerminal runs a command in a terminal at which nobody types: a question gets the end of input, and fails.
+func inTerminal(c *exec.Cmd) ([]byte, error) {
+	terminal, err := pty.StartWithSize(c, &pty.Winsize{Rows: 24, Cols: 80})
+	if err != nil {
+		return nil, err
+	}
+	defer terminal.Close()
+	const endOfInput = "\x04"
+	_, err = io.WriteString(terminal, strings.Repeat(endOfInput, 20))
+	out, _ := io.ReadAll(terminal) // it ends with EIO
+	return out, errors.Join(err, c.Wait())
+}
+
+func (w *world) followWith(run func(*exec.Cmd) ([]byte, error), script string, wanted ...string) {
+	w.t.Helper()
 	dir := w.t.TempDir()
 	for name, target := range map[string]string{"data": w.data, "bin": bin} {
 		if err := os.Symlink(target, filepath.Join(dir, name)); err != nil {
@@ -63,8 +85,8 @@ func (w *world) follow(script string, wanted ...string) {
 	defer cancel()
 	script = strings.ReplaceAll(script, "--wait 60s", "--wait "+patience.String())
 	c := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail", "-c", script)
-	c.Dir, c.Env = dir, append(environment(), "PATH="+bin+":"+os.Getenv("PATH"), "QIANMA_DATA="+w.data)
-	out, err := c.CombinedOutput()
+	c.Dir, c.Env = dir, append(environment(), "PATH="+bin+":"+os.Getenv("PATH"), "QIANMA_DATA="+w.data, "QIANMA_LANG=en")
+	out, err := run(c)
 	if err != nil {
 		w.t.Fatalf("%v\n%s\n%s", err, script, out)
 	}
@@ -82,7 +104,7 @@ func examplesWork(t *testing.T, w *world) {
 		t.Error("the Chinese quickstart has other commands than the English quickstart")
 	}
 	script := commandsOf(t, quickstart, "Upload a day of tests") + commandsOf(t, quickstart, "Turn a code red")
-	w.follow(strings.ReplaceAll(script, "/tmp/", "./"), "20000 at both carriers", "unicom: RED", "mobile: RED")
+	w.followWith(inTerminal, strings.ReplaceAll(script, "/tmp/", "./"), "20000 at both carriers", "unicom: RED", "mobile: RED")
 	needGuideTools(t)
 	w.follow(commandsOf(t, "README.md", "First steps"), `"accepted":1`, `{"colour":"green","reason":"negative_valid"}`)
 	w.follow(commandsOf(t, "docs/office/colours.md", "Changing a rule"), "guizhou@1  in_force")
