@@ -19,6 +19,12 @@ type demoLinks map[string]printedLink
 
 type printedLink struct{ hint, url string }
 
+func (l printedLink) pass() string {
+	_, fragment, _ := strings.Cut(l.url, "#")
+	values, _ := url.ParseQuery(fragment)
+	return values.Get("pass")
+}
+
 var demoLink = regexp.MustCompile(`(?m)^([a-z ]+): (.*)\n  (http\S+)$`)
 
 func (w *world) demo(args ...string) demoLinks {
@@ -49,7 +55,7 @@ func (l demoLinks) ask(t testing.TB, title, path string, into any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	req.Header.Set("Authorization", "Bearer "+strings.TrimPrefix(u.Fragment, "pass="))
+	req.Header.Set("Authorization", "Bearer "+l[title].pass())
 	res, err := client.Do(req)
 	if err != nil {
 		t.Fatal(err)
@@ -133,6 +139,28 @@ func TestDemo(t *testing.T) {
 	t.Run("freed", func(t *testing.T) { browse(t).contactIsFreed(&world{t: t, data: w.data, enforced: true}, links) })
 }
 
+// Goal: in the default mode too, the links sign in, and the first story can be finished.
+func TestDemoThatObserves(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make system-demo runs it")
+	}
+	w := newWorld(t)
+	links := w.demo()
+	t.Run("pages", func(t *testing.T) {
+		b := browse(t)
+		b.frontPage(w, links)
+		const atWork = `$("setup").hidden && $("where").textContent.includes("demo-")`
+		for title, signedIn := range map[string]string{
+			"office": atWork, "approver": atWork, "colleague": atWork, "operator": atWork,
+			"booth": `$("siteline").hidden`, "lab": `$("place").hidden`, "upload": `passClaims().unit`,
+		} {
+			b.open(links[title].url)
+			b.holds(title+" asks for no division, site or lab", signedIn)
+		}
+	})
+	t.Run("booking", func(t *testing.T) { browse(t).bookAndBeSwabbed(links) })
+}
+
 // openDemo opens each link, and presses no more than the button of a form that the pass has
 // filled in. Each page is opened once more without its pass, after all others got theirs.
 func (b *browser) openDemo(links demoLinks) {
@@ -145,9 +173,10 @@ func (b *browser) openDemo(links demoLinks) {
 		{"colleague", `(nav.go("inbox"), redraw()).then(() => $("inbox"))`},
 		{"booth", `$("where").textContent.startsWith("新华路街道采样点")`},
 		{"lab", `document.querySelectorAll("#tubes li").length === 10`},
-		{"office", `$("poolsToCall").textContent > 0 && $("appealsOpen").textContent === "1"`},
+		{"office", `$("poolsToCall").textContent > 0 && $("appealsOpen").textContent === "1" && document.querySelector("#todayView .plot")`},
 		{"approver", `waiting.lists === 1 && $("waitsForMe").textContent === "2" && waiting.kinds.help.open === 1`},
 		{"operator", `(nav.go("grants"), $("grant")) && looked`},
+		{"upload", `$("kind") && passClaims().unit === "demo-site-3"`},
 		{"slip", live + ` === "green" && session.has(current().person)`},
 		{"gate", fmt.Sprintf(`checkCard(%q).then(() => document.body.dataset.colour === "red")`, redID)},
 		{"ops", opsWell(b.t) + ` && doors.list.some((d) => seen[d.name].status)`},
@@ -163,7 +192,7 @@ func (b *browser) openDemo(links demoLinks) {
 	for _, p := range pages {
 		address, _, _ := strings.Cut(links[p.title].url, "#")
 		b.open(address)
-		b.holds(p.title+" has kept its pass, and says that it is a demo", fmt.Sprintf(`$("demo").textContent && %q.endsWith(currentPass()) && %s`, links[p.title].url, p.shows))
+		b.holds(p.title+" has kept its pass, and says that it is a demo", fmt.Sprintf(`$("demo").textContent && %q.includes(currentPass()) && %s`, links[p.title].url, p.shows))
 	}
 	b.look("demo-ops")
 }
@@ -221,8 +250,10 @@ func (b *browser) frontPage(w *world, links demoLinks) {
 	for text, title := range map[string]string{"parent's phone": "green phone", "red phone": "red phone", "office": "office", "the operations page": "ops"} {
 		b.holds("the front page leads to "+title, fmt.Sprintf(`Array.from(document.links).find((a) => a.text === %q).href === %q`, text, links[title].url))
 	}
+	b.holds("it opens with the architecture and five things to try", `document.querySelector("main img").naturalWidth > 0 &&
+		document.querySelectorAll("div[lang=en] .tries li").length === 5`)
 	b.look("demo-front")
 	b.tap("中文")
-	b.sees("从采样到亮码")
+	b.sees("五个实验")
 	b.look("demo-front-zh")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
@@ -22,8 +23,9 @@ const provinceName = "demo"
 // Command is `qianma demo`.
 type Command struct {
 	Data      string        `help:"Data directory of the demo: a new one, or that of an earlier demo." default:"./data-demo" placeholder:"DIR" type:"path"`
-	Access    string        `help:"observe lets everybody in; with enforce the links carry access tokens. A new demo observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
+	Access    string        `help:"observe refuses nobody; with enforce, everybody needs their link, and decisions need the approver. A new demo observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
 	Neighbour string        `help:"Start a second province in this directory, as a peer with two travellers." placeholder:"DIR" type:"path"`
+	Links     bool          `help:"Print what the demo holds and every link, as when the output is not a terminal."`
 	Wait      time.Duration `help:"How long starting and filling the province may take." default:"5m"`
 }
 
@@ -53,24 +55,25 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		}
 		all = append(all, peer)
 	}
-	if err := fill(ctx, out, s, st, all); err != nil {
+	details := out
+	if out.TTY && !c.Links { // the links are hundreds of characters long, and the front page has them all
+		details = term.New(io.Discard, out.Err)
+		out.Println("sending a week of an outbreak: 3,000 people, their tests, and the office's decisions")
+	}
+	if err := fill(ctx, details, s, st, all); err != nil {
 		return err
 	}
-	return c.printGuide(ctx, out, s, all, plan.Access == string(access.Enforce))
+	return c.printGuide(ctx, out, details, s, all, plan.Access == string(access.Enforce))
 }
 
-// printGuide prints the demo's links and instructions, and writes its front page.
-func (c *Command) printGuide(ctx context.Context, out *term.Output, s *session, all []part, enforced bool) error {
-	front := &frontPage{GuestTube: guestTube, Enforced: enforced, Program: os.Args[0], Data: c.Data}
-	if err := printLinks(ctx, out, s, all, front); err != nil {
+// printGuide writes the demo's front page. It prints the links to details, and the way on to out.
+func (c *Command) printGuide(ctx context.Context, out, details *term.Output, s *session, all []part, enforced bool) error {
+	front := &frontPage{GuestTube: guestTube, Enforced: enforced, Program: program(), Data: c.Data}
+	if err := printLinks(ctx, details, s, all, front); err != nil {
 		return err
 	}
-	printNotes(ctx, out, s, all)
-	if enforced {
-		out.Println("passes  end after an hour at the earliest; run the demo again for new links")
-	} else {
-		out.Println("passes  the trip card and visits need the green phone's, which lasts an hour; searches need --access enforce, or qianma search")
-	}
+	printNotes(ctx, details, s, all)
+	out.Println("links   sign in for an hour; run the demo again to renew them, with --links to print them")
 	out.Printf("look    %[1]s status --data %[2]s\nstop    %[1]s down --data %[2]s\nanew    stop it, remove that directory, and run the demo again\n", os.Args[0], c.Data)
 	front.Poster, _ = s.innPosterLink(ctx) // noteVisits has already reported any error
 	address, err := front.write()

@@ -3,18 +3,33 @@ package demo
 import (
 	"bytes"
 	_ "embed"
+	"encoding/base64"
 	"html/template"
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
 //go:embed frontpage.html
 var frontPageHTML string
 
-// frontPage offers the demo's roles and stories. It is a file in the data directory, and no
-// route, because its links carry passes.
+// overviewSVG is a copy of docs/overview.svg.
+//
+//go:embed overview.svg
+var overviewSVG string
+
+var chineseOverview = strings.NewReplacer(
+	">nucleic<", ">核酸检测<", ">vaccine<", ">疫苗<", ">middle store<", ">中间库<", ">display<", ">亮码<", ">code server<", ">亮码服务器<",
+	">circuit breaker<", ">熔断器<", ">carrier unicom<", ">联通机房<", ">carrier mobile<", ">移动机房<",
+	">facts flow both ways; each carrier serves alone<", ">数据双向同步，每个机房都能独立服务<",
+	">writes<", ">写入<", ">testing sites,<", ">采样点、<", ">labs, clinics<", ">检测和接种机构<",
+	">reads<", ">读取<", ">phones, gates,<", ">手机、查验点、<", ">officers<", ">疾控专班<",
+)
+
+// frontPage offers the design's five experiments, and the demo's stories and roles.
+// It is a file in the data directory, and no route, because its links carry passes.
 type frontPage struct {
 	Roles     []role
 	Poster    string // the link on the inn's poster
@@ -28,7 +43,7 @@ type frontPage struct {
 type role struct{ Title, Hint, ChineseHint, URL string }
 
 var chineseTitles = strings.NewReplacer(
-	"green ", "绿码", "yellow ", "黄码", "orange ", "橙码", "red ", "红码", "phone", "手机", "family", "一家三口", "booth", "采样点", "lab", "检测机构",
+	"green ", "绿码", "yellow ", "黄码", "orange ", "橙码", "red ", "红码", "phone", "手机", "family", "一家三口", "booth", "采样点", "upload", "上传表格", "lab", "检测机构",
 	"office", "疾控专班", "colleague", "专班同事", "approver", "审批人", "operator", "管理员", "gate", "查验点", "ops", "运维",
 )
 
@@ -45,10 +60,44 @@ func (p *frontPage) URL(title string) string {
 	return p.Roles[0].URL
 }
 
+// Overview returns the picture of the architecture, in English or Chinese, as a URL.
+func (*frontPage) Overview(chinese bool) template.URL {
+	picture := overviewSVG
+	if chinese {
+		picture = chineseOverview.Replace(picture)
+	}
+	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(picture)))
+}
+
+// Command returns a command line that acts on the demo.
+func (p *frontPage) Command(args string) string {
+	return quote(p.Program) + " " + args + " --data " + quote(p.Data)
+}
+
+// Tour returns the command line of the tour, which has a province of its own.
+func (p *frontPage) Tour() string { return quote(p.Program) + " tour" }
+
+var plainWord = regexp.MustCompile(`^[\w./-]+$`)
+
+// quote makes one word for a shell.
+func quote(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// program returns a name of this program that works in any directory.
+func program() string {
+	if path, err := filepath.Abs(os.Args[0]); err == nil && strings.Contains(os.Args[0], "/") {
+		return path
+	}
+	return os.Args[0]
+}
+
 // write stores the page and returns its address.
 func (p *frontPage) write() (string, error) {
-	quote := func(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
-	page, err := template.New("").Funcs(template.FuncMap{"quote": quote}).Parse(frontPageHTML)
+	page, err := template.New("").Parse(frontPageHTML)
 	if err != nil {
 		return "", err
 	}

@@ -57,6 +57,7 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 		displays = append(displays, s.base.Endpoints[carrier]["display"]...)
 	}
 	used := map[string]int{}
+	passes := map[string]string{} // one for each user, however many pages they have
 	out.Println("")
 	for _, l := range allLinks(s.week, parts) {
 		url := displays[used[l.page]%len(displays)] + l.page
@@ -70,12 +71,17 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 		if l.showsFamily {
 			url += "&person=" + strings.Join(l.as.Persons[1:], "&person=")
 		}
-		if front.Enforced || slices.Contains(l.family, s.parent) { // a trip card is shown to no one else
+		holder := l.as.Principal + strings.Join(l.as.Persons, "")
+		if passes[holder] == "" {
 			pass, err := s.pass(l.as)
 			if err != nil {
 				return err
 			}
-			url += "#pass=" + pass
+			passes[holder] = pass
+		}
+		url += "#pass=" + passes[holder]
+		if l.showsFamily {
+			url += "&tails=" + l.tails()
 		}
 		out.Printf("%s: %s\n  %s\n", out.Paint(term.Bold, l.title), l.hint, url)
 		front.Roles = append(front.Roles, role{l.title, l.hint, l.chinese, url})
@@ -108,4 +114,13 @@ func (l *link) resolve(ctx context.Context, s *session) error {
 		l.title = codes[0].Colour + " " + l.title
 	}
 	return err
+}
+
+// tails lists the last four characters of the family's documents.
+func (l *link) tails() string {
+	var tails []string
+	for _, p := range l.family {
+		tails = append(tails, p.document.Number[len(p.document.Number)-4:])
+	}
+	return strings.Join(tails, ",")
 }

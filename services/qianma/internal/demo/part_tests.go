@@ -28,6 +28,7 @@ var testsPart = part{
 		return []link{
 			phoneLink("somebody in the pool that waits for its retests", "阳性混管中的一人，正在等复核结果", w.lastPool[0]),
 			{title: "booth", hint: "site " + at.id + ", any operator", chinese: at.name + "，工号任填", page: "/booth", as: at.booth()},
+			{title: "upload", hint: "the same site sends a spreadsheet; the page has a template", chinese: "同一采样点上传表格，页面上有模板", page: "/upload", as: at.booth()},
 			{title: "lab", hint: at.lab + ", which owes the results of those retests", chinese: "混管复核的结果还没有上报", page: "/lab", as: at.laboratory()},
 		}
 	},
