@@ -207,7 +207,7 @@ ci: ## all that CI runs; STAGES='unit race' runs only those
 	@RACE='$(RACE_CI)' .ci/stages $(STAGES)
 
 # Every suite that CI omits or shortens. TestEveryTestHasATarget fails if a test is in none.
-RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-bookings restore-erased \
+RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange years places system-demo system-bookings restore-erased \
         alert-drills model model-years model-faults sim-ci sim sim-bookings race fuzz drills tour-faults rehearsal libraries try-arm64 package six-hosts two-clouds guest upgrade-hosts
 .PHONY: release-check
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
@@ -237,11 +237,11 @@ bin/tools/%/govulncheck:
 	GOBIN=$(CURDIR)/$(@D) go install golang.org/x/vuln/cmd/govulncheck@$*
 
 .PHONY: vulncheck
-vulncheck: $(GOVULNCHECK) ## known vulnerabilities that the code can reach; needs the database at VULNDB
+vulncheck: $(GOVULNCHECK) build ## known vulnerabilities in the code that the programs link; needs the database at VULNDB
 	@about=$$(timeout 60 $< -db '$(VULNDB)' -version 2>&1); grep -q '^DB updated' <<<"$$about" || { echo "$$about"; \
 	  echo 'vulncheck: NOTHING WAS CHECKED, because the vulnerability database $(VULNDB) cannot be read.'; \
 	  echo '  what to do: run this on a machine that reaches it, or set VULNDB to a mirror or to file:///PATH of a copy'; exit 1; } >&2
-	$(TOOL_ENV) $< -db '$(VULNDB)' $(PACKAGES)
+	@failed=0; for program in $(BINARIES) $(notdir $(UPLOADER)); do echo "== $$program"; $< -db '$(VULNDB)' -mode binary bin/$$program || failed=1; done; exit $$failed
 
 .PHONY: generate
 generate: pages ## write the Go code of the contracts from their .proto files, and the pages' bundles
@@ -332,7 +332,7 @@ compare-data: build ## data that BASE stored opens in this build, and gives the 
 
 # One rule runs the system tests and benchmarks that have a target of their own.
 # SYSTEM_ARGS are a target's arguments of `go test`, and SYSTEM_ENV is its environment.
-SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves system-bookings exchange places restore-erased \
+SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves system-demo system-bookings exchange places restore-erased \
         bench-travel bench-exchange bench-pages bench-webhook bench-years bench-scale
 .PHONY: $(SYSTEM_TARGETS)
 $(SYSTEM_TARGETS):
@@ -368,6 +368,9 @@ two-clouds: SYSTEM_ENV = QIANMA_CLOUDS=1
 
 moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
 moves: SYSTEM_ARGS = -run '^TestMoves'
+
+system-demo: build ## the links and stories of a demo that only observes access
+system-demo: SYSTEM_ARGS = -run '^TestDemoThatObserves$$'
 
 system-bookings: build ## bookings on a province, until they have left every file, and after a restore
 system-bookings: SYSTEM_ARGS = -run '^TestAppointments$$'
