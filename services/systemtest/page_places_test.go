@@ -143,7 +143,11 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	listed := `refresh().then(() => current().last.answer.reasons.some((r) => r.code === "spacetime" && r.level !== "green") === %t)`
 	b.open(home)
 	b.holds("the code brings the notice", `refresh().then(() => Boolean($("todo").querySelector("[data-step=found]")))`)
-	b.holds("the parent is told, and not yet listed", `$("news").textContent.includes("A search by") && `+fmt.Sprintf(listed, false))
+	b.holds("a guard cannot read the notice", `$("news").innerText.includes("important message") && !$("news").innerText.includes("A search by")`)
+	b.glance("phone-notice-folded")
+	b.press("#news summary")
+	b.holds("the parent is told, and not yet listed", `$("news").innerText.includes("A search by") && `+fmt.Sprintf(listed, false))
+	b.glance("phone-notice-read")
 	b.open(links["approver"].url)
 	b.review("Contacts from a search")
 	b.holds("the rows link to the search, and do not show its id", fmt.Sprintf(`$("proposedRows").querySelector('a[href="#searches/%s"]') &&
@@ -199,6 +203,7 @@ func (b *browser) familyScan(w *world, links demoLinks) {
 	b.holdPhone()
 	b.beforeEachPage(`Object.defineProperty(navigator, "mediaDevices", { value: undefined })`) // as in an old web view
 	b.open(links["family"].url)
+	grandmother := links["family"].url[len(links["family"].url)-4:] // the last of the tails; she has no name
 	b.press("#picture:not([hidden])")
 	b.holds("the QR code is enlarged", `$("qr").width > 330`)
 	b.glance("phone-enlarged")
@@ -209,11 +214,11 @@ func (b *browser) familyScan(w *world, links demoLinks) {
 	b.run(`const given = new DataTransfer(), png = atob(drawQR(%q).split(",")[1]);
 		given.items.add(new File([Uint8Array.from(png, (c) => c.charCodeAt(0))], "poster.png", { type: "image/png" }));
 		Object.assign($("photo"), { files: given.files }).dispatchEvent(new Event("change"))`, poster)
-	b.tap("2 came along", "3 came along", "I am here")
-	b.sees("The highest risk among 3 people", "Red", "Green", "Test expired", "1 without a valid negative test")
+	b.tap("陈** came along", "…"+grandmother+" came along", "I am here")
+	b.sees("The highest risk among 3 people", "Red", "Green", "Test expired", "1 without a valid negative test", "ID ending in "+grandmother)
 	b.holds("the screen is red", `getComputedStyle($("scanned")).backgroundColor === "rgb(196, 18, 31)"`)
 	b.look("phone-scanned-family")
-	b.goTo("3")
+	b.goTo("…" + grandmother)
 	b.holds("the grandmother is asked to apply", `$("todo").querySelector("[data-step=apply] button")`)
 	b.look("phone-not-applied")
 }

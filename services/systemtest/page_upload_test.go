@@ -86,6 +86,7 @@ func (b *browser) upload(w *world) {
 	b.run(answerAsTwoShards)
 	click("sendSwabs")
 	shows("resultSum", "已上报： 新记录 1 条，已有 0 条，需修改 0 条，不上报 1 条")
+	shows("resultFaults", "UP-0003 · 乙")
 	b.holds("the results are not called unread", `!$("upload").textContent.includes("“检测结果”一列没有读")`)
 	b.holds("the swabs are at both carriers", `($("sendSwabs")?.click(), $("swabSum").dataset.tone === "good")`)
 	b.look("upload-sent")

@@ -99,6 +99,8 @@
 //   - A refused token: the page shows the sign-in form and keeps retrying. A gate gives no verdict, and a
 //     booth keeps its unsent rows.
 //   - A link such as `/office#pass=PASS`: signs staff in without a key, until that token expires.
+//   - A link such as `/?person=A&person=B#pass=PASS&tails=0021,004X`: opens a family. The last four characters of
+//     their documents tell apart those who have no name.
 //   - `/plain`: signs in only with a sign-in code, and takes no application. Its session is a cookie of one
 //     address.
 //   - `public` in `provider.json`: users must begin at that address. Without the field, they return to

@@ -283,11 +283,14 @@ func (s *surveyor) askAboutTexts() {
 	}
 }
 
+// roleLabels name the fields that some kinds of file recognise by no Chinese header.
+var roleLabels = map[string]string{"revision": "版本号"}
+
 func rolesOf(kind *schema.Kind) []profile.Choice {
 	roles := []profile.Choice{{Value: profile.Descriptive, Label: "仅作说明，不读取"}, {Value: profile.Watched, Label: "逐项确认其内容"}, {Value: profile.Auto, Label: "自动识别"}}
 	for i := range kind.Columns {
 		if c := &kind.Columns[i]; c.Field != schema.Dropped {
-			roles = append(roles, profile.Choice{Value: c.Field, Label: c.Chinese()})
+			roles = append(roles, profile.Choice{Value: c.Field, Label: cmp.Or(roleLabels[c.Field], c.Chinese())})
 		}
 	}
 	if carriesContacts(kind) {

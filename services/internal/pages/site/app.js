@@ -12,6 +12,7 @@ let linkedPoster = signIn.link.get("poster"); // that has opened the page
 let asks = 0;
 let paceAsked = (s) => s;  // the screen of areas shortens it near one
 const answeredAsk = {};    // by person: an answer to an earlier question is out of date
+const namesAsked = {};     // by person
 const typedDocuments = {}; // by person, for the application; never stored
 
 const current = () => people[at];
@@ -28,7 +29,9 @@ function take() {
   store.set("person", null);
   store.set("last", null);
   const linked = new URLSearchParams(location.search).getAll("person");
-  for (const person of linked.concat(linked.slice(0, 1))) include({ person }); // the first is shown
+  const tails = (signIn.link.get("tails") || "").split(",");
+  linked.forEach((person, i) => { include(/^\w{4}$/.test(tails[i] || "") ? { person, tail: tails[i] } : { person }); });
+  if (linked.length) include({ person: linked[0] }); // the first is shown
 }
 
 // include makes somebody the person who is shown.
@@ -177,7 +180,11 @@ const untilNextRefresh = () => { /* which tries again */ };
 
 // followUp fetches what an answer shows to be missing or changed. For most people that is nothing.
 function followUp(p) {
-  if (p.applied !== false && !busyFor()) learnName(p).catch(untilNextRefresh);
+  for (const member of people.filter((other) => other === p || !namesAsked[other.person])) { // the others' buttons need their names
+    if (member.applied === false || busyFor()) continue;
+    namesAsked[member.person] = true;
+    learnName(member).catch(untilNextRefresh);
+  }
   if (window.readAppeals) for (const read of [readAppeals, readHelp]) read(p).catch(untilNextRefresh);
 }
 

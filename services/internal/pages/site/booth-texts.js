@@ -2,6 +2,7 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
+  toUpload: "已有表格？上传采样登记或接种记录",
   booth: "采样", site: "采样点编号", operator: "工号", begin: "开始", change: "更改", boothViews: { swabs: "采样登记", tubes: "今日试管", doses: "接种登记", bookings: "预约排队" },
   queueTitle: "现在要排多久", queueHint: "有变化时点一下，至少每半小时一次。", waitOf: (m) => m ? `${m} 分钟` : "不用排队", queueShown: (m, t) => `已报告：${m} 分钟（${t}）`, queueNotShown: "居民看到的是“排队情况不详”",
   queueNotSent: "没有收到答复，请稍后再点", bookedToday: (n) => `今日预约 ${n} 人`, bookedHint: "与手机上的时间和号码核对。没有预约的照常采样。", bookedStale: "可能还有预约没有到达", nobodyBooked: "今天没有预约",
@@ -59,6 +60,7 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
+  toUpload: "Have a spreadsheet? Upload swabs or doses",
   booth: "Booth", site: "Site", operator: "Staff number", begin: "Begin", change: "Change", boothViews: { swabs: "Swabs", tubes: "Today's tubes", doses: "Doses", bookings: "Bookings" },
   queueTitle: "How long is the wait?", queueHint: "Press when it changes, and at least every half hour.", waitOf: (m) => m ? `${m} min` : "No queue", queueShown: (m, t) => `Reported ${m} min (${t})`,
   queueNotShown: "Phones say “Queue unknown”", queueNotSent: "No answer came. Press again later", bookedToday: (n) => `${n} booked today`,

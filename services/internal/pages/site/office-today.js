@@ -33,10 +33,18 @@ function todayFigures(unknown) {
   ]);
 }
 
+let smallCount; // asked for once: the count of a territory that fits into one part, else null
+
 // todayCurves come when they are read: no call waits for them, and Figures says if they cannot be.
+// The history begins when a display first runs. In its first hours the swabs' own days say more.
 function todayCurves() {
   const place = ui.el("div");
-  usualHistory().then((history) => ui.put(place, history.rows.length > 1 && curves(history, ["restrictedCurve", "testedCurve"])), () => {});
+  usualHistory().then(async (history) => {
+    if (history.period === "hour") smallCount = smallCount || countEverybody(false, () => {}).catch(() => null);
+    const count = history.period === "hour" && await smallCount;
+    if (count && Object.keys(count.days).length) ui.put(place, dayCharts(count.days));
+    else ui.put(place, history.rows.length > 1 && curves(history, ["restrictedCurve", "testedCurve"]));
+  }, () => {});
   return place;
 }
 

@@ -115,12 +115,25 @@ function Notice({ person }: PersonProps) {
     keep();
     show();
   };
-  return (
-    <div id="news" class="notice with-button" role="alert">
+  const content = (
+    <>
       <span>{spoken(step.text)}</span>
       <button type="button" onClick={acknowledge}>
         {t.gotIt}
       </button>
+    </>
+  );
+  // Guards see this screen, so the words about a contact stay folded until the person asks for them.
+  return step.code === "found" ? (
+    <details id="news" key={person.person} class="notice personal">
+      <summary>
+        <span role="alert">{t.personalNotice}</span>
+      </summary>
+      <div class="with-button">{content}</div>
+    </details>
+  ) : (
+    <div id="news" class="notice with-button" role="alert">
+      {content}
     </div>
   );
 }

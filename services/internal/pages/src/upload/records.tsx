@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "./action";
-import { type FileRow, type Part, pairingOf, type RecordKind, type Report, submitRecords } from "./api";
+import { type FileRow, type ParsedFile, type Part, pairingOf, type RecordKind, type Report, submitRecords } from "./api";
 import { classic } from "./classic";
 import { Table } from "./table";
 import { t } from "./texts";
@@ -89,14 +89,23 @@ function Outcome({ kind, file, name, report, sent }: Part<RecordKind> & { name: 
       )}
       <Table
         id={`${ID_PREFIXES[kind]}Faults`}
-        head={[t.line, t.state, t.cause]}
+        head={[t.line, t.record, t.state, t.cause]}
         rows={listed
           .slice(0, SHOWN)
-          .map((r, key) => ({ key, cells: [`${r.sheet ?? ""} ${r.line}`, r.state, classic.faultOf(r)] }))}
+          .map((r, key) => ({ key, cells: [`${r.sheet ?? ""} ${r.line}`, tubeAndName(file, r), r.state, classic.faultOf(r)] }))}
       />
       {listed.length > SHOWN && <p class="hint">{t.moreRows(listed.length - SHOWN)}</p>}
     </div>
   );
+}
+
+/** The cells by which a clerk knows a row. A rejected row has no fields, so they are found by their columns. */
+function tubeAndName({ header, survey }: ParsedFile, { cells }: FileRow): string {
+  const identifies = (column: string) => {
+    const role = survey?.questions.find(({ id }) => id === column)?.answer;
+    return role === "tube" || role === "name" || (role === "auto" && /姓名|name/i.test(column));
+  };
+  return cells.filter((cell, i) => cell && i < header.length && identifies(header[i])).join(" · ");
 }
 
 /** The rows as a file that can be corrected and uploaded again. Their fix keeps what holds them back. */

@@ -221,7 +221,7 @@ func (s *console) printPages(r control.Report) {
 		return
 	}
 	var rows [][]string
-	for _, page := range [][2]string{{"a person with a phone", ""}, {"a testing site", "booth"}, {"a lab", "lab"}, {"whoever checks codes", "gate"}, {"disease control", "office"}, {"an operator", "ops"}} {
+	for _, page := range [][2]string{{"a person with a phone", ""}, {"a testing site", "booth"}, {"a site with a spreadsheet", "upload"}, {"a lab", "lab"}, {"whoever checks codes", "gate"}, {"disease control", "office"}, {"an operator", "ops"}} {
 		rows = append(rows, []string{page[0], "http://" + r.Processes[i].HTTP + "/" + page[1]})
 	}
 	s.out.Println("")
