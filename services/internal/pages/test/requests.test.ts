@@ -67,7 +67,7 @@ const STORED_ROWS = `[
 ]`;
 
 test("a booth sends its stored rows under their old keys, and confirms stored receipts", async () => {
-  const { run, requests } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const { run, requests } = openPage("client.js", "share.js", "queue.js", "booth-batches.js", "booth-receipts.js");
   const common = `{ subsystem: "nucleic", path: "/v1/registrations", due: 1662336000000, tried: true }`;
   await run(`queue.entries = ${STORED_ROWS}.map((row) => Object.assign(row, ${common})); queue.pump()`);
   const sent = requests.map(({ key, body }) => `${key}: ${body?.match(/p_\d/g)}`);
@@ -78,7 +78,7 @@ test("a booth sends its stored rows under their old keys, and confirms stored re
 
 // TestABoothsKeyIsInItsTubesShard checks the same endings against the server's hash.
 test("a tube's key ends with the hash that chooses the tube's shard", async () => {
-  const { run, requests } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const { run, requests } = openPage("client.js", "share.js", "queue.js", "booth-batches.js", "booth-receipts.js");
   const send = (tube: string) => run(`sendBatch([{ id: "1", state: "here", body: { tube: "${tube}" } }])`);
   await send("TUBE1");
   await send("GY00000006");
@@ -90,7 +90,7 @@ test("a tube's key ends with the hash that chooses the tube's shard", async () =
 });
 
 test("a booth that is refused for overload sends no more requests than usual", async () => {
-  const { run, requests, clock } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const { run, requests, clock } = openPage("client.js", "share.js", "queue.js", "booth-batches.js", "booth-receipts.js");
   run(`const KEPT_ANYWAY = [], working = ask, refusedAt = [];
     Math.random = () => 0.5;
     queue.failures = 5; // an earlier outage does not lengthen the first wait
