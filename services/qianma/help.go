@@ -73,6 +73,7 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 
 // firstCommands are those that a newcomer needs, in the order of need.
 var firstCommands = []struct{ name, purpose string }{
+	{"tour", "See the whole design in three minutes: load, failures, recovery"},
 	{"demo", "Start a province with sample data, and a link for each kind of user"},
 	{"up", "Start an empty province on this machine"},
 	{"down", "Stop a province"},
