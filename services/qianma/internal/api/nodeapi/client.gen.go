@@ -507,6 +507,9 @@ type ShowMonitorResponse struct {
 		// Latency The number of requests in each bucket of latency_bounds, followed by the number above the last bound.
 		Latency []int `json:"latency,omitzero"`
 
+		// Metrics A few metrics by name: the growth of a counter, the greatest series of a gauge, and the growth of a histogram's NAME_sum and NAME_count.
+		Metrics map[string]float64 `json:"metrics,omitzero"`
+
 		// Refused The number of 429 responses.
 		Refused  int `json:"refused,omitzero"`
 		Requests int `json:"requests,omitzero"`
@@ -526,6 +529,13 @@ func ShowMonitor(params ShowMonitorParams) Operation[ShowMonitorResponse] {
 // ShowStatusResponse is the response of ShowStatus.
 type ShowStatusResponse struct {
 	Carrier string `json:"carrier"`
+
+	// Exercises The drill and the load run that are under way, if any.
+	Exercises []struct {
+		Kind  string `json:"kind"`
+		Name  string `json:"name"`
+		Since string `json:"since"`
+	} `json:"exercises,omitzero"`
 	Process string `json:"process"`
 	Version string `json:"version"`
 }
