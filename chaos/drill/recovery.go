@@ -51,9 +51,9 @@ func slowest(requests []traffic.Try, from, to time.Duration) (longest time.Durat
 // suffered reports whether a request failed in the end, or was slow.
 func suffered(t *traffic.Try) bool { return !t.OK() || t.Took > slow }
 
-// recovery is the time from a fault until the end of the trouble that followed it. The trouble is the
-// requests that the fault made try again, and those that suffered, up to the first calm. A
-// slow request long after that, as when a carrier returns, does not prolong the failover.
+// recovery is the time from a fault until the end of the last request that the fault interrupted, or that
+// suffered. It stops at the first gap of calmFor between such requests, so a slow request long after
+// that, as when a carrier returns, does not prolong the failover.
 func recovery(requests []traffic.Try, onset, injected, undoing time.Duration) time.Duration {
 	recovered, calmAt := onset, undoing+calmFor
 	for i := range requests {

@@ -27,7 +27,7 @@ type Promise struct {
 	Limit    string `json:"limit"`
 	Passed   bool   `json:"passed"`
 
-	ofData bool // its failure is no matter of speed
+	ofData bool // the promise is about data, so its failure gives the verdict Broken
 }
 
 // Result is a finished tour.
@@ -97,7 +97,7 @@ func finding(r *report.Report, name string) check.Finding {
 	return check.Finding{}
 }
 
-// nearlyAll is false of nothing.
+// nearlyAll reports whether part is at least inTimeShare of whole. It returns false if whole is 0.
 func nearlyAll(part, whole int) bool { return whole > 0 && float64(part) >= inTimeShare*float64(whole) }
 
 func within(ms, limit float64) bool { return ms >= 0 && ms <= limit }
@@ -134,7 +134,7 @@ func carrierReturns(f report.Fault) Promise {
 	return p
 }
 
-// codesGoOn also bounds the median: a code that waits for nucleic until a short timeout is no outlier.
+// codesGoOn also limits the median. If every code waited for nucleic until a short timeout, the p99 would still pass.
 func codesGoOn(f report.Fault) Promise {
 	c := f.During.Codes
 	p := Promise{ID: "isolation", Says: "Codes do not wait for testing", Limit: "99% in " + console.Millis(codeP99MaxMS),
