@@ -528,6 +528,7 @@ func (b *browser) county(w *world) {
 	o.be("zhou")
 	o.voidResult()
 	o.mendSwab()
+	o.recordRecovery(o.moveMistypedSwab())
 	o.joinAndPart(listed)
 	o.joinStranger()
 }
@@ -565,6 +566,44 @@ func (o officePage) voidResult() {
 	o.approveInCounty("contaminated", `Array.from(document.querySelectorAll(".by-swab [data-colour]"), (tag) => tag.dataset.colour).join() === "red,green" &&
 		$("proposedRows").textContent.includes(ui.t("swabTaken", ""))`)
 	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]")`)
+}
+
+// reportPositive swabs somebody into a single tube at the county's site, and reports it positive.
+func (o officePage) reportPositive(tube string, d document) {
+	now := time.Now().UTC().Format(time.RFC3339Nano)
+	swab := map[string]any{"tube": tube, "pool": 1, "site": "gym-7", "sampled_at": now, "document": d.json(), "name": "王示例", "phone": "19900000009"}
+	o.w.post("unicom-nucleic-1", "/v1/registrations", swab, new(any))
+	o.w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": tube, "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, new(any))
+}
+
+// moveMistypedSwab moves a positive swab from its task, and returns the person whom it reaches.
+func (o officePage) moveMistypedSwab() document {
+	right := newResident()
+	wrong := right
+	if wrong.number = right.number[:17] + "0"; wrong == right {
+		wrong.number = right.number[:17] + "1"
+	}
+	o.reportPositive("COUNTY-TYPO", wrong)
+	eventually(o.t, "the mistyped number has a task", func() bool {
+		return eval[bool](o.browser, `read("/v1/tasks", { tube: "COUNTY-TYPO" }).then((page) => page.tasks.length === 1)`)
+	})
+	o.takeUp("positive", "COUNTY-TYPO")
+	o.holds("the task warns of the number", `document.querySelector("#task .tag[data-tone=bad]")`)
+	o.look("office-mistyped")
+	o.decide("#moveSwab", "awaits", right.number)
+	o.approveInCounty("COUNTY-TYPO", `$("proposedRows").textContent.includes("***`+right.number[14:]+`")`)
+	o.findPerson(right.number, `document.querySelector("#shown [data-colour=red]")`)
+	return right
+}
+
+// recordRecovery frees a case who has a second positive swab, with one decision.
+func (o officePage) recordRecovery(patient document) {
+	o.reportPositive("COUNTY-AGAIN", patient)
+	o.findPerson(patient.number, `["COUNTY-TYPO", "COUNTY-AGAIN"].every((tube) => $("held")?.textContent.includes(tube)) && $("held").querySelectorAll("form").length === 1`)
+	o.look("office-recovery")
+	o.decide("#held form", "awaits", "discharge paper 14")
+	o.approveInCounty("discharge paper 14", "true")
+	o.findPerson(patient.number, `document.querySelector("#shown [data-colour=green]") && !$("held")`)
 }
 
 // mendSwab gives a positive swab to whose it is, and then voids it there.
