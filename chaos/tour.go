@@ -84,6 +84,11 @@ func (c *Tour) play(ctx context.Context, n *narrator, stderr io.Writer) (*tour.R
 	if err := os.MkdirAll(c.Report, 0o755); err != nil {
 		return nil, err
 	}
+	for _, name := range []string{tour.PageFile, tour.PictureFile, tour.ResultFile} { // an aborted tour must not leave an earlier verdict
+		if err := os.RemoveAll(filepath.Join(c.Report, name)); err != nil {
+			return nil, err
+		}
+	}
 	n.say("The tour takes three minutes, on a temporary province. Ctrl-C cleans up.")
 	defer context.AfterFunc(ctx, func() { n.say("Interrupted: cleaning up.") })()
 	rate, speed, err := c.chooseRate(ctx, n)

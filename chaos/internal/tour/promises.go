@@ -12,6 +12,7 @@ import (
 // The limits of the promises. They leave a margin on two cores that carry both carriers and the load.
 const (
 	inTimeShare   = .99
+	outageShare   = .9 // of a fault's requests are in time, although those of its first seconds may be late
 	failoverMaxMS = 3000
 	catchUpMaxMS  = 60_000
 	agedMaxMS     = 3000
@@ -119,10 +120,20 @@ func (s Script) rate(p report.Period) Promise {
 
 func failover(f report.Fault) Promise {
 	tests, codes := f.During.Tests, f.During.Codes
-	return Promise{ID: "failover", Says: "The other carrier takes over",
+	p := Promise{ID: "failover", Says: "The other carrier takes over",
 		Measured: fmt.Sprintf("in %s, %s failed", console.Millis(f.RecoveredMS), console.Count(tests.Asked-tests.Answered+codes.Asked-codes.Answered)),
 		Limit:    "within " + console.Millis(failoverMaxMS),
 		Passed:   within(f.RecoveredMS, failoverMaxMS) && nearlyAll(tests.Answered, tests.Asked) && nearlyAll(codes.Answered, codes.Asked)}
+	return p.unlessStalled(tests).unlessStalled(codes)
+}
+
+// unlessStalled fails a promise if requests were answered only after an outage. Booths retry for a minute, so
+// their answers alone would not show it.
+func (p Promise) unlessStalled(a report.Answers) Promise {
+	if p.Passed && float64(a.InTime) < outageShare*float64(a.Asked) {
+		p.Measured, p.Limit, p.Passed = percent(a.InTime, a.Asked)+" in time", "90% in "+console.Millis(float64(report.InTime.Milliseconds())), false
+	}
+	return p
 }
 
 func carrierReturns(f report.Fault) Promise {
@@ -151,7 +162,7 @@ func codesStateAge(f report.Fault) Promise {
 	c := f.During.Codes
 	return Promise{ID: "age", Says: "Codes outlive the middle stores", Limit: "within " + console.Millis(agedMaxMS),
 		Measured: fmt.Sprintf("%s, aged after %s", percent(c.InTime, c.Asked), console.Millis(f.During.OldAfterMS)),
-		Passed:   nearlyAll(c.InTime, c.Asked) && within(f.During.OldAfterMS, agedMaxMS)}
+		Passed:   nearlyAll(c.InTime, c.Asked) && within(f.During.OldAfterMS, agedMaxMS)}.unlessStalled(f.During.Tests)
 }
 
 func neverStale(r *report.Report) Promise {

@@ -62,6 +62,8 @@ func TestEachFaultFailsItsPromiseAndNoOther(t *testing.T) {
 		"few tests were sent":    {func(r *report.Report) { r.Steady.Tests.Asked, r.Steady.Tests.InTime = 12, 12 }, "rate", report.Missed},
 		"a slow failover":        {func(r *report.Report) { r.Faults[0].RecoveredMS = 3100 }, "failover", report.Missed},
 		"half of the codes fail": {func(r *report.Report) { r.Faults[0].During.Codes.Answered = 2000 }, "failover", report.Missed},
+		"the survivor stalls":    {func(r *report.Report) { r.Faults[0].During.Tests.InTime = 7000 }, "failover", report.Missed},
+		"tests need the stores":  {func(r *report.Report) { r.Faults[2].During.Tests.InTime = 7000 }, "age", report.Missed},
 		"no return":              {func(r *report.Report) { r.Faults[0].CaughtUp = 0 }, "return", report.Missed},
 		"codes hang":             {func(r *report.Report) { r.Faults[1].During.Codes.P99MS = 7900 }, "isolation", report.Missed},
 		"codes fail":             {func(r *report.Report) { r.Faults[1].During.Codes.P99MS = -1 }, "isolation", report.Missed},
