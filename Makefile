@@ -476,7 +476,7 @@ model-years: ## SEEDS (100) histories with sweeps, wrong clocks and erasures, ag
 
 .PHONY: model-faults
 model-faults: ## faults of release 0.2, planted again: the model has to find each
-	@go test $(TESTFLAGS) -run '^TestPlantedFaultsAreFound$$' -count 1 -v -timeout 30m ./chaos/internal/modeltest -args -plants
+	@go test $(TESTFLAGS) -run '^TestPlantedFaultsAreFound$$' -count 1 -v -timeout 30m ./chaos/internal/modeltest ./chaos/internal/privacytest -args -plants
 
 .PHONY: fuzz
 fuzz: ## every fuzz test for FUZZTIME (10s)

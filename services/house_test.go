@@ -24,8 +24,11 @@ const module = "qianma/"
 // strangers never meet in one process.
 var strangers = catalog.OfKind(catalog.Raft)
 
-// modelTest is the one exception: tests that run both carriers in a process. No program links it.
-const modelTest = "chaos/internal/modeltest"
+// The exceptions are tests that run several subsystems in one process. No program links them.
+const (
+	modelTest   = "chaos/internal/modeltest"
+	privacyTest = "chaos/internal/privacytest"
+)
 
 // leaves are formats that anybody may read, because they import nothing of
 // ours; so may every contract, whose name ends in pb.
@@ -40,6 +43,7 @@ var arrows = withStrangers(map[string][]string{
 	"loadtest":              {"cluster", "pb", "services/proxyconf"},
 	"chaos":                 {"cluster", "pb", "loadtest"},
 	modelTest:               {"cluster", "chaos", "nucleic", "vaccine", "middle-store", "display"},
+	privacyTest:             {"cluster", "chaos", "nucleic", "vaccine", "middle-store", "display"},
 	"services":              {"cluster/catalog"},
 	"services/internal":     {"cluster", "vaccine/schedule", "nucleic/nucleicpb"},
 	"services/middlestored": {"cluster", "services/internal", "middle-store"},
@@ -69,7 +73,7 @@ func withStrangers(arrows map[string][]string) map[string][]string {
 
 // folder is the part of the plan that a package belongs to.
 func folder(pkg string) string {
-	if pkg == modelTest {
+	if pkg == modelTest || pkg == privacyTest {
 		return pkg
 	}
 	part := strings.Split(pkg, "/")

@@ -29,6 +29,7 @@ var generators = []struct {
 	{"errors.md", "Error and warning codes", writeCodes},
 	{"headers.md", "Column headers", writeHeaders},
 	{"metrics.md", "Metrics and alert rules", writeMetrics},
+	{"personal-data.md", "Who reads personal data", writePersonalData},
 	{"scenarios.md", "Scenarios", writeScenarios},
 }
 

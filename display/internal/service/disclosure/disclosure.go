@@ -6,8 +6,8 @@
 //   - [ClaimedTask] and [OpenRequest]: the office in charge of an open task.
 //   - [Sender]: an office reading what it sent itself.
 //
-// The checks hold in both access modes. TestNoRouteExposesAResident, in chaos/internal/modeltest, finds a handler
-// that goes around this package.
+// The checks hold in both access modes. TestNoRouteExposesAResident, in chaos/internal/privacytest, finds a
+// handler that goes around this package.
 package disclosure
 
 import (
