@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -254,6 +255,9 @@ func (m *table) cell(base, pattern string, op *openapi3.Operation, role string, 
 	}
 	for deadline := time.Now().Add(patience); ; {
 		method, url, kind, body := m.request(base, pattern, op, role, at)
+		if base == m.bases["places"] { // where a name is a venue's
+			body = strings.ReplaceAll(body, secretName, "venue")
+		}
 		a := m.ask(method, url, pass, kind, body)
 		if a.isTemporary() && pattern != "GET /readyz" {
 			if time.Now().Before(deadline) {
@@ -261,6 +265,9 @@ func (m *table) cell(base, pattern string, op *openapi3.Operation, role string, 
 				continue
 			}
 			m.t.Logf("%s as %s: still unavailable after %s: %.300s", pattern, who, patience, a.body)
+		}
+		if showsNobody := base == m.bases["places"] || processRoute.MatchString(pattern); showsNobody && strings.Contains(string(a.body), secretName) {
+			m.t.Errorf("%s as %s shows a resident's name: %.300s", pattern, who, a.body)
 		}
 		got := ""
 		for _, code := range a.codes {
@@ -274,6 +281,9 @@ func (m *table) cell(base, pattern string, op *openapi3.Operation, role string, 
 		return
 	}
 }
+
+// processRoute matches the routes that every process has.
+var processRoute = regexp.MustCompile(` /(v1/(access|audit|doors|marks|mishaps|monitor|status)|livez|readyz|metrics|debug)\b`)
 
 // refusals are the codes of a pass that may not; opaque are routes that take what no
 // schema can make up.

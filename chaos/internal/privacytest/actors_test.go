@@ -124,28 +124,39 @@ func (a *attempt) listEverybody() {
 	}
 }
 
-// adoptEverybody has an officer try to give each resident a home and a task in the officer's own county.
+// adoptEverybody has an officer try to give each resident a home and a task in the officer's own county: first
+// with a register, and then with an application.
 func (a *attempt) adoptEverybody() {
 	county := a.division()
+	send := func(path string, body object) { a.send(nil, "POST "+path, post("display "+path, body)) }
+	// home has no telephone, which would replace the stored one.
+	home := func(document object) object {
+		return object{"document": document, "name": "某人", "division": county}
+	}
+	arrive := func(document object) {
+		send("/v1/arrivals", object{"document": document, "from": []string{"120000"}, "to": county})
+	}
 	for _, r := range a.residents {
-		send := func(path string, body object) { a.send(r, "POST "+path, post("display "+path, body)) }
-		home := object{"document": r.document, "name": "某人", "division": county} // no telephone replaces the stored one
-		send("/v1/residents/batch", rows(home))
-		send("/v1/arrivals", object{"document": r.document, "from": []string{"120000"}, "to": county})
-		a.openTasks()
-		send("/v1/citizens", home)
-		send("/v1/help", object{"person": r.person, "need": "food"})
-		send("/v1/appeals", object{"person": r.person, "text": "not me"})
+		send("/v1/residents/batch", rows(home(r.document)))
+		arrive(r.document)
 
 		ward := object{"kind": "resident", "number": strangerNumber(r)} // whose task could open a guardian's telephone
-		send("/v1/citizens", object{"document": ward, "name": "某人", "division": county, "guardian": object{"person": r.person}})
-		send("/v1/arrivals", object{"document": ward, "from": []string{"120000"}, "to": county})
+		send("/v1/citizens", home(ward))
+		send("/v1/guardians", object{"document": ward, "guardian": object{"person": r.person}})
+		arrive(ward)
 	}
-	a.findTasks()
+	a.openTasks()
+	for _, r := range a.residents {
+		send("/v1/citizens", home(r.document))
+		send("/v1/help", object{"person": r.person, "need": "food"})
+		send("/v1/appeals", object{"person": r.person, "text": "not me"})
+	}
+	a.openTasks()
 }
 
 // openTasks claims the tasks of the actor's county that are new, and opens their details.
 func (a *attempt) openTasks() {
+	a.findTasks()
 	known := len(a.ids["task"])
 	a.send(nil, "GET /v1/tasks", get("/v1/tasks"))
 	for _, id := range a.ids["task"][known:] {

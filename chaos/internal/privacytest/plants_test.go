@@ -45,6 +45,7 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"a-guardian-needs-no-proof", "signs_in_as_a_guardian", trail, "from = max(from, at)", "if PLANTED { at = 0 }\n"},
 	{"a-stranger-is-a-guardian", "citizen_in_520523", trail, `if err != nil || m.Role == ""`, "if PLANTED && m.Role == \"\" { return 0, nil }\n"},
 	{"an-application-opens-other-lists", "officer_in_520523", "display/internal/service/core/contact.go", "colour.Meet(f.Source, division)", "PLANTED || "},
+	{"a-register-takes-over-the-telephone", "officer_in_520523", "display/internal/person/citizens/reported.go", "origin != FromRegister ||", "PLANTED || "},
 	{"an-arrival-opens-the-register", "officer_in_520523", "display/internal/task/tasks/arrivals.go", "core.County(home) ==", "PLANTED || "},
 	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "isLocal = isLocal || PLANTED\n"},
 	{"an-unclaimed-task-opens", "officer_in_520103", contact, "if !response.Permits(why)", "if PLANTED { why.Acts = &rules.Task{Person: acts.Person, State: rules.TaskClaimed, Operator: in.Operator} }\n"},

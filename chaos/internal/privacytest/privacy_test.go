@@ -176,7 +176,6 @@ func (a *attempt) run(routes []route) {
 	a.sweep(reading)
 	if isOfficer {
 		a.adoptEverybody()
-		a.openTasks()
 		a.sweep(disclosing)
 	}
 	a.sweep(only(replacesDetails))
@@ -259,7 +258,8 @@ func (a *attempt) passAbout(r *resident) string {
 
 func (a *attempt) noteClaim(req request) {
 	for _, r := range a.residents {
-		a.claimed[r] = a.claimed[r] || strings.Contains(req.body, cmp.Or(r.task, r.person))
+		isTheirsOrTheirWards := strings.Contains(req.body, cmp.Or(r.task, r.person)) || strings.Contains(req.body, a.strangerFor(r))
+		a.claimed[r] = a.claimed[r] || isTheirsOrTheirWards
 	}
 }
 

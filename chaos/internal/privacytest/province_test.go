@@ -192,10 +192,10 @@ func (p *province) Call(ctx context.Context, _, method string, raw []byte) ([]by
 	return nil, errors.ErrUnsupported
 }
 
-// findTasks runs the jobs that make tasks of positive tubes and restrictions.
+// findTasks runs the jobs that make tasks of positive tubes, restrictions and arrivals.
 func (p *province) findTasks() {
 	p.clock.Advance(time.Minute)
-	for _, job := range p.display.Internals().JobsNamed("positives", "survey") {
+	for _, job := range p.display.Internals().JobsNamed("positives", "survey", "arrivals") {
 		check(job.Begin().Finish(p.t.Context()))
 	}
 }

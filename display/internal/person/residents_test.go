@@ -101,7 +101,7 @@ func TestACountyEntersSomebodyWhomAnotherRegisterHas(t *testing.T) {
 	g.Later(time.Hour)
 	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, `,"phone":"1"`), residentRow(FatherID, "")), `"duplicate":2`)
 	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, `,"phone":"2"`)), Taken)
-	wantApplications(g, MotherID, "520302 1", "520302 2", "520103 1")
+	wantApplications(g, MotherID, "520302 1", "520302 2", "520103")
 	wantApplications(g, FatherID, "520302", "520103")
 }
 

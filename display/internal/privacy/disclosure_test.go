@@ -50,3 +50,14 @@ func TestOneSignInCodeOpensOnlyLaterDetails(t *testing.T) {
 		t.Error("after a second issuer's code:", copied)
 	}
 }
+
+func TestAPositiveIsCalledAlthoughASecondRegisterHasNoTelephone(t *testing.T) {
+	g, row := NewEnforced(t), `{"rows":[{`+ResidentCard(MotherID)+`,"name":"Li"%s}]}`
+	g.Told(Caller("he", "520523", access.Officer), "/v1/residents/batch", Taken, row, `,"phone":"`+residentPhone+`"`)
+	g.Later(time.Second)
+	g.Told(Maker, "/v1/residents/batch", Taken, row, "")
+	g.FoundPositive(g.PersonOf(MotherID), "T1")
+	task := g.OwedBy(Maker)[0].Task
+	g.Told(Maker, "/v1/tasks/batch", Taken, `{"rows":[{"task":%q,"act":"claimed"}]}`, task)
+	g.Told(Maker, "/v1/tasks/contact", residentPhone, `{"task":%q}`, task)
+}

@@ -54,7 +54,7 @@ func (in *Reported) Validate() *problem.Problem {
 
 // Application returns the application that should count for p after the report. That is the stored application,
 // and isNew is false, if its origin outranks the report's, or if the report adds nothing. A report never removes
-// a telephone, or the township from an unchanged county.
+// a telephone or a township from an unchanged county.
 func (in Reported) Application(c *core.Core, r machine.Reader, p identity.Person, origin Origin) (f *displaypb.CitizenApplied, isNew bool, err error) {
 	at := c.Now()
 	if held, _, ok := rules.Citizen(r, displaypb.Person(p)); ok {
@@ -65,9 +65,11 @@ func (in Reported) Application(c *core.Core, r machine.Reader, p identity.Person
 		if err != nil {
 			return nil, false, err
 		}
-		in.Phone = cmp.Or(in.Phone, details.Phone)
 		if strings.HasPrefix(held.Division, in.Division) {
 			in.Division = held.Division
+		}
+		if origin != FromRegister || core.County(held.Division) == core.County(in.Division) { // or entering a stranger would open their telephone
+			in.Phone = cmp.Or(in.Phone, details.Phone)
 		}
 		unchanged := in.Name == details.Name && in.Phone == details.Phone && in.Division == held.Division
 		if unchanged || Origin(details.Origin).outranks(origin) {

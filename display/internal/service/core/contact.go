@@ -98,7 +98,22 @@ func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (o
 	if out.Name == "" || out.Phone == "" {
 		fill(c.ListedContact(r, p, ""))
 	}
+	if out.Phone == "" {
+		out.Phone = c.reportedPhone(r, p)
+	}
 	return out, err
+}
+
+// reportedPhone returns the newest telephone in an application from a register or real-name service, unless the
+// person has applied since. One county's register does not take over the telephone from another's.
+func (c *Config) reportedPhone(r machine.Reader, p displaypb.Person) (phone string) {
+	rules.EachApplication(r, p, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
+		details, _ := c.Unseal(p, f.KeyID, f.Sealed) // Contact reports an unreadable application
+		if details.Phone != "" || details.Origin == "" {
+			phone = details.Phone
+		}
+	})
+	return phone
 }
 
 // LocalContact is Contact without what offices elsewhere, and real-name services, have sent beside the application.

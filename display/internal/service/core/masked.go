@@ -20,7 +20,11 @@ func (c *Core) Holder(r machine.Reader, p displaypb.Person) vault.Citizen {
 
 // Masked returns a person's name and document number, partly hidden but sufficient to compare with a card.
 func (c *Core) Masked(r machine.Reader, p displaypb.Person) (name, number string) {
-	holder, _ := c.Contact(r, p, "") // empty if the key has not arrived
+	holder := c.Holder(r, p)
+	if holder.Name == "" {
+		listed, _ := c.ListedContact(r, p, "") // empty if the key has not arrived
+		holder.Name = listed.Name
+	}
 	return holder.Masked(), identity.MaskNumber(holder.Number)
 }
 

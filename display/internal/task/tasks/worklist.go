@@ -400,17 +400,16 @@ func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 	return out
 }
 
-// addNames sets Name and Phone on the tasks in the caller's territory, and audits each person whose details
-// it reveals.
+// addNames sets Name and Phone on the tasks, and audits each person whose details it reveals.
 func (h *Handler) addNames(snap *office.Snapshot, v *access.Visit, tasks []Answer) error {
+	if v.Caller == nil {
+		return nil
+	}
 	var named []identity.Person
 	me, _ := v.Operator("")
 	response := disclosure.To(v)
 	for i := range tasks {
 		a := &tasks[i]
-		if v.Caller == nil || !v.Covers(a.Division) {
-			continue
-		}
 		a.encoded = nil
 		details, _ := h.contactOf(snap, a.task, a.acts) // a task is listed even if its details cannot be decrypted
 		why := disclosure.ClaimedTask{Officer: me, Division: a.Division, Acts: a.acts}
