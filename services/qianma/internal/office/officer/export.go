@@ -3,12 +3,14 @@ package officer
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"strings"
 
+	"qianma/services/client"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
@@ -17,23 +19,36 @@ type personExport struct {
 	options
 	Who string `arg:"" help:"The person's pseudonym (p_…), or the number of their document."`
 	documentFlags
-	Out     string `help:"Write a new file that its owner alone can read, instead of standard output." placeholder:"FILE" type:"path"`
-	Partial bool   `help:"Accept an incomplete copy while a part of the province is unreachable."`
+	Out     string   `help:"Write a new file that its owner alone can read, instead of standard output." placeholder:"FILE" type:"path"`
+	Slip    []string `help:"For somebody without a phone: a sign-in code, in place of their access token. Repeat it with a second member of staff's code, or earlier names and telephones are masked." placeholder:"CODE"`
+	Partial bool     `help:"Accept an incomplete copy while a part of the province is unreachable."`
 }
 
 func (c *personExport) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
+	office, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
 	var body displayapi.ExportPersonRequest
 	body.Person, body.Document = c.identify(c.Who)
-	answer, err := client.api.Try(ctx, displayapi.ExportPerson(body).Request())
+	if len(c.Slip) > 0 {
+		signOut, err := signIn(ctx, office.api, body, c.Slip)
+		defer func() {
+			if err := signOut(); err != nil {
+				fmt.Fprintln(out.Err, "the session was not ended, and nobody has its secret; 'qianma access sessions' ends it:", err)
+			}
+		}()
+		if err != nil {
+			return err
+		}
+	}
+	answer, err := office.api.Try(ctx, displayapi.ExportPerson(body).Request())
 	if err != nil {
 		return err
 	}
 	var got struct {
 		Whole   bool
+		Masked  bool
 		Missing []string
 	}
 	var text bytes.Buffer
@@ -46,6 +61,9 @@ func (c *personExport) Run(ctx context.Context, out *term.Output) error {
 			return errors.New(lack + ", and nothing was written; try again later, or take it with --partial")
 		}
 		fmt.Fprintln(out.Err, lack)
+	}
+	if got.Masked {
+		fmt.Fprintln(out.Err, "earlier names, telephones and numbers are masked; sign-in codes from two members of staff show them")
 	}
 	if c.Out == "" {
 		out.Println(text.String())
@@ -60,4 +78,22 @@ func (c *personExport) Run(ctx context.Context, out *term.Output) error {
 		return errors.Join(err, os.Remove(c.Out))
 	}
 	return nil
+}
+
+// signIn has api act as the person, on a device that exists only until signOut. Call signOut also after an error.
+func signIn(ctx context.Context, api *client.Client, who displayapi.ExportPersonRequest, slips []string) (signOut func() error, err error) {
+	signOut = func() error { return nil }
+	opening := displayapi.OpenSessionRequest{Person: who.Person, Document: who.Document, Secret: rand.Text()}
+	for _, opening.Slip = range slips {
+		session, err := displayapi.OpenSession(opening).Try(ctx, api)
+		if err != nil {
+			return signOut, err
+		}
+		api.Pass = func(context.Context, *client.Client) (string, error) { return session.Pass, nil }
+		signOut = func() error {
+			_, err := displayapi.EndSessions(displayapi.EndSessionsRequest{Person: session.Person, Session: "current"}).Try(ctx, api)
+			return err
+		}
+	}
+	return signOut, nil
 }

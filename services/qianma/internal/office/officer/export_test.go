@@ -27,3 +27,17 @@ func TestAPartialCopyIsWrittenOnlyOnRequest(t *testing.T) {
 		t.Error("a file was overwritten")
 	}
 }
+
+func TestACopyAtAnOfficeLeavesNoSession(t *testing.T) {
+	o, last := answering(t, map[string]string{
+		"/v1/sessions": `{"person":"p_1","pass":"x"}`, "/v1/persons/export": `{"whole":true,"masked":true}`, "/v1/sessions/endings": `{"ended":1}`,
+	})
+	var warned strings.Builder
+	c := personExport{options: o, Who: "p_1", Slip: []string{"0412-7730-5518-2096"}}
+	if err := c.Run(t.Context(), &term.Output{Out: io.Discard, Err: &warned}); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(*last, `"session":"current"`) || !strings.Contains(warned.String(), "two members of staff") {
+		t.Errorf("last request %s, warning %q", *last, &warned)
+	}
+}

@@ -49,6 +49,7 @@ function Contents({ copy }: { copy: Copy }) {
         <p id="copyAnswer" class={copy.whole ? "hint" : "notice"} role="status">
           {copy.whole ? t.copyHint : t.copyPartial}
         </p>
+        {copy.masked && <p class="hint">{t.copyMasked}</p>}
         <div class="pair">
           <button type="button" class="main" onClick={saveText}>
             {t.saveText}
