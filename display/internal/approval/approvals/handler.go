@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/signer"
 	"qianma/display/rules"
 )
@@ -59,6 +60,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	if err := in.check(); err != nil {
 		return err
 	}
+	masked := rest.MaskFreeText(&in)
 	p, err := s.lookUp(r.Context(), in.Proposal)
 	if err != nil {
 		return err
@@ -89,6 +91,9 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	}
 	if err != nil {
 		return err
+	}
+	if masked && len(res.outcomes) > 0 && res.outcomes[0].Code == "" {
+		res.outcomes[0].Code = rest.CodeNumberMasked
 	}
 	return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
 }

@@ -39,13 +39,17 @@ type Request struct {
 	who *rest.Who // the person that the current input names; nil if it names none
 }
 
-// doubtOf returns the warning code for an input whose document number looks mistyped, or "". Inputs get
-// the method Doubtful by embedding rest.Who. An input with a second document defines its own.
-func doubtOf(in any) string {
+// prepare masks the ID numbers in an input's free text. It returns the warning code for that, or for a document
+// number that looks mistyped, or "". Inputs get the method Doubtful by embedding rest.Who. An input with a second
+// document defines its own.
+func prepare(in any) (warning string) {
+	if rest.MaskFreeText(in) {
+		warning = rest.CodeNumberMasked
+	}
 	if typed, ok := in.(interface{ Doubtful() bool }); ok && typed.Doubtful() {
 		return rest.CodeDoubtful
 	}
-	return ""
+	return warning
 }
 
 // subject is the person whom an input names. The pseudonym is computed lazily, because only the audit of
@@ -120,7 +124,7 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		if err := web.ReadJSON(r, &in); err != nil {
 			return err
 		}
-		req.Snapshot, req.Doubt = o.Open(r.Context()), doubtOf(&in)
+		req.Snapshot, req.Doubt = o.Open(r.Context()), prepare(&in)
 		defer req.Close()
 		req.setSubject(&in)
 		defer req.setSubject(nil)
@@ -164,11 +168,10 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 		}
 		req.Index = i
 		req.setSubject(&in)
+		warning := prepare(&in)
 		row := rowOf(req, &in)
 		req.setSubject(nil)
-		if row.Doubt == "" {
-			row.Doubt = doubtOf(&in)
-		}
+		row.Doubt = cmp.Or(row.Doubt, warning)
 		rows = append(rows, row)
 		return nil
 	})

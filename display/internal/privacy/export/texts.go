@@ -15,7 +15,9 @@ var (
 	// commonWords stand beside a name in the evidence of an exposure.
 	commonWords = regexp.MustCompile(`关联|病例|确诊|阳性|无症状|感染者|密切|接触者?|密接|(?i:\b(case|close|contact|of|the|with)\b)`)
 	hanRun      = regexp.MustCompile(`\p{Han}{2,}`)
-	latinName   = regexp.MustCompile(`\p{Lu}\p{Latin}+`)
+	// maskedNumber is what rest.MaskFreeText leaves of a number, beside which a name may stand.
+	maskedNumber = regexp.MustCompile(`\d{3}\*{11}\d{3}`)
+	latinName    = regexp.MustCompile(`\p{Lu}\p{Latin}+`)
 )
 
 // namesCase reports whether the evidence for a restriction with this reason identifies the case whom the person
@@ -47,7 +49,7 @@ func (d *document) text(s string) string {
 	repeats := func(name string) bool {
 		return len([]rune(name)) > 1 && strings.Contains(strings.ToLower(s), strings.ToLower(name))
 	}
-	if d.joined || slices.ContainsFunc(named, another) || slices.ContainsFunc(d.cases, repeats) {
+	if d.joined || slices.ContainsFunc(named, another) || maskedNumber.MatchString(s) || slices.ContainsFunc(d.cases, repeats) {
 		return withheld
 	}
 	return s

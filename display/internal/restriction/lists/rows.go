@@ -193,7 +193,11 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 		if d.countsPastTests(b.snap.At) {
 			rec.Tested, tested = tested[0], tested[1:]
 		}
+		wasMasked := b.rows[d.index].Doubt == rest.CodeNumberMasked
 		b.rows[d.index], b.known[d.index] = b.place(d, rec)
+		if wasMasked {
+			b.rows[d.index].Doubt = cmp.Or(b.rows[d.index].Doubt, rest.CodeNumberMasked)
+		}
 		if b.known[d.index] != rowSettled {
 			b.openHanded(d)
 		}

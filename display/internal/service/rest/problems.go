@@ -17,7 +17,9 @@ const (
 	CodeInvalidFact     = "invalid_fact"
 	CodeNameOrPhone     = "invalid_name"
 	CodeSymptoms        = rules.CodeSymptoms
-	CodeDoubtful        = "doubtful" // accepted; the document's number is to be compared
+	CodeDoubtful        = "doubtful"         // accepted; the document's number is to be compared
+	CodeNumberMasked    = "number_masked"    // accepted; a text had a resident number
+	CodeAppealPassedUp  = "appeal_passed_up" // accepted; the office above decides
 	CodeReferenceClosed = rules.CodeReferenceClosed
 	CodeEventDecided    = "event_decided"
 	CodeEventJoined     = "event_joined"
@@ -80,6 +82,8 @@ var table = map[string]words{
 	CodeNameOrPhone:     {"the name is missing or too long, or the telephone number is", "send a name of at most 150 bytes and a number of at most 32"},
 
 	CodeDoubtful:        {"the document's number is doubtful: its check digit, its birth date or its kind cannot be right", "compare it with the document; a spreadsheet makes zeros of the last digits. If it is wrong, release this restriction and impose it on the right number"},
+	CodeNumberMasked:    {"a text had an ID number, which was masked before it was stored", "other offices read this text: write a case number instead"},
+	CodeAppealPassedUp:  {"the person lives in another county, so the appeal stays open, and goes with your reason to the office above", "nothing is needed; that office answers it"},
 	rules.CodeReplaced:  {"a newer restriction under this reference was approved first, and holds instead from its beginning", "GET /v1/restrictions shows which; if this one is right, propose it again under a new Idempotency-Key"},
 	CodeEventJoined:     {"a linked document has this event already; nothing was done", "send it under the document that GET /v1/restrictions shows as linked, and under this document again if they are unlinked"},
 	CodeEventDecided:    {"two people have decided about this event otherwise than the rule, or under a linked document; nothing was done", "have an officer propose the change; give a new event its own evidence or a later from, and a correction the scope and reference of the row that it corrects"},

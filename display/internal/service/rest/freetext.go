@@ -1,0 +1,73 @@
+package rest
+
+import (
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/text/width"
+
+	"qianma/cluster/identity"
+)
+
+// freeTextFields are the fields of requests that are stored in clear, and hold whatever staff type. A reference is not
+// among them: it identifies a list or an event, and a masked reference would identify another.
+var freeTextFields = []string{"case", "evidence", "reason", "title", "words"}
+
+// MaskFreeText masks each valid resident number in the free text of a decoded request, and reports whether it found any.
+// request points to a struct. The fields of embedded structs count too.
+func MaskFreeText(request any) (masked bool) {
+	value := reflect.ValueOf(request).Elem()
+	for _, index := range freeTextIn(value.Type()) {
+		field := value.FieldByIndex(index)
+		if text := maskNumbers(field.String()); text != field.String() {
+			field.SetString(text)
+			masked = true
+		}
+	}
+	return masked
+}
+
+var freeTextByType sync.Map // reflect.Type -> [][]int
+
+// freeTextIn returns the indexes of a type's free text fields.
+func freeTextIn(t reflect.Type) (indexes [][]int) {
+	if known, ok := freeTextByType.Load(t); ok {
+		return known.([][]int)
+	}
+	if t.Kind() == reflect.Struct {
+		for _, field := range reflect.VisibleFields(t) {
+			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if field.Type.Kind() == reflect.String && slices.Contains(freeTextFields, name) {
+				indexes = append(indexes, field.Index)
+			}
+		}
+	}
+	freeTextByType.Store(t, indexes)
+	return indexes
+}
+
+const residentLength = 18
+
+var (
+	// residentInText finds what may be a resident number. # is a digit of either width, and ~ a gap between its groups.
+	residentInText = regexp.MustCompile(strings.NewReplacer("#", `[0-9０-９]`, "~", `[ \x{a0}\x{3000}-]?`).Replace(
+		`#{6}~(?:19|20|１９|２０)##~##~##~###~(?:#|[Xx×Ｘｘ])#*`))
+	withoutGaps = strings.NewReplacer(" ", "", "\u00a0", "", "-", "", "×", "X")
+)
+
+// maskNumbers leaves a number with a wrong check digit or birth date alone, because it may be a ticket's or a case's.
+func maskNumbers(text string) string {
+	if len(text) < residentLength {
+		return text
+	}
+	return residentInText.ReplaceAllStringFunc(text, func(found string) string {
+		document, flags, err := identity.Document{Kind: identity.Resident, Number: withoutGaps.Replace(width.Narrow.String(found))}.Normalize()
+		if err != nil || flags.Doubt() != "" {
+			return found
+		}
+		return identity.MaskNumber(document.Number)
+	})
+}
