@@ -72,11 +72,21 @@ func (m *Model) Answer(by Hand, n int, p Person, office Office, outcome string) 
 		return m.accept(by, a, subject)
 	case outcome == "withdrawn" && by.Is("officer", office):
 		return Unspecified
+	case outcome == "refused" && len(a.rows) > 0 && m.mayLiveOutside(p, office):
+		return Unspecified // the refusal passes the appeal to the office above
 	case outcome == "withdrawn" && !by.isPerson(p), outcome == "refused" && !by.Is("officer", office):
 		return Refused
 	}
 	m.record(&a.ended)
 	return Done
+}
+
+// mayLiveOutside reports whether any of a person's documents has, or has had, a home outside an office's territory.
+func (m *Model) mayLiveOutside(p Person, office Office) bool {
+	return slices.ContainsFunc(m.documents(p), func(document Person) bool {
+		movedOut := slices.ContainsFunc(m.moves, func(x *move) bool { return x.person == document && !office.Covers(x.to) })
+		return movedOut || !office.Covers(m.homes[document])
+	})
 }
 
 // reaches reports whether a document is the appellant's now.

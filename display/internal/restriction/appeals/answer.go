@@ -118,6 +118,9 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if err != nil {
 		return nil, err
 	}
+	if err := passUp(req, a, against, f); err != nil {
+		return nil, err
+	}
 	if v.Enforced() {
 		switch f.Outcome {
 		case displaypb.AppealAccepted:

@@ -66,6 +66,9 @@
 //   - The person and their representatives cannot answer, and whoever filed the appeal cannot approve its
 //     acceptance (`own_proposal`). An officer who entered it from paper can answer it. If the filer cannot
 //     be determined, approval gets `unavailable`.
+//   - If the person lived outside the imposing office's county when they appealed, `above` names the city or province
+//     above both. For a visitor from another province, that is the next office above. A lower officer's refusal, or
+//     a withdrawal that such an officer enters, passes the appeal to that office (`appeal_passed_up`).
 //   - A second acceptance gets `conflict`, with the cause `acceptance_waits`, while the first can still be
 //     approved. An acceptance with an outdated unlinking must be refused or withdrawn first.
 //   - Refusing, withdrawing or passing on the appeal removes a pending acceptance from the approvers'

@@ -30,6 +30,7 @@ type Answer struct {
 	State       string   `json:"state"` // open, accepted, refused, withdrawn
 	Urgent      bool     `json:"urgent,omitempty"`
 	Division    string   `json:"division"`
+	Above       string   `json:"above,omitempty"` // the office above both counties, if the person was restricted by another county
 	Against     []Target `json:"against"`
 	Restriction string   `json:"restriction,omitempty"`
 	Reference   string   `json:"reference,omitempty"`
@@ -250,9 +251,11 @@ func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	const tenthOfHour = 360_000 // ms
 	out.Hours = float64(max(0, until-f.At)/tenthOfHour) / 10
 	against, err := a.against(snap)
-	if err == nil {
-		out.Against = targets(snap.Tx.Person(a.person()), against, toOffice)
+	if err != nil {
+		return out, err
 	}
+	out.Against = targets(snap.Tx.Person(a.person()), against, toOffice)
+	out.Above, err = a.officeAbove(snap, against)
 	return out, err
 }
 
