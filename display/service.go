@@ -131,7 +131,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 		},
 
 		Tasks: tasks, AskTubes: s.askTubes, Exchange: s.exchange(), RunsPlaces: s.runsPlaces, AskPlaces: s.askPlaces, AskBasis: s.askBasis,
-		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: read.Lists, AreaReader: read.Areas, SenderFiles: read.Senders,
+		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, UnusualReaders: n.UnusualReaders, ListReader: read.Lists, AreaReader: read.Areas, SenderFiles: read.Senders,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Starting: level.Starting, DoorsVersion: n.DoorsVersion, Sync: level.Sync, Source: s.tests.Source,
 		Hasher: given.Hasher, Vault: given.Vault, Keys: given.Keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
 	})

@@ -23,6 +23,11 @@
 //     gateway can verify tokens too.
 //   - Each process allows a principal 600 lookups of other people a minute, and an IP address 6,000.
 //     Further lookups get `rate_exceeded`. Showing your own code does not count.
+//   - Each process also counts a principal's people, outsiders and sign-in codes in each hour of the clock. A
+//     request that would exceed an hourly limit is refused whole, and a person who was counted is never refused. A
+//     device's lookups of ID cards all count as people, and none as outsiders. Only displays and code servers know
+//     who is an outsider. Groups and the data directory's tokens are not counted.
+//   - The counts are in memory, so a restart forgets them. The audit log keeps an entry `unusual hour`.
 //   - An enforcing process does not start if any route lacks an access rule.
 //
 // A route's `x-scope` says which part of a request must match the token:

@@ -45,6 +45,8 @@ type Config struct {
 	Grants   *Grants               // what was revoked; nil: nothing
 	Clock    clock.Clock           // nil: the machine's
 	Metrics  prometheus.Registerer // nil: none
+	// HourlyLimits bound what each principal does at this process. A zero count is not limited.
+	HourlyLimits Counts
 }
 
 // Note is something that is written down about a caller.
@@ -74,6 +76,8 @@ type Guard struct {
 	rates   rates // looks at other people, by principal
 	from    rates // and by address
 	signIns rates // by real-name service
+	hourly  hourly
+	homes   atomic.Pointer[Homes]
 }
 
 // verified is a caller whose pass bears a good signature.
@@ -348,9 +352,15 @@ type collector struct{ g *Guard }
 
 var refusedDesc = prometheus.NewDesc("qianma_access_refused_total", "Callers refused for their access token, or that would have been under enforce, by code.", []string{"code", "mode"}, nil)
 
-func (collector) Describe(ch chan<- *prometheus.Desc) { ch <- refusedDesc }
+var unusualDesc = prometheus.NewDesc("qianma_access_unusual_readers", "Principals that have looked up unusually many people, or issued unusually many sign-in codes, in this hour or the last.", nil, nil)
+
+func (collector) Describe(ch chan<- *prometheus.Desc) {
+	ch <- refusedDesc
+	ch <- unusualDesc
+}
 
 func (c collector) Collect(ch chan<- prometheus.Metric) {
+	ch <- prometheus.MustNewConstMetric(unusualDesc, prometheus.GaugeValue, float64(c.g.unusualReaders()))
 	sums := map[problem.Code]int64{}
 	for _, r := range c.g.Refused() {
 		sums[r.Code] += r.Count

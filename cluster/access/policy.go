@@ -31,8 +31,10 @@ func ParsePolicy(grants, division string) (Policy, error) {
 	return Policy{TwoOperators: grants == TwoOperators, Division: division}, nil
 }
 
+const localPrefix = "local-"
+
 // LocalPrincipal is the name in the pass of a role that a data directory holds.
-func LocalPrincipal(r Role) string { return "local-" + r.String() }
+func LocalPrincipal(r Role) string { return localPrefix + r.String() }
 
 // IsLocal reports whether a name is a LocalPrincipal.
 func IsLocal(principal string) bool {

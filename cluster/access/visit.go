@@ -116,7 +116,7 @@ func (v *Visit) Person(person identity.Person) *problem.Problem {
 	return v.People([]identity.Person{person})
 }
 
-// People is Person for a group, which counts as one look.
+// People is Person for a group. It counts as one look in the minute, and each person counts in the hour.
 func (v *Visit) People(list []identity.Person) *problem.Problem {
 	c := v.Caller
 	own := func(p identity.Person) bool { return slices.Contains(c.own, p) }
@@ -139,6 +139,9 @@ func (v *Visit) People(list []identity.Person) *problem.Problem {
 		if bad := v.refuse(tooFast); bad != nil {
 			return bad.After(pause)
 		}
+	}
+	if bad := v.countPeople(list); bad != nil {
+		return bad
 	}
 	for _, p := range list {
 		if !own(p) {

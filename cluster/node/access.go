@@ -41,10 +41,14 @@ func (b *Base) openAccess(metrics prometheus.Registerer) error {
 	if d.Grants.Policy, err = access.ParsePolicy(b.Config.Grants, b.Config.Division); err != nil {
 		return err
 	}
+	limits, err := access.ParseHourlyLimits(b.Config.HourlyLimits)
+	if err != nil {
+		return err
+	}
 	d.Provider = signin.New(filepath.Join(b.Config.Secrets, signin.File), b.Clock)
 	d.Provider.Log = b.Log
 	if d.Guard, err = access.NewGuard(access.Config{
-		Province: d.Province, Mode: mode, Keys: d.Keys, Grants: d.Grants, Clock: b.Clock, Metrics: metrics,
+		Province: d.Province, Mode: mode, Keys: d.Keys, Grants: d.Grants, Clock: b.Clock, Metrics: metrics, HourlyLimits: limits,
 	}); err != nil {
 		return err
 	}
@@ -85,6 +89,7 @@ func (b *Base) shareAccess() (err error) {
 	}
 	b.OnTopology(func(t *topology.Topology) { b.access.Lines.SetPeers(peers(t)) })
 	b.access.Lines.Register(b.RPC)
+	b.RPC.Handle(methodReaders, b.tellReaders)
 	b.access.Grants.Sync = b.access.Lines
 	b.access.Register(b.Web)
 	if b.access.Guard.Mode() == access.Enforce {

@@ -31,6 +31,7 @@ var Callers = map[string]rpc.Callers{
 	methodExpireBrief:      {Subsystems: catalog.OfKind(catalog.Raft)},
 	methodGuardian:         {Subsystems: catalog.OfKind(catalog.Raft)},
 	methodBriefOf:          {Subsystems: []string{catalog.Governor}},
+	methodReaders:          {Subsystems: []string{catalog.Governor}},
 	methodShared:           {Subsystems: []string{catalog.Governor}},
 	methodMarks:            {Kin: true},
 	"replica.propose":      {Members: true},

@@ -38,6 +38,9 @@ type Config struct {
 	// two-operators. Empty: one.
 	Grants string `json:"grants,omitempty"`
 
+	// HourlyLimits bound the people, outsiders and sign_in_codes of each principal in an hour. Empty: no limits.
+	HourlyLimits map[string]int `json:"hourly_limits,omitempty"`
+
 	// Operations is where those who run the process look at it, apart from the public port:
 	// the path of a Unix socket or host:port. Empty: operations.sock in Dir.
 	Operations string `json:"operations,omitempty"`

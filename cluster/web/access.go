@@ -51,5 +51,8 @@ func Visit(r *http.Request) *access.Visit { return &bodyOf(r).visit }
 // Enforced reports whether the server enforces access.
 func (s *Server) Enforced() bool { return s.cfg.Guard != nil && s.cfg.Guard.Mode() == access.Enforce }
 
+// UseHomes is access.Guard.UseHomes.
+func (s *Server) UseHomes(homes access.Homes) { s.cfg.Guard.UseHomes(homes) }
+
 // Knows is access.Guard.Knows. A server without a guard knows every division.
 func (s *Server) Knows(division string) bool { return s.cfg.Guard.Knows(division) }

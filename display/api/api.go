@@ -147,7 +147,7 @@ func New(c Config) *API {
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger)}
-	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts, HurryLeader: c.HurryLeader})
+	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Roster: restricted, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts, HurryLeader: c.HurryLeader, UnusualReaders: c.UnusualReaders})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell
 	a.worklist = taskPart

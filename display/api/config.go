@@ -107,6 +107,8 @@ type Config struct {
 	// AskLooks calls TellLooks of every other display, and names those that did not answer.
 	// Nil: there is none.
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
+	// UnusualReaders asks all processes who has read unusually much. Nil: nobody has.
+	UnusualReaders func(context.Context) (unusual []access.Reader, silent []string)
 	// SearchAudit reads the audit logs for a person's copy. Nil: no copy is whole.
 	SearchAudit export.AuditSearch
 	// Reminders supply the bookings and the notices of searches in a code's next steps.

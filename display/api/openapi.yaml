@@ -3696,6 +3696,59 @@ paths:
                 lines: [{division: "520103", level: red, last: 100, gained: {close_contact: 40}, freed: {date: 20}, now: 120}]
                 work: [{division: "520103", kind: appeals, open: 10, overdue: 0, returned: 0}]
         default: {$ref: "#/components/responses/Problem"}
+  /v1/reports/unusual:
+    get:
+      operationId: showUnusual
+      tags: [reports]
+      x-roles: [officer, approver, auditor]
+      summary: List staff who have read unusually many people, and offices that restrict many people from elsewhere
+      responses:
+        "200":
+          description: What lies in the caller's territory.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [readers, as_of, offices]
+                properties:
+                  readers:
+                    type: array
+                    description: >-
+                      The unusual hours of the last week, the newest first. The counts of all processes are added, so a person who was looked up at two processes counts twice.
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [principal, hour, people, outsiders, sign_in_codes, refused]
+                      properties:
+                        principal: {type: string}
+                        division: {type: string, description: The grant's territory or its site's county. Absent for the whole province.}
+                        hour: {type: string, format: date-time}
+                        people: {type: integer}
+                        outsiders: {type: integer, description: The people who live outside the grant's territory.}
+                        sign_in_codes: {type: integer}
+                        refused: {type: integer, description: The requests that were over an hourly limit.}
+                  silent: {type: array, items: {type: string}, description: The processes whose counts are missing.}
+                  as_of:
+                    type: string
+                    format: date-time
+                    nullable: true
+                    description: The time of the scan that found the offices. Null until this process has finished its first scan.
+                  offices:
+                    type: array
+                    description: The offices that restrict at least 100 people who live outside their county or territory.
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [source, people]
+                      properties:
+                        source: {type: string}
+                        people: {type: integer}
+              example:
+                readers: [{principal: zhang.wei, division: "520523", hour: "2022-09-05T07:00:00Z", people: 10000, outsiders: 10000, sign_in_codes: 0, refused: 3}]
+                as_of: "2022-09-05T08:00:00Z"
+                offices: [{source: "520523", people: 1317}]
+        default: {$ref: "#/components/responses/Problem"}
   /v1/reports/unequal:
     get:
       operationId: showUnequal
@@ -5963,7 +6016,7 @@ components:
     Code:
       type: string
       description: >-
-        A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+        A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
     Named:
       type: object
       additionalProperties: false
@@ -5997,6 +6050,10 @@ components:
         person: {$ref: "#/components/schemas/Person"}
         state: {type: string, enum: [open, accepted, refused, withdrawn]}
         division: {type: string, description: The division that decides the appeal.}
+        above:
+          type: string
+          description: >-
+            The office above both counties, if the person lives outside the county that has restricted them. A refusal by a lower office passes the appeal to this office.
         restriction: {$ref: "#/components/schemas/FactID"}
         reference: {type: string}
         text: {type: string, description: Returned only when appeals are requested by person.}

@@ -138,6 +138,11 @@ components:
         person: {$ref: "common.yaml#/components/schemas/Person"}
         state: {type: string, enum: [open, accepted, refused, withdrawn]}
         division: {type: string, description: The division that decides the appeal.}
+        above:
+          type: string
+          description: >-
+            The office above both counties, if the person lives outside the county that has restricted them. A refusal
+            by a lower office passes the appeal to this office.
         restriction: {$ref: "common.yaml#/components/schemas/FactID"}
         reference: {type: string}
         text: {type: string, description: Returned only when appeals are requested by person.}

@@ -200,7 +200,8 @@ components:
       type: string
       description: >-
         A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet,
-        still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (warnings on accepted rows),
+        still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up,
+        doubtful (warnings on accepted rows),
         reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed,
         proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown,
         join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty,

@@ -285,6 +285,60 @@ paths:
                 lines: [{division: "520103", level: red, last: 100, gained: {close_contact: 40}, freed: {date: 20}, now: 120}]
                 work: [{division: "520103", kind: appeals, open: 10, overdue: 0, returned: 0}]
         default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/reports/unusual:
+    get:
+      operationId: showUnusual
+      tags: [reports]
+      x-roles: [officer, approver, auditor]
+      summary: List staff who have read unusually many people, and offices that restrict many people from elsewhere
+      responses:
+        "200":
+          description: What lies in the caller's territory.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [readers, as_of, offices]
+                properties:
+                  readers:
+                    type: array
+                    description: >-
+                      The unusual hours of the last week, the newest first. The counts of all processes are added, so a
+                      person who was looked up at two processes counts twice.
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [principal, hour, people, outsiders, sign_in_codes, refused]
+                      properties:
+                        principal: {type: string}
+                        division: {type: string, description: The grant's territory or its site's county. Absent for the whole province.}
+                        hour: {type: string, format: date-time}
+                        people: {type: integer}
+                        outsiders: {type: integer, description: The people who live outside the grant's territory.}
+                        sign_in_codes: {type: integer}
+                        refused: {type: integer, description: The requests that were over an hourly limit.}
+                  silent: {type: array, items: {type: string}, description: The processes whose counts are missing.}
+                  as_of:
+                    type: string
+                    format: date-time
+                    nullable: true
+                    description: The time of the scan that found the offices. Null until this process has finished its first scan.
+                  offices:
+                    type: array
+                    description: The offices that restrict at least 100 people who live outside their county or territory.
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [source, people]
+                      properties:
+                        source: {type: string}
+                        people: {type: integer}
+              example:
+                readers: [{principal: zhang.wei, division: "520523", hour: "2022-09-05T07:00:00Z", people: 10000, outsiders: 10000, sign_in_codes: 0, refused: 3}]
+                as_of: "2022-09-05T08:00:00Z"
+                offices: [{source: "520523", people: 1317}]
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/reports/unequal:
     get:
       operationId: showUnequal

@@ -161,6 +161,7 @@ func (p *Path) Register(s *web.Server, routes []web.Route, runner *jobs.Runner) 
 		s.Mount(r)
 	}
 	p.server = s
+	s.UseHomes(p.Core.AppliedHomes)
 	s.Metrics().MustRegister(runner)
 	keys, clock := p.Codes.Keys, p.Core.Clock
 	s.Ends("token-key", func() (time.Time, error) { return keys.Expiry(clock.Now()), nil })

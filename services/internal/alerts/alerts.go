@@ -50,6 +50,7 @@ func Rules() []monitor.Rule {
 		rule("QianmaOldCodes", critical, 5*time.Minute, oldCodes),
 		rule("QianmaEtcdFull", warning, 5*time.Minute, above(0, "qianma_backbone_etcd_alarm", "qianma_registry_etcd_alarm")),
 		rule("QianmaUnequalLevels", warning, 15*time.Minute, above(0, "qianma_display_unequal_groups")),
+		rule("QianmaBulkReading", warning, time.Minute, above(0, "qianma_access_unusual_readers")),
 		rule("QianmaPositiveOverdue", warning, 5*time.Minute, above(0, "qianma_display_positive_tubes_overdue")),
 		rule("QianmaSupplierSilent", warning, time.Minute, above(0, "qianma_display_supplier_silent")),
 		rule("QianmaAreaEditionOld", warning, time.Minute, above(0, "qianma_display_area_edition_old")),

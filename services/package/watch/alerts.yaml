@@ -150,6 +150,13 @@ groups:
         annotations:
           summary: 'people of {{ $value }} places are under different levels, and nothing says why'
           runbook: 'docs/alerts.md#qianmaunequallevels'
+      - alert: QianmaBulkReading
+        expr: 'max by (carrier) (qianma_access_unusual_readers) > 0'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} grants have looked up unusually many people, or issued unusually many sign-in codes'
+          runbook: 'docs/alerts.md#qianmabulkreading'
       - alert: QianmaExchangeFails
         expr: 'qianma_exchange_failing > 0'
         for: 10m

@@ -150,6 +150,12 @@ tests:
       - {series: 'qianma_display_unequal_groups{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-display-1", subsystem="display"}', values: '1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaUnequalLevels", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaBulkReading
+    interval: 1m
+    input_series:
+      - {series: 'qianma_access_unusual_readers{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-display-1", subsystem="display"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaBulkReading", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaExchangeFails
     interval: 1m
     input_series:

@@ -81,6 +81,9 @@ func (s *Service) Take(v *access.Visit, p identity.Person, place string) error {
 	if pause := s.countLook(gate); pause > 0 && v.Enforced() {
 		return errRate.After(pause)
 	}
+	if bad := v.CountLookup(); bad != nil {
+		return bad
+	}
 	if s.cfg.Dir != "" {
 		s.log.add(look{Person: p.String(), At: s.core.Clock.Now().UTC(), Gate: gate, Booth: !v.Caller.Roles.Has(access.Gate), Place: place, Process: s.core.Name, bucket: bucketOf(p)})
 	}

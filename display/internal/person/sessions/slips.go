@@ -61,6 +61,9 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	if err := citizens.MayApplyFor(req, p, in.Document); err != nil {
 		return err
 	}
+	if bad := v.CountSignInCode(); bad != nil {
+		return bad
+	}
 	slip, err := newSlip()
 	if err != nil {
 		return err

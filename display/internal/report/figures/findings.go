@@ -57,6 +57,7 @@ type findings struct {
 	people     map[[2]string]int             // restricted, by county and level
 	listed     map[string][]displaypb.Person // the people on each division's offline restriction list
 	offices    map[officeCause]int           // people whom an office restricts for a cause
+	outsiders  map[string]int                // people whom an office restricts, and who live elsewhere
 	unequal    []Unequal
 	skipped    []identity.Person // people whose records panicked: any of them may be restricted, anywhere
 

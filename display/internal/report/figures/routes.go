@@ -18,6 +18,7 @@ func (h *Handler) Part() core.Part {
 			{Pattern: "GET /v1/figures/history", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.Operator), Handler: h.Bulk(h.showHistory)},
 			{Pattern: "GET /v1/reports/evening", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.Operator), Handler: h.Bulk(h.showReport)},
 			{Pattern: "GET /v1/reports/unequal", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.Auditor), Handler: h.showUnequal},
+			{Pattern: "GET /v1/reports/unusual", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.Auditor), Handler: h.showUnusual},
 			{Pattern: "GET /v1/reports/offices", Class: web.Normal, Access: access.Anyone, Handler: h.showOffices},
 		},
 		Jobs:    append(h.counts.minuteJobs(), h.survey.job(), h.counts.job(), h.gateListJob()),

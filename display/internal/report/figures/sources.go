@@ -29,6 +29,8 @@ type Config struct {
 	AskCounts func(context.Context) (answer []byte, ok bool)
 	// HurryLeader calls HurryCount on the same display. It may be nil.
 	HurryLeader func(context.Context)
+	// UnusualReaders may be nil.
+	UnusualReaders UnusualReaders
 }
 
 // sources are what figures are made from.

@@ -180,6 +180,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 				s.listUpcoming(snap, v, p, &state, &lists)
 			}
 			held := slices.DeleteFunc(state.Held, idle)
+			s.found.countOutsider(s.Core, v, &state, p, held)
 			switch {
 			case travel.MayColour(state.Extra), paperreport.HasPositive(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return stored.EndsByTests(&h.Fact) || testDays(snap, &h) != nil }):
 				s.pending = append(s.pending, pendingPerson{s.after, slices.Clone(held), homes})

@@ -18,7 +18,7 @@ function appealPanel(a, waiting) {
   return ui.el("section", { class: "panel appeal" }, ui.el("h2", {}, ui.t("appealToAnswer")), ui.el("blockquote", {}, a.text),
     ui.facts([
       [ui.t("against"), appealedAgainst(a)], [ui.t("due"), dueCell(a.due, a.late)], [ui.t("answeredBy"), placeName(a.division)],
-      a.declarant && [ui.t("proposedBy"), a.declarant],
+      a.above && [ui.t("lastWord"), placeName(a.above)], a.declarant && [ui.t("proposedBy"), a.declarant],
     ]),
     waiting ? ui.notice("info", "", answerLink(waiting)) : [
       option("accept", "appealYes", { approver: approverField() }, (v) => answer("accepted", v)),
@@ -31,7 +31,8 @@ const appealsTable = (waiting) => ui.el("div", { class: "panel" }, pagedTable("/
   id: "appeals", caption: ui.t("navAppeals"), empty: ui.t("noAppeals"),
   columns: [
     column("", "who", (a) => personLink(a.person, a.name, a.number)),
-    column("", "against", (a) => [a.urgent && ui.tag("bad", ui.t("urgent")), " ", appealedAgainst(a)]), column("", "answeredBy", (a) => placeName(a.division)),
+    column("", "against", (a) => [a.urgent && ui.tag("bad", ui.t("urgent")), " ", appealedAgainst(a)]),
+    column("", "answeredBy", (a) => [placeName(a.division), " ", a.above && ui.tag("warn", ui.t("otherCounty"))]),
     column("", "proposedAt", (a) => ui.time(a.at)), column("", "due", (a) => dueCell(a.due, a.late)),
     column("", "", (a) => waiting.has(a.appeal) ? answerLink(waiting.get(a.appeal)) : may("officer") && action("readAndAnswer", () => openPerson(a.person))),
   ],

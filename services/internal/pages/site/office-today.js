@@ -76,6 +76,7 @@ views.today = async () => [
   todayFigures(waiting.positivesUnknown),
   waiting.positivesUnknown && positivesUnknown(),
   waiting.followUpsUnknown && followUpsUnknown(),
+  may("officer", "approver") && unusualPanel(),
   await ledgerPanel(),
   may("officer") && takenBack(),
   may("officer") && labsPanel(),

@@ -21,6 +21,7 @@ type config struct {
 	Etcd         []string          `json:"etcd"`
 	Access       string            `json:"access,omitempty"`
 	Grants       string            `json:"grants,omitempty"`
+	HourlyLimits map[string]int    `json:"hourly_limits,omitempty"`
 	Proxies      []string          `json:"proxies,omitempty"`
 	Names        []string          `json:"names,omitempty"`
 	Division     string            `json:"division,omitempty"`

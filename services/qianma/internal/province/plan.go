@@ -60,6 +60,8 @@ type Plan struct {
 	Traces   Traces         `json:"traces,omitzero"`    // may change
 	With     []string       `json:"with,omitempty"`     // optional subsystems; more may be asked for
 	Memory   map[string]int `json:"memory,omitempty"`   // MiB by subsystem, of a province on one machine; may change
+	// HourlyLimits are those of access.ParseHourlyLimits. They may change.
+	HourlyLimits map[string]int `json:"hourly_limits,omitempty"`
 	// External NATS and etcd servers, by carrier. Their addresses may change.
 	NATS map[string][]string `json:"nats,omitempty"`
 	Etcd map[string][]string `json:"etcd,omitempty"`
@@ -110,7 +112,10 @@ type Wish struct {
 	Host     map[string]string
 	NetNS    map[string]string
 
-	Proxy *proxyconf.Settings // nil: as they are
+	Proxy        *proxyconf.Settings // nil: as they are
+	HourlyLimits map[string]int
+
+	restored bool // from a backup, so the province is not new
 }
 
 // guizhou is the default name of a province.
@@ -125,6 +130,9 @@ func (w Wish) newPlan() (Plan, error) {
 	}
 	p.With, p.Memory = union(catalog.Defaults(), w.With), w.Memory
 	p.Access, p.Grants, p.Proxies, p.Names = w.Access, w.Grants, w.Proxies, w.Names
+	if p.HourlyLimits = w.HourlyLimits; !w.restored {
+		p.HourlyLimits = overlay(access.DefaultHourlyLimits(), w.HourlyLimits)
+	}
 	if w.Proxy != nil {
 		p.Proxy = *w.Proxy
 	}
@@ -158,6 +166,9 @@ func (p Plan) validate() error {
 		return err
 	}
 	if _, err := access.ParsePolicy(p.Grants, p.Division); err != nil {
+		return err
+	}
+	if _, err := access.ParseHourlyLimits(p.HourlyLimits); err != nil {
 		return err
 	}
 	if err := cmp.Or(p.Traces.Validate(), validateMemory(p.Memory)); err != nil {
@@ -307,6 +318,7 @@ func (p *Plan) update(w Wish) {
 		p.Traces = *w.Traces
 	}
 	p.NATS, p.Etcd, p.Memory = overlay(p.NATS, w.NATS), overlay(p.Etcd, w.Etcd), overlay(p.Memory, w.Memory)
+	p.HourlyLimits = overlay(p.HourlyLimits, w.HourlyLimits)
 }
 
 // overlay returns base with overrides applied. It modifies neither map.

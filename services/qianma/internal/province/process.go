@@ -64,6 +64,9 @@ func (h *Home) config(p topology.Process, files pki.Files) config {
 		Drills: !h.Plan.NoDrills && p.Subsystem != "backbone", // NATS and etcd have no fault-injection points
 	}
 	c.Access, c.Grants, c.Proxies, c.Division = h.Plan.Access, h.Plan.Grants, h.Plan.Proxies, h.Plan.Division
+	if p.Subsystem != "backbone" { // which shows nobody
+		c.HourlyLimits = h.Plan.HourlyLimits
+	}
 	if h.wire != nil { // this machine, as the carriers' namespaces see it
 		c.Proxies = append(slices.Clone(c.Proxies), h.wire.Gate)
 	}

@@ -10,6 +10,7 @@ import { ledgerPanel } from "./ledger";
 import { Messages } from "./messages";
 import { sitesView } from "./sites";
 import { traceView } from "./trace";
+import { unusualPanel } from "./unusual";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
 Object.assign(window, {
@@ -18,6 +19,7 @@ Object.assign(window, {
   labsPanel,
   ledgerPanel,
   refreshInbox,
+  unusualPanel,
   siteLine: (site: string) => mount(<SiteName site={site} />),
 });
 Object.assign(window, { messagesLine: (about: object) => mount(<Messages {...about} />) });

@@ -224,6 +224,8 @@ type Answer struct {
 
 // Appeal defines model for Appeal.
 type Appeal struct {
+	// Above The office above both counties, if the person lives outside the county that has restricted them. A refusal by a lower office passes the appeal to this office.
+	Above   string `json:"above,omitzero"`
 	Against []struct {
 		// Disease The disease, if the appeal is against a measure.
 		Disease string `json:"disease,omitzero"`
@@ -464,7 +466,7 @@ type ClosingOrder struct {
 	WaitSeconds int    `json:"wait_seconds"`
 }
 
-// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
 type Code = string
 
 // Colour defines model for Colour.
@@ -1091,7 +1093,7 @@ type Member struct {
 
 // MemberCode defines model for MemberCode.
 type MemberCode struct {
-	// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+	// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
 	Code   Code   `json:"code,omitzero"`
 	Colour Colour `json:"colour,omitzero"`
 	Doses  int    `json:"doses,omitzero"`
@@ -1764,6 +1766,15 @@ type RuleSets struct {
 // Sentence defines model for Sentence.
 type Sentence = string
 
+// SessionToken defines model for SessionToken.
+type SessionToken struct {
+	// Holder The same as in the response of /v1/persons/resolve.
+	Holder string `json:"holder,omitzero"`
+	Owner  Person `json:"owner"`
+	Pass   string `json:"pass"`
+	Person Person `json:"person"`
+}
+
 // Shape defines model for Shape.
 type Shape = *geo.Geometry
 
@@ -2092,7 +2103,7 @@ type Written struct {
 
 	// Rows The rows that were rejected, are in conflict, or were accepted with a warning.
 	Rows []struct {
-		// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+		// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
 		Code Code `json:"code"`
 
 		// Details Machine-readable values. For awaits_approval: `proposal`, and level_after if the person would stay restricted.
@@ -3595,7 +3606,7 @@ type ReleaseMatchingRequest struct {
 // ReleaseMatchingResponse is the response of ReleaseMatching.
 type ReleaseMatchingResponse struct {
 	Failed []struct {
-		// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
+		// Code A stable code. Codes of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, number_masked, appeal_passed_up, doubtful (warnings on accepted rows), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown, ending_invalid, test_invalid, test_unknown, join_invalid, join_unknown, search_changed, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased, rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (warnings on accepted rows), malformed, unsupported, person_missing, person_twice, invalid_person, invalid_document, invalid_fact, invalid_name, text_length, division_invalid, time_out_of_range, period_invalid, level_invalid, cause_unknown, scope_invalid, rule_unknown, approver_missing, restrictions_missing, too_many, guardian_invalid, sealed_invalid, symptoms_invalid, unknown_fact, restriction_needs_release, schedule_invalid, rule_set_invalid, version_taken. Additional codes of requests: slip_invalid, slip_needed, signed_in_later, unknown_field, too_large, invalid, not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
 		Code    Code   `json:"code"`
 		Message string `json:"message"`
 		Person  Person `json:"person"`
@@ -4073,6 +4084,25 @@ func ShowSessions(params ShowSessionsParams) Operation[ShowSessionsResponse] {
 	path := "/v1/sessions"
 	path = withQuery(path, map[string]any{"person": params.Person})
 	return newOperation[ShowSessionsResponse]("GET", path, nil)
+}
+
+// OpenSessionRequest is the request body of OpenSession.
+type OpenSessionRequest struct {
+	Document Document `json:"document,omitzero"`
+
+	// Owner The pseudonym of the first person on the device. Defaults to the person who is signing in.
+	Owner  string `json:"owner,omitzero"`
+	Person Person `json:"person,omitzero"`
+
+	// Secret 22 to 64 characters with at least 128 random bits. The device generates and stores it.
+	Secret string `json:"secret"`
+	Slip   string `json:"slip,omitzero"`
+}
+
+// OpenSession is POST /v1/sessions: sign a person in on a device, for a year.
+func OpenSession(body OpenSessionRequest) Operation[SessionToken] {
+	path := "/v1/sessions"
+	return newOperation[SessionToken]("POST", path, body)
 }
 
 // EndSessionsRequest is the request body of EndSessions.

@@ -251,7 +251,7 @@ func (d *draft) desiredSite(restored bool) province.Site {
 	}
 	return province.Site{
 		Wish: province.Wish{
-			Name: f.Province, Division: f.Division, Access: mode, Grants: grants,
+			Name: f.Province, Division: f.Division, Access: mode, Grants: grants, HourlyLimits: f.HourlyLimits,
 			Proxies: append([]string{}, f.Proxies...), Names: append([]string{}, f.Names...), // nil would keep the old values
 			Traces: &province.Traces{To: f.Traces, Ratio: f.Ratio},
 			Proxy:  &f.Proxy,

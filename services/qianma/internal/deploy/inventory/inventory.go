@@ -55,6 +55,8 @@ type File struct {
 	LogLevel  string         `yaml:"log_level"`      // debug, info, warn or error. Default: info.
 	LastKnown int            `yaml:"last_known_mib"` // Disk space for each last-known copy. Default: 16384.
 	Memory    map[string]int `yaml:"memory"`         // The soft memory limit in MiB by subsystem, such as {nucleic: 4096}.
+	// HourlyLimits bound each grant's lookups. A new province has {people: 200000, outsiders: 10000, sign_in_codes: 600}, and an existing province keeps its limits. 0 lifts a limit.
+	HourlyLimits map[string]int `yaml:"hourly_limits"`
 	// With are the optional subsystems to run. One that a host's runs name is among them.
 	With []string `yaml:"with"`
 	// Public is the address of each carrier's proxy, such as https://a.code.example.

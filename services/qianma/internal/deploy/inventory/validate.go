@@ -75,6 +75,9 @@ func (v *validator) validate(f *File) {
 	if _, err := access.ParsePolicy(f.Grants, f.Division); err != nil {
 		v.addFault("grants", "grants cannot be "+f.Grants, "write one-operator or two-operators")
 	}
+	if _, err := access.ParseHourlyLimits(f.HourlyLimits); err != nil {
+		v.addFault("hourly_limits", "hourly_limits has an unknown name or a negative number", "limit people, outsiders or sign_in_codes, such as {outsiders: 10000}")
+	}
 	if _, err := access.ParseMode(f.Access); err != nil {
 		v.addFault("access", "access cannot be "+f.Access, "write observe or enforce")
 	}

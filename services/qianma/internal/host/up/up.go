@@ -47,6 +47,7 @@ type Command struct {
 	Division  string            `help:"The province's own code of GB/T 2260: a restriction that holds in another province colours nobody here. 520000 where no --name is given." placeholder:"CODE"`
 	Access    string            `help:"For callers without a valid access token: observe admits and counts them, enforce refuses them. A new province observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
 	Grants    string            `help:"Whether a grant of officer, approver or operator takes one-operator or two-operators. A new province takes one." enum:",one-operator,two-operators" default:"" placeholder:"HOW"`
+	Limits    map[string]int    `name:"hourly-limits" help:"How many people, outsiders and sign_in_codes a grant may have in an hour, such as outsiders=5000; 0 lifts a limit." placeholder:"WHAT=N" mapsep:","`
 	Traces    string            `help:"Collector that spans of single tubes are sent to, OTLP over HTTP, such as http://127.0.0.1:4318; off ends it." placeholder:"URL"`
 	Ratio     float64           `name:"traces-ratio" help:"Share of the tubes that --traces follows." default:"0.001" placeholder:"N"`
 	NoRestart bool              `help:"Do not start processes again when they die, until 'qianma start' or 'qianma release --all'."`
@@ -132,7 +133,7 @@ func (c *Command) requestedSettings() (province.Wish, error) {
 		traces = &province.Traces{To: c.Traces, Ratio: c.Ratio}
 	}
 	return province.Wish{Name: c.Name, Backbone: c.Backbone, Shards: c.Shards, Insecure: c.Insecure, NoDrills: c.NoDrills, Links: c.Links, Division: c.Division, Access: c.Access, Grants: c.Grants,
-		With: c.With, Memory: c.Memory, Traces: traces, NATS: nats, Etcd: etcd, Host: c.Host, NetNS: c.NetNS}, nil
+		With: c.With, Memory: c.Memory, HourlyLimits: c.Limits, Traces: traces, NATS: nats, Etcd: etcd, Host: c.Host, NetNS: c.NetNS}, nil
 }
 
 // byCarrier parses [CARRIER=]URL values. A URL without a carrier applies to both carriers.
