@@ -78,7 +78,7 @@ func (l *listener) followProfile(store *reading.Store) error {
 	return nil
 }
 
-// numbering is how the listener's specimen numbers are sent. flag goes before the profile.
+// numbering returns how the listener's specimen numbers are sent. flag overrides the profile.
 func (l *listener) numbering(flag string) numbering {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -50,7 +50,7 @@ func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
 }
 
 // deliverResults registers the swab of each result, which is usually a duplicate by now, and then sends the results
-// whose tubes hold their swabs. Asking again with each batch makes it independent of what earlier runs were told.
+// whose tubes hold their swabs. It asks for the codes with each batch, so a resumed upload needs no stored answer.
 func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendError) {
 	specimens, swabs := &batch{number: b.number}, &batch{number: b.number, key: b.key + "s"}
 	for _, result := range b.rows {
@@ -141,7 +141,8 @@ func (s *sender) specimenOf(result *sheet.Row) (specimen, swab []byte) {
 	}
 	swab = result.Registration
 	specimen = slices.Concat(swab[:len(swab)-1], []byte(`,"alone_at":`), times, []byte("}"))
-	// Nobody is alone in a pool, and a check cannot tell a new sampling from the last.
+	// alone_at is sent only with a single swab that will be stored. A pool always holds other people, and a check
+	// cannot tell a new use of a tube from its last use.
 	if isSingle := bytes.Contains(swab, []byte(`"pool":"1"`)); isSingle && !s.checks {
 		swab = specimen
 	}

@@ -28,7 +28,7 @@ func (c *Config) openSwabs(path string, opt sheet.Options) (*sheet.File, error) 
 	return sheet.Open(path, swabKind, opt)
 }
 
-// numbering returns how the file's specimen numbers are sent. The answer in the profile of its swabs goes first.
+// numbering returns how the file's specimen numbers are sent. The profile of its swabs overrides the file's own profile.
 func (c *Config) numbering() (numbering, error) {
 	isResults := c.Kind.Name == "results"
 	if !isResults && c.Kind.Name != swabKind.Name {

@@ -25,8 +25,8 @@ func (s *sender) mayShare() bool {
 	return s.sharesRows && s.awaitReplication && time.Since(s.lastShareFailed) >= shareRetry
 }
 
-// share sends the rows that one carrier has committed to the other carrier. If that commits them all, first
-// becomes replicated.
+// share sends a batch's committed rows to the other carrier. first is the first carrier's answer. If the other
+// carrier commits all the rows, share marks first as replicated.
 func (s *sender) share(ctx context.Context, path string, b *batch, first *answer) {
 	notices := noticesByRow(first.notices)
 	copied, complete := &batch{number: b.number, key: b.key + "o"}, true
