@@ -68,7 +68,7 @@ func (in Reported) Application(c *core.Core, r machine.Reader, p identity.Person
 		if strings.HasPrefix(held.Division, in.Division) {
 			in.Division = held.Division
 		}
-		if origin != FromRegister || core.County(held.Division) == core.County(in.Division) { // or entering a stranger would open their telephone
+		if origin != FromRegister || core.County(held.Division) == core.County(in.Division) { // another county's register must not inherit the telephone
 			in.Phone = cmp.Or(in.Phone, details.Phone)
 		}
 		unchanged := in.Name == details.Name && in.Phone == details.Phone && in.Division == held.Division

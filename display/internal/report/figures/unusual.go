@@ -32,7 +32,7 @@ type outsiders struct {
 }
 
 // countOutsider counts a person once for each office that restricts them, and in whose territory they do not live.
-// It goes by the person's application first, because the office itself writes the home in a list's row.
+// The home is from the person's own application, else from a list's row, else from a register.
 func (s *findings) countOutsider(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, restrictions []rules.Held) {
 	if len(restrictions) == 0 {
 		return
