@@ -93,19 +93,24 @@ func (s *specimen) needsSiteTube(printed, own *nucleicpb.Label, numbersAreOwn bo
 		return inOwn != nil && inOwn.SampledAt >= inPrinted.SampledAt ||
 			reachesOtherSites(printed, &inPrinted.Registered, s.resultTimes)
 	}
-	if s.heldIn(own) != nil {
+	if s.heldIn(own, numbersAreOwn) != nil {
 		return true
 	}
-	if held := s.heldIn(printed); held != nil {
+	if held := s.heldIn(printed, numbersAreOwn); held != nil {
 		return !held.Void && reachesOtherSites(printed, &held.Registered, s.resultTimes)
 	}
 	return numbersAreOwn || slices.ContainsFunc(printed.Swabs, s.competesWith)
 }
 
-// heldIn returns the specimen's swab in a label, preferably a live revision of it, or nil.
-func (s *specimen) heldIn(l *nucleicpb.Label) (held *nucleicpb.Specimen) {
+// heldIn returns the specimen's swab in a label, preferably a live revision of it, or nil. Another site's swab is
+// never the specimen of a site with its own numbers. Any other sender may repeat a swab that a booth has registered.
+func (s *specimen) heldIn(l *nucleicpb.Label, numbersAreOwn bool) (held *nucleicpb.Specimen) {
 	for i := range l.Swabs {
-		if o := &l.Swabs[i]; o.Near(s.swab.Person, s.swab.SampledAt) && (held == nil || held.Void) {
+		o := &l.Swabs[i]
+		if numbersAreOwn && !bytes.Equal(o.Site, s.swab.Site) {
+			continue
+		}
+		if o.Near(s.swab.Person, s.swab.SampledAt) && (held == nil || held.Void) {
 			held = o
 		}
 	}

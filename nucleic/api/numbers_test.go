@@ -35,6 +35,8 @@ func TestASpecimenGetsItsSitesCodeWhereItsNumberIsNotEnough(t *testing.T) {
 
 	c.boothA.told("accepted", "/v1/registrations", swab(3, -20*time.Hour, "site", siteA))
 	chooses("a number that another site uses", "unknown", swab(2, -5*time.Hour), own)
+	chooses("the person in another site's tube", "own", swab(3, -20*time.Hour), own)
+	chooses("a repeat of another site's swab", "unknown", swab(3, -20*time.Hour), "TUBE1")
 	chooses("a test before the other site's swab", "unknown", swab(1, -40*time.Hour, "alone_at", []any{stamp(-38 * time.Hour)}), "TUBE1")
 	chooses("a test after it", "unknown", swab(1, -40*time.Hour, "alone_at", []any{stamp(-18 * time.Hour)}), own)
 

@@ -8,6 +8,7 @@ const FAULTS = {
   unconfirmed_value: "这一列的内容尚未确认，请在“确认表格各列”中选择是否上报", other_vaccine: "不是疫苗，不上报",
   new_value: "这一列有没确认过的内容，此行照常上报，请核对；若此行不应算数，请撤销", result_awaited: "还没有结果，出结果后请再传一次",
   swab_rejected: "此人的采样登记没有收下，结果可能算给别人，暂未上报：请先核对这一行的采样",
+  upgrade_awaited: "省平台还没有升级，暂不能上报本单位自编的样本编号：请保留文件，升级后再传",
   day_unclear: "只有日期，对不上是哪一次采样：请等采样记录上传后再报，或补上检测时间",
   invalid_tube: "试管编号缺失或不对（4 到 32 个字母、数字或短横），请重新扫码", invalid_person: "人员编码不对，请改填证件号码", invalid_pool: "混采人数只能是 1、5、10、20 或家庭",
   invalid_site: "采样点编号缺失或太长", invalid_division: "区划代码不对，请填 6 到 12 位数字", invalid_operator: "工号缺失或太长", invalid_device: "设备编号太长", invalid_lab: "检测机构缺失或太长",

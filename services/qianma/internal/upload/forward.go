@@ -40,8 +40,10 @@ type progress struct {
 	answered map[int]bool // rows that have been reported and counted
 	failed   map[int]bool // rows that were rejected or in conflict
 
-	tubes    map[int]string // the code of each row's tube; nil until the province has chosen them
-	unshared []int          // results whose swabs the other carrier has not taken
+	tubes map[int]string // the code of each row's tube; nil until the province has chosen them
+
+	missingElsewhere map[int]bool // rows that the other carrier had not accepted when they were last sent
+	unshared         []int        // results whose swabs are missing there
 }
 
 // parcelEvery is the minimum interval between parcels that are not full. Without it, a partition would leave a
@@ -80,7 +82,7 @@ func (f *forwarder) run(ctx context.Context) {
 			await(ctx, f.inbox.wake)
 			continue
 		}
-		begun, state := time.Now(), &progress{parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}}
+		begun, state := time.Now(), &progress{parcel: p, done: map[int]bool{}, answered: map[int]bool{}, failed: map[int]bool{}, missingElsewhere: map[int]bool{}}
 		if !f.commit(ctx, s, state) {
 			f.mu.Lock()
 			f.waiting = append(f.waiting, state)
@@ -186,16 +188,16 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	if err := f.chooseTubes(ctx, s.site, state, messages, slices.Concat(swabs, checked)); err != nil {
 		return err
 	}
-	refusedElsewhere, err := f.deliver(ctx, s.site, state, swabs)
-	if err != nil {
+	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
 		return err
 	}
+	state.unshared = nil
 	eachPair(messages, func(swab, result *sheet.Row) {
-		if slices.Contains(refusedElsewhere, swab.Number) && !slices.Contains(state.unshared, result.Number) {
+		if state.missingElsewhere[swab.Number] {
 			state.unshared = append(state.unshared, result.Number)
 		}
 	})
-	if _, err := f.deliver(ctx, s.check, state, checked); err != nil {
+	if err := f.deliver(ctx, s.check, state, checked); err != nil {
 		return err
 	}
 	held := state.heldBack(messages)
@@ -203,8 +205,7 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 		return err
 	}
 	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
-	_, err = f.deliver(ctx, s.lab, state, results)
-	return err
+	return f.deliver(ctx, s.lab, state, results)
 }
 
 // chooseTubes learns, once for a parcel, under which code each swab and its results are sent.
@@ -314,22 +315,24 @@ func swabCell(swab *sheet.Row, column string) string {
 
 // deliver sends rows in order. The idempotency key depends on the rows, because a retry leaves out the
 // rejected rows: if they were resent, they could take effect after the rows that followed them.
-func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) (refusedElsewhere []int, _ error) {
+func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
 	for part := range slices.Chunk(rows, batchRows) {
 		b := &batch{number: state.batchNumber(), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part, unshared: state.unshared}
 		a, sendErr := s.deliver(ctx, b.inTubes(state.tubes))
 		if sendErr != nil {
-			return nil, sendErr
+			return sendErr
 		}
-		refusedElsewhere = append(refusedElsewhere, a.refusedElsewhere...)
+		for _, row := range part {
+			state.missingElsewhere[row.Number] = slices.Contains(a.missingElsewhere, row.Number)
+		}
 		if s.checks { // nothing is stored, so there is nothing to count or to wait for
 			a = &answer{level: levelReplicated, notices: a.notices}
 		}
 		if err := f.record(state, part, a); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return refusedElsewhere, nil
+	return nil
 }
 
 // record writes the rows that have a notice to the daily files, and only then marks the rows as answered.

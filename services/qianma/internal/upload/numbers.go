@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"time"
 
@@ -71,7 +72,7 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 		return nil, sendErr
 	}
 	results, held := b.inTubes(tubes), &answer{level: registered.level}
-	results.unshared = registered.refusedElsewhere
+	results.unshared = registered.missingElsewhere
 	refusals := noticesByRow(registered.notices)
 	results.rows = slices.DeleteFunc(results.rows, func(result sheet.Row) bool {
 		if !s.numbering.holdsResult(refusals[result.Number]) {
@@ -159,12 +160,9 @@ func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch)
 	request.Body, request.Prefer = specimens.body(), s.firstCarrier(specimens) // the rows are encoded already
 	res, err := s.try(ctx, request)
 	if err != nil {
-		sendErr := sendErrorOf(err)
-		if sendErr.Code != string(problem.NotFound) && sendErr.kind != failureBadRows {
-			return nil, sendErr
-		}
-		chosen.Tubes = n.chooseLocally(specimens.rows)
-	} else if res.Decode(&chosen) != nil || len(chosen.Tubes) != len(specimens.rows) {
+		return s.tubesAfterFailure(ctx, n, specimens, sendErrorOf(err))
+	}
+	if res.Decode(&chosen) != nil || len(chosen.Tubes) != len(specimens.rows) {
 		return nil, &sendError{Code: string(problem.Unavailable), Message: "the answer has no code for each tube", where: res.Carrier}
 	}
 	tubes := map[int]string{}
@@ -174,17 +172,33 @@ func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch)
 	return tubes, nil
 }
 
-// chooseLocally stands in for a process that lacks the route, or cannot read the batch.
-func (n numbering) chooseLocally(specimens []sheet.Row) (tubes []string) {
-	for _, row := range specimens {
-		var specimen struct{ Tube, Site string }
-		_ = json.Unmarshal(row.JSON, &specimen) // the reader wrote it
-		if n.Numbers == profile.Own {
-			specimen.Tube = nucleicpb.SiteTube(specimen.Site, specimen.Tube)
+// tubesAfterFailure never guesses a suffix, because only the province knows which swabs it holds under their printed
+// numbers. If the province lacks the route, own numbers wait in the spool and other numbers stay as they are.
+func (s *sender) tubesAfterFailure(ctx context.Context, n numbering, specimens *batch, failure *sendError) (map[int]string, *sendError) {
+	lacksRoute := failure.Code == string(problem.NotFound)
+	switch {
+	case lacksRoute && n.Numbers == profile.Own:
+		return nil, &sendError{
+			Code: "upgrade_awaited", where: failure.where,
+			Message: "a site's own specimen numbers cannot be sent until the operator has upgraded the province",
+			Fix:     "ask the operator to finish the upgrade; the rows wait in the spool",
 		}
-		tubes = append(tubes, specimen.Tube)
+	case lacksRoute:
+		return nil, nil
+	case failure.kind != failureBadRows:
+		return nil, failure
+	case len(specimens.rows) == 1: // sending the row reports what is wrong with it
+		return nil, nil
 	}
-	return tubes
+	tubes := map[int]string{}
+	for _, half := range specimens.halves() {
+		chosen, sendErr := s.chooseTubes(ctx, n, half)
+		if sendErr != nil {
+			return nil, sendErr
+		}
+		maps.Copy(tubes, chosen)
+	}
+	return tubes, nil
 }
 
 // inTubes returns a copy of the batch whose rows have these codes, by row number.

@@ -2,16 +2,18 @@ package upload
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"qianma/nucleic/nucleicpb"
 	"qianma/services/internal/sheet"
+	"qianma/services/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )
@@ -66,6 +68,7 @@ func TestAResultIsNotSentForATubeThatRefusedItsRowsSwab(t *testing.T) {
 			{other, "rejected scope_forbidden", "shared", false}, {"5201", "", "shared", false}, {other, "accepted check_digit", "", false},
 		} {
 			n := newNucleic(t, influenza)
+			n.keepsNumbers = true
 			n.judge = func(row string) string {
 				if strings.Contains(row, other) {
 					return c.answer
@@ -91,7 +94,7 @@ func TestASwabAndItsResultGoUnderTheSameCode(t *testing.T) {
 	}{
 		"the province moves the tube":      {"", moved, "T0001-MOVEDXXX"},
 		"shared barcodes stay":             {"shared", moved, "T0001"},
-		"own numbers, without the route":   {"own", "", nucleicpb.SiteTube("S", "T0001")},
+		"own numbers":                      {"own", moved, "T0001-MOVEDXXX"},
 		"not asked yet, without the route": {"", "", "T0001"},
 	} {
 		for _, command := range []string{"files", "watch", "listen"} {
@@ -110,6 +113,66 @@ func TestASwabAndItsResultGoUnderTheSameCode(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestOwnNumbersWaitForAProvinceThatLacksTheRoute(t *testing.T) {
+	s, spool := newSite(t), t.TempDir()
+	cfg, trouble := combinedConfig(spool, s), ""
+	cfg.GiveUp, cfg.Progress = time.Nanosecond, func(p Progress) { trouble += p.Trouble }
+	path := write(t, "day.csv", combinedHeader+combinedRow("T0001", resident, "阳性"))
+	cfg.swabReading.Profile = confirmed(t, path, swabKind, *cfg.swabReading, profile.Answers{"tube:numbers": profile.Own})
+	if _, err := Run(t.Context(), cfg, source(path)); !errors.Is(err, ErrSpooled) || !strings.Contains(trouble, "upgrade_awaited") || s.stored("tube") != nil {
+		t.Fatal(err, trouble, s.stored("tube"))
+	}
+	s.with(func() { s.keepsNumbers = true })
+	homes, _ := pending(spool)
+	_, err := resume(t.Context(), config(spool), func(string) []Carrier { return cfg.Carriers }, homes[0])
+	if err != nil || len(s.stored(`"tube":"T0001"`)) != 2 {
+		t.Error(err, s.stored("tube"))
+	}
+}
+
+func TestAnUnreadableSpecimenDoesNotCostTheOthersTheirCodes(t *testing.T) {
+	s := newSite(t)
+	s.chosen = `{"tubes":["T2-MOVEDXXX"]}`
+	s.whole = func(body string) (int, string) {
+		if strings.Contains(body, "T1") {
+			return http.StatusRequestEntityTooLarge, `{"code":"too_large","message":"m"}`
+		}
+		return 0, ""
+	}
+	sender := newSender(new(config(t.TempDir(), s)), registrationsPath)
+	defer sender.close()
+	rows := []sheet.Row{{Number: 1, JSON: []byte(`{"tube":"T1"}`)}, {Number: 2, JSON: []byte(`{"tube":"T2"}`)}}
+	tubes, err := sender.chooseTubes(t.Context(), numbering{Numbers: profile.Own}, &batch{rows: rows})
+	if err != nil || len(tubes) != 1 || tubes[2] != "T2-MOVEDXXX" {
+		t.Error(tubes, err)
+	}
+}
+
+// combinedConfig uploads the results of a file that also has their swabs.
+func combinedConfig(spool string, sites ...*site) Config {
+	cfg := config(spool, sites...)
+	cfg.Kind, cfg.Reading.Combined, cfg.swabReading = sheet.Kinds["results"], true, &sheet.Options{Combined: true}
+	return cfg
+}
+
+// confirmed returns the profile that a sender's answers make for a file.
+func confirmed(t *testing.T, path string, kind sheet.Kind, opt sheet.Options, answers profile.Answers) *profile.Profile {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	survey, err := sheet.SurveyBytes(content, kind, opt, answers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := profile.Parse([]byte(survey.Profile.String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
 }
 
 // The run ends before any result is sent. The spool alone must know each result's swab.

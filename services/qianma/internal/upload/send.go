@@ -74,7 +74,7 @@ type answer struct {
 	replayed bool     // the server replayed its response to an earlier request with the same key
 	origins  []string // the origins of the receipts
 
-	refusedElsewhere []int // the numbers of rows that the other carrier has not taken as they are
+	missingElsewhere []int // the numbers of stored rows that the other carrier is not known to hold without a conflict
 }
 
 // join merges the answer for another part of the batch into a.
@@ -82,7 +82,7 @@ func (a *answer) join(o *answer) {
 	a.add(o.counts, 1)
 	a.notices = append(a.notices, o.notices...)
 	a.replayed, a.origins = a.replayed || o.replayed, append(a.origins, o.origins...)
-	a.refusedElsewhere = append(a.refusedElsewhere, o.refusedElsewhere...)
+	a.missingElsewhere = append(a.missingElsewhere, o.missingElsewhere...)
 	if o.level != levelReplicated {
 		a.level = o.level
 	}
@@ -264,6 +264,7 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 		s.mu.Lock()
 		s.lastUnreplicated = time.Now()
 		s.mu.Unlock()
+		a.missingElsewhere = storedRows(b, a)
 		if shares {
 			s.share(ctx, path, b, a)
 		}

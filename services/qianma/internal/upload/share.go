@@ -25,8 +25,8 @@ func (s *sender) mayShare() bool {
 	return s.sharesRows && s.awaitReplication && time.Since(s.lastShareFailed) >= shareRetry
 }
 
-// share sends a batch's committed rows to the other carrier. first is the first carrier's answer. If the other
-// carrier commits all the rows, share marks first as replicated.
+// share sends a batch's committed rows to the other carrier. first is the first carrier's answer. The rows
+// that the other carrier accepts leave first.missingElsewhere. If it commits all the rows, share marks first as replicated.
 func (s *sender) share(ctx context.Context, path string, b *batch, first *answer) {
 	notices := noticesByRow(first.notices)
 	copied, complete := &batch{number: b.number, key: b.key + "o"}, true
@@ -49,15 +49,26 @@ func (s *sender) share(ctx context.Context, path string, b *batch, first *answer
 		s.mu.Unlock()
 		return
 	}
-	for number, t := range noticesByRow(second.notices) {
-		isNewConflict := t.Status == statusConflict && (notices[number] == nil || notices[number].Status != statusConflict)
-		if t.Status == statusRejected || isNewConflict {
-			first.refusedElsewhere = append(first.refusedElsewhere, number)
-		}
+	accepted, remarks := map[int]bool{}, noticesByRow(second.notices)
+	for _, row := range copied.rows {
+		t := remarks[row.Number]
+		accepted[row.Number] = t == nil || t.Status == statusAccepted
 	}
+	first.missingElsewhere = slices.DeleteFunc(first.missingElsewhere, func(number int) bool { return accepted[number] })
 	if complete && second.Rejected == 0 {
 		first.level = levelReplicated
 	}
+}
+
+// storedRows returns the numbers of a batch's rows that an answer does not reject.
+func storedRows(b *batch, a *answer) (numbers []int) {
+	notices := noticesByRow(a.notices)
+	for _, row := range b.rows {
+		if t := notices[row.Number]; t == nil || t.Status != statusRejected {
+			numbers = append(numbers, row.Number)
+		}
+	}
+	return numbers
 }
 
 // sendToOther returns the answer of the carrier that did not give the first answer, or nil.

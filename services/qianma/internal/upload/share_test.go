@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/services/internal/sheet"
+	"qianma/services/internal/sheet/profile"
 )
 
 // partition makes two stand-ins carriers that commit, and never hear of each other.
@@ -51,6 +52,36 @@ func TestRowsThatTheOtherCarrierLacksStayInTheSpool(t *testing.T) {
 		if stop(); !errors.Is(err, ErrSpooled) || mobile.stored("T0002") != nil || mobile.stored("T0001") == nil {
 			t.Errorf("%s: %v; the other carrier holds %v", name, err, mobile.rows)
 		}
+	}
+}
+
+func TestAResultIsCopiedOnlyWhereItsSwabWasAccepted(t *testing.T) {
+	for _, swabAnswer := range []string{"unavailable", "rejected tube_full", "conflict tube_shared", ""} {
+		unicom, mobile := newSite(t), newSite(t)
+		partition(unicom, mobile)
+		mobile.judge = func(row string) string { return map[bool]string{true: swabAnswer}[strings.Contains(row, resident)] }
+		mobile.whole = func(body string) (int, string) {
+			if swabAnswer == "unavailable" && strings.Contains(body, resident) {
+				return http.StatusServiceUnavailable, `{"code":"unavailable","message":"m"}`
+			}
+			return 0, ""
+		}
+		cfg := combinedConfig(t.TempDir(), unicom, mobile)
+		s := newSender(&cfg, cfg.Kind.Path)
+		s.setNumbering(&cfg, numbering{Numbers: profile.Shared})
+		s.setLevel(levelReplicated)
+		row := sheet.Row{Number: 1, JSON: []byte(`{"tube":"T1","outcome":"positive"}`), Registration: []byte(`{"tube":"T1","person":"` + resident + `"}`)}
+		for range 2 { // after a failure, the second attempt does not try to copy the swab
+			a, err := s.deliver(t.Context(), &batch{key: "k", rows: []sheet.Row{row}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := swabAnswer == ""
+			if copied := mobile.stored("positive") != nil; copied != want || (a.level == levelReplicated) != want {
+				t.Errorf("%q: the result is %s, and the other carrier holds %v", swabAnswer, a.level, mobile.stored("tube"))
+			}
+		}
+		s.close()
 	}
 }
 

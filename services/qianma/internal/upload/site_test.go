@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -38,6 +39,8 @@ type site struct {
 	level  string
 	posts  int
 	life   int // how often it was restored
+
+	keepsNumbers bool // in place of chosen, every tube keeps its number
 }
 
 func newSite(t testing.TB) *site {
@@ -85,6 +88,11 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+	if r.URL.Path == chooseTubesPath && s.keepsNumbers {
+		tubes := bytes.Join(tubeValue.FindAll(body, -1), []byte(","))
+		fmt.Fprintf(w, `{"tubes":[%s]}`, bytes.ReplaceAll(tubes, []byte(`"tube":`), nil))
+		return
+	}
 	if r.URL.Path == chooseTubesPath {
 		if s.chosen == "" {
 			w.WriteHeader(http.StatusNotFound)
@@ -113,6 +121,8 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	fmt.Fprint(w, strings.NewReplacer("LEVEL", s.level, "REPLAYED", fmt.Sprint(replayed)).Replace(s.keys[key]))
 }
+
+var tubeValue = regexp.MustCompile(`"tube":"[^"]*"`)
 
 // aloneAt is a question that comes with a swab, and no part of it.
 var aloneAt = regexp.MustCompile(`,"alone_at":\[.*?\]`)

@@ -181,6 +181,10 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	if err != nil {
 		return unreadable{err}
 	}
+	entered, err := cfg.entrants(f)
+	if err != nil {
+		return unreadable{err}
+	}
 	ring, err := openRing(filepath.Dir(w.dir))
 	if err != nil {
 		return err
@@ -197,6 +201,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		cfg.reportRowsRead(m.Rows)
 		cfg.markListed(f, &r)
 		swabs.pair(&r)
+		entered.spare(&r)
 		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
 		if r.Warning != nil {
 			m.Format = formatWarnings

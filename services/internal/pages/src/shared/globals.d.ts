@@ -60,7 +60,13 @@ declare function civilDay(at: number): string;
 
 // share.js
 /** Sends a batch's unreplicated rows to the other carrier, and updates the answer's receipts. */
-declare function shareRows<Answer>(path: string, rows: unknown[], answer: Answer, options: AskOptions): Promise<Answer>;
+declare function shareRows<Answer>(
+  path: string,
+  rows: unknown[],
+  answer: Answer,
+  options: AskOptions,
+  unshared?: number[],
+): Promise<Answer & { missingElsewhere: number[] }>;
 
 // signin.js
 declare const signInForm: { why(trouble: Trouble): string };

@@ -88,8 +88,8 @@ function isReplicated({ receipt, receipts }: nucleic["schemas"]["WriteAnswer"]):
 type Route = "check" | "batch";
 type Fields = Record<string, unknown>;
 
-/** Validates or stores one batch. Rows that stay at one carrier are sent to the other too. */
-async function post(name: string, route: Route, rows: Fields[], options: AskOptions) {
+/** Validates or stores one batch. Rows that stay at one carrier are sent to the other too, except at the indexes in unshared. */
+async function post(name: string, route: Route, rows: Fields[], options: AskOptions, unshared?: number[]) {
   const path = `/v1/${name}/${route}`;
   const query = route === "batch" ? "?ack=replicated&wait=5s" : "";
   const send = async () => (await ask(path + query, { ...options, body: { rows }, key: newKey() })).json();
@@ -98,7 +98,7 @@ async function post(name: string, route: Route, rows: Fields[], options: AskOpti
     rows = rows.map((row) => ({ ...row, name: undefined, phone: undefined })); // release 0.4 knows neither
     answer = await send();
   }
-  return route === "batch" ? shareRows(path, rows, answer, options) : answer;
+  return route === "batch" ? shareRows(path, rows, answer, options, unshared) : answer;
 }
 
 const SWAB_REJECTED = {
@@ -111,6 +111,8 @@ const SWAB_REJECTED = {
 interface Outgoing {
   source: FileRow;
   fields: Fields;
+  /** The other carrier has not accepted the result's swab, so the result is not copied there. */
+  unshared?: boolean;
 }
 
 /** The swabs of a file that also holds results, and what its sender has said about its numbers. */
@@ -125,7 +127,8 @@ export interface Pairing {
  */
 async function withSwabs(results: FileRow[], { swabs, numbers = "unknown" }: Pairing, route: Route): Promise<Outgoing[]> {
   const swabOf = swabFinder(swabs);
-  const outgoing = results.filter((r) => !lacksSwab(swabOf(r), numbers)).map((source) => ({ source, fields: { ...source.row } }));
+  const sendable = results.filter((r) => !lacksSwab(swabOf(r), numbers));
+  const outgoing: Outgoing[] = sendable.map((source) => ({ source, fields: { ...source.row } }));
   const paired = outgoing.filter(({ source }) => swabOf(source)?.row);
   if (!paired.length) return outgoing;
   const specimens: Fields[] = paired.map(({ source, fields }) => ({ ...swabOf(source)?.row, alone_at: timesOf(fields) }));
@@ -136,6 +139,7 @@ async function withSwabs(results: FileRow[], { swabs, numbers = "unknown" }: Pai
     Object.assign(specimens[i], { tube, alone_at: asksAlone ? specimens[i].alone_at : undefined });
   }
   const answer = await post("registrations", route, specimens, await optionsFor("registrations"));
+  for (const i of answer.missingElsewhere ?? []) paired[i].unshared = true;
   const held = new Set<Outgoing>();
   for (const remark of answer.rows) if (holdsResult(remark, numbers)) held.add(paired[remark.row]);
   return outgoing.filter((result) => !held.has(result));
@@ -168,7 +172,8 @@ export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, 
     report.rejected.push(...batch.filter((r) => !sent.has(r)).map((r) => ({ ...r, ...SWAB_REJECTED })));
     if (!outgoing.length) continue;
     const fields = outgoing.map((row) => row.fields);
-    const answer = await post(batch[0].isFinding ? "findings" : kind, route, fields, options);
+    const unshared = outgoing.map((_, i) => i).filter((i) => outgoing[i].unshared);
+    const answer = await post(batch[0].isFinding ? "findings" : kind, route, fields, options, unshared);
     report.accepted += answer.accepted + (answer.conflict ?? 0);
     report.duplicate += answer.duplicate;
     if (answer.rejected < outgoing.length && !isReplicated(answer)) report.replicated = false;

@@ -10,6 +10,12 @@ const DAY = 24 * 3600e3;
 /** The province allows an hour for clocks, so this reaches from midnight to the end of the day. */
 const REST_OF_DAY = DAY - 3600e3 - 1000;
 
+const UPGRADE_AWAITED = {
+  code: "upgrade_awaited",
+  message: "a site's own specimen numbers cannot be sent until the operator has upgraded the province",
+  fix: "keep the file, and upload it again after the upgrade",
+};
+
 /** Returns the code of each specimen's tube. */
 export async function chooseTubes(specimens: Fields[], numbers: Numbers | undefined): Promise<unknown[]> {
   const printed = specimens.map(({ tube }) => tube);
@@ -18,8 +24,10 @@ export async function chooseTubes(specimens: Fields[], numbers: Numbers | undefi
     const options = { subsystem: "nucleic" as const, body: { rows: specimens }, limit: 60_000 };
     return (await (await ask(`/v1/registrations/tubes?numbers=${numbers}`, options)).json()).tubes;
   } catch (error) {
-    if ((error as Trouble).code === "not_found") return printed; // a process that lacks the route
-    throw error;
+    if ((error as Trouble).code !== "not_found") throw error;
+    // The process lacks the route. Under its printed number, an own specimen could join another site's tube.
+    if (numbers === "own") throw trouble("refused", UPGRADE_AWAITED);
+    return printed;
   }
 }
 

@@ -46,7 +46,7 @@ type reversal struct {
 type edition struct {
 	picker
 	division string
-	keepKeys map[string]bool
+	keepKeys map[string]bool     // nil without --keep
 	byEntry  map[string]reversal // both carriers may have accepted a fact
 }
 
@@ -65,11 +65,16 @@ func (e *edition) fold(_ fact.Origin, at time.Time, raw []byte) error {
 		}
 	case *displaypb.Corrected:
 		person, entry := identity.Person(f.Person), f.Target.String()
-		if _, isUndone := e.byEntry[entry]; f.Reason == removalReason && !isUndone && !e.keepKeys[residentKey(person, true)] {
+		if _, isUndone := e.byEntry[entry]; f.Reason == removalReason && !isUndone && e.mayRestore(person) {
 			e.byEntry[entry] = reversal{actionRestore, person.String(), entry, e.division}
 		}
 	}
 	return nil
+}
+
+// mayRestore reports whether a removed person may come back. With --keep, only the people whom its files enter do.
+func (e *edition) mayRestore(person identity.Person) bool {
+	return e.keepKeys == nil || e.keepKeys[residentKey(person, false)]
 }
 
 // reversals returns the rows of one action, in a fixed order.

@@ -12,7 +12,7 @@ import (
 func TestAnEditionIsWhatItsPeriodEnteredAndRemoved(t *testing.T) {
 	from := time.Date(2026, 3, 12, 14, 0, 0, 0, time.UTC)
 	e := &edition{picker: picker{from: from, to: from.Add(time.Hour)}, division: "520103", byEntry: map[string]reversal{}}
-	e.keepKeys = map[string]bool{residentKey(identity.Person{4}, false): true, residentKey(identity.Person{7}, true): true}
+	e.keepKeys = map[string]bool{residentKey(identity.Person{1}, false): true, residentKey(identity.Person{4}, false): true, residentKey(identity.Person{7}, true): true}
 	fold := func(minute time.Duration, body displaypb.Body) displaypb.ID {
 		raw := displaypb.Append(nil, body)
 		if err := e.fold(fact.Origin{}, from.Add(minute*time.Minute), raw); err != nil {
@@ -34,9 +34,17 @@ func TestAnEditionIsWhatItsPeriodEnteredAndRemoved(t *testing.T) {
 	correct(2, mistaken, removalReason)
 	correct(6, enter(-10, 6, "520103"), "a wrong application")
 	correct(7, enter(-10, 7, "520103"), removalReason) // the fixed file removes the person too
+	absent := enter(-10, 8, "520103")
+	correct(8, absent, removalReason) // the fixed file lacks the person
 
 	undone, restored := e.reversals(actionUndo), e.reversals(actionRestore)
 	if len(undone) != 1 || undone[0].Entry != mistaken.String() || len(restored) != 1 || restored[0].Entry != earlier.String() {
 		t.Errorf("undone %v, restored %v", undone, restored)
+	}
+
+	e.keepKeys = nil
+	correct(8, absent, removalReason)
+	if restored := e.reversals(actionRestore); len(restored) != 2 {
+		t.Errorf("without --keep, restored %v", restored)
 	}
 }
