@@ -12,8 +12,8 @@ import (
 
 // The fault begins at 10 s, is complete at 10.2 s, and is undone from 25 s on.
 func TestRecoveryIsTimedFromTheFault(t *testing.T) {
-	request := func(dueMS, tookMS time.Duration, outcome string, retried bool) traffic.Try {
-		due, took := dueMS*time.Millisecond, tookMS*time.Millisecond
+	request := func(dueMS, tookMS int, outcome string, retried bool) traffic.Try {
+		due, took := time.Duration(dueMS)*time.Millisecond, time.Duration(tookMS)*time.Millisecond
 		return traffic.Try{Due: due, End: due + took, Took: took, Outcome: outcome, Retried: retried, Write: true}
 	}
 	failover := request(10_100, 300, "ok", true)

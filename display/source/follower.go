@@ -52,11 +52,6 @@ type extent struct {
 	assays bool
 }
 
-func (e extent) covers(want extent) bool {
-	hasAssays := e.assays || !want.assays
-	return e.reach >= want.reach && hasAssays
-}
-
 // Follow returns the source's follower. Call it once. From then on MayLackFinding depends on the follower's steps.
 func (s *Source) Follow() *Follower {
 	f := &Follower{

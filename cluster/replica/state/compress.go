@@ -40,7 +40,7 @@ func Compress(entry []byte) []byte {
 
 func appendCompressed(dst, p []byte) []byte {
 	dst = slices.Grow(dst, s2.MaxEncodedLen(len(p)))
-	return dst[:len(dst)+len(s2.Encode(dst[len(dst):cap(dst)], p))]
+	return dst[:len(dst)+len(s2.Encode(dst[len(dst):cap(dst)], p))] //lint:ignore SA1019 S2 is the stored format
 }
 
 // DecodeEntry reads an entry, compressed or not.

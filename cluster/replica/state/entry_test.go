@@ -37,7 +37,7 @@ func TestCompressedPayloads(t *testing.T) {
 			}
 		}
 	}
-	huge := s2.Encode(nil, make([]byte, compressMax+1))
+	huge := s2.Encode(nil, make([]byte, compressMax+1)) //lint:ignore SA1019 S2 is the stored format
 	if _, err := decompress(huge); !errors.Is(err, errEntry) {
 		t.Errorf("%d bytes that unpack to %d: %v", len(huge), compressMax+1, err)
 	}

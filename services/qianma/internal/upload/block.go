@@ -84,7 +84,7 @@ func (w *blockWriter) flush() error {
 	if w.rows == 0 {
 		return nil
 	}
-	w.packed = s2.Encode(w.packed[:cap(w.packed)], w.raw)
+	w.packed = s2.Encode(w.packed[:cap(w.packed)], w.raw) //lint:ignore SA1019 S2 is the stored format
 	err := w.write(w.packed)
 	w.raw, w.rows = w.raw[:0], 0
 	return err

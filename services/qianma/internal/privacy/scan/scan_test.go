@@ -121,12 +121,12 @@ var hidingPlaces = map[string]func(c *Command){
 	},
 	"a compressed block": func(c *Command) {
 		store(c.Data, &pebble.Options{}, func(db *pebble.DB) {
-			succeed(db.Set([]byte("b000100000001"), append([]byte{0x80}, s2.Encode(nil, crowd)...), pebble.NoSync))
+			succeed(db.Set([]byte("b000100000001"), append([]byte{0x80}, s2.Encode(nil, crowd)...), pebble.NoSync)) //lint:ignore SA1019 S2 is the stored format
 		})
 	},
 	"a raft entry that was cut": func(c *Command) { logged(c.Data) },
 	"the raft log of NATS": func(c *Command) {
-		message := s2.Encode(nil, crowd)
+		message := s2.Encode(nil, crowd) //lint:ignore SA1019 S2 is the stored format
 		write(c.Data+"/_js_/S/msgs/1.blk", binary.LittleEndian.AppendUint32([]byte("head"), uint32(len(message)+2)), []byte{0, 13}, message, []byte("sum"))
 	},
 	"a piece that no backup names": func(c *Command) {
