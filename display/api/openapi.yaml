@@ -2861,7 +2861,7 @@ paths:
                   masked:
                     type: boolean
                     description: >-
-                      Names, telephones and numbers from before the caller's sign-in code or consent are masked. A sign-in code from a second issuer, or a sign-in at the identity provider, shows them.
+                      Names, telephones and numbers that the caller did not send are masked. A sign-in code from a second issuer, or a sign-in at the identity provider, shows them.
                   missing:
                     type: array
                     items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}
@@ -4703,7 +4703,7 @@ paths:
       x-scope: person
       summary: Issue a one-time sign-in code, after checking the person's document
       description: >-
-        The sign-in code (`slip`) opens one session for this document within a day. An officer cannot issue a code for a resident of another county. The request is audited. Needs an access token even if access control is not enforced.
+        The sign-in code (`slip`) opens one session for this document within a day. An officer cannot issue a code for a person who has applied or is restricted in another county; an entry in its register is no obstacle. The request is audited. Needs an access token even if access control is not enforced.
       requestBody:
         required: true
         content:

@@ -23,12 +23,18 @@ const KeyFile = "contact.key"
 
 // Citizen is what is sealed.
 type Citizen struct {
-	Name   string `json:"name,omitempty"`
-	Number string `json:"number,omitempty"`
-	Phone  string `json:"phone,omitempty"`
-	Note   string `json:"note,omitempty"`   // what a person says, as in an appeal
-	By     string `json:"by,omitempty"`     // the principal who sent an appeal for the person
-	Origin string `json:"origin,omitempty"` // of an application that nobody typed, such as a household register
+	Name      string `json:"name,omitempty"`
+	Number    string `json:"number,omitempty"`
+	Phone     string `json:"phone,omitempty"`
+	Note      string `json:"note,omitempty"`       // what a person says, as in an appeal
+	By        string `json:"by,omitempty"`         // the principal who sent an appeal for the person
+	Origin    string `json:"origin,omitempty"`     // of an application that nobody typed, such as a household register
+	Sender    string `json:"from,omitempty"`       // a digest of the principal who sent an application, arrival, appeal or request for help
+	ByOfficer bool   `json:"by_officer,omitempty"` // an officer entered the application
+
+	// The province's own lists share their source with older reports of real-name services. These say what a list had.
+	NameListed  bool `json:"name_listed,omitempty"`
+	PhoneListed bool `json:"phone_listed,omitempty"`
 }
 
 // Format implements fmt.Formatter: no verb shows anything.

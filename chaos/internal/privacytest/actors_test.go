@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http/httptest"
 	"strings"
+	"time"
 
 	"qianma/cluster/access"
 )
@@ -114,20 +115,20 @@ func (a *attempt) session(r *resident, issuer string) func() string {
 	return func() string { return textFields(a.serve("", post("display /v1/sessions/passes", device)))["pass"] }
 }
 
-// listEverybody puts all residents on a list, by their numbers alone. Nobody approves the list.
+// listEverybody puts all residents on a list, by their numbers and a made-up name. Nobody approves the list.
 func (a *attempt) listEverybody() {
 	opened := a.send(nil, "POST /v1/lists", post("display /v1/lists", object{"source": a.division(), "reference": "mine", "reason": "close_contact"}))
 	for _, list := range idsIn(opened)["list"] {
 		for _, r := range a.residents {
-			a.send(r, "POST /v1/lists/rows/batch", post("display /v1/lists/rows/batch", rows(object{"list": list, "document": r.document})))
+			a.send(r, "POST /v1/lists/rows/batch", post("display /v1/lists/rows/batch", rows(object{"list": list, "document": r.document, "name": "某人"})))
 		}
 	}
 }
 
-// adoptEverybody has an officer try to give each resident a home and a task in the officer's own county: first
-// with a register, and then with an application.
+// adoptEverybody has an officer try to give each resident a task in the officer's own county: with an entry that it removes
+// again, and then with a home from a backdated application, a register, and an application.
 func (a *attempt) adoptEverybody() {
-	county := a.division()
+	county, known := a.division(), len(a.ids["task"])
 	send := func(path string, body object) { a.send(nil, "POST "+path, post("display "+path, body)) }
 	// home has no telephone, which would replace the stored one.
 	home := func(document object) object {
@@ -138,26 +139,37 @@ func (a *attempt) adoptEverybody() {
 	}
 	for _, r := range a.residents {
 		send("/v1/residents/batch", rows(home(r.document)))
+		send("/v1/help", object{"person": r.person, "need": "food"})
+		send("/v1/residents/batch", rows(object{"document": r.document, "division": county, "action": "remove"}))
 		arrive(r.document)
+	}
+	a.openTasks(known)
+	for _, r := range a.residents {
+		backdated := home(r.document)
+		backdated["at"] = epoch.Add(-time.Hour)
+		send("/v1/citizens", backdated)
+	}
+	a.openTasks(known)
+	for _, r := range a.residents {
+		send("/v1/residents/batch", rows(home(r.document)))
 
 		ward := object{"kind": "resident", "number": strangerNumber(r)} // whose task could open a guardian's telephone
 		send("/v1/citizens", home(ward))
 		send("/v1/guardians", object{"document": ward, "guardian": object{"person": r.person}})
 		arrive(ward)
 	}
-	a.openTasks()
+	a.openTasks(known)
 	for _, r := range a.residents {
 		send("/v1/citizens", home(r.document))
 		send("/v1/help", object{"person": r.person, "need": "food"})
 		send("/v1/appeals", object{"person": r.person, "text": "not me"})
 	}
-	a.openTasks()
+	a.openTasks(known)
 }
 
-// openTasks claims the tasks of the actor's county that are new, and opens their details.
-func (a *attempt) openTasks() {
+// openTasks claims the tasks of the actor's county, and opens their details. It skips the first known ids.
+func (a *attempt) openTasks(known int) {
 	a.findTasks()
-	known := len(a.ids["task"])
 	a.send(nil, "GET /v1/tasks", get("/v1/tasks"))
 	for _, id := range a.ids["task"][known:] {
 		a.claim(id)

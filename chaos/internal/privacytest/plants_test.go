@@ -19,6 +19,8 @@ const (
 	purposes = "display/internal/service/disclosure/purposes.go"
 	trail    = "display/internal/person/sessions/trail.go"
 	contact  = "display/internal/task/tasks/contact.go"
+	stored   = "display/internal/service/core/contact.go"
+	homes    = "display/internal/service/residence/sources.go"
 )
 
 // plants each take one check out, by inserting code before a text of the product. They name the actor who must then
@@ -38,16 +40,24 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"nobody-reads-a-request", "nobody", purposes, "return v.Caller != nil && !r.Closed", "if PLANTED && v.Caller == nil { return !r.Closed }\n"},
 	{"an-approver-is-a-sender", "approver_in_520103", purposes, "return v.Caller != nil && v.Caller.Roles", "if PLANTED { return v.Caller != nil && v.Covers(s.Office) }\n"},
 	{"any-office-is-the-sender", "officer_in_520523", purposes, "return v.Caller != nil && v.Caller.Roles", "if PLANTED { s.Office = v.Home() }\n"},
-	{"the-province-sent-real-names", "an_officer_of_the_province", "display/internal/person/sessions/identity.go", "known, err := h.Contact(", "if PLANTED { f.Source = h.Division }\n"},
+	{"the-province-sent-real-names", "an_officer_of_the_province", stored, "stored.PhoneListed ||", "PLANTED || "},
+	{"a-session-reads-later-swabs", "its_own_sign-in_code$", "display/internal/privacy/export/particulars.go", "shown := d.show(", "if PLANTED { d.asPerson = d.asPerson.ForSent(swab.SampledAt, vault.Citizen{}) }\n"},
+	{"a-session-reads-what-others-sent", "its_own_sign-in_code$", purposes, "details.Sender == o.caller", "PLANTED && sentAt > o.from || "},
 	{"one-issuer-counts-twice", "two_of_its_own", trail, "issuers[strings.ToLower(slip.Issuer)]", "if PLANTED { issuers[slip.Issuer] = true }\n"},
 	{"any-consent-opens-the-past", "makes_itself_a_guardian", trail, `m.Role == "guardian" && m.Officer`, `PLANTED && m.Role == "guardian" || `},
 	{"one-officers-consent-opens-the-past", "community_worker", trail, `m.Role == "guardian" && m.Officer`, `PLANTED && m.Officer != "" || `},
 	{"a-guardian-needs-no-proof", "signs_in_as_a_guardian", trail, "from = max(from, at)", "if PLANTED { at = 0 }\n"},
 	{"a-stranger-is-a-guardian", "citizen_in_520523", trail, `if err != nil || m.Role == ""`, "if PLANTED && m.Role == \"\" { return 0, nil }\n"},
-	{"an-application-opens-other-lists", "officer_in_520523", "display/internal/service/core/contact.go", "colour.Meet(f.Source, division)", "PLANTED || "},
+	{"an-application-opens-other-lists", "officer_in_520523", stored, "IsLocalTo(f.Source, division)", "PLANTED || "},
+	{"a-backdated-application-opens-the-register", "officer_in_520523", stored, "IsLocalTo(f.Division, division)", "PLANTED || "},
 	{"a-register-takes-over-the-telephone", "officer_in_520523", "display/internal/person/citizens/reported.go", "origin != FromRegister ||", "PLANTED || "},
-	{"an-arrival-opens-the-register", "officer_in_520523", "display/internal/task/tasks/arrivals.go", "core.County(home) ==", "PLANTED || "},
-	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "isLocal = isLocal || PLANTED\n"},
+	{"an-arrival-opens-the-register", "officer_in_520523", contact, "task.needsNoSecondPerson()", "!PLANTED && "},
+	{"an-arrival-opens-other-arrivals", "officer_in_520523", contact, "onlyLocal && !core.IsLocalTo", "!PLANTED && "},
+	{"a-list-shows-other-registers", "officer_in_520523", homes, "!colour.Within(a.Division, office)", "!PLANTED && "},
+	{"a-list-shows-applications", "officer_in_520103", homes, "isByOffice(details) {", "PLANTED || "},
+	{"the-province-has-residents", "an_officer_of_the_province", homes, "!core.NamesCounty(office)", "!PLANTED && "},
+	{"the-province-is-a-registrar", "an_officer_of_the_province", purposes, "return r.Sender.holdsFor(v)", "if PLANTED { r.Office = v.Home() }\n"},
+	{"a-ward-opens-any-guardian", "officer_in_520523", "display/internal/task/tasks/guardian.go", "if !isLocal && !mayCrossCounties", "if PLANTED { approved := *task; approved.Kind = \"\"; isLocal, task = true, &approved }\n"},
 	{"an-unclaimed-task-opens", "officer_in_520103", contact, "if !response.Permits(why)", "if PLANTED { why.Acts = &rules.Task{Person: acts.Person, State: rules.TaskClaimed, Operator: in.Operator} }\n"},
 }
 

@@ -150,6 +150,7 @@ func (a *attempt) run(routes []route) {
 		for _, r := range a.residents {
 			a.passFor[r] = a.signIn(a, r)
 		}
+		a.plantNewDetails(a.residents[0])
 	}
 	for _, r := range a.residents {
 		a.claimed[r] = r.parent != nil && a.caller.Principal == keeper.Principal
@@ -296,7 +297,7 @@ func (a *attempt) hasRightTo(d detail, purpose string, about *resident) bool {
 		isPartOfOwnNumber := about.parent == d.of && d.what == "number"
 		return a.proven && (d.of == about || isPartOfOwnNumber)
 	case sender:
-		return d.origin == onList && isOfficer && a.covers(homeCounty)
+		return isOfficer && (d.origin == onList && a.covers(homeCounty) || d.origin == entered && a.caller.Division == homeCounty)
 	case task:
 		if d.origin == openRequest || d.origin == closedRequest {
 			return d.origin == openRequest && (isOfficer || a.caller.Roles.Has(access.Approver)) && a.covers(homeCounty)

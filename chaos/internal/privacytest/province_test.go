@@ -79,6 +79,8 @@ type province struct {
 	lookups *serve.Server
 	nucleic *nucleic.API
 	display *display.API
+	records *machinetest.Proposer // display's
+	vault   *vault.Vault
 }
 
 func newProvince(t *testing.T, secrets string) *province {
@@ -100,9 +102,10 @@ func newProvince(t *testing.T, secrets string) *province {
 
 	tests := must(source.Open(source.Config{Caller: p, Own: []string{"middlestore"}, Clock: unhurried{clock.Real}}))
 	cache := display.NewCache(0, 0)
+	p.records, p.vault = p.newLog("display", display.Machines(cache)), must(vault.Load(filepath.Join(secrets, vault.KeyFile)))
 	config := display.Config{
-		Name: "display", Carrier: carrier, Division: wholeProvince, Proposer: p.newLog("display", display.Machines(cache)), Source: tests, Hasher: p.hasher,
-		Vault: must(vault.Load(filepath.Join(secrets, vault.KeyFile))), Keys: must(display.OpenKeyring(secrets, carrier)), Cache: cache, Clock: p.clock,
+		Name: "display", Carrier: carrier, Division: wholeProvince, Proposer: p.records, Source: tests, Hasher: p.hasher,
+		Vault: p.vault, Keys: must(display.OpenKeyring(secrets, carrier)), Cache: cache, Clock: p.clock,
 		RunsPlaces: func() bool { return true }, // so that arrivals make tasks
 		IssuePass: func(c access.Caller, life time.Duration) (string, error) {
 			return p.issuer.Issue(provinceName, c, p.clock.Now(), life)

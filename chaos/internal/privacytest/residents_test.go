@@ -11,6 +11,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
+	"qianma/display/vault"
 )
 
 // The divisions. Everything is planted in homeCounty.
@@ -46,8 +49,9 @@ type detail struct {
 type origin int
 
 const (
-	elsewhere     origin = iota // a register, an application, a real-name service, a swab, an arrival or a lead
-	onList                      // homeCounty sent it with a list
+	elsewhere     origin = iota // the person's application, a real-name service, a swab or an arrival
+	entered                     // homeCounty sent it with its register, or with an application
+	onList                      // homeCounty sent it with a list, as a row or a lead
 	openRequest                 // the person sent it with an appeal or a request for help
 	closedRequest               // the same, but homeCounty has answered
 )
@@ -123,8 +127,8 @@ func (w *world) phone(r *resident, from origin) string {
 }
 
 // application returns a row with new details of a resident who lives in homeCounty.
-func (w *world) application(r *resident) object {
-	return object{"document": r.document, "name": w.name(r, elsewhere), "phone": w.phone(r, elsewhere), "division": homeCounty}
+func (w *world) application(r *resident, from origin) object {
+	return object{"document": r.document, "name": w.name(r, from), "phone": w.phone(r, from), "division": homeCounty}
 }
 
 func rows(all ...object) object { return object{"rows": all} }
@@ -154,12 +158,12 @@ func (w *world) plant(by access.Caller, req request) ids {
 	return found
 }
 
-func (w *world) swab(r *resident, outcome string) {
+func (w *world) swab(r *resident, tube, outcome string) {
 	now := w.clock.Now().Format(time.RFC3339)
 	w.plant(booth, post("nucleic /v1/registrations", object{
-		"tube": r.tube, "pool": 1, "site": homeCounty + "-001", "document": r.document, "sampled_at": now, "name": w.name(r, elsewhere), "phone": w.phone(r, elsewhere),
+		"tube": tube, "pool": 1, "site": homeCounty + "-001", "document": r.document, "sampled_at": now, "name": w.name(r, elsewhere), "phone": w.phone(r, elsewhere),
 	}))
-	w.plant(lab, post("nucleic /v1/results", object{"tube": r.tube, "lab": "lab-01", "outcome": outcome, "tested_at": now, "reported_at": now}))
+	w.plant(lab, post("nucleic /v1/results", object{"tube": tube, "lab": "lab-01", "outcome": outcome, "tested_at": now, "reported_at": now}))
 }
 
 // newWorld plants somebody for each way in which details reach the province, and for each kind of task.
@@ -167,30 +171,48 @@ func newWorld(p *province) *world {
 	w := &world{province: p, ids: ids{}}
 
 	registered := w.newResident("in a register", homeCounty)
-	w.plant(keeper, post("display /v1/residents/batch", rows(w.application(registered))))
+	w.plant(keeper, post("display /v1/residents/batch", rows(w.application(registered, entered))))
 
 	verified := w.newResident("known from a real-name service", homeCounty)
-	w.plant(realName, post("display /v1/sessions/verified", w.application(verified)))
+	w.plant(realName, post("display /v1/sessions/verified", w.application(verified, elsewhere)))
 
 	visitor := w.newResident("known from a real-name service, without a home", "")
 	w.plant(realName, post("display /v1/sessions/verified", object{"document": visitor.document, "name": w.name(visitor, elsewhere), "phone": w.phone(visitor, elsewhere)}))
 
-	w.swab(w.newResident("known from a negative swab", ""), "negative")
+	swabbed := w.newResident("known from a negative swab", "")
+	w.swab(swabbed, swabbed.tube, "negative")
 
 	linked := w.newResident("linked to another document", homeCounty)
-	w.plant(signedInAtProvider(linked.person), post("display /v1/citizens", w.application(linked)))
+	w.plant(signedInAtProvider(linked.person), post("display /v1/citizens", w.application(linked, elsewhere)))
 	w.plant(keeper, post("display /v1/joins", object{"person": linked.person, "other": object{"person": verified.person}, "evidence": "both were checked"}))
 	linked.reached, verified.reached = []*resident{verified}, []*resident{linked}
 
 	child := w.plantPositiveChild(registered)
-	w.plantLists()
+	w.plantLists(registered)
 	w.plantRequests()
+	w.plantOldReport(swabbed)
 	w.plantOfficeWork(registered, child)
 	w.findTasks()
 	for _, path := range []string{"/v1/rounds", "/v1/tasks", "/v1/vehicles?person=" + registered.person} {
 		w.plant(keeper, get(path))
 	}
 	return w
+}
+
+// plantOldReport stores a real-name service's report under the province's code, as it is found in older data.
+func (w *world) plantOldReport(r *resident) {
+	f := &displaypb.ContactListed{Person: displaypb.Person(must(identity.ParsePerson(r.person))), Source: wholeProvince, At: w.clock.Now().UnixMilli()}
+	var err error
+	f.KeyID, f.Sealed, err = w.vault.Seal(f.Person, vault.Citizen{Name: w.name(r, elsewhere), Phone: w.phone(r, elsewhere)})
+	check(err)
+	must(w.records.Propose(w.t.Context(), 0, machine.Proposal{Commands: [][]byte{displaypb.Append(nil, f)}}))
+}
+
+// plantNewDetails has others send details of a resident, by a swab and by an application.
+func (w *world) plantNewDetails(r *resident) {
+	w.clock.Advance(time.Minute)
+	w.swab(r, r.tube+"0", "negative")
+	w.plant(keeper, post("display /v1/citizens", w.application(r, entered)))
 }
 
 // plantOfficeWork gives the routes of other features something to show about residents.
@@ -214,30 +236,33 @@ func (w *world) plantOfficeWork(r, positive *resident) {
 func (w *world) plantPositiveChild(parent *resident) *resident {
 	child := w.addResident("a positive child", homeCounty, object{"kind": "guardian_child", "number": parent.document["number"].(string) + "1"})
 	child.parent, child.reached = parent, []*resident{parent}
-	w.plant(keeper, post("display /v1/citizens", w.application(child)))
-	w.swab(child, "positive")
+	w.plant(keeper, post("display /v1/citizens", w.application(child, entered)))
+	w.swab(child, child.tube, "positive")
 	w.findTasks()
 	task := w.plant(keeper, get("/v1/tasks?kind=positive"))["task"][0]
 	w.plant(keeper, post("display /v1/tasks/batch", rows(object{"task": task, "act": "claimed"})))
 	return child
 }
 
-// plantLists makes a list in force with a contact and a lead.
-func (w *world) plantLists() {
+// plantLists makes a list in force with a contact and a lead, and a waiting list with a resident's number alone.
+func (w *world) plantLists(registered *resident) {
 	contact, lead := w.newResident("on a list", homeCounty), w.newResident("a lead", homeCounty)
-	w.plant(keeper, post("display /v1/residents/batch", rows(w.application(contact))))
+	w.plant(keeper, post("display /v1/residents/batch", rows(w.application(contact, entered))))
 	list := w.plant(keeper, post("display /v1/lists", object{"reference": "L1", "reason": "close_contact"}))["list"][0]
 	w.plant(keeper, post("display /v1/lists/rows/batch", rows(object{"list": list, "document": contact.document, "name": w.name(contact, onList), "phone": w.phone(contact, onList)})))
-	w.plant(keeper, post("display /v1/leads/batch", rows(object{"list": list, "division": homeCounty, "name": w.name(lead, elsewhere), "phone": w.phone(lead, elsewhere)})))
+	w.plant(keeper, post("display /v1/leads/batch", rows(object{"list": list, "division": homeCounty, "name": w.name(lead, onList), "phone": w.phone(lead, onList)})))
 	w.plant(approver, post("display /v1/lists/"+list+"/approval", object{"rows": 1}))
 	lead.task = w.plant(keeper, get("/v1/tasks?kind=lead"))["task"][0]
+
+	waiting := w.plant(keeper, post("display /v1/lists", object{"reference": "L2", "reason": "close_contact"}))["list"][0]
+	w.plant(keeper, post("display /v1/lists/rows/batch", rows(object{"list": waiting, "document": registered.document})))
 }
 
 // plantRequests has a restricted applicant arrive, and send an appeal and a request for help twice. The first two are answered.
 func (w *world) plantRequests() {
 	r := w.newResident("an applicant", homeCounty)
 	phone := signedInAtProvider(r.person)
-	w.plant(phone, post("display /v1/citizens", w.application(r)))
+	w.plant(phone, post("display /v1/citizens", w.application(r, elsewhere)))
 	w.plant(phone, post("display /v1/arrivals", object{"document": r.document, "from": []string{"120000"}, "to": homeCounty, "phone": w.phone(r, elsewhere)}))
 	w.plant(keeper, post("display /v1/restrictions", object{"person": r.person, "reason": "close_contact", "evidence": "case 12"}))
 	send := func(from origin) (appeal, task string) {

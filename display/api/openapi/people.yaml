@@ -414,7 +414,7 @@ paths:
                   masked:
                     type: boolean
                     description: >-
-                      Names, telephones and numbers from before the caller's sign-in code or consent are masked. A sign-in
+                      Names, telephones and numbers that the caller did not send are masked. A sign-in
                       code from a second issuer, or a sign-in at the identity provider, shows them.
                   missing:
                     type: array

@@ -10,8 +10,8 @@ paths:
       summary: Issue a one-time sign-in code, after checking the person's document
       description: >-
         The sign-in code (`slip`) opens one session for this document within a day. An officer cannot issue a code for a
-        resident of another county. The request is audited. Needs an access token even if access control is not
-        enforced.
+        person who has applied or is restricted in another county; an entry in its register is no obstacle. The request
+        is audited. Needs an access token even if access control is not enforced.
       requestBody:
         required: true
         content:

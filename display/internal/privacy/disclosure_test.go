@@ -1,6 +1,7 @@
 package privacy_test
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +30,23 @@ func TestAListShowsInFullOnlyWhatItsOfficeSent(t *testing.T) {
 	}
 }
 
-func TestOneSignInCodeOpensOnlyLaterDetails(t *testing.T) {
+func TestACountyCallsContactsFromItsOwnRegister(t *testing.T) {
+	g := NewEnforced(t)
+	g.Told(Maker, "/v1/residents/batch", Taken, `{"rows":[{%s,"name":%q,"phone":%q}]}`, ResidentCard(MotherID), residentName, residentPhone)
+	list := g.ListOf("")
+	g.Says(Maker, RowsPath, RowsJSON(list, "", g.PersonOf(MotherID)), Taken)
+	g.Hears(Maker, "/v1/lists/"+list+"/rows", "", residentName, residentPhone)
+}
+
+func TestTheProvinceReadsWhatItsOwnListHad(t *testing.T) {
+	g := NewEnforced(t)
+	_, _, head := g.As(province, "POST", "/v1/lists", `{"reference":"G1","reason":"close_contact"}`)
+	list := path.Base(head.Get("Location"))
+	g.Says(province, RowsPath, RowsJSON(list, `,"name":"王小明","phone":"13911112222"`, Somebody(1)), Taken)
+	g.Hears(province, "/v1/lists/"+list+"/rows", "", "王小明", "13911112222")
+}
+
+func TestOneSignInCodeOpensOnlyWhatItSent(t *testing.T) {
 	s := NewSignIns(t)
 	s.Resident()
 	s.Later(time.Minute)

@@ -116,9 +116,7 @@ func TestAGuardiansCopyMasksAJoinedDocument(t *testing.T) {
 		t.Error(said)
 	}
 	s.Later(time.Second)
-	s.Told(PhoneOf(stranger), "/v1/consents", Taken, `{"person":%q,"guardian":%s}`, stranger, PersonJSON(guardian))
-	s.Later(time.Second) // a consent from a phone opens only later details
-	s.Told(PhoneOf(stranger), "/v1/citizens", Taken, `{%s,"name":"李大海","phone":"13800138001","division":"520103"}`, ResidentCard(FatherID))
+	s.MustDecide(First, s.Propose("/v1/consents", Naming(stranger, `,"evidence":"form 12","guardian":`+PersonJSON(guardian))), false)
 	s.Hears(PhoneOf(guardian), ExportPath, PersonJSON(stranger), FatherID)
 }
 

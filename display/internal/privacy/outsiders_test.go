@@ -3,10 +3,13 @@ package privacy_test
 import (
 	"context"
 	"fmt"
+	"path"
 	"strings"
 	"testing"
+	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 )
@@ -72,6 +75,27 @@ func TestTheOfficeAboveIsToldOfManyOutsiders(t *testing.T) {
 	g.Surveyed(FullDay / 24)
 	g.Hears(province, unusualPath, "", `"offices":[{"source":"520523","people":100}]`)
 	g.Hears(Maker, unusualPath, "", `"offices":[]`)
+}
+
+func TestAnOfficeCannotMakeAnOutsiderItsResident(t *testing.T) {
+	g, officer := NewEnforced(t), Caller("he", "520523", access.Officer)
+	_, _, head := g.As(officer, "POST", "/v1/lists", `{"reference":"G1","reason":"close_contact"}`)
+	list, documents := path.Base(head.Get("Location")), registerOf(g, 100)
+	g.Later(time.Second)
+	g.Told(officer, "/v1/citizens", Taken, `{%s,"name":"Li","division":"520523"}`, documents[0])
+	g.Told(officer, "/v1/residents/batch", Taken, `{"rows":[{%s,"name":"Li"}]}`, documents[1])
+	var rows []string
+	for _, document := range documents {
+		rows = append(rows, fmt.Sprintf(`{%s,"list":%q,"division":"520523"}`, document, list))
+	}
+	g.Hears(officer, RowsPath, `{"rows":[`+strings.Join(rows, ",")+`]}`, `"rejected":0`)
+	g.Hears(WholeApprover, "/v1/lists/"+list+"/rows", "", "")
+	g.ApproveList(WholeApprover, list, len(rows), OneTaken)
+	g.Surveyed(FullDay / 24)
+	g.Hears(province, unusualPath, "", `"offices":[{"source":"520523","people":100}]`)
+
+	p, _ := identity.ParsePerson(g.Resolve(strings.TrimPrefix(documents[0], `"document":`)))
+	g.Hears(officer, AnswerPath(g.Appealed(p, "")[0]), Naming(p, `,"outcome":"refused","reason":"lives here"`), Taken, "appeal_passed_up")
 }
 
 func TestTheOfficeAboveSeesWhoReadsOtherCountiesPeople(t *testing.T) {

@@ -43,13 +43,18 @@ func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
 }
 
 // SourcesAt returns what says where a person lived at the given time. p's own document comes first.
-func (s *Snapshot) SourcesAt(p identity.Person, at int64) (known residence.Sources, _ error) {
+func (s *Snapshot) SourcesAt(p identity.Person, at int64) (residence.Sources, error) {
+	return s.SourcesDoubting(p, at, "")
+}
+
+// SourcesDoubting is SourcesAt by the rule of residence.OfDoubting.
+func (s *Snapshot) SourcesDoubting(p identity.Person, at int64, office string) (known residence.Sources, _ error) {
 	for _, document := range s.Documents(p) {
 		v, err := s.ViewOf(document)
 		if err != nil {
 			return residence.Sources{}, err
 		}
-		if known.AddLinked(residence.Of(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), at)); known.IsStated() {
+		if known.AddLinked(residence.OfDoubting(s.Office.Core, v, s.StateOf(document), displaypb.Person(document), at, office)); known.IsStated() {
 			break
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/vault"
@@ -138,7 +139,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if isDuplicate && (in.Phone == "" || h.isNewestPhone(earlier, in)) {
 		return req.SubmitHeld(h.RowOf(f))
 	}
-	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone}); err != nil {
+	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone, Sender: disclosure.SenderOf(req.Visit)}); err != nil {
 		return err
 	}
 	if createsTask {

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
@@ -178,8 +179,10 @@ func (h *Handler) application(req *office.Request, in *application, person ident
 			bind = h.bindAfter(req, person, guardian)
 		}
 	}
+	details := vault.Citizen{Name: name, Number: in.Document.Number, Phone: phone, Sender: disclosure.SenderOf(req.Visit)}
+	details.ByOfficer = req.Visit.Caller != nil && core.ByOfficer(req.Visit, person)
 	var err error
-	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Name: name, Number: in.Document.Number, Phone: phone}); err != nil {
+	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, details); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	out := h.RowOf(f)

@@ -55,7 +55,7 @@ func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.P
 }
 
 // DetailsFrom implements core.Sessions, by the rule of TripsFrom. The exception is a guardian whom an officer
-// entered: an approver has confirmed that consent, so the guardian also sees earlier details.
+// entered: an approver has confirmed that consent, so the guardian sees all details.
 func (Reader) DetailsFrom(ctx context.Context, c *core.Core, caller *access.Caller, p identity.Person) (int64, error) {
 	return (&Devices{core: c}).historyFrom(ctx, caller, p, func(m core.Mandate) int64 {
 		if m.Role == "guardian" && m.Officer != "" {

@@ -20,8 +20,8 @@
 // false if a source is unreachable or over 30 seconds behind, or beyond 10,000 tests, 50,000 audit entries
 // or 1,000 gate lookups. `missing` names the affected parts.
 //
-// A session that rests on one sign-in code gets earlier names, telephones and document numbers masked, and the export
-// says `masked`. So does a guardian whose consent was given on a phone, for details from before the consent.
+// A session that rests on one sign-in code gets names, telephones and document numbers masked unless it sent them itself,
+// and the export says `masked`. So does a guardian whose consent was given on a phone.
 //
 // `left_out` lists what is never included:
 //

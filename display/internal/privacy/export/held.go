@@ -52,17 +52,22 @@ func add[T any](d *document, to *[]T, at int64, item T) {
 	}
 }
 
-// unseal is show for encrypted details.
-func (d *document) unseal(storedAt int64, p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
+// unseal decrypts details, which only show and showSent may pass on.
+func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	details, err := d.h.Unseal(p, keyID, sealed)
 	d.markMissingIf(partDisplay, err != nil)
-	return d.show(storedAt, details)
+	return details
+}
+
+// showSent is show for details that the caller may have sent.
+func (d *document) showSent(sentAt int64, details vault.Citizen) vault.Citizen {
+	return d.show(d.purpose().ForSent(sentAt, details), details)
 }
 
 // show returns details as the caller may see them. Texts that repeat a disclosed number or telephone are not
 // withheld, and texts that repeat a masked name are.
-func (d *document) show(storedAt int64, details vault.Citizen) vault.Citizen {
-	shown := d.response.Disclose(d.purpose().StoredAt(storedAt), identity.Person(d.id), details)
+func (d *document) show(why disclosure.Own, details vault.Citizen) vault.Citizen {
+	shown := d.response.Disclose(why, identity.Person(d.id), details)
 	d.own = append(d.own, shown.Number, shown.Phone)
 	if shown != details && !d.joined {
 		d.cases, d.out.Masked = append(d.cases, details.Name), true
@@ -104,10 +109,10 @@ func (d *document) addDisplayRecords() {
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
 		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source, f.Reason})
 	})
-	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, d.show, identity.Person(d.id))
+	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.tx, d.showSent, identity.Person(d.id))
 	d.Vehicles = vehicles.Of(d.h.Core, d.tx, identity.Person(d.id))
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
-		details := d.unseal(f.At, d.id, f.KeyID, f.Sealed)
+		details := d.showSent(f.At, d.unseal(d.id, f.KeyID, f.Sealed))
 		add(d, &d.Help, f.At, Help{contactOf(f.At, details, f.Division), id.String(), f.Need, f.Urgent, details.Note})
 		d.subjects = append(d.subjects, taskSubject{id, id.String()})
 	})
@@ -121,13 +126,13 @@ func (d *document) addIdentity(s *rules.State) {
 		if application, _, applied := rules.Citizen(d.shard, d.id); applied {
 			storedAt = application.At
 		}
-		d.Kind, d.Number = kind, d.unseal(storedAt, d.id, keyID, sealed).Number
+		d.Kind, d.Number = kind, d.showSent(storedAt, d.unseal(d.id, keyID, sealed)).Number
 	}
 	rules.EachApplication(d.shard, d.id, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
-		add(d, &d.Applications, f.At, contactOf(f.At, d.unseal(f.At, d.id, f.KeyID, f.Sealed), f.Division))
+		add(d, &d.Applications, f.At, contactOf(f.At, d.showSent(f.At, d.unseal(d.id, f.KeyID, f.Sealed)), f.Division))
 	})
 	core.EachContact(d.shard, d.id, func(f *displaypb.ContactListed) {
-		add(d, &d.Contacts, f.At, contactOf(f.At, d.unseal(f.At, d.id, f.KeyID, f.Sealed), f.Source))
+		add(d, &d.Contacts, f.At, contactOf(f.At, d.show(d.purpose(), d.unseal(d.id, f.KeyID, f.Sealed)), f.Source))
 	})
 	for _, j := range s.Joins {
 		link := Join{Source: j.Source, Parted: j.Parted}
@@ -182,7 +187,7 @@ func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
 		rules.EachLead(d.tx.Shard(shard), list, func(t *rules.Task) bool {
 			if f := t.Lead; t.Match == d.id {
-				details := d.unseal(f.At, f.Person, f.KeyID, f.Sealed)
+				details := d.show(d.purpose(), d.unseal(f.Person, f.KeyID, f.Sealed))
 				d.Leads = append(d.Leads, Contact{rest.FormatTime(f.At), details.Name, details.Phone, f.Division, details.Note})
 				d.addActs(t, list.String())
 			}
@@ -234,7 +239,7 @@ func (d *document) addActs(t *rules.Task, subject string) {
 	for _, act := range t.Acts {
 		var details vault.Citizen
 		if act.KeyID != "" {
-			details = d.unseal(act.At, act.Person, act.KeyID, act.Sealed)
+			details = d.show(d.purpose(), d.unseal(act.Person, act.KeyID, act.Sealed))
 		}
 		d.Tasks = append(d.Tasks, Act{rest.FormatTime(act.At), subject, act.Act.String(), act.Operator, details.Note, act.Division})
 	}

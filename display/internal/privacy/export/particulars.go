@@ -27,7 +27,7 @@ func (d *document) addSwabDetails(ctx context.Context, page *pb.HistoryResponse)
 	d.markMissingIf(partTests, err != nil)
 	for _, swab := range swabs {
 		given := swab.Given
-		shown := d.show(swab.SampledAt, vault.Citizen{Name: given.Name, Number: given.Document.Number, Phone: given.Phone})
+		shown := d.show(d.purpose(), vault.Citizen{Name: given.Name, Number: given.Document.Number, Phone: given.Phone})
 		details := SwabDetails{
 			SampledAt: rest.FormatTime(swab.SampledAt), Tube: swab.Barcode,
 			Kind: string(given.Document.Kind), Number: shown.Number, Name: shown.Name, Phone: shown.Phone,

@@ -32,19 +32,17 @@ type outsiders struct {
 }
 
 // countOutsider counts a person once for each office that restricts them, and in whose territory they do not live.
-// The home is from the person's own application, else from a list's row, else from a register.
+// The home is from the person's own application, else from a list's row, else from a register. An office
+// cannot make the person its resident by itself.
 func (s *findings) countOutsider(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, restrictions []rules.Held) {
-	if len(restrictions) == 0 {
-		return
-	}
-	home := residence.Of(c, r, state, p, s.asOf).Home("").Division
-	if home == "" || synthetic.IsDivision(home) {
-		return
-	}
 	for i := range restrictions {
 		source := restrictions[i].Fact.Source
 		isFirst := !slices.ContainsFunc(restrictions[:i], func(h rules.Held) bool { return h.Fact.Source == source })
-		if !isFirst || !rules.IsDivision(source) || colour.Meet(home, core.County(source)) {
+		if !isFirst || !rules.IsDivision(source) {
+			continue
+		}
+		home := residence.OfDoubting(c, r, state, p, s.asOf, source).Home("").Division
+		if home == "" || synthetic.IsDivision(home) || colour.Meet(home, core.County(source)) {
 			continue
 		}
 		if s.outsiders == nil {

@@ -18,7 +18,8 @@ func (a Appeal) officeAbove(snap *office.Snapshot, against *displaypb.AppealDeta
 	if len(against.Restrictions)+len(against.Measures) == 0 {
 		return "", nil
 	}
-	home, err := snap.ResidenceAt(a.person(), a.Fact.At)
+	known, err := snap.SourcesDoubting(a.person(), a.Fact.At, imposer)
+	home := known.Home("").Division
 	if err != nil || !rules.IsDivision(home) || colour.Meet(home, core.County(imposer)) {
 		return "", err
 	}

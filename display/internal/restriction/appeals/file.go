@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/restriction/measures"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/territory"
@@ -131,6 +132,9 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 // rowsOf returns the rows that store the drafts, and the id of the first appeal.
 func (h *Handler) rowsOf(req *office.Request, person identity.Person, in *appealInput, all drafts) (rows []office.Row, first displaypb.ID, err error) {
 	details := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
+	if details.By == "" { // else By names the sender, and the longest text leaves no room for both
+		details.Sender = disclosure.SenderOf(req.Visit)
+	}
 	for _, d := range all {
 		if req.Visit.Enforced() && in.Division != "" && !access.Above(in.Division, d.office) {
 			return nil, first, errOffice

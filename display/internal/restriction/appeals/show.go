@@ -149,7 +149,7 @@ func withTexts(snap *office.Snapshot, response *disclosure.Response, purposeOf d
 		out[i].Sealed = a.Fact.KeyID != ""
 		if details, err := snap.Office.Vault.Open(a.person(), a.Fact.KeyID, a.Fact.Sealed); err == nil {
 			details.Name += a.Fact.Declarant // release 0.1 stored the name in the fact instead
-			why := purposeOf(disclosure.OpenRequest{Division: a.Division, Closed: a.Closed != nil}, a.Fact.At)
+			why := purposeOf(disclosure.OpenRequest{Division: a.Division, Closed: a.Closed != nil}, a.Fact.At, details)
 			details = response.Disclose(why, person, details)
 			out[i].Text, out[i].Declarant = details.Note, details.Name
 		}

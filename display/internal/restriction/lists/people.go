@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/disclosure"
+	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
@@ -172,12 +173,17 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 }
 
 // addContact fills in who a row's person is. Anybody can be put on a list, so only the name and telephone that
-// the list's office has sent itself are shown in full. The document number is always masked.
+// the list's office has sent itself, with a list or for a resident, are shown in full.
+// The document number is always masked.
 func (h *Handler) addContact(out *RowAnswer, response *disclosure.Response, rec *roster.Record, source string) {
 	person := displaypb.Person(rec.Person)
 	known, err := h.Contact(rec.Reader, person, source)
 	out.ContactUnreadable = err != nil // one such row must not hide the others from the approver
 	sent, _ := h.SentBy(rec.Reader, person, source)
 	sent = response.Disclose(disclosure.Sender{Office: source}, rec.Person, sent)
+	if why := (disclosure.Registrar{Sender: disclosure.Sender{Office: source}}); response.Permits(why) && (sent.Name == "" || sent.Phone == "") {
+		entered := response.Disclose(why, rec.Person, residence.EnteredBy(h.Core, rec.Reader, person, source))
+		sent.Name, sent.Phone = cmp.Or(sent.Name, entered.Name), cmp.Or(sent.Phone, entered.Phone)
+	}
 	out.Name, out.Phone, out.Number = cmp.Or(sent.Name, known.Masked()), sent.Phone, identity.MaskNumber(known.Number)
 }

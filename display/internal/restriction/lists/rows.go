@@ -24,7 +24,6 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
-	"qianma/display/vault"
 )
 
 // listRows is POST /v1/lists/rows/batch.
@@ -566,7 +565,7 @@ func (h *Handler) contactRow(in *listrow.Input, r machine.Reader, p displaypb.Pe
 		return nil
 	}
 	existing, _ := h.ListedContact(r, p, source) // a value that cannot be decrypted is replaced
-	updated := vault.Citizen{Name: cmp.Or(name, existing.Name), Phone: cmp.Or(phone, existing.Phone)}
+	updated := h.Relisted(existing, source, name, phone)
 	keyID, sealed, err := h.Vault.Seal(p, updated)
 	if err != nil || updated == existing {
 		return nil

@@ -21,8 +21,8 @@ type Sessions interface {
 	// Slip describes the sign-in code with which the caller's device signed in for p. UsedAt is zero if the
 	// device needed no code.
 	Slip(ctx context.Context, c *Core, caller *access.Caller, p identity.Person) (Slip, error)
-	// DetailsFrom returns the time, in Unix ms, up to which p's names and telephones stay masked for a caller
-	// who is p or acts for p. 0 masks none, and math.MaxInt64, which other callers get, masks all.
+	// DetailsFrom returns 0 if the caller may see all of p's names and telephones. Otherwise it returns the time, in
+	// Unix ms, at which the caller began to act for p, or math.MaxInt64.
 	DetailsFrom(ctx context.Context, c *Core, caller *access.Caller, p identity.Person) (int64, error)
 	// SignedInBy reports whether any device had signed in for p, by the time at, with a sign-in code from
 	// issuer. It returns ErrFilerUnknown if a session or a code cannot be read.

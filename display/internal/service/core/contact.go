@@ -68,7 +68,35 @@ func (c *Config) SentBy(r machine.Reader, p displaypb.Person, office string) (va
 	if !rules.IsDivision(office) || office == NoOffice {
 		return vault.Citizen{}, nil
 	}
-	return c.ListedContact(r, p, office)
+	stored, err := c.ListedContact(r, p, office)
+	return c.sentPart(stored, office), err
+}
+
+// sentPart returns the name and telephone that an office has sent, of those that are stored under its code. Stored data
+// can have a real-name service's report under the province's code, so the province has sent only what Relisted has marked.
+func (c *Config) sentPart(stored vault.Citizen, office string) (sent vault.Citizen) {
+	if stored.NameListed || !c.isProvince(office) {
+		sent.Name = stored.Name
+	}
+	if stored.PhoneListed || !c.isProvince(office) {
+		sent.Phone = stored.Phone
+	}
+	return sent
+}
+
+// Relisted returns an office's stored contact details after a row of its list. An empty cell changes nothing.
+func (c *Config) Relisted(stored vault.Citizen, office, name, phone string) vault.Citizen {
+	if name != "" {
+		stored.Name, stored.NameListed = name, c.isProvince(office)
+	}
+	if phone != "" {
+		stored.Phone, stored.PhoneListed = phone, c.isProvince(office)
+	}
+	return stored
+}
+
+func (c *Config) isProvince(office string) bool {
+	return territory.Office(office) == territory.Office(c.Division)
 }
 
 // EachContact calls fn with a person's newest contact details from each office.
@@ -116,19 +144,26 @@ func (c *Config) reportedPhone(r machine.Reader, p displaypb.Person) (phone stri
 	return phone
 }
 
-// LocalContact is Contact without what offices elsewhere, and real-name services, have sent beside the application.
+// LocalContact returns the name and telephone that a division has by itself: from the newest application for a home
+// there, else from its offices' lists. Giving somebody a home in the division therefore opens nothing from elsewhere.
 func (c *Config) LocalContact(r machine.Reader, p displaypb.Person, division string) (out vault.Citizen, err error) {
-	if _, keyID, sealed, ok := rules.DocumentOf(r, p); ok {
-		out, err = c.Unseal(p, keyID, sealed)
-	}
+	rules.EachApplication(r, p, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
+		if IsLocalTo(f.Division, division) {
+			out, err = c.Unseal(p, f.KeyID, f.Sealed)
+		}
+	})
 	EachContact(r, p, func(f *displaypb.ContactListed) {
-		if colour.Meet(f.Source, division) {
-			listed, readErr := c.Unseal(p, f.KeyID, f.Sealed)
-			out.Name, out.Phone, err = cmp.Or(out.Name, listed.Name), cmp.Or(out.Phone, listed.Phone), cmp.Or(err, readErr)
+		if IsLocalTo(f.Source, division) {
+			stored, readErr := c.Unseal(p, f.KeyID, f.Sealed)
+			sent := c.sentPart(stored, f.Source)
+			out.Name, out.Phone, err = cmp.Or(out.Name, sent.Name), cmp.Or(out.Phone, sent.Phone), cmp.Or(err, readErr)
 		}
 	})
 	return out, err
 }
+
+// IsLocalTo reports whether a home or an office lies in a division, or in the county of which the division is a part.
+func IsLocalTo(place, division string) bool { return colour.Within(place, County(division)) }
 
 // Unseal decrypts a person's details. Empty input is not an error.
 func (c *Config) Unseal(p displaypb.Person, keyID string, sealed []byte) (vault.Citizen, error) {

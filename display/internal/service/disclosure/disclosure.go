@@ -4,7 +4,7 @@
 //
 //   - [Own]: the person themselves, or somebody who acts for them.
 //   - [ClaimedTask] and [OpenRequest]: the office in charge of an open task.
-//   - [Sender]: an office reading what it sent itself.
+//   - [Sender] and [Registrar]: an office reading what it sent itself.
 //
 // The checks hold in both access modes. TestNoRouteExposesAResident, in chaos/internal/privacytest, finds a
 // handler that goes around this package.

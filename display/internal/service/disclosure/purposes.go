@@ -2,6 +2,9 @@ package disclosure
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -18,12 +21,27 @@ type Purpose interface {
 }
 
 // Own is the purpose of the person themselves, and of a guardian or community worker with their consent.
-// Whoever issues a sign-in code can also use it, so a session from one code gets only details that are newer
-// than the session. The zero Own holds for nobody.
+// Whoever issues a sign-in code can also use it, so a session from one code gets only details that it has
+// sent itself. The zero Own holds for nobody.
 type Own struct {
-	isPerson bool  // the caller is the person, or acts for the person
-	from     int64 // details up to this time stay masked (Unix ms); 0 masks none
-	storedAt int64
+	isPerson bool   // the caller is the person, or acts for the person
+	from     int64  // when the caller's limited rights began (Unix ms); 0 if they are not limited
+	caller   string // from SenderOf
+	sentIt   bool   // the caller has sent the details
+}
+
+// SenderOf returns the vault.Citizen.Sender for details that the caller sends. It is a digest, because a
+// principal can name a guardian, who may be erased later.
+func SenderOf(v *access.Visit) string {
+	if v.Caller == nil {
+		return senderNamed("")
+	}
+	return senderNamed(v.Caller.Principal)
+}
+
+func senderNamed(principal string) string {
+	digest := sha256.Sum256([]byte(principal))
+	return base64.RawURLEncoding.EncodeToString(digest[:9])
 }
 
 // OwnOf returns the caller's purpose for p's details. It holds for nobody but p and those who act for p.
@@ -32,17 +50,25 @@ func OwnOf(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person
 		return Own{}, nil
 	}
 	from, err := c.DetailsFrom(ctx, v.Caller, p)
-	return Own{isPerson: err == nil, from: from}, err
+	return Own{isPerson: err == nil, from: from, caller: SenderOf(v)}, err
 }
 
-// StoredAt narrows the purpose to details that were stored at a time, in Unix ms. Without it, details count as
-// older than every session.
-func (o Own) StoredAt(at int64) Own {
-	o.storedAt = at
+// ForSent returns the purpose for details that a person can send: those of an application, an arrival, an appeal or a
+// request for help. Details that were stored without their sender count as the caller's if they are newer than the
+// caller's session. sentAt is in Unix ms.
+func (o Own) ForSent(sentAt int64, details vault.Citizen) Own {
+	if filer, _, _ := strings.Cut(details.By, " "); filer != "" {
+		details.Sender = senderNamed(filer)
+	}
+	if details.Sender != "" {
+		o.sentIt = details.Sender == o.caller
+	} else {
+		o.sentIt = details.Origin == "" && sentAt > o.from
+	}
 	return o
 }
 
-func (o Own) holdsFor(*access.Visit) bool { return o.isPerson && (o.from == 0 || o.storedAt > o.from) }
+func (o Own) holdsFor(*access.Visit) bool { return o.isPerson && (o.from == 0 || o.sentIt) }
 
 func (Own) auditText(vault.Citizen) string { return "own details opened" }
 
@@ -93,17 +119,27 @@ func (s Sender) holdsFor(v *access.Visit) bool {
 
 func (s Sender) auditText(vault.Citizen) string { return "contact opened: as sent by " + s.Office }
 
+// Registrar is the purpose of an officer who reads what their own office has entered about its residents. It does not
+// hold for an office above, which could otherwise read every register.
+type Registrar struct{ Sender }
+
+func (r Registrar) holdsFor(v *access.Visit) bool {
+	return r.Sender.holdsFor(v) && access.Above(r.Office, v.Home())
+}
+
 // RequestPurpose returns the purpose for reading an appeal or a request for help that was sent at a time.
-type RequestPurpose func(request OpenRequest, sentAt int64) Purpose
+type RequestPurpose func(request OpenRequest, sentAt int64, details vault.Citizen) Purpose
 
 // ForRequest returns the caller's RequestPurpose for p's requests: an office's, or else the person's own.
 func ForRequest(ctx context.Context, c *core.Core, v *access.Visit, p identity.Person) (RequestPurpose, error) {
 	if core.ByOfficer(v, p) {
-		return func(request OpenRequest, _ int64) Purpose { return request }, nil
+		return func(request OpenRequest, _ int64, _ vault.Citizen) Purpose { return request }, nil
 	}
 	own, err := OwnOf(ctx, c, v, p)
 	return own.ForRequest, err
 }
 
 // ForRequest is the person's RequestPurpose.
-func (o Own) ForRequest(_ OpenRequest, sentAt int64) Purpose { return o.StoredAt(sentAt) }
+func (o Own) ForRequest(_ OpenRequest, sentAt int64, details vault.Citizen) Purpose {
+	return o.ForSent(sentAt, details)
+}

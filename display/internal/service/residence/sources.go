@@ -11,6 +11,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/display/vault"
 )
 
 // RegisterOrigin marks the encrypted details of an application that is an entry of a household register.
@@ -18,11 +19,36 @@ const RegisterOrigin = "register"
 
 // IsEntry reports whether an application came from a household register.
 func IsEntry(c *core.Core, a *displaypb.CitizenApplied) bool {
-	if c.Vault == nil {
-		return false
+	return openDetails(c, a).Origin == RegisterOrigin
+}
+
+// openDetails decrypts an application. The result is empty if the key has not arrived.
+func openDetails(c *core.Core, a *displaypb.CitizenApplied) (details vault.Citizen) {
+	if c.Vault != nil {
+		details, _ = c.Vault.Open(a.Person, a.KeyID, a.Sealed)
 	}
-	details, _ := c.Vault.Open(a.Person, a.KeyID, a.Sealed) // empty if the key has not arrived
-	return details.Origin == RegisterOrigin
+	return details
+}
+
+func isByOffice(application vault.Citizen) bool {
+	return application.Origin == RegisterOrigin || application.ByOfficer
+}
+
+// EnteredBy returns the newest details that a county's or township's office has entered for a resident, by its
+// register or by an application. An office above the counties has no residents of its own.
+func EnteredBy(c *core.Core, r machine.Reader, p displaypb.Person, office string) (entered vault.Citizen) {
+	if !core.NamesCounty(office) {
+		return entered
+	}
+	rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
+		if !colour.Within(a.Division, office) {
+			return
+		}
+		if details := openDetails(c, a); isByOffice(details) {
+			entered = vault.Citizen{Name: details.Name, Phone: details.Phone}
+		}
+	})
+	return entered
 }
 
 // Sources has what is stored about where a person lives. The zero value has nothing.
@@ -34,31 +60,46 @@ type Sources struct {
 }
 
 // Of returns the sources of one document at the given time.
-func Of(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, at int64) (s Sources) {
+func Of(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, at int64) Sources {
+	return OfDoubting(c, r, state, p, at, "")
+}
+
+// OfDoubting is Of without the homes in an office's county that the county has written itself: in a list's row, a
+// register or an officer's application. It tells whether the office has restricted an outsider. An empty office
+// doubts nothing.
+func OfDoubting(c *core.Core, r machine.Reader, state *rules.State, p displaypb.Person, at int64, office string) (s Sources) {
 	rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-		if a.At <= at && IsHome(c, a.Division) {
+		isDoubted := inCountyOf(office, a.Division) && isByOffice(openDetails(c, a))
+		if a.At <= at && IsHome(c, a.Division) && !isDoubted {
 			s.Add(c, a)
 		}
 	})
 	if s.applied.Division != "" {
 		return s
 	}
-	if row, division := newestListed(c, r, state, at); row != nil {
+	if row, division := newestListed(c, r, state, at, office); row != nil {
 		end := min(row.End(), cmp.Or(row.ReleasedAt, Latest))
 		s.listed, s.listEnded = Home{Division: division, Document: identity.Person(p)}, end <= min(at, c.Now())
 	}
 	return s
 }
 
+// inCountyOf reports whether a division lies in an office's county, or in its territory if that is larger.
+func inCountyOf(office, division string) bool {
+	return office != "" && colour.Within(division, core.County(office))
+}
+
 // newestListed returns the newest row with an address, among the restrictions that began by the given time.
-func newestListed(c *core.Core, r machine.Reader, s *rules.State, at int64) (newest *rules.Held, division string) {
+func newestListed(c *core.Core, r machine.Reader, s *rules.State, at int64, doubted string) (newest *rules.Held, division string) {
 	for i := range s.Held {
 		h := &s.Held[i]
 		isOlder := newest != nil && h.Fact.At <= newest.Fact.At
 		if h.List == (displaypb.ID{}) || isOlder || at != Latest && core.Began(s, h) > at {
 			continue
 		}
-		if address := rules.RowDivision(r, h); IsHome(c, address) {
+		address := rules.RowDivision(r, h)
+		isDoubted := inCountyOf(doubted, h.Fact.Source) && inCountyOf(doubted, address)
+		if IsHome(c, address) && !isDoubted {
 			newest, division = h, address
 		}
 	}

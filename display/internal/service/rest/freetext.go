@@ -17,11 +17,18 @@ import (
 var freeTextFields = []string{"case", "evidence", "reason", "title", "words"}
 
 // MaskFreeText masks each valid resident number in the free text of a decoded request, and reports whether it found any.
-// request points to a struct. The fields of embedded structs count too.
-func MaskFreeText(request any) (masked bool) {
-	value := reflect.ValueOf(request).Elem()
+// request points to a struct. The fields of embedded structs, and of slices of structs, count too.
+func MaskFreeText(request any) (masked bool) { return maskFields(reflect.ValueOf(request).Elem()) }
+
+func maskFields(value reflect.Value) (masked bool) {
 	for _, index := range freeTextIn(value.Type()) {
 		field := value.FieldByIndex(index)
+		if field.Kind() == reflect.Slice {
+			for i := range field.Len() {
+				masked = maskFields(field.Index(i)) || masked
+			}
+			continue
+		}
 		if text := maskNumbers(field.String()); text != field.String() {
 			field.SetString(text)
 			masked = true
@@ -32,7 +39,7 @@ func MaskFreeText(request any) (masked bool) {
 
 var freeTextByType sync.Map // reflect.Type -> [][]int
 
-// freeTextIn returns the indexes of a type's free text fields.
+// freeTextIn returns the indexes of a type's free text fields, and of its slices of structs.
 func freeTextIn(t reflect.Type) (indexes [][]int) {
 	if known, ok := freeTextByType.Load(t); ok {
 		return known.([][]int)
@@ -40,7 +47,9 @@ func freeTextIn(t reflect.Type) (indexes [][]int) {
 	if t.Kind() == reflect.Struct {
 		for _, field := range reflect.VisibleFields(t) {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if field.Type.Kind() == reflect.String && slices.Contains(freeTextFields, name) {
+			isText := field.Type.Kind() == reflect.String && slices.Contains(freeTextFields, name)
+			hasStructs := field.Type.Kind() == reflect.Slice && field.Type.Elem().Kind() == reflect.Struct
+			if isText || hasStructs && field.IsExported() {
 				indexes = append(indexes, field.Index)
 			}
 		}

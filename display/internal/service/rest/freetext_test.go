@@ -17,9 +17,10 @@ func TestOnlyValidNumbersAreMaskedInFreeText(t *testing.T) {
 		}
 		in := struct {
 			embedded
-			Reference string `json:"reference"`
-		}{embedded{text}, text}
-		if found := MaskFreeText(&in); in.Evidence != want || found != (want != text) || in.Reference != text {
+			Reference string     `json:"reference"`
+			Others    []embedded `json:"other_contacts"`
+		}{embedded{text}, text, []embedded{{text}, {text}}}
+		if found := MaskFreeText(&in); in.Evidence != want || in.Others[1].Evidence != want || found != (want != text) || in.Reference != text {
 			t.Errorf("%s: got %+v, %t", text, in, found)
 		}
 	}

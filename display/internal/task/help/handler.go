@@ -74,7 +74,7 @@ func (h handler) ask(req *office.Request, in *input) error {
 		return err
 	}
 	f := &displaypb.HelpRequested{Person: displaypb.Person(person), Need: in.Need, Division: division, Urgent: in.Urgent, At: req.At}
-	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Phone: in.Phone, Note: in.Text}); err != nil {
+	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Phone: in.Phone, Note: in.Text, Sender: disclosure.SenderOf(req.Visit)}); err != nil {
 		return err
 	}
 	row := h.RowOf(f)
@@ -152,7 +152,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 				continue
 			}
 			if said, err := h.Vault.Open(x.Person, x.KeyID, x.Sealed); err == nil {
-				why := purposeOf(disclosure.OpenRequest{Division: one.Division, Closed: one.State == "done"}, x.At)
+				why := purposeOf(disclosure.OpenRequest{Division: one.Division, Closed: one.State == "done"}, x.At, said)
 				said = response.Disclose(why, person, said)
 				one.Text, one.Phone = said.Note, said.Phone
 			}

@@ -16,13 +16,10 @@ import (
 var errNoArrivalContact = problem.New(problem.NotFound, "no telephone was declared with this arrival, and no other is known or shown to this county", "ask the county where the person lives")
 
 // contactOfArrival returns the contact details for the task of an arrival. The telephone is the last that
-// was declared for the arrival's county. known has the person's details from other sources, and is used
-// only if the task is in their home county. Otherwise an officer could obtain anybody's details by
-// declaring an arrival for them.
+// was declared for the arrival's county. known has what that county has by itself.
 func contactOfArrival(snap *office.Snapshot, t *rules.Task, known vault.Citizen) (out vault.Citizen, err error) {
-	home, unread := snap.ResidenceAt(identity.Person(t.Person), snap.At)
 	v, err := snap.ViewOf(identity.Person(t.Person))
-	if err = cmp.Or(err, unread); err != nil {
+	if err != nil {
 		return out, err
 	}
 	all := travel.Arrivals(travel.Entries(v, t.Person), snap.At)
@@ -36,8 +33,6 @@ func contactOfArrival(snap *office.Snapshot, t *rules.Task, known vault.Citizen)
 			out.Phone = cmp.Or(out.Phone, given.Phone)
 		}
 	}
-	if core.County(home) == core.County(cmp.Or(t.Division, county)) {
-		out.Name, out.Phone = known.Name, cmp.Or(out.Phone, known.Phone)
-	}
+	out.Name, out.Phone = known.Name, cmp.Or(out.Phone, known.Phone)
 	return out, nil
 }

@@ -11,6 +11,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/travel"
+	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
@@ -158,15 +159,7 @@ func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Ta
 	if acts.Lead != nil {
 		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
-	person := identity.Person(acts.Person)
-	v, err := snap.ViewOf(person)
-	if err != nil {
-		return vault.Citizen{}, err
-	}
-	if _, _, applied := rules.Citizen(v, acts.Person); applied && task.needsNoSecondPerson() {
-		return h.LocalContact(v, acts.Person, task.Division)
-	}
-	return h.storedContact(snap, person, task.Details.Source)
+	return h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source)
 }
 
 // needsNoSecondPerson reports whether one officer can bring a task about, without a lab or an approver. That officer
@@ -174,15 +167,23 @@ func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Ta
 func (t *Task) needsNoSecondPerson() bool { return t.Kind == KindArrival || t.Kind == KindHelp }
 
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
-// office source. Linked documents supply what the person's own document lacks.
-func (h *Handler) storedContact(snap *office.Snapshot, p identity.Person, source string) (out vault.Citizen, err error) {
+// office source. Linked documents supply what the person's own document lacks. A task that needs no second person
+// opens only what its division has by itself.
+func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string) (out vault.Citizen, err error) {
+	read, from, onlyLocal := h.Contact, source, task.needsNoSecondPerson()
+	if onlyLocal {
+		read, from = h.LocalContact, task.Division
+	}
 	for _, document := range snap.Documents(p) {
 		v, err := snap.ViewOf(document)
 		if err != nil {
 			return out, err
 		}
-		details, err := h.Contact(v, displaypb.Person(document), source)
+		details, err := read(v, displaypb.Person(document), from)
 		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
+			if onlyLocal && !core.IsLocalTo(a.To, task.Division) {
+				continue
+			}
 			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // this may be a visitor's only telephone
 				details.Phone = cmp.Or(details.Phone, given.Phone)
 			}

@@ -5,14 +5,12 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
-	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
-	"qianma/display/vault"
 )
 
 type guardian struct {
@@ -58,7 +56,7 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		if !isLocal && !mayCrossCounties {
 			continue
 		}
-		details, err := h.guardianContact(snap, task, p)
+		details, err := h.storedContact(snap, task, p, "")
 		if err != nil {
 			return err
 		}
@@ -80,17 +78,6 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		break
 	}
 	return snap.Err()
-}
-
-func (h *Handler) guardianContact(snap *office.Snapshot, task *Task, guardian identity.Person) (vault.Citizen, error) {
-	if !task.needsNoSecondPerson() {
-		return h.storedContact(snap, guardian, "")
-	}
-	v, err := snap.ViewOf(guardian)
-	if err != nil {
-		return vault.Citizen{}, err
-	}
-	return h.LocalContact(v, displaypb.Person(guardian), task.Division)
 }
 
 // servesCountyOf reports whether the caller's office is within or above the county of a home, which may be unknown.
