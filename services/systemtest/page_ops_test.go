@@ -39,7 +39,6 @@ func (b *browser) operator(w *world) {
 	b.signIn(w, w.url("mobile-display-2")+"/ops", "sre-1", "--role", "sre")
 	b.holds("all is well", opsWell(b.t))
 	w.green()
-	lastSwab := time.Now()
 	b.holds("requests are drawn from what the processes kept", `document.querySelectorAll("#charts .plot").length >= 2 &&
 		processesOf("", "nucleic").some((p) => seen[p.name].traffic.some((point) => point.requests > 0 && point.latency.length > 1))`)
 	b.holds("every process that should reports", `!document.querySelector(".cause:not([data-alert])")`)
@@ -75,6 +74,7 @@ func (b *browser) operator(w *world) {
 	if out, err := w.try("load", "scan", "--rate", "20", "--duration", "2s", "--shared"); !strings.Contains(out, "report: ") {
 		b.t.Fatalf("load: %v\n%s", err, out)
 	}
+	lastSwab := time.Now()
 	b.reload()
 	b.holds("the run is listed", `runs.length === 1 && document.querySelector("#runs a strong").textContent === "scan"`)
 	eval[bool](b, `nav.go("runs"); true`)
