@@ -126,6 +126,20 @@ func (r *Report) dropVolatile(field string, parent object, name string) {
 // idOrTime matches what differs between two runs of Data: ids, pseudonyms, timestamps, and times in sentences.
 var idOrTime = regexp.MustCompile(`\b([a-z]_)?[a-z0-9]{26,}\b|(\d{4}-)?\d\d-\d\d[T ]\d\d:[\d:.]+Z?|\d{4}-\d\d-\d\d`)
 
+// lastingValues is values without what differs between two runs of Data. Each run reads other people, so a name
+// that is now masked, or a telephone that is now omitted, stands for all of its field.
+func (d difference) lastingValues() string {
+	was, _ := d.was.(string)
+	_, first := utf8.DecodeRuneInString(was)
+	switch {
+	case was != "" && d.is == was[:first]+strings.Repeat("*", utf8.RuneCountInString(was)-1):
+		return "a name => its mask"
+	case was != "" && d.is == nil && strings.HasSuffix(d.field, ".phone"):
+		return "a telephone => null"
+	}
+	return idOrTime.ReplaceAllString(d.values(), "…")
+}
+
 func digestOf(text string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(text))) }
 
 // group is the differences that one correction accepts.
@@ -142,7 +156,7 @@ func (r *Report) groups() (groups []group) {
 		}
 		key := d.field
 		if r.suite == Data {
-			key += " " + idOrTime.ReplaceAllString(d.values(), "…")
+			key += " " + d.lastingValues()
 		}
 		byKey[key] = append(byKey[key], d)
 	}
@@ -155,7 +169,7 @@ func (r *Report) groups() (groups []group) {
 func (r *Report) correctionOf(differences []difference) correction {
 	c := correction{suite: r.suite, where: differences[0].field, example: differences[0].values()}
 	if r.suite == Data {
-		c.example = idOrTime.ReplaceAllString(c.example, "…")
+		c.example = differences[0].lastingValues()
 		c.count, c.digest = "any", digestOf(c.example)
 	} else {
 		var all strings.Builder

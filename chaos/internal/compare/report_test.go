@@ -105,6 +105,18 @@ func TestACorrectionAcceptsOnlyItsOwnDifferences(t *testing.T) {
 	}
 }
 
+func TestACorrectionOfDataHoldsForOtherPeoplesMasks(t *testing.T) {
+	values := func(field string, was, is any) string {
+		return difference{change: change{field: field, was: was, is: is}}.lastingValues()
+	}
+	if values("body.name", "张示例", "张**") != values("body.name", "an", "a*") || values("body.phone", "199", nil) != values("body.phone", "188", nil) {
+		t.Error("a correction holds for one person only")
+	}
+	if values("body.name", "张示例", "李**") == values("body.name", "an", "a*") || values("body.tube", "199", nil) == values("body.tube", "188", nil) {
+		t.Error("a correction accepts another change")
+	}
+}
+
 func TestACorrectionOfDataHoldsForOtherIDsAndTimes(t *testing.T) {
 	added := func(kind string, run int) Answer {
 		return tasks(fmt.Sprintf(`{"kind":%q,"person":"p_gd3e4bqq4nuofwmx44hom5lbr%d","due":"2022-09-05T0%[2]d:00:00Z","request_id":"%[2]d"}`, kind, run))
