@@ -59,7 +59,7 @@ func (c *Tour) Run(ctx context.Context, k *kong.Context) error {
 	}
 
 	fmt.Fprintln(stdout)
-	console.PrintObjectives(stdout, res.Rows())
+	console.PrintObjectives(stdout, append([]console.Objective{{What: "PROMISE", Value: "MEASURED", Limit: "LIMIT"}}, res.Rows()...))
 	fmt.Fprintln(stdout)
 	for _, note := range res.Notes() {
 		n.say(note)

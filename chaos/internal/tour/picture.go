@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"qianma/chaos/report"
+	"qianma/loadtest/console"
 	loads "qianma/loadtest/report"
 )
 
@@ -63,6 +65,9 @@ func (r *Result) Notes() (notes []string) {
 	}
 	if r.Baseline > 0 && r.Rate < RateGoal {
 		notes = append(notes, "This machine was too slow or too busy for 10,000 tests a second, so the rate was lowered.")
+	}
+	if slowest := faultAt(r.Drill, carrier).UndoSlowestMS; slowest > float64(report.InTime.Milliseconds()) {
+		notes = append(notes, fmt.Sprintf("While unicom restarted on the same cores as mobile, a request took up to %s.", console.Millis(slowest)))
 	}
 	if note := loads.BusyNote(r.Drill.OthersShare); note != "" {
 		notes = append(notes, note)

@@ -167,7 +167,7 @@ func codesStateAge(f report.Fault) Promise {
 
 func neverStale(r *report.Report) Promise {
 	f := finding(r, check.StaleGreen)
-	return Promise{ID: "honesty", Says: "No code is silently out of date", Measured: outOf(f.Broken, f.Looked) + " checked", Limit: "none",
+	return Promise{ID: "honesty", Says: "No code is silently out of date", Measured: outOf(f.Broken, f.Looked) + " out of date", Limit: "none",
 		Passed: report.Passes(f), ofData: true}
 }
 

@@ -49,6 +49,15 @@ func sound() *report.Report {
 	return r
 }
 
+func TestASlowReturnIsExplained(t *testing.T) {
+	r := sound()
+	quick := script.Judge(r).Notes()
+	r.Faults[0].UndoSlowestMS = 5500
+	if slow := script.Judge(r).Notes(); len(quick) != 0 || len(slow) != 1 || !strings.Contains(slow[0], "up to 5.5 s") {
+		t.Errorf("a quick return has the notes %q, and a slow return %q", quick, slow)
+	}
+}
+
 func TestEachFaultFailsItsPromiseAndNoOther(t *testing.T) {
 	if res := script.Judge(sound()); res.Verdict != report.Held || res.Headline() != "all 9 promises passed" {
 		t.Fatalf("a sound tour: %+v", res.Failed())
