@@ -21,7 +21,8 @@ export const t = catalogue(
   {
     copyHint: "The copy has your number and health records. Keep it to yourself.",
     copyPartial: "The copy is incomplete. Some records are unavailable: try again later.",
-    copyMasked: "Names, telephones and numbers that this phone did not send are masked. A sign-in code from a second member of staff shows them.",
+    copyMasked:
+      "Names, telephones and numbers that this phone did not send are masked. A sign-in code from a second member of staff shows them.",
     make: "Show my data",
     saveText: "Save as text",
     saveJSON: "Save as JSON",
