@@ -79,7 +79,7 @@ TO_TRY     := up|demo|tour|down
 TO_INSTALL := optimised|uploader|package|install|uninstall
 TO_DEVELOP := help|help-all|build|quick|test|check|unit|end-to-end|generate|pages|api|reference|compare|clean
 TO_MERGE   := ci|test-all|race|system|model-ci|drill-ci|compare-data|alerts|check-pages
-TO_MEASURE := prove|profile|bench[a-z-]*
+TO_MEASURE := prove|publish|profile|bench[a-z-]*
 
 .PHONY: help help-all
 help: ## list the everyday targets
@@ -436,8 +436,8 @@ tour-faults: build ## the tour must fail with each planted fault, and clean up a
 	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestTourFaults$$' -count 1 -v -timeout 20m ./services/systemtest
 
 .PHONY: drills
-drills: build ## all drills but the longest; the results are in drill-reports/index.html
-	bin/qianma drill suite nightly --report drill-reports
+drills: build ## all drills but the longest; the results are in drill-reports/index.html; DRILLS=a,b PUBLISH=1
+	bin/qianma drill suite nightly --report drill-reports $(if $(DRILLS),--only '$(DRILLS)') $(if $(filter 1,$(PUBLISH)),--publish docs)
 
 .PHONY: rehearsal
 rehearsal: build ## SEEDS (20) towns of 20,000, FROM (1) on, under three faults: is every positive named, called and stopped?
@@ -491,8 +491,13 @@ bin/prove:
 	@go build -ldflags '$(LDFLAGS)' -o $@ ./loadtest/internal/prove
 
 .PHONY: prove
-prove: optimised bin/prove ## what this machine holds of the goals, as one page; ROUNDS=3 PEERS=1 SCALE=small|city|province ONLY=morning
-	@exec bin/prove -rounds '$(or $(ROUNDS),1)' -peers='$(or $(PEERS),0)' -scale '$(or $(SCALE),full)' -people '$(or $(PEOPLE),0)' -only '$(ONLY)' -out '$(or $(OUT),data-prove)'
+prove: optimised bin/prove ## what this machine holds of the goals, as one page; ROUNDS=3 PEERS=1 SCALE=small|city|province ONLY=morning PUBLISH=1
+	@exec bin/prove -rounds '$(or $(ROUNDS),1)' -peers='$(or $(PEERS),0)' -scale '$(or $(SCALE),full)' -people '$(or $(PEOPLE),0)' -only '$(ONLY)' -out '$(or $(OUT),data-prove)' \
+	  $(if $(filter 1,$(PUBLISH)),-publish docs)
+
+.PHONY: publish
+publish: bin/prove ## write the results of an earlier `make prove` or `make drills` into the manual: RUN=<its directory>
+	@bin/prove -publish docs -from '$(or $(RUN),$(error name the directory of a run: make publish RUN=data-prove/…))'
 
 .PHONY: bench
 bench: ## every micro-benchmark
@@ -515,7 +520,7 @@ bench-peers: optimised bin/prove ## our speed and that of PostgreSQL; as root, a
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-peers
 
 .PHONY: bench-goals
-bench-goals: optimised bin/prove ## the goals of docs/testing/performance.md, against the province in DATA; five minutes
+bench-goals: optimised bin/prove ## the load profiles and their objectives, against the province in DATA; five minutes
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-goals
 
 .PHONY: bench-officers

@@ -20,16 +20,21 @@ import (
 	"qianma/chaos/wire"
 	"qianma/chaos/world"
 	"qianma/cluster/catalog"
+	loads "qianma/loadtest/report"
 )
 
 // Suite is `qianma drill suite`.
 type Suite struct {
 	Name   string   `arg:"" help:"ci (nine), nightly (all but the longest) or game-day (all)." enum:"ci,nightly,game-day"`
-	Data   string   `help:"Data directory of a running province; empty: start one for the suite and stop it afterwards." type:"path"`
+	Data   string   `help:"Data directory of a running province; empty: start one for the suite and stop it afterwards." type:"path" xor:"publish"`
 	Seed   uint64   `help:"Seed of every drill." default:"1"`
 	Report string   `help:"Directory for the reports and their summary." default:"./drill-reports" type:"path"`
 	Only   []string `help:"Only these drills of the suite."`
 	Whole  bool     `help:"Fail if a drill cannot run on this machine. Without it, the reason is printed." env:"CI"`
+	// Publish is for `make drills PUBLISH=1`, in a checkout.
+	Publish string `help:"Directory of the manual, whose tables get the results." hidden:"" type:"existingdir" xor:"publish"`
+
+	results *loads.RunTable
 }
 
 // ci are the drills of the short suite, in order: every row of the failure
@@ -63,6 +68,9 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := c.beginResults(ctx); err != nil {
+		return err
+	}
 	worst := report.Held
 	for _, s := range stands {
 		part := slices.DeleteFunc(slices.Clone(list), func(d *drill.Drill) bool { return !s.takes(d) })
@@ -88,7 +96,7 @@ func (c *Suite) Run(ctx context.Context, k *kong.Context) error {
 			worst = report.Worse(worst, v)
 		}
 	}
-	if err := writeTable(c.Report); err != nil {
+	if err := errors.Join(writeTable(c.Report), c.publish(k.Stdout)); err != nil {
 		return err
 	}
 	fmt.Fprintf(k.Stdout, "\nsuite %s, %d drills: %s\nreport: %s\n", c.Name, len(list), worst.Words(), filepath.Join(c.Report, "index.html"))
@@ -161,6 +169,9 @@ func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []
 	for _, d := range part {
 		rep, err := c.rehearse(ctx, k, d, data)
 		if err != nil {
+			return worst, err
+		}
+		if err := c.keepResult(rep); err != nil {
 			return worst, err
 		}
 		worst = report.Worse(worst, rep.Judged())

@@ -98,3 +98,25 @@ func Markdown(all []Entry) []byte {
 	}
 	return b.Bytes()
 }
+
+// Cells are what the manual may show of a drill, by the column's name.
+func (r *Report) Cells() map[string]string {
+	cells := map[string]string{
+		"verdict":   r.Words(),
+		"recovered": console.Millis(r.SlowestRecovery()),
+		"pause":     console.Millis(r.LongestWriteGap),
+		"uploads":   console.Percent(r.UploadSuccess),
+		"codes":     console.Percent(r.DisplaySuccess),
+		"lost":      console.Count(r.Lost),
+	}
+	if r.People != nil { // a town measures none of the figures of traffic
+		for column := range cells {
+			cells[column] = ""
+		}
+		cells["verdict"] = fmt.Sprintf("%s; infected %s", r.Words(), r.People.Infected)
+	}
+	if r.Judged() != Held {
+		cells["verdict"] = "**" + cells["verdict"] + "**"
+	}
+	return cells
+}

@@ -58,6 +58,9 @@ type proof struct {
 	pages     string
 	nginxConf string
 	out       string
+	command   string // repeats the run
+	manual    string // directory of the pages that get the results; empty: none
+	earlier   string // directory of a run that is published instead of measuring
 	steps     []step
 	rounds    int
 	overloads []float64 // in multiples of capacity, ascending
@@ -89,6 +92,13 @@ func main() {
 		fmt.Fprintln(os.Stderr, "prove:", err)
 		os.Exit(loadtest.Usage)
 	}
+	if p.earlier != "" {
+		if err := publishFrom(p.earlier, p.manual, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, "prove:", err)
+			os.Exit(loadtest.CouldNotRun)
+		}
+		return
+	}
 	// Neither a second interrupt nor a closed pipe may end the process before its province.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
@@ -105,6 +115,8 @@ func parse(args []string) (*proof, error) {
 	flags.StringVar(&p.generator, "generator", "", "the qianma that makes the load; empty: the measured one")
 	flags.StringVar(&p.pages, "pages", "current", "the release whose pages are imitated: current or 0.3")
 	flags.StringVar(&p.nginxConf, "nginx-conf", "services/package/nginx/qianma.conf", "the proxies' configuration")
+	flags.StringVar(&p.manual, "publish", "", "directory of the manual, whose tables get the results")
+	flags.StringVar(&p.earlier, "from", "", "with -publish: measure nothing, and take the results of the run in this directory")
 	flags.IntVar(&p.rounds, "rounds", 1, "rounds; the table shows the median")
 	peers := flags.Bool("peers", false, "also measure PostgreSQL, with six copies and with three")
 	name := flags.String("scale", "full", "full, brief to compare builds, small to try the command, or city or province for their populations")
@@ -116,9 +128,16 @@ func parse(args []string) (*proof, error) {
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
+	p.command = commandOf(flags)
 	available, err := p.setScale(*name, *people)
 	if err != nil {
 		return nil, err
+	}
+	if p.earlier != "" && p.manual == "" {
+		return nil, errors.New("-from needs -publish")
+	}
+	if p.trial && p.manual != "" {
+		return nil, errors.New("a run at small scale proves nothing, so it cannot be published")
 	}
 	if err := p.settings.applyTo(&p.scale); err != nil {
 		return nil, err
@@ -203,6 +222,12 @@ func (p *proof) run(ctx context.Context, stdout io.Writer) int {
 		return loadtest.CouldNotRun
 	}
 	fmt.Fprintf(stdout, "\npage: %s\n", filepath.Join(p.out, pageFile))
+	if p.manual != "" {
+		if err := publishFrom(p.out, p.manual, stdout); err != nil {
+			p.say("prove: the results could not be published: %v", err)
+			return loadtest.CouldNotRun
+		}
+	}
 	return sum.exitCode()
 }
 

@@ -25,6 +25,7 @@ type summary struct {
 	Bars     []bar
 	Notes    []string
 	worst    verdict
+	results  *report.RunTable // for the manual; nil in a trial
 }
 
 // row is a goal with its median round.
@@ -56,6 +57,7 @@ func (p *proof) summary() summary {
 	s := summary{Bars: []bar{{"the plain server", "unjudged", 1, 0}}, Notes: p.notes, When: p.start.UTC().Format(time.RFC1123)}
 	counts := map[verdict]int{}
 	var plains []float64
+	measured := map[string]map[string]string{}
 	for _, g := range slices.Concat(goals, sizeGoals, profileGoals) {
 		if !slices.ContainsFunc(p.steps, func(s step) bool { return slices.Contains(s.goals, g) }) {
 			continue
@@ -72,10 +74,17 @@ func (p *proof) summary() summary {
 		}
 		counts[m.verdict]++
 		s.worst = max(s.worst, m.verdict)
-		s.Rows = append(s.Rows, p.row(g, m, rounds))
+		r := p.row(g, m, rounds)
+		s.Rows = append(s.Rows, r)
+		if m.verdict != notMeasured {
+			measured[g.name] = r.cells()
+		}
 		if g.ofPlain && m.value > 0 {
 			s.Bars = append(s.Bars, bar{g.name, m.verdict.class(), m.value, g.target})
 		}
+	}
+	if !p.trial {
+		s.results = &report.RunTable{Command: p.command, Commit: report.Commit(), Start: p.start, Machine: p.machine, Baselines: plains, Rows: measured}
 	}
 	if len(plains) > 0 && slices.Max(plains) > plainSpread*slices.Min(plains) {
 		s.Notes = append(slices.Clone(s.Notes), fmt.Sprintf("the plain server: it answered from %s to %s requests/s, so the machine did other work. "+
@@ -144,16 +153,21 @@ func (s summary) exitCode() int {
 	return [...]int{report.Held, report.Missed, report.InvalidRun, loadtest.CouldNotRun, report.LedgerBroke}[s.worst]
 }
 
-// markdown is the table as the README has it.
+// markedVerdict is the verdict in Markdown: bold unless the goal was held.
+func (r row) markedVerdict() string {
+	if r.Class == held.class() {
+		return r.Verdict
+	}
+	return "**" + r.Verdict + "**"
+}
+
+// markdown is the table that the command prints.
 func (s summary) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s.\n%s\n\n| goal | wanted | measured | plain server | verdict |\n|---|---|---|---|---|\n", s.Headline, s.Setting)
 	cell := strings.NewReplacer("|", `\|`, "<", `\<`)
 	for _, r := range s.Rows {
-		if r.Class != held.class() {
-			r.Verdict = "**" + r.Verdict + "**"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", r.Name, r.Wanted, cell.Replace(r.Measured), r.Plain, r.Verdict)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", r.Name, r.Wanted, cell.Replace(r.Measured), r.Plain, r.markedVerdict())
 	}
 	for _, n := range s.Notes {
 		fmt.Fprintf(&b, "\nNote on %s\n", n)
@@ -189,11 +203,16 @@ const (
 	tableFile = "table.txt"
 )
 
-// save writes the page, which needs neither a network nor a script, and the Markdown.
+// save writes the page, which needs neither a network nor a script, the Markdown, and the results for the manual.
 func (s summary) save(dir string) error {
 	var b bytes.Buffer
 	if err := page.Execute(&b, s); err != nil {
 		return err
+	}
+	if s.results != nil {
+		if err := s.results.Save(dir); err != nil {
+			return err
+		}
 	}
 	return errors.Join(atomicfile.Replace(filepath.Join(dir, pageFile), b.Bytes(), 0o644),
 		atomicfile.Replace(filepath.Join(dir, tableFile), []byte(s.markdown()), 0o644))
