@@ -42,9 +42,7 @@
 // searches linked documents, which it lists in `persons`. A page has up to `limit` entries (at most 1,000),
 // plus any with the same time as the last. Send `next` as `to` for the next page.
 //
-// Logs are stored in indexed segments of up to 65,536 entries. With ten million entries (2.5 GiB), `make
-// bench-audit` measured 33 to 172 ms for a search, using at most 73 MiB, on a busy two-core virtual
-// machine. Verifying ten million entries took 110 seconds.
+// Logs are stored in indexed segments of up to 65,536 entries.
 //
 // The fields of an item in `missing` tell the cause of the gap:
 //

@@ -19,7 +19,4 @@
 //
 // The same vaccine, day, batch and site is a duplicate. A dose that came too early is stored, and does not
 // count.
-//
-// BenchmarkChildhood measures a child with 22 doses, without raft or disk: 1,716 bytes of facts and 2.0 ms
-// on two busy AMD EPYC cores.
 package rules

@@ -28,7 +28,4 @@
 //     gets `search_overtaken`.
 //   - Places is unreachable, or the search has expired: the list's approval gets `unavailable` or
 //     `search_gone`.
-//
-// `make bench-search` measured 89 ms on average, and 201 ms at most, for 50 searches in 7 million visits.
-// That was one run on two cores, without raft or a network.
 package search

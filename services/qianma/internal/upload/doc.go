@@ -116,13 +116,4 @@
 // acknowledgements as usual, and an ACK is never answered.
 //
 // At the limit of --connections, a new connection replaces the longest idle connection, or is closed if none is idle.
-//
-// # Cost
-//
-// Against a mock server on two busy cores, `qianma upload registrations` sent a CSV file of two million
-// rows (216 MB, half rejected) with 36 s of CPU and 59 MB of memory. As xlsx, all accepted, it took 57 s
-// and 52 MiB.
-//
-// BenchmarkListener, on two 2.0 GHz Xeon cores, takes 473 messages a second from one sender and 548 from
-// four, which share their syncs. These are medians of three runs of 2,000 messages with three tests each.
 package upload
