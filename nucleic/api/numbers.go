@@ -14,28 +14,30 @@ import (
 )
 
 // Hospitals number their specimens alike, so a printed number may be unique only at its site. Such a tube is
-// stored under its nucleicpb.SiteTube. One route here tells a sender which code to use, and the other lets staff
-// find the code by the printed number.
+// stored under its nucleicpb.SiteTube. One route here tells a sender the code of a swab, and the other lets staff
+// find the code by the printed number. numbers_results.go chooses the code of a result that comes without its swab.
 
 // specimen is a row of POST /v1/registrations/tubes.
 type specimen struct {
 	number, siteTube []byte
-	swab             nucleicpb.Registered // without a person, SampledAt is the time of a test
+	swab             nucleicpb.Registered
 	resultTimes      []*web.Time
 }
 
 // chooseTubes is POST /v1/registrations/tubes. It stores nothing.
 func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
-	numbers := r.URL.Query().Get("numbers")
-	if numbers != "own" && numbers != "unknown" {
-		return problem.New(problem.Invalid, "numbers is neither own nor unknown", "say own if the site assigns its numbers itself; numbers that are unique in the province need no request")
+	numbersAreOwn, err := saysNumbersAreOwn(r)
+	if err != nil {
+		return err
 	}
 	tubes, specimens, s := []string{}, map[int]*specimen{}, spaceOf(r)
-	err := web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
+	var codes [][]byte
+	err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
 		var in batchRegistration
 		if web.Decode(raw, &in) == nil {
 			if one := a.specimenOf(s, &in); one != nil {
 				specimens[len(tubes)] = one
+				codes = append(codes, one.number, one.siteTube)
 			}
 		}
 		tubes = append(tubes, in.Tube) // the batch says what is wrong with an invalid row
@@ -45,9 +47,9 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	err = a.read(r, func(q *query) error {
-		q.prefetchLabels(specimens)
+		q.prefetchLabels(codes)
 		for i, one := range specimens {
-			if one.needsSiteTube(q.label(one.number), q.label(one.siteTube), numbers == "own") {
+			if one.needsSiteTube(q.label(one.number), q.label(one.siteTube), numbersAreOwn) {
 				tubes[i] = string(one.siteTube)
 			}
 		}
@@ -59,47 +61,43 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, map[string][]string{"tubes": tubes})
 }
 
+func saysNumbersAreOwn(r *http.Request) (bool, error) {
+	numbers := r.URL.Query().Get("numbers")
+	if numbers != "own" && numbers != "unknown" {
+		return false, problem.New(problem.Invalid, "numbers is neither own nor unknown", "say own if the site assigns its numbers itself; numbers that are unique in the province need no request")
+	}
+	return numbers == "own", nil
+}
+
 // specimenOf returns nil if the row is invalid, or names a site that is not the caller's.
 func (a *API) specimenOf(s *space, in *batchRegistration) *specimen {
 	if in.Tube == "" || len(in.Tube) > rules.MaxTube || s.placeAtSite(in.Site, in.Division, &in.Operator) != nil {
 		return nil
 	}
-	one := &specimen{
-		number: []byte(in.Tube), siteTube: []byte(nucleicpb.SiteTube(in.Site, in.Tube)),
-		swab:        nucleicpb.Registered{Site: []byte(in.Site), SampledAt: or(in.SampledAt, a.now())},
-		resultTimes: slices.DeleteFunc(in.AloneAt, func(t *web.Time) bool { return t == nil }),
-	}
-	if in.Person == "" && in.Document == nil {
-		return one
-	}
 	person, _, bad := a.known(&in.who)
 	if bad != nil {
 		return nil
 	}
-	one.swab.Person = person[:]
-	return one
+	return &specimen{
+		number: []byte(in.Tube), siteTube: []byte(nucleicpb.SiteTube(in.Site, in.Tube)),
+		swab:        nucleicpb.Registered{Person: person[:], Site: []byte(in.Site), SampledAt: or(in.SampledAt, a.now())},
+		resultTimes: slices.DeleteFunc(in.AloneAt, func(t *web.Time) bool { return t == nil }),
+	}
 }
 
 // needsSiteTube reports whether a specimen belongs under its site's code, given what both codes hold.
 //
 // A swab that is stored stays where it is, so that a file which is sent again is a duplicate. It moves only if
-// its result would count for another site's people.
+// its result would count for another site's people. A new swab joins a result that has come before it.
 func (s *specimen) needsSiteTube(printed, own *nucleicpb.Label, numbersAreOwn bool) bool {
-	if s.swab.Person == nil {
-		inPrinted, inOwn := s.lastSwabOfSite(printed), s.lastSwabOfSite(own)
-		if inPrinted == nil {
-			return numbersAreOwn || inOwn != nil
-		}
-		return inOwn != nil && inOwn.SampledAt >= inPrinted.SampledAt ||
-			reachesOtherSites(printed, &inPrinted.Registered, s.resultTimes)
-	}
 	if s.heldIn(own, numbersAreOwn) != nil {
 		return true
 	}
 	if held := s.heldIn(printed, numbersAreOwn); held != nil {
 		return !held.Void && reachesOtherSites(printed, &held.Registered, s.resultTimes)
 	}
-	return numbersAreOwn || slices.ContainsFunc(printed.Swabs, s.competesWith)
+	resultWaits := slices.ContainsFunc(reportsIn(own), func(r nucleicpb.Resulted) bool { return mayBeTestOf(r.TestedAt, s.swab.SampledAt) })
+	return numbersAreOwn || resultWaits || slices.ContainsFunc(printed.Swabs, s.competesWith)
 }
 
 // heldIn returns the specimen's swab in a label, preferably a live revision of it, or nil. Another site's swab is
@@ -117,16 +115,14 @@ func (s *specimen) heldIn(l *nucleicpb.Label, numbersAreOwn bool) (held *nucleic
 	return held
 }
 
-// lastSwabOfSite returns the site's last swab in a label before the time of a test, or nil.
-func (s *specimen) lastSwabOfSite(l *nucleicpb.Label) (last *nucleicpb.Specimen) {
-	for i := range l.Swabs {
-		o := &l.Swabs[i]
-		precedes := o.SampledAt <= s.swab.SampledAt+nucleicpb.Skew.Milliseconds()
-		if precedes && bytes.Equal(o.Site, s.swab.Site) && (last == nil || o.SampledAt > last.SampledAt) {
-			last = o
-		}
-	}
-	return last
+// mayBeTestOf reports whether a test follows a swab closely enough to be about it.
+func mayBeTestOf(testedAt, sampledAt int64) bool {
+	return sampledAt <= testedAt+nucleicpb.Skew.Milliseconds() && testedAt-sampledAt <= swabAgeMax.Milliseconds()
+}
+
+// reportsIn returns the results and findings of a label.
+func reportsIn(l *nucleicpb.Label) []nucleicpb.Resulted {
+	return append(each(l.Found, func(f *nucleicpb.Found) nucleicpb.Resulted { return f.Result }), l.Results...)
 }
 
 // competesWith reports whether another site took a swab so near in time that a result could be about either.
@@ -144,13 +140,11 @@ func (q *query) label(code []byte) *nucleicpb.Label {
 	return rules.ReadLabel(q.view(q.api.shardOf(code)), code)
 }
 
-func (q *query) prefetchLabels(specimens map[int]*specimen) {
+func (q *query) prefetchLabels(all [][]byte) {
 	byShard := map[int][][]byte{}
-	for _, s := range specimens {
-		for _, code := range [][]byte{s.number, s.siteTube} {
-			shard := q.api.shardOf(code)
-			byShard[shard] = append(byShard[shard], code)
-		}
+	for _, code := range all {
+		shard := q.api.shardOf(code)
+		byShard[shard] = append(byShard[shard], code)
 	}
 	for shard, codes := range byShard {
 		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
@@ -171,6 +165,14 @@ type foundTube struct {
 // numberSitesMax bounds the codes that a search for a printed number reads in one shard.
 const numberSitesMax = 1000
 
+// siteTubesOf lists the codes that any site has made of a printed number.
+func (q *query) siteTubesOf(number string) (codes [][]byte) {
+	for shard := range q.api.proposer.Shards() {
+		codes = append(codes, rules.SiteTubesOf(q.view(shard), number, numberSitesMax)...)
+	}
+	return codes
+}
+
 // findTubes is GET /v1/tubes. It lists the caller's tubes that have a printed number.
 func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
 	number := r.URL.Query().Get("printed")
@@ -179,11 +181,7 @@ func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
 	}
 	found := []foundTube{}
 	err := a.read(r, func(q *query) error {
-		codes := [][]byte{[]byte(number)}
-		for shard := range a.proposer.Shards() {
-			codes = append(codes, rules.SiteTubesOf(q.view(shard), number, numberSitesMax)...)
-		}
-		for _, code := range codes {
+		for _, code := range append(q.siteTubesOf(number), []byte(number)) {
 			t, ok := q.wholeTube(code)
 			if !ok || !q.trim(t) {
 				continue

@@ -32,6 +32,7 @@ func (a *API) routes() []web.Route {
 		{Pattern: "POST /v1/results", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.report},
 		{Pattern: "POST /v1/results/batch", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.reportBatch},
 		{Pattern: "POST /v1/results/check", Class: web.Optional, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.checkResults},
+		{Pattern: "POST /v1/results/tubes", Class: web.Normal, Access: access.Only(access.Lab), Handler: a.chooseResultTubes},
 		{Pattern: "POST /v1/results/file", Class: web.Optional, Access: access.Only(access.Lab), Handler: a.readFile},
 		{Pattern: "GET /v1/labs", Class: web.Optional, Access: access.Only(access.Officer, access.Operator), Handler: a.listLabs},
 		{Pattern: "POST /v1/results/origins", Class: web.Optional, Access: access.Only(access.Citizen).Within(access.ScopePerson), Handler: a.showOrigins},

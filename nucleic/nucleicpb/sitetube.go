@@ -37,6 +37,12 @@ func CutSiteTube(code string) (prefix string, ok bool) {
 	return code[:end], true
 }
 
+// IsSiteTube reports whether a code is a SiteTube of the site.
+func IsSiteTube(code, site string) bool {
+	prefix, ok := CutSiteTube(code)
+	return ok && code[len(prefix):] == digest(site, siteTagSize)
+}
+
 func digest(text string, size int) string {
 	sum := sha256.Sum256([]byte(text))
 	return base32.StdEncoding.EncodeToString(sum[:])[:size]

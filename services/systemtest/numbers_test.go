@@ -15,7 +15,7 @@ import (
 
 var numbersSeeds = flag.Int("numbers.seeds", 12, "how many pairs of hospitals' files TestTwoHospitals draws")
 
-// numberer is a hospital that sends swabs and results from one file.
+// numberer is a hospital that sends both swabs and results.
 type numberer struct {
 	*world
 	site, lab, sitePass, labPass string
@@ -40,18 +40,45 @@ type patient struct {
 	listed                bool          // the uploader has given a reason why the row is not taken
 }
 
-// send uploads an edition of the hospital's file, and marks the rows that it lists as rejected.
+// The columns of a hospital's files.
+const (
+	swabColumns   = "混采方式,采样点,采样时间,身份证号"
+	resultColumns = "检测机构,检测结果,检测时间,报告时间"
+)
+
+func (h *numberer) swabCells(p *patient) string {
+	return strings.Join([]string{p.pool, h.site, began.Add(-p.sampled).Format(time.RFC3339), p.document.number}, ",")
+}
+
+func (h *numberer) resultCells(p *patient) string {
+	tested := began.Add(-p.tested).Format(time.RFC3339)
+	return strings.Join([]string{h.lab, p.outcome, tested, tested}, ",")
+}
+
+// bothPasses are the flags of a computer that is enrolled as the site and as the lab.
+func (h *numberer) bothPasses() []string {
+	return []string{"--pass", h.labPass, "--site-pass", h.sitePass}
+}
+
+// send uploads an edition of the hospital's combined file.
 func (h *numberer) send(patients []*patient, withResults bool, args ...string) string {
-	text := "样本编号,混采方式,采样点,采样时间,身份证号,检测机构,检测结果,检测时间,报告时间\n"
-	for _, p := range patients {
-		outcome, tested := p.outcome, began.Add(-p.tested).Format(time.RFC3339)
+	cells := func(p *patient) string {
 		if !withResults {
-			outcome, tested = "", ""
+			return h.swabCells(p) + "," + h.lab + ",,,"
 		}
-		text += strings.Join([]string{p.number, p.pool, h.site, began.Add(-p.sampled).Format(time.RFC3339), p.document.number, h.lab, outcome, tested, tested}, ",") + "\n"
+		return h.swabCells(p) + "," + h.resultCells(p)
+	}
+	return h.upload(patients, swabColumns+","+resultColumns, cells, append(h.bothPasses(), args...))
+}
+
+// upload sends a file with a row for each patient, and marks the patients whose numbers it lists as rejected.
+func (h *numberer) upload(patients []*patient, columns string, cells func(*patient) string, args []string) string {
+	text := "样本编号," + columns + "\n"
+	for _, p := range patients {
+		text += p.number + "," + cells(p) + "\n"
 	}
 	path := h.tempFile("day.csv", text)
-	out := h.must(append([]string{"upload", "files", path, "--pass", h.labPass, "--site-pass", h.sitePass}, args...)...)
+	out := h.must(append([]string{"upload", "files", path}, args...)...)
 	files, _ := filepath.Glob(path + ".rejected*") // the pattern is valid
 	for _, file := range files {
 		rejected, err := os.ReadFile(file)
@@ -59,7 +86,7 @@ func (h *numberer) send(patients []*patient, withResults bool, args ...string) s
 			h.t.Fatal(err)
 		}
 		for _, p := range patients {
-			p.listed = p.listed || strings.Contains(string(rejected), p.document.number)
+			p.listed = p.listed || strings.Contains(string(rejected), p.number)
 		}
 	}
 	return out
@@ -99,9 +126,11 @@ func TestTwoHospitals(t *testing.T) {
 	w := start(t, "--access", "enforce", "--links", "proxied")
 	first, second := newNumberer(w, "520103"), newNumberer(w, "520113")
 	w.run("own-results", func(t *testing.T, w *world) { overlappingFiles(t, []*numberer{first.in(w), second.in(w)}) })
+	w.run("lab-alone", func(t *testing.T, w *world) { labWithoutSite(t, first.in(w), second.in(w)) })
 	w.run("sent-before", func(t *testing.T, w *world) { sentBefore(t, first.in(w)) })
 	w.run("partition", func(t *testing.T, w *world) { sentInAPartition(t, second.in(w)) })
 	if !testing.Short() {
+		w.run("lab-page", func(t *testing.T, w *world) { labPageWithOwnNumbers(t, first.in(w), second.in(w)) })
 		w.run("pages", func(t *testing.T, w *world) { pagesInAPartition(t, w, first.in(w)) })
 	}
 }
@@ -112,7 +141,8 @@ func (h *numberer) in(w *world) *numberer {
 }
 
 // overlappingFiles has both hospitals send the same numbers. Each has answered that its numbers are its own, or has
-// not been asked. Editions with and without results arrive in any order, and some arrive twice.
+// not been asked. It sends combined files with and without results, or swabs and results in separate files. The files
+// arrive in any order, and some arrive twice.
 func overlappingFiles(t *testing.T, hospitals []*numberer) {
 	w, bySeed := hospitals[0].world, map[int][]*patient{}
 	for seed := range *numbersSeeds {
@@ -123,8 +153,15 @@ func overlappingFiles(t *testing.T, hospitals []*numberer) {
 			if rng.IntN(3) == 0 {
 				args = append(args, "--confirm", "--answer", "tube:numbers=own")
 			}
-			for _, withResults := range []bool{true, rng.IntN(2) == 0} {
-				uploads = append(uploads, func() { h.send(patients, withResults, args...) })
+			if separateFiles := rng.IntN(2) == 0; separateFiles {
+				args = append(args, h.bothPasses()...)
+				swabs := func() { h.upload(patients, swabColumns, h.swabCells, args) }
+				results := func() { h.upload(patients, resultColumns, h.resultCells, args) }
+				uploads = append(uploads, []func(){swabs, results, results}[:2+rng.IntN(2)]...)
+			} else {
+				for _, withResults := range []bool{true, rng.IntN(2) == 0} {
+					uploads = append(uploads, func() { h.send(patients, withResults, args...) })
+				}
 			}
 			bySeed[seed] = append(bySeed[seed], patients...)
 		}
@@ -141,6 +178,70 @@ func overlappingFiles(t *testing.T, hospitals []*numberer) {
 			}
 		}
 	}
+}
+
+// sameNumber gives two hospitals an untested patient each, under one number. The second hospital's swab gets its suffix.
+func sameNumber(first, second *numberer, number string) (other, own *patient) {
+	other = &patient{document: newResident(), number: number, pool: "1", sampled: 4 * time.Hour}
+	own = &patient{document: newResident(), number: number, pool: "1", outcome: "阳性", sampled: 3 * time.Hour, tested: time.Hour}
+	first.send([]*patient{other}, false, "--profiles", first.t.TempDir())
+	first.equal()
+	second.send([]*patient{own}, false, "--profiles", first.t.TempDir())
+	first.equal()
+	return other, own
+}
+
+func (w *world) wantStatus(p *patient, want string) {
+	w.t.Helper()
+	if got := w.status("unicom", p.document); !strings.Contains(got, want) {
+		w.t.Errorf("%+v is %s, want %s", *p, got, want)
+	}
+}
+
+// labWithoutSite sends results from a computer that is enrolled only as a lab. A barcode that names one tube needs
+// no answer. A number that several sites use is listed, and arrives once the computer knows its site.
+func labWithoutSite(t *testing.T, first, second *numberer) {
+	other, own := sameNumber(first, second, "20279996001")
+	unique := &patient{document: newResident(), number: "BOOTH-96002", pool: "1", outcome: "阳性", sampled: 3 * time.Hour, tested: time.Hour}
+	first.send([]*patient{unique}, false, "--profiles", t.TempDir())
+	first.equal()
+	out := second.upload([]*patient{own, unique}, resultColumns, second.resultCells, []string{"--pass", second.labPass, "--profiles", t.TempDir()})
+	if !own.listed || unique.listed || !strings.Contains(out, "number_ambiguous") {
+		t.Error(out)
+	}
+	second.upload([]*patient{own}, resultColumns, second.resultCells, append(second.bothPasses(), "--profiles", t.TempDir()))
+	first.equal()
+	first.wantStatus(other, "pending")
+	first.wantStatus(own, "positive")
+	first.wantStatus(unique, "positive")
+}
+
+// labPageWithOwnNumbers has a hospital's lab type one positive and upload another, by their printed numbers. The page
+// holds them back until it knows the hospital's site.
+func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
+	needChromium(t)
+	otherTyped, typed := sameNumber(first, second, "20279995001")
+	otherFiled, filed := sameNumber(first, second, "20279995002")
+	b := browse(t)
+	b.signIn(first.world, first.url("unicom-display-1")+"/lab", "lab-9", "--role", "lab", "--unit", second.lab)
+	file := "样本编号," + resultColumns + "\n" + filed.number + "," + second.resultCells(filed) + "\n"
+	b.run(`const given = new DataTransfer(); given.items.add(new File([%q], "day.csv")); $("file").files = given.files; $("file").dispatchEvent(new Event("change"))`, file)
+	b.holds("the row is held back", `!busy && file && bad().length === 1 && bad()[0].code === "number_ambiguous" && $("send").hidden`)
+	b.run(`nav.go("single"); $("oneTube").value = %q; $("oneOutcome").value = "positive"`, typed.number)
+	const check = `($("oneTest").value = $("oneTest").required ? "covid-19" : "", $("oneCheck").click(), false)`
+	b.holds("the typed result is held back", `$("single").textContent.includes(faultOf(NUMBER_AMBIGUOUS)) ? !previewed : `+check)
+
+	b.run(`$("ownSite").value = %q; $("ownSite").dispatchEvent(new Event("change"))`, second.site)
+	b.holds("the typed result is previewed", `previewed ? !$("oneSend").hidden : `+check)
+	b.run(`$("oneSend").click()`)
+	b.holds("the row can be sent", `!previewed && !busy && good().length === 1`)
+	b.run(`nav.go("file"); $("send").click()`)
+	b.holds("the row is sent", `!busy && file.rows[0].sent`)
+	first.equal()
+	first.wantStatus(typed, "positive")
+	first.wantStatus(filed, "positive")
+	first.wantStatus(otherTyped, "pending")
+	first.wantStatus(otherFiled, "pending")
 }
 
 func sentBefore(t *testing.T, h *numberer) {

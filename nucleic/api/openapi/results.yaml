@@ -126,6 +126,78 @@ paths:
         "503": {$ref: "common.yaml#/components/responses/Problem"}
         "504": {$ref: "common.yaml#/components/responses/Problem"}
         default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/results/tubes:
+    post:
+      operationId: chooseResultTubes
+      tags: [results]
+      x-roles: [lab]
+      summary: Get the codes under which to send results whose numbers may not be unique
+      description: >-
+        For results and findings that are sent without their swabs. Put each row's code into its `tube`. With `site`,
+        a result gets the code of that site's swab. If the site has no such swab yet, the result gets the site's
+        suffix, and waits there for the swab. Without `site`, the code is empty if a site has used the number as its
+        own in the three days before the test: do not send that row. A row that is invalid, or names another lab than
+        the caller's, keeps its number. Nothing is stored.
+      parameters:
+        - name: numbers
+          in: query
+          required: true
+          description: >-
+            `own`: the site assigns its numbers itself. `unknown`: a result also keeps its number if a booth has opened,
+            sealed or packed that tube, or if the lab has already reported the test under the number.
+          schema: {type: string, enum: [own, unknown]}
+          example: own
+        - name: site
+          in: query
+          description: The site whose swabs the lab tests. Required with `own`.
+          schema: {type: string}
+          example: "520103-001"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [rows]
+              additionalProperties: false
+              properties:
+                rows:
+                  type: array
+                  minItems: 1
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required: [tube, lab]
+                    description: A result or a finding.
+                    properties:
+                      tube: {type: string}
+                      lab: {type: string}
+            example:
+              rows:
+                - tube: "202209050001"
+                  lab: lab-01
+                  outcome: negative
+                  tested_at: "2022-09-05T06:00:00Z"
+      responses:
+        "200":
+          description: The code of each row.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tubes]
+                properties:
+                  tubes: {type: array, items: {type: string}}
+              example: {tubes: [202209050001-GZQNH7S4]}
+        "400": {$ref: "common.yaml#/components/responses/Problem"}
+        "403": {$ref: "common.yaml#/components/responses/Problem"}
+        "413": {$ref: "common.yaml#/components/responses/Problem"}
+        "422": {$ref: "common.yaml#/components/responses/Problem"}
+        "429": {$ref: "common.yaml#/components/responses/Problem"}
+        "500": {$ref: "common.yaml#/components/responses/Problem"}
+        "503": {$ref: "common.yaml#/components/responses/Problem"}
+        "504": {$ref: "common.yaml#/components/responses/Problem"}
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/results/file:
     post:
       operationId: readFile

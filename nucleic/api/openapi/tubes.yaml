@@ -326,7 +326,7 @@ paths:
           required: true
           description: >-
             `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets
-            the suffix only if another site has used its number within three days.
+            the suffix only if another site has used its number within three days, or if its result waits under the suffix.
           schema: {type: string, enum: [own, unknown]}
           example: own
       requestBody:
@@ -345,9 +345,7 @@ paths:
                   items:
                     type: object
                     required: [tube, site]
-                    description: >-
-                      A Registration, with the times of its result in `alone_at`. For a result that names no patient,
-                      leave out the person, and give the time of the test as `sampled_at`.
+                    description: A Registration, with the times of its result in `alone_at`.
                     properties:
                       tube: {type: string}
                       site: {type: string}

@@ -42,9 +42,11 @@ async function receive(kind, label) {
   try {
     const box = kind === "box" && await patient("/v1/boxes/" + encodeURIComponent(label)).catch(orNothing);
     if (kind === "box" && !(box && box.count)) return tell({ tone: "bad", text: ui.t("boxUnknown") });
-    const answer = await patient("/v1/receptions" + REPLICATED, { key: newKey(), body: Object.assign(body, box ? { box: label } : { tubes: [label] }) });
+    const [tube] = box ? [] : await codesOf([{ tube: label, lab, tested_at: body.received_at }]);
+    if (!box && !tube) return tell({ tone: "bad", text: faultOf(NUMBER_AMBIGUOUS) });
+    const answer = await patient("/v1/receptions" + REPLICATED, { key: newKey(), body: Object.assign(body, box ? { box: label } : { tubes: [tube] }) });
     const receipt = addToReceipt(newReceipt(kind, label), answer, [{ tube: label }]);
-    const status = receiptStatus(receipt), empty = !box && !receipt.rejected && await holdsNobody(label);
+    const status = receiptStatus(receipt), empty = !box && !receipt.rejected && await holdsNobody(tube);
     tell(empty ? { tone: "warn", text: ui.t("tubeUnknown") + " " + status.text } : status,
       [box && ui.el("div", {}, ui.t("boxHolds", box.count)), namedTubes(receipt)]);
     findOwed();
@@ -164,11 +166,15 @@ async function checkSingle() {
   Object.assign(result, chosenTest());
   if (status !== "withdrawn") result.outcome = $("oneOutcome").value;
   if (!/^[0-9A-Za-z-]{4,32}$/.test(tube)) return ui.invalid($("oneTube"), ui.t("tubeForm"));
-  if (status !== "final") {
+  if (status === "final") {
+    [tube] = await codesOf([result]);
+    if (!tube) return { tone: "bad", text: faultOf(NUMBER_AMBIGUOUS) };
+  } else {
     const codes = await codesOfNumber(tube);
-    if (codes.length > 1 && !codes.includes(tube)) return { tone: "bad", text: ui.t("severalTubes", codes.join(" ")) };
-    if (codes.length === 1) result.tube = tube = codes[0];
+    if (codes.length) [tube] = codes.length === 1 ? codes : await codesOf([result]);
+    if (codes.length && !codes.includes(tube)) return { tone: "bad", text: ui.t("severalTubes", codes.join(" ")) };
   }
+  result.tube = tube;
   const held = result.disease ? null : await getJSON("/v1/tubes/" + tube).catch(orNothing); // its uses and outcome are COVID-19's
   if (status === "final" && held && isForOtherDiseases(held)) return { tone: "bad", text: ui.t("notForCovid") };
   if (status !== "final") {
@@ -196,11 +202,13 @@ async function sendSingle() {
   return { tone: status.tone, text: [result.tube, status.text].concat(answer.rows.filter((r) => r.code !== "counted").map(faultOf)).join(" · ") };
 }
 
-ui.act($("single"), checkSingle, { why: whyRefused });
-ui.act($("oneSend"), sendSingle, { why: whyRefused });
-$("single").oninput = () => {
+function discardPreview() {
   edits++;
   previewed = null;
   ui.answer($("oneSend"), "", "");
   showSingle();
-};
+}
+
+ui.act($("single"), checkSingle, { why: whyRefused });
+ui.act($("oneSend"), sendSingle, { why: whyRefused });
+$("single").oninput = discardPreview;

@@ -10,7 +10,7 @@ const CARRIED = /\(read with \{.*\}\)/; // in such a file's fix: the options of 
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, odd, sent}
+let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, printed, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
@@ -49,7 +49,9 @@ async function inParts(route, rows, each) {
   for (const same of [rows.filter((r) => !r.finding), rows.filter((r) => r.finding)]) {
     for (let from = 0; from < same.length; from += PART) parts.push(same.slice(from, from + PART));
   }
-  for (const part of parts) {
+  for (const numbered of parts) {
+    const part = await withCodes(numbered);
+    if (!part.length) continue;
     const answer = await patient((part[0].finding ? "/v1/findings" : "/v1/results") + route, { body: { rows: part.map((r) => r.result) }, key: newKey() });
     for (const name of Object.keys(sum)) sum[name] += answer[name];
     for (const r of part) r.odd = null;
@@ -160,7 +162,7 @@ function show() {
   $("work").hidden = !lab;
   $("where").textContent = lab;
   $("read").hidden = $("mend").hidden = $("unsettled").hidden = !file;
-  for (const id of ["file", "send", "again", "save", "change", "take", "skip"]) $(id).disabled = busy;
+  for (const id of ["file", "send", "again", "save", "change", "ownSite", "take", "skip"]) $(id).disabled = busy;
   showLine();
   if (file) showFile();
 }
@@ -183,6 +185,7 @@ $("setup").onsubmit = (event) => {
   event.preventDefault();
   lab = passClaims().unit || $("name").value.trim();
   store.set("lab", lab);
+  showOwnSite();
   show();
   findOwed();
 };
@@ -192,6 +195,7 @@ $("file").onchange = working(() => {
   $("file").value = ""; // the same file may be chosen again, once it is mended
   return open(chosen);
 });
+$("ownSite").onchange = working(changeOwnSite);
 $("template").onclick = () => location.assign("/v1/templates?kind=results");
 $("send").onclick = working(send);
 $("again").onclick = working(readAgain);
@@ -208,6 +212,7 @@ for (const name of ["dragover", "dragleave", "drop"]) {
 addEventListener("beforeunload", (event) => { if (busy || unanswered) event.preventDefault(); });
 
 $("place").hidden = Boolean(passClaims().unit);
+showOwnSite();
 const nav = ui.nav($("nav"), ["file", "receive", "single", "receipts"].map((id) => ({ id, label: () => ui.t("labViews." + id) })), (id) => {
   if (id === "receipts") showReceipts();
   if (id === "receive") $("label").focus();

@@ -30,7 +30,7 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	swabs, err := cfg.pairing(w.source, numbering)
+	swabs, err := cfg.pairing(w, numbering)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,9 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	c.sender.setNumbering(&cfg, numbering)
 	defer c.sender.close()
 	err = f.Each(func(row sheet.Row) error {
-		swabs.pair(&row)
+		if err := swabs.pair(&row); err != nil {
+			return err
+		}
 		entered.spare(&row)
 		return c.add(ctx, f, &row)
 	})

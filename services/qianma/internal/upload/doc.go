@@ -52,8 +52,12 @@
 // A result names no patient, so each result of a combined file is spooled with the swab of its row (pairing.go). Before
 // a batch of results, the uploader asks for the code of each tube, and registers those swabs again (numbers.go). A
 // result whose swab is rejected, or whose single tube holds somebody else, is rejected with `swab_rejected`.
-// With `tube:numbers=shared`, a result is still sent if its swab is unreadable or another site's. The swabs of a
-// combined file are kept in memory while its results are read.
+// With `tube:numbers=shared`, a result is still sent if its swab is unreadable or another site's. While the results of a
+// combined file are read, its swabs lie in a temporary file, and take 36 bytes of memory each (swabindex.go).
+//
+// For results without swabs in their rows, an enrolled lab asks for the codes too, unless it has answered `shared`.
+// If the computer is also enrolled as a site, a result follows that site's swab, or waits under the site's code. Otherwise a
+// result is rejected with `number_ambiguous` if some site has used its number as its own in the three days before the test.
 //
 // # Watching a folder
 //

@@ -27,6 +27,8 @@ type forwarder struct {
 	nonce string // part of this run's idempotency keys
 
 	numbering func() numbering
+	// sendsLooseResults says that an enrolled lab's messages register no swabs, so their codes are chosen like a file's.
+	sendsLooseResults bool
 
 	mu      sync.Mutex
 	waiting []*progress   // parcels that are committed but not replicated
@@ -57,6 +59,9 @@ type senders struct{ lab, site, check *sender }
 func (f *forwarder) senders(level string) senders {
 	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.cfg, registrationsPath), newSender(&f.cfg, registrationsPath)}
 	s.check.checks = true
+	if f.sendsLooseResults {
+		s.lab.setNumbering(&f.cfg, f.numbering())
+	}
 	s.lab.setLevel(level)
 	s.site.setLevel(level)
 	return s

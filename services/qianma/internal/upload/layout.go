@@ -82,7 +82,11 @@ func (l *listener) followProfile(store *reading.Store) error {
 func (l *listener) numbering(flag string) numbering {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return numbering{Numbers: cmp.Or(flag, l.cfg.Reading.Numbers(), numbersUnknown)}
+	n := numbering{Numbers: cmp.Or(flag, l.cfg.Reading.Numbers(), numbersUnknown), Site: cmp.Or(l.site, l.cfg.ownSite())}
+	if n.Numbers == profile.Own && n.Site == "" { // no suffix can be made, so numbers that a site uses are held back
+		n.Numbers = numbersUnknown
+	}
+	return n
 }
 
 // sayProfile logs how messages are read.

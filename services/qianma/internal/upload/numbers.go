@@ -18,11 +18,12 @@ import (
 
 // A result names a tube and no patient, and two hospitals may print the same number. A sender of both swabs and
 // results therefore asks the province under which code each specimen goes, and sends a result only once that tube
-// has taken the swab of the result's own row.
+// has taken the swab of the result's own row. A lab asks likewise for results that have no swab in their rows.
 
 // numbering says how the specimen numbers of an upload become the codes of tubes.
 type numbering struct {
-	// Numbers is profile.Own, profile.Shared or numbersUnknown. It is empty if the sender sends only swabs or only results.
+	// Numbers is profile.Own, profile.Shared or numbersUnknown. It is empty if the sender sends only swabs,
+	// or is not enrolled.
 	Numbers string `json:"numbers,omitzero"`
 	// Site is the sender's site, for results that have no swab in their row.
 	Site string `json:"site,omitzero"`
@@ -53,33 +54,43 @@ func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
 // deliverResults registers the swab of each result, which is usually a duplicate by now, and then sends the results
 // whose tubes hold their swabs. It asks for the codes with each batch, so a resumed upload needs no stored answer.
 func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendError) {
-	specimens, swabs := &batch{number: b.number}, &batch{number: b.number, key: b.key + "s"}
+	specimens, loose, swabs := &batch{number: b.number}, &batch{number: b.number}, &batch{number: b.number, key: b.key + "s"}
 	for _, result := range b.rows {
+		if result.Registration == nil {
+			loose.rows = append(loose.rows, result)
+			continue
+		}
 		specimen, swab := s.specimenOf(&result)
-		if specimen != nil {
-			specimens.rows = append(specimens.rows, sheet.Row{Number: result.Number, JSON: specimen})
-		}
-		if swab != nil {
-			swabs.rows = append(swabs.rows, sheet.Row{Number: result.Number, JSON: swab})
-		}
+		specimens.rows = append(specimens.rows, sheet.Row{Number: result.Number, JSON: specimen})
+		swabs.rows = append(swabs.rows, sheet.Row{Number: result.Number, JSON: swab})
 	}
-	tubes, sendErr := s.swabs.chooseTubes(ctx, s.numbering, specimens)
+	ofSwabs, sendErr := s.swabs.chooseTubes(ctx, s.numbering, specimens)
 	if sendErr != nil {
 		return nil, sendErr
 	}
-	registered, sendErr := s.swabs.deliverRows(ctx, swabs.inTubes(tubes))
+	ofLoose, sendErr := s.chooseTubes(ctx, s.numbering, loose)
 	if sendErr != nil {
 		return nil, sendErr
 	}
-	results, held := b.inTubes(tubes), &answer{level: registered.level}
-	results.unshared = registered.missingElsewhere
+	registered, sendErr := s.swabs.deliverRows(ctx, swabs.inTubes(ofSwabs))
+	if sendErr != nil {
+		return nil, sendErr
+	}
+	results, held := b.inTubes(ofSwabs).inTubes(ofLoose), &answer{level: registered.level}
+	results.unshared = slices.Concat(b.unshared, registered.missingElsewhere)
 	refusals := noticesByRow(registered.notices)
 	results.rows = slices.DeleteFunc(results.rows, func(result sheet.Row) bool {
-		if !s.numbering.holdsResult(refusals[result.Number]) {
+		var reason *sheet.Reject
+		switch tube, chosen := ofLoose[result.Number]; {
+		case chosen && tube == "":
+			reason = numberAmbiguous(result.Number)
+		case s.numbering.holdsResult(refusals[result.Number]):
+			reason = swabRejected(result.Number)
+		default:
 			return false
 		}
 		held.Rejected++
-		held.addNotice(*noticeOfReject(locale.Reject(swabRejected(result.Number))), result.Number)
+		held.addNotice(*noticeOfReject(locale.Reject(reason)), result.Number)
 		return true
 	})
 	a, sendErr := s.deliverRows(ctx, results)
@@ -106,9 +117,16 @@ func swabRejected(row int) *sheet.Reject {
 	}
 }
 
+func numberAmbiguous(row int) *sheet.Reject {
+	return &sheet.Reject{
+		Row: row, Code: "number_ambiguous",
+		Message: "a site uses this number as its own, and this computer names no site, so the result may count for somebody else; it is held back",
+		Fix:     "if your hospital took the swab, enrol this computer as its site too; if the barcode is unique in the province, answer tube:numbers=shared; then upload this row again",
+	}
+}
+
 // resultFields are the fields of a result or finding that decide for whom it counts.
 type resultFields struct {
-	Tube     string     `json:"tube"`
 	Status   string     `json:"status"`
 	Revision int        `json:"revision"`
 	Tested   *time.Time `json:"tested_at"`
@@ -128,18 +146,11 @@ func (r *resultFields) times() []*time.Time {
 	return times
 }
 
-// specimenOf returns a result's row for chooseTubes, and the swab to register before it. Either may be nil.
+// specimenOf returns a result's row for chooseTubes, and the swab to register before it.
 func (s *sender) specimenOf(result *sheet.Row) (specimen, swab []byte) {
 	var fields resultFields
 	_ = json.Unmarshal(result.JSON, &fields) // the reader wrote it
 	times, _ := json.Marshal(fields.times())
-	if result.Registration == nil {
-		if s.numbering.Site == "" {
-			return nil, nil
-		}
-		specimen, _ = json.Marshal(map[string]any{"tube": fields.Tube, "site": s.numbering.Site, "sampled_at": fields.times()[0], "alone_at": json.RawMessage(times)})
-		return specimen, nil
-	}
 	swab = result.Registration
 	specimen = slices.Concat(swab[:len(swab)-1], []byte(`,"alone_at":`), times, []byte("}"))
 	// alone_at is sent only with a single swab that will be stored. A pool always holds other people, and a check
@@ -151,12 +162,16 @@ func (s *sender) specimenOf(result *sheet.Row) (specimen, swab []byte) {
 }
 
 // chooseTubes returns the code of each row's tube, by row number. It returns nil if the numbers stay as they are.
+// The code of a result is empty if its number is ambiguous.
 func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch) (map[int]string, *sendError) {
 	if !n.mayChangeNumbers() || len(specimens.rows) == 0 {
 		return nil, nil
 	}
 	var chosen struct{ Tubes []string }
 	request := nucleicapi.ChooseTubes(nucleicapi.ChooseTubesParams{Numbers: n.Numbers}, nucleicapi.ChooseTubesRequest{}).Request()
+	if s.path != registrationsPath {
+		request = nucleicapi.ChooseResultTubes(nucleicapi.ChooseResultTubesParams{Numbers: n.Numbers, Site: n.Site}, nucleicapi.ChooseResultTubesRequest{}).Request()
+	}
 	request.Body, request.Prefer = specimens.body(), s.firstCarrier(specimens) // the rows are encoded already
 	res, err := s.try(ctx, request)
 	if err != nil {

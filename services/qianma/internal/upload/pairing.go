@@ -2,7 +2,7 @@ package upload
 
 import (
 	"cmp"
-	"slices"
+	"errors"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
@@ -38,7 +38,7 @@ func (c *Config) numbering() (numbering, error) {
 	if c.swabReading != nil {
 		n.Numbers = cmp.Or(c.swabReading.Numbers(), n.Numbers)
 	}
-	if c.Reading.Combined || c.ownSite() != "" {
+	if isLab := isResults && c.Tokens.Unit(access.Lab) != ""; isLab || c.Reading.Combined || c.ownSite() != "" {
 		n.Numbers = cmp.Or(n.Numbers, numbersUnknown)
 	}
 	if isResults {
@@ -51,38 +51,51 @@ func (c *Config) numbering() (numbering, error) {
 	return n, nil
 }
 
-// pairing finds the swab in the row of each result, in a file that holds both. It keeps the file's swabs in memory.
+// awaitsNumbersAnswer reports whether a sender of both swabs and results has not said whose its numbers are. A combined
+// file is asked about once, with its swabs.
+func (c *Config) awaitsNumbersAnswer() bool {
+	if c.Reading.Combined {
+		return c.Kind.Name == swabKind.Name && c.Reading.Numbers() == ""
+	}
+	n, _ := c.numbering() // the upload reports the error
+	return n.Numbers == numbersUnknown && n.Site != ""
+}
+
+// pairing finds the swab in the row of each result, in a file that holds both.
 type pairing struct {
 	numbering
-	byLine map[int][]fileSwab
-	byTube map[string]fileSwab // the first swab of each tube, for results that stand on lines of their own
+	swabs *swabIndex
 }
 
-// fileSwab is a row of the file, read as a swab.
-type fileSwab struct {
-	number       int
-	sheet, tube  string
-	registration []byte // nil: the row is rejected or omitted
-	omitted      bool
-}
-
-// pairing reads the swabs of the file at path. It returns nil unless the file's results have swabs in their rows.
-func (c *Config) pairing(path string, n numbering) (*pairing, error) {
+// pairing reads the swabs of a source's copy. It returns nil unless the file's results have swabs in their rows.
+// The pairing is valid until w is removed.
+func (c *Config) pairing(w *work, n numbering) (*pairing, error) {
 	if c.swabReading == nil || !c.Reading.Combined {
 		return nil, nil
 	}
-	p := &pairing{numbering: n, byLine: map[int][]fileSwab{}, byTube: map[string]fileSwab{}}
-	f, err := c.openSwabs(path, *c.swabReading)
-	if err == nil {
-		err = f.Each(p.add)
+	f, err := c.openSwabs(w.source, *c.swabReading)
+	if err != nil {
+		return nil, c.withoutSwabs(n, err)
 	}
-	if err == nil {
-		return p, nil
+	if w.swabs, _, err = w.createUnlinked("swabs"); err != nil {
+		return nil, err
 	}
+	swabs, err := indexSwabs(f, w.swabs)
+	if cause, isUnreadable := errors.AsType[unreadable](err); isUnreadable {
+		return nil, c.withoutSwabs(n, cause.error)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &pairing{n, swabs}, nil
+}
+
+// withoutSwabs returns nil if a file's results may be sent although its swabs cannot be read.
+func (c *Config) withoutSwabs(n numbering, cause error) error {
 	if c.ownSite() == "" && n.Numbers != profile.Own { // a lab's export may only repeat some columns of a booth's swabs
-		return nil, nil
+		return nil
 	}
-	return nil, errSwabsUnread(err)
+	return unreadable{errSwabsUnread(cause)}
 }
 
 func errSwabsUnread(cause error) error {
@@ -90,45 +103,19 @@ func errSwabsUnread(cause error) error {
 		"confirm the columns with: qianma upload files FILE; if other sites have registered these tubes, use: qianma upload results FILE")
 }
 
-func (p *pairing) add(row sheet.Row) error {
-	swab := fileSwab{number: row.Number, sheet: row.Sheet, tube: tubeOf(row.JSON), registration: row.JSON, omitted: row.Reject != nil && row.Reject.Omitted}
-	p.byLine[row.Line] = append(p.byLine[row.Line], swab)
-	if _, seen := p.byTube[swab.tube]; !seen && swab.registration != nil {
-		p.byTube[swab.tube] = swab
-	}
-	return nil
-}
-
 // pair gives a result the swab of its row. If the reader has refused that swab, the result is held back, unless its
 // number is known to name one tube in the province. p may be nil.
-func (p *pairing) pair(result *sheet.Row) {
+func (p *pairing) pair(result *sheet.Row) (err error) {
 	if p == nil || result.JSON == nil {
-		return
+		return nil
 	}
-	swab, found := p.swabOf(result)
+	swab, found := p.swabs.swabOf(result)
 	sentByOthers := p.Numbers == profile.Shared || swab.omitted && p.Numbers != profile.Own
 	switch {
-	case swab.registration != nil:
-		result.Registration = swab.registration
+	case swab.size > 0:
+		result.Registration, err = p.swabs.registration(swab)
 	case found && !sentByOthers, !found && p.Numbers == profile.Own && p.Site == "":
 		result.RejectWith(swabRejected(result.Number))
 	}
-}
-
-func (p *pairing) swabOf(result *sheet.Row) (_ fileSwab, found bool) {
-	tube, onLine := tubeOf(result.JSON), p.byLine[result.Line]
-	isOfRow := func(s fileSwab) bool {
-		sameSheet := s.sheet == result.Sheet || s.sheet == "" || result.Sheet == ""
-		return sameSheet && (s.tube == tube || s.registration == nil)
-	}
-	if len(onLine) > 0 { // JSON may have all its rows on one line
-		if i := result.Number - onLine[0].number; i >= 0 && i < len(onLine) && isOfRow(onLine[i]) {
-			return onLine[i], true
-		}
-	}
-	if i := slices.IndexFunc(onLine, isOfRow); i >= 0 {
-		return onLine[i], true
-	}
-	swab, found := p.byTube[tube]
-	return swab, found
+	return err
 }

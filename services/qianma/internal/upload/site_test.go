@@ -21,7 +21,8 @@ import (
 	"qianma/services/internal/sheet"
 )
 
-const chooseTubesPath = "/v1/registrations/tubes"
+// choosesTubes reports whether a request asks for the codes of swabs or results.
+func choosesTubes(r *http.Request) bool { return strings.HasSuffix(r.URL.Path, "/tubes") }
 
 // site is a stand-in for one carrier: it keeps rows by tube and person, and
 // keys with the answer of then, as the API promises.
@@ -35,7 +36,7 @@ type site struct {
 	before func(n int, w http.ResponseWriter) bool
 	whole  func(body string) (status int, answer string) // 0: the rows are judged
 	after  func(n int) (lose bool)
-	chosen string // the answer of chooseTubesPath; "": the route is unknown
+	chosen string // the answer if choosesTubes; "": the route is unknown
 	level  string
 	posts  int
 	life   int // how often it was restored
@@ -88,12 +89,12 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	if r.URL.Path == chooseTubesPath && s.keepsNumbers {
+	if choosesTubes(r) && s.keepsNumbers {
 		tubes := bytes.Join(tubeValue.FindAll(body, -1), []byte(","))
 		fmt.Fprintf(w, `{"tubes":[%s]}`, bytes.ReplaceAll(tubes, []byte(`"tube":`), nil))
 		return
 	}
-	if r.URL.Path == chooseTubesPath {
+	if choosesTubes(r) {
 		if s.chosen == "" {
 			w.WriteHeader(http.StatusNotFound)
 		}

@@ -44,7 +44,8 @@ type work struct {
 	dir    string
 	lock   io.Closer // nil outside a spool
 	copy   *os.File
-	source string // where the copy can be opened
+	source string   // where the copy can be opened
+	swabs  *os.File // of a combined file, while its results are read; see swabIndex
 }
 
 const workPrefix = ".new-"
@@ -65,10 +66,8 @@ func (w *work) path(name string) string { return filepath.Join(w.dir, name) }
 
 // remove deletes the directory. It is safe to call twice.
 func (w *work) remove() {
-	if w.copy != nil {
-		_ = w.copy.Close()
-	}
-	_ = removeDir(w.dir) // what stays is swept by the next upload
+	_, _ = w.copy.Close(), w.swabs.Close() // either may be nil
+	_ = removeDir(w.dir)                   // what stays is swept by the next upload
 	if w.lock != nil {
 		_ = w.lock.Close()
 	}
@@ -146,16 +145,24 @@ func (w *work) copyIn(source Source) (err error) {
 		}
 		defer in.Close()
 	}
-	if w.copy, err = os.OpenFile(w.path("file"), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600); err != nil {
-		return err
-	}
-	if w.source, err = unlinkOpen(w.copy); err != nil {
+	if w.copy, w.source, err = w.createUnlinked("file"); err != nil {
 		return err
 	}
 	if _, err = io.Copy(w.copy, in); err != nil {
 		return fmt.Errorf("copying the file into the spool: %w", err)
 	}
 	return nil
+}
+
+// createUnlinked creates a file for plain document numbers, which has no name where the system allows that. It also
+// returns where the file can be opened.
+func (w *work) createUnlinked(name string) (*os.File, string, error) {
+	f, err := os.OpenFile(w.path(name), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, "", err
+	}
+	path, err := unlinkOpen(f)
+	return f, path, err
 }
 
 // id returns the id of the copy's spool entry.
@@ -177,9 +184,9 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	if m.numbering, err = cfg.numbering(); err != nil {
 		return unreadable{err}
 	}
-	swabs, err := cfg.pairing(w.source, m.numbering)
+	swabs, err := cfg.pairing(w, m.numbering)
 	if err != nil {
-		return unreadable{err}
+		return err
 	}
 	entered, err := cfg.entrants(f)
 	if err != nil {
@@ -200,7 +207,9 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		m.Rows++
 		cfg.reportRowsRead(m.Rows)
 		cfg.markListed(f, &r)
-		swabs.pair(&r)
+		if writeErr = swabs.pair(&r); writeErr != nil {
+			return writeErr
+		}
 		entered.spare(&r)
 		r.Reject, r.Warning = locale.Reject(r.Reject), locale.Reject(r.Warning)
 		if r.Warning != nil {

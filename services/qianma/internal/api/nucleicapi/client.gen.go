@@ -717,7 +717,7 @@ type ChooseTubesRequest struct {
 
 // ChooseTubesParams holds parameters of ChooseTubes.
 type ChooseTubesParams struct {
-	// Numbers `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days.
+	// Numbers `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days, or if its result waits under the suffix.
 	Numbers string `json:"numbers"`
 }
 
@@ -737,6 +737,35 @@ func ChooseTubes(params ChooseTubesParams, body ChooseTubesRequest) Operation[Ch
 func Report(body Result) Operation[WriteAnswer] {
 	path := "/v1/results"
 	return newOperation[WriteAnswer]("POST", path, body)
+}
+
+// ChooseResultTubesRequest is the request body of ChooseResultTubes.
+type ChooseResultTubesRequest struct {
+	Rows []struct {
+		Lab  string `json:"lab"`
+		Tube string `json:"tube"`
+	} `json:"rows"`
+}
+
+// ChooseResultTubesParams holds parameters of ChooseResultTubes.
+type ChooseResultTubesParams struct {
+	// Numbers `own`: the site assigns its numbers itself. `unknown`: a result also keeps its number if a booth has opened, sealed or packed that tube, or if the lab has already reported the test under the number.
+	Numbers string `json:"numbers"`
+
+	// Site The site whose swabs the lab tests. Required with `own`.
+	Site string `json:"site,omitzero"`
+}
+
+// ChooseResultTubesResponse is the response of ChooseResultTubes.
+type ChooseResultTubesResponse struct {
+	Tubes []string `json:"tubes"`
+}
+
+// ChooseResultTubes is POST /v1/results/tubes: get the codes under which to send results whose numbers may not be unique.
+func ChooseResultTubes(params ChooseResultTubesParams, body ChooseResultTubesRequest) Operation[ChooseResultTubesResponse] {
+	path := "/v1/results/tubes"
+	path = withQuery(path, map[string]any{"numbers": params.Numbers, "site": params.Site})
+	return newOperation[ChooseResultTubesResponse]("POST", path, body)
 }
 
 // ListSitesParams holds parameters of ListSites.
