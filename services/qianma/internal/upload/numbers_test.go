@@ -2,6 +2,7 @@ package upload
 
 import (
 	"bytes"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
@@ -111,6 +112,28 @@ func TestASwabAndItsResultGoUnderTheSameCode(t *testing.T) {
 			if len(rows) != len(inTube) || n.stored(`"positive"`) == nil || n.stored(resident) == nil {
 				t.Errorf("%s, %s: want all rows in %s, got %s", name, command, c.want, rows)
 			}
+		}
+	}
+}
+
+func TestAListenerWithoutASiteHoldsAnAmbiguousNumberBack(t *testing.T) {
+	part := base64.RawURLEncoding.EncodeToString
+	token := part([]byte(`{"alg":"EdDSA"}`)) + "." + part([]byte(`{"roles":["lab"],"unit":"L","exp":4102444800}`)) + ".c2ln"
+	for _, c := range []struct {
+		chosen, numbers string
+		held            bool
+	}{{"", "", true}, {"T0001", "", false}, {"", profile.Shared, false}} {
+		n := newNucleic(t, influenza)
+		n.chosen, n.flags.Pass = fmt.Sprintf(`{"tubes":[%q]}`, c.chosen), write(t, "pass", token)
+		l := listen(t, listenCommand{Flags: n.flags, Numbers: c.numbers})
+		l.send(message("T0001", "94500-6 阳性 F"))
+		l.drained()
+		var listed []byte
+		if files, _ := filepath.Glob(filepath.Join(l.data, "spool", "rejected", "*.rejected.csv")); len(files) > 0 {
+			listed, _ = os.ReadFile(files[0]) // an unreadable file lists nothing
+		}
+		if held := n.stored(`"positive"`) == nil; held != c.held || bytes.Contains(listed, []byte("number_ambiguous")) != c.held {
+			t.Errorf("%+v: sent %s\n%s", c, n.all(), l.log)
 		}
 	}
 }
