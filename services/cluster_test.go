@@ -104,7 +104,7 @@ func TestHealthWordsAreSeen(t *testing.T) {
 
 func TestTheMapNamesEveryPackageOfCluster(t *testing.T) {
 	rows := map[string]int{}
-	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z0-9/]+)` \\|").FindAllSubmatch(read(t, "docs/internals/cluster.md"), -1) {
+	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z0-9/]+)` \\|").FindAllSubmatch(read(t, "docs/reference/cluster.md"), -1) {
 		rows["cluster/"+string(m[1])]++
 	}
 	packages := map[string]bool{}
@@ -113,12 +113,12 @@ func TestTheMapNamesEveryPackageOfCluster(t *testing.T) {
 	}
 	for pkg := range packages {
 		if rows[pkg] != 1 {
-			t.Errorf("docs/internals/cluster.md has %d rows for %s, and needs one", rows[pkg], pkg)
+			t.Errorf("docs/reference/cluster.md has %d rows for %s, and needs one", rows[pkg], pkg)
 		}
 	}
 	for pkg := range rows {
 		if !packages[pkg] {
-			t.Errorf("docs/internals/cluster.md names %s, which is no package", pkg)
+			t.Errorf("docs/reference/cluster.md names %s, which is no package", pkg)
 		}
 	}
 }

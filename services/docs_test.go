@@ -17,7 +17,7 @@ import (
 // They must keep resolving, but no index has to list them.
 var releasedPaths = []string{
 	"docs/access.md", "docs/backup.md", "docs/backup.md#another-number-of-shards", "docs/certificates.md",
-	"docs/diseases.md", "docs/exchange-protocol.md", "docs/model.md", "docs/own-servers.md", "docs/recovery.md",
+	"docs/diseases.md", "docs/exchange-protocol.md", "docs/internals/exchange-protocol.md", "docs/model.md", "docs/own-servers.md", "docs/recovery.md",
 	"docs/scan.md", "docs/schedules.md", "docs/uploading.md", "docs/vaccines.md", "docs/verify.md",
 }
 

@@ -16,7 +16,7 @@ import (
 var writeVectors = flag.Bool("write-vectors", false, "rewrite the published test vectors")
 
 const (
-	vectorsFile    = "../../docs/clients/qr-vectors.json"
+	vectorsFile    = "../../docs/reference/qr-vectors.json"
 	vectorIssued   = 1667260800 // 08:00 in China
 	vectorDocument = "resident:11010519491231002X"
 )
@@ -58,7 +58,7 @@ func TestPublishedVectors(t *testing.T) {
 	if published, err := os.ReadFile(vectorsFile); err != nil || !bytes.Equal(bytes.TrimSpace(published), want) {
 		t.Errorf("%s differs (%v); after adding a vector, run this test with -write-vectors", vectorsFile, err)
 	}
-	if page, err := os.ReadFile("../../docs/clients/qr-format.md"); err != nil || !bytes.Contains(page, []byte(vectors[0].Token)) {
+	if page, err := os.ReadFile("../../docs/reference/qr-format.md"); err != nil || !bytes.Contains(page, []byte(vectors[0].Token)) {
 		t.Errorf("the page's example is not the first vector (%v)", err)
 	}
 }

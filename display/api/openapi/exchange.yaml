@@ -576,7 +576,7 @@ paths:
       tags: [exchange]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Receive a peer's message, as specified in docs/internals/exchange-protocol.md
+      summary: Receive a peer's message, as specified in docs/reference/exchange-protocol.md
       description: >-
         The message's signature replaces the access token. Error codes: unknown_key, bad_signature, wrong_receiver,
         clock_differs, wrong_type, rate_exceeded. A statement gets the result `later` if eight statements that it does

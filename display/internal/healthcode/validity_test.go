@@ -11,7 +11,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// provesValidTest applies docs/clients/qr-format.md to a token, some hours after its issue.
+// provesValidTest applies docs/reference/qr-format.md to a token, some hours after its issue.
 func provesValidTest(h *Display, text string, hoursLater int) bool {
 	var keys struct {
 		ValidityHours int `json:"validity_hours"`

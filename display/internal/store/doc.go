@@ -26,7 +26,7 @@
 // Its Fold then applies the fact to the keys of a shard. Facts from the two carriers arrive in any order,
 // so whatever depends on their order is computed when it is read.
 //
-// The code uses some words that the manual (docs/start/glossary.md) does not:
+// The code uses some words that the manual (docs/reference/glossary.md) does not:
 //
 //   - person: a displaypb.Person is the pseudonym of one document. Somebody with two documents has two.
 //   - record: the one value that has all of a document's restrictions and declarations (stored.Record).

@@ -1,5 +1,5 @@
 // Package protocol is what provinces send each other: cards, messages and their envelopes, as
-// docs/internals/exchange-protocol.md states them. It keeps nothing and reads no clock. Times are Unix ms.
+// docs/reference/exchange-protocol.md states them. It keeps nothing and reads no clock. Times are Unix ms.
 package protocol
 
 import (

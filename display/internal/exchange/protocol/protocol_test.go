@@ -18,7 +18,7 @@ import (
 
 // examples are those of the manual: a card, a message, a receipt, a question and a statement.
 func examples(t *testing.T) (all []string) {
-	page, err := os.ReadFile("../../../../docs/internals/exchange-protocol.md")
+	page, err := os.ReadFile("../../../../docs/reference/exchange-protocol.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-// Package peer is another province's side of the exchange, written from docs/internals/exchange-protocol.md.
+// Package peer is another province's side of the exchange, written from docs/reference/exchange-protocol.md.
 // It shares no code with Qianma, and none of its libraries for COSE, CBOR and age: change it only as that page changes.
 //
 // It is for tests. It trusts one province, keeps everything in memory, has no quota, sends only when it is told to,

@@ -113,7 +113,7 @@ func (c *importDay) Run(ctx context.Context, out *term.Output) error {
 		out.Println("no file has come of", strings.Join(got.MissingDays, ", ")+"; a later one holds all that is still followed")
 	}
 	if refused > 0 {
-		return problem.New(problem.Invalid, fmt.Sprintf("%d rows were not taken; all others were", refused), "see the results in docs/internals/exchange-protocol.md; the file can be imported again")
+		return problem.New(problem.Invalid, fmt.Sprintf("%d rows were not taken; all others were", refused), "see the results in docs/reference/exchange-protocol.md; the file can be imported again")
 	}
 	return nil
 }
