@@ -110,11 +110,14 @@ func writeComment(p *page, text string) {
 	}
 }
 
-// oneLine returns the text of blocks, escaped outside backticks.
+// filePointer is a remark for programmers, such as " (open.go, rows.go)".
+var filePointer = regexp.MustCompile(` \(\w+\.go(, \w+\.go)*\)`)
+
+// oneLine returns the text of blocks without pointers to files, escaped outside backticks.
 func oneLine(blocks ...comment.Block) string {
 	printer := comment.Printer{TextWidth: -1}
 	words := strings.Fields(string(printer.Text(&comment.Doc{Content: blocks})))
-	spans := strings.Split(strings.Join(words, " "), "`")
+	spans := strings.Split(filePointer.ReplaceAllString(strings.Join(words, " "), ""), "`")
 	for i := 0; i < len(spans); i += 2 {
 		spans[i] = plain(spans[i])
 	}

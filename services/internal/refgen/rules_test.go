@@ -7,7 +7,7 @@ import (
 )
 
 func TestLinkedCommentsBecomePages(t *testing.T) {
-	const doc = "// Package task lists\n// <tasks>.\n//\n// Start reading at task.go.\n//\n// # Actions\n//\n//   - `a<b`: one\n//     line.\n//\n// Example:\n//\n//\t08:00  open\npackage task"
+	const doc = "// Package task lists\n// <tasks>.\n//\n// Start reading at task.go.\n//\n// # Actions\n//\n//   - `a<b`: one\n//     line (task.go, task_two.go).\n//\n// Example:\n//\n//\t08:00  open\npackage task"
 	s, err := loadSource(fstest.MapFS{
 		"docs/office/pages.md":         {Data: []byte("[rules](../reference/rules/display-task.md#actions)")},
 		"display/internal/task/doc.go": {Data: []byte(doc)},

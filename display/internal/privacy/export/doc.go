@@ -4,7 +4,7 @@
 // list with the person. It is not marked as whole if a source is unreachable. The package stores nothing.
 //
 // The code calls the export a Copy. For example, a person whose ID card is linked to a passport asks with the
-// ID card. handler.gather builds a Document for each, masks the passport's name and number, and withholds texts
+// ID card. The export has a part for each, masks the passport's name and number, and withholds texts
 // that name other people. If no middle store answers, the person still gets the rest, with `whole` false and
 // `tests_and_doses` in `missing`.
 //
