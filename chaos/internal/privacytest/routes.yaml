@@ -215,6 +215,7 @@ routes:
     POST /v1/results/check: [none]
     POST /v1/results/file: [none]
     POST /v1/results/origins: [none]
+    POST /v1/results/tubes: [none]
     GET /v1/sites: [none]
     POST /v1/sites: [none]
     POST /v1/sites/batch: [none]
