@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
@@ -22,6 +23,8 @@ type numberedResult struct {
 	TestedAt   web.Time `json:"tested_at"`
 	ReceivedAt web.Time `json:"received_at"`
 	DayOnly    bool     `json:"day_only"`
+
+	siteTubes [][]byte // the codes with a site's suffix that the number may stand for
 }
 
 // ambiguousTube stands in the answer for a number that may mean several sites' tubes.
@@ -37,13 +40,12 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 	if numbersAreOwn && site == "" {
 		return problem.New(problem.Invalid, "numbers is own, and site is missing", "name the site that assigns the numbers")
 	}
-	tubes, results, codes := []string{}, map[int]*numberedResult{}, [][]byte{}
+	tubes, waiting, results := []string{}, []int{}, map[int]*numberedResult{}
 	err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
 		in := new(numberedResult)
 		isValid := json.Unmarshal(raw, in) == nil && in.Tube != "" && len(in.Tube) <= rules.MaxTube
 		if isValid && web.Visit(r).Place(in.Lab, "") == nil {
 			results[len(tubes)] = in
-			codes = append(codes, []byte(in.Tube))
 		}
 		tubes = append(tubes, in.Tube) // the batch says what is wrong with an invalid row
 		return nil
@@ -52,7 +54,7 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	err = a.read(r, func(q *query) error {
-		q.prefetchLabels(codes)
+		q.prefetchCandidates(results, site)
 		for i, result := range results {
 			switch {
 			case site == "":
@@ -60,13 +62,51 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 			case q.resultNeedsSiteTube(result, site, numbersAreOwn):
 				tubes[i] = nucleicpb.SiteTube(site, result.Tube)
 			}
+			if hasSuffix := tubes[i] != result.Tube && tubes[i] != ambiguousTube; hasSuffix && !q.hasLiveSwab(tubes[i]) {
+				waiting = append(waiting, i)
+			}
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return web.WriteJSON(w, http.StatusOK, map[string][]string{"tubes": tubes})
+	slices.Sort(waiting)
+	return web.WriteJSON(w, http.StatusOK, map[string]any{"tubes": tubes, "waiting": waiting})
+}
+
+// prefetchCandidates sets the siteTubes of a batch's results, and fetches everything that the choice of their codes reads.
+func (q *query) prefetchCandidates(results map[int]*numberedResult, site string) {
+	if site == "" {
+		q.prefetchSiteTubes(results)
+	}
+	var codes [][]byte
+	var numbers []rules.Entry
+	for _, result := range results {
+		if site == "" {
+			result.siteTubes = q.siteTubesOf(result.Tube)
+		} else {
+			result.siteTubes = [][]byte{[]byte(nucleicpb.SiteTube(site, result.Tube))}
+			numbers = append(numbers, rules.Entry{Tube: []byte(result.Tube)})
+		}
+		codes = append(append(codes, []byte(result.Tube)), result.siteTubes...)
+	}
+	q.prefetchLabels(codes)
+	q.prefetch(numbers) // for isBoothTube
+}
+
+func (q *query) prefetchSiteTubes(results map[int]*numberedResult) {
+	for shard := range q.api.proposer.Shards() {
+		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
+			for _, result := range results {
+				rules.SiteTubesOf(ahead, result.Tube, numberSitesMax)
+			}
+		})
+	}
+}
+
+func (q *query) hasLiveSwab(code string) bool {
+	return slices.ContainsFunc(q.label([]byte(code)).Swabs, func(o nucleicpb.Specimen) bool { return !o.Void })
 }
 
 // resultNeedsSiteTube reports whether the result of a site's lab belongs under the site's code.
@@ -84,7 +124,8 @@ func (q *query) resultNeedsSiteTube(result *numberedResult, site string, numbers
 	switch {
 	case inPrinted != nil:
 		ownIsNewer := inOwn != nil && inOwn.SampledAt >= inPrinted.SampledAt
-		return ownIsNewer || reachesOtherSites(printed, &inPrinted.Registered, result.times(testedBy))
+		isTooOld := !result.TestedAt.IsZero() && !mayBeTestOf(testedBy, inPrinted.SampledAt) && !result.isStoredIn(printed)
+		return ownIsNewer || numbersAreOwn && isTooOld || reachesOtherSites(printed, &inPrinted.Registered, result.times(testedBy))
 	case inOwn != nil, numbersAreOwn:
 		return true
 	}
@@ -107,7 +148,7 @@ func (q *query) tubeAtUnknownSite(result *numberedResult) string {
 	mayBeTested := func(o nucleicpb.Specimen) bool {
 		return !o.Void && (result.TestedAt.IsZero() || mayBeTestOf(testedBy, o.SampledAt))
 	}
-	for _, code := range q.siteTubesOf(result.Tube) {
+	for _, code := range result.siteTubes {
 		label := q.label(code)
 		if result.isStoredIn(label) {
 			return string(code)

@@ -335,10 +335,15 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [tubes]
+                required: [tubes, waiting]
                 properties:
                   tubes: {type: array, items: {type: string}}
-              example: {tubes: [202209050001-GZQNH7S4]}
+                  waiting:
+                    type: array
+                    items: {type: integer}
+                    description: >-
+                      The rows, counted from 0, whose code has got a suffix and has no swab. Send them, and tell the user. If another site took the swab, the result must be sent again under its printed number.
+              example: {tubes: [202209050001-GZQNH7S4], waiting: [0]}
         "400": {$ref: "#/components/responses/Problem"}
         "403": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}

@@ -45,7 +45,7 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 			findStrays = t.StraysAndDoubts
 		}
 		strays := findStrays()
-		swabs = appendUnmatched(swabs, t, strays)
+		swabs = q.appendUnmatched(swabs, t, strays)
 		for _, m := range strays {
 			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: make([]byte, nucleicpb.PersonSize), SampledAt: m.SampledAt, Division: q.countyOf(&m)})
 		}

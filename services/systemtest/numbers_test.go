@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -127,6 +128,7 @@ func TestTwoHospitals(t *testing.T) {
 	first, second := newNumberer(w, "520103"), newNumberer(w, "520113")
 	w.run("own-results", func(t *testing.T, w *world) { overlappingFiles(t, []*numberer{first.in(w), second.in(w)}) })
 	w.run("lab-alone", func(t *testing.T, w *world) { labWithoutSite(t, first.in(w), second.in(w)) })
+	w.run("others-tube", func(t *testing.T, w *world) { resultOfAnotherSitesTube(t, first.in(w), second.in(w)) })
 	w.run("sent-before", func(t *testing.T, w *world) { sentBefore(t, first.in(w)) })
 	w.run("partition", func(t *testing.T, w *world) { sentInAPartition(t, second.in(w)) })
 	if !testing.Short() {
@@ -216,6 +218,39 @@ func labWithoutSite(t *testing.T, first, second *numberer) {
 	first.wantStatus(unique, "positive")
 }
 
+// resultOfAnotherSitesTube has a hospital that has not answered report a tube from another hospital's file.
+func resultOfAnotherSitesTube(t *testing.T, first, second *numberer) {
+	ill := &patient{document: newResident(), number: "20279994001", pool: "1", outcome: "阳性", sampled: 3 * time.Hour, tested: time.Hour}
+	first.send([]*patient{ill}, false, "--profiles", t.TempDir())
+	first.equal()
+	report := func(args ...string) string {
+		return second.upload([]*patient{ill}, resultColumns, second.resultCells, slices.Concat(second.bothPasses(), []string{"--profiles", t.TempDir()}, args))
+	}
+	hasStray := func() bool {
+		var list any
+		first.get("unicom-display-1", "/v1/tasks?kind=stray&division=520113", &list)
+		return strings.Contains(fmt.Sprint(list), ill.number)
+	}
+	for range 2 {
+		if out := report(); !strings.Contains(out, "positive_not_at_site") {
+			t.Error(out)
+		}
+		first.equal()
+	}
+	first.wantStatus(ill, "pending")
+	eventually(t, "the county is told", hasStray)
+
+	if out := report("--confirm", "--answer", "tube:numbers=shared"); strings.Contains(out, "not_at_site") {
+		t.Error(out)
+	}
+	first.equal()
+	first.wantStatus(ill, "positive")
+	eventually(t, "the stray has ended", func() bool { return !hasStray() })
+}
+
+// chooseFile is a script that gives a page a file with some text.
+const chooseFile = `{ const given = new DataTransfer(); given.items.add(new File([%q], "day.csv")); $("file").files = given.files; $("file").dispatchEvent(new Event("change")) }`
+
 // labPageWithOwnNumbers has a hospital's lab type one positive and upload another, by their printed numbers. The page
 // holds them back until it knows the hospital's site.
 func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
@@ -225,11 +260,15 @@ func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
 	b := browse(t)
 	b.signIn(first.world, first.url("unicom-display-1")+"/lab", "lab-9", "--role", "lab", "--unit", second.lab)
 	file := "样本编号," + resultColumns + "\n" + filed.number + "," + second.resultCells(filed) + "\n"
-	b.run(`const given = new DataTransfer(); given.items.add(new File([%q], "day.csv")); $("file").files = given.files; $("file").dispatchEvent(new Event("change"))`, file)
+	b.run(chooseFile, file)
 	b.holds("the row is held back", `!busy && file && bad().length === 1 && bad()[0].code === "number_ambiguous" && $("send").hidden`)
 	b.run(`nav.go("single"); $("oneTube").value = %q; $("oneOutcome").value = "positive"`, typed.number)
 	const check = `($("oneTest").value = $("oneTest").required ? "covid-19" : "", $("oneCheck").click(), false)`
 	b.holds("the typed result is held back", `$("single").textContent.includes(faultOf(NUMBER_AMBIGUOUS)) ? !previewed : `+check)
+
+	b.run(`$("ownSite").value = "mistyped"; $("ownSite").dispatchEvent(new Event("change"))`)
+	b.holds("the row is listed", `!busy && file.rows[0].odd?.code === "positive_not_at_site"`)
+	b.holds("the typed result is listed", `previewed ? previewed.remark.code === "positive_not_at_site" : `+check)
 
 	b.run(`$("ownSite").value = %q; $("ownSite").dispatchEvent(new Event("change"))`, second.site)
 	b.holds("the typed result is previewed", `previewed ? !$("oneSend").hidden : `+check)
@@ -242,6 +281,20 @@ func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
 	first.wantStatus(filed, "positive")
 	first.wantStatus(otherTyped, "pending")
 	first.wantStatus(otherFiled, "pending")
+
+	others := &patient{document: newResident(), number: "20279995003", pool: "1", outcome: "阳性", sampled: 3 * time.Hour, tested: time.Hour}
+	first.send([]*patient{others}, false, "--profiles", t.TempDir())
+	first.equal()
+	b.run(chooseFile, "样本编号,"+resultColumns+"\n"+others.number+","+second.resultCells(others)+"\n")
+	b.holds("another site's tube can be sent", `!busy && file && good().length === 1`)
+	b.run(`$("send").click()`)
+	b.holds("its result is listed", `!busy && file.rows[0].sent && file.rows[0].odd.code === "positive_not_at_site"`)
+	b.run(`$("sharedNumbers").click()`)
+	b.holds("it can be sent again", `!busy && good().length === 1 && !file.rows[0].odd`)
+	b.run(`$("send").click()`)
+	b.holds("it is sent again", `!busy && file.rows[0].sent`)
+	first.equal()
+	first.wantStatus(others, "positive")
 }
 
 func sentBefore(t *testing.T, h *numberer) {
@@ -295,7 +348,7 @@ func pagesInAPartition(t *testing.T, w *world, other *numberer) {
 	}
 	file := "样本编号,混采方式,采样时间,身份证号,检测结果,检测时间,报告时间\n" + row(untested.number, ill.number) + row("20279997002", "5201")
 	b.holds("a file can be chosen", `($("agree")?.click(), $("file"))`)
-	b.run(`const given = new DataTransfer(); given.items.add(new File([%q], "day.csv")); $("file").files = given.files; $("file").dispatchEvent(new Event("change"))`, file)
+	b.run(chooseFile, file)
 	b.holds("the page asks about the numbers", `document.getElementsByName("tube:numbers").length === 1 && $("sendSwabs")?.disabled === false`)
 	b.run(`$("sendSwabs").click()`)
 	b.holds("both carriers have the rows", `!$("sendSwabs") && $("resultFaults").querySelectorAll("tbody tr").length === 1`)

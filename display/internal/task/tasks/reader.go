@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"qianma/cluster/identity"
@@ -133,6 +134,9 @@ func (r *reading) readAgainAt(at int64) {
 
 // watch notes the subjects and the times that can change the task of a swab.
 func (r *reading) watch(swab *pb.Swab, e *code.Evaluation) {
+	if suffixAt := strings.LastIndexByte(r.Name, '-'); suffixAt > 0 && swab.UnmatchedSince != 0 {
+		r.Subjects = append(r.Subjects, pb.TubeSubject(r.Name[:suffixAt])) // the lab may send the result again without a site's suffix
+	}
 	for document := range e.States() {
 		r.Subjects = append(r.Subjects, pb.PersonSubject(pb.PersonID(document)))
 	}

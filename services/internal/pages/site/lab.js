@@ -10,7 +10,7 @@ const CARRIED = /\(read with \{.*\}\)/; // in such a file's fix: the options of 
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, printed, odd, sent}
+let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, printed, waits, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
@@ -53,6 +53,7 @@ async function inParts(route, rows, each) {
     const part = await withCodes(numbered);
     if (!part.length) continue;
     const answer = await patient((part[0].finding ? "/v1/findings" : "/v1/results") + route, { body: { rows: part.map((r) => r.result) }, key: newKey() });
+    listWaiting(answer, part);
     for (const name of Object.keys(sum)) sum[name] += answer[name];
     for (const r of part) r.odd = null;
     for (const { row, status, code, message, fix } of answer.rows) {
@@ -162,7 +163,7 @@ function show() {
   $("work").hidden = !lab;
   $("where").textContent = lab;
   $("read").hidden = $("mend").hidden = $("unsettled").hidden = !file;
-  for (const id of ["file", "send", "again", "save", "change", "ownSite", "take", "skip"]) $(id).disabled = busy;
+  for (const id of ["file", "send", "again", "save", "change", "ownSite", "sharedNumbers", "take", "skip"]) $(id).disabled = busy;
   showLine();
   if (file) showFile();
 }
@@ -195,7 +196,7 @@ $("file").onchange = working(() => {
   $("file").value = ""; // the same file may be chosen again, once it is mended
   return open(chosen);
 });
-$("ownSite").onchange = working(changeOwnSite);
+$("ownSite").onchange = $("sharedNumbers").onchange = working(changeOwnSite);
 $("template").onclick = () => location.assign("/v1/templates?kind=results");
 $("send").onclick = working(send);
 $("again").onclick = working(readAgain);

@@ -64,9 +64,13 @@ func read(res *client.Response, b *batch) (*answer, error) {
 		if r.Status == "duplicate" { // with a warning
 			r.Status = statusAccepted
 		}
+		if r.Row < 0 || r.Row >= len(b.rows) {
+			continue
+		}
 		if r.Code == "counted" { // not a problem, so the row is not reported
 			a.Findings, a.Counted = max(a.Findings-1, 0), a.Counted+1
-		} else if r.Row >= 0 && r.Row < len(b.rows) {
+			a.counted = append(a.counted, b.rows[r.Row].Number)
+		} else {
 			a.addNotice(Notice{Status: r.Status, Code: r.Code, Message: locale.Fault(r.Code, r.Message), Fix: r.Fix + fileAdvice[r.Code]}, b.rows[r.Row].Number)
 		}
 	}

@@ -58,6 +58,8 @@
 // For results without swabs in their rows, an enrolled lab asks for the codes too, unless it has answered `shared`.
 // If the computer is also enrolled as a site, a result follows that site's swab, or waits under the site's code. Otherwise a
 // result is rejected with `number_ambiguous` if some site has used its number as its own in the three days before the test.
+// Until the sender has answered, each result that waits under a site's code is listed with `swab_not_at_site` or
+// `positive_not_at_site`, even as a duplicate.
 //
 // # Watching a folder
 //

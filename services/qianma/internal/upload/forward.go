@@ -42,7 +42,8 @@ type progress struct {
 	answered map[int]bool // rows that have been reported and counted
 	failed   map[int]bool // rows that were rejected or in conflict
 
-	tubes map[int]string // the code of each row's tube; nil until the province has chosen them
+	numbering numbering   // as it was when the parcel was committed, so that a resend goes to the same tubes
+	tubes     chosenTubes // nil until the province has chosen them
 
 	missingElsewhere map[int]bool // rows that the other carrier had not accepted when they were last sent
 	unshared         []int        // results whose swabs are missing there
@@ -59,8 +60,8 @@ type senders struct{ lab, site, check *sender }
 func (f *forwarder) senders(level string) senders {
 	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.cfg, registrationsPath), newSender(&f.cfg, registrationsPath)}
 	s.check.checks = true
-	if f.sendsLooseResults {
-		s.lab.setNumbering(&f.cfg, f.numbering())
+	if f.sendsLooseResults { // sendMessages replaces the numbering with that of each parcel
+		s.lab.setNumbering(&f.cfg, numbering{Numbers: numbersUnknown})
 	}
 	s.lab.setLevel(level)
 	s.site.setLevel(level)
@@ -137,6 +138,7 @@ func (f *forwarder) replicate(ctx context.Context) {
 // commit sends a parcel until a carrier has committed it, and reports whether it was removed from the inbox.
 func (f *forwarder) commit(ctx context.Context, s senders, state *progress) (removed bool) {
 	for try := 0; ; try++ {
+		state.numbering = f.numbering()
 		removed, err := f.attempt(ctx, s, state, levelCommitted)
 		if err == nil || pause(ctx, try, retryAfter(err)) != nil {
 			return removed
@@ -210,6 +212,9 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 		return err
 	}
 	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
+	if f.sendsLooseResults {
+		s.lab.numbering = state.numbering
+	}
 	return f.deliver(ctx, s.lab, state, results)
 }
 
@@ -218,9 +223,9 @@ func (f *forwarder) chooseTubes(ctx context.Context, s *sender, state *progress,
 	if state.tubes != nil {
 		return nil
 	}
-	tubes := map[int]string{}
+	tubes := chosenTubes{}
 	for part := range slices.Chunk(swabs, batchRows) {
-		chosen, sendErr := s.chooseTubes(ctx, f.numbering(), &batch{number: state.batchNumber(), rows: part})
+		chosen, sendErr := s.chooseTubes(ctx, state.numbering, &batch{number: state.batchNumber(), rows: part})
 		if sendErr != nil {
 			return sendErr
 		}

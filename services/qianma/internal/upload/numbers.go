@@ -82,7 +82,7 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	results.rows = slices.DeleteFunc(results.rows, func(result sheet.Row) bool {
 		var reason *sheet.Reject
 		switch tube, chosen := ofLoose[result.Number]; {
-		case chosen && tube == "":
+		case chosen && tube.code == "":
 			reason = numberAmbiguous(result.Number)
 		case s.numbering.holdsResult(refusals[result.Number]):
 			reason = swabRejected(result.Number)
@@ -94,10 +94,49 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 		return true
 	})
 	a, sendErr := s.deliverRows(ctx, results)
-	if sendErr == nil {
-		a.join(held)
+	if sendErr != nil {
+		return nil, sendErr
 	}
-	return a, sendErr
+	if s.numbering.Numbers == numbersUnknown {
+		a.listWaiting(results.rows, ofLoose)
+	}
+	a.join(held)
+	return a, nil
+}
+
+// listWaiting gives a notice to each stored result that waits under a site's suffix, also if it is a duplicate. The
+// province's own warning does not say that the swab may be there under the printed number.
+func (a *answer) listWaiting(results []sheet.Row, tubes chosenTubes) {
+	byRow := noticesByRow(a.notices)
+	a.notices = nil
+	for _, result := range results {
+		t := byRow[result.Number]
+		hasOtherNotice := t != nil && t.Code != "tube_unregistered" && t.Code != positiveWithoutSwab
+		if tubes[result.Number].waits && !hasOtherNotice && !slices.Contains(a.counted, result.Number) {
+			t = noticeOfReject(locale.Reject(notAtSite(&result)))
+			t.Status = statusAccepted
+		}
+		if t != nil {
+			a.addNotice(Notice{Status: t.Status, Code: t.Code, Message: t.Message, Fix: t.Fix}, result.Number)
+		}
+	}
+}
+
+// The codes of the warnings about a positive that counts for nobody.
+const (
+	positiveWithoutSwab = "positive_without_swab"
+	positiveNotAtSite   = "positive_not_at_site"
+)
+
+const notAtSiteFix = "if another site or a booth took the swab, upload this row again with --confirm --answer tube:numbers=shared (a listener: --numbers shared); if your site took it, upload the swab"
+
+func notAtSite(result *sheet.Row) *sheet.Reject {
+	var fields struct{ Outcome, Status string }
+	_ = json.Unmarshal(result.JSON, &fields) // the reader wrote it
+	if fields.Outcome == "positive" && fields.Status != "withdrawn" {
+		return &sheet.Reject{Code: positiveNotAtSite, Message: "the result is POSITIVE, but your site has no swab with this number, so nobody is restricted or called", Fix: notAtSiteFix}
+	}
+	return &sheet.Reject{Code: "swab_not_at_site", Message: "your site has no swab with this number, so the result counts for nobody yet", Fix: notAtSiteFix}
 }
 
 // holdsResult reports whether the province's notice about a swab, which may be nil, keeps the swab's result back.
@@ -161,13 +200,24 @@ func (s *sender) specimenOf(result *sheet.Row) (specimen, swab []byte) {
 	return specimen, swab
 }
 
-// chooseTubes returns the code of each row's tube, by row number. It returns nil if the numbers stay as they are.
-// The code of a result is empty if its number is ambiguous.
-func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch) (map[int]string, *sendError) {
+// chosenTube is the province's choice for a row.
+type chosenTube struct {
+	code  string // empty for a result whose number is ambiguous
+	waits bool   // the row is a result, and its code has a site's suffix and no swab
+}
+
+// chosenTubes are by row number.
+type chosenTubes map[int]chosenTube
+
+// chooseTubes returns the tube of each row. It returns nil if the numbers stay as they are.
+func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch) (chosenTubes, *sendError) {
 	if !n.mayChangeNumbers() || len(specimens.rows) == 0 {
 		return nil, nil
 	}
-	var chosen struct{ Tubes []string }
+	var chosen struct {
+		Tubes   []string
+		Waiting []int
+	}
 	request := nucleicapi.ChooseTubes(nucleicapi.ChooseTubesParams{Numbers: n.Numbers}, nucleicapi.ChooseTubesRequest{}).Request()
 	if s.path != registrationsPath {
 		request = nucleicapi.ChooseResultTubes(nucleicapi.ChooseResultTubesParams{Numbers: n.Numbers, Site: n.Site}, nucleicapi.ChooseResultTubesRequest{}).Request()
@@ -180,16 +230,16 @@ func (s *sender) chooseTubes(ctx context.Context, n numbering, specimens *batch)
 	if res.Decode(&chosen) != nil || len(chosen.Tubes) != len(specimens.rows) {
 		return nil, &sendError{Code: string(problem.Unavailable), Message: "the answer has no code for each tube", where: res.Carrier}
 	}
-	tubes := map[int]string{}
+	tubes := chosenTubes{}
 	for i, row := range specimens.rows {
-		tubes[row.Number] = chosen.Tubes[i]
+		tubes[row.Number] = chosenTube{code: chosen.Tubes[i], waits: slices.Contains(chosen.Waiting, i)}
 	}
 	return tubes, nil
 }
 
 // tubesAfterFailure never guesses a suffix, because only the province knows which swabs it holds under their printed
 // numbers. If the province lacks the route, own numbers wait in the spool and other numbers stay as they are.
-func (s *sender) tubesAfterFailure(ctx context.Context, n numbering, specimens *batch, failure *sendError) (map[int]string, *sendError) {
+func (s *sender) tubesAfterFailure(ctx context.Context, n numbering, specimens *batch, failure *sendError) (chosenTubes, *sendError) {
 	lacksRoute := failure.Code == string(problem.NotFound)
 	switch {
 	case lacksRoute && n.Numbers == profile.Own:
@@ -205,7 +255,7 @@ func (s *sender) tubesAfterFailure(ctx context.Context, n numbering, specimens *
 	case len(specimens.rows) == 1: // sending the row reports what is wrong with it
 		return nil, nil
 	}
-	tubes := map[int]string{}
+	tubes := chosenTubes{}
 	for _, half := range specimens.halves() {
 		chosen, sendErr := s.chooseTubes(ctx, n, half)
 		if sendErr != nil {
@@ -217,12 +267,12 @@ func (s *sender) tubesAfterFailure(ctx context.Context, n numbering, specimens *
 }
 
 // inTubes returns a copy of the batch whose rows have these codes, by row number.
-func (b *batch) inTubes(tubes map[int]string) *batch {
+func (b *batch) inTubes(tubes chosenTubes) *batch {
 	moved := *b
 	moved.rows = slices.Clone(b.rows)
 	for i := range moved.rows {
 		row := &moved.rows[i]
-		if tube := tubes[row.Number]; tube != "" {
+		if tube := tubes[row.Number].code; tube != "" {
 			row.JSON = bytes.Replace(row.JSON, tubeField(tubeOf(row.JSON)), tubeField(tube), 1)
 		}
 	}

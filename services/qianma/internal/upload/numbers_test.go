@@ -2,14 +2,18 @@ package upload
 
 import (
 	"bytes"
+	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -116,15 +120,82 @@ func TestASwabAndItsResultGoUnderTheSameCode(t *testing.T) {
 	}
 }
 
-func TestAListenerWithoutASiteHoldsAnAmbiguousNumberBack(t *testing.T) {
+// labPass returns a file with an access token of the lab L.
+func labPass(t *testing.T) string {
 	part := base64.RawURLEncoding.EncodeToString
-	token := part([]byte(`{"alg":"EdDSA"}`)) + "." + part([]byte(`{"roles":["lab"],"unit":"L","exp":4102444800}`)) + ".c2ln"
+	return write(t, "pass", part([]byte(`{"alg":"EdDSA"}`))+"."+part([]byte(`{"roles":["lab"],"unit":"L","exp":4102444800}`))+".c2ln")
+}
+
+func TestAResultThatWaitsUnderASuffixIsListed(t *testing.T) {
+	const waits = `{"tubes":["T0001-MOVEDXXX"],"waiting":[0]}`
+	for _, command := range []string{"files", "watch", "listen"} {
+		for _, c := range []struct{ chosen, outcome, answer, want string }{
+			{waits, "阳性", "accepted positive_without_swab", "positive_not_at_site"},
+			{waits, "阴性", "accepted tube_unregistered", "swab_not_at_site"},
+			{waits, "阳性", "", "positive_not_at_site"}, // as for a duplicate
+			{waits, "阳性", "rejected result_voided", ""},
+			{waits, "阴性", "accepted counted", ""},
+			{`{"tubes":["T0001-MOVEDXXX"],"waiting":[]}`, "阳性", "", ""},
+		} {
+			n, listed := newNucleic(t, influenza), ""
+			n.chosen, n.flags.Pass, n.judge = c.chosen, labPass(t), func(string) string { return c.answer }
+			if command == "listen" {
+				l := listen(t, listenCommand{Flags: n.flags})
+				l.send(message("T0001", "94500-6 "+c.outcome+" F"))
+				l.drained()
+				files, _ := filepath.Glob(filepath.Join(l.data, "spool", "rejected", "*.csv")) // the pattern is valid
+				for _, file := range files {
+					text, _ := os.ReadFile(file) // an unreadable file lists nothing
+					listed += string(text)
+				}
+			} else {
+				listed = uploadCombined(t, n, command, "条码,实验室,结果,检测时间,报告时间\nT0001,L,"+c.outcome+",2022-01-10 12:00,2022-01-10 13:00\n")
+			}
+			saysWhatToDo := strings.Contains(listed, c.want) && strings.Contains(listed, "tube:numbers=shared")
+			if c.want != "" && !saysWhatToDo || c.want == "" && strings.Contains(listed, "not_at_site") {
+				t.Errorf("%s, %+v:\n%s", command, c, listed)
+			}
+		}
+	}
+}
+
+func TestAListenerFollowsAnAnswerAboutItsNumbers(t *testing.T) {
+	s, spool := newSite(t), t.TempDir()
+	s.chosen = `{"tubes":["T0001-MOVEDXXX"]}`
+	in, err := openInbox(spool, 1<<20)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer in.close()
+	var answer atomic.Value
+	log := &listenLog{out: io.Discard, lines: map[string]bool{}, troubled: map[string]bool{}}
+	f := &forwarder{inbox: in, cfg: config(spool, s), log: log, daily: &daily{dir: t.TempDir(), log: log}, sendsLooseResults: true}
+	f.cfg.Kind, f.numbering = sheet.Kinds["results"], func() numbering { return numbering{Numbers: answer.Load().(string), Site: "S"} }
+	answer.Store(numbersUnknown)
+	ctx, cancel := context.WithCancel(t.Context())
+	var wg sync.WaitGroup
+	wg.Go(func() { f.run(ctx) })
+	defer wg.Wait()
+	defer cancel()
+	for _, c := range []struct{ numbers, want string }{{numbersUnknown, `"T0001-MOVEDXXX"`}, {profile.Shared, `"T0001"`}} {
+		answer.Store(c.numbers)
+		if err := in.put([]sheet.Row{{JSON: []byte(`{"tube":"T0001"}`)}}); err != nil {
+			t.Fatal(err)
+		}
+		until(t, "the row is sent", in.isEmpty)
+		if s.stored(c.want) == nil {
+			t.Errorf("with %s, the province has %s", c.numbers, s.stored("tube"))
+		}
+	}
+}
+
+func TestAListenerWithoutASiteHoldsAnAmbiguousNumberBack(t *testing.T) {
 	for _, c := range []struct {
 		chosen, numbers string
 		held            bool
 	}{{"", "", true}, {"T0001", "", false}, {"", profile.Shared, false}} {
 		n := newNucleic(t, influenza)
-		n.chosen, n.flags.Pass = fmt.Sprintf(`{"tubes":[%q]}`, c.chosen), write(t, "pass", token)
+		n.chosen, n.flags.Pass = fmt.Sprintf(`{"tubes":[%q]}`, c.chosen), labPass(t)
 		l := listen(t, listenCommand{Flags: n.flags, Numbers: c.numbers})
 		l.send(message("T0001", "94500-6 阳性 F"))
 		l.drained()
@@ -168,7 +239,7 @@ func TestAnUnreadableSpecimenDoesNotCostTheOthersTheirCodes(t *testing.T) {
 	defer sender.close()
 	rows := []sheet.Row{{Number: 1, JSON: []byte(`{"tube":"T1"}`)}, {Number: 2, JSON: []byte(`{"tube":"T2"}`)}}
 	tubes, err := sender.chooseTubes(t.Context(), numbering{Numbers: profile.Own}, &batch{rows: rows})
-	if err != nil || len(tubes) != 1 || tubes[2] != "T2-MOVEDXXX" {
+	if err != nil || len(tubes) != 1 || tubes[2].code != "T2-MOVEDXXX" {
 		t.Error(tubes, err)
 	}
 }

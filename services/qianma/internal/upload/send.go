@@ -75,6 +75,7 @@ type answer struct {
 	origins  []string // the origins of the receipts
 
 	missingElsewhere []int // the numbers of stored rows that the other carrier is not known to hold without a conflict
+	counted          []int // the numbers of rows that were only counted
 }
 
 // join merges the answer for another part of the batch into a.
@@ -83,6 +84,7 @@ func (a *answer) join(o *answer) {
 	a.notices = append(a.notices, o.notices...)
 	a.replayed, a.origins = a.replayed || o.replayed, append(a.origins, o.origins...)
 	a.missingElsewhere = append(a.missingElsewhere, o.missingElsewhere...)
+	a.counted = append(a.counted, o.counted...)
 	if o.level != levelReplicated {
 		a.level = o.level
 	}

@@ -759,6 +759,9 @@ type ChooseResultTubesParams struct {
 // ChooseResultTubesResponse is the response of ChooseResultTubes.
 type ChooseResultTubesResponse struct {
 	Tubes []string `json:"tubes"`
+
+	// Waiting The rows, counted from 0, whose code has got a suffix and has no swab. Send them, and tell the user. If another site took the swab, the result must be sent again under its printed number.
+	Waiting []int `json:"waiting"`
 }
 
 // ChooseResultTubes is POST /v1/results/tubes: get the codes under which to send results whose numbers may not be unique.
