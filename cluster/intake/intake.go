@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"qianma/cluster/machine"
@@ -44,6 +43,9 @@ type Intake struct {
 	// Replays has every shard keep its receipt under a request's key, as the key's own shard does.
 	// Without it the others judge a repeat again, and may take a row that they had rejected.
 	Replays bool
+	// NoteKey remembers a key, and reports whether it is new to this process. It may take a new key for a
+	// known key. Nil: no key counts as new.
+	NoteKey func(key [16]byte) (isNew bool)
 }
 
 // One commits a single row and waits for the level that was asked for.
@@ -146,20 +148,7 @@ func (in *Intake) all(ctx context.Context, o web.Options, parts []part) (_ []mac
 		receipt, err := in.keyed(ctx, o, parts[0])
 		return []machine.Receipt{receipt}, err
 	}
-	if o.HasKey {
-		if err := in.Proposer.Claim(ctx, o.Key, o.Body); err != nil {
-			return nil, err
-		}
-	}
-	receipts, errs := make([]machine.Receipt, len(parts)), make([]error, len(parts))
-	var wg sync.WaitGroup
-	for i, p := range parts {
-		wg.Go(func() {
-			receipts[i], errs[i] = in.claimed(ctx, o, p)
-		})
-	}
-	wg.Wait()
-	return receipts, together(errs)
+	return in.claimAndCommit(ctx, o, parts)
 }
 
 // together makes one error of those of several shards.

@@ -5,6 +5,7 @@ import (
 	"crypto/subtle"
 	"encoding/binary"
 	"hash/fnv"
+	"sync"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -37,7 +38,7 @@ func (in *Intake) ownKey(ctx context.Context, o web.Options) ([16]byte, error) {
 // other rows are judged again.
 
 // keyed commits the only part of a request. A key is kept with the facts when it
-// belongs to the same shard, and claimed in its own shard before when not.
+// belongs to the same shard, and claimed in its own shard when not.
 func (in *Intake) keyed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
 	if !o.HasKey {
 		return in.propose(ctx, p.shard, machine.Proposal{Commands: p.commands, Wait: in.Wait})
@@ -58,10 +59,43 @@ func (in *Intake) keyed(ctx context.Context, o web.Options, p part) (machine.Rec
 	}
 	short, cancel := context.WithTimeout(ctx, in.Wait) // both together take no longer
 	defer cancel()
-	if err := in.Proposer.Claim(short, o.Key, o.Body); err != nil {
+	receipts, err := in.claimAndCommit(short, o, []part{p})
+	if err != nil {
 		return machine.Receipt{}, err
 	}
-	return in.claimed(short, o, p)
+	return receipts[0], nil
+}
+
+// claimAndCommit claims a request's key in the key's own shard, and commits the parts side by side.
+//
+// The claim refuses a key that another request has used, so the parts normally wait for it. That takes a second
+// round. A unique key that is new to this process has nothing to refuse, and its claim shares the parts' round.
+func (in *Intake) claimAndCommit(ctx context.Context, o web.Options, parts []part) ([]machine.Receipt, error) {
+	var (
+		wg       sync.WaitGroup
+		claimErr error
+	)
+	claim := func() { claimErr = in.Proposer.Claim(ctx, o.Key, o.Body) }
+	switch {
+	case o.UniqueKey && in.NoteKey != nil && in.NoteKey(o.Key):
+		wg.Go(claim)
+	case o.HasKey:
+		if claim(); claimErr != nil {
+			return nil, claimErr
+		}
+	}
+	receipts, errs := make([]machine.Receipt, len(parts)), make([]error, len(parts))
+	for i, p := range parts {
+		wg.Go(func() { receipts[i], errs[i] = in.claimed(ctx, o, p) })
+	}
+	wg.Wait()
+	switch {
+	case problem.Is(claimErr, problem.KeyReused):
+		return nil, claimErr
+	case claimErr != nil:
+		errs = append(errs, claimErr)
+	}
+	return receipts, together(errs)
 }
 
 // claimed commits a part of a request whose key is claimed. It gets a key that is derived from

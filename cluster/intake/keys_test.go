@@ -2,8 +2,11 @@ package intake
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"sync"
 	"testing"
+	"testing/synctest"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -64,4 +67,97 @@ func TestCallersShareNoReceipt(t *testing.T) {
 			}
 		}
 	}
+}
+
+// heldClaims is a proposer whose claims return only once a part has been proposed, as if both shared a round.
+type heldClaims struct {
+	*door
+	proposed chan struct{}
+}
+
+func (h heldClaims) Propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {
+	h.proposed <- struct{}{}
+	return h.door.Propose(ctx, shard, p)
+}
+
+func (h heldClaims) Claim(ctx context.Context, key, body [16]byte) error {
+	select {
+	case <-h.proposed:
+		return h.door.Claim(ctx, key, body)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func noteKeys() func([16]byte) bool {
+	var noted sync.Map
+	return func(key [16]byte) bool {
+		_, known := noted.LoadOrStore(key, true)
+		return !known
+	}
+}
+
+func rowsIn(word string, shards ...int) (rows []Row) {
+	for _, shard := range shards {
+		rows = append(rows, Row{Shard: shard, Command: []byte(word)})
+	}
+	return rows
+}
+
+// Goal: a request with a new unique key takes one round, wherever its rows belong.
+func TestANewUniqueKeyIsClaimedBesideItsRows(t *testing.T) {
+	for _, homes := range [][]int{{1}, {0, 1, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			d, in := newDoor()
+			in.Proposer, in.Replays, in.NoteKey = heldClaims{d, make(chan struct{}, len(homes))}, true, noteKeys()
+			o := web.Options{HasKey: true, UniqueKey: true, Key: [16]byte{1}, Body: [16]byte{2}}
+			if _, _, err := in.Many(t.Context(), o, rowsIn("word", homes...)); err != nil {
+				t.Fatalf("shards %v: the rows waited for the claim: %v", homes, err)
+			}
+			if err := d.Claim(t.Context(), o.Key, [16]byte{3}); !problem.Is(err, problem.KeyReused) {
+				t.Errorf("shards %v: the key is not claimed: %v", homes, err)
+			}
+		})
+	}
+}
+
+// Goal: a reused key is always refused. Its rows are not stored, unless the key is unique and new to the process.
+func TestAReusedKeyIsRefused(t *testing.T) {
+	for _, c := range []struct{ unique, otherProcess, stored bool }{{false, false, false}, {false, true, false}, {true, false, false}, {true, true, true}} {
+		d, in := newDoor()
+		in.Replays, in.NoteKey = true, noteKeys()
+		o := web.Options{HasKey: true, UniqueKey: c.unique, Key: [16]byte{1}, Body: [16]byte{2}}
+		if _, _, err := in.Many(t.Context(), o, rowsIn("first", 0, 1)); err != nil {
+			t.Fatal(err)
+		}
+		if o.Body = [16]byte{3}; c.otherProcess {
+			in.NoteKey = noteKeys()
+		}
+		if _, _, err := in.Many(t.Context(), o, rowsIn("second", 2, 3)); !problem.Is(err, problem.KeyReused) {
+			t.Errorf("%+v: %v, want key_reused", c, err)
+		}
+		again, err := d.Propose(t.Context(), 2, machine.Proposal{Commands: [][]byte{[]byte("second")}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if stored := again.Rows[0].Status == machine.Duplicate; stored != c.stored {
+			t.Errorf("%+v: stored is %v", c, stored)
+		}
+	}
+}
+
+// Goal: rows that were committed beside a failed claim are not reported as unwritten.
+func TestAFailedClaimBesideRowsIsUnknown(t *testing.T) {
+	d, in := newDoor()
+	in.Proposer, in.NoteKey = leaderlessClaims{d}, noteKeys()
+	o := web.Options{HasKey: true, UniqueKey: true, Key: [16]byte{1}, Body: [16]byte{2}}
+	if _, _, err := in.Many(t.Context(), o, rowsIn("word", 1)); !problem.Is(err, problem.Unknown) {
+		t.Errorf("got %v, want an unknown outcome", err)
+	}
+}
+
+type leaderlessClaims struct{ *door }
+
+func (leaderlessClaims) Claim(context.Context, [16]byte, [16]byte) error {
+	return problem.New(problem.Unavailable, "no leader", "try again")
 }

@@ -2,8 +2,8 @@ package replica
 
 import "time"
 
-// A claim is a call without commands: it only reserves an idempotency key. Its request, such as a lab's batch for
-// several shards, sends its commands afterwards, and would wait for two rounds. So claims skip their round while
+// A claim is a call without commands: it only reserves an idempotency key. A batch of the uploader, whose key is
+// no UUID, sends its commands after two claims, and would wait for three rounds. So claims skip their round while
 // they are rare. Frequent claims wait like other calls, because each would cost an entry.
 const (
 	claimSpacing = 125 * time.Millisecond // the mean interval down to which claims are rare

@@ -236,6 +236,13 @@ func (r *Replica) Claim(ctx context.Context, key, body [16]byte) error {
 	return err
 }
 
+// NoteKey remembers an idempotency key that is about to be claimed, and reports whether this process has
+// neither applied nor noted it before. If in doubt, as without a copy of the key's shard, it reports false.
+func (r *Replica) NoteKey(key [16]byte) (isNew bool) {
+	g := r.slots[machine.ShardOfRequest(key, r.cfg.Shards)].local()
+	return g != nil && g.fsm.NoteKey(key)
+}
+
 // Await implements machine.Proposer.
 func (r *Replica) Await(ctx context.Context, rc machine.Receipt, level machine.Level) machine.Level {
 	o, err := fact.ParseOrigin(rc.Origin)

@@ -203,6 +203,20 @@ func TestIdempotencyKeys(t *testing.T) {
 	w.equal()
 }
 
+// Goal: a key is new to a process once, and never after the process has applied it.
+func TestNoteKey(t *testing.T) {
+	w := three(t, nil)
+	leader, claimed := w.leader(), newKey()
+	if err := leader.Claim(ctxFor(t), claimed, [16]byte{1}); err != nil {
+		t.Fatal(err)
+	}
+	var noted [16]byte
+	until(t, "the Bloom filter is filled", func() bool { noted = newKey(); return leader.NoteKey(noted) })
+	if leader.NoteKey(noted) || leader.NoteKey(claimed) {
+		t.Error("a key that was noted or claimed is new")
+	}
+}
+
 // Goal: callers that come together share entries; all get their own receipt
 // and no address is given twice.
 func TestManyCallers(t *testing.T) {

@@ -29,6 +29,8 @@ type Options struct {
 	Wait   time.Duration // how long to wait for Replicated
 	// Caller is whose key it is. "": there is no pass, or the key is one that nobody else would choose.
 	Caller string
+	// UniqueKey says that the key is a UUID of version 7, which nobody else would choose.
+	UniqueKey bool
 
 	slot *slot
 }
@@ -63,7 +65,8 @@ func WriteOptions(r *http.Request) (Options, error) {
 			return Options{}, err
 		}
 		o.HasKey, o.Key, o.Body = true, machine.KeyOf(keys[0]), bodyDigest(r, raw)
-		if c := Visit(r).Caller; c != nil && !isUUIDv7(keys[0], o.Key) {
+		o.UniqueKey = isUUIDv7(keys[0], o.Key)
+		if c := Visit(r).Caller; c != nil && !o.UniqueKey {
 			o.Caller = strings.ToLower(c.Principal) + "\x00" + Visit(r).Home() + "\x00" + c.Unit
 		}
 	}

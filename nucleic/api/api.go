@@ -64,6 +64,8 @@ type Config struct {
 	Labs *labs.Register
 	// Seller sells seats. Nil: no appointments are taken.
 	Seller *sales.Seller
+	// NoteKey is that of intake.Intake. It may be nil.
+	NoteKey func(key [16]byte) (isNew bool)
 	// IsGuardian reports whether a caller has the consent of a person whom their pass does not name. Nil: nobody has.
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 	// Log takes failures that no answer shows. It may be nil.
@@ -102,7 +104,7 @@ func New(c Config) *API {
 		c.Rules = func(int) uint32 { return new(rules.Machine).RulesNewest() }
 	}
 	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
-		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true}}
+		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true, NoteKey: c.NoteKey}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()

@@ -21,7 +21,7 @@ import (
 // that a quiet group pays for little. The last one is as large as may be and
 // takes the rest: beyond its capacity it only says "perhaps" more often.
 //
-// Nothing depends on it but speed. It is safe for concurrent use.
+// A wrong "perhaps" costs only time. It is safe for concurrent use.
 type bloomFilter struct {
 	mu     sync.Mutex
 	young  filters // keys of the living generation

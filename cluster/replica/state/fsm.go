@@ -174,6 +174,7 @@ func (f *FSM) fillFilters() {
 		}
 	}()
 	f.keys, f.tx.known, f.ahead.tx.known = keys, rows, rows
+	gen.keys.Store(keys)
 	gen.sought.Store(&soughtRows{f.tx.sought, f.tx.seed, rows})
 	f.filling = func() { close(stop); <-done }
 }

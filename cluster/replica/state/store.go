@@ -299,7 +299,9 @@ type generation struct {
 	number uint64
 	db     *pebble.DB
 	pace   *compaction.Pace
-	sought atomic.Pointer[soughtRows] // nil until the state machine has adopted it
+	// Both are nil until the state machine has adopted the generation.
+	sought atomic.Pointer[soughtRows]
+	keys   atomic.Pointer[bloomFilter] // of idempotency keys
 
 	// Guarded by store.mu.
 	refs   int

@@ -42,6 +42,19 @@ func (f *FSM) Peek(key []byte) (value []byte, found bool, err error) {
 	return value, found, errors.Join(v.err, gen.release())
 }
 
+// NoteKey adds an idempotency key to the Bloom filter, and reports whether the filter lacked it.
+func (f *FSM) NoteKey(key [16]byte) (isNew bool) {
+	gen := f.store.acquire()
+	if gen == nil {
+		return false
+	}
+	keys := gen.keys.Load()
+	if isNew = keys != nil && !keys.maybe(&key); isNew {
+		keys.add(&key)
+	}
+	return gen.release() == nil && isNew
+}
+
 // soughtRows is the state machine's Bloom filter of rows, for readers in other goroutines.
 // A row enters the filter before it enters the store.
 type soughtRows struct {
