@@ -181,6 +181,11 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 		if isFirstPool := i == plainKinds-1; isFirstPool {
 			moveHardCasesFirst(people)
 		}
+		if kind.mistake == lateSwabs { // its report is backdated to before the applications: see reportedAt
+			for seat := range min(kind.size, len(people)) {
+				moveFirst(people[seat:], func(p *person) bool { return !p.hasToldOfHome() })
+			}
+		}
 		filled := fill(kind.size, kind.mistake)
 		filled.watched = true
 		pick(random, filled.people).infected = kind.mistake != falsePositive

@@ -47,6 +47,17 @@ func TestASeedRepeatsItsTown(t *testing.T) {
 	}
 }
 
+// Goal: no seed backdates a positive report to before its person's application, which is made during the run.
+func TestNoHomeIsGivenAfterItsPersonsReport(t *testing.T) {
+	for seed := range uint64(20) {
+		for _, p := range newTown(seed+1, 1, 20000, 3).people {
+			if p.hasToldOfHome() && p.tube.mistake == lateSwabs && p.tube.trueOutcome() == positive {
+				t.Errorf("seed %d: %v", seed+1, p)
+			}
+		}
+	}
+}
+
 func TestATownIsUntidy(t *testing.T) {
 	const people = 20_000
 	town := newTown(1, 1, people, 3)
