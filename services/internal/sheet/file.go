@@ -90,8 +90,9 @@ type File struct {
 
 	options            Options
 	contacts           contactColumns
-	objectHeaders      []string // in JSON, the fields among which contacts were found
-	objectsHadContacts bool     // in JSON, some row had a name or a telephone
+	unansweredStatuses map[string]bool // the cache of isUnansweredStatus
+	objectHeaders      []string        // in JSON, the fields among which contacts were found
+	objectsHadContacts bool            // in JSON, some row had a name or a telephone
 }
 
 // Open finds out what the file at path is. It keeps no file open.
@@ -228,7 +229,8 @@ func (f *File) Each(fn func(record.Row) error) error {
 	err := f.rows.Each(limitRows(f.limits.Rows, func(row record.Row) error {
 		f.keepApart(&row)
 		f.judge.Rules.Review(&row)
-		if f.doubtMuted(&row); row.Reject == nil && changes {
+		f.doubtMuted(&row)
+		if f.holdUnansweredStatus(&row); row.Reject == nil && changes {
 			f.taken.add(&row)
 		}
 		if f.meaning.IsList() && !slices.Equal(unread, f.judge.Unread) {

@@ -31,7 +31,7 @@
 // Undoing residents retracts the entries that registers made in the period, so the previous edition counts again,
 // and brings back the people whom they removed. People's own applications and guardians stay. --keep spares the
 // people whom a file enters, and brings back nobody else: with a period that covers all editions, that removes
-// everybody whom the newest edition lacks.
+// everybody whom the newest edition lacks. Unless each file is read by a profile alone, nobody is brought back.
 //
 // # Findings
 //

@@ -45,9 +45,10 @@ type reversal struct {
 // edition collects what was entered and removed in a period.
 type edition struct {
 	picker
-	division string
-	keepKeys map[string]bool     // nil without --keep
-	byEntry  map[string]reversal // both carriers may have accepted a fact
+	division        string
+	keepKeys        map[string]bool     // nil without --keep
+	keepUnconfirmed bool                // see Command.keptUnconfirmed: its rows may be about people who have died or left
+	byEntry         map[string]reversal // both carriers may have accepted a fact
 }
 
 func residentKey(person identity.Person, removes bool) string { return fmt.Sprint(person, removes) }
@@ -72,9 +73,10 @@ func (e *edition) fold(_ fact.Origin, at time.Time, raw []byte) error {
 	return nil
 }
 
-// mayRestore reports whether a removed person may come back. With --keep, only the people whom its files enter do.
+// mayRestore reports whether a removed person may come back. With --keep, only the people whom its files enter
+// do, and only if somebody has confirmed what the files mean.
 func (e *edition) mayRestore(person identity.Person) bool {
-	return e.keepKeys == nil || e.keepKeys[residentKey(person, false)]
+	return e.keepKeys == nil || !e.keepUnconfirmed && e.keepKeys[residentKey(person, false)]
 }
 
 // reversals returns the rows of one action, in a fixed order.
@@ -123,13 +125,31 @@ func (c *Command) undoResidents(ctx context.Context, out *term.Output, from, to 
 	return printLeft(out, undone, restored)
 }
 
-func (c *Command) findEdition(ctx context.Context, out *term.Output, from, to time.Time) (*edition, error) {
+// errStatusUnconfirmed refuses a file of --keep with a status that nobody has answered.
+func errStatusUnconfirmed(header string) error {
+	return problem.New(problem.Invalid, fmt.Sprintf("a file of --keep has a value under %q whose meaning is not confirmed here; nothing was retracted", header),
+		fmt.Sprintf("name the folder of the clerk's profiles with --profiles; or, without a profile, add --ignore %q, which leaves everybody in the file as they are now", header))
+}
+
+// newEdition returns an empty edition that knows the files of --keep.
+func (c *Command) newEdition(from, to time.Time) (*edition, error) {
 	keepKeys, unread, err := c.readKept(nil)
 	if err != nil {
 		return nil, err
 	}
 	if unread > 0 { // its people would be removed
 		return nil, problem.New(problem.Invalid, fmt.Sprintf("%d rows of --keep cannot be read; nothing was retracted", unread), "qianma upload residents FILE --check says why; fix or delete those rows")
+	}
+	return &edition{picker: picker{from: from, to: to}, division: c.Division, keepKeys: keepKeys, keepUnconfirmed: c.keptUnconfirmed, byEntry: map[string]reversal{}}, nil
+}
+
+func (c *Command) findEdition(ctx context.Context, out *term.Output, from, to time.Time) (*edition, error) {
+	e, err := c.newEdition(from, to)
+	if err != nil {
+		return nil, err
+	}
+	if e.keepUnconfirmed {
+		out.Println("--keep is read without a profile, or with --ignore or --column, so nobody who was removed comes back")
 	}
 	w, err := world.Open(c.Data)
 	if err != nil {
@@ -138,7 +158,6 @@ func (c *Command) findEdition(ctx context.Context, out *term.Output, from, to ti
 	defer w.Close()
 	calls := w.Calls()
 	defer calls.Close()
-	e := &edition{picker: picker{from: from, to: to}, division: c.Division, keepKeys: keepKeys, byEntry: map[string]reversal{}}
 	r := &reader{w: w, calls: calls, since: from, heard: map[string]bool{}}
 	if err := r.read(ctx, sheet.Residents.Subsystem, e.fold); err != nil {
 		return nil, err

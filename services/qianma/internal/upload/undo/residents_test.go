@@ -1,12 +1,20 @@
 package undo
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"qianma/cluster/fact"
 	"qianma/cluster/identity"
+	"qianma/cluster/problem"
 	"qianma/display/displaypb"
+	"qianma/services/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/reading"
+	"qianma/services/qianma/internal/province"
 )
 
 func TestAnEditionIsWhatItsPeriodEnteredAndRemoved(t *testing.T) {
@@ -46,5 +54,62 @@ func TestAnEditionIsWhatItsPeriodEnteredAndRemoved(t *testing.T) {
 	correct(8, absent, removalReason)
 	if restored := e.reversals(actionRestore); len(restored) != 2 {
 		t.Errorf("without --keep, restored %v", restored)
+	}
+}
+
+// Goal: only a file whose meaning somebody has confirmed brings back a removed person.
+// Method: a person was entered and removed, and the kept file has one row about them.
+func TestAnUnconfirmedFileBringsNobodyBack(t *testing.T) {
+	const number = "11010519491231002X"
+	data := t.TempDir()
+	key := filepath.Join(province.Layout(data).Secrets(), "person.key")
+	confirmed := filepath.Join(data, "profile.json")
+	clerks := &profile.Profile{Version: 1, Kind: "residents", Columns: map[string]profile.Column{
+		"姓名": {Role: "name"}, "身份证号": {Role: "document.number"},
+		"户籍状态": {Role: profile.Watched, Values: map[string]string{"正常": profile.Take, "死亡": profile.Remove}},
+	}}
+	if err := errors.Join(os.MkdirAll(filepath.Dir(key), 0o700), identity.NewKey(key), os.WriteFile(confirmed, []byte(clerks.String()), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	hasher, err := identity.LoadHasher(key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	who := displaypb.Person(hasher.Person(identity.Document{Kind: identity.Resident, Number: number}))
+	entry := displaypb.Append(nil, &displaypb.CitizenApplied{Person: who, Division: "520103"})
+	removal := displaypb.Append(nil, &displaypb.Corrected{Person: who, Target: displaypb.FactID(entry), Reason: removalReason})
+
+	for name, c := range map[string]struct {
+		header, cell string
+		reading      reading.Flags
+		want         string // the action that is sent, or a part of the refusal's fix
+	}{
+		"without the profile":        {"户籍状态", "死亡", reading.Flags{}, "--profiles"},
+		"with the status ignored":    {"户籍状态", "死亡", reading.Flags{Ignore: []string{"户籍状态"}}, ""},
+		"with an unrecognised state": {"类别", "死亡", reading.Flags{}, ""},
+		"with the profile overruled": {"户籍状态", "死亡", reading.Flags{Columns: confirmed, Ignore: []string{"户籍状态"}}, ""},
+		"confirmed as dead":          {"户籍状态", "死亡", reading.Flags{Columns: confirmed}, actionUndo},
+		"confirmed as alive":         {"户籍状态", "正常", reading.Flags{Columns: confirmed}, actionRestore},
+	} {
+		t.Run(name, func(t *testing.T) {
+			command := &Command{Flags: province.Flags{Data: data}, Kind: residentsKind, Reading: c.reading, Keep: []string{filepath.Join(t.TempDir(), "register.csv")}}
+			command.Division = "520103"
+			if err := os.WriteFile(command.Keep[0], []byte("姓名,身份证号,"+c.header+"\n甲,"+number+","+c.cell+"\n"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			e, err := command.newEdition(noon, noon.Add(time.Hour))
+			if err != nil {
+				if c.want == "" || !strings.Contains(problem.From(err).Fix, c.want) {
+					t.Error(err)
+				}
+				return
+			}
+			if err := errors.Join(e.fold(fact.Origin{}, noon, entry), e.fold(fact.Origin{}, noon, removal)); err != nil {
+				t.Fatal(err)
+			}
+			if got := e.byEntry[displaypb.FactID(entry).String()].Action; got != c.want {
+				t.Errorf("the command sends %q, want %q", got, c.want)
+			}
+		})
 	}
 }

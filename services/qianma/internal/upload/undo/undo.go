@@ -36,8 +36,9 @@ type Command struct {
 	Reading reading.Flags `embed:""`
 	Store   reading.Store `embed:""`
 
-	products     func() *schedule.Catalogue // for the files of --keep
-	keptFindings []*nucleicpb.Found         // their findings
+	products        func() *schedule.Catalogue // for the files of --keep
+	keptFindings    []*nucleicpb.Found         // their findings
+	keptUnconfirmed bool                       // some file is read without a profile, or with flags that overrule it
 }
 
 // Validate requires a source, because a period alone would select every sender's rows.
