@@ -443,11 +443,22 @@ func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T)
 		"entered:520102 swabbed:520103":                "",
 		"entered:520102 listed:520103":                 "isolated",
 		"applied:520103 swabbed:520102 removed:520103": "due",
+
+		"entered:520103 swabbed_13_days_ago:520102":                "elsewhere",
+		"entered:520103 swabbed_15_days_ago:520102":                "due",
+		"entered:520103 swabbed_15_days_ago:520102 nucleic_down":   "due",
+		"entered:520102 entered:520103 swabbed_15_days_ago:520102": "due",
+		"entered:520103 entered:520102 swabbed_15_days_ago:520103": "",
 	} {
 		t.Run(story, func(t *testing.T) {
 			s := newRound(t, "")
 			p := s.PersonOf(number)
 			s.Stores.Sites = map[int64]string{}
+			swabbedAgo := func(age time.Duration, county string) {
+				tube := Tested(pb.OutcomeNegative, 1, age)
+				s.Stores.Know(p, pb.Person{Tubes: []pb.Tube{tube}})
+				s.Stores.Sites[tube.SampledAt] = county
+			}
 			for step := range strings.FieldsSeq(story) {
 				what, county, _ := strings.Cut(step, ":")
 				row := fmt.Sprintf(`"document":%s,"name":"王示例","division":%q`, Resident(number), county)
@@ -462,6 +473,10 @@ func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T)
 					s.ListsAsLivingIn(p, county)
 				case "swabbed":
 					s.Stores.Sites[s.Found(p, step, pb.OutcomeNegative).UnixMilli()] = county
+				case "swabbed_13_days_ago":
+					swabbedAgo(13*WholeDay, county)
+				case "swabbed_15_days_ago":
+					swabbedAgo(15*WholeDay, county)
 				default:
 					s.Stores.Kill("nucleic")
 				}

@@ -27,8 +27,9 @@
 // # Who is due
 //
 // A person's home comes from their newest application under any linked document, else from an active list, else
-// from a household register. If several registers have them, the county of their last swab decides. People without
-// a home are not in any round. The first status that fits applies:
+// from a household register. If several registers have them, the county of their last swab decides. A swab from
+// more than 14 days before the opening places nobody. People without a home are not in any round. The first status
+// that fits applies:
 //
 //   - `tested`, `tested_late`: they have a valid swab from during the round, or after it.
 //   - `excused`: they were excused from this round.
@@ -41,6 +42,7 @@
 //     removal is ignored if a different office's list had them in force at the time. Only `missed` uses
 //     this status.
 //   - `elsewhere`: only a register places them here, and their last swab was taken in a county outside the round.
+//     That county's round has them only once the county has entered them.
 //   - `due`: none of the above.
 //
 // A person is `isolated` if any of these holds:

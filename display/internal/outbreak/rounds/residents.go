@@ -46,7 +46,7 @@ func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
 	}
 	swabMatters := len(one.homes) > 0 && (one.homes[0].status == due || len(one.known.Homes()) > 1)
 	if swabMatters && one.known.IsOnlyRegistered() {
-		one.lastSwab = lastSwabOf(e)
+		one.lastSwab = lastSwabOf(e, w.round.Opens)
 	}
 	if one.lastSwab != (swab{}) {
 		w.awaiting = append(w.awaiting, one)
@@ -85,10 +85,10 @@ func (w *walk) possibleHomes(known residence.Sources, e *code.Evaluation) (homes
 	return homes
 }
 
-// lastSwabOf returns a person's newest swab in this province, or zero.
-func lastSwabOf(e *code.Evaluation) swab {
+// lastSwabOf returns a person's newest swab in this province, or zero if none places them at a round's opening.
+func lastSwabOf(e *code.Evaluation, opens int64) swab {
 	for i := range e.Input.Tests {
-		if t := &e.Person.Tubes[i]; !core.IsOutside(t.Tube) {
+		if t := &e.Person.Tubes[i]; !core.IsOutside(t.Tube) && residence.SwabPlaces(t.SampledAt, opens) {
 			return swab{strings.Clone(t.Tube), t.SampledAt}
 		}
 	}

@@ -2,7 +2,7 @@
 //
 //  1. the newest application that the person, an officer or a real-name service has made;
 //  2. the address on an office's list;
-//  3. the place where the person was met, which is usually the place of a swab;
+//  3. the place where the person was met, which is usually the place of a swab within SwabTerm;
 //  4. the newest entry of a household register.
 //
 // A register says who exists, and a third of its people live elsewhere. It only adds the township if a
@@ -16,6 +16,7 @@ import (
 	"context"
 	"iter"
 	"math"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
@@ -39,6 +40,12 @@ type Home struct {
 
 // Latest is the time to pass to At for the current home.
 const Latest = math.MaxInt64
+
+// SwabTerm is how long a swab shows where a person is. It is also how long a trip card shows a city.
+const SwabTerm = 14 * 24 * time.Hour
+
+// SwabPlaces reports whether a swab still shows where its person is at the given time.
+func SwabPlaces(sampledAt, at int64) bool { return at-sampledAt <= SwabTerm.Milliseconds() }
 
 // At returns a person's home at the given time, for a caller who knows of no swab.
 func At(c *core.Core, read Reader, all Documents, at int64) Home {
