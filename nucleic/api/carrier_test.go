@@ -3,6 +3,7 @@ package api_test
 import (
 	"context"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -32,6 +33,7 @@ type carrier struct {
 	booth, boothA, lab, lab2               *door
 	officer, approver, officerA, approverA *door
 
+	syncing    sync.Mutex
 	catchingUp bool
 	selling    *sales.Seller
 }
@@ -82,6 +84,8 @@ func (l line) Await(ctx context.Context, r machine.Receipt, level machine.Level)
 }
 
 func (c *carrier) sync(context.Context, int) bool {
+	c.syncing.Lock()
+	defer c.syncing.Unlock()
 	if c.linked != nil {
 		c.heal(c.linked)
 	}

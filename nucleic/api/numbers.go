@@ -3,8 +3,11 @@ package api
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
+	"sync"
+	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -22,7 +25,19 @@ type specimen struct {
 	number, siteTube []byte
 	swab             nucleicpb.Registered
 	resultTimes      []*web.Time
+	looksUnused      bool // the last choice was numberIfUnused
 }
+
+// tubeChoice says under which code a specimen goes.
+type tubeChoice int
+
+const (
+	printedNumber tubeChoice = iota
+	siteSuffix
+	// numberIfUnused is for a new tube whose number no other site has used here. The tube keeps its number only if
+	// this process holds all that the other carrier holds. Otherwise two sites' swabs could merge into one tube.
+	numberIfUnused
+)
 
 // chooseTubes is POST /v1/registrations/tubes. It stores nothing.
 func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
@@ -46,19 +61,62 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	if err = cmp.Or(err, s.err); err != nil {
 		return err
 	}
-	err = a.read(r, func(q *query) error {
+	var synced map[int]bool
+	choose := func(q *query) error {
 		q.prefetchLabels(codes)
 		for i, one := range specimens {
-			if one.needsSiteTube(q.label(one.number), q.label(one.siteTube), numbersAreOwn) {
-				tubes[i] = string(one.siteTube)
+			choice := one.choose(q.label(one.number), q.label(one.siteTube), numbersAreOwn)
+			shard := a.shardOf(one.number)
+			one.looksUnused = choice == numberIfUnused
+			isKnownUnused := one.looksUnused && !q.stale && (a.sync == nil || synced[shard])
+			if tubes[i] = string(one.siteTube); choice == printedNumber || isKnownUnused {
+				tubes[i] = string(one.number)
 			}
 		}
 		return nil
-	})
-	if err != nil {
+	}
+	if err := a.read(r, choose); err != nil {
 		return err
 	}
+	if synced = a.syncUnusedNumbers(r.Context(), specimens); len(synced) > 0 {
+		if err := a.read(r, choose); err != nil {
+			return err
+		}
+	}
 	return web.WriteJSON(w, http.StatusOK, map[string][]string{"tubes": tubes})
+}
+
+// numbersSyncWait bounds the wait for the other carrier's swabs. It is well below a sender's limit for a request.
+const numbersSyncWait = 1500 * time.Millisecond
+
+// syncUnusedNumbers waits for the other carrier's facts in the shards of numbers that look unused here. It returns
+// the shards that now hold those facts.
+func (a *API) syncUnusedNumbers(ctx context.Context, specimens map[int]*specimen) (synced map[int]bool) {
+	if a.sync == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, numbersSyncWait)
+	defer cancel()
+	shards := map[int]bool{}
+	for _, one := range specimens {
+		if one.looksUnused {
+			shards[a.shardOf(one.number)] = true
+		}
+	}
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	synced = map[int]bool{}
+	for shard := range shards {
+		wg.Go(func() {
+			if a.sync(ctx, shard) {
+				mu.Lock()
+				defer mu.Unlock()
+				synced[shard] = true
+			}
+		})
+	}
+	wg.Wait()
+	return synced
 }
 
 func saysNumbersAreOwn(r *http.Request) (bool, error) {
@@ -85,19 +143,34 @@ func (a *API) specimenOf(s *space, in *batchRegistration) *specimen {
 	}
 }
 
-// needsSiteTube reports whether a specimen belongs under its site's code, given what both codes hold.
+// choose returns the code for a specimen, given what both codes hold.
 //
 // A swab that is stored stays where it is, so that a file which is sent again is a duplicate. It moves only if
-// its result would count for another site's people. A new swab joins a result that has come before it.
-func (s *specimen) needsSiteTube(printed, own *nucleicpb.Label, numbersAreOwn bool) bool {
+// its result would count for another site's people. A new swab joins a result that has come before it, and the
+// swabs that its site took into the same tube.
+func (s *specimen) choose(printed, own *nucleicpb.Label, numbersAreOwn bool) tubeChoice {
 	if s.heldIn(own, numbersAreOwn) != nil {
-		return true
+		return siteSuffix
 	}
 	if held := s.heldIn(printed, numbersAreOwn); held != nil {
-		return !held.Void && reachesOtherSites(printed, &held.Registered, s.resultTimes)
+		if !held.Void && reachesOtherSites(printed, &held.Registered, s.resultTimes) {
+			return siteSuffix
+		}
+		return printedNumber
 	}
 	resultWaits := slices.ContainsFunc(reportsIn(own), func(r nucleicpb.Resulted) bool { return mayBeTestOf(r.TestedAt, s.swab.SampledAt) })
-	return numbersAreOwn || resultWaits || slices.ContainsFunc(printed.Swabs, s.competesWith)
+	switch {
+	case numbersAreOwn, resultWaits, slices.ContainsFunc(printed.Swabs, s.competesWith), slices.ContainsFunc(own.Swabs, s.sharesTubeWith):
+		return siteSuffix
+	case slices.ContainsFunc(printed.Swabs, s.sharesTubeWith):
+		return printedNumber
+	}
+	return numberIfUnused
+}
+
+// sharesTubeWith reports whether the specimen's site took another swab at the same time.
+func (s *specimen) sharesTubeWith(o nucleicpb.Specimen) bool {
+	return !o.Void && bytes.Equal(o.Site, s.swab.Site) && o.Near(o.Person, s.swab.SampledAt)
 }
 
 // heldIn returns the specimen's swab in a label, preferably a live revision of it, or nil. Another site's swab is

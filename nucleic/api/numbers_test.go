@@ -15,6 +15,7 @@ import (
 
 func TestASpecimenGetsItsSitesCodeWhereItsNumberIsNotEnough(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
+	c.linked = newCarrier(t, access.Enforce)
 	own := nucleicpb.SiteTube(siteB, "TUBE1")
 	chooses := func(why, numbers string, row m, want string) {
 		t.Helper()
@@ -42,8 +43,33 @@ func TestASpecimenGetsItsSitesCodeWhereItsNumberIsNotEnough(t *testing.T) {
 	chooses("a test after it", "unknown", swab(1, -40*time.Hour, "alone_at", []any{stamp(-18 * time.Hour)}), own)
 }
 
+func TestANewSwabKeepsItsNumberOnlyIfTheOtherCarrierIsKnownToLackIt(t *testing.T) {
+	c, other := newCarrier(t, access.Enforce), newCarrier(t, access.Enforce)
+	own := func(number string) string { return nucleicpb.SiteTube(siteB, number) }
+	chooses := func(why string, row m, want string) {
+		t.Helper()
+		a := c.booth.ok("POST", "/v1/registrations/tubes?numbers=unknown", m{"rows": []m{row}})
+		if got := fmt.Sprint(a.json["tubes"]); got != "["+want+"]" {
+			t.Errorf("%s: %s, want %s", why, got, want)
+		}
+	}
+	c.booth.told("accepted", "/v1/registrations", c.swab(1))
+	chooses("a new number in a partition", c.swab(3, "tube", "TUBE2"), own("TUBE2"))
+	chooses("a stored swab", c.swab(1), "TUBE1")
+	chooses("the rest of its pool", c.swab(2), "TUBE1")
+	c.booth.told("accepted", "/v1/registrations", c.swab(3, "tube", own("TUBE2")))
+
+	c.linked = other
+	chooses("a swab of the partition", c.swab(3, "tube", "TUBE2"), own("TUBE2"))
+	chooses("the rest of that pool", c.swab(4, "tube", "TUBE2"), own("TUBE2"))
+	chooses("a new number", c.swab(5, "tube", "TUBE3"), "TUBE3")
+	c.catchingUp = true
+	chooses("a new number at a process that is catching up", c.swab(5, "tube", "TUBE3"), own("TUBE3"))
+}
+
 func TestAResultWithoutItsSwabCountsForNoOtherSite(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
+	c.linked = newCarrier(t, access.Enforce)
 	const unasked, owns, noSite = "numbers=unknown&site=" + siteB, "numbers=own&site=" + siteB, "numbers=unknown"
 	own := func(number string) string { return nucleicpb.SiteTube(siteB, number) }
 	chooses := func(why, query string, row m, want string) {
