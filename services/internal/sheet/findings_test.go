@@ -200,6 +200,13 @@ func TestMessagesRegisterTheirSwabs(t *testing.T) {
 		oru(pid, flu, covid): "T1 influenza, T1, T1 positive influenza a, T1 negative",
 		oru("4711", covid):   "patient_unclear, T1 negative",
 		oru(pid, hiv):        "(not_nucleic_acid)",
+
+		oru("110105194912310021", covid):                    "T1, T1 negative", // the check digit is wrong
+		oru("110105194913310021^^^CN^NI", covid):            "T1, T1 negative", // and so is the month
+		oru("110105194912310021~"+pid, covid):               "T1, T1 negative",
+		oru("202201109999990021^^^H^MR", covid):             "patient_unclear, T1 negative",
+		oru("110105194912310021~110105194912310022", covid): "patient_unclear, T1 negative",
+		oru(pid+"~110101199003070011", covid):               "patient_unclear, T1 negative",
 	} {
 		rows, err := m.Read([]byte(text))
 		if got := briefly(t, rows); err != nil || got != want || (rows[0].Cells == nil) != strings.Contains(text, "HIV") {

@@ -84,9 +84,9 @@ func (m *Messages) Read(message []byte) ([]record.Row, error) {
 			values[m.swabs.Kind.At(strings.Replace(field, "document_", "document.", 1))] = s.Cells[c]
 		}
 		s.JSON, s.Reject = m.swabs.Encode(values)
-		if !parse.IsResident(s.Cells[slices.Index(SwabColumns, "document_number")]) {
+		if _, isOneNumber := parse.ResidentFlags(s.Swab.Resident); !isOneNumber {
 			s.JSON, s.Reject = nil, &reject.Reject{
-				Row: s.Number, Code: "patient_unclear", Message: "PID-3 has no valid resident's number, or the numbers of two residents",
+				Row: s.Number, Code: "patient_unclear", Message: "PID-3 has no resident's number, or the numbers of two residents",
 				Fix: "correct the patient's number in the lab's system, and send the message again; for another document, register the swab at a booth and upload the result from the file of rejected rows",
 			}
 		}

@@ -103,7 +103,7 @@
 // and the other rows are sent.
 //
 // With --site, each specimen is also registered as a single swab, once for each disease of its results.
-// That needs a valid resident number in PID-3, and a collection time in SPM-17 or OBR-7. Otherwise the
+// That needs one resident number in PID-3, and a collection time in SPM-17 or OBR-7. Otherwise the
 // message gets AE. A specimen whose results all got AE is not registered.
 //
 // A result counts for everybody in its tube, so it is sent only after its swab is accepted or a duplicate.

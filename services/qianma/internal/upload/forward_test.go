@@ -16,14 +16,15 @@ func TestAResultIsNotSentToTheTubeOfAnotherPatient(t *testing.T) {
 		{"94500-6", other, "rejected tube_full", true}, {"85477-8", other, "rejected tube_full", true},
 		{"94500-6", other, "rejected tube_sealed", true}, {"85477-8", other, "rejected tube_sealed", true},
 		{"94500-6", other, "rejected pool_mismatch", true}, {"85477-8", other, "conflict tube_shared", true},
-		{"94500-6", mistyped, "", true}, {"94500-6", other + "~" + resident, "", true},
+		{"94500-6", mistyped, "accepted check_digit", false}, {"94500-6", mistyped, "rejected tube_full", true},
+		{"94500-6", other + "~" + resident, "", true},
 		{"94500-6", other[:17] + "^^^CN^NI", "", true}, {"94500-6", other + "1", "", true},
 		{"85477-8", other, "accepted counted", false}, {"94500-6", mistyped + "^^^H^MR", "", true},
 		{"94500-6", other[1:], "", true}, {"94500-6", "E12345678", "", true}, {"85477-8", "", "", true},
 	} {
 		n := newNucleic(t, influenza)
 		n.judge = func(row string) string {
-			if strings.Contains(row, other) {
+			if strings.Contains(row, other) || strings.Contains(row, mistyped) {
 				return c.answer
 			}
 			return ""

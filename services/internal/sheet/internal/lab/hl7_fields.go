@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/moment"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/internal/lazyregexp"
@@ -354,22 +355,44 @@ func (h *hl7Rows) isFlagged(x *hl7.Segment, ordered lexicon.Test) bool {
 	return outcome == "negative" && f >= lexicon.FlagAbnormal
 }
 
-// swab looks through the numbers in PID-3 for one with the check digit of a resident's. None or two make a swab that Read rejects.
+// swab returns the swab of the row's patient. Read rejects a swab that has no resident's number, or two.
 func (r *hl7Row) swab() (s record.Swab) {
 	pid := r.order.Person
 	if pid == nil {
 		return s
 	}
-	var residents []string
-	for id := range strings.SplitSeq(pid.Field(3), pid.Delims.Repetition) {
-		if number := pid.Delims.Text(hl7.Piece(id, pid.Delims.Component, 1)); parse.IsResident(number) {
-			residents = append(residents, number)
-		}
-	}
-	s.Resident = strings.Join(slices.CompactFunc(residents, strings.EqualFold), "~")
+	s.Resident = strings.Join(slices.CompactFunc(residentNumbers(pid), strings.EqualFold), "~")
 	s.Name, s.Phone = patientName(pid), cmp.Or(phoneIn(pid, 13), phoneIn(pid, 14))
 	s.At = newStamp(cmp.Or(r.get(position{"SPM", 17, 1}), r.order.Request.Get(7, 1)), r.offset()).text
 	return s
+}
+
+// Identifier types of HL7's table 0203.
+const (
+	nationalID    = "NI"
+	medicalRecord = "MR"
+)
+
+// residentNumbers returns the valid residents' numbers in PID-3. If there are none, it returns the mistyped numbers,
+// which the province accepts and flags: those whose only fault is the check digit, and those of the type nationalID.
+// A hospital's own patient number is never taken for a mistyped number.
+func residentNumbers(pid *hl7.Segment) []string {
+	var valid, mistyped []string
+	for id := range strings.SplitSeq(pid.Field(3), pid.Delims.Repetition) {
+		component := func(n int) string { return pid.Delims.Text(hl7.Piece(id, pid.Delims.Component, n)) }
+		number := component(1)
+		switch flags, hasForm := parse.ResidentFlags(number); {
+		case parse.IsResident(number):
+			valid = append(valid, number)
+		case !hasForm, component(5) == medicalRecord:
+		case flags&identity.BirthDate == 0, component(5) == nationalID:
+			mistyped = append(mistyped, number)
+		}
+	}
+	if len(valid) > 0 {
+		return valid
+	}
+	return mistyped
 }
 
 // patientName joins the family name and the given name of PID-5.

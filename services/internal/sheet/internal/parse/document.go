@@ -167,15 +167,21 @@ func CountryOf(s string) string {
 
 // IsResident reports whether a cell can be nothing but the number of an identity card.
 func IsResident(cell string) bool {
+	flags, hasForm := ResidentFlags(cell)
+	return hasForm && (flags&^identity.OtherKind).Doubt() == ""
+}
+
+// ResidentFlags reports whether a cell has the 18 characters of an identity card's number, and what is odd about them.
+func ResidentFlags(cell string) (flags identity.Flags, hasForm bool) {
 	if len(cell) < 18 {
-		return false
+		return 0, false
 	}
 	number, err := Code(celltext.Clean(cell), nil)
 	if number = lastX(number); err != nil || len(number) != 18 {
-		return false
+		return 0, false
 	}
-	_, flags, err := identity.Document{Kind: identity.Resident, Number: number}.Normalize()
-	return err == nil && (flags&^identity.OtherKind).Doubt() == ""
+	_, flags, err = identity.Document{Kind: identity.Resident, Number: number}.Normalize()
+	return flags, err == nil
 }
 
 func mateNumber(s string, zone *time.Location) (string, error) {
