@@ -1591,7 +1591,7 @@ paths:
           in: query
           required: true
           description: >-
-            `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days, or if its result waits under the suffix.
+            `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days, if the other carrier cannot be asked about that, or if its result or the rest of its pool is under the suffix.
           schema: {type: string, enum: [own, unknown]}
           example: own
       requestBody:

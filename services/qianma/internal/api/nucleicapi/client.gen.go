@@ -717,7 +717,7 @@ type ChooseTubesRequest struct {
 
 // ChooseTubesParams holds parameters of ChooseTubes.
 type ChooseTubesParams struct {
-	// Numbers `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days, or if its result waits under the suffix.
+	// Numbers `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days, if the other carrier cannot be asked about that, or if its result or the rest of its pool is under the suffix.
 	Numbers string `json:"numbers"`
 }
 
