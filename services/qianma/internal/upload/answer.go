@@ -9,7 +9,6 @@ import (
 	"qianma/cluster/problem"
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
-	"qianma/services/qianma/internal/cli/locale"
 )
 
 // failureKind classifies a failed request by what the sender must do next.
@@ -38,13 +37,8 @@ func (t *sendError) problem() error {
 	return problem.New(problem.Code(t.Code), t.Error()+"; the rows are safe in the spool", t.Fix+"; then go on with: qianma upload resume")
 }
 
-// fileAdvice extends the server's advice for an error code with instructions for uploaded files.
-var fileAdvice = map[string]string{"registration_voided": nextRevision, "result_voided": nextRevision, "dose_voided": nextRevision}
-
-const nextRevision = ` (upload the file of rejected rows with --set revision=2; where a row has a revision, raise that)`
-
 // read converts the server's receipt into the answer for a batch.
-func read(res *client.Response, b *batch) (*answer, error) {
+func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 	r, err := res.Receipt(len(b.rows))
 	if err != nil {
 		return nil, err
@@ -71,7 +65,8 @@ func read(res *client.Response, b *batch) (*answer, error) {
 			a.Findings, a.Counted = max(a.Findings-1, 0), a.Counted+1
 			a.counted = append(a.counted, b.rows[r.Row].Number)
 		} else {
-			a.addNotice(Notice{Status: r.Status, Code: r.Code, Message: locale.Fault(r.Code, r.Message), Fix: r.Fix + fileAdvice[r.Code]}, b.rows[r.Row].Number)
+			row := &b.rows[r.Row]
+			a.addNotice(advise(Notice{Status: r.Status, Code: r.Code, Message: r.Message, Fix: r.Fix}, s.path, row), row.Number)
 		}
 	}
 	return a, nil

@@ -114,7 +114,8 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	cfg.published.keep, cfg.Reading = !c.Check, cfg.published.read(ctx, cfg.Reading)
 	cfg.Reading.Vaccines, cfg.Reading.SendNames = c.products, c.SendNames
 	reports := reportPrinter{out: out, several: len(sources) > 1, strict: c.Strict, strictNotes: c.StrictNotes, check: c.Check}
-	for _, source := range sources {
+	var postponed []postponedUpload
+	for i, source := range sources {
 		if ctx.Err() != nil {
 			break
 		}
@@ -123,14 +124,26 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 		if err != nil {
 			reports.add(nil, named(err, source, len(sources)))
 		}
-		for _, kind := range held.kinds {
+		for j, kind := range held.kinds {
 			if len(held.kinds) > 1 {
 				reports.several = true
 				fmt.Fprintln(out.Err, "== "+term.Line(held.title(source.Name, kind)))
 			}
-			r, err := c.uploadFile(ctx, out, held.config(cfg, kind, find), source)
-			c.count(r)
-			reports.add(held.label(r, kind), named(err, source, len(sources)))
+			report := func(r *Report, err error) {
+				c.count(r)
+				reports.add(held.label(r, kind), named(err, source, len(sources)))
+			}
+			part := held.config(cfg, kind, find)
+			if othersFollow := i < len(sources)-1 || j < len(held.kinds)-1; othersFollow {
+				part.hurry()
+			}
+			r, err := c.uploadFile(ctx, out, part, source)
+			if part.Settle < cfg.Settle && awaitsReplication(r, err) {
+				postponed = append(postponed, postponedUpload{r, err, report})
+			} else {
+				report(r, err)
+				cfg.partitioned = awaitsReplication(r, err)
+			}
 			if !c.Check && c.hasProfiles() && mayNeedAnswers(r, err) {
 				fmt.Fprintln(out.Err, locale.Text("to see all open questions about this layout, and answer them once, add --check"))
 			}
@@ -139,6 +152,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 			}
 		}
 	}
+	finishPostponed(ctx, cfg, find, postponed)
 	remind(cfg.Spool, out.Err)
 	return errors.Join(reports.end(), ctx.Err())
 }

@@ -182,9 +182,6 @@ func (c *fileCommand) contentsOf(cfg *Config, source Source) (contents, error) {
 			return contents{}, err
 		}
 	}
-	if c.Check && len(found.kinds) > 1 && found.note == "" {
-		found.note = locale.Text("a check stores no swabs, so it may report that results have none")
-	}
 	if c.answers, err = c.Layout.AnswersByKind(copied.source, found.kinds, cfg.Reading); err != nil {
 		return contents{}, err
 	}

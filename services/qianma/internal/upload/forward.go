@@ -192,7 +192,7 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	if err := f.record(state, refused, &answer{level: levelReplicated}); err != nil {
 		return err
 	}
-	if err := f.chooseTubes(ctx, s.site, state, messages, slices.Concat(swabs, checked)); err != nil {
+	if err := f.chooseTubes(ctx, s.site, state, slices.Concat(swabs, checked)); err != nil {
 		return err
 	}
 	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
@@ -200,6 +200,7 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	}
 	state.unshared = nil
 	eachPair(messages, func(swab, result *sheet.Row) {
+		state.tubes[result.Number] = state.tubes[swab.Number]
 		if state.missingElsewhere[swab.Number] {
 			state.unshared = append(state.unshared, result.Number)
 		}
@@ -218,8 +219,8 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	return f.deliver(ctx, s.lab, state, results)
 }
 
-// chooseTubes learns, once for a parcel, under which code each swab and its results are sent.
-func (f *forwarder) chooseTubes(ctx context.Context, s *sender, state *progress, messages [][]sheet.Row, swabs []sheet.Row) error {
+// chooseTubes learns, once for a parcel, under which code each swab is sent.
+func (f *forwarder) chooseTubes(ctx context.Context, s *sender, state *progress, swabs []sheet.Row) error {
 	if state.tubes != nil {
 		return nil
 	}
@@ -231,7 +232,6 @@ func (f *forwarder) chooseTubes(ctx context.Context, s *sender, state *progress,
 		}
 		maps.Copy(tubes, chosen)
 	}
-	eachPair(messages, func(swab, result *sheet.Row) { tubes[result.Number] = tubes[swab.Number] })
 	state.tubes = tubes
 	return nil
 }
@@ -328,7 +328,7 @@ func swabCell(swab *sheet.Row, column string) string {
 func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
 	for part := range slices.Chunk(rows, batchRows) {
 		b := &batch{number: state.batchNumber(), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part, unshared: state.unshared}
-		a, sendErr := s.deliver(ctx, b.inTubes(state.tubes))
+		a, sendErr := state.deliverBatch(ctx, s, b)
 		if sendErr != nil {
 			return sendErr
 		}
@@ -343,6 +343,13 @@ func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, row
 		}
 	}
 	return nil
+}
+
+func (state *progress) deliverBatch(ctx context.Context, s *sender, b *batch) (*answer, *sendError) {
+	if s.path == registrationsPath {
+		return s.deliverSwabs(ctx, state.numbering, b, b, state.tubes)
+	}
+	return s.deliver(ctx, b.inTubes(state.tubes))
 }
 
 // record writes the rows that have a notice to the daily files, and only then marks the rows as answered.

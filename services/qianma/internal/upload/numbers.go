@@ -46,9 +46,42 @@ func (s *sender) deliver(ctx context.Context, b *batch) (*answer, *sendError) {
 		if sendErr != nil {
 			return nil, sendErr
 		}
-		b = b.inTubes(tubes)
+		return s.deliverSwabs(ctx, s.numbering, b, b, tubes)
 	}
 	return s.deliverRows(ctx, b)
+}
+
+// deliverSwabs sends swabs under their chosen codes. Another site may have taken a number since the choice, so it
+// asks again about the swabs that are rejected under their numbers. It sends those that move, and updates tubes.
+func (s *sender) deliverSwabs(ctx context.Context, n numbering, specimens, swabs *batch, tubes chosenTubes) (*answer, *sendError) {
+	first, sendErr := s.deliverRows(ctx, swabs.inTubes(tubes))
+	if sendErr != nil || first.Rejected == 0 || s.checks {
+		return first, sendErr
+	}
+	notices := noticesByRow(first.notices)
+	refused := specimens.only("", func(row sheet.Row) bool {
+		t := notices[row.Number]
+		return t != nil && t.Status == statusRejected && tubes[row.Number].code == tubeOf(row.JSON)
+	})
+	chosen, sendErr := s.chooseTubes(ctx, n, refused)
+	if sendErr != nil {
+		return nil, sendErr
+	}
+	maps.DeleteFunc(chosen, func(number int, tube chosenTube) bool { return tube == tubes[number] })
+	if len(chosen) == 0 {
+		return first, nil
+	}
+	hasMoved := func(number int) bool { return chosen[number].code != "" }
+	moved := swabs.only("m", func(row sheet.Row) bool { return hasMoved(row.Number) })
+	second, sendErr := s.deliverRows(ctx, moved.inTubes(chosen))
+	if sendErr != nil {
+		return nil, sendErr
+	}
+	maps.Copy(tubes, chosen)
+	first.dropNotices(func(_ *Notice, number int) bool { return hasMoved(number) })
+	first.Rejected -= len(moved.rows)
+	first.join(second)
+	return first, nil
 }
 
 // deliverResults registers the swab of each result, which is usually a duplicate by now, and then sends the results
@@ -72,7 +105,7 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	if sendErr != nil {
 		return nil, sendErr
 	}
-	registered, sendErr := s.swabs.deliverRows(ctx, swabs.inTubes(ofSwabs))
+	registered, sendErr := s.swabs.deliverSwabs(ctx, s.numbering, specimens, swabs, ofSwabs)
 	if sendErr != nil {
 		return nil, sendErr
 	}
@@ -100,6 +133,13 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	if s.numbering.Numbers == numbersUnknown {
 		a.listWaiting(results.rows, ofLoose)
 	}
+	if s.checks { // the upload would have stored the swabs first
+		a.dropNotices(func(t *Notice, number int) bool {
+			hasSwab := slices.ContainsFunc(swabs.rows, func(swab sheet.Row) bool { return swab.Number == number })
+			isRefused := refusals[number] != nil && refusals[number].Status == statusRejected
+			return missesSwab(t) && hasSwab && !isRefused
+		})
+	}
 	a.join(held)
 	return a, nil
 }
@@ -111,7 +151,7 @@ func (a *answer) listWaiting(results []sheet.Row, tubes chosenTubes) {
 	a.notices = nil
 	for _, result := range results {
 		t := byRow[result.Number]
-		hasOtherNotice := t != nil && t.Code != "tube_unregistered" && t.Code != positiveWithoutSwab
+		hasOtherNotice := t != nil && !missesSwab(t)
 		if tubes[result.Number].waits && !hasOtherNotice && !slices.Contains(a.counted, result.Number) {
 			t = noticeOfReject(locale.Reject(notAtSite(&result)))
 			t.Status = statusAccepted
@@ -127,6 +167,11 @@ const (
 	positiveWithoutSwab = "positive_without_swab"
 	positiveNotAtSite   = "positive_not_at_site"
 )
+
+// missesSwab reports whether a notice is the province's warning that a result's tube is empty.
+func missesSwab(t *Notice) bool {
+	return t.Code == "tube_unregistered" || t.Code == positiveWithoutSwab
+}
 
 const notAtSiteFix = "if another site or a booth took the swab, upload this row again with --confirm --answer tube:numbers=shared (a listener: --numbers shared); if your site took it, upload the swab"
 
@@ -194,7 +239,7 @@ func (s *sender) specimenOf(result *sheet.Row) (specimen, swab []byte) {
 	specimen = slices.Concat(swab[:len(swab)-1], []byte(`,"alone_at":`), times, []byte("}"))
 	// alone_at is sent only with a single swab that will be stored. A pool always holds other people, and a check
 	// cannot tell a new use of a tube from its last use.
-	if isSingle := bytes.Contains(swab, []byte(`"pool":"1"`)); isSingle && !s.checks {
+	if isSingleSwab(swab) && !s.checks {
 		swab = specimen
 	}
 	return specimen, swab

@@ -300,3 +300,81 @@ func TestAStoredResultWithItsSwabOpens(t *testing.T) {
 		t.Error(rows, err)
 	}
 }
+
+// Another site takes the number between the choice of the code and the registration.
+func TestASwabThatLosesItsNumberIsSentUnderTheSuffix(t *testing.T) {
+	for _, command := range []string{"files", "watch", "listen"} {
+		n := newNucleic(t, influenza)
+		n.chosen = `{"tubes":["T0001"]}`
+		n.judge = func(row string) string {
+			if !strings.Contains(row, `"tube":"T0001"`) {
+				return ""
+			}
+			n.chosen = `{"tubes":["T0001-MOVEDXXX"]}`
+			return "rejected tube_full"
+		}
+		said := ""
+		if command == "listen" {
+			l := listen(t, listenCommand{Flags: n.flags, Site: "S"})
+			l.send(message("T0001", "94500-6 阳性 F"))
+			l.drained()
+		} else {
+			said = uploadCombined(t, n, command, combinedHeader+combinedRow("T0001", resident, "阳性"))
+		}
+		if rows := n.stored("T0001-MOVEDXXX"); len(rows) != 2 || strings.Contains(said, "tube_full") || strings.Contains(said, "rejected 1") {
+			t.Errorf("%s: stored %s\n%s", command, rows, said)
+		}
+	}
+}
+
+func TestACheckDoesNotMissTheSwabInAResultsRow(t *testing.T) {
+	s := newSite(t)
+	s.keepsNumbers = true
+	s.judge = func(row string) string {
+		return map[bool]string{true: "accepted positive_without_swab"}[strings.Contains(row, `"positive"`)]
+	}
+	path := write(t, "day.csv", combinedHeader+combinedRow("T0001", resident, "阳性"))
+	r, err := Check(t.Context(), combinedConfig(t.TempDir(), s), source(path))
+	if err != nil || r.Accepted != 1 || len(r.Groups) > 0 {
+		t.Error(r, err)
+	}
+}
+
+// The only carrier that answers replicates nothing until it has the positive.
+func TestResultsDoNotWaitForTheReplicationOfTheirSwabs(t *testing.T) {
+	n := newNucleic(t, influenza)
+	n.keepsNumbers, n.level = true, levelCommitted
+	n.judge = func(row string) string {
+		if strings.Contains(row, `"positive"`) {
+			n.level = levelReplicated
+		}
+		return ""
+	}
+	said := uploadCombined(t, n, "files", combinedHeader+combinedRow("T0001", resident, "阳性"))
+	if strings.Count(said, "accepted 1 + duplicate 0 + conflict 0 + rejected 0 = 1 of 1 rows read; 1 at both carriers") != 2 {
+		t.Error(said)
+	}
+}
+
+func TestTheAdviceForASingleSwabSaysHowToCorrectItsPerson(t *testing.T) {
+	for code, wrong := range map[string]string{"tube_full": "how\n", "registration_voided": "upload the file of rejected rows with --set revision=2"} {
+		n := newNucleic(t, influenza)
+		n.keepsNumbers = true
+		n.judge = func(string) string { return "rejected " + code }
+		said := uploadCombined(t, n, "files", combinedHeader+combinedRow("T0001", resident, "阳性"))
+		if !strings.Contains(said, "reassign") || !strings.Contains(said, "right number") || strings.Contains(said, wrong) {
+			t.Errorf("%s:\n%s", code, said)
+		}
+	}
+}
+
+func TestTheAdviceForARegistersDoubtfulNumberIsAboutTheRegister(t *testing.T) {
+	s := newSite(t)
+	s.judge = func(string) string { return "accepted doubtful" }
+	sender := newSender(new(config(t.TempDir(), s)), sheet.Residents.Path)
+	defer sender.close()
+	a, err := sender.deliver(t.Context(), &batch{key: "k", rows: []sheet.Row{{Number: 1, JSON: []byte(`{}`)}}})
+	if err != nil || !strings.Contains(a.notices[0].Fix, "register") {
+		t.Error(a, err)
+	}
+}

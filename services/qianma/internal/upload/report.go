@@ -22,7 +22,8 @@ type Report struct {
 
 	Unjudged string // how many rows of a check no carrier validated, and why; "" if all were validated
 
-	results bool // the file holds test results
+	results bool   // the file holds test results
+	home    string // the upload's directory in the spool
 }
 
 // Group is a set of rows with the same notice.

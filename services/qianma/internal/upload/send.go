@@ -65,6 +65,11 @@ func (b *batch) part(suffix string, rows []sheet.Row) *batch {
 	return &batch{number: b.number, key: b.key + suffix, rows: rows, unshared: b.unshared}
 }
 
+// only is part for the rows that keep selects.
+func (b *batch) only(suffix string, keep func(sheet.Row) bool) *batch {
+	return b.part(suffix, slices.DeleteFunc(slices.Clone(b.rows), func(row sheet.Row) bool { return !keep(row) }))
+}
+
 // answer is the server's result for a batch.
 type answer struct {
 	counts
@@ -100,6 +105,15 @@ func (a *answer) addNotice(t Notice, row int) {
 		a.notices = append(a.notices, t)
 	}
 	a.notices[i].Rows = append(a.notices[i].Rows, row)
+}
+
+// dropNotices removes the notices of the rows that drop selects.
+func (a *answer) dropNotices(drop func(t *Notice, row int) bool) {
+	for i := range a.notices {
+		t := &a.notices[i]
+		t.Rows = slices.DeleteFunc(t.Rows, func(row int) bool { return drop(t, row) })
+	}
+	a.notices = slices.DeleteFunc(a.notices, func(t Notice) bool { return len(t.Rows) == 0 })
 }
 
 // forbidsHeld reports whether the answer rejects a row because of the access token, although an earlier run
@@ -258,7 +272,7 @@ func (s *sender) send(ctx context.Context, b *batch) (*answer, *sendError) {
 	if err != nil {
 		return nil, sendErrorOf(err)
 	}
-	a, err := read(res, b)
+	a, err := s.read(res, b)
 	if err != nil {
 		return nil, sendErrorOf(err)
 	}

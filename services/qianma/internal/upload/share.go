@@ -83,7 +83,7 @@ func (s *sender) sendToOther(ctx context.Context, path string, b *batch, first *
 	if err != nil {
 		return nil
 	}
-	second, err := read(res, b)
+	second, err := s.read(res, b)
 	if err != nil {
 		return nil
 	}

@@ -185,7 +185,7 @@ func drain(ctx context.Context, cfg Config, e *entry) (r *Report, err error) {
 	if err := e.meta.openTexts(e.blocks.ring); err != nil {
 		return nil, fmt.Errorf("%s: %w", e.meta.Source, err)
 	}
-	r = &Report{File: e.meta.Source, Notes: e.meta.Notes, Unread: e.meta.Unread, results: e.meta.Kind == "results"}
+	r = &Report{File: e.meta.Source, Notes: e.meta.Notes, Unread: e.meta.Unread, results: e.meta.Kind == "results", home: e.dir}
 	runErr := newRun(cfg, e).run(ctx)
 	r.Totals = e.totals()
 	if r.Decided() == r.Rows { // report rejected rows even if replication is incomplete

@@ -361,6 +361,7 @@ func (w *watcher) sendContents(ctx context.Context, work *work, f *waiting, prof
 		cfg.Reading = reading.WithProfile(work.source, kind, cfg.Reading, profiles)
 		if kind.Name == swabKind.Name {
 			swabReading = new(cfg.Reading)
+			cfg.hurry() // results may follow, and the watcher tries the file again
 		} else if cfg.swabReading = swabReading; swabReading == nil {
 			cfg.swabReading = swabProfileOf(work.source, &cfg, profiles)
 		}
