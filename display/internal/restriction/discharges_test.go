@@ -268,3 +268,19 @@ func TestOneDecisionRecordsARecovery(t *testing.T) {
 	g.Approves(id, "still_restricted")
 	g.Colours("red", p)
 }
+
+// Goal: a positive that nobody saw at the discharge counts, although it was sampled before, and one more decision ends it.
+func TestALatePositiveTakesOneMoreDecision(t *testing.T) {
+	g := NewEnforced(t)
+	p, _ := g.Resident()
+	recovery := fmt.Sprintf(`{"person":%q,"evidence":"form 9"}`, p)
+	first, late, last := Tested(pb.OutcomePositive, 1, 7*WholeDay), Tested(pb.OutcomePositive, 1, 5*WholeDay), Tested(pb.OutcomePositive, 1, 3*WholeDay)
+	first.Tube, late.Tube, last.Tube = "FIRST", "LATE", "LAST"
+	for _, known := range [][]pb.Tube{{last, first}, {last, late, first}} {
+		g.Stores.Know(p, pb.Person{Tubes: known})
+		g.Later(time.Minute)
+		g.Colours("red", p)
+		g.Approves(g.Propose("/v1/discharges", recovery), NoRemark)
+		g.Colours("green", p)
+	}
+}
