@@ -673,7 +673,10 @@ components:
         rebind:
           type: object
           additionalProperties: false
-          description: The person that the swab belongs to. Omitted fields keep their values.
+          description: >-
+            The person that the swab belongs to. An omitted `pool` or `sampled_at` keeps its value. The swab's name and
+            telephone do not move to another person: send `name` and `phone`, or the new task has only the details that
+            the province already knows of that person.
           properties:
             person: {$ref: "common.yaml#/components/schemas/Person"}
             document: {$ref: "common.yaml#/components/schemas/Document"}

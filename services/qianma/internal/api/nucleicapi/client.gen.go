@@ -160,7 +160,7 @@ type Correcting struct {
 	Person Person `json:"person,omitzero"`
 	Reason string `json:"reason"`
 
-	// Rebind The person that the swab belongs to. Omitted fields keep their values.
+	// Rebind The person that the swab belongs to. An omitted `pool` or `sampled_at` keeps its value. The swab's name and telephone do not move to another person: send `name` and `phone`, or the new task has only the details that the province already knows of that person.
 	Rebind struct {
 		Document Document `json:"document,omitzero"`
 
