@@ -53,7 +53,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 // IsRegisterStatus reports whether a register's header names a status or asks yes or no, as opposed to a remark.
 func IsRegisterStatus(header string) bool {
 	bare := bareHeader(header)
-	return strings.HasSuffix(bare, "状态") || strings.HasSuffix(bare, "status") || asks.MatchString(celltext.Spaced(header))
+	return namesState(bare) || strings.HasSuffix(bare, "status") || asks.MatchString(celltext.Spaced(header))
 }
 
 // mayHoldResults reports whether the rules of results read a column, or compare it with the outcome.
