@@ -90,9 +90,8 @@ type File struct {
 
 	options            Options
 	contacts           contactColumns
-	unansweredStatuses map[string]bool // the cache of isUnansweredStatus
-	objectHeaders      []string        // in JSON, the fields among which contacts were found
-	objectsHadContacts bool            // in JSON, some row had a name or a telephone
+	objectHeaders      []string // in JSON, the fields among which contacts were found
+	objectsHadContacts bool     // in JSON, some row had a name or a telephone
 }
 
 // Open finds out what the file at path is. It keeps no file open.
@@ -229,8 +228,7 @@ func (f *File) Each(fn func(record.Row) error) error {
 	err := f.rows.Each(limitRows(f.limits.Rows, func(row record.Row) error {
 		f.keepApart(&row)
 		f.judge.Rules.Review(&row)
-		f.doubtMuted(&row)
-		if f.holdUnansweredStatus(&row); row.Reject == nil && changes {
+		if f.doubtMuted(&row); row.Reject == nil && changes {
 			f.taken.add(&row)
 		}
 		if f.meaning.IsList() && !slices.Equal(unread, f.judge.Unread) {

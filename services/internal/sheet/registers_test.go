@@ -66,35 +66,6 @@ func TestTheClerkSaysWhatEachStatusMeans(t *testing.T) {
 	}
 }
 
-func TestARegisterHoldsItsRowsUntilItsStatusIsAnswered(t *testing.T) {
-	withRole := func(header, role string) sheet.Options {
-		return sheet.Options{Profile: &profile.Profile{Version: 1, Kind: "residents", Columns: map[string]profile.Column{
-			"姓名": {Role: "name"}, "身份证号": {Role: "document.number"}, header: {Role: role},
-		}}}
-	}
-	for name, c := range map[string]struct {
-		header, cell string
-		opt          sheet.Options
-		isHeld       bool
-	}{
-		"a status":            {"户籍状态", "死亡", sheet.Options{}, true},
-		"any other value":     {"状态", "在册", sheet.Options{}, true},
-		"a status in English": {"Status", "deceased", sheet.Options{}, true},
-		"a yes or no":         {"是否死亡", "是", sheet.Options{}, true},
-		"an empty status":     {"户籍状态", "", sheet.Options{}, false},
-		"a remark":            {"备注", "外出务工", sheet.Options{}, false},
-		"an ignored status":   {"户籍状态", "正常", sheet.Options{Columns: map[string]string{"户籍状态": ""}}, false},
-		"confirmed as auto":   {"是否党员", "否", withRole("是否党员", profile.Auto), false},
-		"confirmed as unread": {"户籍状态", "正常", withRole("户籍状态", profile.Descriptive), false},
-		"new to the profile":  {"户籍状态", "死亡", withRole("性别", profile.Descriptive), true},
-	} {
-		rows := readAll(sheet.Residents, "姓名,身份证号,"+c.header+"\n甲,"+member+","+c.cell+"\n", c.opt)
-		if len(rows) != 1 || (rows[0] == "unconfirmed_value") != c.isHeld || strings.Contains(rows[0], member) == c.isHeld {
-			t.Errorf("%s: %s", name, rows)
-		}
-	}
-}
-
 func TestTheConfirmationAsksForTelephoneAndTownship(t *testing.T) {
 	const register = "姓名,身份证号,移动电话,乡镇名称\n甲," + member + ",19900000001 19900000002,青岩镇\n"
 	survey, _ := confirmAndRead(t, sheet.Residents, register, sheet.Options{}, nil)

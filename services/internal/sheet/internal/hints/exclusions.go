@@ -522,11 +522,8 @@ func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 
 // isOtherState reports whether a header is the state of something else than its row: of the test, in a table of swabs.
 func isOtherState(header string) bool {
-	return namesState(header) && !ownState.MatchString(header)
+	return strings.HasSuffix(header, "状态") && !ownState.MatchString(header)
 }
-
-// namesState reports whether a header is a state, of the row or of anything else.
-func namesState(header string) bool { return strings.HasSuffix(header, "状态") }
 
 // isClericalState reports whether a header is the state of a bill, a printout or a transfer of data.
 func isClericalState(header string) bool {

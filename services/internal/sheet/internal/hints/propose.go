@@ -2,7 +2,6 @@ package hints
 
 import (
 	"slices"
-	"strings"
 
 	"qianma/services/internal/lazyregexp"
 	"qianma/services/internal/sheet/internal/celltext"
@@ -24,7 +23,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	switch {
 	case ExclusionsOf(m) == nil:
 		return profile.Descriptive
-	case m.Kind.Name == schema.Residents.Name && (IsRegisterStatus(header) || AboutRow.MatchString(h)): // it may say who has died or left
+	case m.Kind.Name == schema.Residents.Name && (isOtherState(bareHeader(header)) || matchesAny(h, AboutRow, asks)): // it may say who has died or left
 		return profile.Watched
 	case isTest, m.IsList(), mapping.LabelOf(header).Zone, m.Kind.Name == schema.Vehicles.Name:
 		return profile.Auto
@@ -48,12 +47,6 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 		return profile.Auto
 	}
 	return profile.Descriptive
-}
-
-// IsRegisterStatus reports whether a register's header names a status or asks yes or no, as opposed to a remark.
-func IsRegisterStatus(header string) bool {
-	bare := bareHeader(header)
-	return namesState(bare) || strings.HasSuffix(bare, "status") || asks.MatchString(celltext.Spaced(header))
 }
 
 // mayHoldResults reports whether the rules of results read a column, or compare it with the outcome.

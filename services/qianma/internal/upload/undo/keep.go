@@ -127,9 +127,6 @@ func (c *Command) addKeptRows(f *sheet.File, hasher *identity.Hasher, kept map[s
 		if row.Reject != nil && row.Reject.Code == "tests_unknown" {
 			return problem.New(problem.Unavailable, "without the published tests the findings of --keep cannot be recognized; nothing was retracted", "run the command again when nucleic answers")
 		}
-		if row.Reject != nil && row.Reject.Code == "unconfirmed_value" && c.Kind == residentsKind {
-			return errStatusUnconfirmed(row.Reject.Subject)
-		}
 		if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
 			unread++
 			return nil

@@ -125,12 +125,6 @@ func (c *Command) undoResidents(ctx context.Context, out *term.Output, from, to 
 	return printLeft(out, undone, restored)
 }
 
-// errStatusUnconfirmed refuses a file of --keep with a status that nobody has answered.
-func errStatusUnconfirmed(header string) error {
-	return problem.New(problem.Invalid, fmt.Sprintf("a file of --keep has a value under %q whose meaning is not confirmed here; nothing was retracted", header),
-		fmt.Sprintf("name the folder of the clerk's profiles with --profiles; or, without a profile, add --ignore %q, which leaves everybody in the file as they are now", header))
-}
-
 // newEdition returns an empty edition that knows the files of --keep.
 func (c *Command) newEdition(from, to time.Time) (*edition, error) {
 	keepKeys, unread, err := c.readKept(nil)
@@ -149,7 +143,7 @@ func (c *Command) findEdition(ctx context.Context, out *term.Output, from, to ti
 		return nil, err
 	}
 	if e.keepUnconfirmed {
-		out.Println("--keep is read without a profile, or with --ignore or --column, so nobody who was removed comes back")
+		out.Println("--keep is read without a profile, or with --ignore or --column, so nobody who was removed comes back; --profiles names the clerk's profiles")
 	}
 	w, err := world.Open(c.Data)
 	if err != nil {

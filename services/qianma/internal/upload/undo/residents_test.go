@@ -4,13 +4,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"qianma/cluster/fact"
 	"qianma/cluster/identity"
-	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/services/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/reading"
@@ -82,9 +80,9 @@ func TestAnUnconfirmedFileBringsNobodyBack(t *testing.T) {
 	for name, c := range map[string]struct {
 		header, cell string
 		reading      reading.Flags
-		want         string // the action that is sent, or a part of the refusal's fix
+		want         string // the action that is sent
 	}{
-		"without the profile":        {"户籍状态", "死亡", reading.Flags{}, "--profiles"},
+		"without the profile":        {"户籍状态", "死亡", reading.Flags{}, ""},
 		"with the status ignored":    {"户籍状态", "死亡", reading.Flags{Ignore: []string{"户籍状态"}}, ""},
 		"with an unrecognised state": {"类别", "死亡", reading.Flags{}, ""},
 		"with the profile overruled": {"户籍状态", "死亡", reading.Flags{Columns: confirmed, Ignore: []string{"户籍状态"}}, ""},
@@ -99,10 +97,7 @@ func TestAnUnconfirmedFileBringsNobodyBack(t *testing.T) {
 			}
 			e, err := command.newEdition(noon, noon.Add(time.Hour))
 			if err != nil {
-				if c.want == "" || !strings.Contains(problem.From(err).Fix, c.want) {
-					t.Error(err)
-				}
-				return
+				t.Fatal(err)
 			}
 			if err := errors.Join(e.fold(fact.Origin{}, noon, entry), e.fold(fact.Origin{}, noon, removal)); err != nil {
 				t.Fatal(err)
