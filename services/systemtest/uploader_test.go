@@ -41,9 +41,17 @@ func exampleUploads(t *testing.T, w *world) {
 	}
 	code, _ := w.grant("vendor-js", "--role", "lab", "--unit", "lab-js")
 	example("enrol", code, "")
-	rows := w.tempFile("rows.json", fmt.Sprintf(`[{"tube": "JS-0001", "lab": "lab-js", "outcome": "negative", "tested_at": %[1]q, "reported_at": %[1]q}]`, time.Now().Format(time.RFC3339)))
+	results := func(from, to int) string {
+		var rows []string
+		for n := from; n <= to; n++ {
+			rows = append(rows, fmt.Sprintf(`{"tube": "JS-%04d", "lab": "lab-js", "outcome": "negative", "tested_at": %[2]q, "reported_at": %[2]q}`, n, time.Now().Format(time.RFC3339)))
+		}
+		return w.tempFile("rows.json", "["+strings.Join(rows, ",")+"]")
+	}
+	rows := results(1, 1)
 	example("results", rows, "1 accepted, 0 duplicate, 0 rejected: replicated")
 	example("results", rows, "0 accepted, 1 duplicate")
+	example("results", results(2, 17), "16 accepted, 0 duplicate, 0 rejected: replicated") // has a receipt for each shard
 }
 
 // clerkUploadsADay has a hospital's clerk, who reads only Chinese, go from two codes to a watched folder.

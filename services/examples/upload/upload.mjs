@@ -65,6 +65,11 @@ async function renew() {
   return bodyOf(await post("/v1/access/passes", proof)).pass;
 }
 
+/** Returns the lowest level of a batch, which has a receipt for each shard that took some of its rows. */
+function levelOf({ receipt, receipts = [receipt] }) {
+  return ["none", "committed", "replicated"].find((level) => receipts.some((r) => (r?.level ?? "none") === level));
+}
+
 let token;
 
 /** Returns when both carriers hold every row of the batch that was not rejected. */
@@ -76,7 +81,7 @@ async function sendBatch(kind, rows) {
     const answer = await post(`/v1/${kind}/batch?ack=replicated&wait=5s`, () => ({ rows }), headers);
     if (answer.status === 401) {
       token = undefined;
-    } else if (bodyOf(answer).rejected === rows.length || answer.body.receipt.level === "replicated") {
+    } else if (bodyOf(answer).rejected === rows.length || levelOf(answer.body) === "replicated") {
       return answer.body;
     }
     await sleep(1000);
@@ -86,7 +91,7 @@ async function sendBatch(kind, rows) {
 async function upload(kind, rows) {
   for (let first = 0; first < rows.length; first += ROWS_AT_ONCE) {
     const answer = await sendBatch(kind, rows.slice(first, first + ROWS_AT_ONCE));
-    console.log(`${answer.accepted} accepted, ${answer.duplicate} duplicate, ${answer.rejected} rejected: ${answer.receipt.level}`);
+    console.log(`${answer.accepted} accepted, ${answer.duplicate} duplicate, ${answer.rejected} rejected: ${levelOf(answer)}`);
     for (const { row, status, code } of answer.rows) console.log(`row ${first + row}: ${status} ${code ?? ""}`);
   }
 }
