@@ -15,8 +15,8 @@
 //     `key_reused`, unless the first request became a proposal (package approvals).
 //   - A key is scoped to the name, office and unit in the access token. Without a token, a key is shared
 //     with its first caller. A version 7 UUID is assumed to be unique, and is not scoped.
-//     If a different request repeats such a key at a process of nucleic that has not yet applied the first
-//     request, it gets `key_reused`, but its rows may be stored.
+//     At a peak, a different request that repeats such a key at once, at another process of nucleic, gets
+//     `key_reused` although its rows may be stored.
 //   - Any key other than a version 7 UUID costs an extra commit. Time-ordered keys cost the stores half as
 //     much as random keys.
 //   - Only the carrier that took the request keeps the key. If that carrier loses its disks, a retry gets a

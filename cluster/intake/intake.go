@@ -43,9 +43,9 @@ type Intake struct {
 	// Replays has every shard keep its receipt under a request's key, as the key's own shard does.
 	// Without it the others judge a repeat again, and may take a row that they had rejected.
 	Replays bool
-	// NoteKey remembers a key, and reports whether it is new to this process. It may take a new key for a
-	// known key. Nil: no key counts as new.
-	NoteKey func(key [16]byte) (isNew bool)
+	// NoteKey remembers a unique key, and reports whether its request's rows may go beside its claim. They may
+	// not if this process has seen the key before. Nil: rows always wait for their claim.
+	NoteKey func(key [16]byte) (beside bool)
 }
 
 // One commits a single row and waits for the level that was asked for.

@@ -69,7 +69,7 @@ func (in *Intake) keyed(ctx context.Context, o web.Options, p part) (machine.Rec
 // claimAndCommit claims a request's key in the key's own shard, and commits the parts side by side.
 //
 // The claim refuses a key that another request has used, so the parts normally wait for it. That takes a second
-// round. A unique key that is new to this process has nothing to refuse, and its claim shares the parts' round.
+// round at a peak. A unique key that is new to this process has nothing to refuse, so its claim may share the parts' round.
 func (in *Intake) claimAndCommit(ctx context.Context, o web.Options, parts []part) ([]machine.Receipt, error) {
 	var (
 		wg       sync.WaitGroup

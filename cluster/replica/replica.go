@@ -29,6 +29,9 @@ type Replica struct {
 	closed    bool    // guarded by laying
 	closeOnce sync.Once
 	closeErr  error
+
+	notingKeys sync.Mutex
+	notedKeys  claimRate
 }
 
 var _ machine.Proposer = (*Replica)(nil)
@@ -234,13 +237,6 @@ func (r *Replica) Claim(ctx context.Context, key, body [16]byte) error {
 	}
 	_, err := r.Propose(ctx, machine.ShardOfRequest(key, r.cfg.Shards), machine.Proposal{Key: key, Body: body})
 	return err
-}
-
-// NoteKey remembers an idempotency key that is about to be claimed, and reports whether this process has
-// neither applied nor noted it before. If in doubt, as without a copy of the key's shard, it reports false.
-func (r *Replica) NoteKey(key [16]byte) (isNew bool) {
-	g := r.slots[machine.ShardOfRequest(key, r.cfg.Shards)].local()
-	return g != nil && g.fsm.NoteKey(key)
 }
 
 // Await implements machine.Proposer.

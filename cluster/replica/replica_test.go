@@ -203,17 +203,26 @@ func TestIdempotencyKeys(t *testing.T) {
 	w.equal()
 }
 
-// Goal: a key is new to a process once, and never after the process has applied it.
+// Goal: rows go beside a claim only among frequent claims, and never with a key that the process has noted or applied.
 func TestNoteKey(t *testing.T) {
 	w := three(t, nil)
 	leader, claimed := w.leader(), newKey()
 	if err := leader.Claim(ctxFor(t), claimed, [16]byte{1}); err != nil {
 		t.Fatal(err)
 	}
+	if leader.NoteKey(newKey()) {
+		t.Error("rows go beside a rare claim")
+	}
 	var noted [16]byte
-	until(t, "the Bloom filter is filled", func() bool { noted = newKey(); return leader.NoteKey(noted) })
+	until(t, "rows go beside frequent claims", func() bool {
+		for range 100 {
+			leader.NoteKey(newKey())
+		}
+		noted = newKey()
+		return leader.NoteKey(noted)
+	})
 	if leader.NoteKey(noted) || leader.NoteKey(claimed) {
-		t.Error("a key that was noted or claimed is new")
+		t.Error("rows go beside the claim of a known key")
 	}
 }
 

@@ -65,7 +65,7 @@ type Config struct {
 	// Seller sells seats. Nil: no appointments are taken.
 	Seller *sales.Seller
 	// NoteKey is that of intake.Intake. It may be nil.
-	NoteKey func(key [16]byte) (isNew bool)
+	NoteKey func(key [16]byte) (beside bool)
 	// IsGuardian reports whether a caller has the consent of a person whom their pass does not name. Nil: nobody has.
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 	// Log takes failures that no answer shows. It may be nil.
