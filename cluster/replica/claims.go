@@ -1,10 +1,6 @@
 package replica
 
-import (
-	"time"
-
-	"qianma/cluster/machine"
-)
+import "time"
 
 // A claim is a call without commands: it only reserves an idempotency key. A batch of the uploader, whose key is
 // no UUID, sends its commands after two claims, and would wait for three rounds. So claims skip their round while
@@ -22,15 +18,4 @@ func (r *claimRate) add(now time.Time) (rare bool) {
 	level := min(max(r.emptyAt.Sub(now), 0)+claimSpacing, 2*claimBurst)
 	r.emptyAt = now.Add(level)
 	return level <= claimBurst
-}
-
-// NoteKey remembers an idempotency key that is about to be claimed, and reports whether the request's commands should
-// go beside the claim. They should if claims are too frequent to be hurried, and this process has neither applied
-// nor noted the key before. If in doubt, as without a copy of the key's shard, it reports false.
-func (r *Replica) NoteKey(key [16]byte) (beside bool) {
-	r.notingKeys.Lock()
-	rare := r.notedKeys.add(time.Now())
-	r.notingKeys.Unlock()
-	g := r.slots[machine.ShardOfRequest(key, r.cfg.Shards)].local()
-	return g != nil && g.fsm.NoteKey(key) && !rare
 }

@@ -239,6 +239,17 @@ func (r *Replica) Claim(ctx context.Context, key, body [16]byte) error {
 	return err
 }
 
+// NoteKey remembers an idempotency key that is about to be claimed, and reports whether the request's commands should
+// go beside the claim. They should if claims are too frequent to be hurried, and this process has neither applied
+// nor noted the key before. If in doubt, as without a copy of the key's shard, it reports false.
+func (r *Replica) NoteKey(key [16]byte) (beside bool) {
+	r.notingKeys.Lock()
+	rare := r.notedKeys.add(time.Now())
+	r.notingKeys.Unlock()
+	g := r.slots[machine.ShardOfRequest(key, r.cfg.Shards)].local()
+	return g != nil && g.fsm.NoteKey(key) && !rare
+}
+
 // Await implements machine.Proposer.
 func (r *Replica) Await(ctx context.Context, rc machine.Receipt, level machine.Level) machine.Level {
 	o, err := fact.ParseOrigin(rc.Origin)
