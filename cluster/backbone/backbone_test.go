@@ -33,25 +33,20 @@ import (
 
 // Nothing of ours outlives Close. The embedded servers leave a few goroutines:
 // idle connections between etcd members and a NATS stream that waits for an
-// answer of the source end by themselves within a minute; the file of a NATS
-// stream that was being made while its server shut down is never closed, and
-// keeps the clock that files share.
+// answer of the source end by themselves within a minute.
 //
 // The tests wait for servers far more than they compute, so all of them run at
 // once, however few the cores.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	_ = flag.Set("test.parallel", "8")
-	leaktest.Main(m,
+	leaktest.Main(m, append(leaktest.UnclosedStream(),
 		goleak.IgnoreAnyFunction("net/http.(*persistConn).readLoop"),
 		goleak.IgnoreAnyFunction("net/http.(*persistConn).writeLoop"),
 		goleak.IgnoreAnyFunction("net/http.(*conn).serve"),
 		goleak.IgnoreAnyFunction("net/http.(*connReader).backgroundRead"),
 		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*stream).trySetupSourceConsumer.func3"),
-		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*fileStore).flushStreamStateLoop"),
-		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*msgBlock).flushLoop"),
-		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server/ats.Register.func1"),
-	)
+	)...)
 }
 
 // province is the backbones of two carriers on this machine, joined by a line

@@ -14,7 +14,8 @@ import (
 	"qianma/cluster/topology/topologytest"
 )
 
-func TestMain(m *testing.M) { leaktest.Main(m) }
+// A client creates a missing stream at any moment, also while a test stops the server.
+func TestMain(m *testing.M) { leaktest.Main(m, leaktest.UnclosedStream()...) }
 
 // host is a NATS server in this process that can be stopped, started again on
 // the same port, and made to lose its store.

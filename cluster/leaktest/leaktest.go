@@ -18,6 +18,17 @@ import (
 // is left.
 const patience = 30 * time.Second
 
+// UnclosedStream ignores the goroutines of a NATS stream that was being created while its embedded server
+// shut down. nats-server never closes the file of such a stream, which also keeps the clock that files share.
+func UnclosedStream() []goleak.Option {
+	const server = "github.com/nats-io/nats-server/v2/server"
+	return []goleak.Option{
+		goleak.IgnoreAnyFunction(server + ".(*fileStore).flushStreamStateLoop"),
+		goleak.IgnoreAnyFunction(server + ".(*msgBlock).flushLoop"),
+		goleak.IgnoreAnyFunction(server + "/ats.Register.func1"),
+	}
+}
+
 // Main is a TestMain: it runs the tests and fails when they leave goroutines.
 func Main(m *testing.M, ignore ...goleak.Option) {
 	code := m.Run()
