@@ -42,6 +42,7 @@ func (r *stepRun) agedOpenings(ctx context.Context) error {
 
 // measureOpeningCost subtracts nothing. It counts the code servers, and the middle stores that these ask. The figure
 // therefore includes what those stores spend on the booths' tests, which is why it names both rates.
+// The run uses all phones: in a single wave, one compaction after the start would decide the figure.
 func (m *agedMorning) measureOpeningCost(ctx context.Context) error {
 	stores, err := m.middleStores(ctx)
 	if err != nil {
@@ -49,7 +50,7 @@ func (m *agedMorning) measureOpeningCost(ctx context.Context) error {
 	}
 	var l load
 	before, errBefore := m.peopleRead(ctx, stores)
-	used, err := m.meter(func() (err error) { l, err = m.wave(ctx); return err })
+	used, err := m.meter(func() (err error) { l, err = m.openEachOnce(ctx, m.waveRate(), agedWaves*m.length); return err })
 	after, errAfter := m.peopleRead(ctx, stores)
 	if err := errors.Join(errBefore, err, errAfter); err != nil {
 		return err
@@ -83,7 +84,6 @@ func (m *agedMorning) peopleRead(ctx context.Context, stores []process) (people 
 	return people, nil
 }
 
-// openAfterRestart opens codes for at most so long, and less if the phones would otherwise be used twice.
 func (m *agedMorning) openAfterRestart(ctx context.Context, rate float64, length time.Duration) (load, error) {
 	if _, err := m.command(ctx, "restart", "--subsystem", catalog.CodeServer); err != nil {
 		return load{}, err
@@ -91,6 +91,11 @@ func (m *agedMorning) openAfterRestart(ctx context.Context, rate float64, length
 	if err := m.ready(ctx); err != nil {
 		return load{}, err
 	}
+	return m.openEachOnce(ctx, rate, length)
+}
+
+// openEachOnce opens codes for at most so long, and less if the phones would otherwise be used twice.
+func (m *agedMorning) openEachOnce(ctx context.Context, rate float64, length time.Duration) (load, error) {
 	length = min(length, time.Duration(float64(m.agedPhones())/rate*float64(time.Second)))
 	return m.evenIfLate(m.load(ctx, "phone", "--people", m.agedPhones(), "--rate", rate, "--duration", length, "--patience", m.probe))
 }
