@@ -21,11 +21,18 @@ import (
 // mockGateway stands for a province's SMS gateway.
 type mockGateway struct {
 	failing atomic.Bool
+	uneven  atomic.Bool // one reply in slowReplyEvery takes slowReply
+	replies atomic.Int64
 	changed chan struct{} // signalled after a message is accepted
 	mu      sync.Mutex
 	ids     map[string]bool
 	people  map[string]bool
 }
+
+const (
+	slowReplyEvery = 100
+	slowReply      = 5 * time.Second
+)
 
 // connectGateway turns the webhook on until the test ends.
 func (w *world) connectGateway() *mockGateway {
@@ -45,6 +52,9 @@ func (g *mockGateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
+	if g.uneven.Load() && g.replies.Add(1)%slowReplyEvery == 0 {
+		time.Sleep(slowReply)
+	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.ids[r.Header.Get("webhook-id")], g.people[message.Data.Person] = true, true
@@ -61,7 +71,8 @@ func (g *mockGateway) accepted() (people, ids int) {
 }
 
 // BenchmarkWebhook approves a list while the gateway fails, and kills a carrier once delivery has begun.
-// Everybody must get one message. QIANMA_PEOPLE and QIANMA_OUTAGE change the size and the length of the failure.
+// Some replies are slow. Everybody must get one message.
+// QIANMA_PEOPLE and QIANMA_OUTAGE change the size and the length of the failure.
 func BenchmarkWebhook(b *testing.B) {
 	people, badPeople := strconv.Atoi(cmp.Or(os.Getenv("QIANMA_PEOPLE"), "100000"))
 	outage, badOutage := time.ParseDuration(cmp.Or(os.Getenv("QIANMA_OUTAGE"), "10m"))
@@ -71,6 +82,7 @@ func BenchmarkWebhook(b *testing.B) {
 	w := start(b, "--access", "enforce")
 	gateway := w.connectGateway()
 	gateway.failing.Store(true)
+	gateway.uneven.Store(true)
 	w.approveListWithPhones(people)
 	time.AfterFunc(outage, func() { gateway.failing.Store(false) })
 	recovered := time.Now().Add(outage)
