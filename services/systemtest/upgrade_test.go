@@ -37,6 +37,38 @@ func TestUpgradeFromRelease03(t *testing.T) { upgradeFrom(t, release03) }
 func TestUpgradeFromRelease04(t *testing.T) { upgradeFrom(t, release04) }
 func TestUpgradeFromRelease05(t *testing.T) { upgradeFrom(t, release05) }
 
+// A deployment of release 0.5 has twelve shards, and keeps them. Its backup restores into this build.
+func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
+	older := olderBuild(t, release05)
+	f := newFleet(t, older, "--shards", "nucleic=12")
+	f.under(func() { f.arrive(release05.name) })
+	backedUp := slices.Clone(f.people)
+	f.mustWith(older, "backup", f.backups())
+	f.under(func() {
+		f.roll(bin, 1, 2, 3)
+		f.must("upgrade", "--finish")
+		f.arrive("this build, finished")
+	})
+	f.must("down", "--wait", patience.String())
+	f.must("up", "--detach", "--wait", patience.String())
+	f.arrive("this build, started anew")
+	if shards, _ := filepath.Glob(filepath.Join(f.data, "unicom", "unicom-nucleic-1", "replica", "shard-*")); len(shards) != 12 {
+		t.Errorf("a replica of nucleic has %d shards after the upgrade", len(shards))
+	}
+	f.equal()
+	f.halted()
+	f.must("down", "--wait", patience.String())
+
+	restored := &fleet{world: newWorld(t), people: backedUp}
+	restore := []string{"restore", f.backups(), "--key", filepath.Join(f.data, "ca", "backup.key"), "--wait", patience.String()}
+	restored.must(restore...)
+	restored.must("up", "--detach", "--wait", patience.String())
+	restored.must(restore...)
+	restored.arrive("the restore")
+	restored.equal()
+	restored.halted()
+}
+
 // upgradeFrom takes a province that a release made to this build while
 // tests are uploaded and codes are shown: process by process, back again, over for
 // good, and then `qianma upgrade --finish`.
@@ -121,7 +153,7 @@ type watched struct {
 	never         []string // colours that would be wrong at any time
 }
 
-func newFleet(t *testing.T, from string) *fleet {
+func newFleet(t *testing.T, from string, flags ...string) *fleet {
 	f := &fleet{world: &world{t: t, data: filepath.Join(t.TempDir(), "data")}, programs: t.TempDir()}
 	f.install(from, append(daemonsIn(from), "qianma")...)
 	t.Cleanup(func() {
@@ -132,11 +164,16 @@ func newFleet(t *testing.T, from string) *fleet {
 			t.Errorf("down: %v\n%s", err, out)
 		}
 	})
-	up := exec.Command(filepath.Join(f.programs, "qianma"), "up", "--detach", "--wait", patience.String(), "--data", f.data)
-	if out, err := up.CombinedOutput(); err != nil {
-		t.Fatalf("up: %v\n%s", err, out)
-	}
+	f.mustWith(f.programs, append([]string{"up", "--detach", "--wait", patience.String()}, flags...)...)
 	return f
+}
+
+// mustWith runs a command with the qianma of another build.
+func (f *fleet) mustWith(build string, args ...string) {
+	f.t.Helper()
+	if out, err := exec.Command(filepath.Join(build, "qianma"), append(args, "--data", f.data)...).CombinedOutput(); err != nil {
+		f.t.Fatalf("%s: %v\n%s", args[0], err, out)
+	}
 }
 
 var daemons = []string{"nucleicd", "displayd", "vaccined", "middlestored", "backboned"}
