@@ -228,6 +228,26 @@ func TestAnOutagePausesDelivery(t *testing.T) {
 	wantMessages(g, list, messages.Counts{Enabled: true, Sent: people})
 }
 
+// A gateway may refuse an unusable number with another status than 422. That message is then retried for a day.
+func TestARefusedMessageHoldsUpNoOtherMessage(t *testing.T) {
+	gw := newGateway(t)
+	g := NewEnforced(t, gw.connect)
+	gw.status.Store(http.StatusBadRequest)
+	g.Accept("/v1/restrictions", RestrictionJSON(applicant(g, MotherID, withPhone), ""))
+	gw.wantNew("", g)
+	g.Later(time.Minute)
+	g.MustPass("webhook-deliver")
+	refused := gw.requests.Load()
+
+	gw.status.Store(0)
+	g.Accept("/v1/restrictions", RestrictionJSON(applicant(g, FatherID, `,"phone":"19900000002"`), ""))
+	g.MustPass("webhook-records")
+	g.MustPass("webhook-deliver")
+	if total := gw.requests.Load(); refused != 2 || total != 3 {
+		t.Errorf("%d attempts of the refused message, and %d of the next message; want 2 and 1", refused, total-refused)
+	}
+}
+
 func followerOf(leader *Enforced) *Enforced {
 	return leader.Peer(func(c *api.Config) {
 		c.Webhook.AskLeader = func(ctx context.Context, request []byte) ([]byte, bool) {

@@ -54,11 +54,23 @@ func (s *Service) deliver(ctx context.Context) (done bool, err error) {
 	for len(d.inFlight) > 0 {
 		d.receive(<-d.replies)
 	}
-	if isOutage := d.failures >= connections || d.failures > 0 && !d.answered; isOutage {
+	return true, cmp.Or(d.err, d.reportFailures(), err)
+}
+
+// reportFailures pauses delivery after an outage. Fewer refusals may be about single numbers, so they delay
+// no other message, and do not fail the job.
+func (d *delivery) reportFailures() error {
+	_, isRefusal := errors.AsType[*statusError](d.cause)
+	switch {
+	case d.failures >= connections:
 		d.pauseFor(gatewayPause)
-		err = fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", d.cause)
+	case d.failures == 0 || d.answered:
+		return nil
+	case isRefusal:
+		d.Logger.Warn("the webhook's gateway refused messages, and they are retried for a day", "messages", d.failures, "error", d.cause)
+		return nil
 	}
-	return true, cmp.Or(d.err, err)
+	return fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", d.cause)
 }
 
 func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
