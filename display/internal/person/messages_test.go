@@ -228,23 +228,37 @@ func TestAnOutagePausesDelivery(t *testing.T) {
 	wantMessages(g, list, messages.Counts{Enabled: true, Sent: people})
 }
 
-// A gateway may refuse an unusable number with another status than 422. That message is then retried for a day.
-func TestARefusedMessageHoldsUpNoOtherMessage(t *testing.T) {
+// A gateway may refuse unusable numbers with a status other than 422. Those messages are retried for a day.
+func TestRetriesOfRefusedMessagesHoldUpNoOtherMessage(t *testing.T) {
+	const refused = 100 // more failures in a row than make an outage
 	gw := newGateway(t)
 	g := NewEnforced(t, gw.connect)
+	listWithPhones(g, refused)
 	gw.status.Store(http.StatusBadRequest)
-	g.Accept("/v1/restrictions", RestrictionJSON(applicant(g, MotherID, withPhone), ""))
 	gw.wantNew("", g)
+	gw.wantNew("", g) // the first attempts that the pause has held back
 	g.Later(time.Minute)
+	before := gw.requests.Load()
 	g.MustPass("webhook-deliver")
-	refused := gw.requests.Load()
 
 	gw.status.Store(0)
-	g.Accept("/v1/restrictions", RestrictionJSON(applicant(g, FatherID, `,"phone":"19900000002"`), ""))
+	g.Accept("/v1/restrictions", RestrictionJSON(applicant(g, MotherID, withPhone), ""))
 	g.MustPass("webhook-records")
 	g.MustPass("webhook-deliver")
-	if total := gw.requests.Load(); refused != 2 || total != 3 {
-		t.Errorf("%d attempts of the refused message, and %d of the next message; want 2 and 1", refused, total-refused)
+	if n := gw.requests.Load() - before; n != refused+1 {
+		t.Errorf("%d requests, want %d retries and the new message", n, refused)
+	}
+}
+
+func TestAWrongSecretFailsTheJobAtTheFirstMessage(t *testing.T) {
+	gw := newGateway(t)
+	g := NewEnforced(t, gw.connect)
+	gw.wantNew("", g)
+	gw.status.Store(http.StatusUnauthorized)
+	g.Accept("/v1/restrictions", RestrictionJSON(applicant(g, MotherID, withPhone), ""))
+	g.MustPass("webhook-records")
+	if err := g.Pass("webhook-deliver"); err == nil || !strings.Contains(err.Error(), "status 401") {
+		t.Errorf("got %v, want the gateway's status", err)
 	}
 }
 

@@ -37,7 +37,7 @@ type delivery struct {
 	replies  chan reply
 	inFlight map[string]bool // by the messages' keys
 	answered bool            // the gateway has given a final answer
-	failures int             // attempts since its last final answer
+	failures int             // signs of an outage since its last final answer
 	cause    error           // of the last of those failures
 	err      error           // of the outbox
 }
@@ -47,6 +47,15 @@ type reply struct {
 	err error
 }
 
+// suggestsOutage reports whether a failed attempt says something about the gateway. If a working gateway
+// refuses a retry, the cause is probably that message's number.
+func (r reply) suggestsOutage() bool {
+	refusal, isRefusal := errors.AsType[*statusError](r.err)
+	isUnavailable := !isRefusal || refusal.status == http.StatusTooManyRequests || refusal.status >= http.StatusBadGateway
+	isFirstAttempt := r.to.NextTry == r.to.At
+	return isUnavailable || isFirstAttempt
+}
+
 // deliver is the only step of its pass, and paces itself.
 func (s *Service) deliver(ctx context.Context) (done bool, err error) {
 	d := &delivery{Service: s, replies: make(chan reply, connections), inFlight: map[string]bool{}}
@@ -54,23 +63,14 @@ func (s *Service) deliver(ctx context.Context) (done bool, err error) {
 	for len(d.inFlight) > 0 {
 		d.receive(<-d.replies)
 	}
-	return true, cmp.Or(d.err, d.reportFailures(), err)
-}
-
-// reportFailures pauses delivery after an outage. Fewer refusals may be about single numbers, so they delay
-// no other message, and do not fail the job.
-func (d *delivery) reportFailures() error {
-	_, isRefusal := errors.AsType[*statusError](d.cause)
-	switch {
-	case d.failures >= connections:
+	isOutage := d.failures >= connections
+	if isOutage {
 		d.pauseFor(gatewayPause)
-	case d.failures == 0 || d.answered:
-		return nil
-	case isRefusal:
-		d.Logger.Warn("the webhook's gateway refused messages, and they are retried for a day", "messages", d.failures, "error", d.cause)
-		return nil
 	}
-	return fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", d.cause)
+	if isOutage || d.failures > 0 && !d.answered {
+		err = fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", d.cause)
+	}
+	return true, cmp.Or(d.err, err)
 }
 
 func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
@@ -133,7 +133,7 @@ func (d *delivery) receive(r reply) {
 	isThrottled := 0 < retryAfter && retryAfter < gatewayPause
 	if outcome != waiting {
 		d.answered, d.failures = true, 0
-	} else if !isThrottled {
+	} else if !isThrottled && r.suggestsOutage() {
 		d.failures, d.cause = d.failures+1, r.err
 	}
 }
