@@ -19,7 +19,8 @@ import (
 const patience = 30 * time.Second
 
 // UnclosedStream ignores the goroutines of a NATS stream that was being created while its embedded server
-// shut down. nats-server never closes the file of such a stream, which also keeps the clock that files share.
+// shut down. nats-server never closes the file of such a stream, so its flush loops and the shared
+// access-time goroutine keep running.
 func UnclosedStream() []goleak.Option {
 	const server = "github.com/nats-io/nats-server/v2/server"
 	return []goleak.Option{

@@ -25,7 +25,7 @@ import (
 // name a directory with its programs.
 type release struct {
 	name, commit, toolchain, variable string
-	logFormat                         int // the newest that it writes
+	logFormat                         int // the newest that it writes; the first format is 0
 }
 
 var (
@@ -66,9 +66,9 @@ func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
 
 	restored := &fleet{world: newWorld(t), people: backedUp}
 	restore := []string{"restore", f.backups(), "--key", filepath.Join(f.data, "ca", "backup.key"), "--wait", patience.String()}
-	restored.must(restore...)
+	restored.must(restore...) // the secrets
 	restored.must("up", "--detach", "--wait", patience.String())
-	restored.must(restore...)
+	restored.must(restore...) // the facts
 	restored.arrive("the restore")
 	restored.equal()
 	restored.halted()

@@ -42,7 +42,7 @@ func (r *stepRun) agedOpenings(ctx context.Context) error {
 
 // measureOpeningCost subtracts nothing. It counts the code servers, and the middle stores that these ask. The figure
 // therefore includes what those stores spend on the booths' tests, which is why it names both rates.
-// The run uses all phones: in a single wave, one compaction after the start would decide the figure.
+// The run is as long as all the waves together, so that one compaction cannot dominate the figure.
 func (m *agedMorning) measureOpeningCost(ctx context.Context) error {
 	stores, err := m.middleStores(ctx)
 	if err != nil {

@@ -54,7 +54,8 @@
 // # Ending sessions
 //
 //   - The owner's session is ended: all sessions on that phone end. The phone can no longer declare, apply
-//     or decide about consents. If the owner signs in again with the same secret, the other sessions resume.
+//     or decide about consents. If the owner signs in again with the same secret, the family members'
+//     sessions on that phone work again, whoever ended the owner's session.
 //   - An officer ends a session: no colour changes. The person's record shows who ended it.
 //   - Another guardian is recorded for a `guardian_child`, under any linked document: the phone loses the
 //     child within 15 minutes, unless its owner has a guardian's consent. Consents given in the child's
