@@ -17,23 +17,21 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"qianma/cluster/replica/state"
 )
 
 // release is an earlier build: its commit, the Go that builds it, and the variable that may
 // name a directory with its programs.
 type release struct {
 	name, commit, toolchain, variable string
-	logFormat                         int // the newest that it writes; the first format is 0
+	hasNewestLog                      bool // it writes this build's log format
 }
 
 var (
-	release01 = release{"release 0.1", "c990a14", "go1.26.8", "QIANMA_RELEASE_01", 0}
-	release02 = release{"release 0.2", "186629e", "go1.27.3", "QIANMA_RELEASE_02", state.FormatPacked}
-	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03", state.FormatRelease03}
-	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04", state.FormatRelease03}
-	release05 = release{"release 0.5", "068f4a32", "go1.27.3", "QIANMA_RELEASE_05", state.FormatRelease05}
+	release01 = release{"release 0.1", "c990a14", "go1.26.8", "QIANMA_RELEASE_01", false}
+	release02 = release{"release 0.2", "186629e", "go1.27.3", "QIANMA_RELEASE_02", false}
+	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03", false}
+	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04", false}
+	release05 = release{"release 0.5", "068f4a32", "go1.27.3", "QIANMA_RELEASE_05", true}
 )
 
 func TestUpgradeFromRelease01(t *testing.T) { upgradeFrom(t, release01) }
@@ -95,7 +93,7 @@ func upgradeFrom(t *testing.T, r release) {
 		f.roll(bin, 2, 1, 3)
 	})
 	want := "can still go back" // no group has risen by itself
-	if r.logFormat == state.FormatNewest {
+	if r.hasNewestLog {
 		want = "every group is at the newest format"
 	}
 	f.says(want, "upgrade")

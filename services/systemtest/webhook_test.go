@@ -53,7 +53,11 @@ func (g *mockGateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if g.uneven.Load() && g.replies.Add(1)%slowReplyEvery == 0 {
-		time.Sleep(slowReply)
+		select {
+		case <-time.After(slowReply):
+		case <-r.Context().Done(): // the sender gave up
+			return
+		}
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
