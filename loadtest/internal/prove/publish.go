@@ -35,10 +35,19 @@ func commandOf(flags *flag.FlagSet) string {
 	return strings.Join(direct, " ")
 }
 
-// cells are what the manual may show of a row. The column "summary" is the first clause of the measurement.
+// cells are what the manual may show of a row.
 func (r row) cells() map[string]string {
-	first, _, _ := strings.Cut(r.Measured, "; ")
-	return map[string]string{"wanted": r.Wanted, "measured": r.Measured, "summary": first, "verdict": r.markedVerdict()}
+	return map[string]string{"wanted": r.Wanted, "measured": r.Measured, "summary": firstClauses(r.Measured), "verdict": r.markedVerdict()}
+}
+
+// firstClauses shortens a measurement to its first clause, and to that of each further overload.
+func firstClauses(measured string) string {
+	const separator = "; " + nextOverload
+	parts := strings.Split(measured, separator)
+	for i, part := range parts {
+		parts[i], _, _ = strings.Cut(part, "; ")
+	}
+	return strings.Join(parts, separator)
 }
 
 // publishFrom writes the results in a run's directory into the manual. The run may also be a drill suite's.

@@ -88,3 +88,12 @@ func TestTheManualHasARowForEveryGoal(t *testing.T) {
 		}
 	}
 }
+
+// The verdict belongs to the worst overload, so the summary must show that overload too.
+func TestASummaryHasEveryOverload(t *testing.T) {
+	both := worstOf([]measurement{{text: "0.87 served; p99 180 ms"}, {text: "0.78 served; p99 201 ms"}})
+	const want = "0.87 served; then 0.78 served"
+	if got := (row{Measured: both.text}).cells()["summary"]; got != want {
+		t.Errorf("the summary is %q, want %q", got, want)
+	}
+}

@@ -39,11 +39,14 @@ func combine(m measurement, more ...measurement) measurement {
 	return m
 }
 
+// nextOverload begins the text of each overload after the first.
+const nextOverload = "then "
+
 // worstOf makes one measurement of several overloads.
 func worstOf(all []measurement) measurement {
 	m := all[0]
 	for _, other := range all[1:] {
-		other.text = "then " + other.text
+		other.text = nextOverload + other.text
 		m = combine(m, other)
 		m.value = min(m.value, other.value)
 	}
