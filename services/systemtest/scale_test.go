@@ -200,12 +200,13 @@ func measureScale(b *testing.B, hosts int) []scaleRow {
 	return []scaleRow{
 		test.row("nucleic, µs a test", true, true, "nucleic"),
 		disk.row("nucleic, bytes a test", true, true, "nucleic"),
-		code.row("displays, µs a code", true, false, "display"),
+		code.row("code servers, µs a code", true, false, "codeserver"),
 		code.row("middle stores, µs a code", true, false, "middlestore"),
-		code.row("both, µs a code", false, true, "display", "middlestore"),
+		code.row("both, µs a code", false, true, "codeserver", "middlestore"),
 		test.row("middle stores, µs a test", false, false, "middlestore"),
 		idle.row("nucleic at rest, ms a second", false, false, "nucleic"),
 		idle.row("displays at rest, ms a second", false, false, "display"),
+		idle.row("code servers at rest, ms a second", false, false, "codeserver"),
 		idle.row("middle stores at rest, ms a second", false, false, "middlestore"),
 	}
 }
