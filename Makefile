@@ -1,7 +1,7 @@
 # Everything a person or a machine does here is one target; `make help-all` lists
 # them. The variables of a bench target are listed at the head of its script in
-# loadtest/. Only Go is assumed: tools run through `go run` at the version in go.mod
-# (benchstat at that in loadtest/bench-compare).
+# loadtest/. Everyday targets need only Go. Tools are pinned in go.mod, or where
+# they are run.
 
 SHELL := /bin/bash
 .DELETE_ON_ERROR:
@@ -333,7 +333,7 @@ compare-data: build ## data that BASE stored opens in this build, and gives the 
 # One rule runs the system tests and benchmarks that have a target of their own.
 # SYSTEM_ARGS are a target's arguments of `go test`, and SYSTEM_ENV is its environment.
 SYSTEM_TARGETS := alert-drills screenshots years upgrade readers six-hosts two-clouds moves system-demo system-bookings exchange places restore-erased \
-        bench-travel bench-exchange bench-pages bench-webhook bench-years bench-scale
+        tour-faults bench-travel bench-exchange bench-pages bench-webhook bench-years bench-scale
 .PHONY: $(SYSTEM_TARGETS)
 $(SYSTEM_TARGETS):
 	@QIANMA_BIN=$(CURDIR)/bin $(SYSTEM_ENV) go test $(TESTFLAGS) -tags system -count 1 -v -timeout 60m ./services/systemtest $(SYSTEM_ARGS)
@@ -358,7 +358,7 @@ upgrade: SYSTEM_ARGS = -run 'TestUpgradeFromRelease$(subst .,,$(FROM))'
 readers: build ## add and remove a non-voting display and two middle stores through province.yaml
 readers: SYSTEM_ARGS = -run '^TestReadersComeAndGo$$'
 
-six-hosts: package ## as root: from a package and six machines, made of namespaces, to a province that serves
+six-hosts: package cloud-tools ## as root: from a package and six machines, made of namespaces, to a province that serves
 six-hosts: SYSTEM_ARGS = -run 'TestSixHosts$(BEGIN)$$'
 six-hosts: SYSTEM_ENV = QIANMA_BIN=$(CURDIR)/$(STAGE)/lib/qianma QIANMA_PACKAGE=$$(ls $(CURDIR)/dist/*.deb)
 
@@ -431,9 +431,8 @@ drill-ci: build ## nine drills on provinces of their own
 	    echo 'an objective of time was missed and no invariant broken: speed is judged by make drills, on a quiet machine'; \
 	  else exit $$code; fi
 
-.PHONY: tour-faults
 tour-faults: build ## the tour must fail with each planted fault, and clean up after Ctrl-C
-	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestTourFaults$$' -count 1 -v -timeout 20m ./services/systemtest
+tour-faults: SYSTEM_ARGS = -run '^TestTourFaults$$'
 
 .PHONY: drills
 drills: build ## all drills but the longest; the results are in drill-reports/index.html; DRILLS=a,b PUBLISH=1
