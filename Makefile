@@ -477,11 +477,12 @@ model-years: ## SEEDS (100) histories with sweeps, wrong clocks and erasures, ag
 model-faults: ## faults of release 0.2, planted again: the model has to find each
 	@go test $(TESTFLAGS) -run '^TestPlantedFaultsAreFound$$' -count 1 -v -timeout 30m ./chaos/internal/modeltest ./chaos/internal/privacytest -args -plants
 
+# By default, Go minimises each new input for up to a minute, which leaves a workbook's fuzzer no time to search.
 .PHONY: fuzz
 fuzz: ## every fuzz test for FUZZTIME (10s)
 	@failed=; for dir in $$(grep -rl --include='*_test.go' '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
 	  for f in $$(grep -ho '^func Fuzz[A-Za-z0-9_]*' $$dir/*_test.go | cut -c6- | sort -u); do \
-	    echo "== $$dir $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$dir || failed="$$failed $$dir/$$f"; done; done; \
+	    echo "== $$dir $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 100x $$dir || failed="$$failed $$dir/$$f"; done; done; \
 	  [ -z "$$failed" ] || { echo "fuzz: failed:$$failed"; exit 1; }
 
 # bin/prove holds the plain server, which gets no help from the compiler's profile.
