@@ -143,6 +143,7 @@ func Parse(name string, raw []byte) (*File, error) {
 	})
 	f.applyDefaults()
 	v.validate(f)
+	v.validateServerCores(raw)
 	if faults := append(syntaxFaults, v.faults...); len(faults) > 0 {
 		return nil, validationError(name, faults)
 	}

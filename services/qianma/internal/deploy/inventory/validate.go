@@ -41,6 +41,20 @@ func (v *validator) index(n *yaml.Node, at string) {
 	}
 }
 
+// validateServerCores refuses a part of one core, which an operator gets by dividing the cores among many proxies.
+// YAML would round it to 0, which selects the default and so raises the limits.
+func (v *validator) validateServerCores(raw []byte) {
+	var written struct {
+		Proxy struct {
+			Cores float64 `yaml:"server_cores"`
+		} `yaml:"proxy"`
+	}
+	_ = yaml.Unmarshal(raw, &written) // Parse reports its errors
+	if cores := written.Proxy.Cores; cores > 0 && cores < 1 {
+		v.addFault("proxy.server_cores", fmt.Sprintf("%v is less than one core", cores), "write 1")
+	}
+}
+
 // addFault records a fault. If the field is not in the file, the fault gets the line of its nearest ancestor.
 func (v *validator) addFault(field, what, fix string) {
 	line := 0
