@@ -154,17 +154,17 @@ func unix(whole, fraction string, zone *time.Location) (time.Time, bool, error) 
 	if err != nil {
 		return time.Time{}, false, unreadable()
 	}
-	if len(whole) == 13 {
-		t := time.UnixMilli(n).In(zone)
-		if !sensible(t) {
-			return t, false, unreadable()
-		}
-		return t, true, nil
-	}
 	if t, err := time.Parse("2006010215", whole); err == nil && sensible(t) {
 		return t, false, problem.New(problem.Invalid, "these ten digits are a day and an hour, or seconds since 1970", example)
 	}
-	return time.Unix(n, 0).Add(fractionOf(fraction)).In(zone), true, nil
+	t := time.Unix(n, 0).Add(fractionOf(fraction)).In(zone)
+	if len(whole) == 13 {
+		t = time.UnixMilli(n).In(zone)
+	}
+	if !sensible(t) {
+		return t, false, unreadable()
+	}
+	return t, true, nil
 }
 
 // fractionOf reads the digits behind a second's decimal point.

@@ -24,10 +24,12 @@ func parts(s string, zone *time.Location) (t time.Time, clock bool, err error) {
 		zone = c.zone
 	}
 	t = time.Date(year, time.Month(month), day, c.hour%24, c.minute, c.second, 0, zone)
-	if t.Day() != day || int(t.Month()) != month || !sensible(t) {
+	dayExists := t.Day() == day && int(t.Month()) == month
+	t = t.AddDate(0, 0, c.hour/24).Add(c.fraction)
+	if !dayExists || !sensible(t) {
 		return t, false, problem.New(problem.Invalid, "no calendar has this day", example)
 	}
-	return t.AddDate(0, 0, c.hour/24).Add(c.fraction), c.given, nil
+	return t, c.given, nil
 }
 
 // cutDate cuts behind the date: at a blank or a T, or behind eight digits that
