@@ -123,6 +123,10 @@ var peopleVerbs = []verb{
 			if d.sometimes(1, a, "outcome", "accepted", "accepted", "accepted", "accepted", "refused", "refused", "withdrawn"); a["outcome"] == "withdrawn" {
 				return d.mostly(a["person"], "citizen")
 			}
+			// A refusal needs no approver, so only the check of the office stops another office's refusal.
+			if a["outcome"] == "refused" && d.oneIn(2) {
+				return d.hand("officer")
+			}
 			return d.hand("officer", x.Office)
 		}),
 		model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
