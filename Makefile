@@ -270,7 +270,9 @@ reference: ## write the generated pages of docs/reference
 reference-check:
 	go run ./services/internal/refgen -check
 
+# Most tests make much garbage over a small heap, so the default would collect all the time.
 .PHONY: unit
+unit: export GOGC := 400
 unit: ## the unit tests of PACKAGES (all), and the rules for imports and pages
 	@go list -export $(PACKAGES) >/dev/null # compiles them before any election starts
 	@all=$$(go list $(if $(filter ./...,$(PACKAGES)),$(SLOW_TESTS)) $(PACKAGES)); failed=0; \

@@ -1,4 +1,4 @@
-package immunisation_test
+package immunisation
 
 import (
 	"testing"

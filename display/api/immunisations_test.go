@@ -1,4 +1,4 @@
-package immunisation_test
+package api_test
 
 import (
 	"encoding/json"
