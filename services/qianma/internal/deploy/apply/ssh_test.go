@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -40,5 +41,25 @@ func TestABastionDropsNoLogin(t *testing.T) {
 	log, _ := os.ReadFile(filepath.Join(dir, "log"))
 	if accepted := strings.Count(string(log), "accepted"); err != nil || accepted != 2*hosts {
 		t.Errorf("%d logins of the probe and the preflight were accepted, want %d: %v", accepted, 2*hosts, err)
+	}
+}
+
+func TestEveryFailedLoginIsNamed(t *testing.T) {
+	ssh := filepath.Join(t.TempDir(), "ssh")
+	if err := os.WriteFile(ssh, []byte(`case $1 in nobody@*) echo Permission denied; exit 255; esac`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	j := &job{Command: &Command{SSH: "sh " + ssh, Wait: time.Minute}, draft: &draft{}, out: term.New(t.Output(), t.Output())}
+	for i, user := range []string{"root", "nobody", "root", "nobody", "nobody"} {
+		j.site.Hosts = append(j.site.Hosts, province.Host{Name: fmt.Sprint("u", i), SSH: user + "@127.0.0.1"})
+	}
+	err := j.checkHosts(t.Context())
+	if !problem.Is(err, problem.Unavailable) {
+		t.Fatalf("the hosts are not refused as unavailable: %v", err)
+	}
+	for text, want := range map[string]bool{"Permission denied": true, "u1": true, "u3": true, "u4": true, "u0": false, "u2": false} {
+		if message := problem.From(err).Message; strings.Contains(message, text) != want {
+			t.Errorf("has %q is %v, want %v:\n%s", text, !want, want, message)
+		}
 	}
 }

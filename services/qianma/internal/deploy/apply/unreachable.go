@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -33,6 +34,8 @@ func (j *job) checkHosts(ctx context.Context) error {
 		}
 	})
 	logins := map[string]loginFacts{}
+	var failed []string
+	var firstErr error
 	for i, h := range hosts {
 		switch err := loginErrs[i]; {
 		case h.SSH == "" && j.maySkip(h):
@@ -40,12 +43,25 @@ func (j *job) checkHosts(ctx context.Context) error {
 		case problem.Is(err, problem.Unavailable) && j.maySkip(h):
 			j.unreachable = append(j.unreachable, unreachableHost{h, lastLine(problem.From(err).Message)})
 		case err != nil:
-			return err
+			failed, firstErr = append(failed, h.Name), cmp.Or(firstErr, err)
 		default:
 			logins[h.Name] = facts[i]
 		}
 	}
+	if firstErr != nil {
+		return withOtherHosts(firstErr, failed[1:])
+	}
 	return j.runPreflight(ctx, logins)
+}
+
+// withOtherHosts adds to the error of one login the names of the other hosts whose login failed.
+func withOtherHosts(err error, others []string) error {
+	if len(others) == 0 {
+		return err
+	}
+	first := *problem.From(err)
+	first.Message += "\nthe login also failed at " + list(others)
+	return &first
 }
 
 // maySkip reports whether a host is down in a province that still runs. A new host is never skipped,
