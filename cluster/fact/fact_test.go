@@ -268,6 +268,11 @@ func FuzzDecode(f *testing.F) {
 	f.Add(raw[:len(raw)-1])
 	f.Add([]byte{version, 255})
 	f.Add([]byte{})
+	compacted, err := b.Compact(func(_ uint64, fact []byte) []byte { return fact })
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(compacted.Append(nil))
 	f.Fuzz(func(t *testing.T, in []byte) {
 		b, rest, err := Decode(in)
 		if err != nil {
@@ -283,8 +288,15 @@ func FuzzDecode(f *testing.F) {
 		if o, err := ParseOrigin(b.Origin.String()); err != nil || o != b.Origin {
 			t.Fatalf("%v has no text form: %v", b.Origin, err)
 		}
-		n := uint32(0)
-		if err := b.Facts(func(seq uint64, _ []byte) bool { n++; return seq >= b.First && seq <= b.Last() }); err != nil || n != b.Count {
+		n, previous := uint32(0), b.First-1
+		err = b.Facts(func(seq uint64, _ []byte) bool {
+			if seq <= previous || seq > b.Last() {
+				t.Fatalf("fact %d follows %d in a block that ends at %d", seq, previous, b.Last())
+			}
+			n, previous = n+1, seq
+			return true
+		})
+		if mayLackFacts := b.Compacted(); err != nil || n != b.Count && !mayLackFacts {
 			t.Fatalf("%d facts of %d, %v", n, b.Count, err)
 		}
 	})
