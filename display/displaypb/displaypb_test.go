@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/bufbuild/protocompile"
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -297,7 +299,7 @@ func FuzzDecode(f *testing.F) {
 			t.Fatalf("the coder took what the contract refuses: %v", err)
 		}
 		again, err := displaypb.Decode(displaypb.Append(nil, got))
-		if err != nil || !reflect.DeepEqual(again, got) {
+		if err != nil || !cmp.Equal(again, got, cmpopts.EquateEmpty()) { // in proto3, empty bytes are absent
 			t.Fatalf("round trip: %+v, %v; want %+v", again, err, got)
 		}
 	})
