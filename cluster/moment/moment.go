@@ -154,12 +154,12 @@ func unix(whole, fraction string, zone *time.Location) (time.Time, bool, error) 
 	if err != nil {
 		return time.Time{}, false, unreadable()
 	}
-	if t, err := time.Parse("2006010215", whole); err == nil && sensible(t) {
-		return t, false, problem.New(problem.Invalid, "these ten digits are a day and an hour, or seconds since 1970", example)
-	}
-	t := time.Unix(n, 0).Add(fractionOf(fraction)).In(zone)
-	if len(whole) == 13 {
-		t = time.UnixMilli(n).In(zone)
+	t := time.UnixMilli(n).In(zone)
+	if len(whole) == 10 {
+		if t, err := time.Parse("2006010215", whole); err == nil && sensible(t) {
+			return t, false, problem.New(problem.Invalid, "these ten digits are a day and an hour, or seconds since 1970", example)
+		}
+		t = time.Unix(n, 0).Add(fractionOf(fraction)).In(zone)
 	}
 	if !sensible(t) {
 		return t, false, unreadable()
