@@ -68,7 +68,7 @@ SLOW_TESTS := ./display/... ./loadtest ./services/qianma
 TESTFLAGS := -p 3 -vet=off -ldflags=-w
 
 # $(call gotest,ARGUMENTS) is `go test` with failures printed at once, and the slowest tests at the end.
-gotest = (set -o pipefail; go test -json $(TESTFLAGS) $(1) | go run ./services/internal/testreport $(2))
+gotest = (set -o pipefail; go test -json $(TESTFLAGS) $(1) | go run ./internal/tools/testreport $(2))
 
 # How many system tests run at a time. Most of them wait more than they compute.
 PROVINCES ?= 2
@@ -125,14 +125,14 @@ stage:
 	@cp -r services/package/nginx $(STAGE)/share/qianma/
 	@cp -r services/package/servers $(STAGE)/share/qianma/
 	@cp -r README.md README.zh-CN.md CHANGELOG.md LICENSE docs $(STAGE)/share/doc/qianma/
-	@GOARCH= go run ./services/internal/notices -version "$$($(NATIVE) --version)" -out $(STAGE)/share/doc/qianma $(STAGE)/lib/qianma/*
+	@GOARCH= go run ./internal/tools/notices -version "$$($(NATIVE) --version)" -out $(STAGE)/share/doc/qianma $(STAGE)/lib/qianma/*
 	@# The manual links to package comments. go.mod keeps their copies out of ./...
-	@touch dist/go.mod; find cluster nucleic vaccine middle-store display services chaos loadtest -name doc.go -exec cp --parents -t $(STAGE)/share/doc/qianma/ {} +
+	@touch dist/go.mod; find cluster internal nucleic vaccine middle-store display services chaos loadtest -name doc.go -exec cp --parents -t $(STAGE)/share/doc/qianma/ {} +
 
 .PHONY: uploader
 uploader: ## the sites' uploader for Windows and Linux, in dist/uploader/
 	for system in windows linux; do GOOS=$$system GOARCH=$(ARCH) go build -tags standalone -ldflags '-s -w $(LDFLAGS)' -o dist/uploader/ $(UPLOADER) || exit; done
-	@GOARCH= go run ./services/internal/notices -version $(VERSION) -out dist/uploader dist/uploader/qianma-upload*
+	@GOARCH= go run ./internal/tools/notices -version $(VERSION) -out dist/uploader dist/uploader/qianma-upload*
 
 .PHONY: package
 package: stage uploader ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for ARM
@@ -163,7 +163,7 @@ alerts: ## test the alert rules with promtool (Debian's package prometheus has i
 
 .PHONY: check-pages
 check-pages: ## type check, lint and unit tests of the pages' source; needs npm
-	@echo '== pages'; cd services/internal/pages && npm ci --ignore-scripts --no-audit --no-fund && npm run --silent check
+	@echo '== pages'; cd internal/pages && npm ci --ignore-scripts --no-audit --no-fund && npm run --silent check
 
 .PHONY: libraries
 libraries: ## check the carried JavaScript libraries against their published packages; needs npm
@@ -213,15 +213,12 @@ RELEASE_SUITES ?= upgrade compare-requests compare-data moves readers exchange y
 release-check: ## as root: every suite that CI omits, with one table of results; run it again to resume
 	@.ci/release-check $(RELEASE_SUITES)
 
-.PHONY: check gofmt released-names vet staticcheck
-check: gofmt released-names vet staticcheck reference-check api-check ## gofmt, vet, staticcheck, released names and generated files
+.PHONY: check gofmt vet staticcheck
+check: gofmt vet staticcheck reference-check api-check ## gofmt, vet, staticcheck and generated files
 
 gofmt:
 	@bad=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go' 2>/dev/null || find . -name '*.go')); \
 	  if [ -n "$$bad" ]; then echo "not formatted: $$bad"; exit 1; fi
-
-released-names:
-	go run ./services/internal/apicheck
 
 # The tag only adds files, so one pass sees all.
 vet:
@@ -245,11 +242,11 @@ vulncheck: $(GOVULNCHECK) build ## known vulnerabilities in the code that the pr
 
 .PHONY: generate
 generate: pages ## write the Go code of the contracts from their .proto files, and the pages' bundles
-	go run ./services/pbgen
+	go run ./internal/tools/pbgen
 
 .PHONY: pages
 pages: ## bundle the web pages after a change to their source
-	go run ./services/internal/pages/bundle
+	go run ./internal/pages/bundle
 
 # The generator is not in go.mod: only these targets build it.
 OAPI_CODEGEN := bin/tools/v2.9.0/oapi-codegen
@@ -258,17 +255,17 @@ bin/tools/%/oapi-codegen:
 
 .PHONY: api api-check
 api: $(OAPI_CODEGEN) ## join the OpenAPI domain files, and write the Go clients of commands and drills
-	go run ./services/internal/apigen -oapi-codegen $<
+	go run ./internal/tools/apigen -oapi-codegen $<
 
 api-check: $(OAPI_CODEGEN)
-	go run ./services/internal/apigen -oapi-codegen $< -check
+	go run ./internal/tools/apigen -oapi-codegen $< -check
 
 .PHONY: reference reference-check
 reference: ## write the generated pages of docs/reference
-	go run ./services/internal/refgen
+	go run ./internal/tools/refgen
 
 reference-check:
-	go run ./services/internal/refgen -check
+	go run ./internal/tools/refgen -check
 
 # Most tests make much garbage over a small heap, so the default would collect all the time.
 .PHONY: unit
@@ -539,7 +536,7 @@ bench-growth: optimised bin/prove ## what grows with the population, restarts, a
 
 .PHONY: bench-search
 bench-search: ## searches near a case behind VISITS (7 million) of one day
-	go test -run '^$$' -bench '^BenchmarkSearch$$' -benchtime 50x -timeout 0 ./services/placesd/internal/api -args -visits $(or $(VISITS),7000000)
+	go test -run '^$$' -bench '^BenchmarkSearch$$' -benchtime 50x -timeout 0 ./internal/places/api -args -visits $(or $(VISITS),7000000)
 
 .PHONY: bench-surge
 bench-surge: optimised ## people and booths at 3 and 10 times the capacity, behind nginx

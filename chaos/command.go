@@ -29,10 +29,10 @@ import (
 	"qianma/chaos/drills"
 	"qianma/chaos/fault"
 	"qianma/chaos/report"
-	"qianma/chaos/world"
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
+	"qianma/internal/admin"
+	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/console"
 )
 
@@ -158,7 +158,7 @@ func (c *Plan) Run(ctx context.Context, k *kong.Context) error {
 	if err != nil {
 		return err
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (c *Plan) Run(ctx context.Context, k *kong.Context) error {
 	return nil
 }
 
-func printPlan(out io.Writer, w *world.World, i int, s drill.Step, p fault.Plan) {
+func printPlan(out io.Writer, w *admin.World, i int, s drill.Step, p fault.Plan) {
 	fmt.Fprintf(out, "%d. at %s: %s %s, for %s\n   targets: %s\n", i+1, s.At, s.Fault, s.Target, s.For, strings.Join(p.Targets, " "))
 	part := func(name string, list []fault.Action) {
 		for _, a := range list {
@@ -281,7 +281,7 @@ type Recover struct {
 // Run undoes what is left: first by the journals, then by what the system
 // itself shows.
 func (c *Recover) Run(ctx context.Context, k *kong.Context) error {
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}
@@ -312,7 +312,7 @@ type Status struct{ Where }
 
 // Run says what is in force.
 func (c *Status) Run(ctx context.Context, k *kong.Context) error {
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}

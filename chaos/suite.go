@@ -17,9 +17,9 @@ import (
 	"qianma/chaos/fault"
 	"qianma/chaos/internal/town"
 	"qianma/chaos/report"
-	"qianma/chaos/wire"
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/wire"
 	loads "qianma/loadtest/report"
 )
 
@@ -116,7 +116,7 @@ func names(list []*drill.Drill) string {
 
 // lacks says what the province that is named does not have for these drills.
 func (c *Suite) lacks(ctx context.Context, part []*drill.Drill) error {
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 	"qianma/chaos/drill"
 	"qianma/chaos/fault"
 	"qianma/chaos/report"
-	"qianma/chaos/world/worldtest"
+	"qianma/internal/admin/admintest"
 )
 
 // TestTheShortSuiteCutsBothWays: links and packets, and every drill of it is
@@ -87,7 +87,7 @@ func TestAGameDayHasAll(t *testing.T) {
 // TestWhatCannotBeRunIsSaid: a drill whose province is not to be had is named
 // with the reason, and is an error where the suite has to be whole.
 func TestWhatCannotBeRunIsSaid(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	if err := os.Remove(filepath.Join(p.Data, "wire.json")); err != nil {
 		t.Fatal(err)
 	}

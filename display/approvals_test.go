@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // send asks a process with a pass, again while it cannot answer. It may be called from any goroutine.

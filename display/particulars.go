@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
 	"qianma/display/internal/service/swabbed"
+	"qianma/internal/contract/particulars"
 )
 
 // particularsLimit bounds the call to one nucleic process.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
 	"qianma/cluster/rpc"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
 )
 
 const placesLimit = 2 * time.Second

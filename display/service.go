@@ -20,7 +20,6 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/gossip"
-	"qianma/cluster/identity"
 	"qianma/cluster/node"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
@@ -29,6 +28,7 @@ import (
 	"qianma/display/internal/codepath"
 	"qianma/display/minutes"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 	"qianma/vaccine/schedule"
 )

@@ -16,7 +16,6 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/feed/feedtest"
-	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/mux"
 	"qianma/cluster/node"
@@ -28,6 +27,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/token"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/rpc"
 	"qianma/display/api"
 	"qianma/display/internal/person/messages"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
 )
 
 const (

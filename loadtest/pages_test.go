@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/internal/fake"
 	"qianma/loadtest/province"
 	"qianma/loadtest/report"

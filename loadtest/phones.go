@@ -7,7 +7,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/population"
 	"qianma/loadtest/profiles"
 	"qianma/loadtest/province"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest"
 	"qianma/loadtest/population"
 	"qianma/loadtest/profiles"

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/internal/fake"

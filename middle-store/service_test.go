@@ -17,12 +17,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
 	"qianma/cluster/topology"
 	"qianma/cluster/topology/topologytest"
+	"qianma/internal/domain/identity"
 	middlestore "qianma/middle-store"
 	"qianma/middle-store/middlestorepb"
 	"qianma/nucleic/nucleicpb"

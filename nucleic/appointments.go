@@ -12,9 +12,9 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
-	"qianma/cluster/reminder"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
+	"qianma/internal/contract/reminder"
 	"qianma/nucleic/internal/appointments/booking"
 	"qianma/nucleic/internal/appointments/sales"
 )

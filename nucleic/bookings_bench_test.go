@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic"
 	"qianma/nucleic/internal/appointments/booking"
 	pb "qianma/nucleic/internal/appointments/bookingpb"

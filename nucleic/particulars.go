@@ -8,8 +8,8 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/node"
-	"qianma/cluster/particulars"
 	"qianma/cluster/rpc"
+	"qianma/internal/contract/particulars"
 	"qianma/nucleic/api"
 	"qianma/nucleic/rules"
 )

@@ -40,7 +40,7 @@ func TestEveryStoredTextIsClassed(t *testing.T) {
 		"nucleic": "../nucleic/nucleicpb/nucleic.proto",
 		"booking": "../nucleic/internal/appointments/bookingpb/booking.proto",
 		"vaccine": "../vaccine/vaccinepb/vaccine.proto",
-		"places":  "../services/placesd/internal/factpb/fact.proto",
+		"places":  "../internal/places/factpb/fact.proto",
 	} {
 		c := protocompile.Compiler{Resolver: &protocompile.SourceResolver{ImportPaths: []string{path.Dir(file)}}}
 		files, err := c.Compile(t.Context(), path.Base(file))

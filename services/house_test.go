@@ -4,118 +4,134 @@ package services_test
 
 import (
 	"bytes"
-	"fmt"
 	"go/parser"
 	"go/token"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-
-	"qianma/cluster/catalog"
 )
 
 const module = "qianma/"
 
-// strangers never meet in one process.
-var strangers = catalog.OfKind(catalog.Raft)
-
-// The exceptions are tests that run several subsystems in one process. No program links them.
+// The rows of the layout. A package imports only lower rows, and its own folder.
 const (
-	modelTest   = "chaos/internal/modeltest"
-	privacyTest = "chaos/internal/privacytest"
+	rowLeaves     = iota // contracts, the domain's words and errors
+	rowCluster           // replication, feed, RPC, HTTP serving, access
+	rowShared            // the rest of internal
+	rowSubsystems        // never import one another
+	rowLoadtest
+	rowChaos
+	rowServices
 )
 
-// leaves are formats that anybody may read, because they import nothing of
-// ours; so may every contract, whose name ends in pb.
-var leaves = []string{"display/token", "services/client", "vaccine/schedule"}
+var rows = map[string]int{"cluster": rowCluster, "internal": rowShared, "loadtest": rowLoadtest, "chaos": rowChaos, "services": rowServices}
 
-// arrows says what each folder may import beside itself. A folder that is not
-// here may import nothing of ours: a new one has to be drawn first.
-var arrows = withStrangers(map[string][]string{
-	"cluster":               {},
-	"middle-store":          {"cluster", "nucleic/nucleicpb", "vaccine/vaccinepb"},
-	"display":               {"cluster", "middle-store/middlestorepb", "vaccine/schedule"},
-	"loadtest":              {"cluster", "pb", "services/proxyconf"},
-	"chaos":                 {"cluster", "pb", "loadtest"},
-	modelTest:               {"cluster", "chaos", "nucleic", "vaccine", "middle-store", "display"},
-	privacyTest:             {"cluster", "chaos", "nucleic", "vaccine", "middle-store", "display"},
-	"services":              {"cluster/catalog"},
-	"services/internal":     {"cluster", "vaccine/schedule", "nucleic/nucleicpb"},
-	"services/middlestored": {"cluster", "services/internal", "middle-store"},
-	"services/codeserverd":  {"cluster", "services/internal", "display/codeserver"},
-	"services/placesd":      {"cluster", "services/internal", "display/placespb"},
-	"services/backboned":    {"cluster", "services/internal"},
-	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal", "services/package", "services/proxyconf"},
-	"services/proxyconf":    {"cluster/catalog", "cluster/topology"},
-	"services/pbgen":        {"pb"},
-	"services/systemtest":   {"pb", "cluster/access/signin/signintest", "cluster/exercise"},
-})
-
-// withStrangers draws the arrows of each subsystem of raft groups: its folder imports
-// cluster, and its daemon imports the folder.
-func withStrangers(arrows map[string][]string) map[string][]string {
-	for _, s := range strangers {
-		if arrows["services/"+catalog.Of(s).Program()] != nil { // it lies in its daemon's folder
-			continue
-		}
-		if arrows[s] == nil {
-			arrows[s] = []string{"cluster"}
-		}
-		arrows["services/"+catalog.Of(s).Program()] = []string{"cluster", "services/internal", s}
-	}
-	return arrows
+// subsystem is a folder that shares no process with another subsystem.
+type subsystem struct {
+	daemons []string // the programs that link it
+	reads   []string // the other subsystems' contracts that it imports
 }
 
-// folder is the part of the plan that a package belongs to.
-func folder(pkg string) string {
-	if pkg == modelTest || pkg == privacyTest {
-		return pkg
-	}
-	part := strings.Split(pkg, "/")
-	if part[0] == "services" && len(part) > 1 {
-		return path.Join(part[0], part[1])
-	}
-	return part[0]
+var subsystems = map[string]subsystem{
+	"nucleic":         {daemons: []string{"services/nucleicd"}},
+	"vaccine":         {daemons: []string{"services/vaccined"}},
+	"middle-store":    {daemons: []string{"services/middlestored"}, reads: []string{"nucleic/nucleicpb", "vaccine/vaccinepb"}},
+	"display":         {daemons: []string{"services/displayd", "services/codeserverd"}, reads: []string{"middle-store/middlestorepb", "vaccine/schedule"}},
+	"internal/places": {daemons: []string{"services/placesd"}},
 }
 
-// isLeaf reports whether a package is a contract, or an internal part of a contract.
-func isLeaf(pkg string) bool {
-	if owner, _, ok := strings.Cut(pkg, "/internal/"); ok && isLeaf(owner) {
-		return true
-	}
-	return strings.HasSuffix(pkg, "pb") || slices.Contains(leaves, pkg)
-}
+// contracts import nothing of ours. A package whose name ends in pb is a contract too.
+var contracts = []string{"cluster/problem", "display/token", "services/client", "vaccine/schedule"}
+
+// sharedWithSubsystems are the parts of rowShared that a subsystem may import.
+var sharedWithSubsystems = []string{"internal/contract", "internal/jsondiff"}
+
+// wholeProvinceTests run several subsystems in one process. No program links them.
+var wholeProvinceTests = []string{"chaos/internal/modeltest", "chaos/internal/privacytest"}
+
+// exercisers are the only packages of services that import chaos or loadtest.
+var exercisers = []string{"services/qianma", "services/qianma/internal/demo"}
+
+const (
+	domain  = "internal/domain"
+	dayKeys = "internal/places/daykeys" // the command writes the keys that places reads
+)
 
 // inside reports whether pkg is the folder or stands in it.
 func inside(pkg, dir string) bool { return pkg == dir || strings.HasPrefix(pkg, dir+"/") }
 
-// fault says why a package may not import another; "" when it may. Both are
-// paths within the module.
-func fault(from, to string) string {
+func insideAny(pkg string, dirs []string) bool {
+	return slices.ContainsFunc(dirs, func(dir string) bool { return inside(pkg, dir) })
+}
+
+// isContract reports whether a package is a contract, or an internal part of a contract.
+func isContract(pkg string) bool {
+	if owner, _, ok := strings.Cut(pkg, "/internal/"); ok && isContract(owner) {
+		return true
+	}
+	return strings.HasSuffix(pkg, "pb") || slices.Contains(contracts, pkg)
+}
+
+// subsystemOf returns the subsystem whose folder holds pkg, or "".
+func subsystemOf(pkg string) string {
+	for dir := range subsystems {
+		if inside(pkg, dir) {
+			return dir
+		}
+	}
+	return ""
+}
+
+// row returns the row of a package. A folder that the layout lacks is in the lowest row.
+func row(pkg string) int {
+	switch {
+	case isContract(pkg), inside(pkg, domain):
+		return rowLeaves
+	case subsystemOf(pkg) != "":
+		return rowSubsystems
+	}
+	top, _, _ := strings.Cut(pkg, "/")
+	return rows[top]
+}
+
+// mayImport applies the layout to two paths within the module.
+func mayImport(from, to string) bool {
 	if from == to { // a test from outside the package
-		return ""
+		return true
 	}
-	if isLeaf(from) {
-		if inside(to, from+"/internal") {
-			return ""
+	switch row(from) {
+	case rowLeaves:
+		if inside(from, domain) {
+			return inside(to, domain) || to == "cluster/problem"
 		}
-		return fmt.Sprintf("%s is a contract: it imports nothing of ours, not even %s", from, to)
+		return inside(to, from+"/internal")
+	case rowCluster:
+		return inside(to, "cluster") || inside(to, domain)
+	case rowSubsystems:
+		home := subsystemOf(from)
+		return insideAny(to, slices.Concat([]string{home, "cluster", domain}, sharedWithSubsystems, subsystems[home].reads))
 	}
-	home := folder(from)
-	if inside(to, home) {
-		return ""
-	}
-	for _, may := range arrows[home] {
-		if inside(to, may) || may == "pb" && isLeaf(to) {
-			return ""
+	switch row(to) {
+	case rowSubsystems:
+		return slices.Contains(wholeProvinceTests, from) || mayLink(from, to)
+	case rowLoadtest, rowChaos:
+		if row(from) == rowServices {
+			return slices.Contains(exercisers, from)
 		}
 	}
-	return fmt.Sprintf("%s must not import %s (it may import: %s)", from, to, strings.Join(arrows[home], ", "))
+	return row(to) <= row(from)
+}
+
+// mayLink reports whether a part of services may link a package of a subsystem.
+func mayLink(from, to string) bool {
+	if to == dayKeys && inside(from, "services/qianma") {
+		return true
+	}
+	return insideAny(from, subsystems[subsystemOf(to)].daemons)
 }
 
 // TestArrowsGoOneWay reads every Go file, tests and any build tag included.
@@ -183,8 +199,8 @@ func crossings(t *testing.T, root string, files []string) (out []string) {
 	t.Helper()
 	for _, file := range files {
 		for _, to := range imports(t, filepath.Join(root, file)) {
-			if why := fault(filepath.ToSlash(filepath.Dir(file)), to); why != "" {
-				out = append(out, file+": "+why)
+			if !mayImport(filepath.ToSlash(filepath.Dir(file)), to) {
+				out = append(out, file+" must not import "+to+": see docs/internals/architecture.md")
 			}
 		}
 	}
@@ -225,32 +241,21 @@ func TestNoBinaryLinksStrangers(t *testing.T) {
 			t.Errorf("go list of %s: %v\n%s", main, err, &stderr)
 			continue
 		}
-		if met := guests(strings.Fields(string(raw))); len(met) > most(main) {
-			t.Errorf("%s links %s", main, strings.Join(met, " and "))
+		if foreign := foreignPackages("services/"+main, strings.Fields(string(raw))); len(foreign) > 0 {
+			t.Errorf("%s links %s", main, strings.Join(foreign, " and "))
 		}
 	}
 }
 
-// most is how many of the strangers a binary may link: its own, or the one that it mirrors.
-func most(main string) int {
-	if slices.Contains(strangers, catalog.Of(strings.TrimSuffix(main, "d")).Store()) {
-		return 1
-	}
-	return 0
-}
-
-// guests are the strangers whose insides, beyond contracts, are linked.
-func guests(deps []string) []string {
-	var out []string
-	for _, s := range strangers {
-		if slices.ContainsFunc(deps, func(dep string) bool {
-			pkg, ours := strings.CutPrefix(dep, module)
-			return ours && inside(pkg, s) && !isLeaf(pkg)
-		}) {
-			out = append(out, s)
+// foreignPackages returns the subsystems' packages among deps that a program may not link.
+func foreignPackages(program string, deps []string) (foreign []string) {
+	for _, dep := range deps {
+		pkg, ours := strings.CutPrefix(dep, module)
+		if ours && row(pkg) == rowSubsystems && !mayLink(program, pkg) {
+			foreign = append(foreign, pkg)
 		}
 	}
-	return out
+	return foreign
 }
 
 // TestThePlanIsEnforced plants a violation of every rule.
@@ -266,18 +271,25 @@ func TestThePlanIsEnforced(t *testing.T) {
 		{"middle-store", "display/token"},
 		{"nucleic/nucleicpb", "cluster/fact"},
 		{"nucleic/nucleicpb", "nucleic/internal/findings"},
-		{"nucleic/nucleicpb/internal/tubeuse", "cluster/moment"},
+		{"nucleic/nucleicpb/internal/tubeuse", "internal/domain/moment"},
 		{"display/token", "cluster/clock"},
 		{"services/nucleicd", "vaccine"},
-		{"services/middlestored", "nucleic/nucleicpb"},
+		{"services/middlestored", "nucleic/rules"},
+		{"services/qianma/internal/operate/backup", "chaos/fault"},
+		{"services/nucleicd", "loadtest"},
+		{"internal/admin", "chaos/fault"},
+		{"internal/sheet", "nucleic/rules"},
+		{"internal/domain/geo", "cluster/clock"},
+		{"internal/places/api", "display/api"},
+		{"display/api", "internal/sheet"},
+		{"cluster/web", "internal/contract/reminder"},
 		{"services/qianma/internal/upload", "nucleic/api"},
 		{"chaos/drills", "services/qianma/internal/host/supervise"},
 		{"chaos/internal/history", "display/api"},
 		{"loadtest", "chaos/fault"},
 		{"tools/new", "cluster/fact"},
-		{"services", "cluster/fact"},
 	} {
-		if fault(bad[0], bad[1]) == "" {
+		if mayImport(bad[0], bad[1]) {
 			t.Errorf("%s may import %s", bad[0], bad[1])
 		}
 	}
@@ -289,12 +301,13 @@ func TestThePlanIsEnforced(t *testing.T) {
 		{"chaos/traffic", "loadtest/ledger"},
 		{"nucleic/api", "nucleic/rules"},
 	} {
-		if why := fault(good[0], good[1]); why != "" {
-			t.Error(why)
+		if !mayImport(good[0], good[1]) {
+			t.Errorf("%s may not import %s", good[0], good[1])
 		}
 	}
-	if got := guests([]string{"qianma/nucleic/rules", "qianma/vaccine/vaccinepb", "qianma/display/token", "qianma/display/api"}); len(got) != 2 {
-		t.Errorf("guests %v, want nucleic and display", got)
+	deps := []string{"qianma/nucleic/rules", "qianma/vaccine/vaccinepb", "qianma/display/token", "qianma/display/api"}
+	if got := foreignPackages("services/nucleicd", deps); !slices.Equal(got, []string{"display/api"}) {
+		t.Errorf("nucleicd may not link %v, want display/api", got)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/node"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/api"
 	"qianma/vaccine/rules"
 )

@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/node"
 	"qianma/cluster/topology"
 	"qianma/cluster/topology/topologytest"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine"
 )
 

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"qianma/chaos/fault"
-	"qianma/chaos/link"
-	"qianma/chaos/world"
-	"qianma/chaos/world/worldtest"
 	"qianma/cluster/mishap"
+	"qianma/internal/admin"
+	"qianma/internal/admin/admintest"
+	"qianma/internal/netfault/link"
 )
 
 // The test binary plays the other processes too: the agent, and a drill tool
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 // tool is a drill that brings one fault after another until it is killed.
 func tool() int {
 	ctx := context.Background()
-	w, err := world.Open(os.Getenv(dataEnv))
+	w, err := admin.Open(os.Getenv(dataEnv))
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
@@ -93,9 +93,9 @@ func eventually(t *testing.T, what string, fact func() bool) {
 	}
 }
 
-func open(t *testing.T, p *worldtest.Province) *world.World {
+func open(t *testing.T, p *admintest.Province) *admin.World {
 	t.Helper()
-	w, err := world.Open(p.Data)
+	w, err := admin.Open(p.Data)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ func open(t *testing.T, p *worldtest.Province) *world.World {
 	return w
 }
 
-func prepare(t *testing.T, w *world.World, id string, s fault.Spec) fault.Plan {
+func prepare(t *testing.T, w *admin.World, id string, s fault.Spec) fault.Plan {
 	t.Helper()
 	p, err := fault.Prepare(t.Context(), w, id, s, 1)
 	if err != nil {
@@ -113,7 +113,7 @@ func prepare(t *testing.T, w *world.World, id string, s fault.Spec) fault.Plan {
 }
 
 func TestAFaultComesAndGoes(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	for _, s := range specs[:4] {
 		h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+s.Fault, s))
@@ -141,7 +141,7 @@ func TestAFaultComesAndGoes(t *testing.T) {
 // TestKilledAtAnyMoment kills the drill tool at 100 moments all over its work.
 // Nothing may be left: no pause, no hold, no rule, no journal.
 func TestKilledAtAnyMoment(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	r := rand.New(rand.NewPCG(1, 2))
 	times := 100
@@ -191,7 +191,7 @@ func plays(t *testing.T, data string) bool {
 // TestADeadAgentIsRecovered: when tool and agent die together, the journal
 // tells the next one what to undo.
 func TestADeadAgentIsRecovered(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+"x", specs[0]))
 	if err != nil {
@@ -220,7 +220,7 @@ func TestADeadAgentIsRecovered(t *testing.T) {
 
 // TestSweepNeedsNoJournal: the system itself says what is left.
 func TestSweepNeedsNoJournal(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	ctx := t.Context()
 	for _, err := range []error{
@@ -246,7 +246,7 @@ func TestSweepNeedsNoJournal(t *testing.T) {
 // TestUndoIsNotBelievedUntilShown: an undo that the system does not confirm is
 // no undo, and its journal stays.
 func TestUndoIsNotBelievedUntilShown(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	plan := prepare(t, w, Marked+"y", specs[0])
 	for i := range plan.Verify {
@@ -277,7 +277,7 @@ func TestUndoIsNotBelievedUntilShown(t *testing.T) {
 
 // TestTheLever stops a fault that is in force and refuses the next.
 func TestTheLever(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	home := At(w.Data)
 	h, err := Raise(t.Context(), command("agent", p.Data), prepare(t, w, Marked+"z", specs[2]))
@@ -303,7 +303,7 @@ func TestTheLever(t *testing.T) {
 // TestAFaultThatCannotComeIsSaid: an injection that fails half way is undone,
 // and the drill hears that the fault never was.
 func TestAFaultThatCannotComeIsSaid(t *testing.T) {
-	p := worldtest.Start(t)
+	p := admintest.Start(t)
 	w := open(t, p)
 	plan := prepare(t, w, Marked+"half", specs[1])
 	p.Refuse("kill", plan.Targets[3], true)

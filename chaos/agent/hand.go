@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"qianma/chaos/fault"
-	"qianma/chaos/wire"
-	"qianma/chaos/world"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/wire"
 	"qianma/loadtest/guard"
 )
 
@@ -158,7 +158,7 @@ func (h *Hand) Undo(ctx context.Context) error {
 
 // Recover undoes every fault whose agent is dead, and then asks the system
 // itself, which needs no journal, for what no drill should have left.
-func Recover(ctx context.Context, w *world.World) (undone []string, err error) {
+func Recover(ctx context.Context, w *admin.World) (undone []string, err error) {
 	home := At(w.Data)
 	left, err := orphans(home)
 	for j, p := range left {
@@ -179,7 +179,7 @@ const Marked = "drill-"
 
 // Leftovers asks the system itself what is not as it should be between
 // drills. It knows no journal.
-func Leftovers(ctx context.Context, w *world.World) (out []string, err error) {
+func Leftovers(ctx context.Context, w *admin.World) (out []string, err error) {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return nil, err
@@ -213,7 +213,7 @@ func Leftovers(ctx context.Context, w *world.World) (out []string, err error) {
 }
 
 // Sweep takes away what Leftovers finds.
-func Sweep(ctx context.Context, w *world.World) error {
+func Sweep(ctx context.Context, w *admin.World) error {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return err
@@ -250,7 +250,7 @@ func Sweep(ctx context.Context, w *world.World) error {
 }
 
 // harmful are the rules on packets: nobody but a drill puts any there.
-func harmful(ctx context.Context, w *world.World) ([]wire.Rule, error) {
+func harmful(ctx context.Context, w *admin.World) ([]wire.Rule, error) {
 	if w.Wire() == nil {
 		return nil, nil
 	}

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"qianma/chaos/fault"
-	"qianma/chaos/world"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 )
 
 // Word is what an agent says, one line of JSON each.
@@ -53,7 +53,7 @@ func Serve(ctx context.Context, data string, in io.Reader, out io.Writer) error 
 	if err := json.Unmarshal(first, &p); err != nil {
 		return err
 	}
-	w, err := world.Open(data)
+	w, err := admin.Open(data)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func Serve(ctx context.Context, data string, in io.Reader, out io.Writer) error 
 
 type agent struct {
 	home Home
-	w    *world.World
+	w    *admin.World
 	plan fault.Plan
 	out  *json.Encoder
 }

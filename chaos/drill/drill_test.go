@@ -15,9 +15,9 @@ import (
 	"qianma/chaos/model"
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
-	"qianma/chaos/world"
-	"qianma/chaos/world/worldtest"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
+	"qianma/internal/admin/admintest"
 )
 
 // rows are the first cells of the failure table.
@@ -151,10 +151,10 @@ func TestACarrierWithoutPowerStaysAway(t *testing.T) {
 	}
 }
 
-func open(t *testing.T) (*worldtest.Province, *world.World) {
+func open(t *testing.T) (*admintest.Province, *admin.World) {
 	t.Helper()
-	p := worldtest.Start(t)
-	w, err := world.Open(p.Data)
+	p := admintest.Start(t)
+	w, err := admin.Open(p.Data)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,26 +9,26 @@ import (
 
 	"qianma/chaos/agent"
 	"qianma/chaos/fault"
-	"qianma/chaos/world"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 )
 
 // well says what is wrong with the province before a drill; nothing means that
 // its steady state holds.
-func well(ctx context.Context, w *world.World, needs string, unequal func(context.Context) []string) []string {
+func well(ctx context.Context, w *admin.World, needs string, unequal func(context.Context) []string) []string {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return []string{err.Error()}
 	}
 	var out []string
 	for _, p := range r.Processes {
-		if p.State != world.Ready {
+		if p.State != admin.Ready {
 			out = append(out, p.Name+" is "+p.State)
 		}
 	}
 	left, err := agent.Leftovers(ctx, w)
 	// Only partitions need ssh. A partition that was left behind also shows as unequal replicas.
-	loginUnneeded := errors.Is(err, world.ErrLogin) && needs != fault.Links
+	loginUnneeded := errors.Is(err, admin.ErrLogin) && needs != fault.Links
 	if err != nil && !loginUnneeded {
 		return append(out, err.Error())
 	}
@@ -44,7 +44,7 @@ func well(ctx context.Context, w *world.World, needs string, unequal func(contex
 }
 
 // differences returns the check that replicas have converged. Only on one machine is a drill the sole writer.
-func differences(w *world.World) func(context.Context) []string {
+func differences(w *admin.World) func(context.Context) []string {
 	if w.Hosts != nil {
 		return w.CatchingUp()
 	}
@@ -77,8 +77,8 @@ func settle(ctx context.Context, within time.Duration, ill func(context.Context)
 
 // Left says what quorum is left of each group when these processes are down;
 // lost names the groups that have none.
-func Left(w *world.World, down []string) (lines, lost []string) {
-	for _, g := range world.Groups(w.Topology) {
+func Left(w *admin.World, down []string) (lines, lost []string) {
+	for _, g := range admin.Groups(w.Topology) {
 		voters := g.Voters(w.Topology)
 		all := len(voters)
 		up := len(slices.DeleteFunc(voters, func(p topology.Process) bool { return slices.Contains(down, p.Name) }))
@@ -94,7 +94,7 @@ func Left(w *world.World, down []string) (lines, lost []string) {
 }
 
 // admit holds a plan, and those in force beside it, to the drill's limits.
-func (d *Drill) admit(w *world.World, p fault.Plan, others []fault.Plan) error {
+func (d *Drill) admit(w *admin.World, p fault.Plan, others []fault.Plan) error {
 	touched, down := slices.Clone(p.Targets), slices.Clone(p.Down)
 	for _, o := range others {
 		touched, down = append(touched, o.Targets...), append(down, o.Down...)
@@ -130,7 +130,7 @@ func (l Limits) most(t *topology.Topology) int {
 
 // Plan finds every step's targets as they are now and says what would be done.
 // It changes nothing.
-func (d *Drill) Plan(ctx context.Context, w *world.World, seed uint64) ([]fault.Plan, error) {
+func (d *Drill) Plan(ctx context.Context, w *admin.World, seed uint64) ([]fault.Plan, error) {
 	var out []fault.Plan
 	for i, s := range d.Steps {
 		p, err := fault.Prepare(ctx, w, fmt.Sprintf("%splan-%d", agent.Marked, i+1), s.Spec, stepSeed(seed, i))

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"qianma/chaos/agent"
-	"qianma/chaos/world"
 	"qianma/cluster/exercise"
 	"qianma/cluster/problem"
 	"qianma/cluster/registry"
+	"qianma/internal/admin"
 )
 
 // lock keeps two drills apart: a file for those on this machine, and the lock
@@ -38,7 +38,7 @@ const (
 	etcdMax = lockTTL + 5*time.Second
 )
 
-func takeLock(ctx context.Context, w *world.World) (*lock, error) {
+func takeLock(ctx context.Context, w *admin.World) (*lock, error) {
 	path := agent.At(w.Data).Lock()
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
@@ -66,7 +66,7 @@ func writeAt(f *os.File, s string) error {
 
 // far takes the lock in the first carrier's etcd. Only a lock that somebody
 // holds is an error.
-func (l *lock) far(ctx context.Context, w *world.World) error {
+func (l *lock) far(ctx context.Context, w *admin.World) error {
 	var err error
 	if l.reg, err = exercise.OpenRegistry(w.Data, w.Topology, w.Topology.Carriers[0]); err != nil {
 		l.note("the lock in etcd was not taken, so only drills on this machine are kept apart: " + err.Error())

@@ -17,9 +17,9 @@ import (
 	"qianma/chaos/model"
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
-	"qianma/chaos/world"
 	"qianma/cluster/access"
 	"qianma/cluster/exercise"
+	"qianma/internal/admin"
 	"qianma/loadtest/console"
 	"qianma/loadtest/ledger"
 )
@@ -53,7 +53,7 @@ const (
 // Run runs a drill and reports. The error, when there is no report, is why it
 // could not even be refused; a drill that was refused has a report that says so.
 func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
-	w, err := world.Open(o.Data)
+	w, err := admin.Open(o.Data)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (d *Drill) Run(ctx context.Context, o Options) (*report.Report, error) {
 type run struct {
 	*Drill
 	o    Options
-	w    *world.World
+	w    *admin.World
 	home agent.Home
 	id   string
 	lock *lock

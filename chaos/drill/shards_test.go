@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"qianma/chaos/fault"
-	"qianma/chaos/world"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 )
 
 // Goal: targets and quorums go by shard. Six processes hold two shards, and share none.
 func TestQuorumsOfPlacedShards(t *testing.T) {
-	w := &world.World{Topology: &topology.Topology{Carriers: []string{"unicom"}, Shards: map[string]int{"nucleic": 2}}}
+	w := &admin.World{Topology: &topology.Topology{Carriers: []string{"unicom"}, Shards: map[string]int{"nucleic": 2}}}
 	for i, name := range strings.Split("abcdef", "") {
 		w.Topology.Processes = append(w.Topology.Processes, topology.Process{Name: name, Carrier: "unicom", Subsystem: "nucleic", Ordinal: i})
 	}
@@ -30,7 +30,7 @@ func TestQuorumsOfPlacedShards(t *testing.T) {
 
 // Goal: drills of a whole cluster run when it has grown, and take no second one.
 func TestDrillsOfClustersThatHaveGrown(t *testing.T) {
-	w := &world.World{Topology: &topology.Topology{Carriers: []string{"unicom", "mobile"}}}
+	w := &admin.World{Topology: &topology.Topology{Carriers: []string{"unicom", "mobile"}}}
 	for i := range 14 {
 		w.Topology.Processes = append(w.Topology.Processes, topology.Process{Name: fmt.Sprint(i), Carrier: w.Topology.Carriers[i/7], Subsystem: "nucleic"})
 	}

@@ -13,7 +13,7 @@ import (
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
 	"qianma/cluster/release"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	loads "qianma/loadtest/report"
 )
 

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
+	"qianma/internal/admin"
 )
 
 // acts are what an action can do.
-var acts = map[string]func(context.Context, *world.World, Action) error{
-	"hold":             func(ctx context.Context, w *world.World, a Action) error { return w.Hold(ctx, a.On, a.For.D()) },
-	"release":          func(ctx context.Context, w *world.World, a Action) error { return w.Release(ctx, a.On) },
+var acts = map[string]func(context.Context, *admin.World, Action) error{
+	"hold":             func(ctx context.Context, w *admin.World, a Action) error { return w.Hold(ctx, a.On, a.For.D()) },
+	"release":          func(ctx context.Context, w *admin.World, a Action) error { return w.Release(ctx, a.On) },
 	"kill":             verb("kill"),
 	"pause":            verb("pause"),
 	"restart":          verb("restart"),
@@ -24,15 +24,15 @@ var acts = map[string]func(context.Context, *world.World, Action) error{
 	"wipe":             wipe,
 	"halve-streams":    halveStreams,
 	"flip":             flip,
-	"rule":             func(ctx context.Context, w *world.World, a Action) error { return w.SetRule(ctx, *a.Rule, a.For.D()) },
-	"unrule":           func(ctx context.Context, w *world.World, a Action) error { return w.RemoveRule(ctx, a.Path) },
+	"rule":             func(ctx context.Context, w *admin.World, a Action) error { return w.SetRule(ctx, *a.Rule, a.For.D()) },
+	"unrule":           func(ctx context.Context, w *admin.World, a Action) error { return w.RemoveRule(ctx, a.Path) },
 	"flap":             flapping,
 	"member-add":       memberAdd,
 	"member-remove":    memberRemove,
 	"harm":             harm,
 	"squeeze":          squeeze,
 	"unsqueeze":        unsqueeze,
-	"unharm":           func(ctx context.Context, w *world.World, a Action) error { return w.Wire().Remove(ctx, *a.Harm) },
+	"unharm":           func(ctx context.Context, w *admin.World, a Action) error { return w.Wire().Remove(ctx, *a.Harm) },
 	"rotate-authority": rotate,
 	"publish":          publish,
 	"expire":           expire,
@@ -58,7 +58,7 @@ var patient = map[string]bool{"ready": true, "flap": true, "votes": true, "membe
 // Act does one action. One that changes something is never given up half way,
 // because it could still take hold after its undo: it ends within the bounds of
 // package world.
-func Act(ctx context.Context, w *world.World, a Action) error {
+func Act(ctx context.Context, w *admin.World, a Action) error {
 	act := acts[a.Do]
 	if act == nil {
 		return fmt.Errorf("nobody knows how to %s", a.Do)
@@ -76,7 +76,7 @@ func Act(ctx context.Context, w *world.World, a Action) error {
 }
 
 // ActAll does actions in order and stops at the first that fails.
-func ActAll(ctx context.Context, w *world.World, list []Action) error {
+func ActAll(ctx context.Context, w *admin.World, list []Action) error {
 	for _, a := range list {
 		if err := Act(ctx, w, a); err != nil {
 			return err
@@ -92,7 +92,7 @@ const retryEvery = 500 * time.Millisecond
 // action even when one fails, and all of them again until the system shows that
 // the fault is gone, or ctx ends. The error is what the last whole look found:
 // one that ctx cut short says nothing of the system.
-func TakeAway(ctx context.Context, w *world.World, p Plan) error {
+func TakeAway(ctx context.Context, w *admin.World, p Plan) error {
 	var found error
 	for {
 		var faults []error
@@ -129,7 +129,7 @@ func gentle(list []Action) (out []Action) {
 }
 
 // Verify asks the system whether the fault is gone.
-func Verify(ctx context.Context, w *world.World, p Plan) error {
+func Verify(ctx context.Context, w *admin.World, p Plan) error {
 	var faults []error
 	for _, a := range p.Verify {
 		if err := Act(ctx, w, a); err != nil {
@@ -139,12 +139,12 @@ func Verify(ctx context.Context, w *world.World, p Plan) error {
 	return errors.Join(faults...)
 }
 
-func verb(v string) func(context.Context, *world.World, Action) error {
-	return func(ctx context.Context, w *world.World, a Action) error { return w.Do(ctx, a.On, v) }
+func verb(v string) func(context.Context, *admin.World, Action) error {
+	return func(ctx context.Context, w *admin.World, a Action) error { return w.Do(ctx, a.On, v) }
 }
 
 // resume thaws what is paused; what does not run is fine.
-func resume(ctx context.Context, w *world.World, a Action) error {
+func resume(ctx context.Context, w *admin.World, a Action) error {
 	p, err := w.Process(ctx, a.On)
 	if err != nil || p.State != "paused" {
 		return err
@@ -153,7 +153,7 @@ func resume(ctx context.Context, w *world.World, a Action) error {
 }
 
 // begin starts what is down, whatever keeps it down.
-func begin(ctx context.Context, w *world.World, a Action) error {
+func begin(ctx context.Context, w *admin.World, a Action) error {
 	p, err := w.Process(ctx, a.On)
 	if err != nil || p.PID > 0 && p.State != "stopping" {
 		return err
@@ -164,14 +164,14 @@ func begin(ctx context.Context, w *world.World, a Action) error {
 // lookEvery is between two looks at what is waited for.
 const lookEvery = 100 * time.Millisecond
 
-func ready(ctx context.Context, w *world.World, a Action) error {
+func ready(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
 	var seen error // the last look may be cut off from telling
 	for {
 		p, err := w.Process(ctx, a.On)
 		switch {
-		case err == nil && p.State == world.Ready:
+		case err == nil && p.State == admin.Ready:
 			return nil
 		case err == nil:
 			seen = fmt.Errorf("%s is %s: %s", a.On, p.State, p.Reason)
@@ -186,7 +186,7 @@ func ready(ctx context.Context, w *world.World, a Action) error {
 	}
 }
 
-func unheld(ctx context.Context, w *world.World, a Action) error {
+func unheld(ctx context.Context, w *admin.World, a Action) error {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return err
@@ -199,7 +199,7 @@ func unheld(ctx context.Context, w *world.World, a Action) error {
 	return nil
 }
 
-func unruled(ctx context.Context, w *world.World, a Action) error {
+func unruled(ctx context.Context, w *admin.World, a Action) error {
 	rules, err := w.Rules(ctx)
 	if err != nil {
 		return err
@@ -213,7 +213,7 @@ func unruled(ctx context.Context, w *world.World, a Action) error {
 }
 
 // flapping puts the rule on and off until its time is over.
-func flapping(ctx context.Context, w *world.World, a Action) error {
+func flapping(ctx context.Context, w *admin.World, a Action) error {
 	over := time.After(a.For.D())
 	for {
 		if err := w.SetRule(context.WithoutCancel(ctx), *a.Rule, a.Every.D()/2); err != nil {
@@ -230,7 +230,7 @@ func flapping(ctx context.Context, w *world.World, a Action) error {
 }
 
 // wipe deletes what a process that is down has on disk, or a part of it.
-func wipe(ctx context.Context, w *world.World, a Action) error {
+func wipe(ctx context.Context, w *admin.World, a Action) error {
 	dir, err := grave(ctx, w, a)
 	if err != nil {
 		return err
@@ -240,7 +240,7 @@ func wipe(ctx context.Context, w *world.World, a Action) error {
 
 // grave is the directory of a process that is down. It trusts nobody's word
 // that it lies inside the province.
-func grave(ctx context.Context, w *world.World, a Action) (string, error) {
+func grave(ctx context.Context, w *admin.World, a Action) (string, error) {
 	p, err := w.Process(ctx, a.On)
 	if err != nil {
 		return "", err

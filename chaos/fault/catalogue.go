@@ -3,7 +3,7 @@ package fault
 import (
 	"fmt"
 
-	"qianma/chaos/link"
+	"qianma/internal/netfault/link"
 )
 
 // comeback bounds the wait for a process that was down to serve again.

@@ -22,10 +22,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"qianma/chaos/link"
-	"qianma/chaos/wire"
-	"qianma/chaos/world"
 	"qianma/cluster/mishap"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/link"
+	"qianma/internal/netfault/wire"
 )
 
 // Duration is written 1.5s in files.
@@ -178,7 +178,7 @@ func enter(f Fault) { Catalogue[f.Name] = f }
 func Names() []string { return slices.Sorted(maps.Keys(Catalogue)) }
 
 // Prepare finds the targets and lays out the plan. It changes nothing.
-func Prepare(ctx context.Context, w *world.World, id string, s Spec, seed uint64) (Plan, error) {
+func Prepare(ctx context.Context, w *admin.World, id string, s Spec, seed uint64) (Plan, error) {
 	f, ok := Catalogue[s.Fault]
 	if !ok {
 		return Plan{}, fmt.Errorf("there is no fault %q; there are %v", s.Fault, Names())
@@ -217,7 +217,7 @@ var (
 )
 
 // Meets says what a province lacks of what is needed; nil: nothing.
-func Meets(w *world.World, needs string) error {
+func Meets(w *admin.World, needs string) error {
 	switch {
 	case needs == Links && !w.HasLinks():
 		return ErrNoLinks

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"qianma/chaos/world"
-	"qianma/chaos/world/worldtest"
+	"qianma/internal/admin"
+	"qianma/internal/admin/admintest"
 )
 
-func open(t *testing.T) (*worldtest.Province, *world.World) {
+func open(t *testing.T) (*admintest.Province, *admin.World) {
 	t.Helper()
-	p := worldtest.Start(t)
-	w, err := world.Open(p.Data)
+	p := admintest.Start(t)
+	w, err := admin.Open(p.Data)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -274,7 +274,7 @@ func TestWhatIsMissingIsSaidSo(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w, err := world.Open(p.Data)
+	w, err := admin.Open(p.Data)
 	if err != nil {
 		t.Fatal(err)
 	}

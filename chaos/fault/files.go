@@ -15,15 +15,15 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/pki"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 )
 
 // flip turns one bit over in the middle of a file that holds facts: the log
 // or the state of a process that is down.
-func flip(ctx context.Context, w *world.World, a Action) error {
+func flip(ctx context.Context, w *admin.World, a Action) error {
 	dir, err := grave(ctx, w, a)
 	if err != nil {
 		return err
@@ -39,7 +39,7 @@ func flip(ctx context.Context, w *world.World, a Action) error {
 
 // halveStreams leaves of a broker's streams what is there when it dies while it
 // makes them: their description, written first, and no checksum of it.
-func halveStreams(ctx context.Context, w *world.World, a Action) error {
+func halveStreams(ctx context.Context, w *admin.World, a Action) error {
 	dir, err := grave(ctx, w, a)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func flipIn(path string, r *rand.Rand) error {
 
 // rotate replaces the authority, keeps the old one trusted, and gives every
 // process a certificate of the new one.
-func rotate(_ context.Context, w *world.World, _ Action) error {
+func rotate(_ context.Context, w *admin.World, _ Action) error {
 	authority, err := pki.LoadAuthority(filepath.Join(w.Data, "ca"))
 	if err != nil {
 		return err
@@ -117,11 +117,11 @@ func rotate(_ context.Context, w *world.World, _ Action) error {
 	return nil
 }
 
-func tlsDir(w *world.World, p topology.Process) string {
+func tlsDir(w *admin.World, p topology.Process) string {
 	return filepath.Join(w.Data, p.Carrier, p.Name, "tls")
 }
 
-func issue(w *world.World, authority *pki.Authority, p topology.Process) error {
+func issue(w *admin.World, authority *pki.Authority, p topology.Process) error {
 	host, _, err := net.SplitHostPort(p.HTTP)
 	if err != nil {
 		return err
@@ -131,12 +131,12 @@ func issue(w *world.World, authority *pki.Authority, p topology.Process) error {
 }
 
 // expire gives a process a certificate that is over.
-func expire(_ context.Context, w *world.World, a Action) error { return reissue(w, a.On, -time.Hour) }
+func expire(_ context.Context, w *admin.World, a Action) error { return reissue(w, a.On, -time.Hour) }
 
 // renew gives it a good one.
-func renew(_ context.Context, w *world.World, a Action) error { return reissue(w, a.On, 0) }
+func renew(_ context.Context, w *admin.World, a Action) error { return reissue(w, a.On, 0) }
 
-func reissue(w *world.World, name string, life time.Duration) error {
+func reissue(w *admin.World, name string, life time.Duration) error {
 	authority, err := pki.LoadAuthority(filepath.Join(w.Data, "ca"))
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ func reissue(w *world.World, name string, life time.Duration) error {
 }
 
 // certified holds every certificate (of one process, or of all) to the clock.
-func certified(_ context.Context, w *world.World, a Action) error {
+func certified(_ context.Context, w *admin.World, a Action) error {
 	for _, p := range w.Topology.Processes {
 		if a.On != "" && p.Name != a.On {
 			continue
@@ -167,7 +167,7 @@ func certified(_ context.Context, w *world.World, a Action) error {
 }
 
 // publish gives bytes to a carrier's broker on the road of its facts.
-func publish(_ context.Context, w *world.World, a Action) error {
+func publish(_ context.Context, w *admin.World, a Action) error {
 	backbones := w.Topology.Select(a.On, "backbone")
 	if len(backbones) == 0 {
 		return fmt.Errorf("%s has no broker of its own", a.On)

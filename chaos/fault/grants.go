@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"qianma/chaos/internal/api/nodeapi"
-	"qianma/chaos/world"
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/client"
 )
 
@@ -39,7 +39,7 @@ func loseGrants(p *Plan, _ Spec, t Targets) error {
 
 // device is the pass of a made-up device of an hour ago. Only a revocation of later takes
 // it its worth.
-func device(w *world.World, principal string) (string, error) {
+func device(w *admin.World, principal string) (string, error) {
 	keys, err := access.OpenKeys(filepath.Join(w.Data, "secrets"), w.Topology.Carriers[0])
 	if err != nil {
 		return "", err
@@ -48,7 +48,7 @@ func device(w *world.World, principal string) (string, error) {
 }
 
 // revokePass revokes the pass of a device that the process has just let in.
-func revokePass(ctx context.Context, w *world.World, a Action) error {
+func revokePass(ctx context.Context, w *admin.World, a Action) error {
 	p, ok := w.Topology.Find(a.On)
 	pass, err := device(w, a.Path)
 	if err != nil || !ok {
@@ -62,7 +62,7 @@ func revokePass(ctx context.Context, w *world.World, a Action) error {
 }
 
 // revokedPass wants every process to refuse it.
-func revokedPass(ctx context.Context, w *world.World, a Action) error {
+func revokedPass(ctx context.Context, w *admin.World, a Action) error {
 	pass, err := device(w, a.Path)
 	if err != nil {
 		return err

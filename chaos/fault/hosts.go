@@ -4,18 +4,18 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/chaos/link"
-	"qianma/chaos/world"
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/link"
 )
 
 // localActs need the files or the process ids of the machine that runs the drill.
 var localActs = []string{"wipe", "flip", "halve-streams", "squeeze", "rotate-authority", "publish", "expire"}
 
 // adaptToHosts rewrites a plan for a deployed province, or refuses a fault that hosts cannot inject.
-func (p *Plan) adaptToHosts(w *world.World) error {
+func (p *Plan) adaptToHosts(w *admin.World) error {
 	refuse := func(why string) error {
 		return problem.New(problem.Unsupported, p.Spec.Fault+" cannot be injected on a deployed province: "+why, "run this drill on a province of one machine: qianma up")
 	}
@@ -81,5 +81,5 @@ func (p *Plan) delayFromInside(t *topology.Topology, a Action) (found bool) {
 
 func selects(s link.Selector, p topology.Process) bool {
 	fits := func(wanted, actual string) bool { return wanted == "" || wanted == actual }
-	return world.Harmable(p) && fits(s.Name, p.Name) && fits(s.Carrier, p.Carrier) && fits(s.Subsystem, p.Subsystem)
+	return admin.Harmable(p) && fits(s.Name, p.Name) && fits(s.Carrier, p.Carrier) && fits(s.Subsystem, p.Subsystem)
 }

@@ -4,15 +4,15 @@ import (
 	"testing"
 	"time"
 
-	"qianma/chaos/link"
-	"qianma/chaos/world"
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/link"
 )
 
 func TestPlansForHosts(t *testing.T) {
-	w := &world.World{Hosts: []*world.Host{{Name: "u1"}}, Topology: &topology.Topology{Processes: []topology.Process{
+	w := &admin.World{Hosts: []*admin.Host{{Name: "u1"}}, Topology: &topology.Topology{Processes: []topology.Process{
 		{Name: "u", Carrier: "unicom", Subsystem: "nucleic"}, {Name: "m", Carrier: "mobile", Subsystem: "nucleic"}, {Name: "b", Carrier: "mobile", Subsystem: "backbone"},
 	}}}
 	from, to := link.Selector{Carrier: "unicom"}, link.Selector{Carrier: "mobile"}
@@ -37,7 +37,7 @@ func TestPlansForHosts(t *testing.T) {
 }
 
 func TestAProvinceOfSingleReplicasHasNoSpareProcess(t *testing.T) {
-	w := &world.World{Topology: &topology.Topology{Processes: []topology.Process{{Name: "u", Carrier: "unicom", Subsystem: "nucleic"}}}}
+	w := &admin.World{Topology: &topology.Topology{Processes: []topology.Process{{Name: "u", Carrier: "unicom", Subsystem: "nucleic"}}}}
 	if got, err := Find(t.Context(), w, "one(*)", 1); err == nil {
 		t.Errorf("picked %v", got.Names())
 	}

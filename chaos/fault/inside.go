@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"qianma/chaos/world"
 	"qianma/cluster/mishap"
+	"qianma/internal/admin"
 )
 
 // Faults inside a process: orders that it obeys because it was started for
@@ -35,10 +35,10 @@ func init() {
 	told("clock-jump", clockOff)
 	told("clock-drift", clockOff)
 	acts["order"] = order
-	acts["withdraw"] = func(ctx context.Context, w *world.World, a Action) error { return w.Withdraw(ctx, a.On, a.Path) }
+	acts["withdraw"] = func(ctx context.Context, w *admin.World, a Action) error { return w.Withdraw(ctx, a.On, a.Path) }
 	acts["befall"] = befall
 	acts["cut-power"] = cutPower
-	acts["free"] = func(ctx context.Context, w *world.World, a Action) error { return w.Free(ctx, a.On, a.Path) }
+	acts["free"] = func(ctx context.Context, w *admin.World, a Action) error { return w.Free(ctx, a.On, a.Path) }
 	patient["befall"] = true
 }
 
@@ -98,7 +98,7 @@ func (p *Plan) orders(t Targets, o mishap.Order) error {
 		return err
 	}
 	for _, x := range t.Processes {
-		if !world.Harmable(x) {
+		if !admin.Harmable(x) {
 			return fmt.Errorf("%s has no inside that a drill can reach", x.Name)
 		}
 		p.inject(Action{Do: "order", On: x.Name, Order: &o, For: p.lease()})
@@ -110,13 +110,13 @@ func (p *Plan) orders(t Targets, o mishap.Order) error {
 // free takes the plan's order back from every target and has each process say so.
 func (p *Plan) free(t Targets) {
 	for _, x := range t.Processes {
-		if world.Harmable(x) {
+		if admin.Harmable(x) {
 			p.undo(Action{Do: "withdraw", On: x.Name, Path: p.ID})
 		}
 	}
 	p.down(t)
 	for _, x := range t.Processes { // asked when it is ready: one that is coming back does not answer yet
-		if world.Harmable(x) {
+		if admin.Harmable(x) {
 			p.verify(Action{Do: "free", On: x.Name, Path: p.ID})
 		}
 	}
@@ -148,7 +148,7 @@ func powerCut(p *Plan, s Spec, t Targets) error {
 }
 
 // order puts a process under an order for so long.
-func order(ctx context.Context, w *world.World, a Action) error {
+func order(ctx context.Context, w *admin.World, a Action) error {
 	o := *a.Order
 	o.At = time.Now()
 	o.Until = o.At.Add(min(a.For.D(), mishap.LongestOrder))
@@ -156,7 +156,7 @@ func order(ctx context.Context, w *world.World, a Action) error {
 }
 
 // befall waits until an order has been taken by the process that it ends.
-func befall(ctx context.Context, w *world.World, a Action) error {
+func befall(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
 	for w.Waits(a.On, a.Path) {
@@ -178,12 +178,12 @@ const (
 
 // cutPower has all targets lose their power at the same moment. Those that have
 // no inside (NATS and etcd) are killed then, and keep what the kernel has.
-func cutPower(ctx context.Context, w *world.World, a Action) error {
+func cutPower(ctx context.Context, w *admin.World, a Action) error {
 	at := time.Now().Add(CutAfter)
 	o := mishap.Order{ID: a.Path, Kind: mishap.PowerCut, At: at, Until: at.Add(cutMax)}
 	var inside, outside []string
 	for _, name := range a.All {
-		if p, ok := w.Topology.Find(name); ok && world.Harmable(p) {
+		if p, ok := w.Topology.Find(name); ok && admin.Harmable(p) {
 			inside = append(inside, name)
 		} else {
 			outside = append(outside, name)
@@ -201,10 +201,10 @@ func cutPower(ctx context.Context, w *world.World, a Action) error {
 
 // insist gives an order to a process that may be slow to answer, while there is
 // time. What is left unknown when the moment has come is for its end to show.
-func insist(ctx context.Context, w *world.World, name string, o mishap.Order) error {
+func insist(ctx context.Context, w *admin.World, name string, o mishap.Order) error {
 	for {
 		err := w.Order(ctx, name, o)
-		if err == nil || errors.Is(err, world.ErrNoDrills) || time.Until(o.At) < time.Second {
+		if err == nil || errors.Is(err, admin.ErrNoDrills) || time.Until(o.At) < time.Second {
 			return err
 		}
 		<-time.After(lookEvery)
@@ -223,7 +223,7 @@ func each(names []string, do func(string) error) error {
 }
 
 // obeyed refuses a plan whose targets were not started for drills.
-func (p *Plan) obeyed(ctx context.Context, w *world.World) error {
+func (p *Plan) obeyed(ctx context.Context, w *admin.World) error {
 	var names []string
 	for _, a := range p.Inject {
 		switch a.Do {
@@ -235,7 +235,7 @@ func (p *Plan) obeyed(ctx context.Context, w *world.World) error {
 	}
 	names = slices.DeleteFunc(names, func(name string) bool {
 		x, ok := w.Topology.Find(name)
-		return !ok || !world.Harmable(x)
+		return !ok || !admin.Harmable(x)
 	})
 	return each(names, func(name string) error { return w.Obeys(ctx, name) })
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
+	"qianma/internal/admin"
 )
 
 func init() {
@@ -79,17 +79,17 @@ func (t Targets) needReplicas() error {
 	return t.needProcesses()
 }
 
-func memberRemove(ctx context.Context, w *world.World, a Action) error {
+func memberRemove(ctx context.Context, w *admin.World, a Action) error {
 	return w.ChangeMember(ctx, a.On, false)
 }
 
 // memberAdd asks until the process has been taken in: one that has just been
 // started does not answer yet, and filling it may outlast one request.
-func memberAdd(ctx context.Context, w *world.World, a Action) error {
+func memberAdd(ctx context.Context, w *admin.World, a Action) error {
 	return until(ctx, a.For, func(ctx context.Context) error { return w.ChangeMember(ctx, a.On, true) })
 }
 
-func votes(ctx context.Context, w *world.World, a Action) error {
+func votes(ctx context.Context, w *admin.World, a Action) error {
 	return until(ctx, a.For, func(ctx context.Context) error {
 		on, err := w.Votes(ctx, a.On)
 		if err == nil && !on {

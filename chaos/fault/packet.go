@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/link"
-	"qianma/chaos/wire"
-	"qianma/chaos/world"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/link"
+	"qianma/internal/netfault/wire"
 )
 
 // overtake is how late packets are that others overtake, unless it is said.
@@ -76,12 +76,12 @@ func whole(side []link.Selector) bool {
 	return len(side) == 1 && side[0].Carrier != "" && side[0].Name == "" && side[0].Subsystem == ""
 }
 
-func harm(ctx context.Context, w *world.World, a Action) error {
+func harm(ctx context.Context, w *admin.World, a Action) error {
 	return w.Wire().Set(ctx, *a.Harm, a.For.D())
 }
 
 // harmed asks the line itself whether the rule is in force.
-func harmed(ctx context.Context, w *world.World, a Action) error {
+func harmed(ctx context.Context, w *admin.World, a Action) error {
 	on, err := bears(ctx, w, a.Harm)
 	if err == nil && !on {
 		err = fmt.Errorf("the line shows no harm to the packets of %s", a.Harm.From)
@@ -89,7 +89,7 @@ func harmed(ctx context.Context, w *world.World, a Action) error {
 	return err
 }
 
-func unharmed(ctx context.Context, w *world.World, a Action) error {
+func unharmed(ctx context.Context, w *admin.World, a Action) error {
 	on, err := bears(ctx, w, a.Harm)
 	if err == nil && on {
 		err = fmt.Errorf("the packets of %s are still harmed", a.Harm.From)
@@ -97,7 +97,7 @@ func unharmed(ctx context.Context, w *world.World, a Action) error {
 	return err
 }
 
-func bears(ctx context.Context, w *world.World, r *wire.Rule) (bool, error) {
+func bears(ctx context.Context, w *admin.World, r *wire.Rule) (bool, error) {
 	rules, err := w.Wire().Rules(ctx)
 	return slices.ContainsFunc(rules, func(o wire.Rule) bool { return o.From == r.From }), err
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/mishap"
+	"qianma/internal/admin"
 )
 
 func init() {
@@ -43,7 +43,7 @@ func inScan(kind mishap.Kind, cause, says string) {
 }
 
 // jobFails waits until each process has counted one more failed job of a cause.
-func jobFails(ctx context.Context, w *world.World, a Action) error {
+func jobFails(ctx context.Context, w *admin.World, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, a.For.D())
 	defer cancel()
 	return each(a.All, func(name string) error {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
+	"qianma/internal/admin"
 )
 
 func init() {
@@ -59,7 +59,7 @@ type cgroup struct {
 	unified   bool
 }
 
-func (q *Squeeze) find(ctx context.Context, w *world.World) (cgroup, error) {
+func (q *Squeeze) find(ctx context.Context, w *admin.World) (cgroup, error) {
 	r, err := w.Report(ctx)
 	if err != nil {
 		return cgroup{}, err
@@ -109,7 +109,7 @@ func (q *Squeeze) limits(unified bool) [][2]string {
 	return [][2]string{{"memory.limit_in_bytes", n}}
 }
 
-func squeeze(ctx context.Context, w *world.World, a Action) error {
+func squeeze(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
 		return err
@@ -136,7 +136,7 @@ func enterGroup(dir string, pid int) error {
 
 // squeezed asks the kernel whether the process is in its group and the limit
 // stands.
-func squeezed(ctx context.Context, w *world.World, a Action) error {
+func squeezed(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
 		return err
@@ -170,7 +170,7 @@ func groupHas(pid int, group string) (bool, error) {
 const leaveMax = 5 * time.Second
 
 // unsqueeze lets whoever is in the group go back, and takes it away.
-func unsqueeze(ctx context.Context, w *world.World, a Action) error {
+func unsqueeze(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
 		return err
@@ -193,7 +193,7 @@ func unsqueeze(ctx context.Context, w *world.World, a Action) error {
 }
 
 // unsqueezed asks the kernel whether the group is gone.
-func unsqueezed(ctx context.Context, w *world.World, a Action) error {
+func unsqueezed(ctx context.Context, w *admin.World, a Action) error {
 	g, err := a.Squeeze.find(ctx, w)
 	if err != nil {
 		return err

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/chaos/link"
-	"qianma/chaos/world"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/link"
 )
 
 // Targets are what a target expression means now.
@@ -62,7 +62,7 @@ func (t Targets) Names() []string {
 var ErrNoLeader = errors.New("has no leader now")
 
 // Find finds out what a target expression means now.
-func Find(ctx context.Context, w *world.World, text string, seed uint64) (Targets, error) {
+func Find(ctx context.Context, w *admin.World, text string, seed uint64) (Targets, error) {
 	t := Targets{Text: text}
 	if text == "" {
 		return t, nil
@@ -74,7 +74,7 @@ func Find(ctx context.Context, w *world.World, text string, seed uint64) (Target
 	} else {
 		t.Processes, err = f.processes(text)
 		t.placed = slices.ContainsFunc(t.Processes, func(p topology.Process) bool {
-			return world.Group{Carrier: p.Carrier, Subsystem: p.Subsystem}.Placed(w.Topology)
+			return admin.Group{Carrier: p.Carrier, Subsystem: p.Subsystem}.Placed(w.Topology)
 		})
 		if c, ok := strings.CutPrefix(text, "carrier:"); ok {
 			t.Carriers = []string{c}
@@ -85,7 +85,7 @@ func Find(ctx context.Context, w *world.World, text string, seed uint64) (Target
 
 type finder struct {
 	ctx  context.Context
-	w    *world.World
+	w    *admin.World
 	rand *rand.Rand
 }
 
@@ -131,7 +131,7 @@ func (f finder) processes(text string) ([]topology.Process, error) {
 
 // host is all that one machine of a carrier runs.
 func (f finder) host(carrier string) (out []topology.Process) {
-	var there []*world.Host
+	var there []*admin.Host
 	for _, h := range f.w.Hosts {
 		if h.Carrier == carrier {
 			there = append(there, h)

@@ -10,7 +10,7 @@ import (
 
 	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 
 	"qianma/chaos/model"
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
 )
 
 const (

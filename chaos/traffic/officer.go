@@ -9,8 +9,8 @@ import (
 
 	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // officer puts one list after the other in force, frees people of it in each way that there

@@ -13,9 +13,9 @@ import (
 	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/population"
 )
 

@@ -11,8 +11,8 @@ import (
 	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 	"qianma/cluster/access"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/synthetic"
 )
 
 const withdrawMax = time.Minute

@@ -10,8 +10,8 @@ import (
 
 	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
-	"qianma/cluster/moment"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 )
 
 const vehiclesMax = 100 // which one page holds

@@ -15,7 +15,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"qianma/chaos/model"
-	"qianma/chaos/world"
+	"qianma/internal/admin"
 )
 
 // Change is something that was seen of the system.
@@ -21,7 +21,7 @@ type Change struct {
 
 // Watch notes every change of a process's state and of every leader.
 type Watch struct {
-	w    *world.World
+	w    *admin.World
 	h    *model.History
 	ctx  context.Context // ends with the watch
 	stop context.CancelFunc
@@ -35,7 +35,7 @@ type Watch struct {
 const watchEvery = 250 * time.Millisecond
 
 // Look starts watching; Close stops it.
-func Look(w *world.World, h *model.History) *Watch {
+func Look(w *admin.World, h *model.History) *Watch {
 	o := &Watch{w: w, h: h, last: map[string]string{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	o.ctx, o.stop = ctx, cancel
@@ -70,7 +70,7 @@ func (o *Watch) leaders(ctx context.Context) {
 		for _, subsystem := range o.w.Topology.Replicated() {
 			leaders := o.w.Leaders(ctx, carrier, subsystem)
 			for shard := range o.w.Topology.ShardsOf(subsystem) {
-				if g := (world.Group{Carrier: carrier, Subsystem: subsystem, Shard: shard}); ctx.Err() == nil && (shard == 0 || g.Placed(o.w.Topology)) {
+				if g := (admin.Group{Carrier: carrier, Subsystem: subsystem, Shard: shard}); ctx.Err() == nil && (shard == 0 || g.Placed(o.w.Topology)) {
 					o.see("leader of "+g.Name(o.w.Topology), leaders[shard])
 				}
 			}
@@ -97,7 +97,7 @@ func (o *Watch) Ready(carrier string) (ready, all int) {
 	defer o.mu.Unlock()
 	for _, p := range o.w.Topology.Select(carrier, "") {
 		all++
-		if o.last[p.Name] == world.Ready {
+		if o.last[p.Name] == admin.Ready {
 			ready++
 		}
 	}
@@ -146,7 +146,7 @@ type Usage struct {
 
 // Usages asks every process what it holds. One that does not answer is left
 // out.
-func Usages(ctx context.Context, w *world.World) map[string]Usage {
+func Usages(ctx context.Context, w *admin.World) map[string]Usage {
 	out := map[string]Usage{}
 	for _, p := range w.Topology.Processes {
 		raw, err := w.Text(ctx, p.Name, "/metrics")

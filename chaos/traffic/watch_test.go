@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"qianma/chaos/model"
-	"qianma/chaos/world"
+	"qianma/internal/admin"
 )
 
 // TestAGaugeTellsOfWhatNoClientFeels: the watch notes that a gauge has left
@@ -36,7 +36,7 @@ func TestAGaugeTellsOfWhatNoClientFeels(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(data, "topology.json"), []byte(topo), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	w, err := world.Open(data)
+	w, err := admin.Open(data)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,9 +12,9 @@ import (
 	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
 )
 

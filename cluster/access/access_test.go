@@ -11,8 +11,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 var noon = time.Date(2022, 9, 5, 12, 0, 0, 0, time.UTC)

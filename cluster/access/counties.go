@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/divisions"
+	"qianma/internal/domain/divisions"
 )
 
 // Divisions are Guizhou's prefectures, each before its counties: GB/T 2260 as of 2023-06-30, by the National Bureau

@@ -364,7 +364,7 @@ func TestAUnitIsGrantedWithoutBlanksAroundIt(t *testing.T) {
 
 // Goal: grants, the pages and the sample day know the same counties.
 func TestTheCountiesAreThoseOfTheSampleDay(t *testing.T) {
-	table, err := os.ReadFile("../divisions/guizhou.csv")
+	table, err := os.ReadFile("../../internal/domain/divisions/guizhou.csv")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 // Counts are what a principal has done in an hour, or the limits for that.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 // counting is a guard at which people with an odd number live in 520103, and the others in 520523.

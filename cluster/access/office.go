@@ -3,9 +3,9 @@ package access
 import (
 	"strings"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
 )
 
 // territory returns the prefix that all codes within a division share.

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 // EveryPerson stands in a pass that plays any phone: the load generator's and the

@@ -7,7 +7,7 @@
 // Whoever holds a Mark (sequence, digest) of an origin can tell a repeat, a
 // gap and a divergence apart, without asking anyone.
 //
-// The package knows no transport, no store and no health words. All values
+// The package knows no transport and no store. All values
 // are plain data; nothing here is safe for concurrent mutation.
 package fact
 

@@ -18,10 +18,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 )
 
 // Methods of the audit between processes.

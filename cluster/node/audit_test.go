@@ -10,7 +10,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // A process logs a look and stops. The look is found while the process is down, and after it

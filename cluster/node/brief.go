@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 )
 
 // Facts of the class retention.Brief reach no read model, and expire without a policy.

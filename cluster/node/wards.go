@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/member"
+	"qianma/internal/domain/identity"
 )
 
 // methodGuardian is of the governor's processes, which keep consents.

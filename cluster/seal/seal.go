@@ -4,7 +4,7 @@
 // AES-256-GCM with random nonces. NIST SP 800-38D allows 2^32 seals under one key; a
 // spool seals once for 500 rows, a province once for each name that it is told.
 //
-// A ring is a file of 64 hex digits, as cluster/identity makes it, and beside it a file
+// A ring is a file of 64 hex digits, as internal/domain/identity makes it, and beside it a file
 // with the older keys, one a line. It is read again when it has changed, so a rotation
 // needs no restart. A Ring is safe for concurrent use.
 package seal

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/seal"
+	"qianma/internal/domain/identity"
 )
 
 func ring(t testing.TB) (string, *seal.Ring) {

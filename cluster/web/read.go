@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/moment"
 )
 
 // Time is a moment in a body: every spelling that can be read in one way only.

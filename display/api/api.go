@@ -19,7 +19,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
@@ -70,6 +69,7 @@ import (
 	"qianma/display/internal/task/tasks"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 //go:embed openapi.yaml

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/roster"
@@ -11,6 +10,7 @@ import (
 	"qianma/display/internal/store/countyindex"
 	"qianma/display/internal/store/listindex"
 	"qianma/display/internal/task/tasks"
+	"qianma/internal/domain/identity"
 )
 
 // Cache is what the parts remember beside the replica. It is told what has changed

@@ -10,7 +10,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/trace"
@@ -31,6 +30,7 @@ import (
 	"qianma/display/rules"
 	"qianma/display/source"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Config is what the parts stand on.

@@ -2,8 +2,8 @@ package api
 
 import (
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 // IsGuardian reports whether a caller has a guardian's consent of a person. Nucleic asks before it books for a ward.

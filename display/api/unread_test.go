@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // failingReplica is a replica that fails to read the keys of one person.

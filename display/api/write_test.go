@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/api"
 	"qianma/display/displaypb"
@@ -22,6 +21,7 @@ import (
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/rules"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -8,7 +8,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/trace"
@@ -21,6 +20,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/minutes"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 )
 
 // Facts is a copy of display's facts, folded by Cache.Machines. Nothing is ever proposed to it.

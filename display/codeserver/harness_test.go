@@ -16,7 +16,6 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/replica"
 	"qianma/cluster/retention"
@@ -27,6 +26,7 @@ import (
 	"qianma/display/source"
 	"qianma/display/token"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

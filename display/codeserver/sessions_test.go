@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/residence"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 const roomForAll = 64 << 20

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

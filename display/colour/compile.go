@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/divisions"
+	"qianma/internal/domain/divisions"
 )
 
 //go:embed guizhou.json

@@ -3,7 +3,7 @@ package colour
 import (
 	"strings"
 
-	"qianma/cluster/divisions"
+	"qianma/internal/domain/divisions"
 )
 
 // Meet reports whether two divisions of GB/T 2260 have a place in common: one lies in

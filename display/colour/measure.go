@@ -1,7 +1,7 @@
 package colour
 
 import (
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 // Measure is what somebody is to do whom an office restricts for a cause.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/display/colour"
+	"qianma/internal/domain/moment"
 )
 
 // TestNextTest: a swab counts from its numbered day until the next one begins, and hours

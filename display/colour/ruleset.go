@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/divisions"
+	"qianma/internal/domain/divisions"
 )
 
 // Display is what is shown for a level.

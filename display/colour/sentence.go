@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 // onlyIn stands around the division of what colours nobody here.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -12,6 +11,7 @@ import (
 	"qianma/display/internal/store/decisions"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // Versions of the rules. Version 0 is that of the first release. Kinds that are declared in

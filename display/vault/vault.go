@@ -14,8 +14,8 @@ import (
 	"io"
 	"strings"
 
-	"qianma/cluster/particulars"
 	"qianma/cluster/seal"
+	"qianma/internal/contract/particulars"
 )
 
 // KeyFile is the name of the newest key inside a secrets directory.

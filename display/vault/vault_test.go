@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 var (

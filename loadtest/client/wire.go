@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 // browserHeaders are those of a same-origin fetch that bypasses the cache. Servers pay for parsing them.

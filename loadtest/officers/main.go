@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/population"
 	"qianma/loadtest/province"
 )

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 // turn is a change of a code, with the gravest reason of the new one.

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 // divisions are the counties that the numbers begin with.

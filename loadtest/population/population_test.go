@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 // The vector is a published one; the weights of GB 11643 written out are the

@@ -15,7 +15,7 @@ import (
 // many pages as produce its peak rate at a real page's pace, and several pages share credentials.
 //
 // All times below are divided by Settings.HoldBack. The waits are those of app.js, queue.js and
-// phone/opening.ts in services/internal/pages.
+// phone/opening.ts in internal/pages.
 const (
 	refreshInterval = 37500 * time.Millisecond // the mean of 30 to 45 s
 	tubeInterval    = 90 * time.Second         // ten people, 9 s each

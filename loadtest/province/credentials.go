@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/seal"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/population"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/population"
 	"qianma/nucleic/nucleicpb"

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // Endpoints says where a province listens: data/endpoints.json, or a file of

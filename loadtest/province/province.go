@@ -20,7 +20,7 @@ import (
 	"github.com/google/uuid"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/population"

@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/machine"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/population"

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/middle-store/middlestorepb"
 )
 

@@ -20,12 +20,12 @@ import (
 
 	"qianma/cluster/clock"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/mux"
 	"qianma/cluster/problem"
 	"qianma/cluster/rpc"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/middle-store/middlestorepb"
 	"qianma/middle-store/serve"
 	"qianma/middle-store/store"

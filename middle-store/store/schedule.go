@@ -3,7 +3,7 @@ package store
 import (
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 // Goal: stores that always have something to delete begin at night, apart, and five days after their last sweep.

@@ -21,10 +21,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
-	"qianma/cluster/particulars"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/internal/appointments"
 	"qianma/nucleic/internal/appointments/sales"
 	"qianma/nucleic/internal/labs"

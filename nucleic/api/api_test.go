@@ -20,11 +20,11 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/api"
 	"qianma/nucleic/rules"
 )

@@ -11,11 +11,11 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/reminder"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
+	"qianma/internal/contract/reminder"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/internal/appointments/sales"
 )
 

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )

@@ -5,10 +5,10 @@ import (
 	"net/http"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: counted reports amend one another as kept ones do, whatever followed them.

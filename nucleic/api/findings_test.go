@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/api"
 	"qianma/nucleic/internal/findings"
 	"qianma/nucleic/nucleicpb"

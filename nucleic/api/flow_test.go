@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/api"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"

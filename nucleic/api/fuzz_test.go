@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/api"
 	"qianma/nucleic/nucleicpb"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
+	"qianma/internal/domain/synthetic"
 	"qianma/nucleic/internal/labs"
 	"qianma/nucleic/nucleicpb"
 )

@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	"qianma/nucleic/internal/appointments"
 	"qianma/nucleic/internal/appointments/booking"
 	"qianma/nucleic/nucleicpb"

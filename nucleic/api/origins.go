@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/internal/appointments"
 	"qianma/nucleic/internal/appointments/booking"
 	"qianma/nucleic/nucleicpb"

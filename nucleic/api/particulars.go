@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
-	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/contract/particulars"
 	"qianma/nucleic/rules"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )

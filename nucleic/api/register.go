@@ -3,8 +3,8 @@ package api
 import (
 	"net/http"
 
-	"qianma/cluster/particulars"
 	"qianma/cluster/web"
+	"qianma/internal/contract/particulars"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )

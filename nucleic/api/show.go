@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"time"
 
-	calendar "qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	calendar "qianma/internal/domain/moment"
 	"qianma/nucleic/internal/appointments/booking"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"

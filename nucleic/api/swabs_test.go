@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 )
 

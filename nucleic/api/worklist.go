@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
+	"qianma/internal/domain/synthetic"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/internal/findings"
 	"qianma/nucleic/nucleicpb"
 )

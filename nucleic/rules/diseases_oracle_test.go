@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/moment"
 	pb "qianma/nucleic/nucleicpb"
 )
 

@@ -5,10 +5,10 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/particulars"
 	"qianma/cluster/retention"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 )
 

@@ -3,9 +3,9 @@ package rules
 import (
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine/machinetest"
-	"qianma/cluster/particulars"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 )
 
 // The facts and the row are spelt out as release 0.5 stores them.

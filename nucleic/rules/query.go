@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/moment"
 	"qianma/nucleic/nucleicpb"
 )
 

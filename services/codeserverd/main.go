@@ -5,9 +5,9 @@ import (
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
 	"qianma/display/codeserver"
+	"qianma/internal/pages"
+	"qianma/internal/provincefiles"
 	"qianma/services/internal/daemon"
-	"qianma/services/internal/pages"
-	"qianma/services/internal/provincefiles"
 )
 
 // headroomMiB is what the first second of a crowd takes.

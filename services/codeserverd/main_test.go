@@ -14,7 +14,7 @@ var forbidden = regexp.MustCompile(strings.Join([]string{
 	`approval/office\.\(?\*?(Office|Request|Snapshot)\b`, // which every route and job of the office has
 	`approvals\.\(\*Service\)`,
 	`(tasks|taskstore|roster|lists|exchanger|preview)\.(New|\(\*)`,
-	`qianma/(display/api|services/internal/sheet)\.`,
+	`qianma/(display/api|internal/sheet)\.`,
 	`hashicorp/raft\.NewRaft$`,
 }, "|"))
 

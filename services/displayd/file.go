@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/api"
-	"qianma/services/internal/listrows"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/listrows"
 )
 
 // The rows of a file are held until all are read.

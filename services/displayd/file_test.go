@@ -7,8 +7,8 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/api"
-	"qianma/services/internal/listrows"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/listrows"
 )
 
 var contacts = api.ListOptions{Source: "520103", Reference: "G1", Reason: "close_contact"}

@@ -6,10 +6,10 @@ import (
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
 	"qianma/display"
-	"qianma/services/internal/areafile"
+	"qianma/internal/pages"
+	"qianma/internal/provincefiles"
+	"qianma/internal/sheet/areafile"
 	"qianma/services/internal/daemon"
-	"qianma/services/internal/pages"
-	"qianma/services/internal/provincefiles"
 )
 
 // headroomMiB is what the first second of a crowd takes.

@@ -6,9 +6,9 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/api"
-	"qianma/services/internal/fileform"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/fileform"
+	"qianma/internal/sheet/profile"
 )
 
 // senderFiles reads the files of clinics and schools, as qianma upload doses and qianma vaccines check do.

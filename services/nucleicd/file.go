@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"qianma/cluster/problem"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/fileform"
 	"qianma/nucleic/api"
-	"qianma/services/internal/fileform"
-	"qianma/services/internal/sheet"
 )
 
 // maxAnswer bounds what the rows of a file come to, which are held until all are read.

@@ -13,18 +13,18 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/node"
-	"qianma/cluster/reminder"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
-	"qianma/display/placespb"
-	"qianma/services/internal/daykeys"
-	"qianma/services/placesd/internal/api"
-	"qianma/services/placesd/internal/core"
-	"qianma/services/placesd/internal/store"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/contract/reminder"
+	"qianma/internal/domain/identity"
+	"qianma/internal/places/api"
+	"qianma/internal/places/core"
+	"qianma/internal/places/daykeys"
+	"qianma/internal/places/store"
 )
 
 const (

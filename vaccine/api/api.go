@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/rules"
 	"qianma/vaccine/schedule"
 )

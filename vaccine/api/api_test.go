@@ -19,12 +19,12 @@ import (
 	"github.com/getkin/kin-openapi/routers/legacy"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/rules"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"

@@ -10,9 +10,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/rules"
 	"qianma/vaccine/vaccinepb"
 )

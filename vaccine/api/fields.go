@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"
 )

@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/rules"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/rules"
 	"qianma/vaccine/vaccinepb"
 )

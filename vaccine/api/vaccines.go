@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"
 )

@@ -18,10 +18,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/middlestorepb"
 	"qianma/nucleic/api"

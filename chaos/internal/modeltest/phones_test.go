@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/identity"
 )
 
 // phoneServer is a second code server of a carrier. It checks the table of sessions against the rows of its mirror.

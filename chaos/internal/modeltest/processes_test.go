@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"qianma/chaos/internal/history"
-	"qianma/chaos/link"
-	"qianma/chaos/world"
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/internal/admin"
+	"qianma/internal/netfault/link"
 )
 
 // TestProcessesAgreeWithTheModel plays the first seeds against one province of real processes,
@@ -50,7 +50,7 @@ const (
 // process of each subsystem, and those for one carrier's codes to its code server.
 type processes struct {
 	ctx    context.Context
-	world  *world.World
+	world  *admin.World
 	issuer *access.Keys
 	urls   map[string]map[string][]string // by carrier and subsystem
 	client http.Client
@@ -86,7 +86,7 @@ func openProcesses(t *testing.T, data string) *processes {
 		Carriers map[string]map[string][]string
 	}
 	check(json.Unmarshal(must(os.ReadFile(filepath.Join(data, "endpoints.json"))), &endpoints))
-	p := &processes{ctx: t.Context(), world: must(world.Open(data)), urls: endpoints.Carriers, client: http.Client{Timeout: time.Minute}}
+	p := &processes{ctx: t.Context(), world: must(admin.Open(data)), urls: endpoints.Carriers, client: http.Client{Timeout: time.Minute}}
 	p.issuer = must(access.OpenKeys(filepath.Join(data, "secrets"), history.Carriers[0]))
 	t.Cleanup(p.world.Close)
 	return p
@@ -148,7 +148,7 @@ func (p *processes) Settle() error {
 // level says which process of a carrier ("": of both) lacks facts that another one has.
 func (p *processes) level(carrier string) error {
 	for _, holders := range [][]string{{catalog.Display}, {catalog.Nucleic, catalog.MiddleStore}} {
-		var first *world.Marks
+		var first *admin.Marks
 		for _, subsystem := range holders {
 			for _, process := range p.world.Topology.Select(carrier, subsystem) {
 				marks, err := p.world.Marks(p.ctx, process.Name)
@@ -158,7 +158,7 @@ func (p *processes) level(carrier string) error {
 				if first == nil {
 					first = &marks
 				}
-				for _, origins := range []map[string]world.Mark{first.Origins, marks.Origins} {
+				for _, origins := range []map[string]admin.Mark{first.Origins, marks.Origins} {
 					for origin := range origins {
 						shared := strings.Contains(origin, "/"+holders[0]+"/") // a middle store also has vaccine's
 						if shared && first.Origins[origin].Seq != marks.Origins[origin].Seq {
@@ -192,7 +192,7 @@ func (p *processes) Restart(carrier int) error {
 		}
 		if err == nil {
 			err = p.Until(func() error {
-				if now, err := p.world.Process(p.ctx, name); err != nil || now.PID == before.PID || now.State != world.Ready {
+				if now, err := p.world.Process(p.ctx, name); err != nil || now.PID == before.PID || now.State != admin.Ready {
 					return errors.Join(fmt.Errorf("%s is not ready after its restart", name), err)
 				}
 				return nil

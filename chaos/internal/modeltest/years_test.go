@@ -15,9 +15,9 @@ import (
 	"qianma/chaos/internal/oracle"
 	"qianma/cluster/clock"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/identity"
 	"qianma/middle-store/middlestorepb"
 	"qianma/nucleic/nucleicpb"
 )

@@ -42,7 +42,7 @@ func loadTable() table {
 // documents are the OpenAPI files, by subsystem.
 var documents = map[string]string{
 	"nucleic": "nucleic/api/openapi.yaml", "vaccine": "vaccine/api/openapi.yaml", "display": "display/api/openapi.yaml",
-	"middlestore": "middle-store/serve/openapi.yaml", "places": "services/placesd/internal/api/openapi.yaml", "shared": "cluster/web/shared.yaml",
+	"middlestore": "middle-store/serve/openapi.yaml", "places": "internal/places/api/openapi.yaml", "shared": "cluster/web/shared.yaml",
 }
 
 func TestEveryRouteHasARowInTheTable(t *testing.T) {

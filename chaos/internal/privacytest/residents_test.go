@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // The divisions. Everything is planted in homeCounty.

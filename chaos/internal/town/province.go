@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	"qianma/nucleic/nucleicpb"
 )
 

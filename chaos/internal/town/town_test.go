@@ -16,9 +16,9 @@ import (
 	"qianma/chaos/check"
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 func TestDocumentsAreValidSyntheticAndNeverRepeat(t *testing.T) {

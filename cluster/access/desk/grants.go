@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 )
 
 // Page is GET /v1/access/grants.

@@ -17,8 +17,8 @@ import (
 	"qianma/cluster/access/signin/signintest"
 	"qianma/cluster/clock"
 	"qianma/cluster/gossip"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 )
 
 type room struct {

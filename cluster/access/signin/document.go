@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 var errDocument = problem.New(problem.Unauthenticated, "the identity provider names a document that is not valid", "have your document corrected there, or ask a testing site for a sign-in code")

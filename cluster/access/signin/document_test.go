@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 func TestADocumentClaimBecomesAPseudonym(t *testing.T) {

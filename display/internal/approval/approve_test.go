@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/internal/approval/approvals"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: a restriction by hand is in force once a second entitled person has approved

@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/preview"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/report/figures"
+	"qianma/internal/domain/identity"
+	"qianma/internal/jsondiff"
 	pb "qianma/middle-store/middlestorepb"
 )
 

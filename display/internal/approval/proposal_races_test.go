@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/api"
 	"qianma/display/internal/approval/approvals"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/task/tasks"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: of an approval and a withdrawal that reach two displays together, exactly one is taken,

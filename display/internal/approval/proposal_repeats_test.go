@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 func TestARequestThatIsSentAgain(t *testing.T) {

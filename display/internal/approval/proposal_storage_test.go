@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/display/api"
 	"qianma/display/internal/approval/approvals"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: a program that assembles a display with the names of release 0.2 takes proposals.

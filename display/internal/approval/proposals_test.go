@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: a list is approved as a proposal is, by the same people, and only as it was seen.

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/internal/approval/approvals"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: one person is never two, whatever passes, devices and names that person has.

@@ -3,7 +3,6 @@ package codepath
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
@@ -28,6 +27,7 @@ import (
 	"qianma/display/internal/store/forget"
 	"qianma/display/internal/task/help"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Kinds is every kind of fact of display. A part that declares kinds is listed here.

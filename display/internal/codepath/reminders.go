@@ -8,8 +8,8 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/node"
 	"qianma/cluster/problem"
-	"qianma/cluster/reminder"
 	"qianma/display/internal/jobs"
+	"qianma/internal/contract/reminder"
 )
 
 const (

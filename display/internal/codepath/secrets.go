@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/node"
 	"qianma/display/internal/service/keyring"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // PersonKey is the file of the key that pseudonyms are made with.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/moment"
 )
 
 // Result is what one test found in a swab. Times are Unix milliseconds.

@@ -14,8 +14,6 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/fact"
 	"qianma/cluster/gossip"
-	"qianma/cluster/identity"
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
@@ -24,6 +22,8 @@ import (
 	"qianma/display/internal/approval/preview"
 	"qianma/display/internal/store/forget"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/jsondiff"
 	pb "qianma/middle-store/middlestorepb"
 )
 

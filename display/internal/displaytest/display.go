@@ -27,7 +27,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
@@ -39,6 +38,7 @@ import (
 	"qianma/display/source"
 	"qianma/display/token"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

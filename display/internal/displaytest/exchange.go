@@ -22,7 +22,6 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/api"
@@ -31,6 +30,7 @@ import (
 	"qianma/display/internal/exchange/protocol"
 	"qianma/display/internal/report/record"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

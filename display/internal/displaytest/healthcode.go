@@ -12,10 +12,10 @@ import (
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/qrcode"
 
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	"qianma/display/internal/healthcode/gates"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 func (h *Display) Ingest(from *Display, shard int) {

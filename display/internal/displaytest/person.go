@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/api"
 	"qianma/display/internal/report/record"
 	"qianma/display/internal/restriction/appeals"
+	"qianma/internal/domain/identity"
 )
 
 func ApplicationJSON(number, division string) string {

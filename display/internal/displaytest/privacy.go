@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/privacy/export"
 	"qianma/display/internal/store/forget"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/api"
 	"qianma/display/displaypb"
@@ -22,6 +21,7 @@ import (
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -10,7 +10,6 @@ import (
 	"filippo.io/age"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	"qianma/display/colour"
 	. "qianma/display/internal/displaytest"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/healthcode/gates"
 	"qianma/display/internal/service/keyring"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

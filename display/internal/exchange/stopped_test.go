@@ -9,7 +9,7 @@ import (
 	"qianma/cluster/access"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/exchange/protocol"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
 	pb "qianma/middle-store/middlestorepb"
 )
 

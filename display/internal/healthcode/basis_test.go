@@ -11,13 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 func TestARowOfAListThatIsNotHeardOfIsUnknown(t *testing.T) {

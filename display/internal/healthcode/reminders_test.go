@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/reminder"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/contract/reminder"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

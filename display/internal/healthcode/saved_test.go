@@ -9,10 +9,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/gates"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/residence"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/schedule"
 )
 

@@ -7,15 +7,15 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	pb "qianma/middle-store/middlestorepb"
 	"qianma/vaccine/schedule"
 )

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/schedule"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 func areaJSON(change ...string) string {

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 func wantRuleSets(g *Enforced, want string) {

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/retention"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	"qianma/middle-store/middlestorepb"
 )
 

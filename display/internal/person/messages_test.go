@@ -22,13 +22,13 @@ import (
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/particulars"
-	"qianma/cluster/synthetic"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/person/messages"
 	"qianma/display/internal/service/swabbed"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 var webhookSecret = "whsec_" + strings.Repeat("dGVz", 8)

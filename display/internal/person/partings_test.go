@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: what was decided about one document frees a joined one only while the two are joined.

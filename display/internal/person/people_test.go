@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/person/consent"
 	"qianma/display/internal/report/record"
 	"qianma/display/internal/restriction/appeals"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

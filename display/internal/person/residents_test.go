@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/divisions"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/rules"
+	"qianma/internal/domain/divisions"
 )
 
 const (

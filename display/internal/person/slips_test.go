@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 const declarePath, undeclarePath = "/v1/declarations", "/v1/declarations/withdrawal"

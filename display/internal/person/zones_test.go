@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 func grantIn(g *Enforced, division, role string) {

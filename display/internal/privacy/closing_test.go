@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/topology"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 const closingJSON = `{"reason":"it is over","destroy_doses":true}`

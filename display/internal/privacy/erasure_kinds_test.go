@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

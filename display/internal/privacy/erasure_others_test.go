@@ -12,7 +12,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
 	dpb "qianma/display/displaypb"
@@ -21,6 +20,7 @@ import (
 	"qianma/display/internal/store/forget"
 	"qianma/display/internal/store/index"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 // caseEvidence names the person of gate.resident.

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // castBallots has both carriers vote as they would, by the clock and the orders.

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/task/tasks"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

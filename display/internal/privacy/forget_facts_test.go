@@ -10,7 +10,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
@@ -21,6 +20,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -13,12 +13,12 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/store/forget"
+	"qianma/internal/domain/identity"
 )
 
 // tombstone erases a person in the first shard. The others learn of it with the votes.

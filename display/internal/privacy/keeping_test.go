@@ -11,7 +11,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
@@ -21,6 +20,7 @@ import (
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/privacy/datapolicy"
 	"qianma/display/internal/store/forget"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

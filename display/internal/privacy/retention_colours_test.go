@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
 	"qianma/cluster/retention/retentiontest"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/api"
 	"qianma/display/displaypb"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/store/countyindex"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/report/figures"
 	"qianma/display/minutes"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

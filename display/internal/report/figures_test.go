@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/report/figures"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -10,16 +10,16 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
-	"qianma/cluster/moment"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/gates"
 	"qianma/display/internal/report/figures"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 // TestTheListOfTheDay holds who is restricted in the division or by it and no one else, and says

@@ -13,13 +13,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/store/forget"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 var sealedPeople = flag.Int("sealed", 100_000, "people in the county of BenchmarkSealedCounty")

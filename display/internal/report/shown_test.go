@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/synthetic"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/minutes"
+	"qianma/internal/domain/synthetic"
 )
 
 // TestCodesShownAreKept: each code counts once, from the cache or not, in the step of its minute,

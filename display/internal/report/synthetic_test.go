@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 const inventedNumber = "529801199001010018"

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/appeals"
 	"qianma/display/internal/restriction/restrictions"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: single restrictions, releases and appeals come to the same whichever joined document they name.

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/appeals"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // TestAnAcceptedAppealFrees, by two people, from what it is about and from nothing else;

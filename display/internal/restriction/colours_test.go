@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/healthcode/gates"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/appeals"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: however a rule service spells the times of its repeat, and whenever it sends it, the acceptance stands.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // decidedStory is a contact that people have imposed for 14 days, and that the rules give 21.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: whenever a rule service repeats an event that people have in force, the colours are those of the story without it.

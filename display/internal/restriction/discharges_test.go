@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/appeals"
 	"qianma/display/internal/task/tasks"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

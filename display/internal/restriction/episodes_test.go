@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/restrictions"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: a table that keeps its column of beginnings still tells of a new contact.

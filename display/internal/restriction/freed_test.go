@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

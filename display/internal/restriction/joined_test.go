@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/lists"
+	"qianma/internal/domain/identity"
 )
 
 // listedByPassport has the first edition name somebody by their passport, which is then joined to their card.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // redFor checks that a person is free after some days, to within an hour.

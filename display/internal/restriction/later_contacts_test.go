@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 const orangeUnderR1 = UnderR1 + `,"level":"orange"`

@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/api"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // headCounter counts the rows of list heads that scans read.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 var orderStories = flag.Int("order-stories", 60, "how many stories TestTheOrderOfApprovalsDecidesNothing plays")

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 func TestAnAppealOnPaperTakesNoDateAndReachesWhatItNames(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/restrictions"
+	"qianma/internal/domain/identity"
 )
 
 var tenfold = []string{`"hours": 504`, `"hours": 5040`}

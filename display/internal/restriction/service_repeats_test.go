@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 func TestDailyRepeatsOfACorrectionThatFreedReddenNobody(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/restriction/restrictions"
+	"qianma/internal/domain/identity"
 )
 
 var serviceStories = flag.Int("service-stories", 24, "how many stories TestARuleServiceAgreesWithWhatHappened plays")

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 var tableStories = flag.Int("table-stories", 60, "how many stories TestATableAgreesWithWhatHappened plays")

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	. "qianma/display/internal/displaytest"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: a withdrawal takes back what only its edition stated, and restarts no clock.

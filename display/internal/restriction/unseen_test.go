@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/decisions"
+	"qianma/internal/domain/identity"
 )
 
 const newContact = `,"last_contact":"2022-03-03T12:00:00Z"`

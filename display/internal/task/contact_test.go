@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/particulars"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/swabbed"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 )
 
 var visitor = particulars.Particulars{

@@ -15,8 +15,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/population"
 	"qianma/loadtest/province"
 	"qianma/services/client"

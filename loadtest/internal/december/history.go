@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/population"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"

@@ -13,8 +13,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/cluster/divisions"
 	"qianma/display/token"
+	"qianma/internal/domain/divisions"
 	"qianma/loadtest/province"
 	"qianma/services/client"
 )

@@ -13,8 +13,8 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
+	"qianma/internal/domain/synthetic"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 )

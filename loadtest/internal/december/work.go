@@ -12,7 +12,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 const (

@@ -24,7 +24,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 	"qianma/loadtest/population"
 	"qianma/loadtest/province"
 	"qianma/nucleic/nucleicpb"

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // handleSessions adds the routes of a phone's page. A secret opens only the code of the person who signed in with it.

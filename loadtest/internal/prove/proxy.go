@@ -19,9 +19,9 @@ import (
 	"time"
 
 	"qianma/cluster/topology"
+	"qianma/internal/proxyconf"
 	"qianma/loadtest/internal/crowd"
 	"qianma/loadtest/province"
-	"qianma/services/proxyconf"
 )
 
 // nginxPath is where nginx is installed; "": nowhere. An ordinary user's PATH may lack /usr/sbin.

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"qianma/services/proxyconf"
+	"qianma/internal/proxyconf"
 )
 
 // startMockProxy runs the shipped configuration in front of a mockCarrier, whose display is listed twice.

@@ -10,11 +10,11 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/internal/appointments/booking"
 	"qianma/nucleic/internal/appointments/sales"
 )

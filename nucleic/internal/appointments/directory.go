@@ -12,12 +12,12 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"qianma/cluster/access"
-	"qianma/cluster/divisions"
-	"qianma/cluster/geo"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/geo"
+	"qianma/internal/domain/synthetic"
 	"qianma/nucleic/internal/appointments/booking"
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 )

@@ -5,8 +5,8 @@ import (
 	"unicode"
 
 	"qianma/cluster/access"
-	"qianma/cluster/geo"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/geo"
 	"qianma/nucleic/internal/appointments/booking"
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 	"qianma/nucleic/internal/appointments/hours"

@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"time"
 
-	"qianma/cluster/geo"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/geo"
 	"qianma/nucleic/internal/appointments/booking"
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 	"qianma/nucleic/internal/appointments/hours"

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	pb "qianma/nucleic/nucleicpb"
 )
 

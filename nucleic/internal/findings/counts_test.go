@@ -7,7 +7,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	pb "qianma/nucleic/nucleicpb"
 )
 

@@ -6,9 +6,9 @@ import (
 	"encoding/binary"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	pb "qianma/nucleic/nucleicpb"
 )
 

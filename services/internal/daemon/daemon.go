@@ -14,14 +14,14 @@ import (
 	"strings"
 	"syscall"
 
-	"qianma/cluster/divisions"
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
 	"qianma/cluster/pace"
 	"qianma/cluster/problem"
-	"qianma/services/internal/alerts"
+	"qianma/internal/alerts"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/provincefiles"
 	"qianma/services/internal/memory"
-	"qianma/services/internal/provincefiles"
 )
 
 // Service is a daemon that has been opened. Wait returns nil when ctx ends,

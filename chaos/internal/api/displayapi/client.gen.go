@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/geo"
+	"qianma/internal/domain/geo"
 	"qianma/services/client"
 )
 

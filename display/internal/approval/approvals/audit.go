@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/preview"
+	"qianma/internal/domain/identity"
 )
 
 // AuditLog writes proposals and decisions to the audit log. It is safe for concurrent use.

@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
+	"qianma/internal/domain/synthetic"
 )
 
 const (

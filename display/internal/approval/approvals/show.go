@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/forget"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 const (

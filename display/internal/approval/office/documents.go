@@ -3,13 +3,13 @@ package office
 import (
 	"context"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // The offline list for gates has digests of restricted people's document numbers. Many people on a list never

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/store/listindex"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // An office may send an old spreadsheet again after one of its people was erased. The rows' times do not

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
@@ -16,6 +15,7 @@ import (
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

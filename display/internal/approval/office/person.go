@@ -3,9 +3,9 @@ package office
 import (
 	"cmp"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/residence"
+	"qianma/internal/domain/identity"
 )
 
 // Masked is enough of a name and a number to compare with a card, and too little to learn either.

@@ -3,7 +3,6 @@ package office
 import (
 	"context"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/colour"
@@ -11,6 +10,7 @@ import (
 	"qianma/display/internal/approval/approvals"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Snapshot is a read transaction at one moment, with the rule set of that moment. It caches what

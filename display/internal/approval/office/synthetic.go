@@ -3,12 +3,12 @@ package office
 import (
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 var errSyntheticDivision = problem.New(rest.CodeDivisionUnknown, "divisions 5298xx are reserved for the invented people of drills; nothing was done",

@@ -3,10 +3,10 @@ package office
 import (
 	"slices"
 
-	"qianma/cluster/divisions"
 	"qianma/cluster/problem"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/divisions"
 )
 
 var errTownship = problem.New(rest.CodeDivisionUnknown, "the county is not known to have this township; nothing was done", "check the code, or name the county by its six digits")

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/decisions"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 // A join links two documents of one person, and a parting unlinks them. Neither fact states a colour: its

@@ -13,8 +13,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
@@ -25,6 +23,8 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/jsondiff"
 )
 
 // Previewer computes the effects of proposed facts. It is safe for concurrent use.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // isReleasingKind reports whether rows with the given Summary.Kind are meant to free their person.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/decisions"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // replaced returns the restrictions that the waiting row f would weaken or drop. dropsOther reports

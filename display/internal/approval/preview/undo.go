@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/decisions"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 // undo applies to the scenario the revisions that the withdrawal would make to the people's rows on later

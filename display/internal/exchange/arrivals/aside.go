@@ -3,7 +3,6 @@ package arrivals
 import (
 	"cmp"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/protocol"
@@ -12,6 +11,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // entriesOf returns the travel entries of all of a person's linked documents. A failed read is recorded in s.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Answer is what GET /v1/arrivals says.

@@ -8,10 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/cluster/retention"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -23,8 +20,11 @@ import (
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/task/tasks"
-	"qianma/display/placespb"
 	"qianma/display/rules"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 const peoplePerStep = 500

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/exchange/peers"
@@ -12,6 +11,7 @@ import (
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // followings returns the followings of all of a document's arrivals.

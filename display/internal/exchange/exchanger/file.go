@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/exchange/peers"
 	"qianma/display/internal/exchange/protocol"
 	"qianma/display/internal/exchange/travel"
+	"qianma/internal/domain/identity"
 )
 
 // A daily file is too large for one request, so `qianma exchange` transfers it in parts. Each line is a signed

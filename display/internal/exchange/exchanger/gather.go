@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/exchange/peers"
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 const (

@@ -7,14 +7,14 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
-	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
 	"qianma/display/internal/exchange/peers"
 	"qianma/display/internal/exchange/protocol"
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/service/core"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 )
 
 const (

@@ -9,7 +9,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/peers"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/service/core"
+	"qianma/internal/domain/identity"
 )
 
 // Config connects the exchange to its process. With the zero Config, the service receives messages but sends

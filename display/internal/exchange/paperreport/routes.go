@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 type handler struct {

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 // Questions that a peer may ask in a day.

@@ -6,8 +6,8 @@ import (
 	"time"
 	"unicode"
 
-	"qianma/cluster/moment"
 	"qianma/display/colour"
+	"qianma/internal/domain/moment"
 )
 
 // IsText reports whether every string is a single line of at most MaxText bytes.

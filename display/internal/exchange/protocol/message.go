@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
+	"qianma/internal/domain/identity"
 )
 
 // Version is the format version of cards and messages.

@@ -1,11 +1,11 @@
 package travel
 
 import (
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Alias returns the id under which a province is told of something, such as a test. It is a keyed hash that

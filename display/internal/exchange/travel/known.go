@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/exchange/protocol"
 	"qianma/display/internal/store/stored"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Kept is how long received records count after their following has ended.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -22,6 +21,7 @@ import (
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

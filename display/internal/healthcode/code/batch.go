@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // BatchAnswer is one row of the response of POST /v1/codes/batch. It identifies the person only by the

@@ -1,8 +1,8 @@
 package code
 
 import (
-	"qianma/cluster/identity"
 	"qianma/display/lru"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

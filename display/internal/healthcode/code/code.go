@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/internal/service/rest"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 const (

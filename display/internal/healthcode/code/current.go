@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // currentWithin is how old any carrier's tests or restrictions may be for a saved code to pass without a document.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/residence"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,10 +4,10 @@ import (
 	"runtime"
 	"sync/atomic"
 
-	"qianma/cluster/reminder"
 	"qianma/cluster/trace"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
+	"qianma/internal/contract/reminder"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,9 +4,9 @@ import (
 	"encoding/base64"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/display/token"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // An offline token can carry a mark of its holder's document, with which a gate without a network checks

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

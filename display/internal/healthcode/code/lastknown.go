@@ -3,10 +3,10 @@ package code
 import (
 	"cmp"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/internal/service/core"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

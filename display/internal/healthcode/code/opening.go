@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/jsonout"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Authenticator knows which devices are signed in.

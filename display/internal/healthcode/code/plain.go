@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	province "qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	province "qianma/internal/domain/moment"
 )
 
 // plainText is the template of /plain, which shows a code without scripts, for browsers that cannot run the

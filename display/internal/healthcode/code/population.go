@@ -6,13 +6,13 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

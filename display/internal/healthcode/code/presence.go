@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // Presence is a code as it is now, without a token.

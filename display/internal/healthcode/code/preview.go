@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/cluster/reminder"
 	"qianma/display/displaypb"
+	"qianma/internal/contract/reminder"
+	"qianma/internal/domain/identity"
 )
 
 // viewer is who asks for a code.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -3,10 +3,10 @@ package code
 import (
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/locator"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 // tokenLeft is the least remaining life that a cached token needs to be reused.

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"strings"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // countShown adds a code to the official count, unless a probe, a drill or a load test asked for it.

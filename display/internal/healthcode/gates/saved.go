@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/locator"
 	"qianma/display/internal/store/stored"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -6,7 +6,6 @@ import (
 	"net/http"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 // verifyRequest is POST /v1/verify.

@@ -13,8 +13,8 @@ import (
 	"encoding/binary"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 const (

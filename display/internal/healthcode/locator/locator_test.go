@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 const issued, day = 1667260800, 86400

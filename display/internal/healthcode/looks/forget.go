@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/internal/jobs"
+	"qianma/internal/domain/identity"
 )
 
 // Sweep returns the steps of a pass that takes erased people out of the files.

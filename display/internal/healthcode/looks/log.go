@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 const (

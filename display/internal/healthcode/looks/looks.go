@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
+	"qianma/internal/domain/identity"
 )
 
 // Config is what a Service needs beside the core.

@@ -11,10 +11,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // searchWait is how long the other displays may take.

@@ -6,11 +6,11 @@ import (
 	"unique"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // change names a person whose record has changed. For a person's first row it also has the end and the

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Filter selects restrictions. A restriction must match every field that is set.

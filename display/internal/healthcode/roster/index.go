@@ -12,12 +12,12 @@ import (
 	"unique"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Index lists the people who may be restricted, with the traits of their restrictions, so that a query

@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Roster reads people's restrictions beside their tests.

@@ -7,12 +7,12 @@ import (
 	"math"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // Session lets a device show its person's code until a time, in Unix milliseconds.

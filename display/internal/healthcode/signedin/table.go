@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 	"unsafe"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/residence"
+	"qianma/internal/domain/identity"
 )
 
 // Resident is what a table knows of a signed-in person. A field with its zero value says nothing.

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 const now = 20_000*retention.Day + 1234

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/moment"
-	"qianma/cluster/reminder"
 	"qianma/display/colour"
+	"qianma/internal/contract/reminder"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/moment"
 )
 
 // reminderTexts are formats of a place and a time.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/display/colour"
+	"qianma/internal/domain/moment"
 )
 
 // Step is an entry of next_steps in the answer of a code.

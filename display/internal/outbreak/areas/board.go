@@ -9,13 +9,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"qianma/cluster/divisions"
 	"qianma/cluster/machine"
-	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/synthetic"
 )
 
 // Board caches the replica's areas in memory. It is safe for concurrent use.

@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"net/http"
 
-	"qianma/cluster/geo"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/geo"
+	"qianma/internal/domain/synthetic"
 )
 
 type declaration struct {

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/geo"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/geo"
 )
 
 const (

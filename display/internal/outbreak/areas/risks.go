@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/divisions"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/divisions"
 )
 
 // Risks returns the grade of each city that has an area, and the provinces whose other cities are known to have

@@ -8,13 +8,13 @@ import (
 	"net/http"
 	"strings"
 
-	"qianma/cluster/geo"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/geo"
+	"qianma/internal/domain/synthetic"
 )
 
 const pageAreas = 200

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"unicode"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/geo"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/geo"
 )
 
 // These checks run in the handler, not in the state machine, because floating point results and the table of

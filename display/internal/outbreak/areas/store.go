@@ -10,11 +10,11 @@ import (
 	"golang.org/x/text/width"
 
 	"qianma/cluster/access"
-	"qianma/cluster/divisions"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/divisions"
 )
 
 // The keys, all in shard 0:

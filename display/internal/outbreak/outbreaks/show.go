@@ -12,14 +12,14 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/divisions"
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/disease"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/moment"
 )
 
 // readLocal returns the local replica's reading, and is cheap enough for public routes. stale means that a

@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 type callInput struct {

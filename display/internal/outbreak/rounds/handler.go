@@ -11,7 +11,6 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/synthetic"
 )
 
 type handler struct {

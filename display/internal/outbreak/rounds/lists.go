@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // listOpening is the body of POST /v1/lists for those who missed a round. A repeat goes on with the same list.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/residence"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
+	"qianma/internal/domain/moment"
 )
 
 // The texts are formats whose first argument is the round's title.

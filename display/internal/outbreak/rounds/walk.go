@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/pace"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -21,6 +20,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 )
 
 // A request goes through the province's people in steps, until it has seen pagePeople or named rest.PageRows.

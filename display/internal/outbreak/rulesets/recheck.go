@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // Recheck refuses the approval of a rule set or restriction if the rules have changed since proposedAt in a way

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -20,6 +19,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/rulemerge"
 	"qianma/display/rules"
+	"qianma/internal/jsondiff"
 )
 
 // versionApprovedAt is the first version of the state machine in which a publication can record its approval

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/store/references"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 var (

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/internal/approval/office"
@@ -19,8 +18,9 @@ import (
 	"qianma/display/internal/outbreak/areas"
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/service/core"
-	"qianma/display/placespb"
 	"qianma/display/rules"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
 	"qianma/middle-store/middlestorepb"
 )
 

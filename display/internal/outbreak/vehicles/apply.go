@@ -16,18 +16,18 @@ import (
 
 	"golang.org/x/text/width"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/forget"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 )
 
 const (

@@ -3,13 +3,13 @@ package vehicles
 import (
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // author is the member of staff who sends a request.

@@ -8,15 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/token"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 const pageSize = 500

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 type verifyInput struct {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -21,6 +20,7 @@ import (
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // resolve is POST /v1/persons/resolve: the pseudonym of a document.

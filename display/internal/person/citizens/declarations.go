@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -16,6 +15,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // SymptomNames returns the API names of the symptoms in a set, sorted.

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // detailKind records when the device that sent a declaration had signed in.

@@ -1,9 +1,9 @@
 package citizens
 
 import (
-	"qianma/cluster/identity"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/code"
+	"qianma/internal/domain/identity"
 )
 
 // versionMarks is the rules version from which Declared.Apart and Joined.Owned may be set. Replicas of

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // pair is the body of POST /v1/joins and /v1/partings: two documents, and who signs the decision.

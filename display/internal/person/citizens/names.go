@@ -3,11 +3,11 @@ package citizens
 import (
 	"net/http"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // maxNames is how many people one request names: more than a tube holds.

@@ -3,10 +3,10 @@ package citizens
 import (
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/approval/preview"
+	"qianma/internal/domain/identity"
 )
 
 // RecheckCounties returns the office.Check that the person's county is still among a proposal's offices,

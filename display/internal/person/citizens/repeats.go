@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // Only the carrier that accepted a request stores its idempotency key, so the other carrier would treat a

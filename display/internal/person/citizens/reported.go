@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Origin says where an application came from. It is stored inside the encrypted details.

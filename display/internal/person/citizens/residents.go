@@ -9,12 +9,9 @@ import (
 
 	"golang.org/x/text/width"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -25,6 +22,9 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 var (

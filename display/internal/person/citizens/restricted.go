@@ -5,11 +5,11 @@ import (
 	"context"
 	"math"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
+	"qianma/internal/domain/identity"
 )
 
 // never is the value of RestrictedSince for a person who is not restricted.

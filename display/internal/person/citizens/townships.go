@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"qianma/cluster/divisions"
+	"qianma/internal/domain/divisions"
 )
 
 // Registers name townships as people do: 高坡乡 for 高坡苗族乡, 党武镇 for today's 党武街道, and 花溪区青岩镇 for

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/cluster/divisions"
+	"qianma/internal/domain/divisions"
 )
 
 // Goal: every township is found under its official name, and under the names that registers use. The test

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Codes of refusals.

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/keyspace"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // shard holds all consents.

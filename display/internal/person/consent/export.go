@@ -1,10 +1,10 @@
 package consent
 
 import (
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // Of returns the newest fact of each consent that p has given, or has received as a guardian. It includes

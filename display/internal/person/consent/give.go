@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // parties are a person and one holder.

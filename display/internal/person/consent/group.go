@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"net/http"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // Checked is all that a group learns of one member.

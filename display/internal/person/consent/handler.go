@@ -6,13 +6,13 @@ import (
 	"sync"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Handler serves the package's routes. It is safe for concurrent use.

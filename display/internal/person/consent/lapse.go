@@ -4,10 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
+	"qianma/internal/domain/identity"
 )
 
 // lockLimits makes checking a limit and storing the consent atomic within this process, and returns the

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/internal/service/core"
+	"qianma/internal/domain/identity"
 )
 
 // Reader implements core.Consents.

@@ -7,13 +7,13 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // Answer is the JSON form of an active consent.

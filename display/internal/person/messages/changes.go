@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // remindBefore is how long before its deadline a required test is announced. Deadlines fall at midnight, so this is 08:00.

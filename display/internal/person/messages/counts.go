@@ -5,13 +5,13 @@ import (
 	"net/http"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Counts is the response of GET /v1/messages.

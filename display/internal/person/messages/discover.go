@@ -9,10 +9,10 @@ import (
 	"maps"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/internal/jobs"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
 )
 
 // beginRecords checks the people whose records have changed, so that a single decision is told within seconds.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 // A person has at most one message on each topic. The id of a contact search is a topic too.

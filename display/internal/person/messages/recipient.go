@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // recipient is where a person's messages go.

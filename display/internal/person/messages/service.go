@@ -14,7 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/raftlog"
 	"qianma/cluster/web"
 	"qianma/display/internal/approval/office"
@@ -23,6 +22,7 @@ import (
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/task/tasks"
+	"qianma/internal/domain/identity"
 )
 
 // pageSize is how many people or messages one step of a job handles.

@@ -9,13 +9,13 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Devices knows which devices are signed in, and renews their passes. It writes nothing.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Somebody who has signed in shows a code at booths, and no card. So signing in stores the document, or

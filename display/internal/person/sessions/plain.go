@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 const (

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -16,6 +15,7 @@ import (
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // Issuer signs a pass (an access token) for c with the given lifetime.

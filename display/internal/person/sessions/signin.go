@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // The values of SessionOpened.Proof, which say how the person's identity was established.

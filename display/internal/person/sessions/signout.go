@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // admit checks that the caller may list and end a person's sessions. It returns the caller's device, or

@@ -9,13 +9,13 @@ import (
 
 	"golang.org/x/text/width"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // newSlip returns sixteen random digits in groups of four, like a bank card's number. A slip has 53 bits

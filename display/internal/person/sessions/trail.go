@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 const never = math.MaxInt64

@@ -4,12 +4,12 @@ import (
 	"net/http"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 // signInVerified is POST /v1/sessions/verified: a real-name service has verified that a document is

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/index"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // sortPreserved puts preservations in the order of a vote, without repeats.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/person/consent"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/forget"
 	"qianma/display/internal/store/index"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Other people's facts can mention an erased person, for example by a document number in the evidence. A sweep

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/colour"
@@ -25,6 +24,7 @@ import (
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/help"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 const (

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -12,6 +11,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 const (

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/internal/jobs"
+	"qianma/internal/domain/identity"
 )
 
 const fixGranted = "have an operator revoke it, and grant it again without this person"

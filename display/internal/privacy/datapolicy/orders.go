@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 const (

@@ -4,9 +4,9 @@ import (
 	"context"
 	"encoding/json"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
 )
 
 // isHeldByPlaces reports whether the places subsystem has data about a person. A passenger may be known only there.

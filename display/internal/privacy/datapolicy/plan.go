@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

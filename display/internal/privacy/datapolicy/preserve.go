@@ -5,13 +5,13 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 type preserveInput struct {

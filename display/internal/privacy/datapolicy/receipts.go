@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
@@ -18,6 +16,8 @@ import (
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
+	"qianma/internal/jsondiff"
 )
 
 // Detail implements preview.Previewer.Detail. It adds to row what the approver of a policy, order or erasure

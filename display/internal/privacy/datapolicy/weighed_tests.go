@@ -6,13 +6,13 @@ import (
 	"slices"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // diseaseTests is the counterpart of countedTests for diseases other than COVID-19. It finds the tests that can

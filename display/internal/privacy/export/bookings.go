@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 const partBookings = "bookings"

@@ -9,7 +9,7 @@ import (
 	"qianma/display/internal/restriction/measures"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/store/kinds"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
 )
 
 // Copy is a person's data export.

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/person/citizens"
 	"qianma/display/internal/privacy/datapolicy"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // addIndexed adds the facts in the index by person, and returns their ids. The person's record has only the

@@ -5,10 +5,10 @@ import (
 	"reflect"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/privacy/datapolicy"
 	"qianma/display/internal/service/disclosure"
+	"qianma/internal/domain/identity"
 )
 
 // HeldElsewhere returns a function that reports whether display, nucleic or vaccine has records of a person. It

@@ -8,8 +8,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -23,6 +21,8 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	pb "qianma/middle-store/middlestorepb"
 	"qianma/vaccine/schedule"
 )

@@ -10,7 +10,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/internal/approval/office"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/privacy/datapolicy"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/domain/identity"
 )
 
 const (

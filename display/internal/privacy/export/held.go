@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -24,6 +23,7 @@ import (
 	"qianma/display/internal/task/help"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // document is the state of building one Document.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
 )
 
 const partPlaces = "places"

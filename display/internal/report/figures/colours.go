@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
 )
 
 // page has the paging fields of a response that scans all people.

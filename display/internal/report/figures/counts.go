@@ -12,10 +12,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/mishap"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
@@ -24,6 +22,8 @@ import (
 	"qianma/display/minutes"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // count is the number of a county's people who have a colour or another property. It comes from evaluating

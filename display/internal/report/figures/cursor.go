@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/internal/service/rest"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // cursors encodes and decodes page cursors. A cursor is the last person of the previous page. Comparing two

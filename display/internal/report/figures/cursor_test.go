@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"qianma/cluster/identity"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 func TestASealedCursorLeadsOnAndCannotBeMadeUp(t *testing.T) {

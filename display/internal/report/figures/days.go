@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/display/colour"
+	"qianma/internal/domain/moment"
 )
 
 // Day is the number of swabs of one kind that a county's people gave on a day.

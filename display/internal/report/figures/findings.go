@@ -7,9 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
-	calendar "qianma/cluster/moment"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -18,6 +15,9 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	calendar "qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 )
 
 // The number of people whom each office restricts, for each cause, is public. So an office that misuses

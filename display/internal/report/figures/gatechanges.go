@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Surveys are twenty minutes apart in a wave, so a gate's list does not wait for them to find new

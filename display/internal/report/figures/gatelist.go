@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -23,6 +21,8 @@ import (
 	"qianma/display/rules"
 	"qianma/display/token"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 )
 
 const (

@@ -10,13 +10,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	calendar "qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/service/rest"
 	"qianma/display/minutes"
 	"qianma/display/rules"
+	calendar "qianma/internal/domain/moment"
 )
 
 // Bounds of GET /v1/figures/history.

@@ -10,11 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	calendar "qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -24,6 +21,9 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	calendar "qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 )
 
 // The evening report compares who was restricted at two closing times, 24 hours apart, and says why people

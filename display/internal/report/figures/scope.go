@@ -5,14 +5,14 @@ import (
 	"context"
 	"net/http"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/source"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // scope is the division whose people a request counts. The empty scope is all real people.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/visitortask"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/task/tasks"
 	"qianma/display/minutes"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Config is what figures need beside the office.

@@ -9,10 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/mishap"
-	calendar "qianma/cluster/moment"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/paperreport"
@@ -24,6 +22,8 @@ import (
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	calendar "qianma/internal/domain/moment"
 )
 
 // survey is the background job that repeatedly reads all restricted people, for worklists, gates' lists,

@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // Why a line of the evening report gained or lost people, beside the causes.

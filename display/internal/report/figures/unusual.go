@@ -9,7 +9,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/synthetic"
 )
 
 // UnusualReaders returns the principals that have read unusually much in an hour, and the processes that did not answer.

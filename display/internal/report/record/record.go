@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -23,6 +22,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

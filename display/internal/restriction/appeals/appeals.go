@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // versionDetails is the version of the rules from which an appeal says what it is against.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/restriction/editions"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // history finds the rows that an appeal is about. An appeal names restrictions by id, but while it

@@ -3,10 +3,10 @@ package appeals
 import (
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Recheck is the office.Check for an acceptance. The proposed releases must still end every appealed

@@ -7,9 +7,7 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -20,6 +18,8 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/decisions"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // Answer is the JSON form of an appeal.

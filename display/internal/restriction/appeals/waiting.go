@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // acceptanceIn returns the acceptance among a proposal's facts, where it always comes first, or nil.

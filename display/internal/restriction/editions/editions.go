@@ -5,13 +5,13 @@ import (
 	"math"
 	"slices"
 
-	"qianma/cluster/moment"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/decisions"
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/moment"
 )
 
 // Stated says which cells a row has filled in. The rule set or the previous edition supplies the rest.

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/moment"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/event"
 	"qianma/display/rules"
+	"qianma/internal/domain/moment"
 )
 
 // A table has no ids, and may have several rows for a person. So all of a person's rows in a file are paired

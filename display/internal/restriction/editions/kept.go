@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/rowset"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Withdrawing a list removes the values that later rows inherited from it (undo.go). This file handles

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // When a contact becomes a case, offices often change only the cause in their table. The row's other

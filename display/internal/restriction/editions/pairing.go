@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/moment"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
+	"qianma/internal/domain/moment"
 )
 
 // A pairingRule reports whether a row of the file may be the next edition of an episode.

@@ -3,7 +3,6 @@ package editions
 import (
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -12,6 +11,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Table is one person's history on an office's table. Earlier editions may have listed the person

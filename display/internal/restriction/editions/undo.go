@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // When an approved list is withdrawn, the later editions that inherited from it are read again, and lose

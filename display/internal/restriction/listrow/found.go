@@ -5,12 +5,12 @@ import (
 	"reflect"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
 )
 
 // builtinHoursApart is the interval between a contact's two tests under the built-in rule set, which has no measures.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -23,6 +22,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 type approveListInput struct {

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
@@ -20,6 +19,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // effect is what a list does to one of its people.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/roster"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Found returns the restriction for a person who was identified from a lead of list l, as a fact by

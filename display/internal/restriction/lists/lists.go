@@ -7,9 +7,7 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/roster"
@@ -19,6 +17,8 @@ import (
 	"qianma/display/internal/store/listindex"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // view returns a listView for the caller, and the lists that satisfy fits, newest first.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/listindex"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 type openListInput struct {

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/preview"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // page is some rows of a list, or of people who are missing from it.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -24,6 +23,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // listRows is POST /v1/lists/rows/batch.

@@ -6,9 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/disease"
@@ -19,6 +17,8 @@ import (
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	pb "qianma/middle-store/middlestorepb"
 )
 

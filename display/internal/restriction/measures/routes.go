@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
@@ -21,6 +20,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/forget"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

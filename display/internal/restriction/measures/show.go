@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"net/http"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/approval/office"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

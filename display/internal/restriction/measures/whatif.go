@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/outbreak/outbreaks"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/jsondiff"
 )
 
 // whatIfTimeout is the timeout of whatIf.

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/rowset"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Kinds are the kinds of fact of this package. Those that release 0.2 knows are in package rules.

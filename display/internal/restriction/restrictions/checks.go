@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // checkRule validates a restriction that cites a rule and has no approver. Its level and term must be

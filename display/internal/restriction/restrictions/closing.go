@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
 	"qianma/display/internal/approval/office"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // A release also closes the references of the restrictions that it names. Its horizon is a time that

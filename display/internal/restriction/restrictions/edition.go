@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/roster"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // relate sets the fields that relate an officer's restriction to the earlier events with its reference.

@@ -1,7 +1,6 @@
 package restrictions
 
 import (
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -9,6 +8,7 @@ import (
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Input is a row of POST /v1/restrictions. Level and end may be left

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -16,6 +15,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // match is a filter for restrictions in force. A restriction must satisfy every non-empty field.

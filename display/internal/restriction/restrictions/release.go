@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Release holds the request fields that justify and sign a release.

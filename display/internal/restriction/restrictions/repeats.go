@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -14,6 +13,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // A rule service may report one event many times, with or without its reference and start, and citing

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // restrict is POST /v1/restrictions.

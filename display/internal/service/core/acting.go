@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 // ForPerson is the access rule of a route for a person and whoever may act for them. The handler must call

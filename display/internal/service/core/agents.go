@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // Consents reads who may act for whom. Package consent implements it.

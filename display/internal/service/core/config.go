@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/listindex"
 	"qianma/display/source"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Config has the dependencies that all parts share. api.Config describes the fields, which are all required.

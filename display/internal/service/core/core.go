@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -15,6 +14,7 @@ import (
 	"qianma/display/internal/store/listindex"
 	"qianma/display/internal/store/readahead"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Core is what the parts share.

@@ -1,10 +1,10 @@
 package core
 
 import (
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // AppliedHomes implements access.Homes from this replica's applications. A failed read leaves a home unknown.

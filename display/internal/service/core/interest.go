@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/identity"
 )
 
 // Interests returns the people about whom the caller has a conflict of interest: the people in the caller's

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // MaxDocuments limits the linked documents that are read for a code. A person with more documents is never green.

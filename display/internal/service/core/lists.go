@@ -12,13 +12,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/listindex"
 	"qianma/display/internal/store/rowset"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Lists reports which lists are in force at this replica. A list's opening and approval are in one shard,

@@ -1,11 +1,11 @@
 package core
 
 import (
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Holder returns a person's stored name and document number, or the zero value if they are unknown.

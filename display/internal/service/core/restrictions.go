@@ -4,12 +4,12 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/cluster/divisions"
 	"qianma/cluster/mishap"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/divisions"
 )
 
 // County returns the county that contains a division. Figures and tasks are grouped by it.

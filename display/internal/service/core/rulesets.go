@@ -10,7 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/internal/store/rulemerge"
 	"qianma/display/rules"
+	"qianma/internal/jsondiff"
 )
 
 // RuleSets caches the replica's rule sets. It rereads them after a change, and once a second while in use.

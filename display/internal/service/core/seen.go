@@ -3,10 +3,10 @@ package core
 import (
 	"context"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // ReadSeen rereads a person's state linearizably, for a client that has seen newer data.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/readahead"
 	"qianma/display/internal/store/readguard"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Unread turns the error of a read into the refusal of a request. It returns nil for nil.

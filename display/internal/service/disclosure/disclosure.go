@@ -14,8 +14,8 @@ import (
 	"regexp"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Response discloses details to the caller of one request. It is not safe for concurrent use.

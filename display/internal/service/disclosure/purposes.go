@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // Purpose is a reason to see full details. Only this package defines purposes.

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // ByApplications returns the current home of a person who has no restriction and no linked document. Only a fact

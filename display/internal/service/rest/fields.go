@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 // Who names a person in a request, by either pseudonym or document.

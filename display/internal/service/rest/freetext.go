@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/text/width"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // freeTextFields are the fields of requests that are stored in clear, and hold whatever staff type. A reference is not

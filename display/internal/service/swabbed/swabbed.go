@@ -7,12 +7,12 @@ import (
 	"encoding/json"
 	"slices"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/internal/service/core"
 	"qianma/display/source"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -11,11 +11,11 @@ import (
 	"strconv"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // Discharge is how a discharge is approved. The handler adds the person's county.

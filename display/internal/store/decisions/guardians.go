@@ -1,9 +1,9 @@
 package decisions
 
 import (
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 // SummarizeBinding is a guardian's binding as the approver of its consent sees it.

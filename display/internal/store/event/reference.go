@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/territory"
+	"qianma/internal/domain/identity"
 )
 
 // Under reports whether an office imposed row under the given reference.

@@ -1,7 +1,6 @@
 package forget
 
 import (
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -9,6 +8,7 @@ import (
 	"qianma/display/internal/store/keyspace"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 var (

@@ -3,9 +3,9 @@ package forget
 import (
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/identity"
 )
 
 // A fact about one person can mention another person by pseudonym or document number. Every display has the same

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/internal/store/legacyproposal"
 	"qianma/display/internal/store/stored"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // A proposal's rows are encrypted, and the state machine has no key, so a sweep cannot see whom a proposal

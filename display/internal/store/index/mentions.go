@@ -9,10 +9,10 @@ import (
 
 	"golang.org/x/text/width"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 var (

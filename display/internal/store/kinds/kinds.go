@@ -8,11 +8,11 @@ import (
 	"errors"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/signer"
 	"qianma/display/internal/store/territory"
+	"qianma/internal/domain/identity"
 )
 
 // Of declares the kind whose facts have type F. The kind's number and name come from display.proto.

@@ -4,10 +4,10 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/stored"
+	"qianma/internal/domain/identity"
 )
 
 // How long a fact can still matter after its own time.

@@ -3,8 +3,8 @@ package kinds
 import (
 	"time"
 
-	"qianma/cluster/geo"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/geo"
+	"qianma/internal/domain/identity"
 )
 
 // Summary describes a proposed fact, as GET /v1/approvals shows it.

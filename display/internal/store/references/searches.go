@@ -5,7 +5,7 @@ import (
 
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
 )
 
 // searchKeeps is how long after the day of a contact a contact search is certain to still have its visit.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/decisions"
 	"qianma/display/internal/store/event"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // A single restriction records in Follows which row of its reference it follows. Its author did not see the rows

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/jsondiff"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/internal/jsondiff"
 )
 
 // A rule set is a whole document, but its approver signs only its difference from the previous rules. During a partition

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"qianma/cluster/jsondiff"
 	"qianma/display/colour"
+	"qianma/internal/jsondiff"
 )
 
 // Builtin is the rule set before all publications. It is compared by identity.

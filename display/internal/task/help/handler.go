@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/divisions"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -22,6 +20,8 @@ import (
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
 )
 
 type handler struct {

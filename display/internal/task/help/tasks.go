@@ -5,13 +5,13 @@ import (
 	"iter"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/caseload"
 	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // kind is the Task.Kind of a request for help.

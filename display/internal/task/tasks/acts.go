@@ -7,10 +7,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -19,6 +17,8 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // actInput is a row of POST /v1/tasks/batch.

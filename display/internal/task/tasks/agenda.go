@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/domain/synthetic"
 )
 
 // Task is an entry of a worklist, as of the time when its source read it. About and Person identify it.

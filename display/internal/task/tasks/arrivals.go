@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/travel"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 var errNoArrivalContact = problem.New(problem.NotFound, "no telephone was declared with this arrival, and no other is known or shown to this county", "ask the county where the person lives")

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"net/http"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/particulars"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -16,6 +14,8 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 )
 
 // Contact has the details of a task's person, for the officer who has claimed the task.

@@ -3,11 +3,11 @@ package tasks
 import (
 	"maps"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -4,13 +4,13 @@ import (
 	"cmp"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
+	"qianma/internal/domain/identity"
 )
 
 type guardian struct {

@@ -20,7 +20,6 @@ import (
 	"sync/atomic"
 
 	"qianma/cluster/retention"
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -32,6 +31,7 @@ import (
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/lru"
 	"qianma/display/rules"
+	"qianma/internal/domain/synthetic"
 )
 
 // Source is where tasks of some kinds come from. It is safe for concurrent use.

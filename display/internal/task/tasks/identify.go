@@ -5,12 +5,12 @@ import (
 	"context"
 	"slices"
 
-	"qianma/cluster/identity"
-	"qianma/cluster/particulars"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/rules"
+	"qianma/internal/contract/particulars"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -19,6 +18,7 @@ import (
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
 	"qianma/display/vault"
+	"qianma/internal/domain/identity"
 )
 
 // firstNames caches, during one request, the first name that a list gave for each telephone.

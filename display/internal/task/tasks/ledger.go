@@ -10,7 +10,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/access"
-	"qianma/cluster/synthetic"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/internal/approval/office"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/taskstore"
+	"qianma/internal/domain/synthetic"
 )
 
 // Ledger is the response of GET /v1/positives. It has each tube whose result is not negative in exactly one state.

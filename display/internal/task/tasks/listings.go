@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
 	"qianma/display/internal/approval/office"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/references"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // listing is an existing row or match of the person who was identified from a lead. It is on an edition of

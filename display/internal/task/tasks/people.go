@@ -1,8 +1,8 @@
 package tasks
 
 import (
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/identity"
 )
 
 // tubesPerPage bounds a call of PeopleOfTubes.

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/synthetic"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -18,6 +17,7 @@ import (
 	"qianma/display/internal/store/stored"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
+	"qianma/internal/domain/synthetic"
 	pb "qianma/middle-store/middlestorepb"
 )
 

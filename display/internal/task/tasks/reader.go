@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/task/taskstore"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
 

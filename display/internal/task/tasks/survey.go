@@ -3,10 +3,10 @@ package tasks
 import (
 	"math"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // Survey stores the follow-up tasks that one pass over all records finds, in the order of

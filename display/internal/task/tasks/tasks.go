@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"strings"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // ID returns a task's id in the API: its About and its Person, separated by a dot.

@@ -4,12 +4,12 @@ import (
 	"net/http"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/casework"
 	"qianma/display/rules"
+	"qianma/internal/domain/identity"
 )
 
 // What officers who share a worklist need of it.

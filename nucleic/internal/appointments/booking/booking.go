@@ -16,7 +16,7 @@ import (
 	"encoding/binary"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 	"qianma/nucleic/nucleicpb"
 )

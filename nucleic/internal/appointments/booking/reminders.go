@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"qianma/cluster/machine"
-	"qianma/cluster/reminder"
 	"qianma/cluster/retention"
+	"qianma/internal/contract/reminder"
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 )
 

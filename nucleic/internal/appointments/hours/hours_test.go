@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 var monday = time.Date(2022, 1, 17, 0, 0, 0, 0, moment.Zone)

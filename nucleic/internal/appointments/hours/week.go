@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 // Lengths in minutes.

@@ -5,10 +5,10 @@ import (
 	"encoding/json/v2"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/moment"
-	"qianma/cluster/reminder"
+	"qianma/internal/contract/reminder"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	"qianma/nucleic/internal/appointments/booking"
 )
 

@@ -11,8 +11,8 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/moment"
 	"qianma/nucleic/rules"
 )
 

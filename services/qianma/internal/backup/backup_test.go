@@ -13,11 +13,11 @@ import (
 
 	"filippo.io/age"
 
-	"qianma/chaos/world"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -43,7 +43,7 @@ func (s *store) grow(facts int) {
 
 func (s *store) holders() holders {
 	m := s.blocks[len(s.blocks)-1].Mark()
-	return holders{world.Mark{Seq: m.Seq, Digest: hex.EncodeToString(m.Digest[:])}, []string{"a"}, nil}
+	return holders{admin.Mark{Seq: m.Seq, Digest: hex.EncodeToString(m.Digest[:])}, []string{"a"}, nil}
 }
 
 // Call implements member.Calls: a few blocks at a time.
@@ -230,7 +230,7 @@ func TestSecretsOfNames(t *testing.T) {
 		b := &Backup{}
 		var err error
 		k, _ := w.taker()
-		k.w = &world.World{Data: data, Topology: &topology.Topology{}}
+		k.w = &admin.World{Data: data, Topology: &topology.Topology{}}
 		if b.PersonKey, b.Secrets, err = k.copySecrets(); err != nil {
 			t.Fatal(err)
 		}

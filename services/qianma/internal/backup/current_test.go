@@ -4,10 +4,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"qianma/chaos/world"
 	"qianma/cluster/problem"
 	sealing "qianma/cluster/seal"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/province"
 )
@@ -42,10 +42,10 @@ func TestABackupThatNoSupervisorAnswersFails(t *testing.T) {
 
 func TestABackupNotesWhatBothCarriersHold(t *testing.T) {
 	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
-	k := &taker{w: &world.World{Data: string(h.Layout), Topology: h.Topology}, hosts: make([]fleet.Holding, 2)}
+	k := &taker{w: &admin.World{Data: string(h.Layout), Topology: h.Topology}, hosts: make([]fleet.Holding, 2)}
 	check(t, k.noteHeld(map[string]holders{
-		origin:               {world.Mark{Seq: 3}, []string{"unicom-nucleic-1", "mobile-nucleic-1"}, nil},
-		"mobile/nucleic/0/1": {world.Mark{Seq: 3}, []string{"mobile-nucleic-1", "mobile-nucleic-2"}, nil},
+		origin:               {admin.Mark{Seq: 3}, []string{"unicom-nucleic-1", "mobile-nucleic-1"}, nil},
+		"mobile/nucleic/0/1": {admin.Mark{Seq: 3}, []string{"mobile-nucleic-1", "mobile-nucleic-2"}, nil},
 	}))
 	if held, err := topology.HeldBeside(h.Layout.Topology()).Facts(); len(held) != 1 || held[origin] != 1 {
 		t.Errorf("%v, %v", held, err)

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -98,7 +98,7 @@ const erasuresPerCall = 1000
 
 // erase sends the erasures before any fact is restored. In their chains they follow the facts that they hide, so
 // erased people would otherwise reappear for a while.
-func (c *Restore) erase(ctx context.Context, out *term.Output, w *world.World, all []retention.Erasure) error {
+func (c *Restore) erase(ctx context.Context, out *term.Output, w *admin.World, all []retention.Erasure) error {
 	if len(all) == 0 {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (c *Restore) erase(ctx context.Context, out *term.Output, w *world.World, a
 }
 
 // eraseWithRetry sends the erasures to a subsystem until a process accepts them or --wait is over.
-func (c *Restore) eraseWithRetry(ctx context.Context, calls member.Calls, w *world.World, subsystem string, all []retention.Erasure) error {
+func (c *Restore) eraseWithRetry(ctx context.Context, calls member.Calls, w *admin.World, subsystem string, all []retention.Erasure) error {
 	for until := time.Now().Add(c.Wait); ; <-time.After(200 * time.Millisecond) {
 		err := eraseAt(ctx, calls, w.Topology.Select("", subsystem), all)
 		if err == nil {

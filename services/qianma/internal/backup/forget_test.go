@@ -15,12 +15,12 @@ import (
 	"testing"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/audit"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/localstate"
 	"qianma/services/qianma/internal/province"
@@ -391,7 +391,7 @@ func TestBackupsFollowTheAuditHorizon(t *testing.T) {
 	}{{0, 0, 2, false}, {5, 5, 2, true}, {15, 5, 3, false}, {25, 25, 1, true}} {
 		check(t, l.Expire(dayOf(c.cut)))
 		k, last := w.taker()
-		k.w, k.votes.Audit = &world.World{Data: string(h.Layout), Topology: h.Topology}, dayOf(c.horizon).UnixMilli()
+		k.w, k.votes.Audit = &admin.World{Data: string(h.Layout), Topology: h.Topology}, dayOf(c.horizon).UnixMilli()
 		b, dir := &Backup{Format: format, Province: "x", Recipients: k.to.names}, t.TempDir()
 		check(t, k.copyLocalState(t.Context(), b, last))
 		_, err := w.f.save(b)

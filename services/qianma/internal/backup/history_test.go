@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/chaos/world"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -39,7 +39,7 @@ func TestRecordsThatNobodyTakes(t *testing.T) {
 	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
 	o, err := openBackup(folder{directory("testdata/0.3")}, "", h.Layout, "testdata/0.3/backup.key")
 	check(t, err)
-	w, err := world.Open(string(h.Layout))
+	w, err := admin.Open(string(h.Layout))
 	check(t, err)
 	defer w.Close()
 	w.Topology.Processes = nil
@@ -61,7 +61,7 @@ func TestABackupDuringARestore(t *testing.T) {
 	o, err := openBackup(folder{directory("testdata/0.2")}, "", l, "testdata/0.2/backup.key")
 	check(t, err)
 	check(t, o.seed(l))
-	k := &taker{w: &world.World{Data: string(l)}}
+	k := &taker{w: &admin.World{Data: string(l)}}
 	if err := k.compareRestore(&Backup{}, nil); !problem.Is(err, problem.Conflict) {
 		t.Errorf("into a new folder: %v", err)
 	}

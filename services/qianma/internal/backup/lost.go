@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"qianma/chaos/world"
 	"qianma/cluster/member"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/status"
 	"qianma/services/qianma/internal/province"
@@ -24,7 +24,7 @@ func (b *Backup) counts() map[string]uint64 {
 // replaceLost has a province that has lost facts wait for the backup's instead. It knows one
 // fact of each shard: by that alone green would return with the first that is restored, or
 // never, if the backup is older. A province that has lost nothing is told nothing.
-func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *world.World, b *Backup) error {
+func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *admin.World, b *Backup) error {
 	p, err := province.Find(c.Data)
 	if err != nil {
 		return err

@@ -14,12 +14,12 @@ import (
 	"sync"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -193,7 +193,7 @@ func (c *Restore) restoreRunning(ctx context.Context, out *term.Output, b *opene
 	if _, err := checkDirectoryCurrent(ctx, l); err != nil {
 		return err
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}
@@ -244,7 +244,7 @@ const batchBytes = 4 << 20
 const blockOverhead = 128
 
 // restore loads the facts, and returns the last sequence number of each origin that it has loaded.
-func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World, f folder, b *Backup, id keyring) (map[fact.Origin]uint64, error) {
+func (c *Restore) restore(ctx context.Context, out *term.Output, w *admin.World, f folder, b *Backup, id keyring) (map[fact.Origin]uint64, error) {
 	pool := w.Calls()
 	defer pool.Close()
 	pick := func(o fact.Origin) bool { return c.Subsystem == "" || o.Subsystem == c.Subsystem }
@@ -257,7 +257,7 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 // factLoader sends a backup's facts to the leaders of their groups, and counts them.
 type factLoader struct {
 	command *Restore
-	world   *world.World
+	world   *admin.World
 	calls   member.Calls
 	backup  *Backup
 
@@ -336,7 +336,7 @@ func (l *factLoader) printSummary(out *term.Output) {
 
 // sendToLeader sends blocks to their group's leader at either carrier, and retries for --wait. fresh is false if the
 // leader already had them.
-func (c *Restore) sendToLeader(ctx context.Context, w *world.World, calls member.Calls, o fact.Origin, blocks []fact.Block, pause retention.Restore) (fresh bool, err error) {
+func (c *Restore) sendToLeader(ctx context.Context, w *admin.World, calls member.Calls, o fact.Origin, blocks []fact.Block, pause retention.Restore) (fresh bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, c.Wait)
 	defer cancel()
 	for {

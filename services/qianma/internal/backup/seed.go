@@ -14,11 +14,11 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/chaos/world"
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/localstate"
 	"qianma/services/qianma/internal/province"
@@ -261,7 +261,7 @@ const pushRecords = "gossip.access.Push"
 
 // sendRecords sends the grants and revocations to all processes, in case they started without the seed. Unreachable
 // processes get them from their peers.
-func (o *opened) sendRecords(ctx context.Context, w *world.World) error {
+func (o *opened) sendRecords(ctx context.Context, w *admin.World) error {
 	calls := w.Calls()
 	defer calls.Close()
 	for _, b := range o.Records {
@@ -288,7 +288,7 @@ func (o *opened) sendRecords(ctx context.Context, w *world.World) error {
 }
 
 // finish restores audit logs and access records, notes differences from the backup, and removes the seed.
-func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) error {
+func (o *opened) finish(ctx context.Context, out *term.Output, w *admin.World) error {
 	l := province.Layout(w.Data)
 	plan, err := l.ReadPlan()
 	if err != nil {
@@ -317,7 +317,7 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 }
 
 // archiveMissingLogs unpacks the audit logs that their processes lack into the data directory's archive.
-func (o *opened) archiveMissingLogs(ctx context.Context, out *term.Output, w *world.World) error {
+func (o *opened) archiveMissingLogs(ctx context.Context, out *term.Output, w *admin.World) error {
 	from, err := openFiles(province.Layout(w.Data))
 	if err != nil {
 		return err

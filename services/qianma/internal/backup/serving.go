@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 )
@@ -38,7 +38,7 @@ func (b backlog) String() string {
 
 // awaitServing returns when the processes behind a code have the restored facts, and the middle stores are
 // merged and warm. The facts are durable already, so a process that is down or stuck gets only a note.
-func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *world.World, restored map[fact.Origin]uint64) error {
+func (c *Restore) awaitServing(ctx context.Context, out *term.Output, w *admin.World, restored map[fact.Origin]uint64) error {
 	out.Println("waiting until codes can be served at full speed; the restore is not lost if you interrupt this")
 	faults := make([]error, len(w.Topology.Processes))
 	var all sync.WaitGroup
@@ -113,7 +113,7 @@ func awaitBacklog(ctx context.Context, patience time.Duration, ask func() (backl
 	}
 }
 
-func backlogOf(ctx context.Context, w *world.World, p topology.Process, restored map[fact.Origin]uint64) (left backlog, err error) {
+func backlogOf(ctx context.Context, w *admin.World, p topology.Process, restored map[fact.Origin]uint64) (left backlog, err error) {
 	marks, err := w.Marks(ctx, p.Name)
 	if err != nil {
 		return left, err

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/chaos/world"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/province"
 )
@@ -13,7 +13,7 @@ import (
 func TestASilentHostIsNotAskedForEachProcess(t *testing.T) {
 	process := topology.Process{Name: "mobile-nucleic-1", Node: "127.0.0.1:1"}
 	backup := &taker{
-		w:     &world.World{Topology: &topology.Topology{Processes: []topology.Process{process}}},
+		w:     &admin.World{Topology: &topology.Topology{Processes: []topology.Process{process}}},
 		hosts: []fleet.Holding{{Host: province.Host{Processes: []string{process.Name}}}},
 	}
 	asked, _, err := backup.readRecords(t.Context(), files{layout: province.Layout(t.TempDir())}, map[string][]byte{})

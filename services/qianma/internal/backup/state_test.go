@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/fact"
@@ -19,6 +18,7 @@ import (
 	sealing "qianma/cluster/seal"
 	"qianma/cluster/topology"
 	"qianma/display/displaypb"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/localstate"
 	"qianma/services/qianma/internal/province"
 )
@@ -59,7 +59,7 @@ func logEntries(t *testing.T, dir string, n int) audit.Mark {
 func (t *trial) backupState(h *province.Home) *Backup {
 	t.Helper()
 	k, last := t.taker()
-	k.w = &world.World{Data: string(h.Layout), Topology: h.Topology}
+	k.w = &admin.World{Data: string(h.Layout), Topology: h.Topology}
 	b := &Backup{Format: format, Province: "x", Taken: time.Now(), Shards: h.Plan.Shards, Recipients: k.to.names}
 	var err error
 	b.PersonKey, b.Secrets, err = k.copySecrets()
@@ -178,7 +178,7 @@ func TestLostDisksLoseNoRevocation(t *testing.T) {
 
 func TestAnOlderDirectoryReplacesNoKeyForNames(t *testing.T) {
 	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
-	k, key := &taker{w: &world.World{Data: string(h.Layout), Topology: h.Topology}}, filepath.Join(h.Secrets(), nameKey)
+	k, key := &taker{w: &admin.World{Data: string(h.Layout), Topology: h.Topology}}, filepath.Join(h.Secrets(), nameKey)
 	first, err := os.ReadFile(key)
 	check(t, err)
 	before, err := k.nameKeys(&Backup{})

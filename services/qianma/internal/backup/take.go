@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	sealing "qianma/cluster/seal"
+	"qianma/internal/admin"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/fleet"
@@ -66,7 +66,7 @@ func (c *Command) takeAndPrune(ctx context.Context, out *term.Output, f folder) 
 	if err != nil {
 		return err
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func list(out *term.Output, f folder) error {
 // taker holds the state of a backup in progress.
 type taker struct {
 	f     folder
-	w     *world.World
+	w     *admin.World
 	to    recipients
 	calls member.Calls
 	fresh uint64   // facts that no backup had
@@ -311,13 +311,13 @@ const nameKey = "contact.key"
 
 // holders are the processes with an origin's highest watermark.
 type holders struct {
-	mark  world.Mark
+	mark  admin.Mark
 	names []string
 	reach map[string]uint64 // the sequence number of every process that has the origin
 }
 
 // add records a process's watermark. A process that is ahead of all others becomes the only holder.
-func (h *holders) add(process string, mark world.Mark) {
+func (h *holders) add(process string, mark admin.Mark) {
 	if h.reach == nil {
 		h.reach = map[string]uint64{}
 	}
@@ -346,7 +346,7 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 // surveySubsystem adds a subsystem's watermarks to found, and notes the carriers that do not respond.
 func (t *taker) surveySubsystem(ctx context.Context, subsystem string, found map[string]holders) error {
 	answered := map[string]bool{} // by carrier
-	marks := map[string]world.Marks{}
+	marks := map[string]admin.Marks{}
 	var refused *client.Error
 	for _, p := range t.w.Topology.Select("", subsystem) {
 		m, err := t.w.Marks(ctx, p.Name)
@@ -370,13 +370,13 @@ func (t *taker) surveySubsystem(ctx context.Context, subsystem string, found map
 		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers: a backup would lack its facts", "start it, then take the backup again")
 	}
 	if shards := t.w.Unheard("", subsystem, marks); shards != nil {
-		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
+		return problem.New(problem.Unavailable, "no holder of "+admin.ShardWords(shards)+" of "+subsystem+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
 	}
 	for _, carrier := range t.w.Topology.Carriers {
 		if !answered[carrier] {
 			t.notes = append(t.notes, "no process of "+subsystem+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
 		} else if shards := t.w.Unheard(carrier, subsystem, marks); shards != nil {
-			t.notes = append(t.notes, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
+			t.notes = append(t.notes, "no holder of "+admin.ShardWords(shards)+" of "+subsystem+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
 		}
 	}
 	return nil

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 )
 
 // displays tell their votes, or fail.
@@ -25,7 +25,7 @@ func (d displays) Call(_ context.Context, process, _ string, _ []byte) ([]byte, 
 
 func (d displays) taker(t *testing.T) *taker {
 	k, _ := begin(t).taker()
-	k.calls, k.answered, k.w = d, map[string]bool{}, &world.World{Topology: &topology.Topology{}}
+	k.calls, k.answered, k.w = d, map[string]bool{}, &admin.World{Topology: &topology.Topology{}}
 	for name := range d {
 		k.answered[name] = true
 		k.w.Topology.Processes = append(k.w.Topology.Processes, topology.Process{Name: name, Subsystem: catalog.Governor})

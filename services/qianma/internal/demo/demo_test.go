@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 )
 
 var testEnd = time.Date(2022, 9, 8, 3, 20, 0, 0, time.UTC)

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"qianma/cluster/geo"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/geo"
 	"qianma/services/qianma/internal/api/nucleicapi"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 func TestARepeatBeforeMidnightBooksNoSecondDay(t *testing.T) {

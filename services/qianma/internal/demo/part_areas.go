@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/geo"
+	"qianma/internal/domain/geo"
 	"qianma/services/qianma/internal/api/displayapi"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/internal/places/daykeys"
 	"qianma/services/client"
-	"qianma/services/internal/daykeys"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/province"

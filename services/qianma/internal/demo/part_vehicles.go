@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 	"qianma/services/qianma/internal/api/displayapi"
 )
 

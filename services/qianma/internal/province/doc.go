@@ -16,7 +16,7 @@
 //
 // It promises that two provinces on one machine never share a port, that a
 // file is written whole or not at all, and that making what is there already
-// changes nothing. It starts no process and knows no health words.
+// changes nothing. It starts no process.
 //
 // Renewal skips the certificate of an external NATS or etcd server if its files have left the folder in which they
 // were issued. Issue that certificate again.

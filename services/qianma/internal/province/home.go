@@ -13,13 +13,13 @@ import (
 	"strings"
 	"syscall"
 
-	"qianma/chaos/link"
-	"qianma/chaos/wire"
 	"qianma/cluster/catalog"
 	"qianma/cluster/clock"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
+	"qianma/internal/netfault/link"
+	"qianma/internal/netfault/wire"
 )
 
 // Home is a province's data directory, opened exclusively by the command that runs the province.

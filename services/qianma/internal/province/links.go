@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"qianma/chaos/link"
 	"qianma/cluster/topology"
+	"qianma/internal/netfault/link"
 )
 
 // LinksName is the name of the proxy process that --links proxied puts between all other processes.

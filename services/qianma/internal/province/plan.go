@@ -20,7 +20,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
-	"qianma/services/proxyconf"
+	"qianma/internal/proxyconf"
 )
 
 // Carriers are the two sites of a province.

@@ -8,7 +8,7 @@ import (
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/topology"
-	"qianma/services/proxyconf"
+	"qianma/internal/proxyconf"
 )
 
 // Public is the directory of files for machines outside the province: endpoints.json with the public addresses, and

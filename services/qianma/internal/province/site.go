@@ -19,7 +19,7 @@ import (
 	"qianma/cluster/seal"
 	"qianma/cluster/topology"
 	"qianma/display/token"
-	"qianma/services/internal/provincefiles"
+	"qianma/internal/provincefiles"
 )
 
 // Host is one machine of a deployed province.

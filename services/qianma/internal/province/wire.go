@@ -7,7 +7,7 @@ import (
 	"os"
 	"strconv"
 
-	"qianma/chaos/wire"
+	"qianma/internal/netfault/wire"
 )
 
 // WireName is the name of the process that forwards packets between the carriers' network namespaces, if the kernel

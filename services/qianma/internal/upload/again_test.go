@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 func voided(string) string { return "rejected registration_voided" }

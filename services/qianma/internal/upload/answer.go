@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 )
 
 // failureKind classifies a failed request by what the sender must do next.

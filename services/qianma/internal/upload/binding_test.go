@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

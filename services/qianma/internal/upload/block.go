@@ -15,7 +15,7 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"qianma/cluster/seal"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // A spooled file's rows are stored in blocks, one for each batch, so that any batch can be resent without

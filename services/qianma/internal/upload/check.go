@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/locale"
 )
 

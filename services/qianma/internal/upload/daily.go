@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/moment"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/locale"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 func TestARowThatIsRejectedAgainIsInTheNextFile(t *testing.T) {

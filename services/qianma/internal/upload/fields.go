@@ -5,8 +5,8 @@ import (
 	"encoding/json/jsontext"
 	"slices"
 
-	"qianma/services/internal/listrows"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/listrows"
 )
 
 // inputColumn holds a row's raw text if the row is not valid JSON. Otherwise each field of a JSON row becomes

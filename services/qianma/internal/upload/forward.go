@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"qianma/cluster/seal"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // The listener's part of a spool is a directory of parcels. A parcel is a file of encrypted blocks (block.go),

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // Notice is a message to the user about one or more rows of a file.

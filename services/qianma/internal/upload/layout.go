@@ -6,8 +6,8 @@ import (
 	"errors"
 	"slices"
 
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/services/internal/listrows"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/listrows"
 )
 
 // surveyed summarizes the files of a list before the list is opened.

@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // Goal: rejected rows are mended where they are and uploaded as they are, until all

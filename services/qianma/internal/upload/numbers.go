@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/nucleic/nucleicpb"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
 	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/locale"
 )

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 )
 
 var swabKind = sheet.Kinds["registrations"]

@@ -6,7 +6,7 @@ import (
 	"context"
 
 	"qianma/cluster/catalog"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

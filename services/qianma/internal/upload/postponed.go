@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // While one carrier cannot be reached, an upload waits for replication in vain. The results that follow the upload

@@ -6,7 +6,7 @@ import (
 	"context"
 	"os"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/office/officer"

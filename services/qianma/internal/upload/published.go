@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"

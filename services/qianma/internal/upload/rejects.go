@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
-	"qianma/services/internal/listrows"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/listrows"
 	"qianma/services/qianma/internal/cli/workbook"
 )
 

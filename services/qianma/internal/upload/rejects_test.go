@@ -11,7 +11,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

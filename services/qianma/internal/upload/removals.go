@@ -6,8 +6,8 @@ import (
 	"hash/maphash"
 	"slices"
 
-	"qianma/cluster/identity"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/identity"
+	"qianma/internal/sheet"
 )
 
 // A register has two rows for a person who has moved away and come back. The province sees one batch at a time, so

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 )
 
 func TestARegisterRemovesNobodyWhomItEnters(t *testing.T) {

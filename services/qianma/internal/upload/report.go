@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // Report is the result of uploading a file.

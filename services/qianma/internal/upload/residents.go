@@ -3,7 +3,7 @@ package upload
 import (
 	"context"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

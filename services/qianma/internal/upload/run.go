@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/locale"
 )
 

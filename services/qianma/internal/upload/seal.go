@@ -6,9 +6,9 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
+	"qianma/internal/domain/identity"
 )
 
 // KeyFile is the name, in a data directory's secrets, of the key that encrypts the spool. A copy of the spool

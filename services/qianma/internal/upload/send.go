@@ -15,8 +15,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 )
 
 // Levels of a receipt, as the API writes them.

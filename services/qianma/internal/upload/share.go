@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 )
 
 // In a partition, a row that one carrier has committed does not reach the other, where a positive would stay green.

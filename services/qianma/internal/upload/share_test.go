@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 )
 
 // partition makes two stand-ins carriers that commit, and never hear of each other.

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // choosesTubes reports whether a request asks for the codes of swabs or results.

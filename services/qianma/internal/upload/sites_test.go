@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 )
 
 // Goal: a resumed upload of sites counts from when it began, so that it undoes no later change.

@@ -18,7 +18,7 @@ import (
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // A spool holds a directory for each file, named by the digest of its kind and

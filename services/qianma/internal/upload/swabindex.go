@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sort"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // swabIndex finds the swabs of a combined file by line and by tube. The registrations lie in a temporary file, and

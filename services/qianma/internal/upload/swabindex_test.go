@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // The test measures the live heap while a file's swabs are held, and then pairs each result.

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 

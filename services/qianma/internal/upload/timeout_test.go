@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 )
 
 // busyNodes answer every request after a delay.

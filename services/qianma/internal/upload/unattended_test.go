@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 func TestRowsAddUp(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/cli/locale"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/geo"
 	"qianma/display/displaypb"
-	"qianma/display/placespb"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/geo"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/whatif"
 )

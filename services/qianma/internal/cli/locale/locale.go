@@ -18,9 +18,9 @@ import (
 	"sync/atomic"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/pages/site"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/pages/site"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 )
 
 var chinese atomic.Bool

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 // Every message that the uploader passes to this package has a translation that takes the same arguments.

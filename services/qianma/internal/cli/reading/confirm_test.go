@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 )
 
 // Flags are embedded in a command.

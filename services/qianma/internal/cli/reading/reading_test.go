@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 )
 
 func TestFlagsBecomeOptions(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )

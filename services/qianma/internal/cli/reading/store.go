@@ -10,8 +10,8 @@ import (
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/upload/enrolment"
 )
 

@@ -3,7 +3,7 @@ package term
 import (
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 // Time formats a time for people: in China's zone, and saying so.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 )
 
 // People paste printed times into commands, so a printed time must mean the same in any default zone.

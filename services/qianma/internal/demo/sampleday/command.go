@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/cluster/moment"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 )
 
 // Command is `qianma sample-day`.

@@ -20,8 +20,8 @@ import (
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"qianma/cluster/moment"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/moment"
+	"qianma/internal/domain/synthetic"
 	"qianma/services/qianma/internal/cli/workbook"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 )
 
 var plan = Plan{People: 3000, Seed: 7, Day: time.Date(2022, 9, 16, 12, 0, 0, 0, time.UTC)}

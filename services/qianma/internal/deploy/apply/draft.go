@@ -14,7 +14,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
-	"qianma/services/internal/provincefiles"
+	"qianma/internal/provincefiles"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/inventory"
 	"qianma/services/qianma/internal/host/control"

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/operate/status"
@@ -18,8 +18,8 @@ import (
 // departure keeps the audit logs of processes that leave their machines, and deletes their stores.
 type departure struct {
 	*job
-	world      *world.World
-	calls      *world.Calls
+	world      *admin.World
+	calls      *admin.Calls
 	report     status.Report   // taken before any process was stopped
 	gone       []string        // processes that leave or lose their disks, now or after their shards have moved
 	soleVoters []string        // processes whose departure now leaves a shard without a voter
@@ -32,7 +32,7 @@ func (j *job) depart(ctx context.Context, leaving []province.Host) (err error) {
 	if d.report, err = j.gatherStatus(ctx, status.Insist); err != nil {
 		return err
 	}
-	if d.world, err = world.Open(j.Data); err != nil {
+	if d.world, err = admin.Open(j.Data); err != nil {
 		return err
 	}
 	defer d.world.Close()

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/operate/status"
@@ -308,7 +308,7 @@ func (j *job) dismiss(ctx context.Context, old province.Host) error {
 }
 
 func (j *job) removeVote(ctx context.Context, old province.Host, name string) error {
-	w, err := world.Open(j.Data)
+	w, err := admin.Open(j.Data)
 	if err != nil {
 		return err
 	}

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/status"
 )
@@ -98,7 +98,7 @@ const quietMove = 10 * time.Second
 
 // awaitPlacement waits until every shard of a cluster matches the published placement.
 func (m mover) awaitPlacement(ctx context.Context, s rebalance) error {
-	w, err := world.Open(m.Data)
+	w, err := admin.Open(m.Data)
 	if err != nil {
 		return err
 	}

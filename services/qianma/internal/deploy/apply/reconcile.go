@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
@@ -270,7 +270,7 @@ const admitMax = 20 * time.Second
 func (j *job) admit(ctx context.Context, name string) {
 	ctx, cancel := context.WithTimeout(ctx, admitMax)
 	defer cancel()
-	w, err := world.Open(j.Data)
+	w, err := admin.Open(j.Data)
 	if err != nil {
 		return
 	}

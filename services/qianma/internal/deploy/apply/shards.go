@@ -11,10 +11,10 @@ import (
 	"os"
 	"slices"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/deploy/inventory"
 	"qianma/services/qianma/internal/deploy/placement"
 	"qianma/services/qianma/internal/host/control"
@@ -230,7 +230,7 @@ func (d *draft) placementWarnings(s rebalance) (notes []string) {
 		}
 	}
 	for _, rack := range slices.Sorted(maps.Keys(crowded)) {
-		notes = append(notes, fmt.Sprintf("rack %s has most replicas of %s of %s: without it, uploads go through the other carrier; three racks prevent that", rack, world.ShardWords(crowded[rack]), &s))
+		notes = append(notes, fmt.Sprintf("rack %s has most replicas of %s of %s: without it, uploads go through the other carrier; three racks prevent that", rack, admin.ShardWords(crowded[rack]), &s))
 	}
 	if idle := without(all, slices.Concat(s.to...)); idle != nil {
 		notes = append(notes, fmt.Sprintf("%s has too few shards (%d) to give one to %s, where uploads are only passed on: see backup.md#another-number-of-shards of the manual", &s, len(s.to), list(d.hostsOf(idle))))

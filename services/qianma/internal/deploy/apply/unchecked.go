@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/province"
@@ -71,7 +71,7 @@ func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology
 	if err != nil {
 		return false, err
 	}
-	from, err := world.Open(d.Data)
+	from, err := admin.Open(d.Data)
 	if err != nil {
 		return false, err
 	}
@@ -95,7 +95,7 @@ func (d *departure) rescueOne(ctx context.Context, old province.Host, p topology
 }
 
 // fetchFacts seals a process against writes, and copies all its facts to the remaining leaders.
-func (d *departure) fetchFacts(ctx context.Context, from *world.World, calls member.Calls, name string) error {
+func (d *departure) fetchFacts(ctx context.Context, from *admin.World, calls member.Calls, name string) error {
 	seal := member.Seal{For: sealMax}
 	_, err := seal.Ask(ctx, calls, name)
 	older := problem.Is(err, problem.Unsupported)

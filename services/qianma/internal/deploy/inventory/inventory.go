@@ -25,7 +25,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/services/proxyconf"
+	"qianma/internal/proxyconf"
 )
 
 // Example is a file to begin with.

@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"qianma/chaos/world"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -37,7 +37,7 @@ type Remove struct{ Who }
 func (c *Remove) Run(ctx context.Context, out *term.Output) error { return c.change(ctx, out, false) }
 
 func (c *Who) change(ctx context.Context, out *term.Output, add bool) error {
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/apply"
 	"qianma/services/qianma/internal/operate/status"
@@ -48,7 +48,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err := checkCanFinish(groups, unreachable); err != nil {
 		return err
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 }
 
 // finish raises a group's format. It retries until a leader responds or ctx ends.
-func finish(ctx context.Context, w *world.World, g world.Group) error {
+func finish(ctx context.Context, w *admin.World, g admin.Group) error {
 	for {
 		err := w.FinishUpgrade(ctx, g)
 		if err == nil || problem.Is(err, problem.Conflict) || ctx.Err() != nil {
@@ -80,7 +80,7 @@ func finish(ctx context.Context, w *world.World, g world.Group) error {
 
 // group is the upgrade state of one raft group.
 type group struct {
-	world.Group
+	admin.Group
 	format uint32   // the format that the group writes
 	known  uint32   // the newest format that all members can read
 	behind []string // processes with an older build than the rest of the province
@@ -92,8 +92,8 @@ func collectGroups(r status.Report) (groups []group, unreachable []string) {
 		process string
 		known   uint32
 	}
-	byKey := map[world.Group]*group{}
-	members := map[world.Group][]replica{}
+	byKey := map[admin.Group]*group{}
+	members := map[admin.Group][]replica{}
 	newestKnown := uint32(0)
 	for _, p := range r.Processes {
 		if catalog.Of(p.Subsystem).Kind != catalog.Raft {
@@ -109,7 +109,7 @@ func collectGroups(r status.Report) (groups []group, unreachable []string) {
 			continue
 		}
 		for _, s := range reported.Shards {
-			key := world.Group{Carrier: p.Carrier, Subsystem: p.Subsystem, Shard: int(s.Shard)}
+			key := admin.Group{Carrier: p.Carrier, Subsystem: p.Subsystem, Shard: int(s.Shard)}
 			if byKey[key] == nil {
 				byKey[key] = &group{Group: key}
 			}
@@ -136,7 +136,7 @@ func collectGroups(r status.Report) (groups []group, unreachable []string) {
 }
 
 // olderReaders returns the read models that consume a group's facts and run an older release.
-func olderReaders(r status.Report, g world.Group) []string {
+func olderReaders(r status.Report, g admin.Group) []string {
 	switch g.Subsystem {
 	case catalog.Nucleic:
 		return olderStores(r, g.Carrier, catalog.MiddleStore)

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"time"
 
-	"qianma/chaos/link"
+	"qianma/internal/netfault/link"
 )
 
 // Command is `qianma links`.

@@ -16,11 +16,11 @@ import (
 	"syscall"
 	"time"
 
-	"qianma/chaos/wire"
 	"qianma/cluster/catalog"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/netfault/wire"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/supervise"

@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"time"
 
-	"qianma/chaos/wire"
+	"qianma/internal/netfault/wire"
 )
 
 // Command is `qianma wire`.

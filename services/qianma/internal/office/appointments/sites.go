@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/geo"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/geo"
 	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"

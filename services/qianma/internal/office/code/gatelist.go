@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"qianma/cluster/atomicfile"
-	"qianma/cluster/identity"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strings"
 
-	"qianma/cluster/geo"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/internal/areafile"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/geo"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/areafile"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )

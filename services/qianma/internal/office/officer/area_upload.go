@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/areafile"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/areafile"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

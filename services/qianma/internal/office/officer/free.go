@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/services/internal/listrows"
-	"qianma/services/internal/sheet"
+	"qianma/internal/sheet"
+	"qianma/internal/sheet/listrows"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

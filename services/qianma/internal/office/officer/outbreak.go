@@ -3,9 +3,9 @@ package officer
 import (
 	"context"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )

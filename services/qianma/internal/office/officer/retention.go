@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/status"

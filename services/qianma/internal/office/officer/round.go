@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"

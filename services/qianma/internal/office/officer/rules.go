@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"time"
 
-	"qianma/cluster/jsondiff"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/moment"
+	"qianma/internal/jsondiff"
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )

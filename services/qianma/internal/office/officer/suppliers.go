@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/cluster/moment"
+	"qianma/internal/domain/moment"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"strings"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )

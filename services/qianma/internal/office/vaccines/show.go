@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/moment"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"

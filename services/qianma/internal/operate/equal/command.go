@@ -13,10 +13,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -70,7 +70,7 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 }
 
 func (c *Command) deep(ctx context.Context, deadline time.Time) (*Deep, error) {
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return nil, err
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"qianma/chaos/world"
 	"qianma/cluster/topology"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/province"
@@ -31,7 +31,7 @@ func noteMajorities(ctx context.Context, out *term.Output, f province.Flags) {
 		}
 		return n
 	}
-	for _, g := range world.Groups(t) {
+	for _, g := range admin.Groups(t) {
 		if voters := g.Voters(t); g.Placed(t) && running(voters) <= len(voters)/2 && running(t.Select(g.Carrier, g.Subsystem)) > 0 {
 			out.Println(out.Paint(term.Warn, "note: "+g.Name(t)+" has no majority now, and takes no uploads"))
 		}

@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/cluster/identity"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/api/nucleicapi"

@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"qianma/cluster/access"
-	"qianma/cluster/synthetic"
+	"qianma/internal/domain/synthetic"
 	"qianma/services/qianma/internal/province"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -31,7 +31,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if c.Endpoints != "" || len(c.Endpoint) > 0 {
 		return problem.New(problem.Invalid, "endpoints do not lead to the groups", "run the command where the province's data directory is, with --data DIR")
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 }
 
 // findLosses returns the selected groups that have lost most of their disks.
-func (c *Command) findLosses(ctx context.Context, w *world.World) (out []world.Loss, err error) {
+func (c *Command) findLosses(ctx context.Context, w *admin.World) (out []admin.Loss, err error) {
 	known, replicated := false, w.Topology.Replicated()
 	for _, carrier := range w.Topology.Carriers {
 		for _, subsystem := range replicated {
@@ -82,7 +82,7 @@ func (c *Command) findLosses(ctx context.Context, w *world.World) (out []world.L
 }
 
 // recoverGroup checks that a group can be recovered, prints the plan, and executes it unless --dry-run is set.
-func (c *Command) recoverGroup(ctx context.Context, out *term.Output, w *world.World, l world.Loss) error {
+func (c *Command) recoverGroup(ctx context.Context, out *term.Output, w *admin.World, l admin.Loss) error {
 	if err := w.Recover(ctx, l, member.Recover{Force: c.Force, Check: true}); err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (c *Command) recoverGroup(ctx context.Context, out *term.Output, w *world.W
 	return nil
 }
 
-func plan(l world.Loss) []string {
+func plan(l admin.Loss) []string {
 	lost := strings.Join(l.Lost, " and ")
 	lines := []string{
 		fmt.Sprintf("%s at %s, shard %d: %s came back without their disks, and %s cannot lead without them.", l.Subsystem, l.Carrier, l.Shard, lost, l.Survivor),
@@ -117,7 +117,7 @@ func plan(l world.Loss) []string {
 }
 
 // awaitVoters waits until every replica is a voter again.
-func awaitVoters(ctx context.Context, w *world.World, l world.Loss) error {
+func awaitVoters(ctx context.Context, w *admin.World, l admin.Loss) error {
 	for {
 		votes := 0
 		members, err := w.Members(ctx, l)

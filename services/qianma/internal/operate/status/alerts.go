@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/monitor"
-	alertrules "qianma/services/internal/alerts"
+	alertrules "qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/ops"
 	"qianma/services/qianma/internal/province"

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/api/displayapi"

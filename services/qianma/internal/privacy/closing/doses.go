@@ -14,9 +14,9 @@ import (
 
 	"filippo.io/age"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/schedule"
 	"qianma/vaccine/vaccinepb"
 )

@@ -10,8 +10,8 @@ import (
 
 	"filippo.io/age"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	"qianma/vaccine/vaccinepb"
 )
 

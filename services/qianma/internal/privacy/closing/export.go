@@ -14,13 +14,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"qianma/chaos/world"
 	"qianma/cluster/catalog"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/internal/admin"
 	"qianma/services/qianma/internal/privacy/teardown"
 	"qianma/services/qianma/internal/province"
 )
@@ -70,7 +70,7 @@ func (j *job) export(ctx context.Context, m *teardown.Mandate) (*teardown.Export
 	if err = cmp.Or(err, j.save()); err != nil {
 		return nil, err
 	}
-	w, err := world.Open(j.Data)
+	w, err := admin.Open(j.Data)
 	if err != nil {
 		return nil, err
 	}

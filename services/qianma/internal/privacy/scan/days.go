@@ -9,7 +9,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/topology"
-	"qianma/services/internal/daykeys"
+	"qianma/internal/places/daykeys"
 	"qianma/services/qianma/internal/privacy/teardown"
 	"qianma/services/qianma/internal/province"
 )

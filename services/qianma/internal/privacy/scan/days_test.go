@@ -9,7 +9,7 @@ import (
 
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
-	"qianma/services/internal/daykeys"
+	"qianma/internal/places/daykeys"
 	"qianma/services/qianma/internal/cli/term"
 )
 

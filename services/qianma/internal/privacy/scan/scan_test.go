@@ -25,13 +25,13 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"qianma/cluster/compaction"
-	"qianma/cluster/identity"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
 	"qianma/cluster/raftlog"
 	"qianma/cluster/replica/state"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/internal/domain/identity"
 	"qianma/services/qianma/internal/cli/term"
 )
 

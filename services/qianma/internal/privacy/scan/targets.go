@@ -10,10 +10,10 @@ import (
 	"strings"
 	"sync"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
-	"qianma/services/internal/sheet"
+	"qianma/internal/domain/identity"
+	"qianma/internal/sheet"
 )
 
 // Bounds on the length of a search text. A shorter text would occur in any large file by chance.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 func TestAPersonIsFoundInTheClaimsOfAGrant(t *testing.T) {

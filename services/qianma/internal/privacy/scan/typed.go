@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
 )
 
 // addNumber adds a document's number, and the fifteen digits that stand for the same resident.

@@ -12,9 +12,9 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/problem"
+	"qianma/internal/sheet"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
+	"qianma/internal/sheet"
 	"qianma/nucleic/nucleicpb"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/upload/enrolment"
 	"qianma/vaccine/schedule"

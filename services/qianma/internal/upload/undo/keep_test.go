@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
+	"qianma/internal/domain/identity"
+	"qianma/internal/sheet"
 	"qianma/nucleic/nucleicpb"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 	"qianma/vaccine/vaccinepb"

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/vaccine/schedule"

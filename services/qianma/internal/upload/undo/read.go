@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
 )
 
 // reader reads the facts that a province has accepted since a given time.
 type reader struct {
-	w     *world.World
+	w     *admin.World
 	calls member.Calls
 	since time.Time
 	heard map[string]bool // whether a carrier has answered for every shard
@@ -33,7 +33,7 @@ func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Orig
 		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers", "qianma status says why; then try again")
 	}
 	if shards := r.w.Unheard("", subsystem, marks); shards != nil {
-		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" answers", "qianma status says why; then try again")
+		return problem.New(problem.Unavailable, "no holder of "+admin.ShardWords(shards)+" of "+subsystem+" answers", "qianma status says why; then try again")
 	}
 	for _, carrier := range r.w.Topology.Carriers {
 		r.heard[carrier] = r.w.Unheard(carrier, subsystem, marks) == nil
@@ -51,8 +51,8 @@ func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Orig
 }
 
 // findHolders returns the most complete holders of each origin, and the marks of each reachable process.
-func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]holding, map[string]world.Marks) {
-	holdings, marks := map[string]holding{}, map[string]world.Marks{}
+func (r *reader) findHolders(ctx context.Context, subsystem string) (map[string]holding, map[string]admin.Marks) {
+	holdings, marks := map[string]holding{}, map[string]admin.Marks{}
 	for _, p := range r.w.Topology.Select("", subsystem) {
 		m, err := r.w.Marks(ctx, p.Name)
 		if err != nil {

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
+	"qianma/internal/admin"
+	"qianma/internal/domain/identity"
+	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -145,7 +145,7 @@ func (c *Command) findEdition(ctx context.Context, out *term.Output, from, to ti
 	if e.keepUnconfirmed {
 		out.Println("--keep is read without a profile, or with --ignore or --column, so nobody who was removed comes back; --profiles names the clerk's profiles")
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return nil, err
 	}

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
-	"qianma/services/internal/sheet/profile"
+	"qianma/internal/domain/identity"
+	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/province"
 )

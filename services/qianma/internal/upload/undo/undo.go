@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/world"
-	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/internal/admin"
+	"qianma/internal/domain/moment"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
@@ -112,7 +112,7 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 			return nil, 0, err
 		}
 	}
-	w, err := world.Open(c.Data)
+	w, err := admin.Open(c.Data)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
-	"qianma/cluster/identity"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
+	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/term"

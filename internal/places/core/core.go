@@ -1,0 +1,210 @@
+// Package core is what the parts of places share: reading, committing, and whom a request is about.
+//
+// It promises that no receipt keeps a digest of a request, against which a visit could be guessed,
+// and that a person's own requests leave no entry in the audit log.
+package core
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"qianma/cluster/access"
+	"qianma/cluster/clock"
+	"qianma/cluster/intake"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/internal/contract/placespb"
+	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
+	"qianma/internal/places/daykeys"
+	"qianma/internal/places/factpb"
+	"qianma/internal/places/store"
+)
+
+// Core is safe for concurrent use.
+type Core struct {
+	Division string // of the province
+	Intake   *intake.Intake
+	Keys     *daykeys.Ring
+	Hasher   *identity.Hasher
+	Clock    clock.Clock
+	// Display calls a method of placespb.
+	Display    func(ctx context.Context, method string, request []byte) ([]byte, error)
+	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
+	// Sync waits until this process holds what the other carrier does, and reports whether it does.
+	Sync func(context.Context) bool
+	// Holders asks every holder of keys, this one too, for its days. A silent one has an empty answer under its name.
+	Holders func(context.Context) map[string][]byte
+}
+
+// Now is in Unix milliseconds.
+func (c *Core) Now() int64 { return c.Clock.Now().UnixMilli() }
+
+// Today is the day in China.
+func (c *Core) Today() daykeys.Day { return daykeys.DayOf(c.Now()) }
+
+// Time is Unix milliseconds as answers have them.
+func Time(at int64) time.Time { return time.UnixMilli(at).In(moment.Zone) }
+
+// Hash is keyed by the province's secret. Each use has a kind of its own.
+func (c *Core) Hash(kind identity.Kind, text string) string {
+	return c.Hasher.Person(identity.Document{Kind: kind, Number: text}).String()[len("p_"):]
+}
+
+// Invalid refuses a request.
+func Invalid(message, fix string) *problem.Problem { return problem.New(problem.Invalid, message, fix) }
+
+// IsText reports whether a text is one line of at most so many characters.
+func IsText(s string, most int) bool {
+	return utf8.RuneCountInString(s) <= most && !strings.ContainsFunc(s, unicode.IsControl)
+}
+
+// Why a process cannot answer.
+var (
+	ErrNoKey  = problem.New(problem.Unavailable, "this process lacks the key of a day; nothing was done", "ask another, or again in a moment")
+	ErrBehind = problem.New(problem.Unavailable, "this process is catching up; nothing was done", "ask another, or again in a moment")
+)
+
+// Ready says why nothing can be read.
+func (c *Core) Ready() error {
+	if c.Keys.For(c.Today()) == nil {
+		return ErrNoKey
+	}
+	return nil
+}
+
+// Read calls fn with all that was acknowledged before.
+func (c *Core) Read(ctx context.Context, fn func(store.Held) error) error {
+	if err := c.Ready(); err != nil {
+		return err
+	}
+	v, stale, err := c.Intake.View(ctx, store.Shard)
+	if err != nil {
+		return err
+	}
+	if err = ErrBehind; !stale {
+		err = fn(store.Held{Rows: v, Keys: c.Keys.Live()})
+	}
+	return cmp.Or(v.Close(), err)
+}
+
+// Ask puts a question to display.
+func (c *Core) Ask(ctx context.Context, method string, request []byte, answer any) error {
+	raw, err := c.Display(ctx, method, request)
+	if err != nil {
+		return problem.Wrap(err, problem.Unavailable, "no display can say what this depends on; nothing was done", "ask the other carrier, or again in a moment")
+	}
+	return json.Unmarshal(raw, answer)
+}
+
+// Office is the one that a request claims, or else that of its pass.
+func (c *Core) Office(v *access.Visit, claimed string) (string, error) {
+	office, bad := v.Office(claimed)
+	if bad != nil {
+		return "", bad
+	}
+	if office == "" || office == "province" {
+		office = c.Division
+	}
+	if !access.IsDivision(office) || !access.Above(c.Division, office) {
+		return "", Invalid("the office is no division of the province", "name it by its code, as 520103")
+	}
+	return office, nil
+}
+
+// Who is a person as a request names one.
+type Who struct {
+	Person   string             `json:"person"`
+	Document *identity.Document `json:"document"`
+}
+
+// Identify gives the pseudonym.
+func (c *Core) Identify(w Who) (identity.Person, error) {
+	if (w.Person == "") == (w.Document == nil) {
+		return identity.Person{}, Invalid("one of person and document is needed", "send either; a telephone names nobody")
+	}
+	if w.Document == nil {
+		return identity.ParsePerson(w.Person)
+	}
+	doc, _, err := w.Document.Normalize()
+	return c.Hasher.Person(doc), err
+}
+
+// ForPerson is the rule of routes that use Own.
+var ForPerson = access.Only(access.Citizen).Within(access.ScopePerson).Strict()
+
+var errNotTheirs = problem.New(problem.ScopeForbidden, "this is for the person or their guardian alone; nothing was done", "send the person's own access token, or their guardian's")
+
+// Own is Identify for the person or their guardian. A pass for every person names none.
+func (c *Core) Own(r *http.Request, w Who) (identity.Person, error) {
+	p, err := c.Identify(w)
+	caller := web.Visit(r).Caller
+	switch {
+	case err != nil:
+		return p, err
+	case caller == nil || slices.Contains(caller.Persons, access.EveryPerson):
+		return p, errNotTheirs
+	case slices.Contains(caller.Persons, p.String()):
+		return p, nil
+	}
+	if is, err := c.IsGuardian(r.Context(), caller, p); err != nil {
+		return p, problem.Wrap(err, problem.Unavailable, "guardians cannot be looked up at the moment; nothing was done", "ask the other carrier, or again later")
+	} else if !is {
+		return p, errNotTheirs
+	}
+	return p, nil
+}
+
+// OwnDocuments is Own, with the documents that are joined to the person's.
+func (c *Core) OwnDocuments(r *http.Request, w Who) (all []factpb.Person, err error) {
+	p, err := c.Own(r, w)
+	if err == nil {
+		err = c.Ask(r.Context(), placespb.MethodDocuments, p[:], &all)
+	}
+	return all, err
+}
+
+// CardOf is OwnDocuments, with the first day whose trips the pass may see.
+func (c *Core) CardOf(r *http.Request, w Who) (documents []factpb.Person, from daykeys.Day, err error) {
+	p, err := c.Own(r, w)
+	if err != nil {
+		return nil, 0, err
+	}
+	caller := web.Visit(r).Caller
+	reader, _ := json.Marshal(placespb.Reader{Of: p, Principal: caller.Principal, Persons: caller.Persons}) // it cannot fail on these types
+	var card placespb.Card
+	if err = c.Ask(r.Context(), placespb.MethodCard, reader, &card); card.From != "" {
+		from, _ = daykeys.ParseDay(card.From)
+	}
+	return card.Documents, from, err
+}
+
+// Get is the handler of a read.
+func Get[T any](answer func(*http.Request) (T, error)) web.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		out, err := answer(r)
+		if err != nil {
+			return err
+		}
+		w.Header().Set("Cache-Control", "no-store")
+		return web.WriteJSON(w, http.StatusOK, out)
+	}
+}
+
+// Post is the handler of a request with a body.
+func Post[In, Out any](answer func(*http.Request, *In) (Out, error)) web.HandlerFunc {
+	return Get(func(r *http.Request) (out Out, err error) {
+		var in In
+		if err := web.ReadJSON(r, &in); err != nil {
+			return out, err
+		}
+		return answer(r, &in)
+	})
+}

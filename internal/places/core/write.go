@@ -1,0 +1,176 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/intake"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/internal/places/store"
+)
+
+// maxRows is what a batch may have.
+const maxRows = 1000
+
+// Seal makes facts of records.
+func (c *Core) Seal(records ...store.Record) (facts [][]byte, err error) {
+	for _, r := range records {
+		k := c.Keys.For(r.Day)
+		if k == nil {
+			return nil, ErrNoKey
+		}
+		facts = append(facts, r.Seal(k))
+	}
+	return facts, nil
+}
+
+// Written says how safe a write is: committed, or replicated.
+type Written struct {
+	Level string `json:"level"`
+}
+
+func (c *Core) send(r *http.Request, rows []intake.Row, last bool) ([]machine.Receipt, []web.Outcome, error) {
+	o, err := web.WriteOptions(r)
+	if err != nil {
+		return nil, nil, err
+	}
+	o.HasKey, o.Key, o.Body, o.Caller = false, [16]byte{}, [16]byte{}, "" // a repeat is known by what it says
+	if !last {
+		o.Ack = machine.Committed
+	}
+	return c.Intake.Many(r.Context(), o, rows)
+}
+
+// Commit writes facts in their order, and up to a thousand together.
+func (c *Core) Commit(r *http.Request, facts ...[]byte) (Written, error) {
+	level, left := machine.Committed, len(facts)
+	for some := range slices.Chunk(facts, maxRows) {
+		rows := make([]intake.Row, len(some))
+		for i := range some {
+			rows[i].Command = some[i]
+		}
+		receipts, _, err := c.send(r, rows, left == len(some))
+		if err != nil && left < len(facts) {
+			err = problem.Wrap(err, problem.Unknown, "a part of it is done", "send the same request again")
+		}
+		if err != nil {
+			return Written{}, err
+		}
+		level, left = receipts[0].Level, left-len(some)
+	}
+	return Written{level.String()}, nil
+}
+
+// Keep seals and commits records.
+func (c *Core) Keep(r *http.Request, records ...store.Record) (Written, error) {
+	facts, err := c.Seal(records...)
+	if err != nil {
+		return Written{}, err
+	}
+	return c.Commit(r, facts...)
+}
+
+// Row is what a row of a batch becomes. It is new if one of its facts is.
+type Row struct {
+	Facts  [][]byte
+	Remark *problem.Problem
+	Claims []Claim
+}
+
+// Claim refuses its row with Clash if an earlier row of the request has given its Key another Value.
+type Claim struct {
+	Key, Value string
+	Clash      *problem.Problem
+}
+
+// Batch is the routes PATH/batch, and PATH/check, which commits nothing. Without an outbreak each row
+// is refused, and not the request: an uploader would halve that down to single rows.
+func Batch[T any](c *Core, path string, who access.Rule, rowOf func(*access.Visit, store.Held, *T) (Row, error)) []web.Route {
+	handler := func(commits bool) web.HandlerFunc {
+		return func(w http.ResponseWriter, r *http.Request) error {
+			b := batch{claimed: map[string]string{}}
+			err := c.Read(r.Context(), func(held store.Held) error {
+				stopped := c.IsStopped(held)
+				return web.EachRow(r, maxRows, func(_ int, raw []byte) error {
+					if stopped {
+						return b.add(Row{}, ErrNoOutbreak)
+					}
+					var in T
+					if err := web.Decode(raw, &in); err != nil {
+						return b.add(Row{}, err)
+					}
+					return b.add(rowOf(web.Visit(r), held, &in))
+				})
+			})
+			if err != nil {
+				return err
+			}
+			return c.answer(w, r, &b, commits)
+		}
+	}
+	return []web.Route{
+		{Pattern: "POST " + path + "/batch", Class: web.Optional, Access: who, Handler: handler(true)},
+		{Pattern: "POST " + path + "/check", Class: web.Optional, Access: who, Handler: handler(false)},
+	}
+}
+
+type batch struct {
+	claimed  map[string]string // by Claim.Key
+	outcomes []web.Outcome     // of the rows
+	remarks  []*problem.Problem
+	facts    []intake.Row
+	of       []int // each fact's row
+}
+
+// add fails the request for what is not its sender's fault.
+func (b *batch) add(row Row, err error) error {
+	for _, c := range row.Claims {
+		if err == nil && cmp.Or(b.claimed[c.Key], c.Value) != c.Value {
+			err = c.Clash
+		}
+	}
+	outcome := web.Outcome{Status: machine.Duplicate}
+	if bad := problem.From(err); bad != nil && bad.Status() >= http.StatusInternalServerError {
+		return err
+	} else if bad != nil {
+		outcome, row = web.Outcome{Problem: bad}, Row{}
+	}
+	for _, c := range row.Claims {
+		b.claimed[c.Key] = c.Value
+	}
+	for _, f := range row.Facts {
+		b.facts, b.of = append(b.facts, intake.Row{Command: f}), append(b.of, len(b.outcomes))
+	}
+	b.outcomes, b.remarks = append(b.outcomes, outcome), append(b.remarks, row.Remark)
+	return nil
+}
+
+func (c *Core) answer(w http.ResponseWriter, r *http.Request, b *batch, commits bool) (err error) {
+	var receipts []machine.Receipt
+	var judged []web.Outcome
+	if commits {
+		receipts, judged, err = c.send(r, b.facts, true)
+	} else {
+		judged, err = intake.Judge(r.Context(), b.facts, c.Clock.Now().UnixNano(), func() machine.Machine { return store.Rules{} },
+			func(ctx context.Context, shard int) (machine.View, error) {
+				return c.Intake.Proposer.View(ctx, shard, false)
+			})
+	}
+	if err != nil {
+		return err
+	}
+	for i, o := range judged {
+		if remark := b.remarks[b.of[i]]; remark != nil {
+			o.Code, o.Problem = string(remark.Code), remark
+		}
+		if o.Status != machine.Duplicate {
+			b.outcomes[b.of[i]] = o
+		}
+	}
+	return web.WriteRows(w, receipts, b.outcomes, func(string) *problem.Problem { return nil })
+}

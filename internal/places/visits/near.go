@@ -1,0 +1,124 @@
+package visits
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/golang/geo/s1"
+	"github.com/golang/geo/s2"
+
+	"qianma/internal/places/daykeys"
+	"qianma/internal/places/factpb"
+	"qianma/internal/places/store"
+)
+
+const (
+	nearTime    = 10 * minute
+	earthRadius = 6_371_010 // metres
+)
+
+// bucket is an hour at a venue or in a cell.
+type bucket struct {
+	hour  int64
+	venue string
+	cell  s2.CellID
+}
+
+func (b bucket) group() string { return fmt.Sprintf("at %d %d %s", b.hour, uint64(b.cell), b.venue) }
+
+func endOf(v *factpb.Visit) int64 { return v.At + int64(v.Minutes)*minute }
+
+// LastMet is the first moment that two visits which met have in common on their last common day, as of now.
+func LastMet(a, b *factpb.Visit, now int64) int64 {
+	return max(a.At, b.At, daykeys.DayOf(min(endOf(a)-1, endOf(b)-1, now)).Start())
+}
+
+// around are the buckets in which a visit may have met another.
+func around(v *factpb.Visit, radius s1.Angle) (all []bucket) {
+	from, until, cells := v.At-maxMinutes*minute, endOf(v), s2.CellUnion{0}
+	if v.Venue == "" {
+		coverer := s2.RegionCoverer{MinLevel: groupLevel, MaxLevel: groupLevel, MaxCells: 64}
+		from, until, cells = v.At-nearTime, v.At+nearTime, coverer.Covering(s2.CapFromCenterAngle(s2.CellID(v.Cell).Point(), radius))
+	}
+	for h := from / hour; h <= until/hour; h++ {
+		for _, cell := range cells {
+			all = append(all, bucket{h, v.Venue, cell})
+		}
+	}
+	return all
+}
+
+func met(a, b *factpb.Visit, radius s1.Angle) bool {
+	if a.Venue != "" || b.Venue != "" {
+		return a.Venue == b.Venue && a.At < endOf(b) && b.At < endOf(a)
+	}
+	return max(a.At-b.At, b.At-a.At) <= nearTime && s2.CellID(a.Cell).Point().Distance(s2.CellID(b.Cell).Point()) <= radius
+}
+
+// shorten has a visit count no longer than any poster of its venue now says. No correction prolongs
+// one, or an officer could choose the hours that a search opens.
+func shorten(v *factpb.Visit, said []*factpb.Venue) {
+	var longest *factpb.Venue
+	for _, poster := range said {
+		if now := standing(said, poster); v.At < now.Until && (longest == nil || now.Minutes > longest.Minutes) {
+			longest = now
+		}
+	}
+	if longest != nil && longest.Minutes < v.Minutes {
+		v.Type, v.Minutes = longest.Type, longest.Minutes
+	}
+}
+
+// MayBeApart reports whether two visits that met may have been to two venues under one code.
+func MayBeApart(held store.Held, a, b *factpb.Visit) bool {
+	if a.Venue == "" {
+		return false
+	}
+	said := held.Venue(a.Venue)
+	return isShared(said, a.At) || isShared(said, b.At)
+}
+
+// Near yields each visit of a person from a moment on that was received before another, with each that
+// met it. It opens no other place or hour, and leaves out what no consent covers.
+func Near(held store.Held, p factpb.Person, from, received int64, metres uint32) iter.Seq2[*factpb.Visit, *factpb.Visit] {
+	radius, consents := s1.Angle(metres)/earthRadius, map[factpb.Person]Consent{}
+	covered := func(v *factpb.Visit) bool {
+		if _, known := consents[v.Person]; !known {
+			consents[v.Person] = ConsentOf(held, v.Person)
+		}
+		return consents[v.Person].Covers(v)
+	}
+	buckets, venues := map[bucket][]*factpb.Visit{}, map[string][]*factpb.Venue{}
+	for _, v := range Of(held, p) {
+		venues[v.Venue] = held.Venue(v.Venue)
+		if v.At >= from && v.Received < received && covered(v) && !slices.ContainsFunc(venues[v.Venue], isPrivate) {
+			shorten(v, venues[v.Venue])
+			for _, b := range around(v, radius) {
+				buckets[b] = append(buckets[b], v)
+			}
+		}
+	}
+	return func(yield func(own, other *factpb.Visit) bool) {
+		for b, own := range buckets {
+			for _, other := range b.open(held) {
+				shorten(other, venues[b.venue])
+				for _, v := range own {
+					if other.Person != p && met(v, other, radius) && covered(other) && !yield(v, other) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+func (b bucket) open(held store.Held) (all []*factpb.Visit) {
+	day := daykeys.DayOf(b.hour * hour)
+	for _, body := range held.Days(day, day).Group(b.group()) {
+		if v, ok := body.(*factpb.Visit); ok {
+			all = append(all, v)
+		}
+	}
+	return all
+}

@@ -1,0 +1,265 @@
+package visits
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/internal/domain/synthetic"
+	"qianma/internal/places/core"
+	"qianma/internal/places/daykeys"
+	"qianma/internal/places/factpb"
+	"qianma/internal/places/store"
+)
+
+const (
+	maxMinutes = 720
+	maxDays    = 366
+	pageSize   = 200
+)
+
+// usualMinutes is how long a visit is taken to last, by the kind of venue. Those with none stay in the diary.
+var usualMinutes = map[string]uint32{
+	"shop": 30, "market": 60, "restaurant": 90, "transport": 60, "leisure": 120, "school": 480, "workplace": 480, "hotel": maxMinutes, "other": 60,
+	"worship": 0, "clinic": 0, "law_office": 0,
+}
+
+// privateNames give a venue its kind, whatever its row says.
+var privateNames = []struct {
+	kind string
+	name *regexp.Regexp
+}{
+	{"clinic", regexp.MustCompile(`医院|诊所|门诊|卫生院|卫生室|卫生所|卫生站|卫生中心|卫生服务|医务室|医疗中心|医馆|保健院|戒毒|(?i)\b(hospital|clinic)\b`)},
+	{"law_office", regexp.MustCompile(`律师|律所|法律援助|法律服务|(?i)\blaw (office|firm)\b`)},
+	{"worship", regexp.MustCompile(`教堂|教会|福音堂|天主堂|礼拜|清真寺|道观|禅院|[寺庙庵]($|[(（])|(?i)\b(church|mosque|temple)\b`)},
+}
+
+// simplified covers the characters of privateNames, which a sign may have in their traditional form.
+var simplified = strings.NewReplacer(strings.Split("醫医診诊門门衛卫務务療疗館馆師师會会禮礼觀观禪禅廟庙", "")...)
+
+func isPrivate(v *factpb.Venue) bool { return usualMinutes[v.Type] == 0 }
+
+// terms are a venue as rows, answers and posters have it.
+type terms struct {
+	Division string `json:"division"`
+	Venue    string `json:"venue"`
+	Name     string `json:"name"`
+	Kind     string `json:"kind"`
+	Minutes  uint32 `json:"minutes"`
+	Until    string `json:"until"` // the poster's last day
+}
+
+func termsOf(v *factpb.Venue) terms {
+	return terms{v.County, v.Code, v.Name, v.Type, v.Minutes, daykeys.DayOf(v.Until - 1).String()}
+}
+
+func (t terms) fact() *factpb.Venue {
+	last, _ := daykeys.ParseDay(t.Until)
+	return &factpb.Venue{County: t.Division[:6], Code: t.Venue, Name: t.Name, Type: t.Kind, Minutes: t.Minutes, Until: (last + 1).Start()}
+}
+
+// standing is how a poster stands by all that was said of its venue. One that was ever private stays so.
+func standing(said []*factpb.Venue, poster *factpb.Venue) *factpb.Venue {
+	now, ended := *poster, false
+	for _, v := range said {
+		if v.Until == poster.Until {
+			if ended = ended || v.Ended; v.At >= now.At {
+				now = *v
+			}
+		}
+	}
+	if i := slices.IndexFunc(said, isPrivate); i >= 0 {
+		now.Type, now.Minutes = said[i].Type, 0
+	}
+	now.Ended = ended
+	return &now
+}
+
+// hadEnded reports whether its last day or an officer had ended a poster by a moment.
+func hadEnded(said []*factpb.Venue, poster *factpb.Venue, at int64) bool {
+	ends := func(end *factpb.Venue) bool { return end.Ended && end.Until == poster.Until && end.At <= at }
+	return at >= poster.Until || slices.ContainsFunc(said, ends)
+}
+
+// isShared reports whether posters of two names had one code at a moment, as when each side of a cut has registered one.
+func isShared(said []*factpb.Venue, at int64) bool {
+	names := map[string]bool{}
+	for _, v := range said {
+		if v.At <= at && !hadEnded(said, v, at) {
+			names[v.Name] = true
+		}
+	}
+	return len(names) > 1
+}
+
+var (
+	errCounty     = problem.New("division_unknown", "division is no county of the province", "write its six digits, as 520103")
+	errEnded      = problem.New("poster_ended", "the venue's poster with this last day was ended", "give it another last day, and print it again")
+	errCodeTaken  = problem.New("venue_code_taken", "a venue of another name has this code in the county, and their visitors would count as having met", "give it a code of its own; to rename a venue, end its posters first")
+	errCorrected  = problem.New("venue_corrected", "a later row has corrected this one, and stays in force", "to go back, give it one minute more or less, or register another last day")
+	errRepeated   = problem.New("venue_repeated", "an earlier row of this batch gives the poster another kind or other minutes, and stands", "if this row is the right one, send it without the other")
+	errNoVenue    = problem.New(problem.NotFound, "the county has no such poster", "take division, venue and until from GET /v1/venues")
+	remarkPrivate = problem.New("diary_only", "by its name or an earlier row it is a place of worship, a clinic or a law office: visits stay on the phones", "if it is none, register it under another code and name")
+)
+
+// county checks that a division names one which is the caller's.
+func (h Handler) county(v *access.Visit, division string) error {
+	namesCounty := access.IsDivision(division) && division[4:6] != "00"
+	known := division == synthetic.County || access.Above(h.Division, division) && v.Knows(division)
+	if !namesCounty || !known {
+		return errCounty
+	}
+	if bad := v.Over(division[:6]); bad != nil {
+		return bad
+	}
+	return nil
+}
+
+// register is a row of POST /v1/venues/batch.
+func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core.Row, err error) {
+	in.Division = cmp.Or(in.Division, v.Home())
+	usual, known := usualMinutes[in.Kind]
+	last, dated := daykeys.ParseDay(in.Until)
+	switch err := h.county(v, in.Division); {
+	case err != nil:
+		return row, err
+	case strings.TrimSpace(in.Venue) == "" || strings.TrimSpace(in.Name) == "" || !core.IsText(in.Venue, 40) || !core.IsText(in.Name, 60):
+		return row, core.Invalid("venue or name is empty, or too long", "give a code of up to 40 characters, and a name of up to 60")
+	case !known || in.Minutes > maxMinutes:
+		return row, core.Invalid("the kind is not known, or minutes is over 720", "the kinds are "+strings.Join(slices.Sorted(maps.Keys(usualMinutes)), ", "))
+	case !dated || last < h.Today() || last > h.Today()+maxDays:
+		return row, core.Invalid("until is no day of the next 366", "write the poster's last day, as 2022-12-31")
+	}
+	f := in.fact()
+	f.Minutes, f.At = cmp.Or(f.Minutes, usual), h.Now()
+	for _, p := range privateNames {
+		if !isPrivate(f) && p.name.MatchString(simplified.Replace(strings.TrimSpace(f.Name))) {
+			f.Type = p.kind
+		}
+	}
+	said := held.Venue(f.County + f.Code)
+	isAnother := func(v *factpb.Venue) bool {
+		v = standing(said, v)
+		return v.Name != f.Name && !v.Ended && f.At < v.Until
+	}
+	switch now := standing(said, f); {
+	case now.Ended:
+		return row, errEnded
+	case slices.ContainsFunc(said, isAnother):
+		return row, errCodeTaken
+	case isPrivate(now) && !isPrivate(f):
+		f.Type = now.Type
+	}
+	if isPrivate(f) {
+		if f.Minutes = 0; usual > 0 {
+			row.Remark = remarkPrivate
+		}
+	}
+	was := standing(said, in.fact())
+	if !isPrivate(f) && termsOf(was) != termsOf(f) && slices.ContainsFunc(said, func(old *factpb.Venue) bool { return termsOf(old) == termsOf(f) }) {
+		return row, errCorrected
+	}
+	f.At = max(f.At, was.At+1) // whatever the clock of the earlier row said
+	err = v.Named(&f.Operator)
+	row.Facts, row.Claims = [][]byte{f.AppendFact(nil)}, claimsOf(f)
+	return row, err
+}
+
+// claimsOf gives a code one name in a request, and a poster one kind and length of stay.
+func claimsOf(f *factpb.Venue) []core.Claim {
+	return []core.Claim{
+		{Key: f.County + f.Code, Value: f.Name, Clash: errCodeTaken},
+		{Key: fmt.Sprintln(f.County, f.Code, f.Until), Value: fmt.Sprintln(f.Type, f.Minutes), Clash: errRepeated},
+	}
+}
+
+type endInput struct {
+	Division string `json:"division"`
+	Venue    string `json:"venue"`
+	Until    string `json:"until"`
+}
+
+// end is POST /v1/venues/end.
+func (h Handler) end(r *http.Request, in *endInput) (core.Written, error) {
+	v := web.Visit(r)
+	in.Division = cmp.Or(in.Division, v.Home())
+	if err := h.county(v, in.Division); err != nil {
+		return core.Written{}, err
+	}
+	var f *factpb.Venue
+	err := h.Read(r.Context(), func(held store.Held) error {
+		said := held.Venue(in.Division[:6] + in.Venue)
+		i := slices.IndexFunc(said, func(f *factpb.Venue) bool { return termsOf(f).Until == in.Until })
+		if i < 0 {
+			return errNoVenue
+		}
+		f = standing(said, said[i])
+		f.Ended, f.Operator, f.At = true, "", h.Now()
+		return v.Named(&f.Operator)
+	})
+	if err != nil {
+		return core.Written{}, err
+	}
+	return h.Commit(r, f.AppendFact(nil))
+}
+
+type listed struct {
+	terms
+	Poster string `json:"poster,omitempty"` // none once it has ended
+}
+
+type venuePage struct {
+	Venues []listed `json:"venues"`
+	Next   string   `json:"next,omitempty"`
+}
+
+var trailingZeros = regexp.MustCompile(`(00)+$`)
+
+// showVenues is GET /v1/venues. It counts no visitors.
+func (h Handler) showVenues(r *http.Request) (*venuePage, error) {
+	q, out := r.URL.Query(), new(venuePage)
+	office, err := h.Office(web.Visit(r), q.Get("division"))
+	if err != nil {
+		return nil, err
+	}
+	return out, h.Read(r.Context(), func(held store.Held) error {
+		var said []*factpb.Venue // of one venue
+		prefix := trailingZeros.ReplaceAllString(office[:6], "")
+		if after := q.Get("after"); after != "" && !strings.HasPrefix(after, prefix) {
+			return core.Invalid("after is not the next of an earlier answer", "begin without it")
+		}
+		for v := range held.Venues(prefix, q.Get("after")) {
+			if len(said) > 0 && said[0].County+said[0].Code != v.County+v.Code {
+				if out.Venues, said = append(out.Venues, h.posters(said, q.Get("q"))...), nil; len(out.Venues) >= pageSize {
+					out.Next = v.County + v.Code
+					break
+				}
+			}
+			said = append(said, v)
+		}
+		out.Venues = append(out.Venues, h.posters(said, q.Get("q"))...)
+		return nil
+	})
+}
+
+// posters are those of one venue, if a text is its code or in its name.
+func (h Handler) posters(said []*factpb.Venue, text string) (all []listed) {
+	for _, v := range said {
+		if v = standing(said, v); v.Code == text || strings.Contains(v.Name, text) {
+			one := listed{terms: termsOf(v)}
+			if !v.Ended && h.Now() < v.Until {
+				one.Poster = h.poster(one.terms)
+			}
+			all = append(all, one)
+		}
+	}
+	slices.SortFunc(all, func(a, b listed) int { return cmp.Compare(b.Until, a.Until) })
+	return slices.Compact(all)
+}

@@ -1,0 +1,184 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/record"
+)
+
+// breakdown counts the rows that were taken.
+type breakdown struct {
+	meaning *mapping.Meaning
+	rows    int
+	sheets  []group
+	columns []*tally
+	tallies map[mapping.OtherColumn]*tally // nil for a column that is not counted
+}
+
+// group is the rows that have one value.
+type group struct {
+	value string
+	rows  int
+	sheet string // of the first
+	line  int
+}
+
+func (g group) String() string {
+	if g.sheet == "" {
+		return fmt.Sprintf("%d as in line %d", g.rows, g.line)
+	}
+	return fmt.Sprintf("%d as in line %d of %q", g.rows, g.line, celltext.Clip(g.sheet))
+}
+
+// tally counts the filled cells of a column, and its first MaxSeen values.
+type tally struct {
+	mapping.OtherColumn
+	filled  int
+	groups  []group
+	first   string // of the cells
+	differs bool   // another is not like it, though they may be of one group
+}
+
+// Bounds of a note.
+const (
+	maxGroupsNamed = 4
+	maxSheetsNamed = 20
+)
+
+func (b *breakdown) add(row *record.Row) {
+	b.rows++
+	if n := len(b.sheets); n == 0 || b.sheets[n-1].value != row.Sheet {
+		b.sheets = append(b.sheets, group{value: row.Sheet})
+	}
+	b.sheets[len(b.sheets)-1].rows++
+	for _, o := range row.Others {
+		o.Name = o.Name[:min(len(o.Name), lexicon.MaxNameBytes)]
+		t, known := b.tallies[o.OtherColumn]
+		if !known && len(b.tallies) < grid.MaxColumns {
+			if o.Name = strings.Clone(o.Name); !b.meaning.IsSilenced(o.Name) && !hints.RoutineHeader.MatchString(celltext.Spaced(o.Name)) {
+				t = &tally{OtherColumn: o.OtherColumn}
+				b.columns = append(b.columns, t)
+			}
+			b.tallies[o.OtherColumn] = t
+		}
+		if t != nil && !celltext.IsNothing(o.Cell) {
+			t.add(o.Cell, row)
+		}
+	}
+}
+
+func (t *tally) add(cell string, row *record.Row) {
+	if t.filled == 0 {
+		t.first = strings.Clone(cell)
+	}
+	t.differs = t.differs || cell != t.first
+	if cell = cell[:min(len(cell), hints.MaxSeenBytes)]; len(cell) > len("1.0") && cell[0] <= '9' && celltext.HasCode(cell) {
+		cell = "" // numbers and times are one value
+	}
+	t.filled++
+	if i := slices.IndexFunc(t.groups, func(g group) bool { return g.value == cell }); i >= 0 {
+		t.groups[i].rows++
+	} else if len(t.groups) < hints.MaxSeen {
+		t.groups = append(t.groups, group{strings.Clone(cell), 1, row.Sheet, row.Line})
+	}
+}
+
+// note names first the columns that set the fewest rows apart, as the notes are limited.
+func (b *breakdown) note(s *record.Summary) {
+	if len(b.sheets) > 1 || len(b.sheets) == 1 && b.sheets[0].value != "" {
+		var parts []string
+		for _, g := range b.sheets[:min(len(b.sheets), maxSheetsNamed)] {
+			parts = append(parts, fmt.Sprintf("%d of %q", g.rows, celltext.Clip(g.value)))
+		}
+		if len(b.sheets) > maxSheetsNamed {
+			parts = append(parts, "and more")
+		}
+		s.Warn("worksheets", "rows were taken from %d worksheets: %s", len(b.sheets), strings.Join(parts, ", "))
+	}
+	slices.SortStableFunc(b.columns, func(t, u *tally) int { return cmp.Compare(t.apart(b.rows), u.apart(b.rows)) })
+	var constant []string
+	for _, t := range b.columns {
+		apart := t.apart(b.rows)
+		varied := len(t.groups) > maxGroupsNamed && 2*apart > b.rows
+		routine := t.filled == b.rows && !slices.ContainsFunc(t.groups, func(g group) bool { return !hints.RoutineValue.MatchString(g.value) })
+		switch h := celltext.Spaced(t.Name); {
+		case t.filled == 0 || routine || b.isAnswered(t):
+			continue
+		case hints.AboutRow.MatchString(h), apart > 0 && hints.ChannelHeader.MatchString(h), t.Name == "": // no other note names a column without a header
+		case apart == 0 && (hints.ChannelHeader.MatchString(h) || b.meaning.IsList() || !hints.IsRoutine(b.meaning, t.Name, t.groups[0].value)):
+			if !t.differs {
+				constant = append(constant, fmt.Sprintf("%q", celltext.Clip(t.Name)))
+				continue
+			}
+		case (apart == 0 || varied) && !b.meaning.IsList(): // there a day or a number may be a term, and any word a verdict
+			continue
+		}
+		slices.SortStableFunc(t.groups, func(g, h group) int { return cmp.Compare(g.rows, h.rows) })
+		parts, rest := []string{}, t.filled
+		for _, g := range t.groups[:min(len(t.groups), maxGroupsNamed)] {
+			parts, rest = append(parts, g.String()), rest-g.rows
+		}
+		if rest > 0 {
+			parts = append(parts, fmt.Sprintf("and %d more", rest))
+		}
+		if len(t.groups) == 1 && t.differs {
+			parts = []string{fmt.Sprintf("they differ, and begin in line %d", t.groups[0].line)}
+		}
+		s.Unread = true
+		s.Warn("column_unread", "%s is not read, and is filled in %d of the %d rows to send: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
+	}
+	if len(constant) > 0 {
+		s.Unread = true
+		s.Warn("columns_constant", "columns that are not read say the same of all rows: %s", strings.Join(constant[:min(len(constant), record.MaxColumnsNamed)], ", "))
+	}
+}
+
+// isAnswered reports whether a column asks if a row counts, and has a bare yes or no in the rows that were taken.
+func (b *breakdown) isAnswered(t *tally) bool {
+	c := hints.NewStatusColumn(b.meaning, t.Name)
+	return c.Screens && c.Cause == "" && len(t.groups) < hints.MaxSeen && !slices.ContainsFunc(t.groups, func(g group) bool {
+		return !slices.Contains([]string{"是", "否", "y", "n", "yes", "no", "true", "false"}, celltext.Spaced(g.value)) || c.VerdictOf(g.value) != hints.Counts
+	})
+}
+
+// apart is how many of the rows do not have the column's commonest value, which may be none.
+func (t *tally) apart(rows int) int {
+	usual := rows - t.filled
+	for _, g := range t.groups {
+		usual = max(usual, g.rows)
+	}
+	return rows - usual
+}
+
+// skipColumnsReadElsewhere keeps the notes from calling a column unread that is sent with the swab, or read as a result.
+func (f *File) skipColumnsReadElsewhere() {
+	layout := f.meaning.Shown
+	if layout == nil || !carriesContacts(f.meaning.Kind) {
+		return
+	}
+	var columns []int
+	if f.options.sendsNames() {
+		columns = slices.Collect(maps.Values(f.contacts))
+	}
+	if f.options.Combined {
+		results, _ := mapping.New(new(Kinds["results"]), nil) // only a mapping can be wrong
+		for i, header := range layout.Head {
+			if results.BuiltinField(header) != "" {
+				columns = append(columns, i)
+			}
+		}
+	}
+	for _, i := range columns {
+		f.summary.Unignore(layout.Head[i])
+		f.taken.tallies[layout.Column(i)] = nil
+	}
+}

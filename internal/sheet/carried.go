@@ -1,0 +1,192 @@
+package sheet
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+// CarriedBy are the options that the rows of a file bring along. Whoever opens it learns what is wrong with it.
+func CarriedBy(path string, kind schema.Kind) mapping.Carried {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return mapping.Carried{}
+	}
+	f, _ := openWith(grid.Input{Path: path, Limits: grid.FileLimits(info.Size())}, kind, Options{Zone: moment.Zone})
+	c, _ := mapping.ParseCarried(f.meaning.Carried)
+	return c
+}
+
+// carry is what rejected rows keep of some options. The list and who sends it are of one upload.
+func carry(m *mapping.Meaning, opt Options) mapping.Carried {
+	c := mapping.Carried{Set: map[string]string{}, Columns: map[string]string{}}
+	own, _ := mapping.New(m.Kind, nil)
+	set := func(words map[string]int, field, value string) {
+		if at, ok := words[celltext.HeaderKey(field)]; ok && at >= 0 && value != "" {
+			c.Set[m.Kind.Columns[at].Headers[0]] = value
+		}
+	}
+	for word, field := range opt.Columns {
+		if value, fixed := strings.CutPrefix(field, "="); fixed {
+			set(own.Words, word, value)
+		} else {
+			c.Columns[word] = field
+		}
+	}
+	for _, field := range slices.Sorted(maps.Keys(opt.Set)) {
+		set(m.Words, field, opt.Set[field])
+	}
+	if m.Kind.Name == schema.Restrictions.Name {
+		delete(c.Set, "list")
+		delete(c.Set, "operator")
+	}
+	return c
+}
+
+// merged are the options of a file of rejected rows: those that it carries, and over them the given
+// ones. changed names the values in which these differ. Another reason than the list's is refused.
+func merged(m *mapping.Meaning, first mapping.Carried, opt Options) (_ Options, changed []string, err error) {
+	given := carry(m, opt)
+	if reason, _ := parse.Cause(given.Set["reason"], nil); reason != "" && reason != cmp.Or(first.List["reason"], reason) {
+		return opt, nil, reject.Invalid(fmt.Sprintf("the rows were rejected from a list of the reason %s, and are sent as %s", celltext.Clip(first.List["reason"]), reason),
+			"name the reason of their list, or none; to give a row another, write it into the row's cell")
+	}
+	columns, set := map[string]string{}, map[string]string{}
+	maps.Copy(set, opt.Set)
+	maps.Copy(columns, first.Columns)
+	maps.DeleteFunc(columns, func(word, _ string) bool { return m.Saved[m.Key(word)] })
+	maps.Copy(columns, opt.Columns)
+	for i := range m.Kind.Columns {
+		c := &m.Kind.Columns[i]
+		field := c.Headers[0]
+		switch was, now := first.Set[field], given.Set[field]; {
+		case now == "" && was != "":
+			set[field] = was
+		case now == was, was == "" && (field == "reason" || field == "evidence"): // the list's description gave these
+		case !readsAlike(c, was, now, opt):
+			changed = append(changed, field)
+		}
+	}
+	opt.Columns, opt.Set = columns, set
+	return opt, changed, nil
+}
+
+func readsAlike(c *schema.Column, a, b string, opt Options) bool {
+	if c.Read == nil || a == "" {
+		return false
+	}
+	x, wrongX := c.Read(celltext.Clean(a), opt.Zone)
+	y, wrongY := c.Read(celltext.Clean(b), opt.Zone)
+	return wrongX == nil && wrongY == nil && x == y
+}
+
+// open reads a file with the options that are given, and with those that its rows carry.
+func open(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	opt.Zone = cmp.Or(opt.Zone, moment.Zone)
+	f, err := openWith(in, kind, opt)
+	if f == nil || f.meaning.Carried == "" {
+		return f, err
+	}
+	text := f.meaning.Carried
+	first, err := mapping.ParseCarried(text)
+	if err != nil {
+		return nil, err
+	}
+	if kind.Name == schema.Leads.Name { // they may go to another list
+		delete(first.Set, "reference")
+	}
+	if opt.Combined && opt.Profile != nil { // the rows may have been rejected as the other kind, which ignores this kind's columns
+		first.Columns = nil
+	}
+	given := f.meaning
+	opt, changed, err := merged(given, first, opt)
+	if err != nil {
+		return nil, err
+	}
+	if kind.Name != schema.Restrictions.Name && first.List != nil { // as leads, or to ask for codes
+		maps.DeleteFunc(opt.Columns, func(word, field string) bool {
+			_, err := mapping.New(&kind, map[string]string{word: field})
+			return err != nil
+		})
+	}
+	if f, err = openWith(in, kind, opt); err != nil {
+		return f, err
+	}
+	f.carried, f.summary.Carried.List = text, first.List
+	f.noteCarried(given, first)
+	if len(changed) > 0 {
+		f.summary.NoteOpened("options_changed", "the rows are sent with another %s than in their first upload; to have them as they were, use the options that their column fix names", strings.Join(changed, ", "))
+	}
+	return f, nil
+}
+
+// noteCarried finds the options that a mended row may have outgrown. given has those that were named anew.
+func (f *File) noteCarried(given *mapping.Meaning, first mapping.Carried) {
+	m, terms := f.meaning, &f.terms
+	if m.Kind.At("reason") < 0 {
+		return
+	}
+	terms.Reason, _ = parse.Cause(cmp.Or(first.List["reason"], first.Set["reason"]), nil) // a list may have none
+	for i, c := range m.Kind.Columns {
+		isTerm := c.Field == "level" || c.Field == "until" || c.Field == "last_contact" || strings.HasPrefix(c.Field, schema.EndsWith)
+		if isTerm && m.Fixed[i] != "" && given.Fixed[i] == "" {
+			terms.Columns = append(terms.Columns, i)
+		}
+	}
+	for i, header := range f.summary.Header {
+		if at, known := given.Words[given.Key(header)]; known && at == m.Kind.At("reason") && m.IsIgnored(header) {
+			f.muted = append(f.muted, i)
+		}
+	}
+}
+
+// doubtMuted rejects a row that may have been given its reason in a column which the first upload ignored.
+func (f *File) doubtMuted(row *record.Row) {
+	for _, i := range f.muted {
+		if row.Reject != nil || i >= len(row.Cells) {
+			return
+		}
+		var sent struct {
+			Reason string `json:"reason"`
+		}
+		if reason, err := parse.Cause(celltext.Clean(row.Cells[i]), nil); err == nil && (json.Unmarshal(row.JSON, &sent) != nil || sent.Reason != reason) {
+			header := celltext.Clip(f.summary.Header[i])
+			row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: reject.CodeInDoubt, Subject: header,
+				Message: fmt.Sprintf("the column %q, which the first upload ignored, names another reason than the row has", header),
+				Fix:     "if that is what the person is now, write it in the column reason, or a new one 赋码原因; if not, empty that cell"}
+		}
+	}
+}
+
+// Carry is a rejected row's fix with the options of its upload. A row that stood among those of another keeps its own.
+func Carry(r *record.Row, code, fix, options string) string {
+	if code == reject.CodeOtherOptions {
+		options = mapping.CarriedIn(r.Cells)
+	}
+	return strings.TrimSpace(fix + " " + options)
+}
+
+// keepApart rejects a row that was to be read otherwise than the first of its file. One whose fix is empty is read as that.
+func (f *File) keepApart(row *record.Row) {
+	at := slices.Index(f.summary.Header, "fix")
+	if !f.meaning.Mended || at < 0 || at >= len(row.Cells) || celltext.Clean(row.Cells[at]) == "" {
+		return
+	}
+	if mapping.CarriedIn(row.Cells) != f.carried {
+		row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: reject.CodeOtherOptions, Message: "the row comes from an upload with other options than the first rows of this file",
+			Fix: "upload the rejected rows of each upload in a file of their own"}
+	}
+}

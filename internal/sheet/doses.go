@@ -1,0 +1,39 @@
+package sheet
+
+import (
+	"errors"
+
+	"qianma/internal/sheet/internal/doses"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/vaccine/schedule"
+)
+
+// openDoses opens a file that lacks what a dose against COVID-19 needs only if it has another vaccine.
+func openDoses(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	catalogue := opt.Vaccines()
+	opt.Vaccines = func() *schedule.Catalogue { return catalogue }
+	f, err := open(in, doses.AnyVaccine(kind, false), opt)
+	if err == nil {
+		f.surveyVaccines()
+		return f, nil
+	} else if grid.IsPastLimit(err) {
+		return f, err
+	}
+	bare, unread := open(in, doses.AnyVaccine(kind, true), opt)
+	if unread == nil && bare.surveyVaccines() || errors.As(unread, new(mapping.ColumnMissing)) {
+		return bare, unread
+	}
+	return f, err
+}
+
+// surveyVaccines reports whether a file has another vaccine than COVID-19's, or the rejected rows of one that has.
+func (f *File) surveyVaccines() bool {
+	_ = f.Each(func(record.Row) error { return nil }) // its reader meets the same faults
+	return f.meaning.Lexicon.MetAnother
+}
+
+// Catalogue is the vaccines that a province knows.
+type Catalogue = schedule.Catalogue

@@ -1,0 +1,281 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/problem"
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lab"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/lists"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/internal/table"
+	"qianma/internal/sheet/profile"
+	"qianma/vaccine/schedule"
+)
+
+// Options say what the file itself does not.
+type Options struct {
+	// Vaccines is asked, where a file of doses is opened, for the products in force. nil: doses against COVID-19 alone are taken.
+	Vaccines func() *schedule.Catalogue
+	// Columns maps the file's own header words to fields of the kind, such as
+	// "样本号" to "tube", or to "" to be ignored. A field that the file has no
+	// column for may map to its value in all rows: "lab" to "=贵阳市第一人民医院".
+	// A lab's own word may map to a term: "XG01" to "test=nucleic_acid".
+	Columns map[string]string
+	// Set gives fields, by name or by a header that means them, their value in rows that
+	// have none. Fields that the kind lacks are passed over: Check finds them.
+	Set    map[string]string
+	Zone   *time.Location // of times that name none; nil: China Standard Time
+	Hidden reject.Hidden  // what becomes of hidden and struck-through rows
+	// Published is asked, where a file needs them, for the tests of other diseases. nil: there are none.
+	Published func() *lexicon.Published
+
+	// Profile is what the sender has confirmed about the layout; it may be nil. Columns and Set go before it.
+	Profile *profile.Profile
+
+	// Unit is the sender's own lab or site. A survey asks whether other names in that column mean it; see also wardColumn.
+	Unit string
+	// SendNames adds names and telephones to swabs, whatever the profile says.
+	SendNames bool
+	// Combined says that the file is read both as swabs and as results. A row without an outcome is then no fault.
+	Combined bool
+	// SendsBoth says that the sender is both a site and a lab. A survey then asks about its specimen numbers.
+	SendsBoth bool
+
+	maxLines int // see openSample
+}
+
+// Check refuses values of Set that cannot be read, or that none of the kinds has a field for.
+func (o Options) Check(kinds ...schema.Kind) error {
+	var fields []string
+	unused := maps.Clone(o.Set)
+	for _, kind := range kinds {
+		m, _ := mapping.New(&kind, nil) // only a mapping can be wrong
+		if err := m.Set(o.Set, moment.Zone); err != nil {
+			return err
+		}
+		maps.DeleteFunc(unused, func(field, _ string) bool { _, ok := m.Words[celltext.HeaderKey(field)]; return ok })
+		fields = append(fields, kind.Fields()...)
+	}
+	if len(unused) == 0 {
+		return nil
+	}
+	slices.Sort(fields)
+	return reject.Invalid(fmt.Sprintf("there is no field %q to set", celltext.Clip(slices.Min(slices.Collect(maps.Keys(unused))))), "name one of: "+strings.Join(slices.Compact(fields), ", "))
+}
+
+// File is a file that was understood. It is for one goroutine.
+type File struct {
+	summary record.Summary
+	rows    record.Source
+	meaning *mapping.Meaning
+	judge   record.Encoder
+	limits  grid.Limits
+	taken   breakdown
+	terms   lists.CarriedTerms
+	carried string // the options that its rows brought along
+	muted   []int  // cells under a header for reasons, which only those options have ignored
+
+	options            Options
+	contacts           contactColumns
+	objectHeaders      []string // in JSON, the fields among which contacts were found
+	objectsHadContacts bool     // in JSON, some row had a name or a telephone
+}
+
+// Open finds out what the file at path is. It keeps no file open.
+func Open(path string, kind schema.Kind, opt Options) (*File, error) {
+	in, err := grid.InputAt(path)
+	if err != nil {
+		return nil, err
+	}
+	return openInput(in, kind, opt)
+}
+
+// OpenBytes is Open for a file in memory. Its limits are lower, and nothing is written
+// to a disk.
+func OpenBytes(raw []byte, kind schema.Kind, opt Options) (*File, error) {
+	return openInput(grid.InputOf(raw), kind, opt)
+}
+
+// openAs returns the File also with an error of the file's own, and nil with an error of the options.
+func openAs(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	f, err := openWithProfile(in, kind, opt)
+	if f == nil || opt.Profile == nil {
+		return f, err
+	}
+	respelled := opt.Profile.Respelled(f.layout()) // a profile that the sender has named did not pass through Find
+	if respelled.String() == opt.Profile.String() {
+		return f, err
+	}
+	opt.Profile = respelled
+	return openWithProfile(in, kind, opt)
+}
+
+func openWithProfile(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	opt.Profile = withoutHeadAsName(opt.Profile)
+	opt, err := withProfile(opt, &kind)
+	if err != nil {
+		return nil, err
+	}
+	if kind.Name == "doses" && opt.Vaccines != nil {
+		return openDoses(in, kind, opt)
+	}
+	return open(in, kind, opt)
+}
+
+func openInput(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	if p := opt.Profile; p != nil && p.Mismatch != nil {
+		return nil, mismatchError(p.Mismatch)
+	}
+	f, err := openAs(in, kind, opt)
+	if err == nil {
+		f.noteProfile(f.options.Profile)
+		f.contacts = f.contactsToSend()
+		return f, nil
+	}
+	if grid.IsPastLimit(err) {
+		return nil, err
+	}
+	for _, other := range schema.KindNames() {
+		if other == kind.Name {
+			continue
+		}
+		if g, err := open(in, schema.Kinds[other], Options{}); err == nil && g.summary.Header != nil {
+			return nil, fmt.Errorf("the file holds %s, not %s", other, kind.Name)
+		}
+	}
+	if f != nil && f.meaning.IsList() && mapping.IsOfHeader(err) {
+		return nil, &HeaderError{err, f.Account()}
+	}
+	return nil, err
+}
+
+// openWith returns the File also with an error of the file's own: its rows may carry what was missing.
+func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
+	published := opt.Published
+	if published == nil {
+		published = func() *lexicon.Published { return nil }
+	}
+	if at := kind.At("disease"); at >= 0 && kind.At("tube") >= 0 {
+		kind.Columns = slices.Clone(kind.Columns)
+		kind.Columns[at].Read = lexicon.SwabbedFor(published)
+	}
+	if opt.readsDays() {
+		kind = withBareDays(kind)
+	}
+	m, err := mapping.New(&kind, opt.Columns)
+	if err != nil {
+		return nil, err
+	}
+	if kind.Subsystem == schema.Stays.Subsystem {
+		lexicon.WithOwnCities(&kind, &m.Lexicon)
+	}
+	if kind.Tested() {
+		m.Lexicon.Published = cmp.Or(published(), new(lexicon.Published))
+	}
+	if m.Sought = m.Lexicon.Published; m.Kind.Name == "registrations" {
+		m.Sought = published()
+	}
+	m.Watch(opt.Profile)
+	if err := m.Set(opt.Set, opt.Zone); err != nil {
+		return nil, err
+	}
+	if kind.Name == "doses" && opt.Vaccines != nil {
+		m.Lexicon.Catalogue = opt.Vaccines()
+	}
+	f := &File{meaning: m, options: opt, limits: in.Limits, judge: record.NewEncoder(m, opt.Zone)}
+	f.judge.Rules = rulesOf(f)
+	f.summary.Carried = carry(m, opt)
+	o := table.Opener{Meaning: m, Judge: f.judge, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, MaxLines: opt.maxLines}
+	o.OpenHL7 = func(in grid.Input, how grid.Script) (record.Source, error) { return lab.OpenHL7(&o, in, how) }
+	if f.rows, err = o.Open(in); err == nil && kind.Tested() {
+		f.rows = lab.Open(&o, f.rows)
+	}
+	return f, err
+}
+
+// Each hands the rows to fn in order. It returns the first error of fn or of
+// the file itself.
+func (f *File) Each(fn func(record.Row) error) error {
+	if r, ok := f.rows.(*lab.ResultRows); ok {
+		if err := r.Survey(limitRows(f.limits.Rows, func(record.Row) error { return nil })); err != nil {
+			return err
+		}
+	}
+	f.summary.Lines, f.summary.Rows, f.summary.Notes, f.summary.NoteDetails = 0, 0, nil, nil
+	f.summary.Add(f.summary.Opened...)
+	f.summary.Unread, f.summary.Places, f.summary.Names, f.summary.Warned = false, nil, nil, 0
+	clear(f.judge.Unread)
+	clear(f.judge.Kept)
+	f.judge.Rules.Begin()
+	f.meaning.Texts = nil
+	unread := slices.Clone(f.judge.Unread)
+	f.taken = breakdown{meaning: f.meaning, tallies: map[mapping.OtherColumn]*tally{}}
+	f.skipColumnsReadElsewhere()
+	changes := hints.ExclusionsOf(f.meaning) != nil // asking for codes changes nothing
+	err := f.rows.Each(limitRows(f.limits.Rows, func(row record.Row) error {
+		f.keepApart(&row)
+		f.judge.Rules.Review(&row)
+		if f.doubtMuted(&row); row.Reject == nil && changes {
+			f.taken.add(&row)
+		}
+		if f.meaning.IsList() && !slices.Equal(unread, f.judge.Unread) {
+			row.Unread = f.judge.UnreadSince(unread)
+			copy(unread, f.judge.Unread)
+			f.summary.PointOut(record.InLine("a cell in", &grid.Record{Sheet: row.Sheet, Line: row.Line}))
+		}
+		f.applyAnswers(&row)
+		row.TellHolds()
+		return fn(row)
+	}))
+	if err != nil {
+		return err
+	}
+	for c, rows := range f.judge.Unread {
+		if rows > 0 {
+			f.summary.Note("cells_unread", "%s cannot be read in %d rows: they were taken without it", &f.judge.Kind.Columns[c], rows)
+		}
+	}
+	for c, rows := range f.judge.Kept {
+		if rows > 0 {
+			f.summary.Note("own_values", "%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, &f.judge.Kind.Columns[c])
+		}
+	}
+	f.judge.Rules.End(&f.summary)
+	f.summary.NotePlaces()
+	f.taken.note(&f.summary)
+	if f.summary.Rows == 0 {
+		f.summary.Note("no_rows", "the file has a header and no rows")
+	}
+	return nil
+}
+
+// Take has the notes speak of a rejected row too, which the caller of Each makes use of.
+func (f *File) Take(r *record.Row) { f.taken.add(r) }
+
+// Summary says what is known of the whole file by now.
+func (f *File) Summary() record.Summary { return f.summary }
+
+// EachOfRoster is Each, and then refuses the table if it has text that is not read, such as a heading.
+func (f *File) EachOfRoster(fn func(record.Row) error) error {
+	if err := f.Each(fn); err != nil || len(f.summary.Places) == 0 {
+		return err
+	}
+	return problem.New(problem.Invalid, "the table has text that is not read, and may say that some of its people are not meant; nothing was sent",
+		"read what is named above, and take such people out; then delete that text, or name it with --ignore")
+}
+
+// UnreadText refuses a file of risk areas for such a text, once Each has returned; nil: it has none.
+func (f *File) UnreadText() error { return f.meaning.UnreadText }

@@ -1,0 +1,75 @@
+package grid
+
+import (
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+)
+
+// comments are those on the cells of a worksheet, by their lines. Workbooks keep them apart
+// from the rows.
+type comments struct {
+	byLine map[int][]string
+	bytes  int
+}
+
+// Bounds of comments: of one, which is cut, and of those of a worksheet.
+const (
+	maxCommentBytes  = 1 << 10
+	maxCommentsBytes = 8 << 20
+)
+
+func (c *comments) add(line int, text string) error {
+	text = cutComment(text)
+	if c.bytes += 4*CellSize + len(text); c.bytes > maxCommentsBytes {
+		return TooMany(maxCommentsBytes>>20, "MiB of comments on a worksheet")
+	}
+	if c.byLine == nil {
+		c.byLine = map[int][]string{}
+	}
+	c.byLine[line] = append(c.byLine[line], text)
+	return nil
+}
+
+func cutComment(text string) string {
+	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), maxCommentBytes)], ""))
+}
+
+// keep adds a comment, or a text of a page, to the few that a record has.
+func keep(texts []string, text string) []string {
+	if text = celltext.Clean(text); text == "" {
+		return texts
+	}
+	if len(texts) == MaxTexts {
+		texts = append(texts[:0], texts[1:]...)
+	}
+	return append(texts, cutComment(text))
+}
+
+// comments reads those of a worksheet. A thread of comments stands there once more, as one text.
+func (b *xlsxBook) comments(s *Worksheet) (all comments, err error) {
+	part := ""
+	err = b.relationships(s.part, func(_, kind, name string) {
+		if kind == "comments" {
+			part = name
+		}
+	})
+	if err != nil || part == "" {
+		return all, err
+	}
+	var t richText
+	err = b.walk(part, func(x *elements, name string) error {
+		if name != "comment" {
+			return nil
+		}
+		_, line := placeOf(x.attribute("ref"))
+		if err := t.read(x); err != nil {
+			return err
+		}
+		return all.add(line, string(t.text))
+	})
+	return all, err
+}
+
+// MaxTexts bounds those that say different things of one row.
+const MaxTexts = 64

@@ -1,0 +1,348 @@
+package grid
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"path"
+	"strconv"
+	"strings"
+
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// xlsxBook is a workbook of Excel 2007 and later. Its worksheets are read as streams, and
+// its shared strings only as far as cells have named them.
+type xlsxBook struct {
+	parts
+	styles
+	sheets []*Worksheet
+
+	sharedPart string
+	shared     *sharedStrings
+	unread     *elements // the rest of sharedPart
+}
+
+func (in Input) XLSX() (Book, error) {
+	p, err := in.parts()
+	if err != nil {
+		return nil, err
+	}
+	b := &xlsxBook{parts: p, shared: newSharedStrings(in.Limits)}
+	if err := b.readWorkbook(); err != nil {
+		return nil, errors.Join(err, b.Close())
+	}
+	return b, nil
+}
+
+func (b *xlsxBook) Close() error { return errors.Join(b.shared.Close(), b.parts.Close()) }
+
+// readWorkbook finds the parts, which each program names in its way, and reads the styles.
+func (b *xlsxBook) readWorkbook() error {
+	main, err := b.main()
+	if err != nil {
+		return err
+	}
+	byID := map[string]*Worksheet{}
+	err = b.walk(main, func(x *elements, name string) (err error) {
+		switch id := x.attribute("id"); {
+		case x.depth == 1 && name != "workbook":
+			return errNoWorksheet
+		case x.depth == 2 && name == "workbookPr":
+			b.from1904 = x.isTrue("date1904")
+		case x.depth == 3 && name == "sheet" && len(id) < 256:
+			state := x.attribute("state")
+			if b.sheets, err = addWorksheet(b.sheets, Worksheet{Name: x.attribute("name"), Hidden: state != "" && state != "visible"}); err == nil {
+				byID[id] = b.sheets[len(b.sheets)-1]
+			}
+		case x.depth == 3 && name == "sheet":
+			return damaged(errors.New("a worksheet has no valid id"))
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	dir, _ := path.Split(main)
+	stylesPart := dir + "styles.xml"
+	b.sharedPart = dir + "sharedstrings.xml"
+	err = b.relationships(main, func(id, kind, part string) {
+		switch {
+		case byID[id] != nil:
+			byID[id].part = part
+		case kind == "styles":
+			stylesPart = part
+		case kind == "sharedStrings":
+			b.sharedPart = part
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return b.readStyles(stylesPart)
+}
+
+func (b *xlsxBook) readStyles(part string) error {
+	list := ""
+	return b.walk(part, func(x *elements, name string) error {
+		switch {
+		case x.depth == 2:
+			list = name
+		case list == "numFmts" && name == "numFmt":
+			b.addFormat(x.number("numFmtId"), x.attribute("formatCode"))
+		case list == "fonts" && name == "font":
+			b.fonts = append(b.fonts, false)
+		case list == "fonts" && name == "strike" && len(b.fonts) > 0:
+			b.fonts[len(b.fonts)-1] = x.isOn()
+		case list == "cellXfs" && name == "xf":
+			b.cells = append(b.cells, [2]int32{int32(x.number("numFmtId")), int32(x.number("fontId"))})
+		}
+		return b.check()
+	})
+}
+
+// isOn reads an element that switches something on unless it says otherwise.
+func (x *elements) isOn() bool { return x.attribute("val") == "" || x.isTrue("val") }
+
+// Worksheets unpacks each to its end, as it does the shared strings: the checksum of a
+// part stands there, and so do the merged cells.
+func (b *xlsxBook) Worksheets() (out []*Worksheet, err error) {
+	seen, merged := map[string]bool{}, 0
+	for _, s := range b.sheets {
+		if s.Hidden && s.part == "" { // a module of macros
+			continue
+		}
+		if seen[s.part] {
+			return nil, damaged(errors.New("two worksheets lie in one place"))
+		}
+		seen[s.part] = true
+		f, err := b.open(s.part)
+		if err != nil {
+			return nil, err
+		}
+		s.merged, err = areasOf(f, maxAreas-merged)
+		if err = errors.Join(err, f.Close()); err != nil {
+			return nil, damaged(err)
+		}
+		out, merged = append(out, s), merged+len(s.merged)
+	}
+	if !b.has(b.sharedPart) {
+		return out, nil
+	}
+	f, err := b.open(b.sharedPart)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	_, err = io.Copy(io.Discard, f)
+	return out, damaged(err)
+}
+
+func (b *xlsxBook) sharedString(index string) (text string, struck bool, err error) {
+	i, err := strconv.Atoi(index)
+	if err != nil || !b.has(b.sharedPart) {
+		return "", false, errNoString
+	}
+	if b.unread == nil {
+		f, err := b.open(b.sharedPart) // it ends with the archive
+		if err != nil {
+			return "", false, err
+		}
+		b.unread = newElements(f)
+	}
+	var t richText
+	for b.shared.count <= i {
+		kind, name, err := b.unread.next()
+		if err == nil && kind == opens && name == "si" {
+			if err = t.read(b.unread); err == nil {
+				err = b.shared.add(t.text, t.struck)
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return "", false, err
+		}
+	}
+	return b.shared.get(i)
+}
+
+// richText is a text in runs, each of which may have a font of its own.
+type richText struct {
+	text   []byte
+	struck bool // some of it is
+}
+
+// read takes it from the element that has just opened, up to that one's end.
+func (t *richText) read(x *elements) error {
+	t.text, t.struck = t.text[:0], false
+	inText, phonetic, struck := false, false, false
+	for depth := x.depth; x.depth >= depth; {
+		kind, name, err := x.next()
+		switch {
+		case err != nil:
+			return err
+		case name == "rPh": // how to pronounce it
+			phonetic = kind == opens
+		case name == "t":
+			inText = kind == opens && !phonetic
+		case name == "r":
+			struck = false
+		case name == "strike" && kind == opens:
+			struck = x.isOn()
+		case kind == chars && inText:
+			if t.text, err = appendText(t.text, x.chars); err != nil {
+				return err
+			}
+			t.struck = t.struck || struck && len(bytes.TrimSpace(x.chars)) > 0
+		}
+	}
+	t.text = unescapeText(t.text)
+	return nil
+}
+
+var errCell = PastLimit("a cell holds more than %d KiB of text; shorten or delete it", MaxRowText>>10)
+
+// appendText adds a piece to the text of a cell.
+func appendText(text, piece []byte) ([]byte, error) {
+	if len(text)+len(piece) > MaxRowText {
+		return text, errCell
+	}
+	return append(text, piece...), nil
+}
+
+var escaped = lazyregexp.New(`_x[0-9A-Fa-f]{4}_`)
+
+// unescapeText reads the characters that XML cannot hold, such as _x000D_.
+func unescapeText(text []byte) []byte {
+	if !bytes.Contains(text, []byte("_x")) {
+		return text
+	}
+	return escaped.ReplaceAllFunc(text, func(e []byte) []byte {
+		r, _ := strconv.ParseUint(string(e[2:6]), 16, 16) // they are four digits
+		return []byte(string(rune(r)))
+	})
+}
+
+func (b *xlsxBook) Rows(s *Worksheet, fn func(*Record) error) error {
+	comments, err := b.comments(s)
+	if err != nil {
+		return err
+	}
+	boxes, err := b.boxes(s)
+	if err != nil {
+		return err
+	}
+	f, err := b.open(s.part)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	x, merged := newElements(f), areas{all: s.merged}
+	var r Record
+	var c xlsxCell
+	for {
+		kind, name, err := x.next()
+		switch {
+		case errors.Is(err, io.EOF), kind == closes && name == "sheetData":
+			return r.handRest(&comments, boxes, fn)
+		case err != nil:
+		case kind == opens && name == "col" && (x.isTrue("hidden") || isZero(x.attribute("width"))):
+			r.hiddenColumns.span(x.number("min")-1, x.number("max"))
+		case kind == opens && name == "row":
+			line := x.number("r")
+			if line < 1 {
+				line = r.Line + 1
+			}
+			if r.begin(line, 0); x.isTrue("hidden") || isZero(x.attribute("ht")) {
+				r.look = lookHidden
+			}
+			c.column = -1
+		case kind == opens && name == "c":
+			if err = c.read(x); err == nil {
+				err = b.put(&r, &c)
+			}
+		case kind == closes && name == "row":
+			merged.mark(&r)
+			r.Comments, r.Boxes, boxes = comments.take(r.Line), boxes, nil
+			err = fn(&r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// xlsxCell is what the element of a cell says.
+type xlsxCell struct {
+	column int // from 0
+	kind   string
+	style  int
+	value  []byte
+	inline richText
+	// open: there is a formula, and no result has come yet. A program may have left it out.
+	open bool
+}
+
+// read takes the cell that has just opened. One that does not say its place has the next.
+func (c *xlsxCell) read(x *elements) error {
+	c.column++
+	if ref := x.attribute("r"); ref != "" {
+		c.column, _ = placeOf(ref)
+	}
+	c.kind, c.style, c.open = x.attribute("t"), x.number("s"), false
+	c.value, c.inline.text = c.value[:0], c.inline.text[:0]
+	for depth, inValue := x.depth, false; x.depth >= depth; {
+		kind, name, err := x.next()
+		switch {
+		case err != nil:
+		case kind == opens && name == "is":
+			err = c.inline.read(x)
+		case kind == opens && name == "f":
+			c.open = true
+		case name == "v", name == "t":
+			inValue = kind == opens
+			c.open = c.open && c.kind != "str" // an empty text is a result
+		case kind == chars && inValue:
+			c.value, err = appendText(c.value, x.chars)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// NoResult stands for the result of a formula that the workbook does not hold.
+const NoResult = "="
+
+func (b *xlsxBook) put(r *Record, c *xlsxCell) (err error) {
+	if c.column < 0 || c.column < len(r.Cells) && r.Cells[c.column] != "" {
+		return damaged(errors.New("a cell has an invalid position"))
+	}
+	style := b.of(c.style)
+	cell, struck := string(bytes.TrimSpace(c.value)), false
+	switch {
+	case len(c.inline.text) > 0: // some programs write it as the value too
+		cell, struck = string(c.inline.text), c.inline.struck
+	case cell == "" && c.open:
+		cell = NoResult
+	case cell == "":
+	case c.kind == "s":
+		if cell, struck, err = b.sharedString(cell); err != nil {
+			return err
+		}
+	case c.kind == "b":
+		cell = truth(cell != "0" && !strings.EqualFold(cell, "false"))
+	case c.kind == "d" && style.format.time:
+		cell = showISO(cell, style.format.clock)
+	case c.kind == "" || c.kind == "n":
+		if v, err := strconv.ParseFloat(cell, 64); err == nil {
+			cell = style.format.show(v, b.from1904)
+		}
+	default:
+		cell = string(unescapeText(c.value))
+	}
+	return r.put(c.column, cell, struck || style.struck)
+}

@@ -1,0 +1,456 @@
+package hints
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// An aside is a text that is no cell of a row: a title, a worksheet's name, a line below the
+// table, a comment on a cell, what stands in brackets, a field of JSON beside the list of rows.
+// None passes in silence. Each is weighed like the others, and pointed out by its place unless all
+// of its words are known to say nothing. A word that those lists lack costs a note, and no more.
+type Aside struct {
+	place string
+	Label string
+	Sense
+}
+
+// reading is what a text comes to.
+type reading struct {
+	Sense
+	routine, ignored bool
+}
+
+var (
+	routineLabel = lazyregexp.New(`(?:人|员|者|单位|机构|日期|时间|编号|批次号?|页码?|盖章|签[名字章]|制表|填报|审核|[样种]点|实验室)$|` +
+		`(?:^| )(?:id|no|by|at|date|time|timestamp|version|operator|author|hospital|lab|site|url|token|sign|signature)$`)
+	// spanLabel may be the end of a restriction, or the day from which that is counted.
+	spanLabel = lazyregexp.New(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至|(?:隔离|管控|观察|赋码)(?:天数|时长|起止.*))$|\b(?:end|release|expiry) (?:date|day|time)$`)
+	// instruction is what a header has in brackets for whoever fills the column in.
+	instruction = lazyregexp.New(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
+	// ofOutcomes tells such a text from the name of a test: 结果(EV71).
+	ofOutcomes = lazyregexp.New(`(?i)[填请阴阳]|neg|pos`)
+	// RowsAbove begins a line that speaks of them.
+	RowsAbove = lazyregexp.New(`^(?:\p{Han}{1,4}[:：] *)?(?:以上|上述)`)
+)
+
+// IsRoutine reports whether a text is known to say nothing of any row.
+func IsRoutine(m *mapping.Meaning, name, text string) bool {
+	h := celltext.Spaced(name)
+	if m.Kind.At("until") >= 0 && labelsDuration(m, name, h) {
+		return false
+	}
+	if wordless := !strings.ContainsFunc(text, unicode.IsLetter); wordless || celltext.IsNothing(text) {
+		return true
+	}
+	if RoutineValue.MatchString(text) || routineLabel.MatchString(h) || RoutineHeader.MatchString(h) {
+		return true
+	}
+	if reason := HeadedReason(lexicon.RoutinePlace.ReplaceAllString(text, "")); reason != "" && reason == m.PresetReason() {
+		return true
+	}
+	s := lexicon.RoutinePlace.ReplaceAllString(celltext.Spaced(text), "")
+	if m.Kind.At("product") >= 0 {
+		s = strings.ReplaceAll(s, "疫苗", "")
+	}
+	return lexicon.RoutineWords.ReplaceAllString(s, "") == ""
+}
+
+// labelsDuration reports whether a label is about how long people are restricted.
+func labelsDuration(m *mapping.Meaning, label, spaced string) bool {
+	return m.IsField(label, "until") || m.IsField(label, "last_contact") || spanLabel.MatchString(spaced)
+}
+
+// Asides gathers those of a file that is being read.
+type Asides struct {
+	Meaning *mapping.Meaning
+	Summary *record.Summary
+	Known   map[asideText]reading
+
+	Negatives bool // a result so far may be one
+	Zoned     bool // the headers name a zone
+
+	evidence string // the last that was looked at
+}
+
+type asideText struct {
+	label, text string
+	own         bool
+}
+
+// Add weighs a text, points it out, and appends it if it says something. own: it stands by one row.
+func (a *Asides) Add(to []Aside, name, text string, own bool, place func() string) []Aside {
+	m := a.Meaning
+	text = celltext.Clean(text)
+	if stopAtAreaText(m, name, text, place); text == "" || ExclusionsOf(m) == nil {
+		return to
+	}
+	key := asideText{name, text, own}
+	r, known := a.Known[key]
+	if !known {
+		short := strings.ToValidUTF8(text[:min(len(text), lexicon.MaxNameBytes)], "")
+		if r.routine, r.ignored = true, m.IsIgnored(name) || m.IsIgnored(text) || m.IsIgnored(labelledText(name, text)); !r.ignored {
+			if r.Sense = senseOf(m, name, short, own); r.Other {
+				m.NoteHeading(short)
+			}
+			if m.Kind.Tested() && !own {
+				noteRemarked(m, name, text, place)
+			}
+			atMostReason, readWhole := r.Sense == Sense{reason: r.reason}, short == text
+			r.routine = atMostReason && readWhole && IsRoutine(m, name, text)
+			if r.routine && m.IsList() {
+				r.routine = saysNothing(m, name, text)
+			}
+		}
+		if a.Known == nil || len(a.Known) > lexicon.MaxNames {
+			a.Known = map[asideText]reading{}
+		}
+		if len(name)+len(text) <= lexicon.MaxNameBytes {
+			a.Known[asideText{strings.Clone(name), strings.Clone(text), own}] = r
+		}
+	}
+	if !r.routine || r.ignored {
+		m.Account(labelledText(name, text), r.ignored)
+	}
+	if !r.routine {
+		a.Summary.PointOut(place)
+	}
+	if r.Sense == (Sense{}) || slices.ContainsFunc(to, func(b Aside) bool { return b.Sense == r.Sense }) || len(to) >= grid.MaxTexts {
+		return to
+	}
+	if r.Out || r.contrary {
+		m.NoteObstacle(labelledText(name, text))
+	}
+	return append(to, Aside{place(), name, r.Sense})
+}
+
+// AddComment is Add for a comment in an HL7 message. Labs print long notices under every result,
+// broken into lines, so only a short comment is about the row.
+// If pointOut is set, the upload's summary reports the comment as unread text.
+func (a *Asides) AddComment(to []Aside, text string, pointOut bool, place func() string) []Aside {
+	if a.Meaning.IsIgnored(CommentColumn) || a.Meaning.IsConfirmed(CommentColumn, text) {
+		return to
+	}
+	if summary := a.Summary; !pointOut {
+		a.Summary = new(record.Summary)
+		defer func() { a.Summary = summary }()
+	}
+	before := len(to)
+	if to = a.Add(to, "", text, true, place); len(to) == before {
+		return to
+	}
+	const hanBytes = 3
+	isShortRemark := len(text) <= maxHeading*hanBytes && !celltext.IsASCII(text) && !guidance.MatchString(text)
+	isAboutRow := isShortRemark || ExclusionsOf(a.Meaning).IsPhrase(text)
+	said := &to[before].Sense
+	*said = Sense{Out: said.Out && isAboutRow, Prose: said.Prose, Other: said.Other && isAboutRow}
+	return to
+}
+
+func labelledText(name, text string) string { return strings.TrimPrefix(name+":"+text, ":") }
+
+// InBrackets adds what a header, a name or a test has in brackets: the rest of these is read.
+func (a *Asides) InBrackets(to []Aside, text string, header bool, place func() string) []Aside {
+	if !strings.ContainsAny(text, "([【（［") && !(a.Meaning.IsList() && strings.ContainsAny(text, "<＜")) {
+		return to
+	}
+	m := a.Meaning
+	for _, said := range celltext.Brackets.FindAllString(celltext.Plain(text), maxBrackets) {
+		said = strings.Trim(said, "()[]【】<>")
+		t := m.Lexicon.Test(said)
+		knownTest := t.Class >= lexicon.Panel && t.Class <= lexicon.Control && t.Doubt == lexicon.Explained
+		unnamedInCell := t.Class == lexicon.Unnamed && !header
+		if m.Kind.Tested() && (knownTest || unnamedInCell) {
+			continue
+		}
+		if m.Kind.Tested() && m.Lexicon.Test(text).IsPlain() && m.Lexicon.Test("新冠核酸 "+said).IsPlain() {
+			continue
+		}
+		if header {
+			_, translated := m.Words[celltext.HeaderKey(said)]
+			_, zone := parse.CutZone(said)
+			if translated || zone != nil || m.Saved[m.Key(text)] {
+				continue
+			}
+			isInstruction := instruction.MatchString(said) && (!m.IsField(text, "outcome") || ofOutcomes.MatchString(said))
+			if isInstruction {
+				a.Point(said, place)
+				continue
+			}
+		}
+		to = a.Add(to, "", said, true, place)
+	}
+	return to
+}
+
+// HasBrackets reports whether the brackets of a field's values are not read with them.
+func HasBrackets(field string) bool {
+	switch field {
+	case schema.Dropped, "name", "test", "order":
+		return true
+	}
+	return false
+}
+
+// Line adds the texts of a line that is no row.
+func (a *Asides) Line(to []Aside, cells []string, place func() string) []Aside {
+	cells = slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return celltext.Clean(cell) == "" })
+	for i := 0; i < len(cells); i++ {
+		cell := celltext.Plain(celltext.Clean(cells[i]))
+		_, field := a.Meaning.Words[celltext.HeaderKey(cell)]
+		valueFollows := i+1 < len(cells) && !strings.Contains(celltext.Plain(cells[i+1]), ":") && strings.HasSuffix(cell, ":")
+		if firstOfPair := i == 0 && len(cells) == 2; firstOfPair && !valueFollows {
+			valueFollows = field || mapping.LabelOf(cell).Zone
+		}
+		if valueFollows {
+			cell, i = strings.TrimSuffix(cell, ":")+":"+celltext.Plain(celltext.Clean(cells[i+1])), i+1
+		}
+		if a.Meaning.IsIgnored(cell) {
+			a.Meaning.Account(strings.TrimSuffix(cell, ":"), true)
+			continue
+		}
+		name, from := "", 0
+		for _, at := range append(mapping.Labelled.FindAllStringSubmatchIndex(cell, grid.MaxTexts), []int{len(cell), len(cell), 0, 0}) {
+			text, before := strings.Trim(cell[from:at[0]], " ,;"), len(to)
+			if text == "" && isHeadingLabel(name) {
+				name, text = "", name
+			} else if text == "" && a.Meaning.IsList() && !saysNothing(a.Meaning, name, "") {
+				a.Point(name, place)
+			}
+			if to = a.Add(to, name, text, false, place); name == "" && len(cells) > 1 && !celltext.IsTitle(text) {
+				to = to[:before] // it may name a group of columns
+			}
+			name, from = cell[at[2]:at[3]], at[1]
+		}
+	}
+	return to
+}
+
+// isHeadingLabel reports whether a label without a value is a heading, such as "以下人员已解除:".
+func isHeadingLabel(label string) bool {
+	return !routineLabel.MatchString(celltext.Spaced(label)) && (AllRows.MatchString(label) || celltext.IsTitle(label))
+}
+
+// IsNoName reports whether a text that stands alone speaks of other rows, even in the column of names.
+func IsNoName(text string) bool {
+	if text == "" || celltext.HoldsNumber(text) {
+		return false
+	}
+	numberedHeading := strings.Contains(text, "人员") && Enumerated.MatchString(celltext.Plain(text))
+	return numberedHeading || strings.Contains(text, "码人员") || RowsAbove.MatchString(text)
+}
+
+// Hold keeps a row back where an aside is against it, and tells ResultRows what is theirs to weigh.
+func (a *Asides) Hold(row *record.Row, values []string, lists ...[]Aside) (bad *reject.Reject) {
+	m, negative := a.Meaning, false
+	if m.Kind.Tested() && (!a.Negatives || slices.ContainsFunc(lists, func(l []Aside) bool { return len(l) > 0 })) {
+		outcome, _ := m.Lexicon.Outcome(values[m.Kind.At("outcome")]) // genes may stand for it
+		negative = outcome == "" || outcome == "negative"
+		a.Negatives = a.Negatives || negative
+	}
+	for _, list := range lists {
+		for _, b := range list {
+			if b.Other {
+				row.Heading = cmp.Or(row.Heading, b.place)
+			}
+			if b.contrary && negative {
+				row.Hold(b.place, reject.SaysContrary)
+			}
+			switch says, fix := against(m, b.Sense, values); {
+			case m.IsWithdrawal(values):
+			case says != "":
+				row.Hold(b.place, says)
+				bad = cmp.Or(bad, reject.Hold{Place: b.place, Says: says}.Reject(reject.CodeInDoubt, "", fix+"; "+reject.IgnoreIt))
+			default:
+				if says := a.unweighed(b.Sense, values); says != "" {
+					row.Hold(b.place, says)
+				}
+			}
+		}
+	}
+	return bad
+}
+
+// unweighed is what a sense may say against a row once the cell that it is to be held against can be read.
+func (a *Asides) unweighed(s Sense, values []string) reject.Objection {
+	m := a.Meaning
+	if m.Kind.At("level") >= 0 {
+		c := m.Kind.At("reason")
+		_, unread := parse.Cause(cmp.Or(values[c], m.Fixed[c]), nil)
+		graver := s.level != "" || s.named != "" || s.longer
+		if !graver && s.reason != "" {
+			graver = parse.IsGraver(parse.UsualLevel(s.reason), parse.UsualLevel(m.PresetReason()))
+		}
+		if graver && (unread != nil || !slices.ContainsFunc(values, func(v string) bool { return v != "" })) {
+			return reject.SaysOrdersMore
+		}
+		return ""
+	}
+	if s.Zone == nil || a.Zoned {
+		return ""
+	}
+	for c := range m.Kind.Columns {
+		if col := &m.Kind.Columns[c]; col.IsTime() && col.Required {
+			if _, err := parse.Instant(cmp.Or(values[c], m.Fixed[c]), s.Zone); err != nil {
+				return reject.SaysZone
+			}
+		}
+	}
+	return ""
+}
+
+// HoldAbove refuses a file in which an aside speaks against rows that were handed out before it.
+// values are those of the last one.
+func (a *Asides) HoldAbove(list []Aside, values []string, testUnsaid bool) error {
+	for _, b := range list {
+		says, fix := against(a.Meaning, b.Sense, values)
+		switch tested := a.Meaning.Kind.Tested(); {
+		case says != "":
+		case tested && b.Other && testUnsaid:
+			says, fix = reject.SaysOtherSwab, "name each row's test in a column 检测项目"
+		case b.contrary && a.Negatives:
+			noteContraryFooter(a.Meaning, b.place, a.Summary.Rows)
+			continue
+		default:
+			continue
+		}
+		return textError{fmt.Errorf("%s speaks of the rows above it, and of the last of them it %s; %s; %s", b.place, says, fix, reject.IgnoreIt)}
+	}
+	return nil
+}
+
+// commentFrame is what spreadsheets write before a comment: its author, or that it is a thread.
+var commentFrame = lazyregexp.New(`(?s)^\[.*?\n\s*(?:Comment|注释|批注)[:：]|^[^\n:：]{1,30}[:：] *\r?\n`)
+
+func CommentText(text string) string {
+	return cmp.Or(strings.TrimSpace(commentFrame.ReplaceAllString(text, "")), text)
+}
+
+// maxBrackets bounds those of one text that are weighed.
+const maxBrackets = 4
+
+// textError refuses a file for a text that speaks against the rows above it.
+type textError struct{ error }
+
+// Settle is as that of a HeaderError.
+func (textError) Settle() string { return "texts" }
+
+// SomeNumber is longer than a day: a document's or a telephone's.
+var SomeNumber = lazyregexp.New(`[0-9]{9}|[A-Za-z][0-9]{7}|(?:[0-9]{3,}[ -]){2}[0-9]{4}`)
+
+// maxNameRunes bounds a Chinese name that leaves no room for a remark.
+const maxNameRunes = 3
+
+// saysNothing is what a list asks of a text beyond its being routine.
+func saysNothing(m *mapping.Meaning, name, text string) bool {
+	label := celltext.Spaced(name)
+	signs := routineLabel.MatchString(label)
+	for routineLabel.MatchString(label) {
+		label = routineLabel.ReplaceAllString(label, "")
+	}
+	unknownLabel := celltext.Leaves(lexicon.RoutineWords, label) && !mapping.FreeLabel.MatchString(label) && !m.IsField(name, "reason")
+	if unknownLabel || SomeNumber.MatchString(celltext.Plain(text)) {
+		return false
+	}
+	office := lexicon.Issuer.FindString(text)
+	rest := text[len(office):]
+	if reason := HeadedReason(rest); reason != "" && reason == m.PresetReason() {
+		text, rest = office, strings.Join(celltext.Brackets.FindAllString(celltext.Plain(rest), -1), "")
+	}
+	if len(mentions(text)) > 0 || ExclusionsOf(m).Text(text) != Counts {
+		return false
+	}
+	isSignature := signs && label == "" && utf8.RuneCountInString(text) <= maxNameRunes
+	return isSignature || celltext.IsNothing(rest) || !celltext.Leaves(lexicon.RoutineWords, celltext.Spaced(rest))
+}
+
+// Point points out a text of a list that is not weighed: it holds no row back.
+func (a *Asides) Point(text string, place func() string) {
+	m := a.Meaning
+	if !m.IsList() || len(m.Texts) == mapping.MaxTexts && len(a.Summary.Places) > record.MaxPlaces { // no more can be told
+		return
+	}
+	if text = celltext.Clean(text); text == "" || len(text) <= lexicon.MaxNameBytes && saysNothing(m, "", text) {
+		return
+	}
+	ignored := m.IsIgnored(text)
+	if m.Account(text, ignored); !ignored {
+		a.Summary.PointOut(place)
+	}
+}
+
+// InCell takes a cell of a list whose field takes any text, or does without it, and that has more than such a field needs.
+func (a *Asides) InCell(to []Aside, field, cell string, place func() string) []Aside {
+	if !a.Meaning.IsList() {
+		return to
+	}
+	if cell = celltext.Clean(cell); cell == "" || celltext.IsNothing(cell) || celltext.IsDitto(cell) {
+		return to
+	}
+	var more bool
+	switch field {
+	case "name":
+		if strings.ContainsAny(cell, "([【（［<＜") { // InBrackets has these
+			cell = celltext.Brackets.ReplaceAllString(celltext.Plain(cell), "")
+		}
+		more = celltext.HoldsNumber(cell) || !celltext.IsASCII(cell) && isLongName(cell)
+	case "phone":
+		more = strings.ContainsFunc(cell, unicode.IsLetter) || celltext.HoldsNumber(cell)
+	case "person":
+		more = !celltext.IsASCII(cell)
+	case parse.DocumentCountry:
+		more = len(parse.CountryOf(cell)) > len("CHN")
+	case parse.DocumentKind:
+		more = celltext.HoldsNumber(cell)
+	case schema.LeastLevel:
+		_, err := parse.PresentLevel(cell, nil)
+		more = err != nil
+	case "evidence":
+		if cell != a.evidence {
+			a.evidence = strings.Clone(cell)
+			more = ExclusionsOf(a.Meaning).Text(cell) != Counts || prolongs(cell) || ColourIn(mapping.Label{}, cell) != ""
+		}
+	}
+	switch isContactDetail := field == "name" || field == "phone"; {
+	case more && isContactDetail && len(mentions(cell)) > 0:
+		return a.Add(to, "", cell, true, place)
+	case more:
+		a.Point(cell, place)
+	}
+	return to
+}
+
+// isLongName reports whether a name may have a remark or a second name in it. One of several parts is long by nature.
+func isLongName(name string) bool {
+	if strings.Contains(name, "·") {
+		return strings.ContainsAny(celltext.Plain(name), " ,;、/") || len(mentions(name)) > 0
+	}
+	han := 0
+	for _, r := range name {
+		if unicode.Is(unicode.Han, r) {
+			han++
+		}
+	}
+	return han > maxNameRunes
+}
+
+// Headers and values that take nobody out. A word that they lack costs a note, and no more.
+var (
+	RoutineHeader = lazyregexp.New(`性别|民族|年龄|序号|(?:[住地]址|电话|手机)(?:号码?)?(?:$|\P{Han})|职业|打印|收费|上传|(?:科室|病区|床号|医[生师]|仪器|批号|[检作]单位|区县|街道|社区|企业|厂家|部位|临床诊断|(?:病人|患者|就诊)类[型别])(?:名称)?$|` +
+		`^(?:sex|gender|age|address|phone|ward|department|instrument)$`)
+	RoutineValue = lazyregexp.New(`^(?:合格|正常|有效|通过|一致|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子|(?i:(?:(?:naso|oro)pharyngeal|nasal|throat|anterior nares) swab))$`)
+)

@@ -1,0 +1,81 @@
+package lab
+
+import (
+	"slices"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/reject"
+)
+
+// ctOrder follows the columns of a table, or the lines of a tube.
+type ctOrder struct {
+	first     string // the name of a test
+	several   bool
+	unpaired  int  // tests without a bare Ct value behind them, and such values behind no test
+	afterTest bool // the last one was a test
+}
+
+func (o *ctOrder) add(name string, t lexicon.Test) {
+	isTest := t.MayHaveCt(name)
+	switch {
+	case isTest:
+		if o.unpaired++; o.first == "" {
+			o.first = name
+		}
+		o.several = o.several || name != o.first
+	case t.IsBareCt() && o.afterTest:
+		o.unpaired--
+	case t.IsBareCt():
+		o.unpaired++
+	}
+	o.afterTest = isTest
+}
+
+func (o *ctOrder) isClear() bool { return !o.several || o.unpaired == 0 }
+
+// doubtCt rejects a line with a bare Ct value whose tube leaves its test open. The hold keeps it so in a file of rejected rows.
+func (f *finding) doubtCt() {
+	if f.among == nil {
+		return
+	}
+	testIsClear := f.among.isClear() && !f.test.Methods.Immuno
+	if testIsClear && f.row.HeldBy(reject.SaysOtherDisease) == "" {
+		return
+	}
+	if f.test = lexicon.UnlistedTest; f.row.Reject != nil && !f.row.Reject.Omitted {
+		f.row.Reject = nil // it was judged as a number of that test
+	}
+	bad := reject.Hold{Place: "another result of the tube", Says: reject.SaysOtherDisease}.Reject(reject.CodeUnknownTest, ", and "+lexicon.Named(f.name)+" does not say whose it is",
+		"name its test, as in 甲流核酸Ct值, and upload it with that test's result")
+	bad.Subject = lexicon.TestName(f.name)
+	f.reject(bad)
+}
+
+// hasRival reports whether a line has a column or field of another test than its own, which a bare number may belong to.
+func (r *findingReader) hasRival(row *labRow, own *lexicon.PublishedTest) bool {
+	isRival := func(name string, t lexicon.Test) bool { return t.Listed.Test != own && t.MayHaveCt(name) }
+	return slices.ContainsFunc(slices.Concat(r.columns, r.ResultRows.columns), func(c testColumn) bool { return isRival(r.summary.Header[c.cell], c.test) }) ||
+		slices.ContainsFunc(row.findings, func(o observation) bool { return isRival(o.name, o.test) })
+}
+
+// leaveStrayCts keeps bare Ct values beside published tests from making a row of SARS-CoV-2, in a line that
+// has nothing else of it. It reports whether there are any.
+func (r *findingReader) leaveStrayCts(row *labRow, beside []observation) bool {
+	var stray []string
+	published := len(r.columns) > 0
+	for _, o := range beside {
+		switch published = published || o.test.Listed.Test != nil; {
+		case o.value == "", celltext.IsNothing(o.value), o.test.Class == lexicon.Control, o.test.IsForeign():
+		case o.test.IsBareCt():
+			stray = append(stray, o.name)
+		default:
+			return false
+		}
+	}
+	if !published || len(r.lexicon.Published.All) == 0 {
+		return false
+	}
+	row.line.left = append(row.line.left, slices.Compact(stray)...)
+	return stray != nil
+}

@@ -1,0 +1,310 @@
+package lab
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// observation is one thing that a lab says of a specimen: a line of its report.
+type observation struct {
+	name, value string
+	test        lexicon.Test
+	status      lexicon.Status
+	inferred    bool   // only the order says that it is about SARS-CoV-2
+	row         int    // of the specimen's rows
+	lacks       string // a column of its row without which a negative gene is not enough
+	unexplained string // the name of its test, order or method, where that has words that are not known
+
+	outcome string // what value says; "" where it cannot be read
+	err     error  // why not
+}
+
+// rank says which observations decide: those of the highest rank that a specimen has.
+type rank uint8
+
+const (
+	rankNone rank = iota
+	rankThreshold
+	rankPanel
+	rankGene
+	rankVerdict
+)
+
+func (o *observation) rank() rank {
+	switch o.test.Class {
+	case lexicon.Control:
+		return rankNone
+	case lexicon.Gene, lexicon.Threshold:
+		statesVirus := o.outcome != "" && o.test.Virus && !o.test.Scan
+		if o.test.Class == lexicon.Threshold && !statesVirus {
+			return rankThreshold
+		}
+		if o.outcome == "" && lexicon.IsMeasure(o.value) {
+			return rankThreshold
+		}
+		return rankGene
+	case lexicon.Panel:
+		if !strings.Contains(o.value, parse.SnomedVirus) && !lexicon.VirusWords.MatchString(strings.ToLower(o.value)) {
+			return rankPanel
+		}
+	}
+	if o.inferred && o.outcome == "" && !lexicon.SoundsPositive(o.value) { // a comment under a lab's own code
+		return rankThreshold
+	}
+	return rankVerdict
+}
+
+// contradictsNegative weighs what decides nothing: Ct values, or a second result.
+func (o *observation) contradictsNegative(bound float64) bool {
+	if o.outcome != "" {
+		return o.outcome == "positive" || o.outcome != "negative" && hints.LaterResult.MatchString(o.name)
+	}
+	ct, ok := lexicon.LowestCt(o.value)
+	return ok && ct < bound || hints.SpeaksAgainstNegative(o.value)
+}
+
+// isPassedOver reports whether this decides nothing, and is not known to fit the outcome either.
+func (o *observation) isPassedOver(outcome string) bool {
+	switch r := o.rank(); {
+	case r > rankThreshold, o.inferred, o.status == lexicon.Withdrawn, o.value == "", celltext.IsNothing(o.value):
+		return false
+	case r == rankNone:
+		return outcome == "negative" && !o.cameUp()
+	case o.outcome != "":
+		return o.outcome != outcome
+	}
+	_, ok := lexicon.LowestCt(o.value)
+	return !ok && !hints.RoutineValue.MatchString(o.value)
+}
+
+// failed reports whether this is an internal control that did not come up.
+func (o *observation) failed() bool {
+	if o.test.Class != lexicon.Control {
+		return false
+	}
+	key := celltext.WordKey(o.value)
+	switch {
+	case o.outcome == "negative" && !o.isBlank(), o.outcome == "invalid":
+		return true
+	case slices.Contains(lexicon.NoSignal, key), key == "fail":
+		return true
+	}
+	return !celltext.IsASCII(key) && hints.IsContraryRemark("内标"+key)
+}
+
+// runControl is the name of the controls of a whole run, and not of the one in the tube.
+var runControl = lazyregexp.New(`(?i)^(?:质控|qc)`)
+
+// IsBlank reports whether this is the negative control of the run, which has to find nothing.
+func (o *observation) isBlank() bool {
+	return o.outcome == "negative" && runControl.MatchString(o.name)
+}
+
+// cameUp reports whether nothing speaks against an internal control: it is known to have
+// come up, or has no value.
+func (o *observation) cameUp() bool {
+	placeholder := celltext.IsNothing(o.value) && !mayMeanNegative(o.value)
+	if o.value == "" || o.isBlank() || placeholder {
+		return true
+	}
+	amplified := o.outcome == "positive" || parse.IsCtBelow(strings.TrimLeft(o.value, "CcTt值=:： "), parse.CtControl)
+	return amplified || slices.Contains(controlPassed, celltext.WordKey(o.value))
+}
+
+// controlPassed are the words for an internal control that came up.
+var controlPassed = []string{"正常", "有", "符合", "已检出", "合格", "通过", "在控", "有效", "有扩增", "√", "ok", "pass", "passed", "valid"}
+
+// mayMeanNegative reports whether a sign for an empty cell also stands for "not found".
+func mayMeanNegative(value string) bool { return celltext.Plain(value) == "-" || value == "无" }
+
+// lacking names the column that keeps a row's genes from making a negative: the second gene
+// where it is empty, or a control that may not have come up. A third gene may be one that the
+// kit does not have.
+func lacking(findings []observation) string {
+	genes, empty := 0, ""
+	for _, o := range findings {
+		switch {
+		case o.test.Class == lexicon.Control && mayMeanNegative(o.value):
+			return o.name
+		case o.test.Class != lexicon.Gene:
+		case o.value == "" || celltext.IsNothing(o.value):
+			empty = o.name
+		default:
+			genes++
+		}
+	}
+	if genes > 1 {
+		return ""
+	}
+	return empty
+}
+
+// conclusion is what the observations of one specimen come to.
+type conclusion struct {
+	rank    rank
+	lead    *observation // the one that stands for all
+	outcome string
+	status  lexicon.Status
+	split   bool // the genes differ
+}
+
+// conclude weighs the observations of SARS-CoV-2 on one specimen, of which there is at least
+// one. A doubt about any of them is one about all.
+func conclude(all []observation) (conclusion, *reject.Reject) {
+	var c conclusion
+	for i := range all {
+		c.rank = max(c.rank, all[i].rank())
+	}
+	var gone *observation
+	for i := range all {
+		switch o := &all[i]; {
+		case o.rank() != c.rank:
+		case o.status == lexicon.Withdrawn:
+			if gone == nil || gone.outcome == "negative" { // which takes back negatives alone
+				gone = o
+			}
+		case o.status == lexicon.Preliminary:
+			return c, notFinal()
+		default:
+			if bad := c.add(o); bad != nil {
+				return c, bad
+			}
+		}
+	}
+	switch {
+	case c.lead == nil && c.rank <= rankThreshold && !gone.inferred:
+		return c, noConclusion(gone)
+	case c.lead == nil:
+		c.lead, c.outcome, c.status = gone, gone.outcome, lexicon.Withdrawn
+		return c, nil
+	case gone != nil && c.rank == rankGene && !isReplaced(gone, all):
+		return c, contradiction(gone, "is withdrawn, and another gene is not")
+	case gone != nil:
+		c.status = lexicon.Corrected
+	}
+	if c.outcome == "positive" && c.lead.inferred && genesAreNegative(all) { // the lab's own code may be its control
+		return c, &reject.Reject{Code: "results_differ", Message: "the genes of this tube are negative, and it is not known what the positive " + lexicon.Named(c.lead.name) + " is",
+			Fix: `say with --columns what it is: {"NAME OR CODE": "test=nucleic_acid"}, "test=gene" or "test=control"`}
+	}
+	for i := range all {
+		if o := &all[i]; o.status != lexicon.Withdrawn {
+			if bad := c.check(o); bad != nil {
+				return c, bad
+			}
+		}
+	}
+	return c, nil
+}
+
+// isReplaced reports whether a withdrawn observation's test has another observation that stands.
+func isReplaced(withdrawn *observation, all []observation) bool {
+	return slices.ContainsFunc(all, func(o observation) bool { return o.name == withdrawn.name && o.status != lexicon.Withdrawn })
+}
+
+// genesAreNegative reports whether a specimen has genes, and nothing but negative ones.
+func genesAreNegative(all []observation) bool {
+	some := false
+	for i := range all {
+		if o := &all[i]; o.rank() == rankGene && o.status != lexicon.Withdrawn {
+			if some = true; o.outcome != "negative" {
+				return false
+			}
+		}
+	}
+	return some
+}
+
+// add takes in an observation that decides.
+func (c *conclusion) add(o *observation) *reject.Reject {
+	c.status = max(c.status, o.status)
+	switch {
+	case c.rank <= rankThreshold && !o.inferred:
+		return noConclusion(o)
+	case o.outcome == "":
+		return unreadable(o)
+	case c.rank == rankPanel && o.outcome == "positive":
+		return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(o.name) + " looks for several pathogens, and does not say which one was found", Fix: "write a row for SARS-CoV-2 alone"}
+	case c.lead == nil:
+		c.lead, c.outcome = o, o.outcome
+	case o.outcome == c.outcome:
+	case c.rank == rankGene: // one target of two: the specimen has to be tested again
+		if c.lead.outcome == "negative" {
+			c.lead = o
+		}
+		c.outcome, c.split = "inconclusive", true
+	case o.name != c.lead.name:
+		return contradiction(o, "says otherwise than "+lexicon.Named(c.lead.name))
+	}
+	return nil
+}
+
+// check holds an observation against the conclusion.
+func (c *conclusion) check(o *observation) *reject.Reject {
+	bound := float64(parse.CtPositive)
+	if c.rank != rankVerdict { // nobody has weighed a late signal
+		bound = parse.CtHighest
+	}
+	switch r := o.rank(); {
+	case r == rankGene && o.outcome == "" && o.value != "":
+		return unreadable(o)
+	case c.outcome != "negative":
+	case o.lacks != "" && c.rank == rankGene:
+		return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(o.lacks) + " has no clear value, so " + lexicon.Named(o.name) + " does not make the tube negative",
+			Fix: fmt.Sprintf("fill it in, or write the lab's conclusion; if the kit does not test for it, add --ignore %q", celltext.Clip(o.lacks))}
+	case o.failed():
+		return contradiction(o, "has failed, so the negative is not valid")
+	case o.test.Class == lexicon.Control && c.rank != rankVerdict && !o.cameUp():
+		return contradiction(o, "is not known to have amplified, so the negative may not be valid")
+	case r == rankGene && o.isReadAsNonNegative(),
+		r == rankThreshold && !o.inferred && o.contradictsNegative(bound):
+		return contradiction(o, "does not fit a negative result")
+	}
+	return nil
+}
+
+func (o *observation) isReadAsNonNegative() bool { return o.outcome != "" && o.outcome != "negative" }
+
+// amendsByOneGene reports whether a single gene would replace or take back a positive that
+// the tube may owe to another one.
+func (c *conclusion) amendsByOneGene(all []observation) bool {
+	mayReplacePositive := c.status == lexicon.Corrected && c.outcome != "positive"
+	mayWithdrawPositive := c.status == lexicon.Withdrawn && c.outcome != "negative"
+	if !mayReplacePositive && !mayWithdrawPositive {
+		return false
+	}
+	isOtherGene := func(o observation) bool { return o.rank() == rankGene && o.name != c.lead.name }
+	return c.rank == rankGene && !slices.ContainsFunc(all, isOtherGene)
+}
+
+func notFinal() *reject.Reject {
+	return &reject.Reject{Code: "result_not_final", Message: "the lab has not finished this result", Fix: "send the final result when it is there"}
+}
+
+func noConclusion(o *observation) *reject.Reject {
+	return &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(o.name) + " is no result by itself", Fix: "write the lab's conclusion for the tube: 阴性, 阳性, 可疑 or 无效"}
+}
+
+func unreadable(o *observation) *reject.Reject {
+	err := o.err
+	if o.value == "" {
+		err = reject.Invalid("the cell is empty", "fill it in")
+	}
+	bad := reject.FromError(err, "outcome (结果)")
+	bad.Field, bad.Subject = "outcome", "结果"
+	if o.name != "" {
+		bad.Message += ", for " + lexicon.Named(o.name)
+	}
+	return bad
+}
+
+func contradiction(o *observation, how string) *reject.Reject {
+	return &reject.Reject{Code: "results_differ", Message: "for this tube " + lexicon.Named(o.name) + " " + how, Fix: "ask the lab, and leave one row with its conclusion for the tube"}
+}

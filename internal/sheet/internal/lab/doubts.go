@@ -1,0 +1,124 @@
+package lab
+
+import (
+	"hash/maphash"
+	"slices"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+)
+
+// Instruments often export by target: ORF1ab of all tubes, then N, then the control. The
+// province weighs the outcomes that it is sent, but it never hears of a Ct value, a failed
+// control or an unknown word. Nor does it hear of a positive whose row is rejected. So a file is first read for those.
+
+// doubts are the reports, by their hashes, with a rejected finding that does not fit a negative,
+// and the highest rank of negative that it keeps back.
+type doubts map[uint64]rank
+
+// report is the hash of the tube, the lab and the time of the report that a row belongs to.
+func (r *ResultRows) report(values []string) uint64 {
+	tube, _ := parse.TubeCode(values[r.at.tube], nil) // a tube that cannot be read is rejected anyway
+	return maphash.Comparable(hints.DoubtSeed, [...]string{tube, values[r.at.lab], values[r.at.reported]})
+}
+
+func (r *ResultRows) doubt(values []string) rank {
+	if len(r.doubts) == 0 || hints.AnyReport(values[r.at.tube]) == hints.AnyReport("") {
+		return rankNone
+	}
+	return max(r.doubts[r.report(values)], r.doubts[hints.AnyReport(values[r.at.tube])])
+}
+
+// noteUnreadable looks at a row of a table whose cells have moved. Any of them may be its tube or its test,
+// and it may hold a finding.
+func (r *ResultRows) noteUnreadable(row *labRow) {
+	if r.table == nil {
+		return
+	}
+	r.foreign = r.foreign || slices.Contains(r.summary.Fields, "test") && slices.ContainsFunc(row.Cells, func(cell string) bool { return r.lexicon.Test(celltext.Clean(cell)).IsForeign() })
+	if !r.surveying {
+		return
+	}
+	tube := slices.Index(r.summary.Fields, "tube")
+	if tube < 0 {
+		return
+	}
+	for _, cell := range row.Cells[tube:min(len(row.Cells), tube+1+max(0, len(row.Cells)-len(r.table.Head)))] {
+		if cell = celltext.Clean(cell); (cell == "" || celltext.IsDitto(cell)) && len(r.observations) > 0 {
+			cell = r.rows[r.observations[0].row].Values[r.at.tube]
+		}
+		r.doubts[hints.AnyReport(cell)] = rankVerdict
+	}
+}
+
+// Survey reads the file for its doubts, once. fn sees the rows unjudged.
+func (r *ResultRows) Survey(fn func(record.Row) error) error {
+	if r.doubts != nil {
+		return nil
+	}
+	r.doubts, r.published.seen, r.surveying = doubts{}, otherDiseases{}, true
+	err := r.Each(fn)
+	if r.surveying = false; err != nil {
+		r.doubts = nil
+	}
+	return err
+}
+
+// noteDoubt looks at the rows of the specimen at hand.
+func (r *ResultRows) noteDoubt() {
+	negative := conclusion{rank: rankGene, outcome: "negative"}
+	i := slices.IndexFunc(r.observations, func(o observation) bool { return o.status != lexicon.Withdrawn && negative.check(&o) != nil })
+	limit := rankVerdict
+	if i < 0 { // a gene without a value keeps back the other gene alone
+		limit, i = rankGene, slices.IndexFunc(r.observations, func(o observation) bool {
+			return o.status != lexicon.Withdrawn && o.test.Class == lexicon.Gene && o.value == ""
+		})
+	}
+	if i < 0 {
+		return
+	}
+	row := &r.rows[r.observations[i].row]
+	if _, bad := conclude(r.observations); bad != nil && row.Values[r.at.test] != "" {
+		report := r.report(row.Values)
+		r.doubts[report] = max(r.doubts[report], limit)
+	}
+}
+
+// mayBeFinding reports whether this is the lab's word on a tube, and not known to be a negative.
+func (o *observation) mayBeFinding() bool {
+	mayBeNonNegative := o.value != "" && o.outcome != "negative"
+	return mayBeNonNegative && o.status <= lexicon.Corrected && o.rank() == rankVerdict
+}
+
+// noteRejected judges a specimen that may have a finding. If the row of that is rejected, for whatever
+// fault, no negative of its tube goes without it.
+func (r *ResultRows) noteRejected() {
+	i := slices.IndexFunc(r.observations, func(o observation) bool { return o.mayBeFinding() })
+	if i < 0 {
+		return
+	}
+	tube := hints.AnyReport(r.rows[r.observations[0].row].Values[r.at.tube])
+	r.judge()
+	if slices.ContainsFunc(r.observations[i:], func(o observation) bool {
+		bad := r.rows[o.row].Reject
+		return o.mayBeFinding() && bad != nil && !bad.Omitted
+	}) {
+		r.doubts[tube] = rankVerdict
+	}
+}
+
+// noteUnknown looks at a row whose test or status is not known. It may be the other gene,
+// so that a negative gene alone does not speak for the tube; the lab's conclusion does.
+func (r *ResultRows) noteUnknown(values []string, value string) {
+	outcome, err := r.lexicon.Outcome(value)
+	if outcome == "negative" {
+		return
+	}
+	if err == nil || lexicon.SoundsPositive(value) || parse.IsCtBelow(value, parse.CtHighest) {
+		report := r.report(values)
+		r.doubts[report] = max(r.doubts[report], rankGene)
+	}
+}

@@ -1,0 +1,295 @@
+package lab
+
+import (
+	"cmp"
+	"slices"
+
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+// findingRows makes rows of the findings that findingReader has noted, among those that ResultRows
+// hands out. The lines of a tube that follow one another are weighed together.
+type findingRows struct {
+	*findingReader
+	taken, withdrawn record.Encoder
+
+	lines  []labRow // of the tube at hand
+	bytes  int
+	tube   string
+	number int // of the last row
+}
+
+// The fields of a finding that a result does not have.
+var findingColumns = []schema.Column{{Field: "disease"}, {Field: "value"}, {Field: "unit"}}
+
+func newFindingRows(r *ResultRows) *findingRows {
+	of := func(j *record.Encoder) record.Encoder {
+		k := &schema.Kind{Name: "findings", Columns: slices.Concat(j.Kind.Columns, findingColumns)}
+		return record.NewEncoder(&mapping.Meaning{Kind: k, Fixed: make([]string, len(k.Columns))}, j.Zone)
+	}
+	f := &findingRows{findingReader: &findingReader{ResultRows: r}, taken: of(&r.results), withdrawn: of(&r.withdrawals)}
+	f.takeColumns()
+	return f
+}
+
+func (r *findingRows) Each(fn func(record.Row) error) error {
+	r.lines, r.bytes, r.number, r.before, r.lastTube = r.lines[:0], 0, 0, nil, ""
+	r.order = new(ctOrder)
+	err := r.eachResult(func(row labRow) error {
+		line := cmp.Or(row.line, &findingLine{})
+		nextTube := line.tube != "" && line.tube != r.tube
+		full := len(r.lines) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes
+		if nextTube || full {
+			if err := r.flush(fn); err != nil {
+				return err
+			}
+			r.tube = line.tube
+		}
+		onlyCovid := line.findings == nil && !line.failed && line.unread == nil
+		if len(r.lines) == 0 && onlyCovid {
+			return r.hand(row, fn)
+		}
+		row.line, row.Cells, row.Others = line, slices.Clone(row.Cells), slices.Clone(row.Others)
+		r.lines, r.bytes = append(r.lines, row), r.bytes+row.Size()
+		return nil
+	})
+	if err == nil {
+		err = r.flush(fn)
+	}
+	r.summary.Rows = r.number
+	return err
+}
+
+// hand numbers the rows anew: a line may have several.
+func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
+	r.number++
+	r.noteRejected(row.Reject)
+	if row.Number = r.number; row.Reject != nil {
+		own := *row.Reject
+		own.Row, row.Reject = row.Number, &own
+	}
+	return fn(row.Row)
+}
+
+// flush judges the findings of the tube at hand, and hands out its rows.
+func (r *findingRows) flush(fn func(record.Row) error) error {
+	var all []*finding
+	failed := false
+	for _, row := range r.lines {
+		for _, f := range row.line.findings {
+			bad := f.row.Reject
+			f.row = row
+			f.row.JSON, f.row.Reject, f.row.Cells, f.row.Path, f.row.Wanted = nil, bad, r.cellsOf(&row, f), FindingsPath, f.test.IsKnown()
+			f.doubtCt()
+			f.row.Release(reject.SaysOtherDisease)
+		}
+		all, failed = append(all, row.line.findings...), failed || row.line.failed
+		r.noteRejected(row.Reject)
+		r.noteRejected(row.line.unread)
+	}
+	for _, f := range all {
+		if f.remarked != nil && !slices.ContainsFunc(all, func(g *finding) bool {
+			return g.Outcome == "positive" && g.test.Disease == f.test.Disease && !g.test.Methods.Excludes(f.test.Methods)
+		}) {
+			f.reject(f.remarked)
+		}
+	}
+	for _, f := range all {
+		if f.measure || f.part {
+			r.join(f, all)
+		}
+	}
+	r.holdNegatives(all, failed)
+	for i, f := range all {
+		if f.row.Reject == nil {
+			r.conclude(f, all[:i], all[i+1:], failed)
+		}
+	}
+	for _, row := range r.lines {
+		whole := row
+		if row.Cells = r.cellsOf(&row, nil); !row.line.whole {
+			if err := r.hand(row, fn); err != nil {
+				return err
+			}
+		}
+		for _, f := range row.line.findings {
+			if err := r.hand(f.row, fn); err != nil {
+				return err
+			}
+		}
+		if err := r.handUnread(whole, fn); err != nil {
+			return err
+		}
+	}
+	r.lines, r.bytes = r.lines[:0], 0
+	return nil
+}
+
+// noteRejected remembers that the tube at hand has a row to mend.
+func (r *findingRows) noteRejected(bad *reject.Reject) {
+	needsFix := bad != nil && !bad.Omitted
+	if !needsFix || len(r.lexicon.Published.All) == 0 || len(r.seen.rejected) > hints.MaxDoubts {
+		return
+	}
+	if r.seen.rejected == nil {
+		r.seen.rejected = map[uint64]bool{}
+	}
+	r.seen.rejected[hints.AnyReport(r.tube)] = true
+}
+
+// holdNegatives rejects the negative findings of a tube that has any rejected row.
+func (r *findingRows) holdNegatives(all []*finding, failed bool) {
+	var negatives []*finding
+	for i, f := range all {
+		tried := *f
+		if tried.row.Reject == nil {
+			r.conclude(&tried, all[:i], all[i+1:], failed)
+		}
+		if r.noteRejected(tried.row.Reject); tried.row.Reject == nil && f.Outcome == "negative" && f.status != lexicon.Withdrawn {
+			negatives = append(negatives, f)
+		}
+	}
+	for _, f := range negatives {
+		if r.seen.rejected[hints.AnyReport(r.tube)] || len(r.seen.rejected) > hints.MaxDoubts {
+			f.reject(&reject.Reject{Code: "results_differ", Message: lexicon.Named(f.name) + " is negative, and another row of its tube is rejected", Fix: "fix that row, and upload both again"})
+		}
+	}
+}
+
+// cellsOf are a line's cells without those of its other rows, so that each is mended by itself.
+// Without a finding they are those of SARS-CoV-2.
+func (r *findingRows) cellsOf(row *labRow, f *finding) []string {
+	cells := slices.Clone(row.Cells)
+	for _, other := range row.line.findings {
+		for _, cell := range other.cells {
+			if other != f {
+				cells[cell] = ""
+			}
+		}
+	}
+	if f == nil || f.cells == nil {
+		return cells
+	}
+	for i, field := range r.summary.Fields {
+		if field != "outcome" && field != "test" {
+			continue
+		}
+		own := slices.Contains(f.cells, i)
+		unread := slices.Contains(row.line.left, r.summary.Header[i])
+		isControl := func(c testColumn) bool { return c.cell == i && c.test.Class == lexicon.Control }
+		if !own && !unread && !slices.ContainsFunc(r.ResultRows.columns, isControl) {
+			cells[i] = ""
+		}
+	}
+	return cells
+}
+
+// sameTest reports whether two findings are of one lab's test.
+func (r *findingRows) sameTest(f, g *finding) bool {
+	return f.test == g.test && (f.values[r.at.lab] == g.values[r.at.lab] || f.values[r.at.lab] == "")
+}
+
+// join gives a number to the conclusion of its report: the last one above it, else the first below.
+// A fault of either is one of both.
+func (r *findingRows) join(f *finding, all []*finding) {
+	var lead *finding
+	below := false
+	for _, g := range all {
+		below = below || g == f
+		if r.concludes(g, f) && (lead == nil || !below) {
+			lead = g
+		}
+	}
+	switch bad := f.row.Reject; {
+	case !f.test.IsKnown(), bad != nil && (bad.Omitted || lead == nil):
+	case lead == nil && f.part:
+		f.reject(&reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(f.name), Message: "it is not clear whether " + lexicon.Named(f.name) + " is the test of its order",
+			Fix: `say with --columns what it is: {"NAME OR CODE": "test=` + f.test.Disease + "/" + f.test.ID + `"} or "test=other"`})
+	case lead == nil && f.Outcome == "":
+		f.reject(noConclusion(&observation{name: f.name}))
+	case lead == nil:
+	case bad != nil:
+		lead.reject(bad)
+	case f.lowCt && lead.Outcome == "negative" && lead.status != lexicon.Withdrawn,
+		f.part && lead.Outcome == "negative" && f.isReadAsNonNegative(),
+		!f.part && !lead.Add(f.Statement):
+		lead.reject(contradiction(&observation{name: f.name}, "says otherwise than "+lexicon.Named(lead.name)))
+		f.reject(lead.row.Reject)
+	default:
+		lead.status = max(lead.status, f.status)
+		f.reject(cmp.Or(lead.row.Reject, partOfResult(f.name)))
+		inOutcomeColumn := r.outcome >= 0 && lead.cells == nil
+		if inOutcomeColumn && lead.row.Reject == nil && f.Number != "" { // it has to say so by itself where it is rejected
+			lead.row.Cells[r.outcome] = lead.Statement.String()
+		}
+	}
+}
+
+// concludes reports whether lead is a conclusion in the same report as f.
+func (r *findingRows) concludes(lead, f *finding) bool {
+	if !lead.isConclusion() || !r.sameTest(f, lead) {
+		return false
+	}
+	reported := f.values[r.at.reported]
+	sameTime := reported == "" || reported == lead.values[r.at.reported]
+	return sameTime && (f.status == lexicon.Withdrawn) == (lead.status == lexicon.Withdrawn)
+}
+
+func (f *finding) isConclusion() bool { return !f.measure && !f.part }
+
+func (f *finding) isReadAsNonNegative() bool { return f.Outcome != "" && f.Outcome != "negative" }
+
+// hasPositiveCt reports whether the finding has a Ct value that no negative has.
+func (f *finding) hasPositiveCt() bool {
+	return f.lowCt || f.test.IsCt() && parse.IsCtBelow(f.Number, parse.CtPositive)
+}
+
+// conclude judges a finding that stands for its test, between those above and below it.
+func (r *findingRows) conclude(f *finding, above, below []*finding, failed bool) {
+	replaces := func(old, next *finding) bool {
+		bothConclude := old.isConclusion() && next.isConclusion()
+		reissued := old.status == lexicon.Withdrawn && next.status <= lexicon.Corrected
+		return r.sameTest(old, next) && bothConclude && reissued
+	}
+	if slices.ContainsFunc(above, func(g *finding) bool { return replaces(g, f) }) {
+		f.status = lexicon.Corrected
+	}
+	switch negative := f.Outcome == "negative" && f.status != lexicon.Withdrawn; {
+	case slices.ContainsFunc(below, func(g *finding) bool { return replaces(f, g) && g.row.Reject == nil }):
+		f.reject(partOfResult(f.name))
+	case negative && failed:
+		f.reject(contradiction(&observation{name: "内标"}, "has failed, so the negative is not valid"))
+	case negative && f.hasPositiveCt():
+		f.reject(contradiction(&observation{name: f.name}, "has a Ct value that does not fit a negative result"))
+	default:
+		r.encode(f)
+	}
+}
+
+func (r *findingRows) encode(f *finding) {
+	v, j := slices.Clone(f.values), &r.taken
+	if err := mapping.InZone(v[r.at.zone], r.results.Kind, v); err != nil {
+		f.reject(j.Kind.Columns[r.at.zone].Rejects(err))
+		return
+	}
+	v[r.at.test], v[r.at.outcome] = f.test.ID, f.Outcome
+	if revision, _ := parse.Ordinal(cmp.Or(v[r.at.revision], "1"), nil); revision != "" && revision != "1" { // findings have none
+		f.status = max(f.status, lexicon.Corrected)
+	}
+	for _, c := range []int{r.at.order, r.at.zone, r.at.status, r.at.method, r.at.revision} {
+		v[c] = ""
+	}
+	if f.status != lexicon.Final {
+		v[r.at.status] = f.status.String()
+	}
+	if f.status == lexicon.Withdrawn {
+		j, f.Number, f.Unit = &r.withdrawn, "", ""
+	}
+	f.row.JSON, f.row.Reject = j.Encode(append(v, f.test.Disease, f.Number, f.Unit))
+}

@@ -1,0 +1,351 @@
+package lab
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/hl7"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/internal/table"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// hl7Rows are the results in messages of HL7 version 2, as a table with one row for each
+// observation. Such a row means the same in any other file, so a rejected one is mended
+// in a spreadsheet.
+type hl7Rows struct {
+	in      grid.Input
+	script  grid.Script
+	kind    *schema.Kind
+	lexicon *lexicon.Lexicon
+	sources map[string][]position
+	summary *record.Summary
+
+	fn    func(record.Row) error
+	batch *hl7.Segment // BHS or FHS
+
+	asides hints.Asides
+	own    []hints.Aside // of the order at hand
+	swab   record.Swab   // likewise
+
+	passed func(name, value string) // is told of a test that is no row; may be nil
+}
+
+const specimenColumn = "specimen_type"
+
+var HL7Columns = []string{"tube", "lab", "test", "order", "outcome", "status", "received_at", "tested_at", "reported_at", "method", "operator", specimenColumn, hints.CommentColumn}
+
+func OpenHL7(o *table.Opener, in grid.Input, how grid.Script) (record.Source, error) {
+	m := o.Meaning
+	if !m.Kind.Tested() {
+		return nil, grid.NotOurs("a file of HL7 messages, which hold results alone,")
+	}
+	o.Summary.Format, o.Summary.Header, o.Summary.Fields = "HL7", HL7Columns, slices.Clone(HL7Columns)
+	clear(o.Summary.Fields[slices.Index(HL7Columns, specimenColumn):])
+	h := &hl7Rows{in: in, script: how, kind: m.Kind, lexicon: &m.Lexicon, sources: maps.Clone(hl7Sources), summary: o.Summary, asides: hints.Asides{Meaning: m, Summary: o.Summary}}
+	for _, word := range slices.Sorted(maps.Keys(o.Columns)) {
+		if err := h.remap(word, o.Columns[word]); err != nil {
+			return nil, err
+		}
+	}
+	return h, nil
+}
+
+func (h *hl7Rows) Each(fn func(record.Row) error) error {
+	f, err := h.in.Open()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	h.fn, h.batch = fn, nil
+	in := hl7.NewReader(h.script.Decode(f))
+	var m hl7.Message
+	messages, unclosed := 0, false // of the batch at hand
+	for {
+		s, size, err := in.Next()
+		if err != nil {
+			return err
+		}
+		if s == nil {
+			if unclosed {
+				h.summary.Note("batch_cut", "the last batch has no BTS segment, so the file may be cut short")
+			}
+			return h.message(&m)
+		}
+		h.summary.Lines++
+		switch s.Name() {
+		case "MSH", "BHS", "BTS", "FHS", "FTS":
+			if err := h.message(&m); err != nil {
+				return err
+			}
+			m = hl7.Message{}
+		case "PID", "ORC", "OBR", "OBX", "SPM", "SAC":
+			m.Body = append(m.Body, s)
+		case "NTE":
+			if m.Body != nil || m.Header != nil {
+				m.Body = append(m.Body, s)
+			}
+		default:
+			if h.passOver(s) && m.Header != nil {
+				m.Body = append(m.Body, s)
+			}
+		}
+		switch s.Name() {
+		case "MSH":
+			m.Header = s
+			messages++
+		case "BHS", "FHS":
+			h.batch, messages, unclosed = s, 0, s.Name() == "BHS"
+		case "BTS":
+			if err := h.trailer(s, messages); err != nil {
+				return err
+			}
+			messages, unclosed = 0, false
+		}
+		if m.Segments, m.Bytes = m.Segments+1, m.Bytes+size; m.Segments > hl7.MaxMessageSegments || m.Bytes > hl7.MaxMessageBytes {
+			return grid.PastLimit("the message at line %d has more than %d segments or %d MiB; export its results in several messages", s.Line, hl7.MaxMessageSegments, hl7.MaxMessageBytes>>20)
+		}
+	}
+}
+
+var (
+	segmentName = lazyregexp.New(`^[A-Z][A-Z0-9]{2}$`)
+	// plainSegments are those of the standard that say nothing of a result.
+	plainSegments = strings.Fields("SFT UAC EVN PD1 NK1 PV1 PV2 PRT ARV GT1 IN1 IN2 AL1 DG1 TQ1 TQ2 CTD CTI FT1 TCD SID INV MSA ERR")
+)
+
+// passOver names a segment that is not read, and reports whether it may speak of a result, as a
+// lab's own Z segment or the rest of a broken line may.
+func (h *hl7Rows) passOver(s *hl7.Segment) bool {
+	name := s.Name()
+	switch {
+	case !segmentName.MatchString(name):
+		h.summary.PointOut(func() string { return fmt.Sprintf("line %d", s.Line) })
+		return true
+	case slices.Contains(plainSegments, name), h.asides.Meaning.IsIgnored(name):
+		h.summary.Ignore(name)
+		return false
+	}
+	h.summary.Ignore(name)
+	h.summary.PointOut(func() string { return "the segments " + name })
+	return true
+}
+
+// trailer holds the count of a batch against the messages that were read. What is missing
+// is a rejected row, so that it is not overlooked.
+func (h *hl7Rows) trailer(s *hl7.Segment, read int) error {
+	said, err := strconv.Atoi(s.Get(1, 1))
+	if err != nil || said == read {
+		return nil
+	}
+	return h.hand(s.Line, make([]string, len(HL7Columns)), &reject.Reject{Code: "batch_count",
+		Message: fmt.Sprintf("BTS-1 says that the batch has %d messages, and it has %d", said, read), Fix: "export the batch again and upload it: results that are already stored count as duplicates"})
+}
+
+// message hands out the rows of a message; at least one, so that none is lost in silence.
+func (h *hl7Rows) message(m *hl7.Message) error {
+	if m.Header == nil && m.Body == nil {
+		return nil
+	}
+	orders := m.Orders()
+	kind := celltext.Clip(m.Header.Get(9, 1) + "^" + m.Header.Get(9, 2))
+	whole := hl7Row{hl7Rows: h, header: m.Header, order: &hl7.Order{}}
+	if len(orders) > 0 {
+		whole.order = orders[0]
+	}
+	line := cmp.Or(append([]*hl7.Segment{m.Header}, m.Body...)...).Line
+	switch {
+	case m.Header == nil:
+		return h.hand(line, whole.unread(), reject.Malformed("these segments stand outside any message", "export the file again: a message begins with MSH"))
+	case m.Header.Get(9, 1) == "ACK":
+		return h.hand(line, whole.unread(), &reject.Reject{Code: "not_a_result", Message: "this is an acknowledgement (ACK)", Fix: "nothing", Omitted: true})
+	case !m.HoldsResults():
+		return h.hand(line, whole.unread(), &reject.Reject{Code: "unsupported_message", Message: fmt.Sprintf("a message of the type %q is not read here", kind), Fix: "send results as ORU^R01 or OUL^R22"})
+	}
+	before := h.summary.Rows
+	for _, o := range orders {
+		if err := h.order(m.Header, o); err != nil {
+			return err
+		}
+	}
+	if h.summary.Rows == before {
+		return h.hand(line, whole.unread(), reject.Malformed("the message has no order (OBR) and no result (OBX)", "export it again"))
+	}
+	return nil
+}
+
+// order hands out an order's results. Questions, comments and measurements of other tests
+// are no rows; an order that has nothing else has one row all the same.
+func (h *hl7Rows) order(header *hl7.Segment, o *hl7.Order) error {
+	r := hl7Row{hl7Rows: h, header: header, order: o}
+	for _, r.observation = range o.Observations {
+		r.lab = cmp.Or(r.lab, r.first("lab", "OBX"))
+	}
+	ordered := h.lexicon.Test(codedNames(o.Request, 4))
+	var results []*hl7.Segment
+	var measurement *hl7.Segment
+	h.swab = r.swab()
+	defer func() { h.own, h.swab = nil, record.Swab{} }()
+	comment := h.comment(o, ordered)
+	for _, x := range o.Observations {
+		if x.Get(29, 1) == "QST" || x.Get(11, 1) == "N" || slices.Contains([]string{"ED", "RP"}, x.Get(2, 1)) {
+			h.ignore(x)
+			continue // a question, a test that was not asked for, an attachment
+		}
+		t, _ := h.lexicon.Test(codedNames(x, 3)).Under(ordered)
+		value := h.value(x)
+		_, err := h.lexicon.Outcome(value)
+		ofCovid := !t.IsForeign() && t.Class != lexicon.Remark && t.Class != lexicon.Unidentified
+		switch {
+		case err == nil, t.Listed.Test != nil, ofCovid, t.Class == lexicon.Unidentified && lexicon.SoundsPositive(value):
+			results = append(results, x)
+			continue
+		case t.Class != lexicon.Remark:
+			if h.passed != nil {
+				h.passed(codedNames(x, 3), value)
+			}
+			if measurement = cmp.Or(measurement, x); t.Class == lexicon.Unidentified {
+				h.weigh(value, x.Line, true)
+			}
+		case h.disputes(value, hints.NothingFound(x.Get(2, 1) == "CWE" || x.Get(2, 1) == "CE")):
+			comment = value
+		case slices.Contains([]string{"ST", "TX", "FT", ""}, x.Get(2, 1)):
+			h.weigh(value, x.Line, true)
+		}
+		h.ignore(x)
+	}
+	if results == nil && o.Request != nil {
+		results = []*hl7.Segment{measurement}
+	}
+	comment = cutToComment(comment)
+	for _, r.observation = range results {
+		specimen, v := r.specimen()
+		cells := append(r.cells(), specimen, comment)
+		if h.isFlagged(r.observation, ordered) {
+			cells[len(cells)-1] = "OBX-8 (positive)"
+		}
+		if t, _ := h.lexicon.Test(codedNames(r.observation, 3)).Under(ordered); t.Listed.Test != nil && r.observation != nil {
+			cells[slices.Index(HL7Columns, "outcome")] = h.findingValue(r.observation)
+			cells[len(cells)-1] = h.againstFinding(o, r.observation, comment)
+			if hints.IsBlood(specimen) {
+				v = hints.Counts
+			}
+		}
+		var bad *reject.Reject
+		if v != hints.Counts && r.status() != lexicon.Withdrawn.String() && !h.asides.Meaning.IsConfirmed(specimenColumn, specimen) {
+			bad = v.Reject("the type of specimen", "empty "+specimenColumn+" in the file of such rows, or add --ignore SPM-4 --ignore OBR-15")
+		}
+		if len(o.Specimens) > 1 {
+			bad = &reject.Reject{Code: "several_specimens", Message: "the order has several specimens, and does not say which one this result is of", Fix: "write the tube that was tested"}
+		}
+		if err := h.hand(cmp.Or(r.observation, o.Request).Line, cells, bad); err != nil {
+			return err
+		}
+	}
+	return r.doubtCancellation(ordered, results)
+}
+
+// ignore names an observation that is no row.
+func (h *hl7Rows) ignore(x *hl7.Segment) {
+	h.summary.Ignore(strings.TrimSpace("OBX " + cmp.Or(x.Get(3, 1), x.Get(3, 2))))
+}
+
+// maxComment bounds the bytes of a comment, which every row of its order has.
+const maxComment = 256
+
+func cutToComment(text string) string {
+	return strings.ToValidUTF8(text[:min(len(text), maxComment)], "")
+}
+
+// comment is why the lab has rejected the specimen, else the one of an order that tells of a
+// finding, else the last. One below the result of another test is about that.
+func (h *hl7Rows) comment(o *hl7.Order, ordered lexicon.Test) (text string) {
+	if specimen := cmp.Or(o.Specimens...); specimen.Get(21, 1)+specimen.Get(21, 2) != "" {
+		return "specimen rejected (SPM-21)"
+	}
+	negative := hints.NothingFound(false)
+	take := func(s *hl7.Segment, field int, pointOut, last bool) {
+		if s.Field(field) == "" {
+			return
+		}
+		for _, part := range strings.Split(s.Field(field), s.Delims.Repetition) {
+			part = s.Delims.Text(strings.ReplaceAll(part, s.Delims.Component, " "))
+			if h.asides.Meaning.IsConfirmed(hints.CommentColumn, cutToComment(part)) {
+				continue
+			}
+			h.weigh(part, s.Line, pointOut)
+			isCandidate := part != "" && (last || h.disputes(part, negative))
+			if isCandidate && !h.disputes(text, negative) {
+				text = part
+			}
+		}
+	}
+	for _, s := range o.Comments {
+		at, _ := slices.BinarySearchFunc(o.Observations, s.Line, func(x *hl7.Segment, line int) int { return x.Line - line })
+		if at > 0 {
+			if t, _ := h.lexicon.Test(codedNames(o.Observations[at-1], 3)).Under(ordered); t.IsForeign() {
+				continue
+			}
+		}
+		if s.Name() != "NTE" {
+			for n := range s.Fields {
+				take(s, n, false, false)
+			}
+			continue
+		}
+		take(s, 3, s != o.Comments[len(o.Comments)-1], true)
+	}
+	specimen := cmp.Or(o.Specimens...)
+	take(specimen, 14, true, false)  // its description
+	take(specimen, 24, true, false)  // its condition
+	take(o.Request, 13, true, false) // clinical information
+	take(o.Request, 39, true, false) // the collector's comment
+	return text
+}
+
+// weigh adds a comment to the current order. Set pointOut if no row stores the comment, so that
+// the sender is warned of it.
+func (h *hl7Rows) weigh(text string, line int, pointOut bool) {
+	h.own = h.asides.AddComment(h.own, text, pointOut, func() string { return fmt.Sprintf("the comment in line %d", line) })
+}
+
+// disputes reports whether a comment speaks against a claim.
+func (h *hl7Rows) disputes(comment string, claim hints.Claim) bool {
+	cell := record.OtherCell{OtherColumn: mapping.OtherColumn{Name: hints.CommentColumn}, Cell: comment}
+	return hints.Dispute(h.asides.Meaning, []record.OtherCell{cell}, claim) != nil
+}
+
+func (h *hl7Rows) hand(line int, cells []string, bad *reject.Reject) error {
+	h.summary.Rows++
+	row := record.Row{Number: h.summary.Rows, Line: line, Cells: cells, Reject: bad, Swab: h.swab, Values: make([]string, len(h.kind.Columns))}
+	for i, field := range HL7Columns {
+		if c := h.kind.At(field); c >= 0 {
+			row.Values[c] = cells[i]
+		} else if m := h.asides.Meaning; cells[i] != "" && !m.IsConfirmed(field, cells[i]) {
+			if !m.IsWithdrawal(row.Values) {
+				row.Reject = reject.Firmer(row.Reject, m.OmitByProfile(field, cells[i], row.Values))
+			}
+			row.Others = append(row.Others, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: field, Number: i + 1}, Cell: cells[i]})
+		}
+	}
+	row.Reject = reject.Firmer(row.Reject, h.asides.Hold(&row, row.Values, h.own))
+	return h.fn(row)
+}
+
+// SetMessage has a reader of HL7 go on with another message. passed is told of each test that is no row.
+func (r *ResultRows) SetMessage(message []byte, passed func(name, value string)) {
+	source := r.source.(*hl7Rows)
+	source.in.Raw, source.passed = message, passed
+	r.doubts, r.meaning.Remarked = nil, nil
+}

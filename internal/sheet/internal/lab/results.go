@@ -1,0 +1,542 @@
+package lab
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/table"
+	"qianma/nucleic/nucleicpb"
+)
+
+// ResultRows judges the rows of a file of results, which its source hands out with their
+// values alone. A row may be about any test, and several that follow one another may be
+// about one specimen: a gene each, the control, the lab's conclusion.
+type ResultRows struct {
+	source      record.Source
+	meaning     *mapping.Meaning
+	lexicon     *lexicon.Lexicon
+	summary     *record.Summary
+	fixed       []string
+	results     record.Encoder
+	withdrawals record.Encoder // they need neither an outcome nor times
+	at          struct{ tube, lab, test, order, method, status, revision, outcome, tested, reported, zone int }
+
+	table   *mapping.Layout      // nil in JSON and HL7, where nobody leaves out what stands in the row above
+	outcome int                  // the cell that holds it; -1: none
+	columns []testColumn         // the cells of other findings
+	headers hints.UnknownColumns // what the headers of the others, or their names in JSON, say
+
+	published *findingRows
+
+	rows         []labRow // of the specimen at hand
+	bytes        int      // of their cells
+	observations []observation
+	foreign      bool // the test that was named last is another one
+	otherLab     bool // a row has named another lab than the given one
+
+	method   string // of the last row
+	byMethod lexicon.Doubt
+
+	surveying bool   // rows are read for their doubts alone
+	doubts    doubts // of the whole file
+}
+
+// labRow is a row while it is weighed with the other rows of its tube.
+type labRow struct {
+	record.Row
+	findings []observation // of cells whose header names the test
+	line     *findingLine  // what it has of published tests
+}
+
+// TestColumn is a column whose header names the test that it holds.
+type testColumn struct {
+	cell int
+	test lexicon.Test
+}
+
+const maxSpecimenBytes = 1 << 20
+
+func Open(o *table.Opener, source record.Source) record.Source {
+	m, s := o.Meaning, o.Summary
+	r := &ResultRows{source: source, meaning: m, lexicon: &m.Lexicon, summary: s, fixed: m.Fixed, table: o.Layout, outcome: slices.Index(s.Fields, "outcome")}
+	for field, at := range map[string]*int{
+		"tube": &r.at.tube, "lab": &r.at.lab, "test": &r.at.test, "order": &r.at.order, "method": &r.at.method, "status": &r.at.status,
+		"revision": &r.at.revision, "outcome": &r.at.outcome, "tested_at": &r.at.tested, "reported_at": &r.at.reported, "time_zone": &r.at.zone,
+	} {
+		*at = m.Kind.At(field)
+	}
+	r.headers, r.results = hints.UnknownColumns{}, o.Judge
+	r.results.Deferred, r.results.Fixed = false, make([]string, len(m.Fixed))
+	lenient := *m.Kind
+	lenient.Columns = slices.Clone(lenient.Columns)
+	for _, c := range []int{r.at.outcome, r.at.tested, r.at.reported} {
+		lenient.Columns[c].Required = false
+	}
+	r.withdrawals = r.results
+	r.withdrawals.Kind = &lenient
+	for i, header := range s.Header {
+		t, ok := m.TestColumn(header)
+		_, meant := m.Words[m.Key(header)]
+		if unknown := !ok && !meant; unknown && r.outcome >= 0 && hints.LaterResult.MatchString(header) {
+			t, ok = lexicon.Test{Class: lexicon.Threshold}, true // like a Ct value it decides nothing, but may contradict a negative
+		}
+		if s.Fields[i] != "" || !ok {
+			continue
+		}
+		if r.columns = append(r.columns, testColumn{i, t}); !t.IsForeign() {
+			s.Fields[i] = "outcome"
+			s.Ignored = slices.DeleteFunc(slices.Clone(s.Ignored), func(name string) bool { return name == celltext.Clip(header) })
+		}
+	}
+	r.published = newFindingRows(r)
+	return r
+}
+
+func (r *ResultRows) Each(fn func(record.Row) error) error {
+	return r.published.Each(fn)
+}
+
+// eachResult hands out a row for each line, judged as one of SARS-CoV-2.
+func (r *ResultRows) eachResult(fn func(labRow) error) error {
+	r.rows, r.observations, r.bytes, r.foreign, r.otherLab = r.rows[:0], r.observations[:0], 0, false, false
+	var seen []observation
+	err := r.source.Each(func(read record.Row) error {
+		row := labRow{Row: read}
+		for _, c := range read.TestCells {
+			row.findings = append(row.findings, observation{name: c.Name, value: c.Value, test: c.Test})
+		}
+		seen = r.observe(&row, seen[:0])
+		alone := len(seen) > 0 && row.Values[r.at.test] == ""
+		nextSpecimen := alone || len(seen) > 0 && !r.continues(&row, &seen[0])
+		full := len(r.rows) == mapping.MaxSpecimenRows || r.bytes > maxSpecimenBytes
+		if nextSpecimen || full {
+			if err := r.flush(fn); err != nil {
+				return err
+			}
+		}
+		for _, o := range seen {
+			o.row = len(r.rows)
+			r.observations = append(r.observations, o)
+		}
+		if alone || len(r.observations) == 0 {
+			r.rows = append(r.rows, row)
+			return r.flush(fn)
+		}
+		row.Cells, row.Values, row.Others = slices.Clone(row.Cells), slices.Clone(row.Values), slices.Clone(row.Others)
+		r.rows = append(r.rows, row)
+		for _, cell := range row.Cells {
+			r.bytes += 16 + len(cell)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return r.flush(fn)
+}
+
+// observe appends what a row says of SARS-CoV-2 nucleic acid. A row that says nothing of it
+// gets its Reject.
+func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
+	v := row.Values
+	if v == nil {
+		if place := cmp.Or(row.Heading, r.otherAbove()); place != "" { // it could not be read, and may name no test
+			row.Hold(place, reject.SaysOtherTest)
+		}
+		r.noteUnreadable(row)
+		return seen
+	}
+	for i := range v {
+		if i != r.at.outcome && celltext.IsNothing(v[i]) {
+			v[i] = ""
+		}
+		v[i] = cmp.Or(v[i], r.fixed[i])
+	}
+	r.meaning.CopySameAs(v)
+	if omitted := r.meaning.OmitByWord(v); omitted != nil {
+		row.Reject = omitted
+		return seen
+	}
+	v[r.at.lab] = r.lexicon.Term("lab", v[r.at.lab])
+	r.noteOtherLab(row)
+	r.holdRemarked(row)
+	if r.published.take(row) {
+		return seen
+	}
+	own, bad := r.identify(row)
+	row.Wanted = bad == nil || bad.Field == "status"
+	if bad != nil && bad.Omitted || row.Reject == nil {
+		row.Reject = bad
+	}
+	if row.Reject != nil {
+		if !r.surveying || row.Reject.Omitted {
+			return seen
+		}
+		if unidentified := row.Reject == bad; unidentified && own.status != lexicon.Withdrawn {
+			r.noteUnknown(v, own.value)
+		}
+		if row.Wanted {
+			if own.outcome, _ = r.lexicon.Outcome(own.value); own.mayBeFinding() { // a word that is not known may be one
+				r.doubts[hints.AnyReport(v[r.at.tube])] = rankVerdict
+			}
+		}
+		return seen
+	}
+	for _, c := range r.columns {
+		row.findings = append(row.findings, observation{name: r.summary.Header[c.cell], value: celltext.Clean(row.Cells[c.cell]), test: c.test})
+	}
+	var other *observation
+	lacks := lacking(row.findings)
+	for i := range row.findings {
+		switch o := &row.findings[i]; {
+		case o.value == "" || celltext.IsNothing(o.value):
+		case o.test.IsForeign():
+			other = o
+		case o.test.Class == lexicon.Ambiguous && (own.test.Class == lexicon.Unnamed || r.outcome >= 0):
+			row.Reject = unknownTest(o.name)
+			return nil
+		default:
+			// The row says what "结果(核酸/抗原)" is of, and whether "Ct值" is that of the control.
+			if o.test.Class == lexicon.Ambiguous || o.test.Class == lexicon.Threshold && own.test.Class == lexicon.Control {
+				o.test = own.test
+			}
+			if o.status, o.lacks, o.unexplained = own.status, lacks, own.unexplained; o.test.Doubt != lexicon.Explained {
+				o.unexplained = o.name
+			}
+			seen = append(seen, *o)
+		}
+	}
+	switch {
+	case own.value == "" && len(seen) == 0 && other != nil:
+		row.Reject = r.omitted(other.test, other.name)
+	case own.value != "" || len(seen) == 0 || r.outcome >= 0:
+		seen = slices.Insert(seen, 0, own)
+	}
+	for i := range seen {
+		if o := &seen[i]; o.value != "" {
+			o.outcome, o.err = r.lexicon.Outcome(o.value)
+		}
+	}
+	return seen
+}
+
+// noteOtherLab says once that the lab which an option gives does not replace a row's own.
+func (r *ResultRows) noteOtherLab(row *labRow) {
+	if given := r.fixed[r.at.lab]; given == "" || given == row.Values[r.at.lab] || r.otherLab {
+		return
+	}
+	r.otherLab = true
+	how := "ignore its column with --ignore"
+	if _, ok := r.source.(*hl7Rows); ok {
+		how = "add --ignore MSH-4 --ignore OBX-23 --ignore OBX-15"
+	}
+	r.summary.Note("own_lab", "line %d names its own lab, and keeps it; to replace it with the one that was given, %s", row.Line, how)
+}
+
+// identify finds out which test a row is about, and the state of its result.
+func (r *ResultRows) identify(row *labRow) (observation, *reject.Reject) {
+	v := row.Values
+	o := observation{name: v[r.at.test], value: v[r.at.outcome]}
+	line, order := r.lexicon.Test(o.name), r.lexicon.Test(v[r.at.order])
+	name := o.name
+	if o.test, o.inferred = line.Under(order); !o.inferred && (o.test.Class != line.Class || o.test.Doubt > line.Doubt) {
+		name = v[r.at.order]
+	}
+	if o.test.Class == lexicon.Unidentified && r.meaning.OmitsUnknownTests {
+		o.test = lexicon.Test{Class: lexicon.OtherTest}
+	}
+	method := v[r.at.method]
+	o.test.Scan = o.test.Scan && order.Class != lexicon.NucleicAcid && !r.impliesNucleicAcid(method)
+	namesNoMethod := o.test.Class == lexicon.Unnamed || o.test.Class == lexicon.Disease
+	open := namesNoMethod && !r.impliesNucleicAcid(method)
+	foreignByOrder := o.test.IsForeign() && !line.IsForeign()
+	if foreignByOrder && r.orderMayBeReason(line, name) {
+		o.test = lexicon.Test{Class: lexicon.Ambiguous}
+	}
+	if o.test.Class == lexicon.Disease && order.Class != lexicon.NucleicAcid && r.mayBeRapidAntigen(name, method) {
+		o.test = lexicon.Test{Class: lexicon.Ambiguous}
+	}
+	if o.test.Doubt == lexicon.Unexplained && r.confirmsTest(o.test, method) {
+		o.test.Doubt = lexicon.Annotated
+	}
+	if o.test.Class == lexicon.Remark {
+		if _, err := r.lexicon.Outcome(o.value); err == nil { // no question has such an answer
+			o.test = lexicon.Test{Class: lexicon.Ambiguous}
+		}
+	}
+	immuno := r.lexicon.Test(method).Class >= lexicon.Immunoassay && nucleicpb.NotNucleicAcid(method) // the first is remembered, and rarely true
+	elsewhere := ""                                                                                   // what names another test for a row that names none
+	unnamed := open && o.test.Class == lexicon.Unnamed
+	hasOutcomeField := r.outcome >= 0 || r.table == nil && o.value != ""
+	switch {
+	case unnamed && hasOutcomeField && row.Heading != "": // a doubt and no more: it may say why people were tested
+		elsewhere = row.Heading
+	case o.name == "" && v[r.at.order] == "":
+		elsewhere = cmp.Or(row.HeldBy(reject.SaysOtherTest), r.otherAbove())
+	}
+	if row.Release(reject.SaysOtherTest); elsewhere != "" {
+		row.Hold(elsewhere, reject.SaysOtherTest)
+	}
+	if o.name != "" {
+		r.foreign = o.test.IsForeign()
+	}
+	var err error
+	switch o.status, err = r.lexicon.Status(v[r.at.status]); {
+	case o.test.IsForeign(), o.test.Class == lexicon.Remark:
+		return o, r.omitted(o.test, name)
+	case o.status == lexicon.Training:
+		return o, notProduction()
+	case immuno && o.test.Class <= lexicon.Disease:
+		return o, omittedTest(lexicon.Test{Class: lexicon.Immunoassay}, method)
+	case immuno:
+		return o, &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " and its method " + lexicon.Named(method) + " do not fit: that is one for antigen or antibodies", Fix: "fix whichever is wrong"}
+	case open && r.methodDoubt(method) == lexicon.Unexplained:
+		return o, &reject.Reject{Code: reject.CodeUnknownTest, Message: "the method " + lexicon.Named(method) + " is not known as one for nucleic acid", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
+	case o.test.Class == lexicon.Unidentified, o.test.Class == lexicon.Ambiguous, o.test.Doubt == lexicon.Unexplained:
+		return o, unknownTest(name)
+	case elsewhere != "":
+		return o, reject.Hold{Place: elsewhere, Says: reject.SaysOtherTest}.Reject(reject.CodeUnknownTest, ", and the row names none",
+			"where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目, or add --set test=新冠核酸")
+	case err != nil:
+		return o, r.results.Kind.Columns[r.at.status].Rejects(err)
+	}
+	if open && r.methodDoubt(method) == lexicon.Annotated {
+		o.unexplained = method
+	} else if o.test.Doubt == lexicon.Annotated {
+		o.unexplained = name
+	}
+	if open && o.value != "" {
+		return o, r.otherTestColumn(row)
+	}
+	return o, nil
+}
+
+// impliesNucleicAcid reports whether a row's method, or the outcome's header, says nucleic acid.
+func (r *ResultRows) impliesNucleicAcid(method string) bool {
+	return r.lexicon.Test(method).Class == lexicon.NucleicAcid || r.headerSaysNucleicAcid()
+}
+
+// orderMayBeReason reports whether an order that names another test may only say why the person was tested.
+func (r *ResultRows) orderMayBeReason(line lexicon.Test, order string) bool {
+	namedByHeader := line.Class == lexicon.Unnamed && r.headerSaysNucleicAcid()
+	return namedByHeader || lexicon.ReasonWords.MatchString(order)
+}
+
+// mayBeRapidAntigen reports whether a test is called rapid, and neither method nor header says what it detects.
+func (r *ResultRows) mayBeRapidAntigen(name, method string) bool {
+	methodIsOpen := r.lexicon.Test(method).Class < lexicon.NucleicAcid && !nucleicpb.NotNucleicAcid(method)
+	return methodIsOpen && lexicon.RapidWords.MatchString(name) && !r.headerSaysNucleicAcid()
+}
+
+// confirmsTest reports whether the method or the outcome's header shows that a test is for SARS-CoV-2 nucleic acid.
+func (r *ResultRows) confirmsTest(t lexicon.Test, method string) bool {
+	if t.Virus && r.lexicon.Test(method).Class == lexicon.NucleicAcid {
+		return true
+	}
+	return r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).IsPlain()
+}
+
+// otherAbove is the place of another test that a row of a table may leave out as said; "": there is none.
+func (r *ResultRows) otherAbove() string {
+	if r.table != nil && r.foreign {
+		return "a row above"
+	}
+	return ""
+}
+
+// MethodDoubt remembers the last answer: most files have one method.
+func (r *ResultRows) methodDoubt(method string) lexicon.Doubt {
+	if method != r.method {
+		r.method, r.byMethod = strings.Clone(method), lexicon.MethodDoubt(method)
+	}
+	return r.byMethod
+}
+
+func (r *ResultRows) headerSaysNucleicAcid() bool {
+	return r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).Class == lexicon.NucleicAcid
+}
+
+func omittedTest(t lexicon.Test, name string) *reject.Reject {
+	bad := &reject.Reject{Code: "other_test", Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " is no test for SARS-CoV-2 nucleic acid", Fix: `check that this is so; if it is one, say so with --columns: {"NAME OR CODE": "test=nucleic_acid"}`, Omitted: true}
+	if t.Class == lexicon.Immunoassay {
+		bad.Code, bad.Message, bad.Fix = "not_nucleic_acid", lexicon.Named(name)+" is a test for antigen or antibodies", "nothing: only nucleic-acid tests count here"
+	}
+	return bad
+}
+
+// omitted is omittedTest where the test may have been meant as a published one.
+func (r *ResultRows) omitted(t lexicon.Test, name string) *reject.Reject {
+	bad := omittedTest(t, name)
+	if len(r.lexicon.Published.Codes) > 0 && !lexicon.NamesVirus(name) {
+		bad.Message += ", and no published test"
+		bad.Fix = `check that this is so; if it is one, say so with --columns: {"NAME OR CODE": "test=DISEASE/TEST"}, or "test=nucleic_acid" for SARS-CoV-2`
+	}
+	return bad
+}
+
+func notProduction() *reject.Reject {
+	return &reject.Reject{Code: "not_production", Message: "this is a record of training, debugging or quality control", Fix: "check that this is so; if it is a person's result, send it as one", Omitted: true}
+}
+
+func partOfResult(name string) *reject.Reject {
+	return &reject.Reject{Code: "part_of_result", Subject: lexicon.TestName(name), Message: lexicon.Named(name) + " is part of a result that another row of its tube stands for", Fix: "nothing", Omitted: true}
+}
+
+func unknownTest(name string) *reject.Reject {
+	return &reject.Reject{Code: reject.CodeUnknownTest, Subject: lexicon.TestName(name), Message: "it is not clear whether " + lexicon.Named(name) + " is a test for SARS-CoV-2 nucleic acid",
+		Fix: `where it is one, write 新冠核酸 in the column 检测项目; or say with --columns what it is: {"NAME OR CODE": "test=nucleic_acid"} or "test=other"`}
+}
+
+// continues reports whether a row goes on with the specimen at hand. A test that stands
+// there again with other times or another status is a later word on it, unless it replaces
+// what is withdrawn, or the same report has a doubt about it.
+func (r *ResultRows) continues(row *labRow, o *observation) bool {
+	if len(r.observations) == 0 {
+		return true
+	}
+	v, first := row.Values, r.rows[r.observations[0].row].Values
+	if row.line.under != r.rows[r.observations[0].row].line.under {
+		return false
+	}
+	for _, c := range []int{r.at.tube, r.at.lab, r.at.revision} {
+		inherited := v[c] == "" && r.table != nil && o.test.Class >= lexicon.Gene
+		if v[c] != first[c] && !inherited {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(r.observations, func(before observation) bool {
+		w := r.rows[before.row].Values
+		switch {
+		case before.name != o.name || before.status == lexicon.Withdrawn:
+			return false
+		case w[r.at.reported] != v[r.at.reported]:
+			return true
+		case before.status != o.status:
+			return o.status != lexicon.Preliminary
+		}
+		return w[r.at.tested] != v[r.at.tested] && before.outcome != "" && o.outcome != ""
+	})
+}
+
+// flush judges the rows of the specimen at hand, and hands them out.
+func (r *ResultRows) flush(fn func(labRow) error) error {
+	switch {
+	case len(r.observations) == 0:
+	case r.surveying:
+		r.noteDoubt()
+		r.noteRejected()
+	default:
+		r.judge()
+	}
+	if max(len(r.doubts), len(r.meaning.Remarked)) > hints.MaxDoubts {
+		return grid.PastLimit("more than %d tubes have rows that cannot be read, or genes, controls or unknown tests that come to no conclusion; fix the rows, sort the file by tube, add the lab's conclusions, and name its tests with --columns", hints.MaxDoubts)
+	}
+	for _, row := range r.rows {
+		if row.Values, row.findings = nil, nil; row.Reject != nil {
+			own := *row.Reject
+			own.Row, row.Reject = row.Number, &own
+		}
+		if err := fn(row); err != nil {
+			return err
+		}
+	}
+	r.rows, r.observations, r.bytes = r.rows[:0], r.observations[:0], 0
+	return nil
+}
+
+// judge sends each conclusion of the lab as it stands, so that the province tells repeats
+// and conflicts. Without one, a single row is sent for all genes.
+func (r *ResultRows) judge() {
+	first := &r.observations[0]
+	unreadableResult := first.outcome == "" && first.status <= lexicon.Corrected && first.test.Class <= lexicon.NucleicAcid
+	if len(r.observations) == 1 && unreadableResult {
+		r.encode(first, first.value, first.status) // which says best what is wrong with a cell
+		return
+	}
+	c, bad := conclude(r.observations)
+	if bad == nil && c.amendsByOneGene(r.observations) && r.lexicon.Test(r.rows[c.lead.row].Values[r.at.order]).Class != lexicon.Gene {
+		bad = &reject.Reject{Code: "no_conclusion", Message: lexicon.Named(c.lead.name) + " alone is " + c.status.String() + ", which says nothing of the tube's other genes",
+			Fix: `put the other genes or the lab's conclusion in the rows next to it; if the test has no other gene, say so with --columns: {"NAME OR CODE": "test=nucleic_acid"}`}
+	}
+	if bad == nil {
+		bad = r.unnamedConclusion(c)
+	}
+	if !slices.ContainsFunc(r.observations, func(o observation) bool {
+		return o.test.Class != lexicon.Control || !o.cameUp() || r.rows[o.row].Values[r.at.test] == ""
+	}) { // a control that came up and stands apart from its tube
+		c, bad = conclusion{}, nil
+	}
+	if bad == nil {
+		for i := range r.observations {
+			if o := &r.observations[i]; o == c.lead {
+				r.encode(o, c.outcome, c.status)
+				if own := r.rows[o.row].Reject; own != nil && (own.Code == "results_differ" || own.Code == reject.CodeUnconfirmed) {
+					bad = own // the row that contradicts may be any of them
+				}
+			} else if c.hasFurtherVerdict(o) && r.rows[o.row].JSON == nil {
+				r.encode(o, o.outcome, c.status)
+			}
+		}
+	}
+	for _, o := range r.observations {
+		if row := &r.rows[o.row]; row.JSON == nil && row.Reject == nil {
+			row.Reject = cmp.Or(bad, partOfResult(o.name))
+		}
+	}
+	for _, o := range r.observations {
+		if row := &r.rows[o.row]; row.JSON != nil && o.isPassedOver(c.outcome) {
+			r.summary.PointOut(func() string {
+				return record.InLine(lexicon.Named(o.name)+" in", &grid.Record{Sheet: row.Sheet, Line: row.Line})()
+			})
+		}
+	}
+	if bad == nil && c.split {
+		row := &r.rows[c.lead.row]
+		r.summary.Note("genes_differ", "line %d: the genes of the tube differ, so its result is inconclusive", row.Line)
+		if r.outcome >= 0 { // the row has to say so by itself where the province rejects it
+			row.Cells[r.outcome] = "可疑"
+		}
+	}
+}
+
+// hasFurtherVerdict reports whether o is a standing verdict in another row than the conclusion's lead.
+func (c *conclusion) hasFurtherVerdict(o *observation) bool {
+	bothAreVerdicts := c.rank == rankVerdict && o.rank() == rankVerdict
+	return bothAreVerdicts && o.status != lexicon.Withdrawn && o.row != c.lead.row
+}
+
+func (r *ResultRows) encode(o *observation, outcome string, s lexicon.Status) {
+	row := &r.rows[o.row]
+	v, j := row.Values, &r.results
+	if outcome == "negative" && s != lexicon.Withdrawn {
+		if row.Reject = r.contraryColumn(o.rank() == rankVerdict); row.Reject == nil && o.rank() <= r.doubt(v) {
+			row.Reject = &reject.Reject{Code: "results_differ", Message: "another row of this tube, such as a gene, a Ct value or the control, is rejected and does not fit a negative result",
+				Fix: "ask the lab, and leave one row with its conclusion for the tube"}
+		}
+		if row.Reject != nil {
+			return
+		}
+	}
+	if err := mapping.InZone(v[r.at.zone], j.Kind, v); err != nil {
+		row.Reject = j.Kind.Columns[r.at.zone].Rejects(err)
+		return
+	}
+	v[r.at.test], v[r.at.order], v[r.at.zone], v[r.at.outcome], v[r.at.status] = "", "", "", outcome, ""
+	if s != lexicon.Final {
+		v[r.at.status] = s.String()
+	}
+	if s == lexicon.Withdrawn {
+		j = &r.withdrawals
+	}
+	if row.JSON, row.Reject = j.Encode(v); row.Reject == nil && o.unexplained != "" {
+		r.summary.NoteName("test_unexplained", "the test in line %d has a code or words that are not known here; it was taken as SARS-CoV-2 nucleic acid, and --columns can say what it is", o.unexplained, row.Line)
+	}
+}

@@ -1,0 +1,110 @@
+package lists
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+type restrictionRules struct {
+	record.CommonRules
+	meaning *mapping.Meaning
+	terms   *CarriedTerms
+
+	// Of the row at hand:
+	endsUnread  bool // it has a condition of its own, which no option replaces
+	untilUnread bool // it has an end of its own, which may be later than its last contact gives
+}
+
+// NewRestrictionRules returns the rules of a list of restrictions. terms may be filled until the first pass.
+func NewRestrictionRules(m *mapping.Meaning, terms *CarriedTerms) record.Rules {
+	return &restrictionRules{meaning: m, terms: terms}
+}
+
+func (r *restrictionRules) Begin() { r.terms.left = false }
+
+func (r *restrictionRules) Prepare(values []string) *reject.Reject {
+	r.endsUnread, r.untilUnread = false, false
+	r.meaning.Kind.SplitEnding(values)
+	return nil
+}
+
+func (r *restrictionRules) Fill(values []string, column int, preset string) bool {
+	field := r.meaning.Kind.Columns[column].Field
+	hasOwnCondition := r.endsUnread && strings.HasPrefix(field, schema.EndsWith)
+	if values[column] == "" && !hasOwnCondition && !r.leavesOut(column, values) {
+		values[column] = preset
+	}
+	return field != "last_contact" || !r.untilUnread
+}
+
+// DoWithout sends a row without an end that cannot be read, unless the cell says that the end has come.
+func (r *restrictionRules) DoWithout(values []string, column int) bool {
+	field := r.meaning.Kind.Columns[column].Field
+	if field == "until" {
+		if hints.IsOver(values[column]) {
+			return false
+		}
+		r.untilUnread = true
+	}
+	if field == "until" || field == schema.EndsWith {
+		dropTests(r.meaning.Kind, values, column)
+		r.endsUnread = true
+	}
+	return true
+}
+
+func (r *restrictionRules) End(s *record.Summary) {
+	if r.terms.left {
+		s.Note("terms_left", "rows of another reason than their list's get the term of the rules, and at least its colour, not those of the first upload; to give them others, name the options again or write them into the rows")
+	}
+}
+
+// CarriedTerms are the colour and the end that an upload chose for the reason of its list.
+type CarriedTerms struct {
+	Reason  string // "": the list had several
+	Columns []int  // of the kind, whose values are carried and not given anew
+	left    bool   // a row did not get them
+}
+
+// fit reports whether the terms may be those of a row: it has the list's reason, or a milder one.
+func (t *CarriedTerms) fit(reason string) bool {
+	if t.Reason == "" {
+		return !parse.IsInfection(reason)
+	}
+	return reason == t.Reason || parse.IsGraver(parse.UsualLevel(t.Reason), parse.UsualLevel(reason)) || t.Reason == "close_contact" && reason == "secondary_contact"
+}
+
+// leavesOut reports whether a row, whose reason has been read, does not get the carried value of a column.
+// A colour remains as its least one.
+func (r *restrictionRules) leavesOut(column int, values []string) bool {
+	if !slices.Contains(r.terms.Columns, column) || r.terms.fit(values[r.meaning.Kind.At("reason")]) {
+		return false
+	}
+	if least := r.meaning.Kind.At(schema.LeastLevel); column == r.meaning.Kind.At("level") {
+		values[least] = strings.TrimPrefix(cmp.Or(values[least], r.meaning.Fixed[least])+celltext.PartsApart+r.meaning.Fixed[column], celltext.PartsApart)
+	}
+	r.terms.left = true
+	return true
+}
+
+// dropTests takes a row's tests away where its end or condition, in column c, is not read and may
+// ask for more: alone they would free too early.
+func dropTests(k *schema.Kind, values []string, c int) {
+	if k.Columns[c].Field == "until" && parse.SomeDay.MatchString(values[c]) || !parse.AsksMore(values[c], values[k.At(schema.EndsApart)]) {
+		return
+	}
+	for i := range k.Columns {
+		if strings.HasPrefix(k.Columns[i].Field, schema.EndsWith+".") {
+			values[i] = ""
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package lists
+
+import (
+	"encoding/json"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+// doubtClosed rejects a site that would be omitted as void: one that was published before would stay open.
+func doubtClosed(row *record.Row) {
+	if bad := row.Reject; bad != nil && bad.Code == reject.CodeExcluded {
+		bad.Code, bad.Omitted = reject.CodeInDoubt, false
+		bad.Message = strings.Replace(bad.Message, "says that the row does not count", "may say that the site is closed", 1)
+		bad.Fix = strings.Replace(bad.Fix, "check that this is so", "to close it, write 停用 in a column 是否启用", 1)
+	}
+}
+
+// siteIDs are those of a file so far. The province sees a repeat only within a request.
+type siteIDs map[string]bool
+
+func (seen siteIDs) refuseRepeat(row *record.Row) {
+	var sent struct{ Site string }
+	if json.Unmarshal(row.JSON, &sent) == nil && seen[sent.Site] {
+		row.JSON, row.Reject = nil, &reject.Reject{Row: row.Number, Code: "site_repeated", Message: "an earlier row has this site's id", Fix: "give each site an id of its own, and all its hours in one row"}
+	}
+	seen[sent.Site] = true
+}
+
+// splitCoordinates fills latitude and longitude from a cell with both. In China the longitude is the greater.
+func splitCoordinates(k *schema.Kind, values []string) {
+	both, lat, lon := &values[k.At(schema.Coordinates)], &values[k.At(schema.Latitude)], &values[k.At(schema.Longitude)]
+	if m := parse.TwoNumbers.FindStringSubmatch(celltext.Plain(*both)); m != nil && *lat+*lon == "" {
+		if *both, *lat, *lon = "", m[1], m[2]; parse.MatchedFloat(*lat) > parse.MatchedFloat(*lon) {
+			*lat, *lon = *lon, *lat
+		}
+	}
+}
+
+type siteRules struct {
+	record.CommonRules
+	judge *record.Encoder
+	seen  siteIDs
+}
+
+// NewSiteRules returns the rules of testing sites.
+func NewSiteRules(j *record.Encoder) record.Rules { return &siteRules{judge: j} }
+
+func (s *siteRules) Begin() { s.seen = siteIDs{} }
+
+func (s *siteRules) Prepare(values []string) *reject.Reject {
+	splitCoordinates(s.judge.Kind, values)
+	return nil
+}
+
+// Fill asks no hours of a site that closes.
+func (s *siteRules) Fill(values []string, column int, preset string) bool {
+	s.CommonRules.Fill(values, column, preset)
+	lacksHours := s.judge.Kind.Columns[column].Field == "hours" && values[column] == ""
+	return !lacksHours || !mapping.ClosesSite(s.judge.Kind, values)
+}
+
+func (s *siteRules) Review(row *record.Row) {
+	doubtClosed(row)
+	doubtDefaults(s.judge, row)
+	s.seen.refuseRepeat(row)
+}

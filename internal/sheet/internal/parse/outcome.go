@@ -1,0 +1,107 @@
+package parse
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+var OneOutcome = Choice(Outcomes, unclearOutcomes, "阴性, 阳性, 可疑 or 无效")
+
+// subjects are words for what was looked for. They stand beside a result, and say nothing
+// of it.
+var subjects = strings.NewReplacer("2019-ncov", "", "sars-cov-2", "", "covid-19", "", "新型冠状病毒", "", "新冠病毒", "", "新冠", "", "核酸", "", "检测结果", "", "结果", "", "rna", "")
+
+// Outcome reads what a lab found. It may say it twice, as in "阴性/Negative": then both
+// have to say the same.
+func Outcome(s string, zone *time.Location) (string, error) {
+	term, err := OneOutcome(s, zone)
+	if err == nil {
+		return term, nil
+	}
+	if hugeCt.MatchString(celltext.Plain(s)) {
+		return "", reject.Invalid("the Ct value is 100 or more, which no test gives", "ask the lab, and fix the value")
+	}
+	if measures := ctValue.FindAllStringSubmatch(celltext.Plain(s), -1); measures != nil {
+		return measured(ctValue.ReplaceAllString(celltext.Plain(s), ""), measures)
+	}
+	return Twice(s, err)
+}
+
+// ctValue is one beside a result: "Ct 31.4", "N:30", "Ct>40", or a bare "31.4".
+var ctValue = lazyregexp.New(`(?i)(?:(?:orf1ab|rdrp|\b[nes]|\bct值?)(?:基因)?[ :=]*)+([<>≤≥]?)=? *([0-9]{1,2}(?:\.[0-9]+)?)|()\b([1-4][0-9]\.[0-9]+)`)
+
+var hugeCt = lazyregexp.New(`(?i)\bct值?[ :=]*[1-9][0-9]{2}`)
+
+// measured reads an outcome that had Ct values beside it.
+func measured(s string, measures [][]string) (string, error) {
+	term, err := Twice(s, reject.Invalid("a Ct value is no result by itself, and no known word stands beside it", "write 阴性, 阳性, 可疑 or 无效"))
+	for _, m := range measures {
+		if term == "negative" && m[1] != ">" && m[1] != "≥" && IsCtBelow(m[2]+m[4], CtPositive) {
+			return "", reject.Invalid("this Ct value does not fit a negative result", "ask the lab, and write 阴性, 阳性, 可疑 or 无效")
+		}
+	}
+	return term, err
+}
+
+// Twice reads the parts of a cell, which have to agree; err is why they are no outcome.
+func Twice(s string, err error) (term string, _ error) {
+	said, word := "", false // a sign alone is none
+	for _, part := range strings.FieldsFunc(subjects.Replace(strings.ToLower(celltext.Plain(s))), func(r rune) bool { return strings.ContainsRune("/,、;:。!()[]|", r) }) {
+		switch part = celltext.Solid(part); part {
+		case "":
+			continue
+		case "-":
+			term = "negative"
+		default:
+			var unknown error
+			if term, unknown = OneOutcome(part, nil); unknown != nil {
+				return "", err
+			}
+			word = true
+		}
+		if said != "" && said != term {
+			return "", err
+		}
+		said = term
+	}
+	if !word {
+		return "", err
+	}
+	return said, nil
+}
+
+// unclearOutcomes are words for an outcome that mean one thing in this system and
+// another in that.
+var unclearOutcomes = map[string]string{
+	"0": "a bare 0 is negative in one system and positive in another", "1": "a bare 1 is positive in one system and negative in another",
+	"2": "a bare 2 means something else in each system", "3": "a bare 3 means something else in each system",
+	"-": "a bare - is a negative result, or a cell without one", "/": "this is no result", "n": "a single letter is no clear result", "p": "a single letter is no clear result",
+	"待检": "there is no result yet", "检测中": "there is no result yet", "未检": "there is no result yet", "未检测": "there is no result yet", "待出": "there is no result yet",
+	"未出": "there is no result yet", "pending": "there is no result yet", "待复核": "the lab has not decided yet", "待复检": "the lab has not decided yet", "复检": "the lab has not decided yet",
+}
+
+// SnomedVirus is SARS-CoV-2 itself, as what was found.
+const SnomedVirus = "840533007"
+
+// Outcomes are the words of labs, and their codes in SNOMED CT and LOINC.
+var Outcomes = ValueWords["outcome"]
+
+// Ct values that a negative cannot have. Kits call a specimen positive up to a value between
+// the two bounds; below CtLowest an instrument means "none".
+const (
+	CtLowest   = 5
+	CtPositive = 35
+	CtHighest  = 40
+	CtControl  = 45 // the last cycle: a control that has this did not come up
+)
+
+// IsCtBelow reports whether a value is a Ct value below a bound.
+func IsCtBelow(value string, bound float64) bool {
+	ct, err := strconv.ParseFloat(strings.Replace(celltext.Plain(value), ",", ".", 1), 64)
+	return err == nil && ct > CtLowest && ct < bound
+}

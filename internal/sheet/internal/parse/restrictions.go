@@ -1,0 +1,136 @@
+package parse
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/internal/domain/moment"
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// joined reads the cells of several columns as one text.
+func joined(cells string, _ *time.Location) (string, error) {
+	return strings.Join(slices.Compact(slices.DeleteFunc(strings.Split(cells, celltext.PartsApart), func(s string) bool { return s == "" || celltext.IsNothing(s) })), " / "), nil
+}
+
+// Cause reads why somebody is restricted.
+var Cause = Choice(ValueWords["reason"], unclearCauses, "密接, 次密接, 时空伴随, 入境人员, 风险区, 封控区, 管控区, 确诊 or 无症状")
+
+// unclearCauses are words that order different measures in different places, and
+// numbers that each system gives in its own way.
+var unclearCauses = map[string]string{
+	"01": "systems number the reasons differently", "02": "systems number the reasons differently", "03": "systems number the reasons differently", "04": "systems number the reasons differently",
+	"重点人群": "this does not say why the person is restricted", "一般接触者": "a general contact is not restricted", "其他": "this does not say why the person is restricted",
+}
+
+var Colour = Choice(ValueWords["level"], map[string]string{"灰": "this province has no grey code", "灰码": "this province has no grey code", "绿": "nobody is restricted to green", "绿码": "nobody is restricted to green", "1": "systems number the colours differently", "2": "systems number the colours differently", "3": "systems number the colours differently"},
+	"黄码, 橙码 or 红码")
+
+// Level reads a risk level.
+func Level(s string) (string, error) { return Colour(s, nil) }
+
+// Division reads the code of a division, or the name of a county.
+func Division(s string) (string, error) {
+	if s = celltext.Clean(s); celltext.IsNothing(s) {
+		return "", nil
+	}
+	return home(s, nil)
+}
+
+// Reference reads a row's own reference.
+func Reference(s string) (string, error) {
+	if s = celltext.Clean(s); celltext.IsNothing(s) {
+		return "", nil
+	}
+	return text(s, nil)
+}
+
+// PresentLevel reads the gravest of such colours. Green asks for nothing.
+func PresentLevel(cells string, zone *time.Location) (out string, err error) {
+	for cell := range strings.SplitSeq(cells, celltext.PartsApart) {
+		if celltext.IsNothing(cell) || slices.Contains([]string{"绿", "绿码", "绿色", "正常", "green"}, celltext.WordKey(cell)) {
+			continue
+		}
+		v, unread := Colour(cell, zone)
+		if err = cmp.Or(err, unread); IsGraver(v, out) {
+			out = v
+		}
+	}
+	if out == "" {
+		return "", err
+	}
+	return out, nil
+}
+
+// firstDay reads a time, or a day from its beginning.
+func firstDay(s string, zone *time.Location) (string, error) { return dayOr(s, zone, 0) }
+
+// lastDay reads a time, or a day with all of its hours. An end that is open is none.
+func lastDay(s string, zone *time.Location) (string, error) {
+	if celltext.IsUnknown(s) || slices.Contains([]string{"待通知", "另行通知", "未解除"}, s) {
+		return "", nil
+	}
+	return dayOr(noTimeOfDay.ReplaceAllString(s, "$1"), zone, 1)
+}
+
+// noTimeOfDay is how a column for times exports a day. Midnight with a zone, 0时 and 24:00 are meant as they stand.
+var noTimeOfDay = lazyregexp.New(`(?i)(?:[ T]+0?0:00(?::00(?:\.0+)?)?| 12:00(?::00)? ?AM|^([0-9]{8})000000)$`)
+
+// latest reads the times of several columns. The latest restricts longest.
+func latest(read func(string, *time.Location) (string, error)) func(string, *time.Location) (string, error) {
+	return func(cells string, zone *time.Location) (out string, err error) {
+		var last time.Time
+		for cell := range strings.SplitSeq(cells, celltext.PartsApart) {
+			if celltext.IsNothing(cell) {
+				continue
+			}
+			v, err := read(cell, zone)
+			if err != nil {
+				return "", err
+			}
+			if at, err := time.Parse(time.RFC3339, v); err == nil && at.After(last) { // an open end is no time
+				out, last = v, at
+			}
+		}
+		return out, nil
+	}
+}
+
+func dayOr(s string, zone *time.Location, days int) (string, error) {
+	v, err := Instant(s, zone)
+	if err == nil {
+		return v, nil
+	}
+	day, wrong := moment.ParseDay(s, zone)
+	if wrong != nil {
+		return "", err
+	}
+	return time.Date(day.Year(), day.Month(), day.Day()+days, 0, 0, 0, 0, zone).Format(time.RFC3339), nil
+}
+
+var urgency = Choice(ValueWords["urgency"], nil, "一般, 紧急 or 特急")
+
+var levels = []string{"yellow", "orange", "red", "purple"}
+
+// UsualLevel is what the rules that a province begins with give a reason. It decides no colour: it
+// spares a list of close contacts the question whether its title 红码人员名单 means more than that.
+func UsualLevel(reason string) string {
+	switch reason {
+	case "confirmed", "asymptomatic":
+		return "purple"
+	case "control_zone", "risk_area", "recovered":
+		return "orange"
+	case "spacetime", "symptomatic", "missed_test":
+		return "yellow"
+	}
+	return "red"
+}
+
+func IsGraver(a, b string) bool { return slices.Index(levels, a) > slices.Index(levels, b) }
+
+func IsInfection(reason string) bool {
+	return slices.Contains([]string{"confirmed", "asymptomatic", "initial_positive"}, reason)
+}

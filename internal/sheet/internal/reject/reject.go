@@ -1,0 +1,89 @@
+package reject
+
+import (
+	"fmt"
+
+	"qianma/cluster/problem"
+	"qianma/internal/sheet/internal/celltext"
+)
+
+// Reject is a row that was not taken, with the reason in words.
+type Reject struct {
+	Row     int    `json:"row"` // Row.Number
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	Fix     string `json:"fix"`
+	// Omitted says that nothing is wrong with the row: it is not meant for the province,
+	// such as the result of another test. It is counted and named, and needs no mending.
+	Omitted bool `json:"omitted,omitempty"`
+
+	Field   string `json:"-"` // whose cell is at fault
+	Subject string `json:"-"` // that field's Chinese header, or a test as the file names it
+	Held    string `json:"-"` // the code with which something outside the row keeps it back, however it is mended; "": nothing does
+	Cause   Hold   `json:"-"` // the hold that Message tells of, if any
+}
+
+// HowToIgnore says how the cells under a header come to say nothing. No option names a column without one.
+func HowToIgnore(header string) string {
+	if header == "" {
+		return "empty that cell"
+	}
+	return fmt.Sprintf("add --ignore %q", celltext.Clip(header))
+}
+
+// HowToMap says likewise how they come to mean a field.
+func HowToMap(header, field string) string {
+	if header == "" {
+		return fmt.Sprintf("give its column the header %q", field)
+	}
+	return fmt.Sprintf("add --column %q", celltext.Clip(header)+"="+field)
+}
+
+func Malformed(message, fix string) *Reject {
+	return &Reject{Code: string(problem.Malformed), Message: message, Fix: fix}
+}
+
+func FromError(err error, column string) *Reject {
+	p := problem.From(err)
+	return &Reject{Code: string(p.Code), Message: column + ": " + p.Message, Fix: p.Fix, Omitted: p.Code == CodeOtherVaccine}
+}
+
+// An export keeps rows that no longer count, and says so in a column that no kind has:
+// 是否排除, 转归, 接种状态, a remark. A row that plainly says it is omitted; one that may say
+// it is rejected. Plain is only what stands in a column about the row itself: 取消 under any
+// other header may be about a journey, a bill or a call. A column that the sender has ignored by name says nothing.
+
+// Codes of such rows.
+const (
+	CodeExcluded = "row_excluded"
+	CodeInDoubt  = "row_in_doubt"
+)
+
+// Firmer is the one of two rejects that settles more: a row that is omitted needs no mending.
+func Firmer(a, b *Reject) *Reject {
+	if a == nil || b != nil && b.Omitted && !a.Omitted {
+		return b
+	}
+	return a
+}
+
+// CodeUnconfirmed is that of a row with a value that the sender's profile does not let pass.
+const CodeUnconfirmed = "unconfirmed_value"
+
+func (r *Reject) Problem() error { return problem.New(problem.Code(r.Code), r.Message, r.Fix) }
+
+func Invalid(message, fix string) error { return problem.New(problem.Invalid, message, fix) }
+
+const IgnoreIt = "if it is about something else, name its text or its label with --ignore"
+
+// Codes of a dose that is not sent. A clinic's export has all of its injections.
+const (
+	CodeOtherVaccine   = "other_vaccine"
+	CodeUnknownVaccine = "unknown_vaccine"
+)
+
+const CodeOtherOptions = "other_options"
+
+const CodeUnknownTest = "unknown_test"
+
+const codeHidden = "hidden"

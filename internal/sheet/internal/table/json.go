@@ -1,0 +1,524 @@
+package table
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json/jsontext"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// objects are the rows of a JSON file: one object a line, or a list of them, by
+// itself or inside an object, as the batch endpoints read it.
+type objects struct {
+	in      grid.Input
+	script  grid.Script
+	meaning *mapping.Meaning
+	judge   record.Encoder
+	summary *record.Summary
+	byLine  bool // a broken line then costs no other row
+	whole   bool // the first object is a row, so lists within one hold no rows
+	hidden  reject.Hidden
+
+	asides   hints.Asides
+	envelope []hints.Aside // the fields beside the list at hand, as far as they were read
+	path     []string      // the names of the list at hand and of the objects around it
+	named    []hints.Aside // what they say
+	own      []hints.Aside // of the row at hand
+	last     []string      // values of the last row
+	total    int           // of rows, as the file says
+
+	row    jsontext.Decoder
+	values []string
+	names  mapping.FieldNames // of the row at hand
+
+	all      []record.OtherCell             // the fields of the row at hand
+	others   []record.OtherCell             // those that are not read
+	told     map[string]string              // the fields of it that an earlier upload added
+	name     record.OtherCell               // its person's
+	statuses map[string]*hints.StatusColumn // by the names of such fields
+}
+
+func (o *Opener) json(in grid.Input, how grid.Script, begins string) (record.Source, error) {
+	o.Summary.Format = "JSON"
+	if strings.Contains(begins, `"resourceType"`) {
+		return nil, grid.NotOurs("a FHIR document")
+	}
+	strict, err := io.ReadAll(grid.NewLooseJSON(strings.NewReader(begins)))
+	if err != nil {
+		return nil, err
+	}
+	begins = strings.TrimLeftFunc(string(strict), celltext.Invisible)
+	byLine := strings.HasPrefix(begins, "{") && oneByLine(begins)
+	rows := &objects{in: in, script: how, meaning: o.Meaning, judge: o.Judge, summary: o.Summary, byLine: byLine, hidden: o.Hidden, told: map[string]string{},
+		asides: hints.Asides{Meaning: o.Meaning, Summary: o.Summary}}
+	first, err := jsontext.NewDecoder(strings.NewReader(begins), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)).ReadValue()
+	rows.whole = err == nil && first.Kind() == '{' && rows.isRow(first)
+	return rows, nil
+}
+
+// isRow reports whether an object says whom or what it is about, and more of them.
+func (o *objects) isRow(raw []byte) bool {
+	o.means(raw)
+	fields, identified := 0, false
+	for c, v := range o.values {
+		if v != "" {
+			fields, identified = fields+1, identified || o.judge.Kind.Identifies(c) && o.judge.Kind.Columns[c].Field != "phone" && len(v) > 1 && celltext.HasCode(v)
+		}
+	}
+	number := o.judge.Kind.At(parse.DocumentNumber)
+	return identified && fields > 2 || number >= 0 && parse.IsResident(o.values[number])
+}
+
+// oneByLine reports whether some line is an object by itself, and not one that
+// holds a list of them.
+func oneByLine(text string) bool {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "{") && jsontext.Value(line).IsValid() {
+			return !strings.Contains(line, "[{") && !strings.Contains(line, "[ {") && !strings.Contains(line, "[]")
+		}
+	}
+	return false
+}
+
+func (o *objects) Each(fn func(record.Row) error) error {
+	f, err := o.in.Open()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	text := grid.NewLooseJSON(o.script.Decode(f))
+	o.envelope, o.last, o.total, o.path, o.asides.Negatives = nil, nil, 0, nil, false
+	if o.byLine {
+		err = o.eachLine(grid.NewLines(bufio.NewReaderSize(text, grid.MaxRowText), o.script.LF), fn)
+	} else {
+		err = o.eachValue(text, fn)
+	}
+	if text.Remarks {
+		o.summary.PointOut(func() string { return "remarks between the values" })
+	}
+	if o.total > o.summary.Rows {
+		o.summary.Unread = true
+		o.summary.Warn("rows_stated", "the file says that there are %d rows, and has %d: it may be one page of several", o.total, o.summary.Rows)
+	}
+	return err
+}
+
+func (o *objects) eachLine(l *grid.Lines, fn func(record.Row) error) error {
+	for {
+		line, ok, err := l.Next()
+		if err != nil || !ok {
+			return err
+		}
+		line = strings.TrimSuffix(strings.TrimFunc(line, celltext.Invisible), ",") // cut out of a list
+		if line == "" {
+			continue
+		}
+		if err := o.hand([]byte(line), l.Number, fn); err != nil {
+			return err
+		}
+	}
+}
+
+// eachValue reads objects from a stream of any layout.
+func (o *objects) eachValue(text io.Reader, fn func(record.Row) error) error {
+	c := &lineCounter{in: grid.Allowance{Reader: text, Most: grid.MaxRowText, Past: grid.ErrLongValue}}
+	d := jsontext.NewDecoder(c, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
+	for {
+		var err error
+		switch c.in.Renew(); d.PeekKind() {
+		case '[':
+			err = o.list(d, c, nil, fn)
+		case '{':
+			err = o.single(d, c, fn)
+		default:
+			if _, err = d.ReadToken(); errors.Is(err, io.EOF) {
+				return nil
+			}
+		}
+		if err != nil {
+			return o.broken(err, c.line(d))
+		}
+	}
+}
+
+// broken says where a file stops being JSON; other errors stay as they are.
+func (o *objects) broken(err error, line int) error {
+	if past, is := errors.AsType[grid.LimitError](err); is { // the decoder adds where it was, which may quote the file
+		return past
+	}
+	var bad *jsontext.SyntacticError
+	if errors.As(err, &bad) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return fmt.Errorf("the file is not valid JSON near line %d; export it again, or write one object a line, so that a broken line does not affect the others", line)
+	}
+	return err
+}
+
+// list hands out the elements of a list. Within an object a list may be anything:
+// only objects in it are rows, and its first words and numbers are appended to within.
+func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn func(record.Row) error) error {
+	if _, err := d.ReadToken(); err != nil {
+		return err
+	}
+	for weighed := false; d.PeekKind() != ']'; {
+		raw, err := d.ReadValue()
+		if err != nil {
+			return err
+		}
+		if c.in.Renew(); within != nil && raw.Kind() != '{' {
+			if raw.Kind() != '[' && len(*within)+len(raw) < grid.MaxRowText/2 {
+				*within = append(append(*within, ','), raw...)
+			}
+			continue
+		}
+		if within != nil && !weighed {
+			weighed = true
+			o.weighEnvelope(*within)
+			for _, name := range o.path {
+				o.named = o.asides.Add(o.named, "", name, false, func() string { return fmt.Sprintf("the name %q above a list", celltext.Clip(name)) })
+			}
+		}
+		if err := o.hand(raw, c.line(d)-bytes.Count(raw, []byte("\n")), fn); err != nil {
+			return err
+		}
+	}
+	_, err := d.ReadToken()
+	return err
+}
+
+// single is an object that stands alone: a row, or what holds a list of them.
+func (o *objects) single(d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) error {
+	d.PeekKind()
+	first := c.line(d)
+	if o.whole {
+		row, err := d.ReadValue()
+		if err != nil {
+			return err
+		}
+		return o.hand(row, c.line(d)-bytes.Count(row, []byte("\n")), fn)
+	}
+	o.envelope, o.last = nil, nil
+	row, lists, err := o.object(nil, d, c, fn)
+	switch {
+	case err != nil:
+		return err
+	case !lists || o.last == nil && o.means(row):
+		o.envelope = nil
+		return o.hand(row, first, fn)
+	}
+	held := len(o.envelope)
+	if o.weighEnvelope(row); o.last != nil {
+		err = o.asides.HoldAbove(o.envelope[held:], o.last, o.meaning.IsTestUnsaid(o.last))
+	}
+	if o.envelope = nil; err == nil && o.isRow(row) {
+		return o.hand(row, first, fn)
+	}
+	return err
+}
+
+var totalName = lazyregexp.New(`^(?:total(?: count| rows| records| elements| size| num)?|(?:records? )?count|总数|总条数|总记录数|总人数)$`)
+
+// weighEnvelope takes the fields that stand beside a list of rows. raw may end anywhere.
+func (o *objects) weighEnvelope(raw []byte) {
+	d, name := jsontext.NewDecoder(bytes.NewReader(raw), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)), ""
+	for {
+		t, err := d.ReadToken()
+		if err != nil {
+			return
+		}
+		switch in, n := d.StackIndex(d.StackDepth()); {
+		case t.Kind() == '"' && in == '{' && n%2 == 1:
+			name = celltext.Clip(t.String())
+		case t.Kind() == '0' && totalName.MatchString(celltext.Spaced(name)):
+			o.total = max(o.total, grid.WholeNumber(t.String()))
+		case strings.ContainsRune(`"0tf`, rune(t.Kind())):
+			o.envelope = o.asides.Add(o.envelope, name, t.String(), false, func() string { return fmt.Sprintf("the field %q beside the rows", name) })
+		}
+	}
+}
+
+// means reports whether an object has a field of a row.
+func (o *objects) means(row []byte) bool {
+	clear(o.ready())
+	summary := *o.summary
+	o.parse(row) // what is wrong with a row is said when it is handed out
+	*o.summary = summary
+	if at := o.judge.Kind.At("status"); at >= 0 { // what holds a list has one of its own
+		o.values[at] = ""
+	}
+	return slices.ContainsFunc(o.values, func(v string) bool { return v != "" })
+}
+
+// object appends an object to row, and hands out the rows of lists in it, however deep
+// they lie: {"code":0,"data":{"records":[…]}}. lists reports whether there was one.
+func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn func(record.Row) error) (_ []byte, lists bool, err error) {
+	if _, err := d.ReadToken(); err != nil {
+		return nil, false, err
+	}
+	if d.StackDepth() > grid.MaxDepth {
+		return nil, false, grid.PastLimit("more than %d objects lie within one another near line %d; %s", grid.MaxDepth, c.line(d), grid.OneALine)
+	}
+	row = append(row, '{')
+	for d.PeekKind() != '}' {
+		if len(row) > grid.MaxRowText {
+			return nil, false, grid.ErrLongValue
+		}
+		name, err := d.ReadValue()
+		if err != nil {
+			return nil, false, err
+		}
+		row = append(append(record.Comma(row), name...), ':')
+		o.path = append(o.path, cellOf(name))
+		switch d.PeekKind() {
+		case '[':
+			lists = true
+			row = append(row, "[null"...)
+			err = o.list(d, c, &row, fn)
+			row = append(row, ']')
+		case '{':
+			var more bool
+			row, more, err = o.object(row, d, c, fn)
+			lists = lists || more
+		default:
+			var value jsontext.Value
+			value, err = d.ReadValue()
+			row = append(row, value...)
+		}
+		if o.path, o.named = o.path[:len(o.path)-1], nil; err != nil {
+			return nil, false, err
+		}
+	}
+	_, err = d.ReadToken()
+	return append(row, '}'), lists, err
+}
+
+// hand judges one object and hands it out.
+func (o *objects) hand(raw []byte, line int, fn func(record.Row) error) error {
+	o.summary.Lines++
+	o.summary.Rows++
+	row := record.Row{Number: o.summary.Rows, Line: line, Cells: []string{string(raw)}}
+	clear(o.told)
+	o.judge.KeepStated(nil)
+	row.JSON, row.Reject = o.read(raw)
+	row.Stated, row.Fields = o.judge.Stated, o.all
+	for _, f := range o.others {
+		if !o.meaning.Mended && slices.Contains(mapping.Told, f.Name) {
+			o.summary.Ignore(f.Name)
+		}
+	}
+	o.last = append(o.last[:0], o.values...)
+	unseen, before := record.HoldAgain(o.meaning, &row, o.told["code"], o.told["message"], o.told["fix"], o.hidden)
+	byKind := o.judge.Rules.Screen(&row, o.values)
+	byTexts := o.asides.Hold(&row, o.values, o.envelope, o.named, o.own)
+	if bad := reject.Firmer(before, cmp.Or(byKind, byTexts)); bad != nil {
+		row.JSON, row.Reject = nil, reject.Firmer(bad, row.Reject)
+	}
+	row.WithholdUnseen(unseen)
+	if row.Others = o.others; row.Reject != nil {
+		row.Reject.Row = row.Number
+	} else if o.judge.Deferred {
+		row.Values, row.TestCells = o.values, o.names.Findings
+		row.OfVirus = o.names.OfVirus
+	}
+	return fn(row)
+}
+
+func (o *objects) read(raw []byte) ([]byte, *reject.Reject) {
+	clear(o.ready())
+	inner, bad := o.parse(raw)
+	switch {
+	case bad != nil:
+		return nil, bad
+	case inner != "":
+		return o.read([]byte(inner))
+	}
+	o.names.Zones.Apply(o.judge.Kind, o.values)
+	o.judge.KeepStated(o.values)
+	encoded, bad := o.judge.Encode(o.values)
+	if out := o.excluded(); out != nil && !o.meaning.IsWithdrawal(o.values) {
+		return nil, reject.Firmer(out, bad)
+	}
+	return encoded, bad
+}
+
+// maxStatuses bounds the names of fields whose meaning is kept from row to row.
+const maxStatuses = 1000
+
+// excluded is why the other fields of a row that has been read keep it from being taken.
+func (o *objects) excluded() (bad *reject.Reject) {
+	number := o.judge.Kind.At(parse.DocumentNumber)
+	if o.name.Cell != "" {
+		bad = hints.NameColumn(o.meaning, o.name.Name).Reject(o.name.Cell, o.values)
+	}
+	for _, f := range o.others {
+		if o.statuses == nil || len(o.statuses) > maxStatuses {
+			o.statuses = map[string]*hints.StatusColumn{}
+		}
+		if o.statuses[f.Name] == nil {
+			o.statuses[f.Name] = hints.NewStatusColumn(o.meaning, f.Name)
+		}
+		bad = reject.Firmer(bad, hints.Screen(o.meaning, o.statuses[f.Name], f.Cell, o.values))
+		if number >= 0 && !strings.EqualFold(f.Cell, o.values[number]) && parse.IsResident(f.Cell) && !o.meaning.IsSettled(f.Name) {
+			bad = reject.Firmer(bad, mapping.SecondNumber(f.String()))
+		}
+	}
+	for _, f := range o.others {
+		if c := o.statuses[f.Name]; c != nil {
+			bad = c.DoubtOmission(bad, f.Cell, o.values)
+		}
+	}
+	return hints.DoubtOmission(o.meaning, bad, o.values)
+}
+
+// ready is the room for a row's values.
+func (o *objects) ready() []string {
+	if o.values == nil {
+		o.values = make([]string, len(o.judge.Kind.Columns))
+	}
+	return o.values
+}
+
+func (o *objects) parse(raw []byte) (inner string, bad *reject.Reject) {
+	o.names.Reset()
+	o.all = o.all[:0]
+	o.row.Reset(bytes.NewBuffer(raw))
+	o.others, o.name, o.own = o.others[:0], record.OtherCell{}, o.own[:0]
+	return o.fields("")
+}
+
+func notObject() *reject.Reject {
+	return reject.Malformed("this is not a JSON object", "check its quotation marks, braces and commas, and that no character is cut in two")
+}
+
+// fields reads an object's fields into values. An object inside it gives its
+// fields the name before the dot. inner is the row itself where the object only
+// tells of one, as a file of rejected rows does.
+func (o *objects) fields(outer string) (inner string, bad *reject.Reject) {
+	if t, err := o.row.ReadToken(); err != nil || t.Kind() != '{' {
+		return "", notObject()
+	}
+	for o.row.PeekKind() != '}' {
+		t, err := o.row.ReadToken()
+		if err != nil {
+			return "", notObject()
+		}
+		if inner, bad = o.value(outer + t.String()); inner != "" || bad != nil {
+			return inner, bad
+		}
+	}
+	if _, err := o.row.ReadToken(); err != nil {
+		return "", notObject()
+	}
+	return "", nil
+}
+
+// value reads that of a field. Each element of a list counts as the field once more.
+func (o *objects) value(name string) (inner string, bad *reject.Reject) {
+	switch kind := o.row.PeekKind(); {
+	case o.row.StackDepth() > grid.MaxDepth:
+		return "", reject.Malformed(fmt.Sprintf("more than %d objects lie within one another", grid.MaxDepth), "send the fields of a row side by side")
+	case kind == '{':
+		return o.fields(name[:min(len(name), 255)] + ".")
+	case kind == '[':
+		_, err := o.row.ReadToken()
+		for err == nil && o.row.PeekKind() != ']' {
+			if inner, bad = o.value(name[:min(len(name), 255)]); inner != "" || bad != nil {
+				return inner, bad
+			}
+		}
+		if _, err = o.row.ReadToken(); err != nil {
+			return "", notObject()
+		}
+		return "", nil
+	}
+	value, err := o.row.ReadValue()
+	if err != nil {
+		return "", notObject()
+	}
+	cell := cellOf(value)
+	if name == "input" && strings.HasPrefix(cell, "{") {
+		return cell, nil
+	}
+	return "", o.set(name, cell)
+}
+
+func (o *objects) set(name, cell string) *reject.Reject {
+	cell = celltext.Clean(cell)
+	o.all = append(o.all, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell})
+	at, read := o.names.Take(o.meaning, name, cell)
+	if at >= 0 && schema.IsName(o.judge.Kind.Columns[at].Field) {
+		o.name = record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell}
+	}
+	if at >= 0 {
+		o.own = o.asides.InCell(o.own, o.judge.Kind.Columns[at].Field, cell, func() string { return fmt.Sprintf("the field %q", celltext.Clip(name)) })
+		place := func() string { return fmt.Sprintf("brackets in the field %q", celltext.Clip(name)) }
+		if o.own = o.asides.InBrackets(o.own, name, true, place); hints.HasBrackets(o.judge.Kind.Columns[at].Field) {
+			o.own = o.asides.InBrackets(o.own, cell, false, place)
+		}
+	}
+	switch {
+	case read:
+	case at < 0, o.meaning.IsOverruled(name, at):
+		if cell != "" && !hints.IsWaived(o.meaning, name, cell) {
+			o.others = append(o.others, record.OtherCell{OtherColumn: mapping.OtherColumn{Name: name}, Cell: cell})
+		}
+		if o.meaning.Mended = o.meaning.Mended || name == "fix"; !slices.Contains(mapping.Told, name) {
+			o.summary.Ignore(name)
+		} else {
+			o.told[name] = cell
+		}
+	case cell == "" || o.judge.Kind.Columns[at].Field == schema.Dropped:
+	case o.values[at] != "" && o.judge.Kind.Columns[at].Many && len(o.values[at]) <= lexicon.MaxNameBytes:
+		o.values[at] += celltext.PartsApart + cell
+	case o.values[at] != "":
+		return reject.Malformed("two fields mean "+o.judge.Kind.Columns[at].Called(), "send each field once")
+	default:
+		o.values[at] = cell
+	}
+	return nil
+}
+
+// cellOf is a JSON value as a cell would hold it.
+func cellOf(value jsontext.Value) string {
+	switch value.Kind() {
+	case 'n':
+		return ""
+	case '"':
+		if text, err := jsontext.AppendUnquote(nil, value); err == nil {
+			return string(text)
+		}
+	}
+	return string(value)
+}
+
+// lineCounter knows how many lines a decoder has behind it.
+type lineCounter struct {
+	in   grid.Allowance // renewed at each row
+	ends int            // line ends that were read
+}
+
+func (c *lineCounter) Read(p []byte) (int, error) {
+	n, err := c.in.Read(p[:min(len(p), 4<<10)]) // line goes over what was read ahead
+	c.ends += bytes.Count(p[:n], []byte("\n"))
+	return n, err
+}
+
+func (c *lineCounter) line(d *jsontext.Decoder) int {
+	return 1 + c.ends - bytes.Count(d.UnreadBuffer(), []byte("\n"))
+}

@@ -1,0 +1,150 @@
+package table
+
+import (
+	"slices"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// isOfAnother reports whether a line names another vaccine than COVID-19's, or a published test.
+func (t *tableRows) isOfAnother(cells []string) bool {
+	l := t.judge.Lexicon
+	for i, cell := range cells {
+		switch t.field(i) {
+		case "product":
+			if l.Vaccine(celltext.Clean(cell)).IsAnother() {
+				return true
+			}
+		case "test", "order":
+			if l.Test(celltext.Clean(cell)).Listed.Test != nil {
+				return true
+			}
+		}
+	}
+	return t.meaning.OnlyFindings
+}
+
+// tellingFields are those whose values make a line a row in a file that is not strict, by kind.
+var tellingFields = map[string][]string{
+	"doses":        {"day", "dose"},
+	"restrictions": {"reason", "level", schema.LeastLevel, "from", "until", "last_contact", schema.EndsWith, schema.EndsNegatives},
+	"areas":        {"division", "grade", "from", "until", "state"},
+}
+
+// classHeading stands between the classes of a list, or signs for one.
+var classHeading = lazyregexp.New(`(?:班|年级|名[单册])\)?:?$|^(?:班级|班主任|学校|校医|日期):|(?:签[字名章]|[盖公]章)\)?(?::|$)`)
+
+// saysMore reports whether a line that would be no row has something that no row above has.
+func (t *tableRows) saysMore(r *grid.Record) bool {
+	unused := t.isUnused(r.Cells)
+	if !unused && !t.isNote(r.Cells) {
+		return false
+	}
+	first := slices.IndexFunc(r.Cells, func(cell string) bool { return celltext.Clean(cell) != "" })
+	begins := celltext.Solid(celltext.Plain(celltext.Clean(r.Cells[first])))
+	if isTotal(begins) || IsExample(begins) || formRemark.MatchString(begins) || hints.RowsAbove.MatchString(begins) {
+		return false
+	}
+	strict, merged, alone := t.meaning.IsStrict() || t.isOfAnother(r.Cells), t.isMergedInto(r), celltext.AloneIn(r.Cells) != ""
+	if alone && (celltext.ContainsAny(begins, "以下", "下列") || t.heading(r) != nil) {
+		return false
+	}
+	for i, cell := range r.Cells {
+		cell, field := celltext.Clean(cell), t.field(i)
+		var more bool
+		switch {
+		case cell == "", schema.StatesNothing(field, cell), field == parse.DocumentKind && unused && !alone, t.isRunningNumber(i, cell):
+		case !strict && !slices.Contains(tellingFields[t.judge.Kind.Name], field):
+		case merged:
+			more = true
+		case t.isPreprinted(i, cell), t.isPrintedClass(i, cell):
+		case t.meaning.IsClassList():
+			more = !classHeading.MatchString(celltext.Solid(celltext.Plain(cell)))
+		case alone: // a word by itself may be a heading, which is weighed against other rows
+			more = i > 0 && (t.isValue(i, cell) || (field == "product" || field == "test") && t.isOfAnother(r.Cells))
+		default:
+			more = unused && !celltext.IsRemark(cell) || t.isValue(i, cell)
+		}
+		if more {
+			return true
+		}
+	}
+	return false
+}
+
+// isMergedInto reports whether a merged cell says whom or what a line is about.
+func (t *tableRows) isMergedInto(r *grid.Record) bool {
+	return slices.ContainsFunc(r.Merged, func(o grid.OpenArea) bool {
+		own := o.Column < len(r.Cells) && r.Cells[o.Column] != ""
+		field := t.field(o.Column)
+		return !own && (field == "words" && o.Value != "" || slices.Contains([]string{parse.DocumentNumber, "person", "tube"}, field) && celltext.HasCode(o.Value))
+	})
+}
+
+func (t *tableRows) isRunningNumber(i int, cell string) bool {
+	return !t.isKnown(i) && celltext.IsAmount(cell) && (i == 0 || i < len(t.layout.Keys) && runningNumber.MatchString(t.layout.Keys[i]))
+}
+
+// isPreprinted reports whether a cell repeats the row above, as in all lines of a form.
+// No form comes with a name, a birth date, what was found, or the days of an area.
+func (t *tableRows) isPreprinted(i int, cell string) bool {
+	switch field := t.field(i); {
+	case field == schema.Unknown, field == schema.Dropped, field == "born", field == "outcome":
+		return false
+	case field == "reason" && (i >= len(t.above) || celltext.Clean(t.above[i]) == ""):
+		reason, err := parse.Cause(cell, nil)
+		return err == nil && reason == t.presetReason
+	case t.judge.Kind.Name == schema.RiskAreas.Name && (field == "from" || field == "until"):
+		return false
+	}
+	return i < len(t.above) && (cell == celltext.Clean(t.above[i]) || celltext.IsDitto(cell))
+}
+
+// isValue reports whether a cell is a number, a day or an outcome, in a column for such.
+func (t *tableRows) isValue(i int, cell string) bool {
+	if i < len(t.summary.Fields) && t.summary.Fields[i] == "outcome" {
+		_, err := t.judge.Lexicon.Outcome(cell)
+		return err == nil || celltext.HasCode(cell)
+	}
+	return celltext.IsAmount(cell) || slices.Contains([]string{"day", "from", "until", "last_contact"}, t.field(i)) && celltext.IsDigits(celltext.Plain(cell)[:1])
+}
+
+// refuseAboveHeader refuses a strict table of people for one who stands above its header.
+func (t *tableRows) refuseAboveHeader(r *grid.Record) error {
+	m := t.meaning
+	if !m.IsStrict() || t.place(parse.DocumentNumber) < 0 || !slices.ContainsFunc(r.Cells, func(cell string) bool { return celltext.HoldsNumber(cell) && !m.IsIgnored(cell) }) {
+		return nil
+	}
+	if own, err := t.isOwnTitle(r); own || err != nil {
+		return err
+	}
+	return reject.Invalid(record.InLine("the number of a document in", r)()+" is not below the header, and would be left out", "move that line below the header, or take the number out")
+}
+
+// formRemark is what a form says of itself.
+var formRemark = lazyregexp.New(`^\(?(?:备?注|说明|\p{Han}{0,4}(?:人员?|单位|日期|时间|电话|来源))(?:\(.*\))?:|^\(?[必选]填`)
+
+// mayBeArea reports whether a record has nothing but words, which look like a remark: 花果园：M区.
+func (t *tableRows) mayBeArea(cells []string) bool {
+	if t.judge.Kind.Name != schema.RiskAreas.Name {
+		return false
+	}
+	text, i := celltext.AloneIn(cells), t.place("words")
+	return text != "" && i >= 0 && i < len(cells) && celltext.Clean(cells[i]) == text && (celltext.IsRemark(text) || hints.IsNoName(text)) &&
+		!isTotal(text) && !hints.RowsAbove.MatchString(text) && !formRemark.MatchString(celltext.Solid(celltext.Plain(text)))
+}
+
+// doubtArea rejects such a record: as an area it would be public for ever.
+func (t *tableRows) doubtArea(cells []string) *reject.Reject {
+	if !t.mayBeArea(cells) {
+		return nil
+	}
+	return &reject.Reject{Code: "area_or_remark", Message: "the line has one cell, which may be an area or a remark", Fix: "if it is an area, write its grade or county beside it; else take the line out"}
+}

@@ -1,0 +1,399 @@
+package table
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/lazyregexp"
+)
+
+// tableRows reads the rows of a table with a known layout.
+type tableRows struct {
+	table   grid.Table
+	meaning *mapping.Meaning
+	layout  *mapping.Layout
+	judge   record.Encoder
+	summary *record.Summary
+
+	values  []string // by the kind's columns
+	above   []string // cells of the last row, for those that stand for them
+	leftOut [2]bool  // it had no pool, no time of its own
+	merged  []bool   // by the kind's columns, whether their cells are merged; nil: not known yet
+	filled  []int    // by the kind's columns, rows whose empty cell was given the value above
+	preset  []int    // and rows whose empty cell was given that of an option
+	closed  bool     // a total or a signature stands below the last row
+	unused  span     // lines of a form that nobody filled in
+
+	firstChildren map[string][]string // see findFirstChildren; nil: not known yet
+
+	statuses []*hints.StatusColumn // by cells, and one for those beside the table; nil for cells that mean a field
+	section  section
+	asides   hints.Asides
+
+	hidden       reject.Hidden
+	told         int                // see ToldAt
+	presetReason string             // of the options
+	cells        []string           // room for those that are handed out
+	others       []record.OtherCell // likewise
+}
+
+func (t *tableRows) Each(fn func(record.Row) error) error {
+	if t.meaning.LeftOut != nil && t.meaning.IsStrict() {
+		return t.meaning.LeftOut
+	}
+	n, number := 0, 0
+	t.closed = false
+	t.above, t.filled, t.unused = nil, make([]int, len(t.judge.Kind.Columns)), span{}
+	t.preset, t.statuses, t.section = make([]int, len(t.filled)), t.statusColumns(), section{}
+	err := t.table.Each(func(r *grid.Record) error {
+		n++
+		isRow, err := t.sort(r, n, number > 0)
+		own := t.weighOwn(r, isRow)
+		if err != nil || !isRow {
+			hints.FollowHeading(&t.section.terms, t.judge.Kind, r.Cells...)
+			hints.NoteMention(t.meaning, celltext.AloneIn(r.Cells), record.InLine("a text in", r))
+			return err
+		}
+		t.section.rows, t.section.trailing, t.closed = true, nil, false
+		number++
+		t.summary.Rows = number
+		row := record.Row{Number: number, Sheet: r.Sheet, Line: r.Line, Terms: t.section.terms}
+		if row.JSON, row.Reject = t.read(r); t.judge.Deferred {
+			if row.Heading = t.otherHeading(r); row.Reject == nil {
+				row.Values = t.values
+			}
+		}
+		t.withhold(&row, r, own)
+		row.Cells, row.Others, row.Stated = t.cellsOf(r), t.othersOf(r), t.judge.Stated
+		t.holdSwab(&row, r)
+		if row.Reject != nil {
+			row.Reject.Row = number
+		}
+		return fn(row)
+	})
+	if err == nil {
+		err = t.holdAbove(t.section.trailing)
+	}
+	t.noteFilled()
+	if t.unused.lines > 0 {
+		t.summary.Note("form_unused", "%s of the form: nothing was filled in, neither a person nor a tube nor a result", t.unused)
+	}
+	return err
+}
+
+// sort reports whether the nth record is a row, and goes on with what any other says.
+func (t *tableRows) sort(r *grid.Record, n int, belowRows bool) (isRow bool, err error) {
+	t.meaning.Line = 0
+	if err := t.enter(r); err != nil {
+		return false, err
+	}
+	t.meaning.Line = r.Line
+	for i, text := range r.Before {
+		hints.FollowHeading(&t.section.terms, t.judge.Kind, text)
+		hints.NoteMention(t.meaning, text, record.InLine("a text near", r))
+		if err := t.weighLine([]string{text}, record.InLine("the text before", r), i == 0 && celltext.IsTitle(text)); err != nil {
+			return false, err
+		}
+	}
+	for _, text := range r.Boxes {
+		t.section.boxed = t.asides.Add(t.section.boxed, "", text, false, func() string {
+			return fmt.Sprintf("a text box of %q", celltext.Clip(cmp.Or(r.Sheet, t.layout.Sheet)))
+		})
+	}
+	if celltext.IsBlank(r.Cells) {
+		return false, nil
+	}
+	t.summary.Lines++
+	text := celltext.AloneIn(r.Cells)
+	switch {
+	case n <= t.layout.Skip, r.Title:
+		if t.title(r); r.Header || n == t.layout.Skip && !t.layout.Headless {
+			t.weighHeader(r)
+		} else {
+			t.weighTitle(r)
+		}
+		return false, t.refuseAboveHeader(r)
+	case belowRows && t.beginsTable(r), t.isHeader(r.Cells):
+		t.section.trailing = nil
+		t.weighHeader(r)
+		return false, nil
+	case t.isFooter(r):
+	case t.saysMore(r):
+		return true, nil
+	case !hints.RowsAbove.MatchString(text) && t.isHeading(r):
+		return false, t.weighLine(r.Cells, record.InLine("the heading in", r), true)
+	case t.judge.Kind.Name == schema.RiskAreas.Name && hints.GradeHeading.MatchString(hints.BareHeading(text)):
+	case t.mayBeArea(r.Cells):
+		return true, nil
+	case hints.IsNoName(text):
+	case t.isUnused(r.Cells) && !strings.Contains(text, "："):
+		if t.unused.add(r.Line); text == "" {
+			for _, cell := range r.Cells {
+				t.asides.Point(cell, record.InLine("a cell in", r))
+			}
+			return false, nil
+		}
+		return false, t.weighLine(r.Cells, record.InLine("the remark in", r), false)
+	case !t.isNote(r.Cells):
+		return true, nil
+	}
+	t.summary.Note("remark", "line %d is a total or a remark, and no row", r.Line)
+	return false, t.weighLine(r.Cells, record.InLine("the remark in", r), false)
+}
+
+// othersOf are the cells of a record that mean no field and no finding.
+func (t *tableRows) othersOf(r *grid.Record) []record.OtherCell {
+	t.others = t.others[:0]
+	for i, cell := range r.Cells {
+		if headed := i < len(t.layout.Head); headed && (t.isKnown(i) || t.summary.Fields[i] != "") {
+			continue
+		}
+		if cell = celltext.Clean(cell); cell != "" && !hints.IsWaived(t.meaning, t.layout.Column(i).Name, cell) {
+			t.others = append(t.others, record.OtherCell{OtherColumn: t.layout.Column(i), Cell: cell})
+		}
+	}
+	return t.others
+}
+
+// span is lines of one kind.
+type span struct{ first, last, lines int }
+
+func (s *span) add(line int) {
+	if s.lines++; s.lines == 1 {
+		s.first = line
+	}
+	s.last = line
+}
+
+func (s span) String() string {
+	switch s.lines {
+	case 1:
+		return fmt.Sprintf("line %d", s.first)
+	case s.last - s.first + 1:
+		return fmt.Sprintf("lines %d to %d", s.first, s.last)
+	}
+	return fmt.Sprintf("%d lines between %d and %d", s.lines, s.first, s.last)
+}
+
+// isHeader reports whether the header stands here again, as on every printed page or
+// worksheet, or in another language below it.
+func (t *tableRows) isHeader(cells []string) bool {
+	same, others := 0, 0
+	for i, cell := range cells {
+		if i >= len(t.layout.Head) || t.layout.Columns[i] < 0 || cell == "" {
+			continue
+		}
+		if cell[0] <= '9' && cell[0] >= '0' {
+			return false
+		}
+		key := celltext.HeaderKey(cell)
+		if at, known := t.layout.Words[key]; key == t.layout.Keys[i] || known && at == t.layout.Columns[i] {
+			same++
+		} else if others++; same == 0 {
+			return false
+		}
+	}
+	return same > 1 && same > others
+}
+
+// isUnused reports whether this is a line of a form that nobody filled in: it has its
+// running number, and perhaps what is the same in all lines.
+func (t *tableRows) isUnused(cells []string) bool {
+	for i, cell := range cells {
+		if cell = celltext.Clean(cell); cell == "" || schema.StatesNothing(t.field(i), cell) || t.isPrintedClass(i, cell) {
+			continue
+		}
+		switch t.field(i) {
+		case "tube", "outcome", "person", "phone", "name", "hours", "words", "township", "city", "sim", "to", "venue", "plate", "mate.number", "second_mate.number", parse.DocumentNumber, schema.Dropped:
+			return false
+		case "site":
+			if t.judge.Kind.Name == schema.Sites.Name {
+				return false
+			}
+		case schema.Unknown:
+			if len(cell) > 6 || !celltext.IsDigits(strings.TrimSuffix(cell, ".0")) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// isNote reports whether a record is a total, a signature, a remark or an
+// example of how to fill in the table. A record with a code where it says who or
+// which tube is a row, whatever else it lacks, and so is one with a name alone.
+func (t *tableRows) isNote(cells []string) bool {
+	if isSum(cells) {
+		return true
+	}
+	full, remarks, first := 0, 0, ""
+	for i, cell := range cells {
+		if cell = celltext.Clean(cell); cell == "" {
+			continue
+		}
+		if full++; full == 1 {
+			first = strings.TrimRight(cell, ":：")
+		}
+		if IsExample(first) {
+			return true
+		}
+		switch field := t.field(i); {
+		case celltext.HoldsNumber(cell):
+			return false
+		case (field == "tube" || field == parse.DocumentNumber || field == "person") && len(cell) >= 4 && celltext.IsASCII(celltext.Plain(cell)):
+			return false
+		case schema.IsName(field) && isTotal(first) && totalCount.MatchString(cell): // 合计, 30人
+		case (schema.IsName(field) || field == "words") && !isTotal(cell) && !celltext.IsRemark(cell):
+			return false
+		case celltext.IsRemark(cell):
+			remarks++
+		}
+	}
+	return isTotal(first) || remarks == full || full == 1 && !celltext.IsASCII(first)
+}
+
+func IsExample(cell string) bool {
+	return slices.Contains([]string{"示例", "样例", "例", "例如"}, strings.TrimRight(cell, ":"))
+}
+
+// isSum reports whether nothing but numbers stands beside the word for a total: a
+// spreadsheet adds up tubes too.
+func isSum(cells []string) bool {
+	total := false
+	for _, cell := range cells {
+		switch cell = celltext.Clean(cell); {
+		case cell == "" || cell == grid.NoResult:
+		case !total && !isTotal(cell):
+			return false
+		case !total:
+			total = true
+		case !celltext.IsAmount(cell) && !bareCount.MatchString(cell):
+			return false
+		}
+	}
+	return total
+}
+
+// bareCount matches a cell that has only a number of people, rows or tubes.
+var bareCount = lazyregexp.New(`^共?[0-9]{1,6}[人条份管]$`)
+
+// field is what a cell's column means.
+func (t *tableRows) field(cell int) string {
+	if cell >= len(t.layout.Columns) || t.layout.Columns[cell] < 0 {
+		return schema.Unknown
+	}
+	return t.judge.Kind.Columns[t.layout.Columns[cell]].Field
+}
+
+// isTotal reports whether a cell begins the last line of a table.
+func isTotal(cell string) bool {
+	if cell == "" || cell[0] < 0x80 && !strings.ContainsRune("tTsS", rune(cell[0])) {
+		return false // as nearly every cell
+	}
+	cell = strings.ToLower(celltext.Solid(cell))
+	for _, word := range []string{"合计", "总计", "小计", "共计", "总数", "累计", "以下空白", "以下无", "total", "subtotal", "sum"} {
+		behind, found := strings.CutPrefix(cell, word)
+		if found && (word[0] >= 0x80 || behind == "" || behind[0] < 'a' || behind[0] > 'z') { // Sumaya is a person
+			return true
+		}
+	}
+	return strings.HasPrefix(cell, "共") && totalCount.MatchString(celltext.Plain(cell))
+}
+
+// totalCount is 共30人 or 共采样人数, and no place such as 共和村人民路1号.
+var totalCount = lazyregexp.New(`[共0-9一二三四五六七八九十百千两余多_)][名个位支]?[人条份管行]|[人条份管行][数次员]?(?:\P{Han}|$)`)
+
+// read judges one record.
+func (t *tableRows) read(r *grid.Record) ([]byte, *reject.Reject) {
+	if t.values == nil {
+		t.values = make([]string, len(t.judge.Kind.Columns))
+	}
+	clear(t.values)
+	t.judge.KeepStated(nil)
+	if bad := cmp.Or(t.fit(r), t.doubtArea(r.Cells)); bad != nil {
+		return nil, bad
+	}
+	for i, c := range t.layout.Columns {
+		if c < 0 {
+			continue
+		}
+		cell := t.asCVX(i, celltext.Clean(r.Cells[i]))
+		if t.isStateNumber(i, cell) {
+			t.summary.PointOut(func() string { return "the numbers in " + t.layout.Called(i) })
+			continue
+		}
+		if t.values[c] != "" && cell != "" {
+			first, second := t.values[c], cell
+			if t.layout.IsDay(i) {
+				first, second = second, first
+			}
+			cell = t.judge.Kind.Columns[c].Join(first, second)
+		}
+		if cell != "" {
+			t.values[c] = cell
+		}
+	}
+	t.layout.Zones.Apply(t.judge.Kind, t.values)
+	bad := t.fillReason(r)
+	if t.judge.KeepStated(t.values); bad != nil {
+		return nil, bad
+	}
+	return t.judge.Encode(t.values)
+}
+
+// isStateNumber reports whether a cell is an unexplained number under a bare 状态, which each system counts in its own way.
+// A zero is still rejected: it often marks a record that is void.
+func (t *tableRows) isStateNumber(i int, cell string) bool {
+	if t.layout.Keys[i] != "状态" || !t.judge.Kind.Tested() {
+		return false
+	}
+	return celltext.IsDigits(cell) && cell != "0" && t.judge.Lexicon.Term("status", cell) == cell
+}
+
+// fit brings a record to the width of the header.
+func (t *tableRows) fit(r *grid.Record) *reject.Reject {
+	width, cells := len(t.layout.Head), len(r.Cells)
+	for cells > width && celltext.Clean(r.Cells[cells-1]) == "" {
+		cells--
+	}
+	for len(r.Cells) < width {
+		r.Cells = append(r.Cells, "")
+	}
+	switch {
+	case cells > width && !r.Placed || cells < width && r.Loose:
+		fix := "put the cell that holds a separator in quotation marks, or export the file again"
+		if r.Loose {
+			fix = "close the quotation mark, or take it out"
+		}
+		t.forget(r, cells-width)
+		return reject.Malformed(fmt.Sprintf("the row has %d cells, the header %d", cells, width), fix)
+	case cells < width && r.Cut:
+		bad := reject.Malformed("the file ends in the middle of this row", "export the file again, and compare how many rows it has")
+		bad.Cause = reject.Hold{Place: "the end of the file", Says: reject.SaysCut}
+		return bad
+	case r.Loose:
+		t.summary.Note("quote_open", "line %d has a quotation mark that is not closed; it was read as a character", r.Line)
+	}
+	t.fill(r)
+	return nil
+}
+
+// asCVX has a number in a column of CVX codes say what it is.
+func (t *tableRows) asCVX(i int, cell string) string {
+	if t.field(i) != "product" || !strings.Contains(t.layout.Keys[i], "cvx") {
+		return cell
+	}
+	return t.judge.Lexicon.InSystem("cvx", cell)
+}
+func (s span) Bare() string { return strconv.Itoa(s.lines) }

@@ -1,0 +1,286 @@
+package table
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"qianma/cluster/problem"
+	"qianma/internal/sheet/internal/celltext"
+	"qianma/internal/sheet/internal/grid"
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+// section is what holds for the rows at hand because of where they stand.
+type section struct {
+	entered bool
+	sheet   string
+	named   *reject.Reject // by the name of their worksheet
+	below   *reject.Reject // by the heading above them
+	foreign *reject.Reject // by a header above them that is not the table's
+	reason  string         // that their worksheet names
+	headed  string         // that the heading names
+	test    int            // line of the title or heading that names another test
+	last    int            // the same of the last title, which is the header unless another follows
+	terms   record.HeadedTerms
+
+	asides   []hints.Aside // that speak of the rows at hand
+	boxed    []hints.Aside // in text boxes, which may lie over any row
+	trailing []hints.Aside // below the last row: they speak of those above, unless another follows
+	rows     bool          // there was one
+}
+
+// enter begins a section with the first record of a worksheet. Nothing goes over from the last.
+func (t *tableRows) enter(r *grid.Record) error {
+	if t.section.entered && r.Sheet == t.section.sheet {
+		return nil
+	}
+	if err := t.holdAbove(t.section.trailing); err != nil {
+		return err
+	}
+	t.meaning.Sheet = r.Sheet
+	t.above, t.section = nil, section{entered: true, sheet: r.Sheet, reason: hints.ReasonIn(t.meaning, r.Sheet), named: hints.Heading(t.meaning, cmp.Or(r.Sheet, t.layout.Sheet), 0)}
+	if reason := t.sectionReason(); reason != "" && reason != hints.UnclearReason {
+		t.summary.Note("worksheet_reason", "rows of the worksheet %[1]q that name no reason have that of its name; if that is wrong, add --ignore %[1]q", r.Sheet)
+	}
+	t.asides.Negatives = false
+	name := cmp.Or(r.Sheet, t.layout.Sheet)
+	hints.FollowHeading(&t.section.terms, t.judge.Kind, name)
+	t.meaning.Mention = ""
+	hints.NoteMention(t.meaning, name, record.InLine("the name of the worksheet of", r))
+	named := t.asides
+	if r.Sheet != "" && (!t.meaning.IsList() || hints.HeadedReason(name) != "") { // each of several is named with its rows
+		named.Summary = new(record.Summary)
+	}
+	t.section.asides = named.Add(nil, "", name, false, func() string { return fmt.Sprintf("%s %q", reject.ByWorksheet, celltext.Clip(name)) })
+	return nil
+}
+
+// title goes on with what a record above the header says. Its reason counts where it heads one
+// of several parts: that of a whole file is the form's, and the options know better.
+func (t *tableRows) title(r *grid.Record) {
+	t.section.below = reject.Firmer(t.section.below, t.heading(r))
+	t.section.test, t.section.last = cmp.Or(t.section.test, t.section.last), t.meaning.OtherTitle(r)
+	text := celltext.AloneIn(r.Cells)
+	if reason := hints.ReasonIn(t.meaning, text); reason != "" && (r.Sheet != "" && t.section.reason == "" || hints.Enumerated.MatchString(celltext.Plain(text))) {
+		t.head(r.Line, reason)
+	}
+}
+
+// isHeading reports whether a record among the rows speaks of those below it, and goes on
+// with what it says.
+func (t *tableRows) isHeading(r *grid.Record) bool {
+	text := celltext.AloneIn(r.Cells)
+	if celltext.IsASCII(celltext.Plain(text)) || isTotal(text) {
+		return false
+	}
+	below, reason, test := t.heading(r), hints.ReasonIn(t.meaning, text), t.meaning.OtherTitle(r)
+	changes := cmp.Or(reason, t.section.reason, t.presetReason) != cmp.Or(t.sectionReason(), t.presetReason)
+	numbered := hints.Enumerated.MatchString(celltext.Plain(text))
+	announces := strings.HasPrefix(text, "以下") || strings.HasPrefix(text, "下列")
+	turns := test > 0 && !lexicon.ReasonWords.MatchString(text) || t.section.test > 0 && t.meaning.Lexicon.Test(text).Class == lexicon.NucleicAcid
+	if heads := below != nil || turns || announces || changes && (reason != "" || numbered) || numbered && reason != ""; !heads {
+		return false
+	}
+	t.section.below, t.section.test = below, test
+	t.head(r.Line, reason)
+	return true
+}
+
+// beginsTable reports whether a record among the rows is a header. Where it names other columns
+// than the first one, the rows below it would be misread, and are left in doubt.
+func (t *tableRows) beginsTable(r *grid.Record) bool {
+	if slices.ContainsFunc(r.Cells, func(cell string) bool {
+		return cell != "" && cell[0] >= '0' && cell[0] <= '9' || celltext.HasCode(cell)
+	}) {
+		return false
+	}
+	known, shared, differs := 0, false, false
+	for i, cell := range r.Cells {
+		key := t.meaning.Key(cell)
+		at, ok := t.meaning.Words[key]
+		if !ok {
+			at, ok = t.meaning.StandIns[key]
+		}
+		if ok && at >= 0 {
+			known++
+			shared = shared || slices.Contains(t.layout.Keys, key) // 身份证 and 混采 are values too
+		}
+		_, zone := parse.CutZone(cell)
+		switch own := t.layout.Zones[at]; {
+		case ok && zone != nil && parse.OffsetOf(zone) != parse.OffsetOf(cmp.Or(own, t.judge.Zone)):
+			differs = true
+		case key == "", i < len(t.layout.Keys) && key == t.layout.Keys[i]:
+		case ok && at >= 0:
+			differs = differs || t.judge.Kind.Columns[at].Field != t.field(i) && !schema.IsName(t.judge.Kind.Columns[at].Field)
+		case t.isKnown(i):
+			differs = differs || !schema.IsName(t.field(i)) && !celltext.IsASCII(key) // it may be a translation
+		default:
+			e := hints.ExclusionsOf(t.meaning)
+			differs = differs || e != nil && e.Word.MatchString(key)
+		}
+	}
+	if known < 2 || !shared {
+		return false
+	}
+	if t.section.foreign = nil; differs {
+		t.section.foreign = reject.Hold{Place: fmt.Sprintf("%s in line %d", reject.ByHeading, r.Line), Says: reject.SaysOtherColumns}.Reject(reject.CodeInDoubt, "",
+			"move the table that begins there to a worksheet or a file of its own")
+	}
+	return true
+}
+
+// head gives the rows below a line their reason.
+func (t *tableRows) head(line int, reason string) {
+	if t.section.headed = reason; reason != "" && reason != hints.UnclearReason {
+		t.summary.Note("heading_reason", "line %d is a heading: rows below it that name no reason have %s", line, reason)
+	} else {
+		t.summary.Note("heading", "line %d is a heading, and no row", line)
+	}
+}
+
+// heading is what a title or a remark makes of the rows below it.
+func (t *tableRows) heading(r *grid.Record) *reject.Reject {
+	return hints.Heading(t.meaning, celltext.AloneIn(r.Cells), max(r.Line, 1))
+}
+
+// otherHeading says what speaks of another test above a record, if anything does.
+func (t *tableRows) otherHeading(r *grid.Record) string {
+	switch sheet := cmp.Or(r.Sheet, t.layout.Sheet); {
+	case t.meaning.Lexicon.Test(sheet).IsForeign() && !t.meaning.IsSilenced(sheet):
+		t.meaning.NoteHeading(sheet)
+		return fmt.Sprintf("%s or worksheet %s", reject.ByHeading, lexicon.Named(sheet))
+	case t.section.test > 0:
+		return fmt.Sprintf("%s in line %d", reject.ByHeading, t.section.test)
+	}
+	return ""
+}
+
+func (t *tableRows) statusColumns() []*hints.StatusColumn {
+	out := make([]*hints.StatusColumn, len(t.layout.Head), len(t.layout.Head)+1)
+	for i, header := range t.layout.Head {
+		if t.layout.Columns[i] < 0 {
+			out[i] = hints.NewStatusColumn(t.meaning, header)
+			if t.place(parse.DocumentNumber) >= 0 && !t.meaning.IsSettled(header) {
+				out[i].Numbers = new(hints.LateNumbers)
+			}
+		} else if schema.IsName(t.field(i)) || t.field(i) == "words" {
+			out[i] = hints.NameColumn(t.meaning, header)
+		} else if t.field(i) == "note" && t.judge.Kind.Name != schema.Sites.Name { // of a lead: it says of its row what it says in the list's table
+			out[i] = hints.NewStatusColumn(t.meaning, header)
+		}
+	}
+	return append(out, hints.NewStatusColumn(t.meaning, ""))
+}
+
+// withhold keeps a row that has been read back for what its other cells say, and for where it stands.
+func (t *tableRows) withhold(row *record.Row, r *grid.Record, own []hints.Aside) {
+	unseen, before := record.HoldAgain(t.meaning, row, t.toldCell(r, "code"), t.toldCell(r, "message"), t.toldCell(r, "fix"), t.hidden)
+	for _, bad := range []*reject.Reject{t.section.foreign, t.section.named, t.section.below} {
+		if bad != nil && (bad == t.section.foreign || !t.meaning.IsWithdrawal(t.values)) {
+			row.Hold(bad.Cause.Place, bad.Cause.Says)
+		}
+	}
+	if bad := row.Reject; bad != nil && bad.Code == string(problem.Malformed) {
+		if bad.Cause.Says == reject.SaysCut {
+			row.Hold(bad.Cause.Place, reject.SaysCut)
+		}
+		if t.sectionReason() != "" && t.place("reason") >= 0 { // it is not known which cell that is
+			row.Hold(reject.ByHeading+" or worksheet", reject.SaysOtherReason)
+		}
+	}
+	byCells := t.excluded(r, before)
+	byKind := t.judge.Rules.Screen(row, t.values)
+	byTexts := t.asides.Hold(row, t.values, t.section.asides, t.section.boxed, own)
+	if bad := reject.Firmer(byCells, cmp.Or(byKind, byTexts)); bad != nil {
+		row.JSON, row.Reject = nil, reject.Firmer(bad, row.Reject)
+	}
+	row.WithholdUnseen(cmp.Or(t.hidden.Reject(r.Unseen), unseen))
+}
+
+// excluded is why a record that has been read does not count, or may not; nil: it counts.
+// before is what its first file had against it.
+func (t *tableRows) excluded(r *grid.Record, before *reject.Reject) *reject.Reject {
+	if t.section.foreign != nil {
+		return new(*t.section.foreign)
+	}
+	bad := reject.Firmer(reject.Firmer(t.section.named, t.section.below), before)
+	for i, cell := range r.Cells {
+		if c := t.statuses[min(i, len(t.statuses)-1)]; c != nil {
+			bad = reject.Firmer(bad, t.weighCell(c, cell))
+			if c.Numbers != nil && c.Numbers.Doubts(cell, t.values[t.judge.Kind.At(parse.DocumentNumber)], r.Line) {
+				bad = reject.Firmer(bad, mapping.SecondNumber(t.layout.Called(i)))
+			}
+		}
+	}
+	if bad = reject.Firmer(bad, t.missingMate(r)); bad == nil || t.meaning.IsWithdrawal(t.values) {
+		return nil
+	}
+	for i, cell := range r.Cells {
+		if c := t.statuses[min(i, len(t.statuses)-1)]; c != nil {
+			bad = c.DoubtOmission(bad, cell, t.values)
+		}
+	}
+	own := *hints.DoubtOmission(t.meaning, bad, t.values, r.Comments...) // each row's has its number
+	return &own
+}
+
+// toldCell is what an earlier upload wrote into one of its columns, wherever that was moved since.
+func (t *tableRows) toldCell(r *grid.Record, name string) string {
+	from := max(t.told, 0)
+	if i := slices.Index(t.layout.Keys[from:], name); i >= 0 {
+		return r.Cells[from+i]
+	}
+	return ""
+}
+
+// holdSwab rejects a swab that names no disease where its title or one of its cells names a published one.
+func (t *tableRows) holdSwab(row *record.Row, r *grid.Record) {
+	m := t.meaning
+	if m.Sought == nil || m.Kind.Tested() {
+		return
+	}
+	cell := hints.Dispute(m, row.Others, hints.OfCovid())
+	if m.Mention == "" && cell == nil {
+		return
+	}
+	if at := m.Kind.At("disease"); m.Fixed[at] != "" || t.values[at] != "" && !celltext.IsNothing(t.values[at]) {
+		return
+	}
+	for i, cell := range r.Cells {
+		if t.field(i) == "disease" && lexicon.NamesVirus(cell) { // which is read as no disease
+			return
+		}
+	}
+	if m.Mention == "" {
+		row.JSON, row.Reject = nil, cmp.Or(row.Reject, &reject.Reject{Code: reject.CodeInDoubt, Message: cell.String() + " names another disease, and the swab names none",
+			Fix: "write 新冠 or the other disease in a column 检测病种"})
+		return
+	}
+	if row.Hold(m.Mention, reject.SaysOtherDisease); row.Reject == nil {
+		row.JSON, row.Reject = nil, reject.Hold{Place: m.Mention, Says: reject.SaysOtherDisease}.Reject(reject.CodeInDoubt, ", and the swab names none",
+			"write 新冠 or the other disease in a column 检测病种; "+reject.EmptyCode)
+	}
+}
+
+// weighCell is what a cell that is not read makes of its row, unless the sender has these very words ignored under its header.
+func (t *tableRows) weighCell(c *hints.StatusColumn, cell string) *reject.Reject {
+	m := t.meaning
+	named := func() string { return c.Header + "=" + celltext.Clean(cell) }
+	if len(m.Cells) > 0 && m.Cells[named()] {
+		m.Account(named(), true)
+		return c.Reject("", t.values)
+	}
+	bad := hints.Screen(m, c, cell, t.values)
+	if bad != nil && !bad.Omitted && !celltext.IsDitto(celltext.Clean(cell)) {
+		m.Account(named(), false)
+	}
+	return bad
+}

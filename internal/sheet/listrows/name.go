@@ -1,0 +1,26 @@
+package listrows
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"hash"
+	"maps"
+	"strings"
+
+	"qianma/internal/sheet"
+)
+
+// UploadDigest names an upload once its files are written to it, the same for the command and the page.
+// It covers how they are read, except the sender, the title and the reason, which describe the list.
+func UploadDigest(opt sheet.Options) hash.Hash {
+	columns := maps.Clone(opt.Columns)
+	maps.DeleteFunc(columns, func(field, value string) bool {
+		return strings.HasPrefix(value, "=") && (field == "operator" || field == "evidence" || field == "reason")
+	})
+	sum := sha256.New()
+	fmt.Fprintf(sum, "%q %q %v\n", columns, opt.Set, opt.Hidden)
+	if opt.Profile != nil {
+		fmt.Fprint(sum, opt.Profile)
+	}
+	return sum
+}

@@ -1,0 +1,137 @@
+package sheet
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"qianma/internal/sheet/internal/hints"
+	"qianma/internal/sheet/internal/hl7"
+	"qianma/internal/sheet/internal/lab"
+	"qianma/internal/sheet/internal/lexicon"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+// Messages reads HL7 messages one at a time, each as a file of its own, and learns a lab's words once.
+// It is for one goroutine.
+type Messages struct {
+	file       *File
+	swabs      record.Encoder
+	site       string
+	sendsNames bool
+
+	omissions []Omission
+}
+
+// Omission is a test whose result is not sent. It has nothing of the specimen or the patient.
+type Omission struct {
+	Test, Code string
+	Positive   bool // it reads so
+}
+
+// Omissions are those of the message that was read last.
+func (m *Messages) Omissions() []Omission { return m.omissions }
+
+func (m *Messages) omit(name, value, code string) {
+	outcome, err := m.file.meaning.Lexicon.Outcome(value)
+	m.omissions = append(m.omissions, Omission{lexicon.TestName(name), code, outcome == "positive" || err != nil && lexicon.SoundsPositive(value)})
+}
+
+// SwabColumns name the cells of the registrations that Messages makes.
+var SwabColumns = []string{"tube", "pool", "site", "sampled_at", "document_number", "disease"}
+
+// NewMessages returns a reader. With a site it also makes a registration of each specimen that has a
+// result to send, and rejects it unless PID-3 has the number of one resident.
+func NewMessages(opt Options, site string) (*Messages, error) {
+	f, err := OpenBytes([]byte(hl7.UsualHeader), schema.Kinds["results"], opt)
+	if err != nil {
+		return nil, err
+	}
+	m, _ := mapping.New(new(schema.Kinds["registrations"]), nil) // only a mapping can be wrong
+	return &Messages{file: f, swabs: record.NewEncoder(m, f.judge.Zone), site: site, sendsNames: opt.sendsNames()}, nil
+}
+
+// Summary has the header of the rows' cells, and the options that they carry.
+func (m *Messages) Summary() record.Summary { return m.file.Summary() }
+
+// Read returns the rows of a message in UTF-8, its registrations first. A row that is not Wanted has no cells.
+func (m *Messages) Read(message []byte) ([]record.Row, error) {
+	var rows, swabs []record.Row
+	m.omissions = nil
+	m.file.rows.(*lab.ResultRows).SetMessage(message, func(name, value string) { m.omit(name, value, "other_test") })
+	err := m.file.Each(func(row record.Row) error {
+		cell := func(field string) string { return row.Cells[slices.Index(lab.HL7Columns, field)] }
+		if bad := row.Reject; bad != nil && bad.Omitted && bad.Code != "part_of_result" && bad.Code != "not_a_result" {
+			m.omit(cmp.Or(bad.Subject, cell("test"), cell("order")), cell("outcome"), bad.Code)
+		}
+		if row.Cells = slices.Clone(row.Cells); !row.Wanted {
+			row.Cells = nil
+		} else if row.Reject == nil {
+			row.Cells[slices.Index(lab.HL7Columns, hints.CommentColumn)] = "" // it may tell of any test
+			swabs = m.register(swabs, &row)
+		}
+		rows = append(rows, row)
+		return nil
+	})
+	for i := range swabs {
+		s, values := &swabs[i], make([]string, len(m.swabs.Kind.Columns))
+		for c, field := range SwabColumns {
+			values[m.swabs.Kind.At(strings.Replace(field, "document_", "document.", 1))] = s.Cells[c]
+		}
+		s.JSON, s.Reject = m.swabs.Encode(values)
+		if _, isOneNumber := parse.ResidentFlags(s.Swab.Resident); !isOneNumber {
+			s.JSON, s.Reject = nil, &reject.Reject{
+				Row: s.Number, Code: "patient_unclear", Message: "PID-3 has no resident's number, or the numbers of two residents",
+				Fix: "correct the patient's number in the lab's system, and send the message again; for another document, register the swab at a booth and upload the result from the file of rejected rows",
+			}
+		}
+		if s.Reject == nil {
+			s.JSON = askAlone(s.JSON, rows)
+		}
+		if s.Reject == nil && m.sendsNames {
+			s.JSON = withContact(s.JSON, s.Swab.Name, s.Swab.Phone)
+		}
+	}
+	return append(swabs, rows...), err
+}
+
+// register adds the swab of a row. Each disease gets its own, since the province keeps only those of an outbreak.
+func (m *Messages) register(swabs []record.Row, row *record.Row) []record.Row {
+	var sent struct{ Tube, Disease string }
+	if m.site == "" || json.Unmarshal(row.JSON, &sent) != nil {
+		return swabs
+	}
+	cells := []string{sent.Tube, "1", m.site, row.Swab.At, row.Swab.Resident, sent.Disease}
+	if !slices.ContainsFunc(swabs, func(s record.Row) bool { return slices.Equal(s.Cells, cells) }) {
+		return append(swabs, record.Row{Number: len(swabs) + 1, Line: row.Line, Cells: cells, Path: m.swabs.Kind.Path, Wanted: true, Swab: row.Swab})
+	}
+	return swabs
+}
+
+// askAlone adds the times of a swab's results to it, so that the province says whether they could count for somebody else.
+func askAlone(registration []byte, rows []record.Row) []byte {
+	type subject struct {
+		Tube, Disease string
+		Tested        json.RawMessage `json:"tested_at"`
+		Received      json.RawMessage `json:"received_at"`
+	}
+	var own subject
+	_ = json.Unmarshal(registration, &own) // encode wrote it
+	var times []string
+	for i := range rows {
+		var of subject
+		if rows[i].Reject != nil || json.Unmarshal(rows[i].JSON, &of) != nil || of.Tube != own.Tube || of.Disease != own.Disease {
+			continue
+		}
+		if times = append(times, cmp.Or(string(of.Tested), "null")); of.Received != nil {
+			times = append(times, string(of.Received))
+		}
+	}
+	slices.Sort(times)
+	return slices.Concat(registration[:len(registration)-1], []byte(`,"alone_at":[`+strings.Join(slices.Compact(times), ",")+"]}"))
+}

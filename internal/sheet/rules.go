@@ -1,0 +1,69 @@
+package sheet
+
+import (
+	"qianma/internal/sheet/internal/doses"
+	"qianma/internal/sheet/internal/lists"
+	"qianma/internal/sheet/internal/mapping"
+	"qianma/internal/sheet/internal/parse"
+	"qianma/internal/sheet/internal/record"
+	"qianma/internal/sheet/internal/reject"
+	"qianma/internal/sheet/internal/schema"
+)
+
+// rulesOf picks the rules of a file's kind. Results have none for single rows: a tube's rows are weighed together.
+func rulesOf(f *File) record.Rules {
+	switch m := f.meaning; m.Kind.Name {
+	case "registrations":
+		return newSwabRules(m, &f.options)
+	case "doses":
+		return doses.NewRules(m, f.judge.Zone, &f.summary)
+	case schema.Restrictions.Name:
+		return lists.NewRestrictionRules(m, &f.terms)
+	case schema.Residents.Name:
+		return lists.NewResidentRules(m.Kind)
+	case schema.Sites.Name:
+		return lists.NewSiteRules(&f.judge)
+	case schema.RiskAreas.Name:
+		return lists.NewAreaRules(m, &f.judge)
+	case schema.Measures.Name, schema.Liftings.Name, schema.Excuses.Name:
+		return lists.NewRosterRules(m)
+	}
+	return record.CommonRules{}
+}
+
+type swabRules struct {
+	record.CommonRules
+	meaning    *mapping.Meaning
+	poolColumn int
+
+	siteColumn int
+	ownSite    string
+	wardHeader string // see wardColumn
+	isNewWard  bool   // in the current row
+}
+
+// newSwabRules returns the rules of registrations.
+func newSwabRules(m *mapping.Meaning, opt *Options) record.Rules {
+	return &swabRules{meaning: m, poolColumn: m.Kind.At("pool"), siteColumn: m.Kind.At("site"), ownSite: opt.Unit, wardHeader: opt.wardColumn()}
+}
+
+// Prepare gives a pool that states no size, 混采, the size of the options, and a new ward the sender's site.
+func (s *swabRules) Prepare(values []string) *reject.Reject {
+	site := values[s.siteColumn]
+	if s.isNewWard = s.wardHeader != "" && site != "" && site != s.ownSite; s.isNewWard {
+		values[s.siteColumn] = s.ownSite
+	}
+	if parse.IsUnsizedPool(values[s.poolColumn]) {
+		if size, _ := parse.Pool(s.meaning.Fixed[s.poolColumn], nil); size != "" && size != "1" {
+			values[s.poolColumn] = size
+		}
+	}
+	return nil
+}
+
+// Review lists a row of a new ward.
+func (s *swabRules) Review(row *record.Row) {
+	if s.isNewWard && row.Reject == nil {
+		row.Warning = newWard(s.wardHeader)
+	}
+}
