@@ -317,7 +317,7 @@ system: build ## real processes of both carriers: kills, losses, partitions, pag
 	  $(call gotest,-tags system -run '$(or $(ONLY),^TestProcesses)' -count 1 -p 1 -timeout 20m ./chaos/internal/modeltest ./loadtest/internal/prove) && exit $$failed
 
 # The last release, which `make compare` takes unless BASE names another revision.
-RELEASE := 068f4a32
+RELEASE := 44ee895f
 
 .PHONY: compare compare-requests compare-data
 compare: ## this tree and BASE (the last release) give the same answers, to seeded requests and from stored data

@@ -32,6 +32,7 @@ var (
 	release03 = release{"release 0.3", "61cf561c", "go1.27.3", "QIANMA_RELEASE_03", false}
 	release04 = release{"release 0.4", "3866c856", "go1.27.3", "QIANMA_RELEASE_04", false}
 	release05 = release{"release 0.5", "068f4a32", "go1.27.3", "QIANMA_RELEASE_05", true}
+	release06 = release{"release 0.6", "44ee895f", "go1.27.5", "QIANMA_RELEASE_06", true}
 )
 
 func TestUpgradeFromRelease01(t *testing.T) { upgradeFrom(t, release01) }
@@ -39,6 +40,7 @@ func TestUpgradeFromRelease02(t *testing.T) { upgradeFrom(t, release02) }
 func TestUpgradeFromRelease03(t *testing.T) { upgradeFrom(t, release03) }
 func TestUpgradeFromRelease04(t *testing.T) { upgradeFrom(t, release04) }
 func TestUpgradeFromRelease05(t *testing.T) { upgradeFrom(t, release05) }
+func TestUpgradeFromRelease06(t *testing.T) { upgradeFrom(t, release06) }
 
 // A deployment of release 0.5 has twelve shards, and keeps them. Its backup restores into this build.
 func TestUpgradeFromRelease05WithTwelveShards(t *testing.T) {
