@@ -21,7 +21,7 @@ var apiPath = regexp.MustCompile(`^[^\s^]*/v1/`)
 func TestCommandsAndDrillsUseTheGeneratedClients(t *testing.T) {
 	root := root(t)
 	for _, file := range goFiles(t, root) {
-		isCaller := inside(file, "services/qianma") || inside(file, "chaos")
+		isCaller := insideAny(file, []string{"services/qianma", "chaos", "internal/admin"})
 		isExempt := strings.HasSuffix(file, "_test.go") || slices.Contains(mayWritePaths, filepath.Dir(file))
 		if !isCaller || isExempt {
 			continue

@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"time"
 
-	"qianma/chaos/internal/api/nodeapi"
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/internal/admin"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
 )
 

@@ -9,8 +9,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/synthetic"
 )
 

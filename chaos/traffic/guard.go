@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"time"
 
-	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
+	"qianma/internal/api/displayapi"
 )
 
 // guard follows a person whose colour is known from some moment on.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/synthetic"
 )

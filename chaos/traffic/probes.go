@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
 	"qianma/cluster/access"
 	"qianma/cluster/topology"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/synthetic"
 	"qianma/loadtest/population"

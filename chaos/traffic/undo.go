@@ -8,10 +8,10 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 	"qianma/cluster/access"
 	"qianma/cluster/topology"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/synthetic"
 )
 

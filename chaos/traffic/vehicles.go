@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
 	"qianma/internal/domain/synthetic"
 )

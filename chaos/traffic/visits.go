@@ -10,11 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"qianma/chaos/internal/api/displayapi"
-	"qianma/chaos/internal/api/placesapi"
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/placesapi"
 	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
 )

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"qianma/chaos/internal/api/displayapi"
-	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
 	"qianma/cluster/topology"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/synthetic"
 	"qianma/services/client"

@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/api/nodeapi"
 )
 
 // ErrNoDrills is returned when a process cannot be broken from inside.
@@ -137,7 +138,7 @@ func (w *World) ask(ctx context.Context, name string) ([]mishap.Order, error) {
 	var a struct {
 		Orders []mishap.Order `json:"orders"`
 	}
-	err := w.Get(ctx, name, "/v1/mishaps", &a)
+	err := w.Get(ctx, name, nodeapi.ShowMishaps().Request().Path, &a)
 	if problem.Is(err, problem.NotFound) {
 		return nil, fmt.Errorf("%s: %w", name, ErrNoDrills)
 	}

@@ -22,6 +22,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/api/nodeapi"
 	"qianma/internal/netfault/link"
 	"qianma/internal/netfault/wire"
 	"qianma/services/client"
@@ -277,7 +278,7 @@ func (w *World) Marks(ctx context.Context, name string) (Marks, error) {
 	if !ok {
 		return m, fmt.Errorf("no process is called %s", name)
 	}
-	err := call(ctx, w.public, http.MethodGet, p.Base()+"/v1/marks", nil, &m)
+	err := call(ctx, w.public, http.MethodGet, p.Base()+nodeapi.ShowMarks().Request().Path, nil, &m)
 	return m, err
 }
 

@@ -16,8 +16,8 @@ import (
 // configFolder has oapi-codegen's configuration, templates and overlays.
 const configFolder = "internal/tools/apigen/"
 
-// callers are the folders that get clients, each under its own internal/api.
-var callers = []string{"services/qianma", "chaos"}
+// callers are the folders whose calls decide which operations are generated.
+var callers = []string{"services/qianma", "chaos", "internal/admin"}
 
 // client is a package that is generated from one document.
 type client struct {
@@ -34,23 +34,21 @@ var clients = []client{
 }
 
 func generateClients(generator string, output outputFunc) error {
+	var source string
 	for _, caller := range callers {
-		source, err := readGoFiles(caller)
+		text, err := readGoFiles(caller)
 		if err != nil {
 			return err
 		}
-		for _, c := range clients {
-			operations := c.usedOperations(source)
-			if len(operations) == 0 {
-				continue
-			}
-			code, err := c.generate(generator, operations)
-			if err != nil {
-				return fmt.Errorf("generating %s for %s: %w", c.name, caller, err)
-			}
-			if err := output(filepath.Join(caller, "internal/api", c.name, "client.gen.go"), code); err != nil {
-				return err
-			}
+		source += text
+	}
+	for _, c := range clients {
+		code, err := c.generate(generator, c.usedOperations(source))
+		if err != nil {
+			return fmt.Errorf("generating %s: %w", c.name, err)
+		}
+		if err := output(filepath.Join("internal/api", c.name, "client.gen.go"), code); err != nil {
+			return err
 		}
 	}
 	return nil

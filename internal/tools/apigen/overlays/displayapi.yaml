@@ -48,7 +48,7 @@
   - target: $.components.schemas.Shape
     update: {x-go-type: "*geo.Geometry", x-go-type-import: {path: qianma/internal/domain/geo}}
   - target: $.components.schemas.DiseaseWhatIf
-    update: {x-go-type: whatif.Disease, x-go-type-import: {path: qianma/services/qianma/internal/cli/whatif}}
+    update: {x-go-type: whatif.Disease, x-go-type-import: {path: qianma/internal/api/whatif}}
   - target: "$.paths['/v1/persons/export'].post..properties.places"
     update: {x-go-type: placespb.Export, x-go-type-import: {path: qianma/internal/contract/placespb}}
   - target: $.components.schemas.ClosingHosts

@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/topology"
 	"qianma/internal/admin"
-	"qianma/services/qianma/internal/api/nodeapi"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

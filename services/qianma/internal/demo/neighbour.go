@@ -8,8 +8,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/displayapi"
-	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

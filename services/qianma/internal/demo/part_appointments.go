@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/geo"
-	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 var appointmentsPart = part{

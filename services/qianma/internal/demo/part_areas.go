@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/geo"
-	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var areasPart = part{

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 var citizensPart = part{

@@ -3,7 +3,7 @@ package demo
 import (
 	"context"
 
-	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/internal/api/nucleicapi"
 )
 
 var correctionPart = part{

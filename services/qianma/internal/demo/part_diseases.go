@@ -3,7 +3,7 @@ package demo
 import (
 	"context"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	commands "qianma/services/qianma/internal/office/officer"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/internal/api/nucleicapi"
 )
 
 var labsPart = part{

@@ -5,7 +5,7 @@ import (
 	"path"
 	"time"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 var listsPart = part{

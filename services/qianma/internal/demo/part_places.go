@@ -9,10 +9,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/placesapi"
 	"qianma/internal/places/daykeys"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
-	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/province"
 )
 

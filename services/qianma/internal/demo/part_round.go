@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 var roundPart = part{

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 
 	"qianma/cluster/access"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 var rulesPart = part{

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/internal/api/nucleicapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 var testsPart = part{

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
-	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var vehiclesPart = part{

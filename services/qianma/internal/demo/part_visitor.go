@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/internal/api/displayapi"
 	"qianma/loadtest/population"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 )
 
 // visitor is somebody from another province. 129900 is no county either.

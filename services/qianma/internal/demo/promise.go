@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 )
 

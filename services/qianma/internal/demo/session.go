@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 )
 

@@ -16,8 +16,8 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nodeapi"
 )
 
 // Subsystems lists all subsystems in display order.

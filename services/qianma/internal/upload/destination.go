@@ -12,9 +12,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/upload/enrolment"
 	"qianma/vaccine/schedule"
 )

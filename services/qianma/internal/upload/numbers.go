@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/profile"
 	"qianma/nucleic/nucleicpb"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/locale"
 )
 

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/locale"
 	"qianma/services/qianma/internal/cli/term"
 )

@@ -7,9 +7,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/identity"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/geo"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

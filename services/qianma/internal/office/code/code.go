@@ -10,9 +10,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/identity"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/office/officer"
 	"qianma/services/qianma/internal/province"

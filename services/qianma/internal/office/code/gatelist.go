@@ -12,9 +12,9 @@ import (
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
 	"qianma/display/token"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/moment"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

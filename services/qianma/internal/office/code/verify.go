@@ -13,7 +13,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/token"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

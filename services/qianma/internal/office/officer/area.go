@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/geo"
 	"qianma/internal/domain/moment"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/areafile"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

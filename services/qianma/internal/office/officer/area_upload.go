@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/areafile"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"

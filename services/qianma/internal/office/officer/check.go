@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/sheet"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )

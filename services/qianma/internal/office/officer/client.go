@@ -8,8 +8,8 @@ import (
 	"path"
 	"time"
 
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

@@ -5,8 +5,8 @@ import (
 	"context"
 	"strings"
 
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"qianma/cluster/atomicfile"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

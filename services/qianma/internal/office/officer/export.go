@@ -10,8 +10,8 @@ import (
 	"os"
 	"strings"
 
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

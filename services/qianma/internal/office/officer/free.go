@@ -13,9 +13,9 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/nodeapi"
 	"qianma/internal/sheet"
-	"qianma/services/qianma/internal/api/displayapi"
-	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

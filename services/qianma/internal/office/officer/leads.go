@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/internal/api/displayapi"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/listrows"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"

@@ -12,7 +12,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
 	"qianma/internal/sheet"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"

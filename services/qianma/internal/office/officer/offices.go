@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

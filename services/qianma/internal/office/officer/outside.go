@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

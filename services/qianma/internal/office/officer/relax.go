@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
 	"qianma/internal/sheet"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/status"
 )

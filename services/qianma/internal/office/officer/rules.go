@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
 	"qianma/internal/jsondiff"
 	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

@@ -5,8 +5,8 @@ import (
 	"context"
 	"strconv"
 
-	"qianma/services/qianma/internal/api/displayapi"
-	"qianma/services/qianma/internal/api/placesapi"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

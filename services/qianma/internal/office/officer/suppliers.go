@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

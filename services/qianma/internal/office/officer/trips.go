@@ -8,9 +8,9 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/api/placesapi"
 	"qianma/internal/domain/identity"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

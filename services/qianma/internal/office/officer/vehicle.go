@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
 	"qianma/internal/sheet"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

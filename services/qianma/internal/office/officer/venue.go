@@ -15,7 +15,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/placesapi"
+	"qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

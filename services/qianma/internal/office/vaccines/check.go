@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/sheet"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/cli/workbook"

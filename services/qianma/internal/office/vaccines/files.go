@@ -10,8 +10,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/sheet"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 	"qianma/vaccine/schedule"

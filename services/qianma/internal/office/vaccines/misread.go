@@ -7,7 +7,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/vaccineapi"
+	"qianma/internal/api/vaccineapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

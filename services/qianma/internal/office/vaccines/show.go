@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/vaccine/schedule"
 )

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nodeapi"
 )
 
 // Holder is a process that should store the facts of some subsystems, for the shards that are placed on it.

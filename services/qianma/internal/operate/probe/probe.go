@@ -12,11 +12,11 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/province"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/display/displaypb"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 // askClosing asks a display whether the province's closing is ordered.

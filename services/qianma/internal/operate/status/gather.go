@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"qianma/display/displaypb"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/host/supervise"

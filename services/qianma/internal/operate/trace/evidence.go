@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/internal/api/displayapi"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/domain/identity"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/operate/probe"
 )
 

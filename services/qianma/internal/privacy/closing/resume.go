@@ -14,7 +14,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/privacy/teardown"
 	"qianma/services/qianma/internal/province"
 )

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/internal/api/displayapi"
 )
 
 // swabRules are the part of a rule set that says what a swab's finding leads to.

@@ -9,7 +9,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/nodeapi"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

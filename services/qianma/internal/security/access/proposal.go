@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"qianma/internal/api/whatif"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/cli/whatif"
 )
 
 // proposal is a subsystem's description of a proposal, with one page of its rows.

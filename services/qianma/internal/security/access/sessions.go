@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"qianma/cluster/access"
+	"qianma/internal/api/displayapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

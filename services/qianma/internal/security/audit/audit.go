@@ -12,8 +12,8 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/catalog"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

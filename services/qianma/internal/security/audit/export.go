@@ -13,7 +13,7 @@ import (
 
 	"qianma/cluster/audit"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/api/nodeapi"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

@@ -14,8 +14,8 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
+	"qianma/internal/api/nodeapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nodeapi"
 )
 
 // device is the content of a device's key file. The key never leaves the device.

@@ -12,10 +12,10 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/problem"
+	"qianma/internal/api/nucleicapi"
 	"qianma/internal/sheet"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 

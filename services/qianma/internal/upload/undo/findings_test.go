@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
+	"qianma/internal/api/nucleicapi"
 	"qianma/nucleic/nucleicpb"
-	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 func TestFindingsAreWithdrawnOnceByTest(t *testing.T) {

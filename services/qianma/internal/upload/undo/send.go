@@ -12,9 +12,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/internal/api/nucleicapi"
+	"qianma/internal/api/vaccineapi"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/api/nucleicapi"
-	"qianma/services/qianma/internal/api/vaccineapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"qianma/display/displaypb"
+	"qianma/internal/api/whatif"
 	"qianma/internal/contract/placespb"
 	"qianma/internal/domain/geo"
 	"qianma/services/client"
-	"qianma/services/qianma/internal/cli/whatif"
 )
 
 // Operation is a request whose response decodes into T.
@@ -595,6 +595,25 @@ type Excuse struct {
 // FactID defines model for FactID.
 type FactID = string
 
+// Freeing Send exactly one of `document` and `person`. Without `restrictions`, all the source's restrictions are lifted, or only the restrictions that match `list` or `reference`.
+type Freeing struct {
+	// Approver A staff number or account. Do not send a personal name.
+	Approver Operator `json:"approver,omitzero"`
+	Document Document `json:"document,omitzero"`
+	Evidence Sentence `json:"evidence"`
+	List     FactID   `json:"list,omitzero"`
+
+	// Operator A staff number or account. Do not send a personal name.
+	Operator     Operator `json:"operator,omitzero"`
+	Person       Person   `json:"person,omitzero"`
+	Reason       Sentence `json:"reason"`
+	Reference    string   `json:"reference,omitzero"`
+	Restrictions []FactID `json:"restrictions,omitzero"`
+
+	// Source A GB/T 2260 administrative division code.
+	Source Division `json:"source,omitzero"`
+}
+
 // Grace Until `until`, a negative test may be `extra_hours` older than the province or a venue requires.
 type Grace struct {
 	ExtraHours int    `json:"extra_hours"`
@@ -632,6 +651,46 @@ type HeldMeasure struct {
 	// Tube The tube whose result caused the measure.
 	Tube  string `json:"tube,omitzero"`
 	Until string `json:"until"`
+}
+
+// HeldRestriction defines model for HeldRestriction.
+type HeldRestriction struct {
+	Approver string `json:"approver,omitzero"`
+	At       string `json:"at"`
+	EndsWith struct {
+		After      string `json:"after"`
+		HoursApart int    `json:"hours_apart"`
+		Negatives  int    `json:"negatives"`
+		Pools      bool   `json:"pools"`
+	} `json:"ends_with,omitzero"`
+	Evidence string `json:"evidence"`
+	From     string `json:"from"`
+	ID       FactID `json:"id"`
+	Joined   Person `json:"joined,omitzero"`
+
+	// LastContact The last exposure, if the list states it. A date is represented by the midnight at its end.
+	LastContact string `json:"last_contact,omitzero"`
+	Level       Level  `json:"level"`
+	List        FactID `json:"list,omitzero"`
+	Operator    string `json:"operator"`
+	Reason      string `json:"reason"`
+	Reference   string `json:"reference,omitzero"`
+	ReleasedAt  string `json:"released_at,omitzero"`
+	ReleasedBy  FactID `json:"released_by,omitzero"`
+
+	// ReplacedAt When a newer restriction with the same reference replaced this restriction.
+	ReplacedAt string `json:"replaced_at,omitzero"`
+	Rule       string `json:"rule,omitzero"`
+	Scope      string `json:"scope"`
+
+	// ShortenedTo The earlier end that a later rule set gave the restriction.
+	ShortenedTo string `json:"shortened_to,omitzero"`
+	Source      string `json:"source"`
+	State       string `json:"state"`
+
+	// TestsUnknown Tests may have ended the restriction, but no middle store is reachable.
+	TestsUnknown bool   `json:"tests_unknown,omitzero"`
+	Until        string `json:"until"`
 }
 
 // ImmunisationRemarks defines model for ImmunisationRemarks.
@@ -1602,6 +1661,28 @@ type RelatedList struct {
 	WithdrawnFor string `json:"withdrawn_for,omitzero"`
 }
 
+// Release Send exactly one of `document` and `person`.
+type Release struct {
+	// Approver A staff number or account. Do not send a personal name.
+	Approver Operator `json:"approver,omitzero"`
+
+	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
+	At       Time     `json:"at,omitzero"`
+	Document Document `json:"document,omitzero"`
+	Evidence Sentence `json:"evidence"`
+
+	// Operator A staff number or account. Do not send a personal name.
+	Operator     Operator `json:"operator,omitzero"`
+	Person       Person   `json:"person,omitzero"`
+	Reason       Sentence `json:"reason"`
+	Restrictions []FactID `json:"restrictions"`
+	Rule         string   `json:"rule,omitzero"`
+	RuleVersion  int      `json:"rule_version,omitzero"`
+
+	// Source A GB/T 2260 administrative division code.
+	Source Division `json:"source,omitzero"`
+}
+
 // Restriction Send exactly one of `document` and `person`. A manual restriction needs an approver other than the operator. A restriction that names a rule and its version needs no approver if its level, reason and duration match the rule.
 type Restriction struct {
 	// Approver A staff number or account. Do not send a personal name.
@@ -1649,6 +1730,15 @@ type Restriction struct {
 
 	// Until Defaults to the duration that the active rule set specifies for the reason.
 	Until string `json:"until,omitzero"`
+}
+
+// Restrictions defines model for Restrictions.
+type Restrictions struct {
+	Person       Person            `json:"person"`
+	Restrictions []HeldRestriction `json:"restrictions"`
+
+	// Stale No quorum confirmed that the data is current, so acknowledged writes may be missing.
+	Stale bool `json:"stale"`
 }
 
 // Retention defines model for Retention.
@@ -2136,6 +2226,34 @@ type Place = Division
 // Seen defines model for Seen.
 type Seen = string
 
+// ShowAppealsParams holds parameters of ShowAppeals.
+type ShowAppealsParams struct {
+	// Counts For a division, return only the counts `open` and `late`, without personal data.
+	Counts bool `json:"counts,omitzero"`
+
+	// After The `next` value of the previous page.
+	After    string   `json:"after,omitzero"`
+	Person   Person   `json:"person,omitzero"`
+	Division Division `json:"division,omitzero"`
+}
+
+// ShowAppealsResponse is the response of ShowAppeals.
+type ShowAppealsResponse struct {
+	Appeals []Appeal `json:"appeals"`
+	Late    int      `json:"late"`
+	Next    string   `json:"next,omitzero"`
+
+	// Open The number of open appeals on all pages.
+	Open int `json:"open"`
+}
+
+// ShowAppeals is GET /v1/appeals: list a person's appeals or a division's open appeals, urgent first and then oldest first.
+func ShowAppeals(params ShowAppealsParams) Operation[ShowAppealsResponse] {
+	path := "/v1/appeals"
+	path = withQuery(path, map[string]any{"counts": params.Counts, "after": params.After, "person": params.Person, "division": params.Division})
+	return newOperation[ShowAppealsResponse]("GET", path, nil)
+}
+
 // FileAppealRequest is the request body of FileAppeal.
 type FileAppealRequest struct {
 	// At RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time. Defaults to now.
@@ -2170,6 +2288,32 @@ type FileAppealRequest struct {
 // FileAppeal is POST /v1/appeals: appeal against a restriction.
 func FileAppeal(body FileAppealRequest) Operation[Written] {
 	path := "/v1/appeals"
+	return newOperation[Written]("POST", path, body)
+}
+
+// AnswerAppealRequest is the request body of AnswerAppeal.
+type AnswerAppealRequest struct {
+	// Approver A staff number or account. Do not send a personal name.
+	Approver Operator `json:"approver,omitzero"`
+
+	// Division With `handed_on`, the division that becomes responsible.
+	Division string   `json:"division,omitzero"`
+	Document Document `json:"document,omitzero"`
+
+	// Operator A staff number or account. Do not send a personal name.
+	Operator Operator `json:"operator,omitzero"`
+	Outcome  string   `json:"outcome"`
+	Person   Person   `json:"person,omitzero"`
+	Reason   Sentence `json:"reason,omitzero"`
+
+	// Source A GB/T 2260 administrative division code.
+	Source Division `json:"source,omitzero"`
+}
+
+// AnswerAppeal is POST /v1/appeals/{appeal}/answer: decide, transfer or withdraw an appeal.
+func AnswerAppeal(appeal string, body AnswerAppealRequest) Operation[Written] {
+	segment0 := url.PathEscape(appeal)
+	path := "/v1/appeals/" + segment0 + "/answer"
 	return newOperation[Written]("POST", path, body)
 }
 
@@ -3583,6 +3727,23 @@ func ShowRecord(params ShowRecordParams) Operation[Record] {
 	return newOperation[Record]("GET", path, nil)
 }
 
+// ReleasePerson is POST /v1/releases: release a person from specific restrictions.
+func ReleasePerson(body Release) Operation[Written] {
+	path := "/v1/releases"
+	return newOperation[Written]("POST", path, body)
+}
+
+// ReleaseBatchRequest is the request body of ReleaseBatch.
+type ReleaseBatchRequest struct {
+	Rows []Freeing `json:"rows"`
+}
+
+// ReleaseBatch is POST /v1/releases/batch: release up to 1000 people, with a result for each row.
+func ReleaseBatch(body ReleaseBatchRequest) Operation[Written] {
+	path := "/v1/releases/batch"
+	return newOperation[Written]("POST", path, body)
+}
+
 // ReleaseMatchingRequest is the request body of ReleaseMatching.
 type ReleaseMatchingRequest struct {
 	// Approver A staff number or account. Do not send a personal name.
@@ -3722,6 +3883,18 @@ type ShowOfficesResponse struct {
 func ShowOffices() Operation[ShowOfficesResponse] {
 	path := "/v1/reports/offices"
 	return newOperation[ShowOfficesResponse]("GET", path, nil)
+}
+
+// ShowRestrictionsParams holds parameters of ShowRestrictions.
+type ShowRestrictionsParams struct {
+	Person PersonQuery `json:"person"`
+}
+
+// ShowRestrictions is GET /v1/restrictions: list a person's restrictions, with who imposed them and why.
+func ShowRestrictions(params ShowRestrictionsParams) Operation[Restrictions] {
+	path := "/v1/restrictions"
+	path = withQuery(path, map[string]any{"person": params.Person})
+	return newOperation[Restrictions]("GET", path, nil)
 }
 
 // Restrict is POST /v1/restrictions: restrict a person.

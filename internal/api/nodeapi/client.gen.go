@@ -467,6 +467,18 @@ func ShowMarks() Operation[ShowMarksResponse] {
 	return newOperation[ShowMarksResponse]("GET", path, nil)
 }
 
+// ShowMishapsResponse is the response of ShowMishaps.
+type ShowMishapsResponse struct {
+	Orders  []map[string]any `json:"orders"`
+	Process string           `json:"process"`
+}
+
+// ShowMishaps is GET /v1/mishaps: list the faults that drills have injected into the process.
+func ShowMishaps() Operation[ShowMishapsResponse] {
+	path := "/v1/mishaps"
+	return newOperation[ShowMishapsResponse]("GET", path, nil)
+}
+
 // ShowMonitorParams holds parameters of ShowMonitor.
 type ShowMonitorParams struct {
 	// After Return only the traffic after this time.
