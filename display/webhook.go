@@ -10,8 +10,8 @@ import (
 
 	"qianma/cluster/rpc"
 	"qianma/display/api"
-	"qianma/display/internal/person/messages"
 	"qianma/internal/contract/placespb"
+	"qianma/internal/contract/webhook"
 )
 
 const (
@@ -23,7 +23,7 @@ const (
 // outbox of an earlier run, since nothing would sweep it.
 func (s *Service) webhook(codesOnly bool) (api.Webhook, error) {
 	w := api.Webhook{
-		File: filepath.Join(s.Config.Secrets, messages.File), FS: cmp.Or(s.FS, vfs.Default), Dir: filepath.Join(s.Config.Dir, "outbox"),
+		File: filepath.Join(s.Config.Secrets, webhook.File), FS: cmp.Or(s.FS, vfs.Default), Dir: filepath.Join(s.Config.Dir, "outbox"),
 		AskLeader: s.askMessages, AskContacts: s.askContacts,
 	}
 	if codesOnly {

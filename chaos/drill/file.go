@@ -18,7 +18,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path"
 	"slices"
 	"strings"
@@ -32,6 +31,8 @@ import (
 	"qianma/chaos/model"
 	"qianma/chaos/report"
 	"qianma/chaos/traffic"
+	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 )
 
 // Drill is a drill file.
@@ -218,9 +219,11 @@ func (d *Drill) invariants() []string {
 func Load(name string) (*Drill, error) {
 	raw, err := drills.Files.ReadFile(name + ".yaml")
 	if errors.Is(err, fs.ErrNotExist) || strings.ContainsAny(name, "/.") {
-		raw, err = os.ReadFile(name)
+		raw, err = textfile.Read(name)
 	}
-	if err != nil {
+	if problem.Is(err, problem.Malformed) {
+		return nil, err
+	} else if err != nil {
 		return nil, fmt.Errorf("there is no drill %q (qianma drill list names them), nor a file of that name", name)
 	}
 	d, err := Parse(raw)

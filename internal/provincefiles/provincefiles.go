@@ -5,13 +5,12 @@ package provincefiles
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
-	"unicode/utf8"
 
 	"qianma/cluster/problem"
 	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/textfile"
 )
 
 const (
@@ -52,12 +51,9 @@ func Read(dir, division string) (f Files, err error) {
 }
 
 func readText(dir, name string) (string, error) {
-	raw, err := os.ReadFile(filepath.Join(dir, name))
+	raw, err := textfile.Read(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
-	if !utf8.Valid(raw) {
-		return "", problem.New(problem.Malformed, name+" is not UTF-8 text", "save it with the encoding UTF-8")
-	}
-	return strings.TrimRight(strings.TrimPrefix(string(raw), "\ufeff"), " \r\n"), err
+	return strings.TrimRight(string(raw), " \r\n"), err
 }

@@ -18,7 +18,9 @@ func TestRead(t *testing.T) {
 	}{
 		{name: "other.txt"},
 		{name: noticeFile, content: "\ufeff告知\r\n", want: Files{PrivacyNotice: "告知"}},
-		{name: noticeFile, content: "\xb8\xe6", refusal: problem.Malformed},
+		{name: noticeFile, content: "\xb8\xe6", want: Files{PrivacyNotice: "告"}},
+		{name: noticeFile, content: "\xb8", refusal: problem.Malformed},
+		{name: divisionsFile, content: "43,\xba\xfe\xc4\xcf\n4301,\xb3\xa4\xc9\xb3", want: Files{Divisions: divisions.Table{{Code: "43", Name: "湖南"}, {Code: "4301", Name: "长沙"}}}},
 		{name: divisionsFile, content: "43,湖南省\n4301,长沙市", want: Files{Divisions: divisions.Table{{Code: "43", Name: "湖南省"}, {Code: "4301", Name: "长沙市"}}}},
 		{name: divisionsFile, content: "43", refusal: problem.Malformed},
 		{name: divisionsFile, content: divisions.Guizhou, refusal: problem.Conflict},

@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"qianma/cluster/problem"
-	"qianma/internal/sheet/internal/grid"
 	"qianma/internal/sheet/internal/lab"
 	"qianma/internal/sheet/internal/lexicon"
 	"qianma/internal/sheet/internal/mapping"
@@ -66,8 +65,6 @@ var (
 	Division       = parse.Division
 	DivisionNamed  = parse.DivisionNamed
 	Reference      = parse.Reference
-	ReadText       = grid.ReadText
-	DecodeText     = grid.DecodeText
 	ParsePublished = lexicon.ParsePublished
 )
 

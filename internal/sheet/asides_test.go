@@ -109,7 +109,6 @@ func TestNoTextPassesInSilence(t *testing.T) {
 			files["constant column"] = lines(plainTable{"", p.head + ",某栏", p.row + "," + word}.text(rows))
 			files["cell beside the table"] = worksheets(t, "Sheet1", plainTable{"", p.head, p.row + "," + word}.text(rows))
 			files["nested field"] = lines(p.object(`,"more":[{"what":"` + word + `"}]`))
-			files["remark of JSON"] = lines("// " + word + "\n" + p.objects(rows))
 			if p == plainResults {
 				order := obr("T1", covid) + obx(covid, notFound)
 				files["comment on a patient"] = []byte(msh() + "PID|1\rNTE|1||" + word + "\r" + order)

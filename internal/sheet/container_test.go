@@ -20,7 +20,6 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/traditionalchinese"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 
 	"qianma/internal/sheet"
 )
@@ -133,12 +132,10 @@ func TestContainers(t *testing.T) {
 		"marked.csv":      []byte("\ufeff" + text),
 		"gb18030.csv":     encoded(t, simplifiedchinese.GB18030, text),
 		"utf-16.txt":      encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), table(doses, '\t', "\r\n")),
-		"utf-16-bare.txt": encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), table(doses, '\t', "\r\n")),
-		"utf-16-be.csv":   encoded(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), text),
+		"utf-16-be.csv":   encoded(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM), text),
 		"semicolons.csv":  []byte(table(doses, ';', "\n")),
 		"bars.csv":        []byte(table(doses, '|', "\n")),
 		"tabs.xls":        encoded(t, simplifiedchinese.GB18030, table(doses, '\t', "\r\n")),
-		"utf-32.csv":      append([]byte{0xff, 0xfe, 0, 0}, encoded(t, utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), text)...),
 		"chinese-comma":   []byte(strings.ReplaceAll(text, ",", "，")),
 		"zeros-behind":    append([]byte(text), make([]byte, 300)...),
 		"sep.csv":         []byte("\ufeffsep=;\r\n" + table(doses, ';', "\r\n")),
@@ -154,8 +151,6 @@ func TestContainers(t *testing.T) {
 		"list.json":       list,
 		"pretty.json":     pretty,
 		"lines.ndjson":    bytes.ReplaceAll(bytes.Trim(list, "[]"), []byte("},{"), []byte("}\n\n{")),
-		"fence.json":      []byte("```json\n" + string(pretty) + "\n```\n"),
-		"remarks.json":    []byte("// of 2022-01-10\n/* two\nlines */ " + strings.NewReplacer("}", ", }", "]", "\n,]").Replace(string(list))),
 		"pretty-row.json": bytes.ReplaceAll(bytes.Trim(list, "[]"), []byte("},{"), []byte("\n}\n{\n")),
 	}
 	for name, content := range files {
@@ -163,7 +158,7 @@ func TestContainers(t *testing.T) {
 		if err != nil || !slices.Equal(got, dosesRead) {
 			t.Errorf("%s: %v\n%s", name, err, strings.Join(got, "\n"))
 		}
-		if s.Rows != 2 || len(s.Ignored) > 0 || (len(s.Notes) > 0) != (name == "remarks.json") {
+		if s.Rows != 2 || len(s.Ignored) > 0 || len(s.Notes) > 0 {
 			t.Errorf("%s: %+v", name, s)
 		}
 	}
@@ -182,7 +177,8 @@ func TestJSONLayouts(t *testing.T) {
 	line := strings.ReplaceAll(row, "\n", "") + "}"
 	want(t, "results", line+",\n{\n"+line+"\n", one, "malformed: this is not a JSON object", one)
 	want(t, "results", strings.Replace(line, "{", `{"试管编号":"T101",`, 1), "malformed: two fields mean tube (试管编号)")
-	want(t, "results", strings.Replace(line, "{", `{"received_at":NaN,"revision": -Infinity ,"operator":undefined,"ct":"a // b, }","method":"",`, 1), one)
+	want(t, "results", strings.Replace(line, "{", `{"received_at":null,"ct":"a // b, }","method":"",`, 1), one)
+	want(t, "results", strings.Replace(line, "{", `{"received_at":NaN,`, 1)+"\n"+line, "malformed: this is not a JSON object", one)
 	if _, _, err := read(t, "results", "f.json", []byte("["+line+"\n"+line+"]"), sheet.Options{}); err == nil || !strings.Contains(err.Error(), "near line 1") {
 		t.Errorf("a missing comma: %v", err)
 	}
@@ -327,30 +323,43 @@ func TestArchives(t *testing.T) {
 	}
 }
 
-// The encoding is judged over the whole file, and a broken character costs its
-// own row.
+// Unmarked text is UTF-8 or GB18030, judged over the whole file. Any other encoding is named.
 func TestEncodings(t *testing.T) {
 	long := strings.Repeat("T100,L,negative"+resultTail, 3000)
 	head := "tube,lab,outcome,tested_at,reported_at\n"
-	last := func(lab string, content []byte) {
-		t.Helper()
-		got, _, err := read(t, "results", "f.csv", content, sheet.Options{})
-		if err != nil || got[len(got)-1] != result("T101", lab, "negative") {
-			t.Errorf("%v, %q, want %s", err, got[max(len(got)-1, 0):], lab)
+	for _, c := range []struct {
+		lab            string
+		written, named encoding.Encoding
+	}{
+		{"谢氏实验室", simplifiedchinese.GB18030, nil},
+		{"Café Noël", unicode.UTF8, nil},
+		{"香港檢測中心", traditionalchinese.Big5, traditionalchinese.Big5},
+		{"香港檢測中心", unicode.UTF8BOM, traditionalchinese.Big5}, // as a file of rejected rows is written
+	} {
+		content := encoded(t, c.written, head+long+"T101,"+c.lab+",negative"+resultTail)
+		got, _, err := read(t, "results", "f.csv", content, sheet.Options{Encoding: c.named})
+		if err != nil || got[len(got)-1] != result("T101", c.lab, "negative") {
+			t.Errorf("%v, %q, want %s", err, got[max(len(got)-1, 0):], c.lab)
 		}
 	}
-	last("谢氏实验室", encoded(t, simplifiedchinese.GB18030, head+long+"T101,谢氏实验室,negative"+resultTail))
-	last("谢", encoded(t, simplifiedchinese.GB18030, head+"T101,谢,negative"+resultTail)) // and those two bytes are UTF-8 too
-	last("香港檢測中心", encoded(t, traditionalchinese.Big5, head+"T101,香港檢測中心,negative"+resultTail))
-	last("Café Noël", []byte(head+"T101,Café Noël,negative"+resultTail))
-	broken := resultHead + "T100,第一实验\xe5\xae,阴性" + resultTail + "T101,第\ufffd实验室,阴性" + resultTail + "T102,锟斤拷,阴性" + resultTail + "T101,第一实验室,阴性" + resultTail
-	got, _, err := read(t, "results", "f.csv", []byte(broken), sheet.Options{})
-	if err != nil || len(got) != 4 || !strings.HasPrefix(got[0], "garbled") || !strings.HasPrefix(got[1], "garbled") || !strings.HasPrefix(got[2], "garbled") {
-		t.Errorf("%v, %q", err, got)
+	unmarked := encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), head+long)
+	if _, _, err := read(t, "results", "f.csv", unmarked, sheet.Options{}); err == nil || !strings.Contains(err.Error(), "CSV UTF-8") {
+		t.Errorf("UTF-16 without a mark: %v", err)
 	}
-	last("第一实验室", []byte(broken))
-	want(t, "results", head+"T101,\xe9\xff\xfe,negative"+resultTail+"T102,L,negative"+resultTail,
-		"garbled: lab (检测机构): some characters were lost before the file came here", result("T102", "L", "negative"))
+}
+
+// A broken character costs its own row where the encoding is known, and otherwise refuses the file with its line.
+func TestBrokenCharacters(t *testing.T) {
+	broken := resultHead + "T100,第一实验\xe5\xae,阴性" + resultTail + "T101,第\ufffd实验室,阴性" + resultTail + "T102,锟斤拷,阴性" + resultTail + "T101,第一实验室,阴性" + resultTail
+	garbled := "garbled: lab (检测机构): some characters were lost before the file came here"
+	expected := []string{garbled, garbled, garbled, result("T101", "第一实验室", "negative")}
+	want(t, "results", "\ufeff"+broken, expected...)
+	if got, _, err := read(t, "results", "f.csv", []byte(broken), sheet.Options{Encoding: unicode.UTF8}); err != nil || !slices.Equal(got, expected) {
+		t.Errorf("named: %v, %q", err, got)
+	}
+	if _, _, err := read(t, "results", "f.csv", []byte(broken), sheet.Options{}); err == nil || !strings.Contains(err.Error(), "line 2 ") {
+		t.Errorf("unmarked: %v", err)
+	}
 }
 
 // records of a workbook of Excel 97 or 95, whose text cells text writes.

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/text/encoding"
+
 	"qianma/cluster/problem"
 	"qianma/internal/domain/moment"
 	"qianma/internal/sheet/internal/celltext"
@@ -39,6 +41,8 @@ type Options struct {
 	Set    map[string]string
 	Zone   *time.Location // of times that name none; nil: China Standard Time
 	Hidden reject.Hidden  // what becomes of hidden and struck-through rows
+	// Encoding is that of a text without a byte order mark. nil: UTF-8 or GB18030.
+	Encoding encoding.Encoding
 	// Published is asked, where a file needs them, for the tests of other diseases. nil: there are none.
 	Published func() *lexicon.Published
 
@@ -152,7 +156,7 @@ func openInput(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 		if other == kind.Name {
 			continue
 		}
-		if g, err := open(in, schema.Kinds[other], Options{}); err == nil && g.summary.Header != nil {
+		if g, err := open(in, schema.Kinds[other], Options{Encoding: opt.Encoding}); err == nil && g.summary.Header != nil {
 			return nil, fmt.Errorf("the file holds %s, not %s", other, kind.Name)
 		}
 	}
@@ -198,8 +202,8 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	f := &File{meaning: m, options: opt, limits: in.Limits, judge: record.NewEncoder(m, opt.Zone)}
 	f.judge.Rules = rulesOf(f)
 	f.summary.Carried = carry(m, opt)
-	o := table.Opener{Meaning: m, Judge: f.judge, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, MaxLines: opt.maxLines}
-	o.OpenHL7 = func(in grid.Input, how grid.Script) (record.Source, error) { return lab.OpenHL7(&o, in, how) }
+	o := table.Opener{Meaning: m, Judge: f.judge, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, Encoding: opt.Encoding, MaxLines: opt.maxLines}
+	o.OpenHL7 = func(in grid.Input, how grid.Text) (record.Source, error) { return lab.OpenHL7(&o, in, how) }
 	if f.rows, err = o.Open(in); err == nil && kind.Tested() {
 		f.rows = lab.Open(&o, f.rows)
 	}

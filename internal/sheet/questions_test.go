@@ -146,7 +146,7 @@ func TestNamesInJSONAreSentOrPointedOut(t *testing.T) {
 	for _, row := range []string{
 		swab + `,"姓名":"张三","联系电话":13800000000}`,
 		swab + `,"患者":{"姓名":"张三","联系电话":"13800000000"}}`,
-		swab + `,"name":"张三","phone":"13800000000",}`,
+		swab + `,"name":"张三","phone":"13800000000"}`,
 		fmt.Sprintf(`{"input":%q}`, swab+`,"name":"张三","phone":"13800000000"}`), // a rejected row
 	} {
 		wantRows(t, "registrations", row, sheet.Options{SendNames: true}, "ok:张三:13800000000", "name", "phone")

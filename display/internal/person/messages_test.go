@@ -27,6 +27,7 @@ import (
 	"qianma/display/internal/person/messages"
 	"qianma/display/internal/service/swabbed"
 	"qianma/internal/contract/particulars"
+	"qianma/internal/contract/webhook"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/synthetic"
 )
@@ -47,7 +48,7 @@ type gateway struct {
 }
 
 func newGateway(t *testing.T) *gateway {
-	gw := &gateway{t: t, file: filepath.Join(t.TempDir(), messages.File), ids: map[string]bool{}}
+	gw := &gateway{t: t, file: filepath.Join(t.TempDir(), webhook.File), ids: map[string]bool{}}
 	server := httptest.NewServer(gw)
 	t.Cleanup(server.Close)
 	gw.write(fmt.Sprintf(`{"url":%q,"secrets":[%q]}`, server.URL, webhookSecret))

@@ -9,10 +9,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"qianma/cluster/problem"
 	"qianma/internal/domain/geo"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/sheet"
 )
 
@@ -66,7 +66,7 @@ func Read(raw []byte, set map[string]string, opt sheet.Options) (*File, error) {
 	maps.Copy(given, opt.Set)
 	maps.DeleteFunc(given, func(field, value string) bool { return value == "" || field == "datum" || field == "columns" })
 	opt.Set = given
-	if text, err := jsonText(raw); err == nil && bytes.Contains(text[:min(len(text), 200)], []byte("{")) {
+	if text, err := textfile.Decode(raw); err == nil && bytes.Contains(text[:min(len(text), 200)], []byte("{")) {
 		switch {
 		case bytes.Contains(text, []byte(`"highlist"`)) || bytes.Contains(text, []byte(`"end_update_time"`)):
 			return readEdition(text)
@@ -145,14 +145,6 @@ func (f *File) addOnce(r Row) {
 			Fix: "write what tells them apart, such as the community or the building, into the words; or take one row out"}
 	}
 	f.Rows = append(f.Rows, r)
-}
-
-// jsonText guesses the encoding only of what cannot be UTF-8, which JSON is meant to be.
-func jsonText(raw []byte) ([]byte, error) {
-	if utf8.Valid(raw) && !slices.Contains(raw, 0) {
-		return bytes.TrimPrefix(raw, []byte("\ufeff")), nil
-	}
-	return sheet.DecodeText(raw)
 }
 
 // decode says where JSON is at fault, without repeating it.

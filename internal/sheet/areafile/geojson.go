@@ -79,8 +79,8 @@ func (o *object) cells(layer any) []byte {
 	if name, _ := layer.(string); name != "" {
 		rows = map[string]any{name: rows}
 	}
-	text, _ := json.Marshal(rows)            // they were read as JSON
-	return append([]byte("\ufeff"), text...) // the mark keeps so short a text from being taken for GB18030
+	text, _ := json.Marshal(rows) // they were read as JSON
+	return text
 }
 
 // usualMember matches the names of members that any object may have: GeoJSON's own, and those that map tools add.

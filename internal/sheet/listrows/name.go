@@ -19,6 +19,9 @@ func UploadDigest(opt sheet.Options) hash.Hash {
 	})
 	sum := sha256.New()
 	fmt.Fprintf(sum, "%q %q %v\n", columns, opt.Set, opt.Hidden)
+	if opt.Encoding != nil {
+		fmt.Fprint(sum, opt.Encoding)
+	}
 	if opt.Profile != nil {
 		fmt.Fprint(sum, opt.Profile)
 	}

@@ -120,7 +120,7 @@ func (d *delivery) start(ctx context.Context, r request) bool {
 		return false
 	}
 	d.inFlight[r.Key] = true
-	go func() { d.replies <- reply{r.message, g.post(ctx, d.client, r.ID, r.body, d.Clock.Now())} }()
+	go func() { d.replies <- reply{r.message, post(ctx, g, d.client, r.ID, r.body, d.Clock.Now())} }()
 	return true
 }
 

@@ -22,6 +22,7 @@ import (
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/task/tasks"
+	"qianma/internal/contract/webhook"
 	"qianma/internal/domain/identity"
 )
 
@@ -57,7 +58,7 @@ type Service struct {
 	sources  Sources
 	client   *http.Client
 	attempts *prometheus.CounterVec
-	gateway  atomic.Pointer[gateway] // the last valid settings
+	gateway  atomic.Pointer[webhook.Gateway] // the last valid settings
 
 	configuring sync.Mutex   // held while the outbox may be opened or closed
 	opening     sync.RWMutex // held for reading while the outbox is used
@@ -116,7 +117,7 @@ func (s *Service) whileOn(begin func() jobs.Step) func() jobs.Step {
 func (s *Service) configure(context.Context) error {
 	s.configuring.Lock()
 	defer s.configuring.Unlock()
-	g, invalid := loadGateway(s.config.File)
+	g, invalid := webhook.Load(s.config.File)
 	if invalid == nil {
 		s.gateway.Store(g)
 	}

@@ -120,3 +120,5 @@ func placeOf(ref string) (column, row int) {
 	}
 	return column - 1, WholeNumber(strings.TrimPrefix(ref, "$"))
 }
+
+func isLetter(b byte) bool { return b|0x20 >= 'a' && b|0x20 <= 'z' }

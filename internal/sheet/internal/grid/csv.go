@@ -14,10 +14,10 @@ import (
 // to have closed one: a mark that is not closed where a cell can end is an
 // ordinary character, so it never takes the lines behind it along.
 type Separated struct {
-	In     Input
-	Script Script
-	Comma  byte
-	Skip   int // lines before the table: "sep=;"
+	In    Input
+	Text  Text
+	Comma byte
+	Skip  int // lines before the table: "sep=;"
 }
 
 // maxRecord bounds a record that goes over several lines.
@@ -29,7 +29,7 @@ func (t *Separated) Each(fn func(*Record) error) error {
 		return err
 	}
 	defer f.Close()
-	l := NewLines(t.Script.Decode(f), t.Script.LF)
+	l := NewLines(t.Text.Decode(f), t.Text.LF)
 	l.wide = t.Comma == WideComma
 	var rec Record
 	used := Meter{Most: t.In.Limits.Rows}

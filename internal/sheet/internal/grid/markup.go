@@ -17,9 +17,9 @@ import (
 // MarkupBook is a table in HTML, which many web systems name .xls, or in the XML of
 // Excel 2003. Its tables are read one after the other, under the first header.
 type MarkupBook struct {
-	In     Input
-	Script Script
-	Excel  bool // of Excel 2003
+	In    Input
+	Text  Text
+	Excel bool // of Excel 2003
 }
 
 func (b *MarkupBook) Worksheets() ([]*Worksheet, error) {
@@ -40,7 +40,7 @@ func (b *MarkupBook) tokens(fn func(z *html.Tokenizer, kind html.TokenType, tag 
 		return err
 	}
 	defer f.Close()
-	z := html.NewTokenizer(b.Script.Decode(f))
+	z := html.NewTokenizer(b.Text.Decode(f))
 	z.SetMaxBuf(maxElement)
 	z.AllowCDATA(b.Excel)
 	for err == nil {

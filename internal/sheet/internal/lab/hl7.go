@@ -26,7 +26,7 @@ import (
 // in a spreadsheet.
 type hl7Rows struct {
 	in      grid.Input
-	script  grid.Script
+	text    grid.Text
 	kind    *schema.Kind
 	lexicon *lexicon.Lexicon
 	sources map[string][]position
@@ -46,14 +46,14 @@ const specimenColumn = "specimen_type"
 
 var HL7Columns = []string{"tube", "lab", "test", "order", "outcome", "status", "received_at", "tested_at", "reported_at", "method", "operator", specimenColumn, hints.CommentColumn}
 
-func OpenHL7(o *table.Opener, in grid.Input, how grid.Script) (record.Source, error) {
+func OpenHL7(o *table.Opener, in grid.Input, how grid.Text) (record.Source, error) {
 	m := o.Meaning
 	if !m.Kind.Tested() {
 		return nil, grid.NotOurs("a file of HL7 messages, which hold results alone,")
 	}
 	o.Summary.Format, o.Summary.Header, o.Summary.Fields = "HL7", HL7Columns, slices.Clone(HL7Columns)
 	clear(o.Summary.Fields[slices.Index(HL7Columns, specimenColumn):])
-	h := &hl7Rows{in: in, script: how, kind: m.Kind, lexicon: &m.Lexicon, sources: maps.Clone(hl7Sources), summary: o.Summary, asides: hints.Asides{Meaning: m, Summary: o.Summary}}
+	h := &hl7Rows{in: in, text: how, kind: m.Kind, lexicon: &m.Lexicon, sources: maps.Clone(hl7Sources), summary: o.Summary, asides: hints.Asides{Meaning: m, Summary: o.Summary}}
 	for _, word := range slices.Sorted(maps.Keys(o.Columns)) {
 		if err := h.remap(word, o.Columns[word]); err != nil {
 			return nil, err
@@ -69,7 +69,7 @@ func (h *hl7Rows) Each(fn func(record.Row) error) error {
 	}
 	defer f.Close()
 	h.fn, h.batch = fn, nil
-	in := hl7.NewReader(h.script.Decode(f))
+	in := hl7.NewReader(h.text.Decode(f))
 	var m hl7.Message
 	messages, unclosed := 0, false // of the batch at hand
 	for {

@@ -8,19 +8,18 @@ import (
 	"qianma/internal/sheet/internal/mapping"
 )
 
-// Summary is what the file as a whole says. Format, Encoding, Header and
+// Summary is what the file as a whole says. Format, Header and
 // Ignored are known once the file is open, the rest when Each has come to the
 // end.
 type Summary struct {
-	Format   string   // "CSV", "xlsx", "xls", "HTML", "JSON" or "HL7"
-	Encoding string   // of a text: "UTF-8", "GB18030", "UTF-16" or "Big5"
-	Header   []string // the header's cells, which name Row.Cells; nil: each row is one cell that holds a JSON object
-	Fields   []string // what each column of the header means, such as "tube"; "": nothing here
-	Ignored  []string // columns that the kind does not have
-	Lines    int      // lines or worksheet rows that hold anything, the header among them
-	Rows     int      // rows handed out; the other lines are titles, headers, totals and remarks
-	Notes    []string // what people should know about the file, one sentence each
-	Unread   bool     // text that is not read may say something of rows that were taken
+	Format  string   // "CSV", "xlsx", "xls", "HTML", "JSON" or "HL7"
+	Header  []string // the header's cells, which name Row.Cells; nil: each row is one cell that holds a JSON object
+	Fields  []string // what each column of the header means, such as "tube"; "": nothing here
+	Ignored []string // columns that the kind does not have
+	Lines   int      // lines or worksheet rows that hold anything, the header among them
+	Rows    int      // rows handed out; the other lines are titles, headers, totals and remarks
+	Notes   []string // what people should know about the file, one sentence each
+	Unread  bool     // text that is not read may say something of rows that were taken
 
 	NoteDetails []NoteDetail    // one for each note
 	Carried     mapping.Carried // the options that it is read with

@@ -1,7 +1,6 @@
 package table
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/json/jsontext"
@@ -23,11 +22,15 @@ import (
 	"qianma/internal/sheet/lazyregexp"
 )
 
+const oneALine = "export the rows alone, one object a line"
+
+var errLongValue = grid.PastLimit("a row or a value is longer than %d KiB; %s", grid.MaxRowText>>10, oneALine)
+
 // objects are the rows of a JSON file: one object a line, or a list of them, by
 // itself or inside an object, as the batch endpoints read it.
 type objects struct {
 	in      grid.Input
-	script  grid.Script
+	text    grid.Text
 	meaning *mapping.Meaning
 	judge   record.Encoder
 	summary *record.Summary
@@ -54,18 +57,13 @@ type objects struct {
 	statuses map[string]*hints.StatusColumn // by the names of such fields
 }
 
-func (o *Opener) json(in grid.Input, how grid.Script, begins string) (record.Source, error) {
+func (o *Opener) json(in grid.Input, how grid.Text, begins string) (record.Source, error) {
 	o.Summary.Format = "JSON"
 	if strings.Contains(begins, `"resourceType"`) {
 		return nil, grid.NotOurs("a FHIR document")
 	}
-	strict, err := io.ReadAll(grid.NewLooseJSON(strings.NewReader(begins)))
-	if err != nil {
-		return nil, err
-	}
-	begins = strings.TrimLeftFunc(string(strict), celltext.Invisible)
 	byLine := strings.HasPrefix(begins, "{") && oneByLine(begins)
-	rows := &objects{in: in, script: how, meaning: o.Meaning, judge: o.Judge, summary: o.Summary, byLine: byLine, hidden: o.Hidden, told: map[string]string{},
+	rows := &objects{in: in, text: how, meaning: o.Meaning, judge: o.Judge, summary: o.Summary, byLine: byLine, hidden: o.Hidden, told: map[string]string{},
 		asides: hints.Asides{Meaning: o.Meaning, Summary: o.Summary}}
 	first, err := jsontext.NewDecoder(strings.NewReader(begins), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)).ReadValue()
 	rows.whole = err == nil && first.Kind() == '{' && rows.isRow(first)
@@ -103,15 +101,12 @@ func (o *objects) Each(fn func(record.Row) error) error {
 		return err
 	}
 	defer f.Close()
-	text := grid.NewLooseJSON(o.script.Decode(f))
+	text := o.text.Decode(f)
 	o.envelope, o.last, o.total, o.path, o.asides.Negatives = nil, nil, 0, nil, false
 	if o.byLine {
-		err = o.eachLine(grid.NewLines(bufio.NewReaderSize(text, grid.MaxRowText), o.script.LF), fn)
+		err = o.eachLine(grid.NewLines(text, o.text.LF), fn)
 	} else {
 		err = o.eachValue(text, fn)
-	}
-	if text.Remarks {
-		o.summary.PointOut(func() string { return "remarks between the values" })
 	}
 	if o.total > o.summary.Rows {
 		o.summary.Unread = true
@@ -138,7 +133,7 @@ func (o *objects) eachLine(l *grid.Lines, fn func(record.Row) error) error {
 
 // eachValue reads objects from a stream of any layout.
 func (o *objects) eachValue(text io.Reader, fn func(record.Row) error) error {
-	c := &lineCounter{in: grid.Allowance{Reader: text, Most: grid.MaxRowText, Past: grid.ErrLongValue}}
+	c := &lineCounter{in: grid.Allowance{Reader: text, Most: grid.MaxRowText, Past: errLongValue}}
 	d := jsontext.NewDecoder(c, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	for {
 		var err error
@@ -272,12 +267,12 @@ func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn fun
 		return nil, false, err
 	}
 	if d.StackDepth() > grid.MaxDepth {
-		return nil, false, grid.PastLimit("more than %d objects lie within one another near line %d; %s", grid.MaxDepth, c.line(d), grid.OneALine)
+		return nil, false, grid.PastLimit("more than %d objects lie within one another near line %d; %s", grid.MaxDepth, c.line(d), oneALine)
 	}
 	row = append(row, '{')
 	for d.PeekKind() != '}' {
 		if len(row) > grid.MaxRowText {
-			return nil, false, grid.ErrLongValue
+			return nil, false, errLongValue
 		}
 		name, err := d.ReadValue()
 		if err != nil {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/encoding"
+
 	"qianma/internal/sheet/internal/celltext"
 	"qianma/internal/sheet/internal/grid"
 	"qianma/internal/sheet/internal/hints"
@@ -17,15 +19,16 @@ import (
 
 // Opener finds out what a file is, and how to read it.
 type Opener struct {
-	Meaning *mapping.Meaning
-	Judge   record.Encoder
-	Summary *record.Summary
-	Hidden  reject.Hidden
-	Columns map[string]string // of the Options
-	Layout  *mapping.Layout   // of a table, once it is found
+	Meaning  *mapping.Meaning
+	Judge    record.Encoder
+	Summary  *record.Summary
+	Hidden   reject.Hidden
+	Columns  map[string]string // of the Options
+	Encoding encoding.Encoding // that the sender has named, or nil
+	Layout   *mapping.Layout   // of a table, once it is found
 
-	MaxLines int                                                  // of a table; 0: all are read
-	OpenHL7  func(grid.Input, grid.Script) (record.Source, error) // reads a file that turns out to be HL7
+	MaxLines int                                                // of a table; 0: all are read
+	OpenHL7  func(grid.Input, grid.Text) (record.Source, error) // reads a file that turns out to be HL7
 }
 
 func (o *Opener) Open(in grid.Input) (record.Source, error) {
@@ -64,24 +67,14 @@ func (o *Opener) Open(in grid.Input) (record.Source, error) {
 
 // text reads what is no binary file.
 func (o *Opener) text(in grid.Input) (record.Source, error) {
-	f, err := in.Open()
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	how, err := grid.ScriptOf(f)
-	if err != nil {
-		return nil, err
-	}
-	o.Summary.Encoding = how.Name
-	begins, err := grid.Beginning(in, how)
+	how, begins, err := grid.SniffText(in, o.Encoding)
 	if err != nil {
 		return nil, err
 	}
 	switch {
 	case begins == "":
 		return nil, mapping.ErrEmpty
-	case grid.IsJSON(begins):
+	case begins[0] == '{', begins[0] == '[':
 		return o.json(in, how, begins)
 	case hl7.Detect(begins):
 		return o.OpenHL7(in, how)
@@ -92,7 +85,7 @@ func (o *Opener) text(in grid.Input) (record.Source, error) {
 }
 
 // separated tries the separators, and takes the one that makes a header.
-func (o *Opener) separated(in grid.Input, how grid.Script, begins string) (record.Source, error) {
+func (o *Opener) separated(in grid.Input, how grid.Text, begins string) (record.Source, error) {
 	o.Summary.Format = "CSV"
 	commas, skip := ",\t;|"+string(rune(grid.WideComma)), 0
 	if first, _, _ := strings.Cut(begins, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
@@ -105,7 +98,7 @@ func (o *Opener) separated(in grid.Input, how grid.Script, begins string) (recor
 	var sparseTable grid.Table
 	var why error
 	for i := range len(commas) {
-		t := &grid.Separated{In: in, Script: how, Comma: commas[i], Skip: skip}
+		t := &grid.Separated{In: in, Text: how, Comma: commas[i], Skip: skip}
 		l, err := mapping.FindLayout(t, o.Meaning)
 		switch {
 		case l == nil:
@@ -151,7 +144,7 @@ func (o *Opener) table(t grid.Table, l *mapping.Layout) record.Source {
 		hidden: o.Hidden, told: mapping.ToldAt(l.Keys), presetReason: o.Meaning.PresetReason()}
 }
 
-func (o *Opener) markup(in grid.Input, how grid.Script, begins string) (record.Source, error) {
+func (o *Opener) markup(in grid.Input, how grid.Text, begins string) (record.Source, error) {
 	if strings.Contains(begins, "<office:document") {
 		return o.workbook(in, "ods", in.FODS)
 	}
@@ -160,5 +153,5 @@ func (o *Opener) markup(in grid.Input, how grid.Script, begins string) (record.S
 	if !excel && !strings.Contains(lower, "<table") && !strings.Contains(lower, "<html") {
 		return nil, grid.NotOurs("an XML document")
 	}
-	return o.workbook(in, "HTML", func() (grid.Book, error) { return &grid.MarkupBook{In: in, Script: how, Excel: excel}, nil })
+	return o.workbook(in, "HTML", func() (grid.Book, error) { return &grid.MarkupBook{In: in, Text: how, Excel: excel}, nil })
 }

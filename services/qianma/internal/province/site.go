@@ -19,6 +19,7 @@ import (
 	"qianma/cluster/seal"
 	"qianma/cluster/topology"
 	"qianma/display/token"
+	"qianma/internal/contract/webhook"
 	"qianma/internal/provincefiles"
 )
 
@@ -309,9 +310,6 @@ func (h *Home) configAt(at Layout, p topology.Process, files pki.Files) config {
 // the first rotation.
 var OldNames = seal.OldKeys("contact.key")
 
-// webhookFile names the gateway to which displays send messages for people.
-const webhookFile = "webhook.json"
-
 // secretsOf returns the names of the secret files that a host's processes read.
 func (h *Home) secretsOf(host Host) map[string]bool {
 	need := map[string]bool{access.IssuersFile: true}
@@ -329,7 +327,7 @@ func (h *Home) secretsOf(host Host) map[string]bool {
 			optional = append(optional, seal.OldKeys(key))
 		}
 		if s.Name == catalog.Display {
-			optional = append(optional, webhookFile)
+			optional = append(optional, webhook.File)
 		}
 		if s.SignsTokens {
 			need[token.KeySetFile], need[token.PrivateFile(p.Carrier)] = true, true

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/internal/api/displayapi"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/sheet"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/upload/enrolment"
@@ -30,7 +31,7 @@ type destination struct {
 
 func readEndpoints(path string) (*destination, error) {
 	d := new(destination)
-	raw, err := sheet.ReadText(path)
+	raw, err := textfile.Read(path)
 	if err == nil {
 		err = json.Unmarshal(raw, d)
 	}

@@ -139,6 +139,7 @@ func (c *listenCommand) labConfig(ctx context.Context) (Config, error) {
 	cfg.Spool, cfg.moved = cfg.listenerSpool(), c.Moved
 	cfg.Kind = sheet.Kinds["results"]
 	cfg.Carriers, cfg.Rejected = find(cfg.Kind.Subsystem), cmp.Or(c.Rejected, filepath.Join(cfg.Spool, "rejected"))
+	c.Reading.Encoding = "" // each message names its own, and reaches the reader in UTF-8
 	if cfg.Reading, err = c.Reading.Options(map[string]string{"lab": c.Lab}, cfg.Kind); err != nil {
 		return Config{}, err
 	}

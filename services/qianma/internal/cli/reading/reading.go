@@ -7,18 +7,22 @@ import (
 	"fmt"
 	"strings"
 
+	"golang.org/x/text/encoding/htmlindex"
+
 	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/profile"
 )
 
 // Flags are embedded in a command.
 type Flags struct {
-	Set     []string     `help:"Value of a column that the file lacks, and of its empty cells: pool=10. May be repeated." sep:"none" placeholder:"FIELD=VALUE"`
-	Column  []string     `help:"What a header means: 密接身份证号=document. May be repeated." sep:"none" placeholder:"HEADER=FIELD"`
-	Ignore  []string     `help:"A header, or the name of a worksheet, that says nothing about the rows. May be repeated." sep:"none" placeholder:"HEADER"`
-	Columns string       `help:"A profile, or a JSON file that says what your own headers mean: {\"样本号\": \"tube\"}." type:"existingfile" placeholder:"FILE"`
-	Hidden  sheet.Hidden `help:"Rows and worksheets that are hidden, filtered out or struck through: read them, or skip them; default: each such row is rejected." enum:",read,skip" default:"" placeholder:"read|skip"`
+	Set      []string     `help:"Value of a column that the file lacks, and of its empty cells: pool=10. May be repeated." sep:"none" placeholder:"FIELD=VALUE"`
+	Column   []string     `help:"What a header means: 密接身份证号=document. May be repeated." sep:"none" placeholder:"HEADER=FIELD"`
+	Ignore   []string     `help:"A header, or the name of a worksheet, that says nothing about the rows. May be repeated." sep:"none" placeholder:"HEADER"`
+	Columns  string       `help:"A profile, or a JSON file that says what your own headers mean: {\"样本号\": \"tube\"}." type:"existingfile" placeholder:"FILE"`
+	Hidden   sheet.Hidden `help:"Rows and worksheets that are hidden, filtered out or struck through: read them, or skip them; default: each such row is rejected." enum:",read,skip" default:"" placeholder:"read|skip"`
+	Encoding string       `help:"Encoding of text files without a byte order mark, such as big5; default: UTF-8 or GB18030." placeholder:"NAME"`
 }
 
 // Options converts the flags to reading options, and validates --set against kinds. shared has the values that
@@ -28,6 +32,12 @@ func (f *Flags) Options(shared map[string]string, kinds ...sheet.Kind) (sheet.Op
 	for field, value := range shared {
 		if value != "" {
 			opt.Columns[field] = "=" + value
+		}
+	}
+	if f.Encoding != "" {
+		var err error
+		if opt.Encoding, err = htmlindex.Get(f.Encoding); err != nil {
+			return opt, problem.New(problem.Invalid, fmt.Sprintf("there is no encoding %q", f.Encoding), "give --encoding a name such as utf-8, gb18030, big5 or utf-16le")
 		}
 	}
 	if err := readColumns(f.Columns, &opt); err != nil {
@@ -54,7 +64,7 @@ func readColumns(path string, opt *sheet.Options) error {
 	if path == "" {
 		return nil
 	}
-	raw, err := sheet.ReadText(path)
+	raw, err := textfile.Read(path)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/traditionalchinese"
+
 	"qianma/internal/sheet"
 )
 
@@ -20,6 +22,15 @@ func TestFlagsBecomeOptions(t *testing.T) {
 	if err != nil || !maps.Equal(opt.Columns, map[string]string{"流水号": "tube", "备注": "", "号": "document", "site": "=S"}) ||
 		!maps.Equal(opt.Set, map[string]string{"pool": "10", "检测机构": "a=b, c"}) {
 		t.Errorf("%+v, %v", opt, err)
+	}
+}
+
+func TestTheSenderNamesAnEncoding(t *testing.T) {
+	if opt, err := (&Flags{Encoding: "Big5"}).Options(nil); err != nil || opt.Encoding != traditionalchinese.Big5 {
+		t.Errorf("%v, %v", opt.Encoding, err)
+	}
+	if _, err := (&Flags{Encoding: "big6"}).Options(nil); err == nil || !strings.Contains(err.Error(), "no encoding") {
+		t.Errorf("an unknown name: %v", err)
 	}
 }
 

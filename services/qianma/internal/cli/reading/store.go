@@ -10,6 +10,7 @@ import (
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/profile"
 	"qianma/services/qianma/internal/upload/enrolment"
@@ -63,7 +64,7 @@ func appendProfiles(all []*profile.Profile, dir string) ([]*profile.Profile, err
 			continue
 		}
 		path := filepath.Join(dir, file.Name())
-		raw, err := sheet.ReadText(path)
+		raw, err := textfile.Read(path)
 		if err != nil {
 			return nil, err
 		}
@@ -112,7 +113,7 @@ func saveProfile(path string, p *profile.Profile) error {
 		return problem.New(profile.CodeInvalid, "the profile has too many values", "give the watched column with the most values the role auto")
 	}
 	if old, err := os.ReadFile(path); err == nil && len(old) > 0 {
-		if decoded, _ := sheet.DecodeText(old); !profile.Is(decoded) {
+		if decoded, _ := textfile.Decode(old); !profile.Is(decoded) {
 			return problem.New(problem.Invalid, path+" exists and is not a profile", "name another file")
 		}
 	}

@@ -126,6 +126,9 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	if err := d.checkProvider(l); err != nil {
 		return nil, err
 	}
+	if err := checkWebhook(l); err != nil {
+		return nil, err
+	}
 	if o.folders {
 		d.answers = nil // folders are compared with folders
 	}

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/access/signin"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
+	"qianma/internal/contract/webhook"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -36,6 +37,14 @@ func (d *draft) checkProvider(l province.Layout) error {
 	strict.DisallowUnknownFields()
 	if err := strict.Decode(new(signin.Config)); err != nil {
 		d.notes = append(d.notes, signin.File+" has a field without effect: "+strings.TrimPrefix(err.Error(), "json: "))
+	}
+	return nil
+}
+
+// checkWebhook refuses a webhook.json that the displays would refuse.
+func checkWebhook(l province.Layout) error {
+	if _, err := webhook.Load(filepath.Join(l.Secrets(), webhook.File)); err != nil {
+		return problem.New(problem.Invalid, "no message could be sent, so nothing was changed: "+err.Error(), "correct the file, or remove it")
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"qianma/cluster/access/signin"
@@ -36,6 +37,24 @@ func TestNoMistakeInAStaffPolicyIsSilent(t *testing.T) {
 		got := outcome{err != nil, d.notes != nil, signin.New(path, clock.Real).StaffPolicy().RequireProvider}
 		if got != want {
 			t.Errorf("%s: %+v, want %+v: %v %v", fields, got, want, err, d.notes)
+		}
+	}
+}
+
+func TestAWebhookThatDisplaysWouldRefuseIsRefused(t *testing.T) {
+	const good = `{"url": "https://sms.example", "secrets": ["whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"]}`
+	for text, wantRefusal := range map[string]bool{
+		good:            false,
+		"\ufeff" + good: false,
+		strings.Replace(good, "secrets", "secret", 1): true,
+		strings.Replace(good, "https", "http", 1):     true,
+	} {
+		l := province.Layout(t.TempDir())
+		if err := errors.Join(os.Mkdir(l.Secrets(), 0o700), os.WriteFile(filepath.Join(l.Secrets(), "webhook.json"), []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		if err := checkWebhook(l); (err != nil) != wantRefusal {
+			t.Errorf("%s: %v", text, err)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/inventory"
 	"qianma/services/qianma/internal/host/control"
@@ -29,7 +30,11 @@ func (c *Replace) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return problem.Wrap(err, problem.NotFound, "there is no "+c.File, "name the file of the province behind the address")
 	}
-	next, err := inventory.Readdress(raw, c.Name, c.Address)
+	text, err := textfile.Decode(raw)
+	if err != nil {
+		return err
+	}
+	next, err := inventory.Readdress(text, c.Name, c.Address)
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/proxyconf"
 )
 
@@ -122,6 +123,11 @@ func Load(path string) (*File, error) {
 
 // Parse parses and validates a file's contents. name is used in error messages.
 func Parse(name string, raw []byte) (*File, error) {
+	raw, err := textfile.Decode(raw)
+	if err != nil {
+		refusal := problem.From(err)
+		return nil, validationError(name, []fault{{what: refusal.Message, fix: refusal.Fix}})
+	}
 	f := &File{Path: name, lines: map[string]int{}}
 	v := &validator{lines: f.lines, place: map[string]int{}}
 	root, syntaxFaults, err := firstDocument(raw)

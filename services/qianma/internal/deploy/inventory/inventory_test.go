@@ -102,6 +102,8 @@ func TestMistakesAreNamed(t *testing.T) {
 		{"no hosts", good[strings.Index(good, "hosts:"):], "", []string{"hosts: there are none"}},
 		{"NATS for one carrier", "ssh: root", "nats: {unicom: ['tls://n:4222']}", []string{"mobile has none"}},
 		{"shards of what has none", "ssh: root", "shards: {middlestore: 2}", []string{"line 3", "shards"}},
+		{"memory in bytes", "ssh: root", "memory: {nucleic: 4294967296}", []string{"line 3", "not bytes"}},
+		{"a broken character", "ssh: root", "ssh: root # \xff", []string{"line 3", "save the file as UTF-8"}},
 		{"no YAML", "province: guizhou", "province: [", []string{"line"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -122,6 +124,13 @@ func TestMistakesAreNamed(t *testing.T) {
 				t.Errorf("the message is for programmers:\n%s", p.Message)
 			}
 		})
+	}
+}
+
+func TestAFileFromChineseWindows(t *testing.T) {
+	f, err := Parse("province.yaml", []byte(good+"carrier_names: {unicom: \xb5\xe7\xd0\xc5}\n"))
+	if err != nil || f.CarrierNames["unicom"] != "电信" {
+		t.Errorf("%+v, %v", f, err)
 	}
 }
 

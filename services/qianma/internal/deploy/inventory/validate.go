@@ -146,6 +146,9 @@ func (v *validator) checkProxiesAndNames(f *File) {
 	}
 }
 
+// maxMemoryMiB is 16 TiB. The lowest limit, written in bytes, is a larger number.
+const maxMemoryMiB = 16 << 20
+
 // checkSubsystems validates the optional subsystems, and each subsystem's shards and memory.
 func (v *validator) checkSubsystems(f *File) {
 	for _, s := range f.With {
@@ -164,6 +167,8 @@ func (v *validator) checkSubsystems(f *File) {
 	for s, n := range f.Memory {
 		if !slices.Contains(catalog.Names(), s) || n < memory.MinSetting {
 			v.addFault("memory."+s, fmt.Sprintf("%d MiB for %s is not possible", n, s), "give "+strings.Join(catalog.Names(), ", ")+" 64 MiB or more")
+		} else if n > maxMemoryMiB {
+			v.addFault("memory."+s, fmt.Sprintf("%d MiB for %s is more than a host has", n, s), "write MiB, not bytes: 4096 is 4 GiB")
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/token"
 	"qianma/internal/api/displayapi"
+	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -66,7 +67,7 @@ func (c *verifyKeys) published(ctx context.Context) ([]byte, error) {
 	default:
 		return c.fetch(ctx)
 	}
-	set, err := os.ReadFile(path)
+	set, err := textfile.Read(path)
 	if err != nil {
 		return nil, fmt.Errorf(keysUnread, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/geo"
 	"qianma/internal/domain/moment"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/areafile"
 	"qianma/services/qianma/internal/cli/term"
@@ -67,7 +68,7 @@ func (c *declareArea) Run(ctx context.Context, out *term.Output) error {
 	body := displayapi.AreaDeclaration{Words: c.Words, Division: terms.Division, Grade: terms.Grade, From: terms.From, Until: terms.Until}
 	body.Operator, body.Approver, body.Source = c.signers()
 	if c.Shape != "" {
-		text, err := sheet.ReadText(c.Shape)
+		text, err := textfile.Read(c.Shape)
 		if err != nil {
 			return err
 		}

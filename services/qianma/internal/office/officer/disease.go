@@ -11,7 +11,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/internal/api/displayapi"
-	"qianma/internal/sheet"
+	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -37,7 +37,7 @@ type publishDisease struct {
 }
 
 func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
-	raw, err := sheet.ReadText(c.File)
+	raw, err := textfile.Read(c.File)
 	if err != nil {
 		return err
 	}

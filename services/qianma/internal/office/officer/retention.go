@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
-	"qianma/internal/sheet"
+	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/status"
 )
@@ -129,7 +129,7 @@ func (c *Client) printOrders(ctx context.Context, out *term.Output) error {
 
 // readPolicy reads the retention period of each class from a file. The server validates the periods.
 func readPolicy(file string) (map[string]int, error) {
-	raw, err := sheet.ReadText(file)
+	raw, err := textfile.Read(file)
 	if err != nil {
 		return nil, err
 	}

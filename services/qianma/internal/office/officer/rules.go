@@ -12,8 +12,8 @@ import (
 	"qianma/cluster/problem"
 	"qianma/internal/api/displayapi"
 	"qianma/internal/domain/moment"
+	"qianma/internal/domain/textfile"
 	"qianma/internal/jsondiff"
-	"qianma/internal/sheet"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/cli/term"
 )
@@ -71,7 +71,7 @@ const inForce = "in-force"
 
 // document returns the rules that name refers to: a file, a rule set's reference, or inForce.
 func (c *Client) document(ctx context.Context, name string) (json.RawMessage, error) {
-	if raw, err := sheet.ReadText(name); err == nil {
+	if raw, err := textfile.Read(name); err == nil {
 		return raw, nil
 	}
 	all, err := c.ruleSets(ctx)
@@ -192,7 +192,7 @@ func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	raw, err := sheet.ReadText(c.File)
+	raw, err := textfile.Read(c.File)
 	if err != nil {
 		return err
 	}
@@ -231,7 +231,7 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	raw, err := sheet.ReadText(c.File)
+	raw, err := textfile.Read(c.File)
 	if err != nil {
 		return err
 	}

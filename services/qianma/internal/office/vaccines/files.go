@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/internal/api/displayapi"
-	"qianma/internal/sheet"
+	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 	"qianma/vaccine/schedule"
@@ -26,7 +26,7 @@ func readFile(path string, to *schedule.Catalogue) (*schedule.File, error) {
 	defer in.Close()
 	raw, err := io.ReadAll(io.LimitReader(in, schedule.MaxFile+1))
 	if err == nil && len(raw) <= schedule.MaxFile { // Parse refuses a longer file
-		raw, err = sheet.DecodeText(raw)
+		raw, err = textfile.Decode(raw)
 	}
 	if err != nil {
 		return nil, err

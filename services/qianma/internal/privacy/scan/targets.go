@@ -13,7 +13,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
 	"qianma/internal/domain/identity"
-	"qianma/internal/sheet"
+	"qianma/internal/domain/textfile"
 )
 
 // Bounds on the length of a search text. A shorter text would occur in any large file by chance.
@@ -36,7 +36,7 @@ type targets struct {
 }
 
 func readTargets(path, personKey string) (*targets, error) {
-	raw, err := sheet.ReadText(path)
+	raw, err := textfile.Read(path)
 	if err != nil {
 		return nil, err
 	}
