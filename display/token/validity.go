@@ -22,7 +22,7 @@ func LevelWithValidity(riskLevel uint8, remaining time.Duration) uint8 {
 	return riskLevel | uint8(steps)<<validityShift
 }
 
-// RiskLevel returns the risk level behind the colour, from 1 (green) to 5 (purple).
+// RiskLevel returns the risk level behind the colour, from 1 (green) to 4 (red). Older tokens also have 5 (purple).
 func (c *Claims) RiskLevel() uint8 { return c.Level & riskLevelMask }
 
 // TestValidFor returns the least number of hours after the token's issue for which the negative test

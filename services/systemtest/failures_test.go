@@ -161,7 +161,7 @@ func (b *browser) failures(w *world) {
 	w.must("kill", "--carrier", "unicom", "--hold")
 	reload("phone")
 	tabs["gate"].holds("without the other carrier's news, no server vouches for a saved code", fmt.Sprintf(
-		`ask("/v1/verify?current=true", { body: { token: %q } }).then((r) => r.json()).then((a) => a.valid && !a.current)`, kept))
+		`ask("/v1/verify?current=true", { body: { token: %q } }).then((r) => r.json()).then((a) => a.reason === "holder_unconfirmed" && !a.current)`, kept))
 	give(kept)
 	each("one-carrier", with(map[string]string{"gate": quiet + " && " + decides, "ops": unwell + ` && document.querySelector("#carriers").textContent.indexOf(spoken(T().cannotSee)) > 0`}))
 	tabs["lab"].reportNegative("ONE-CARRIER")

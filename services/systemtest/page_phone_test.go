@@ -127,8 +127,8 @@ func (b *browser) phone(w *world) {
 		await refresh();
 		return kept;
 	})()`)
-	b.holds("nor a yellow without data the place of a positive pool", `forgets({ colour: "yellow", data: { source: "none", older_than_seen: true } },
-		{ colour: "yellow", nucleic: { status: "pool_positive_retest" } })`)
+	b.holds("nor a yellow without data the place of a positive pool", `isOutdated({ colour: "yellow", reasons: [], data: { source: "none", older_than_seen: true } },
+		{ at: 0, answer: { colour: "yellow", reasons: [], nucleic: { status: "pool_positive_retest" } } })`)
 	b.holds("why and whom to call come first", `!$("restriction").hidden && $("reasons").children.length && $("calls").querySelector("a[href='tel:120']")`)
 	b.holds("the next step is the server's", `$("todo").firstChild.textContent === current().last.answer.next_steps[0].text`)
 	b.goTo("Ask for help")

@@ -76,9 +76,9 @@ func actors() []actor {
 
 func (a *attempt) passes(c access.Caller) func() string { return func() string { return a.pass(c) } }
 
-// strangerNumber is that of somebody who is not planted, and differs for each resident.
+// strangerNumber is that of a child who is not planted, and differs for each resident.
 func strangerNumber(r *resident) string {
-	return residentNumber("120101", int(r.tube[len(r.tube)-1]-'0'))
+	return numberOf("120101", "20150203", int(r.tube[len(r.tube)-1]-'0'))
 }
 
 func (a *attempt) strangerFor(r *resident) string {

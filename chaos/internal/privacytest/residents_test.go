@@ -85,9 +85,11 @@ func signedInAtProvider(person string) access.Caller {
 // surnames are rare, so that a masked name is unmistakable too.
 var surnames = []rune("禤爨逄郗蒯郄亓仉昝殳夔厍乜")
 
-// residentNumber returns a valid number, whose check digit follows GB 11643.
-func residentNumber(county string, n int) string {
-	number, sum := fmt.Sprintf("%s19710203%03d", county, 100+n), 0
+func residentNumber(county string, n int) string { return numberOf(county, "19710203", n) }
+
+// numberOf returns a valid number, whose check digit follows GB 11643.
+func numberOf(county, born string, n int) string {
+	number, sum := fmt.Sprintf("%s%s%03d", county, born, 100+n), 0
 	for _, digit := range number {
 		sum = (sum + int(digit-'0')) * 2 % 11
 	}

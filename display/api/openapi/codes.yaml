@@ -84,8 +84,9 @@ paths:
       x-scope: person
       summary: Verify a QR token
       description: >-
-        A QR token states the code at the time of issue. To also get the current code, send `person` or `document`. A
-        gate can make 600 such lookups a minute, and does not get the reasons. The person can see the lookups for 14
+        A QR token states the code at the time of issue. With the access token of a gate or an officer, it is valid only
+        if its holder may pass. To also get a person's current code, send `person` or `document`. A gate can
+        make 600 such lookups a minute, and does not get the reasons. The person can see the lookups for 14
         days in GET /v1/audit.
       parameters:
         - name: neighbours
@@ -95,7 +96,7 @@ paths:
         - name: current
           in: query
           schema: {type: boolean}
-          description: For an offline token, also return its holder's current code. It needs the access token of a gate or an officer.
+          description: The gate can ask for a document instead, so the proxy may refuse this request first under overload.
       requestBody:
         required: true
         content:
@@ -613,9 +614,10 @@ components:
         valid:
           type: boolean
           description: >-
-            Whether the QR token is valid. If the request had no token, `valid` is false with the reason malformed, and
+            Whether the QR token is valid and, for a gate or an officer, whether its holder may pass.
+            If the request had no token, `valid` is false with the reason malformed, and
             the result is in `present`.
-        reason: {type: string, enum: [malformed, unknown_key, bad_signature, expired, not_yet_valid]}
+        reason: {type: string, enum: [malformed, unknown_key, bad_signature, expired, not_yet_valid, holder_may_not_pass, holder_unconfirmed]}
         message: {type: string}
         neighbour:
           type: object
@@ -663,7 +665,7 @@ components:
             as_of: {$ref: "common.yaml#/components/schemas/Moment"}
             negative_within_h:
               type: integer
-              description: The same as in Presence, at the time of issue. Absent in tokens from release 0.2.
+              description: The same as in Presence, at the time of issue. Absent unless the code is green.
             test_valid_for_h:
               type: integer
               description: >-

@@ -1,6 +1,7 @@
 package healthcode_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -16,8 +17,6 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-const verifyCurrent = "/v1/verify?current=true"
-
 func setTest(h *Display, p identity.Person, outcome pb.Outcome, pool uint32, age time.Duration) {
 	h.Stores.Know(p, pb.Person{Tubes: []pb.Tube{Tested(outcome, pool, age)}})
 }
@@ -27,13 +26,25 @@ func advanceWithData(h *Display, d time.Duration) {
 	h.Stores.FreshTo(h.Clock.Now())
 }
 
-// instructionFor returns "document" if the server cannot vouch for a saved code's holder.
-func instructionFor(h *Display, saved string) string {
-	var v gates.Verification
-	if h.Read(h.Post(verifyCurrent, "", fmt.Sprintf(`{"token":%q}`, saved)), &v); v.Current == nil {
-		return "document"
+// scannedAtGate sends a token with a gate's access token. more has further fields of the request.
+func scannedAtGate(g *Enforced, text, more string) (v gates.Verification) {
+	g.T.Helper()
+	if err := json.Unmarshal([]byte(g.Told(eastGate, "/v1/verify", `"valid"`, `{"token":%q%s}`, text, more)), &v); err != nil {
+		g.T.Fatal(err)
 	}
-	return v.Current.Instruction
+	return v
+}
+
+// instructionFor returns "document" if the server cannot vouch for a saved code's holder.
+func instructionFor(g *Enforced, saved string) string {
+	v, instruction := scannedAtGate(g, saved, ""), "document"
+	if v.Current != nil {
+		instruction = v.Current.Instruction
+	}
+	if v.Valid != (instruction == "pass") {
+		g.T.Errorf("valid is %t, and the instruction is %s", v.Valid, instruction)
+	}
+	return instruction
 }
 
 func TestASavedCodePassesOnlyOnFreshKnowledge(t *testing.T) {
@@ -59,7 +70,7 @@ func TestASavedCodePassesOnlyOnFreshKnowledge(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			partitioned.Store(false)
-			h := NewDisplay(t, 2, func(c *api.Config) {
+			g := NewEnforced(t, func(c *api.Config) {
 				c.Others = func(int) (time.Time, bool) {
 					if partitioned.Load() {
 						return Now, true
@@ -67,17 +78,58 @@ func TestASavedCodePassesOnlyOnFreshKnowledge(t *testing.T) {
 					return c.Clock.Now(), true
 				}
 			})
-			sameLocator := p
+			h, sameLocator := g.Display, p
 			sameLocator[15]--
 			setTest(h, sameLocator, pb.OutcomeNegative, 10, 20*time.Hour)
 			setTest(h, p, pb.OutcomeNegative, 10, 20*time.Hour)
 			saved := h.Show(p, "&include=offline").OfflineToken
 			advanceWithData(h, 31*time.Second)
 			c.change(h)
-			if got := instructionFor(h, saved); got != c.want {
+			if got := instructionFor(g, saved); got != c.want {
 				t.Errorf("%s, want %s", got, c.want)
 			}
 		})
+	}
+}
+
+func TestAGateIsToldThatARestrictedHoldersCodeIsNotValid(t *testing.T) {
+	for _, reason := range []string{"confirmed", "spacetime"} {
+		g, p := NewEnforced(t), Somebody(1)
+		setTest(g.Display, p, pb.OutcomeNegative, 10, 20*time.Hour)
+		before, card := g.Show(p, "&include=offline"), fmt.Sprintf(`,"person":%q`, p)
+		if !scannedAtGate(g, before.Token, "").Valid || !scannedAtGate(g, before.OfflineToken, card).Valid {
+			t.Fatal("a healthy person's code is not valid")
+		}
+		g.Imposed(p, "520103", reason, "")
+		for name, v := range map[string]gates.Verification{
+			"saved":                     scannedAtGate(g, before.OfflineToken, ""),
+			"saved, with the card":      scannedAtGate(g, before.OfflineToken, card),
+			"saved, with a stranger's":  scannedAtGate(g, before.OfflineToken, fmt.Sprintf(`,"person":%q`, Somebody(2))),
+			"seconds old, and the card": scannedAtGate(g, before.Token, card),
+			"fresh":                     scannedAtGate(g, g.Show(p, "").Token, ""),
+		} {
+			if v.Valid || v.Message == "" || v.Claims == nil {
+				t.Errorf("%s, %s: %+v", reason, name, v)
+			}
+		}
+	}
+}
+
+func TestAScannerCannotTellACaseFromAContact(t *testing.T) {
+	g, patient, contact := NewEnforced(t), Somebody(1), Somebody(2)
+	setTest(g.Display, patient, pb.OutcomePositive, 1, 7*time.Hour)
+	setTest(g.Display, contact, pb.OutcomeNegative, 1, 7*time.Hour)
+	g.Imposed(patient, "520103", "confirmed", "")
+	g.Imposed(contact, "520103", "close_contact", "")
+	learnt := func(p identity.Person) string {
+		shown := g.Show(p, "&include=offline")
+		saved := scannedAtGate(g, shown.OfflineToken, "")
+		saved.Claims.ExpiresAt, saved.Claims.AsOf = "", nil // they have the locator
+		all, _ := json.Marshal([]gates.Verification{g.Verify(shown.Token), saved, scannedAtGate(g, "", fmt.Sprintf(`,"person":%q`, p))})
+		return string(all)
+	}
+	if ofPatient, ofContact := learnt(patient), learnt(contact); ofPatient != ofContact {
+		t.Errorf("a case:\n%s\na contact:\n%s", ofPatient, ofContact)
 	}
 }
 
@@ -87,10 +139,10 @@ func TestOnlyAGateLearnsASavedCodesNewResult(t *testing.T) {
 	body := fmt.Sprintf(`{"token":%q}`, g.Show(p, "&include=offline").OfflineToken)
 	setTest(g.Display, p, pb.OutcomeNegative, 10, 7*time.Hour)
 	const want = `"current":{"instruction":"pass","colour":"green","under_management":false,"negative_within_h":8,"test_valid":true}`
-	if _, got, _ := g.As(Caller("gate-1", "520103", access.Gate), "POST", verifyCurrent, body); !strings.Contains(got, want) {
+	if _, got, _ := g.As(Caller("gate-1", "520103", access.Gate), "POST", "/v1/verify", body); !strings.Contains(got, want) {
 		t.Errorf("a gate got %s", got)
 	}
-	if status, got, _ := g.As(Caller("lab-1", "", access.Lab), "POST", verifyCurrent, body); status != 403 {
+	if status, got, _ := g.As(Caller("lab-1", "", access.Lab), "POST", "/v1/verify", body); status != 200 || strings.Contains(got, "current") {
 		t.Errorf("a lab got %d %s", status, got)
 	}
 }
@@ -100,7 +152,7 @@ func TestAKeptTokenTellsNoBadNewsUnrecorded(t *testing.T) {
 	setTest(g.Display, p, pb.OutcomeNegative, 10, 20*time.Hour)
 	saved := g.Show(p, "&include=offline").OfflineToken
 	server := g.Peer(func(c *api.Config) { c.LooksDir = t.TempDir() })
-	scan := func(want string) { server.Told(gate, verifyCurrent, want, `{"token":%q}`, saved) }
+	scan := func(want string) { server.Told(gate, "/v1/verify", want, `{"token":%q}`, saved) }
 	wantLooks := func(want int) {
 		t.Helper()
 		if entries, _ := server.API.LooksAt(t.Context(), new(PhoneOf(p)), audit.Query{Person: p.String()}); len(entries) != want {

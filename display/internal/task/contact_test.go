@@ -107,8 +107,42 @@ func TestTheOfflineListHasTheCardOfASwab(t *testing.T) {
 	}
 }
 
+var pupil = identity.Document{Kind: identity.Resident, Number: "110101201503070018"}
+
+func TestBindingAGuardianOpensNoStrangersTelephone(t *testing.T) {
+	const phone = "19900000002"
+	details := func(phone, home string) string {
+		return fmt.Sprintf(`{"document":%s,"name":"王示例","phone":%q,"division":%q}`, Resident(MotherID), phone, home)
+	}
+	applies := func(home string) func(*swabs) {
+		return func(s *swabs) {
+			s.Told(PhoneOf(s.PersonOf(MotherID)), "/v1/citizens", Taken, "%s", details(phone, home))
+		}
+	}
+	for name, c := range map[string]struct {
+		ward     particulars.Particulars
+		stranger func(*swabs)
+	}{
+		"of another county": {particulars.Particulars{Document: pupil}, applies("520302")},
+		"bound to an adult": {particulars.Particulars{Document: visitor.Document}, applies("520103")},
+		"copied from another county's register": {particulars.Particulars{Document: pupil, Phone: "1"}, func(s *swabs) {
+			s.Told(Caller("far", "520302", access.Officer), "/v1/residents/batch", Taken, `{"rows":[%s]}`, details(phone, "520302"))
+			s.Later(time.Minute)
+			s.Told(Maker, "/v1/residents/batch", Taken, `{"rows":[%s]}`, details("", "520103"))
+		}},
+	} {
+		s := newSwabs(t)
+		c.stranger(s)
+		ward, request := s.positive(c.ward)
+		s.Told(Maker, "/v1/guardians", Taken, `{"document":%s,"guardian":{"document":%s}}`, Resident(c.ward.Document.Number), Resident(MotherID))
+		if said := s.Hears(Maker, contactPath, request, c.ward.Document.Number); strings.Contains(said, phone) {
+			t.Errorf("a stranger %s, as the guardian of %s: %s", name, ward, said)
+		}
+	}
+}
+
 func TestAChildsTaskHasTheGuardiansTelephone(t *testing.T) {
-	for name, child := range map[string]identity.Document{"bound": visitor.Document, "derived": {Kind: identity.GuardianChild, Number: MotherID + "1"}} {
+	for name, child := range map[string]identity.Document{"bound": pupil, "derived": {Kind: identity.GuardianChild, Number: MotherID + "1"}} {
 		t.Run(name, func(t *testing.T) {
 			s := newSwabs(t)
 			s.Told(Maker, "/v1/citizens", Taken, `{"document":%s,"name":"王示例","phone":"19900000002","division":"520103"}`, Resident(MotherID))
@@ -138,6 +172,8 @@ func TestAGuardiansTelephoneOpensOnlyAtNeed(t *testing.T) {
 		s, child, mother := newSwabs(t), Resident(visitor.Document.Number), Resident(MotherID)
 		s.Told(PhoneOf(s.PersonOf(MotherID)), "/v1/citizens", Taken, `{"document":%s,"name":"王示例","phone":"2","division":%q}`, mother, c.guardiansHome)
 		s.Told(Maker, "/v1/citizens", Taken, `{"document":%s,"name":"张","phone":%q,"division":"520103","guardian":{"document":%s}}`, child, c.childsPhone, mother)
+		consent := s.Propose("/v1/consents", fmt.Sprintf(`{"document":%s,"guardian":{"document":%s},"evidence":"form 12"}`, child, mother))
+		s.MustDecide(First, consent, false)
 		TaskMakers[c.task](s.Enforced, s.PersonOf(visitor.Document.Number))
 		said := s.Hears(Maker, contactPath, s.claim(), "张")
 		var got struct {

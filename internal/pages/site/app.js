@@ -130,7 +130,7 @@ async function refreshPerson(p) {
     answeredAsk[p.person] = mine;
     p.since = p.since || (p.last ? p.last.at : time.now());
     if (p.last && Date.parse(answer.erased_until) > p.since) return forgetPerson(p.person);
-    if (p.last && forgets(answer, p.last.answer, p.last.at)) throw { kind: "silent" };
+    if (p.last && isOutdated(answer, p.last)) throw { kind: "silent" };
     saveAnswer(p, answer);
     if (p === current()) fault = null;
     failures = 0;
@@ -160,15 +160,6 @@ async function refreshPerson(p) {
   notBefore = (fault ? fault.kind === "busy" : stretched(p.last.answer)) ? time.now() + wait : 0;
   clearTimeout(timer);
   timer = setTimeout(refresh, wait);
-}
-
-// forgets is true of an answer that is no graver, and lacks a test that the phone has seen. A middle
-// store is believed after an hour: what the phone has seen may be lost for good.
-function forgets(a, saved, savedAt) {
-  const doubted = /last_known|none/.test(a.data.source) || time.now() - savedAt < 3600e3;
-  const gravity = (x) => ["green", "yellow", "orange", "red"].indexOf(x.colour);
-  const positive = (x) => /positive|conflict/.test((x.nucleic || {}).status + (x.reasons || []).map((r) => r.disease && r.code));
-  return a.data.older_than_seen && doubted && positive(saved) && (gravity(a) < gravity(saved) || (a.colour === saved.colour && !positive(a)));
 }
 
 // loadRest brings what the colour does not wait for.

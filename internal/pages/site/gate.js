@@ -164,7 +164,7 @@ async function verifyCode(token) {
   const local = hasKeys ? await checkWithNeighbours(token, keys) : null;
   const awaitsTime = !time.base && !line.kind; // the page has just opened, and knows only the device's clock
   if (local && !awaitsTime && !["unknown_key", "not_yet_valid"].includes(local.reason)) return local;
-  return ask("/v1/verify?neighbours=true", { body: { token }, ...QUICK }).then((r) => r.json()).catch(() => local);
+  return ask("/v1/verify?neighbours=true", { pass: "", body: { token }, ...QUICK }).then((r) => r.json()).catch(() => local); // without an access token, valid is about the signature alone
 }
 
 async function checkCode(text) {

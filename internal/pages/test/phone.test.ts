@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 import { viewOf } from "../../../services/examples/mini-program/app/view";
-import { codeView, testView } from "../src/phone/code";
+import { codeView, isOutdated, testView } from "../src/phone/code";
 import { dayRanges } from "../src/phone/days";
 import { fetchCode, holdBackFor, saveAnswer } from "../src/phone/opening";
 import { partyView } from "../src/phone/party";
@@ -64,6 +64,28 @@ test("a saved green code ages from live to offline to no colour", () => {
     ["unknown", false, undefined, 26],
   ]);
   assert.match(stepsOf(person)[0].text, /expired/);
+});
+
+test("older data never lifts a restriction that the phone has seen", () => {
+  const older = answer({ data: { source: "middle_store", older_than_seen: true } });
+  const restricted = (colour: string, reason: object, more = {}) => ({
+    answer: answer({ colour, reasons: [{ level: "red", ...reason }], ...more }),
+    at: now,
+  });
+  const contact = restricted("red", { code: "close_contact", until: after(48 * HOUR) });
+  const managed = restricted("green", { code: "spacetime", until: after(48 * HOUR) }, { under_management: true });
+  const patient = restricted("red", { code: "confirmed" });
+  const untested = restricted("orange", { code: "negative_expired" });
+  const held = [0, 2 * HOUR, 47 * HOUR].map((passed) => {
+    now += passed;
+    return [contact, managed, patient, untested].map((saved) => isOutdated(older, saved));
+  });
+  assert.deepEqual(held, [
+    [true, true, true, true],
+    [true, true, true, false],
+    [false, false, true, false],
+  ]);
+  assert.equal(isOutdated(answer(), patient), false);
 });
 
 test("a red code stays red, and never shows the green offline token", () => {

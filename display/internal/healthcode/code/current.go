@@ -35,6 +35,7 @@ func (h *Handler) Current(ctx context.Context, p identity.Person) (*Current, err
 	if !complete && !restricted {
 		return nil, nil
 	}
+	present.HideCause()
 	return &Current{
 		Instruction: present.Instruction, Colour: present.Colour, UnderManagement: present.UnderManagement,
 		NegativeWithin: present.NegativeWithin, TestValid: present.TestValid,

@@ -67,6 +67,14 @@ func (c *Evaluation) Presence(l colour.Lang) *Presence {
 	return out
 }
 
+// HideCause removes what would tell a case from a contact: the level, the reasons, and a recent negative test.
+func (p *Presence) HideCause() {
+	p.Level, p.Reasons = p.Colour, []AnswerReason{}
+	if p.Colour != colour.ShowGreen.String() {
+		p.NegativeWithin, p.TestValid = 0, false
+	}
+}
+
 // instruction returns what a gate should do with the person. It is pass only where the gate's page needs no guard.
 func (c *Evaluation) instruction() string {
 	switch {

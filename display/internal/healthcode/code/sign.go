@@ -16,7 +16,9 @@ const tokenLeft = 20 // seconds
 // be reused while that number is unchanged.
 func content(c *Evaluation) (n uint32, flags token.Flags) {
 	v := &c.Verdict
-	flags = c.negative()
+	if v.Colour == colour.ShowGreen { // beside red, a recent negative test would tell a contact from a case
+		flags = c.negative()
+	}
 	if c.staleAtGate() {
 		flags |= token.Stale
 	}

@@ -40,9 +40,9 @@ func (c *Evaluation) statesValidity() bool {
 	return *c.Rules.ValidityInTokens && (tooOldForFlags || validUntilByAge < validUntil)
 }
 
-// levelClaim returns the claim Level of the person's tokens.
+// levelClaim returns the claim Level of the person's tokens. It is never purple, which would tell any scanner who is a case.
 func (c *Evaluation) levelClaim() uint8 {
-	level := uint8(c.Verdict.Level)
+	level := uint8(min(c.Verdict.Level, colour.Red))
 	if !c.statesValidity() {
 		return level
 	}

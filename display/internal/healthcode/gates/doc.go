@@ -3,18 +3,20 @@
 //
 // A gate can check a token, look up a person, or do both. A token states the colour at the time it was
 // signed, and a lookup returns the colour now. For example, a person saves a green offline token at 08:00
-// and is restricted at 09:00. At 10:00 the token is still `valid` and green. If the gate also sends the
-// person's document, `belongs` confirms that the token is theirs, and `present` has the new colour. With
-// `?current=true` the gate needs no document: the server finds the holder, and `current` has the new colour.
+// and is restricted at 09:00. At 10:00 the token still says green. Anybody without an access token
+// learns only that. A gate or an officer is told `valid` only if the holder may pass: the server finds the
+// holder, and `current` has the new colour. If the gate also sends the person's document, `belongs`
+// confirms that the token is theirs, and `present` has the new colour.
 //
 // # Lookups by gates and booths
 //
 //   - `POST /v1/verify` checks a QR token. With `document` or `person`, it also returns the current code in
-//     `present`. Checking a token alone is not recorded.
-//   - A check with `?current=true` counts as a lookup unless its instruction is `pass`. These checks have a rate
+//     `present`. Checking an online token is not recorded.
+//   - A gate's check of an offline token counts as a lookup unless its instruction is `pass`. These checks have a rate
 //     limit of their own, as high as that of lookups.
 //   - A gate that looks up a card gets the colour, the masked name and an `instruction`: `pass`, `ask`,
-//     `stop`, or `register` for an unknown person. It gets no reasons and no risk level.
+//     `stop`, or `register` for an unknown person. It gets no reasons, no risk level, and a test's age
+//     only with a green code.
 //   - `valid`, `reason` and `belongs` describe the token. Without a token, they are `false`, `malformed`
 //     and `false`.
 //   - A QR token always has the province-wide colour. A lookup does too, unless it names a `place`. Under

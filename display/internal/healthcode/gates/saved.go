@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/internal/healthcode/code"
@@ -26,9 +25,6 @@ const searchLimit = time.Second
 // answer counts as a lookup, so that nobody learns bad news from a kept token without the holder seeing it.
 func (h *handler) current(r *http.Request, c *token.Claims) (*code.Current, error) {
 	v := web.Visit(r)
-	if bad := v.Proved(access.Gate, access.Officer); bad != nil {
-		return nil, bad
-	}
 	if err := h.looks.LimitSavedCodes(v); err != nil {
 		return nil, err
 	}

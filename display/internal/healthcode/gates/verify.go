@@ -29,7 +29,7 @@ type verifyRequest struct {
 }
 
 // Verification is the response of POST /v1/verify. Claims is set for a valid token, and for a token that is
-// only expired or not valid yet.
+// refused only for its time or its holder.
 type Verification struct {
 	Valid   bool    `json:"valid"`
 	Reason  string  `json:"reason,omitempty"`
@@ -42,7 +42,7 @@ type Verification struct {
 	Doubtful bool `json:"doubtful,omitzero"`
 	// Present is the current code of the person whom the request names. It may be newer than Claims.
 	Present *code.Presence `json:"present,omitempty"`
-	// Current is the current code of an offline token's holder. It is set on request, and only if it is certain.
+	// Current is the current code of an offline token's holder. It is set for a gate, and only if it is certain.
 	Current *code.Current `json:"current,omitempty"`
 }
 
@@ -94,14 +94,12 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		}
 		out.explainPresent(in.Token != "")
 	}
-	isOwnSavedCode := out.Valid && neighbour == nil && c.Kind == token.Offline
-	if isOwnSavedCode && r.URL.Query().Get("current") == "true" {
-		if out.Current, err = h.current(r, &c); err != nil {
-			return err
-		}
-	}
 	if neighbour != nil {
 		out.setNeighbour(neighbour, c.Colour)
+	} else if out.Valid && admitsPeople(web.Visit(r)) {
+		if err := h.checkHolder(r, &c, &out); err != nil {
+			return err
+		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
@@ -132,8 +130,8 @@ func (h *handler) lookUp(r *http.Request, p identity.Person, place string) (*cod
 	if err != nil {
 		return nil, err
 	}
-	if isGate(v) && v.Enforced() { // the level would reveal whether the person is a case or a contact
-		out.Level, out.Reasons = out.Colour, []code.AnswerReason{}
+	if isGate(v) && v.Enforced() {
+		out.HideCause()
 	}
 	_ = h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { out.Name, _ = h.Masked(r, displaypb.Person(p)) }) // the name is optional
 	return out, nil

@@ -86,9 +86,9 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 		unread = h.addSwab(snap, &out, identity.Person(acts.Person), task.Details.Tube)
 		out.Doubtful = rest.Doubtful(&out.Document)
 	}
-	guardians := guardiansOf(snap, identity.Person(acts.Person), cmp.Or(out.Document, document))
+	document = cmp.Or(out.Document, document)
 	out.disclose(response, why)
-	if err := h.addGuardian(snap, v, task, why, &out, guardians); err != nil {
+	if err := h.addGuardian(snap, v, task, why, &out, document); err != nil {
 		return err
 	}
 	if out.isEmpty() {
@@ -159,7 +159,7 @@ func (h *Handler) knownContact(snap *office.Snapshot, task *Task, acts *rules.Ta
 	if acts.Lead != nil {
 		return h.Unseal(acts.Person, acts.Lead.KeyID, acts.Lead.Sealed)
 	}
-	return h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source)
+	return h.storedContact(snap, task, identity.Person(acts.Person), task.Details.Source, false)
 }
 
 // needsNoSecondPerson reports whether one officer can bring a task about, without a lab or an approver. That officer
@@ -168,9 +168,9 @@ func (t *Task) needsNoSecondPerson() bool { return t.Kind == KindArrival || t.Ki
 
 // storedContact returns the name and telephone that display has of a person, preferably from the lists of the
 // office source. Linked documents supply what the person's own document lacks. A task that needs no second person
-// opens only what its division has by itself.
-func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string) (out vault.Citizen, err error) {
-	read, from, onlyLocal := h.Contact, source, task.needsNoSecondPerson()
+// opens only what its division has by itself, as any task does with onlyLocal.
+func (h *Handler) storedContact(snap *office.Snapshot, task *Task, p identity.Person, source string, onlyLocal bool) (out vault.Citizen, err error) {
+	read, from, onlyLocal := h.Contact, source, onlyLocal || task.needsNoSecondPerson()
 	if onlyLocal {
 		read, from = h.LocalContact, task.Division
 	}

@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"cmp"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/display/internal/approval/office"
@@ -18,36 +19,68 @@ type guardian struct {
 	Phone string `json:"phone"`
 }
 
+// relation links a ward to a guardian.
+type relation struct {
+	guardian identity.Person
+	// isConfirmed is set if the ward's document has the guardian's number, or an approver has confirmed the
+	// ward's consent. Otherwise the relation is a mere binding, which one officer can make to anybody.
+	isConfirmed bool
+}
+
 // guardiansOf returns a person's bound guardians, and then the guardian whose number is part of the document.
-func guardiansOf(snap *office.Snapshot, p identity.Person, document identity.Document) (guardians []identity.Person) {
-	for _, linked := range snap.Documents(p) {
-		for _, guardian := range snap.StateOf(linked).Guardians {
-			guardians = append(guardians, identity.Person(guardian))
+// An adult has only confirmed guardians.
+func (h *Handler) guardiansOf(snap *office.Snapshot, p identity.Person, document identity.Document) (relations []relation, err error) {
+	var parent identity.Person
+	if document.Kind == identity.GuardianChild {
+		card := identity.Document{Kind: identity.Resident, Number: document.Number[:len(document.Number)-1]}
+		if card, _, err := card.Normalize(); err == nil {
+			parent = h.Hasher.Person(card)
 		}
 	}
-	if document.Kind != identity.GuardianChild {
-		return guardians
+	for _, linked := range snap.Documents(p) {
+		for _, bound := range snap.StateOf(linked).Guardians {
+			guardian := identity.Person(bound)
+			consent, err := h.Delegation(&access.Caller{Roles: access.RolesOf(access.Citizen), Persons: []string{guardian.String()}}, p)
+			if err != nil {
+				return nil, err
+			}
+			if isApproved := consent.Officer != ""; isApproved || !isAdult(document, snap.At) {
+				relations = append(relations, relation{guardian, isApproved})
+			}
+		}
 	}
-	parent := identity.Document{Kind: identity.Resident, Number: document.Number[:len(document.Number)-1]}
-	if parent, _, err := parent.Normalize(); err == nil {
-		guardians = append(guardians, snap.Office.Hasher.Person(parent))
+	if !parent.IsZero() {
+		relations = append(relations, relation{parent, true})
 	}
-	return guardians
+	return relations, nil
+}
+
+// isAdult reports whether a document shows that its holder is 18 at a time in Unix ms.
+func isAdult(document identity.Document, at int64) bool {
+	if document.Kind != identity.Resident || len(document.Number) < 14 {
+		return false
+	}
+	return document.Number[6:14] <= time.UnixMilli(at).UTC().AddDate(-18, 0, 0).Format("20060102")
 }
 
 // addGuardian adds the first guardian who has a telephone that the officer may see, and audits that under the guardian.
 //
-// An office can bind any guardian and create most kinds of task by itself, so those tasks must not reveal
-// another county's residents. Only a lab can make a child positive. That child's parents may work far away, and
-// the office gets their telephone if it has no other.
-func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, why disclosure.ClaimedTask, out *Contact, guardians []identity.Person) error {
+// An office can bind any guardian, and can give anybody a home in its county. So a mere binding opens only what the
+// task's county has by itself. Only a lab can make a child positive. That child's parents may work far away, and the
+// office gets a confirmed guardian's telephone if it has no other.
+func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task, why disclosure.ClaimedTask, out *Contact, document identity.Document) error {
 	hasPhone := out.Phone != ""
 	if hasPhone && !task.isAboutSwab() {
 		return snap.Err()
 	}
 	why.OfGuardian = true
-	mayCrossCounties := task.isAboutSwab() && !hasPhone
-	for _, p := range guardians {
+	relations, err := h.guardiansOf(snap, identity.Person(why.Acts.Person), document)
+	if err != nil {
+		return err
+	}
+	for _, related := range relations {
+		p, mayReadSwabs := related.guardian, related.isConfirmed && task.isAboutSwab()
+		mayCrossCounties := mayReadSwabs && !hasPhone
 		home, err := snap.ResidenceAt(p, residence.Latest)
 		if err != nil {
 			return err
@@ -56,11 +89,11 @@ func (h *Handler) addGuardian(snap *office.Snapshot, v *access.Visit, task *Task
 		if !isLocal && !mayCrossCounties {
 			continue
 		}
-		details, err := h.storedContact(snap, task, p, "")
+		details, err := h.storedContact(snap, task, p, "", !related.isConfirmed)
 		if err != nil {
 			return err
 		}
-		if task.isAboutSwab() && details.Phone == "" {
+		if mayReadSwabs && details.Phone == "" {
 			swabs, err := h.Swabbed.Recent(snap.Context, []identity.Person{p})
 			given := swabbed.Merge(swabs)
 			details.Name, details.Phone = cmp.Or(details.Name, given.Name), given.Phone

@@ -5,6 +5,17 @@ import { t } from "./texts";
 
 const HOUR = 3600e3;
 const MISSING_DATA = ["data_missing", "data_too_old", "tests_cut", "restrictions_stale"];
+const MISSING_TEST = [
+  "negative_expired",
+  "never_tested",
+  "no_valid_result",
+  "result_pending",
+  "invalid_sample",
+  "local_test_needed",
+];
+const COLOURS = ["green", "yellow", "orange", "red"];
+/** How long a restriction without an end is taken to last. */
+const OPEN_ENDED = 14 * 24 * HOUR;
 
 export const isAhead = (moment?: string | null) => Date.parse(moment ?? "") > time.now();
 export const timeOf = (moment: string) => clock(Date.parse(moment));
@@ -18,6 +29,26 @@ export function lacksData(answer: Answer): boolean {
   const reasons = restrictingReasons(answer);
   if (reasons.length) return reasons.every((r) => MISSING_DATA.includes(r.code));
   return answer.data.source === "none" && !isFree(answer);
+}
+
+const gravity = (answer: Answer) => 2 * COLOURS.indexOf(answer.colour) + Number(Boolean(answer.under_management));
+
+const isPositive = ({ nucleic, reasons }: Answer) =>
+  [nucleic?.status, ...reasons.map((r) => r.disease && r.code)].some((word) => /positive|conflict/.test(word ?? ""));
+
+/** Returns until when a saved answer's reasons outweigh older data. The newer data may be lost for good, so each has an end. */
+function heldUntil(saved: Answer, savedAt: number): number {
+  const restrictions = restrictingReasons(saved).filter((r) => ![...MISSING_DATA, ...MISSING_TEST].includes(r.code));
+  return Math.max(savedAt + HOUR, ...restrictions.map((r) => (r.until ? Date.parse(r.until) : savedAt + OPEN_ENDED)));
+}
+
+/** Reports whether an answer rests on older data than the saved one, and would ease its restriction or hide its positive test. */
+export function isOutdated(answer: Answer, { answer: saved, at }: PersonWithCode["last"]): boolean {
+  if (!answer.data.older_than_seen) return false;
+  const hidesPositive = gravity(answer) === gravity(saved) && isPositive(saved) && !isPositive(answer);
+  const lacksTests = ["last_known", "none"].includes(answer.data.source);
+  const isHeld = time.now() < heldUntil(saved, at) || (lacksTests && isPositive(saved));
+  return isHeld && (gravity(answer) < gravity(saved) || hidesPositive);
 }
 
 /** Returns the offline code if it is valid and has the answer's colour. */

@@ -2,7 +2,7 @@
 
 import { render } from "preact";
 import { PaperCard, Reasons, TestingCode } from "./card";
-import { codeView, isAhead, isFree, offlineOf } from "./code";
+import { codeView, isAhead, isFree, isOutdated, offlineOf } from "./code";
 import { Family, Home } from "./home";
 import { Me } from "./me";
 import type { Person, PersonWithCode } from "./model";
@@ -39,4 +39,4 @@ Object.assign(screenComponents, { me: Me, scan: Scan, testing: TestingCode, why:
 
 // What classic scripts call.
 Object.assign(window, { renderPhone, currentScreen, openScreen, goHome });
-Object.assign(window, { fetchCode, followVersions, saveAnswer, busyFor, holdBackFor, isAhead, isFree, offlineOf });
+Object.assign(window, { fetchCode, followVersions, saveAnswer, busyFor, holdBackFor, isAhead, isFree, isOutdated, offlineOf });

@@ -78,7 +78,7 @@ function queryOf(person: Person, more: Record<string, string>): URLSearchParams 
   if (person.holder) query.set("holder", person.holder);
   const saved = person.last?.answer;
   // A green code without an offline token soon has nothing to show. Without `seen` it is served first.
-  const lapses = saved?.colour === "green" && !offlineOf(person, saved);
+  const lapses = saved?.colour === "green" && !saved.under_management && !offlineOf(person, saved);
   if (saved?.seen && !lapses) query.set("seen", steadySeen(saved));
   return query;
 }

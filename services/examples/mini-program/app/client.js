@@ -3,8 +3,11 @@
 const config = require("./config");
 
 const TIMEOUT = 2500;
-/** After this time an answer is believed: the newer data may be lost for good. */
-const DOUBT_FOR = 3600e3;
+/** How long a restriction without an end outweighs older data. The newer data may be lost for good. */
+const OPEN_ENDED = 14 * 24 * 3600e3;
+/** These reasons say only that a test or data is missing, and outweigh older data for an hour. */
+const MISSING = /^(data_|tests_cut|restrictions_stale|negative_expired|never_tested|no_valid_result|result_pending)/;
+const COLOURS = ["green", "yellow", "orange", "red"];
 const HOUR = 3600e3;
 let lastCarrier;
 
@@ -79,9 +82,12 @@ function holdBack() {
 /** Reports whether an answer would replace a restricted code although it rests on older data. */
 function isOutdated(answer) {
   const before = saved().answer;
-  if (!before || before.colour === "green") return false;
-  if (now() - Date.parse(before.token_expires_at) > DOUBT_FOR) return false;
-  return answer.data.older_than_seen && answer.colour !== before.colour && answer.colour !== "red";
+  if (!before || !answer.data.older_than_seen) return false;
+  const gravity = (code) => 2 * COLOURS.indexOf(code.colour) + Number(code.under_management);
+  const lifeOf = (reason) => (MISSING.test(reason.code) ? 3600e3 : OPEN_ENDED);
+  const endOf = (reason) => Date.parse(reason.until) || Date.parse(before.token_expires_at) + lifeOf(reason);
+  const isRestricted = before.reasons.some((reason) => reason.level && reason.level !== "green" && now() < endOf(reason));
+  return isRestricted && gravity(answer) < gravity(before);
 }
 
 function save(response) {

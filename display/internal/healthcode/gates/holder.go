@@ -1,0 +1,46 @@
+package gates
+
+import (
+	"net/http"
+
+	"qianma/cluster/access"
+	"qianma/display/token"
+)
+
+// The reasons for which a gate is told that a well-signed token is not valid.
+const (
+	reasonMayNotPass  = "holder_may_not_pass"
+	reasonUnconfirmed = "holder_unconfirmed"
+)
+
+// admitsPeople reports whether the caller may open a gate on the word valid.
+func admitsPeople(v *access.Visit) bool {
+	return v.Caller != nil && v.Caller.Roles&access.RolesOf(access.Gate, access.Officer) != 0
+}
+
+// checkHolder leaves a well-signed token of this province valid only if its holder may pass.
+func (h *handler) checkHolder(r *http.Request, c *token.Claims, out *Verification) (err error) {
+	hasCard := out.Present != nil
+	switch {
+	case hasCard && *out.Belongs:
+		out.follow(out.Present.Instruction, out.Present.Colour)
+	case hasCard:
+		out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "the token is not that of the person who was named: present is their code"
+	case c.Kind == token.Offline:
+		if out.Current, err = h.current(r, c); out.Current != nil {
+			out.follow(out.Current.Instruction, out.Current.Colour)
+		} else {
+			out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "the present code of this saved code's holder is not known: look up their document"
+		}
+	case c.Colour != token.Green || out.Claims.UnderManagement:
+		out.follow("ask", out.Claims.Colour)
+	}
+	return err
+}
+
+// follow refuses the token unless the instruction for its holder is pass.
+func (v *Verification) follow(instruction, colour string) {
+	if instruction != "pass" {
+		v.Valid, v.Reason, v.Message = false, reasonMayNotPass, "the holder's code is "+colour+", and they may not pass on it alone: call a guard"
+	}
+}
