@@ -175,7 +175,7 @@ func New(c Config) *API {
 		appeals.New(o, a.codes, &c.Cache.appeals).Part(),
 		consents.Part(),
 		immunisation.Part(o, path.Schedules, consents.Pupils),
-		record.Part(o, a.codes, declared),
+		record.Part(o, a.codes, declared, taskPart),
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, export.Places{Ask: c.AskPlaces, TripsFrom: path.Devices.TripsFrom}, c.Grants),
 		a.messages.Part(),
 		help.Part(o, a.codes),

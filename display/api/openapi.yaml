@@ -5288,6 +5288,7 @@ paths:
                         at: {type: string, format: date-time}
                         operator: {type: string}
                         note: {type: string}
+                        reason: {type: string, description: Why a call failed.}
               example:
                 phone: "19900000000"
                 name: 张示例
@@ -7309,6 +7310,20 @@ components:
         person: {$ref: "#/components/schemas/Person"}
         code: {$ref: "#/components/schemas/Presence"}
         whole: {type: boolean, description: False if tests or doses are missing.}
+        tasks:
+          type: array
+          items: {$ref: "#/components/schemas/TaskRow"}
+          description: >-
+            For an officer, the person's tasks in any county, including calls that are done. Tasks for help, arrivals and other diseases are listed only while they are open in the officer's territory.
+        tasks_unknown: {type: boolean, description: The task of a positive may be missing.}
+        acts:
+          type: array
+          items: {$ref: "#/components/schemas/TaskAct"}
+          description: For an officer, all that was done about the person's tasks.
+        proposals:
+          type: array
+          items: {$ref: "#/components/schemas/Proposal"}
+          description: For an officer, the decisions in their territory that await approval, each with this person's rows.
         documents:
           type: array
           items:
@@ -7972,14 +7987,26 @@ components:
       required: [task, act]
       properties:
         task: {$ref: "#/components/schemas/Task"}
-        act: {type: string, enum: [claimed, handed_on, returned, noted, done]}
+        act: {type: string, enum: [claimed, handed_on, returned, noted, done, reopened], description: "`reopened` takes back `done`."}
         reason:
           type: string
           enum: [not_in_province, never_there, will_not_say, no_answer, number_dead, too_little_said, other]
-          description: Why a lead is returned.
+          description: Why a lead is returned. With `noted`, why a call failed.
         division: {type: string, description: "With `handed_on`, the division that receives the task."}
-        note: {type: string, maxLength: 300, description: A note for the officer in charge. Stored encrypted.}
+        note: {type: string, maxLength: 300, description: "Stored encrypted. The office reads it in the person's record, with its numbers masked."}
         operator: {$ref: "#/components/schemas/Operator"}
+    TaskAct:
+      type: object
+      additionalProperties: false
+      required: [at, task, act, operator]
+      properties:
+        at: {type: string, format: date-time}
+        task: {$ref: "#/components/schemas/Task"}
+        act: {type: string, description: "An `act` of POST /v1/tasks/batch, or `taken_over`."}
+        reason: {type: string}
+        operator: {type: string}
+        division: {type: string, description: The division that had the task afterwards.}
+        note: {type: string, description: "Only for the officers of `division`, with telephones and ID numbers masked."}
     Tasks:
       type: object
       additionalProperties: false
@@ -8035,6 +8062,8 @@ components:
         division: {type: string}
         due: {type: string, format: date-time}
         overdue: {type: boolean}
+        done: {type: boolean, description: "Only in a person's record: nothing is due now."}
+        done_at: {type: string, format: date-time, description: Absent if a call about an earlier positive has closed the task.}
         tests_unknown: {type: boolean, description: "Tests may have released the person, but no middle store is reachable."}
         operator: {type: string, description: The officer in charge.}
         also_claimed_by:

@@ -785,6 +785,21 @@ components:
         person: {$ref: "common.yaml#/components/schemas/Person"}
         code: {$ref: "codes.yaml#/components/schemas/Presence"}
         whole: {type: boolean, description: False if tests or doses are missing.}
+        tasks:
+          type: array
+          items: {$ref: "tasks.yaml#/components/schemas/TaskRow"}
+          description: >-
+            For an officer, the person's tasks in any county, including calls that are done. Tasks for help, arrivals and
+            other diseases are listed only while they are open in the officer's territory.
+        tasks_unknown: {type: boolean, description: The task of a positive may be missing.}
+        acts:
+          type: array
+          items: {$ref: "tasks.yaml#/components/schemas/TaskAct"}
+          description: For an officer, all that was done about the person's tasks.
+        proposals:
+          type: array
+          items: {$ref: "approvals.yaml#/components/schemas/Proposal"}
+          description: For an officer, the decisions in their territory that await approval, each with this person's rows.
         documents:
           type: array
           items:

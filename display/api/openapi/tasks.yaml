@@ -375,6 +375,7 @@ paths:
                         at: {type: string, format: date-time}
                         operator: {type: string}
                         note: {type: string}
+                        reason: {type: string, description: Why a call failed.}
               example:
                 phone: "19900000000"
                 name: 张示例
@@ -436,14 +437,26 @@ components:
       required: [task, act]
       properties:
         task: {$ref: "#/components/schemas/Task"}
-        act: {type: string, enum: [claimed, handed_on, returned, noted, done]}
+        act: {type: string, enum: [claimed, handed_on, returned, noted, done, reopened], description: "`reopened` takes back `done`."}
         reason:
           type: string
           enum: [not_in_province, never_there, will_not_say, no_answer, number_dead, too_little_said, other]
-          description: Why a lead is returned.
+          description: Why a lead is returned. With `noted`, why a call failed.
         division: {type: string, description: "With `handed_on`, the division that receives the task."}
-        note: {type: string, maxLength: 300, description: A note for the officer in charge. Stored encrypted.}
+        note: {type: string, maxLength: 300, description: "Stored encrypted. The office reads it in the person's record, with its numbers masked."}
         operator: {$ref: "common.yaml#/components/schemas/Operator"}
+    TaskAct:
+      type: object
+      additionalProperties: false
+      required: [at, task, act, operator]
+      properties:
+        at: {type: string, format: date-time}
+        task: {$ref: "#/components/schemas/Task"}
+        act: {type: string, description: "An `act` of POST /v1/tasks/batch, or `taken_over`."}
+        reason: {type: string}
+        operator: {type: string}
+        division: {type: string, description: The division that had the task afterwards.}
+        note: {type: string, description: "Only for the officers of `division`, with telephones and ID numbers masked."}
     Tasks:
       type: object
       additionalProperties: false
@@ -499,6 +512,8 @@ components:
         division: {type: string}
         due: {type: string, format: date-time}
         overdue: {type: boolean}
+        done: {type: boolean, description: "Only in a person's record: nothing is due now."}
+        done_at: {type: string, format: date-time, description: Absent if a call about an earlier positive has closed the task.}
         tests_unknown: {type: boolean, description: "Tests may have released the person, but no middle store is reachable."}
         operator: {type: string, description: The officer in charge.}
         also_claimed_by:

@@ -83,18 +83,19 @@ func withQuery(path string, params map[string]any) string {
 
 // Acted defines model for Acted.
 type Acted struct {
+	// Act `reopened` takes back `done`.
 	Act string `json:"act"`
 
 	// Division With `handed_on`, the division that receives the task.
 	Division string `json:"division,omitzero"`
 
-	// Note A note for the officer in charge. Stored encrypted.
+	// Note Stored encrypted. The office reads it in the person's record, with its numbers masked.
 	Note string `json:"note,omitzero"`
 
 	// Operator A staff number or account. Do not send a personal name.
 	Operator Operator `json:"operator,omitzero"`
 
-	// Reason Why a lead is returned.
+	// Reason Why a lead is returned. With `noted`, why a call failed.
 	Reason string `json:"reason,omitzero"`
 
 	// Task A task id from GET /v1/tasks.
@@ -1570,6 +1571,9 @@ type Receipt struct {
 
 // Record defines model for Record.
 type Record struct {
+	// Acts For an officer, all that was done about the person's tasks.
+	Acts []TaskAct `json:"acts,omitzero"`
+
 	// Code The current code of the person in the request.
 	Code      Presence `json:"code"`
 	Documents []struct {
@@ -1637,6 +1641,15 @@ type Record struct {
 		} `json:"test,omitzero"`
 	} `json:"entries"`
 	Person Person `json:"person"`
+
+	// Proposals For an officer, the decisions in their territory that await approval, each with this person's rows.
+	Proposals []Proposal `json:"proposals,omitzero"`
+
+	// Tasks For an officer, the person's tasks in any county, including calls that are done. Tasks for help, arrivals and other diseases are listed only while they are open in the officer's territory.
+	Tasks []TaskRow `json:"tasks,omitzero"`
+
+	// TasksUnknown The task of a positive may be missing.
+	TasksUnknown bool `json:"tasks_unknown,omitzero"`
 
 	// Whole False if tests or doses are missing.
 	Whole bool `json:"whole"`
@@ -1880,6 +1893,24 @@ type SupplierName struct {
 // Task A task id from GET /v1/tasks.
 type Task = string
 
+// TaskAct defines model for TaskAct.
+type TaskAct struct {
+	// Act An `act` of POST /v1/tasks/batch, or `taken_over`.
+	Act string `json:"act"`
+	At  string `json:"at"`
+
+	// Division The division that had the task afterwards.
+	Division string `json:"division,omitzero"`
+
+	// Note Only for the officers of `division`, with telephones and ID numbers masked.
+	Note     string `json:"note,omitzero"`
+	Operator string `json:"operator"`
+	Reason   string `json:"reason,omitzero"`
+
+	// Task A task id from GET /v1/tasks.
+	Task Task `json:"task"`
+}
+
 // TaskKind The kind of task.
 //
 // - `lead`: identify the person behind a telephone number.
@@ -1912,7 +1943,13 @@ type TaskRow struct {
 	Day       string `json:"day,omitzero"`
 	Disease   string `json:"disease,omitzero"`
 	Division  string `json:"division"`
-	Due       string `json:"due"`
+
+	// Done Only in a person's record: nothing is due now.
+	Done bool `json:"done,omitzero"`
+
+	// DoneAt Absent if a call about an earlier positive has closed the task.
+	DoneAt string `json:"done_at,omitzero"`
+	Due    string `json:"due"`
 
 	// From For an `arrival` task, where the person came from. `day` and `risk` also describe the arrival.
 	From []string `json:"from,omitzero"`

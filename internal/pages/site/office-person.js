@@ -134,7 +134,7 @@ views.person = async () => {
   });
   const mending = ui.el("details", { id: "mending", class: "panel", open: record.documents.length > 1 },
     ui.el("summary", {}, ui.t("mendRecord")), resultsPanel(own), swabsPanel(own), await joinsPanel(record));
-  return [await casePanel(record), ui.el("div", { class: "columns" },
+  return [casePanel(record), ui.el("div", { class: "columns" },
     ui.el("div", {},
       ui.panel({ title: record.documents.map((d) => d.name).find(Boolean) || ui.t("noName") },
         ui.el("p", { id: "shown" }, code.known ? codeTag(code.colour, code.level) : ui.tag("", ui.t("noRecord"))),

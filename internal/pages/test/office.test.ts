@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
+import { callProgress } from "../src/office/tasks/progress";
 import { whereabouts } from "../src/office/whereabouts";
 
 const tube = {
@@ -54,4 +55,11 @@ test("a route may end at a city of another province", () => {
   );
   assert.deepEqual(["成都", "重庆市", "云岩"].map(routeEndCode), ["510100", "500000", "520103"]);
   assert.deepEqual(["510100", "500103", "520103"].map(routeEndName), ["成都市", "重庆市 500103", "云岩区"]);
+});
+
+test("a case is called only once its task is done", () => {
+  const called = (...tasks: object[]) => callProgress({ tasks }).called;
+  assert.equal(called(), false);
+  assert.equal(called({ kind: "positive", tube: "older", division: "520102" }, { kind: "nonresident", done: true }), false);
+  assert.equal(called({ kind: "positive", done: true }, { kind: "nonresident" }), true);
 });

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/access"
@@ -71,8 +72,9 @@ type Service struct {
 
 	cfg Config
 	// sources are searched in order, so a proposal's fact takes precedence over the legacy line that it was migrated from.
-	sources []source
-	open    openLists
+	sources  []source
+	open     openLists
+	subjects atomic.Value // of type subjects
 }
 
 // source is a store of proposals.

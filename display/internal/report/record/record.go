@@ -6,9 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/approval/approvals"
 	"qianma/display/internal/approval/office"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/roster"
@@ -21,6 +23,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/display/internal/task/tasks"
 	"qianma/display/rules"
 	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
@@ -37,6 +40,10 @@ type Record struct {
 	Entries   []Entry        `json:"entries"`   // the newest first
 	// Whole is false if tests or doses are missing, because no middle store answered or its answer was truncated.
 	Whole bool `json:"whole"`
+
+	// Only an officer gets these parts.
+	tasks.History
+	approvals.Pending
 
 	since  int64         // earlier swabs are too old to affect the code
 	lapsed map[swab]bool // for each swab that the code considered, whether it no longer colours the code
@@ -132,12 +139,13 @@ type handler struct {
 	*office.Office
 	codes *code.Handler
 	board *outbreaks.Board
+	tasks *tasks.Handler
 }
 
 // Part is the route.
-func Part(o *office.Office, codes *code.Handler, board *outbreaks.Board) core.Part {
+func Part(o *office.Office, codes *code.Handler, board *outbreaks.Board, worklists *tasks.Handler) core.Part {
 	return core.Part{Routes: []web.Route{
-		{Pattern: "GET /v1/record", Class: web.Normal, Access: core.ForPerson, Handler: handler{o, codes, board}.show},
+		{Pattern: "GET /v1/record", Class: web.Normal, Access: core.ForPerson, Handler: handler{o, codes, board, worklists}.show},
 	}}
 }
 
@@ -178,6 +186,11 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if core.ByOfficer(web.Visit(r), person) {
+		if err := h.addCasework(snap, web.Visit(r), out, documents); err != nil {
+			return err
+		}
+	}
 	if err := snap.Err(); err != nil {
 		return err
 	}
@@ -186,6 +199,23 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	}
 	slices.SortStableFunc(out.Entries, func(a, b Entry) int { return cmp.Compare(b.at, a.at) })
 	return web.WriteJSON(w, http.StatusOK, out)
+}
+
+// addCasework adds the person's tasks, and the decisions that await approval.
+func (h handler) addCasework(snap *office.Snapshot, v *access.Visit, r *Record, documents []identity.Person) (err error) {
+	if r.History, err = h.tasks.HistoryOf(snap, v, documents); err != nil {
+		return err
+	}
+	var people []displaypb.Person
+	var lists []displaypb.ID
+	for _, document := range documents {
+		people = append(people, displaypb.Person(document))
+		for _, row := range snap.StateOf(document).Waiting {
+			lists = append(lists, row.List)
+		}
+	}
+	r.Pending, err = h.Approvals.PendingFor(snap.Context, v, people, lists)
+	return err
 }
 
 // noteLapsed records which of the evaluation's swabs no longer colour the code.

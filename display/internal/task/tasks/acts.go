@@ -25,10 +25,25 @@ import (
 type actInput struct {
 	Task     string `json:"task"`
 	Act      string `json:"act"`
-	Reason   string `json:"reason"`   // of a lead that is returned
+	Reason   string `json:"reason"`   // of a lead that is returned, or of a note about a call that failed
 	Division string `json:"division"` // of a task that is handed on
 	Note     string `json:"note"`
 	Operator string `json:"operator"`
+}
+
+// actReopened takes back that a task is done. It is stored as a handover to the division that has the task.
+const actReopened = "reopened"
+
+// reopens reports whether an act takes back the act before it, which may be nil.
+func reopens(f, previous *displaypb.FollowedUp) bool {
+	followsDone := previous != nil && previous.Act == displaypb.Done
+	return followsDone && f.Act == displaypb.HandedOn && f.Division == previous.Division
+}
+
+// mayReopen reports whether a task is done, or has just been reopened, so that the request is a repeat.
+func mayReopen(t *rules.Task) bool {
+	n := len(t.Acts)
+	return t.DoneAt != 0 || n > 1 && reopens(&t.Acts[n-1], &t.Acts[n-2])
 }
 
 var errOtherProvince = problem.New(rest.CodeTerritory, "no office of another province sees these tasks; nothing was done",
@@ -80,6 +95,8 @@ func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedU
 	f := &displaypb.FollowedUp{Person: acts.Person, About: acts.About, Division: task.Division, Operator: in.Operator, At: req.At}
 	ok := false
 	switch f.Act, ok = displaypb.ParseAct(in.Act); {
+	case in.Act == actReopened && mayReopen(acts):
+		f.Act = displaypb.HandedOn
 	case !ok || f.Act == displaypb.Matched || f.Act == displaypb.TakenOver:
 		return nil, rest.Explain(rules.CodeAct)
 	case f.Act == displaypb.HandedOn:
@@ -98,7 +115,8 @@ func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedU
 	if len(in.Note) > rules.MaxSentence {
 		return nil, rest.Explain(rules.CodeText)
 	}
-	if in.Note = strings.TrimSpace(in.Note); in.Note != "" {
+	isFailedCall := f.Act == displaypb.Noted && in.Reason != "" // the rules accept no note without a ciphertext
+	if in.Note = strings.TrimSpace(in.Note); in.Note != "" || isFailedCall {
 		f.KeyID, f.Sealed, err = h.Vault.Seal(acts.Person, vault.Citizen{Note: in.Note})
 	}
 	return f, err

@@ -36,6 +36,7 @@ type note struct {
 	At       string `json:"at"`
 	Operator string `json:"operator"`
 	Note     string `json:"note"`
+	Reason   string `json:"reason,omitempty"`
 }
 
 // openContact is POST /v1/tasks/contact. It says who a person is only to the officer who has claimed
@@ -73,7 +74,7 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	for i := range acts.Acts {
 		x := &acts.Acts[i]
 		if details, err := h.Vault.Open(acts.Person, x.KeyID, x.Sealed); len(x.Sealed) > 0 && err == nil {
-			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, details.Note})
+			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, details.Note, reasonOf(x)})
 		}
 	}
 	document, err := storedDocument(snap, identity.Person(acts.Person))

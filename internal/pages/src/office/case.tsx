@@ -2,24 +2,21 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { Classic, mount, type PersonRecord, type Task } from "./classic";
+import { Classic, mount, type PersonRecord } from "./classic";
 import { Messages } from "./messages";
 import { readSearchProgress, type SearchProgress } from "./search-progress";
-import { readTasks } from "./tasks/api";
+import { callProgress } from "./tasks/progress";
 import { TaskTable } from "./tasks/table";
 import { caseTexts as t } from "./texts";
 
-const CALLS_READ = 100;
 const DIAGNOSES = ["confirmed", "asymptomatic"];
 
-export async function casePanel(record: PersonRecord): Promise<Node | undefined> {
+export function casePanel(record: PersonRecord): Node | undefined {
   const positive = record.entries.find(
     ({ test }) => test?.outcome === "positive" && test.tube_pool === "1" && !test.discharged && !test.lapsed,
   );
   if (!positive?.test) return;
-  const page = await readTasks({ tab: "all", tube: positive.test.tube }, CALLS_READ, { names: true }).catch(() => undefined);
-  const calls = page?.positives_unknown ? undefined : page?.tasks.filter((task) => task.person === positive.person);
-  return mount(<Case record={record} tested={positive.person} calls={calls} />);
+  return mount(<Case record={record} tested={positive.person} />);
 }
 
 const Step = ({ title, done, children }: { title: string; done?: boolean; children: ComponentChildren }) => (
@@ -29,20 +26,17 @@ const Step = ({ title, done, children }: { title: string; done?: boolean; childr
   </li>
 );
 
-/** `tested` is the document under which the positive was taken. `calls` is absent if the tasks could not be read. */
-function Case({ record, tested, calls }: { record: PersonRecord; tested: string; calls?: Task[] }) {
+/** `tested` is the document under which the positive was taken. */
+function Case({ record, tested }: { record: PersonRecord; tested: string }) {
+  const { calls, called } = callProgress(record);
   const diagnosis = record.code.reasons.find((reason) => DIAGNOSES.includes(reason.code));
   const canSearch = passed.name && doors.list.some((door) => door.subsystem === "places");
   return (
     <section id="case" class="panel">
       <h2>{dotted(t.title, record.documents.find((document) => document.name)?.name)}</h2>
       <ol>
-        <Step title={t.call} done={calls?.length === 0}>
-          {calls?.length ? (
-            <TaskTable tasks={calls} onChanged={redraw} />
-          ) : (
-            <p class="hint">{calls ? t.noCallDue : t.callUnknown}</p>
-          )}
+        <Step title={t.call} done={called}>
+          {calls.length ? <TaskTable tasks={calls} onChanged={redraw} /> : <p class="hint">{t.callUnknown}</p>}
         </Step>
         <Step title={t.confirm} done={Boolean(diagnosis)}>
           {diagnosis ? (

@@ -54,6 +54,7 @@ declare global {
       columns: Column<Row>[];
     }): Node;
   };
+  function inTerritory(division: string): boolean;
   function may(...roles: string[]): boolean;
   function read<Body>(path: string, query?: object | null, options?: AskOptions): Promise<Body>;
   function writeToBoth(path: string, body: object, subsystem?: string): Promise<Receipt>;

@@ -4,7 +4,6 @@ export const caseTexts = catalogue(
   {
     title: "病例处置",
     call: "电话通知",
-    noCallDue: "本单位没有待打的电话。",
     callUnknown: "暂时读不到任务，不知道是否已通知。",
     confirm: "诊断",
     diagnosis: "诊断结论",
@@ -24,7 +23,6 @@ export const caseTexts = catalogue(
   {
     title: "This case",
     call: "Call",
-    noCallDue: "No call is due from this office.",
     callUnknown: "The tasks cannot be read, so a call may still be due.",
     confirm: "Confirm",
     diagnosis: "Diagnosis",

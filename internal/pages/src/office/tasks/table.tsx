@@ -5,10 +5,7 @@ import { Action, Classic, type Task } from "../classic";
 import { actOn, isMine, mayClaim } from "./api";
 import { takeUp } from "./state";
 import { t } from "./texts";
-import { doubleClaim, taskSubject, taskTitle } from "./words";
-
-/** A call settles these tasks. */
-const CALL_KINDS = ["positive", "disease", "pool"];
+import { doneWord, doubleClaim, isCall, taskSubject, taskTitle } from "./words";
 
 interface Handlers {
   onChanged(): unknown;
@@ -50,7 +47,7 @@ const Cell = ({ label, children }: { label?: string; children: ComponentChildren
 
 function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) {
   const title = <strong>{dotted(task.urgent && ui.t("urgent"), taskTitle(task))}</strong>;
-  const pressing = task.urgent || task.kind === "positive";
+  const pressing = !task.done && (task.urgent || task.kind === "positive");
   // Only the officer in charge can read a name that was given with a swab.
   const name = task.name || (task.person && task.tube && !isMine(task) ? t.nameAfterClaim : undefined);
   return (
@@ -92,22 +89,26 @@ function Row({ task, selection, onChanged, onTube }: Handlers & { task: Task }) 
       <Cell label="progress">
         <Classic of={task} build={() => progressOf(task)} />
       </Cell>
-      <Cell>{may("officer") && <Actions task={task} onChanged={onChanged} />}</Cell>
+      <Cell>{may("officer") && inTerritory(task.division) && <Actions task={task} onChanged={onChanged} />}</Cell>
     </tr>
   );
 }
 
 function progressOf(task: Task) {
+  if (task.done) return ui.tag("good", dotted(doneWord(task), task.done_at && ui.when(task.done_at)));
   const holder = isMine(task) ? ui.t("mine") : staff(task.operator);
   const state = task.state === "claimed" ? ui.tag("info", holder) : ui.tag("", t.unclaimed);
   return [state, " ", task.retested && ui.tag("good", ui.t("retested")), testsUnknown(task)];
 }
 
 function Actions({ task, onChanged }: Handlers & { task: Task }) {
+  const record = (act: string, more?: object) => () => actOn([task], act, more).then(onChanged);
+  if (task.done) return task.done_at ? <Action label={t.takeBack} run={record("reopened")} /> : null;
   if (!isMine(task)) return mayClaim(task) ? <Action label={ui.t("claim")} run={() => takeUp(task)} /> : null;
   return (
     <>
-      {CALL_KINDS.includes(task.kind) && <Action label={ui.t("called")} run={() => actOn([task], "done").then(onChanged)} />}
+      {isCall(task) && <Action label={ui.t("called")} run={record("done")} />}
+      {isCall(task) && <Action label={t.noAnswer} run={() => record("noted", { reason: "no_answer" })().then(() => t.noted)} />}
       <Action label={ui.t("carryOn")} run={() => takeUp(task)} />
     </>
   );

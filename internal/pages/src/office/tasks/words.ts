@@ -7,6 +7,11 @@ declare function diseaseWord(disease?: string): string;
 declare function provinceName(province: string): string;
 declare function withoutSearchID(reference?: string): string;
 
+/** Whether a call settles the task. */
+export const isCall = (task: Task) => ["positive", "disease", "pool"].includes(task.kind);
+
+export const doneWord = (task?: Task) => (task && isCall(task) ? ui.t("called") : t.done);
+
 export const taskTitle = (task: Task) => (task.results_conflict ? reasonWord("results_conflict") : word("taskKinds", task.kind));
 
 export function taskSubject(task: Task, when = (moment: string) => ui.when(moment)): string {
