@@ -65,11 +65,11 @@ const Format = pebble.FormatValueSeparation
 // so they are for one opening. A store of a format that this build does not know is
 // refused with format.Newer. One compaction runs at a time, but for those that
 // only delete, and the first when the store is open: Pebble's Open waits for what
-// runs, which at a walk is minutes for a large store.
+// runs, which at a walk is minutes for a large store. Open returns an error if the disk is full.
 func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
 	s := calm(o)
 	s.pace.opening.Store(true)
-	db, err := pebble.Open(dir, o)
+	db, err := openOrAbandon(dir, o, s)
 	if err != nil {
 		return nil, nil, explained(dir, err)
 	}

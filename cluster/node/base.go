@@ -221,6 +221,9 @@ func (b *Base) self() topology.Process {
 // reason is the one that is told; Fatal never blocks.
 func (b *Base) Fatal(err error) {
 	b.Log.Error("this process must stop", "error", err)
+	if b.Config.Stopping != nil {
+		b.Config.Stopping(err)
+	}
 	select {
 	case b.fatal <- err:
 	default:

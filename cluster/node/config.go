@@ -84,6 +84,9 @@ type Config struct {
 	// Charted name the subsystem's own metrics of which GET /v1/monitor keeps an hour.
 	Charted []string `json:"-"`
 
+	// Stopping, if set, is called by Base.Fatal, also while the process opens its stores.
+	Stopping func(why error) `json:"-"`
+
 	// Drills lets drills break this process from inside (package mishap). A
 	// process that is not told so cannot be reached by them: leave it out where
 	// nobody is meant to rehearse.

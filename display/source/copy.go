@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -28,8 +29,8 @@ import (
 // that is full the older one is dropped whole. It is lazy: writes are queued,
 // dropped when the queue is full, and not synced, so it never slows a request;
 // a crash loses the newest minute or so of it. And it is nobody's end: when its
-// disk fails, as a full one does, it holds and takes nothing until it is opened
-// again.
+// disk fails, as a full one does, it holds and takes nothing, and begins anew
+// when the disk works again.
 type Copy struct{ store copyStore }
 
 // copyStore hides Pebble's types. Go compiles the generics of every type that an imported type reaches, so a
@@ -71,10 +72,9 @@ type pebbleCopy struct {
 	// a person who was just shown as positive does not turn green when the stores stop.
 	unwritten sync.Map
 
-	fail   *raftlog.Failure
-	broken chan struct{} // closed when the disk has failed
-	ahead  int           // bytes written since flushes were last seen to keep up; under writing
-	ended  error         // how the store closed that had failed; the writer's own
+	disk  atomic.Pointer[diskState] // of the last opening that succeeded
+	ahead int                       // bytes written since flushes were last seen to keep up; under writing
+	ended error                     // how the store closed that had failed; the writer's own
 
 	writing  sync.Mutex // held while records are written
 	sweeping sync.Mutex // held during a step of a sweep
@@ -84,6 +84,15 @@ type pebbleCopy struct {
 	generation uint32
 	size       int64 // bytes of the generation on disk, as last measured, and those written since
 }
+
+// diskState tells whether the disk has failed since one opening of the store.
+type diskState struct {
+	*raftlog.Failure
+	broken chan struct{} // closed when the disk has failed
+}
+
+func (c *pebbleCopy) failure() error          { return c.disk.Load().Err() }
+func (c *pebbleCopy) broken() <-chan struct{} { return c.disk.Load().broken }
 
 // CopyConfig is what a Copy is made of.
 type CopyConfig struct {
@@ -149,14 +158,14 @@ func OpenCopy(cfg CopyConfig) (*Copy, error) {
 }
 
 func (c *pebbleCopy) open() error {
-	broken := make(chan struct{}) // Pebble says so with its locks held
-	c.broken, c.fail = broken, raftlog.NewFailure(c.cfg.Logger.With("store", "last-known"), func(error) { close(broken) })
+	h := &diskState{broken: make(chan struct{})} // Pebble says so with its locks held
+	h.Failure = raftlog.NewFailure(c.cfg.Logger.With("store", "last-known"), func(error) { close(h.broken) })
 	// Pebble charges memtables to the cache: the one being written, and one kept for reuse.
 	cache := pebble.NewCache(max(c.cfg.CacheBytes, cacheMin) + 2*memTable)
 	defer cache.Unref()
 	o := &pebble.Options{
 		FS: c.cfg.FS, Cache: cache, MemTableSize: memTable, DisableWAL: true,
-		MemTableStopWritesThreshold: math.MaxInt, L0StopWritesThreshold: math.MaxInt, MaxOpenFiles: 256, Logger: c.fail, EventListener: c.fail.Listener(),
+		MemTableStopWritesThreshold: math.MaxInt, L0StopWritesThreshold: math.MaxInt, MaxOpenFiles: 256, Logger: h, EventListener: h.Listener(),
 	}
 	// The copy is written all day and read on few days, so it is compacted seldom, and
 	// filters spare a reader the tables that have gathered.
@@ -185,6 +194,7 @@ func (c *pebbleCopy) open() error {
 	if err != nil {
 		return errors.Join(err, db.Close())
 	}
+	c.disk.Store(h)
 	return nil
 }
 
@@ -206,7 +216,7 @@ func generationKey(g uint32) []byte {
 func recordOf(g uint32, p pb.PersonID) []byte { return append(generationKey(g), p[:]...) }
 
 func (c *pebbleCopy) put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
-	if c.fail.Err() != nil {
+	if c.failure() != nil {
 		return
 	}
 	k := c.prepare(person, p, batch)
@@ -229,7 +239,7 @@ func (c *pebbleCopy) putVital(ctx context.Context, person pb.PersonID, p *pb.Per
 	case c.queue <- k:
 		signal(c.full)
 		return nil
-	case <-c.broken: // the copy answers about nobody
+	case <-c.broken(): // the copy answers about nobody
 	case <-ctx.Done():
 	}
 	c.release(k)
@@ -274,7 +284,7 @@ func encode(p *pb.Person, batch *pb.LookupResponse) []byte {
 func (c *pebbleCopy) get(person pb.PersonID) (*pb.LookupResponse, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if c.gone || c.fail.Err() != nil {
+	if c.gone || c.failure() != nil {
 		return nil, false
 	}
 	if raw, ok := c.unwritten.Load(person); ok {
@@ -318,9 +328,10 @@ func (c *pebbleCopy) write() {
 				c.log(err)
 			}
 			dirty, flush = false, c.cfg.Clock.After(flushEvery)
-		case <-c.broken:
-			c.ended = c.end()
-			return
+		case <-c.broken():
+			if c.ended = c.end(); !c.beginAnew() {
+				return
+			}
 		case <-c.stop:
 			return
 		}
@@ -335,7 +346,7 @@ func (c *pebbleCopy) gather() {
 	select {
 	case <-c.cfg.Clock.After(copyLinger):
 	case <-c.full:
-	case <-c.broken:
+	case <-c.broken():
 	case <-c.stop:
 	}
 }
@@ -351,6 +362,38 @@ func (c *pebbleCopy) end() error {
 	return c.db.Close()
 }
 
+// beginAnew tries until an empty store opens, and returns false if the copy is closed first.
+// The old records go, because newer answers about their people were dropped meanwhile.
+func (c *pebbleCopy) beginAnew() bool {
+	for {
+		select {
+		case <-c.cfg.Clock.After(flushEvery):
+		case <-c.stop:
+			return false
+		}
+		for len(c.queue) > 0 {
+			c.release(<-c.queue)
+		}
+		err := c.reopenEmpty()
+		if c.log(err); err == nil {
+			return true
+		}
+	}
+}
+
+func (c *pebbleCopy) reopenEmpty() error {
+	if err := c.cfg.FS.RemoveAll(c.cfg.Dir); err != nil {
+		return err
+	}
+	c.sweeping.Lock()
+	defer c.sweeping.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	err := c.open()
+	c.gone = err != nil
+	return err
+}
+
 func (c *pebbleCopy) log(err error) {
 	if err != nil {
 		c.cfg.Logger.Warn("writing the last-known copy", "error", err)
@@ -361,7 +404,7 @@ func (c *pebbleCopy) log(err error) {
 func (c *pebbleCopy) commit(k kept) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	if c.fail.Err() != nil || !k.vital && c.behind() {
+	if c.failure() != nil || !k.vital && c.behind() {
 		c.release(k)
 		return nil // it is dropped
 	}
@@ -405,7 +448,7 @@ func (c *pebbleCopy) turn() error {
 		return nil
 	}
 	// Records are compressed, and a person's new one replaces the old.
-	if err := c.pace.FlushUnless(c.db, c.broken); err != nil {
+	if err := c.pace.FlushUnless(c.db, c.broken()); err != nil {
 		return err
 	}
 	size, err := c.db.EstimateDiskUsage(generationKey(c.generation), generationKey(c.generation+1))
@@ -435,11 +478,11 @@ func (c *pebbleCopy) close() error {
 
 func (c *pebbleCopy) finish() error {
 	if c.gone { // by the writer, which has ended
-		return errors.Join(c.fail.Err(), c.ended)
+		return errors.Join(c.failure(), c.ended)
 	}
 	for len(c.queue) > 0 {
 		c.log(c.commit(<-c.queue))
 	}
-	err := c.pace.FlushUnless(c.db, c.broken)
-	return errors.Join(err, c.fail.Err(), c.db.Close())
+	err := c.pace.FlushUnless(c.db, c.broken())
+	return errors.Join(err, c.failure(), c.db.Close())
 }

@@ -85,7 +85,7 @@ func (c *pebbleCopy) sweepSteps(t *retention.Terms, assaysFrom map[string]int64)
 	return func(ctx context.Context) (bool, error) {
 		c.sweeping.Lock()
 		defer c.sweeping.Unlock()
-		if err := c.fail.Err(); err != nil {
+		if err := c.failure(); err != nil {
 			return true, err
 		}
 		if next == nil {
@@ -149,7 +149,7 @@ func (c *pebbleCopy) purge(ctx context.Context) error {
 	select {
 	case err := <-done:
 		return err
-	case <-c.broken:
+	case <-c.broken():
 		cancel()
 		return <-done
 	}

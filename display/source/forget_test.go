@@ -37,7 +37,7 @@ func TestTheCopyForgets(t *testing.T) {
 		}
 		return found
 	}
-	if err := c.pace.FlushUnless(c.db, c.broken); err != nil || !onDisk() {
+	if err := c.pace.FlushUnless(c.db, c.broken()); err != nil || !onDisk() {
 		t.Fatal("the test cannot see the disk", err)
 	}
 	terms := retention.Agree([]retention.Vote{{

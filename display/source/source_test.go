@@ -461,6 +461,32 @@ func TestAFullDiskEndsTheCopyAndNobodyElse(t *testing.T) {
 	}
 }
 
+func TestTheCopyBeginsAnewWhenTheDiskHasRoom(t *testing.T) {
+	var full errorfs.Toggle
+	full.Injector = errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpFileWrite {
+			return syscall.ENOSPC
+		}
+		return nil
+	})
+	c := standing()
+	cp, err := source.OpenCopy(source.CopyConfig{Dir: "copy", FS: errorfs.Wrap(vfs.NewMem(), &full), Clock: c})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cp.Close()
+	has := func(n byte) bool { _, ok := cp.Get(person(n)); return ok }
+	put(cp, 1, 1)
+	eventually(t, "it is written", func() bool { return has(1) })
+	full.On()
+	eventually(t, "the copy to end", func() bool { c.Advance(time.Minute); return !has(1) })
+	full.Off()
+	eventually(t, "the copy takes records again", func() bool { c.Advance(time.Minute); put(cp, 2, 1); return has(2) })
+	if has(1) {
+		t.Error("a record from before the failure is answered, although newer ones were dropped")
+	}
+}
+
 // TestHedgesAreATenthOfTheQuestions: what is saved is spent, then one in ten.
 func TestHedgesAreATenthOfTheQuestions(t *testing.T) {
 	saved, later := source.HedgesOf(1000)

@@ -183,6 +183,9 @@ func Open(cfg Config) (*Store, error) {
 		return nil, fmt.Errorf("middle-store: %w", err)
 	}
 	s.live.Store(true)
+	if err := s.fail.Err(); err != nil { // it came too early for Config.Fatal
+		return nil, fmt.Errorf("middle-store: %w", errors.Join(err, s.db.Close()))
+	}
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(context.Background())
 	s.stopped.Go(func() { s.tend(ctx) })

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
@@ -91,12 +92,37 @@ func serve(ctx context.Context, cfg node.Config, open func(node.Config) (Service
 	if own.Divisions != nil {
 		divisions.SetOwn(own.Divisions)
 	}
-	s, err := open(cfg)
-	if err != nil {
+	return runUntilStopped(ctx, cfg, open)
+}
+
+// stopLimit is how long a process that must stop may take to do so in order.
+const stopLimit = 10 * time.Second
+
+// runUntilStopped opens, runs and closes a service. After a fatal error it returns within stopLimit,
+// because a store on a failed disk can block both opening and closing, and only a new process recovers.
+func runUntilStopped(ctx context.Context, cfg node.Config, open func(node.Config) (Service, error)) error {
+	failed, fail := context.WithCancelCause(context.Background())
+	defer fail(nil)
+	cfg.Stopping = fail
+	stopped := make(chan error, 1)
+	go func() {
+		s, err := open(cfg)
+		if err == nil {
+			err = errors.Join(s.Wait(ctx), s.Close())
+		}
+		stopped <- err
+	}()
+	select {
+	case err := <-stopped:
 		return err
+	case <-failed.Done():
 	}
-	why := s.Wait(ctx)
-	return errors.Join(why, s.Close())
+	select {
+	case err := <-stopped:
+		return err
+	case <-time.After(stopLimit):
+		return context.Cause(failed)
+	}
 }
 
 // lastWords is why a daemon left, in one line: what `qianma status` shows of it.

@@ -53,6 +53,10 @@ func openOutbox(fs vfs.FS, dir string, log *slog.Logger) (_ *outbox, err error) 
 	if err := format.Check(fs, dir, numbers, func() (format.Numbers, error) { return numbers, nil }); err != nil {
 		return nil, err
 	}
+	// The outbox is tried every few seconds, and an opening that fails on a full disk leaks its goroutines.
+	if disk, err := fs.GetDiskUsage(dir); err == nil && disk.AvailBytes < memTableBytes {
+		return nil, errors.New("the disk has no room for the outbox; it opens when space is freed")
+	}
 	healthy, fail := context.WithCancelCause(context.Background())
 	o := &outbox{healthy: healthy, searches: map[string]int64{}, failure: raftlog.NewFailure(log.With("store", "outbox"), fail)}
 	cache := pebble.NewCache(cacheBytes)
