@@ -57,7 +57,8 @@ func Rules() []monitor.Rule {
 		rule("QianmaDayKeyOverdue", warning, 15*time.Minute, above(0, "qianma_places_keys_overdue")),
 		rule("QianmaTripSourceSilent", warning, 15*time.Minute, above(0, "qianma_places_sources_silent")),
 		rule("QianmaPeerSilent", warning, time.Minute, above(0, "qianma_display_peer_silent")),
-		rule("QianmaJobFails", warning, 5*time.Minute, jobFails),
+		rule("QianmaJobFails", warning, 15*time.Minute, jobFails),
+		rule("QianmaGatewayFails", warning, 5*time.Minute, above(0, "qianma_display_webhook_failing")),
 		rule("QianmaExchangeFails", warning, 10*time.Minute, above(0, "qianma_exchange_failing")),
 		rule("QianmaExchangeRefused", warning, time.Minute, exchangeRefused),
 		rule("QianmaServerErrors", warning, 5*time.Minute, serverErrors),
@@ -153,8 +154,8 @@ func oldCodes(v *view) []series {
 }
 
 func jobFails(v *view) []series {
-	panics := labelled(v.Rate("qianma_display_job_failures_total", 15*time.Minute), "cause", "panic")
-	return over(0, sumBy("name", slices.Concat(v.Value("qianma_display_job_stuck"), panics)))
+	panics := labelled(v.Rate("qianma_display_job_failures_total", 20*time.Minute), "cause", "panic")
+	return over(0, sumBy("name", slices.Concat(v.Value("qianma_display_job_stuck", "qianma_display_job_failing"), panics)))
 }
 
 func exchangeRefused(v *view) []series {

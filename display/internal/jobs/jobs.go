@@ -109,6 +109,7 @@ type Runner struct {
 	passes   *prometheus.CounterVec
 	seconds  *prometheus.CounterVec
 	stuck    *prometheus.GaugeVec
+	failing  *prometheus.GaugeVec
 }
 
 // NewRunner returns a runner.
@@ -122,6 +123,7 @@ func NewRunner(c clock.Clock, log *slog.Logger) *Runner {
 		passes:   counter("qianma_display_job_passes_total", "Completed runs of background jobs.", "name"),
 		seconds:  counter("qianma_display_job_seconds_total", "Time that the steps of background jobs took.", "name"),
 		stuck:    prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "qianma_display_job_stuck", Help: "1 while a step of a background job runs on past its deadline."}, []string{"name"}),
+		failing:  prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "qianma_display_job_failing", Help: "1 from a failed step of a background job until that step succeeds, or a run is completed."}, []string{"name"}),
 	}
 }
 
@@ -140,7 +142,7 @@ func (r *Runner) Collect(to chan<- prometheus.Metric) {
 }
 
 func (r *Runner) collectors() []prometheus.Collector {
-	return []prometheus.Collector{r.failures, r.passes, r.seconds, r.stuck}
+	return []prometheus.Collector{r.failures, r.passes, r.seconds, r.stuck, r.failing}
 }
 
 // Run runs jobs side by side until the context ends, and returns within a second of that.
@@ -194,6 +196,9 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		r.seconds.WithLabelValues(j.Name).Add(took.Seconds())
 		// Time beyond the deadline does not lengthen the rest, because the process may have been paused.
 		took = min(took, j.Deadline)
+		if recovered := done || failures > 0; err == nil && recovered {
+			r.failing.WithLabelValues(j.Name).Set(0)
+		}
 		switch {
 		case err != nil:
 			r.recordFailure(j, err, failures == 0)
@@ -254,6 +259,7 @@ func (r *Runner) recordFailure(j *Job, err error, first bool) {
 		cause = causePanic
 	}
 	r.failures.WithLabelValues(j.Name, cause).Inc()
+	r.failing.WithLabelValues(j.Name).Set(1)
 	switch {
 	case first && isPanic:
 		r.log.Error("a background job panicked; it is tried again", "name", j.Name, "kind", p.kind, "stack", p.stack)

@@ -176,3 +176,27 @@ func TestAStepThatNeverReturnsStopsItsJobAlone(t *testing.T) {
 		}
 	})
 }
+
+// Goal: a job counts as failing for as long as it makes no headway, also when each run's first step succeeds.
+func TestAJobThatKeepsFailingSaysSo(t *testing.T) {
+	for failures, want := range map[int]float64{1: 0, 1 << 30: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			job := Job{Name: "scan", Every: time.Minute, Begin: func() Step {
+				steps := 0
+				return func(context.Context) (bool, error) {
+					if steps++; steps > 1 && failures > 0 {
+						failures--
+						return false, errors.New("the store does not answer")
+					}
+					time.Sleep(time.Second)
+					return false, nil
+				}
+			}}
+			run(t, time.Hour, func(r *Runner) {
+				if got := value(t, r.failing); got != want {
+					t.Errorf("failing is %v, want %v", got, want)
+				}
+			}, job)
+		})
+	}
+}

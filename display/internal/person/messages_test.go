@@ -224,8 +224,14 @@ func TestAnOutagePausesDelivery(t *testing.T) {
 	if n := gw.requests.Load(); n < connections || n >= 2*connections {
 		t.Errorf("%d requests to a gateway that takes none", n)
 	}
+	wantFailing := func(value string) {
+		t.Helper()
+		g.Hears(Caller("watch", "", access.SRE), "/metrics", "", "qianma_display_webhook_failing "+value)
+	}
+	wantFailing("1") // although the pass during the pause has succeeded
 	gw.status.Store(0)
 	gw.wantNew("(?s).*红码.*", g)
+	wantFailing("0")
 	wantMessages(g, list, messages.Counts{Enabled: true, Sent: people})
 }
 

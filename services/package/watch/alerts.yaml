@@ -214,12 +214,19 @@ groups:
           summary: 'the peer {{ $labels.province }} is silent'
           runbook: 'docs/alerts.md#qianmapeersilent'
       - alert: QianmaJobFails
-        expr: 'max by (carrier, process, name) (qianma_display_job_stuck == 1 or increase(qianma_display_job_failures_total{cause="panic"}[15m]) > 0)'
+        expr: 'max by (carrier, process, name) (qianma_display_job_stuck == 1 or qianma_display_job_failing == 1 or increase(qianma_display_job_failures_total{cause="panic"}[20m]) > 0)'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the background job {{ $labels.name }} of {{ $labels.process }} keeps failing, panics or does not end'
+          runbook: 'docs/alerts.md#qianmajobfails'
+      - alert: QianmaGatewayFails
+        expr: 'max by (carrier) (qianma_display_webhook_failing) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'the background job {{ $labels.name }} of {{ $labels.process }} panics or does not end'
-          runbook: 'docs/alerts.md#qianmajobfails'
+          summary: 'the gateway takes no messages from {{ $labels.carrier }}'
+          runbook: 'docs/alerts.md#qianmagatewayfails'
       - alert: QianmaNoTargets
         expr: 'absent(up{job="qianma"})'
         for: 5m

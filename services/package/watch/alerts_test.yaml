@@ -211,6 +211,18 @@ tests:
       - {series: 'qianma_display_job_failures_total{carrier="unicom", cause="panic", job="qianma", name="count", process="unicom-display-1"}', values: '0+1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaJobFails", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 2}]}
+  - name: QianmaJobFails
+    interval: 1m
+    input_series:
+      - {series: 'qianma_display_job_failing{carrier="unicom", job="qianma", name="survey", process="unicom-display-1"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaJobFails", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaGatewayFails
+    interval: 1m
+    input_series:
+      - {series: 'qianma_display_webhook_failing{carrier="unicom", job="qianma", process="unicom-display-1"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaGatewayFails", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaNoTargets
     interval: 1m
     promql_expr_test:

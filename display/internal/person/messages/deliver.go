@@ -68,9 +68,18 @@ func (s *Service) deliver(ctx context.Context) (done bool, err error) {
 		d.pauseFor(gatewayPause)
 	}
 	if isOutage || d.failures > 0 && !d.answered {
+		s.failedAt.Store(s.Now())
 		err = fmt.Errorf("the webhook's gateway takes no messages, and they are retried for a day: %w", d.cause)
 	}
 	return true, cmp.Or(d.err, err)
+}
+
+// gatewayFailing stays 1 between retries. Without a failure for two of the longest pauses, no message waits any more.
+func (s *Service) gatewayFailing() float64 {
+	if s.Now()-s.failedAt.Load() < 2*maxRetryPause.Milliseconds() {
+		return 1
+	}
+	return 0
 }
 
 func (d *delivery) sendDue(ctx context.Context) (unreadable error) {
@@ -133,6 +142,7 @@ func (d *delivery) receive(r reply) {
 	isThrottled := 0 < retryAfter && retryAfter < gatewayPause
 	if outcome != waiting {
 		d.answered, d.failures = true, 0
+		d.failedAt.Store(0)
 	} else if !isThrottled && r.suggestsOutage() {
 		d.failures, d.cause = d.failures+1, r.err
 	}

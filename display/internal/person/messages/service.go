@@ -66,6 +66,7 @@ type Service struct {
 
 	checking    sync.Mutex   // keeps an older evaluation from overwriting a newer
 	pausedUntil atomic.Int64 // no request is made before this time
+	failedAt    atomic.Int64 // of the last pass that found the gateway out; 0 once it has taken a message
 }
 
 // New returns a service that is off until its first job has read the settings.
@@ -79,12 +80,14 @@ func New(o *office.Office, config Config, sources Sources) *Service {
 	return &Service{Office: o, config: config, sources: sources, client: newClient(), attempts: attempts}
 }
 
-// Part is the route, the jobs and the metric.
+// Part is the route, the jobs and the metrics.
 func (s *Service) Part() core.Part {
 	desk := access.Only(access.Officer, access.Approver).Within(access.ScopeDivision)
 	return core.Part{
-		Routes:  []web.Route{{Pattern: "GET /v1/messages", Class: web.Normal, Access: desk, Handler: s.Bulk(s.showCounts)}},
-		Metrics: []prometheus.Collector{s.attempts},
+		Routes: []web.Route{{Pattern: "GET /v1/messages", Class: web.Normal, Access: desk, Handler: s.Bulk(s.showCounts)}},
+		Metrics: []prometheus.Collector{s.attempts, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "qianma_display_webhook_failing", Help: "1 while the webhook's gateway takes none of the messages that wait.",
+		}, s.gatewayFailing)},
 		Jobs: []jobs.Job{
 			{Name: "webhook-settings", Every: 5 * time.Second, Share: 0.1, Begin: jobs.Single(s.configure)},
 			{Name: "webhook-records", Every: 2 * time.Second, Share: 0.05, Begin: s.whileOn(s.beginRecords)},
