@@ -1,13 +1,15 @@
 package audit
 
 import (
-	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -36,26 +38,21 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	w, n := bufio.NewWriter(f), 0
 	now := time.Now().UTC()
 	missing := map[string]bool{}
-	fetch := func(from, to time.Time) ([]audit.Entry, error) {
+	fetch := func(from, to time.Time) (answer, error) {
 		result, err := h.page(ctx, from, to)
 		for _, gap := range result.gaps() {
 			wholeLogMissing := gap.After.IsZero() && gap.Before.IsZero()
 			if wholeLogMissing && !c.Partial {
-				return nil, problem.New(problem.Unavailable, describe(gap), "start it and export again, or add --partial")
+				return result, problem.New(problem.Unavailable, describe(gap), "start it and export again, or add --partial")
 			}
 			missing[describe(gap)] = true
 		}
-		return result.Entries, err
+		return result, err
 	}
-	write := func(e *audit.Entry) error {
-		n++
-		return json.NewEncoder(w).Encode(e)
-	}
-	err = pages(now.Add(-c.Since), now, fetch, write)
-	if err = errors.Join(err, w.Flush(), f.Sync(), f.Close()); err != nil {
+	n, err := writeOldestFirst(f, now.Add(-c.Since), now, fetch)
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(c.Out))
 	}
 	out.Println(fmt.Sprintf("%s: %d entries", c.Out, n))
@@ -65,43 +62,84 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-// page returns the entries of a period, truncated to audit.MaxFound.
+// pageSize is one below the most that a process returns, which lets it tell in one search that there are more.
+const pageSize = audit.MaxFound - 1
+
+// page returns the newest entries of a period.
 func (h *searcher) page(ctx context.Context, from, to time.Time) (result answer, err error) {
-	raw, err := h.search(ctx, nodeapi.SearchAuditParams{Limit: new(audit.MaxFound), From: from.Format(time.RFC3339Nano), To: to.Format(time.RFC3339Nano)})
+	raw, err := h.search(ctx, nodeapi.SearchAuditParams{Limit: new(pageSize), From: from.Format(time.RFC3339Nano), To: to.Format(time.RFC3339Nano)})
 	if err == nil {
 		err = json.Unmarshal(raw, &result)
 	}
 	return result, err
 }
 
-// pages calls write for each entry of a period, in order of time. A full page may be truncated, so it is
-// fetched again with half the step. The step doubles after a page that is less than half full.
-func pages(from, to time.Time, page func(from, to time.Time) ([]audit.Entry, error), write func(*audit.Entry) error) error {
-	for step := to.Sub(from); from.Before(to); {
-		end := from.Add(step)
-		if end.After(to) {
-			end = to
-		}
-		found, err := page(from, end)
-		full := len(found) >= audit.MaxFound
-		switch {
-		case err != nil:
-			return err
-		case full && end.Sub(from) > time.Nanosecond:
-			step = end.Sub(from) / 2
-			continue
-		case full:
-			return problem.New(problem.TooLarge, "more was written down at one moment than an answer holds", "search it by person or by actor")
-		case len(found) < audit.MaxFound/2:
-			step *= 2
-		}
-		slices.SortStableFunc(found, func(a, b audit.Entry) int { return a.At.Compare(b.At) })
-		for i := range found {
-			if err := write(&found[i]); err != nil {
+type fetchFunc func(from, to time.Time) (answer, error)
+
+// writeOldestFirst writes the entries of a period to out, and returns their number. Searches go from new to old,
+// so the pages wait in a nameless file beside out, and are then copied in reverse.
+func writeOldestFirst(out *os.File, from, to time.Time, fetch fetchFunc) (n int, err error) {
+	spool, err := os.CreateTemp(filepath.Dir(out.Name()), ".audit")
+	if err != nil {
+		return 0, err
+	}
+	defer os.Remove(spool.Name()) // Windows removes no open file
+	defer spool.Close()
+	_ = os.Remove(spool.Name())
+
+	var pages []io.Reader
+	var size int64
+	err = eachPage(from, to, fetch, func(newestFirst []audit.Entry) error {
+		var page bytes.Buffer
+		lines := json.NewEncoder(&page)
+		for _, e := range slices.Backward(newestFirst) {
+			if err := lines.Encode(&e); err != nil {
 				return err
 			}
 		}
-		from = end
+		pages = append(pages, io.NewSectionReader(spool, size, int64(page.Len())))
+		n, size = n+len(newestFirst), size+int64(page.Len())
+		_, err := page.WriteTo(spool)
+		return err
+	})
+	if err != nil {
+		return 0, err
+	}
+	slices.Reverse(pages)
+	_, err = io.Copy(out, io.MultiReader(pages...))
+	return n, err
+}
+
+// eachPage follows the search's cursor from the end of a period to its beginning, and takes every entry once.
+// Each log answers with up to a page of its own, and the surplus is thrown away. A search therefore looks back
+// only as far as one page is expected to reach.
+func eachPage(from, to time.Time, fetch fetchFunc, take func([]audit.Entry) error) error {
+	for reach := to.Sub(from); to.After(from); {
+		begin := to.Add(-min(reach, to.Sub(from)))
+		page, err := fetch(begin, to)
+		if err != nil {
+			return err
+		}
+		if isMomentCut(page.Entries) {
+			return problem.New(problem.TooLarge, "more was written down at one moment than an answer holds", "search it by person or by actor")
+		}
+		if page.Next != "" {
+			if begin, err = time.Parse(time.RFC3339Nano, page.Next); err != nil {
+				return err
+			}
+		}
+		filled := float64(len(page.Entries)) / pageSize
+		reach = max(time.Duration(float64(to.Sub(begin))/max(filled, 0.25)), time.Microsecond)
+		if err := take(page.Entries); err != nil {
+			return err
+		}
+		to = begin
 	}
 	return nil
+}
+
+// isMomentCut reports whether a page's last moment has so many entries that some may be missing.
+func isMomentCut(page []audit.Entry) bool {
+	first := len(page) - audit.MaxFound
+	return first >= 0 && page[first].At.Equal(page[len(page)-1].At)
 }
