@@ -64,6 +64,7 @@ func found(t *testing.T) *county {
 	t.Setenv("QIANMA_BIN", w.bin)
 	ssh := "#!/bin/sh\n# logs in to this machine\nshift\nexec sh -c \"$1\"\n"
 	w.must(os.WriteFile(filepath.Join(c.root, "login"), []byte(ssh), 0o755))
+	w.must(os.WriteFile(filepath.Join(c.root, "backup.env"), []byte("BACKUP_FOLDER=none\n"), 0o600))
 	t.Cleanup(func() { // also hosts that the file no longer names
 		folders, err := filepath.Glob(filepath.Join(c.root, "[um]*-*"))
 		w.must(err)

@@ -101,6 +101,7 @@ func (c *clouds) prepare() {
 	c.add("pu", unicomProxy, unroutedOutside)
 	c.add("pm", mobileProxy, unroutedOutside)
 	c.file(c.desk, "root/province.yaml", cloudsFile)
+	c.file(c.desk, "root/backup.env", "BACKUP_FOLDER=none\n")
 	publicCertificate(c.t, filepath.Join(c.desk.disk, "root/certificate"), "a.code.example", "b.code.example")
 	// Every machine sees this machine's programs, so the package needs only a link.
 	c.types(`set -e; echo StrictHostKeyChecking accept-new >>.ssh/config

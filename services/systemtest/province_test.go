@@ -92,6 +92,9 @@ func environment() []string {
 }
 
 func (w *world) command(ctx context.Context, args ...string) *exec.Cmd {
+	if args[0] == "apply" { // it creates no province without a decision about backups
+		writeFile(w.t, filepath.Join(filepath.Dir(w.data), "backup.env"), "BACKUP_FOLDER=none\n")
+	}
 	c := exec.CommandContext(ctx, filepath.Join(bin, "qianma"), append(args, "--data", w.data)...)
 	c.Env = environment()
 	return c

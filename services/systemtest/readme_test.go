@@ -131,5 +131,6 @@ func needGuideTools(t *testing.T) {
 func (w *world) deployByGuide(file, login string) {
 	w.t.Helper()
 	script := commandsOf(w.t, deployGuide, "The file") + "cp '" + file + "' province.yaml\n" + commandsOf(w.t, deployGuide, "Plan and apply")
+	script = strings.ReplaceAll(script, "> backup.env", "> '"+filepath.Dir(w.data)+"/backup.env'")
 	w.follow(strings.ReplaceAll(script, "--package qianma.deb", "--ssh '"+login+"' --wait 60s"))
 }

@@ -151,6 +151,7 @@ func (r *realm) deploy(command, pack string, more ...string) {
 	for _, line := range append(more, "proxies: ["+deskAddress+"]  # it speaks plain HTTP for qianma load and drill") {
 		r.types("echo '" + line + "' >>province.yaml")
 	}
+	r.types("echo BACKUP_FOLDER=none >backup.env")
 	r.types(command + " plan")
 	r.types(command + " apply --package " + pack)
 	r.healthy()

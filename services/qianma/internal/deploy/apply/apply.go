@@ -150,6 +150,9 @@ func (j *job) writeFoldersOnly() error {
 	if err := j.warnSoleVoterRemoval(); err != nil {
 		return err
 	}
+	if err := j.requireBackupChoice(); err != nil {
+		return err
+	}
 	j.begun = true
 	if err := j.savePendingRemovals(); err != nil {
 		return err
@@ -185,6 +188,9 @@ func (j *job) execute(ctx context.Context) error {
 		return err
 	}
 	if err := j.refuseEmptied(ctx); err != nil {
+		return err
+	}
+	if err := j.requireBackupChoice(); err != nil {
 		return err
 	}
 	j.begun = true

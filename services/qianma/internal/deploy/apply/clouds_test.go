@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,7 @@ import (
 
 func TestEachHostGetsItsAddressesAndItsPackage(t *testing.T) {
 	t.Chdir(t.TempDir())
+	declineBackups(t, "data")
 	const x86, arm = "qianma_0.5_amd64.deb", "qianma-0.5-1.aarch64.rpm"
 	file := strings.Replace(twoHosts, "127.9.9.2", "127.9.9.2, listen: 127.9.8.2, arch: arm64", 1)
 	for name, text := range map[string]string{x86: "x86", arm: "arm", "province.yaml": file} {
@@ -105,5 +107,30 @@ func TestTheProxiesOfRelease05AreRead(t *testing.T) {
 	hosts, err := readProxyHosts("testdata")
 	if err != nil || len(hosts) != 1 || login(hosts[0]) != "li@10.188.1.5" || hosts[0].Carrier != "unicom" || !hosts[0].Sudo {
 		t.Errorf("%+v, %v", hosts, err)
+	}
+}
+
+func TestANewProvinceNeedsADecisionAboutBackups(t *testing.T) {
+	dir := t.TempDir()
+	c := Command{Source: Source{File: dir + "/province.yaml", Data: dir + "/data"}, Folders: true}
+	apply := func(settings string) error {
+		if err := errors.Join(os.WriteFile(c.File, []byte(twoHosts), 0o600), os.WriteFile(dir+"/backup.env", []byte(settings), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		return c.Run(t.Context(), term.New(t.Output(), t.Output()))
+	}
+	for range 2 { // a refusal leaves nothing that makes the province look old
+		if err := apply("# BACKUP_FOLDER=/mnt/backup\nBACKUP_FOLDER=\n"); !problem.Is(err, problem.Invalid) || !strings.Contains(err.Error(), "backups") {
+			t.Fatalf("without a decision: %v", err)
+		}
+	}
+	if err := apply(`BACKUP_FOLDER="none"`); err != nil {
+		t.Fatal(err)
+	}
+	if timers, note := timersOf(c.File, c.Data); len(timers) != 2 || note != "" {
+		t.Error(timers, note)
+	}
+	if err := apply(""); err != nil {
+		t.Errorf("an existing province: %v", err)
 	}
 }

@@ -21,6 +21,14 @@ import (
 // twoHosts are on this machine, where nobody listens for them.
 const twoHosts = "province: trial\nhosts:\n  u1: {carrier: unicom, address: 127.9.9.1}\n  m1: {carrier: mobile, address: 127.9.9.2}\n"
 
+// declineBackups lets apply create a province whose control directory is data.
+func declineBackups(t *testing.T, data string) {
+	t.Helper()
+	if err := os.WriteFile(backupSettings(data), []byte("BACKUP_FOLDER=none\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // applied runs apply on the two hosts with more lines in their file, and returns its report.
 func applied(t *testing.T, c Command, dir, more string) (r report, err error) {
 	t.Helper()
@@ -28,6 +36,7 @@ func applied(t *testing.T, c Command, dir, more string) (r report, err error) {
 	if err := os.WriteFile(c.File, []byte(twoHosts+more), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	declineBackups(t, c.Data)
 	var out bytes.Buffer
 	if err := c.Run(t.Context(), term.New(&out, t.Output())); err != nil {
 		return r, err

@@ -23,6 +23,7 @@ func TestEmptiedHostsAreRefused(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		cmd := Command{Source: Source{File: filepath.Join(dir, "province.yaml"), Data: filepath.Join(dir, "data")}, SSH: "sh " + filepath.Join(dir, "login"), Lost: c.lost, Wait: queryTimeout}
+		declineBackups(t, cmd.Data)
 		file := fmt.Sprintf("province: trial\nssh: me\nhosts:\n  u1: {carrier: unicom, address: 127.9.9.1, folder: %[1]s/u1}\n  m1: {carrier: mobile, address: 127.9.9.2, folder: %[1]s/m1}\n", dir)
 		const login = `case "$2" in *install.sh*) echo would install; exit 1;; *date*) exit;; esac; exec sh -c "$2"`
 		var said strings.Builder

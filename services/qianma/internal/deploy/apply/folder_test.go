@@ -29,6 +29,7 @@ func TestTheFolderOfAHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	data := filepath.Join(dir, "data")
+	declineBackups(t, data)
 	c := &Command{Source: Source{File: file, Data: data}, Folders: true}
 	for range 2 { // the second changes nothing
 		if err := c.Run(t.Context(), term.New(t.Output(), t.Output())); err != nil {
@@ -67,6 +68,7 @@ func TestANewMachineGetsThePackage(t *testing.T) {
 		}
 	}
 	folder := province.Layout(data).HostFolder("u1")
+	declineBackups(t, data)
 	for _, c := range []struct{ named, there, gone string }{
 		{pack, "qianma_1.deb", "spare/qianma_1.deb"},
 		{"", "spare/qianma_1.deb", "qianma_1.deb"},
@@ -95,6 +97,7 @@ func TestATimerAppliesNoChangeOfTheFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &Command{Source: Source{File: file, Data: filepath.Join(dir, "data")}, Folders: true, Unattended: unattended}
+		declineBackups(t, c.Data)
 		return c.Run(t.Context(), term.New(t.Output(), t.Output()))
 	}
 	if err := apply(inventory.Example, false); err != nil {
@@ -148,6 +151,7 @@ func TestServesReachesOneDisplay(t *testing.T) {
 	if err := os.WriteFile(source.File, []byte(strings.Replace(inventory.Example, "u1: {", "u1: {serves: [codes], ", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	declineBackups(t, source.Data)
 	if err := (&Command{Source: source, Folders: true}).Run(t.Context(), term.New(t.Output(), t.Output())); err != nil {
 		t.Fatal(err)
 	}

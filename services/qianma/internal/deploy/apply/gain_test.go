@@ -25,6 +25,7 @@ func TestAProvinceOfHostsGainsASubsystem(t *testing.T) {
 	if err := os.WriteFile(source.File, []byte(inventory.Example), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	declineBackups(t, source.Data)
 	if err := (&Command{Source: source, Folders: true}).Run(t.Context(), term.New(t.Output(), t.Output())); err != nil {
 		t.Fatal(err)
 	}

@@ -10,10 +10,38 @@ import (
 
 	units "github.com/coreos/go-systemd/v22/unit"
 
+	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 )
 
-var backupFolderSetting = regexp.MustCompile(`(?m)^\s*BACKUP_FOLDER=\S`)
+var backupFolderSetting = regexp.MustCompile(`(?m)^\s*BACKUP_FOLDER=["']?([^"'\s]+)`)
+
+// noBackups is the BACKUP_FOLDER of a province that wants no scheduled backups.
+const noBackups = "none"
+
+func backupSettings(data string) string { return filepath.Join(filepath.Dir(data), "backup.env") }
+
+// backupChoice reads the backup.env beside a control directory. A file that only root can read counts as
+// wanting backups.
+func backupChoice(data string) (wanted, decided bool) {
+	raw, err := os.ReadFile(backupSettings(data))
+	settings := backupFolderSetting.FindAllSubmatch(raw, -1)
+	if len(settings) == 0 {
+		return os.IsPermission(err), os.IsPermission(err)
+	}
+	return string(settings[len(settings)-1][1]) != noBackups, true // as in systemd, the last line counts
+}
+
+// requireBackupChoice refuses to create a province before its operator has decided about backups.
+// A restore is never held up.
+func (j *job) requireBackupChoice() error {
+	isNew := j.before == nil && !province.Layout(j.Data).Restoring()
+	if _, decided := backupChoice(j.Data); decided || !isNew {
+		return nil
+	}
+	return problem.New(problem.Invalid, "a new province needs a decision about backups; nothing was changed",
+		"write BACKUP_FOLDER=/mnt/backup/qianma into "+backupSettings(j.Data)+", or BACKUP_FOLDER=none to schedule no backups")
+}
 
 // timersOf returns the timers for a control directory, and a note on those that cannot run there.
 func timersOf(file, data string) (timers []string, note string) {
@@ -22,11 +50,10 @@ func timersOf(file, data string) (timers []string, note string) {
 		return nil, "no timers were enabled: they need province.yaml and data in one folder, under these names"
 	}
 	jobs := []string{"renew", "probe"}
-	settings := filepath.Join(dir, "backup.env")
-	if raw, err := os.ReadFile(settings); backupFolderSetting.Match(raw) || os.IsPermission(err) {
+	if wanted, decided := backupChoice(data); wanted {
 		jobs = append(jobs, "backup", "backup-verify")
-	} else {
-		note = "no backups are scheduled: set BACKUP_FOLDER in " + settings + ", then apply again"
+	} else if !decided {
+		note = "no backups are scheduled: set BACKUP_FOLDER in " + backupSettings(data) + ", then apply again"
 	}
 	for _, job := range jobs {
 		timers = append(timers, "qianma-"+job+"@"+units.UnitNamePathEscape(dir)+".timer")
