@@ -54,7 +54,7 @@ func revokePass(ctx context.Context, w *admin.World, a Action) error {
 	if err != nil || !ok {
 		return errors.Join(err, fmt.Errorf("%s cannot be asked", a.On))
 	}
-	if who, err := known(ctx, p, pass); err != nil || who != a.Path {
+	if who, err := known(ctx, w, p, pass); err != nil || who != a.Path {
 		return errors.Join(err, fmt.Errorf("%s does not know a good pass", a.On))
 	}
 	revoke := nodeapi.Revoke(nodeapi.RevokeRequest{What: a.Path, Reason: "a drill", NoGrant: true}).Request()
@@ -71,7 +71,7 @@ func revokedPass(ctx context.Context, w *admin.World, a Action) error {
 		if p.Subsystem == "backbone" {
 			continue
 		}
-		who, failed := known(ctx, p, pass)
+		who, failed := known(ctx, w, p, pass)
 		if failed != nil {
 			err = errors.Join(err, fmt.Errorf("%s: %w", p.Name, failed))
 		} else if who != "" {
@@ -82,9 +82,9 @@ func revokedPass(ctx context.Context, w *admin.World, a Action) error {
 }
 
 // known asks a process whom it takes the bearer of a pass for; "": for nobody.
-func known(ctx context.Context, p topology.Process, pass string) (string, error) {
+func known(ctx context.Context, w *admin.World, p topology.Process, pass string) (string, error) {
 	api := &client.Client{
-		Endpoints: client.Endpoints{p.Carrier: {p.Subsystem: {"http://" + p.HTTP}}}, Timeout: 3 * time.Second,
+		Endpoints: client.Endpoints{p.Carrier: {p.Subsystem: {p.Base()}}}, HTTP: w.HTTP(),
 		Pass: func(context.Context, *client.Client) (string, error) { return pass, nil },
 	}
 	told, err := nodeapi.ShowAccess().At(p.Subsystem).Try(ctx, api)

@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
 	"qianma/cluster/mishap"
 	"qianma/internal/admin"
+	"qianma/internal/metrictext"
 )
 
 func init() {
@@ -49,7 +48,7 @@ func jobFails(ctx context.Context, w *admin.World, a Action) error {
 	return each(a.All, func(name string) error {
 		for first := -1.0; ; {
 			if raw, err := w.Text(ctx, name, "/metrics"); err == nil {
-				n := jobFailures(string(raw), a.Path)
+				n := metrictext.Parse(raw).Sum("qianma_display_job_failures_total", "cause="+a.Path)
 				if first >= 0 && n > first {
 					return nil
 				}
@@ -62,14 +61,4 @@ func jobFails(ctx context.Context, w *admin.World, a Action) error {
 			}
 		}
 	})
-}
-
-func jobFailures(metrics, cause string) (sum float64) {
-	for line := range strings.Lines(metrics) {
-		if strings.HasPrefix(line, "qianma_display_job_failures_total{") && strings.Contains(line, `cause="`+cause+`"`) {
-			n, _ := strconv.ParseFloat(strings.TrimSpace(line[strings.LastIndexByte(line, ' '):]), 64)
-			sum += n
-		}
-	}
-	return sum
 }

@@ -27,6 +27,7 @@ import (
 type Probes struct {
 	h       *model.History
 	topo    *topology.Topology
+	passes  *access.Passes
 	seed    uint64
 	base    uint64       // of tubes
 	http    *http.Client // with the pass of whoever asks for a path
@@ -62,7 +63,7 @@ func newProbes(topo *topology.Topology, passes *access.Passes, h *model.History,
 		return &http.Client{Timeout: tryMax, Transport: passes.Transport(&http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}, as...)}
 	}
 	return &Probes{
-		h: h, topo: topo, seed: seed, begins: time.Now(), base: population.TubeBase(time.Now()) + tubesApart,
+		h: h, topo: topo, passes: passes, seed: seed, begins: time.Now(), base: population.TubeBase(time.Now()) + tubesApart,
 		http: client(), phones: client(access.Citizen),
 	}
 }

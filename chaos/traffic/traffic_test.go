@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"context"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"qianma/chaos/model"
+	"qianma/cluster/access"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/topology"
 	"qianma/loadtest"
@@ -144,10 +146,16 @@ func TestTheTapTellsTriesFromEnds(t *testing.T) {
 	}
 }
 
-func TestMetric(t *testing.T) {
-	page := []byte("# HELP go_goroutines x\ngo_goroutines 42\ngo_goroutines_other 7\nprocess_resident_memory_bytes 1.5e+08\n")
-	if g, m := metric(page, "go_goroutines"), metric(page, "process_resident_memory_bytes"); g != 42 || m != 1.5e8 {
-		t.Errorf("%v, %v", g, m)
+// A deployed province takes access tokens from other machines over HTTPS alone.
+func TestProbesUseHTTPSWhereTheProvinceAsksForIt(t *testing.T) {
+	s := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer s.Close()
+	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})
+	p := newProbes(new(topology.Topology), &access.Passes{Authority: string(ca)}, model.NewHistory(), 1)
+	defer p.http.CloseIdleConnections()
+	node := topology.Process{HTTP: s.Listener.Addr().String(), HTTPS: true}
+	if _, err := p.ask(t.Context(), node, result("t", "negative", time.Now()), "k"); err != nil {
+		t.Error(err)
 	}
 }
 

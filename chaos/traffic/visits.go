@@ -38,7 +38,7 @@ func (v *Visitors) as(role access.Role, carrier string, persons ...string) *clie
 	urls := map[string][]string{}
 	for _, p := range v.p.topo.Processes {
 		if p.Carrier == carrier {
-			urls[p.Subsystem] = append(urls[p.Subsystem], "http://"+p.HTTP)
+			urls[p.Subsystem] = append(urls[p.Subsystem], p.Base())
 		}
 	}
 	pass, err := v.keys.Issue(v.p.topo.Province, access.Caller{Principal: "drill-" + role.String(), Roles: access.RolesOf(role), Persons: persons}, time.Now(), 0)
@@ -61,7 +61,7 @@ func (p *Probes) Visit(ctx context.Context, secrets string, rate int) (*Visitors
 	if err != nil {
 		return nil, err
 	}
-	v := &Visitors{p: p, keys: keys, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: rate, IdleConnTimeout: time.Second}}}
+	v := &Visitors{p: p, keys: keys, http: &http.Client{Transport: p.passes.Transport(&http.Transport{MaxIdleConnsPerHost: rate, IdleConnTimeout: time.Second})}}
 	for i := range 2 {
 		code, officer := fmt.Sprintf("DRILL-%d-%d", p.begins.Unix(), i), v.as(access.Officer, first)
 		venue := placesapi.Venue{Division: synthetic.County, Venue: code, Name: "演练（非真实场所）", Kind: "hotel", Until: p.begins.AddDate(0, 0, 2).Format(time.DateOnly)}

@@ -1,16 +1,13 @@
 package traffic
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"qianma/chaos/model"
 	"qianma/internal/admin"
+	"qianma/internal/metrictext"
 )
 
 // Change is something that was seen of the system.
@@ -122,7 +119,7 @@ func (o *Watch) Gauge(process, name string) {
 const atZero, offZero = "0", "not 0"
 
 func reading(raw []byte, name string) string {
-	if metric(raw, name) == 0 {
+	if metrictext.Parse(raw).Sum(name) == 0 {
 		return atZero
 	}
 	return offZero
@@ -153,20 +150,8 @@ func Usages(ctx context.Context, w *admin.World) map[string]Usage {
 		if err != nil {
 			continue
 		}
-		out[p.Name] = Usage{metric(raw, "go_goroutines"), metric(raw, "process_resident_memory_bytes")}
+		metrics := metrictext.Parse(raw)
+		out[p.Name] = Usage{metrics.Sum("go_goroutines"), metrics.Sum("process_resident_memory_bytes")}
 	}
 	return out
-}
-
-func metric(raw []byte, name string) float64 {
-	lines := bufio.NewScanner(bytes.NewReader(raw))
-	for lines.Scan() {
-		if rest, ok := strings.CutPrefix(lines.Text(), name+" "); ok {
-			v, err := strconv.ParseFloat(rest, 64)
-			if err == nil {
-				return v
-			}
-		}
-	}
-	return 0
 }

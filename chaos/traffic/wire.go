@@ -110,7 +110,7 @@ func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key 
 	}
 	keyed := r.Request()
 	keyed.Key = key
-	res, err := client.Send(ctx, caller, "http://"+node.HTTP, keyed)
+	res, err := client.Send(ctx, caller, node.Base(), keyed)
 	if e, ok := errors.AsType[*client.Error](err); ok {
 		return nil, failedTry(e)
 	} else if err != nil {

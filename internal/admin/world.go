@@ -304,13 +304,16 @@ func (w *World) Get(ctx context.Context, name, path string, out any) error {
 	return call(ctx, w.public, http.MethodGet, p.Base()+path, nil, out)
 }
 
+// HTTP returns the client that asks the processes. It trusts the province's CA.
+func (w *World) HTTP() *http.Client { return w.public }
+
 // Post sends a process JSON.
 func (w *World) Post(ctx context.Context, name, path string, in any) error {
 	p, ok := w.Topology.Find(name)
 	if !ok {
 		return fmt.Errorf("no process is called %s", name)
 	}
-	return call(ctx, w.public, http.MethodPost, "http://"+p.HTTP+path, in, nil)
+	return call(ctx, w.public, http.MethodPost, p.Base()+path, in, nil)
 }
 
 // Leader is the leader of a group, as most of its members say; "" if they

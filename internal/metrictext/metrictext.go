@@ -1,0 +1,35 @@
+// Package metrictext reads what a process serves at /metrics, for drills and load tests.
+// It promises that a missing or unreadable metric counts as zero.
+package metrictext
+
+import (
+	"bytes"
+	"slices"
+
+	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+)
+
+// Metrics are the metric families of one scrape, by name.
+type Metrics map[string]*dto.MetricFamily
+
+// Parse reads Prometheus's text format, up to its first fault.
+func Parse(text []byte) Metrics {
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, _ := parser.TextToMetricFamilies(bytes.NewReader(text))
+	return families
+}
+
+// Sum adds up the series of a counter or gauge that have all the given labels, each written as name=value.
+func (m Metrics) Sum(name string, labels ...string) (sum float64) {
+	for _, series := range m[name].GetMetric() {
+		missing := func(label string) bool {
+			return !slices.ContainsFunc(series.GetLabel(), func(l *dto.LabelPair) bool { return l.GetName()+"="+l.GetValue() == label })
+		}
+		if !slices.ContainsFunc(labels, missing) {
+			sum += series.GetCounter().GetValue() + series.GetGauge().GetValue() + series.GetUntyped().GetValue()
+		}
+	}
+	return sum
+}
