@@ -14,8 +14,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
 	xterm "golang.org/x/term"
 )
 
@@ -168,64 +168,7 @@ func (o *Output) Lines(head []string, rows [][]string) []string {
 
 // Cells returns the width of s in terminal cells. Escape sequences take none, and East Asian wide characters
 // two.
-func Cells(s string) int {
-	n := 0
-	for i := 0; i < len(s); {
-		if s[i] == 0x1b {
-			i += escapeLen(s[i:])
-			continue
-		}
-		r, size := utf8.DecodeRuneInString(s[i:])
-		n += cell(r)
-		i += size
-	}
-	return n
-}
+func Cells(s string) int { return ansi.StringWidth(s) }
 
 // Clip cuts the text to at most n cells; escape sequences stay whole.
-func Clip(s string, n int) string {
-	if Cells(s) <= n {
-		return s
-	}
-	var b strings.Builder
-	used := 0
-	for i := 0; i < len(s); {
-		if s[i] == 0x1b {
-			w := escapeLen(s[i:])
-			b.WriteString(s[i : i+w])
-			i += w
-			continue
-		}
-		r, size := utf8.DecodeRuneInString(s[i:])
-		used += cell(r)
-		if used < n {
-			b.WriteString(s[i : i+size])
-		}
-		i += size
-	}
-	return b.String() + "…"
-}
-
-// escapeLen returns the length of the escape sequence at the start of s.
-func escapeLen(s string) int {
-	if i := strings.IndexByte(s, 'm'); i > 0 {
-		return i + 1
-	}
-	return 1
-}
-
-// cell returns the width of r in terminal cells.
-func cell(r rune) int {
-	switch {
-	case r >= 0x1100 && r <= 0x115f, // Hangul Jamo
-		r >= 0x2e80 && r <= 0xa4cf,   // CJK radicals to Yi
-		r >= 0xac00 && r <= 0xd7a3,   // Hangul syllables
-		r >= 0xf900 && r <= 0xfaff,   // CJK compatibility ideographs
-		r >= 0xfe30 && r <= 0xfe6f,   // CJK compatibility and small forms
-		r >= 0xff00 && r <= 0xff60,   // fullwidth forms
-		r >= 0xffe0 && r <= 0xffe6,   // fullwidth signs
-		r >= 0x20000 && r <= 0x3fffd: // supplementary ideographs
-		return 2
-	}
-	return 1
-}
+func Clip(s string, n int) string { return ansi.Truncate(s, n, "…") }
