@@ -13,13 +13,9 @@ import (
 	"unicode"
 )
 
-// releasedPaths are the pages that messages of released programs name.
-// They must keep resolving, but no index has to list them.
-var releasedPaths = []string{
-	"docs/access.md", "docs/backup.md", "docs/backup.md#another-number-of-shards", "docs/certificates.md",
-	"docs/diseases.md", "docs/exchange-protocol.md", "docs/internals/exchange-protocol.md", "docs/model.md", "docs/own-servers.md", "docs/recovery.md",
-	"docs/scan.md", "docs/schedules.md", "docs/uploading.md", "docs/vaccines.md", "docs/verify.md",
-}
+// schedulesPage is named by the built-in vaccine schedules, whose bytes cannot change within a version.
+// It must keep resolving, but no index has to list it.
+const schedulesPage = "docs/schedules.md"
 
 // TestPagesAreTrue reads every page. Goal: what a page names exists, each page
 // is two clicks from the README, and no page becomes a diary. The commands and
@@ -38,10 +34,8 @@ func TestPagesAreTrue(t *testing.T) {
 	for _, why := range tree.unlisted(t) {
 		t.Error(why)
 	}
-	for _, page := range releasedPaths {
-		if !tree.leads("README.md", page) {
-			t.Errorf("%s is missing, and released messages name it", page)
-		}
+	if !tree.leads("README.md", schedulesPage) {
+		t.Errorf("%s is missing, and the built-in schedules name it", schedulesPage)
 	}
 	for _, file := range strays(t, tree.root) {
 		t.Errorf("%s: what explains the project stands in README.md and docs/", file)
@@ -128,7 +122,7 @@ func collect(t *testing.T, file string, what *regexp.Regexp, into map[string]boo
 // unlisted reports the pages that neither the README nor one of its indexes links to.
 func (w *tree) unlisted(t *testing.T) (out []string) {
 	t.Helper()
-	listed := append([]string{"docs/README.md"}, releasedPaths...)
+	listed := []string{"docs/README.md", schedulesPage}
 	for _, page := range w.links(t, "README.md") {
 		listed = append(listed, page)
 		if path.Base(page) == "README.md" {

@@ -102,8 +102,6 @@ type Config struct {
 	Tasks TaskStorage
 	// SweepFiles has jobs take what is erased or expired out of the looks, the tasks and the last-known copy.
 	SweepFiles bool
-	// Deprecated: HostIsBusy is not called. Package pace slows scans down.
-	HostIsBusy func() bool
 	// AskLooks calls TellLooks of every other display, and names those that did not answer.
 	// Nil: there is none.
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)

@@ -57,11 +57,9 @@ type Config struct {
 	Floor func() pb.Marks
 	// Retired are the keys of origins that no store will hold again: their shards are gone.
 	Retired map[uint64]bool
-	// StandingBytes is ignored, because no answer is cached.
-	StandingBytes int64
-	Clock         clock.Clock
-	Logger        *slog.Logger
-	Metrics       prometheus.Registerer // nil: none
+	Clock   clock.Clock
+	Logger  *slog.Logger
+	Metrics prometheus.Registerer // nil: none
 }
 
 // busyLimit replaces slotLimit and callLimit in an overloaded process, where a store's answer lies

@@ -17,7 +17,7 @@ import (
 // Why an envelope is refused.
 var (
 	ErrTooLarge  = problem.New(problem.TooLarge, "the message has over 512 KiB or 200 rows; nothing was taken", "send it in parts")
-	ErrMalformed = problem.New(problem.Malformed, "this is no message of the exchange's version 1; nothing was taken", "see docs/internals/exchange-protocol.md")
+	ErrMalformed = problem.New(problem.Malformed, "this is no message of the exchange's version 1; nothing was taken", "see docs/reference/exchange-protocol.md")
 	ErrKey       = problem.New("unknown_key", "no peer that is trusted here has the key that signed; nothing was taken", "have two operators of the receiver trust the sender's newest card")
 	ErrSignature = problem.New("bad_signature", "the message is not what its sender signed; nothing was taken", "send or copy it again")
 	ErrReceiver  = problem.New("wrong_receiver", "the message is for another province, or for a key that is retired; nothing was taken", "have the sender trust the receiver's newest card, and address it to that")

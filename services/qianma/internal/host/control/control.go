@@ -112,9 +112,6 @@ const (
 	Resume  Verb = "resume"  // SIGCONT
 )
 
-// Verbs lists all verbs.
-var Verbs = []Verb{Kill, Stop, Start, Restart, Pause, Resume}
-
 // Sort orders processes by carrier, subsystem and name.
 func Sort(ps []Process) {
 	slices.SortFunc(ps, func(a, b Process) int {
