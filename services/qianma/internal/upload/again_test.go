@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/traditionalchinese"
+
 	"qianma/internal/sheet"
 )
 
@@ -207,6 +209,8 @@ func TestOptionsNameAnEntry(t *testing.T) {
 			v.SetString("x")
 		case reflect.Bool:
 			v.SetBool(true)
+		case reflect.Interface: // an encoding, which prints as its name
+			v.Set(reflect.ValueOf(traditionalchinese.Big5))
 		default:
 			t.Fatalf("%s: see that digest prints such a value by its content, and set one here", option.Name)
 		}
