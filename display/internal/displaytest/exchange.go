@@ -44,7 +44,7 @@ func (g *Enforced) ReportOf(p identity.Person, outcome string, ago time.Duration
 // NamingEntered names a person's only test.
 func (g *Enforced) NamingEntered(p identity.Person) string {
 	g.T.Helper()
-	var got record.Record
+	var got struct{ Entries []record.Entry }
 	if g.GetAs(Maker, "/v1/record?person="+p.String(), &got); len(got.Entries) != 1 || !got.Entries[0].Test.Entered {
 		g.T.Fatalf("the record has %+v", got.Entries)
 	}

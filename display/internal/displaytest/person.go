@@ -51,7 +51,7 @@ func (f *Family) MotherSees(want string) {
 }
 
 func (f *Family) Bindings() []record.Binding {
-	var shown record.Record
+	var shown struct{ Documents []record.Document }
 	f.GetAs(Maker, "/v1/record?person="+f.Child.String(), &shown)
 	return shown.Documents[0].Guardians
 }

@@ -38,7 +38,7 @@ type Answer struct {
 	// AlsoClaimedBy is an officer to whom the other carrier gave the task. The later claim is in charge.
 	AlsoClaimedBy string `json:"also_claimed_by,omitempty"`
 	// Only a person's record has tasks that are done. DoneAt is empty if a call about an earlier positive closed the task.
-	Done   bool   `json:"done,omitempty"`
+	Done   bool   `json:"done,omitzero"`
 	DoneAt string `json:"done_at,omitempty"`
 	Details
 	TestsUnknown bool `json:"tests_unknown,omitempty"` // tests may have freed the person, and no middle store answers
