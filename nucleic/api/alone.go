@@ -16,7 +16,16 @@ import (
 // marker changes the outcomes of a batch after the rules have judged it.
 type marker func(r *http.Request, rows []row, outcomes []web.Outcome) error
 
-// aloneCheck answers the alone_at of one batch of registrations. A result names no patient, so a sender
+func markAll(marks []marker, r *http.Request, rows []row, outcomes []web.Outcome) error {
+	for _, mark := range marks {
+		if err := mark(r, rows, outcomes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// aloneCheck answers the alone_at of one batch of registrations. A result need not name its patient, so a sender
 // that knows the patient asks with the swab whether a result of those times could count for anybody else.
 type aloneCheck struct {
 	api    *API

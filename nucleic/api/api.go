@@ -8,6 +8,20 @@
 // that is not plainly accepted is told why and what to do, and that an answer
 // never says a level of safety that was not reached. It keeps no state, and
 // document numbers, names and telephones go on only encrypted.
+//
+// # Which tube a result counts for
+//
+// A printed number may stand for the tubes of several sites. A result goes to the first of these:
+//
+//  1. The tube that holds its patient. If only other people's swabs have the number, it is rejected (`other_patient`).
+//  2. The tube of its `site`. Without a swab there, it waits for one.
+//  3. The tube of the sender's own site: `own_site`, or a site with the lab's ID.
+//  4. The tube in which its lab has stored the same test.
+//  5. With `own_site`, a tube that a booth has opened, sealed or packed. Otherwise it waits for that site's swab.
+//  6. The latest swab with the number. If another site has an untested swab from the three days before that one, the
+//     result is rejected (`number_ambiguous`).
+//
+// A result that would also count for another site's people in the chosen tube is rejected with `number_ambiguous`.
 package api
 
 import (

@@ -59,9 +59,11 @@ func newRules(int) machine.Machine {
 	return m
 }
 
-func newDoor(t testing.TB, shards int) *door {
+func newDoor(t testing.TB, shards int) *door { return newDoorOf(t, shards, newRules) }
+
+func newDoorOf(t testing.TB, shards int, machineOf func(shard int) machine.Machine) *door {
 	t.Helper()
-	d := &door{t: t, proposer: machinetest.NewProposer(shards, newRules), clock: clock.NewManual(noon)}
+	d := &door{t: t, proposer: machinetest.NewProposer(shards, machineOf), clock: clock.NewManual(noon)}
 	d.proposer.Now = func() int64 { return d.clock.Now().UnixNano() }
 	d.hasher = newHasher(t)
 	d.api = api.New(api.Config{Proposer: d.proposer, Carrier: "unicom", Hasher: d.hasher, Clock: d.clock, Leader: func(int) string { return leaderAddr }})

@@ -17,11 +17,12 @@ func (a *API) batch(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	if err != nil {
 		return err
 	}
-	rows, err := a.rows(r, kind, fromJSON)
+	s := spaceOf(r)
+	rows, err := a.rows(s, kind, fromJSON)
 	if err != nil {
 		return err
 	}
-	return a.submit(w, r, o, rows, marks...)
+	return a.submit(w, r, o, rows, append(marks, a.holdPositives(s, o))...)
 }
 
 // factBytes is about the least that a fact of a batch takes.
@@ -32,31 +33,46 @@ const jsonRowBytes = 160
 
 // rows reads rows in any of the three forms. One that cannot be read is rejected in
 // its place; a body that cannot be cut into rows is refused whole.
-func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) (rows []row, err error) {
-	s := spaceOf(r)
+func (a *API) rows(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) (rows []row, err error) {
+	r := s.request
 	if web.MediaType(r) == web.Facts {
 		f, now := new(nucleicpb.Fact), a.now()
 		rows = make([]row, 0, min(max(r.ContentLength, 0)/factBytes, MaxRows))
 		err = web.EachFact(r, MaxRows, func(_ int, raw []byte) error {
+			s.row = len(rows)
 			rows = append(rows, a.fromFact(s, f, kind, now, raw))
 			return nil
 		})
 	} else {
 		rows = make([]row, 0, min(max(r.ContentLength, 0)/jsonRowBytes, MaxRows))
 		err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
-			one, err := fromJSON(s, raw)
-			if err != nil {
-				one = row{Problem: problem.From(err)}
-			}
-			rows = append(rows, one)
+			s.row = len(rows)
+			rows = append(rows, readRow(s, kind, fromJSON, raw))
 			return nil
 		})
 	}
-	err = cmp.Or(err, s.closeSwabs())
-	if s.untimed {
+	if err = cmp.Or(err, s.err); err != nil {
+		return nil, err
+	}
+	if kind == nucleicpb.KindRegistered {
+		a.placeSwabs(s, rows)
+		return rows, nil
+	}
+	if err = a.placeReports(s, rows); err == nil && s.untimed {
 		a.dateWithdrawals(s, rows)
 	}
-	return rows, cmp.Or(err, s.err)
+	return rows, err
+}
+
+func readRow(s *space, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), raw []byte) row {
+	one, err := fromJSON(s, raw)
+	if err != nil {
+		one = row{Problem: problem.From(err)}
+	}
+	if one.Problem != nil && kind == nucleicpb.KindResulted {
+		s.salvage(raw)
+	}
+	return one
 }
 
 // placeFact is place for a fact that a machine built.
@@ -98,9 +114,12 @@ func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int
 	case got != kind && (got != nucleicpb.KindAmended || kind != nucleicpb.KindResulted):
 		return row{Problem: explain(wrongKind)}
 	case got == nucleicpb.KindFound:
-		return findingsAPI{a}.foundRow(s, f)
+		return findingsAPI{a}.foundRow(s, f, false, new(provenance))
 	}
 	if bad := check(f); bad != nil {
+		if m := f.Result(); m != nil {
+			s.reports = append(s.reports, report{row: s.row, result: *m, refused: true})
+		}
 		return row{Problem: bad}
 	}
 	if bad := s.placeFact(f); bad != nil {
@@ -115,5 +134,5 @@ func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int
 	}
 	m := f.Result()
 	m.DoorAt, m.Again, m.Alone = now, 0, 0
-	return a.resultRow(s, m)
+	return a.resultRow(s, m, false, new(provenance))
 }

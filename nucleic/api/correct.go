@@ -56,10 +56,14 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 	if bad != nil {
 		return bad
 	}
-	if s.asks.AsLab == 0 {
-		if err := a.read(r, func(q *query) error { return q.mayCorrect(m) }); err != nil {
-			return err
+	err = a.read(r, func(q *query) error {
+		if m.Tube = q.codeOfCorrection(m); s.asks.AsLab != 0 {
+			return nil
 		}
+		return q.mayCorrect(m)
+	})
+	if err != nil {
+		return err
 	}
 	bound, _ := m.Bound()
 	if s.asks.Number = in.masked(); in.Rebind != nil {

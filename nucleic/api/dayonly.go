@@ -4,10 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	days "qianma/internal/domain/moment"
 	"qianma/nucleic/nucleicpb"
-	"qianma/nucleic/rules"
 )
 
 // swabAgeMax is how long before its day a test without a time may have been swabbed.
@@ -20,16 +19,13 @@ var errDayUnclear = problem.New("day_unclear", "the result has only a day, and t
 // last swab. At midnight it would precede the swab and count for nobody, and any later time could prolong a negative.
 //
 // If the swab is in doubt, a negative is refused, and any other result gets the latest possible time.
-func (a *API) dateBySwab(s *space, m *nucleicpb.Resulted, needsSwab bool) *problem.Problem {
+func (q *query) dateBySwab(m *nucleicpb.Resulted, needsSwab bool) *problem.Problem {
 	if m.TestedAt == 0 {
 		return nil
 	}
-	if s.swabs == nil {
-		s.swabs = &query{api: a, ctx: s.request.Context(), views: map[int]machine.View{}}
-	}
 	dayEnd := m.TestedAt + (24 * time.Hour).Milliseconds() - 1
 	var sampled []int64
-	for _, swab := range rules.ReadLabel(s.swabs.view(a.shardOf(m.Tube)), m.Tube).Swabs {
+	for _, swab := range q.label(m.Tube).Swabs {
 		if !swab.Void && swab.SampledAt <= dayEnd && swab.SampledAt >= m.TestedAt-swabAgeMax.Milliseconds() {
 			sampled = append(sampled, swab.SampledAt)
 		}
@@ -47,7 +43,7 @@ func (a *API) dateBySwab(s *space, m *nucleicpb.Resulted, needsSwab bool) *probl
 	case mayFree:
 		return errDayUnclear
 	default:
-		m.TestedAt = min(dayEnd, a.now())
+		m.TestedAt = min(dayEnd, q.api.now())
 	}
 	if m.ReportedAt != 0 {
 		m.ReportedAt = max(m.ReportedAt, m.TestedAt)
@@ -55,10 +51,5 @@ func (a *API) dateBySwab(s *space, m *nucleicpb.Resulted, needsSwab bool) *probl
 	return nil
 }
 
-// closeSwabs ends what dateBySwab has read. After an error, no row of the request may be submitted.
-func (s *space) closeSwabs() error {
-	if s.swabs == nil {
-		return nil
-	}
-	return s.swabs.close()
-}
+// isMidnight reports whether a time is the start of a day, as that of a result without a time is.
+func isMidnight(at int64) bool { return days.DayOf(at).Start() == at }

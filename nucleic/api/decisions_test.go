@@ -101,8 +101,10 @@ func TestASwabThatWouldTakeAnothersPositiveWaits(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.booth.atOnce("/v1/registrations", c.swab(1, "sampled_at", stamp(-20*time.Hour)))
 	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
-	id := c.boothA.waits("/v1/registrations", c.swab(2, "site", siteA))
-	c.boothA.shows("/v1/approvals/"+id, false, c.someone(1), "positive")
+	c.boothA.atOnce("/v1/registrations", c.swab(2, "site", siteA)) // another site's swab is its own specimen
+	c.boothA.shows("/v1/tubes/TUBE1", false, c.someone(1), "positive")
+	c.outcome("positive")
+	c.booth.waits("/v1/registrations", c.swab(2))
 	c.booth.atOnce("/v1/registrations", c.swab(3, "sampled_at", stamp(-20*time.Hour))) // a late row of the same use
 	c.boothA.atOnce("/v1/registrations", c.swab(4, "site", siteA, "sampled_at", stamp(0)))
 }

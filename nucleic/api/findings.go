@@ -29,6 +29,7 @@ func (a findingsAPI) routes() []web.Route {
 
 // findingRow is one row of POST /v1/findings.
 type findingRow struct {
+	provenance
 	Tube       string    `json:"tube"`
 	Lab        string    `json:"lab"`
 	Disease    string    `json:"disease"`
@@ -56,17 +57,13 @@ func (v *valueText) UnmarshalJSON(raw []byte) error {
 }
 
 func (a findingsAPI) reportOne(w http.ResponseWriter, r *http.Request) error {
-	var in findingRow
-	o, err := write(r, &in)
-	if err != nil {
-		return err
-	}
-	s := spaceOf(r)
-	one := a.finding(s, &in)
-	if err := s.closeSwabs(); err != nil {
-		return err
-	}
-	return a.submitOne(w, r, o, one)
+	return a.reportAlone(w, r, nucleicpb.KindFound, func(s *space, _ []byte) (row, error) {
+		var in findingRow
+		if err := web.ReadJSON(r, &in); err != nil {
+			return row{}, err
+		}
+		return a.finding(s, &in), nil
+	})
 }
 
 func (a findingsAPI) reportMany(w http.ResponseWriter, r *http.Request) error {
@@ -97,15 +94,10 @@ func (a findingsAPI) finding(s *space, in *findingRow) row {
 			ReceivedAt: ms(in.ReceivedAt), TestedAt: ms(in.TestedAt), ReportedAt: ms(in.ReportedAt),
 		},
 	}}
-	if in.DayOnly && check(f) == nil {
-		if bad := a.dateBySwab(s, &f.Found.Result, false); bad != nil { // outside an outbreak no swab is stored
-			return row{Problem: bad}
-		}
-	}
-	return a.foundRow(s, f)
+	return a.foundRow(s, f, in.DayOnly, &in.provenance)
 }
 
-func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact) row {
+func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact, dayOnly bool, from *provenance) row {
 	res := &f.Found.Result
 	operator := string(res.Operator)
 	if bad := s.place(string(res.Lab), "", &operator); bad != nil {
@@ -116,7 +108,7 @@ func (a findingsAPI) foundRow(s *space, f *nucleicpb.Fact) row {
 		return row{Problem: bad}
 	}
 	a.noteLab(s, res)
-	return a.diseaseRow(s, res.Tube, &f.Found)
+	return a.await(s, report{result: *res, finding: new(f.Found), dayOnly: dayOnly}, from)
 }
 
 var errNoRules = problem.New(problem.Unavailable, "this carrier takes no other diseases yet: it is starting, or its upgrade is not finished; nothing was stored",

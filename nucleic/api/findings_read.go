@@ -299,6 +299,9 @@ func appendAssaySwabs(dst []nucleicpb.Swab, q *query, code string) []nucleicpb.S
 		dst = append(dst, swab)
 	}
 	for _, r := range unclaimed {
+		if isHeldCode(code) && q.wasPlacedSince(code, &r) {
+			continue
+		}
 		if !retention.HeadOf(v).Horizons.Passed(retention.Tests, r.TestedAt-retention.Margin) { // else its swab may just have expired
 			dst = append(dst, nucleicpb.Swab{Tube: code, Person: make([]byte, nucleicpb.PersonSize), SampledAt: r.TestedAt, Division: access.CountyInID(string(r.Lab))})
 		}

@@ -437,9 +437,15 @@ func TestAReceiptNeverSaysMoreThanWasReached(t *testing.T) {
 	})
 }
 
+// unpeeked leaves the refusals of a test to its writes.
+type unpeeked struct{ machine.Proposer }
+
+func (unpeeked) Peek(int, []byte) ([]byte, bool, error) { return nil, false, nil }
+
 func TestFailuresSayWhetherAnythingWasDone(t *testing.T) {
 	gone := problem.New(problem.Unavailable, "no leader", "try again").After(time.Second)
 	d := newDoor(t, 3)
+	d.server = newServer(t, api.New(api.Config{Proposer: unpeeked{d.proposer}, Hasher: d.hasher, Clock: d.clock}))
 	d.proposer.Refuse(1, gone)
 	if a := d.refused(503, "unavailable", "POST", "/v1/registrations", d.registration("TUBE1", 1)); a.header.Get("Retry-After") != "1" {
 		t.Fatalf("no Retry-After: %v", a.header)
@@ -617,12 +623,12 @@ func TestAWaitThatEndedIsUnknownNotFailed(t *testing.T) {
 	d.server = newServer(t, a)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	raw, err := json.Marshal(result("TUBE1"))
+	raw, err := json.Marshal(d.registration("TUBE1", 1))
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := httptest.NewRecorder()
-	d.server.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "POST", "/v1/results", bytes.NewReader(raw)))
+	d.server.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "POST", "/v1/registrations", bytes.NewReader(raw)))
 	if w.Code != http.StatusGatewayTimeout || !strings.Contains(w.Body.String(), "unknown_outcome") {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}

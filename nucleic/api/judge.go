@@ -24,7 +24,7 @@ func (a *API) checkResults(w http.ResponseWriter, r *http.Request) error {
 
 // judge says what a batch would be answered now, and changes nothing.
 func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), marks ...marker) error {
-	rows, err := a.rows(r, kind, fromJSON)
+	rows, err := a.rows(spaceOf(r), kind, fromJSON)
 	if err != nil {
 		return err
 	}
@@ -33,10 +33,8 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 		return err
 	}
 	markAddedParticulars(outcomes)
-	for _, mark := range marks {
-		if err := mark(r, rows, outcomes); err != nil {
-			return err
-		}
+	if err := markAll(marks, r, rows, outcomes); err != nil {
+		return err
 	}
 	markUnmatched(rows, outcomes)
 	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {

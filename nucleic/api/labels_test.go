@@ -257,6 +257,7 @@ func TestCorrectionsOfALaterUseTakeNoPositiveBack(t *testing.T) {
 func TestALabelHasThePoolOfItsLastUse(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.boothA.atOnce("/v1/registrations", c.swabAt(1, -30, "site", siteA))
+	c.lab.atOnce("/v1/results", resultAt("negative", -26))
 	c.booth.atOnce("/v1/registrations", c.swabAt(2, -5, "pool", 1))
 	for d, want := range map[*door]string{c.door: "1", c.booth: "1", c.boothA: "10"} {
 		if got := d.ok("GET", "/v1/tubes/TUBE1", nil).str("pool"); got != want {
@@ -269,7 +270,7 @@ func TestASwabJustAfterATestTakesNoPositiveAlone(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.booth.atOnce("/v1/registrations", c.swabAt(1, -20))
 	c.lab.atOnce("/v1/results", resultAt("positive", -2))
-	c.boothA.waits("/v1/registrations", c.swab(2, "site", siteA, "sampled_at", stamp(-118*time.Minute)))
+	c.booth.waits("/v1/registrations", c.swab(2, "sampled_at", stamp(-118*time.Minute)))
 }
 
 func TestOneExportReportsTwoUses(t *testing.T) {

@@ -17,14 +17,15 @@ import (
 )
 
 // Hospitals number their specimens alike, so a printed number may be unique only at its site. Such a tube is
-// stored under its nucleicpb.SiteTube. One route here tells a sender the code of a swab, and the other lets staff
-// find the code by the printed number. numbers_results.go chooses the code of a result that comes without its swab.
+// stored under its nucleicpb.SiteTube. One route here tells a sender the code of a swab in advance, and the other
+// lets staff find the code by the printed number.
 
-// specimen is a row of POST /v1/registrations/tubes.
+// specimen is a swab whose code is being chosen.
 type specimen struct {
 	number, siteTube []byte
 	swab             nucleicpb.Registered
 	resultTimes      []*web.Time
+	hasResult        bool // the sender will send a result under the code
 	looksUnused      bool // the last choice was numberIfUnused
 }
 
@@ -39,7 +40,10 @@ const (
 	numberIfUnused
 )
 
-// chooseTubes is POST /v1/registrations/tubes. It stores nothing.
+// chooseTubes is POST /v1/registrations/tubes. It stores nothing. Unlike placeSwabs, it waits for the other carrier.
+//
+// A result that is sent under a code of the answer names no site. So if another site uses the number, the answer has
+// the site's suffix even for a swab that is stored without one. codeOfSwab and readSuffix lead that code back.
 func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	numbersAreOwn, err := saysNumbersAreOwn(r)
 	if err != nil {
@@ -47,12 +51,16 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	}
 	tubes, specimens, s := []string{}, map[int]*specimen{}, spaceOf(r)
 	var codes [][]byte
+	var numbers []string
 	err = web.EachRow(r, MaxRows, func(_ int, raw []byte) error {
 		var in batchRegistration
 		if web.Decode(raw, &in) == nil {
 			if one := a.specimenOf(s, &in); one != nil {
 				specimens[len(tubes)] = one
 				codes = append(codes, one.number, one.siteTube)
+				if one.hasResult {
+					numbers = append(numbers, in.Tube)
+				}
 			}
 		}
 		tubes = append(tubes, in.Tube) // the batch says what is wrong with an invalid row
@@ -64,12 +72,13 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	var synced map[int]bool
 	choose := func(q *query) error {
 		q.prefetchLabels(codes)
+		q.prefetchSiteTubes(numbers, false)
 		for i, one := range specimens {
 			choice := one.choose(q.label(one.number), q.label(one.siteTube), numbersAreOwn)
 			shard := a.shardOf(one.number)
 			one.looksUnused = choice == numberIfUnused
 			isKnownUnused := one.looksUnused && !q.stale && (a.sync == nil || synced[shard])
-			if tubes[i] = string(one.siteTube); choice == printedNumber || isKnownUnused {
+			if tubes[i] = string(one.siteTube); (choice == printedNumber || isKnownUnused) && !q.needsSuffixForResult(one) {
 				tubes[i] = string(one.number)
 			}
 		}
@@ -84,6 +93,23 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, map[string][]string{"tubes": tubes})
+}
+
+// needsSuffixForResult reports whether a specimen's result would be ambiguous under the printed number, and would
+// find the swab under the site's suffix.
+func (q *query) needsSuffixForResult(s *specimen) bool {
+	if !s.hasResult {
+		return false
+	}
+	number, _ := nucleicpb.NumberOf(string(s.siteTube))
+	leadsBack := number == string(s.number) && s.heldIn(q.label(s.number), true) != nil
+	if !leadsBack && !s.looksUnused {
+		return false
+	}
+	isRival := func(o nucleicpb.Specimen) bool { return !o.Void && isOtherSitesOfLate(&o.Registered, &s.swab) }
+	return slices.ContainsFunc(q.siteTubesOf(string(s.number)), func(code []byte) bool {
+		return slices.ContainsFunc(q.label(code).Swabs, isRival)
+	})
 }
 
 // numbersSyncWait bounds the wait for the other carrier's swabs. It is well below a sender's limit for a request.
@@ -139,6 +165,7 @@ func (a *API) specimenOf(s *space, in *batchRegistration) *specimen {
 	return &specimen{
 		number: []byte(in.Tube), siteTube: []byte(nucleicpb.SiteTube(in.Site, in.Tube)),
 		swab:        nucleicpb.Registered{Person: person[:], Site: []byte(in.Site), SampledAt: or(in.SampledAt, a.now())},
+		hasResult:   len(in.AloneAt) > 0,
 		resultTimes: slices.DeleteFunc(in.AloneAt, func(t *web.Time) bool { return t == nil }),
 	}
 }
@@ -159,8 +186,9 @@ func (s *specimen) choose(printed, own *nucleicpb.Label, numbersAreOwn bool) tub
 		return printedNumber
 	}
 	resultWaits := slices.ContainsFunc(reportsIn(own), func(r nucleicpb.Resulted) bool { return mayBeTestOf(r.TestedAt, s.swab.SampledAt) })
+	isRival := func(o nucleicpb.Specimen) bool { return !o.Void && competes(printed, &o.Registered, &s.swab) }
 	switch {
-	case numbersAreOwn, resultWaits, slices.ContainsFunc(printed.Swabs, s.competesWith), slices.ContainsFunc(own.Swabs, s.sharesTubeWith):
+	case numbersAreOwn, resultWaits, slices.ContainsFunc(printed.Swabs, isRival), slices.ContainsFunc(own.Swabs, s.sharesTubeWith):
 		return siteSuffix
 	case slices.ContainsFunc(printed.Swabs, s.sharesTubeWith):
 		return printedNumber
@@ -198,10 +226,23 @@ func reportsIn(l *nucleicpb.Label) []nucleicpb.Resulted {
 	return append(each(l.Found, func(f *nucleicpb.Found) nucleicpb.Resulted { return f.Result }), l.Results...)
 }
 
-// competesWith reports whether another site took a swab so near in time that a result could be about either.
-func (s *specimen) competesWith(o nucleicpb.Specimen) bool {
-	apart := max(o.SampledAt-s.swab.SampledAt, s.swab.SampledAt-o.SampledAt)
-	return !o.Void && !bytes.Equal(o.Site, s.swab.Site) && apart <= swabAgeMax.Milliseconds()
+// competes reports whether a result could be about either of two sites' swabs. It could not if the label has a test
+// that has ended the earlier swab's use of the number.
+func competes(l *nucleicpb.Label, a, b *nucleicpb.Registered) bool {
+	return isOtherSitesOfLate(a, b) && !isTestedBetween(l, min(a.SampledAt, b.SampledAt), max(a.SampledAt, b.SampledAt))
+}
+
+// isOtherSitesOfLate reports whether two swabs are of different sites, and so near in time that one test may follow both.
+func isOtherSitesOfLate(a, b *nucleicpb.Registered) bool {
+	apart := max(a.SampledAt-b.SampledAt, b.SampledAt-a.SampledAt)
+	return !bytes.Equal(a.Site, b.Site) && apart <= swabAgeMax.Milliseconds()
+}
+
+// isTestedBetween reports whether a label has a test after a swab, and clearly before a later time.
+func isTestedBetween(l *nucleicpb.Label, sampledAt, later int64) bool {
+	return slices.ContainsFunc(reportsIn(l), func(r nucleicpb.Resulted) bool {
+		return sampledAt <= r.TestedAt && nucleicpb.Stale(later, r.TestedAt)
+	})
 }
 
 func reachesOtherSites(l *nucleicpb.Label, held *nucleicpb.Registered, times []*web.Time) bool {
@@ -209,11 +250,25 @@ func reachesOtherSites(l *nucleicpb.Label, held *nucleicpb.Registered, times []*
 	return reachesOthers(l, held, times, ofOtherSite, true)
 }
 
+// label reads a code once for each query. Callers must not change what it returns.
 func (q *query) label(code []byte) *nucleicpb.Label {
-	return rules.ReadLabel(q.view(q.api.shardOf(code)), code)
+	l, known := q.labels[string(code)]
+	if !known {
+		if q.labels == nil {
+			q.labels = map[string]*nucleicpb.Label{}
+		}
+		l = rules.ReadLabel(q.view(q.api.shardOf(code)), code)
+		q.labels[string(code)] = l
+	}
+	return l
 }
 
-func (q *query) prefetchLabels(all [][]byte) {
+func (q *query) prefetchLabels(codes [][]byte) {
+	q.prefetchCodes(codes, func(ahead machine.Reader, code []byte) { rules.ReadLabel(ahead, code) })
+}
+
+// prefetchCodes announces what will be read of each code, for shards that lie elsewhere.
+func (q *query) prefetchCodes(all [][]byte, read func(ahead machine.Reader, code []byte)) {
 	byShard := map[int][][]byte{}
 	for _, code := range all {
 		shard := q.api.shardOf(code)
@@ -222,7 +277,7 @@ func (q *query) prefetchLabels(all [][]byte) {
 	for shard, codes := range byShard {
 		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
 			for _, code := range codes {
-				rules.ReadLabel(ahead, code)
+				read(ahead, code)
 			}
 		})
 	}

@@ -35,6 +35,7 @@ func TestASpecimenGetsItsSitesCodeWhereItsNumberIsNotEnough(t *testing.T) {
 	chooses("a swab that is stored", "own", swab(1, -40*time.Hour), "TUBE1")
 	chooses("its pool", "unknown", swab(2, -40*time.Hour), "TUBE1")
 
+	c.lab.ok("POST", "/v1/results", positiveIn("TUBE1", -38*time.Hour))
 	c.boothA.told("accepted", "/v1/registrations", swab(3, -20*time.Hour, "site", siteA))
 	chooses("a number that another site uses", "unknown", swab(2, -5*time.Hour), own)
 	chooses("the person in another site's tube", "own", swab(3, -20*time.Hour), own)

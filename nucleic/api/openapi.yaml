@@ -192,6 +192,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/results/batch:
+    parameters: [{$ref: "#/components/parameters/OwnSite"}]
     post:
       operationId: reportBatch
       tags: [results]
@@ -239,6 +240,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/results/check:
+    parameters: [{$ref: "#/components/parameters/OwnSite"}]
     post:
       operationId: checkResults
       tags: [results]
@@ -547,6 +549,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/findings/batch:
+    parameters: [{$ref: "#/components/parameters/OwnSite"}]
     post:
       operationId: reportFindings
       tags: [results]
@@ -596,6 +599,7 @@ paths:
         "504": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/findings/check:
+    parameters: [{$ref: "#/components/parameters/OwnSite"}]
     post:
       operationId: checkFindings
       tags: [results]
@@ -1822,6 +1826,12 @@ components:
       schema: {type: string}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     After: {name: after, in: query, description: The `next` value of the previous page., schema: {type: string, maxLength: 200}}
+    OwnSite:
+      name: own_site
+      in: query
+      description: >-
+        The sender's own site, for rows without `site`. Such a row follows this site's swab, or else a booth's tube. With neither, it waits for this site's swab.
+      schema: {type: string}
     Site: {name: site, in: path, required: true, schema: {type: string}}
     Confirm:
       name: confirm
@@ -2182,12 +2192,21 @@ components:
     Result:
       type: object
       description: >-
-        `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`.
+        `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`. `document` or `person` names the patient: if only other people's swabs have the number, the row is rejected (`other_patient`). A rejected positive or inconclusive result opens a task for the lab's county, and its answer has the `remark` `positive_held`.
       required: [tube, lab]
       additionalProperties: false
       properties:
         tube: {$ref: "#/components/schemas/TubeCode"}
         lab: {$ref: "#/components/schemas/Id"}
+        site:
+          allOf: [{$ref: "#/components/schemas/OptionalId"}]
+          description: >-
+            The site that took the swab. Without it or a patient, a number that two sites use is rejected (`number_ambiguous`).
+        document: {$ref: "#/components/schemas/Document"}
+        person: {$ref: "#/components/schemas/Person"}
+        held:
+          type: boolean
+          description: The sender cannot vouch for the row. It is rejected (`held_by_sender`), and a positive opens a task.
         revision: {type: integer, minimum: 1, maximum: 1000, default: 1}
         status:
           type: string
@@ -2211,6 +2230,15 @@ components:
       properties:
         tube: {$ref: "#/components/schemas/TubeCode"}
         lab: {$ref: "#/components/schemas/Id"}
+        site:
+          allOf: [{$ref: "#/components/schemas/OptionalId"}]
+          description: >-
+            The site that took the swab. Without it or a patient, a number that two sites use is rejected (`number_ambiguous`).
+        document: {$ref: "#/components/schemas/Document"}
+        person: {$ref: "#/components/schemas/Person"}
+        held:
+          type: boolean
+          description: The sender cannot vouch for the row. It is rejected (`held_by_sender`), and a positive opens a task.
         disease: {type: string, description: A disease id from GET /v1/tests.}
         test: {type: string}
         status: {type: string, enum: [final, corrected, withdrawn], default: final, description: The same as `status` in Result.}

@@ -17,11 +17,17 @@ const (
 	invalidDocument = "invalid_document"
 	wrongKind       = "wrong_kind"
 	notNucleicAcid  = "not_nucleic_acid"
+	numberAmbiguous = "number_ambiguous"
+	otherPatient    = "other_patient"
+	heldBySender    = "held_by_sender"
 	unknownList     = "unknown_worklist"
 	invalidHours    = "invalid_hours"
 	invalidLimit    = "invalid_limit"
 	invalidAfter    = "invalid_after"
 	invalidDay      = "invalid_day"
+
+	// The remark of a rejected row that has become a task.
+	positiveHeld = "positive_held"
 
 	// Rows that were accepted though the number of their document is odd
 	// (identity.Flags).
@@ -106,6 +112,10 @@ var table = map[string]words{
 	rules.OwnProposal:      {"nobody approves what they proposed, or a change of a tube that they had a part in", "have another approver approve it"},
 
 	positiveWithoutSwab: {"the result was accepted and is POSITIVE, but nobody is registered in this tube here, so nobody is restricted or called", "compare the tube's code with its label now (a spreadsheet drops leading zeros). If it is wrong, report under the right code and withdraw this result; if it is right, ask the site to upload its swabs"},
+
+	numberAmbiguous: {"several specimens have this number, and the row does not single one out, so it counts for nobody", "send it again with the site that took the swab, or with the patient's document; if it has them, ask the site to register the swab under a new number"},
+	otherPatient:    {"the patient whom the row names has no swab under this number, and other people do, so it counts for nobody", "compare the number and the patient's document with the label; if both are right, have the site upload or correct the swab, and send the row again"},
+	heldBySender:    {"the sender has marked the row as held, so it counts for nobody", "mend the row, and send it again without held"},
 
 	invalidDay:      {"day is not a date", "send one such as day=2026-03-12, or leave it out for today"},
 	whoIsMissing:    {"the row says neither person nor document", "send one of them"},

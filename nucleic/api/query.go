@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )
 
@@ -19,10 +20,12 @@ type query struct {
 	ctx   context.Context
 	visit *access.Visit
 	views map[int]machine.View
+	local bool // it reads this process's own copy, and asks no majority
 	stale bool
 	err   error // of the first view that did not open; its shard reads as empty
 
 	offices map[string]string // by site; the swabs of a query share a few sites
+	labels  map[string]*nucleicpb.Label
 }
 
 // read runs fn over a query. A view that failed goes before what fn concluded without it.
@@ -47,12 +50,29 @@ func (q *query) view(shard int) machine.Reader {
 	if q.err != nil {
 		return empty{}
 	}
-	v, stale, err := q.api.intake.View(q.ctx, shard)
+	v, stale, err := q.open(shard)
 	if q.err = err; err != nil {
 		return empty{}
 	}
 	q.views[shard], q.stale = v, q.stale || stale || q.api.isCatchingUp(shard)
 	return v
+}
+
+func (q *query) open(shard int) (v machine.View, stale bool, err error) {
+	if q.local {
+		v, err = q.api.proposer.View(q.ctx, shard, false)
+		return v, true, err
+	}
+	return q.api.intake.View(q.ctx, shard)
+}
+
+func (a *API) isCatchingUpAnywhere() bool {
+	for shard := range a.proposer.Shards() {
+		if a.isCatchingUp(shard) {
+			return true
+		}
+	}
+	return false
 }
 
 func (a *API) isCatchingUp(shard int) bool { return a.behind != nil && a.behind(shard) }

@@ -38,11 +38,12 @@ func (a *API) register(w http.ResponseWriter, r *http.Request) error {
 		in.listed = 1 // batches are spared the row of that list, unless they ask for it
 	}
 	s := spaceOf(r)
-	one := a.registration(s, &in)
+	rows := []row{a.registration(s, &in)}
 	if s.err != nil {
 		return s.err
 	}
-	return a.submitOne(w, r, o, one)
+	a.placeSwabs(s, rows)
+	return a.submitOne(w, r, o, rows[0])
 }
 
 // registerBatch binds many, as JSON, as NDJSON, or as facts of the contract.

@@ -10,6 +10,7 @@ import (
 
 // result is one row of POST /v1/results.
 type result struct {
+	provenance
 	Tube       string   `json:"tube"`
 	Lab        string   `json:"lab"`
 	Revision   *uint32  `json:"revision"` // nil: 1
@@ -25,17 +26,31 @@ type result struct {
 
 // report takes one result of one tube.
 func (a *API) report(w http.ResponseWriter, r *http.Request) error {
-	var in result
-	o, err := write(r, &in)
+	return a.reportAlone(w, r, nucleicpb.KindResulted, func(s *space, _ []byte) (row, error) {
+		var in result
+		if err := web.ReadJSON(r, &in); err != nil {
+			return row{}, err
+		}
+		return a.result(s, &in), nil
+	})
+}
+
+// reportAlone answers a request whose body is one result or finding.
+func (a *API) reportAlone(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) error {
+	o, err := web.WriteOptions(r)
+	if err != nil {
+		return err
+	}
+	raw, err := web.Body(r)
 	if err != nil {
 		return err
 	}
 	s := spaceOf(r)
-	one := a.result(s, &in)
-	if err := s.closeSwabs(); err != nil {
+	rows := []row{readRow(s, kind, fromJSON, raw)}
+	if err := a.placeReports(s, rows); err != nil {
 		return err
 	}
-	return a.submitOne(w, r, o, one)
+	return a.submitOne(w, r, o, rows[0], a.holdPositives(s, o))
 }
 
 // reportBatch takes many.
@@ -71,24 +86,15 @@ func (a *API) result(s *space, in *result) row {
 	if bad := refusal(rules.CheckResulted(m, always)); bad != nil {
 		return row{Problem: bad}
 	}
-	if in.DayOnly {
-		if bad := a.dateBySwab(s, m, true); bad != nil {
-			return row{Problem: bad}
-		}
-	}
-	return a.resultRow(s, m)
+	return a.resultRow(s, m, in.DayOnly, &in.provenance)
 }
 
-// resultRow turns a checked result into a row. The method is judged here and not by the
+// resultRow has a checked result placed. The method is judged here and not by the
 // rules, so that its words can change without a new version of them.
-func (a *API) resultRow(s *space, m *nucleicpb.Resulted) row {
+func (a *API) resultRow(s *space, m *nucleicpb.Resulted, dayOnly bool, from *provenance) row {
 	a.noteLab(s, m)
-	switch {
-	case len(m.Method) > 0 && nucleicpb.NotNucleicAcid(string(m.Method)):
+	if len(m.Method) > 0 && nucleicpb.NotNucleicAcid(string(m.Method)) {
 		return row{Problem: explain(notNucleicAcid)}
-	case m.Status != nucleicpb.StatusFinal:
-		s.untimed = s.untimed || untimed(m)
-		return a.rowIn(s, m.Tube, &nucleicpb.Amended{Result: *m})
 	}
-	return a.rowIn(s, m.Tube, m)
+	return a.await(s, report{result: *m, dayOnly: dayOnly}, from)
 }

@@ -67,7 +67,9 @@ type space struct {
 	// untimed says that a withdrawal among the commands lacks a time.
 	untimed bool
 	placed  placement
-	swabs   *query // opened by dateBySwab, until closeSwabs
+	row     int      // the index of the row being read
+	reports []report // of the rows so far, for placeReports and holdPositives
+	ownSite string   // the site that the sender of results says it is
 	request *http.Request
 	heard   []byte // the lab that noteLab recorded last
 	// swab is the registration being read; each row reuses its memory.
@@ -82,6 +84,9 @@ type space struct {
 // spaceOf is the space of a request.
 func spaceOf(r *http.Request) *space {
 	s := &space{visit: web.Visit(r), ctx: r.Context(), request: r}
+	if strings.Contains(r.URL.RawQuery, "own_site") {
+		s.ownSite = r.URL.Query().Get("own_site")
+	}
 	if enforced(s.visit) {
 		s.asks.By = nameOf(s.visit)
 	}
@@ -140,10 +145,14 @@ func (s *space) lay(d draft) []byte {
 }
 
 // submitOne answers a request of one row.
-func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, one row) error {
+func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, one row, marks ...marker) error {
 	rows := []row{one}
 	if err := a.beforeUpgrade(r, rows); err != nil {
 		return err
+	}
+	if rows[0].Problem != nil {
+		outcomes := []web.Outcome{{Problem: rows[0].Problem}}
+		return cmp.Or(markAll(marks, r, rows, outcomes), asError(outcomes[0].Problem))
 	}
 	receipt, err := a.intake.One(r.Context(), o, rows[0])
 	if err != nil {
@@ -159,6 +168,9 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 		return err
 	}
 	announce(w, outcomes)
+	if err := markAll(marks, r, rows, outcomes); err != nil {
+		return err
+	}
 	unmatched := markUnmatched(rows, outcomes)
 	if changed, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
@@ -171,6 +183,8 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 		return explain(rules.AwaitsApproval)
 	case outcomes[0].Code == rules.RegistrationVoid:
 		return web.WriteOne(w, receipt, func(code string) *problem.Problem { return a.withVoidedSwab(r, one, explain(code)) })
+	case outcomes[0].Status == machine.Rejected && outcomes[0].Problem != nil:
+		return web.WriteOne(w, receipt, func(string) *problem.Problem { return outcomes[0].Problem })
 	case waits && one.Doubt != "":
 		return web.WriteOne(w, receipt, explainDoubtful)
 	}
@@ -229,10 +243,8 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 		return err
 	}
 	announce(w, outcomes)
-	for _, mark := range marks {
-		if err := mark(r, rows, outcomes); err != nil {
-			return err
-		}
+	if err := markAll(marks, r, rows, outcomes); err != nil {
+		return err
 	}
 	markUnmatched(rows, outcomes)
 	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {

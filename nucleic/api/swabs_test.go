@@ -28,7 +28,7 @@ func TestSwabsSayWhoIsInATubeAndWhere(t *testing.T) {
 }
 
 // Goal: a county is told where void swabs leave in doubt whose a positive is, and nowhere else.
-// Method: a label is used in 520102 yesterday, and in 520103 today, where a swab is corrected.
+// Method: a mobile site uses a label in 520102 yesterday, and in 520103 today, where a swab is corrected.
 func TestAPositiveBehindVoidSwabsIsAStray(t *testing.T) {
 	for name, c := range map[string]struct {
 		tested  bool          // yesterday's use was
@@ -48,17 +48,17 @@ func TestAPositiveBehindVoidSwabsIsAStray(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDoor(t, 4)
-			swab := func(n int, site string, at time.Duration) {
-				d.ok("POST", "/v1/registrations", d.registration("TUBE1", n, "site", site, "sampled_at", stamp(at), "pool", "10"))
+			swab := func(n int, county string, at time.Duration) {
+				d.ok("POST", "/v1/registrations", d.registration("TUBE1", n, "division", county, "sampled_at", stamp(at), "pool", "10"))
 			}
 			report := func(outcome string, at time.Duration) {
 				d.ok("POST", "/v1/results", result("TUBE1", "outcome", outcome, "received_at", stamp(at), "tested_at", stamp(at), "reported_at", stamp(at)))
 			}
-			if swab(1, "520102-01", -30*time.Hour); c.tested {
+			if swab(1, "520102", -30*time.Hour); c.tested {
 				report("negative", -26*time.Hour)
 			}
-			if swab(2, "520103-01", -6*time.Hour); c.mate != 0 {
-				swab(3, "520103-01", c.mate-6*time.Hour)
+			if swab(2, "520103", -6*time.Hour); c.mate != 0 {
+				swab(3, "520103", c.mate-6*time.Hour)
 			}
 			report(c.outcome, -2*time.Hour)
 			void := m{"tube": "TUBE1", "person": d.someone(2), "reason": "wrong card", "operator": "op-1"}
@@ -89,17 +89,16 @@ func strayCounties(t testing.TB, d *door) (counties []string) {
 }
 
 // Goal: a county is told where the people of an untested use may be shown the next one's positive.
-// Method: a label is used in 520102 30 hours ago, and again. Times are hours from now.
+// Method: a mobile site uses a label in 520102 30 hours ago, and again. Times are hours from now.
 func TestAPositiveThatMayBeOfAnotherUseIsAStray(t *testing.T) {
-	const here, there = "520102-01", "520103-01"
+	const here, there = "520102", "520103"
 	both := []string{"520102", "520103"}
 	for name, c := range map[string]struct {
-		site                    string
+		county                  string
 		swabs                   []float64 // of the second person, by revision
 		received, tested, again float64   // the positive; a negative, if not 0
 		want                    []string
 	}{
-		"one use at two sites":              {there, []float64{-25}, -20, -20, 0, both},
 		"one use at one site":               {here, []float64{-25}, -20, -20, 0, nil},
 		"tested just before the next swab":  {there, []float64{-6}, -6.5, -6.5, 0, both},
 		"and the next use has its own":      {there, []float64{-6}, -6.5, -6.5, -2, nil},
@@ -113,9 +112,9 @@ func TestAPositiveThatMayBeOfAnotherUseIsAStray(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			d := newDoor(t, 4)
 			at := func(hours float64) string { return stamp(time.Duration(hours * float64(time.Hour))) }
-			d.ok("POST", "/v1/registrations", d.registration("TUBE1", 1, "site", here, "sampled_at", at(-30), "pool", "10"))
+			d.ok("POST", "/v1/registrations", d.registration("TUBE1", 1, "division", here, "sampled_at", at(-30), "pool", "10"))
 			for i, hours := range c.swabs {
-				d.ok("POST", "/v1/registrations", d.registration("TUBE1", 2, "site", c.site, "sampled_at", at(hours), "pool", "10", "revision", i+1))
+				d.ok("POST", "/v1/registrations", d.registration("TUBE1", 2, "division", c.county, "sampled_at", at(hours), "pool", "10", "revision", i+1))
 			}
 			if c.again != 0 {
 				d.ok("POST", "/v1/results", result("TUBE1", "outcome", "negative", "received_at", at(c.again), "tested_at", at(c.again), "reported_at", at(c.again)))

@@ -41,7 +41,7 @@ func (a *API) packBox(w http.ResponseWriter, r *http.Request) error {
 	err = a.read(r, func(q *query) error {
 		for i, tube := range in.Tubes {
 			m := &f.Boxed
-			*m = nucleicpb.Boxed{Box: []byte(in.Box), Tube: []byte(tube), PackedAt: or(in.PackedAt, now), Operator: []byte(in.Operator), DoorAt: now}
+			*m = nucleicpb.Boxed{Box: []byte(in.Box), Tube: q.codeAtBooth([]byte(tube)), PackedAt: or(in.PackedAt, now), Operator: []byte(in.Operator), DoorAt: now}
 			if rows[i].Problem = cmp.Or(check(&f), q.mayHandle(m.Tube)); rows[i].Problem == nil {
 				rows[i] = a.rowIn(s, m.Tube, m)
 			}

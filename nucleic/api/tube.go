@@ -25,7 +25,8 @@ func (a *API) openTube(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if bad := spaceOf(r).placeAtSite(in.Site, "", &in.Operator); bad != nil {
+	s := spaceOf(r)
+	if bad := s.placeAtSite(in.Site, "", &in.Operator); bad != nil {
 		return bad
 	}
 	now := a.now()
@@ -41,7 +42,9 @@ func (a *API) openTube(w http.ResponseWriter, r *http.Request) error {
 	if bad := check(&f); bad != nil {
 		return bad
 	}
-	return a.submitOne(w, r, o, a.rowOf(m.Tube, m))
+	rows := []row{a.rowOf(m.Tube, m)}
+	a.placeSwabs(s, rows)
+	return a.submitOne(w, r, o, rows[0])
 }
 
 // sealing is POST /v1/tubes/{tube}/seal; all of it may be left out.
@@ -73,7 +76,11 @@ func (a *API) sealTube(w http.ResponseWriter, r *http.Request) error {
 	if bad := check(&f); bad != nil {
 		return bad
 	}
-	if err := a.read(r, func(q *query) error { return asError(q.mayHandle(m.Tube)) }); err != nil {
+	err = a.read(r, func(q *query) error {
+		m.Tube = q.codeAtBooth(m.Tube)
+		return asError(q.mayHandle(m.Tube))
+	})
+	if err != nil {
 		return err
 	}
 	return a.submitOne(w, r, o, a.rowOf(m.Tube, m))

@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"slices"
-	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/web"
@@ -39,11 +38,17 @@ func isPositive(command []byte) bool {
 // appendUnmatched adds a stray for each unmatched result of a tube, unless a stray swab from the time of the test
 // already makes an office look at the tube.
 func (q *query) appendUnmatched(dst []nucleicpb.Swab, t *rules.Tube, strays []nucleicpb.Registered) []nucleicpb.Swab {
-	for _, r := range t.Unmatched() {
+	wasResent := func(r *nucleicpb.Resulted) bool {
+		if isHeldCode(string(t.Code)) {
+			return q.wasPlacedSince(string(t.Code), r)
+		}
+		return q.wasResentUnderNumber(t.Code, r)
+	}
+	for _, r := range t.Unmatched(wasResent) {
 		isNear := func(s nucleicpb.Registered) bool {
 			return max(r.TestedAt-s.SampledAt, s.SampledAt-r.TestedAt) <= nucleicpb.Reach.Milliseconds()
 		}
-		if !slices.ContainsFunc(strays, isNear) && !q.wasResentUnderNumber(t.Code, &r) {
+		if !slices.ContainsFunc(strays, isNear) {
 			dst = append(dst, nucleicpb.Swab{
 				Tube: string(t.Code), Person: make([]byte, nucleicpb.PersonSize), SampledAt: r.TestedAt,
 				Site: string(r.Lab), Division: access.CountyInID(string(r.Lab)), UnmatchedSince: r.ReportedAt,
@@ -56,11 +61,11 @@ func (q *query) appendUnmatched(dst []nucleicpb.Swab, t *rules.Tube, strays []nu
 // wasResentUnderNumber reports whether a result that waits under a site's suffix has since been sent again under its
 // printed number. That copy has the task from then on, also if the lab withdraws it.
 func (q *query) wasResentUnderNumber(code []byte, waiting *nucleicpb.Resulted) bool {
-	prefix, hasSuffix := nucleicpb.CutSiteTube(string(code))
+	number, hasSuffix := nucleicpb.NumberOf(string(code))
 	if !hasSuffix {
 		return false
 	}
-	return slices.ContainsFunc(q.label([]byte(strings.TrimSuffix(prefix, "-"))).Results, func(r nucleicpb.Resulted) bool {
+	return slices.ContainsFunc(q.label([]byte(number)).Results, func(r nucleicpb.Resulted) bool {
 		sameTest := bytes.Equal(r.Lab, waiting.Lab) && r.TestedAt == waiting.TestedAt
 		return sameTest && r.Outcome == waiting.Outcome && r.DoorAt > waiting.DoorAt
 	})

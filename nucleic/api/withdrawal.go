@@ -28,7 +28,7 @@ func (a *API) dateWithdrawals(s *space, rows []row) {
 		case m.Status != nucleicpb.StatusWithdrawn:
 			later[of] = append(later[of], m)
 		case untimed(m) && dateBefore(m, later[of]):
-			if rows[i] = a.resultRow(s, m); rules.CheckResulted(m, always) != "" {
+			if rows[i] = a.rowOfReport(s, m, nil); rules.CheckResulted(m, always) != "" {
 				rows[i] = row{Problem: explain(rules.WithdrawalUnclear)}
 			}
 		}

@@ -205,11 +205,14 @@ func TestAllocationsOfATest(t *testing.T) {
 		tests              int
 		most, mostNoInline float64
 	}{
-		{"a single test", "/v1/registrations", web.JSON, 1, 32, 37},
+		{"a single test", "/v1/registrations", web.JSON, 1, 33, 45},
 		{"a booth's tube", "/v1/registrations/batch?listed=true&confirm=unicom/nucleic/0/1f:3", web.JSON, 10, 15, 18},
 		{"a machine's batch", "/v1/registrations/batch", web.Facts, 50, 5, 8},
 	} {
 		d := newDoor(t, 1)
+		if c.tests == 1 { // it reads whose tube it joins, from the row that a replica has
+			d = newDoorOf(t, 1, newPackingRules)
+		}
 		var unsent []*http.Request
 		for i := range requests + 1 { // AllocsPerRun warms up with one
 			r, _ := http.NewRequest("POST", c.path, bytes.NewReader(d.swabs(c.media, i*c.tests, c.tests)))
@@ -232,6 +235,13 @@ func TestAllocationsOfATest(t *testing.T) {
 			t.Errorf("%s: %.1f allocations a test, want at most %v", c.name, each, c.most)
 		}
 	}
+}
+
+// newPackingRules keep a tube's members in one row, as a replica does.
+func newPackingRules(shard int) machine.Machine {
+	m := newRules(shard)
+	m.(machine.Packer).UsePacked(true)
+	return m
 }
 
 // inlines reports whether this build inlines functions. With -gcflags=-l more values escape to the heap.

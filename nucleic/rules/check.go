@@ -235,11 +235,16 @@ func validTube(p []byte) bool {
 		return false
 	}
 	for _, b := range p {
-		if (b < '0' || b > '9') && (b < 'A' || b > 'Z') && (b < 'a' || b > 'z') && b != '-' {
+		if !IsInTubeCode(b) {
 			return false
 		}
 	}
 	return true
+}
+
+// IsInTubeCode reports whether a byte may stand in a tube's code.
+func IsInTubeCode(b byte) bool {
+	return '0' <= b && b <= '9' || 'A' <= b && b <= 'Z' || 'a' <= b && b <= 'z' || b == '-'
 }
 
 // validText: printable, bounded; empty is fine.

@@ -2,8 +2,10 @@ package rules
 
 import (
 	"bytes"
+	"encoding/binary"
 
 	"qianma/cluster/machine"
+	"qianma/nucleic/internal/findings"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -20,4 +22,37 @@ func SiteTubesOf(r machine.Reader, number string, limit int) (codes [][]byte) {
 		return limit > 0
 	})
 	return codes
+}
+
+// DiseaseSiteTubesOf is SiteTubesOf for the codes that hold swabs or findings of other diseases.
+func DiseaseSiteTubesOf(r machine.Reader, number string, limit int) [][]byte {
+	return findings.TubesLike(r, []byte(nucleicpb.SiteTubePrefix(number)), len(nucleicpb.SiteTube("", number)), limit)
+}
+
+// Getter reads single rows of a shard.
+type Getter interface {
+	Get(key []byte) (value []byte, found bool)
+}
+
+// Holds reports whether anything about COVID-19 is stored under a code. key is scratch space.
+func Holds(r Getter, code, key []byte) bool {
+	_, held := r.Get(plainKey(key, tableHead, code))
+	return held
+}
+
+// SoleSite returns the site of a tube's swabs, if its packed roster shows that they have one. It is much cheaper than
+// ReadLabel. key is scratch space.
+func SoleSite(r Getter, code, key []byte) (site []byte, ok bool) {
+	row, _ := r.Get(plainKey(key, tableRoster, code))
+	var swab nucleicpb.Registered
+	members := 0
+	for _, stored := range unpackRoster(row).all() {
+		_, voidedSize := binary.Uvarint(stored)
+		body := bytes.TrimPrefix(stored[voidedSize:], []byte{inTheKey}) // the site follows what the key has
+		if swab.Decode(body) != nil || members > 0 && !bytes.Equal(swab.Site, site) {
+			return nil, false
+		}
+		site, members = swab.Site, members+1
+	}
+	return site, 0 < members && members < MaxMembers // a full roster may not have every swab
 }

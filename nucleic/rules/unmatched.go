@@ -9,8 +9,9 @@ import (
 )
 
 // Unmatched returns the positive and inconclusive results that stand and count for no swab, because the
-// barcode was mistyped or the booth has not uploaded. Of the reports of one test it returns the first.
-func (t *Tube) Unmatched() (unmatched []nucleicpb.Resulted) {
+// barcode was mistyped or the booth has not uploaded. Of the reports of one test it returns the first
+// that is not isSettled.
+func (t *Tube) Unmatched(isSettled func(*nucleicpb.Resulted) bool) (unmatched []nucleicpb.Resulted) {
 	var loose []nucleicpb.Resulted
 	for _, r := range t.life.amended {
 		if r.Outcome != nucleicpb.OutcomePending && nucleicpb.UseOf(t.Uses, &r) < 0 {
@@ -26,7 +27,7 @@ func (t *Tube) Unmatched() (unmatched []nucleicpb.Resulted) {
 		switch {
 		case r.Outcome != nucleicpb.OutcomePositive && r.Outcome != nucleicpb.OutcomeInconclusive:
 		case r.TestedAt-retention.Margin < t.since: // its swab may just have expired
-		case t.wasRedated(&r):
+		case t.wasRedated(&r), isSettled(&r):
 		case slices.ContainsFunc(loose, revises), slices.ContainsFunc(unmatched, sameTest):
 		default:
 			unmatched = append(unmatched, r)

@@ -190,6 +190,9 @@ const labelPeople = 5
 
 func labelPerson(n int) string { return identity.Person{byte(n + 1)}.String() }
 
+// labelVan is a mobile site that stops at the labelSites. Its uses of a label share a code, which those of two sites may not.
+const labelVan = "van-1"
+
 var labelSites = []string{"520102-01", "520103-01"}
 
 type labelFields = map[string]any
@@ -233,7 +236,7 @@ func (f findings) gravest(person string) (gravity int) {
 func oneOf[T any](r *rand.Rand, of ...T) T { return of[r.IntN(len(of))] }
 
 func swabRow(site string, person, pool, at, revision int) labelRow {
-	return labelRow{site, "/v1/registrations", labelFields{"site": site, "person": labelPerson(person), "pool": pool, "sampled_at": labelTime(at), "revision": revision, "channel": "offline"}}
+	return labelRow{site, "/v1/registrations", labelFields{"site": labelVan, "division": site[:6], "person": labelPerson(person), "pool": pool, "sampled_at": labelTime(at), "revision": revision, "channel": "offline"}}
 }
 
 func resultRow(lab, outcome, status string, tested, reported, revision int) labelRow {
@@ -320,9 +323,13 @@ func labelHandsUnder(t *testing.T, mode access.Mode) *labelHands {
 	h.reset()
 	must(access.EnsureIssuer(dir, "unicom", now))
 	keys := must(access.OpenKeys(dir, "unicom"))
-	for role, names := range map[access.Role][]string{access.Booth: labelSites, access.Lab: {"lab-1", "lab-2", "lab-3"}, access.Approver: {"approver"}} {
+	for role, names := range map[access.Role][]string{access.Booth: slices.Concat(labelSites, clinicSites), access.Lab: {"lab-1", "lab-2", "lab-3"}, access.Approver: {"approver"}} {
 		for _, name := range names {
-			h.passes[name] = must(keys.Issue("guizhou", access.Caller{Principal: "at-" + name, Roles: access.RolesOf(role), Unit: strings.TrimPrefix(name, "approver")}, now, 0))
+			unit := strings.TrimPrefix(name, "approver")
+			if slices.Contains(labelSites, name) {
+				unit = labelVan
+			}
+			h.passes[name] = must(keys.Issue("guizhou", access.Caller{Principal: "at-" + name, Roles: access.RolesOf(role), Unit: unit}, now, 0))
 		}
 	}
 	guard := must(access.NewGuard(access.Config{Province: "guizhou", Mode: mode, Keys: keys, Grants: access.NewGrants(keys, "guizhou"), Clock: h.clock}))
@@ -347,6 +354,7 @@ type labelAnswer struct {
 	status    int
 	Code      string
 	Accepted  int
+	Tubes     []string
 	Rows      []struct{ Status, Code string }
 	Proposals []struct{ Proposal string }
 	Facts     []struct {

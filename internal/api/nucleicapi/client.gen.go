@@ -210,16 +210,26 @@ type Finding struct {
 	DayOnly DayOnly `json:"day_only,omitzero"`
 
 	// Disease A disease id from GET /v1/tests.
-	Disease  string     `json:"disease"`
+	Disease  string   `json:"disease"`
+	Document Document `json:"document,omitzero"`
+
+	// Held The sender cannot vouch for the row. It is rejected (`held_by_sender`), and a positive opens a task.
+	Held     bool       `json:"held,omitzero"`
 	Lab      ID         `json:"lab"`
 	Operator OptionalID `json:"operator,omitzero"`
 	Outcome  Outcome    `json:"outcome,omitzero"`
+
+	// Person A pseudonym.
+	Person Person `json:"person,omitzero"`
 
 	// ReceivedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	ReceivedAt Time `json:"received_at,omitzero"`
 
 	// ReportedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	ReportedAt Time `json:"reported_at"`
+
+	// Site The site that took the swab. Without it or a patient, a number that two sites use is rejected (`number_ambiguous`).
+	Site OptionalID `json:"site,omitzero"`
 
 	// Status The same as `status` in Result.
 	Status string `json:"status,omitzero"`
@@ -401,14 +411,21 @@ type Registration struct {
 	Tube      TubeCode `json:"tube"`
 }
 
-// Result `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`.
+// Result `outcome`, `tested_at` and `reported_at` are required unless `status` is `withdrawn`. A `method` that names an antigen or antibody test is rejected (`not_nucleic_acid`). After an outbreak has been declared or ended, a result whose barcode is missing a stored row is rejected with `swab_counted`, `report_counted` or `swab_of_other_disease`. `document` or `person` names the patient: if only other people's swabs have the number, the row is rejected (`other_patient`). A rejected positive or inconclusive result opens a task for the lab's county, and its answer has the `remark` `positive_held`.
 type Result struct {
 	// DayOnly Only the day of the test is known, and `tested_at` is the start of that day. The server moves the test, and the report if necessary, to the tube's last swab of that day.
-	DayOnly  DayOnly    `json:"day_only,omitzero"`
+	DayOnly  DayOnly  `json:"day_only,omitzero"`
+	Document Document `json:"document,omitzero"`
+
+	// Held The sender cannot vouch for the row. It is rejected (`held_by_sender`), and a positive opens a task.
+	Held     bool       `json:"held,omitzero"`
 	Lab      ID         `json:"lab"`
 	Method   OptionalID `json:"method,omitzero"`
 	Operator OptionalID `json:"operator,omitzero"`
 	Outcome  Outcome    `json:"outcome,omitzero"`
+
+	// Person A pseudonym.
+	Person Person `json:"person,omitzero"`
 
 	// ReceivedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	ReceivedAt Time `json:"received_at,omitzero"`
@@ -416,6 +433,9 @@ type Result struct {
 	// ReportedAt RFC 3339, or any other unambiguous format, such as 2022-01-10 08:30 or 2022年1月10日8时30分. The default time zone is China Standard Time.
 	ReportedAt Time `json:"reported_at,omitzero"`
 	Revision   int  `json:"revision,omitzero"`
+
+	// Site The site that took the swab. Without it or a patient, a number that two sites use is rejected (`number_ambiguous`).
+	Site OptionalID `json:"site,omitzero"`
 
 	// Status `corrected` replaces, and `withdrawn` retracts, this lab's reports for this sampling up to `reported_at`, including reports that arrive later. Neither needs a `revision`. A withdrawal without its two times is rejected (`withdrawal_unclear`) unless exactly one result matches.
 	Status string `json:"status,omitzero"`
@@ -649,6 +669,9 @@ type WriteAnswer struct {
 
 // After defines model for After.
 type After = string
+
+// OwnSite defines model for OwnSite.
+type OwnSite = string
 
 // Site defines model for Site.
 type Site = string

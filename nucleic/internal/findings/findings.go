@@ -88,6 +88,19 @@ func scanLabel(r machine.Reader, tube []byte, fn func(key, raw []byte) bool) {
 	r.Scan(nameKey(tableLabel, tube, nil), nameKey(tableLabel, tube, bytes.Repeat([]byte{0xff}, factSumSize+1)), fn)
 }
 
+// TubesLike lists the codes of a size and a prefix that have a Found or a Sampled. It looks at no more than limit rows.
+func TubesLike(r machine.Reader, prefix []byte, size, limit int) (codes [][]byte) {
+	from := append([]byte{tableLabel, byte(size)}, prefix...)
+	r.Scan(from, append(bytes.Clone(from), 0xff), func(key, _ []byte) bool {
+		if code := key[2:][:size]; len(codes) == 0 || !bytes.Equal(codes[len(codes)-1], code) {
+			codes = append(codes, bytes.Clone(code))
+		}
+		limit--
+		return limit > 0
+	})
+	return codes
+}
+
 // Holds reports whether a tube has a Found or a Sampled.
 func Holds(r machine.Reader, tube []byte) (has bool) {
 	scanLabel(r, tube, func(_, _ []byte) bool {

@@ -1,0 +1,206 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// A rejected positive or inconclusive result is stored under a held code: its number, with a suffix that names the
+// cause and differs by lab and test. No swab has such a code, so the result colours nobody and is a stray for the lab's county.
+
+// The causes, as a held code spells them.
+const (
+	causeSites   = "SITES" // several sites use the number
+	causePatient = "OTHER" // the tube holds other people than the named patient
+	causeFault   = "FAULT" // something else is wrong with the row
+)
+
+const causeSize = len(causeFault)
+
+// heldCode returns the code under which a lab's rejected result is stored.
+func heldCode(number, lab string, testedAt int64, cause string) []byte {
+	code := []byte(nucleicpb.SiteTube(fmt.Sprint(lab, " ", testedAt), number))
+	prefix, _ := nucleicpb.CutSiteTube(string(code))
+	copy(code[len(prefix):], cause)
+	return code
+}
+
+// causeOf returns the cause that a code names, or "" if it is no held code.
+func causeOf(code string) string {
+	prefix, hasSuffix := nucleicpb.CutSiteTube(code)
+	if !hasSuffix {
+		return ""
+	}
+	switch cause := code[len(prefix):][:causeSize]; cause {
+	case causeSites, causePatient, causeFault:
+		return cause
+	}
+	return ""
+}
+
+func isHeldCode(code string) bool { return causeOf(code) != "" }
+
+// needsOffice reports whether somebody must be found and called about a result.
+func needsOffice(m *nucleicpb.Resulted) bool {
+	found := m.Outcome == nucleicpb.OutcomePositive || m.Outcome == nucleicpb.OutcomeInconclusive
+	return found && m.Status != nucleicpb.StatusWithdrawn
+}
+
+// causeOfRejection returns the cause with which a rejected report is held, or "" if the rejection needs no task.
+func causeOfRejection(code problem.Code, r *report) string {
+	switch code {
+	case numberAmbiguous:
+		return causeSites
+	case otherPatient:
+		return causePatient
+	case heldBySender:
+		return causeFault
+	case problem.ScopeForbidden, problem.NameContradicts: // the sender does not speak for that lab
+		return ""
+	case notNucleicAcid, wrongKind, retention.CodeExpired, rules.ResultVoid, rules.ReceptionDiffers, rules.ProposalEnded, rules.UpgradeUnfinished:
+		return "" // it is not meant to count, or an office has seen it
+	}
+	if r.finding != nil { // its disease may have no outbreak, and the mended row would be counted twice
+		return ""
+	}
+	return causeFault
+}
+
+// salvage keeps what can be read of a result that was rejected before it became a report.
+func (s *space) salvage(raw []byte) {
+	if n := len(s.reports); n > 0 && s.reports[n-1].row == s.row {
+		return
+	}
+	var cells map[string]json.RawMessage
+	if json.Unmarshal(raw, &cells) != nil {
+		return
+	}
+	text := func(name string) string { return strings.Trim(string(cells[name]), `"`) }
+	when := func(name string) int64 {
+		var t web.Time
+		if web.Decode(cells[name], &t) != nil {
+			return 0
+		}
+		return ms(t)
+	}
+	if nucleicpb.NotNucleicAcid(text("method")) {
+		return
+	}
+	status, _ := nucleicpb.ParseStatus(text("status"))
+	m := nucleicpb.Resulted{
+		Tube: []byte(text("tube")), Status: status, Outcome: outcomeOf(strings.ToLower(text("outcome"))),
+		TestedAt: when("tested_at"), ReportedAt: when("reported_at"),
+	}
+	var lab string
+	_ = json.Unmarshal(cells["lab"], &lab) // heldResult falls back on the sender's
+	m.Lab = []byte(lab)
+	s.reports = append(s.reports, report{row: s.row, result: m, refused: true})
+}
+
+// holdPositives returns the marker that stores the rejected positives among a request's reports, and tells their sender.
+func (a *API) holdPositives(s *space, o web.Options) marker {
+	return func(r *http.Request, _ []row, outcomes []web.Outcome) error {
+		var held []row
+		var rejected []*web.Outcome
+		for i := range s.reports {
+			report := &s.reports[i]
+			outcome := &outcomes[report.row]
+			why := rejectionOf(outcome)
+			if why == nil || !needsOffice(&report.result) {
+				continue
+			}
+			if cause := causeOfRejection(why.Code, report); cause != "" {
+				held, rejected = append(held, a.rowOfReport(s, a.heldResult(s, &report.result, cause), report.finding)), append(rejected, outcome)
+			}
+		}
+		if held == nil {
+			return nil
+		}
+		o.HasKey = false // the key is that of the request's own rows, and a held result repeats harmlessly
+		_, stored, err := a.intake.Many(r.Context(), o, held)
+		if err != nil {
+			return problem.Wrap(err, problem.Unknown, "a positive was rejected, and its task may not be stored", "send the same request again with the same Idempotency-Key")
+		}
+		for i, outcome := range rejected {
+			if rejectionOf(&stored[i]) == nil {
+				outcome.Problem = waitingPositive(rejectionOf(outcome))
+			}
+		}
+		return nil
+	}
+}
+
+// rejectionOf returns why a row was rejected, or nil.
+func rejectionOf(o *web.Outcome) *problem.Problem {
+	switch o.Status {
+	case machine.Accepted, machine.Duplicate, machine.Conflicts:
+		return nil
+	}
+	return cmp.Or(o.Problem, explain(o.Code))
+}
+
+func waitingPositive(why *problem.Problem) *problem.Problem {
+	told := why.With("remark", positiveHeld)
+	told.Message += "; a POSITIVE or inconclusive result is waiting and colours nobody, so the county has a task until the row is sent again"
+	return told
+}
+
+// heldResult returns a valid first result with as much of a rejected one as is valid. Without a valid time it has the
+// start of this hour, so that a retry is a duplicate.
+func (a *API) heldResult(s *space, m *nucleicpb.Resulted, cause string) *nucleicpb.Resulted {
+	now := a.now()
+	valid := func(at int64) int64 {
+		if at < rules.Epoch || at > now {
+			return 0
+		}
+		return at
+	}
+	lab := string(m.Lab)
+	if c := s.visit.Caller; c != nil && c.Unit != "" {
+		lab = c.Unit
+	}
+	lab = cmp.Or(lab, "unknown")
+	isForeign := func(b byte) bool { return !rules.IsInTubeCode(b) }
+	number := cmp.Or(string(slices.DeleteFunc(bytes.Clone(m.Tube), isForeign)), "NONE")
+	tested := cmp.Or(valid(m.TestedAt), valid(m.ReportedAt), hourOf(now))
+	return &nucleicpb.Resulted{
+		Tube: heldCode(number, lab, tested, cause), Lab: []byte(lab), Revision: 1, Outcome: m.Outcome,
+		TestedAt: tested, ReportedAt: max(tested, cmp.Or(valid(m.ReportedAt), hourOf(now))), DoorAt: now,
+	}
+}
+
+func hourOf(at int64) int64 { return at - at%time.Hour.Milliseconds() }
+
+// wasPlacedSince reports whether the lab has sent a held result again, and the result has found a code of its number.
+// That copy has the task from then on, also if the lab withdraws it.
+func (q *query) wasPlacedSince(code string, held *nucleicpb.Resulted) bool {
+	number, _ := nucleicpb.NumberOf(code)
+	codes := q.codesOf(number, true)
+	if bare, hasSuffix := nucleicpb.NumberOf(number); hasSuffix {
+		codes = append(codes, q.codesOf(bare, true)...)
+	}
+	hasNoTime := held.TestedAt == hourOf(held.DoorAt) || isMidnight(held.TestedAt)
+	isCopy := func(r nucleicpb.Resulted) bool {
+		amends := !r.IsFirst() && r.TestedAt == held.TestedAt
+		sameTime := r.TestedAt == held.TestedAt || r.ReportedAt == held.TestedAt
+		isMended := hasNoTime && r.DoorAt > held.DoorAt && !nucleicpb.Stale(r.TestedAt, held.DoorAt)
+		repeats := r.Outcome == held.Outcome && (sameTime || isMended)
+		return bytes.Equal(r.Lab, held.Lab) && (amends || repeats)
+	}
+	return slices.ContainsFunc(codes, func(other []byte) bool {
+		return !isHeldCode(string(other)) && slices.ContainsFunc(reportsIn(q.label(other)), isCopy)
+	})
+}

@@ -1,0 +1,432 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// A result counts for everybody in the tube under whose code it is stored, and a printed number may stand for the
+// tubes of several sites. This file chooses the code, for every sender. The package comment has the order in words.
+
+// provenance is what the row of a result or finding may say about whose specimen it is.
+type provenance struct {
+	who
+	Site string `json:"site"`
+	Held bool   `json:"held"` // the sender cannot vouch for the row
+}
+
+// report is a result or a finding that is still to be placed.
+type report struct {
+	row     int
+	result  nucleicpb.Resulted // its Tube is the number as it was sent
+	finding *nucleicpb.Found   // nil: COVID-19. Its Result is not used
+	dayOnly bool
+	patient []byte // nil: not named
+	site    string // "": not named
+	ownSite string // the sender's, which is only a default
+	refused bool   // the row is rejected already, and is kept for holdPositives
+
+	codes [][]byte // that the number may stand for
+}
+
+// claim is a live swab that a report may be about.
+type claim struct {
+	*nucleicpb.Specimen
+	code  []byte
+	label *nucleicpb.Label
+}
+
+// await keeps a checked report until placeReports makes its row.
+func (a *API) await(s *space, r report, from *provenance) row {
+	if from.Person != "" || from.Document != nil {
+		person, _, bad := a.known(&from.who)
+		if bad != nil {
+			return row{Problem: bad}
+		}
+		r.patient = person[:]
+	}
+	r.row, r.site, r.ownSite, r.refused = s.row, from.Site, s.ownSite, from.Held
+	s.reports = append(s.reports, r)
+	if from.Held {
+		return row{Problem: explain(heldBySender)}
+	}
+	return row{}
+}
+
+// placeReports fills in the rows of the reports that a request has left in s.
+func (a *API) placeReports(s *space, rows []row) error {
+	var reports []*report
+	routine := true
+	for i := range s.reports {
+		if r := &s.reports[i]; !r.refused {
+			reports, routine = append(reports, r), routine && r.isRoutine()
+		}
+	}
+	q := &query{api: a, ctx: s.ctx, views: map[int]machine.View{}, local: routine && !a.isCatchingUpAnywhere()}
+	q.findCodes(reports)
+	for _, r := range reports {
+		rows[r.row] = q.reportRow(s, r)
+	}
+	if err := q.close(); err != nil {
+		return problem.Wrap(err, problem.Unavailable, "this process cannot read whose tubes these are; nothing was stored", "send the request to another process, or again later")
+	}
+	return nil
+}
+
+// isRoutine reports whether this process's own copy is recent enough to place the report. Most reports are
+// first negatives, and asking a majority about each would cost more than storing it.
+func (r *report) isRoutine() bool {
+	return r.result.Outcome == nucleicpb.OutcomeNegative && r.result.IsFirst() && r.patient == nil && r.site == "" && !r.dayOnly
+}
+
+func (q *query) reportRow(s *space, r *report) row {
+	code, bad := q.place(r)
+	if bad != nil {
+		return row{Problem: bad}
+	}
+	m := r.result
+	m.Tube = code
+	if r.dayOnly {
+		needsSwab := r.finding == nil // outside an outbreak no swab of another disease is stored
+		if bad := q.dateBySwab(&m, needsSwab); bad != nil {
+			return row{Problem: bad}
+		}
+	}
+	return q.api.rowOfReport(s, &m, r.finding)
+}
+
+// rowOfReport turns a checked result into a row, as that of a finding unless finding is nil.
+func (a *API) rowOfReport(s *space, m *nucleicpb.Resulted, finding *nucleicpb.Found) row {
+	switch {
+	case finding != nil:
+		found := *finding
+		found.Result = *m
+		return findingsAPI{a}.diseaseRow(s, m.Tube, &found)
+	case m.Status != nucleicpb.StatusFinal:
+		s.untimed = s.untimed || untimed(m)
+		return a.rowIn(s, m.Tube, &nucleicpb.Amended{Result: *m})
+	}
+	return a.rowIn(s, m.Tube, m)
+}
+
+// findCodes sets the codes of the reports, and fetches what placing them reads.
+func (q *query) findCodes(reports []*report) {
+	var numbers []string
+	var bare [][]byte
+	for _, r := range reports {
+		if number, hasSuffix := nucleicpb.NumberOf(string(r.result.Tube)); hasSuffix {
+			bare = append(bare, []byte(number))
+		}
+	}
+	q.prefetchLabels(bare)
+	for _, r := range reports {
+		q.readSuffix(r)
+		numbers = append(numbers, string(r.result.Tube))
+	}
+	anyDisease := slices.ContainsFunc(reports, func(r *report) bool { return r.finding != nil })
+	q.prefetchSiteTubes(numbers, anyDisease)
+	var all [][]byte
+	for i, r := range reports {
+		r.codes = q.codesOf(numbers[i], anyDisease)
+		all = append(all, r.codes...)
+	}
+	q.prefetchCodes(all, func(ahead machine.Reader, code []byte) {
+		rules.ReadLabel(ahead, code)
+		rules.ReadTube(ahead, code) // for isBoothTube
+	})
+}
+
+// readSuffix takes a site's suffix off a report's code, and names that site instead, if the site has a swab under the
+// bare number. See chooseTubes for who sends such a code.
+func (q *query) readSuffix(r *report) {
+	number, hasSuffix := nucleicpb.NumberOf(string(r.result.Tube))
+	if !hasSuffix {
+		return
+	}
+	for _, swab := range q.label([]byte(number)).Swabs {
+		if nucleicpb.IsSiteTube(string(r.result.Tube), string(swab.Site)) {
+			r.result.Tube, r.site = []byte(number), string(swab.Site)
+			return
+		}
+	}
+}
+
+// codesOf lists the codes under which a printed number may be stored. The number itself is the first.
+func (q *query) codesOf(number string, anyDisease bool) (codes [][]byte) {
+	codes = [][]byte{[]byte(number)}
+	for _, spelling := range spellingsOf(number)[1:] {
+		if code := []byte(spelling); rules.Holds(q.view(q.api.shardOf(code)), code, nil) {
+			codes = append(codes, code)
+		}
+	}
+	codes = append(codes, q.siteTubesOf(number)...)
+	for shard := 0; anyDisease && shard < q.api.proposer.Shards(); shard++ {
+		codes = append(codes, rules.DiseaseSiteTubesOf(q.view(shard), number, numberSitesMax)...)
+	}
+	slices.SortFunc(codes[1:], bytes.Compare)
+	return slices.CompactFunc(codes, bytes.Equal)
+}
+
+// spellingsOf lists a number as it was sent, and in either case: scanners and typists differ in that.
+func spellingsOf(number string) []string {
+	spellings := []string{number}
+	for _, other := range [...]string{strings.ToUpper(number), strings.ToLower(number)} {
+		if !slices.Contains(spellings, other) {
+			spellings = append(spellings, other)
+		}
+	}
+	return spellings
+}
+
+// place returns the code of the tube that a report is about, or why that is not known.
+func (q *query) place(r *report) ([]byte, *problem.Problem) {
+	if q.hasOneTube(r) {
+		return r.result.Tube, nil
+	}
+	claims := q.claimsOn(r)
+	site := r.site
+	if nucleicpb.IsSiteTube(string(r.result.Tube), cmp.Or(site, r.ownSite)) {
+		site, r.ownSite = "", "" // the code says it already
+	}
+	if r.patient != nil {
+		if code, bad := q.placeByPatient(r, site, claims); code != nil || bad != nil {
+			return code, bad
+		}
+	}
+	if site != "" {
+		return q.placeAtSite(r, site, claims)
+	}
+	for _, own := range [...]string{r.ownSite, string(r.result.Lab)} { // a hospital may have one ID for both roles
+		if len(r.openClaimsOf(own, claims)) > 0 {
+			return q.placeAtSite(r, own, claims)
+		}
+	}
+	if code := q.codeOfTest(r, len(claims) == 0 || !r.result.IsFirst()); code != nil {
+		return code, nil
+	}
+	isBooths := func(c claim) bool { return r.mayBeOf(c.SampledAt) && q.isBoothTube(c.code) }
+	if r.ownSite != "" && !slices.ContainsFunc(claims, isBooths) {
+		return r.waitingCode(r.ownSite), nil
+	}
+	return q.placeByNumber(r, claims)
+}
+
+// hasOneTube reports whether a report names nothing but a number that only one site has used. It spares most reports
+// the reading of their label.
+func (q *query) hasOneTube(r *report) bool {
+	namesMore := r.patient != nil || r.site != "" || r.ownSite != ""
+	if namesMore || r.finding != nil || len(r.codes) > 1 {
+		return false
+	}
+	_, isSole := rules.SoleSite(q.view(q.api.shardOf(r.codes[0])), r.codes[0], nil)
+	return isSole
+}
+
+// claimsOn lists the live swabs that preceded a report's test. Without any, it lists those that a wrong clock may
+// have dated after the test.
+func (q *query) claimsOn(r *report) []claim {
+	var before, after []claim
+	testedBy := r.testedBy(q.api.now())
+	for _, code := range r.codes {
+		label := q.label(code)
+		for i := range label.Swabs {
+			switch swab := &label.Swabs[i]; {
+			case swab.Void:
+			case !nucleicpb.Stale(swab.SampledAt, testedBy):
+				before = append(before, claim{swab, code, label})
+			case !nucleicpb.AtLeastApart(swab.SampledAt, testedBy):
+				after = append(after, claim{swab, code, label})
+			}
+		}
+	}
+	if before == nil {
+		return after
+	}
+	return before
+}
+
+// placeByPatient returns nil and nil if no swab that the report could be about has arrived, and for the withdrawal
+// of another patient's result.
+func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
+	open := r.openClaimsOf(site, claims)
+	if site == "" {
+		open = slices.DeleteFunc(slices.Clone(claims), r.isOverFor)
+	}
+	own := slices.DeleteFunc(slices.Clone(open), func(c claim) bool { return !bytes.Equal(c.Person, r.patient) })
+	if len(own) == 0 {
+		awaitsOwnSwab := site == "" && r.ownSite != "" && len(r.openClaimsOf(r.ownSite, claims)) == 0
+		switch {
+		case len(open) == 0, r.result.Status == nucleicpb.StatusWithdrawn: // a wrong patient is a reason to withdraw
+			return nil, nil
+		case awaitsOwnSwab && !slices.ContainsFunc(open, func(c claim) bool { return q.isBoothTube(c.code) }):
+			return r.waitingCode(r.ownSite), nil
+		}
+		return nil, explain(otherPatient)
+	}
+	swab := latest(own)
+	isOtherSpecimen := func(o *nucleicpb.Registered) bool {
+		isPoolMate := !swab.Pool.Single() && bytes.Equal(o.Site, swab.Site) && !nucleicpb.AtLeastApart(o.SampledAt, swab.SampledAt)
+		return !isPoolMate && !bytes.Equal(o.Person, r.patient)
+	}
+	if r.reaches(swab, isOtherSpecimen, q.api.now()) {
+		return nil, explain(numberAmbiguous)
+	}
+	return swab.code, nil
+}
+
+// placeAtSite follows the site's swab. Without one, the report waits under the site's code, where the swab will join it.
+func (q *query) placeAtSite(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
+	own := r.openClaimsOf(site, claims)
+	if len(own) == 0 {
+		return r.waitingCode(site), nil
+	}
+	swab := latest(own)
+	isOtherSites := func(o *nucleicpb.Registered) bool { return string(o.Site) != site }
+	if r.reaches(swab, isOtherSites, q.api.now()) {
+		return nil, explain(numberAmbiguous)
+	}
+	return swab.code, nil
+}
+
+// placeByNumber follows the latest swab, unless the report may as well be about another site's.
+func (q *query) placeByNumber(r *report, claims []claim) ([]byte, *problem.Problem) {
+	if len(claims) == 0 {
+		return r.result.Tube, nil
+	}
+	last := latest(claims)
+	isRival := func(c claim) bool {
+		mayBeRerun := !r.result.IsFirst() && !bytes.Equal(c.code, last.code) && isOtherSitesOfLate(&c.Registered, &last.Registered)
+		return mayBeRerun || competes(c.label, &c.Registered, &last.Registered)
+	}
+	if slices.ContainsFunc(claims, isRival) {
+		return nil, explain(numberAmbiguous)
+	}
+	return last.code, nil
+}
+
+// codeOfTest returns the one code under which the lab has stored the report's test, or nil. A repeat or an
+// amendment goes there. A code without swabs counts only with orEmpty, and only if no other has the test.
+func (q *query) codeOfTest(r *report, orEmpty bool) []byte {
+	var filled, empty [][]byte
+	for _, code := range r.codes {
+		switch label := q.label(code); {
+		case !r.isStoredIn(label):
+		case len(label.Swabs) > 0:
+			filled = append(filled, code)
+		case !isHeldCode(string(code)) || r.result.Status == nucleicpb.StatusWithdrawn:
+			empty = append(empty, code)
+		}
+	}
+	if filled == nil && orEmpty {
+		filled = empty
+	}
+	if len(filled) != 1 {
+		return nil
+	}
+	return filled[0]
+}
+
+func (r *report) waitingCode(site string) []byte {
+	return []byte(nucleicpb.SiteTube(site, string(r.result.Tube)))
+}
+
+// openClaimsOf lists a site's claims that the report may be about.
+func (r *report) openClaimsOf(site string, claims []claim) (open []claim) {
+	for _, c := range claims {
+		if string(c.Site) == site && !r.isOverFor(c) {
+			open = append(open, c)
+		}
+	}
+	return open
+}
+
+// isOverFor reports whether a swab had its result so long before a new test that the test is of the number's next use.
+func (r *report) isOverFor(c claim) bool {
+	if r.mayBeOf(c.SampledAt) || !r.result.IsFirst() || r.isStoredIn(c.label) {
+		return false
+	}
+	return isTestedBetween(c.label, c.SampledAt, r.result.TestedAt)
+}
+
+// mayBeOf reports whether a swab is recent enough for the report's test.
+func (r *report) mayBeOf(sampledAt int64) bool {
+	return r.result.TestedAt-sampledAt <= swabAgeMax.Milliseconds()
+}
+
+// reaches reports whether the report, stored beside a swab, could count for one that isOther.
+func (r *report) reaches(c claim, isOther func(*nucleicpb.Registered) bool, now int64) bool {
+	return reachesOthers(c.label, &c.Registered, r.times(now), isOther, true)
+}
+
+// testedBy returns the time of the test. For a day, that is the time whose allowance for clocks ends with the day.
+func (r *report) testedBy(now int64) int64 {
+	if r.dayOnly && r.result.TestedAt != 0 {
+		return r.result.TestedAt + (24*time.Hour - nucleicpb.Skew - time.Second).Milliseconds()
+	}
+	return cmp.Or(r.result.TestedAt, now)
+}
+
+// times returns the times by which the report is assigned to a sampling, as alone_at has them.
+func (r *report) times(now int64) []*web.Time {
+	if r.result.TestedAt == 0 {
+		return []*web.Time{nil}
+	}
+	times := []*web.Time{{Time: time.UnixMilli(r.testedBy(now))}}
+	if !r.result.IsFirst() && r.result.ReceivedAt != 0 {
+		times = append(times, &web.Time{Time: time.UnixMilli(r.result.ReceivedAt)})
+	}
+	return times
+}
+
+// isStoredIn reports whether a label holds the lab's report of this test. A row without a time may be about any test.
+func (r *report) isStoredIn(l *nucleicpb.Label) bool {
+	m := &r.result
+	return slices.ContainsFunc(reportsIn(l), func(held nucleicpb.Resulted) bool {
+		sameDay := r.dayOnly && m.TestedAt <= held.TestedAt && held.TestedAt <= r.testedBy(0)+nucleicpb.Skew.Milliseconds()
+		sameTime := m.TestedAt == 0 || held.TestedAt == m.TestedAt || sameDay
+		// One run of a machine gives many specimens the same time.
+		repeatsOrAmends := held.Outcome == m.Outcome || !m.IsFirst()
+		return sameTime && repeatsOrAmends && bytes.Equal(held.Lab, m.Lab)
+	})
+}
+
+// latest returns the last swab. A swab that has moved under its site's suffix goes before the copy that it has left.
+func latest(claims []claim) claim {
+	return slices.MaxFunc(claims, func(a, b claim) int {
+		return cmp.Or(cmp.Compare(a.SampledAt, b.SampledAt), cmp.Compare(len(a.code), len(b.code)))
+	})
+}
+
+// isBoothTube reports whether a booth has opened, sealed or packed a tube. Files and HL7 do none of these.
+func (q *query) isBoothTube(code []byte) bool {
+	t, held := q.tube(code)
+	return held && (t.Opened != nil || t.Sealed != nil || len(t.Boxes) > 0)
+}
+
+// prefetchSiteTubes fetches what codesOf reads, from shards that lie elsewhere.
+func (q *query) prefetchSiteTubes(numbers []string, anyDisease bool) {
+	if len(numbers) == 0 {
+		return
+	}
+	for shard := range q.api.proposer.Shards() {
+		machine.Prefetch(q.view(shard), func(ahead machine.Reader) {
+			for _, number := range numbers {
+				for _, spelling := range spellingsOf(number)[1:] {
+					rules.Holds(ahead, []byte(spelling), nil)
+				}
+				if rules.SiteTubesOf(ahead, number, numberSitesMax); anyDisease {
+					rules.DiseaseSiteTubesOf(ahead, number, numberSitesMax)
+				}
+			}
+		})
+	}
+}

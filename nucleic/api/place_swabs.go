@@ -1,0 +1,220 @@
+package api
+
+import (
+	"bytes"
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/machine"
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// A specimen is its site, its number and its day. The first site's swabs are stored under the printed number, and
+// another site's under its nucleicpb.SiteTube. Senders go on using the printed number.
+
+// filling is the consecutive rows of a request that one site sends under one number.
+type filling struct {
+	from, to     int // rows
+	number, site []byte
+	otherDisease bool
+}
+
+// placeSwabs moves the swabs and openings of a request to the codes of their specimens.
+//
+// It reads this process's own copy, and takes a copy that cannot be read for empty, because a booth must not wait
+// for a majority. If two sites' swabs meet under one code after all, place refuses that code's results.
+func (a *API) placeSwabs(s *space, rows []row) {
+	var room [peekedMax]filling
+	fillings := appendFillings(room[:0], rows)
+	if len(fillings) <= peekedMax && !hasSeveralSites(fillings) {
+		if !slices.ContainsFunc(fillings, func(f filling) bool { return !a.isPlain(&f, nil) }) {
+			return
+		}
+	}
+	q := &query{api: a, ctx: s.ctx, views: map[int]machine.View{}, local: true}
+	defer q.close()
+	q.prefetchFillings(fillings)
+	var placed map[string][]nucleicpb.Specimen // by this request
+	if hasSeveralSites(fillings) {
+		placed = map[string][]nucleicpb.Specimen{}
+	}
+	var fact nucleicpb.Fact
+	for _, f := range fillings {
+		isPlain := placed[string(f.number)] == nil && a.isPlain(&f, q)
+		if isPlain && placed == nil {
+			continue
+		}
+		for i := f.from; i < f.to; i++ {
+			swab, ok := swabIn(&fact, &rows[i])
+			if !ok {
+				continue
+			}
+			code := f.number
+			if !isPlain {
+				code = q.codeOfSwab(&f, swab, placed)
+			}
+			if placed != nil {
+				placed[string(code)] = append(placed[string(code)], nucleicpb.Specimen{Registered: swab})
+			}
+			if !bytes.Equal(code, f.number) {
+				a.moveSwab(s, &rows[i], &fact, code)
+			}
+		}
+	}
+}
+
+func hasSeveralSites(fillings []filling) bool {
+	return slices.ContainsFunc(fillings, func(f filling) bool { return !bytes.Equal(f.site, fillings[0].site) })
+}
+
+func (f *filling) siteTube() []byte { return nucleicpb.AppendSiteTube(nil, f.site, f.number) }
+
+func appendFillings(fillings []filling, rows []row) []filling {
+	var fact nucleicpb.Fact
+	for i := range rows {
+		swab, ok := swabIn(&fact, &rows[i])
+		if !ok {
+			continue
+		}
+		last := len(fillings) - 1
+		if last < 0 || !bytes.Equal(fillings[last].number, swab.Tube) || !bytes.Equal(fillings[last].site, swab.Site) {
+			fillings, last = append(fillings, filling{from: i, number: swab.Tube, site: swab.Site}), last+1
+		}
+		fillings[last].to = i + 1
+		fillings[last].otherDisease = fillings[last].otherDisease || fact.Kind == nucleicpb.KindSampled
+	}
+	return fillings
+}
+
+// swabIn decodes a row into f, and returns its swab. An opening is a swab of nobody.
+func swabIn(f *nucleicpb.Fact, one *row) (swab nucleicpb.Registered, ok bool) {
+	if one.Problem != nil {
+		return swab, false
+	}
+	bare, _ := nucleicpb.CutParticulars(one.Command)
+	switch kind, _ := f.Decode(nucleicpb.Unwrap(bare)); kind {
+	case nucleicpb.KindRegistered:
+		swab = f.Registered
+	case nucleicpb.KindSampled:
+		swab = f.Sampled.Swab.Registered()
+	case nucleicpb.KindTubeOpened:
+		swab = nucleicpb.Registered{Tube: f.TubeOpened.Tube, Site: f.TubeOpened.Site, SampledAt: f.TubeOpened.OpenedAt}
+	}
+	return swab, len(swab.Site) > 0
+}
+
+// prefetchFillings fetches what isPlain reads, from shards that lie elsewhere.
+func (q *query) prefetchFillings(fillings []filling) {
+	if len(fillings) < 2 {
+		return
+	}
+	var codes [][]byte
+	for _, f := range fillings {
+		codes = append(codes, f.siteTube())
+		for _, spelling := range spellingsOf(string(f.number)) {
+			codes = append(codes, []byte(spelling))
+		}
+	}
+	q.prefetchCodes(codes, func(ahead machine.Reader, code []byte) {
+		if rules.Holds(ahead, code, nil) {
+			rules.ReadLabel(ahead, code)
+		}
+	})
+}
+
+// codeOfSwab returns the code of a swab's specimen. placed is what the request has put under each code so far.
+func (q *query) codeOfSwab(f *filling, swab nucleicpb.Registered, placed map[string][]nucleicpb.Specimen) []byte {
+	labelOf := func(code []byte) *nucleicpb.Label {
+		label := *q.label(code)
+		label.Swabs = slices.Concat(label.Swabs, placed[string(code)])
+		return &label
+	}
+	one := specimen{swab: swab}
+	if number, _ := nucleicpb.NumberOf(string(f.number)); nucleicpb.IsSiteTube(string(f.number), string(f.site)) {
+		printed := labelOf([]byte(number))
+		if one.heldIn(printed, true) != nil && one.choose(printed, labelOf(f.number), true) == printedNumber {
+			return []byte(number) // see chooseTubes
+		}
+		return f.number
+	}
+	printed := f.number
+	for _, spelling := range spellingsOf(string(f.number)) {
+		if label := labelOf([]byte(spelling)); len(label.Swabs)+len(label.Results) > 0 {
+			printed = []byte(spelling)
+			break
+		}
+	}
+	if one.choose(labelOf(printed), labelOf(f.siteTube()), false) == siteSuffix {
+		return f.siteTube()
+	}
+	return printed
+}
+
+// moveSwab gives a row, which f is decoded from, another code.
+func (a *API) moveSwab(s *space, one *row, f *nucleicpb.Fact, code []byte) {
+	var moved draft
+	switch f.Kind {
+	case nucleicpb.KindRegistered:
+		f.Registered.Tube, moved = code, &f.Registered
+	case nucleicpb.KindTubeOpened:
+		f.TubeOpened.Tube = code
+		*one = a.rowOf(code, &f.TubeOpened)
+		return
+	default:
+		swab := f.Sampled.Swab.Registered()
+		swab.Tube = code
+		moved = &nucleicpb.Sampled{Tube: code, Disease: f.Sampled.Disease, Swab: swab.Append(nil)}
+	}
+	_, s.sealed = nucleicpb.CutParticulars(one.Command)
+	doubt := one.Doubt
+	*one = a.rowIn(s, code, moved)
+	one.Doubt, s.sealed = doubt, nil
+}
+
+// codeAtBooth returns the code of the tube that the caller's site has last filled under a printed number.
+func (q *query) codeAtBooth(number []byte) []byte {
+	c := q.visit.Caller
+	if c == nil || c.Unit == "" || !c.Roles.Has(access.Booth) {
+		return number
+	}
+	codes := [][]byte{[]byte(nucleicpb.SiteTube(c.Unit, string(number)))}
+	for _, spelling := range spellingsOf(string(number))[1:] {
+		codes = append(codes, []byte(spelling))
+	}
+	codes = slices.DeleteFunc(codes, func(code []byte) bool { return !rules.Holds(q.view(q.api.shardOf(code)), code, nil) })
+	if len(codes) == 0 {
+		return number
+	}
+	var own []claim
+	for _, code := range append(codes, number) {
+		label := q.label(code)
+		for i := range label.Swabs {
+			if string(label.Swabs[i].Site) == c.Unit {
+				own = append(own, claim{&label.Swabs[i], code, label})
+			}
+		}
+	}
+	if len(own) == 0 {
+		return number
+	}
+	return latest(own).code
+}
+
+// codeOfCorrection returns the first code of a correction's number that holds its person, or a result of its lab.
+func (q *query) codeOfCorrection(c *nucleicpb.Corrected) []byte {
+	isPersons := func(s nucleicpb.Specimen) bool { return len(c.Person) > 0 && bytes.Equal(s.Person, c.Person) }
+	for _, code := range q.codesOf(string(c.Tube), true) {
+		if slices.ContainsFunc(q.label(code).Swabs, isPersons) {
+			return code
+		}
+		if len(c.Person) > 0 || isHeldCode(string(code)) {
+			continue
+		}
+		isLabs := func(r rules.Result) bool { return len(c.Lab) == 0 || bytes.Equal(r.Lab, c.Lab) }
+		if t, held := q.tube(code); held && slices.ContainsFunc(t.Results, isLabs) {
+			return code
+		}
+	}
+	return c.Tube
+}
