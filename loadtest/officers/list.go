@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -38,6 +39,9 @@ var waits = regexp.MustCompile(`qianma list approve (\S+) --rows (\d+)`)
 func (b *bench) upload(path, reference string, more ...string) (list string, rows int, out string, err error) {
 	args := []string{"upload", "restrictions", path, "--source", "529801", "--reference", reference, "--reason", "密接", "--operator", "wang", "--title", "train " + reference}
 	out, err = b.command(append(args, more...)...)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 3 { // the broken rows are rejected
+		err = nil
+	}
 	if m := waits.FindStringSubmatch(out); m != nil {
 		list = m[1]
 		rows, _ = strconv.Atoi(m[2])

@@ -48,7 +48,7 @@ func (w *world) booksSeat(who, slot string, flags ...string) string {
 // booksFirst publishes gy-001 with three seats, and books one for tomorrow.
 func (w *world) booksFirst() (slot string) {
 	slot = time.Now().Add(24 * time.Hour).Truncate(time.Hour).Format(time.RFC3339)
-	w.must("upload", "sites", w.tempFile("sites.csv", "采样点编号,名称,区县,开放时间,经度,纬度\ngy-001,甲秀楼,南明区,24小时,106.72,26.571\n"), "--datum", "gcj02", "--seats", "3", "--strict")
+	w.must("upload", "sites", w.tempFile("sites.csv", "采样点编号,名称,区县,开放时间,经度,纬度\ngy-001,甲秀楼,南明区,24小时,106.72,26.571\n"), "--datum", "gcj02", "--seats", "3")
 	w.booksSeat(firstToBook, slot)
 	return slot
 }

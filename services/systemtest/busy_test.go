@@ -221,8 +221,8 @@ func (r *realm) known(number, outcome, colour string) {
 	document := `{"kind":"resident","number":"` + number + `"}`
 	r.file(r.desk, "root/swab.json", fmt.Sprintf(`{"tube":"T%04d","pool":1,"site":"gy-001","sampled_at":%q,"document":%s}`, n, now, document))
 	r.file(r.desk, "root/result.json", fmt.Sprintf(`{"tube":"T%04d","lab":"lab-1","outcome":%q,"tested_at":%q,"reported_at":%[3]q}`, n, outcome, now))
-	r.types("qianma upload registrations swab.json --carrier unicom --strict")
-	r.types("qianma upload results result.json --carrier mobile --strict")
+	r.types("qianma upload registrations swab.json --carrier unicom")
+	r.types("qianma upload results result.json --carrier mobile")
 	var both struct {
 		Carriers map[string]struct{ Person string } `json:"carriers"`
 	}

@@ -202,7 +202,7 @@ func (h *hospital) reportsInfluenza() {
 	swabs := h.tempFile("swabs.csv", fmt.Sprintf("tube,pool,site,sampled_at,document,disease\nFLU-0001,1,520103-01,%[1]s,%[2]s,新冠\nFLU-0002,1,520103-01,%[1]s,%[3]s,流感\n", at(3*time.Hour), pupil.number, patient.number))
 	upload := func(want string, args ...string) {
 		h.t.Helper()
-		if out := h.must(append([]string{"upload"}, args...)...); !regexp.MustCompile(`(?s)` + want).MatchString(out) {
+		if out := h.finishes(append([]string{"upload"}, args...)...); !regexp.MustCompile(`(?s)` + want).MatchString(out) {
 			h.t.Fatalf("want %s:\n%s", want, out)
 		}
 	}

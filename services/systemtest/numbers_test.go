@@ -79,7 +79,7 @@ func (h *numberer) upload(patients []*patient, columns string, cells func(*patie
 		text += p.number + "," + cells(p) + "\n"
 	}
 	path := h.tempFile("day.csv", text)
-	out := h.must(append([]string{"upload", "files", path}, args...)...)
+	out := h.finishes(append([]string{"upload", "files", path}, args...)...)
 	files, _ := filepath.Glob(path + ".rejected*") // the pattern is valid
 	for _, file := range files {
 		rejected, err := os.ReadFile(file)

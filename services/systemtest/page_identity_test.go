@@ -21,7 +21,7 @@ func (b *browser) identity(w *world) {
 	if err := os.WriteFile(register, []byte(rows), 0o600); err != nil {
 		b.t.Fatal(err)
 	}
-	if accepted, _, _, rejected, _ := totals(b.t, w.must("upload", "residents", register, "--division", county)); accepted != 1 || rejected != 1 {
+	if accepted, _, _, rejected, _ := totals(b.t, w.finishes("upload", "residents", register, "--division", county)); accepted != 1 || rejected != 1 {
 		b.t.Fatalf("%d residents were accepted, and %d rejected", accepted, rejected)
 	}
 

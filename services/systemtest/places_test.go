@@ -20,12 +20,12 @@ func TestPlacesFromGainToRestore(t *testing.T) {
 		t.Skip("it starts a province three times: make places")
 	}
 	w, d, now := start(t), newResident(), time.Now().UTC().Add(8*time.Hour)
-	stays := []string{"upload", "stays", w.tempFile("stays.csv", "身份证号,城市,日期\n"+d.number+",成都,"+now.Format(time.DateOnly)+"\n"), "--source", "hill-mobile", "--strict"}
+	stays := []string{"upload", "stays", w.tempFile("stays.csv", "身份证号,城市,日期\n"+d.number+",成都,"+now.Format(time.DateOnly)+"\n"), "--source", "hill-mobile"}
 	w.refuses("does not run places", stays...)
 	w.must("down", "--wait", patience.String())
 	w.must("up", "-d", "--with", "places", "--wait", patience.String())
 	w.must(stays...)
-	w.must("upload", "venues", w.tempFile("venues.csv", "场所代码,场所名称,场所类型,区县\nA1,小店,超市,云岩区\n"), "--until", now.AddDate(0, 2, 0).Format(time.DateOnly), "--strict")
+	w.must("upload", "venues", w.tempFile("venues.csv", "场所代码,场所名称,场所类型,区县\nA1,小店,超市,云岩区\n"), "--until", now.AddDate(0, 2, 0).Format(time.DateOnly))
 	w.says("hill-mobile", "trips", "sources")
 	scan := []string{"scan", w.tempFile("wanted.txt", d.number)}
 	w.equal()

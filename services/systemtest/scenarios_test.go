@@ -193,7 +193,17 @@ func uploads(kind, file string, args ...string) []string {
 
 func (w *world) upload(kind, file string, args ...string) string {
 	w.t.Helper()
-	return w.must(uploads(kind, file, args...)...)
+	return w.finishes(uploads(kind, file, args...)...)
+}
+
+// finishes is must for an upload whose caller judges the totals, and that may have rejected rows.
+func (w *world) finishes(args ...string) string {
+	w.t.Helper()
+	out, err := w.try(args...)
+	if exit, _ := errors.AsType[*exec.ExitError](err); err != nil && (exit == nil || exit.ExitCode() != 3) {
+		w.t.Fatalf("qianma %s: %v\n%s", strings.Join(args, " "), err, out)
+	}
+	return out
 }
 
 // uploading begins to upload a day of registrations and returns when rows have

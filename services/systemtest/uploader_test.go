@@ -84,7 +84,7 @@ func clerkUploadsADay(t *testing.T, w *world) {
 	if err := os.WriteFile(filepath.Join(inbox, "周二.csv"), []byte(tuesday), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	uploader("new_value", "watch", inbox, "--once", "--quiet", "1ms", "--strict")
+	uploader("new_value", "watch", inbox, "--once", "--quiet", "1ms")
 	(&hospital{world: w}).shows(neighbour, "orange")
 	wantSilent(t, w, "lab-9", false)
 }

@@ -191,7 +191,7 @@ func (r *Rehearsal) uploadFile(ctx context.Context, u upload) error {
 	}
 	args := []string{
 		"upload", u.kind, tableFile, "--data", r.config.Data, "--spool", filepath.Join(dir, "spool"), "--profiles", filepath.Join(dir, "profiles"),
-		"--confirm", "--strict",
+		"--confirm",
 	}
 	for flag, caller := range map[string]access.Caller{"pass": u.by, "site-pass": u.site} {
 		if caller.Principal == "" {

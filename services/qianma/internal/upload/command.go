@@ -49,9 +49,9 @@ type options struct {
 	Workers  int           `help:"Batches of 500 rows under way at once." default:"4"`
 	Settle   time.Duration `help:"How long to wait for both carriers to hold the rows, once all are committed." default:"60s"`
 	GiveUp   time.Duration `help:"Stop after this long without an answer; the rows stay in the spool. 0: never." default:"0s"`
-	Strict   bool          `help:"Exit with status 3 when rows were rejected or are in conflict, or when no carrier validated a --check."`
+	Strict   bool          `hidden:"" help:"Does nothing: rejected rows always give exit status 3."`
 
-	StrictNotes bool `help:"Like --strict, but also exit with status 3 on warnings about unread text, such as a cell comment. The rows are still uploaded: run --check first. Silence a warning with --ignore."`
+	StrictNotes bool `help:"Also exit with status 3 on warnings about unread text, such as a cell comment. The rows are still uploaded: run --check first. Silence a warning with --ignore."`
 
 	products func() *schedule.Catalogue // set by config
 	home     enrolment.Home             // likewise
@@ -113,7 +113,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	cfg.published.keep, cfg.Reading = !c.Check, cfg.published.read(ctx, cfg.Reading)
 	cfg.Reading.Vaccines, cfg.Reading.SendNames = c.products, c.SendNames
-	reports := reportPrinter{out: out, several: len(sources) > 1, strict: c.Strict, strictNotes: c.StrictNotes, check: c.Check}
+	reports := reportPrinter{out: out, several: len(sources) > 1, strictNotes: c.StrictNotes, check: c.Check}
 	var postponed []postponedUpload
 	for i, source := range sources {
 		if ctx.Err() != nil {
@@ -208,7 +208,7 @@ func (c *resumeCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	show := newShow("spool")
 	cfg.Progress, cfg.moved = show.progress, c.Moved
-	reports := reportPrinter{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
+	reports := reportPrinter{out: out, several: true, strictNotes: c.StrictNotes}
 	files, err := Resume(ctx, cfg, find, reports.add)
 	show.stop()
 	if parcels, _ := os.ReadDir(filepath.Join(cfg.listenerSpool(), inboxDir)); len(parcels) > 0 { // most spools have no listener

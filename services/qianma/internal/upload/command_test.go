@@ -45,21 +45,19 @@ func TestWhatIsPrinted(t *testing.T) {
 		return ""
 	}
 	r := upload(t, config(t.TempDir(), s), file(t, 40))
-	for _, strict := range []bool{false, true} {
-		var out bytes.Buffer
-		told := reportPrinter{out: term.New(&out, &out), strict: strict}
-		told.add(r, nil)
-		err := told.end()
-		var coded interface{ ExitCode() int }
-		if errors.As(err, &coded) != strict || strict && coded.ExitCode() != 3 {
-			t.Errorf("strict %t ends with %v", strict, err)
-		}
-		want := "accepted 39 + duplicate 0 + conflict 2 + rejected 1 = 42 of 42 rows read; 41 at both carriers\n" +
-			"  rejected row 42 (line 43): sampled_at (采样时间): "
-		if !strings.HasPrefix(out.String(), want) || !strings.Contains(out.String(), "  conflict row 2 (line 3, tube T00000000), row 41 (line 42, tube refuse-me): why (result_conflict)\n    what to do: how\n") ||
-			!strings.HasSuffix(out.String(), "the rejected rows, each with its reason and fix: "+r.RejectedFile+"\n") {
-			t.Errorf("printed:\n%s", out.String())
-		}
+	var out bytes.Buffer
+	told := reportPrinter{out: term.New(&out, &out)}
+	told.add(r, nil)
+	err := told.end()
+	var coded interface{ ExitCode() int }
+	if !errors.As(err, &coded) || coded.ExitCode() != 3 {
+		t.Errorf("the upload ends with %v", err)
+	}
+	want := "accepted 39 + duplicate 0 + conflict 2 + rejected 1 = 42 of 42 rows read; 41 at both carriers\n" +
+		"  rejected row 42 (line 43): sampled_at (采样时间): "
+	if !strings.HasPrefix(out.String(), want) || !strings.Contains(out.String(), "  conflict row 2 (line 3, tube T00000000), row 41 (line 42, tube refuse-me): why (result_conflict)\n    what to do: how\n") ||
+		!strings.HasSuffix(out.String(), "the rejected rows, each with its reason and fix: "+r.RejectedFile+"\n") {
+		t.Errorf("printed:\n%s", out.String())
 	}
 }
 
@@ -73,7 +71,7 @@ func TestStrictNotes(t *testing.T) {
 		r := upload(t, cfg, filepath.Join(dir, "a.csv"))
 		for _, notes := range []bool{false, true} {
 			var out bytes.Buffer
-			told := reportPrinter{out: term.New(&out, &out), strict: !notes, strictNotes: notes}
+			told := reportPrinter{out: term.New(&out, &out), strictNotes: notes}
 			told.add(r, nil)
 			if err := told.end(); r.Accepted != 1 || errors.Is(err, refusedRows{unread: true}) != (notes && ignored == "other") {
 				t.Errorf("%q ignored, notes %t: %v after\n%s", ignored, notes, err, out.String())

@@ -45,7 +45,7 @@
 // restore notices the restore, and resends. If the access token no longer covers rows that were accepted,
 // the upload stops with `scope_forbidden` and keeps the spool.
 //
-// Omitted rows do not make --strict fail.
+// Omitted rows do not change the exit status.
 //
 // # Swabs with their results
 //

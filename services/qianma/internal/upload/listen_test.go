@@ -329,7 +329,7 @@ func TestAFileAgainSendsWhatIsPublishedSince(t *testing.T) {
 			n.judge = func(row string) string { return map[bool]string{true: step.remark}[strings.Contains(row, "influenza")] }
 		})
 		said, err := uploadResults(t, n, path)
-		if err != nil || strings.Contains(said, "look at") || slices.ContainsFunc(step.want, func(w string) bool { return !strings.Contains(said, w) }) {
+		if (err != nil) != strings.Contains(said, "rejected 2") || strings.Contains(said, "look at") || slices.ContainsFunc(step.want, func(w string) bool { return !strings.Contains(said, w) }) {
 			t.Errorf("%q, %v:\n%s", step.want, err, said)
 		}
 	}

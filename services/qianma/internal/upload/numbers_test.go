@@ -40,10 +40,10 @@ func uploadCombined(t *testing.T, n *nucleic, command, content string, answers .
 	if files.Check = command == "watch"; !files.Check || answers != nil {
 		err = files.Run(t.Context(), term.New(&said, &said))
 	}
-	if watch := (watchCommand{options: shared, Dir: dir, Once: true}); err == nil && command == "watch" {
+	if watch := (watchCommand{options: shared, Dir: dir, Once: true}); (err == nil || errors.Is(err, refusedRows{})) && command == "watch" {
 		err = watch.Run(t.Context(), term.New(&said, &said))
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, refusedRows{}) {
 		t.Fatal(err, &said)
 	}
 	return said.String()

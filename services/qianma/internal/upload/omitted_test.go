@@ -51,7 +51,7 @@ func TestOmittedRows(t *testing.T) {
 	} {
 		s := newSite(t)
 		var out bytes.Buffer
-		told := reportPrinter{out: term.New(&out, &out), strict: true}
+		told := reportPrinter{out: term.New(&out, &out)}
 		_, err := Resume(t.Context(), config(spooled(t, rows[:n]...)), func(string) []Carrier { return config("", s).Carriers }, func(r *Report, err error) {
 			must(t, err)
 			told.add(r, err)

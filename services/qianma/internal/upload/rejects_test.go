@@ -138,8 +138,8 @@ func TestCheckChangesNothing(t *testing.T) {
 		t.Errorf("an earlier build: %+v", got)
 	}
 	var printed strings.Builder
-	strict := reportPrinter{out: term.New(&printed, &printed), check: true, strict: true}
-	if strict.add(check(), nil); strict.end() == nil || !strings.HasPrefix(printed.String(), "not checked: ") {
+	printer := reportPrinter{out: term.New(&printed, &printed), check: true}
+	if printer.add(check(), nil); printer.end() == nil || !strings.HasPrefix(printed.String(), "not checked: ") {
 		t.Errorf("a check that nobody judged passes: %s", &printed)
 	}
 }

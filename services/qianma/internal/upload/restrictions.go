@@ -348,8 +348,9 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 		return opened, err
 	}
 	check := c.fileCommand
-	check.Check, check.Strict = true, false
-	if err := check.Run(ctx, out); err != nil || check.newRows == 0 {
+	check.Check = true
+	err = check.Run(ctx, out)
+	if isFinished := err == nil || errors.Is(err, refusedRows{}); !isFinished || check.newRows == 0 {
 		return opened, err
 	}
 	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new version")

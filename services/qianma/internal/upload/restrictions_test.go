@@ -104,8 +104,8 @@ func TestThePassAndTheRowsDescribeAList(t *testing.T) {
 	}
 }
 
-func TestAStrictUploadSaysThatItsListWaits(t *testing.T) {
-	_, said, err := sendList(t, contacts+"1101011990030700,密接\n", `{}`, func(c *listCommand) { c.Strict = true })
+func TestAnUploadWithRejectedRowsSaysThatItsListWaits(t *testing.T) {
+	_, said, err := sendList(t, contacts+"1101011990030700,密接\n", `{}`, func(*listCommand) {})
 	if !errors.Is(err, refusedRows{}) || !strings.Contains(said, "qianma list approve f_1") {
 		t.Error(said)
 	}
@@ -140,11 +140,9 @@ func TestAListThatGotNobodyIsWithdrawn(t *testing.T) {
 		"a lead":              {refused + "乙,,13900000002\n", `{"accepted":1}`, false},
 		"an earlier upload's": {refused, `{"duplicate":1}`, false},
 	} {
-		for _, strict := range []bool{false, true} {
-			_, said, err := sendList(t, c.table, c.opened, func(c *listCommand) { c.Strict = strict })
-			if strings.Contains(said, "POST withdrawal") != c.withdrawn || strings.Contains(said, "list approve") == c.withdrawn || errors.Is(err, refusedRows{}) != strict {
-				t.Errorf("%s, strict %v: %s", name, strict, said)
-			}
+		_, said, err := sendList(t, c.table, c.opened, func(*listCommand) {})
+		if strings.Contains(said, "POST withdrawal") != c.withdrawn || strings.Contains(said, "list approve") == c.withdrawn || !errors.Is(err, refusedRows{}) {
+			t.Errorf("%s: %s", name, said)
 		}
 	}
 }
@@ -169,7 +167,7 @@ func TestUnknownLeadsFailTheUpload(t *testing.T) {
 		"乙,110101199003070011,,\n":         {true, false},
 	} {
 		opening, said, err := sendList(t, table+rows, `{"accepted":1}`, func(*listCommand) {})
-		if (err != nil) != want.fails || (opening != "") != want.opens || !strings.Contains(said, "2 columns mean phone") || strings.Contains(said, "POST withdrawal") {
+		if strings.Contains(fmt.Sprint(err), "2 columns mean phone") != want.fails || (opening != "") != want.opens || !strings.Contains(said, "2 columns mean phone") || strings.Contains(said, "POST withdrawal") {
 			t.Errorf("%q: %v: %s\n%s", rows, err, opening, said)
 		}
 	}
@@ -194,7 +192,7 @@ func TestAPreviewIsOfTheListThatWaits(t *testing.T) {
 				fmt.Fprint(w, `{"state":"waiting"}`)
 			case path == "/v1/lists/rows/check":
 				checked <- string(raw)
-				fmt.Fprint(w, `{"accepted":1}`)
+				fmt.Fprint(w, `{"accepted":1,"receipt":{"level":"committed"}}`)
 			default:
 				t.Errorf("a preview asks for %s", path)
 			}
@@ -243,7 +241,7 @@ func TestAPreviewComparesAnApprovedFileWithItsList(t *testing.T) {
 		if r.URL.Path == "/v1/lists/rows/check" && !bytes.Contains(raw, []byte(`"list":"f_1"`)) {
 			t.Errorf("judged as for a new list: %s", raw)
 		}
-		fmt.Fprint(w, `{"duplicate":1,"state":"in_force"}`)
+		fmt.Fprint(w, `{"duplicate":1,"receipt":{"level":"committed"},"state":"in_force"}`)
 	}))
 	defer s.Close()
 	if _, said, err := sendList(t, contacts, "", func(c *listCommand) { c.Preview, c.Endpoint = true, []string{"unicom/display=" + s.URL} }); err != nil {
@@ -257,7 +255,7 @@ func TestAPreviewNamesTheLapsedListOfItsFile(t *testing.T) {
 			t.Errorf("judged as a new file: %s", raw)
 		}
 		w.Header().Set("Earlier-List", "f_1")
-		fmt.Fprint(w, `{"accepted":1}`)
+		fmt.Fprint(w, `{"accepted":1,"receipt":{"level":"committed"}}`)
 	}))
 	defer s.Close()
 	if _, said, err := sendList(t, contacts, "", func(c *listCommand) {

@@ -14,10 +14,9 @@ import (
 type reportPrinter struct {
 	out     *term.Output
 	several bool // there are several files, so each report names its file
-	strict  bool
 	check   bool // the reports are from --check
 
-	strictNotes bool // like strict, but unread text also fails the command
+	strictNotes bool // unread text also fails the command
 
 	refused  bool // some row was rejected or is in conflict
 	unjudged bool // some row of a check was not validated
@@ -217,9 +216,9 @@ func (t *reportPrinter) end() error {
 		return t.errs[0]
 	case len(t.errs) > 0:
 		return errors.New(locale.Sprintf("%d of %s did not end well; the reasons are named above", len(t.errs), plural(t.files, "file")))
-	case (t.strict || t.strictNotes) && t.unjudged:
+	case t.unjudged:
 		return refusedRows{unjudged: true}
-	case (t.strict || t.strictNotes) && t.refused:
+	case t.refused:
 		return refusedRows{}
 	case t.strictNotes && t.unread:
 		return refusedRows{unread: true}
@@ -227,7 +226,7 @@ func (t *reportPrinter) end() error {
 	return nil
 }
 
-// refusedRows is the error of an upload that fails only because of --strict or --strict-notes.
+// refusedRows is the error of an upload that has finished, and has left rows to fix or to look at.
 type refusedRows struct{ unread, unjudged bool }
 
 func (e refusedRows) Error() string {

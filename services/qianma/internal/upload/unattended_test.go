@@ -2,6 +2,7 @@ package upload
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"encoding/base64"
@@ -70,7 +71,7 @@ func TestWatchSurvivesItsTokenACarrierAndARestart(t *testing.T) {
 	for _, ctx := range []context.Context{ctx, t.Context()} {
 		t.Chdir(t.TempDir())
 		c := watchCommand{options: options{Flags: flags, Workers: 1, Settle: time.Minute}, Dir: dir, Once: true}
-		if err := c.Run(ctx, term.New(&said, &said)); !errors.Is(err, ctx.Err()) {
+		if err := c.Run(ctx, term.New(&said, &said)); !errors.Is(err, cmp.Or[error](ctx.Err(), refusedRows{})) {
 			t.Fatal(err, &said)
 		}
 	}

@@ -61,7 +61,7 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 	if kind, ok := sheet.Kinds[c.Kind]; ok {
 		w.kind = &kind
 	}
-	reports := reportPrinter{out: out, several: true, strict: c.Strict, strictNotes: c.StrictNotes}
+	reports := reportPrinter{out: out, several: true, strictNotes: c.StrictNotes}
 	w.report = func(r *Report, err error) {
 		reports.add(r, err)
 		reports.errs = nil // they are printed, and the watcher goes on
