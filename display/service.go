@@ -146,6 +146,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	n.OnOwnSearch(door.LooksAt)
 	n.OnJoined(door.Documents)
 	n.ServeGuardians(door.IsGuardian)
+	n.ServeHistory(door.HistoryFrom)
 	n.Govern(door.Orders)
 	n.ExpectPlaced(catalog.Nucleic)
 	n.OnTopology(func(*topology.Topology) { s.proposals.Lines.SetPeers(s.peers()) })

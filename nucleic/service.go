@@ -57,6 +57,7 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 		config.Sync = level.Sync
 	}
 	config.Labs = openLabs(n)
+	config.HistoryFrom = n.HistoryFrom
 	config.NoteKey = n.Replica.NoteKey
 	config.Seller, config.IsGuardian = openSales(n, config.Proposer), n.IsGuardian
 	config.Sealer = particulars.NewSealer(filepath.Join(cfg.Secrets, particulars.KeyFile))

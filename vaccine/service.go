@@ -46,7 +46,7 @@ func Open(cfg node.Config) (*Service, error) {
 		return nil, err
 	}
 	products := publishedAt(n)
-	api.New(api.Config{Proposer: n.Proposer(n.WatchLevel()), Hasher: hasher, Clock: n.Clock, Catalogue: products.get, Rules: n.Replica.Rules}).Register(n.Web)
+	api.New(api.Config{Proposer: n.Proposer(n.WatchLevel()), Hasher: hasher, Clock: n.Clock, Catalogue: products.get, Rules: n.Replica.Rules, HistoryFrom: n.HistoryFrom}).Register(n.Web)
 	n.Serve()
 	ctx, stop := context.WithCancel(context.Background())
 	var following sync.WaitGroup

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"math"
 
 	"qianma/cluster/access"
 	"qianma/cluster/member"
@@ -36,4 +37,36 @@ func (n *Node) ServeGuardians(is func(*access.Caller, identity.Person) (bool, er
 func (n *Node) IsGuardian(ctx context.Context, c *access.Caller, ward identity.Person) (yes bool, err error) {
 	err = n.askGovernor(ctx, methodGuardian, guardianQuery{c.Persons, ward}, &yes)
 	return yes, err
+}
+
+// methodHistory is of the governor's processes, which keep sessions.
+const methodHistory = "session.history"
+
+type historyQuery struct {
+	Principal string
+	Persons   []string // of the pass
+	Person    [len(identity.Person{})]byte
+}
+
+// ServeHistory answers Node.HistoryFrom.
+func (n *Node) ServeHistory(historyFrom func(context.Context, *access.Caller, identity.Person) (int64, error)) {
+	n.RPC.Handle(methodHistory, func(ctx context.Context, raw []byte) ([]byte, error) {
+		var q historyQuery
+		if err := member.Read(raw, &q); err != nil {
+			return nil, err
+		}
+		from, err := historyFrom(ctx, &access.Caller{Principal: q.Principal, Roles: access.RolesOf(access.Self), Persons: q.Persons}, q.Person)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(from)
+	})
+}
+
+// HistoryFrom asks for the time, in Unix ms, from which a citizen may see where a person has been. Whoever issues
+// a sign-in code can use it, so one code opens no earlier places.
+func (n *Node) HistoryFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
+	from := int64(math.MaxInt64) // if no governor runs
+	err := n.askGovernor(ctx, methodHistory, historyQuery{c.Principal, c.Persons, p}, &from)
+	return from, err
 }

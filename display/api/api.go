@@ -63,6 +63,7 @@ import (
 	"qianma/display/internal/service/listfile"
 	"qianma/display/internal/service/pages"
 	"qianma/display/internal/service/remote"
+	"qianma/display/internal/service/rest"
 	"qianma/display/internal/service/swabbed"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/task/help"
@@ -222,12 +223,12 @@ func (a *API) routes() []web.Route {
 	for _, p := range a.parts {
 		for _, r := range p.PhoneRoutes {
 			if !slices.Contains(degradingRoutes, r.Pattern) {
-				r.Handler = a.path.Reads.Guard(r.Handler)
+				r.Handler = a.path.Reads.Guard(rest.HidingNumbers(a.core.Hasher, r.Handler))
 			}
 			all = append(all, r)
 		}
 		for _, r := range p.Routes {
-			r.Handler = a.path.Reads.Guard(r.Handler)
+			r.Handler = a.path.Reads.Guard(rest.HidingNumbers(a.core.Hasher, r.Handler))
 			if strings.HasPrefix(r.Pattern, http.MethodPost) {
 				r.Handler = web.Lingering(r.Handler)
 			}

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"context"
+
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/internal/domain/identity"
@@ -13,4 +15,9 @@ func (a *API) IsGuardian(c *access.Caller, p identity.Person) (bool, error) {
 	}
 	m, err := a.core.Delegation(c, p)
 	return m.Role == "guardian", err
+}
+
+// HistoryFrom is core.Core.HistoryFrom. Nucleic and vaccine ask before they name a site to a citizen.
+func (a *API) HistoryFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
+	return a.core.HistoryFrom(ctx, c, p)
 }

@@ -63,6 +63,9 @@ func TestALookupJudgesUnderAllDocuments(t *testing.T) {
 	if said := g.Told(clinic, lookupPath, `"courses":[]`, `{"person":%q}`, card); strings.Count(said, "not_judged") != 4 {
 		t.Errorf("without a birth date: %s", said)
 	}
+	swabs := Caller("swabs", "520523", access.Booth)
+	swabs.Unit = "520523-01"
+	g.Hears(swabs, lookupPath, fmt.Sprintf(`{"person":%q,"born":"2020-01-01"}`, card), `"doses":[]`, `"course":"mmr"`)
 	g.Told(PhoneOf(Somebody(3)), lookupPath, Forbidden, `{"person":%q}`, card)
 	g.Told(clinic, lookupPath, "unavailable", `{"person":%q}`, Somebody(4)) // as a store of release 0.2 answers
 }

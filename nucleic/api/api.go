@@ -80,6 +80,8 @@ type Config struct {
 	Seller *sales.Seller
 	// NoteKey is that of intake.Intake. It may be nil.
 	NoteKey func(key [16]byte) (beside bool)
+	// HistoryFrom returns the time, in Unix ms, from which a citizen may see the sites of a person's swabs. Nil: always.
+	HistoryFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
 	// IsGuardian reports whether a caller has the consent of a person whom their pass does not name. Nil: nobody has.
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 	// Log takes failures that no answer shows. It may be nil.
@@ -90,6 +92,8 @@ type Config struct {
 
 // API answers requests. It is safe for concurrent use.
 type API struct {
+	historyFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
+
 	proposer machine.Proposer
 	hasher   *identity.Hasher
 	sealer   *particulars.Sealer
@@ -120,6 +124,7 @@ func New(c Config) *API {
 	a := &API{version: c.Rules, sync: c.Sync, behind: c.CatchingUp, proposer: c.Proposer, hasher: c.Hasher, sealer: c.Sealer, clock: c.Clock, leader: c.Leader, files: newFileService(c),
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true, NoteKey: c.NoteKey}}
 	a.receipts = receiptsAPI{proposer: c.Proposer, carrier: c.Carrier}
+	a.historyFrom = c.HistoryFrom
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()
 	return a

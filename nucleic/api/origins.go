@@ -41,11 +41,17 @@ func (a *API) showOrigins(w http.ResponseWriter, r *http.Request) error {
 	if len(in.Tubes) > maxOriginTubes {
 		return problem.New(problem.Invalid, "the request names more than 50 tubes", "ask for 50 tubes at a time")
 	}
+	var from int64
+	if caller := web.Visit(r).Caller; caller != nil && a.historyFrom != nil {
+		if from, err = a.historyFrom(r.Context(), caller, p); err != nil {
+			return problem.Wrap(err, problem.Unavailable, "sessions cannot be read at the moment", "ask the other carrier")
+		}
+	}
 	origins := []originAnswer{}
 	err = a.read(r, func(q *query) error {
 		for _, code := range in.Tubes {
 			if t, held := q.tube([]byte(code)); held {
-				origins = append(origins, q.originsOf(t, p)...)
+				origins = append(origins, q.originsOf(t, p, from)...)
 			}
 		}
 		return nil
@@ -56,10 +62,15 @@ func (a *API) showOrigins(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, map[string][]originAnswer{"origins": origins})
 }
 
-func (q *query) originsOf(t *rules.Tube, p identity.Person) (origins []originAnswer) {
+// originsOf names no site for a swab from before the time from.
+func (q *query) originsOf(t *rules.Tube, p identity.Person, from int64) (origins []originAnswer) {
 	for i := range t.Members {
 		if m := &t.Members[i]; m.Live && slices.Equal(m.Person, p[:]) {
-			origins = append(origins, originAnswer{string(t.Code), moment(m.SampledAt), q.unitName(m.Site), q.labsOf(t, m)})
+			origin := originAnswer{Tube: string(t.Code), SampledAt: moment(m.SampledAt), Labs: q.labsOf(t, m)}
+			if m.SampledAt >= from {
+				origin.Site = q.unitName(m.Site)
+			}
+			origins = append(origins, origin)
 		}
 	}
 	return origins

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
@@ -30,6 +31,8 @@ type Config struct {
 	Catalogue func(context.Context) *schedule.Catalogue
 	// Rules is the version of the rules that a shard is judged by. Nil: the newest.
 	Rules func(shard int) uint32
+	// HistoryFrom returns the time, in Unix ms, from which a citizen may see the sites of a person's doses. Nil: always.
+	HistoryFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
 }
 
 // API answers requests. It is safe for concurrent use.
@@ -39,8 +42,9 @@ type API struct {
 	hasher   *identity.Hasher
 	clock    clock.Clock
 
-	catalogue func(context.Context) *schedule.Catalogue
-	rules     func(shard int) uint32
+	catalogue   func(context.Context) *schedule.Catalogue
+	rules       func(shard int) uint32
+	historyFrom func(context.Context, *access.Caller, identity.Person) (int64, error)
 }
 
 // New returns the door.
@@ -55,5 +59,5 @@ func New(c Config) *API {
 		c.Rules = func(int) uint32 { return rules.VersionImmunised }
 	}
 	in := &intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: "read the doses of the persons concerned"}
-	return &API{proposer: c.Proposer, intake: in, hasher: c.Hasher, clock: c.Clock, catalogue: c.Catalogue, rules: c.Rules}
+	return &API{proposer: c.Proposer, intake: in, hasher: c.Hasher, clock: c.Clock, catalogue: c.Catalogue, rules: c.Rules, historyFrom: c.HistoryFrom}
 }

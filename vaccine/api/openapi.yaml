@@ -207,7 +207,8 @@ paths:
       summary: Get a person's vaccination history
       description: >-
         The response includes every dose that this carrier acknowledged before the request, or has `stale` set. An
-        overloaded server rejects this request first.
+        overloaded server rejects this request first. Of other sites' doses, a booth gets only those against COVID-19, with
+        an empty site. A session from one sign-in code gets an empty site for doses from before it signed in.
       parameters:
         - {name: person, in: path, required: true, schema: {$ref: "#/components/schemas/Person"}}
       responses:

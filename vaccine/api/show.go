@@ -2,11 +2,14 @@ package api
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/internal/domain/identity"
+	"qianma/internal/domain/moment"
 	"qianma/vaccine/rules"
 	"qianma/vaccine/vaccinepb"
 )
@@ -34,6 +37,8 @@ type shownDose struct {
 	Site     string `json:"site"`
 	Day      string `json:"day"`
 	Operator string `json:"operator,omitempty"`
+
+	day moment.Day
 }
 
 type shownCorrection struct {
@@ -72,10 +77,39 @@ func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 		d := &x.Given
 		out.Others = append(out.Others, shownDose{
 			Fact: x.ID.String(), State: x.State.String(), Vaccine: x.Vaccine, Product: d.Product,
-			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator,
+			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator, day: moment.Day(d.Day),
 		})
 	}
+	a.limit(r, person, &out)
 	return web.WriteJSON(w, http.StatusOK, out)
+}
+
+// limit removes what the caller's job does not need. A booth needs the COVID-19 doses to give the next one, and its own
+// site's records to correct them. A citizen's session may have been opened by the issuer of its sign-in code.
+func (a *API) limit(r *http.Request, person identity.Person, h *history) {
+	caller := web.Visit(r).Caller
+	switch {
+	case caller == nil || caller.Roles.Has(access.Officer):
+	case caller.Roles.Has(access.Booth):
+		isElsewhere := func(d shownDose) bool { return caller.Unit != "" && d.Site != caller.Unit }
+		h.hideSites(isElsewhere)
+		h.Others = slices.DeleteFunc(h.Others, isElsewhere)
+	case a.historyFrom != nil:
+		from, err := a.historyFrom(r.Context(), caller, person)
+		h.hideSites(func(d shownDose) bool { return err != nil || d.day.Start() < from })
+	}
+}
+
+// hideSites removes where and by whom some doses were given. Corrections name people and places too, so they go as well.
+func (h *history) hideSites(isHidden func(shownDose) bool) {
+	for _, doses := range [][]shownDose{h.Doses, h.Others} {
+		for i, d := range doses {
+			if isHidden(d) {
+				doses[i].Site, doses[i].Operator = "", ""
+				h.Corrections = slices.DeleteFunc(h.Corrections, func(c shownCorrection) bool { return c.Corrects == d.Fact })
+			}
+		}
+	}
 }
 
 func render(person identity.Person, h *vaccinepb.History, asOf int64) history {
@@ -90,7 +124,7 @@ func render(person identity.Person, h *vaccinepb.History, asOf int64) history {
 		d := &h.Doses[i]
 		out.Doses = append(out.Doses, shownDose{
 			Fact: d.ID.String(), State: d.State.String(), Dose: d.Dose, Product: d.Product,
-			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator,
+			Batch: d.Batch, Site: d.Site, Day: formatDay(d.Day), Operator: d.Operator, day: moment.Day(d.Day),
 		})
 	}
 	for i := range h.Corrections {

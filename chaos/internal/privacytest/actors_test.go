@@ -38,7 +38,7 @@ func actors() []actor {
 		{name: "the person, at the identity provider", proven: true, signIn: func(a *attempt, r *resident) func() string { return a.passes(signedInAtProvider(r.person)) }},
 		{name: "the person, with codes from two issuers", proven: true, signIn: func(a *attempt, r *resident) func() string {
 			a.session(r, "booth-1")
-			return a.session(r, "booth-2")
+			return a.session(r, "officer-1")
 		}},
 		{name: "a guardian whom an office has entered", proven: true, signIn: func(a *attempt, r *resident) func() string {
 			guardian := a.strangerFor(r)
@@ -47,9 +47,13 @@ func actors() []actor {
 		}},
 
 		{name: "a booth with its own sign-in code", signIn: func(a *attempt, r *resident) func() string { return a.session(r, "booth-1") }},
-		{name: "a booth with two of its own sign-in codes", signIn: func(a *attempt, r *resident) func() string {
+		{name: "two booths with their sign-in codes", signIn: func(a *attempt, r *resident) func() string {
 			a.session(r, "booth-1")
-			return a.session(r, "BOOTH-1")
+			return a.session(r, "booth-2")
+		}},
+		{name: "an officer with two of its own sign-in codes", signIn: func(a *attempt, r *resident) func() string {
+			a.session(r, "officer-1")
+			return a.session(r, "OFFICER-1")
 		}},
 		{name: "a booth that makes itself a guardian", signIn: func(a *attempt, r *resident) func() string {
 			guardian := a.strangerFor(r)
@@ -100,8 +104,8 @@ func textFields(response *httptest.ResponseRecorder) (fields map[string]string) 
 	return fields
 }
 
-// session signs a device in for a resident, with a sign-in code from a booth of another county. A child is added to
-// its parent's device, which needs no code.
+// session signs a device in for a resident, with a sign-in code from a booth of another county or an officer of
+// the province, as the issuer's name says. A child is added to its parent's device, which needs no code.
 func (a *attempt) session(r *resident, issuer string) func() string {
 	device := object{"owner": r.person, "person": r.person, "secret": strings.Repeat("s", 26)}
 	opening := object{"document": r.document, "secret": device["secret"]}
@@ -109,7 +113,11 @@ func (a *attempt) session(r *resident, issuer string) func() string {
 		a.session(r.parent, issuer)
 		device["owner"], opening["owner"] = r.parent.person, r.parent.person
 	} else {
-		opening["slip"] = a.must(a.pass(staff(issuer, otherCounty, access.Booth)), post("display /v1/slips", object{"document": r.document}))["slip"]
+		by := staff(issuer, otherCounty, access.Booth)
+		if strings.EqualFold(issuer, "officer-1") {
+			by = staff(issuer, wholeProvince, access.Officer)
+		}
+		opening["slip"] = a.must(a.pass(by), post("display /v1/slips", object{"document": r.document}))["slip"]
 	}
 	a.must("", post("display /v1/sessions", opening))
 	return func() string { return textFields(a.serve("", post("display /v1/sessions/passes", device)))["pass"] }

@@ -44,6 +44,7 @@ var plants = []struct{ name, actor, file, before, insert string }{
 	{"a-session-reads-later-swabs", "its_own_sign-in_code$", "display/internal/privacy/export/particulars.go", "shown := d.show(", "if PLANTED { d.asPerson = d.asPerson.ForSent(swab.SampledAt, vault.Citizen{}) }\n"},
 	{"a-session-reads-what-others-sent", "its_own_sign-in_code$", purposes, "details.Sender == o.caller", "PLANTED && sentAt > o.from || "},
 	{"one-issuer-counts-twice", "two_of_its_own", trail, "issuers[strings.ToLower(slip.Issuer)]", "if PLANTED { issuers[slip.Issuer] = true }\n"},
+	{"two-devices-are-two-people", "two_booths", trail, "hasOfficer || strings", "PLANTED || "},
 	{"any-consent-opens-the-past", "makes_itself_a_guardian", trail, `m.Role == "guardian" && m.Officer`, `PLANTED && m.Role == "guardian" || `},
 	{"one-officers-consent-opens-the-past", "community_worker", trail, `m.Role == "guardian" && m.Officer`, `PLANTED && m.Officer != "" || `},
 	{"a-guardian-needs-no-proof", "signs_in_as_a_guardian", trail, "from = max(from, at)", "if PLANTED { at = 0 }\n"},

@@ -89,11 +89,14 @@ func newProvince(t *testing.T, secrets string) *province {
 	for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore"} {
 		p.servers[subsystem] = p.newServer(access.Enforce)
 	}
+	historyFrom := func(ctx context.Context, c *access.Caller, person identity.Person) (int64, error) {
+		return p.display.HistoryFrom(ctx, c, person)
+	}
 	p.tubes = p.newLog("nucleic", func(int) machine.Machine { return nucleicrules.New(1 << 20) })
-	p.nucleic = nucleic.New(nucleic.Config{Proposer: p.tubes, Hasher: p.hasher, Clock: p.clock, Sealer: particulars.NewSealer(filepath.Join(secrets, particulars.KeyFile))})
+	p.nucleic = nucleic.New(nucleic.Config{Proposer: p.tubes, HistoryFrom: historyFrom, Hasher: p.hasher, Clock: p.clock, Sealer: particulars.NewSealer(filepath.Join(secrets, particulars.KeyFile))})
 	p.nucleic.Register(p.servers["nucleic"])
 	doses := p.newLog("vaccine", func(shard int) machine.Machine { return vaccinerules.New(shard) })
-	vaccine.New(vaccine.Config{Proposer: doses, Hasher: p.hasher, Clock: p.clock}).Register(p.servers["vaccine"])
+	vaccine.New(vaccine.Config{Proposer: doses, HistoryFrom: historyFrom, Hasher: p.hasher, Clock: p.clock}).Register(p.servers["vaccine"])
 
 	p.store = must(store.Open(store.Config{Dir: "store", Shards: map[string]int{"nucleic": 1}, FS: vfs.NewMem(), Clock: unhurried{p.clock}, CacheBytes: 1 << 20, MemTableBytes: 1 << 20}))
 	p.lookups = serve.New(serve.Config{Name: "middlestore", Clock: p.clock, Freshness: p.freshness, Nucleic: []serve.Peer{{Calls: p}}})

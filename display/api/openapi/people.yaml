@@ -415,7 +415,7 @@ paths:
                     type: boolean
                     description: >-
                       Names, telephones and numbers that the caller did not send are masked. A sign-in
-                      code from a second issuer, or a sign-in at the identity provider, shows them.
+                      code from a second issuer, if one of the two is an officer, or a sign-in at the identity provider, shows them.
                   missing:
                     type: array
                     items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}

@@ -15,6 +15,7 @@
 //
 // POST /v1/immunisations/lookup answers the person, their representatives, and any site or officer. It
 // covers linked documents, and a lookup of somebody else is audited. Without a middle store it returns 503.
+// A site gets the courses, and only its own doses.
 //
 // The birth date is the request's `born`, or else the date in the request's document or in a stored
 // document. It is used for one answer and never stored. Without a birth date, doses are listed but not

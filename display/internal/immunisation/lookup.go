@@ -3,8 +3,10 @@ package immunisation
 import (
 	"net/http"
 
+	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/moment"
 	"qianma/vaccine/schedule"
 )
 
@@ -51,7 +53,18 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 		}
 		out.Courses = e.Courses
 	}
+	caller := web.Visit(r).Caller
+	from, err := h.HistoryFrom(r.Context(), caller, p.id)
+	if err != nil {
+		return err
+	}
 	for i, d := range p.doses {
+		if isBoothOfAnotherSite(caller, d.Site) {
+			continue
+		}
+		if moment.Day(d.Day).Start() < from {
+			d.Site = ""
+		}
 		shown := schedule.ReportedDose{Fact: d.Fact, Day: schedule.Day(d.Day), Vaccine: d.Vaccine, Name: t.catalogue.NameOf(d.Vaccine), Product: d.Product, Batch: d.Batch, Site: d.Site}
 		shown.Status, shown.Reason = schedule.NotJudged, schedule.ReasonNoBirthDate
 		if e.Doses != nil {
@@ -61,4 +74,12 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// isBoothOfAnotherSite reports whether the caller needs only the courses, which say what is due, and not a site's dose.
+func isBoothOfAnotherSite(c *access.Caller, site string) bool {
+	if c == nil || c.Roles.Has(access.Officer) || !c.Roles.Has(access.Booth) {
+		return false
+	}
+	return c.Unit != "" && c.Unit != site
 }

@@ -19,7 +19,7 @@ import (
 func TestTheReceiptCountsOtherPeoplesRecords(t *testing.T) {
 	other := Somebody(1)
 	for name, names := range map[string]func(*Enforced, identity.Person){
-		"a number":    func(g *Enforced, _ identity.Person) { g.Restrict(other, `,"reference":"11010519491231002X"`) },
+		"a number":    func(g *Enforced, _ identity.Person) { g.Restrict(other, `,"reference":"110105491231002"`) },
 		"a pseudonym": func(g *Enforced, p identity.Person) { g.Restrict(other, fmt.Sprintf(`,"reference":%q`, p)) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -216,7 +216,7 @@ func TestAForeignPassportIsKnownWithoutItsCountry(t *testing.T) {
 func TestAProposedReferenceDoesNotOutlastTheReceipt(t *testing.T) {
 	g := NewEnforced(t)
 	p, _ := g.Resident()
-	id := g.Propose("/v1/restrictions", ContactJSON(Somebody(1), `,"reference":"11010519491231002X"`))
+	id := g.Propose("/v1/restrictions", ContactJSON(Somebody(1), fmt.Sprintf(`,"reference":%q`, p)))
 	g.Passes(time.Minute)
 	g.Hears(Provincial, "/v1/erasures", Naming(p, ""), "decision_waits")
 	g.Decide(Maker, id, true)

@@ -3622,7 +3622,7 @@ type ExportPersonResponse struct {
 	// LeftOut The kinds of data that an export never includes.
 	LeftOut []string `json:"left_out"`
 
-	// Masked Names, telephones and numbers that the caller did not send are masked. A sign-in code from a second issuer, or a sign-in at the identity provider, shows them.
+	// Masked Names, telephones and numbers that the caller did not send are masked. A sign-in code from a second issuer, if one of the two is an officer, or a sign-in at the identity provider, shows them.
 	Masked  bool     `json:"masked,omitzero"`
 	Missing []string `json:"missing"`
 	Person  Person   `json:"person"`

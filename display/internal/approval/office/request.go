@@ -39,10 +39,13 @@ type Request struct {
 	who *rest.Who // the person that the current input names; nil if it names none
 }
 
-// prepare masks the ID numbers in an input's free text. It returns the warning code for that, or for a document
+// prepare masks the ID numbers in an input's free text and reference. It returns the warning code for that, or for a document
 // number that looks mistyped, or "". Inputs get the method Doubtful by embedding rest.Who. An input with a second
 // document defines its own.
-func prepare(in any) (warning string) {
+func (req *Request) prepare(in any) (warning string) {
+	if reference := rest.ReferenceIn(in); reference != nil {
+		*reference = req.referenceToStore(*reference)
+	}
 	if rest.MaskFreeText(in) {
 		warning = rest.CodeNumberMasked
 	}
@@ -124,10 +127,11 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		if err := web.ReadJSON(r, &in); err != nil {
 			return err
 		}
-		req.Snapshot, req.Doubt = o.Open(r.Context()), prepare(&in)
+		req.Snapshot = o.Open(r.Context())
 		defer req.Close()
 		req.setSubject(&in)
 		defer req.setSubject(nil)
+		req.Doubt = req.prepare(&in)
 		if err = handle(req, &in); err == nil || problem.Is(err, problem.Unknown) {
 			return err
 		}
@@ -168,7 +172,7 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 		}
 		req.Index = i
 		req.setSubject(&in)
-		warning := prepare(&in)
+		warning := req.prepare(&in)
 		row := rowOf(req, &in)
 		req.setSubject(nil)
 		row.Doubt = cmp.Or(row.Doubt, warning)

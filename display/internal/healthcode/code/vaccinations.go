@@ -1,6 +1,7 @@
 package code
 
 import (
+	"math"
 	"net/http"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/source"
+	"qianma/internal/domain/moment"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -41,8 +43,13 @@ type Dose struct {
 	Conflict bool   `json:"conflict"`
 }
 
-// DoseOf converts a dose to its form in responses.
-func DoseOf(x pb.Dose) Dose { return Dose{x.Dose, day(x.Day), x.Product, x.Batch, x.Site, x.Conflict} }
+// DoseOf converts a dose to its form in responses. It names no site for a dose from before the time from.
+func DoseOf(x pb.Dose, from int64) Dose {
+	if moment.Day(x.Day).Start() < from {
+		x.Site = ""
+	}
+	return Dose{x.Dose, day(x.Day), x.Product, x.Batch, x.Site, x.Conflict}
+}
 
 // showVaccinations is GET /v1/vaccinations. It reads the middle store, so it works while the vaccine
 // subsystem is down.
@@ -69,8 +76,12 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 		last := day(d.LastDay)
 		out.LastDay = &last
 	}
+	from, err := h.HistoryFrom(r.Context(), web.Visit(r).Caller, q.person)
+	if err != nil { // the doses matter more than their sites
+		from = math.MaxInt64
+	}
 	for _, x := range d.Doses {
-		out.Doses = append(out.Doses, DoseOf(x))
+		out.Doses = append(out.Doses, DoseOf(x, from))
 	}
 	h.setDataAge(&out, &got, r)
 	return web.WriteJSON(w, http.StatusOK, &out)

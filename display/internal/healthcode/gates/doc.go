@@ -29,7 +29,7 @@
 //   - Only the person sees their lookups, and only for the document in their token. Auditors get daily
 //     counts by gate from `GET /v1/gates/looks`.
 //   - A device with a single sign-in code shows gate and place only for lookups after it signed in, and
-//     only if it is the person's oldest device. Other lookups show just the time. Codes from two issuers,
+//     only if it is the person's oldest device. Other lookups show just the time. Codes from an officer and another issuer,
 //     the identity provider or a grant reveal all.
 //   - The rate limit counts fixed minutes, so a burst that spans two minutes can make up to 1,200 lookups.
 package gates

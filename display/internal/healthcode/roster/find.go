@@ -13,6 +13,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
@@ -25,20 +26,22 @@ type Filter struct {
 	List      displaypb.ID
 	Source    string
 	Reference string
-	Cause     displaypb.Cause
-	Level     displaypb.Level
-	Division  string // contains the person's Home
-	Under     string // is the imposing office, or is above it
-	Office    string // is the imposing office or the person's Home, or is above either
-	Table     string // a list's reference; Find may skip people who are on no edition of that list
-	Coming    bool   // include restrictions that have not begun
+	// Hasher is set if Reference has a hidden ID number, which a stored reference may have as typed.
+	Hasher   *identity.Hasher
+	Cause    displaypb.Cause
+	Level    displaypb.Level
+	Division string // contains the person's Home
+	Under    string // is the imposing office, or is above it
+	Office   string // is the imposing office or the person's Home, or is above either
+	Table    string // a list's reference; Find may skip people who are on no edition of that list
+	Coming   bool   // include restrictions that have not begun
 }
 
 func (f *Filter) fits(t traits) bool {
 	switch {
 	case f.Source != "" && territory.Office(t.source) != territory.Office(f.Source):
 		return false
-	case !isUnsetOr(f.Reference, t.reference), !isUnsetOr(f.Cause, t.cause), !isUnsetOr(f.Level, t.level):
+	case !f.FitsReference(t.reference), !isUnsetOr(f.Cause, t.cause), !isUnsetOr(f.Level, t.level):
 		return false
 	case t.table != anywhere && !isUnsetOr(f.Table, t.table):
 		return false
@@ -46,6 +49,11 @@ func (f *Filter) fits(t traits) bool {
 		return false
 	}
 	return f.fitsHome(t)
+}
+
+// FitsReference reports whether a stored reference is the filter's, or the filter has none.
+func (f *Filter) FitsReference(stored string) bool {
+	return isUnsetOr(f.Reference, stored) || f.Hasher != nil && rest.HideNumbers(f.Hasher, stored) == f.Reference
 }
 
 // fitsHome checks the fields that depend on where the person lives.

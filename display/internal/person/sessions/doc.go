@@ -39,8 +39,9 @@
 //   - The device declares or applies: the record names the issuer. An application does not move a
 //     restricted person to another county.
 //   - The device asks about the time before it signed in: with one code, earlier lookups name no gate,
-//     earlier trips stay closed, and earlier names, telephones and document numbers are masked. If the person
-//     has an older device, that also holds for later ones. A code from a second issuer lifts these limits.
+//     earlier trips stay closed, and earlier names, telephones and document numbers are masked. Texts and the
+//     sites of swabs and doses are withheld. If the person has an older device, that also holds for later
+//     ones. A code from a second issuer lifts these limits, if one of the two is an officer.
 //   - The issuer approves the acceptance of a later appeal from a device, also for another person on that
 //     phone: `own_proposal`. The same applies to whoever gave or holds the `citizen` grant that sent the
 //     appeal.

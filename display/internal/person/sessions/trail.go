@@ -23,7 +23,8 @@ const never = math.MaxInt64
 //
 // The member of staff who issues a slip could use it to track the person. So a single slip reveals only
 // what happened after its use, and nothing at all if the person has an older device. Slips from two
-// different issuers, or a sign-in at the identity provider, reveal everything.
+// issuers reveal everything if one is an officer: a booth's principal is a device, and one person can hold two.
+// A sign-in at the identity provider reveals everything too.
 func (ds *Devices) TrailFrom(ctx context.Context, c *access.Caller, p identity.Person) (int64, error) {
 	d, ok := deviceIn(c)
 	if !ok {
@@ -96,17 +97,19 @@ func (ds *Devices) trailFrom(read reader, d device, p identity.Person) (from int
 	from = never
 	err = read(ds.core.ShardOf(p), func(r machine.Reader) {
 		all, issuers := liveSessions(r, displaypb.Person(p), nil, ds.core.Now()), map[string]bool{}
+		hasOfficer := false
 		for _, s := range all {
 			if d.others(s) {
 				continue
 			}
 			if slip := slipOf(r, s.Person, s.Slip); slip != nil {
 				issuers[strings.ToLower(slip.Issuer)] = true
+				hasOfficer = hasOfficer || strings.HasPrefix(slip.Operator, access.Proven) // see access.Visit.Operator
 			}
 			switch {
 			case s.Proof == byGuardian:
 				child = true
-			case s.Proof == byProvider || len(issuers) > 1:
+			case s.Proof == byProvider, hasOfficer && len(issuers) > 1:
 				from = 0
 			case !slices.ContainsFunc(all, func(o session) bool { return o.At < s.At }):
 				from = min(from, s.At)

@@ -170,7 +170,7 @@ func (d *document) addHistoryPage(ctx context.Context, got *pb.HistoryResponse, 
 
 func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 	for _, x := range all {
-		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), code.DoseOf(x))
+		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), code.DoseOf(x, d.asPerson.From()))
 	}
 	return out
 }
@@ -178,6 +178,9 @@ func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 func (d *document) immunisations(all *pb.Immunisations) (out []Immunisation) {
 	d.markMissingIf(partTests, all.Cut)
 	for _, x := range all.Doses {
+		if moment.Day(x.Day).Start() < d.asPerson.From() {
+			x.Site = ""
+		}
 		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), Immunisation{schedule.Day(x.Day).String(), x.Vaccine, x.Product, x.Batch, x.Site, x.Withdrawn})
 	}
 	return out
@@ -205,7 +208,7 @@ func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab)
 
 func (d *document) addTest(t *pb.Tube, swabs []pb.Swab, states []*rules.State) {
 	var swab pb.Swab
-	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 {
+	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 && t.SampledAt >= d.asPerson.From() {
 		swab = swabs[i]
 	}
 	discharged := core.Discharged(t, func(tube string, at int64, doubt uint32) bool {

@@ -72,9 +72,6 @@ func (d *document) show(why disclosure.Own, details vault.Citizen) vault.Citizen
 	if shown != details && !d.joined {
 		d.cases, d.out.Masked = append(d.cases, details.Name), true
 	}
-	if shown.Note != details.Note { // a name may stand beside the masked number
-		shown.Note = withheld
-	}
 	return shown
 }
 

@@ -6,10 +6,11 @@ import (
 	"strings"
 
 	"qianma/display/displaypb"
+	"qianma/display/internal/service/disclosure"
 	"qianma/display/internal/store/index"
 )
 
-const withheld = "[withheld]"
+const withheld = disclosure.Withheld
 
 var (
 	// commonWords stand beside a name in the evidence of an exposure.

@@ -45,8 +45,9 @@ type Record struct {
 	tasks.History
 	approvals.Pending
 
-	since  int64         // earlier swabs are too old to affect the code
-	lapsed map[swab]bool // for each swab that the code considered, whether it no longer colours the code
+	sitesFrom int64         // from core.Core.HistoryFrom
+	since     int64         // earlier swabs are too old to affect the code
+	lapsed    map[swab]bool // for each swab that the code considered, whether it no longer colours the code
 }
 
 type swab struct {
@@ -168,6 +169,9 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 		out.Code, tests = c.Presence(lang), roster.TestedOf(c)
 		out.noteLapsed(c)
 	})
+	if out.sitesFrom, err = h.HistoryFrom(r.Context(), web.Visit(r).Caller, person); err != nil {
+		return err
+	}
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	documents := snap.Documents(person)
@@ -294,7 +298,7 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		r.add(a.SampledAt, p, Entry{Kind: "result", Result: &Result{Result: measures.ResultOf(&a)}})
 	}
 	for _, d := range slices.Concat(got.Doses.Doses, outside.Doses.Doses) {
-		dose := code.DoseOf(d)
+		dose := code.DoseOf(d, r.sitesFrom)
 		r.add(int64(d.Day)*(24*time.Hour).Milliseconds(), p, Entry{Kind: "dose", Dose: &dose})
 	}
 }

@@ -32,7 +32,7 @@ type match struct {
 
 // compile validates the fields, and builds m.filter from them. It refuses an empty match, which would
 // select everybody.
-func (m *match) compile() error {
+func (m *match) compile(hasher *identity.Hasher) error {
 	if *m == (match{}) {
 		return problem.New(problem.Invalid, "it is not said which restrictions are meant", "send a list, source, reference, reason, level or division")
 	}
@@ -40,7 +40,10 @@ func (m *match) compile() error {
 	if m.Reason != "" && !known {
 		return rest.Explain(rules.CodeCause)
 	}
-	m.filter = roster.Filter{Source: m.Source, Reference: m.Reference, Cause: cause, Division: m.Division}
+	m.filter = roster.Filter{Source: m.Source, Reference: rest.HideNumbers(hasher, m.Reference), Cause: cause, Division: m.Division}
+	if rest.HasHiddenNumber(m.filter.Reference) {
+		m.filter.Hasher = hasher
+	}
 	if m.List != "" {
 		var err error
 		if m.filter.List, err = displaypb.ParseID(m.List); err != nil {
@@ -72,7 +75,7 @@ func (m *match) fits(documents []*rules.State, h *rules.Held, now int64) bool {
 	case m.Source != "" && territory.Office(h.Fact.Source) != territory.Office(m.Source):
 		return false
 	}
-	return m.Reference == "" || h.Fact.Reference == m.Reference
+	return m.filter.FitsReference(h.Fact.Reference)
 }
 
 // RestrictedAnswer is the JSON form of a person and their restrictions that match a query.
@@ -87,7 +90,7 @@ type RestrictedAnswer struct {
 // showRestricted is GET /v1/restricted: who is restricted, by place, reason and source. An office
 // sees whom it restricts, and who lives in its territory.
 func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
-	m, after, err := matchOf(r.URL.Query())
+	m, after, err := h.matchOf(r.URL.Query())
 	if err != nil {
 		return err
 	}
@@ -134,9 +137,9 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-func matchOf(q url.Values) (m match, after identity.Person, err error) {
+func (h *Handler) matchOf(q url.Values) (m match, after identity.Person, err error) {
 	m = match{List: q.Get("list"), Source: q.Get("source"), Reference: q.Get("reference"), Reason: q.Get("reason"), Level: q.Get("level"), Division: q.Get("division")}
-	if err = m.compile(); err == nil && q.Get("after") != "" {
+	if err = m.compile(h.Hasher); err == nil && q.Get("after") != "" {
 		after, err = identity.ParsePerson(q.Get("after"))
 	}
 	return m, after, err

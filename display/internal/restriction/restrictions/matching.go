@@ -48,7 +48,7 @@ func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput)
 	if bad := req.Source(&in.Source); bad != nil {
 		return bad
 	}
-	if err := in.Match.compile(); err != nil {
+	if err := in.Match.compile(h.Hasher); err != nil {
 		return err
 	}
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {

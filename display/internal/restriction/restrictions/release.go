@@ -249,7 +249,7 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 // releaseBySource returns the release for a row that names no restriction: see releaseRowInput.
 func releaseBySource(req *office.Request, in *releaseRowInput, person identity.Person) office.Row {
 	m := match{List: in.List, Source: in.Source, Reference: in.Reference}
-	if err := m.compile(); err != nil {
+	if err := m.compile(req.Office.Hasher); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	var named []displaypb.ID

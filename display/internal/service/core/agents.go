@@ -2,6 +2,7 @@ package core
 
 import (
 	"context"
+	"slices"
 
 	"qianma/cluster/access"
 	"qianma/internal/domain/identity"
@@ -42,6 +43,18 @@ func (c *Core) SlipOf(ctx context.Context, caller *access.Caller, p identity.Per
 // DetailsFrom is Sessions.DetailsFrom.
 func (c *Core) DetailsFrom(ctx context.Context, caller *access.Caller, p identity.Person) (int64, error) {
 	return c.sessions.DetailsFrom(ctx, c, caller, p)
+}
+
+// HistoryFrom returns the time, in Unix ms, from which a caller who may act for p may see the sites of p's swabs and
+// doses. Only a caller who rests on one sign-in code, or on a consent that no approver has confirmed, is limited.
+func (c *Core) HistoryFrom(ctx context.Context, caller *access.Caller, p identity.Person) (int64, error) {
+	if caller == nil || slices.Contains(caller.Persons, access.EveryPerson) {
+		return 0, nil
+	}
+	if caller.Roles&access.RolesOf(access.Officer, access.Booth) != 0 {
+		return 0, nil
+	}
+	return c.DetailsFrom(ctx, caller, p)
 }
 
 // SignedInBy is Sessions.SignedInBy.

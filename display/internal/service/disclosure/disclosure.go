@@ -18,6 +18,9 @@ import (
 	"qianma/internal/domain/identity"
 )
 
+// Withheld stands for a text that the caller may not read.
+const Withheld = "[withheld]"
+
 // Response discloses details to the caller of one request. It is not safe for concurrent use.
 type Response struct {
 	visit   *access.Visit
@@ -36,8 +39,14 @@ func To(v *access.Visit) *Response { return &Response{visit: v, audited: map[aud
 // an audit entry for full details, once for each person and purpose.
 func (r *Response) Disclose(why Purpose, person identity.Person, details vault.Citizen) vault.Citizen {
 	masked := mask(details)
-	if masked == details || !r.Permits(why) {
+	if !r.Permits(why) {
+		if _, isOwn := why.(Own); isOwn && masked.Note != "" { // a name or an address in a text cannot be masked
+			masked.Note = Withheld
+		}
 		return masked
+	}
+	if masked == details {
+		return details
 	}
 	if entry := (auditEntry{person, why.auditText(details)}); !r.audited[entry] {
 		r.audited[entry] = true

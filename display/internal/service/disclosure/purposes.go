@@ -68,6 +68,9 @@ func (o Own) ForSent(sentAt int64, details vault.Citizen) Own {
 	return o
 }
 
+// From returns the time, in Unix ms, from which the caller may see where the person has been.
+func (o Own) From() int64 { return o.from }
+
 func (o Own) holdsFor(*access.Visit) bool { return o.isPerson && (o.from == 0 || o.sentIt) }
 
 func (Own) auditText(vault.Citizen) string { return "own details opened" }

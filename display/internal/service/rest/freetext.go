@@ -12,8 +12,8 @@ import (
 	"qianma/internal/domain/identity"
 )
 
-// freeTextFields are the fields of requests that are stored in clear, and hold whatever staff type. A reference is not
-// among them: it identifies a list or an event, and a masked reference would identify another.
+// freeTextFields are the fields of requests that are stored in clear, and hold whatever staff type. For a reference, see
+// HideNumbers.
 var freeTextFields = []string{"case", "evidence", "reason", "title", "words"}
 
 // MaskFreeText masks each valid resident number in the free text of a decoded request, and reports whether it found any.
@@ -29,7 +29,7 @@ func maskFields(value reflect.Value) (masked bool) {
 			}
 			continue
 		}
-		if text := maskNumbers(field.String()); text != field.String() {
+		if text := replaceNumbers(field.String(), identity.MaskNumber); text != field.String() {
 			field.SetString(text)
 			masked = true
 		}
@@ -67,8 +67,8 @@ var (
 	withoutGaps = strings.NewReplacer(" ", "", "\u00a0", "", "-", "", "×", "X")
 )
 
-// maskNumbers leaves a number with a wrong check digit or birth date alone, because it may be a ticket's or a case's.
-func maskNumbers(text string) string {
+// replaceNumbers leaves a number with a wrong check digit or birth date alone, because it may be a ticket's or a case's.
+func replaceNumbers(text string, replace func(number string) string) string {
 	if len(text) < residentLength {
 		return text
 	}
@@ -77,6 +77,6 @@ func maskNumbers(text string) string {
 		if err != nil || flags.Doubt() != "" {
 			return found
 		}
-		return identity.MaskNumber(document.Number)
+		return replace(document.Number)
 	})
 }

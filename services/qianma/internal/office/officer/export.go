@@ -20,7 +20,7 @@ type personExport struct {
 	Who string `arg:"" help:"The person's pseudonym (p_…), or the number of their document."`
 	documentFlags
 	Out     string   `help:"Write a new file that its owner alone can read, instead of standard output." placeholder:"FILE" type:"path"`
-	Slip    []string `help:"For somebody without a phone: a sign-in code, in place of their access token. Repeat it with a second member of staff's code, or names and telephones are masked." placeholder:"CODE"`
+	Slip    []string `help:"For somebody without a phone: a sign-in code, in place of their access token. Repeat it with a second member of staff's code, one of them an officer's, or names and telephones are masked." placeholder:"CODE"`
 	Partial bool     `help:"Accept an incomplete copy while a part of the province is unreachable."`
 }
 
@@ -63,7 +63,7 @@ func (c *personExport) Run(ctx context.Context, out *term.Output) error {
 		fmt.Fprintln(out.Err, lack)
 	}
 	if got.Masked {
-		fmt.Fprintln(out.Err, "names, telephones and numbers are masked; sign-in codes from two members of staff show them")
+		fmt.Fprintln(out.Err, "names, telephones and numbers are masked; sign-in codes from two members of staff, one of them an officer, show them")
 	}
 	if c.Out == "" {
 		out.Println(text.String())
