@@ -28,7 +28,7 @@ const (
 	limitSignInCodes = "sign_in_codes"
 )
 
-// DefaultHourlyLimits returns the settings of a new province. They allow a city's list of 100,000 people, a county's
+// DefaultHourlyLimits returns the limits that a setting does not name. They allow a city's list of 100,000 people, a county's
 // list of 10,000 people from elsewhere, and a code for everybody at a desk that serves 600 people an hour.
 func DefaultHourlyLimits() map[string]int {
 	return map[string]int{limitPeople: 200_000, limitOutsiders: 10_000, limitSignInCodes: 600}
@@ -37,7 +37,7 @@ func DefaultHourlyLimits() map[string]int {
 // unusualCounts are reported, whatever the limits are.
 var unusualCounts = Counts{People: 10_000, Outsiders: 4_000, SignInCodes: 450}
 
-// ParseHourlyLimits validates the setting. A limit that is missing or 0 limits nothing.
+// ParseHourlyLimits validates the setting. A missing limit is the default, and 0 limits nothing.
 func ParseHourlyLimits(setting map[string]int) (Counts, error) {
 	known := DefaultHourlyLimits()
 	for _, name := range slices.Sorted(maps.Keys(setting)) {
@@ -46,7 +46,8 @@ func ParseHourlyLimits(setting map[string]int) (Counts, error) {
 				"limit people, outsiders or sign_in_codes to a positive number, or to 0 for no limit")
 		}
 	}
-	return Counts{setting[limitPeople], setting[limitOutsiders], setting[limitSignInCodes]}, nil
+	maps.Copy(known, setting)
+	return Counts{known[limitPeople], known[limitOutsiders], known[limitSignInCodes]}, nil
 }
 
 func (c Counts) plus(more Counts) Counts {

@@ -105,7 +105,7 @@ func TestOutsidersAreLimitedUntilTheNextHour(t *testing.T) {
 }
 
 func TestBulkReadingIsSeenWithoutALimit(t *testing.T) {
-	for name, c := range map[string]*counting{"no setting": newCounting(Enforce, nil), "observe": newCounting(Observe, DefaultHourlyLimits())} {
+	for name, c := range map[string]*counting{"lifted": newCounting(Enforce, map[string]int{"outsiders": 0}), "observe": newCounting(Observe, DefaultHourlyLimits())} {
 		if bad := c.visit(countyOfficer).People(numbered(0, 2, 20_000)); bad != nil || c.unusualReaders() != 1 {
 			t.Errorf("%s: %v, %d unusual", name, bad, c.unusualReaders())
 		}
@@ -131,5 +131,11 @@ func TestAMisspeltLimitIsRefused(t *testing.T) {
 		if _, err := ParseHourlyLimits(setting); err == nil {
 			t.Errorf("%v is accepted", setting)
 		}
+	}
+}
+
+func TestAMissingLimitIsTheDefault(t *testing.T) {
+	if limits, err := ParseHourlyLimits(map[string]int{"people": 0}); err != nil || limits != (Counts{Outsiders: 10_000, SignInCodes: 600}) {
+		t.Errorf("%+v, %v", limits, err)
 	}
 }

@@ -38,7 +38,7 @@ type Config struct {
 	// two-operators. Empty: one.
 	Grants string `json:"grants,omitempty"`
 
-	// HourlyLimits bound the people, outsiders and sign_in_codes of each principal in an hour. Empty: no limits.
+	// HourlyLimits bound the people, outsiders and sign_in_codes of each principal in an hour. A missing limit is the default; 0 lifts it.
 	HourlyLimits map[string]int `json:"hourly_limits,omitempty"`
 
 	// Operations is where those who run the process look at it, apart from the public port:

@@ -312,3 +312,22 @@ func TestVotesSayWhileHoldersMayDiffer(t *testing.T) {
 	p.Preserved = nil
 	want("that is lifted", 9, 0)
 }
+
+func TestVotesSayWhileHoldersMayDifferInFindings(t *testing.T) {
+	p := published(t)
+	isUneven := func(days int64, preserved ...retention.Preserved) bool {
+		for i, carrier := range carriers {
+			p.Preserved = preserved
+			v, err := (&retention.Ballot{Carrier: carrier, Carriers: carriers, Now: start + days*day, Orders: p.Orders, Brief: true, Steady: true}).Next(p)
+			if err != nil || retention.Fold(p, v.Fact()) != nil {
+				t.Fatalf("carrier %d: %v", i, err)
+			}
+		}
+		return retention.TermsOf(p).Uneven[retention.Brief] != 0
+	}
+	order, measure := retention.Preserved{Person: retention.Person{2}}, retention.Preserved{Person: somebody, Class: tests, From: start - 5*day}
+	got := []bool{isUneven(0), isUneven(1, order), isUneven(2, measure), isUneven(3, measure), isUneven(4)}
+	if want := []bool{false, false, true, true, false}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

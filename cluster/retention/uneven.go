@@ -1,5 +1,7 @@
 package retention
 
+import "slices"
+
 // Holders sweep at different times. Where a vote keeps what the one before let expire, some have
 // deleted that and others have not. Votes say so, lest a comparison take it for damage.
 
@@ -17,7 +19,18 @@ func (v *Vote) unevenSince(last *Vote) (uneven Horizons) {
 			uneven.raise(c, last.Uneven[c])
 		}
 	}
+	if v.keepsFindingsBefore(last.Horizons[Brief], known) {
+		uneven.raise(Brief, last.Horizons[Brief])
+	}
+	if v.keepsFindingsBefore(last.Uneven[Brief], nil) {
+		uneven.raise(Brief, last.Uneven[Brief])
+	}
 	return uneven
+}
+
+// keepsFindingsBefore is keepsBefore for findings, which are preserved as tests and expire by the horizon of Brief.
+func (v *Vote) keepsFindingsBefore(at int64, except map[Preserved]bool) bool {
+	return slices.ContainsFunc(v.Preserved, func(p Preserved) bool { return p.BriefFrom < at && p.covers(Tests, 0, at-1) && !except[p] })
 }
 
 // keepsBefore reports whether the vote keeps any fact before a time, leaving some preservations out.

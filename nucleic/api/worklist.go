@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -67,7 +68,8 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 		var entries []rules.Entry
 		keep := q.worklistFilter(list, params.Get("lab"))
 		forOffices := list == rules.ConflictsToSettle || list == rules.PositivesTakenBack
-		if forOffices && !synthetic.IsDivision(q.visit.Home()) {
+		isOfficer := q.visit.Caller != nil && q.visit.Caller.Roles.Has(access.Officer)
+		if (forOffices || isOfficer) && !synthetic.IsDivision(q.visit.Home()) {
 			keep = withoutSynthetic(keep)
 		}
 		entries, out.Next = q.page(span, p, keep)

@@ -115,3 +115,11 @@ func TestOfficesSettleNoSyntheticConflicts(t *testing.T) {
 	c.shows("/v1/worklists/conflicts", true, "TUBE1")
 	c.shows("/v1/worklists/conflicts", false, "SYN-1")
 }
+
+func TestASyntheticTubeIsOnNoOfficesWorklist(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -40, "tube", "SYN-0001"))
+	if body := c.get(withoutResult); strings.Contains(body, "SYN-0001") {
+		t.Errorf("the province's officer gets %s", body)
+	}
+}

@@ -43,6 +43,8 @@ func (b *browser) gate(w *world) {
 	b.holds("the code is there again", `document.body.dataset.colour === "red"`)
 	give(known.number)
 	b.holds("the person's own card fits", `document.body.dataset.colour === "red" && document.getElementById("more").textContent.indexOf(spoken(T().sameCard)) > 0`)
+	give("110101199003070855")
+	b.holds("the next person's card is not compared", `document.body.dataset.colour !== "red" && $("say").textContent !== spoken(T().otherCard)`)
 	b.offline(false)
 	// Until the gate has heard a server again, a slow lookup gets two verdicts: offline, and then the server's.
 	b.holds("the gate notices the network", `fetchKeys().then(() => !line.kind)`)

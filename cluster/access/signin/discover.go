@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
 
 	"qianma/cluster/clock"
 )
@@ -24,6 +25,7 @@ type known struct {
 	file, authority []byte // as they were then
 	client          *http.Client
 	found           *oidc.Provider
+	flow            *oauth2.Config
 }
 
 // answerMax is how long the provider may take.
@@ -111,6 +113,7 @@ func (p *Provider) discover(k *known) (err error) {
 	if k.found, err = oidc.NewProvider(oidc.ClientContext(context.Background(), k.client), k.Issuer); err != nil {
 		return p.undiscovered(err)
 	}
+	k.flow = &oauth2.Config{ClientID: k.Client, ClientSecret: k.Secret, Endpoint: k.found.Endpoint(), Scopes: append([]string{oidc.ScopeOpenID}, k.Scopes...)}
 	p.known.Store(k)
 	return nil
 }

@@ -134,11 +134,10 @@ func Loopback(s string) bool {
 	return err == nil && u.Scheme == "http" && net.ParseIP(u.Hostname()).IsLoopback()
 }
 
-func (k *known) flow(redirect string) *oauth2.Config {
-	return &oauth2.Config{
-		ClientID: k.Client, ClientSecret: k.Secret, Endpoint: k.found.Endpoint(), RedirectURL: redirect,
-		Scopes: append([]string{oidc.ScopeOpenID}, k.Scopes...),
-	}
+// redirectTo names an attempt's redirect. All attempts share one oauth2.Config, which remembers how the provider wants
+// the client to authenticate, and so does not send a single-use code twice.
+func redirectTo(address string) oauth2.AuthCodeOption {
+	return oauth2.SetAuthURLParam("redirect_uri", address)
 }
 
 // Host is the name in the address that the file of a provider has browsers come back to; "":
@@ -188,7 +187,7 @@ func (p *Provider) BeginAs(ctx context.Context, redirect, role string) (a Attemp
 		return a, "", err
 	}
 	a = Attempt{Redirect: redirect, State: rand.Text(), Nonce: rand.Text(), Verifier: oauth2.GenerateVerifier()}
-	options := []oauth2.AuthCodeOption{oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)}
+	options := []oauth2.AuthCodeOption{redirectTo(redirect), oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)}
 	maxAge := k.maxAgeStaff()
 	if role == access.Self.String() {
 		maxAge = k.maxAgeSelf()
@@ -196,7 +195,7 @@ func (p *Provider) BeginAs(ctx context.Context, redirect, role string) (a Attemp
 		options = append(options, oauth2.SetAuthURLParam("acr_values", k.ACR[0]))
 	}
 	options = append(options, oauth2.SetAuthURLParam("max_age", strconv.Itoa(maxAge)))
-	return a, k.flow(redirect).AuthCodeURL(a.State, options...), nil
+	return a, k.flow.AuthCodeURL(a.State, options...), nil
 }
 
 // Finish is who an attempt has shown somebody to be. A citizen, for whom the provider names
@@ -212,7 +211,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (w
 	ctx = oidc.ClientContext(ctx, k.client)
 	// Of what the provider answers only the code of an error is passed on: the rest may hold
 	// what it knows of somebody.
-	token, err := k.flow(a.Redirect).Exchange(ctx, code, oauth2.VerifierOption(a.Verifier))
+	token, err := k.flow.Exchange(ctx, code, redirectTo(a.Redirect), oauth2.VerifierOption(a.Verifier))
 	if refused, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		return who, p.tokenRefusal(refused)
 	}
@@ -231,7 +230,31 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, state, code string) (w
 	if a.Nonce == "" || id.Nonce != a.Nonce {
 		return who, errNot
 	}
-	return p.read(k, id)
+	var claims map[string]any
+	if id.Claims(&claims) != nil || !p.addUserInfo(ctx, k, token, claims) {
+		return who, errNot
+	}
+	return p.read(k, id, claims)
+}
+
+// addUserInfo adds the configured claims that the ID token lacks, since a provider may send them only from its UserInfo
+// endpoint (OpenID Connect Core 5.4). It returns false if that answer is about somebody else. Without an answer the ID
+// token decides, which is enough for staff.
+func (p *Provider) addUserInfo(ctx context.Context, k *known, token *oauth2.Token, claims map[string]any) bool {
+	missing := slices.DeleteFunc([]string{k.Principal, k.Persons, k.Document}, func(name string) bool { return name == "" || claims[name] != nil })
+	if len(missing) == 0 || k.found.UserInfoEndpoint() == "" {
+		return true
+	}
+	var more map[string]any
+	info, err := k.found.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	if err != nil || info.Claims(&more) != nil {
+		p.log("the provider's UserInfo endpoint gives no claims", errAway) // its own error may quote what it knows of somebody
+		return true
+	}
+	for _, name := range missing {
+		claims[name] = more[name]
+	}
+	return info.Subject == claims["sub"]
 }
 
 // authentication is how and when somebody authenticated at the provider. All of it is optional.
@@ -261,10 +284,9 @@ func (p *Provider) checkStaff(k *known, a authentication) error {
 }
 
 // read takes from an identity what the province wants to know.
-func (p *Provider) read(k *known, id *oidc.IDToken) (who Person, err error) {
+func (p *Provider) read(k *known, id *oidc.IDToken, all map[string]any) (who Person, err error) {
 	var shown authentication
-	var all map[string]any
-	if id.Claims(&shown) != nil || id.Claims(&all) != nil {
+	if id.Claims(&shown) != nil {
 		return who, errNot
 	}
 	if shown.isOlderThan(k.maxAgeSelf(), p.clock.Now()) {

@@ -53,6 +53,12 @@ func TestSignIn(t *testing.T) {
 		"an identity of then": {change: func(_ *signin.Config, i *signintest.Identity) {
 			i.More = map[string]any{"exp": time.Now().Add(-time.Hour).Unix()}
 		}, want: "unauthenticated"},
+		"a claim in UserInfo": {change: func(c *signin.Config, i *signintest.Identity) {
+			c.Principal, i.Info = "staff", map[string]any{"staff": "n17"}
+		}, want: "n17"},
+		"another's UserInfo": {change: func(c *signin.Config, i *signintest.Identity) {
+			c.Principal, i.Info = "staff", map[string]any{"staff": "n17", "sub": "li.na"}
+		}, want: "unauthenticated"},
 		"signed by another": {change: func(_ *signin.Config, i *signintest.Identity) { i.Forged = true }, want: "unauthenticated"},
 	} {
 		path := filepath.Join(t.TempDir(), signin.File)

@@ -63,6 +63,6 @@
 //
 // For an exemption, doses must cover the disease, be at least 24 days apart, and predate the measure's
 // first day. A dose that is too early by the national schedule, from another series, or dated before birth
-// does not count. If the birth date is unknown, a dose counts at any age. An immunity test must be a
+// does not count. If the birth date is unknown, no dose counts. An immunity test must be a
 // single-tube positive. An exemption applies as soon as its record arrives.
 package disease

@@ -2,12 +2,14 @@ package healthcode_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
 
 	. "qianma/display/internal/displaytest"
 	"qianma/display/token"
+	"qianma/internal/domain/identity"
 )
 
 // Goal: the code of a day says whose card it goes with, and nobody can have it say
@@ -46,6 +48,26 @@ func TestAnOfflineTokenSaysWhoseItIs(t *testing.T) {
 	for _, wrong := range []string{foreign, "", "x", "a.b", holder[:len(holder)-2]} {
 		if c, text := offline(wrong); !strings.HasPrefix(text, token.Prefix) || c.Holder.Known {
 			t.Errorf("with the holder %q %.4s says %+v", wrong, text, c.Holder)
+		}
+	}
+}
+
+func TestASignInByLinkGivesTheHolder(t *testing.T) {
+	s := NewSignIns(t)
+	for document, mark := range map[string]string{
+		Resident(MotherID): "resident:" + MotherID,
+		`{"kind":"passport","number":"m 1234567","country":"KOR"}`: "passport:M1234567",
+	} {
+		person, slip := s.Resolve(document), s.Call("", s.Pass(nurse), "POST", "/v1/slips", `{"document":`+document+`}`).Slip
+		var opened struct{ Holder string }
+		raw := s.Text("", "POST", "/v1/sessions", fmt.Sprintf(`{"person":%q,"slip":%q,"secret":%q}`, person, slip, NewPhone("a").Secret))
+		if err := json.Unmarshal([]byte(raw), &opened); err != nil {
+			t.Fatal(err)
+		}
+		p, _ := identity.ParsePerson(person)
+		c, err := token.Verify(s.PublishedKeys(), s.Show(p, "&include=offline&holder="+url.QueryEscape(opened.Holder)).OfflineToken, s.Clock.Now())
+		if err != nil || c.Holder != token.HolderOf(mark, c.Issued) {
+			t.Errorf("%s: %+v, %v", mark, c.Holder, err)
 		}
 	}
 }

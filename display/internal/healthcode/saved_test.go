@@ -215,3 +215,16 @@ func TestAGracePeriodRelaxesOnlyATestsAge(t *testing.T) {
 		advanceWithData(h, 4*time.Hour)
 	}
 }
+
+func TestAFastClockDelaysNoRestriction(t *testing.T) {
+	h, single, listed := NewDisplay(t, 1), Somebody(1), Somebody(2)
+	h.Clock.Set(Now.Add(20 * time.Minute))
+	h.Accept("/v1/restrictions", RestrictionJSON(single, ""))
+	h.ApprovedList(listed)
+	h.Clock.Set(Now)
+	for _, p := range []identity.Person{single, listed} {
+		if got := atGate(h, p); got.Instruction != "stop" {
+			t.Errorf("%s: %+v", p, got)
+		}
+	}
+}

@@ -196,8 +196,8 @@ func (b *Book) recent() *schedule.Catalogue {
 const minDaysApart = 24
 
 // DosesAgainst returns the days of a person's doses against a disease other than COVID-19, ascending and at
-// least 24 days apart. p must come from a lookup that asked for immunisations. If a document gives the birth
-// date, doses that were too early are omitted. read is false if the replica could not be read.
+// least 24 days apart. p must come from a lookup that asked for immunisations. Doses that were too early are
+// omitted, and so are all doses if no document gives the birth date. read is false if the replica could not be read.
 func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease string) (days []int32, read bool) {
 	if p == nil || len(p.Immunisations.Doses) == 0 {
 		return nil, true
@@ -214,17 +214,17 @@ func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease
 	}
 	slices.SortFunc(all, func(a, b schedule.Dose) int { return cmp.Compare(a.Day, b.Day) })
 	born, read := b.birthDateOf(documents)
-	if !read {
-		return nil, false
+	if born == nil || !read {
+		return nil, read
 	}
-	return daysAgainst(catalogue, born, all, disease), true
+	return daysAgainst(catalogue, *born, all, disease), true
 }
 
 // daysAgainst returns the days of the doses that count against a disease. all must be sorted by day.
-func daysAgainst(catalogue *schedule.Catalogue, born *schedule.Day, all []schedule.Dose, disease string) (days []int32) {
+func daysAgainst(catalogue *schedule.Catalogue, born schedule.Day, all []schedule.Dose, disease string) (days []int32) {
 	verdicts := make([]schedule.Verdict, len(all))
-	if f := catalogue.File(schedule.National); f != nil && born != nil && len(all) > 0 {
-		verdicts = catalogue.Evaluate(f, schedule.Question{Born: *born, AsOf: max(*born, all[len(all)-1].Day), Doses: all}).Doses
+	if f := catalogue.File(schedule.National); f != nil && len(all) > 0 {
+		verdicts = catalogue.Evaluate(f, schedule.Question{Born: born, AsOf: max(born, all[len(all)-1].Day), Doses: all}).Doses
 	}
 	for i, d := range all {
 		if isDiscounted(verdicts[i], disease) || !catalogue.Covers(d.Product, disease) {

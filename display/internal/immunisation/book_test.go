@@ -51,7 +51,7 @@ func TestAnEarlyDoseCountsUnderNoOtherVerdict(t *testing.T) {
 		for _, age := range c.ages {
 			doses = append(doses, schedule.Dose{Product: c.product, Day: born + age})
 		}
-		if days := daysAgainst(schedule.Shipped(), &born, doses, c.disease); len(days) != c.want {
+		if days := daysAgainst(schedule.Shipped(), born, doses, c.disease); len(days) != c.want {
 			t.Errorf("%+v: %v count", c, days)
 		}
 	}

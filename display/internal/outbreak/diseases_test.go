@@ -143,21 +143,26 @@ func TestNucleicIsToldOfTheEndOfBothTwins(t *testing.T) {
 	}
 }
 
-func TestTwoDosesExemptAContactAndNoneColoursNobody(t *testing.T) {
-	g, inside, _ := NewOutbreak(t)
-	g.WantCode(inside, "green", "")
-	g.MustDecide(First, g.Propose("/v1/measures", MeasureJSON(inside, "contact")), false)
+func TestTwoDosesExemptAContactOfKnownAge(t *testing.T) {
+	g, withPassport, _ := NewOutbreak(t)
+	inside, _ := g.Resident()
+	for _, p := range []identity.Person{inside, withPassport} {
+		g.WantCode(p, "green", "")
+		g.MustDecide(First, g.Propose("/v1/measures", MeasureJSON(p, "contact")), false)
+	}
 	dosed := func(days ...int32) {
 		p := pb.Person{HasImmunisations: true}
 		for _, day := range days {
 			p.Immunisations.Doses = append(p.Immunisations.Doses, pb.Immunisation{Vaccine: "mmr", Day: day})
 		}
 		g.Stores.Know(inside, p)
+		g.Stores.Know(withPassport, p)
 	}
 	dosed(18000)
 	g.WantCode(inside, "orange", "disease_measure")
 	dosed(18000, 18300)
 	g.WantCode(inside, "green", "disease_exempt")
+	g.WantCode(withPassport, "orange", "disease_measure")
 }
 
 func TestADoseThatCameTooEarlyExemptsNobody(t *testing.T) {

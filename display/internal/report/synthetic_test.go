@@ -120,3 +120,10 @@ func TestAJoinCarriesNoSyntheticRestriction(t *testing.T) {
 		})
 	}
 }
+
+func TestASyntheticRestrictionIsInNoRealListing(t *testing.T) {
+	g, invented := NewEnforced(t), identity.Person(synthetic.Person(1))
+	g.MustDecide(provinceApprover, g.ProposeAs(provinceOfficer, "/v1/restrictions", restrictionBy(synthetic.County, fmt.Sprintf(`"person":%q`, invented))), false)
+	g.Told(provinceOfficer, "/v1/restricted?source="+synthetic.County, invented.String(), "")
+	g.Told(provinceOfficer, "/v1/restricted?reason=confirmed", `"people":[]`, "")
+}

@@ -42,13 +42,15 @@ function include(who) {
   if (people.length > MOST) { people.shift(); at--; }
 }
 
+const includeOpened = ({ person, holder }) => include(holder ? { person, holder } : { person });
+
 // arrive signs in with what the provider or a link has brought. A slip in a link is not spent
 // on a phone that has another owner, unless somebody there presses the button.
 async function arrive() {
   const slip = signIn.link.get("slip"), person = signIn.link.get("person"), s = session.read();
   try {
-    for (const person of (await session.fromProvider()).reverse()) include({ person });
-    if (slip && person && (!s.owner || s.ended || s.owner === person)) include({ person: (await session.open({ person, slip })).person });
+    for (const opened of (await session.fromProvider()).reverse()) includeOpened(opened);
+    if (slip && person && (!s.owner || s.ended || s.owner === person)) includeOpened(await session.open({ person, slip }));
     else if (slip) { $("slip").value = slip; adding = true; }
   } catch (e) { notice = e; }
   notice = notice || signInForm.fault;

@@ -4,6 +4,9 @@
 
 screens.apply = (box, p) => {
   $("applyNumberLine").hidden = Boolean(typedDocuments[p.person]);
+  $("applyKindLine").hidden = Boolean(p.paper); // a sign-in by link or provider has not asked for the kind
+  $("applyCountryLine").hidden = true;
+  fill($("applyKind"), Array.from($("kind").options, (option) => option.cloneNode(true)));
   $("applyForm").reset();
   $("applyPhone").required = Boolean(p.applied); // an empty field would remove the stored telephone
   $("applyFault").textContent = "";
@@ -12,10 +15,13 @@ screens.apply = (box, p) => {
   offerTownships();
 };
 
+$("applyKind").onchange = () => { $("applyCountryLine").hidden = $("applyKind").value !== "passport"; };
+
 $("applyForm").onsubmit = async (event) => {
   event.preventDefault();
   const p = current(), number = $("applyNumber").value, owner = session.read().owner;
-  const document = typedDocuments[p.person] || Object.assign({ kind: kindOf("resident", number), number }, p.paper);
+  const kind = kindOf($("applyKind").value, number), country = kind === "passport" ? $("applyCountry").value.trim().toUpperCase() : undefined;
+  const document = typedDocuments[p.person] || Object.assign({ kind, country, number }, p.paper);
   const body = { document, name: $("applyName").value, phone: $("applyPhone").value, division: $("applyTownship").value || $("applyCounty").value };
   if (document.kind === "guardian_child" && session.has(p.person) && owner !== p.person) body.guardian = { person: owner };
   try {

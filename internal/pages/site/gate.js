@@ -296,6 +296,7 @@ async function compare(kind, number, onlySame) {
     say("unknown", SHAPES.unknown, T().otherCard, "");
     answered("bad");
   }
+  shown = { claims: null, token: "", at: 0 }; // the next card is the next person's
   return true;
 }
 

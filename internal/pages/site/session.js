@@ -45,16 +45,17 @@ const session = {
     }
   },
 
-  // fromProvider turns the pass that the provider or a real-name service led to into sessions, and returns their people.
+  // fromProvider turns the pass that the provider or a real-name service led to into sessions, and returns what open returns for each.
   async fromProvider() {
     const account = signIn.account(), claims = passClaims();
     const { owner, ended } = session.read(), hasOtherOwner = owner && !ended && !claims.persons.includes(owner);
     const linked = signIn.link.has("pass") && !new URLSearchParams(location.search).has("person") && !hasOtherOwner;
     if (!account || claims.grant || !(linked || store.get("atProvider"))) return [];
-    for (const person of claims.persons) await session.open({ person }, account.pass);
+    const opened = [];
+    for (const person of claims.persons) opened.push(await session.open({ person }, account.pass));
     store.set("atProvider", null);
     await signIn.remove(account);
-    return claims.persons;
+    return opened;
   },
 
   list: async (person) => (await ask("/v1/sessions?" + new URLSearchParams({ person }), { person })).json(),

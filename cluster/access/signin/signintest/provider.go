@@ -25,6 +25,7 @@ type Identity struct {
 	ACR     string
 	AMR     []string
 	More    map[string]any // other claims
+	Info    map[string]any // claims that only the UserInfo endpoint has
 	Forged  bool           // the identity is signed with a key that the provider does not show
 }
 
@@ -52,6 +53,7 @@ func Start(t testing.TB) *Provider {
 	m.HandleFunc("GET /keys", p.keys)
 	m.HandleFunc("GET /authorize", p.authorize)
 	m.HandleFunc("POST /token", p.token)
+	m.HandleFunc("GET /userinfo", p.userInfo)
 	p.Server = httptest.NewServer(m)
 	t.Cleanup(p.Close)
 	return p
@@ -84,7 +86,7 @@ func answer(w http.ResponseWriter, v any) {
 func (p *Provider) discover(w http.ResponseWriter, _ *http.Request) {
 	answer(w, map[string]any{
 		"issuer": p.URL, "authorization_endpoint": p.URL + "/authorize", "token_endpoint": p.URL + "/token", "jwks_uri": p.URL + "/keys",
-		"id_token_signing_alg_values_supported": []string{"EdDSA"},
+		"userinfo_endpoint": p.URL + "/userinfo", "id_token_signing_alg_values_supported": []string{"EdDSA"},
 	})
 }
 
@@ -92,6 +94,14 @@ func (p *Provider) keys(w http.ResponseWriter, _ *http.Request) {
 	answer(w, map[string]any{"keys": []map[string]string{{
 		"kty": "OKP", "crv": "Ed25519", "alg": "EdDSA", "use": "sig", "kid": "1", "x": base64.RawURLEncoding.EncodeToString(p.public),
 	}}})
+}
+
+func (p *Provider) userInfo(w http.ResponseWriter, _ *http.Request) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	claims := map[string]any{"sub": p.who.Subject}
+	maps.Copy(claims, p.who.Info)
+	answer(w, claims)
 }
 
 func (p *Provider) authorize(w http.ResponseWriter, r *http.Request) {

@@ -133,9 +133,9 @@ func (c *Evaluation) resetInput(now int64) {
 // addStatesToInput adds the restrictions of all documents and contributors, and the linked documents' declarations.
 func (c *Evaluation) addStatesToInput(province, place string) {
 	in := &c.Input
-	in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.state, province, place)
+	in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.state, province, place, in.Now)
 	for i := range c.others {
-		in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.others[i], province, place)
+		in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.others[i], province, place, in.Now)
 		in.Declarations = append(in.Declarations, c.others[i].Declarations...)
 	}
 	in.Restrictions = append(in.Restrictions, c.added.restrictions...)

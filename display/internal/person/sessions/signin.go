@@ -1,6 +1,7 @@
 package sessions
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/rest"
+	"qianma/display/rules"
 	"qianma/internal/domain/identity"
 )
 
@@ -45,11 +47,22 @@ func (h *Handler) signIn(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	holder := ""
-	if in.Document != nil {
-		holder = code.SealHolder(h.Vault, p, in.Document)
+	document := in.Document
+	if document == nil {
+		document = h.storedDocument(r.Context(), p)
 	}
-	return h.writePass(w, permitted, d, p, holder)
+	return h.writePass(w, permitted, d, p, code.SealHolder(h.Vault, p, document))
+}
+
+// storedDocument returns the document of somebody who signs in by a link or at the provider. It may be empty.
+func (h *Handler) storedDocument(ctx context.Context, p identity.Person) *identity.Document {
+	// A passport's country is not stored, and is no part of a holder. UTO is the code of specimens.
+	document := &identity.Document{Country: "UTO"}
+	_ = h.newest(ctx)(h.ShardOf(p), func(r machine.Reader) { // a failed read gives no holder
+		kind, _, _, _ := rules.DocumentOf(r, displaypb.Person(p))
+		document.Kind, document.Number = identity.Kind(kind), h.Holder(r, displaypb.Person(p)).Number
+	})
+	return document
 }
 
 // open opens a session, and returns its device and person. It stores nothing for a retry, or if the

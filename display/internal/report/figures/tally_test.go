@@ -2,6 +2,7 @@ package figures
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -107,7 +108,7 @@ func (d *dated) plainly(at int64, tests map[displaypb.Person][]colour.Test) map[
 				known = append(known, x)
 			}
 		}
-		for _, r := range core.AppendRestrictions(nil, &s, "", "") {
+		for _, r := range core.AppendRestrictions(nil, &s, "", "", math.MaxInt64) {
 			if r.From <= at && at < r.Until && !r.Ends.Reached(known, at) {
 				worst = max(worst, r.Level)
 			}

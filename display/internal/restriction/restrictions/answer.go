@@ -60,7 +60,7 @@ func AnswerOf(h *rules.Held, now int64) Answer {
 	switch {
 	case h.ReleasedAt != 0:
 		out.State, out.ReleasedAt, out.ReleasedBy = "released", rest.FormatTime(h.ReleasedAt), h.ReleasedBy.String()
-	case now < f.From:
+	case now < core.Start(f, now):
 		out.State = "not_begun"
 	case now >= h.End():
 		out.State = "ended"

@@ -16,6 +16,7 @@ import (
 	"qianma/display/internal/store/territory"
 	"qianma/display/rules"
 	"qianma/internal/domain/identity"
+	"qianma/internal/domain/synthetic"
 )
 
 // match is a filter for restrictions in force. A restriction must satisfy every non-empty field.
@@ -113,7 +114,12 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 	}{People: []RestrictedAnswer{}}
 	var shown []identity.Person
 	now := h.Now()
+	showsSynthetic := m.List != "" || slices.ContainsFunc([]string{m.Source, m.Division, v.Home()}, synthetic.IsDivision)
 	next, err := h.roster.Find(r.Context(), m.filter, after, roster.Page, func(f *roster.Found) bool {
+		isReal := func(h rules.Held) bool { return !synthetic.IsDivision(h.Fact.Source) }
+		if !showsSynthetic && !slices.ContainsFunc(f.Fitting, isReal) {
+			return true
+		}
 		answer := RestrictedAnswer{Person: f.Person.String(), Division: f.Home}
 		if v.Caller != nil {
 			answer.Name, answer.Number = h.Masked(f.Reader, displaypb.Person(f.Person))

@@ -40,6 +40,15 @@ func RestrictionOf(f *displaypb.Restricted) colour.Restriction {
 	return r
 }
 
+// Start returns when a restriction begins, as seen now. One that was to begin at once has begun, even if a fast clock
+// dated it ahead.
+func Start(f *displaypb.Restricted, now int64) int64 {
+	if f.From <= f.At {
+		return min(f.From, now)
+	}
+	return f.From
+}
+
 // RuleRef names a rule set and its version.
 func RuleRef(name string, version uint32) string {
 	return name + "@" + strconv.FormatUint(uint64(version), 10)
@@ -73,11 +82,11 @@ func Began(s *rules.State, h *rules.Held) int64 {
 
 // AppendRestrictions appends a document's unreleased restrictions to dst. A replaced or shortened
 // restriction gets its earlier end. Scope is set only on restrictions that do not apply at place.
-func AppendRestrictions(dst []colour.Restriction, s *rules.State, province, place string) []colour.Restriction {
+func AppendRestrictions(dst []colour.Restriction, s *rules.State, province, place string, now int64) []colour.Restriction {
 	for i := range s.Held {
 		if h := &s.Held[i]; h.ReleasedAt == 0 && !mishap.ShowRestriction.Omitted() {
 			r := RestrictionOf(&h.Fact)
-			r.Until = h.End()
+			r.From, r.Until = Start(&h.Fact, now), h.End()
 			if Elsewhere(h.Fact.Scope, province, place) {
 				r.Scope = h.Fact.Scope
 			}

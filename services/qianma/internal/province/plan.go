@@ -114,8 +114,6 @@ type Wish struct {
 
 	Proxy        *proxyconf.Settings // nil: as they are
 	HourlyLimits map[string]int
-
-	restored bool // from a backup, so the province is not new
 }
 
 // guizhou is the default name of a province.
@@ -130,9 +128,7 @@ func (w Wish) newPlan() (Plan, error) {
 	}
 	p.With, p.Memory = union(catalog.Defaults(), w.With), w.Memory
 	p.Access, p.Grants, p.Proxies, p.Names = w.Access, w.Grants, w.Proxies, w.Names
-	if p.HourlyLimits = w.HourlyLimits; !w.restored {
-		p.HourlyLimits = overlay(access.DefaultHourlyLimits(), w.HourlyLimits)
-	}
+	p.HourlyLimits = overlay(access.DefaultHourlyLimits(), w.HourlyLimits)
 	if w.Proxy != nil {
 		p.Proxy = *w.Proxy
 	}

@@ -49,7 +49,7 @@ func (l Layout) inherited() (Plan, error) {
 func (w Wish) withDefaults(p Plan) Wish {
 	w.Name, w.Division, w.Access = cmp.Or(w.Name, p.Name), cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
 	w.Grants, w.With = cmp.Or(w.Grants, p.Grants), union(w.With, p.With)
-	w.HourlyLimits, w.restored = overlay(p.HourlyLimits, w.HourlyLimits), p.Name != ""
+	w.HourlyLimits = overlay(p.HourlyLimits, w.HourlyLimits)
 	w.NoDrills, w.Traces = w.NoDrills || p.NoDrills, cmp.Or(w.Traces, &p.Traces)
 	if len(w.NATS)+len(w.Etcd) == 0 {
 		w.Backbone = cmp.Or(w.Backbone, p.Backbone)

@@ -56,7 +56,7 @@ type File struct {
 	LogLevel  string         `yaml:"log_level"`      // debug, info, warn or error. Default: info.
 	LastKnown int            `yaml:"last_known_mib"` // Disk space for each last-known copy. Default: 16384.
 	Memory    map[string]int `yaml:"memory"`         // The soft memory limit in MiB by subsystem, such as {nucleic: 4096}.
-	// HourlyLimits bound each grant's lookups. A new province has {people: 200000, outsiders: 10000, sign_in_codes: 600}, and an existing province keeps its limits. 0 lifts a limit.
+	// HourlyLimits bound each grant's lookups. A limit that was never set is as in {people: 200000, outsiders: 10000, sign_in_codes: 600}. 0 lifts a limit.
 	HourlyLimits map[string]int `yaml:"hourly_limits"`
 	// With are the optional subsystems to run. One that a host's runs name is among them.
 	With []string `yaml:"with"`
@@ -150,6 +150,7 @@ func Parse(name string, raw []byte) (*File, error) {
 	f.applyDefaults()
 	v.validate(f)
 	v.validateServerCores(raw)
+	v.validateEmptyLimits(raw)
 	if faults := append(syntaxFaults, v.faults...); len(faults) > 0 {
 		return nil, validationError(name, faults)
 	}

@@ -99,6 +99,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		{"traces to no collector", "ssh: root", "traces: 10.188.0.1", []string{"line 3", "traces", "http://10.188.0.1:4318"}},
 		{"traces of more than all", "ssh: root", "traces_ratio: 2", []string{"line 3", "traces_ratio", "from 0 to 1"}},
 		{"a part of a core", "ssh: root", "proxy: {server_cores: 0.5}", []string{"line 3", "proxy.server_cores", "0.5 is less than one core"}},
+		{"an empty limit", "ssh: root", "hourly_limits: {people: }", []string{"line 3", "hourly_limits.people", "is empty"}},
 		{"no hosts", good[strings.Index(good, "hosts:"):], "", []string{"hosts: there are none"}},
 		{"NATS for one carrier", "ssh: root", "nats: {unicom: ['tls://n:4222']}", []string{"mobile has none"}},
 		{"shards of what has none", "ssh: root", "shards: {middlestore: 2}", []string{"line 3", "shards"}},

@@ -55,6 +55,19 @@ func (v *validator) validateServerCores(raw []byte) {
 	}
 }
 
+// validateEmptyLimits refuses a limit without a value. YAML would read it as 0, which lifts the limit.
+func (v *validator) validateEmptyLimits(raw []byte) {
+	var written struct {
+		Limits map[string]*int `yaml:"hourly_limits"`
+	}
+	_ = yaml.Unmarshal(raw, &written) // Parse reports its errors
+	for name, limit := range written.Limits {
+		if limit == nil {
+			v.addFault("hourly_limits."+name, "the limit is empty", "write a number, or 0 for no limit")
+		}
+	}
+}
+
 // addFault records a fault. If the field is not in the file, the fault gets the line of its nearest ancestor.
 func (v *validator) addFault(field, what, fix string) {
 	line := 0

@@ -217,9 +217,9 @@ func (s snapshot) unevenBefore(store string) int64 {
 	case catalog.Places:
 		return s.Uneven[retention.Travel]
 	case catalog.Governor:
-		return slices.Max(slices.AppendSeq([]int64{0}, maps.Values(s.Uneven)))
+		return max(s.Uneven[retention.Tests], s.Uneven[retention.Declarations], s.Uneven[retention.Measures], s.Uneven[retention.Travel])
 	}
-	return s.Uneven[retention.Tests]
+	return max(s.Uneven[retention.Tests], s.Uneven[retention.Brief]) // findings expire by the horizon of Brief
 }
 
 // commonest returns the snapshot that the most other snapshots agree with.

@@ -49,6 +49,7 @@ func TestDeepVerdicts(t *testing.T) {
 		{func(s *snapshot) { s.Rows, s.Aside = nil, 1 }, NotComparable, "aside"},
 		{func(s *snapshot) { s.Rows, s.Due.Count = nil, 1 }, NotComparable, "next day's sweep"},
 		{func(s *snapshot) { s.Rows, s.Uneven = nil, retention.Horizons{retention.Tests: retention.Day} }, NotComparable, "before 1970-01-02"},
+		{func(s *snapshot) { s.Rows, s.Uneven = nil, retention.Horizons{retention.Brief: retention.Day} }, NotComparable, "before 1970-01-02"},
 		{func(s *snapshot) { s.Rows, s.Uneven = nil, retention.Horizons{retention.Measures: 1} }, Differs, "has 0 rows"},
 		{func(s *snapshot) { s.Uneven = retention.Horizons{retention.Tests: 1} }, Same, "equal in depth"},
 	} {
