@@ -11,12 +11,15 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 )
 
 // known is a provider that has answered.
@@ -51,8 +54,10 @@ func (p *Provider) open(ctx context.Context) (*known, error) {
 
 func (p *Provider) load() (k *known, err error) {
 	k = new(known)
-	if k.file, err = os.ReadFile(p.path); errors.Is(err, fs.ErrNotExist) {
+	if k.file, err = textfile.Read(p.path); errors.Is(err, fs.ErrNotExist) {
 		return nil, errNone
+	} else if problem.Is(err, problem.Malformed) {
+		return nil, p.mistake(strings.TrimPrefix(problem.From(err).Message, p.path+": "), problem.From(err).Fix)
 	} else if err != nil {
 		return nil, p.mistake("the file cannot be read", "let the user that runs the process read it")
 	}

@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
-	"os"
 	"slices"
 	"strconv"
 	"sync"
@@ -24,6 +23,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/textfile"
 )
 
 // File is the file among the secrets that names the provider. A change of it counts at
@@ -160,7 +160,7 @@ func Files(path string) []string {
 
 // peek is as much of a file as can be read.
 func peek(path string) (c Config) {
-	if raw, err := os.ReadFile(path); err == nil {
+	if raw, err := textfile.Read(path); err == nil {
 		_ = json.Unmarshal(raw, &c) // a sign-in says what is wrong
 	}
 	return c

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"os"
 	"regexp"
 	"strings"
 
 	"qianma/cluster/access"
+	"qianma/internal/domain/textfile"
 )
 
 // strictest applies while the configured policy cannot be read, so that a typing error admits nobody.
@@ -17,7 +17,7 @@ var strictest = access.StaffPolicy{RequireProvider: true, ShiftHours: 1}
 
 // StaffPolicy returns the policy in the provider's file. It does not ask the provider.
 func (p *Provider) StaffPolicy() access.StaffPolicy {
-	raw, err := os.ReadFile(p.path)
+	raw, err := textfile.Read(p.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return strictest
 	}

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"unicode"
-	"unicode/utf8"
 )
 
 const prefectureDigits = 4
@@ -66,13 +65,10 @@ func (t Table) PrefecturesAndCounties() Table {
 	return slices.DeleteFunc(slices.Clone(t), func(d Division) bool { return len(d.Code) != prefectureDigits && len(d.Code) != countyDigits })
 }
 
-// ParseTable reads a UTF-8 CSV file whose first two columns are a code and a name. A header is optional.
+// ParseTable reads decoded CSV text whose first two columns are a code and a name. A header is optional.
 // Codes may be padded with zeros, as the statistics bureau writes them. Villages are skipped.
 func ParseTable(file []byte) (Table, error) {
-	if !utf8.Valid(file) {
-		return nil, errors.New("the file is not UTF-8")
-	}
-	rows := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(file, []byte("\ufeff"))))
+	rows := csv.NewReader(bytes.NewReader(file))
 	rows.FieldsPerRecord = -1
 	names := map[string]string{}
 	for {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/internal/contract/webhook"
+	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -27,7 +27,7 @@ func (d *draft) checkProvider(l province.Layout) error {
 		d.notes = append(d.notes, "nobody can sign in at the provider: "+mistake.Message+"; "+mistake.Fix)
 		return nil
 	}
-	raw, err := os.ReadFile(path)
+	raw, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {

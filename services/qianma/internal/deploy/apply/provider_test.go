@@ -41,6 +41,22 @@ func TestNoMistakeInAStaffPolicyIsSilent(t *testing.T) {
 	}
 }
 
+func TestAProviderFileMayComeFromNotepad(t *testing.T) {
+	l := province.Layout(t.TempDir())
+	path := filepath.Join(l.Secrets(), signin.File)
+	text := "\ufeff" + `{"issuer": "https://id.example", "client": "qianma", "public": "https://code.example", "staff": {"shift_hours": 8}}`
+	if err := errors.Join(os.Mkdir(l.Secrets(), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	var d draft
+	if err := d.checkProvider(l); err != nil || d.notes != nil {
+		t.Errorf("%v, %v", err, d.notes)
+	}
+	if host, policy := signin.Host(path), signin.New(path, clock.Real).StaffPolicy(); host != "code.example" || policy.ShiftHours != 8 {
+		t.Errorf("%q, %+v", host, policy)
+	}
+}
+
 func TestAWebhookThatDisplaysWouldRefuseIsRefused(t *testing.T) {
 	const good = `{"url": "https://sms.example", "secrets": ["whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"]}`
 	for text, wantRefusal := range map[string]bool{
