@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -209,9 +210,22 @@ func (x *index) find(keys []uint64) (out []uint32) {
 // within are the spans that may have entries of a time.
 func (x *index) within(q *Query) (out []int) {
 	for i, s := range x.spans {
-		if (q.From.IsZero() || !time.Unix(0, s.to).Before(q.From)) && (q.To.IsZero() || time.Unix(0, s.from).Before(q.To)) {
+		if q.overlaps(s) {
 			out = append(out, i)
 		}
 	}
 	return out
+}
+
+func (q *Query) overlaps(s span) bool {
+	return (q.From.IsZero() || !time.Unix(0, s.to).Before(q.From)) && (q.To.IsZero() || time.Unix(0, s.from).Before(q.To))
+}
+
+// period returns the span of the whole segment.
+func (x *index) period() span {
+	whole := span{from: math.MaxInt64, to: math.MinInt64}
+	for _, s := range x.spans {
+		whole.from, whole.to = min(whole.from, s.from), max(whole.to, s.to)
+	}
+	return whole
 }

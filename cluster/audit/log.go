@@ -46,6 +46,7 @@ var ErrDamaged = errors.New("the audit log has fewer entries than were written")
 type Log struct {
 	dir      string
 	expiring sync.Mutex // taken before mu
+	periods  sync.Map   // a closed segment's first entry -> its span, so that a search by time opens no other index
 
 	mu    sync.Mutex
 	file  *os.File // the segment that is written to

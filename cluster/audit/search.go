@@ -46,8 +46,11 @@ func moment(t time.Time) string {
 }
 
 func (q *Query) fits(e *Entry) bool {
-	return (q.Person == "" || e.Person == q.Person) && (q.By == "" || e.By == q.By) &&
-		(q.From.IsZero() || !e.At.Before(q.From)) && (q.To.IsZero() || e.At.Before(q.To))
+	return (q.Person == "" || e.Person == q.Person) && (q.By == "" || e.By == q.By) && q.covers(e.At)
+}
+
+func (q *Query) covers(t time.Time) bool {
+	return (q.From.IsZero() || !t.Before(q.From)) && (q.To.IsZero() || t.Before(q.To))
 }
 
 func (q *Query) keys() (out []uint64) {
@@ -81,6 +84,9 @@ func (l *Log) Search(q Query) ([]Entry, error) {
 }
 
 func (l *Log) searchOne(first int64, q *Query, most int) ([]Entry, error) {
+	if whole, known := l.periods.Load(first); known && !q.overlaps(whole.(span)) {
+		return nil, nil
+	}
 	keys := q.keys()
 	x, size, err := l.look(first, keys)
 	if err != nil {
@@ -130,6 +136,7 @@ func (l *Log) look(first int64, keys []uint64) (x index, size int64, err error) 
 	if err != nil {
 		return x, 0, err
 	}
+	l.periods.Store(first, x.period())
 	st, err := os.Stat(path)
 	if err != nil {
 		return x, 0, err
@@ -194,14 +201,19 @@ func inSpans(f *os.File, x index, spans []int, size int64, q *Query, most int) (
 				return out, nil
 			}
 			begin := bytes.LastIndexByte(raw[:len(raw)-1], '\n') + 1
+			line := raw[begin:]
+			raw = raw[:begin]
+			// Most lines of a quiet log's span are outside the period, and a time is far cheaper to parse than a line.
 			var e Entry
-			if err := json.Unmarshal(raw[begin:], &e); err != nil {
+			if e.At.UnmarshalText(textAfter(line, `{"at":"`)) == nil && !q.covers(e.At) {
+				continue
+			}
+			if err := json.Unmarshal(line, &e); err != nil {
 				return nil, err
 			}
 			if q.fits(&e) {
 				out = append(out, e)
 			}
-			raw = raw[:begin]
 		}
 	}
 	return out, nil
