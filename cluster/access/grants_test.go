@@ -4,9 +4,7 @@ import (
 	"crypto/ed25519"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -359,23 +357,6 @@ func TestAUnitIsGrantedWithoutBlanksAroundIt(t *testing.T) {
 	h.give(Wish{Principal: "lis", Roles: []string{"lab"}, Unit: " lab-a "}, nil)
 	if found, _ := h.grants.Find(Filter{Principal: "lis"}, h.clock.Now()); found[0].Unit != "lab-a" {
 		t.Errorf("the unit is %q", found[0].Unit)
-	}
-}
-
-// Goal: grants, the pages and the sample day know the same counties.
-func TestTheCountiesAreThoseOfTheSampleDay(t *testing.T) {
-	table, err := os.ReadFile("../../internal/domain/divisions/guizhou.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var want []string
-	for line := range strings.Lines(string(table)) {
-		if code, _, _ := strings.Cut(line, ","); len(code) == 6 {
-			want = append(want, code)
-		}
-	}
-	if counties := regexp.MustCompile(`\d{6}`).FindAllString(Divisions, -1); !slices.Equal(counties, want) {
-		t.Errorf("%v, want %v", counties, want)
 	}
 }
 

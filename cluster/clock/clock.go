@@ -9,6 +9,7 @@
 package clock
 
 import (
+	"context"
 	"sync"
 	"time"
 )
@@ -34,6 +35,17 @@ var began = time.Now()
 func (real) Now() time.Time                         { return time.Now() }
 func (real) Elapsed() time.Duration                 { return time.Since(began) + 1 }
 func (real) After(d time.Duration) <-chan time.Time { return time.After(d) }
+
+// Wait waits for d on a clock. It reports false as soon as ctx has ended.
+func Wait(ctx context.Context, c Clock, d time.Duration) bool {
+	if d > 0 {
+		select {
+		case <-c.After(d):
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err() == nil
+}
 
 // Manual is a clock that a test moves by hand.
 type Manual struct {

@@ -52,20 +52,13 @@ func (c *Common) Compare(ctx context.Context, calls Caller, peers []string, log 
 			wait = pace
 			off = note(log, off, c.Hear(ahead))
 		}
-		rest(ctx, wait)
+		Wait(ctx, Real, wait)
 		wait = min(2*wait, pace) // peers that answer too late are busy
 		if len(ahead) >= PeersMin {
 			for waited := wait; waited < calm && c.runsEvenly() && ctx.Err() == nil; waited += wait {
-				rest(ctx, wait)
+				Wait(ctx, Real, wait)
 			}
 		}
-	}
-}
-
-func rest(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
 	}
 }
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/footprint"
-	"qianma/display/internal/jobs"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 // tokens shrinks to make room for those, and for the table of sessions.
 func (s *Service) boundMemory(ctx context.Context, cache *Cache) {
 	budget := footprint.NewBudget(max(s.Config.MemoryMiB, budgetMinMiB), cache.codes.Tokens())
-	for jobs.Sleep(ctx, s.Clock, budgetInterval) {
+	for clock.Wait(ctx, s.Clock, budgetInterval) {
 		budget.Adjust()
 	}
 }

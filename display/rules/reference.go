@@ -314,17 +314,6 @@ func (s *State) Speakers(source, reference string, now int64) (out []*Held) {
 	return out
 }
 
-// Speaks is the newest restriction of a reference; nil: there is none.
-func (s *State) Speaks(source, reference string) (newest *Held) {
-	for i := range s.Held {
-		h := &s.Held[i]
-		if event.Under(&h.Fact, source, reference) && (newest == nil || cmp.Or(cmp.Compare(h.Fact.At, newest.Fact.At), bytes.Compare(h.ID[:], newest.ID[:])) > 0) {
-			newest = h
-		}
-	}
-	return newest
-}
-
 // CodeReferenceClosed refuses a restriction under a reference that is Closed.
 const CodeReferenceClosed = decisions.CodeReferenceClosed
 

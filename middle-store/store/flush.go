@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
+	"qianma/cluster/clock"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/memtable"
 )
@@ -131,7 +132,7 @@ func (s *Store) makeRoom(ctx context.Context) error {
 	defer func() { s.stalled.Add(int64(time.Since(began))) }()
 	// Pebble's own limit on level 0 does not hold back ingested tables.
 	for s.sublevels() >= maxSublevels && s.fail.Err() == nil {
-		if sleep(ctx, stallCheck); ctx.Err() != nil {
+		if !clock.Wait(ctx, clock.Real, stallCheck) {
 			return ctx.Err()
 		}
 	}

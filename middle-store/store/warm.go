@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/pace"
 	"qianma/middle-store/fold"
 )
@@ -89,7 +90,7 @@ func (s *Store) keepWarm(ctx context.Context) {
 			return
 		case <-s.warmer.wake:
 		}
-		sleep(ctx, gatherResults)
+		clock.Wait(ctx, clock.Real, gatherResults)
 		if results, needsPass := s.warmer.take(); needsPass {
 			s.cacheAllTubes(ctx)
 		} else {
@@ -136,14 +137,6 @@ func (s *Store) cacheStep(ctx context.Context, read func(*fold.Reader, *rows) er
 		return false
 	}
 	return pace.Rest(ctx, pace.Awaited, time.Since(began)) == nil
-}
-
-// sleep goes by the machine's time and not by Config.Clock.
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // signal fills a channel that holds one, unless it is full.

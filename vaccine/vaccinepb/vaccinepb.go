@@ -77,9 +77,3 @@ func Decode(p []byte) (f Fact, err error) {
 	}
 	return f, nil
 }
-
-// AppendDoseGiven is d.AppendFact, as release 0.1 named it.
-func AppendDoseGiven(dst []byte, d *DoseGiven) []byte { return d.AppendFact(dst) }
-
-// AppendCorrected is c.AppendFact, as release 0.1 named it.
-func AppendCorrected(dst []byte, c *Corrected) []byte { return c.AppendFact(dst) }

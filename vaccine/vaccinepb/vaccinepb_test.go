@@ -200,12 +200,12 @@ func BenchmarkDecode(b *testing.B) {
 // A fact is identified by its bytes, so these are the ones that release 0.1 wrote.
 func TestTheEncodersOfRelease01(t *testing.T) {
 	person := "\x0a\x10\x01" + strings.Repeat("\x00", 15)
-	dose := vaccinepb.AppendDoseGiven([]byte("x"), &vaccinepb.DoseGiven{Person: vaccinepb.Person{1}, Product: "P", Dose: 2})
+	dose := (&vaccinepb.DoseGiven{Person: vaccinepb.Person{1}, Product: "P", Dose: 2}).AppendFact([]byte("x"))
 	if want := "x\x0a\x17" + person + "\x12\x01P\x20\x02"; string(dose) != want {
 		t.Errorf("%q, want %q", dose, want)
 	}
 	target := vaccinepb.ID{2}
-	correction := vaccinepb.AppendCorrected(nil, &vaccinepb.Corrected{Person: vaccinepb.Person{1}, Target: target, At: 3})
+	correction := (&vaccinepb.Corrected{Person: vaccinepb.Person{1}, Target: target, At: 3}).AppendFact(nil)
 	if want := "\x12\x26" + person + "\x12\x10" + string(target[:]) + "\x28\x03"; string(correction) != want {
 		t.Errorf("%q, want %q", correction, want)
 	}

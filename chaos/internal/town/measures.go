@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/topology"
 	"qianma/services/client"
 )
@@ -152,7 +153,7 @@ func (r *Rehearsal) discharge(ctx context.Context, cases []*person) error {
 	if err := r.retestCases(ctx, cases, recoveryTimes); err != nil {
 		return err
 	}
-	pause(ctx, r.config.StopWithin)
+	clock.Wait(ctx, clock.Real, r.config.StopWithin)
 	r.checkGates(ctx, cases)
 	err := forEach(ctx, cases, func(p *person) error {
 		body := object{"document": p.document, "evidence": evidence}

@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
+	"qianma/cluster/clock"
 	"qianma/cluster/topology"
 	"qianma/internal/domain/synthetic"
 	"qianma/services/client"
@@ -184,7 +185,7 @@ func (p *province) write(ctx context.Context, by access.Caller, r client.Request
 		if level == committed || receipt.Replicated {
 			return receipt, nil
 		}
-		pause(ctx, retryAfter)
+		clock.Wait(ctx, clock.Real, retryAfter)
 	}
 }
 
@@ -192,11 +193,4 @@ func (p *province) write(ctx context.Context, by access.Caller, r client.Request
 func (p *province) decide(ctx context.Context, by access.Caller, path string, body object) error {
 	_, err := p.write(ctx, by, atDisplay(path, body), 1, replicated)
 	return err
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/services/client"
 )
 
@@ -142,7 +143,7 @@ func (r *Rehearsal) dueIn(ctx context.Context, county string) (due map[string]bo
 	}
 	path := "/v1/rounds/" + called.Rounds[i].Round
 	defer func() { err = errors.Join(err, r.decide(ctx, officer, path+"/end", object{"reason": evidence})) }()
-	for deadline := r.tally.deadline(checkRounds); ; pause(ctx, time.Second) {
+	for deadline := r.tally.deadline(checkRounds); ; clock.Wait(ctx, clock.Real, time.Second) {
 		due, unknown, err := r.readDue(ctx, officer, path)
 		if err != nil || unknown == 0 || time.Now().After(deadline) {
 			return due, err

@@ -9,6 +9,7 @@ import (
 
 	"qianma/chaos/check"
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
 	"qianma/cluster/topology"
 )
 
@@ -124,7 +125,7 @@ func (r *Rehearsal) testDistricts(ctx context.Context) error {
 		if err := r.testDistrict(ctx, before); err != nil {
 			return err
 		}
-		pause(ctx, r.config.StopWithin)
+		clock.Wait(ctx, clock.Real, r.config.StopWithin)
 		r.begin("during " + fault.Name)
 		if err := r.endure(ctx, fault, watched(before), during); err != nil {
 			return err
@@ -165,7 +166,7 @@ func (r *Rehearsal) endure(ctx context.Context, fault Fault, people []*person, d
 			}
 			for untilRecovery.Err() == nil {
 				r.checkGatesInFault(untilRecovery, people)
-				pause(untilRecovery, time.Second)
+				clock.Wait(untilRecovery, clock.Real, time.Second)
 			}
 		})
 	})
@@ -182,7 +183,7 @@ func (r *Rehearsal) endure(ctx context.Context, fault Fault, people []*person, d
 
 // audit waits for the gates' deadline, and then compares gates and offices with the truth.
 func (r *Rehearsal) audit(ctx context.Context, tubes []*tube) {
-	pause(ctx, r.config.StopWithin)
+	clock.Wait(ctx, clock.Real, r.config.StopWithin)
 	r.checkGates(ctx, watched(tubes))
 	r.checkOffice(ctx, tubes)
 	r.checkLedger(ctx)

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"qianma/chaos/check"
+	"qianma/cluster/clock"
 )
 
 // The checks of a rehearsal, as its report names them.
@@ -199,7 +200,7 @@ func expect[S fmt.Stringer](ctx context.Context, t *tally, name string, subjects
 			}
 		}
 		if subjects = again; len(again) > 0 {
-			pause(ctx, retryAfter+time.Duration(len(again))*10*time.Millisecond) // stays below the rate limits
+			clock.Wait(ctx, clock.Real, retryAfter+time.Duration(len(again))*10*time.Millisecond) // stays below the rate limits
 		}
 	}
 }

@@ -203,7 +203,7 @@ func (r *Runner) pass(ctx context.Context, j *Job) {
 		case err != nil:
 			r.recordFailure(j, err, failures == 0)
 			failures++
-			Sleep(ctx, r.clock, max(retryPause, min(pace.RestAt(j.Share, took), j.Every)))
+			clock.Wait(ctx, r.clock, max(retryPause, min(pace.RestAt(j.Share, took), j.Every)))
 		case done:
 			r.passes.WithLabelValues(j.Name).Inc()
 			return
@@ -312,14 +312,4 @@ func runRecovering(ctx context.Context, step Step, ended chan<- stepResult) {
 		ended <- out
 	}()
 	out.done, out.err = step(ctx)
-}
-
-// Sleep waits for d. It returns false if ctx ends first.
-func Sleep(ctx context.Context, c clock.Clock, d time.Duration) bool {
-	select {
-	case <-c.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

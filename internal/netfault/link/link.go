@@ -24,6 +24,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"qianma/cluster/clock"
 )
 
 // Config is what a proxy is told; `qianma up --links proxied` writes it.
@@ -312,8 +314,8 @@ func (p *Proxy) read(c *conn, src net.Conn, way chan<- piece, from, to string) e
 
 // deliver hands a piece over when the rules let it pass.
 func (p *Proxy) deliver(g *gate, c *conn, dst net.Conn, x piece, from, to string) error {
-	if err := rest(c.ctx, time.Until(x.due)); err != nil {
-		return err
+	if !clock.Wait(c.ctx, clock.Real, time.Until(x.due)) {
+		return c.ctx.Err()
 	}
 	if err := p.rules.passable(c.ctx, p, from, to, c.kind); err != nil {
 		return err
@@ -321,8 +323,8 @@ func (p *Proxy) deliver(g *gate, c *conn, dst net.Conn, x piece, from, to string
 	if len(x.bytes) == 0 {
 		return closeWrite(dst)
 	}
-	if err := rest(c.ctx, p.rules.of(p, from, to, c.kind).toll(len(x.bytes))); err != nil {
-		return err
+	if !clock.Wait(c.ctx, clock.Real, p.rules.of(p, from, to, c.kind).toll(len(x.bytes))) {
+		return c.ctx.Err()
 	}
 	g.bytes.Add(int64(len(x.bytes))) // before whoever reads them can have them
 	_, err := dst.Write(x.bytes)

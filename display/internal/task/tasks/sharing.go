@@ -9,8 +9,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/problem"
-	"qianma/display/internal/jobs"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
 	"qianma/internal/domain/identity"
@@ -176,7 +176,7 @@ func (f *follower) catchUpWith(ctx context.Context, marks pb.Marks) error {
 		if ready && f.marks.Covers(marks) {
 			return nil
 		}
-		if !jobs.Sleep(ctx, f.reader.Clock, catchUpPause) {
+		if !clock.Wait(ctx, f.reader.Clock, catchUpPause) {
 			break
 		}
 	}
