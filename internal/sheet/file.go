@@ -55,8 +55,6 @@ type Options struct {
 	SendNames bool
 	// Combined says that the file is read both as swabs and as results. A row without an outcome is then no fault.
 	Combined bool
-	// SendsBoth says that the sender is both a site and a lab. A survey then asks about its specimen numbers.
-	SendsBoth bool
 
 	maxLines int // see openSample
 }
@@ -205,7 +203,10 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	o := table.Opener{Meaning: m, Judge: f.judge, Summary: &f.summary, Hidden: opt.Hidden, Columns: opt.Columns, Encoding: opt.Encoding, MaxLines: opt.maxLines}
 	o.OpenHL7 = func(in grid.Input, how grid.Text) (record.Source, error) { return lab.OpenHL7(&o, in, how) }
 	if f.rows, err = o.Open(in); err == nil && kind.Tested() {
-		f.rows = lab.Open(&o, f.rows)
+		results := lab.Open(&o, f.rows)
+		if f.rows = results; !opt.Combined { // there, the ID column is the swab's
+			results.NamePatients()
+		}
 	}
 	return f, err
 }

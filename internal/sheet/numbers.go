@@ -14,20 +14,15 @@ func (o *Options) Numbers() string {
 	return o.Profile.Numbers
 }
 
-// askAboutNumbers asks a sender of both swabs and results whether it numbers its specimens itself. A file that holds
-// both is asked about once, with its swabs. Nothing is proposed, because no file shows the answer.
+// askAboutNumbers shows an answer about the specimen numbers that the sender has given, so that it can be changed.
+// Nobody else is asked, because the province places each swab and result.
 func (s *surveyor) askAboutNumbers() {
-	kind, opt := s.file.meaning.Kind, &s.file.options
-	isSwabs := kind.Name == "registrations"
-	if !isSwabs && !kind.Tested() {
+	kind := s.file.meaning.Kind
+	if kind.Name != "registrations" && !kind.Tested() {
 		return
 	}
-	applies := opt.SendsBoth
-	if opt.Combined {
-		applies = isSwabs
-	}
 	answer := cmp.Or(s.answers[profile.NumbersQuestion], s.Profile.Numbers)
-	if _, answered := s.answers[profile.NumbersQuestion]; !applies && !answered && answer == "" {
+	if _, answered := s.answers[profile.NumbersQuestion]; !answered && answer == "" {
 		return
 	}
 	s.Profile.Numbers = answer

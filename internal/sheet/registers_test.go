@@ -140,11 +140,11 @@ func TestANewWardIsSentAndListed(t *testing.T) {
 	}
 }
 
-func TestOnlyASenderOfBothHalvesIsAskedAboutItsNumbers(t *testing.T) {
+func TestNobodyIsAskedAboutTheirNumbersAndAnAnswerIsKept(t *testing.T) {
 	const swabs = swabHead + "\nT1" + swabTail + "\n"
-	for _, opt := range []sheet.Options{{}, {Combined: true}, {SendsBoth: true}} {
+	for _, opt := range []sheet.Options{{}, {Combined: true}} {
 		survey, _ := confirmAndRead(t, sheet.Kinds["registrations"], swabs, opt, nil)
-		if openQuestion(survey, profile.NumbersQuestion) != (opt.Combined || opt.SendsBoth) {
+		if openQuestion(survey, profile.NumbersQuestion) {
 			t.Errorf("%+v: %+v", opt, survey.Questions)
 		}
 		survey, _ = confirmAndRead(t, sheet.Kinds["registrations"], swabs, opt, profile.Answers{profile.NumbersQuestion: profile.Own})

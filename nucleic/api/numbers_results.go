@@ -13,6 +13,7 @@ import (
 
 // numberedResult is a row of POST /v1/results/tubes: a result or finding that has a printed number and no swab beside it.
 type numberedResult struct {
+	who
 	Tube       string   `json:"tube"`
 	Lab        string   `json:"lab"`
 	Disease    string   `json:"disease"`
@@ -47,6 +48,9 @@ func (a *API) chooseResultTubes(w http.ResponseWriter, r *http.Request) error {
 			one := in.report(len(tubes))
 			if one.ownSite = site; numbersAreOwn {
 				one.site = site
+			}
+			if patient, _, bad := a.known(&in.who); bad == nil {
+				one.patient = patient[:]
 			}
 			reports = append(reports, one)
 		}
@@ -88,15 +92,18 @@ func (in *numberedResult) report(row int) *report {
 // codeToSend returns the code that takes a report to its tube without naming a site, and whether that tube lacks a swab.
 func (q *query) codeToSend(r *report) (tube string, waits bool) {
 	code, bad := q.place(r)
-	if stored := q.codeOfTest(r, true); stored != nil && r.ownSite == "" {
+	if stored := q.codeOfTest(r, true); stored != nil && r.ownSite == "" && r.patient == nil {
 		code, bad = stored, nil
+	}
+	if problem.Is(asError(bad), otherPatient) { // the batch says so
+		return string(r.result.Tube), false
 	}
 	if bad != nil {
 		return ambiguousTube, false
 	}
 	unnamed := *r
 	unnamed.site, unnamed.ownSite = "", ""
-	if found, _ := q.place(&unnamed); found == nil && slices.Equal(code, r.result.Tube) && r.ownSite != "" {
+	if found, _ := q.place(&unnamed); !slices.Equal(found, code) && slices.Equal(code, r.result.Tube) && r.ownSite != "" && !q.isBoothTube(code) {
 		return nucleicpb.SiteTube(r.ownSite, string(code)), false
 	}
 	isStored := slices.ContainsFunc(r.codes, func(stored []byte) bool { return slices.Equal(stored, code) })

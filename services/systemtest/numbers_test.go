@@ -349,7 +349,7 @@ func pagesInAPartition(t *testing.T, w *world, other *numberer) {
 	file := "样本编号,混采方式,采样时间,身份证号,检测结果,检测时间,报告时间\n" + row(untested.number, ill.number) + row("20279997002", "5201")
 	b.holds("a file can be chosen", `($("agree")?.click(), $("file"))`)
 	b.run(chooseFile, file)
-	b.holds("the page asks about the numbers", `document.getElementsByName("tube:numbers").length === 1 && $("sendSwabs")?.disabled === false`)
+	b.holds("the page does not ask about the numbers", `document.getElementsByName("tube:numbers").length === 0 && $("sendSwabs")?.disabled === false`)
 	b.run(`$("sendSwabs").click()`)
 	b.holds("both carriers have the rows", `!$("sendSwabs") && $("resultFaults").querySelectorAll("tbody tr").length === 1`)
 	h.shows(ill, "red")

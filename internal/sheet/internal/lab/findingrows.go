@@ -74,6 +74,7 @@ func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
 		own := *row.Reject
 		own.Row, row.Reject = row.Number, &own
 	}
+	row.JSON = r.withPatient(&row.Row)
 	return fn(row.Row)
 }
 
@@ -86,6 +87,7 @@ func (r *findingRows) flush(fn func(record.Row) error) error {
 			bad := f.row.Reject
 			f.row = row
 			f.row.JSON, f.row.Reject, f.row.Cells, f.row.Path, f.row.Wanted = nil, bad, r.cellsOf(&row, f), FindingsPath, f.test.IsKnown()
+			f.row.Held = nil
 			f.doubtCt()
 			f.row.Release(reject.SaysOtherDisease)
 		}

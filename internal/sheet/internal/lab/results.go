@@ -36,6 +36,9 @@ type ResultRows struct {
 
 	published *findingRows
 
+	namesPatients bool
+	patientCells  []int // the columns of ID numbers
+
 	rows         []labRow // of the specimen at hand
 	bytes        int      // of their cells
 	observations []observation
@@ -64,7 +67,7 @@ type testColumn struct {
 
 const maxSpecimenBytes = 1 << 20
 
-func Open(o *table.Opener, source record.Source) record.Source {
+func Open(o *table.Opener, source record.Source) *ResultRows {
 	m, s := o.Meaning, o.Summary
 	r := &ResultRows{source: source, meaning: m, lexicon: &m.Lexicon, summary: s, fixed: m.Fixed, table: o.Layout, outcome: slices.Index(s.Fields, "outcome")}
 	for field, at := range map[string]*int{
@@ -435,6 +438,7 @@ func (r *ResultRows) flush(fn func(labRow) error) error {
 		r.noteRejected()
 	default:
 		r.judge()
+		r.holdPositive()
 	}
 	if max(len(r.doubts), len(r.meaning.Remarked)) > hints.MaxDoubts {
 		return grid.PastLimit("more than %d tubes have rows that cannot be read, or genes, controls or unknown tests that come to no conclusion; fix the rows, sort the file by tube, add the lab's conclusions, and name its tests with --columns", hints.MaxDoubts)

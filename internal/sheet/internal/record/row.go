@@ -27,6 +27,7 @@ type Row struct {
 	Wanted  bool           // of a result: it is known to be of SARS-CoV-2 nucleic acid or of a published test
 
 	Registration []byte // of a result: the swab in its own row, where the caller has read the file as both
+	Held         []byte // of a rejected result that is not negative: the row that tells the province of it, and counts for nobody
 
 	Fields []OtherCell   // of JSON: every field, read or not; valid until fn returns
 	Others []OtherCell   // that were not read

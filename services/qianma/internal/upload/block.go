@@ -47,7 +47,8 @@ var rowPaths = []string{"", sheet.FindingsPath, registrationsPath}
 
 const pathStep = 4
 
-// rowHasSwab is added to the state of a result whose own row's swab follows. Since format 6.
+// rowHasSwab is added to the state of a result whose own row's swab follows. Since format 6. In a rejected
+// row, what follows is its Held, which a build that does not know it passes over.
 const rowHasSwab = 64
 
 var registrationsPath = sheet.Kinds["registrations"].Path
@@ -205,10 +206,14 @@ func appendRow(dst []byte, r *sheet.Row) []byte {
 	case why.Omitted:
 		state = path + rowOmitted
 	}
-	if r.Registration == nil {
+	beside := r.Registration
+	if r.Reject != nil {
+		beside = r.Held
+	}
+	if beside == nil {
 		dst = append(dst, state)
 	} else {
-		dst = appendText(append(dst, state+rowHasSwab), r.Registration)
+		dst = appendText(append(dst, state+rowHasSwab), beside)
 	}
 	if why == nil {
 		return dst
@@ -276,6 +281,9 @@ func decodeRows(raw []byte) ([]sheet.Row, error) {
 		r.Path, state = rowPaths[state/pathStep], state%pathStep
 		if state != rowToSend {
 			r.Reject = &sheet.Reject{Row: r.Number, Code: string(d.text()), Message: string(d.text()), Fix: string(d.text()), Omitted: state == rowOmitted}
+		}
+		if state == rowRejected {
+			r.Held, r.Registration = r.Registration, nil
 		}
 		if state == rowWarned {
 			r.Reject, r.Warning = nil, r.Reject

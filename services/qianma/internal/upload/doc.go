@@ -49,7 +49,9 @@
 //
 // # Swabs with their results
 //
-// A result names no patient, so each result of a combined file is spooled with the swab of its row (pairing.go). Before
+// A positive that is rejected here is sent marked as held, so that its county gets a task (positives.go).
+//
+// Each result of a combined file is spooled with the swab of its row (pairing.go). Before
 // a batch of results, the uploader asks for the code of each tube, and registers those swabs again (numbers.go). A
 // result whose swab is rejected, or whose single tube holds somebody else, is rejected with `swab_rejected`.
 // With `tube:numbers=shared`, a result is still sent if its swab is unreadable or another site's. While the results of a

@@ -189,7 +189,7 @@ func (f *forwarder) send(ctx context.Context, s senders, state *progress) (remov
 // sendMessages sends the pending swabs, and then the results whose swabs have not failed.
 func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress, messages [][]sheet.Row) error {
 	swabs, checked, results, refused := state.pendingRows(messages)
-	if err := f.record(state, refused, &answer{level: levelReplicated}); err != nil {
+	if err := f.recordHeld(ctx, s.lab, state, refused, counts{}); err != nil {
 		return err
 	}
 	if err := f.chooseTubes(ctx, s.site, state, slices.Concat(swabs, checked)); err != nil {
@@ -209,7 +209,7 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 		return err
 	}
 	held := state.heldBack(messages)
-	if err := f.record(state, held, &answer{level: levelReplicated, counts: counts{Rejected: len(held)}}); err != nil {
+	if err := f.recordHeld(ctx, s.lab, state, held, counts{Rejected: len(held)}); err != nil {
 		return err
 	}
 	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
@@ -217,6 +217,18 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 		s.lab.numbering = state.numbering
 	}
 	return f.deliver(ctx, s.lab, state, results)
+}
+
+// recordHeld records rows that were rejected on this computer, once the province knows of the positives among them.
+func (f *forwarder) recordHeld(ctx context.Context, s *sender, state *progress, rows []sheet.Row, sum counts) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	b := &batch{number: state.batchNumber(), key: key(state.name, rows[0].Number, 0, fmt.Sprint(f.nonce, sumOf(rows)))}
+	if sendErr := s.reportHeld(ctx, b, rows); sendErr != nil {
+		return sendErr
+	}
+	return f.record(state, rows, &answer{level: levelReplicated, counts: sum})
 }
 
 // chooseTubes learns, once for a parcel, under which code each swab is sent.
@@ -287,7 +299,7 @@ func (state *progress) heldBack(messages [][]sheet.Row) (held []sheet.Row) {
 		isHeld := len(held) > 0 && held[len(held)-1].Number == result.Number
 		if state.failed[swab.Number] && !state.done[result.Number] && !isHeld {
 			held = append(held, *result)
-			held[len(held)-1].Reject = swabRejected(result.Number)
+			holdBack(&held[len(held)-1], swabRejected(result.Number))
 		}
 	})
 	return held

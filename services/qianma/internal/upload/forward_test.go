@@ -41,7 +41,8 @@ func TestAResultIsNotSentToTheTubeOfAnotherPatient(t *testing.T) {
 		if !strings.Contains(sent, `"alone_at":["2022-01-10`) {
 			t.Errorf("the swab lacks the time of its test: %s", sent)
 		}
-		if strings.Contains(sent, `"positive"`) == c.held || !strings.Contains(sent, `"negative"`) || strings.Contains(string(toMend), "swab_rejected") != c.held {
+		isHeld := n.stored(`"positive"`) == nil && len(n.waiting) == 1
+		if isHeld != c.held || !strings.Contains(sent, `"positive"`) || !strings.Contains(sent, `"negative"`) || strings.Contains(string(toMend), "swab_rejected") != c.held {
 			t.Errorf("%+v: sent\n%s\nto mend\n%s", c, sent, toMend)
 		}
 	}

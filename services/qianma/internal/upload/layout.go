@@ -43,7 +43,7 @@ func (c *fileCommand) settleLayout(ctx context.Context, out *term.Output, cfg *C
 	}
 	tokens, role := cfg.tokensFor(cfg.Kind.Path)
 	layout.NoQuestions = layout.NoQuestions || source.Path == "-"
-	return layout.Settle(ctx, out, reading.File{Path: path, Kind: cfg.Kind, Options: cfg.Reading, Unit: tokens.Unit(role), SendsBoth: cfg.ownSite() != "", Columns: c.Reading.Columns, Check: c.Check})
+	return layout.Settle(ctx, out, reading.File{Path: path, Kind: cfg.Kind, Options: cfg.Reading, Unit: tokens.Unit(role), Columns: c.Reading.Columns, Check: c.Check})
 }
 
 // mayNeedAnswers reports whether a profile could settle why a file or some of its rows were refused.

@@ -109,9 +109,6 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.Site != "" && !c.SendNames {
 		log.say(locale.Text("names and telephones are not sent; so that the office can call a positive, add --send-names"))
 	}
-	if c.Site != "" && l.numbering(c.Numbers).Numbers == numbersUnknown {
-		log.say(locale.Text("if you number your specimens yourself, add --numbers own; if their barcodes are unique in the province, add --numbers shared"))
-	}
 	l.sayProfile(&c.Store)
 	s := l.messages.Summary()
 	l.daily = &daily{dir: cfg.Rejected, header: s.Header, options: s.Carried.String(), log: log}

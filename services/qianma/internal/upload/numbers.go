@@ -112,6 +112,7 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 	results, held := b.inTubes(ofSwabs).inTubes(ofLoose), &answer{level: registered.level}
 	results.unshared = slices.Concat(b.unshared, registered.missingElsewhere)
 	refusals := noticesByRow(registered.notices)
+	var keptBack []sheet.Row
 	results.rows = slices.DeleteFunc(results.rows, func(result sheet.Row) bool {
 		var reason *sheet.Reject
 		switch tube, chosen := ofLoose[result.Number]; {
@@ -123,10 +124,15 @@ func (s *sender) deliverResults(ctx context.Context, b *batch) (*answer, *sendEr
 			return false
 		}
 		held.Rejected++
-		held.addNotice(*noticeOfReject(locale.Reject(reason)), result.Number)
+		holdBack(&result, reason)
+		keptBack = append(keptBack, result)
+		held.addNotice(*noticeOfReject(rejectionOf(&result)), result.Number)
 		return true
 	})
 	a, sendErr := s.deliverRows(ctx, results)
+	if sendErr == nil {
+		sendErr = s.reportHeld(ctx, b.part("k", nil), keptBack)
+	}
 	if sendErr != nil {
 		return nil, sendErr
 	}

@@ -51,16 +51,6 @@ func (c *Config) numbering() (numbering, error) {
 	return n, nil
 }
 
-// awaitsNumbersAnswer reports whether a sender of both swabs and results has not said whose its numbers are. A combined
-// file is asked about once, with its swabs.
-func (c *Config) awaitsNumbersAnswer() bool {
-	if c.Reading.Combined {
-		return c.Kind.Name == swabKind.Name && c.Reading.Numbers() == ""
-	}
-	n, _ := c.numbering() // the upload reports the error
-	return n.Numbers == numbersUnknown && n.Site != ""
-}
-
 // pairing finds the swab in the row of each result, in a file that holds both.
 type pairing struct {
 	numbering
@@ -115,7 +105,7 @@ func (p *pairing) pair(result *sheet.Row) (err error) {
 	case swab.size > 0:
 		result.Registration, err = p.swabs.registration(swab)
 	case found && !sentByOthers, !found && p.Numbers == profile.Own && p.Site == "":
-		result.RejectWith(swabRejected(result.Number))
+		holdBack(result, swabRejected(result.Number))
 	}
 	return err
 }

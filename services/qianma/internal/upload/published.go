@@ -169,8 +169,5 @@ func (c *Config) fileNotes(f *sheet.File) []string {
 	if f.HasUnconfirmedNames() {
 		notes = append(notes, locale.Text("names and telephones were not sent; so that the office can call a positive, add --send-names, or upload once with --confirm --answer contact:names=send"))
 	}
-	if c.awaitsNumbersAnswer() {
-		notes = append(notes, locale.Text("say once whether you number your specimens yourself: upload with --confirm --answer tube:numbers=own, or =shared for barcodes that are unique in the province"))
-	}
 	return notes
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -126,8 +127,12 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 			b.rows = append(b.rows, rows[i])
 		}
 	}
-	for try := 0; len(b.rows) > 0; try++ {
+	hasHeld := slices.ContainsFunc(rows, func(row sheet.Row) bool { return row.Held != nil })
+	for try := 0; len(b.rows) > 0 || hasHeld; try++ {
 		a, failure := r.sender.deliver(ctx, b)
+		if failure == nil {
+			failure = r.sender.reportHeld(ctx, b, rows)
+		}
 		switch {
 		case ctx.Err() != nil:
 			return nil

@@ -28,18 +28,19 @@ func choosesTubes(r *http.Request) bool { return strings.HasSuffix(r.URL.Path, "
 // keys with the answer of then, as the API promises.
 type site struct {
 	*httptest.Server
-	mu     sync.Mutex
-	rows   map[string]int          // row -> how often it became a fact
-	keys   map[string]string       // key -> answer
-	bodies map[string]string       // key -> what was sent under it
-	judge  func(row string) string // "" or status and code of a row, such as "rejected tube_full"
-	before func(n int, w http.ResponseWriter) bool
-	whole  func(body string) (status int, answer string) // 0: the rows are judged
-	after  func(n int) (lose bool)
-	chosen string // the answer if choosesTubes; "": the route is unknown
-	level  string
-	posts  int
-	life   int // how often it was restored
+	mu      sync.Mutex
+	rows    map[string]int          // row -> how often it became a fact
+	keys    map[string]string       // key -> answer
+	bodies  map[string]string       // key -> what was sent under it
+	judge   func(row string) string // "" or status and code of a row, such as "rejected tube_full"
+	before  func(n int, w http.ResponseWriter) bool
+	whole   func(body string) (status int, answer string) // 0: the rows are judged
+	after   func(n int) (lose bool)
+	chosen  string // the answer if choosesTubes; "": the route is unknown
+	level   string
+	waiting []string // the rows that came marked as held
+	posts   int
+	life    int // how often it was restored
 
 	keepsNumbers bool // in place of chosen, every tube keeps its number
 }
@@ -138,6 +139,9 @@ func (s *site) commit(body []byte) string {
 	for i, raw := range in.Rows {
 		row := aloneAt.ReplaceAllString(string(raw), "")
 		status, code, odd := strings.Cut(s.judge(row), " ")
+		if strings.Contains(row, `"held":true`) {
+			s.waiting, status, code, odd = append(s.waiting, row), statusRejected, "held_by_sender", true
+		}
 		if odd && (status == statusRejected || s.rows[row] == 0 || code == "tube_shared") {
 			told = append(told, fmt.Sprintf(`{"row":%d,"status":%q,"code":%q,"message":"why","fix":"how"}`, i, status, code))
 		}

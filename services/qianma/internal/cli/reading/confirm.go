@@ -32,13 +32,12 @@ func (c *Confirmation) IsGiven() bool { return c.Confirm || c.SaveProfile != "" 
 
 // File is a file whose layout may have to be confirmed.
 type File struct {
-	Path      string
-	Kind      sheet.Kind
-	Options   sheet.Options
-	Columns   string // the file of --columns; a profile that came from it is updated there
-	Unit      string // see sheet.Options
-	SendsBoth bool   // likewise
-	Check     bool   // open questions are shown, and not asked
+	Path    string
+	Kind    sheet.Kind
+	Options sheet.Options
+	Columns string // the file of --columns; a profile that came from it is updated there
+	Unit    string // see sheet.Options
+	Check   bool   // open questions are shown, and not asked
 }
 
 // Settle returns the options to read a file with. In a terminal it asks what the layout's profile leaves open.
@@ -157,7 +156,7 @@ func (d *dialogue) answer(pairs []string) error {
 		answers[id] = d.valueOf(id, strings.TrimSpace(strings.TrimLeft(pair[at:], "=＝")))
 	}
 	opt := d.file.Options
-	opt.Unit, opt.SendsBoth = d.file.Unit, d.file.SendsBoth
+	opt.Unit = d.file.Unit
 	survey, err := sheet.Survey(d.file.Path, d.file.Kind, opt, answers)
 	if err == nil {
 		d.answers, d.survey = answers, survey

@@ -1,0 +1,55 @@
+package upload
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"qianma/internal/sheet"
+	"qianma/services/qianma/internal/cli/locale"
+)
+
+// A positive that is rejected on this computer is still sent, marked as held. The province lets it count for nobody,
+// and opens a task for the county.
+
+// heldPositive returns the row that tells the province of a result which is kept back, or nil if nobody needs to be called.
+func heldPositive(result []byte) []byte {
+	var fields struct{ Outcome, Status string }
+	_ = json.Unmarshal(result, &fields) // the reader wrote it
+	if needsOffice := fields.Outcome == "positive" || fields.Outcome == "inconclusive"; !needsOffice || fields.Status == "withdrawn" {
+		return nil
+	}
+	return slices.Concat(result[:len(result)-1], []byte(`,"held":true}`))
+}
+
+// holdBack rejects a result that the reader has passed.
+func holdBack(result *sheet.Row, why *sheet.Reject) {
+	result.Held = heldPositive(result.JSON)
+	result.RejectWith(why)
+}
+
+// rejectionOf returns a row's Reject in the sender's language. It says so if the row is a positive.
+func rejectionOf(row *sheet.Row) *sheet.Reject {
+	why := locale.Reject(row.Reject)
+	if why == nil || row.Held == nil {
+		return why
+	}
+	told := *why
+	told.Message += locale.Text("; a POSITIVE or inconclusive result is waiting and colours nobody, so the county has a task until the row is sent again")
+	return &told
+}
+
+// reportHeld sends the Held of rows. The province rejects each of them by design, so only a failure is returned.
+func (s *sender) reportHeld(ctx context.Context, b *batch, rows []sheet.Row) *sendError {
+	held := b.part("h", nil)
+	for _, row := range rows {
+		if row.Held != nil {
+			held.rows = append(held.rows, sheet.Row{Number: row.Number, Path: row.Path, JSON: row.Held})
+		}
+	}
+	if s.checks {
+		return nil
+	}
+	_, sendErr := s.deliverRows(ctx, held)
+	return sendErr
+}
