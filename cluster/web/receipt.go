@@ -1,7 +1,9 @@
 package web
 
 import (
+	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"qianma/cluster/machine"
@@ -42,6 +44,17 @@ func WriteRows(w http.ResponseWriter, receipts []machine.Receipt, rows []Outcome
 	*b = appendReceipts(append((*b)[:0], '{'), receipts)
 	*b = append(appendOutcomes(*b, rows, explain), '}', '\n')
 	WriteRaw(w, http.StatusOK, *b)
+	return nil
+}
+
+// WriteRowsWith is WriteRows for a dry run whose answer has one more field.
+func WriteRowsWith(w http.ResponseWriter, rows []Outcome, explain func(code string) *problem.Problem, name string, value any) error {
+	field, err := json.Marshal(map[string]any{name: value})
+	if err != nil {
+		return err
+	}
+	b := appendOutcomes(appendReceipts([]byte{'{'}, nil), rows, explain)
+	WriteRaw(w, http.StatusOK, slices.Concat(b, []byte{','}, field[1:], []byte{'\n'}))
 	return nil
 }
 

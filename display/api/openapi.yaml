@@ -2575,7 +2575,7 @@ paths:
       x-scope: division
       summary: Enter the rows of a household register
       description: >-
-        Each row becomes the person's application, and replaces the county's earlier entry. A row is a duplicate if it changes nothing, or if the person has an application from any other source. An optional field that cannot be read gives a warning: township_unknown, phone_shortened or guardian_unread. A row with an `action` changes only entries of registers: a removal warns with own_application if the person has also applied in the county, and is rejected with resident_restricted while anything colours their code. Repeating a request is safe.
+        Each row becomes the person's application, and replaces the county's earlier entry. A row is a duplicate if it changes nothing, or if the person has an application from any other source. An optional field that cannot be read gives a warning: county_unknown, township_unknown, phone_shortened or guardian_unread. A row with an `action` changes only entries of registers: a removal warns with own_application if the person has also applied in the county, and is rejected with resident_restricted while anything colours their code. Repeating a request is safe.
       parameters:
         - $ref: "#/components/parameters/Ack"
         - $ref: "#/components/parameters/Wait"
@@ -2591,13 +2591,47 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/residents/file:
+    post:
+      operationId: readRegisterFile
+      tags: [people]
+      x-roles: [officer]
+      summary: Parse a household register without storing it
+      description: Accepts up to 4 MiB and 10,000 rows. Each row is returned as a `row` for /v1/residents/batch, or with an error.
+      requestBody:
+        required: true
+        content:
+          "*/*": {schema: {type: string, format: binary}}
+          multipart/form-data:
+            schema:
+              type: object
+              required: [file]
+              properties:
+                file: {type: string, format: binary}
+                profile: {type: string, description: "The sender's profile, as JSON."}
+                profiles: {type: string, description: A JSON array of up to 50 profiles. The file's header selects the profile.}
+                answers:
+                  type: string
+                  description: >-
+                    A JSON object of answers by question id. If it is present, even if empty, the rows are parsed with `survey.profile`.
+      responses:
+        "200":
+          description: The parsed file.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/VaccineFile"}
+              example:
+                header: [身份证号]
+                notes: []
+                rows: [{line: 2, cells: ["529900199001280017"], row: {document: {kind: resident, number: "529900199001280017"}}}]
+        default: {$ref: "#/components/responses/Problem"}
   /v1/residents/check:
     post:
       operationId: checkResidents
       tags: [people]
       x-roles: [officer]
       x-scope: division
-      summary: Validate the rows of a household register without storing them
+      summary: Validate the rows of a household register, and say what they would change
       requestBody:
         required: true
         content:
@@ -3684,7 +3718,7 @@ paths:
                         division: {type: string}
                         kind:
                           type: string
-                          enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, arrivals, helps, nonresidents]
+                          enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, arrivals, helps, nonresidents, households]
                           description: >-
                             `tests` counts people who missed a test. `endings` counts restrictions that end within a day.
                         open: {type: integer}
@@ -4167,7 +4201,7 @@ paths:
       x-scope: division
       summary: Discharge a recovered person, so that a positive test no longer affects the code
       description: >-
-        Needs a second person's approval. The result itself is not changed. It must be positive or in conflict, both when the discharge is proposed and when it is approved. Without `tube`, one decision covers every positive test that the person has when it is proposed, and the response has a row for each.
+        Needs a second person's approval. The result itself is not changed. It must be positive or in conflict, both when the discharge is proposed and when it is approved. Without `tube`, one decision covers every positive test that the person has when it is proposed, and the response has a row for each. It also releases their restrictions as a case (confirmed, asymptomatic or initial_positive) from offices in the caller's territory.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -5992,6 +6026,20 @@ components:
       properties:
         receipt: {$ref: "#/components/schemas/Receipt"}
         receipts: {type: array, items: {$ref: "#/components/schemas/Receipt"}}
+        terms:
+          type: array
+          description: "Only from POST /v1/lists/rows/check: for each row, what it would impose, or null."
+          items:
+            type: object
+            nullable: true
+            properties:
+              level: {type: string}
+              until: {type: string, format: date-time}
+        changes:
+          type: object
+          additionalProperties: {type: array, items: {type: integer}}
+          description: >-
+            Only from POST /v1/residents/check: the rows, counted from 0, whose person would be `added`, `changed`, `removed`, or `taken_over` from another county's register.
         accepted: {type: integer}
         duplicate: {type: integer}
         conflict: {type: integer}
@@ -7193,6 +7241,7 @@ components:
                 description: >-
                   `remove` withdraws the entries that the county of `division` has made for the person, unless the row names another township than the current entry. `undo` withdraws `entry`, so that the previous entry counts again. `restore` brings back `entry` after a withdrawal.
               person: {$ref: "#/components/schemas/Person"}
+              deceased: {type: boolean, description: "With `remove`: the person has died, so their own applications in the county are withdrawn too."}
               entry: {type: string, description: "The id of an application that came from a register, for `undo` and `restore`."}
               document: {$ref: "#/components/schemas/Document"}
               name: {type: string, maxLength: 150}
@@ -8024,7 +8073,7 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, nonresident, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
+      enum: [lead, positive, pool, nonresident, household, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
       description: |
         The kind of task.
 
@@ -8032,6 +8081,7 @@ components:
         - `positive`: a person's single tube is positive.
         - `pool`: a person in a positive pool needs a single test.
         - `nonresident`: somebody whom another county calls has had a positive swab here.
+        - `household`: somebody in this county's register is positive, and the county of the swab calls them.
         - `stray`: it is unclear whom a tube's positive result belongs to.
         - `handover`: another county has restricted or transferred a local resident.
         - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
@@ -8084,6 +8134,7 @@ components:
         no_swab:
           type: boolean
           description: "For a `stray` task: the result matches no swab, and `sampled_at` is the time of its test."
+        swab_too_old: {type: boolean, description: "For a `stray` task: the swab was too old to colour a code when it was tested."}
         lab: {type: string, description: The lab that reported a result without a swab.}
         results_conflict:
           type: boolean

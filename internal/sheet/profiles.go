@@ -32,7 +32,8 @@ func withProfile(opt Options, kind *schema.Kind) (Options, error) {
 		columns[text] = ""
 	}
 	for header, c := range p.Columns {
-		if kind.Name != Residents.Name && slices.Contains(slices.Collect(maps.Values(c.Values)), profile.Remove) && !c.IsField() {
+		removes := c.Other == profile.Remove || slices.Contains(slices.Collect(maps.Values(c.Values)), profile.Remove)
+		if kind.Name != Residents.Name && removes && !c.IsField() {
 			return opt, problem.New(profile.CodeInvalid, "only a register's rows can remove people", "write omit in place of remove")
 		}
 		if c.Role == phoneRole && carriesContacts(kind) {
@@ -174,7 +175,9 @@ func (f *File) applyAnswers(row *record.Row) {
 			row.Warning = cmp.Or(row.Warning, f.meaning.ListByProfile(other.Name, other.Cell))
 		}
 	}
-	if f.removes(row) {
+	if grounds := f.removalGrounds(row); slices.ContainsFunc(grounds, hints.SaysDeceased) {
+		row.JSON = append(row.JSON[:len(row.JSON)-1], `,"deceased":true,"action":"remove"}`...)
+	} else if len(grounds) > 0 {
 		row.JSON = append(row.JSON[:len(row.JSON)-1], `,"action":"remove"}`...)
 	}
 	f.addContact(row)
@@ -183,17 +186,22 @@ func (f *File) applyAnswers(row *record.Row) {
 	}
 }
 
-// removes reports whether a register's row has a value for which the sender removes the person.
-func (f *File) removes(row *record.Row) bool {
+// removalGrounds returns the cells of a register's row for which the sender removes the person, each after its header.
+func (f *File) removalGrounds(row *record.Row) (grounds []string) {
 	if f.meaning.Watched == nil || f.meaning.Kind.Name != Residents.Name {
-		return false
+		return nil
 	}
 	for i, header := range f.header() {
 		if i < len(row.Cells) && f.meaning.Removes(header, row.Cells[i]) {
-			return true
+			grounds = append(grounds, header+":"+row.Cells[i])
 		}
 	}
-	return slices.ContainsFunc(row.Fields, func(field record.OtherCell) bool { return f.meaning.Removes(field.Name, field.Cell) })
+	for _, field := range row.Fields {
+		if f.meaning.Removes(field.Name, field.Cell) {
+			grounds = append(grounds, field.Name+":"+field.Cell)
+		}
+	}
+	return grounds
 }
 
 // omitAwaited omits a swab's row that has no result yet: see Options.Combined.

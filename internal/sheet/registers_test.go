@@ -154,3 +154,34 @@ func TestNobodyIsAskedAboutTheirNumbersAndAnAnswerIsKept(t *testing.T) {
 		}
 	}
 }
+
+func TestOneAnswerRemovesEverybodyWithADateOfDeathOrDeparture(t *testing.T) {
+	const file = "姓名,身份证号,死亡日期,迁出日期\n甲," + member + ",,\n乙,110101199003070011,2021-11-03,\n丙,110101199003070038,,2021-12-01\n"
+	survey, rows := confirmAndRead(t, sheet.Residents, file, sheet.Options{}, nil)
+	if len(rows) != 3 || strings.Contains(rows[1]+rows[2], "document") {
+		t.Errorf("without answers: %s, %+v", rows, survey.Questions)
+	}
+	_, rows = confirmAndRead(t, sheet.Residents, file, sheet.Options{}, profile.Answers{"other:死亡日期": profile.Remove, "other:迁出日期": profile.Remove})
+	for i, want := range []string{`"甲"}`, `"乙","deceased":true,"action":"remove"}`, `"丙","action":"remove"}`} {
+		if !strings.HasSuffix(rows[i], want) {
+			t.Errorf("%s, want it to end in %s", rows[i], want)
+		}
+	}
+}
+
+func TestAListOfTheDeadIsToldHowToRemoveThem(t *testing.T) {
+	f, err := sheet.OpenBytes([]byte("死亡注销人员名单\n姓名,身份证号\n甲,"+member+"\n"), sheet.Residents, sheet.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var fixes []string
+	err = f.Each(func(row sheet.Row) error {
+		if row.Reject != nil {
+			fixes = append(fixes, row.Reject.Fix)
+		}
+		return nil
+	})
+	if err != nil || len(fixes) != 1 || !strings.HasPrefix(fixes[0], "to remove these people") {
+		t.Error(fixes, err)
+	}
+}

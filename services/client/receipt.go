@@ -24,6 +24,10 @@ type Receipt struct {
 
 	// Rows are those that are rejected, in conflict, or accepted with a remark.
 	Rows []RowOutcome `json:"rows"`
+
+	// Changes is set by the check of a household register. It has the rows, from 0, whose person would be
+	// "added", "changed", "removed" or "taken_over".
+	Changes map[string][]int `json:"changes,omitempty"`
 }
 
 // RowOutcome is what the province says of one row.

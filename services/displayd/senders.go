@@ -39,7 +39,10 @@ func (senderFiles) ReadVaccines(asked api.VaccineRequest) ([]byte, error) {
 		return nil, err
 	}
 	kind, opt := sheet.Pupils, sheet.Options{Hidden: sheet.Hidden(asked.Hidden)}
-	if asked.Kind == "doses" {
+	switch asked.Kind {
+	case sheet.Residents.Name:
+		kind = sheet.Residents
+	case "doses":
 		kind, opt.Vaccines = sheet.Kinds["doses"], func() *sheet.Catalogue { return asked.Catalogue }
 		if asked.Site != "" {
 			opt.Columns, opt.Unit = map[string]string{"site": "=" + asked.Site}, asked.Site

@@ -51,6 +51,7 @@ func TestPages(t *testing.T) {
 		{"office", (*browser).office},
 		{"county", (*browser).county},
 		{"desk", (*browser).desk},
+		{"casework", (*browser).casework},
 		{"team", (*browser).team},
 		{"ops", (*browser).operator},
 		{"staff-sign-in", (*browser).staffSignIn},

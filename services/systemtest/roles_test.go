@@ -290,7 +290,7 @@ var processRoute = regexp.MustCompile(` /(v1/(access|audit|doors|marks|mishaps|m
 var (
 	refusals = []string{"pass_missing", "pass_malformed", "pass_forged", "pass_issuer", "pass_foreign", "pass_not_yet_valid", "pass_expired", "pass_revoked",
 		"role_forbidden", "scope_forbidden", "name_contradicts_pass", "own_proposal", "rate_exceeded"}
-	opaque = map[string]bool{"POST /v1/access/enrolments": true, "POST /v1/access/passes": true, "POST /v1/results/file": true, "POST /v1/registrations/file": true, "POST /v1/lists/file": true, "POST /v1/immunisations/file": true, "POST /v1/areas/file": true}
+	opaque = map[string]bool{"POST /v1/access/enrolments": true, "POST /v1/access/passes": true, "POST /v1/results/file": true, "POST /v1/registrations/file": true, "POST /v1/lists/file": true, "POST /v1/residents/file": true, "POST /v1/immunisations/file": true, "POST /v1/areas/file": true}
 )
 
 // reply is an answer with all codes in it, those of its rows too.

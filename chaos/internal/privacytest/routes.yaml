@@ -136,6 +136,7 @@ routes:
     GET /v1/reports/unusual: [none]
     POST /v1/residents/batch: [none]
     POST /v1/residents/check: [none]
+    POST /v1/residents/file: [none]
     GET /v1/restricted: [masked]
     GET /v1/restrictions: [none]
     POST /v1/restrictions: [none]

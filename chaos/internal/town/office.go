@@ -22,8 +22,11 @@ type task struct {
 	Task, Kind, Person, Division, Tube string
 }
 
-// nonresident is the kind of task that tells a county of a positive whom another county calls.
-const nonresident = "nonresident"
+// The kinds of task that tell a county of a positive whom another county calls.
+const (
+	nonresident = "nonresident" // it took the swab
+	household   = "household"   // its register has the person
+)
 
 func countyOf(division string) string { return division[:min(6, len(division))] }
 
@@ -100,7 +103,7 @@ func (r *Rehearsal) checkOffice(ctx context.Context, tubes []*tube) {
 	lists, people := &worklists{province: r.province}, filter(watched(tubes), (*person).isPositive)
 	expect(ctx, r.tally, checkTask, people, func(p *person) (err error) {
 		p.task, err = lists.find(ctx, func(t task) bool {
-			return t.Person == p.pseudonym && t.Tube == p.positiveTube().barcode && t.Kind != nonresident
+			return t.Person == p.pseudonym && t.Tube == p.positiveTube().barcode && t.Kind != nonresident && t.Kind != household
 		})
 		if err != nil {
 			return err
@@ -209,6 +212,24 @@ func (r *Rehearsal) traceNonresidents(ctx context.Context, cases []*person) erro
 			return err
 		}
 		return r.act(ctx, p.townsTask, p.index, "done")
+	})
+}
+
+// traceHouseholds has the migrants' village hear of each case whom only its register knows, and finish that task.
+func (r *Rehearsal) traceHouseholds(ctx context.Context) {
+	lists := &worklists{province: r.province}
+	isVillagesCase := func(p *person) bool {
+		return p.isPositive() && p.isOnlyInVillageRegister() && p.task.Kind == "positive"
+	}
+	expect(ctx, r.tally, checkTownTold, filter(watched(r.town.tubes), isVillagesCase), func(p *person) error {
+		told, err := lists.find(ctx, func(t task) bool { return t.Kind == household && t.Person == p.pseudonym })
+		if err != nil {
+			return err
+		}
+		if err := r.act(ctx, told, p.index, "claimed"); err != nil {
+			return err
+		}
+		return r.act(ctx, told, p.index, "done")
 	})
 }
 

@@ -109,7 +109,11 @@ func (r *Rehearsal) checkWhoIsDue(ctx context.Context) error {
 		return err
 	}
 	for _, p := range filter(free, func(p *person) bool { return p.role == migrant }) {
-		r.tally.record(checkRounds, p, errorIf(due[p.pseudonym], "is due in the round of their native village"))
+		if p.isOnlyInVillageRegister() { // both counties are in one prefecture, so a swab in the town is no move
+			r.tally.record(checkRounds, p, errorIf(!due[p.pseudonym], "is due in no round"))
+		} else {
+			r.tally.record(checkRounds, p, errorIf(due[p.pseudonym], "is due in the round of their native village"))
+		}
 	}
 	return nil
 }

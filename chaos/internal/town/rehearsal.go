@@ -238,6 +238,7 @@ func (r *Rehearsal) isolateAndRelease(ctx context.Context) error {
 	if err := errors.Join(r.callPeople(ctx, cases), r.traceNonresidents(ctx, cases)); err != nil {
 		return err
 	}
+	r.traceHouseholds(ctx)
 	isolated := filter(cases, (*person).hasCard)
 	for _, times := range isolationTimes {
 		if err := r.retestCases(ctx, isolated, times); err != nil {

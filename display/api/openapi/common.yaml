@@ -173,6 +173,21 @@ components:
       properties:
         receipt: {$ref: "#/components/schemas/Receipt"}
         receipts: {type: array, items: {$ref: "#/components/schemas/Receipt"}}
+        terms:
+          type: array
+          description: "Only from POST /v1/lists/rows/check: for each row, what it would impose, or null."
+          items:
+            type: object
+            nullable: true
+            properties:
+              level: {type: string}
+              until: {type: string, format: date-time}
+        changes:
+          type: object
+          additionalProperties: {type: array, items: {type: integer}}
+          description: >-
+            Only from POST /v1/residents/check: the rows, counted from 0, whose person would be `added`, `changed`,
+            `removed`, or `taken_over` from another county's register.
         accepted: {type: integer}
         duplicate: {type: integer}
         conflict: {type: integer}

@@ -114,7 +114,7 @@ paths:
       description: >-
         Each row becomes the person's application, and replaces the county's earlier entry. A row is a duplicate if it
         changes nothing, or if the person has an application from any other source. An optional field that cannot be
-        read gives a warning: township_unknown, phone_shortened or guardian_unread. A row with an `action` changes only
+        read gives a warning: county_unknown, township_unknown, phone_shortened or guardian_unread. A row with an `action` changes only
         entries of registers: a removal warns with own_application if the person has also applied in the county, and
         is rejected with resident_restricted while anything colours their code. Repeating a request is safe.
       parameters:
@@ -132,13 +132,48 @@ paths:
       responses:
         "200": {$ref: "common.yaml#/components/responses/Written"}
         default: {$ref: "common.yaml#/components/responses/Problem"}
+  /v1/residents/file:
+    post:
+      operationId: readRegisterFile
+      tags: [people]
+      x-roles: [officer]
+      summary: Parse a household register without storing it
+      description: Accepts up to 4 MiB and 10,000 rows. Each row is returned as a `row` for /v1/residents/batch, or with an error.
+      requestBody:
+        required: true
+        content:
+          "*/*": {schema: {type: string, format: binary}}
+          multipart/form-data:
+            schema:
+              type: object
+              required: [file]
+              properties:
+                file: {type: string, format: binary}
+                profile: {type: string, description: "The sender's profile, as JSON."}
+                profiles: {type: string, description: A JSON array of up to 50 profiles. The file's header selects the profile.}
+                answers:
+                  type: string
+                  description: >-
+                    A JSON object of answers by question id. If it is present, even if empty, the rows are parsed with
+                    `survey.profile`.
+      responses:
+        "200":
+          description: The parsed file.
+          content:
+            application/json:
+              schema: {$ref: "vaccinations.yaml#/components/schemas/VaccineFile"}
+              example:
+                header: [身份证号]
+                notes: []
+                rows: [{line: 2, cells: ["529900199001280017"], row: {document: {kind: resident, number: "529900199001280017"}}}]
+        default: {$ref: "common.yaml#/components/responses/Problem"}
   /v1/residents/check:
     post:
       operationId: checkResidents
       tags: [people]
       x-roles: [officer]
       x-scope: division
-      summary: Validate the rows of a household register without storing them
+      summary: Validate the rows of a household register, and say what they would change
       requestBody:
         required: true
         content:
@@ -668,6 +703,7 @@ components:
                   names another township than the current entry. `undo` withdraws `entry`, so that the previous entry
                   counts again. `restore` brings back `entry` after a withdrawal.
               person: {$ref: "common.yaml#/components/schemas/Person"}
+              deceased: {type: boolean, description: "With `remove`: the person has died, so their own applications in the county are withdrawn too."}
               entry: {type: string, description: "The id of an application that came from a register, for `undo` and `restore`."}
               document: {$ref: "common.yaml#/components/schemas/Document"}
               name: {type: string, maxLength: 150}

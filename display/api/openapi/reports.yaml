@@ -272,7 +272,7 @@ paths:
                           type: string
                           enum:
                             [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings,
-                             conflicts, outsides, arrivals, helps, nonresidents]
+                             conflicts, outsides, arrivals, helps, nonresidents, households]
                           description: >-
                             `tests` counts people who missed a test. `endings` counts restrictions that end within a
                             day.

@@ -277,7 +277,8 @@ paths:
       description: >-
         Needs a second person's approval. The result itself is not changed. It must be positive or in conflict, both
         when the discharge is proposed and when it is approved. Without `tube`, one decision covers every positive test
-        that the person has when it is proposed, and the response has a row for each.
+        that the person has when it is proposed, and the response has a row for each. It also releases their
+        restrictions as a case (confirmed, asymptomatic or initial_positive) from offices in the caller's territory.
       parameters:
         - $ref: "common.yaml#/components/parameters/IdempotencyKey"
         - $ref: "common.yaml#/components/parameters/Ack"

@@ -474,7 +474,7 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, nonresident, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
+      enum: [lead, positive, pool, nonresident, household, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival, disease]
       description: |
         The kind of task.
 
@@ -482,6 +482,7 @@ components:
         - `positive`: a person's single tube is positive.
         - `pool`: a person in a positive pool needs a single test.
         - `nonresident`: somebody whom another county calls has had a positive swab here.
+        - `household`: somebody in this county's register is positive, and the county of the swab calls them.
         - `stray`: it is unclear whom a tube's positive result belongs to.
         - `handover`: another county has restricted or transferred a local resident.
         - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
@@ -534,6 +535,7 @@ components:
         no_swab:
           type: boolean
           description: "For a `stray` task: the result matches no swab, and `sampled_at` is the time of its test."
+        swab_too_old: {type: boolean, description: "For a `stray` task: the swab was too old to colour a code when it was tested."}
         lab: {type: string, description: The lab that reported a result without a swab.}
         results_conflict:
           type: boolean

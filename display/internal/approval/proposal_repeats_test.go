@@ -97,3 +97,47 @@ func TestARepeatWithAnotherGoodRow(t *testing.T) {
 		}
 	})
 }
+
+// Goal: a decision that is made again, later, by a colleague and in other words, joins the proposal that waits.
+func TestTheSameDecisionDoesNotWaitTwice(t *testing.T) {
+	g, p, colleague := NewEnforced(t), Somebody(1), Caller("zhou", "520103", access.Officer)
+	g.Restrict(p, "")
+	g.FoundPositive(p, "TUBE1")
+	list := g.WaitingList("L-1", Somebody(2))
+	g.ApproveList(First, list, 1, Taken)
+	for path, body := range map[string]string{
+		"/v1/releases":                      fmt.Sprintf(`{"person":%q,"restrictions":[%q],"reason":"WHY","evidence":"paper"}`, p, g.InForce(p)[0]),
+		"/v1/restrictions":                  fmt.Sprintf(`{"person":%q,"reason":"confirmed","evidence":"WHY"}`, p),
+		"/v1/discharges":                    fmt.Sprintf(`{"person":%q,"evidence":"WHY"}`, p),
+		"/v1/lists/" + list + "/withdrawal": `{"reason":"WHY"}`,
+	} {
+		id := g.Propose(path, body)
+		g.Later(time.Minute)
+		again := strings.Replace(body, "WHY", "other words", 1)
+		if g.ProposeAs(colleague, path, again); !slices.Equal(g.Waiting(), []string{id}) {
+			t.Fatalf("%s: %v wait, want %s alone", path, g.Waiting(), id)
+		}
+		g.MustDecide(Maker, id, true)
+		g.MustDecide(colleague, g.ProposeAs(colleague, path, again), true)
+	}
+
+	for _, other := range []string{`"evidence":"train"`, `"evidence":"canteen"`, `"evidence":"train","level":"purple"`} {
+		g.Propose("/v1/restrictions", fmt.Sprintf(`{"person":%q,"reason":"close_contact",%s}`, p, other))
+	}
+	if waiting := g.Waiting(); len(waiting) != 3 {
+		t.Errorf("%v wait, want each exposure and each level", waiting)
+	}
+}
+
+func TestARecoveryAlsoEndsTheDiagnosis(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	g.FoundPositive(p, "TUBE1")
+	g.Restrict(p, "")
+	contact := g.InForce(p)
+	g.MustDecide(First, g.Propose("/v1/restrictions", fmt.Sprintf(`{"person":%q,"reason":"confirmed","evidence":"ward 3"}`, p)), false)
+	g.Later(time.Hour)
+	g.MustDecide(First, g.Propose("/v1/discharges", fmt.Sprintf(`{"person":%q,"evidence":"recovered"}`, p)), false)
+	if left := g.InForce(p); !slices.Equal(left, contact) {
+		t.Errorf("%v are in force, want only the exposure %v", left, contact)
+	}
+}

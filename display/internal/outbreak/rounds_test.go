@@ -432,7 +432,9 @@ func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T)
 	for story, want := range map[string]string{
 		"entered:520103":                               "due",
 		"entered:520103 swabbed:520103":                "due",
-		"entered:520103 swabbed:520102":                "elsewhere",
+		"entered:520103 swabbed:520102":                "due",
+		"entered:520103 swabbed:520302":                "elsewhere",
+		"applied:520103 died:520103":                   "",
 		"entered:520103 swabbed:520102 nucleic_down":   "unknown",
 		"entered:520103 swabbed:520102 swabbed:520103": "due",
 		"entered:520103 removed:520103":                "",
@@ -444,8 +446,8 @@ func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T)
 		"entered:520102 listed:520103":                 "isolated",
 		"applied:520103 swabbed:520102 removed:520103": "due",
 
-		"entered:520103 swabbed_13_days_ago:520102":                "elsewhere",
-		"entered:520103 swabbed_15_days_ago:520102":                "due",
+		"entered:520103 swabbed_13_days_ago:520302":                "elsewhere",
+		"entered:520103 swabbed_15_days_ago:520302":                "due",
 		"entered:520103 swabbed_15_days_ago:520102 nucleic_down":   "due",
 		"entered:520102 entered:520103 swabbed_15_days_ago:520102": "due",
 		"entered:520103 entered:520102 swabbed_15_days_ago:520103": "",
@@ -467,6 +469,8 @@ func TestARegisterCountsInARoundUnlessASwabOrARemovalSaysOtherwise(t *testing.T)
 					s.Told(Provincial, "/v1/residents/batch", Taken, `{"rows":[{%s}]}`, row)
 				case "removed":
 					s.Told(Provincial, "/v1/residents/batch", Taken, `{"rows":[{"action":"remove",%s}]}`, row)
+				case "died":
+					s.Told(Provincial, "/v1/residents/batch", Taken, `{"rows":[{"action":"remove","deceased":true,%s}]}`, row)
 				case "applied":
 					s.Told(PhoneOf(p), "/v1/citizens", Taken, `{%s}`, row)
 				case "listed":

@@ -177,8 +177,11 @@ func TestAJoinThatWasPartedWhileItWaitedIsNotApproved(t *testing.T) {
 	card, _ := g.Resident()
 	g.Imposes("train", "", card)
 	form := fmt.Sprintf(`{"person":%q,"other":%s,"evidence":"seen",%s}`, card, PersonJSON(passport), formDate)
+	other := g.OtherCarrier() // one carrier does not let the same join wait twice
+	Exchange(g, other)
 	once := g.Propose("/v1/joins", form)
-	_, _, head := g.As(Maker, "POST", "/v1/joins", form, "the-same-form-again")
+	_, _, head := other.As(Maker, "POST", "/v1/joins", form, "the-same-form-again")
+	Exchange(g, other)
 	_, twice, _ := strings.Cut(head.Get("Location"), "proposal=")
 	g.Approves(once, NoRemark)
 	g.Approves(g.Propose("/v1/partings", form), NoRemark)

@@ -12,6 +12,7 @@ import (
 	. "qianma/display/internal/displaytest"
 	"qianma/display/rules"
 	"qianma/internal/domain/divisions"
+	"qianma/internal/domain/identity"
 )
 
 const (
@@ -108,6 +109,8 @@ func TestACountyEntersSomebodyWhomAnotherRegisterHas(t *testing.T) {
 func TestADoubtfulOptionalCellLosesNobody(t *testing.T) {
 	for _, c := range []struct{ cells, warning, want string }{
 		{`,"township":"无此镇"`, "township_unknown", "520103"},
+		{`,"division":"520221"`, "county_unknown", "520103"},
+		{`,"division":"贵安新区"`, "county_unknown", "520103"},
 		{`,"phone":"19900000001（儿子）、19900000002（女儿）"`, "phone_shortened", "520103 19900000001/19900000002"},
 		{`,"phone":"0851-85000000 19900000002 19900000003"`, "phone_shortened", "520103 0851-85000000/19900000002"},
 		{`,"phone":"１９９０００００００１"`, "phone_shortened", "520103 19900000001"},
@@ -168,18 +171,7 @@ func TestAnUploadOfARegisterIsUndone(t *testing.T) {
 	g := NewEnforced(t)
 	mother := g.PersonOf(MotherID)
 	newest := func(action string) string {
-		var id displaypb.ID
-		for shard := range g.Proposer.Shards() {
-			view, err := g.Proposer.View(t.Context(), shard, false)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if _, found, ok := rules.Citizen(view, displaypb.Person(mother)); ok {
-				id = found
-			}
-			_ = view.Close()
-		}
-		return registerOf(fmt.Sprintf(`{"action":%q,"person":%q,"entry":%q}`, action, mother, id))
+		return registerOf(fmt.Sprintf(`{"action":%q,"person":%q,"entry":%q}`, action, mother, newestApplication(g, mother)))
 	}
 	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, `,"phone":"1"`)), Taken)
 	restore := newest("restore")
@@ -223,4 +215,54 @@ func TestSigningInKeepsWhoAPersonIs(t *testing.T) {
 			t.Error(text)
 		}
 	}
+}
+
+func TestADeathAlsoRemovesThePersonsOwnApplication(t *testing.T) {
+	g := NewEnforced(t)
+	mother := g.PersonOf(MotherID)
+	g.Hears(PhoneOf(mother), "/v1/citizens", residentRow(MotherID, `,"phone":"3","division":"520103"`), Taken)
+	restore := registerOf(fmt.Sprintf(`{"action":"restore","person":%q,"entry":%q}`, mother, newestApplication(g, mother)))
+	death := registerOf(removal(MotherID, `,"deceased":true`))
+	g.Hears(villager, residentsPath, death, `"duplicate":1`)
+	g.Hears(Maker, residentsPath, death, Taken)
+	wantApplications(g, MotherID)
+	g.Hears(Maker, residentsPath, death, `"duplicate":1`)
+	g.Hears(Maker, residentsPath, restore, Taken)
+	wantApplications(g, MotherID, "520103 3")
+}
+
+func TestACountyUpdatesItsResidentWhoIsPositiveNextDoor(t *testing.T) {
+	g, home := NewEnforced(t), Caller("nan", "520102", access.Officer)
+	g.Hears(home, residentsPath, registerOf(residentRow(MotherID, `,"phone":"1"`)), Taken)
+	g.Later(time.Hour)
+	g.FoundPositive(g.PersonOf(MotherID), "TUBE1")
+	g.Hears(home, residentsPath, registerOf(residentRow(MotherID, `,"phone":"2"`)), Taken)
+	g.Hears(villager, residentsPath, registerOf(residentRow(MotherID, "")), "scope_forbidden")
+}
+
+func TestACheckOfARegisterSaysWhatEachRowChanges(t *testing.T) {
+	const stranger, mover, stayer = "110101199003070038", "110101199003070054", "110101199003070070"
+	g := NewEnforced(t)
+	g.Hears(villager, residentsPath, registerOf(residentRow(mover, "")), Taken)
+	g.Hears(Maker, residentsPath, registerOf(residentRow(MotherID, ""), residentRow(FatherID, ""), residentRow(stayer, "")), `"accepted":3`)
+	g.Later(time.Hour)
+	edition := registerOf(residentRow(stayer, ""), residentRow(stranger, ""), residentRow(MotherID, `,"phone":"2"`), removal(FatherID, ""),
+		residentRow(mover, ""), residentRow(stranger, ""), removal(childID, ""), residentRow("12", ""))
+	g.Hears(Maker, "/v1/residents/check", edition, `"changes":{"added":[1],"changed":[2],"removed":[3],"taken_over":[4]}`)
+	g.Hears(Maker, residentsPath, edition, `"accepted":4`)
+	g.Hears(Maker, "/v1/residents/check", edition, `"changes":{}`)
+}
+
+func newestApplication(g *Enforced, p identity.Person) (id displaypb.ID) {
+	for shard := range g.Proposer.Shards() {
+		view, err := g.Proposer.View(g.T.Context(), shard, false)
+		if err != nil {
+			g.T.Fatal(err)
+		}
+		if _, found, ok := rules.Citizen(view, displaypb.Person(p)); ok {
+			id = found
+		}
+		_ = view.Close()
+	}
+	return id
 }

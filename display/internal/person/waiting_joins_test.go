@@ -96,9 +96,12 @@ func TestAWaitingJoinPassesOnNoNewRestrictionAndUndoesNoParting(t *testing.T) {
 		g := NewEnforced(t)
 		g.Restrict(x, g.Cell("until", time.Hour))
 		g.Decides("/v1/joins", x, Somebody(3))
-		id := g.Propose("/v1/joins", JoinJSON(x, y))
+		other := g.OtherCarrier() // one carrier does not let the same join wait twice
+		Exchange(g, other)
+		id := other.Propose("/v1/joins", JoinJSON(x, y))
 		g.Later(time.Minute)
 		meanwhile(g)
+		Exchange(g, other)
 		g.Told(First, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
 	}
 }

@@ -47,9 +47,12 @@
 //     or a day without a result. `?tube=` selects one pool.
 //   - `nonresident`: it tells the county of a positive swab about somebody whom another county calls. There
 //     is none if the county calls anybody else in the pool, or took an earlier positive swab of the case.
+//   - `household`: it tells a county of a case whom only its register places there, and whom the county of the
+//     swab calls. There is one for each case, and none for a pool.
 //   - `stray`: it names a tube (package nucleic/rules), and goes to the swab's county. A positive or
 //     inconclusive result without any swab is a stray 15 minutes after its report time. It goes to the county
-//     with which its lab's id begins, else to the province, and ends when the swab arrives.
+//     with which its lab's id begins, else to the province, and ends when the swab arrives. A positive
+//     whose swab was too old to colour when it was tested is a stray too (`swab_too_old`).
 //   - `handover`: also appears when a restriction's task was handed to this division and nothing else is
 //     due.
 //   - `test`: no swab for a day, or for `hours_apart` if longer, or a missed test day. It reopens a day

@@ -204,3 +204,31 @@ func TestADisplayThatCannotCountExportsNoOldCounts(t *testing.T) {
 		t.Error("the alert would fire for ever")
 	}
 }
+
+// Goal: a positive colours nobody if its swab's date is mistyped, so an office must hear of it. A positive that has
+// merely lapsed, or a barcode's earlier use, needs nothing.
+func TestAPositiveWhoseSwabWasTooOldForItsTestIsAStray(t *testing.T) {
+	for story, c := range map[string]struct {
+		swabbed, tested time.Duration // ago
+		want            string
+	}{
+		"a year too early":       {365 * WholeDay, time.Hour, "stray 1/0 TUBE1"},
+		"a month too early":      {31 * WholeDay, time.Hour, "stray 1/0 TUBE1"},
+		"a slow lab":             {3 * WholeDay, time.Hour, "awaiting_call 1/0 TUBE1"},
+		"reported again, lapsed": {20 * WholeDay, 19 * WholeDay, "settled 1/0 TUBE1"},
+	} {
+		t.Run(story, func(t *testing.T) {
+			g := NewEnforced(t)
+			ago := func(d time.Duration) int64 { return Now.Add(-d).UnixMilli() }
+			tube := pb.Tube{Tube: "TUBE1", Pool: 1, Outcome: pb.OutcomePositive, SampledAt: ago(c.swabbed), TestedAt: ago(c.tested), ReportedAt: ago(time.Hour)}
+			g.Stores.Know(Somebody(1), pb.Person{Tubes: []pb.Tube{tube}})
+			wantLedger(g, c.want)
+			if !strings.HasPrefix(c.want, "stray") {
+				return
+			}
+			g.Hears(Maker, "/v1/tasks", "", `"swab_too_old":true`)
+			call(g, g.OwedBy(Maker)[0].Task)
+			wantLedger(g, "settled 1/0 TUBE1")
+		})
+	}
+}

@@ -52,14 +52,15 @@ func wantListed(g *Enforced, divisions ...string) {
 // story ends with a positive swab in 520103, whose county always has a task, and whose gates all list the person.
 func TestAPositiveGoesWhereThePersonIs(t *testing.T) {
 	for story, want := range map[string][]string{
-		"register:520521001":                     {"positive 520103"},
+		"register:520521001":                     {"household 520521001", "positive 520103"},
+		"register:520521001 register:520102001":  {"household 520102001", "positive 520103"},
 		"register:520103002":                     {"positive 520103002"},
 		"register:520103002 register:520521001":  {"positive 520103002"},
 		"register:520521001 applies:520102":      {"nonresident 520103", "positive 520102"},
 		"applies:520103002":                      {"positive 520103002"},
 		"register:520521001 listed:520102":       {"nonresident 520103", "positive 520102"},
 		"register:520102001 listed:520102":       {"nonresident 520103", "positive 520102001"},
-		"listed:520102 month register:520521001": {"positive 520103"},
+		"listed:520102 month register:520521001": {"household 520521001", "positive 520103"},
 	} {
 		t.Run(story, func(t *testing.T) {
 			g := NewEnforced(t)
@@ -100,7 +101,7 @@ func TestEachCountyThatSwabsACaseHearsOfItOnce(t *testing.T) {
 		g.FoundPositive(p, fmt.Sprint("TUBE", day))
 		g.Later(WholeDay)
 	}
-	wantTasks(g, "nonresident 520102", "positive 520103")
+	wantTasks(g, "household 520521001", "nonresident 520102", "positive 520103")
 	var ledger tasks.Ledger
 	if g.GetAs(Provincial, "/v1/positives?division=520000", &ledger); ledger.Tubes != 4 || ledger.Overdue != 1 {
 		t.Errorf("%+v, want one of four tubes overdue", ledger)
@@ -109,7 +110,7 @@ func TestEachCountyThatSwabsACaseHearsOfItOnce(t *testing.T) {
 	for _, act := range []string{"claimed", "done"} {
 		g.Told(Caller("wu", "520102", access.Officer), "/v1/tasks/batch", Taken, `{"rows":[{"task":%q,"act":%q}]}`, task, act)
 	}
-	wantTasks(g, "positive 520103")
+	wantTasks(g, "household 520521001", "positive 520103")
 	wantListed(g, "520102001", "520103001")
 }
 

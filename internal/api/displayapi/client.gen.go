@@ -1917,6 +1917,7 @@ type TaskAct struct {
 // - `positive`: a person's single tube is positive.
 // - `pool`: a person in a positive pool needs a single test.
 // - `nonresident`: somebody whom another county calls has had a positive swab here.
+// - `household`: somebody in this county's register is positive, and the county of the swab calls them.
 // - `stray`: it is unclear whom a tube's positive result belongs to.
 // - `handover`: another county has restricted or transferred a local resident.
 // - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
@@ -1960,6 +1961,7 @@ type TaskRow struct {
 	// - `positive`: a person's single tube is positive.
 	// - `pool`: a person in a positive pool needs a single test.
 	// - `nonresident`: somebody whom another county calls has had a positive swab here.
+	// - `household`: somebody in this county's register is positive, and the county of the swab calls them.
 	// - `stray`: it is unclear whom a tube's positive result belongs to.
 	// - `handover`: another county has restricted or transferred a local resident.
 	// - `disease`: a result for a disease other than COVID-19 affects a colour, or requires a lab test.
@@ -2016,6 +2018,9 @@ type TaskRow struct {
 	SampledAt string `json:"sampled_at,omitzero"`
 	Source    string `json:"source,omitzero"`
 	State     string `json:"state"`
+
+	// SwabTooOld For a `stray` task: the swab was too old to colour a code when it was tested.
+	SwabTooOld bool `json:"swab_too_old,omitzero"`
 
 	// Task A task id from GET /v1/tasks.
 	Task Task `json:"task"`
@@ -2221,12 +2226,15 @@ type Who struct {
 
 // Written defines model for Written.
 type Written struct {
-	Accepted  int       `json:"accepted"`
-	Conflict  int       `json:"conflict"`
-	Duplicate int       `json:"duplicate"`
-	Receipt   Receipt   `json:"receipt,omitzero"`
-	Receipts  []Receipt `json:"receipts,omitzero"`
-	Rejected  int       `json:"rejected"`
+	Accepted int `json:"accepted"`
+
+	// Changes Only from POST /v1/residents/check: the rows, counted from 0, whose person would be `added`, `changed`, `removed`, or `taken_over` from another county's register.
+	Changes   map[string][]int `json:"changes,omitzero"`
+	Conflict  int              `json:"conflict"`
+	Duplicate int              `json:"duplicate"`
+	Receipt   Receipt          `json:"receipt,omitzero"`
+	Receipts  []Receipt        `json:"receipts,omitzero"`
+	Rejected  int              `json:"rejected"`
 
 	// Rows The rows that were rejected, are in conflict, or were accepted with a warning.
 	Rows []struct {
@@ -2240,6 +2248,12 @@ type Written struct {
 		Row     int               `json:"row"`
 		Status  string            `json:"status"`
 	} `json:"rows"`
+
+	// Terms Only from POST /v1/lists/rows/check: for each row, what it would impose, or null.
+	Terms []struct {
+		Level string `json:"level,omitzero"`
+		Until string `json:"until,omitzero"`
+	} `json:"terms,omitzero"`
 }
 
 // Holder defines model for Holder.

@@ -2,9 +2,9 @@
 "use strict";
 
 const areaState = (a) => ui.tag({ in_force: "warn", announced: "info" }[a.state], word("areaStates", a.state));
-const areaMoment = (label, at) => input(label, { type: "datetime-local", maxlength: null, required: Boolean(at), value: at ? new Date(at + 8 * 3600e3).toISOString().slice(0, 16) : "" });
+const areaMoment = (label, at) => input(label, { type: "datetime-local", required: Boolean(at), value: at ? new Date(at + 8 * 3600e3).toISOString().slice(0, 16) : "" });
 const chinaTime = (typed) => typed && typed + ":00+08:00";
-const gradeField = (value) => input("areaGrade", { options: choices("areaGrades"), value, maxlength: null });
+const gradeField = (value) => input("areaGrade", { options: choices("areaGrades"), value });
 const areaFault = (r) => r.code === "row_in_doubt" ? dotted(lang !== "en" && r.subject || r.message, ui.t("areaDoubt")) :
   lang !== "en" && T().refusals[r.code] && !r.subject ? word("refusals", r.code) : faultOf(r);
 const areaColumns = () => [column("division", "areasOf", (a) => placeName(a.division || me.source)), column("grade", "areaGrade", (a) => gradeTag(a.grade)), column("from", "period", rowPeriod)];
@@ -66,8 +66,8 @@ async function previewEdition(edition, send) {
 }
 
 function areaFilePanel(send) {
-  const preview = ui.el("div"), file = input("areaFile", { id: "areaFile", type: "file", maxlength: null });
-  const optional = (label, table) => input(label, { options: [["", ""]].concat(choices(table)), required: false, maxlength: null });
+  const preview = ui.el("div"), file = input("areaFile", { id: "areaFile", type: "file" });
+  const optional = (label, table) => input(label, { options: [["", ""]].concat(choices(table)), required: false });
   const ignored = input("areaIgnored", { rows: 2, required: false, maxlength: 5000 });
   file.input.onchange = () => { ignored.input.value = ""; }; // the next file's remarks may lift an area
   let edits = 0;

@@ -142,7 +142,18 @@ function rowsOutcome(receipt, done) {
 }
 
 const action = (label, run, more) => ui.action(Object.assign({ label: ui.t(label), run, why: refusal }, more));
-const input = (label, more) => ui.field(Object.assign({ label: ui.t(label), required: true, maxlength: 100 }, more));
+
+// input is a field of a form. A text that is longer than the province takes is not cut: the field says so.
+const TEXT_BYTES = 300;
+function input(label, more) {
+  const field = ui.field(Object.assign({ label: ui.t(label), required: true }, more));
+  field.input.addEventListener("input", () => {
+    const tooLong = new Blob([field.input.value]).size > TEXT_BYTES;
+    field.input.setCustomValidity(tooLong ? ui.t("textTooLong") : "");
+    if (tooLong) field.input.reportValidity();
+  });
+  return field;
+}
 
 // placeInput is the field for a place. It suggests names as one types, and codeOf reads it.
 function placeInput(label, more) {

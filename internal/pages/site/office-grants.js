@@ -21,7 +21,7 @@ function grantForm(granted) {
   const fields = {
     principal: input("account", { id: "grantName", maxlength: 64 }), role: ui.field({ id: "grantRole", label: ui.t("role"), options: roles }),
     division: placeInput("territory", { id: "grantPlace", required: false, value: passed.division }),
-    unit: input("unit", { id: "grantUnit", required: false }), days: input("days", { type: "number", min: 1, max: 1098, maxlength: null, value: 365 }),
+    unit: input("unit", { id: "grantUnit", required: false }), days: input("days", { type: "number", min: 1, max: 1098, value: 365 }),
   };
   const run = async (v) => {
     const wish = { principal: v.principal, roles: [v.role], division: fullCodeOf(v.division), unit: v.unit, days: Number(v.days) };

@@ -32,11 +32,11 @@ function listPeople(l, id, query) {
   ] });
 }
 
-function listDecisions(l, progress) {
+function listDecisions(l, progress, pending) {
   const waits = l.state === "waiting", open = waits && !l.lapsed && !l.all_handed_over, approves = open && may("approver") && !isMe(l.operator);
   const decide = async (what, body) => {
     const receipt = await writeToBoth(`/v1/lists/${l.list}/${what}`, body);
-    ui.put(progress, await read("/v1/lists/" + l.list).then(listProgress, () => "—"));
+    ui.put(progress, await read("/v1/lists/" + l.list).then((now) => listProgress(Object.assign(l, now)), () => "—"));
     for (const table of $("listsView").querySelectorAll(".table")) table.reload(); // its rows have a state too
     return receipt;
   };
@@ -46,15 +46,16 @@ function listDecisions(l, progress) {
     open && !approves && ui.notice("info", "", ui.t("whoApproves", word("staffRoles", "approver"), placeName(l.source))),
     approves && decision({ id: "approveList", label: ui.t("approveRows", l.rows || 0), kind: "main", confirm: ui.t("sure"), done: "approved", run: approve }),
     approves && passed.name && ui.el("p", { class: "decision" }, link("approvals", ui.t("refuseInInbox"))),
-    l.state !== "withdrawn" && may("officer") && decision({
+    l.state !== "withdrawn" && may("officer") && (waitingDecision(pending, (f) => f.kind === "list_withdrawal" && f.list === l.list) || decision({
       id: "withdrawList", label: ui.t("withdrawList"), confirm: ui.t("sure"), done: "withdrawn", run: withdraw,
       fields: { reason: input("reasonWhy"), approver: !waits && approverField() },
-    }),
+    })),
   ];
 }
 
 async function listDetails(id) {
   const l = await read("/v1/lists/" + encodeURIComponent(id)), progress = ui.el("span", {}, listProgress(l));
+  const pending = l.state === "in_force" && passed.name ? await read("/v1/approvals", null, { limit: 4000 }).catch(() => ({})) : {};
   return [
     backTo("lists"),
     ui.panel({ id: "oneList", title: listTitle(l) }, ui.facts([
@@ -68,7 +69,7 @@ async function listDetails(id) {
     l.ends_by_tests > 0 && ui.notice("warn", "", ui.t("listByTests", l.ends_by_tests, l.fewest_negatives)),
     l.ended > 0 && ui.notice("info", "", ui.t("listEnded", l.ended)),
     l.tests_unknown > 0 && ui.notice("warn", "", ui.t("listTestsUnknown", l.tests_unknown)),
-    l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), otherEditions(l), listDecisions(l, progress)),
+    l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), otherEditions(l), listDecisions(l, progress, pending)),
     l.missing > 0 && ui.panel({ title: ui.t("missingPeople"), hint: ui.t("missingStay") }, listPeople(l, "missingRows", { missing: true })),
     l.state !== "withdrawn" && deliveryForm(await readSuppliers().catch(() => []), l.list),
   ];

@@ -3,7 +3,7 @@
 
 // documentFields ask for a document of any kind; documentOf reads their values.
 function documentFields() {
-  const kind = input("documentKind", { options: choices("documentKinds"), maxlength: null, onchange: () => { country.hidden = kind.input.value !== "passport"; } });
+  const kind = input("documentKind", { options: choices("documentKinds"), onchange: () => { country.hidden = kind.input.value !== "passport"; } });
   const country = Object.assign(input("issuedBy", { required: false, maxlength: 3, placeholder: "KOR" }), { hidden: true });
   return { kind, number: input("documentNumber"), country };
 }
@@ -53,7 +53,7 @@ function resultsPanel(entries) {
   };
   const options = tests.map((e) => [e.test.tube, dotted(e.test.tube, word("outcomes", e.test.outcome), ui.when(e.at))]);
   return tests.length > 0 && ui.panel({ id: "results", title: ui.t("wrongResult"), hint: ui.t("voidHint") },
-    inlineForm({ id: "showReports", label: ui.t("showReports"), fields: { tube: input("takenBackTube", { options, maxlength: null }) }, run: show }), place);
+    inlineForm({ id: "showReports", label: ui.t("showReports"), fields: { tube: input("takenBackTube", { options }) }, run: show }), place);
 }
 
 // swabsPanel voids a swab that is not the person's or, with a document, gives it to whose it is.
@@ -62,7 +62,7 @@ function swabsPanel(entries) {
   const options = tests.map((e, i) => [String(i), dotted(e.test.tube, word("outcomes", e.test.outcome), ui.when(e.at))]);
   const form = (id, kind, more) => decision({
     id, label: word("proposedKinds", kind), confirm: ui.t("sure"),
-    fields: Object.assign({ test: input("takenBackTube", { options, maxlength: null }) }, more, { reason: input("swabWhy") }),
+    fields: Object.assign({ test: input("takenBackTube", { options }) }, more, { reason: input("swabWhy") }),
     run: async (v) => {
       await endpointsKnown;
       const { person, at, test } = tests[v.test], rebind = more && { document: documentOf(v.kind, v.number, v.country), sampled_at: at };

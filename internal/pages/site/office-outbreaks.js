@@ -37,7 +37,7 @@ async function imposePanel(record) {
   return options.length > 0 && ui.panel({ title: ui.t("imposeMeasure") }, decision({
     id: "imposeMeasure", label: ui.t("imposeMeasure"),
     fields: {
-      which: input("whichMeasure", { options, maxlength: null }), day: input("measureFrom", { type: "date", maxlength: null }),
+      which: input("whichMeasure", { options }), day: input("measureFrom", { type: "date" }),
       evidence: input("measureEvidence"), approver: approverField(),
     },
     run: ({ which, day, ...values }) => writeToBoth("/v1/measures",
@@ -68,7 +68,7 @@ views.outbreaks = async () => {
     ui.panel({ title: ui.t("declareOutbreak"), hint: word("outbreakEffects", "outbreak") }, decision({
       id: "declareOutbreak", label: ui.t("declareOutbreak"), run: (v) => sendOutbreak("", { ...v, division: fullCodeOf(v.division) }),
       fields: {
-        disease: input("whichDisease", { options, maxlength: null }), division: placeInput("outbreakDivision", { value: me.source.padEnd(6, "0") }),
+        disease: input("whichDisease", { options }), division: placeInput("outbreakDivision", { value: me.source.padEnd(6, "0") }),
         until: outbreakUntil(), reason: input("outbreakReason"), approver: approverField(),
       },
     })),

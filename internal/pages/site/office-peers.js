@@ -8,7 +8,7 @@ const silenceTag = (s) => ui.tag(s.silent ? "bad" : "good", ui.t(s.silent ? "isS
 const decidesForAll = () => may("operator") && wholeProvince();
 // civilMoment is what a field of date and time says, in the province's zone.
 const civilMoment = (text) => text ? new Date(text.slice(0, 16) + ":00+08:00").toJSON() : undefined;
-const momentField = (label, more) => input(label, Object.assign({ type: "datetime-local", maxlength: null }, more));
+const momentField = (label, more) => input(label, Object.assign({ type: "datetime-local" }, more));
 const choiceField = (label, options, id) => ui.field({ id, label: ui.t(label), required: true, options });
 const readSuppliers = () => read("/v1/suppliers").then((got) => got.suppliers);
 
@@ -43,7 +43,7 @@ const supplierForm = (changed) => folded("nameSupplier", inlineForm({
   id: "nameSupplier", label: ui.t("submitIt"),
   fields: {
     supplier: input("supplierId", { maxlength: 32 }), zh: input("nameChinese", { maxlength: 21 }), en: input("nameEnglish", { required: false, maxlength: 64 }),
-    hours: input("dueHours", { type: "number", min: 1, max: 744, maxlength: null, value: 24 }),
+    hours: input("dueHours", { type: "number", min: 1, max: 744, value: 24 }),
     source: placeInput("takenBy", { required: false }), approver: approverField(),
   },
   run: (v) => sendAndRead("/v1/suppliers/names", {
@@ -66,10 +66,10 @@ const peerTable = () => ui.table({
 });
 
 function trustForm(changed) {
-  const file = input("peerCard", { id: "peerCard", type: "file", maxlength: null }), hub = ui.field({ label: ui.t("isHub"), type: "checkbox" });
+  const file = input("peerCard", { id: "peerCard", type: "file" }), hub = ui.field({ label: ui.t("isHub"), type: "checkbox" });
   return folded("trustPeer", ui.el("p", { class: "hint" }, ui.t("trustHint")), inlineForm({
     id: "trustPeer", label: ui.t("submitIt"),
-    fields: { file, quota: input("peerQuota", { type: "number", min: 1, maxlength: null, required: false }), hub, approver: approverField() },
+    fields: { file, quota: input("peerQuota", { type: "number", min: 1, required: false }), hub, approver: approverField() },
     run: async (v) => file.input.files[0].size > MAX_CARD ? { tone: "bad", text: ui.t("noCard") } : sendAndRead("/v1/exchange/trust", {
       card: await new Response(file.input.files[0]).text(), hub: hub.input.checked, quota: Number(v.quota) || undefined, approver: v.approver,
     }, changed),

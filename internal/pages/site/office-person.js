@@ -82,7 +82,7 @@ const heldRestriction = ({ person, restriction: r }, record) => ui.el("div", { c
   ui.el("h3", {}, levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)), heldUnder({ person }, record),
   r.state === "not_begun" && ui.notice("info", "", ui.t("notBegunUntil", ui.when(r.from))),
   ui.el("p", {}, dotted(placeName(r.source), withoutSearchID(r.evidence), ui.t("endsAt", ui.when(r.shortened_to || r.until)))),
-  signIn.enforced() && !inTerritory(r.source) ? ui.notice("info", "", ui.t("whoReleases", placeName(r.source))) : decision({
+  signIn.enforced() && !inTerritory(r.source) ? ui.notice("info", "", ui.t("whoReleases", placeName(r.source))) : waitingDecision(record, (f) => (f.restrictions || []).includes(r.id)) || decision({
     label: ui.t("release"), fields: { reason: input("releaseWhy"), approver: approverField() },
     run: (values) => writeToBoth("/v1/releases", signed(Object.assign({ person: record.person, restrictions: [r.id], evidence: r.evidence }, values))),
   }));
@@ -90,12 +90,13 @@ const heldRestriction = ({ person, restriction: r }, record) => ui.el("div", { c
 // findingOf is the reason that a test gives and a discharge ends, if any.
 const findingOf = (test) => test.outcome === "conflict" ? "results_conflict" : test.outcome === "positive" && isSingle(test) && "positive";
 
-// heldFinding offers one discharge for some tests of one reason. Several are a recovery, which names no tube.
+// heldFinding offers one discharge for some tests of one reason. That of positives is a recovery, which names
+// no tube, and also ends the diagnosis.
 function heldFinding(tests, record) {
-  const { person, at, test } = tests[0], which = tests.length === 1 && { tube: test.tube, sampled_at: at };
+  const { person, at, test } = tests[0], which = test.outcome === "conflict" && { tube: test.tube, sampled_at: at };
   return ui.el("div", { class: "held" }, ui.el("h3", {}, reasonWord(findingOf(test))),
     tests.map((e) => [heldUnder({ person: e.person }, record), ui.el("p", {}, ui.t("tubeOf", e.test.tube, ui.when(e.at)))]),
-    decision({
+    waitingDecision(record, (f) => f.kind === "discharge" && f.tube === test.tube) || decision({
       label: ui.t("discharge"), fields: { evidence: input("dischargeWhy"), approver: approverField() },
       run: (values) => writeToBoth("/v1/discharges", signed(Object.assign(partyOf(person), which, values))),
     }));
@@ -118,7 +119,14 @@ const heldDeclaration = ({ person, at, declaration }, record) => ui.el("div", { 
     run: (values) => writeToBoth("/v1/corrections", Object.assign(partyOf(person), { fact: declaration.id, operator: me.operator }, values)),
   }));
 
+// reasonLine words a reason of the code for an officer. Its own text speaks to the person.
+function reasonLine(r) {
+  const worded = !r.disease && (T().causes[r.code] || T().otherReasons[r.code]);
+  return worded ? dotted(reasonWord(r.code), r.since && ui.when(r.since), r.until && ui.t("endsAt", ui.when(r.until)), rowScope(r)) : spoken(r.text);
+}
+
 views.person = async () => {
+  remember("person", shownPerson);
   if (!shownPerson) return [];
   const record = await read("/v1/record", { person: shownPerson, lang: apiLang() }), code = record.code, entries = record.entries;
   const held = entries.filter((e) => e.restriction && /^(in_force|not_begun)$/.test(e.restriction.state)).map((e) => heldRestriction(e, record))
@@ -131,19 +139,20 @@ views.person = async () => {
     const event = EVENTS[e.kind](e[e.kind]);
     const text = dotted(event.text, e.person !== record.person && underDocument(e, record));
     return Object.assign(event, { at: e.at, text: [text, event.site && siteLine(event.site)] });
-  });
+  }).concat(actEvents(record));
   const mending = ui.el("details", { id: "mending", class: "panel", open: record.documents.length > 1 },
     ui.el("summary", {}, ui.t("mendRecord")), resultsPanel(own), swabsPanel(own), await joinsPanel(record));
-  return [casePanel(record), ui.el("div", { class: "columns" },
+  const steps = casePanel(record);
+  return [steps, tasksPanel(record, Boolean(steps)), proposalsPanel(record), ui.el("div", { class: "columns" },
     ui.el("div", {},
       ui.panel({ title: record.documents.map((d) => d.name).find(Boolean) || ui.t("noName") },
         ui.el("p", { id: "shown" }, code.known ? codeTag(code.colour, code.level) : ui.tag("", ui.t("noRecord"))),
-        code.known && ui.el("ul", { id: "reasons" }, code.reasons.map((r) => ui.el("li", {}, spoken(r.text)))),
+        code.known && ui.el("ul", { id: "reasons" }, code.reasons.map((r) => ui.el("li", {}, reasonLine(r)))),
         ui.facts(record.documents.filter((d) => d.number).map((d) =>
           [word("documentKinds", d.kind) || ui.t("documentNumber"), dotted(d.number, d.division && placeName(d.division))]))),
       appeals.map((a) => appealPanel(a, waiting.get(a.appeal))),
       held.length > 0 && ui.panel({ id: "held", title: ui.t("inForceNow") }, held),
-      applicationPanel(record), await imposePanel(record), await travelPanel(record), mending),
+      restrictPanel(record), applicationPanel(record), await imposePanel(record), await travelPanel(record), mending),
     ui.panel({ id: "events", title: ui.t("history") }, !record.whole && ui.notice("warn", "", ui.t("recordNotWhole")),
       events.length ? ui.timeline(events) : ui.empty(ui.t("nothingHappened"))))];
 };

@@ -60,7 +60,7 @@ views.venues = withPlaces(() => {
     ui.el("div", { class: "panel" }, inlineForm({ label: ui.t("findVenue"), fields: { q: input("venueName", { required: false }) }, run: find }), table, shown),
     ui.panel({ title: ui.t("addVenue"), hint: ui.t("addVenueHint") }, inlineForm({ id: "addVenue", label: ui.t("addVenue"), kind: "main", run: register, fields: {
       name: input("venueName", { maxlength: 60 }), venue: input("venueCode", { maxlength: 40 }), division: placeInput("venueCounty", { value: /00$/.test(me.source) ? "" : me.source }),
-      kind: input("venueKind", { options: choices("venueKinds"), maxlength: null }), until: input("posterUntil", { type: "date", maxlength: null, value: civilDay(time.now() + 90 * 86400e3) }),
+      kind: input("venueKind", { options: choices("venueKinds") }), until: input("posterUntil", { type: "date", value: civilDay(time.now() + 90 * 86400e3) }),
     } })),
   ];
 });
@@ -111,7 +111,7 @@ views.searches = withPlaces(async (rest) => {
   const run = (v) => writePlaces("/v1/searches", { document: documentOf(v.kind, v.number, v.country), metres: Number(v.metres) }).then((s) => nav.go("searches", s.search));
   return [
     may("officer") && ui.panel({ title: ui.t("askSearch"), hint: ui.t("searchHint") }, inlineForm({ id: "askSearch", label: ui.t("askSearch"), kind: "main", run,
-      fields: Object.assign(documentFields(), { metres: input("searchMetres", { type: "number", min: 50, max: 800, value: 800, maxlength: null }) }) })),
+      fields: Object.assign(documentFields(), { metres: input("searchMetres", { type: "number", min: 50, max: 800, value: 800 }) }) })),
     ui.el("div", { class: "panel" }, ui.table({ id: "searches", caption: ui.t("navSearches"), empty: ui.t("noSearches"), why: refusal, load: placesPages("/v1/searches", {}, "searches"), columns: searchColumns() })),
     ui.panel({ title: ui.t("searchesPublic") }, ui.table({ caption: ui.t("searchesPublic"), rows: offices, empty: ui.t("noSearches"), columns: [
       column("office", "handledIn", (o) => placeName(o.office)), amount("searches", ui.t("navSearches")), amount("found", ui.t("peopleFound")), amount("refused", ui.t("searchesRefused")),

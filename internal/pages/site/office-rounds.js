@@ -96,7 +96,7 @@ function excusePanel(r) {
     return { tone: "warn", text: dotted(...faults, receipt.accepted > 0 && ui.t("theOthers") + ui.t(receipt.rows.some((row) => row.code === "awaits_approval") ? "awaits" : "officeDone")) };
   };
   const country = Object.assign(input("issuedBy", { required: false, maxlength: 3 }), { hidden: true });
-  const kind = input("documentKind", { options: choices("documentKinds"), maxlength: null, onchange: () => { country.hidden = kind.input.value !== "passport"; } });
+  const kind = input("documentKind", { options: choices("documentKinds"), onchange: () => { country.hidden = kind.input.value !== "passport"; } });
   return ui.panel({ title: ui.t("excuse"), hint: ui.t("excuseHint") }, inlineForm({ id: "excuse", label: ui.t("excuse"), run, fields: {
     kind, country, numbers: input("excusedNumbers", { maxlength: 20000 }), reason: input("reasonWhy"), approver: approverField(),
   } }));
@@ -119,7 +119,7 @@ function roundDetails(r) {
 }
 
 function callPanel(table) {
-  const moment = (label, hour) => input(label, { type: "datetime-local", maxlength: null, value: civilDay(time.now() + 86400e3) + "T" + hour });
+  const moment = (label, hour) => input(label, { type: "datetime-local", value: civilDay(time.now() + 86400e3) + "T" + hour });
   const run = async ({ places, opens, closes, ...values }) => {
     const divisions = codesOf(places);
     const receipt = await writeToBoth("/v1/rounds", signed({ divisions, opens: opens + ":00+08:00", closes: closes + ":00+08:00", ...values }));

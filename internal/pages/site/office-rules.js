@@ -28,7 +28,7 @@ async function trial(draft, progress) {
     action("saveDraft", () => download("rules-draft.json", JSON.stringify(draft, null, 2), "application/json"), { id: "saveDraft" }),
     mayChangeRules() && decision({
       id: "publish", label: ui.t("publishDraft"), kind: "main",
-      fields: { from: input("beginsAt", { type: "datetime-local", required: false, maxlength: null }), approver: approverField() },
+      fields: { from: input("beginsAt", { type: "datetime-local", required: false }), approver: approverField() },
       run: (v) => writeToBoth("/v1/rule-sets", signed({ rule_set: Object.assign({}, draft, from(v.from)), approver: v.approver })),
     }),
   ];
@@ -46,7 +46,7 @@ function nextDraft(sets) {
 
 // gracePanel counts nobody first: it is used during an overload.
 function gracePanel(sets) {
-  const hours = (label, value, max) => input(label, { type: "number", min: 1, max, maxlength: null, value });
+  const hours = (label, value, max) => input(label, { type: "number", min: 1, max, value });
   const run = (v) => {
     const draft = nextDraft(sets), until = new Date(Date.parse(draft.effective_from) + v.lasts * 3600e3).toISOString();
     draft.grace = { extra_hours: Number(v.extra), until };
@@ -58,9 +58,9 @@ function gracePanel(sets) {
 
 function draftPanel(sets) {
   const active = sets.find((s) => s.active).rule_set, tried = ui.el("div");
-  const validity = input("validity", { id: "validity", type: "number", min: 1, max: 720, maxlength: null, value: active.validity.hours });
+  const validity = input("validity", { id: "validity", type: "number", min: 1, max: 720, value: active.validity.hours });
   const contactMeasure = { ...CONTACT_MEASURE, ...(active.measures || {}).spacetime };
-  const interval = input("testInterval", { type: "number", min: 0, max: 336, maxlength: null, value: contactMeasure.hours_apart });
+  const interval = input("testInterval", { type: "number", min: 0, max: 336, value: contactMeasure.hours_apart });
   const rows = Object.entries(active.restrictions).map(([cause, rule]) => {
     const named = (label) => dotted(reasonWord(cause), ui.t(label)), level = ui.el("select", { "aria-label": named("grade") });
     offer(level, choices("levels"), rule.level);

@@ -1,12 +1,14 @@
 // The words of the office's page.
 "use strict";
 
+const counted = (n, one, many) => `${n} ${n === 1 ? one : many}`;
+
 Object.assign(TEXTS.zh, {
   // The page.
   office: "黔码 防疫", source: "本单位（地名或区划代码）", staffNumber: "工号", startWork: "开始", otherOffice: "更改",
   groups: { work: "工作台", people: "人员与名单", testing: "核酸检测", places: "区域与通行", province: "报表与设置" },
   navInbox: "全部待办", navTrace: "结果去向", mendRecord: "更正：结果、采样、关联证件",
-  navToday: "今日", navTasks: "任务", navApprovals: "审批", navAppeals: "申诉", navPerson: "查一个人", navUpload: "新名单",
+  navToday: "今日", navTasks: "任务", navApprovals: "审批", navAppeals: "申诉", navPerson: "查一个人", navUpload: "新名单", navRegister: "居民名册",
   navLists: "名单", navRestricted: "管控中的人", navFigures: "统计", navReport: "晚报", navRules: "赋码规则", navGrants: "账号与授权",
   offlineOffice: (t) => `本机没有网络，现在不能办理${t && `。下面是${t} 的内容`}`,
   silentOffice: (t) => `连不上服务，现在不能办理${t && `。下面是${t} 的内容`}`,
@@ -78,7 +80,7 @@ Object.assign(TEXTS.zh, {
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
     positive: "核酸阳性", pool: "混管阳性", stray: "阳性归属待核查", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
-    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", nonresident: "外区县居民在本地检出阳性", arrival: "来返报备", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
+    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", nonresident: "外区县居民在本地检出阳性", household: "本地居民在外区县检出阳性", arrival: "来返报备", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
   },
   needs: {
     medicine: "需要药品", food: "需要食物", care: "需要照护",
@@ -152,6 +154,8 @@ Object.assign(TEXTS.zh, {
   sent: (n, leads, left, known) =>
     [n && `已提交 ${n} 行，等待另一人审批`, leads && `${leads} 个电话已列入待办`,
       known && `${known} 个电话此前已提交，没有新增待办（已退回的不会重开）`, left && `下面 ${left} 行没有提交`].filter(Boolean).join("；"),
+  seemsRegister: "这个文件像是居民名册。作为名单提交会管控其中的每一个人。导入名册请到：", meantAsList: "确实要管控这些人，继续预览",
+  numberUnclear: "证件号码不是 18 位的居民身份证号，请核对；其他证件请加一列“证件类型”", textTooLong: "太长了：最多 100 个汉字或 300 个字母",
   noRowTaken: "没有新的行",
   approvedBefore: "这份名单此前已批准，没有新的行。",
   seeList: "查看名单", lineColumn: "位置", lineOf: (n) => `第 ${n} 行`, linesToCheck: "请核对这些行", linesTaken: "将要提交的人",
@@ -282,7 +286,7 @@ Object.assign(TEXTS.zh, {
   },
   workKinds: {
     appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", helps: "居民求助",
-    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控", nonresidents: "外区县居民阳性", arrivals: "来返报备",
+    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控", nonresidents: "外区县居民阳性", households: "居民在外区县阳性", arrivals: "来返报备",
   },
   // Rules.
   ruleSets: "现行和历次规则", version: "版本", whatChanged: "改动", builtIn: "初始规则", takeBack: "撤回这套规则",
@@ -351,13 +355,13 @@ Object.assign(TEXTS.en, {
   office: "Qianma disease control", source: "Your office (county or its division code)", staffNumber: "Staff number", startWork: "Start", otherOffice: "Change",
   groups: { work: "My work", people: "People", testing: "Testing", places: "Places", province: "Reports and rules" },
   navInbox: "Inbox", navTrace: "Where is a result?", mendRecord: "Correct a result, a swab or a joined document",
-  navToday: "Today", navTasks: "Tasks", navApprovals: "Approvals", navAppeals: "Appeals", navPerson: "Find a person", navUpload: "New list",
+  navToday: "Today", navTasks: "Tasks", navApprovals: "Approvals", navAppeals: "Appeals", navPerson: "Find a person", navUpload: "New list", navRegister: "Register",
   navLists: "Lists", navRestricted: "Restricted people", navFigures: "Figures", navReport: "Evening report", navRules: "Rules", navGrants: "Accounts",
   offlineOffice: (t) => `This device is offline, and nothing can be done now${t && `. Below is what was known ${t}`}`,
   silentOffice: (t) => `No answer from the service. Nothing can be done now${t && `. Below is what was known ${t}`}`,
   behindOffice: (t) => `New work cannot be read now${t && `. This was known at ${t}`}`,
   oneCarrier: "Only one carrier has confirmed it. The other may still show the old codes. Look again later.",
-  partlyDone: (taken, refused) => `Only ${taken} rows were taken, and ${refused} are not in force. `,
+  partlyDone: (taken, refused) => `Only ${counted(taken, "row was", "rows were")} taken, and ${refused} are not in force. `,
   noPublicCounts: "No count is large enough to show",
   followUpsUnknown: "The service has just started, and follow-up tasks are not listed yet. Look again in some minutes.",
   positivesUnknown: "Results cannot be read now", askTheLabs: "New positives do not appear here, and there may be some. Ask the labs, and tell the operators.",
@@ -426,7 +430,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    stray: "Whose is this positive?", spared: "Released, and restricted again", softened: "May be milder than was meant", outside: "Found in another province", nonresident: "Positive here, lives elsewhere", arrival: "Arrival", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    stray: "Whose is this positive?", spared: "Released, and restricted again", softened: "May be milder than was meant", outside: "Found in another province", nonresident: "Positive here, lives elsewhere", household: "Lives here, positive elsewhere", arrival: "Arrival", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",
@@ -439,7 +443,7 @@ Object.assign(TEXTS.en, {
   proposal: "Decision", proposedBy: "Made by", proposedAt: "Made", proposedByMe: "Proposed by me (30 days)", nothingToApprove: "Nothing waits for you",
   nothingProposed: "You have proposed nothing", nucleicUnseen: "The test system does not answer. Decisions about tubes and results are missing here.",
   oldestFirst: "Many are waiting. The oldest are shown first.", review: "Review", whatIsSigned: "Check what is decided", effect: "Effect", period: "Period",
-  nRows: (n) => `${n} ${n === 1 ? "row" : "rows"}`, nBeyondRules: (n) => `${n} beyond the rules`, lifts: (what) => `Lifts ${what}`,
+  nRows: (n) => counted(n, "row", "rows"), nBeyondRules: (n) => `${n} beyond the rules`, lifts: (what) => `Lifts ${what}`,
   replacesOther: "It replaces a restriction of another reason or case. Another reference keeps both.",
   levelsHint: "A level may differ from the colour on the phone. Open a person to see that.",
   endUnconfirmed: "It holds at one carrier only. An approval at the other would stand: look again later.",
@@ -494,12 +498,14 @@ Object.assign(TEXTS.en, {
     read: "Restrict them too", skip: "Leave them out",
   },
   preview: "Preview", send: "Send for approval",
-  previewed: (r, n) => `Of ${n} lines, ${r.fresh} new, ${r.known} without change, ${r.bad} cannot be taken` +
+  previewed: (r, n) => `Of ${counted(n, "line", "lines")}, ${r.fresh} new, ${r.known} without change, ${r.bad} cannot be taken` +
     (r.changed ? `, ${r.changed} changed` : "") + (r.idle ? `, ${r.idle} without effect now` : "") +
-    (r.leads ? `, ${r.leads} with a telephone alone (to be found first)` : "") + (r.doubt ? `. ${r.doubt} numbers are doubtful` : ""),
-  sent: (n, leads, left, known) => [n && `${n} rows wait for the approval of a second person`, leads && `${leads} telephones became tasks`,
-    known && `${known} telephones were sent before and open no task, even if theirs was returned`,
-    left && `the ${left} lines below were not sent`].filter(Boolean).join("; "),
+    (r.leads ? `, ${r.leads} with a telephone alone (to be found first)` : "") + (r.doubt ? `. ${counted(r.doubt, "number is", "numbers are")} doubtful` : ""),
+  sent: (n, leads, left, known) => [n && `${counted(n, "row waits", "rows wait")} for the approval of a second person`, leads && `${counted(leads, "telephone became a task", "telephones became tasks")}`,
+    known && `${counted(known, "telephone was sent before and opens", "telephones were sent before and open")} no task, even if theirs was returned`,
+    left && `${counted(left, "line below was", "lines below were")} not sent`].filter(Boolean).join("; "),
+  seemsRegister: "This file looks like a household register. As a list, it would restrict everybody in it. A register belongs under", meantAsList: "Restrict these people: preview the list",
+  numberUnclear: "The number is not a resident's number of 18 characters. Check it, or add a column with the kind of document", textTooLong: "Too long: write at most 100 Chinese characters, or 300 letters",
   noRowTaken: "none of its rows was taken",
   approvedBefore: "This list was approved before, and no row is new. ",
   seeList: "See the list", lineColumn: "Where", lineOf: (n) => `Line ${n}`, linesToCheck: "Check these lines", linesTaken: "Who will be sent",
@@ -549,7 +555,7 @@ Object.assign(TEXTS.en, {
     twin_withdrawn: "The same file's list at the other carrier is withdrawn, and this one is in force. Withdraw it if it is wrong.",
   },
   noLists: "No lists yet", listWould: (l) => `Approval restricts ${l.rows || 0}; ${l.known || 0} stay as they are`,
-  listDoes: (l) => `${l.rows || 0} restricted; ${l.known || 0} unchanged`, listMilder: (n) => `Approval gives ${n} people a milder level or an earlier end.`,
+  listDoes: (l) => `${l.rows || 0} restricted; ${l.known || 0} unchanged`, listMilder: (n) => `Approval gives ${counted(n, "person", "people")} a milder level or an earlier end.`,
   listTestsUnknown: (n) => `Tests cannot be read now, and may have freed ${n} of them.`,
   missingPeople: "Missing from this version", missingStay: "They stay restricted.", approveRows: (n) => `Approve ${n} people`,
   refuseInInbox: "To refuse it, go to Approvals", withdrawList: "Withdraw the list", takeOff: "Take off",
@@ -639,7 +645,7 @@ Object.assign(TEXTS.en, {
   },
   workKinds: {
     appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", helps: "Requests for help",
-    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted again", softeneds: "Softened unseen", outsides: "From other provinces", nonresidents: "Positive non-residents", arrivals: "Arrivals",
+    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted again", softeneds: "Softened unseen", outsides: "From other provinces", nonresidents: "Positive non-residents", households: "Residents positive elsewhere", arrivals: "Arrivals",
   },
   // Rules.
   ruleSets: "Rules now and before", version: "Version", whatChanged: "What changed", builtIn: "The first rules", takeBack: "Take these rules back",
@@ -663,7 +669,7 @@ Object.assign(TEXTS.en, {
   newGrant: "New grant", allGrants: "Grants", grantsWaiting: "Grants awaiting confirmation", account: "Account", role: "Role", territory: "Territory", unit: "Site, lab or group",
   grantIt: "Grant and make a code", grantedBy: "Granted by", codeFor: (name) => `One-time code of ${name}`,
   codeWaits: (name) => `One-time code of ${name}. It counts once a second operator has confirmed the grant`,
-  codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", daysOnceConfirmed: (n) => `${n} days once confirmed`, revoke: "Revoke", revokeNow: "Revoke now",
+  codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", daysOnceConfirmed: (n) => `${counted(n, "day", "days")} once confirmed`, revoke: "Revoke", revokeNow: "Revoke now",
   revokedNotAll: (n) => `Revoked. ${n} processes have not heard of it yet`,
   staffRoles: {
     officer: "officer", approver: "approver", booth: "testing site", lab: "lab", gate: "gate", feeder: "source of trips", community: "community worker", group: "school or employer",

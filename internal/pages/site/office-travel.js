@@ -34,7 +34,7 @@ const testEntry = (person) => folded("enterTest", ui.el("p", { class: "hint" }, 
   fields: {
     province: choiceField("testedIn", provinceChoices(), "enteredProvince"),
     outcome: choiceField("testOutcome", ["", "negative", "positive"].map((o) => [o, word("outcomes", o)]), "enteredOutcome"),
-    pool: input("poolSize", { id: "enteredPool", type: "number", min: 1, max: 20, maxlength: null }),
+    pool: input("poolSize", { id: "enteredPool", type: "number", min: 1, max: 20 }),
     sampled_at: momentField("sampledWhen", { id: "enteredSampled" }), reported_at: momentField("reportedWhen", { id: "enteredReported" }),
     evidence: input("whichReport", { id: "enteredReport" }), approver: approverField(),
   },

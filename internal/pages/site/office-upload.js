@@ -4,6 +4,7 @@
 
 let previewed = null; // {head, entries, news}; an entry is a line with a row, a lead, or what is wrong with it
 let edits = 0;
+let meantAsList = false; // the officer has said so of a file that looks like a register
 
 function forgetPreview() {
   edits++;
@@ -22,6 +23,7 @@ async function sendEntries(path, entries, rowOf) {
   for (let from = 0; from < entries.length; from += BATCH_ROWS) {
     const receipt = await write(path, { rows: entries.slice(from, from + BATCH_ROWS).map(rowOf) });
     for (const r of receipt.rows || []) if (r.code) Object.assign(entries[from + r.row], { said: rowFault(r), bad: r.status === "rejected" });
+    (receipt.terms || []).forEach((terms, i) => { entries[from + i].terms = terms; });
     receipts.push(receipt);
   }
   return receipts;
@@ -78,8 +80,8 @@ function showEntries(entries, notes) {
   ui.put($("taken"), taken.length > 0 && [ui.el("h3", {}, ui.t("linesTaken")), ui.table({ caption: ui.t("linesTaken"), rows: taken, size: 20, columns: [
     place, column("", "who", (e) => person(e).name), column("", "documentNumber", (e) => documentWords(person(e).document || {})),
     column("", "telephone", (e) => person(e).phone),
-    column("", "cause", (e) => e.row ? [levelTag(e.row.level), " ", reasonWord(e.row.reason)] : word("taskKinds", "lead")),
-    column("", "ends", (e) => e.row && (e.row.until ? ui.time(e.row.until) : ui.t("byTheRules"))),
+    column("", "cause", (e) => e.row ? [levelTag((e.terms || e.row).level), " ", reasonWord(e.row.reason)] : word("taskKinds", "lead")),
+    column("", "ends", (e) => e.row && ((e.terms || e.row).until ? ui.time((e.terms || e.row).until) : ui.t("byTheRules"))),
   ] })]);
   $("previewed").hidden = false;
 }
@@ -108,6 +110,18 @@ function markSameLeads(entries) {
   }
 }
 
+// askAboutRegister stands in the place of the preview of a file that would restrict everybody in a household register.
+function askAboutRegister() {
+  ui.put($("answer"), ui.t("seemsRegister"), " ", link("register", ui.t("navRegister")));
+  ui.put($("odd"), action("meantAsList", () => {
+    meantAsList = true;
+    $("preview").click();
+  }));
+  ui.put($("taken"));
+  $("previewed").hidden = false;
+  $("answer").scrollIntoView({ block: "center" });
+}
+
 async function preview() {
   forgetPreview();
   if (!$("file").files.length && !$("numbers").value.trim()) return ui.invalid($("numbers"), ui.t("giveList"));
@@ -116,6 +130,8 @@ async function preview() {
   if (asked !== edits) return;
   showReading(file);
   if (file.refusal) return { tone: "bad", text: unsettled(file) };
+  if (!meantAsList && seemsRegister($("file").files.length ? $("file").files[0].name : "", file.columns)) return askAboutRegister();
+  const lacksKind = (r) => r.field === "document.kind" && !file.columns.some((c) => c.field === r.field);
   const ignored = file.columns.filter((c) => !c.field && !c.screens && c.name).map((c) => c.name);
   head.upload = $("file").files.length && file.upload || uploadName(file.rows); // a file has the name that the command gives it
   if (file.mends) { // mended rows go on with their list, which is known by its description
@@ -123,7 +139,7 @@ async function preview() {
   }
   if (file.rows.some((r) => r.row) && file.rows.every((r) => !r.row || r.row.adds)) head.adds = true;
   const entries = file.rows.map((r) => ({
-    line: r.line, sheet: r.sheet, lead: r.lead, bad: !r.row && !r.lead, said: r.said || (r.code && rowFault(r)),
+    line: r.line, sheet: r.sheet, lead: r.lead, bad: !r.row && !r.lead, said: r.said || (lacksKind(r) ? ui.t("numberUnclear") : r.code && rowFault(r)),
     row: r.row && Object.assign({ evidence: head.title || head.reference }, r.row, { operator: head.operator },
       r.row.evidence === (head.title || head.reference) && { own_evidence: true }),
   }));
@@ -186,6 +202,7 @@ ui.act($("send"), send, { why: refusal });
 $("list").oninput = (event) => {
   if (event.target === $("numbers") || event.target === $("file")) { // choices are of one file
     forgetReading();
+    meantAsList = false;
     $("hiddenRows").value = "";
     $("hiddenLine").hidden = true;
   }

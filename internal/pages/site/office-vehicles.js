@@ -44,7 +44,7 @@ function vehicleDetails(v) {
 views.vehicles = async (pass) => {
   const [one] = pass ? (await read("/v1/vehicles/office", { pass })).passes : [], list = ui.el("div");
   if (one) return vehicleDetails(one);
-  const state = input("progress", { options: [["", ui.t("allKinds")]].concat(choices("vehicleStates")), required: false, maxlength: null, onchange: () => draw() });
+  const state = input("progress", { options: [["", ui.t("allKinds")]].concat(choices("vehicleStates")), required: false, onchange: () => draw() });
   const load = async (after) => {
     const { passes, next } = await read("/v1/vehicles/office", { division: me.source.padEnd(6, "0"), after, limit: !state.input.value && PAGE_ROWS });
     const rows = passes.filter((v) => v.state.startsWith(state.input.value));

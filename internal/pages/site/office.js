@@ -7,6 +7,7 @@ const NAVIGATION = { // by group: [view, its label, the roles that have it]
   work: [["today", "navToday", DESK], ["inbox", "navInbox"], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK]],
   people: [
     ["person", "navPerson", OFFICER], ["lists", "navLists", DESK], ["upload", "navUpload", OFFICER], ["searches", "navSearches", DESK], ["restricted", "navRestricted", DESK],
+    ["register", "navRegister", OFFICER],
   ],
   testing: [["sites", "navSites", OFFICER], ["rounds", "navRounds", DESK], ["trace", "navTrace", OFFICER]],
   places: [["areas", "navAreas", DESK], ["venues", "navVenues", OFFICER], ["vehicles", "navVehicles", DESK]],
@@ -23,13 +24,16 @@ let behind = false;                   // the counts could not be read, though so
 let failed = false;                   // the view could not be read
 
 // openView draws a view anew. What belongs to another address goes at once. Its forms depend on the mode of access and the endpoints.
-async function openView(view, rest) {
+// Read in the background, it replaces nothing that somebody has begun to use, and a failure is not shown.
+async function openView(view, rest, inBackground) {
   const before = opened, mine = opened = { view, rest }, place = $(view + "View");
+  freshness.reset();
   if (!working() || !place) return;
   if (before.view !== view || before.rest !== rest) ui.put(place, ui.empty(ui.t("loading")));
   const known = Promise.all([signIn.known(), doors.list.length || doors.learn()]);
   const content = await known.then(() => views[view](rest)).then((nodes) => ({ nodes }), (e) => ({ e }));
   if (mine !== opened) return;
+  if (inBackground && (content.e || freshness.isInUse())) return freshness.postpone();
   failed = Boolean(content.e);
   ui.put(place, failed ? ui.notice("bad", content.e.kind === "refused" || !content.e.kind ? ui.why(content.e, refusal) : ui.t("notRead")) : content.nodes);
 }
@@ -43,10 +47,9 @@ const nav = ui.nav($("nav"), [].concat(...Object.keys(NAVIGATION).map(navItems))
 
 const decisionCounts = () => JSON.stringify([waiting.appeals, waiting.proposals, waiting.vehicles]);
 
-// look reads the counts. They name nobody, so no audit entry comes of it; a view that names people is
-// read again only when they have changed.
+// look reads the counts. They name nobody, so no audit entry comes of it.
 async function look() {
-  const before = JSON.stringify(waiting), decisionsBefore = decisionCounts();
+  const decisionsBefore = decisionCounts();
   await readWaiting();
   looked = time.now();
   nav.count("inbox", waiting.open, waiting.overdue ? "bad" : "info");
@@ -54,8 +57,9 @@ async function look() {
   nav.count("approvals", waiting.proposals, "warn");
   nav.count("vehicles", waiting.vehicles, "warn");
   nav.count("work", (may("officer") ? waiting.open + waiting.appeals.open : 0) + waiting.proposals + waiting.vehicles, "warn");
-  const outdated = opened.view === "today" && JSON.stringify(waiting) !== before;
-  if (failed || outdated || await openSearchWasDecided()) await redraw();
+  const shown = opened, outdated = await freshness.isDue(shown.view) && shown === opened;
+  if (failed || await openSearchWasDecided()) await redraw();
+  else if (outdated) await openView(opened.view, opened.rest, true);
   else await refreshInbox(decisionCounts() !== decisionsBefore);
 }
 
@@ -108,6 +112,11 @@ $("change").onclick = () => {
 $("operator").value = passed.name;
 $("operatorline").hidden = Boolean(passed.name);
 if ($("slipPart")) $("slipPlace").appendChild($("slipPart"));
+
+for (const name of Object.keys(views)) {
+  for (const type of ["input", "click", "submit"]) if ($(name + "View")) $(name + "View").addEventListener(type, freshness.noteUse, true);
+}
+shownPerson = recall("person") || "";
 
 ui.language(show);
 line.watch("display", showLine);

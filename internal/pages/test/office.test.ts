@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
+import { freshness } from "../src/office/freshness";
 import { callProgress } from "../src/office/tasks/progress";
 import { whereabouts } from "../src/office/whereabouts";
 
@@ -62,4 +63,21 @@ test("a case is called only once its task is done", () => {
   assert.equal(called(), false);
   assert.equal(called({ kind: "positive", tube: "older", division: "520102" }, { kind: "nonresident", done: true }), false);
   assert.equal(called({ kind: "positive", done: true }, { kind: "nonresident" }), true);
+});
+
+test("an open view is read again when what it follows changes, but not while somebody types in it", async () => {
+  const waiting = { appeals: { open: 0 }, vehicles: 0 };
+  const own = { proposal: "q_1", state: "waiting" };
+  Object.assign(globalThis, { waiting, passed: { name: "wang" }, read: async () => ({ proposals: [own] }) });
+  assert.equal(await freshness.isDue("appeals"), false);
+  waiting.vehicles = 1;
+  assert.equal(await freshness.isDue("appeals"), false);
+  waiting.appeals = { open: 3 };
+  assert.equal(await freshness.isDue("appeals"), true);
+  freshness.reset();
+  assert.equal(await freshness.isDue("person"), false);
+  own.state = "approved";
+  assert.equal(await freshness.isDue("person"), true);
+  freshness.noteUse({ type: "input" });
+  assert.equal(await freshness.isDue("person"), false);
 });

@@ -140,8 +140,8 @@ func (c *Column) UnmarshalJSON(raw []byte) error {
 		}
 	}
 	switch {
-	case !slices.Contains([]string{"", Take, Omit, Hold, List}, c.Other):
-		return errors.New("other must be take, omit, hold or list")
+	case !slices.Contains([]string{"", Take, Omit, Hold, List, Remove}, c.Other):
+		return errors.New("other must be take, omit, hold, list or remove")
 	case c.Role != Watched && len(c.Values) > 0:
 		return errors.New("a field has values, and no lists take, omit or hold")
 	case !c.IsField() && stored.Values != nil:

@@ -85,6 +85,11 @@
 //
 // A different request, or another office's request, under a proposal's key is a separate proposal.
 //
+// A request gets the id of a waiting proposal that already has all its decisions, whoever made that and in which words.
+// This holds for restrictions, releases, discharges, liftings, links, unlinkings, corrections and the withdrawal of a
+// list. Restrictions differ by their terms and reference, and exposures also by their evidence. Two requests at the
+// same moment, or at two carriers that are cut off, can still make two proposals.
+//
 // # When decisions meet
 //
 // A response waits up to a second for the other carrier. `qianma access approve` warns if the rows are not

@@ -136,7 +136,7 @@ func (s *Service) validateRows(r *http.Request, o web.Options, rows []intake.Row
 	return s.dryRun(r.Context(), rows)
 }
 
-// propose stores the rows whose outcomes are not rejections, unless the request already has a proposal.
+// propose stores the rows whose outcomes are not rejections, unless the request or its decisions already have a proposal.
 // It overwrites the outcomes of those rows with "awaits approval", or with "duplicate" if that proposal
 // is already approved.
 func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes []web.Outcome) (Proposed, error) {
@@ -157,6 +157,11 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		if err := s.cfg.CheckNew(ctx, p.facts); err != nil {
 			return out, err
 		}
+		if existing, err = s.waitingTwin(ctx, visit, p.facts); err != nil {
+			return out, err
+		}
+	}
+	if existing == nil {
 		if content.Effect, err = s.cfg.Preview.Effect(ctx, p.facts); err != nil {
 			return out, err
 		}
@@ -167,8 +172,10 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 
 	validOutcome := web.Outcome{Status: machine.Duplicate} // the request repeats an approved proposal
 	if existing == nil || existing.state == waiting {
-		out.ID = id
-		validOutcome = web.Outcome{Status: machine.Accepted, Code: CodeAwaits, Problem: awaitsNotice(id, p.role)}
+		if out.ID = id; existing != nil {
+			out.ID = existing.id
+		}
+		validOutcome = web.Outcome{Status: machine.Accepted, Code: CodeAwaits, Problem: awaitsNotice(out.ID, p.role)}
 	}
 	for i := range outcomes {
 		if !rejected(outcomes[i]) {

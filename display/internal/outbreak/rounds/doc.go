@@ -41,7 +41,7 @@
 //   - `listed`: another office listed them for this round, even if it later released or removed them. A
 //     removal is ignored if a different office's list had them in force at the time. Only `missed` uses
 //     this status.
-//   - `elsewhere`: only a register places them here, and their last swab was taken in a county outside the round.
+//   - `elsewhere`: only a register places them here, and their last swab was taken in another prefecture, outside the round.
 //     That county's round has them only once the county has entered them.
 //   - `due`: none of the above.
 //

@@ -24,6 +24,8 @@ type resident struct {
 	lastSwab swab           // zero unless its place matters
 }
 
+const prefectureDigits = 4
+
 type possibleHome struct {
 	residence.Home
 	status standing // if the person is there
@@ -123,7 +125,8 @@ func (w *walk) placeBySwabs(ctx context.Context) {
 }
 
 // locate returns the home under which the walk counts a person, or zero. A swab alone makes nobody a resident,
-// so somebody who was swabbed in a county without an entry for them is counted under their register.
+// so somebody who was swabbed in a county without an entry for them is counted under their register. A swab in
+// the same prefecture is a visit to a hospital or a day at work, and excuses nobody.
 func (w *walk) locate(one *resident, swabbedIn string) possibleHome {
 	home := one.known.Home(swabbedIn)
 	bySwabAlone := home.Document == identity.Person{}
@@ -131,10 +134,11 @@ func (w *walk) locate(one *resident, swabbedIn string) possibleHome {
 		home = one.known.Home("")
 	}
 	i := slices.IndexFunc(one.homes, func(h possibleHome) bool { return h.Home == home })
-	switch {
-	case i < 0:
+	if i < 0 {
 		return possibleHome{}
-	case bySwabAlone && one.homes[i].status == due && !w.round.meets(core.County(swabbedIn)):
+	}
+	hasLeft := bySwabAlone && !strings.HasPrefix(swabbedIn, home.Division[:prefectureDigits])
+	if hasLeft && one.homes[i].status == due && !w.round.meets(core.County(swabbedIn)) {
 		return possibleHome{home, elsewhere}
 	}
 	return one.homes[i]

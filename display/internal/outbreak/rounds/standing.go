@@ -29,7 +29,7 @@ const (
 	due        standing = "due"
 
 	// Only a walk has these, in the place of due.
-	elsewhere       standing = "elsewhere" // a register has them here, and their last swab is recent and was taken outside the round
+	elsewhere       standing = "elsewhere" // a register has them here, and their last swab is recent and from another prefecture, outside the round
 	listedElsewhere standing = "listed"    // to an office that would list them a second time
 )
 

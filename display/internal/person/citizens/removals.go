@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/residence"
 	"qianma/display/internal/service/rest"
+	"qianma/display/internal/store/index"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 	"qianma/internal/domain/divisions"
@@ -42,19 +43,24 @@ var errResidentAction = rest.Invalid("the row's action is unknown, or does not g
 
 func (in *resident) withdraws() bool { return in.Action == remove || in.Action == undo }
 
-// entry is an application that came from a household register.
+// entry is a stored application. Unless a person has died, a register changes only those that came from a register.
 type entry struct {
 	*displaypb.CitizenApplied
 	id        displaypb.ID
 	withdrawn bool
 }
 
-// entriesOf returns a person's entries within a division, the oldest first.
-func entriesOf(c *core.Core, r machine.Reader, p displaypb.Person, division string) (entries []entry) {
+// entriesOf returns a person's applications from registers within a division, the oldest first.
+func entriesOf(c *core.Core, r machine.Reader, p displaypb.Person, division string) []entry {
+	return slices.DeleteFunc(applicationsOf(r, p, division), func(e entry) bool { return !residence.IsEntry(c, e.CitizenApplied) })
+}
+
+// applicationsOf is entriesOf for applications of any origin.
+func applicationsOf(r machine.Reader, p displaypb.Person, division string) (entries []entry) {
 	record, prefix := stored.RecordOf(r, p), stored.CitizenPrefix(p)
 	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
 		f, _ := displaypb.Decode(slices.Clone(value))
-		if a, ok := f.(*displaypb.CitizenApplied); ok && colour.Within(a.Division, division) && residence.IsEntry(c, a) {
+		if a, ok := f.(*displaypb.CitizenApplied); ok && colour.Within(a.Division, division) {
 			id := displaypb.ID(key[len(key)-len(displaypb.ID{}):])
 			entries = append(entries, entry{a, id, record.Has(stored.TagWithdrawn, id[:])})
 		}
@@ -82,7 +88,8 @@ func (b *register) amend(req *office.Request, in *resident) office.Row {
 	return b.remove(req, in)
 }
 
-// remove returns the row that withdraws a person's entries in the row's county.
+// remove returns the row that withdraws a person's entries in the row's county. A register says who exists, and
+// not where they are, so only a death also withdraws what the person has entered there themselves.
 func (b *register) remove(req *office.Request, in *resident) office.Row {
 	home, bad := b.homeOf(req, in)
 	if bad != nil {
@@ -90,10 +97,12 @@ func (b *register) remove(req *office.Request, in *resident) office.Row {
 	}
 	person, county := displaypb.Person(in.person), core.County(home)
 	shard := req.Tx.Reader(person)
-	if own, _, ok := rules.Citizen(shard, person); ok && core.County(own.Division) == county && !residence.IsEntry(b.Core, own) {
+	entries := entriesOf(b.Core, shard, person, county)
+	if in.Deceased {
+		entries = applicationsOf(shard, person, county)
+	} else if own, _, ok := rules.Citizen(shard, person); ok && core.County(own.Division) == county && !residence.IsEntry(b.Core, own) {
 		b.staying = append(b.staying, in)
 	}
-	entries := entriesOf(b.Core, shard, person, county)
 	if len(entries) == 0 {
 		return office.Held()
 	}
@@ -102,7 +111,7 @@ func (b *register) remove(req *office.Request, in *resident) office.Row {
 		return b.withdrawal(req, in, entries[len(entries)-1:])
 	}
 	current := standing[len(standing)-1]
-	if inOtherTownship(current.Division, home) { // the person has moved within the county
+	if !in.Deceased && inOtherTownship(current.Division, home) { // the person has moved within the county
 		return office.Held()
 	}
 	if bad := req.Visit.Over(current.Division); bad != nil {
@@ -135,14 +144,18 @@ func (b *register) withdrawal(req *office.Request, in *resident, entries []entry
 }
 
 // amendEntry returns the row that undoes or restores one entry. It leaves alone an application of any other
-// origin, since the sender cannot tell the two apart.
+// origin, since the sender cannot tell the two apart, unless a register has removed it.
 func (b *register) amendEntry(req *office.Request, in *resident) office.Row {
 	id, err := displaypb.ParseID(in.Entry)
 	if err != nil {
 		return office.Refused(rest.Explain(rest.CodeInvalidFact))
 	}
 	person := displaypb.Person(in.person)
-	entries := entriesOf(b.Core, req.Tx.Reader(person), person, in.Division)
+	shard := req.Tx.Reader(person)
+	entries := entriesOf(b.Core, shard, person, in.Division)
+	if in.Action == restore && wasRemoved(shard, person, id) {
+		entries = applicationsOf(shard, person, in.Division)
+	}
 	i := slices.IndexFunc(entries, func(e entry) bool { return e.id == id })
 	if i < 0 {
 		return office.Held()
@@ -167,6 +180,16 @@ func (b *register) amendEntry(req *office.Request, in *resident) office.Row {
 		b.changed = append(b.changed, in)
 	}
 	return b.RowOf(&restored)
+}
+
+// wasRemoved reports whether a register's removal has withdrawn an application.
+func wasRemoved(r machine.Reader, p displaypb.Person, application displaypb.ID) (was bool) {
+	index.Each(r, p, func(_ displaypb.ID, _ int64, body displaypb.Body) {
+		if f, ok := body.(*displaypb.Corrected); ok && f.Target == application && f.Reason == withdrawalReasons[remove] {
+			was = true
+		}
+	})
+	return was
 }
 
 // keepEntered cancels the removal of anybody whom another row of the request enters. A register has both rows

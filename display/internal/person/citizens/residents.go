@@ -22,6 +22,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/display/rules"
 	"qianma/internal/domain/divisions"
 	"qianma/internal/domain/identity"
 	"qianma/internal/domain/synthetic"
@@ -41,8 +42,9 @@ type resident struct {
 	Township string    `json:"township"` // by name, if Division is a county
 	Guardian *rest.Who `json:"guardian"`
 	Action   action    `json:"action"`
-	Person   string    `json:"person"` // in place of the document, except in a row that enters somebody
-	Entry    string    `json:"entry"`  // the id of the application to undo or restore
+	Deceased bool      `json:"deceased"` // with remove
+	Person   string    `json:"person"`   // in place of the document, except in a row that enters somebody
+	Entry    string    `json:"entry"`    // the id of the application to undo or restore
 
 	index            int    // in the request
 	warning          string // the code of what is odd about an optional cell
@@ -51,6 +53,7 @@ type resident struct {
 	isNew            bool // the application is not stored yet
 	binds            bool // the guardian is not bound yet
 	hadGuardian      bool
+	change           change // only in a dry run
 }
 
 // Doubtful reports whether the resident's or the guardian's number cannot be right.
@@ -108,7 +111,7 @@ func (h *Handler) checkResidents(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	batch.warnOfStaying(outcomes)
-	return web.WriteRows(w, nil, outcomes, h.Explain)
+	return web.WriteRowsWith(w, outcomes, h.Explain, "changes", batch.changes(outcomes))
 }
 
 // readRegister validates and authorizes the rows of a request. beforeBinding is nil in a dry run.
@@ -132,8 +135,9 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 		return nil, err
 	}
 	for _, in := range batch.changed {
-		// Only somebody who has had a guardian can have a consent that must end first.
-		if in.binds && in.hadGuardian && beforeBinding != nil {
+		if beforeBinding == nil {
+			in.change = batch.changeOf(in)
+		} else if in.binds && in.hadGuardian { // nobody else can have a consent that must end first
 			if err := beforeBinding(batch.req, in.person, in.guardian); err != nil {
 				return nil, err
 			}
@@ -145,6 +149,9 @@ func (h *Handler) readRegister(w http.ResponseWriter, r *http.Request, beforeBin
 // rowOf returns a resident's row. A row that changes nothing repeats the stored application, so that it is a
 // duplicate with a receipt, which tells the uploader whether both carriers have it.
 func (b *register) rowOf(req *office.Request, in *resident) office.Row {
+	if in.Action == enter || in.Action == remove {
+		b.dropUnknownCounty(req, in)
+	}
 	if in.index = req.Index; in.Action != enter {
 		return b.amend(req, in)
 	}
@@ -186,7 +193,7 @@ func (b *register) rowOf(req *office.Request, in *resident) office.Row {
 // validate checks a row that enters somebody, and sets its pseudonyms and its Division. An optional cell that
 // cannot be read costs a warning, and never the person.
 func (b *register) validate(req *office.Request, in *resident) (bad *problem.Problem) {
-	if in.Person != "" || in.Entry != "" {
+	if in.Person != "" || in.Entry != "" || in.Deceased {
 		return errResidentAction
 	}
 	if in.person, _, bad = b.Identify(&rest.Who{Document: in.Document}); bad != nil {
@@ -219,6 +226,21 @@ func (b *register) validate(req *office.Request, in *resident) (bad *problem.Pro
 	return req.CheckSynthetic(in.person, in.Document, in.Division)
 }
 
+// dropUnknownCounty empties a county that is misspelt or abolished, so that the row gets the clerk's own county.
+func (b *register) dropUnknownCounty(req *office.Request, in *resident) {
+	own := req.Visit.Home()
+	if in.Division == "" || !IsHomeInProvince(b.Core, own) {
+		return
+	}
+	if rules.IsDivision(in.Division) {
+		countyIsKnown := IsHomeInProvince(b.Core, core.County(in.Division))
+		if countyIsKnown || !roster.SameProvince(in.Division, own) {
+			return
+		}
+	}
+	in.Division, in.warning = "", rest.CodeCountyUnknown
+}
+
 // homeOf returns the division that a row names, by default the caller's own. It must be in the caller's territory.
 func (b *register) homeOf(req *office.Request, in *resident) (string, *problem.Problem) {
 	home := cmp.Or(in.Division, req.Visit.Home())
@@ -233,7 +255,7 @@ func (b *register) homeOf(req *office.Request, in *resident) (string, *problem.P
 		if township := b.townships[county].codeOf(in.Township); township != "" {
 			home = township
 		} else {
-			in.warning = rest.CodeTownshipUnknown
+			in.warning = cmp.Or(in.warning, rest.CodeTownshipUnknown)
 		}
 	}
 	return home, req.Visit.Over(home)
@@ -295,12 +317,18 @@ func (b *register) refuseForbidden() error {
 	return nil
 }
 
-// mayEnter is MayApplyFor, with a shortcut for the many who are free and have no stated home elsewhere.
+// mayEnter is MayApplyFor, with a shortcut for the many who are free and have no stated home elsewhere. A
+// county may also update its own entry of somebody who is positive in another county.
 func (b *register) mayEnter(in *resident, restricted bool) error {
 	known, err := b.req.SourcesAt(in.person, residence.Latest)
 	livesElsewhere := known.IsStated() && !b.req.Visit.Covers(known.Home("").Division)
 	if err != nil || !restricted && !livesElsewhere {
 		return err
+	}
+	home := known.Home("").Division
+	movesNobody := known.IsOnlyRegistered() && core.County(home) == core.County(in.Division)
+	if movesNobody && !in.binds && b.req.Visit.Covers(home) {
+		return nil
 	}
 	return MayApplyFor(b.req, in.person, in.Document)
 }

@@ -55,7 +55,28 @@ func (h *Handler) checkListRows(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return web.WriteRows(w, nil, b.markDuplicates(outcomes, false), h.Explain)
+	return web.WriteRowsWith(w, b.markDuplicates(outcomes, false), h.Explain, "terms", termsOf(b.rows))
+}
+
+// terms are what a row would impose.
+type terms struct {
+	Level string `json:"level"`
+	Until string `json:"until"`
+}
+
+// termsOf returns the terms of each row, or nil for a row that imposes nothing.
+func termsOf(rows []office.Row) []*terms {
+	all := make([]*terms, len(rows))
+	for i := range rows {
+		body, _ := displaypb.Decode(rows[i].Command)
+		if proposed, ok := body.(*displaypb.Proposed); ok {
+			body, _ = displaypb.Decode(proposed.Restriction)
+		}
+		if f, ok := body.(*displaypb.Restricted); ok {
+			all[i] = &terms{colour.Level(f.Level).String(), rest.FormatTime(f.Until)}
+		}
+	}
+	return all
 }
 
 // readRows reads a request's rows, and matches them with earlier editions. check selects a dry run.

@@ -12,6 +12,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
+	"qianma/display/rules"
 	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -102,8 +103,8 @@ func (in *dischargeInput) factOf(req *office.Request, document identity.Person, 
 	}
 }
 
-// recordRecovery discharges every positive that a person has now, in one decision. Each test gets a fact of its
-// own, so a positive that arrives afterwards still counts.
+// recordRecovery discharges every positive that a person has now, and ends their diagnosis, in one decision.
+// Each test gets a fact of its own, so a positive that arrives afterwards still counts.
 func (h *Handler) recordRecovery(req *office.Request, in *dischargeInput, person identity.Person) error {
 	positives, err := req.Positives(person)
 	if err != nil {
@@ -126,6 +127,7 @@ func (h *Handler) recordRecovery(req *office.Request, in *dischargeInput, person
 		}
 		rows = append(rows, h.RowOf(f))
 	}
+	rows = append(rows, releaseDiagnoses(req, in, person)...)
 	switch {
 	case len(rows) == 0:
 		return req.SubmitHeld(h.RowOf(in.factOf(req, positives[0].Person, positives[0].Tube, positives[0].SampledAt)))
@@ -135,6 +137,21 @@ func (h *Handler) recordRecovery(req *office.Request, in *dischargeInput, person
 		return req.SubmitOne(rows[0])
 	}
 	return req.Submit(rows)
+}
+
+// releaseDiagnoses returns the rows that end a recovered person's restrictions as a case. It leaves those of an office
+// outside the caller's territory, which only that office can end.
+func releaseDiagnoses(req *office.Request, in *dischargeInput, person identity.Person) []office.Row {
+	var diagnoses []*rules.Held
+	for _, state := range req.Tx.Person(person) {
+		for i := range state.Held {
+			h := &state.Held[i]
+			if core.IsCase(h.Fact.Cause) && core.InForce(h, req.At) && req.Visit.Over(h.Fact.Source) == nil {
+				diagnoses = append(diagnoses, h)
+			}
+		}
+	}
+	return ReleaseEvents(req.Snapshot, &Release{Reason: "recovered", Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source}, person, diagnoses)
 }
 
 // addDischargingOffice adds the office that is responsible for a discharge to the request: the county in

@@ -12,9 +12,9 @@ import (
 	"qianma/vaccine/schedule"
 )
 
-// VaccineRequest is a clinic's or a school's file as it was posted.
+// VaccineRequest is a clinic's or a school's file, or a household register, as it was posted.
 type VaccineRequest struct {
-	Kind        string // "doses" or "pupils"
+	Kind        string // "doses", "pupils" or "residents"
 	Site        string // of doses whose row names none
 	Hidden      string // as in Options
 	ContentType string
@@ -24,7 +24,7 @@ type VaccineRequest struct {
 
 // Senders serves the files of clinics and schools.
 type Senders interface {
-	// ReadVaccines returns the JSON that POST /v1/immunisations/file answers.
+	// ReadVaccines returns the JSON that POST /v1/immunisations/file and /v1/residents/file answer.
 	ReadVaccines(VaccineRequest) ([]byte, error)
 	// Template returns an empty workbook for a kind of file.
 	Template(kind string) ([]byte, error)
@@ -43,20 +43,31 @@ func SendersPart(files Senders, catalogue func() (*schedule.Catalogue, error)) c
 	h := senderHandler{files, catalogue, make(semaphore, 1)}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/immunisations/file", Class: web.Optional, Access: access.Only(access.Booth, access.Officer, access.Group), Handler: h.readFile},
+		{Pattern: "POST /v1/residents/file", Class: web.Normal, Access: access.Only(access.Officer), Handler: h.readRegister},
 		{Pattern: "GET /v1/templates", Class: web.Optional, Access: access.Anyone, Handler: h.template},
 	}}
 }
 
 // readFile is POST /v1/immunisations/file.
-func (h senderHandler) readFile(w http.ResponseWriter, r *http.Request) (err error) {
+func (h senderHandler) readFile(w http.ResponseWriter, r *http.Request) error {
+	kind := r.URL.Query().Get("kind")
+	if kind != "doses" && kind != "pupils" {
+		return problem.New(problem.Invalid, "kind is neither doses nor pupils", "say what the file holds")
+	}
+	return h.readAs(w, r, kind)
+}
+
+// readRegister is POST /v1/residents/file.
+func (h senderHandler) readRegister(w http.ResponseWriter, r *http.Request) error {
+	return h.readAs(w, r, "residents")
+}
+
+func (h senderHandler) readAs(w http.ResponseWriter, r *http.Request, kind string) (err error) {
 	if h.files == nil {
 		return errNoReader
 	}
 	q := r.URL.Query()
-	request := VaccineRequest{Kind: q.Get("kind"), Site: q.Get("site"), Hidden: q.Get("hidden"), ContentType: r.Header.Get("Content-Type")}
-	if request.Kind != "doses" && request.Kind != "pupils" {
-		return problem.New(problem.Invalid, "kind is neither doses nor pupils", "say what the file holds")
-	}
+	request := VaccineRequest{Kind: kind, Site: q.Get("site"), Hidden: q.Get("hidden"), ContentType: r.Header.Get("Content-Type")}
 	if err := checkHidden(request.Hidden); err != nil {
 		return err
 	}

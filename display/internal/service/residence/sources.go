@@ -169,6 +169,9 @@ func (s Sources) IsStated() bool {
 // IsOnlyRegistered reports whether the person's home is known from registers alone, so that a swab can change it.
 func (s Sources) IsOnlyRegistered() bool { return len(s.registered) > 0 && !s.IsStated() }
 
+// IsRegisteredIn reports whether a register has the person in a division.
+func (s Sources) IsRegisteredIn(division string) bool { return s.entryIn(division) >= 0 }
+
 // Home applies the rule. metIn is the county or township where the person was met, or "".
 func (s Sources) Home(metIn string) Home {
 	switch {

@@ -35,6 +35,7 @@ const (
 
 	CodeDivisionUnknown = "division_unknown"
 
+	CodeCountyUnknown      = "county_unknown"   // accepted; the resident is entered under the clerk's county
 	CodeTownshipUnknown    = "township_unknown" // accepted; the resident is entered under the county
 	CodePhoneShortened     = "phone_shortened"  // accepted; only the first numbers of the cell are kept
 	CodeGuardianUnread     = "guardian_unread"  // accepted; the resident is entered without the guardian
@@ -100,6 +101,7 @@ var table = map[string]words{
 
 	CodeDivisionUnknown: {"the province has no county with this code; nothing was done", "correct the code; a new county or zone is known once it has an officer or approver"},
 
+	CodeCountyUnknown:      {"the province has no county of this name or code, so the person is entered under your own", "write the county's name or code of today; if the person lives in another county, remove them"},
 	CodeTownshipUnknown:    {"the county has no township of this name, or several, so the person is entered without it", "write the township's name of today, or give its nine-digit code as the division, and send the row again"},
 	CodePhoneShortened:     {"the telephone cell has over 32 bytes, so only the whole numbers that fit are kept", "nothing needs to be done if the first number reaches the person"},
 	CodeGuardianUnread:     {"the guardian's document cannot be read, so the person is entered without a guardian", "correct the guardian's number, and send the row again"},

@@ -46,6 +46,8 @@ type Details struct {
 	NoSwab bool   `json:"no_swab,omitempty"`
 	Lab    string `json:"lab,omitempty"`
 
+	SwabTooOld bool `json:"swab_too_old,omitzero"` // of a stray: the swab had lapsed when its result came
+
 	// Of a result of another disease than COVID-19.
 	Disease string `json:"disease,omitempty"`
 	Cause   string `json:"cause,omitempty"`
@@ -134,6 +136,7 @@ const (
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list
 
 	KindNonresident = "nonresident" // somebody whom another county calls has had a positive swab here
+	KindHousehold   = "household"   // somebody in this county's register is positive, and the county of the swab calls them
 )
 
 // counted returns the task's contribution to a Count.

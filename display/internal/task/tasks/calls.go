@@ -65,6 +65,9 @@ func (c calls) detailed(tube string, stored *taskstore.Task) *Task {
 	task := queuedTask(stored.Queue, stored.Position)
 	task.Details = &Details{Tube: tube, SampledAt: rest.FormatTime(stored.SampledAt), ResultsConflict: stored.Conflict, Retested: stored.Retested}
 	task.Details.NoSwab, task.Details.Lab = stored.Lab != "", stored.Lab
+	if task.Kind == KindStray && stored.Lab == "" {
+		task.Details.SwabTooOld = stored.Since-stored.SampledAt >= findingLasts(c.office.RuleSets.Active(c.office.Now()))
+	}
 	if pool := stored.Pool; task.Kind == KindPool {
 		task.Details.Pool = &Pool{People: pool.People, Called: pool.Called, Retested: pool.Retested}
 	}

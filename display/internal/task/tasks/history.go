@@ -130,7 +130,8 @@ func (h *Handler) actsAbout(snap *office.Snapshot, v *access.Visit, document ide
 		readsNotes := v.Caller != nil && v.Covers(cmp.Or(f.Division, kinds.Province))
 		if readsNotes && len(f.Sealed) > 0 {
 			details, _ := h.Vault.Open(person, f.KeyID, f.Sealed) // an act is listed even if its note cannot be decrypted
-			act.Note = response.Disclose(disclosure.Own{}, document, details).Note
+			unclaimed := disclosure.ClaimedTask{Division: f.Division, Acts: new(rules.Task)}
+			act.Note = response.Disclose(unclaimed, document, details).Note
 		}
 		all = append(all, act)
 	})

@@ -69,7 +69,12 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 			r.enterBySwab(stateSettled, p.placeOf(&swabs[i]))
 		}
 	}
+	misdated, err := p.misdatedSwabs(snap, swabs, readings)
+	if err != nil {
+		return err
+	}
 	swabs = slices.DeleteFunc(swabs, func(s pb.Swab) bool { return s.SampledAt < snap.At-reach || readings[s.Tube] == nil })
+	swabs = append(swabs, misdated...)
 	people := make([]identity.Person, len(swabs))
 	for i := range swabs {
 		people[i] = identity.Person(swabs[i].Person)
@@ -84,8 +89,9 @@ func (p *tubeReader) read(ctx context.Context, tubes map[string]*taskstore.Tube,
 		r.behind = r.behind || !e.Covers(followed)
 		call, callErr := p.taskOf(snap, swab, e, r)
 		nonresident, err := p.nonresidentTask(snap, swab, e, call)
-		failed = cmp.Or(failed, callErr, err)
-		for _, task := range [...]*taskstore.Task{call, nonresident} {
+		household, householdErr := p.householdTask(snap, swab, e, call)
+		failed = cmp.Or(failed, callErr, err, householdErr)
+		for _, task := range [...]*taskstore.Task{call, nonresident, household} {
 			if task != nil && task.Since > p.Erased(task.Position.Person) { // a middle store may not have the erasure yet
 				r.add(task)
 			}

@@ -80,7 +80,7 @@ func enterByTasks(tube *taskstore.Tube, now int64) {
 	entered := false
 	for i := range tube.Tasks {
 		stored := &tube.Tasks[i]
-		if stored.Queue.Kind == KindNonresident { // the tube counts for the county that calls
+		if kind := stored.Queue.Kind; kind == KindNonresident || kind == KindHousehold { // the tube counts for the county that calls
 			continue
 		}
 		task := queuedTask(stored.Queue, stored.Position)

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
+import { waitingDecision } from "./casework";
 import { Classic, mount, type PersonRecord } from "./classic";
 import { Messages } from "./messages";
 import { readSearchProgress, type SearchProgress } from "./search-progress";
@@ -10,6 +11,7 @@ import { TaskTable } from "./tasks/table";
 import { caseTexts as t } from "./texts";
 
 const DIAGNOSES = ["confirmed", "asymptomatic"];
+const isDiagnosis = ({ reason }: { reason?: string }) => DIAGNOSES.includes(reason ?? "");
 
 export function casePanel(record: PersonRecord): Node | undefined {
   const positive = record.entries.find(
@@ -44,7 +46,7 @@ function Case({ record, tested }: { record: PersonRecord; tested: string }) {
               {reasonWord(diagnosis.code)}
             </span>
           ) : (
-            <Classic build={() => diagnosisForm(record.person)} />
+            <Classic build={() => waitingDecision(record, isDiagnosis) ?? diagnosisForm(record.person)} />
           )}
         </Step>
         {canSearch ? <SearchSteps person={tested} /> : <ListStep />}
@@ -112,7 +114,7 @@ function diagnosisForm(person: string): Node {
     label: t.propose,
     fields: {
       reason: ui.field({ label: t.diagnosis, options: DIAGNOSES.map((code) => [code, reasonWord(code)]) }),
-      evidence: ui.field({ label: t.evidence, required: true, maxlength: 100 }),
+      evidence: input("", { label: t.evidence }),
       approver: approverField(),
     },
     run: (values) => writeToBoth("/v1/restrictions", signed({ ...partyOf(person), ...values })),

@@ -2,7 +2,7 @@
 
 import { waitingDecisions } from "./decisions";
 import { refreshDetails, taskDetails } from "./tasks/details";
-import { narrow, place } from "./tasks/state";
+import { narrow, place, reopenAfterReload } from "./tasks/state";
 import { refreshWorklist, worklist } from "./tasks/worklist";
 
 const decisions = document.createElement("div");
@@ -10,6 +10,7 @@ const drawDecisions = async () => ui.put(decisions, await waitingDecisions());
 
 /** `rest` is "open" for the open task. Links name a kind of task there, or "overdue". */
 export async function inboxView(rest: string) {
+  if (rest === "open" && !place.opened) await reopenAfterReload();
   if (rest === "open" && place.opened) return taskDetails(place.opened);
   const kind = choices("taskKinds").some(([known]) => known === rest) ? rest : "";
   const urgency = rest === "overdue" ? rest : "";

@@ -160,3 +160,24 @@ export const findings = catalogue(
     arrived: "The result has reached the code. Ask the person to refresh the page.",
   },
 );
+
+export const caseworkTexts = catalogue(
+  {
+    pending: "等待审批的决定",
+    waits: (by: string, at: string) => `${by} 于${at} 提交，等待审批`,
+    tasksUnknown: "暂时读不到全部任务，可能还有电话要打。",
+    restrict: "管控此人",
+    restrictHint: "级别和期限按现行规则，从现在起算。须另一人批准。",
+    evidence: "管控依据",
+    propose: "提交管控",
+  },
+  {
+    pending: "Waiting for approval",
+    waits: (by, at) => `Proposed by ${by}, ${at}. It waits for approval`,
+    tasksUnknown: "Not all tasks can be read now, so a call may be due.",
+    restrict: "Restrict this person",
+    restrictHint: "The rules give the level and the term, counted from now. A second person approves it.",
+    evidence: "Evidence for the restriction",
+    propose: "Propose the restriction",
+  },
+);

@@ -93,7 +93,7 @@ func (m *Meaning) decisionOn(header, cell string) (decision string, named bool) 
 // IsConfirmed reports whether the sender has said that rows with this cell are sent.
 func (m *Meaning) IsConfirmed(header, cell string) bool {
 	decision, named := m.decisionOn(header, cell)
-	return named && (decision == profile.Take || decision == profile.Remove)
+	return decision == profile.Remove || named && decision == profile.Take
 }
 
 // Removes reports whether the sender has said that a register's rows with this cell remove their people.

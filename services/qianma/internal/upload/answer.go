@@ -45,7 +45,7 @@ func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 	}
 	a := &answer{
 		counts: counts{Accepted: r.Accepted, Duplicate: r.Duplicate, Conflict: r.Conflict, Rejected: r.Rejected},
-		level:  levelCommitted, carrier: res.Carrier, replayed: r.Replayed, origins: r.Origins,
+		level:  levelCommitted, carrier: res.Carrier, replayed: r.Replayed, origins: r.Origins, changes: map[int]string{},
 	}
 	storedNothing := r.Accepted+r.Conflict == 0 && len(r.Origins) == 0 // as when a register removes people whom nobody entered
 	if r.Replicated || storedNothing {
@@ -53,6 +53,13 @@ func (s *sender) read(res *client.Response, b *batch) (*answer, error) {
 	}
 	if b.rows[0].Path == sheet.FindingsPath {
 		a.Findings = a.Accepted + a.Conflict
+	}
+	for change, indexes := range r.Changes {
+		for _, i := range indexes {
+			if i >= 0 && i < len(b.rows) {
+				a.changes[b.rows[i].Number] = change
+			}
+		}
 	}
 	for _, r := range r.Rows {
 		if r.Status == "duplicate" { // with a warning

@@ -114,6 +114,7 @@ func (c *checker) flush(ctx context.Context) error {
 		return ctx.Err()
 	}
 	c.report.Totals.add(Totals{Accepted: a.Accepted, Duplicate: a.Duplicate, Conflict: a.Conflict, Rejected: a.Rejected, Findings: a.Findings, Counted: a.Counted})
+	c.report.addChanges(rows, a.changes)
 	byRow := noticesByRow(a.notices)
 	for i := range rows {
 		if t := noticeOfRow(&rows[i], byRow[rows[i].Number]); t != nil {

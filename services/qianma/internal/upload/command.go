@@ -165,12 +165,24 @@ func (c *fileCommand) count(r *Report) {
 	}
 }
 
-// uploadFile uploads or checks one file, and shows its progress.
+// uploadFile uploads or checks one file. A clerk at a terminal first sees what a register would change.
 func (c *fileCommand) uploadFile(ctx context.Context, out *term.Output, cfg Config, source Source) (*Report, error) {
-	upload := Run
 	if c.Check {
-		upload = Check
+		return c.withProgress(ctx, out, cfg, source, Check)
 	}
+	if cfg.Kind.Name == sheet.Residents.Name && c.Layout.MayAsk(out) && source.Path != "-" {
+		checked, err := c.withProgress(ctx, out, cfg, source, Check)
+		if err == nil {
+			err = confirmChanges(ctx, out, os.Stdin, checked)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return c.withProgress(ctx, out, cfg, source, Run)
+}
+
+func (c *fileCommand) withProgress(ctx context.Context, out *term.Output, cfg Config, source Source, upload func(context.Context, Config, Source) (*Report, error)) (*Report, error) {
 	show := &show{stop: func() {}}
 	cfg.Progress = func(p Progress) { show.progress(p) }
 	cfg.settleLayout = func(cfg *Config, path string) (err error) {

@@ -2,12 +2,14 @@ package upload
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/profile"
+	"qianma/services/qianma/internal/cli/term"
 )
 
 func TestARegisterRemovesNobodyWhomItEnters(t *testing.T) {
@@ -33,5 +35,28 @@ func TestARegisterRemovesNobodyWhomItEnters(t *testing.T) {
 	}
 	if removed := s.stored(`"remove"`); len(removed) != 1 || !strings.Contains(removed[0], gone) {
 		t.Error(removed)
+	}
+}
+
+func TestAClerkSeesWhatARegisterChangesAndMayDecline(t *testing.T) {
+	s, path := newSite(t), write(t, "register.csv", "姓名,身份证号\n甲,"+resident+"\n乙,520103199003070010\n丙,110101199003070011\n")
+	s.whole = func(string) (int, string) {
+		return http.StatusOK, `{"receipt":{"level":"none"},"accepted":3,"rows":[],"changes":{"added":[0],"removed":[1,2]}}`
+	}
+	cfg := config(t.TempDir(), s)
+	cfg.Kind = sheet.Residents
+	checked, err := Check(t.Context(), cfg, source(path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for typed, agreed := range map[string]bool{"y\n": true, "\n": false, "n\n": false, "": false} {
+		var printed strings.Builder
+		err := confirmChanges(t.Context(), &term.Output{Out: &printed, Err: &printed}, strings.NewReader(typed), checked)
+		if (err == nil) != agreed {
+			t.Errorf("after %q: %v", typed, err)
+		}
+		if want := "  removes 2: row 2 (line 3), row 3 (line 4)\n  adds 1: row 1 (line 2)\n"; !strings.Contains(printed.String(), want) {
+			t.Errorf("%s lacks %q", &printed, want)
+		}
 	}
 }

@@ -22,6 +22,8 @@ type Report struct {
 
 	Unjudged string // how many rows of a check no carrier validated, and why; "" if all were validated
 
+	Changes map[string]*Group // of the check of a register: its rows, by what they would do
+
 	results bool   // the file holds test results
 	home    string // the upload's directory in the spool
 }
@@ -73,7 +75,10 @@ func (r *Report) add(row *sheet.Row, t *Notice) {
 		i = len(r.Groups)
 		r.Groups = append(r.Groups, Group{Status: t.Status, Code: t.Code, Message: t.Message, Fix: t.Fix, reason: reason})
 	}
-	g := &r.Groups[i]
+	r.Groups[i].include(row)
+}
+
+func (g *Group) include(row *sheet.Row) {
 	g.Count++
 	if len(g.First) < maxFirst {
 		g.First = append(g.First, Place{Row: row.Number, Line: row.Line, Sheet: row.Sheet, Tube: tubeOf(row.JSON)})

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -81,6 +82,8 @@ type answer struct {
 
 	missingElsewhere []int // the numbers of stored rows that the other carrier is not known to hold without a conflict
 	counted          []int // the numbers of rows that were only counted
+
+	changes map[int]string // what the rows of a register would do, by their numbers
 }
 
 // join merges the answer for another part of the batch into a.
@@ -90,6 +93,10 @@ func (a *answer) join(o *answer) {
 	a.replayed, a.origins = a.replayed || o.replayed, append(a.origins, o.origins...)
 	a.missingElsewhere = append(a.missingElsewhere, o.missingElsewhere...)
 	a.counted = append(a.counted, o.counted...)
+	if a.changes == nil {
+		a.changes = map[int]string{}
+	}
+	maps.Copy(a.changes, o.changes)
 	if o.level != levelReplicated {
 		a.level = o.level
 	}

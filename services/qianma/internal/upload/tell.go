@@ -51,6 +51,7 @@ func (t *reportPrinter) add(r *Report, err error) {
 		t.out.Println(t.out.Paint(term.Bad, locale.Sprintf("not checked: %s", r.Unjudged)))
 	}
 	t.printTotals(r)
+	t.printChanges(r)
 	for _, note := range r.Notes {
 		t.out.Println("  " + note)
 	}

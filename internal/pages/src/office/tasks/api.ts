@@ -17,6 +17,7 @@ export interface Filter {
 
 const MAX_CLAIM_ATTEMPTS = 20;
 const MAX_SPREAD = 64;
+const OWN_TASKS_READ = 1000;
 
 export const isMine = (task: Task) => task.state === "claimed" && isMe(task.operator);
 export const mayClaim = (task: Task) => task.state === "open" || Boolean(task.claimable);
@@ -36,6 +37,12 @@ export async function readTasks(filter: Filter, limit: number, more: object = {}
   if (!page.next || page.tasks.length >= limit) return page;
   const rest = await readTasks(filter, limit - page.tasks.length, { ...more, after: page.next });
   return { ...rest, tasks: [...page.tasks, ...rest.tasks] };
+}
+
+/** Returns a task as it is now, unless the officer no longer has it. */
+export async function readOwn({ task, kind, division, tube }: Task): Promise<Task | undefined> {
+  const { tasks } = await readTasks({ tab: "mine", kind, division, tube }, OWN_TASKS_READ);
+  return tasks.find((other) => other.task === task);
 }
 
 /** Throws if every task is refused. Of several tasks, a colleague may have taken some. */

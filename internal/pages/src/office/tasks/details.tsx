@@ -2,18 +2,16 @@
 
 import type { operations } from "@api/display";
 import { Action, Classic, mount, type Task, type Values } from "../classic";
-import { actOn, readTasks } from "./api";
+import { actOn, readOwn } from "./api";
 import { type Contact, contactOf, isAboutNobody } from "./contact";
 import { place, takeNext } from "./state";
 import { t } from "./texts";
-import { doubleClaim, taskSubject, taskTitle } from "./words";
+import { doubleClaim, isCall, noteReason, taskSubject, taskTitle } from "./words";
 
 type HelpRequests = operations["showHelp"]["responses"][200]["content"]["application/json"];
 type HelpRequest = HelpRequests["requests"][number];
 
 declare function peopleOfTube(tube?: string): Node;
-
-const OWN_TASKS_READ = 1000;
 
 async function requestOf(task: Task): Promise<HelpRequest | undefined> {
   if (task.kind !== "help") return;
@@ -21,9 +19,8 @@ async function requestOf(task: Task): Promise<HelpRequest | undefined> {
   return requests.find((request) => request.task === task.task);
 }
 
-async function readDoubleClaim({ task, kind, division, tube }: Task): Promise<string> {
-  const { tasks } = await readTasks({ tab: "mine", kind, division, tube }, OWN_TASKS_READ);
-  const current = tasks.find((other) => other.task === task);
+async function readDoubleClaim(task: Task): Promise<string> {
+  const current = await readOwn(task);
   return (current && doubleClaim(current)) || "";
 }
 
@@ -77,6 +74,7 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
     card && [word("documentKinds", card.kind), dotted(card.country, card.number)],
     contact.doubtful && [ui.t("note"), ui.tag("bad", t.doubtfulNumber)],
     task.kind === "nonresident" && [ui.t("note"), t.calledElsewhere],
+    task.kind === "household" && [ui.t("note"), t.household],
     !isAboutNobody(task) && [ui.t("telephone"), telephone({ phone }) || noTelephone],
     guardian && [t.guardian, [guardian.name, " ", telephone(guardian)]],
     contact.incomplete && [ui.t("note"), ui.tag("warn", t.contactIncomplete)],
@@ -86,7 +84,7 @@ function factsOf(task: Task, contact: Contact, request?: HelpRequest): Node {
     ],
     task.kind === "stray" && [
       ui.t("who"),
-      task.no_swab ? t.noSwab(task.lab ?? "") : [ui.t("strayHint"), peopleOfTube(task.tube)],
+      task.no_swab ? t.noSwab(task.lab ?? "") : [task.swab_too_old ? t.swabTooOld : ui.t("strayHint"), peopleOfTube(task.tube)],
     ],
     task.why && [ui.t("listName"), link(`lists/${task.list}`, word("conflictWhys", task.why))],
     task.proposal && !task.why && [ui.t("proposal"), link(`approvals/display.${task.proposal}`, ui.t("read"))],
@@ -109,7 +107,9 @@ function moveFormOf(task: Task, contact: Contact): Node | undefined {
 }
 
 const notesOf = ({ notes }: Contact) =>
-  ui.timeline(notes.map(({ at, operator, note }) => ({ at, title: staff(operator), text: note })));
+  ui.timeline(
+    notes.map(({ at, operator, note, reason }) => ({ at, title: staff(operator), text: dotted(noteReason(reason), note) })),
+  );
 
 /** Stores what is typed in the note's field, so that leaving the task does not lose it. */
 async function storeNote(task: Task) {
@@ -133,8 +133,12 @@ function decisionsOf(task: Task): Node[] {
     fields: { to: placeInput("toDivision") },
     run: ({ to }) => act("handed_on", { division: codeOf(to) }),
   });
-  if (task.kind !== "lead")
-    return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: () => act("done") }), handOn];
+  if (task.kind !== "lead") {
+    const settle = decision({ id: "settle", label: ui.t("settled"), kind: "main", run: () => act("done") });
+    const noAnswer = inlineForm({ label: t.noAnswer, run: () => act("noted", { reason: "no_answer" }).then(redraw) });
+    noAnswer.classList.add("decision");
+    return isCall(task) ? [settle, noAnswer, handOn] : [settle, handOn];
+  }
 
   const match = async ({ kind, number, country, approver }: Values) => {
     await storeNote(task);
@@ -146,7 +150,7 @@ function decisionsOf(task: Task): Node[] {
     });
   };
   const matchFields = { ...documentFields(), approver: approverField({ required: false }) };
-  const reason = input("reasonWhy", { options: choices("returns"), maxlength: null });
+  const reason = input("reasonWhy", { options: choices("returns") });
   return [
     decision({ id: "match", label: ui.t("isPerson"), kind: "main", fields: matchFields, run: match }),
     decision({ label: ui.t("giveBack"), fields: { reason }, run: (values) => act("returned", values) }),

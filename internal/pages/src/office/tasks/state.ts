@@ -1,7 +1,8 @@
 // The officer's place in the worklist. It outlives the view, so Back returns to the same page.
 
 import type { Task } from "../classic";
-import { actOn, claimNext, type Filter, isMine } from "./api";
+import { recall, remember } from "../tab";
+import { actOn, claimNext, type Filter, isMine, readOwn } from "./api";
 import { t } from "./texts";
 
 export const place = {
@@ -30,7 +31,16 @@ export function narrow(change: Partial<Filter>) {
 
 function open(task: Task) {
   place.opened = task;
+  remember("task", { task: { ...task, name: undefined, phone: undefined }, filter: place.filter });
   nav.go("inbox", "open");
+}
+
+/** After a reload, returns to the task that was open, if it is still this officer's. */
+export async function reopenAfterReload() {
+  const last = recall<{ task: Task; filter: Filter }>("task");
+  if (!last) return;
+  place.filter = last.filter;
+  place.opened = await readOwn(last.task);
 }
 
 /** Claims a task unless it is this officer's already, and opens it. */

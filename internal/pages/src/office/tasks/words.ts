@@ -1,5 +1,6 @@
 // A task in words.
 
+import type { components } from "@api/display";
 import type { Task } from "../classic";
 import { t } from "./texts";
 
@@ -11,6 +12,17 @@ declare function withoutSearchID(reference?: string): string;
 export const isCall = (task: Task) => ["positive", "disease", "pool"].includes(task.kind);
 
 export const doneWord = (task?: Task) => (task && isCall(task) ? ui.t("called") : t.done);
+
+/** `task` is absent if it has ended. */
+export function actTitle({ act, reason, division }: components["schemas"]["TaskAct"], task?: Task): string {
+  if (act === "done") return doneWord(task);
+  if (act === "handed_on") return t.handedTo(placeName(division ?? ""));
+  if (act === "reopened") return t.reopened;
+  if (act === "noted") return reason ? noteReason(reason) : ui.t("note");
+  return act === "returned" ? word("returns", reason) : t.taken;
+}
+
+export const noteReason = (reason?: string) => (reason === "no_answer" ? t.noAnswer : word("returns", reason));
 
 export const taskTitle = (task: Task) => (task.results_conflict ? reasonWord("results_conflict") : word("taskKinds", task.kind));
 

@@ -1,0 +1,36 @@
+import { catalogue } from "../../shared/catalogue";
+
+export const t = catalogue(
+  {
+    hint: "导入本辖区的居民名册，最多 10,000 行；更大的文件请用上传工具。提交之前会列出将要改动的人。",
+    choose: "选择名册",
+    confirmFirst: "请先确认各列和各种状态的含义。",
+    apply: "按以上内容更新名册",
+    nothing: "这个文件不会改动任何人。",
+    removed: "移除",
+    taken_over: "从其他区县的名册转入",
+    changed: "修改",
+    added: "新增",
+    unchanged: "不变",
+    rejected: "不能收",
+    doubtful: "请核对",
+    progress: (done: number, of: number) => `已处理 ${done} 行，共 ${of} 行`,
+    applied: (rows: number, rejected: number) => `已更新 ${rows} 行，${rejected} 行不能收。`,
+  },
+  {
+    hint: "Enter your area's household register, of up to 10,000 rows. The uploader takes longer files. You see who changes first.",
+    choose: "Choose a register",
+    confirmFirst: "First confirm what the columns and statuses mean.",
+    apply: "Make these changes",
+    nothing: "This file changes nobody.",
+    removed: "Removed",
+    taken_over: "Taken over from another county",
+    changed: "Changed",
+    added: "Added",
+    unchanged: "Unchanged",
+    rejected: "Not taken",
+    doubtful: "To look at",
+    progress: (done, of) => `Row ${done} of ${of}`,
+    applied: (rows, rejected) => `The register is updated. Rows taken: ${rows}. Rows not taken: ${rejected}.`,
+  },
+);

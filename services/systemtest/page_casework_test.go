@@ -1,0 +1,148 @@
+//go:build system
+
+package systemtest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// casework wants the office's page to show the state that a person, a list or a register is really in.
+func (b *browser) casework(w *world) {
+	b.signIn(w, w.url("unicom-display-2")+"/office", "sun", "--role", "officer", "--division", "520113")
+	whole := b.t
+	for _, part := range []struct {
+		name string
+		test func(officePage)
+	}{
+		{"call", officePage.callCase},
+		{"decisions", officePage.proposeOnce},
+		{"appeals", officePage.watchAppeals},
+		{"list", officePage.previewTerms},
+		{"register", officePage.takeRegister},
+	} {
+		whole.(*testing.T).Run(part.name, func(t *testing.T) {
+			b.t = t
+			part.test(officePage{b, &world{t: t, data: w.data, enforced: true}})
+		})
+	}
+	b.t = whole
+}
+
+func (o officePage) reloadAtWork() {
+	o.t.Helper()
+	o.leave(`location.reload()`)
+	o.holds("the page is at work again", `looked`)
+}
+
+// positiveTwice returns somebody with two positive swabs in the officer's county.
+func (o officePage) positiveTwice(tube string) document {
+	var receipt any
+	d := newResident()
+	for i := range 2 {
+		tube, at := fmt.Sprint(tube, i), time.Now().Add(time.Duration(i-2)*time.Minute).UTC().Format(time.RFC3339)
+		o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": tube, "pool": 1, "site": "gy-001", "division": "520113", "sampled_at": at, "document": d.json()}, &receipt)
+		o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": tube, "lab": "lab-1", "outcome": "positive", "tested_at": at, "reported_at": at}, &receipt)
+	}
+	o.holds("the case has its task", fmt.Sprintf(`read("/v1/tasks", { tube: "%s0" }).then((page) => page.tasks.length === 1)`, tube))
+	o.findPerson(d.number, `record.entries.filter((e) => e.test && e.test.outcome === "positive").length === 2 && $("case")`)
+	return d
+}
+
+func (o officePage) callCase() {
+	const ticked = `document.querySelector("#case li").dataset.done === "true"`
+	d := o.positiveTwice("CASE-CALL-")
+	o.expect("nobody has called, so Call is not ticked", "!("+ticked+")")
+	o.expect("the record speaks to the officer", `!/Your/.test($("reasons").textContent)`)
+	o.tap(eval[string](o.browser, `ui.t("claim")`))
+	o.holds("the task is open", `$("taskNote")`)
+	o.reloadAtWork()
+	o.holds("a reload returns to the task", `$("taskNote")`)
+	o.enter("Note", strings.Repeat("长", 101))
+	o.expect("a long note is not cut, and its field says why it is not taken", `$("taskNote").validationMessage === ui.t("textTooLong")`)
+	o.enter("Note", "at work until six")
+	o.tap("Nobody answered")
+	o.holds("the try is noted", `$("task").querySelectorAll(".timeline li").length === 2`)
+
+	o.findPerson(d.number, `$("case")`)
+	o.tap("Called")
+	o.holds("Call is ticked", ticked)
+	o.tap("Take back")
+	o.holds("the call is due again", "!("+ticked+")")
+	o.reloadAtWork()
+	o.holds("a reload returns to the record, which has every call", `["Called", "Nobody answered", "at work until six", "Taken back", "sun"].every((text) => $("events").textContent.includes(text))`)
+	o.look("office-calls")
+}
+
+func (o officePage) proposeOnce() {
+	d := o.positiveTwice("CASE-ONCE-")
+	o.decide("#diagnose", "awaits", "ward 3")
+	o.findPerson(d.number, `$("pending") && !$("diagnose") && $("case").querySelector("a[href*='approvals/display.']")`)
+	o.decide("#held form", "awaits", "discharge paper 14")
+	o.findPerson(d.number, `$("pending").querySelectorAll("a").length === 2 && !$("held").querySelector("form")`)
+	o.look("office-pending")
+
+	o.findPerson(newResident().number, `$("restricting")`)
+	o.tap("Restrict this person")
+	o.decide("#restrict", "awaits", "shared a taxi")
+	var waiting struct {
+		Proposals []struct{ Proposal, By string }
+	}
+	var receipt any
+	o.w.get("unicom-display-2", "/v1/approvals", &waiting)
+	for _, p := range waiting.Proposals {
+		if p.By == "@sun" {
+			o.w.post("unicom-display-2", "/v1/approvals", map[string]string{"proposal": p.Proposal}, &receipt)
+		}
+	}
+	o.holds("the restriction is in force", `redraw().then(() => $("held").textContent.includes("shared a taxi") && !$("pending"))`)
+}
+
+func (o officePage) watchAppeals() {
+	var receipt any
+	d := o.positiveTwice("CASE-APPEAL-")
+	o.view("appeals", "no appeal waits", `$("appealsView").textContent.includes(ui.t("noAppeals"))`)
+	o.w.post("unicom-display-2", "/v1/appeals", map[string]any{"document": d.json(), "tube": "CASE-APPEAL-0", "text": "not my swab"}, &receipt)
+	o.holds("the open view shows the appeal", `$("appeals").tBodies[0].rows.length === 1`)
+}
+
+func (o officePage) previewTerms() {
+	o.previewFile("姓名,身份证号\n甲," + newResident().number + "\n乙,52010319900\n")
+	o.holds("the list is previewed", `previewed`)
+	o.expect("its row has a colour and an end", `Boolean($("taken").querySelector("[data-colour=red]") && $("taken").querySelector("time"))`)
+	o.expect("a short number is blamed on no column that the file lacks", `previewed.entries[1].said === ui.t("numberUnclear")`)
+	o.press("#send")
+	o.holds("one row waits", `$("answer").textContent.includes("1 row waits")`)
+	o.press("#answer a")
+	o.holds("its person can be taken off", `$("listRows").querySelector("td:last-child button")`)
+	o.decide("#withdrawList", "withdrawn", "wrong file")
+	o.holds("a withdrawn list offers that no more", `!$("listRows").querySelector("td:last-child button")`)
+}
+
+func (o officePage) takeRegister() {
+	stays, dies, comes := newResident().number, newResident().number, newResident().number
+	const head = "姓名,身份证号,户籍状态\n"
+	first := head + "甲," + stays + ",正常\n乙," + dies + ",正常\n"
+	o.previewFile(first)
+	o.holds("New list recognises a register", `$("answer").textContent.includes(ui.t("seemsRegister")) && $("send").hidden`)
+	o.press("#answer a")
+
+	give := func(file, status, meaning string) {
+		o.holds("the register is chosen", fmt.Sprintf(`(() => { const given = new DataTransfer(); given.items.add(new File([%q], "register.csv"));
+			$("registerFile").files = given.files; return $("registerFile").dispatchEvent(new Event("change")); })()`, file))
+		o.holds(status+" is asked about", fmt.Sprintf(`(() => { const choice = document.querySelector('[name="户籍状态:%s"]:enabled');
+			choice.value = %q; return choice.dispatchEvent(new Event("change")); })()`, status, meaning))
+		o.press("#layoutConfirm:enabled")
+	}
+	give(first, "正常", "take")
+	o.holds("two people would be added", `$("register-added").tBodies[0].rows.length === 2`)
+	o.tap("Make these changes")
+	o.holds("they are entered", `$("registerReport").textContent.includes("Rows taken: 2")`)
+
+	give(head+"甲,"+stays+",正常\n乙,"+dies+",死亡\n丙,"+comes+",正常\n", "死亡", "remove")
+	o.holds("the next edition names whom it removes and adds", fmt.Sprintf(`$("register-removed").textContent.includes(%q) && $("register-added").textContent.includes(%q) &&
+		$("registerReport").textContent.includes("Unchanged 1")`, dies, comes))
+	o.look("office-register")
+}
