@@ -33,7 +33,17 @@
 // tube when this view opens, when somebody in the tube is scanned again, and when a change arrives too
 // late.
 //
-//   - A finished, uploaded tube is changed: the change requires a network.
+//   - A finished, uploaded tube is changed: the change requires a network, unless this view has listed the
+//     tube since. Without one the page says so at once.
+//   - Undo: reverses the last action, which its label names, and then earlier ones: up to 100 in the last hour.
+//     For a change that waits for approval, it withdraws the change. It stops at a seal, box or dose that was
+//     sent. Sending a refused row again is not undone.
+//   - Fix: waits for one scan. A misread number does not end it. A tube's barcode, any other action or two
+//     minutes do.
+//   - A swab is taken out: it stays in the tube's list, and Put back registers it again with its sampling
+//     time, also after the seal. The device keeps its document number for an hour. Later, Put back is offered only
+//     if the device has the pseudonym.
+//   - The open tube's size is changed: each row is voided and registered again with its sampling time.
 //   - A change waits for approval: the person is still counted in the tube, marked as waiting. The page
 //     asks for the decision every ten minutes and when the view opens.
 //   - The person is scanned again while the change waits: the scan does not undo the change. Withdraw the
@@ -55,8 +65,12 @@
 //   - A row is refused: it stays on the page until it is fixed, moved, resent or deleted. If a carrier may
 //     have it from an earlier attempt, deleting or fixing it also voids it there.
 //   - A tube has several writes: they are sent in order.
-//   - A batch gets no response: the same rows are sent again with the same idempotency key.
-//   - A batch contains a duplicate or a rejected row: the rows in doubt are sent again one by one.
+//   - Rows of several tubes are due: they go in one batch of up to 200 rows. The page has one such request in
+//     flight, and a scan does not shorten the pause after a refusal or a timeout.
+//   - A batch gets no response: it is sent again with the rows that have become due since. An unchanged batch
+//     keeps its idempotency key.
+//   - A batch contains duplicates: the page reads its tubes. Rows that are not there, and rejected rows, are
+//     sent again one by one.
 //   - Rows are at one carrier: the next registration asks whether they are replicated. If none follows, the
 //     page asks `GET /v1/receipts`. After a failover, it sends the rows to the other carrier.
 //   - A lookup's response says that the server is busy: the page skips lookups for 30 seconds. The pause
@@ -77,6 +91,9 @@
 //   - Report: a file has at most 10,000 rows. The preview counts outcomes, and names each tube that is not
 //     negative, is corrected, conflicts or is empty. A row that a title, heading or other row puts in doubt
 //     is left out until you tick it. The view offers a template and lists received tubes without a result.
+//     It says so if the province's backlog is too long to search.
+//   - Report, and /upload: sending is disabled until the layout is confirmed if an answer was changed, or if the
+//     proposed answers would send other rows.
 //   - Receive: the page warns of a tube in which nobody is registered yet.
 //   - One tube: where other tests are published, choose the test each time. Numeric results require a file.
 //     A new COVID-19 result is refused for a received tube that was filled only for other diseases.
@@ -95,7 +112,8 @@
 //     its lifetime, and after a pause.
 //   - Several roles: a browser keeps one account for each role. The page's last line switches between
 //     accounts. Name, site, lab and division come from the token.
-//   - Signing out: deletes the key and the token. It does not revoke the grant.
+//   - Signing out: deletes the key and the token. It does not revoke the grant. A booth first warns of rows
+//     that are not uploaded.
 //   - A refused token: the page shows the sign-in form and keeps retrying. A gate gives no verdict, and a
 //     booth keeps its unsent rows.
 //   - A link such as `/office#pass=PASS`: signs staff in without a key, until that token expires.
@@ -155,7 +173,7 @@
 //
 //   - A scan counts wherever the focus is, except in another text field.
 //   - A number whose form fits only one kind of document is read as that kind. A valid resident ID overrides
-//     any selection but "Child".
+//     any selection but "Child". At a booth, a Taiwan permit requires its selection.
 //   - For a passport, select "Passport" and enter the country, or scan the machine-readable zone (ICAO 9303).
 //   - A paper card holds a pseudonym and an expiry date, as in `p_…-20231231`. It is not signed, so the gate
 //     asks for the document too. A booth accepts an expired card.

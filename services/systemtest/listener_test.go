@@ -262,7 +262,7 @@ func (b *browser) boothDiseases(w *world) {
 	b.look("booth-disease")
 	b.run(`await take("FLU-0020"); await take(%q); await take(%q)`, newResident().number, newResident().number)
 	b.holds("both swabs are for it", boothSettled+` && queue.entries.filter((e) => e.body.disease === "influenza").length === 2`)
-	b.run(`beginMending(tube, tube.people[1]); await take(%q)`, newResident().number)
+	b.run(`actions.beginFix(tube, tube.people[1]); await take(%q)`, newResident().number)
 	b.holds("the province's rows are this device's", boothSettled+` && readTube(tube).then(() => tube.people.filter((p) => p.person && p.tail).length === 2 && !tube.lost.length)`)
 	b.look("booth-disease-tube")
 }

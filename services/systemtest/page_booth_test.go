@@ -95,7 +95,7 @@ func (b *browser) boothShift(w *world) {
 	do(`$("next").click(); await take("BOOTH-0002")`)
 	// The page looks once for each scan, and goes on without an answer; so the person is scanned until one says red.
 	b.holds("a red code in a pool is warned of", fmt.Sprintf(`document.querySelector("#warnings [data-tone=bad]") && document.querySelector("#slots li.red") ||
-		(!tube.people.length ? take(%q) : time.now() - tube.people[0].at > 4500 ? inTurn(undo) : Promise.resolve()).then(() => false)`, red.number))
+		(!tube.people.length ? take(%q) : time.now() - tube.people[0].at > 4500 ? inTurn(actions.undo) : Promise.resolve()).then(() => false)`, red.number))
 	b.look("booth-red")
 	do(`document.querySelector("#warnings button").click(); await take("11010519491231002X")`)
 	b.holds("so is a second swab", `tube.people.length === 1 && $("warnings").textContent.includes("BOOTH-0001")`)
@@ -110,7 +110,7 @@ func (b *browser) boothShift(w *world) {
 	b.holds("the province's rows are this device's", `learnTubes().then(() => tubeOf(chosen).people.filter((p) => p.person && p.tail).length === 3)`)
 	b.look("booth-tubes")
 	do(`document.querySelector("#chosen td button").click(); await take(%q)`, right.number)
-	b.holds("a row of an earlier tube is mended", arrived+` && !mending && $("refused").hidden`)
+	b.holds("a row of an earlier tube is mended", arrived+` && !actions.fixPrompt() && $("refused").hidden`)
 	do(`nav.go("tubes"); $("box").value = %q; $("packSend").click()`, right.number)
 	b.holds("a person is no box", `$("pack").textContent.includes(ui.t("boxIsPerson")) && !allTubes().some((t) => t.box)`)
 	do(`$("box").value = "BOOTH-BOX-1"; $("packSend").click()`)
@@ -142,9 +142,9 @@ func (b *browser) boothShift(w *world) {
 	again := newResident()
 	do(`nav.go("swabs"); await take("BOOTH-0003"); await take(%q)`, w.person(again)+"-20200101")
 	b.holds("a paper card is a person", taken+` && tube.people.length === 1`)
-	do(`await inTurn(undo); await take(%q)`, w.person(again))
+	do(`await inTurn(actions.undo); await take(%q)`, w.person(again))
 	b.holds("who was taken out is scanned in again", taken+` && tube.people.length === 1`)
-	do(`queue.isDue = () => false; await take(%q); const t = tube; await sealTube(t); beginMending(t, t.people[1]); await take(%q);
+	do(`queue.isDue = () => false; await take(%q); const t = tube; await actions.sealTubes([t]); actions.beginFix(t, t.people[1]); await take(%q);
 		queue.isDue = () => true; queue.pump()`, newResident().number, newResident().number)
 	b.holds("a row that is mended behind its seal is taken", taken+` && ask("/v1/tubes/BOOTH-0003", { subsystem: "nucleic" }).then((r) => r.json())
 		.then((held) => held.sealed && held.members.filter((m) => m.live).length === 2)`)
@@ -153,7 +153,7 @@ func (b *browser) boothShift(w *world) {
 	now := time.Now().UTC().Format(time.RFC3339Nano)
 	w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "BOOTH-0003", "lab": "lab-1", "outcome": "negative", "tested_at": now, "reported_at": now}, &receipt)
 	first := fmt.Sprintf(`tubeOf("BOOTH-0003").people.find((p) => p.mark === markOf({ person: %q }))`, w.person(again))
-	do(`beginMending(tubeOf("BOOTH-0003"), %s); await take(%q)`, first, newResident().number)
+	do(`actions.beginFix(tubeOf("BOOTH-0003"), %s); await take(%q)`, first, newResident().number)
 	b.holds("after a result a change waits", `queue.entries.some((e) => e.code === "awaits_approval" && e.state !== "here")`)
 	do(`await dismiss(queue.entries.find(needsAttention))`)
 	b.holds("and says so after it was read", `tubeOf("BOOTH-0003").people.some((p) => deliveryTag(p).textContent === ui.t("delivery.waits"))`)
@@ -165,7 +165,7 @@ func (b *browser) boothShift(w *world) {
 	do(`await dismiss(queue.entries.find(needsAttention))`)
 	b.holds("the first person is in the tube again", `tubeOf("BOOTH-0003").people.length === 2 && `+first+` && !queue.entries.some(awaitsApproval)`)
 
-	do(`beginMending(tubeOf("BOOTH-0003"), %s); await take(%q)`, first, newResident().number)
+	do(`actions.beginFix(tubeOf("BOOTH-0003"), %s); await take(%q)`, first, newResident().number)
 	b.holds("another change waits", `waitingIn("BOOTH-0003").length === 1`)
 	do(`await changeSwab(tubeOf("BOOTH-0003"), tubeOf("BOOTH-0003").people.find((p) => p.id === waitingIn("BOOTH-0003")[0].id))`)
 	b.holds("taking its person out does not undo it, and the page says so", `$("faults").textContent.includes(ui.t("behindProposal"))`)
@@ -174,7 +174,7 @@ func (b *browser) boothShift(w *world) {
 	do(`for (const e of queue.entries.filter(needsAttention)) await dismiss(e)`)
 	b.holds("the tube is as it was", `tubeOf("BOOTH-0003").people.length === 2 && Boolean(`+first+`)`)
 
-	do(`switchTube(tubeOf("BOOTH-0003")); await inTurn(undo)`)
+	do(`switchTube(tubeOf("BOOTH-0003")); await actions.takeOut(tube, tube.people[1])`)
 	b.holds("whoever waits to be taken out is still in the tube", `$("said").textContent.includes(ui.t("delivery.waits")) &&
 		document.querySelectorAll("#slots li.in").length === 2 && $("filled").textContent.startsWith("2 /") && $("slots").textContent.includes(ui.t("delivery.waits"))`)
 	b.holds("both carriers have that proposal", arrived)
@@ -199,7 +199,7 @@ func (b *browser) boothShift(w *world) {
 			(ask = real, Promise.resolve(new Response(JSON.stringify({ duplicate: 1, rows: [], receipt: { level: "replicated" } }))));
 		await take(%q)`, late.number)
 	b.holds("the same person's card is named", `$("faults").textContent.includes(ui.t("inTubeAlready"))`)
-	b.holds("and undoing it voids nothing", `inTurn(undo).then(() => tube.people.length === 1 && queue.entries.every((e) => e.body.tube !== tube.code || e.id === tube.people[0].id))`)
+	b.holds("and undoing it voids nothing", `inTurn(actions.undo).then(() => tube.people.length === 1 && queue.entries.every((e) => e.body.tube !== tube.code || e.id === tube.people[0].id))`)
 	do(`$("next").click()`)
 
 	b.boothRebound(w)
@@ -246,7 +246,7 @@ func (b *browser) boothRebound(w *world) {
 	}
 	b.run(`await take(%q); await take(%q); await take(%q); await take(%q)`, code, first.number, second.number, third.number)
 	b.holds("three people are in a tube", boothSettled)
-	b.run(`beginMending(tube, tube.people[2]); await take(%q)`, mended.number)
+	b.run(`actions.beginFix(tube, tube.people[2]); await take(%q)`, mended.number)
 	b.holds("the third is mended", boothSettled)
 	b.run(`$("next").click()`)
 	rebind(first)
@@ -257,7 +257,8 @@ func (b *browser) boothRebound(w *world) {
 	rebind(mended)
 	b.run(`await take(%q); await learnTubes()`, code)
 	b.holds("so does one of the open tube", tails+fmt.Sprintf(`[ui.t("changedElsewhere"), %q, ui.t("changedElsewhere")].join()`, second.number[14:]))
-	b.holds("which is not undone", `inTurn(undo).then(() => tube.people.length === 3)`)
+	b.run(`for (const action of ["opening", "leaving", "the fix"]) await inTurn(actions.undo)`)
+	b.holds("whose fix is not undone", boothSettled+` && said.kind === "bad" && tube.people.length === 3`)
 	b.run(`$("next").click()`)
 }
 
@@ -293,10 +294,10 @@ func (b *browser) boothOvertaken(w *world) {
 	bothIn("and counts when it is sent again")
 
 	correct(map[string]any{"document": newResident().json()})
-	b.run(`await inTurn(undo)`)
+	b.run(`await inTurn(actions.undo)`)
 	b.holds("an undo that comes too late says so, and the slot has the new person", fmt.Sprintf(`$("said").textContent.startsWith(ui.t("overtaken", "|").split("|")[0]) &&
 		!$("slots").textContent.includes(%q) && tube.people[1].changed && tube.people[1].person`, second.number[14:]))
-	b.run(`await inTurn(undo); $("faults").querySelector("button").click()`)
+	b.run(`await inTurn(actions.undo); $("faults").querySelector("button").click()`)
 	bothIn("a second press voids nobody")
 	b.run(`$("next").click()`)
 }
@@ -324,12 +325,12 @@ func (b *browser) boothSecondRows(w *world) {
 	holds("a person is in a tube by code", first)
 	b.run(hold+`; await take(%q); `+lose+`; `+goOn, first.number)
 	b.holds("their card is named, also after a lost answer", named)
-	b.run(`await inTurn(undo); `+hold+`; await take(%q); `+lose+`; await inTurn(undo); `+goOn, first.number)
+	b.run(`await inTurn(actions.undo); `+hold+`; await take(%q); `+lose+`; await inTurn(actions.undo); `+goOn, first.number)
 	holds("undone before it is named, it voids nothing", first)
-	b.run(hold+`; await take(%q); `+lose+`; beginMending(tube, tube.people.find((p) => p.tail === %q)); await take(%q); `+goOn, first.number, first.number[14:], second.number)
+	b.run(hold+`; await take(%q); `+lose+`; actions.beginFix(tube, tube.people.find((p) => p.tail === %q)); await take(%q); `+goOn, first.number, first.number[14:], second.number)
 	holds("mended before it is named, it takes nobody's place", first, second)
 
-	mendTo := `beginMending(tube, tube.people.find((p) => p.tail === %q)); await take(%q); `
+	mendTo := `actions.beginFix(tube, tube.people.find((p) => p.tail === %q)); await take(%q); `
 	row := `tube.people.find((p) => p.tail === %q)`
 	b.run(mendTo, second.number[14:], first.number)
 	b.holds("a row is not mended to somebody in the tube", named)
@@ -405,7 +406,7 @@ func (b *browser) boothOutages(w *world) {
 		const asks = ask;
 		queue.busy = true; // until the correction is there
 		ask = (path, o) => path.startsWith("/v1/corrections") ? (ask = asks, Promise.reject(trouble("refused", { code: "registration_unknown" }))) : asks(path, o);
-		return inTurn(undo).then(() => { queue.busy = false; queue.pump(); return true; });
+		return inTurn(actions.undo).then(() => { queue.busy = false; queue.pump(); return true; });
 	})`, rest, newResident().number))
 	b.holds("a correction that overtook its row is sent again", `!tube.people.length && `+settled)
 	for _, code := range []string{"BOOTH-MOVED", "BOOTH-EARLY"} {

@@ -46,6 +46,7 @@ func TestPages(t *testing.T) {
 		{"gate", (*browser).gate},
 		{"saved-codes", (*browser).savedCodes},
 		{"booth", (*browser).booth},
+		{"undo", (*browser).boothUndo},
 		{"lab", (*browser).lab},
 		{"upload", (*browser).upload},
 		{"office", (*browser).office},

@@ -1,4 +1,4 @@
-// A booth with a queue of people sends the rows of a tube together. Each row is in the
+// A booth with a queue of people sends the rows of a tube together, and a backlog of several tubes too. Each row is in the
 // device's database from its scan on, and is shown as "on this device" until it is sent.
 "use strict";
 
@@ -6,6 +6,7 @@ const CROWD_SCANS = 10;          // so many scans within CROWD_PERIOD are a queu
 const CROWD_PERIOD = 5 * 60e3;
 const SCAN_PAUSE_MAX = 60e3;     // rows wait no longer for the next scan
 const GATHER_MAX = 3 * 60e3;     // and no longer in all
+const BATCH_MAX = 200;           // rows
 const BUSY_MIN = 30e3, BUSY_MAX = 2 * 60e3;
 
 // pace is how busy this booth and the servers are. Its times are those of performance.now().
@@ -66,15 +67,28 @@ function waitsForTube(entry) {
   return isFilling(t) || !unsent.every(isPastUndo);
 }
 
-// batchOf returns the entries that are sent together with the first unsent entry of a tube.
-// A batch that was tried stays as it is, so that its repeat gets the same answer.
+const membersOf = (batch) => queue.entries.filter((e) => e.batch === batch);
+const joinsBatches = (e) => e.path === "/v1/registrations" && e.state === "here" && !e.alone && !e.repeated;
+
+// dueRowsOf returns the registrations at the head of a tube's unsent entries that can go now.
+function dueRowsOf(code) {
+  const unsent = unsentOf(code), [first, second] = unsent;
+  if (!first || !joinsBatches(first) || !queue.isDue(first)) return [];
+  if (second && waitsForTube(second) && Date.now() - first.due <= GATHER_MAX) return [first];
+  const end = unsent.findIndex((e, i) => i > 0 && !(joinsBatches(e) && isPastUndo(e)));
+  return end < 0 ? unsent : unsent.slice(0, end);
+}
+
+// batchOf returns the entries that are sent together with the first unsent entry of a tube: the due rows of
+// that tube, and of as many others as fit. So a backlog that grows between tries makes the batch larger.
 function batchOf(first) {
-  if (first.batch) return queue.entries.filter((e) => e.batch === first.batch);
-  if (!isNewSwab(first)) return [first];
-  const unsent = unsentOf(first.body.tube);
-  if (unsent.length > 1 && waitsForTube(unsent[1]) && Date.now() - first.due <= GATHER_MAX) return [first];
-  const end = unsent.findIndex((e) => !isNewSwab(e) || !isPastUndo(e));
-  return end < 0 ? unsent : unsent.slice(0, Math.max(end, 1));
+  if (!joinsBatches(first)) return first.batch ? membersOf(first.batch) : [first];
+  const batch = new Set([first]);
+  for (const code of new Set([first].concat(queue.entries.filter(joinsBatches)).map((e) => e.body.tube))) {
+    const rows = dueRowsOf(code);
+    if (batch.size + rows.length <= BATCH_MAX) for (const e of rows) batch.add(e);
+  }
+  return queue.entries.filter((e) => batch.has(e));
 }
 
 // newKeyFor returns a key that the tube's own shard keeps, which saves the server a second commit. The last
@@ -88,19 +102,37 @@ function newKeyFor(tube) {
   return newKey().slice(0, -4) + (hash >> BigInt(48)).toString(16).padStart(4, "0");
 }
 
-// sendBatch sends rows of one tube. Whatever its answer leaves open is then asked row by row.
+// formBatch gives rows a key of their own. A key stands for one body, so the rows that shared a key with them lose it.
+function formBatch(rows) {
+  const keys = new Set(rows.map((e) => e.batch).filter(Boolean)), former = queue.entries.filter((e) => keys.has(e.batch));
+  const batch = newKeyFor(rows[0].body.tube);
+  for (const e of former) e.batch = "";
+  for (const e of rows) Object.assign(e, { tried: true, batch });
+  return former.concat(rows);
+}
+
+// sendBatch sends registrations. An unchanged batch keeps its key, so that its repeat gets the same answer.
+// Whatever the answer leaves open is then asked row by row.
 async function sendBatch(rows) {
-  const repeat = Boolean(rows[0].batch);
-  if (!repeat) { // from now on a carrier may have them, whatever becomes of this page
-    const batch = newKeyFor(rows[0].body.tube);
-    for (const e of rows) Object.assign(e, { tried: true, batch });
-    await queue.save(rows);
-  }
-  const query = rows[0].state === "safe" ? ["listed=true", AWAIT_REPLICATED] : ["listed=true"];
+  const [{ batch, state, body }] = rows, triedBefore = new Set(rows.filter((e) => e.tried));
+  const isRepeat = Boolean(batch) && rows.every((e) => e.batch === batch) && membersOf(batch).length === rows.length;
+  if (!isRepeat) await queue.save(formBatch(rows)); // from now on a carrier may have them, whatever becomes of this page
+  // Several tubes get a receipt from each shard, and a row cannot tell which is its own.
+  const awaitsReplication = state === "safe" || rows.some((e) => e.body.tube !== body.tube);
+  const query = awaitsReplication ? ["listed=true", AWAIT_REPLICATED] : ["listed=true"];
   try {
     const options = { subsystem: "nucleic", body: { rows: rows.map((e) => e.body) }, key: rows[0].batch, limit: 8000 };
     const response = await receipts.askWith("/v1/registrations/batch", query, options), answer = await response.json();
-    rows.forEach((e, i) => settleRow(e, answer.rows.find((r) => r.row === i), answer, response, repeat));
+    const remarks = new Map(answer.rows.map((r) => [rows[r.row], r]));
+    // The answer does not say which rows are duplicates.
+    const doubted = answer.duplicate ? rows.filter((e) => e.state === "here" && !remarks.has(e)) : [];
+    const held = doubted.length ? await heldAsSent(doubted) : [];
+    for (const e of rows) {
+      if (doubted.includes(e) && !held.includes(e)) leaveBatch(e);
+      else settleRow(e, remarks.get(e), answer, response, triedBefore.has(e));
+    }
+    const staying = rows.filter((e) => e.batch);
+    if (staying.length && staying.length < rows.length) formBatch(staying);
   } catch (e) {
     if (!isRowsFault(e)) throw e;
     rows.forEach(leaveBatch);
@@ -114,8 +146,7 @@ const leaveBatch = (entry) => Object.assign(entry, { batch: "", alone: true, rec
 function settleRow(entry, remark, answer, response, repeat) {
   const wasSafe = entry.state === "safe";
   if (!remark) {
-    if (answer.duplicate && !wasSafe) leaveBatch(entry); // the answer does not say which rows are duplicates
-    else queue.acknowledge(entry, answer, response);
+    queue.acknowledge(entry, answer, response);
   } else if (remark.status !== "rejected") {
     queue.acknowledge(Object.assign(entry, remarkOf(remark)), answer, response);
     if (awaitsApproval(entry)) Object.assign(leaveBatch(entry), { state: "safe" }); // alone it learns its proposal

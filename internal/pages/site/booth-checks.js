@@ -23,10 +23,14 @@ async function objectionTo(e) {
   return answer && (answer.duplicate || answer.rows.some((r) => r.code === "swab_unclear")) && { code: "in_tube_already", text: "" };
 }
 
-// heldAsSent tells a registration's own repeat from another row of its person, by the swab's time.
-async function heldAsSent(e) {
-  const held = await askAbout(e, "/v1/tubes/" + e.body.tube).catch(orNoAnswer);
-  return !held || held.members.some((m) => m.live && Date.parse(m.sampled_at) === Date.parse(e.body.sampled_at));
+// heldAsSent returns those registrations that the province has. The swab's time tells a row's own repeat from another row of its person.
+async function heldAsSent(entries) {
+  const tubes = new Map();
+  for (const e of entries) if (!tubes.has(e.body.tube)) tubes.set(e.body.tube, await askAbout(e, "/v1/tubes/" + e.body.tube).catch(orNoAnswer));
+  return entries.filter(({ body }) => {
+    const held = tubes.get(body.tube);
+    return !held || held.members.some((m) => m.live && Date.parse(m.sampled_at) === Date.parse(body.sampled_at));
+  });
 }
 
 // refuseSecondRow ends an entry whose person is in the tube by another row. What was done to it meanwhile must not
@@ -41,7 +45,7 @@ async function refuseSecondRow(e) {
   queue.refuse(Object.assign(e, { code: "in_tube_already" }), false);
   if (!next) return;
   const rebind = next.body.rebind;
-  if (t) t.voids[next.before.person.mark] = next.before.voids;
+  if (t) t.voids[voidKey(next.before.person)] = next.before.voids;
   if (e.before) Object.assign(next, { body: Object.assign({}, e.body, { rebind }), before: e.before, after: e.after });
   else if (rebind) {
     const body = Object.assign({}, e.body, { person: undefined, document: undefined, revision: undefined }, rebind, t && t.sealed && { channel: "offline" });

@@ -13,17 +13,23 @@ async function addDose(who) {
   const body = Object.assign({ product, batch, dose, site: place.site, day: today(), operator: place.operator }, who);
   d.id = (await enqueue("/v1/doses", body, { subsystem: "vaccine", due: Date.now() + DOSE_UNDO, note: d.tail })).id;
   shift.doses.push(d);
+  actions.dosed(d);
   keepShift();
   readBack(d, who, () => ui.t("dosed", nameOf(d), dose));
 }
 
 const canUndoDose = (d) => Boolean(d && entryOf(d.id)) && (isRefused(d) ? !entryOf(d.id).mayBeHeld : !entryOf(d.id).tried);
 
-async function undoDose(d) {
-  if (!canUndoDose(d)) return say("bad", "doseSent");
+async function dropDose(d) {
   await queue.drop(entryOf(d.id));
   shift.doses = shift.doses.filter((other) => other !== d);
+  actions.doseDropped(d);
   keepShift();
+}
+
+async function undoDose(d) {
+  if (!canUndoDose(d)) return say("bad", "doseSent");
+  await dropDose(d);
   say("ask", "undone", nameOf(d));
 }
 

@@ -7,7 +7,6 @@ const ORIGINS_MAX = 16;         // in one request
 const CONFIRM_WITHIN = 5 * 60e3; // a receipt waits no longer for a registration to travel with
 
 const receipts = {
-  asking: false,
   misses: 0, // requests of its own in a row that left something unconfirmed
   nextAt: 0, // of performance.now()
 
@@ -33,15 +32,14 @@ const receipts = {
 
   isDue() {
     const [oldest] = receipts.unconfirmed();
-    if (!oldest || receipts.asking || performance.now() < receipts.nextAt) return false;
+    if (!oldest || performance.now() < receipts.nextAt) return false;
     return !pace.expectsScan() || Math.abs(Date.now() - oldest.receipt.at) > CONFIRM_WITHIN;
   },
 
-  // check asks by a request of its own, beside the queue: no registration waits for it.
+  // check asks by a request of its own, while no registration is due.
   async check() {
     const waiting = receipts.unconfirmed(), left = () => receipts.unconfirmed().filter((e) => waiting.includes(e));
     let wait = 0;
-    receipts.asking = true;
     try {
       await receipts.askWith("/v1/receipts", [], { subsystem: "nucleic", limit: 8000 });
       // A carrier that was restored from a backup may have lost the rows, so the oldest are sent again.
@@ -53,9 +51,7 @@ const receipts = {
     const missed = waiting.some((e) => e.state === "safe");
     receipts.nextAt = missed ? performance.now() + Math.max(wait, backoff(receipts.misses)) : 0;
     receipts.misses = missed ? receipts.misses + 1 : 0;
-    receipts.asking = false;
     queue.changed();
-    queue.pump();
   },
 
   // giveUp has the rows whose receipts are overdue sent to the other carrier: a row has had to go that way.

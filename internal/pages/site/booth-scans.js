@@ -34,7 +34,8 @@ function readScan(scanned, kind, country) {
   if (RESIDENT.test(plain)) return { fault: "misread" };
   if (known) return { tube: text };
   const other = kindOf(kind, plain), likeLabels = knownForms().some((form) => form.slice(2) === formOf(text).slice(2));
-  if (other !== kind && plain.length < 18 && !likeLabels) return Object.assign(person(other), { maybeTube: isCode });
+  const isDistinct = other !== kind && other !== "taiwan_permit"; // bare digits are more often a slip of the hand
+  if (isDistinct && plain.length < 18 && !likeLabels) return Object.assign(person(other), { maybeTube: isCode });
   if (likeDocument(plain) || likeDocument(plain.replace(/-/g, "")) && /^\d/.test(plain)) {
     return { fault: /^\d{6}/.test(plain) && plain.length > 12 ? "misread" : "whichDocument", maybeTube: isCode };
   }

@@ -8,7 +8,8 @@ const SWABS_APART = 3600e3; // a swab so long after its tube's result begins a n
 const TUBE_IDLE = 6 * 3600e3; // a tube that nobody touched for so long is no longer the open one
 
 // A tube: {code, pool, disease, at, touchedAt (by the device's clock), people, voids: {mark: times}, swabbedAt: {mark: time} (of those who were taken out),
-// putBack (the mark of the last scan, if it has such a time), lost (rows of this device that the province has no more), sealed, box}.
+// given: {mark: [time]} (of this device's corrections that gave them a swab), removed (see src/booth/shift.ts), lost (rows of this device that the
+// province has no more), sealed, box}. Among its voids, a person whom another device entered goes by their pseudonym.
 // A person in it: {id (of the queue's entry), at, tail, mark, name, red, alone (needs a single tube), again, person, revision and disease (as the province has them),
 // since (the time of the correction by which this device gave them the swab), changed (it was one of this device's, and is somebody else's now)}.
 const shift = store.read("shift", { tubes: [], doses: [] });
@@ -45,7 +46,7 @@ if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
 function keepShift() {
   if (queue.superseded()) return;
   const recent = (x) => time.now() - x.at < SHIFT;
-  shift.tubes = shift.tubes.filter((t) => everybodyIn(t).concat(t.lost || []).length && (recent(t) || t.people.some((p) => entryOf(p.id))));
+  shift.tubes = shift.tubes.filter((t) => everybodyIn(t).concat(t.lost || [], t.removed || []).length && (recent(t) || t.people.some((p) => entryOf(p.id))));
   shift.doses = shift.doses.filter(recent);
   store.write("tube", tube);
   store.write("shift", shift);
@@ -75,10 +76,12 @@ function enqueue(path, body, more) {
 // A tube may hold swabs that another device took for another disease.
 const swabDisease = (t, p) => p.disease === undefined ? t.disease : p.disease;
 
+const voidKey = (p) => p.mark || p.person;
+
 function swabBody(t, p, who) {
   const body = Object.assign({ tube: t.code, pool: t.pool, site: place.site, sampled_at: stamp(p.at), operator: place.operator }, who);
   body.channel = t.sealed ? "offline" : who.person ? "code" : "manual";
-  const revision = p.revision || t.voids[p.mark];
+  const revision = p.revision || t.voids[voidKey(p)];
   return Object.assign(body, revision && { revision }, swabDisease(t, p) && { disease: swabDisease(t, p) });
 }
 
@@ -95,12 +98,15 @@ function scanTime(t, who) {
 
 const freeTime = (people, at) => people.some((p) => p.at === at) ? freeTime(people, at + 1) : at;
 
-async function addSwab(t, who, at) {
-  const p = { at: Math.round(at || scanTime(t, who)), tail: tailOf(who), mark: markOf(who) };
+// rowFor begins a person's row. earlier is the row that they had in the tube before, if they are put back.
+const rowFor = (t, who, earlier) => !earlier ? { tail: tailOf(who), mark: markOf(who) } :
+  Object.assign({}, earlier, { revision: Math.max(earlier.revision || 0, t.voids[voidKey(earlier)] || 0) });
+
+async function addSwab(t, who, at, earlier) {
+  const p = Object.assign(rowFor(t, who, earlier), { at: Math.round(at || scanTime(t, who)) });
   p.id = (await enqueue("/v1/registrations", swabBody(t, p, who), { due: Date.now() + UNDO, note: p.tail })).id;
-  t.people.push(p);
-  pace.noteScan();
-  if (!at) t.putBack = (t.swabbedAt || {})[p.mark] && p.mark;
+  t.people = t.people.concat(p).sort((a, b) => a.at - b.at);
+  if (!earlier) pace.noteScan();
   t.lost = (t.lost || []).filter((other) => other.mark !== p.mark);
   t.touchedAt = Date.now();
   keepShift();
@@ -120,7 +126,8 @@ async function confirmSwab(t, who) {
 // whoIs names a swab's person to the province. Where the number is forgotten, that takes a network.
 async function whoIs(t, p) {
   const entry = entryOf(p.id), body = entry && (entry.body.rebind || entry.body);
-  if (body) return body.person ? { person: body.person } : { document: body.document };
+  if (body) return { person: body.person, document: body.document, name: body.name, phone: body.phone };
+  if (!p.person && line.kind) throw trouble(line.kind);
   if (!p.person) await readTube(t);
   if (p.person) return { person: p.person };
   show(); // whose the swab is now
@@ -130,23 +137,24 @@ async function whoIs(t, p) {
 // correctSwab has the province void a swab or give it to who, and returns that entry.
 async function correctSwab(t, p, who) {
   const reason = ui.t(who ? "whyRebound" : "whyUndone");
-  const body = Object.assign({ tube: t.code, operator: place.operator, reason, corrected_at: stamp() }, await whoIs(t, p), who && { rebind: who });
-  const revision = p.revision || t.voids[p.mark] || 0;
+  const { person, document } = await whoIs(t, p);
+  const body = Object.assign({ tube: t.code, operator: place.operator, reason, corrected_at: stamp(), person, document }, who && { rebind: who });
+  const revision = p.revision || t.voids[voidKey(p)] || 0;
   if (revision) body.revision = revision;
   if (swabDisease(t, p)) body.sampled_at = stamp(p.at);
-  const entry = await enqueue("/v1/corrections", body, { note: p.tail, after: p.id, before: { person: p, voids: t.voids[p.mark] || 0 } });
-  if (p.mark) t.voids[p.mark] = Math.max(revision, 1) + 1; // a row without a revision has the first
+  const entry = await enqueue("/v1/corrections", body, { note: p.tail, after: p.id, before: { person: p, voids: t.voids[voidKey(p)] || 0 } });
+  t.voids[voidKey(p)] = Math.max(revision, 1) + 1; // a row without a revision has the first
   return entry;
 }
 
 // changeSwab takes a person out of a tube or, given who, gives the swab to that person, whom it returns.
-// What a carrier may have is corrected there.
-async function changeSwab(t, p, who) {
+// What a carrier may have is corrected there. earlier is as for rowFor.
+async function changeSwab(t, p, who, earlier) {
   const entry = entryOf(p.id), untaken = entry && entry.path === "/v1/registrations" && (entry.state === "refused" || !entry.tried);
   if (entry && entry.before && entry.state === "refused") { // the swab is still the earlier person's
     await dismiss(entry);
-    const earlier = t.people.find((other) => other.at === p.at);
-    return earlier ? changeSwab(t, earlier, who) : who && addSwab(t, who, p.at);
+    const first = t.people.find((other) => other.at === p.at);
+    return first ? changeSwab(t, first, who, earlier) : who && addSwab(t, who, p.at, earlier);
   }
   let next = null;
   keepTime(t, p);
@@ -154,10 +162,11 @@ async function changeSwab(t, p, who) {
     if (entry.mayBeHeld) await correctSwab(t, p);
     await queue.drop(entry);
     p.id = ""; // if it is put back, no receipt speaks for it
-    if (who) next = await addSwab(t, who, p.at);
+    if (who) next = await addSwab(t, who, p.at, earlier);
   } else {
     const { id, body } = await correctSwab(t, p, who);
-    if (who) t.people.push(next = { id, at: p.at, disease: p.disease, since: body.corrected_at, tail: tailOf(who), mark: markOf(who) });
+    if (who) t.people.push(next = Object.assign(rowFor(t, who, earlier), { id, at: p.at, disease: p.disease, since: body.corrected_at }));
+    if (who) t.given = Object.assign({}, t.given, { [next.mark]: givenAt(t, next).concat(Date.parse(next.since)) });
   }
   t.people = t.people.filter((other) => other !== p).sort((a, b) => a.at - b.at);
   keepShift();
@@ -176,19 +185,7 @@ async function followProposals() {
   }
 }
 
-async function sealTube(t) {
-  if (t.sealed) return;
-  await enqueue(`/v1/tubes/${t.code}/seal`, { sealed_at: stamp(), operator: place.operator }, { tube: t.code });
-  t.sealed = true;
-  switchTube(tube === t ? null : tube);
-}
-
-async function packTubes(tubes, box) {
-  for (const t of tubes) await sealTube(t);
-  await enqueue("/v1/boxes", { box, tubes: tubes.map((t) => t.code), packed_at: stamp(), operator: place.operator });
-  for (const t of tubes) t.box = box;
-  keepShift();
-}
+const givenAt = (t, p) => (t.given || {})[p.mark] || [];
 
 // isRowOf reports whether a member of a tube is the person of a row. A swab keeps its time when it is given to
 // somebody else, so its time tells only where it came to them as the row did: by a scan, or by this device's correction.
@@ -198,7 +195,7 @@ function isRowOf(t, p, m, held) {
   const at = Date.parse(m.sampled_at), times = held.corrections.filter((c) => c.rebind_to === m.person && c.person !== m.person).map((c) => Date.parse(c.corrected_at));
   if (p.at !== at || held.members.some((other) => other !== m && other.live && other.sampled_at === m.sampled_at)) return false;
   if (swabDisease(t, p)) return Boolean(p.since) || !held.members.some((other) => other.person !== m.person && other.sampled_at === m.sampled_at);
-  return p.since ? times.includes(Date.parse(p.since)) : times.every((given) => m.voided_revision > 0 && given < at);
+  return p.since ? times.includes(Date.parse(p.since)) : times.every((given) => m.voided_revision > 0 && (given < at || givenAt(t, p).includes(given)));
 }
 
 const isOnItsWay = (e) => Boolean(e) && e.state !== "both";
@@ -263,9 +260,9 @@ async function learnTubes() {
       let t = tubeOf(held.tube);
       if (!t) shift.tubes.push(t = newTube(held.tube, Number(held.pool) || 20, lastDisease(held)));
       unlisted.delete(t);
-      if (!followMembers(t, held, reading) || t === tube || pending.has(t.code)) continue;
-      const thisUse = (at) => t.people.length > 0 && Date.parse(at) >= t.people[0].at;
-      t.at = t.people.length ? t.people[0].at : t.at;
+      if (!followMembers(t, held, reading) || t === tube || pending.has(t.code) || !t.people.length) continue;
+      const thisUse = (at) => Date.parse(at) >= t.people[0].at;
+      t.at = t.people[0].at;
       t.sealed = Boolean(held.sealed) && thisUse(held.sealed.sealed_at);
       t.box = (held.boxes.filter((b) => thisUse(b.packed_at)).pop() || {}).box;
     }

@@ -41,7 +41,7 @@ function showPacking() {
 }
 
 const rowActions = (t, p) => ui.el("div", { class: "actions" },
-  press("mendRow", () => beginMending(t, p)), press("removeRow", () => changeSwab(t, p)));
+  press("mendRow", () => actions.beginFix(t, p)), press("removeRow", () => actions.takeOut(t, p)));
 
 function showTubes() {
   const t = chosen && tubeOf(chosen);
@@ -50,15 +50,16 @@ function showTubes() {
   $("chosen").hidden = !t;
   if (!t) return;
   const elsewhere = (p) => p.again || (p.person && allTubes().some((other) => other !== t && other.people.some((q) => q.person === p.person)));
+  const removed = new Map(actions.removedFrom(t).map((r) => [r.swab, r]));
   ui.put($("chosen"), ui.el("h2", {}, t.code, " ", tubeTag(t)), ui.table({
-    caption: t.code, rows: everybodyIn(t), columns: [
+    caption: t.code, rows: everybodyIn(t).concat(Array.from(removed.keys())), columns: [
       { label: ui.t("personWord"), cell: (p) =>
         [nameOf(p), " ", p.red && ui.colour("red", ui.t("redWord")), elsewhere(p) && ui.tag("warn", ui.t("againWord"))] },
-      { label: ui.t("stateWord"), cell: (p) => [p.at && clock(p.at), " ", deliveryTag(p)] },
-      { cell: (p) => t.people.includes(p) && rowActions(t, p) },
+      { label: ui.t("stateWord"), cell: (p) => [p.at && clock(p.at), " ", removed.has(p) ? ui.tag("", ui.t("takenOut")) : deliveryTag(p)] },
+      { cell: (p) => removed.has(p) ? press("restoreRow", () => actions.putBack(t, removed.get(p))) : t.people.includes(p) && rowActions(t, p) },
     ],
   }), ui.el("div", { class: "actions" },
-    waitingIn(t.code).map(withdrawal), !t.sealed && canPack(t) && press("sealTube", () => sealTube(t)), press("closeRows", () => { chosen = ""; })));
+    waitingIn(t.code).map(withdrawal), !t.sealed && canPack(t) && press("sealTube", () => actions.sealTubes([t])), press("closeRows", () => { chosen = ""; })));
 }
 
 function deliveryTag(p) {
@@ -93,7 +94,7 @@ ui.act($("pack"), async () => {
     signal("bad");
     return { tone: "bad", text: ui.t(fault) };
   }
-  await inTurn(() => packTubes(tubes, box));
+  await inTurn(() => actions.sealTubes(tubes, box));
   ticks.clear();
   show();
   return ui.t("packed", box, tubes.length);
@@ -103,15 +104,20 @@ ui.act($("pack"), async () => {
 const needsAttention = (e) => e.state === "refused" ? !isIdle(e) || Boolean(e.body.rebind) : Boolean(e.code) && !e.read;
 const isIdle = (e) => e.path === "/v1/corrections" && e.code === "registration_unknown" && !e.behindProposal; // what it voids had never arrived
 
-// withdrawal takes a change back that waits for an approver. Until then it can be approved, whatever is scanned after it.
-const withdrawal = (e) => ui.action({
-  label: ui.t("withdrawChange", e.note || ""),
-  async run() {
-    const answer = await ask("/v1/approvals", { subsystem: "nucleic", body: { proposal: e.proposal, withdraw: true }, key: newKey(), limit: 8000 }).then((r) => r.json());
-    if (answer.rows.some((r) => r.code === "unconfirmed")) return { tone: "warn", text: ui.t("withdrawalUnconfirmed") };
-    await followProposals();
-  },
-});
+// withdrawChange takes a change back that waits for an approver. Until then it can be approved, whatever is scanned after it.
+async function withdrawChange(e) {
+  const answer = await ask("/v1/approvals", { subsystem: "nucleic", body: { proposal: e.proposal, withdraw: true }, key: newKey(), limit: 8000 }).then((r) => r.json());
+  if (answer.rows.some((r) => r.code === "unconfirmed")) return { tone: "warn", text: ui.t("withdrawalUnconfirmed") };
+  await followProposals();
+}
+
+const withdrawal = (e) => ui.action({ label: ui.t("withdrawChange", subjectOf(e)), run: () => withdrawChange(e) });
+
+// subjectOf names the person whom an entry is about, as their row does.
+function subjectOf(e) {
+  const p = e.before ? e.before.person : shift.doses.concat(...allTubes().map((t) => t.people)).find((other) => other.id === e.id);
+  return p ? nameOf(p) : e.note ? "…" + e.note : "";
+}
 
 // dismiss forgets a refused entry, and what this device had assumed of it.
 async function dismiss(e) {
@@ -136,7 +142,7 @@ async function dismiss(e) {
 
 // restoreSwab puts back whom a refused correction had taken out of a tube.
 function restoreSwab(t, { person, voids }) {
-  if (person.mark) t.voids[person.mark] = voids;
+  t.voids[voidKey(person)] = voids;
   if (!t.people.some((p) => p.at === person.at)) t.people = t.people.concat(person).sort((a, b) => a.at - b.at);
 }
 
@@ -164,7 +170,8 @@ function entryFault(e) {
   if (e.behindProposal) return ui.t("behindProposal");
   if (voidedAt(e)) return ui.t("putsBack", ui.when(voidedAt(e)), voidedPool(e));
   if (e.code === "in_tube_already") return ui.t("inTubeAlready");
-  const fault = faultOf({ code: e.code, message: e.text });
+  if (e.code === "scope_forbidden" && e.body.site && e.body.site !== place.site) return ui.t("otherSite", e.body.site, place.site);
+  const fault = e.code === "awaits_approval" ? ui.t("awaitsApproval") : faultOf({ code: e.code, message: e.text });
   if (e.state === "refused") return e.code === "dose_differs" ? ui.t("doseHeldBack") : fault;
   if ((e.details || {}).remark === "other_swabs_voided") return fault + " · " + ui.t("voidsOtherSwabs");
   return KEPT_ANYWAY.includes(e.code) ? ui.t("keptAnyway", fault) : fault;
@@ -175,16 +182,17 @@ function showAttention() {
   $("refused").hidden = !entries.length;
   ui.put($("faults"), entries.slice(0, 50).map((e) => {
     const t = e.body.tube && tubeOf(e.body.tube), p = t && t.people.find((other) => other.id === e.id), refused = e.state === "refused";
+    const isOwnSwab = p && refused && !e.before && !e.repeated;
     const codes = e.body.tubes && e.rejected ? e.rejected.map((i) => e.body.tubes[i]) : tubesOfEntry(e);
-    const title = [ui.t("entryKinds." + e.path.split("/")[2]), e.body.box].concat(codes, e.note && "…" + e.note).filter(Boolean).join(" ");
+    const title = [ui.t("entryKinds." + e.path.split("/")[2]), e.body.box].concat(codes, subjectOf(e)).filter(Boolean).join(" ");
     return ui.el("li", {}, ui.el("strong", {}, title), " ", refused && ui.tag("bad", ui.t("delivery.refused")),
       ui.el("div", {}, entryFault(e)),
       refused && e.mayBeHeld && !e.repeated && ui.el("div", {}, ui.t("mayBeHeld")),
-      ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && !isOvertaken(e) && press(voidedAt(e) ? "putBack" : "resend", () => resend(e)),
+      ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => actions.beginFix(t, p)), refused && !isOvertaken(e) && press(voidedAt(e) ? "putBack" : "resend", () => resend(e)),
         refused && voidedAt(e) > 0 && press("asScanned", () => resend(e, false)),
-        p && ["sampled_after_test", "tube_shared"].includes(e.code) && press("removeRow", () => changeSwab(t, p).then(() => dismiss(e))),
+        p && ["sampled_after_test", "tube_shared"].includes(e.code) && press("removeRow", () => actions.takeOut(t, p).then(() => dismiss(e))),
         (e.behindProposal ? waitingIn(e.body.tube) : [e].filter(mayWithdraw)).map(withdrawal),
-        press(refused && !isOvertaken(e) ? "dropRow" : "understood", () => dismiss(e))));
+        press(refused && !isOvertaken(e) ? "dropRow" : "understood", () => isOwnSwab ? actions.takeOut(t, p) : dismiss(e))));
   }));
 }
 
@@ -200,7 +208,7 @@ function showWarnings() {
       const alone = needsOwnTube(t, p);
       if (p.read || !(alone || p.again)) continue;
       warnings.push(ui.notice(alone ? "bad" : "warn", nameOf(p) + " · " + t.code, alone ? ui.t(p.red ? "redInPool" : "aloneInPool") : ui.t("swabbedBefore", p.again),
-        ui.el("div", { class: "actions" }, press("removeRow", () => changeSwab(t, p)), press("understood", () => { p.read = true; keepShift(); }))));
+        ui.el("div", { class: "actions" }, press("removeRow", () => actions.takeOut(t, p)), press("understood", () => { p.read = true; keepShift(); }))));
     }
   }
   ui.put($("warnings"), warnings.sort((a, b) => (a.dataset.tone === "bad") - (b.dataset.tone === "bad")).slice(-3));

@@ -8,7 +8,6 @@ let done = store.read("done", { day: "", n: 0 }); // rows of today that both car
 let said = null;    // {kind, text()}: the answer to the last scan
 let offered = "";   // a text that is a tube's code only if somebody says so
 let doubted = "";   // a code that came while a tube was half full
-let mending = null; // {t, p}: the row that the next scan mends
 
 const scansHere = () => nav.current !== "tubes" && nav.current !== "bookings";
 const hasRoom = (t) => Boolean(t) && everybodyIn(t).length < t.pool;
@@ -36,19 +35,20 @@ async function enter(text) {
   if (!text) return;
   if (queue.superseded()) return signal("bad");
   closeIdleTube();
+  offered = "";
   const scan = readScan(text, $("kind").value, $("country").value.trim().toUpperCase()), doses = nav.current === "doses";
-  if (scan.who && !doses && (mending || tube)) await confirmSwab(mending ? mending.t : tube, scan.who);
-  const placeless = scan.who && !doses && !mending && !hasRoom(tube);
+  if (!scan.fault && await actions.finishFix(scan)) return;
+  if (scan.who && !doses && tube) await confirmSwab(tube, scan.who);
+  const placeless = scan.who && !doses && !hasRoom(tube);
   offered = scan.maybeTube && !doses && (scan.fault || placeless) ? text : "";
   if (scan.fault === "errors.country_missing") return lacksCountry(text, () => say("bad", scan.fault));
   if (scan.fault) return say(scan.fault === "halfPassport" ? "good" : "bad", scan.fault);
   if (placeless) return say("bad", tube ? "tubeFullRefused" : "tubeFirst");
   if (doses) return scan.who ? addDose(scan.who) : say("bad", "scanPerson");
-  if (mending) return mend(scan);
   if (scan.tube) return openTube(scan.tube);
   const earlier = tube.people.find((p) => p.mark === markOf(scan.who));
   if (earlier) return sayTwice(earlier);
-  swabbed(tube, await addSwab(tube, scan.who), scan.who);
+  await actions.scanInto(tube, scan.who);
 }
 
 // sayTwice answers a second scan by what has become of the first, also when that is known later.
@@ -68,17 +68,19 @@ function openTube(code) {
     return say("ask", "reallyNew");
   }
   doubted = "";
-  switchTube(earlier || newTube(code, Number($("pool").value), nextDisease));
+  const isUsed = earlier && everybodyIn(earlier).length > 0, settings = { pool: Number($("pool").value), disease: nextDisease };
+  actions.changeTube(isUsed ? earlier : Object.assign(earlier || newTube(code), settings));
   tidy();
-  if (earlier) say("ask", "tubeAgain", tube.people.length);
+  if (isUsed) say("ask", "tubeAgain", tube.people.length);
   else say("good", "tubeOpen");
 }
 
-function swabbed(t, p, who) {
+// swabbed answers the scan of a person. done words what it did, if that is more than entering them.
+function swabbed(t, p, who, done) {
   const before = allTubes().find((other) => other !== t && other.people.some((q) => q.mark === p.mark && civilDay(q.at || 0) === today()));
   if (before) p.again = before.code;
   keepShift();
-  const scanned = time.now(), bound = () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)), odd = () => oddTime(t, p, scanned);
+  const scanned = time.now(), bound = done || (() => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p))), odd = () => oddTime(t, p, scanned);
   const refused = () => isRefused(p) && !entryOf(p.id).before && nameOf(p) + " · " + ui.t("delivery.refused");
   readBack(p, who, () => refused() || bound() + heldUpWord(entryOf(p.id)) + (odd() ? " · " + ui.t(odd(), ui.when(p.at)) : ""), odd() || p.again || !hasRoom(t));
 }
@@ -101,48 +103,12 @@ function readBack(p, who, text, remarkable) {
   });
 }
 
-function beginMending(t, p) {
-  nav.go("swabs");
-  mending = { t, p };
-  say("ask", isRefused(p) ? "scanRightOrTube" : "scanRight", nameOf(p));
-}
-
-// mend gives a swab to the person who was scanned, or moves a refused row into the tube that was.
-async function mend(scan) {
-  const { t, p } = mending;
-  if (!t.people.includes(p)) { mending = null; return say("bad", "errors.not_found"); }
-  if (scan.tube && !isRefused(p)) return say("bad", "scanRight", nameOf(p));
-  const to = scan.tube ? tubeOf(scan.tube) || newTube(scan.tube, Number($("pool").value), t.disease) : t, who = scan.who || await whoIs(t, p);
-  const earlier = to.people.find((other) => other.mark === markOf(who) && (other !== p || !isRefused(p)));
-  if (earlier) return sayTwice(earlier);
-  if (to !== t && (to.sealed || !hasRoom(to))) return say("bad", to.sealed ? "tubeSealed" : "tubeFullRefused");
-  const next = to === t ? await changeSwab(t, p, who) : await addSwab(to, who, p.at);
-  if (!allTubes().includes(to)) shift.tubes.push(to);
-  if (to !== t) await changeSwab(t, p);
-  mending = null;
-  swabbed(to, next, who);
-}
-
-// lastScanned is the open tube's last row, unless this device cannot show whose it is.
-const lastScanned = () => tube && tube.people.filter((p) => p.mark === tube.putBack && p.mark).concat(tube.people.slice(-1)).find((p) => p.mark);
-
-async function undo() {
-  if (nav.current === "doses") return undoDose(shift.doses[shift.doses.length - 1]);
-  const last = lastScanned();
-  if (!last) return;
-  if (mending && mending.p === last) mending = null;
-  await changeSwab(tube, last);
-  const change = queue.entries.filter((e) => e.before && e.before.person === last).pop();
-  tell("ask", () => isOvertaken(change) ? ui.t("overtaken", nameOf(last)) :
-    ui.t(isHeldUp(change) ? "stillIn" : change && change.state === "here" ? "undoing" : "undone", nameOf(last)) + heldUpWord(change));
-}
-
 // tidy forgets rows that both carriers have, but for those of the open tube and those that somebody has to read.
 function tidy() {
   if (queue.superseded()) return;
   for (const e of queue.entries.slice()) {
     if (awaitsApproval(e) && Date.now() - e.due < 8 * SHIFT) continue; // a proposal waits for seven days
-    if ((e.state !== "both" && !isIdle(e)) || needsAttention(e) || (tube && tube.people.some((p) => p.id === e.id))) continue;
+    if ((e.state !== "both" && !isIdle(e)) || needsAttention(e) || actions.needsEntry(e.id) || (tube && tube.people.some((p) => p.id === e.id))) continue;
     if (done.day !== today()) done = { day: today(), n: 0 };
     if (isRow(e)) done.n++;
     store.write("done", done);
@@ -175,6 +141,8 @@ function show() {
 function showTube() {
   $("code").textContent = tube ? tube.code : ui.t("noTubeYet");
   const people = tube ? everybodyIn(tube) : [];
+  $("sizeline").hidden = !tube;
+  if (tube && $("size").value !== String(tube.pool)) $("size").value = tube.pool;
   $("filled").textContent = tube ? (tube.disease || diseaseChoices().length > 1 ? diseaseName(tube.disease) + " · " : "") + people.length + " / " + tube.pool : "";
   ui.put($("slots"), tube && Array.from({ length: tube.pool }, (_, i) => {
     const p = people[i], waits = p && awaitsApproval(entryOf(p.id) || {});
@@ -183,9 +151,10 @@ function showTube() {
 }
 
 function showScanner() {
-  const doses = nav.current === "doses", person = doses || Boolean(mending) || hasRoom(tube); // else a tube is next
-  $("scanner").hidden = !scansHere();
-  $("wanted").textContent = mending ? ui.t("mendingRow", nameOf(mending.p), mending.t.code) : ui.t(person ? "scanPerson" : "scanTube");
+  const doses = nav.current === "doses", fixing = actions.fixPrompt(), person = doses || Boolean(fixing) || hasRoom(tube); // else a tube is next
+  $("scanner").hidden = $("camera").hidden = !scansHere();
+  $("said").hidden = $("buttons").hidden = nav.current === "bookings";
+  $("wanted").textContent = fixing || ui.t(person ? "scanPerson" : "scanTube");
   $("kindline").hidden = !person;
   $("poolline").hidden = person;
   $("diseaseline").hidden = person || diseaseChoices().length < 2;
@@ -194,10 +163,10 @@ function showScanner() {
   ui.set($("said"), { "data-tone": said ? { good: "good", ask: "warn", bad: "bad" }[said.row && isRefused(said.row) ? "bad" : said.kind] : "" });
   if ($("said").textContent !== text) $("said").textContent = text; // or a screen reader says it again
   ui.put($("offer"), offered && press("itIsATube", () => { learnForm(doubted = offered); return enter(offered); }, "quiet"),
-    mending && press("stopMending", () => { mending = said = null; }));
+    fixing && press("stopMending", actions.cancelFix));
   showContactForm(doses ? undefined : said && said.row);
-  $("undo").disabled = doses ? !canUndoDose(shift.doses[shift.doses.length - 1]) : !lastScanned();
-  $("next").hidden = doses;
+  Object.assign($("undo"), actions.undoButton());
+  $("next").hidden = nav.current !== "swabs";
   $("next").disabled = !tube;
 }
 
@@ -232,8 +201,10 @@ $("takeOver").onclick = () => location.reload();
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
 $("pool").value = store.get("pool") || $("pool").value;
 $("pool").onchange = () => { store.set("pool", $("pool").value); $("text").focus(); };
-$("undo").onclick = () => { inTurn(() => undo().catch(sayFailure)); $("text").focus(); };
-$("next").onclick = () => { mending = null; switchTube(null); tidy(); say("ask", "scanTube"); $("text").focus(); };
+$("size").onchange = () => { const t = tube, pool = Number($("size").value); inTurn(() => actions.changePool(t, pool)); $("text").focus(); };
+$("undo").onclick = () => { inTurn(actions.undo); $("text").focus(); };
+$("next").onclick = () => { actions.changeTube(null); tidy(); say("ask", "scanTube"); $("text").focus(); };
+signInForm.warning = actions.uploadWarning;
 addEventListener("beforeunload", (event) => {
   if (!queue.kept && queue.entries.some((e) => e.state === "here")) event.preventDefault();
 });
@@ -248,9 +219,11 @@ $("site").value = passClaims().unit;
 $("siteline").hidden = Boolean(passClaims().unit);
 queue.changed = () => { tidy(); show(); };
 const opened = inTurn(() => queue.open("booth").then(queue.changed)); // scans wait for what was kept
-opened.then(followProposals);
+opened.then(actions.expire).then(followProposals);
+setInterval(() => { actions.expire(); show(); }, 5 * 60e3);
 const nav = ui.nav($("nav"), ["swabs", "tubes", "doses", "bookings"].map((id) => ({ id, label: () => ui.t("boothViews." + id) })), (id) => {
-  mending = said = null;
+  actions.endFix();
+  said = null;
   offered = "";
   show();
   if (scansHere()) $("text").focus();

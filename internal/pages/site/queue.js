@@ -23,7 +23,7 @@ const queue = {
   changed: () => {},
   name: "", tab: newKey(),
   db: null, busy: false, failures: 0, refusals: 0, timer: 0,
-  notBefore: 0, // of performance.now(): a busy server is left alone until then, whatever is scanned
+  notBefore: 0, // of performance.now(): a busy or silent server is left alone until then, whatever is scanned
   shareAt: 0,   // of performance.now(): the other carrier is left alone until then
   failed: new WeakMap(), // when an entry last got no answer
 
@@ -74,7 +74,7 @@ const queue = {
     });
   },
 
-  // pump sends what is due, one after another; afterwards it asks whether
+  // pump sends what is due, one request at a time; afterwards it asks whether
   // the other carrier has it too.
   async pump() {
     clearTimeout(queue.timer);
@@ -85,18 +85,21 @@ const queue = {
       if (queue.superseded()) return;
       const open = queue.entries.filter((e) => e.state === "here" || e.state === "safe");
       const next = queue.choose(open);
-      if ((!next || next.state === "safe") && receipts.isDue()) receipts.check();
+      if ((!next || next.state === "safe") && receipts.isDue()) {
+        await receipts.check();
+        continue;
+      }
       if (!next) { wait = open.length ? 500 : 60000; break; }
       try {
         await queue.send(next);
         queue.fault = null;
         queue.failures = queue.refusals = 0;
       } catch (e) {
-        queue.failed.set(next, performance.now());
+        for (const tried of next.batch ? membersOf(next.batch) : [next]) queue.failed.set(tried, performance.now());
         queue.fault = e.kind ? e : trouble("silent");
         const pause = e.code === "overloaded" ? backoff(queue.refusals++, PAUSE_OVERLOADED) : backoff(queue.failures++);
         wait = Math.max(queue.fault.wait, pause);
-        if (e.kind === "busy") queue.notBefore = performance.now() + wait;
+        if (e.kind === "busy" || e.kind === "silent") queue.notBefore = performance.now() + wait;
       }
       queue.changed();
     }
@@ -166,7 +169,7 @@ const queue = {
       if (answer.rows.length) Object.assign(entry, remarkOf(answer.rows[0]));
       entry.rejected = answer.rows.filter((r) => r.status === "rejected").map((r) => r.row);
       const duplicate = entry.path === "/v1/registrations" && answer.duplicate && entry.state === "here";
-      if (duplicate && !((repeat || response.unsure) && await heldAsSent(entry))) await refuseSecondRow(entry);
+      if (duplicate && !((repeat || response.unsure) && (await heldAsSent([entry])).length)) await refuseSecondRow(entry);
       else if (answer.rejected) queue.refuse(entry, repeat || response.unsure);
       else queue.acknowledge(entry, answer, response);
     } catch (e) {

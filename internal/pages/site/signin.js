@@ -222,6 +222,7 @@ const signInForm = {
   wanted: signIn.link.has("code") || (signIn.link.has("refused") && signIn.roles[0] !== "citizen"),
   fault: signIn.link.has("refused") ? trouble("refused", { code: "provider_" + signIn.link.get("refused") }) : null,
   drawn: "",
+  warning: () => "", // what a page would leave undone if its account changed
 
   build() {
     const main = document.querySelector("main"), form = element("form", "", { id: "signin", hidden: "" }), label = element("label", "");
@@ -257,7 +258,8 @@ const signInForm = {
     const t = T(), needed = signIn.needed(), refusal = signIn.refusal(), device = /^(booth|lab|gate)$/.test(signIn.roles[0]);
     document.body.dataset.signedOut = String(needed);
     $("signin").hidden = !needed && !signInForm.wanted;
-    $("signinWhy").textContent = spoken((refusal ? t.signedOut : t.signInFirst)(signIn.roles.map((role) => t.roles[role] || role).join(" / ")));
+    const roles = signIn.roles.map((role) => t.roles[role] || role).join(" / "), isSignedIn = signIn.account() && !refusal;
+    $("signinWhy").textContent = isSignedIn ? signInForm.warning() + spoken(t.signedInAs(passClaims().name)) : spoken((refusal ? t.signedOut : t.signInFirst)(roles));
     $("signinFault").textContent = signInForm.fault ? signInForm.why(signInForm.fault) : "";
     $("signinProvider").hidden = !signIn.access.provider || device;
     $("signinScan").hidden = !window.scanOnce || !navigator.mediaDevices;
@@ -270,10 +272,14 @@ const signInForm = {
   accountLine(own, offered) {
     const t = T(), button = (text, onclick, id) => Object.assign(element("button", spoken(text), id ? { type: "button", id } : { type: "button" }), { onclick });
     const who = (account) => { const c = claimsOf(account.pass); return c.name + " · " + spoken(c.roles.map((role) => t.roles[role] || role).join(" / ")); };
-    const parts = own.slice(1).map((account) => button(t.switchTo + " " + who(account), () => { signIn.use(account); location.reload(); }));
+    const parts = own.slice(1).map((account) => {
+      const use = () => { signIn.use(account); location.reload(); }, control = button(t.switchTo + " " + who(account));
+      const confirmed = confirming(control, () => signInForm.warning() + t.sure, use).onclick;
+      return Object.assign(control, { onclick: () => signInForm.warning() ? confirmed() : use() });
+    });
     if (offered) parts.push(button(own.length ? t.signInOther : t.signIn, () => { signInForm.wanted = true; signInForm.show(); $("signinCode").focus(); }, "signinOpen"));
     if (!own.length) return parts;
-    return [element("span", who(own[0])), confirming(button(t.signOut, null, "signout"), () => own[0].key && !own[0].binding ? t.signOutSure : t.sure, signIn.out)].concat(parts);
+    return [element("span", who(own[0])), confirming(button(t.signOut, null, "signout"), () => signInForm.warning() + (own[0].key && !own[0].binding ? t.signOutSure : t.sure), signIn.out)].concat(parts);
   },
 };
 

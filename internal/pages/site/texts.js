@@ -22,6 +22,7 @@ const TEXTS = {
     asOf: (t) => `数据截至 ${t}`, carriers: { unicom: "联通", mobile: "移动", telecom: "电信" }, own: "",
     // Signing in.
     signIn: "登录", signOut: "退出登录", signInOther: "换人或换角色登录", switchTo: "切换到", oneTimeCode: "一次性登录码", scanCode: "扫描登录码", byProvider: "用统一身份认证登录", signOutSure: "再按一次退出；再登录需要新的登录码",
+    signedInAs: (name) => `本设备已以 ${name} 登录，可以直接使用。换人才需要新的登录码。`,
     signInFirst: (r) => `本设备尚未登录。请向管理员要「${r}」的一次性登录码。`, signedOut: (r) => `本设备的登录已到期或被收回，与面前的人无关；未发出的记录仍保存在本机。请重新以「${r}」登录。`,
     roles: { booth: "采样点", lab: "检测机构", gate: "查验点", officer: "防疫人员", approver: "审批人", operator: "管理员", sre: "运维", citizen: "居民",
       community: "社区工作者", group: "学校或单位", auditor: "审计员" },
@@ -68,6 +69,7 @@ const TEXTS = {
     appealStates: { accepted: "Your appeal was accepted", refused: "Your appeal was refused", withdrawn: "Your appeal was withdrawn" }, silentAppeal: "Not sent: no answer from the service. Press again in a moment", offlineAppeal: "Not sent: your phone is offline", busyAppeal: "Not sent: many people are asking. Press again in a moment",
     asOf: (t) => `Data as of ${t}`, carriers: { unicom: "Unicom", mobile: "Mobile", telecom: "Telecom" }, own: "",
     signIn: "Sign in", signOut: "Sign out", signInOther: "Sign in as another", switchTo: "Switch to", oneTimeCode: "One-time code", scanCode: "Scan the code", byProvider: "Sign in with the identity provider", signOutSure: "Press again; signing in takes a new code",
+    signedInAs: (name) => `This device is signed in as ${name}. It needs a new code only to change that.`,
     signInFirst: (r) => `This device is not signed in. Ask your administrator for a one-time code (${r}).`, signedOut: (r) => `This device's sign-in has ended or was revoked. That says nothing about the person before you, and unsent rows are kept. Sign in again (${r}).`,
     roles: { booth: "booth", lab: "lab", gate: "gate", officer: "officer", approver: "approver", operator: "operator", sre: "sre", citizen: "citizen",
       community: "community worker", group: "school or employer", auditor: "auditor" },

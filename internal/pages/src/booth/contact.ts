@@ -2,24 +2,7 @@
 // It is offered for known people too, because a household register often has a name without a telephone.
 
 import { catalogue } from "../shared/catalogue";
-
-/** A person in a tube, as site/booth-shift.js keeps them. */
-interface Swab {
-  /** Of the queue's entry. */
-  id: string;
-  tail: string;
-  /** Masked. */
-  name?: string;
-  contactAdded?: boolean;
-}
-
-interface Entry {
-  id: string;
-  path: string;
-  body: object;
-  state: string;
-  tried?: boolean;
-}
+import type { Entry, Swab } from "./shift";
 
 interface Contact {
   name: string;
@@ -31,7 +14,7 @@ declare const ui: {
   el(tag: string, attributes: object, ...children: (Node | string)[]): HTMLElement;
   put(parent: HTMLElement, content?: Node): void;
 };
-declare function entryOf(id: string): Entry | undefined;
+declare function entryOf(id?: string): Entry | undefined;
 declare function enqueue(path: string, body: object, more: object): Promise<Entry>;
 declare function keepShift(): void;
 declare function inTurn(work: () => Promise<void>): Promise<void>;
@@ -47,6 +30,7 @@ const t = catalogue(
     phone: "联系电话（儿童填监护人的）",
     save: "保存",
     purpose: "仅在结果异常时用于联系本人。",
+    phoneForm: "电话号码不完整：手机号 11 位，固定电话请带区号，境外号码以 + 开头。",
     scanned: "证件扫进了这个表格，此人没有录入。请改正并保存，再重新扫码。",
   },
   {
@@ -55,9 +39,16 @@ const t = catalogue(
     phone: "Telephone (for a child, the guardian's)",
     save: "Save",
     purpose: "Used only to reach the person if the result is not negative.",
+    phoneForm:
+      "The telephone is not whole. A mobile has 11 digits, a landline has its area code, and a foreign number begins with +.",
     scanned: "A card was scanned into this form, and its person is not entered. Fix the field, save, and scan again.",
   },
 );
+
+/** A mobile, a landline with its area code, or an international number. */
+const PHONE = /^(1\d{10}|0\d{9,11}|(\+|00)\d{7,15})$/;
+
+const isPhone = (text: string) => PHONE.test(text.normalize("NFKC").replace(/[\s()-]/g, ""));
 
 function registrationOf(swab: Swab): Entry | undefined {
   const entry = entryOf(swab.id);
@@ -92,6 +83,10 @@ function contactForm(swab: Swab): Node {
     const contact = { name: name.value.trim(), phone: phone.value.trim() };
     if (endsInPerson(contact.name) || endsInPerson(contact.phone)) {
       hint.textContent = t.scanned;
+      return signal("bad");
+    }
+    if (contact.phone && !isPhone(contact.phone)) {
+      hint.textContent = t.phoneForm;
       return signal("bad");
     }
     await inTurn(() => addContact(swab, contact).catch(sayFailure));
