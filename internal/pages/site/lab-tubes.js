@@ -27,7 +27,7 @@ async function findOwed() {
 
 function showOwed() {
   const entries = owed ? owed.entries : [];
-  $("owing").textContent = !owed ? ui.t("owedUnknown") : entries.length ? ui.t("owing", entries.length, owed.more) : ui.t("owesNothing");
+  $("owing").textContent = !owed ? ui.t("owedUnknown") : entries.length ? ui.t("owing", entries.length, owed.more) : ui.t(owed.more ? "owedUnsearched" : "owesNothing");
   ui.put($("tubes"), entries.slice(0, 50).map((e) => ui.el("li", {}, e.tube, " ", ui.el("span", { class: "hint" }, ui.t("hoursWaited", e.hours_waiting)))));
 }
 

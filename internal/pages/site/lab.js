@@ -7,10 +7,11 @@ const PART = 500;    // rows in a request
 const SHOWN = 50;    // rows to mend at a time
 const TOLD = ["row", "code", "message", "fix"]; // the columns that a file of rejected rows adds
 const CARRIED = /\(read with \{.*\}\)/; // in such a file's fix: the options of the row's first upload
+const HELD = /\(held: [a-z_ ]+\)/;       // and what holds the row back
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, printed, waits, odd, sent}
+let file = null; // {name, source, unconfirmed (its rows are not those of the answers on the screen), format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, printed, waits, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
@@ -96,7 +97,9 @@ async function open(chosen) {
   show();
   fileLayout.show();
   const answer = await readText(chosen);
-  fileLayout.show({ survey: answer.survey, resurvey: (answers) => readText(chosen, "", answers), onSaved: working(() => open(chosen)) });
+  const resurvey = (answers) => readText(chosen, "", answers), onEdit = () => { answer.unconfirmed = true; show(); };
+  answer.unconfirmed = await fileLayout.needsConfirming(answer, resurvey);
+  fileLayout.show({ survey: answer.survey, resurvey, onEdit, onSaved: working(() => open(chosen)) });
   if (!answer.format) throw trouble("refused", { code: "layout_unsettled", message: "answer the questions about the file's columns" });
   file = Object.assign(answer, { name: chosen.name, source: chosen });
   await judge();
@@ -111,15 +114,17 @@ async function settle(hidden) {
 }
 
 // rejectedTable is a file of rejected rows. Its codes and messages carry what holds a row back from outside it.
-function rejectedTable(rows, numberOf, cell) {
+// worded: a person reads it, so its messages are in their language.
+function rejectedTable(rows, numberOf, cell, worded) {
   const names = file.columns.length ? file.columns.map((c) => c.name) : ["input"];
   const earlier = names.findIndex((_, i) => TOLD.every((name, k) => names[i + k] === name)); // the file may be such a one itself
   const own = (cells) => names.map((_, i) => cells[i] || "").filter((_, i) => earlier < 0 || i < earlier || i >= earlier + TOLD.length);
   const carriedBy = (r) => earlier < 0 ? null : CARRIED.exec(r.cells[earlier + TOLD.length - 1] || "");
   const usual = file.rows.map(carriedBy).find(Boolean) || [`(read with ${JSON.stringify({ set: { lab } })})`];
-  const fix = (r) => ((r.fix || "") + " " + (carriedBy(r) || (r.code === "other_options" ? [""] : usual))[0]).trim();
+  const inEnglish = !worded || lang === "en", advice = (r) => inEnglish ? r.fix || "" : (HELD.exec(r.fix || "") || [""])[0];
+  const fix = (r) => (advice(r) + " " + (carriedBy(r) || (r.code === "other_options" ? [""] : usual))[0]).trim();
   return [own(names).concat(TOLD)].concat(rows.map((r, i) =>
-    own(r.cells).map(cell).concat(String(numberOf(r, i)), heldCode(r), r.message || "", fix(r), r.cells.slice(names.length).map(cell))));
+    own(r.cells).map(cell).concat(String(numberOf(r, i)), heldCode(r), inEnglish ? r.message || "" : faultOf(r), fix(r), r.cells.slice(names.length).map(cell))));
 }
 const heldCode = (r) => r.lifted ? "" : r.code;
 
@@ -155,7 +160,7 @@ async function send() {
 }
 
 function saveBad() {
-  download(file.name.replace(/(\.rejected)?\.[^.]*$/, "") + ".rejected.csv", table(rejectedTable(bad(), (r) => r.line, asText)));
+  download(file.name.replace(/(\.rejected)?\.[^.]*$/, "") + ".rejected.csv", table(rejectedTable(bad(), (r) => r.line, asText, true)));
 }
 
 function show() {
@@ -164,6 +169,8 @@ function show() {
   $("where").textContent = lab;
   $("read").hidden = $("mend").hidden = $("unsettled").hidden = !file;
   for (const id of ["file", "send", "again", "save", "change", "ownSite", "sharedNumbers", "take", "skip"]) $(id).disabled = busy;
+  if (file && file.unconfirmed) $("send").disabled = true;
+  ui.put($("unconfirmed"), file && file.unconfirmed && fileLayout.confirmFirst());
   showLine();
   if (file) showFile();
 }

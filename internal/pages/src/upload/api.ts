@@ -2,7 +2,7 @@ import type { components } from "@api/display";
 import type { components as nucleic } from "@api/nucleic";
 import { classic, type Fault } from "./classic";
 import { chooseTubes, holdsResult, lacksSwab, type Numbers, swabFinder, timesOf } from "./numbers";
-import { type Answers, fileForm } from "./profiles";
+import { type Answers, fileForm, needsConfirming } from "./profiles";
 
 /** The kinds of file whose rows are stored. */
 export type RecordKind = "registrations" | "results" | "doses";
@@ -49,6 +49,16 @@ export async function readFile(kind: Kind, file: Blob, { hidden, combined, answe
 export interface Part<K extends Kind = Kind> {
   kind: K;
   file: ParsedFile;
+}
+
+/** Returns the kinds of those parts that cannot be sent before their layout is confirmed. */
+export async function unconfirmedKinds(parts: Part[], source: Blob, hidden: string): Promise<Kind[]> {
+  const kinds: Kind[] = [];
+  for (const { kind, file } of parts) {
+    const resurvey = (answers: Answers) => readFile(kind, source, { hidden, combined: parts.length > 1, answers });
+    if (await needsConfirming(file, resurvey)) kinds.push(kind);
+  }
+  return kinds;
 }
 
 /** Reads a file as the chosen kind. A file that is given as swabs may also hold their results, or doses instead. */

@@ -1,4 +1,5 @@
 // What these modules use of the classic scripts beside those of shared/globals.d.ts.
+import { t } from "./texts";
 
 /** Why a row or a request was refused. */
 export interface Fault {
@@ -9,7 +10,9 @@ export interface Fault {
   subject?: string;
 }
 
-declare const ui: { language(draw: () => void): void; why(error: unknown, own: (error: { problem?: Fault }) => unknown): string };
+type Failure = Partial<Trouble> & { problem?: Fault };
+
+declare const ui: { language(draw: () => void): void; why(error: unknown, own: (error: Failure) => unknown): string };
 declare const doors: { learn(): Promise<void> };
 declare function passClaims(): { roles: string[]; unit: string };
 declare function faultOf(fault: Fault): string;
@@ -37,6 +40,13 @@ async function labPass(): Promise<string | undefined> {
   return account?.key ? signIn.prove(claimsOf(account.pass).grant, account, { subsystem: "nucleic" }) : account?.pass;
 }
 
+/** Words a request's failure. The page does not try again by itself. */
+function wordsOf({ kind, problem }: Failure): string | undefined {
+  if (kind === "refused") return problem?.message && faultOf(problem);
+  if (kind === "offline" || kind === "busy") return t[kind];
+  return kind && t.silent;
+}
+
 export const classic = {
   labPass,
   labUnit: () => claimsOf(labAccount()?.pass ?? "").unit,
@@ -48,5 +58,5 @@ export const classic = {
   notesOf,
   download,
   downloadTable: (name: string, rows: string[][]) => download(name, table(rows.map((cells) => cells.map(asText)))),
-  explain: (error: unknown) => ui.why(error, ({ problem }) => problem && faultOf(problem)),
+  explain: (error: unknown) => ui.why(error, wordsOf),
 };

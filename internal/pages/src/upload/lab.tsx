@@ -1,7 +1,7 @@
 // Gives lab.js, a classic script, the component that confirms a layout.
 import { render } from "preact";
 import { Layout, type LayoutProps, SavedProfiles } from "./layout";
-import { fileForm } from "./profiles";
+import { fileForm, needsConfirming } from "./profiles";
 import { t } from "./texts";
 
 let shown: LayoutProps | undefined;
@@ -25,4 +25,4 @@ function show(props?: LayoutProps) {
   draw();
 }
 
-Object.assign(window, { fileLayout: { form: fileForm, show, draw } });
+Object.assign(window, { fileLayout: { form: fileForm, show, draw, needsConfirming, confirmFirst: () => t.confirmFirst } });

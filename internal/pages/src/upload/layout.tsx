@@ -10,18 +10,23 @@ export interface LayoutProps {
   id?: string;
   title?: string;
   survey: Survey;
+  disabled?: boolean;
   /** Has the province read the file again with these answers. */
   resurvey(answers: Answers): Promise<{ survey?: Survey }>;
+  /** Is called when an answer changes. From then on, rows that were read earlier must not be sent. */
+  onEdit(): void;
   onSaved(): void;
 }
 
 /** Shows every column with its proposed role and all open questions, and keeps the confirmed profile. */
-export function Layout({ id = "layout", title, survey: first, resurvey, onSaved }: LayoutProps) {
-  const [{ survey, answers }, setDraft] = useState({ survey: first, answers: {} as Answers });
-  const { busy, error, run } = useAction();
+export function Layout({ id = "layout", title, survey: first, disabled, resurvey, onEdit, onSaved }: LayoutProps) {
+  const [{ survey = first, answers }, setDraft] = useState<{ survey?: Survey; answers: Answers }>({ answers: {} });
+  const { busy: isSurveying, error, run } = useAction();
+  const busy = isSurveying || Boolean(disabled);
 
   const answer = (id: string, value: string) =>
     run(async () => {
+      onEdit();
       const next = { ...answers, [id]: value };
       for (const other of Object.keys(next)) {
         if (other.startsWith(`${id}:`) || other === `other:${id}`) delete next[other]; // a column with a new role has other questions

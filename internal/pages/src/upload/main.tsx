@@ -2,7 +2,7 @@
 import { render } from "preact";
 import { useState } from "preact/hooks";
 import { useAction } from "./action";
-import { type Kind, type Part, type RecordKind, readFile, readParts } from "./api";
+import { type Kind, type Part, type RecordKind, readFile, readParts, unconfirmedKinds } from "./api";
 import { classic } from "./classic";
 import { FileField, Layout, SavedProfiles } from "./layout";
 import { notesOfParts } from "./notes";
@@ -45,6 +45,13 @@ interface Opened {
   source: File;
   hidden: string;
   parts: Part[];
+  /** The parts whose rows differ from what their proposed answers would send. */
+  unconfirmed: Kind[];
+}
+
+async function read(kind: Kind, source: File, hidden: string): Promise<Opened> {
+  const parts = await readParts(kind, source, hidden);
+  return { source, hidden, parts, unconfirmed: await unconfirmedKinds(parts, source, hidden) };
 }
 
 /** The key under which this browser remembers that files of swabs, with their names, may leave it. */
@@ -58,10 +65,10 @@ function Upload({ kind }: { kind: Kind }) {
     store.write(AGREED, true);
     setAgreed(true);
   };
-  const open = (source: File, hidden = "") =>
+  const open = (source: File) =>
     run(async () => {
       setOpened(undefined);
-      setOpened({ source, hidden, parts: await readParts(kind, source, hidden) });
+      setOpened(await read(kind, source, ""));
     });
   return (
     <div>
@@ -82,7 +89,7 @@ function Upload({ kind }: { kind: Kind }) {
           {error || null}
         </p>
       </section>
-      {opened && <Reading {...opened} reopen={(hidden) => open(opened.source, hidden)} />}
+      {opened && <Reading chosenKind={kind} opened={opened} />}
       <SavedProfiles />
     </div>
   );
@@ -106,7 +113,23 @@ function Agreement({ onAgree }: { onAgree(): void }) {
 
 const isRecords = (part: Part): part is Part<RecordKind> => part.kind !== "pupils";
 
-function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: string): void }) {
+function Reading({ chosenKind, opened }: { chosenKind: Kind; opened: Opened }) {
+  const [{ source, hidden, parts, unconfirmed, readings }, setRead] = useState({ ...opened, readings: 0 });
+  // The layouts with a changed answer, and the reading at which each layout was last confirmed.
+  const [edited, setEdited] = useState<Kind[]>([]);
+  const [confirmedAt, setConfirmedAt] = useState<Partial<Record<Kind, number>>>({});
+  const { busy, error, run } = useAction();
+  const markEdited = (kind: Kind) => setEdited((kinds) => [...kinds, kind]);
+  const reopen = (hidden: string, confirmed?: Kind) =>
+    run(async () => {
+      if (confirmed) markEdited(confirmed); // if the reading fails, the rows are still those of before
+      setRead({ ...(await read(chosenKind, source, hidden)), readings: readings + 1 });
+      if (!confirmed) return;
+      setEdited((kinds) => kinds.filter((kind) => kind !== confirmed));
+      setConfirmedAt({ ...confirmedAt, [confirmed]: readings + 1 });
+    });
+  const awaitsConfirming = parts.some(({ kind }) => unconfirmed.includes(kind) || edited.includes(kind));
+  const isBlocked = busy || awaitsConfirming;
   const { kind, file } = parts[0];
   const hiddenRows = file.rows.filter((r) => r.code === "hidden" && !r.omitted).length;
   const readable = parts.filter((part) => part.file.rows.length > 0);
@@ -117,12 +140,14 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
         ({ kind, file: { survey } }) =>
           survey && (
             <Layout
-              key={kind}
+              key={`${kind} ${confirmedAt[kind]}`}
               id={kind === "results" ? "resultLayout" : "layout"}
               title={t[kind]}
               survey={survey}
               resurvey={(answers) => readFile(kind, source, { hidden, combined: parts.length > 1, answers })}
-              onSaved={() => reopen(hidden)}
+              disabled={busy}
+              onEdit={() => markEdited(kind)}
+              onSaved={() => reopen(hidden, kind)}
             />
           ),
       )}
@@ -136,10 +161,10 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
         {hiddenRows > 0 && (
           <p class="actions">
             {t.hiddenRows(hiddenRows)}
-            <button type="button" onClick={() => reopen("read")}>
+            <button type="button" disabled={busy} onClick={() => reopen("read")}>
               {t.readHidden}
             </button>
-            <button type="button" onClick={() => reopen("skip")}>
+            <button type="button" disabled={busy} onClick={() => reopen("skip")}>
               {t.skipHidden}
             </button>
           </p>
@@ -149,9 +174,19 @@ function Reading({ source, hidden, parts, reopen }: Opened & { reopen(hidden: st
             {t.onlySwabs} <a href="/lab">{t.labPage}</a>
           </p>
         )}
+        <p class="notice" data-tone="bad" role="alert">
+          {error || null}
+        </p>
+        <p class="notice" data-tone="warn" role="status">
+          {awaitsConfirming && !busy ? t.confirmFirst : null}
+        </p>
         {!file.rows.length && <p>{t.noRows}</p>}
-        {file.rows.length > 0 && kind === "pupils" && <Pupils file={file} name={source.name} />}
-        {file.rows.length > 0 && kind !== "pupils" && <Records parts={readable.filter(isRecords)} name={source.name} />}
+        {file.rows.length > 0 && kind === "pupils" && (
+          <Pupils key={readings} file={file} name={source.name} disabled={isBlocked} />
+        )}
+        {file.rows.length > 0 && kind !== "pupils" && (
+          <Records key={readings} parts={readable.filter(isRecords)} name={source.name} disabled={isBlocked} />
+        )}
       </section>
     </div>
   );

@@ -31,6 +31,25 @@ export async function importProfile(file: File): Promise<boolean> {
   return valid;
 }
 
+interface Read {
+  survey?: Survey;
+  /** The lab's page calls a row's fields its result. */
+  rows: { row?: unknown; result?: unknown }[];
+}
+
+const sendable = ({ rows }: Read) => JSON.stringify(rows.map(({ row, result }) => row ?? result).filter(Boolean));
+
+/**
+ * Reports whether the answers that a survey proposes would send something else than the file's rows, which were
+ * read without them. Such a file is sent only after its layout is confirmed.
+ */
+export async function needsConfirming(file: Read, resurvey: (answers: Answers) => Promise<Read>): Promise<boolean> {
+  if (!file.survey?.open || !file.rows.length) return false;
+  // No reading has names before the sender confirms that they are sent.
+  const proposesNames = file.survey.questions.some((q) => q.topic === "names" && q.answer === "send" && !q.confirmed);
+  return proposesNames || sendable(await resurvey({})) !== sendable(file);
+}
+
 /** The body of a file route. */
 export function fileForm(file: Blob, answers?: Answers): FormData {
   const form = new FormData();

@@ -6,7 +6,7 @@ import { Table } from "./table";
 import { pupilWords, t } from "./texts";
 
 /** Checks a class against the national schedule. */
-export function Pupils({ file, name }: { file: ParsedFile; name: string }) {
+export function Pupils({ file, name, disabled }: { file: ParsedFile; name: string; disabled: boolean }) {
   const [results, setResults] = useState<PupilResult[]>();
   const { busy, error, run } = useAction();
   if (!results) {
@@ -17,7 +17,7 @@ export function Pupils({ file, name }: { file: ParsedFile; name: string }) {
           {error || null}
         </p>
         <p class="actions">
-          <button id="checkPupils" type="button" class="main" disabled={busy} onClick={check}>
+          <button id="checkPupils" type="button" class="main" disabled={busy || disabled} onClick={check}>
             {t.check(file.rows.length)}
           </button>
         </p>

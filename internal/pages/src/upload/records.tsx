@@ -2,11 +2,11 @@ import { useEffect, useState } from "preact/hooks";
 import { useAction } from "./action";
 import { type FileRow, type ParsedFile, type Part, pairingOf, type RecordKind, type Report, submitRecords } from "./api";
 import { classic } from "./classic";
+import { rejectedTable } from "./rejected";
 import { Table } from "./table";
 import { t } from "./texts";
 
 const SHOWN = 100;
-const ADDED_COLUMNS = ["row", "code", "message", "fix"]; // of a file of rejected rows
 
 const ID_PREFIXES = { registrations: "swab", results: "result", doses: "dose" };
 
@@ -21,7 +21,7 @@ function beforeSwabs(report: Report): Report {
 }
 
 /** Validates a file's rows, and sends them when the clerk says so: swabs first, and then their results. */
-export function Records({ parts, name }: { parts: Part<RecordKind>[]; name: string }) {
+export function Records({ parts, name, disabled }: { parts: Part<RecordKind>[]; name: string; disabled: boolean }) {
   const [{ reports, sent }, setState] = useState({ reports: [] as Report[], sent: false });
   const { busy, error, run } = useAction();
   const submit = (route: "check" | "batch") =>
@@ -37,19 +37,26 @@ export function Records({ parts, name }: { parts: Part<RecordKind>[]; name: stri
 
   const finished = sent && reports.every((report) => report.replicated);
   const hasRows = parts.some(({ file }, i) => file.rows.filter((r) => !r.omitted).length > (reports[i]?.rejected.length ?? 0));
+  const rejected = reports.reduce((rows, report) => rows.concat(report.rejected), [] as FileRow[]);
+  const save = () => classic.downloadTable(`${name}.rejected.csv`, rejectedTable(parts[0].file.header, rejected));
   const buttonID = parts[0].kind === "doses" ? "sendDoses" : "sendSwabs";
   return (
     <div>
       {reports.map((report, i) => (
-        <Outcome key={parts[i].kind} {...parts[i]} name={name} report={report} sent={sent} />
+        <Outcome key={parts[i].kind} {...parts[i]} report={report} sent={sent} />
       ))}
       <p class="notice" data-tone="bad" role="alert">
         {error ? `${error} ${t.mayRepeat}` : null}
       </p>
       <p class="actions">
         {hasRows && !finished && (
-          <button id={buttonID} type="button" class="main" disabled={busy} onClick={() => submit("batch")}>
+          <button id={buttonID} type="button" class="main" disabled={busy || disabled} onClick={() => submit("batch")}>
             {t.send}
+          </button>
+        )}
+        {rejected.length > 0 && (
+          <button type="button" onClick={save}>
+            {t.saveRejected}
           </button>
         )}
       </p>
@@ -57,17 +64,22 @@ export function Records({ parts, name }: { parts: Part<RecordKind>[]; name: stri
   );
 }
 
-function Outcome({ kind, file, name, report, sent }: Part<RecordKind> & { name: string; report: Report; sent: boolean }) {
+const isPositive = (r: FileRow) => r.row?.outcome === "positive" && r.row.status !== "withdrawn";
+
+function Outcome({ kind, file, report, sent }: Part<RecordKind> & { report: Report; sent: boolean }) {
   const { rejected } = report;
+  const heldPositives = rejected.filter(isPositive);
   const omitted = file.rows.filter((r) => r.omitted);
   const listed = [
-    ...rejected.map((r) => ({ ...r, state: t.rejected })),
+    ...[...heldPositives, ...rejected.filter((r) => !isPositive(r))].map((r) => ({
+      ...r,
+      state: isPositive(r) ? `${t.positive} · ${t.rejected}` : t.rejected,
+    })),
     ...report.doubtful.map((r) => ({ ...r, state: t.doubtful })),
     ...omitted.map((r) => ({ ...r, state: t.omitted })),
   ];
   const finished = sent && report.replicated;
-  const positives = file.rows.filter((r) => r.row?.outcome === "positive").length;
-  const save = () => classic.downloadTable(`${name}.rejected.csv`, rejectedTable(file.header, rejected));
+  const positives = file.rows.filter(isPositive).length - heldPositives.length;
   return (
     <div>
       <h3>{t[kind]}</h3>
@@ -78,21 +90,17 @@ function Outcome({ kind, file, name, report, sent }: Part<RecordKind> & { name: 
         role="status"
       >
         {sent ? t.sent : t.notSent} {t.sum(report.accepted, report.duplicate, rejected.length, omitted.length)}{" "}
-        {kind === "results" && t.positives(positives)} {sent && !finished && t.oneCarrier}
+        {kind === "results" && t.positives(positives)} {heldPositives.length > 0 && t.positivesHeld(heldPositives.length)}{" "}
+        {sent && !finished && t.oneCarrier}
       </p>
-      {rejected.length > 0 && (
-        <p class="actions">
-          <button type="button" onClick={save}>
-            {t.saveRejected}
-          </button>
-        </p>
-      )}
       <Table
         id={`${ID_PREFIXES[kind]}Faults`}
         head={[t.line, t.record, t.state, t.cause]}
-        rows={listed
-          .slice(0, SHOWN)
-          .map((r, key) => ({ key, cells: [`${r.sheet ?? ""} ${r.line}`, tubeAndName(file, r), r.state, classic.faultOf(r)] }))}
+        rows={listed.slice(0, SHOWN).map((r, key) => ({
+          key,
+          tone: isPositive(r) ? "bad" : undefined,
+          cells: [`${r.sheet ?? ""} ${r.line}`, tubeAndName(file, r), r.state, classic.faultOf(r)],
+        }))}
       />
       {listed.length > SHOWN && <p class="hint">{t.moreRows(listed.length - SHOWN)}</p>}
     </div>
@@ -106,23 +114,4 @@ function tubeAndName({ header, survey }: ParsedFile, { cells }: FileRow): string
     return role === "tube" || role === "name" || (role === "auto" && /姓名|name/i.test(column));
   };
   return cells.filter((cell, i) => cell && i < header.length && identifies(header[i])).join(" · ");
-}
-
-/** The rows as a file that can be corrected and uploaded again. Their fix keeps what holds them back. */
-function rejectedTable(header: string[], rows: FileRow[]): string[][] {
-  const names = header.length ? header : ["input"];
-  const wasRejected = ADDED_COLUMNS.every((name) => names.includes(name));
-  const own = (cells: string[]) =>
-    cells.slice(0, names.length).filter((_, i) => !wasRejected || !ADDED_COLUMNS.includes(names[i]));
-  return [
-    [...own(names), ...ADDED_COLUMNS],
-    ...rows.map((r) => [
-      ...own(r.cells),
-      String(r.line),
-      r.code ?? "",
-      classic.faultOf(r),
-      r.fix ?? "",
-      ...r.cells.slice(names.length),
-    ]),
-  ];
 }
