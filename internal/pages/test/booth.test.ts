@@ -69,6 +69,16 @@ test("the only swab of a sealed tube is put back with its time, by Undo or from 
   }
 });
 
+test("an emptied tube stays in the shift while its swab is being put back", async () => {
+  const booth = await twoTubes();
+  await booth.pressInRow("TUBE-1", ann, "Take out");
+  booth.$("undo").click();
+  await booth.wait(0);
+  booth.run("keepShift()"); // as when an answer arrives meanwhile
+  await booth.wait(300);
+  await assertHeld(booth, AS_SCANNED);
+});
+
 test("a box is undone until it is sent, and then Undo touches nobody", async () => {
   const booth = await twoTubes();
   const pack = async () => {

@@ -63,8 +63,10 @@ export async function restore(tube: Tube, { swab, who, sameTime }: Removed): Pro
   checkAbsent(tube, swab);
   if (rowsAt(tube, swab.at) > sameTime) throw new Refusal(() => t.swabIsOthers(nameOf(swab)));
   if (!hasRoom(tube)) throw new Refusal(() => t.noRoom(tube.code));
+  const row = await addSwab(tube, who, swab.at, swab);
+  // Not earlier: the shift forgets a tube that has neither rows nor removed swabs.
   tube.removed = tube.removed?.filter((other) => !isSamePerson(swab, other.swab));
-  return addSwab(tube, who, swab.at, swab);
+  return row;
 }
 
 /** Returns the removed swabs of a tube that can be put back. */
