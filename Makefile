@@ -159,7 +159,7 @@ uninstall: ## remove what install put below PREFIX; data stays
 
 .PHONY: alerts
 alerts: ## test the alert rules with promtool (Debian's package prometheus has it)
-	cd services/package/watch && promtool check rules alerts.yaml && promtool test rules alerts_test.yaml objectives_test.yaml
+	cd services/package/watch && promtool check rules alerts.yaml && promtool test rules alerts_test.yaml
 
 .PHONY: check-pages
 check-pages: ## type check, lint and unit tests of the pages' source; needs npm

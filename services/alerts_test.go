@@ -21,7 +21,7 @@ var (
 func TestAlertsAreAboutWhatThereIs(t *testing.T) {
 	tree := open(t, root(t))
 	known := metrics(t, tree.root)
-	for _, file := range []string{"alerts.yaml", "alerts_test.yaml", "objectives_test.yaml", "board.json"} {
+	for _, file := range []string{"alerts.yaml", "alerts_test.yaml", "board.json"} {
 		raw, err := os.ReadFile(filepath.Join("package", "watch", file))
 		if err != nil {
 			t.Fatal(err)
@@ -44,11 +44,11 @@ func TestAlertsAreAboutWhatThereIs(t *testing.T) {
 			}
 		}
 	}
-	if err := yaml.Unmarshal(raw, &rules); err != nil || len(rules.Groups) != 2 || len(rules.Groups[0].Rules) < 10 {
+	if err := yaml.Unmarshal(raw, &rules); err != nil || len(rules.Groups) != 1 || len(rules.Groups[0].Rules) < 10 {
 		t.Fatalf("the rules cannot be read: %v", err)
 	}
-	for _, r := range append(rules.Groups[0].Rules, rules.Groups[1].Rules...) {
-		if r.Alert != "" && !tree.leads("README.md", r.Annotations.Runbook) {
+	for _, r := range rules.Groups[0].Rules {
+		if !tree.leads("README.md", r.Annotations.Runbook) {
 			t.Errorf("%s: %s leads nowhere", r.Alert, r.Annotations.Runbook)
 		}
 	}

@@ -43,10 +43,6 @@ type Config struct {
 	Charted []string
 	// Rules are evaluated at every sample.
 	Rules []Rule
-	// Replicas is how many processes this one's group should have.
-	Replicas int
-	// ReplicasNow, if set, replaces Replicas at every sample.
-	ReplicasNow func() int
 }
 
 // Report is what a process knows of its last hour.
@@ -79,7 +75,7 @@ func New(cfg Config) *Monitor {
 	return &Monitor{
 		cfg:     cfg,
 		charted: map[string]float64{},
-		view:    View{Replicas: cfg.Replicas, elapsed: cfg.Clock.Elapsed()},
+		view:    View{started: cfg.Clock.Elapsed(), elapsed: cfg.Clock.Elapsed()},
 		report:  Report{StepSeconds: Step.Seconds(), Bounds: []float64{}, Traffic: []Point{}, Alerts: []Alert{}, Gauges: map[string]float64{}},
 	}
 }
@@ -104,9 +100,6 @@ func (m *Monitor) Sample() {
 		m.cfg.Logger.Debug("some metrics could not be sampled", "error", err)
 	}
 	v := &m.view
-	if m.cfg.ReplicasNow != nil {
-		v.Replicas = m.cfg.ReplicasNow()
-	}
 	v.advance(families, m.cfg.Clock.Now(), m.cfg.Clock.Elapsed())
 	total := totalsOf(v, m.cfg.Counts)
 	point := total.since(m.total, v.Now.Add(-m.cfg.Offset).Round(Step).UTC(), v.elapsed-v.previous)

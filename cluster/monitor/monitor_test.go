@@ -92,7 +92,7 @@ func TestAnHourIsKeptWhateverTheClockDoes(t *testing.T) {
 
 func TestAnAlertIsPendingThenFiresThenEnds(t *testing.T) {
 	p := start(Rule{Name: "Fails", Severity: "warning", For: 2 * Step, When: func(v *View) (out []Series) {
-		for _, s := range v.Rate("qianma_http_requests_total", Step) {
+		for _, s := range v.Rate(Selector{Name: "qianma_http_requests_total"}, Step) {
 			if s.Value > 0 {
 				out = append(out, s)
 			}

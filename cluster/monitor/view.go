@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,38 +31,62 @@ type Sample struct {
 
 // View is a process's metrics as a rule sees them. It is valid during the rule's call.
 type View struct {
-	Now      time.Time
-	Replicas int // as in Config
+	Now time.Time
 
 	families          map[string]*dto.MetricFamily
-	elapsed, previous time.Duration // of this sample and the one before
+	values            map[string][]Series // what Value has returned for this sample
+	elapsed, previous time.Duration       // of this sample and the one before
+	started           time.Duration       // when the monitor was made
 	history           map[window]map[string]Range
 }
 
 type window struct {
-	name   string
-	length time.Duration
+	selector string
+	length   time.Duration
 }
 
 func (v *View) advance(families []*dto.MetricFamily, now time.Time, elapsed time.Duration) {
 	v.Now, v.previous, v.elapsed = now, v.elapsed, elapsed
+	v.values = map[string][]Series{}
 	v.families = make(map[string]*dto.MetricFamily, len(families))
 	for _, f := range families {
 		v.families[f.GetName()] = f
 	}
 }
 
-// Value is the series of the named gauges and counters. A histogram is read as NAME_bucket,
-// with the label le.
-func (v *View) Value(names ...string) (out []Series) {
-	for _, name := range names {
-		for _, m := range v.families[name].GetMetric() {
-			out = append(out, Series{labelsOf(m), m.GetGauge().GetValue() + m.GetCounter().GetValue()})
+// Selector picks series of one metric.
+type Selector struct {
+	Name     string
+	Matchers []Matcher
+}
+
+// Matcher is a condition on a label. A missing label is empty.
+type Matcher struct {
+	Label   string
+	Pattern *regexp.Regexp
+	Negated bool
+}
+
+// Filter returns the series that meet all matchers.
+func (s Selector) Filter(all []Series) (out []Series) {
+	for _, one := range all {
+		if !slices.ContainsFunc(s.Matchers, func(m Matcher) bool { return m.Pattern.MatchString(one.Labels[m.Label]) == m.Negated }) {
+			out = append(out, one)
 		}
-		histogram, ok := strings.CutSuffix(name, "_bucket")
-		if !ok {
-			continue
-		}
+	}
+	return out
+}
+
+// Value is the series of a gauge or a counter. A histogram is read as NAME_bucket, with the label le.
+// Callers must not write to the result.
+func (v *View) Value(name string) (out []Series) {
+	if known, ok := v.values[name]; ok {
+		return known
+	}
+	for _, m := range v.families[name].GetMetric() {
+		out = append(out, Series{labelsOf(m), m.GetGauge().GetValue() + m.GetCounter().GetValue()})
+	}
+	if histogram, ok := strings.CutSuffix(name, "_bucket"); ok {
 		for _, m := range v.families[histogram].GetMetric() {
 			bucket := func(le string, n uint64) Series {
 				labels := labelsOf(m)
@@ -74,17 +99,18 @@ func (v *View) Value(names ...string) (out []Series) {
 			out = append(out, bucket("+Inf", m.GetHistogram().GetSampleCount()))
 		}
 	}
+	v.values[name] = out
 	return out
 }
 
-// Range is a metric over the window that ends now. Only what a rule asks for is kept, so it
+// Range is some series over the window that ends now. Only what a rule asks for is kept, so it
 // has to ask at every sample. A counter that appears was 0 at the sample before.
-func (v *View) Range(name string, length time.Duration) (out []Range) {
-	w, kept := window{name, length}, map[string]Range{}
-	for _, s := range v.Value(name) {
+func (v *View) Range(selector Selector, length time.Duration) (out []Range) {
+	w, kept := window{fmt.Sprint(selector), length}, map[string]Range{}
+	for _, s := range selector.Filter(v.Value(selector.Name)) {
 		key := fmt.Sprint(s.Labels)
 		samples := v.history[w][key].Samples
-		if samples == nil && v.families[name].GetType() == dto.MetricType_COUNTER {
+		if samples == nil && v.families[selector.Name].GetType() == dto.MetricType_COUNTER {
 			samples = []Sample{{At: v.previous}}
 		}
 		samples = slices.DeleteFunc(samples, func(old Sample) bool { return old.At == v.elapsed || v.elapsed-old.At > length+Step/2 })
@@ -100,15 +126,10 @@ func (v *View) Range(name string, length time.Duration) (out []Range) {
 
 // Rate is the growth a second of a counter's series, over the window or over as much of it as
 // the process has run.
-func (v *View) Rate(name string, length time.Duration) (out []Series) {
-	ranges, span := v.Range(name, length), time.Duration(0)
-	for _, r := range ranges {
-		span = max(span, v.elapsed-r.Samples[0].At)
-	}
-	for _, r := range ranges {
-		if span > 0 {
-			out = append(out, Series{r.Labels, (r.Samples[len(r.Samples)-1].Value - r.Samples[0].Value) / span.Seconds()})
-		}
+func (v *View) Rate(selector Selector, length time.Duration) (out []Series) {
+	span := min(length, v.elapsed-v.started)
+	for _, r := range v.Range(selector, length) {
+		out = append(out, Series{r.Labels, (r.Samples[len(r.Samples)-1].Value - r.Samples[0].Value) / span.Seconds()})
 	}
 	return out
 }

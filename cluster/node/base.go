@@ -141,6 +141,7 @@ func (b *Base) open() (err error) {
 	}); err != nil {
 		return err
 	}
+	b.showCircumstances()
 	b.Dialer = &mux.Dialer{TLS: clientTLS, Resolve: b.resolve, From: b.Config.DialFrom, Wrap: b.kit.Link}
 	b.Calls = rpc.NewPool(b.Dialer, rpc.PoolConfig{Metrics: b.Web.Metrics()})
 	if err = b.openClockCalls(files); err != nil {

@@ -95,7 +95,7 @@ func TestARestEndsWithThePressureAndIgnoresGuaranteedWork(t *testing.T) {
 }
 
 func TestTheHostsTicksAreRead(t *testing.T) {
-	if idle, total := hostTicks(); runtime.GOOS == "linux" && (idle <= 0 || total <= idle) {
+	if idle, total := HostTicks(); runtime.GOOS == "linux" && (idle <= 0 || total <= idle) {
 		t.Errorf("%d of %d ticks are idle", idle, total)
 	}
 }

@@ -32,7 +32,7 @@ var process atomic.Pointer[pacer]
 // Start makes the process notice pressure. All processes of a host name the same marker, an empty file
 // whose modification time says when any of them last served.
 func Start(marker string) {
-	process.Store(&pacer{marker: marker, processors: float64(runtime.GOMAXPROCS(0)), ticks: hostTicks, started: time.Now()})
+	process.Store(&pacer{marker: marker, processors: float64(runtime.GOMAXPROCS(0)), ticks: HostTicks, started: time.Now()})
 }
 
 // Serving counts a vital request, and notes whether the process is refusing requests. It never blocks.
@@ -141,9 +141,9 @@ func (p *pacer) othersServe() bool {
 	return err == nil && time.Since(marker.ModTime()).Abs() < pressureLasts
 }
 
-// hostTicks reads the host's idle and total time, which every Linux kernel has, unlike PSI.
+// HostTicks reads the host's idle and total time, which every Linux kernel has, unlike PSI.
 // Elsewhere both stay 0, and the host counts as having room.
-func hostTicks() (idle, total int64) {
+func HostTicks() (idle, total int64) {
 	stat, _ := os.ReadFile("/proc/stat")
 	var user, nice, system, iowait, irq, softirq, steal int64
 	_, _ = fmt.Sscanf(string(stat), "cpu %d %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal)

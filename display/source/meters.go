@@ -25,17 +25,8 @@ func newMeters(reg prometheus.Registerer) *meters {
 	for k := range m.answers {
 		m.answers[k] = answers.WithLabelValues(Kind(k).String())
 	}
-	// Dashboards may still name the metrics of a cache of answers.
-	stood := counter("qianma_display_answers_stood_total", "Always 0: answers of middle stores are not cached.")
-	turns := counter("qianma_display_follow_turns_total", "Always 0: answers of middle stores are not cached.")
-	follows := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "qianma_display_follows_total", Help: "Always 0: answers of middle stores are not cached.",
-	}, []string{"end"})
-	for _, end := range []string{"said", "late", "lost"} {
-		follows.WithLabelValues(end)
-	}
 	if reg != nil {
-		reg.MustRegister(answers, m.batches, m.persons, m.hedges, stood, follows, turns)
+		reg.MustRegister(answers, m.batches, m.persons, m.hedges)
 	}
 	return m
 }

@@ -3,6 +3,7 @@ package alerts
 import (
 	"log/slog"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -18,9 +19,6 @@ import (
 	"qianma/cluster/monitor"
 )
 
-// elsewhere are the alerts that no process can know of itself.
-var elsewhere = append([]string{"QianmaProcessDown"}, PrometheusOnly...)
-
 func read(t *testing.T, name string, into any) {
 	t.Helper()
 	raw, err := os.ReadFile("../../services/package/watch/" + name)
@@ -32,43 +30,41 @@ func read(t *testing.T, name string, into any) {
 	}
 }
 
-func TestRulesAreThoseOfPrometheus(t *testing.T) {
-	var file struct {
-		Groups []struct {
-			Rules []struct {
-				Alert, For string
-				Labels     struct{ Severity string }
+// Goal: a symptom cannot fire before its cause, and every condition can be shown and evaluated.
+func TestConditionsAreWellFormed(t *testing.T) {
+	for i, c := range Conditions() {
+		for name := range c.CausedBy {
+			if cause := Named(name); cause == nil || slices.Index(Conditions(), cause) >= i || cause.For > c.For {
+				t.Errorf("%s: its cause %s must stand before it, and wait no longer", c.Name, name)
 			}
 		}
-	}
-	read(t, "alerts.yaml", &file)
-	own := map[string]monitor.Rule{}
-	for _, r := range Rules() {
-		own[r.Name] = r
-	}
-	for _, want := range slices.Concat(file.Groups[0].Rules, file.Groups[1].Rules) {
-		if isRecording := want.Alert == ""; isRecording || slices.Contains(elsewhere, want.Alert) {
-			continue
+		if slices.Contains(slices.Concat(c.En.withoutLinks(), c.Zh.withoutLinks(), []string{c.Summary}), "") {
+			t.Errorf("%s lacks a text", c.Name)
 		}
-		wait, err := time.ParseDuration(want.For)
-		if r := own[want.Alert]; err != nil || r.For != wait || r.Severity != want.Labels.Severity {
-			t.Errorf("%s is %s after %s for Prometheus, and %q after %v here", want.Alert, want.Labels.Severity, want.For, r.Severity, r.For)
+		if c.Problem != "" && (!c.IsCheckedBy(Status) || strings.Contains(c.Summary, "$value")) {
+			t.Errorf("status cannot list %s among its problems", c.Name)
 		}
-		delete(own, want.Alert)
 	}
-	for name := range own {
-		t.Errorf("alerts.yaml has no %s", name)
+	if found := Diagnose(time.Now(), nil, nil); len(found) > 0 {
+		t.Errorf("without metrics: %v", found)
 	}
 }
 
-func TestTheOperatorsPageHasEveryRunbook(t *testing.T) {
-	raw, err := os.ReadFile("../pages/site/runbook-texts.js")
-	if err != nil {
+func TestMaintenanceIsWrittenWhereTheTimersWrite(t *testing.T) {
+	t.Setenv("QIANMA_METRICS", "")
+	home, dir := t.TempDir(), t.TempDir()
+	if err := os.WriteFile(filepath.Join(home, "backup.env"), []byte("QIANMA_METRICS='"+dir+"'\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, r := range Rules() {
-		if n := strings.Count(string(raw), r.Name+": ["); n != 2 {
-			t.Errorf("%s has a runbook in %d languages", r.Name, n)
+	m := Maintenance{Data: filepath.Join(home, "data"), Carrier: "unicom", Host: "u2"}
+	for _, step := range []struct {
+		do   func() error
+		want string
+	}{{m.Begin, `[1-9]\d{9}`}, {m.End, "0"}} {
+		err := step.do()
+		text, _ := os.ReadFile(filepath.Join(dir, "qianma_maintenance-u2.prom"))
+		if err != nil || !regexp.MustCompile(`\{carrier="unicom",host="u2"\} `+step.want+"\n$").Match(text) {
+			t.Errorf("%v\n%s", err, text)
 		}
 	}
 }
@@ -78,15 +74,15 @@ type input struct{ Series, Values string }
 
 var (
 	label  = regexp.MustCompile(`(\w+)="([^"]*)"`)
-	values = regexp.MustCompile(`^(-?\d+)([+-]\d+)?x\d+$`)
+	growth = regexp.MustCompile(`^(-?\d+)([+-]\d+)?x\d+$`)
 )
 
-func (in input) at(minutes float64) *dto.MetricFamily {
+func (in input) at(steps float64) *dto.MetricFamily {
 	name, labels, _ := strings.Cut(in.Series, "{")
-	numbers := values.FindStringSubmatch(in.Values)
+	numbers := growth.FindStringSubmatch(in.Values)
 	first, _ := strconv.ParseFloat(numbers[1], 64)
 	slope, _ := strconv.ParseFloat(numbers[2], 64) // none is 0
-	m := &dto.Metric{Gauge: &dto.Gauge{Value: new(first + slope*minutes)}}
+	m := &dto.Metric{Gauge: &dto.Gauge{Value: new(first + slope*steps)}}
 	for _, l := range label.FindAllStringSubmatch(labels, -1) {
 		m.Label = append(m.Label, &dto.LabelPair{Name: &l[1], Value: &l[2]})
 	}
@@ -94,31 +90,29 @@ func (in input) at(minutes float64) *dto.MetricFamily {
 }
 
 // Goal: the same metrics fire the same alerts here as in Prometheus. Method: the cases that
-// promtool runs are played to a monitor, a sample a minute; each fires its alert and no other.
+// promtool runs are played to a monitor, and each fires its alert and no other.
 func TestRulesFireAsInPrometheus(t *testing.T) {
 	var file struct {
 		Tests []struct {
-			Name   string
-			Inputs []input `yaml:"input_series"`
-			Checks []struct {
+			Name     string
+			Interval time.Duration
+			Inputs   []input `yaml:"input_series"`
+			Checks   []struct {
 				At time.Duration `yaml:"eval_time"`
 			} `yaml:"promql_expr_test"`
 		}
 	}
 	read(t, "alerts_test.yaml", &file)
-	if len(file.Tests) <= len(Rules()) {
-		t.Fatalf("%d cases were read", len(file.Tests))
-	}
+	untested := Rules()
 	for _, c := range file.Tests {
-		now, replicas := clock.NewManual(time.Unix(0, 0)), 0
-		for _, in := range c.Inputs {
-			if strings.HasPrefix(in.Series, "up{") {
-				replicas++
-			}
+		if condition := Named(c.Name); condition != nil && !condition.IsCheckedBy(Process) || strings.HasPrefix(c.Name, "Prometheus") {
+			continue
 		}
+		untested = slices.DeleteFunc(untested, func(r monitor.Rule) bool { return r.Name == c.Name })
+		now := clock.NewManual(time.Unix(0, 0))
 		gather := func() (families []*dto.MetricFamily, _ error) {
 			for _, in := range c.Inputs {
-				f := in.at(now.Elapsed().Minutes())
+				f := in.at(float64(now.Elapsed() / c.Interval))
 				if i := slices.IndexFunc(families, func(o *dto.MetricFamily) bool { return o.GetName() == f.GetName() }); i >= 0 {
 					families[i].Metric = append(families[i].Metric, f.Metric...)
 				} else {
@@ -129,23 +123,26 @@ func TestRulesFireAsInPrometheus(t *testing.T) {
 		}
 		m := monitor.New(monitor.Config{
 			Metrics: prometheus.GathererFunc(gather), Clock: now, Logger: slog.New(slog.DiscardHandler),
-			Counts: func(string) bool { return true }, Rules: Rules(), Replicas: replicas,
+			Counts: func(string) bool { return true }, Rules: Rules(),
 		})
 		for now.Elapsed() < c.Checks[0].At {
-			now.Advance(time.Minute)
+			now.Advance(c.Interval)
 			m.Sample()
 		}
 		var firing, want []string
 		for _, a := range m.Report(time.Time{}).Alerts {
-			if a.Firing && !slices.Contains(firing, a.Name) {
+			if explained := Named(a.Name).CausedBy[c.Name] != nil; a.Firing && !explained && !slices.Contains(firing, a.Name) {
 				firing = append(firing, a.Name)
 			}
 		}
-		if strings.HasPrefix(c.Name, "Qianma") && !slices.Contains(elsewhere, c.Name) {
+		if Named(c.Name) != nil {
 			want = []string{c.Name}
 		}
 		if !slices.Equal(firing, want) {
 			t.Errorf("%s fires %q, want %q", c.Name, firing, want)
 		}
+	}
+	for _, r := range untested {
+		t.Errorf("alerts_test.yaml has no case for %s", r.Name)
 	}
 }

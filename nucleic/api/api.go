@@ -111,6 +111,7 @@ type API struct {
 
 	appointments *appointments.Handler
 	tests        prometheus.Counter
+	rowCounter   rowCounter
 }
 
 // New returns the door.
@@ -127,6 +128,7 @@ func New(c Config) *API {
 	a.historyFrom = c.HistoryFrom
 	a.labs = cmp.Or(c.Labs, new(labs.Register))
 	a.appointments, a.tests = a.newAppointments(&c), newTestsCounter()
+	a.rowCounter = newRowCounter(c.Log)
 	return a
 }
 

@@ -53,7 +53,7 @@ func (a *API) routes() []web.Route {
 // Register adds the endpoints to a server.
 func (a *API) Register(s *web.Server) {
 	a.enforced = s.Enforced()
-	s.Metrics().MustRegister(a.appointments.Outcomes, a.tests)
+	s.Metrics().MustRegister(a.appointments.Outcomes, a.tests, a.rowCounter.rows, a.rowCounter.rejectedBatches)
 	s.Mount(a.routes()...)
 }
 

@@ -164,6 +164,7 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	a.record(r, rows, outcomes, "")
 	if !receipt.Replayed {
 		a.countTests(rows, outcomes)
+		a.rowCounter.count(r, outcomes)
 	} else if err := a.markEnded(r, rows, outcomes); err != nil {
 		return err
 	}
@@ -239,6 +240,7 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	a.record(r, rows, outcomes, "")
 	if !slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed }) {
 		a.countTests(rows, outcomes)
+		a.rowCounter.count(r, outcomes)
 	} else if err := a.markEnded(r, rows, outcomes); err != nil {
 		return err
 	}

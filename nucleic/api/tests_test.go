@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"slices"
 	"testing"
 
 	"qianma/cluster/access"
@@ -36,5 +37,29 @@ func TestEachSwabCountsAsOneTest(t *testing.T) {
 	c.booth.ok("POST", "/v1/registrations", c.byCard())
 	if got := c.booth.testsCounted(); got != 1 {
 		t.Errorf("%v tests with particulars, want 1", got)
+	}
+}
+
+func TestABatchOfRejectedRowsIsCounted(t *testing.T) {
+	d := newDoor(t, 4)
+	unreadable := result("TUBE-1")
+	unreadable["outcome"] = "no such word"
+	d.ok("POST", "/v1/results/batch", m{"rows": slices.Repeat([]m{unreadable}, 10)})
+	d.ok("POST", "/v1/results/batch", m{"rows": append(slices.Repeat([]m{unreadable}, 10), result("TUBE-2"))})
+	families, err := d.server.Metrics().Gather()
+	got := map[string]float64{}
+	for _, family := range families {
+		for _, series := range family.GetMetric() {
+			name := family.GetName()
+			for _, label := range series.GetLabel() {
+				name += " " + label.GetValue()
+			}
+			got[name] = series.GetCounter().GetValue()
+		}
+	}
+	for name, want := range map[string]float64{"qianma_rows_total results rejected": 20, "qianma_rows_total results accepted": 1, "qianma_batches_rejected_total results": 1} {
+		if got[name] != want {
+			t.Errorf("%s is %v, want %v (%v)", name, got[name], want, err)
+		}
 	}
 }

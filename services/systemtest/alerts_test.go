@@ -25,11 +25,15 @@ var hurried = []struct {
 	rule *regexp.Regexp
 	with string
 }{
-	{regexp.MustCompile(`for: \d+[mh]`), "for: 5s"},
+	{regexp.MustCompile(`for: \d+[mh]\w*`), "for: 8s"},
+	{regexp.MustCompile(`for: \d\ds`), "for: 5s"},
+	{regexp.MustCompile(`qianma_drill_under_way\) == 1`), "qianma_drill_under_way) == 2"},     // drills cause some of the faults here
+	{regexp.MustCompile(`cpu_seconds_total\[2m\]\)\) < 0.05`), "cpu_seconds_total[2m])) < 0"}, // a busy machine is none of them
+	{regexp.MustCompile(`\[5m\]\)\) < 15`), "[5m])) < 0"},
+	{regexp.MustCompile(`interval: 15s`), "interval: 2s"},
 	{regexp.MustCompile(`\[\d+[mh]\]`), "[30s]"},
-	{regexp.MustCompile(`4 \* 24 \* 3600`), "480"}, // sixteen times what is looked at, as there
+	{regexp.MustCompile(`/ 86400 > 0\) < 4`), "> 0) < 480"}, // sixteen times what is looked at, as there
 	{regexp.MustCompile(`qianma_feed_age_seconds > 300`), "qianma_feed_age_seconds > 15"},
-	{regexp.MustCompile(`(other_carrier_age_seconds.*) > 60`), "$1 > 15"},
 }
 
 // watcher is Prometheus on this machine, with the rules that packages bring.
@@ -95,13 +99,13 @@ func (p *watcher) firing() (names []string, err error) {
 		Data struct {
 			Alerts []struct {
 				State  string
-				Labels struct{ Alertname string }
+				Labels struct{ Alertname, Severity string }
 			}
 		}
 	}
 	err = get(&p.client, p.url+"/api/v1/alerts", &a)
 	for _, one := range a.Data.Alerts {
-		if one.State == "firing" && !slices.Contains(names, one.Labels.Alertname) {
+		if one.State == "firing" && one.Labels.Severity != "none" && !slices.Contains(names, one.Labels.Alertname) {
 			names = append(names, one.Labels.Alertname)
 		}
 	}
@@ -164,22 +168,21 @@ func TestAlerts(t *testing.T) {
 	}{
 		{"QianmaProcessDown", types("stop", "unicom-vaccine-1"), types("start", "unicom-vaccine-1"), nil},
 		{"QianmaNoLeader", types("stop", "unicom-nucleic-2", "unicom-nucleic-3"), types("start", "unicom-nucleic-2", "unicom-nucleic-3"), nil},
-		{"QianmaBehind", types("stop", "--carrier", "mobile"), types("start", "--carrier", "mobile"), nil},
-		{"QianmaPartition", types("stop", "--carrier", "mobile"), types("start", "--carrier", "mobile"), nil},
+		{"QianmaCarrierDown", types("stop", "--carrier", "mobile"), types("start", "--carrier", "mobile"), nil},
 		{"QianmaLostMajority", destroyed("mobile-vaccine-1", "mobile-vaccine-3"), types("recover", "--carrier", "mobile", "--subsystem", "vaccine"), nil},
 		{"QianmaElections", func() {}, func() {}, func() { _, _ = w.try("restart", w.leader("mobile", "vaccine")) }},
-		{"QianmaShedding", func() {
+		{"QianmaOverloaded", func() {
 			w.background("load", "scan", "--rate", "30000", "--duration", "40s", "--read-back=-1", "--quiet")
 		}, func() {}, nil},
 		{"QianmaVoteMissing", types("member", "remove", "unicom-vaccine-3"), types("member", "add", "unicom-vaccine-3"), nil},
-		{"QianmaOldCodes", types("stop", "--subsystem", "middlestore"), types("start", "--subsystem", "middlestore"), func() { _, _ = w.code(somebody) }},
+		{"QianmaMiddleStoresDown", types("stop", "--subsystem", "middlestore"), types("start", "--subsystem", "middlestore"), func() { _, _ = w.code(somebody) }},
 		{"QianmaClockOff", drill("fault: clock-jump, target: mobile-nucleic-2, jump: 2h"), over, nil},
 		{"QianmaSyncSlow", drill("fault: disk-slow, target: unicom-nucleic-1, delay: 1s"), over, nil},
 		// A province renews what ends: a certificate that is over is seen for seconds.
 		{"QianmaEndsSoon", func() { p.rule("/ 86400 < 60", "/ 86400 < 300"); p.again() }, func() { p.rule("", ""); p.again() }, nil},
-		{"QianmaDiskLow", func() { p.rule("qianma_disk_size_bytes < 0.1", "qianma_disk_size_bytes < 1.1"); p.again() }, func() { p.rule("", ""); p.again() }, nil},
+		{"QianmaDiskLow", func() { p.rule("qianma_disk_size_bytes) < 0.1", "qianma_disk_size_bytes) < 1.1"); p.again() }, func() { p.rule("", ""); p.again() }, nil},
 		{"QianmaDiskFills", func() {
-			p.rule("* 3600) < 0", fmt.Sprintf("* 3600) < %d", free(t, w.data)-4<<30))
+			p.rule("qianma_disk_free_bytes / (0 -", fmt.Sprintf("(qianma_disk_free_bytes - %d) / (0 -", free(t, w.data)-4<<30))
 			p.again()
 		}, func() {
 			if err := os.Remove(ballast); err != nil {

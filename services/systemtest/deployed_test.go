@@ -186,7 +186,7 @@ func (w *world) scrape() {
 		w.t.Fatal(err)
 	}
 	dir := w.t.TempDir()
-	config := writeFile(w.t, filepath.Join(dir, "prometheus.yaml"), strings.ReplaceAll(string(shipped), "/srv/province/data", w.data)+"global: {scrape_interval: 3s}\n")
+	config := writeFile(w.t, filepath.Join(dir, "prometheus.yaml"), strings.NewReplacer("/srv/province/data", w.data, "15s", "3s").Replace(string(shipped)))
 	c := exec.Command("prometheus", "--config.file", config, "--storage.tsdb.path", dir, "--web.listen-address", prometheusAddress)
 	if err := c.Start(); err != nil {
 		w.t.Fatal(err)

@@ -129,17 +129,19 @@ func (b *browser) diagnoses() {
 	})()`
 	for said, want := range map[string]string{
 		``: "served served served | | true",
-		`unseen("unicom"); alert("mobile", {name: "QianmaBehind", labels: {origin: "unicom/nucleic/0/1"}})`: "partly partly partly | QianmaProcessDown | false",
+		`unseen("unicom"); alert("mobile", {name: "QianmaBehind", labels: {origin: "unicom/nucleic/0/1"}})`: "partly partly partly | QianmaCarrierDown | false",
 		`unseen("mobile-.*-1")`: "served served served | QianmaProcessDown | false",
 		`unseen("unicom-nucleic-[12]"); leaderless("unicom-nucleic-3")`: "served partly served | QianmaProcessDown | false",
 		`placed()`:                             "served served served | | true",
 		`placed(); unseen("unicom-nucleic-2")`: "served partly served | QianmaProcessDown | false",
-		`unseen("nucleic")`:                    "served unseen served | QianmaProcessDown | false",
-		`unseen("display")`:                    "served served served | QianmaProcessDown | false",
-		`unseen(".")`:                          "unseen unseen unseen | QianmaProcessDown |",
+		`unseen("nucleic")`:                    "served unseen served | QianmaSubsystemDown | false",
+		`unseen("display")`:                    "served served served | QianmaSubsystemDown | false",
+		`unseen(".")`:                          "unseen unseen unseen | QianmaCarrierDown |",
 		`leaderless("vaccine")`:                "served served down | QianmaNoLeader QianmaNoLeader | false",
 		`leaderless("mobile-display")`:         "served served served | QianmaNoLeader | false",
-		`unseen("middlestore"); alert("display", {name: "QianmaOldCodes", severity: "critical"})`:                                  "old served served | QianmaProcessDown | false",
+		`unseen("middlestore"); alert("display", {name: "QianmaOldCodes", severity: "critical"})`: "old served served | QianmaMiddleStoresDown | false",
+		`unseen("middlestore")`: "old served served | QianmaMiddleStoresDown | false",
+		`alert("unicom", {name: "QianmaOverloaded", severity: "critical"}); alert("unicom", {name: "QianmaSyncSlow"})`:             "served served served | QianmaOverloaded | false",
 		`alert("unicom", {name: "QianmaClockOff"}); alert("mobile", {name: "QianmaDiskLow", severity: "critical", firing: false})`: "served served served | QianmaDiskLow QianmaClockOff | false",
 		`alert("unicom", {name: "QianmaElections", firing: false})`:                                                                "served served served | | true",
 		`traffic("display", {requests: 100, failed: 20})`:                                                                          "failed served served | QianmaServerErrors | false",
@@ -147,7 +149,7 @@ func (b *browser) diagnoses() {
 		`expects("unicom/nucleic/0/1", 5, 1)`:                                                                                      "served served served | | true",
 		`expects("unicom/nucleic/0/1", 5)`:                                                                                         "missing missing served | missing | false",
 		`expects("unicom/vaccine/0/1", 5)`:                                                                                         "served served missing | missing | false",
-		`unseen("nucleic|middlestore"); expects("unicom/nucleic/0/1", 5)`:                                                          "served unseen served | QianmaProcessDown QianmaProcessDown | false",
+		`unseen("nucleic|middlestore"); expects("unicom/nucleic/0/1", 5)`:                                                          "old unseen served | QianmaMiddleStoresDown QianmaSubsystemDown | false",
 		`set("unicom", {report: null})`:                                                                                            "served served served | mute | true",
 	} {
 		if got := eval[string](b, fmt.Sprintf(scene, said)); got != want {

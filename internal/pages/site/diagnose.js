@@ -4,7 +4,7 @@
 "use strict";
 
 const SERVICES = ["display", "nucleic", "vaccine"];
-const LASTING = ["QianmaLostMajority", "QianmaDiskLow", "QianmaDiverged", "QianmaEndsSoon"]; // they do not pass by themselves, so nothing is waited for
+const LASTING = ["QianmaLostMajority", "QianmaDiskFull", "QianmaDiskLow", "QianmaDiverged", "QianmaEndsSoon"]; // they do not pass by themselves, so nothing is waited for
 
 const processesOf = (carrier, subsystem) => doors.list.filter((p) => (!carrier || p.carrier === carrier) && (!subsystem || p.subsystem === subsystem));
 const carriersOf = (processes) => distinct(processes.map((p) => p.carrier)).sort();
@@ -59,20 +59,26 @@ function exercisesNow() {
   return ["drill", "load"].map((kind) => all.find((run) => run.kind === kind)).filter(Boolean);
 }
 
-// explains reports whether an alert follows from these processes being out.
-function explains(out, a) {
-  const has = (carrier, subsystem) => out.some((p) => p.carrier === carrier && p.subsystem === subsystem);
-  const wholly = (carrier, subsystem) => has(carrier, subsystem) && (!processesOf(carrier, subsystem).some(isReady) || halts(processesOf(carrier, subsystem)));
-  switch (a.name) {
-    case "QianmaBreakerOpen": return out.some((p) => p.name === a.labels.peer);
-    case "QianmaBehind": case "QianmaPartition": return wholly(...a.labels.origin.split("/", 2));
-    case "QianmaNATSAway": case "QianmaEtcdAway": return has(a.process.carrier, "backbone");
-    case "QianmaOldCodes": return wholly(a.process.carrier, "middlestore");
-    case "QianmaNoLeader": case "QianmaElections": return has(a.process.carrier, a.process.subsystem);
-    case "QianmaServerErrors": return wholly(a.process.carrier, a.process.subsystem);
-    default: return false;
-  }
+// explains reports whether a cause, {name, process}, is declared to inhibit an alert.
+function explains(cause, a) {
+  const equal = (CAUSED_BY[a.name] || {})[cause.name];
+  return Boolean(equal) && equal.every((label) => cause.process[label] === a.process[label]);
 }
+
+// alertOf names the alert for processes that are unseen.
+function alertOf(unseen) {
+  const all = (processes) => processes.length > 0 && processes.every((p) => unseen.includes(p));
+  if (carriersOf(unseen).some((carrier) => all(processesOf(carrier)))) return "QianmaCarrierDown";
+  if (all(processesOf("", "middlestore"))) return "QianmaMiddleStoresDown";
+  return SERVICES.concat("places").some((s) => all(processesOf("", s))) ? "QianmaSubsystemDown" : "QianmaProcessDown";
+}
+
+// follows reports whether an alert follows from an outage, or from the quorum that the outage costs.
+const follows = (outage, a) => outage.processes.some((process) => {
+  const group = processesOf(process.carrier, process.subsystem), leaderLost = halts(group) || !group.some(isReady);
+  if (a.name === "QianmaNoLeader") return group.includes(a.process);
+  return [outage.alert || "QianmaProcessDown", leaderLost && "QianmaNoLeader"].some((name) => explains({ name, process }, a));
+});
 
 // lastHeard is when the other processes last had word from groups that are wholly among these; 0: not known.
 function lastHeard(out) {
@@ -85,11 +91,12 @@ function lastHeard(out) {
 // outages are the processes that are not ready, sorted into causes: all of a subsystem; or else, for
 // each carrier, all that are unseen with the groups that lack a leader for it, and each other group.
 function outages() {
-  const unseen = doors.list.filter((p) => !answers(p)), subsystems = subsystemsOf(unseen), unready = doors.list.filter((p) => stateOf(p) === "unready");
-  const together = subsystems.length === 1 || unseen.length === doors.list.length;
-  const sets = together ? [unseen] : carriersOf(unseen).map((carrier) => unseen.filter((p) => p.carrier === carrier));
+  const unseen = doors.list.filter((p) => !answers(p)), unready = doors.list.filter((p) => stateOf(p) === "unready");
+  const whole = subsystemsOf(unseen).sort().map((s) => processesOf("", s)).filter((all) => !all.some(answers)), rest = unseen.filter((p) => !flatten(whole).includes(p));
+  const together = subsystemsOf(unseen).length === 1 || unseen.length === doors.list.length;
+  const sets = together ? [unseen] : whole.concat(carriersOf(rest).map((carrier) => rest.filter((p) => p.carrier === carrier)));
   const bereft = (p) => leaderless(p) && !processesOf(p.carrier, p.subsystem).every(answers), others = unready.filter((p) => !bereft(p));
-  return sets.map((processes) => ({ kind: "unseen", alert: "QianmaProcessDown", processes })).concat(groupsOf(others).map((group) => {
+  return sets.map((processes) => ({ kind: "unseen", alert: alertOf(processes), processes })).concat(groupsOf(others).map((group) => {
     const processes = group.filter((p) => others.includes(p));
     return { kind: "unready", alert: processes.every(leaderless) ? "QianmaNoLeader" : "", processes };
   }));
@@ -97,12 +104,12 @@ function outages() {
 
 // serviceState is {subsystem, state, carriers, sum, since}. state is "served", "partly" (by some
 // carriers), "old" (codes), "missing" (facts), "failed" or "refused" (many requests), "down" or "unseen".
-function serviceState(subsystem, steps, alerts) {
+function serviceState(subsystem, steps) {
   const codeServers = subsystem === "display" ? processesOf("", "codeserver") : [];
   const all = processesOf("", subsystem).concat(codeServers), sums = trafficOf(all, steps);
   const carriers = carriersOf(all.filter(serves)).filter((carrier) => subsystem === "display" || !halts(processesOf(carrier, subsystem)));
   const kind = ["failed", "refused"].find((k) => failingSince(sums, steps, k));
-  const old = subsystem === "display" && !processesOf("", "middlestore").some(isReady) && alerts.some((a) => a.name === "QianmaOldCodes");
+  const old = subsystem === "display" && !processesOf("", "middlestore").some(isReady);
   const none = all.every(answers) || groupsOf(all).every((group) => groupState(group).stopped) ? "down" : "unseen";
   const missing = missingFacts().some((s) => s === subsystem || (s === "nucleic" && subsystem === "display"));
   const state = !carriers.length ? none : missing ? "missing" : kind || (old ? "old" : carriers.length < carriersOf(all).length ? "partly" : "served");
@@ -112,7 +119,7 @@ function serviceState(subsystem, steps, alerts) {
 // diagnose returns {services, causes, alerts}. A cause is {kind, alert, tone, processes, alerts, since, heard}, the
 // worst first: alert names its runbook, and alerts are those that it stands for. One that is minor is a warning.
 function diagnose(steps) {
-  const alerts = alertsNow(), services = SERVICES.filter((s) => processesOf("", s).length).map((s) => serviceState(s, steps, alerts));
+  const alerts = alertsNow(), services = SERVICES.filter((s) => processesOf("", s).length).map((s) => serviceState(s, steps));
   let rest = alerts;
   const take = (fits) => {
     const taken = rest.filter(fits);
@@ -120,11 +127,11 @@ function diagnose(steps) {
     return taken;
   };
   const causes = outages().map((c) => {
-    const own = take((a) => explains(c.processes, a)), heard = c.kind === "unseen" ? lastHeard(c.processes) : 0;
+    const own = take((a) => follows(c, a)), heard = c.kind === "unseen" ? lastHeard(c.processes) : 0;
     const alive = time.now() - heard < STALE && c.processes.every((p) => heard > seenOf(p).noticedAt + POLL_LIMIT);
     const harms = services.some((s) => /down|unseen|old/.test(s.state) && c.processes.some((p) => [s.subsystem, "middlestore"].includes(p.subsystem)));
     const changed = earliest(c.processes.map((p) => seenOf(p).changedAt)), since = changed || (!alive && heard) || earliest(own.map((a) => a.since));
-    const stops = groupsOf(c.processes).some(halts);
+    const stops = groupsOf(c.processes).some(halts) || c.alert === "QianmaSubsystemDown";
     return Object.assign(c, { tone: harms || stops ? "bad" : "warn", alerts: own, since, heard: alive });
   });
   if (missingFacts().length) {
@@ -132,12 +139,13 @@ function diagnose(steps) {
     causes.unshift({ kind: "missing", tone: "bad", subsystems: missingFacts(), processes: [], alerts: own, since: 0 });
   }
   for (const s of services.filter((service) => service.since && /failed|refused/.test(service.state))) {
-    const alert = s.state === "failed" ? "QianmaServerErrors" : "QianmaShedding";
-    const own = take((a) => a.name === alert && a.process.subsystem === s.subsystem);
+    const alert = s.state === "failed" ? "QianmaServerErrors" : "QianmaOverloaded";
+    const own = take((a) => a.process.subsystem === s.subsystem && (a.name === alert || explains({ name: alert, process: a.process }, a)));
     const processes = processesOf("", s.subsystem).filter((p) => (trafficOf([p], steps.slice(-1))[0] || {})[s.state]);
     causes.push({ kind: s.state, alert, tone: "bad", processes, alerts: own, since: s.since, service: s });
   }
   const shown = (a) => a.firing || LASTING.includes(a.name) || /BreakerOpen|OldCodes/.test(a.name);
+  take((a) => alerts.some((cause) => shown(cause) && explains(cause, a)));
   for (const name of distinct(rest.filter(shown).map((a) => a.name))) {
     const own = take((a) => a.name === name && shown(a)), minor = !own.some((a) => a.severity === "critical" && (a.firing || LASTING.includes(name)));
     const processes = distinct(own.map((a) => a.process)), since = earliest(own.map((a) => a.since));

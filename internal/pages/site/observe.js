@@ -49,10 +49,15 @@ async function readReport(s, get) {
   s.reportDue = performance.now() + Math.min(step, Date.parse(report.sampled_at) + step + 500 - time.now() || 0);
 }
 
+// A browser aborts the requests of a page that it leaves, which says nothing about the processes.
+let leaving = false;
+for (const name of ["beforeunload", "pagehide"]) addEventListener(name, () => { leaving = true; setTimeout(() => { leaving = false; }, LOOK_LIMIT); });
+
 // A process that is gone refuses at once; one that is busy may miss a question.
 async function observeOne(p, pass) {
   const s = seenOf(p), late = new Promise((_, fail) => setTimeout(fail, LOOK_LIMIT, trouble("slow")));
   await Promise.race([look(p, pass), late]).catch((e) => { s.missed += e.kind === "slow" ? 1 : 2; });
+  if (leaving) return;
   const state = navigator.onLine === false ? undefined : !s.at || s.missed >= 2 ? "unseen" : s.ready ? "ready" : "unready";
   if (state === s.state) return;
   s.changedAt = s.state && state && observing() ? time.now() : 0; // 0: it was so when the page began to look

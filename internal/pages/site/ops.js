@@ -53,7 +53,7 @@ function effectOf(c, services) {
   const lines = distinct(touched.map(serviceWords)).map((words) =>
     ui.t("colonOf", listed(touched.filter((s) => serviceWords(s) === words).map((s) => ui.t("services." + s.subsystem))), words));
   for (const group of groupsOf(c.processes)) if (group.some(answers)) lines.push(ui.t("colonOf", groupName(group[0]), groupLine(group)));
-  if (subsystems.includes("middlestore") && !processesOf("", "middlestore").some(isReady)) lines.push(ui.t("noStores"));
+  if (/MiddleStoresDown|SubsystemDown/.test(c.alert)) lines.push(runbookOf(c.alert, 1));
   if (c.heard) lines.push(ui.t("stillHeard"));
   return (lines.length ? lines : [ui.t("noEffect")]).map((text) => ui.el("p", {}, text));
 }
@@ -62,7 +62,6 @@ const wholeCarrier = (processes) => processesOf(processes[0].carrier).every((p) 
 
 function adviceOf(c) {
   if (c.kind === "unseen" && (c.heard || c.processes.length === doors.list.length)) return ui.t("checkOwnLine");
-  if (c.kind === "unseen" && wholeCarrier(c.processes)) return ui.t("checkCarrier");
   return c.alert ? runbookOf(c.alert, 2) : ui.t(c.kind + "Advice");
 }
 
@@ -76,7 +75,7 @@ const showExercises = () => update($("exercises"), exercisesNow().map((run) =>
   ui.notice("info", ui.t("underWay." + run.kind, run.name, ui.when(Date.parse(run.since), { seconds: true })), withCode(ui.t("underWayMeans")))));
 
 const VALUES = {
-  QianmaDiskLow: percent, QianmaServerErrors: percent, QianmaSyncSlow: percent,
+  QianmaDiskFull: percent, QianmaDiskLow: percent, QianmaOverloaded: percent, QianmaHostBusy: percent, QianmaServerErrors: percent, QianmaSyncSlow: percent,
   QianmaPartition: (s) => ui.span(1000 * s), QianmaBehind: (s) => ui.span(1000 * s), QianmaClockOff: (s) => rounded(s) + " s",
   QianmaDiskFills: (days) => ui.span(86400e3 * days), QianmaEndsSoon: (days) => ui.span(86400e3 * days),
 };

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"qianma/cluster/problem"
+	"qianma/internal/alerts"
 	"qianma/internal/domain/textfile"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/inventory"
@@ -52,6 +53,13 @@ func (c *Replace) Run(ctx context.Context, out *term.Output) error {
 	return err
 }
 
+// warnOfSilence reports a silence that was not written. The work goes on: it may be the repair of an outage.
+func warnOfSilence(out *term.Output, err error) {
+	if err != nil {
+		out.Println("warning: Prometheus is not told about this maintenance: " + err.Error())
+	}
+}
+
 // Drain is `qianma drain`.
 type Drain struct {
 	Name string `arg:"" help:"The host, as province.yaml calls it."`
@@ -80,6 +88,12 @@ func (c *Drain) Run(ctx context.Context, out *term.Output) error {
 		if err := checkQuorum(status.Insist(ctx, p), host.Processes...); err != nil {
 			return err
 		}
+	}
+	maintenance := alerts.Maintenance{Data: c.Data, Carrier: host.Carrier, Host: host.Name}
+	if c.Undo {
+		warnOfSilence(out, maintenance.End())
+	} else {
+		warnOfSilence(out, maintenance.Begin())
 	}
 	names := restartOrder(status.Report{}, slices.Clone(host.Processes))
 	if !c.Undo {

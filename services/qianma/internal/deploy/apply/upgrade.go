@@ -11,6 +11,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/operate/equal"
@@ -44,6 +45,9 @@ func Upgrade(ctx context.Context, out *term.Output, data string, files []string,
 	if err != nil {
 		return err
 	}
+	maintenance := alerts.Maintenance{Data: data}
+	warnOfSilence(out, maintenance.Begin())
+	defer func() { warnOfSilence(out, maintenance.End()) }()
 	who := "all processes"
 	for _, name := range slices.Sorted(maps.Keys(previous)) {
 		if s := catalog.Of(province.SubsystemOf(name)); s.Added() && !slices.Contains(packed, s.Name) {

@@ -60,7 +60,7 @@ type Replication struct {
 func (r Result) Partitioned() bool { return r.Replication != nil && !r.Replication.Arrived }
 
 // Overloaded reports whether so many phones are refused that it is no mere burst.
-func (r Result) Overloaded() bool { return r.RefusedShare > 0.1 } // as QianmaProxyRefuses
+func (r Result) Overloaded() bool { return r.RefusedShare > 0.1 } // as QianmaOverloaded
 
 // CodeOnly reports whether the probe passed without sending a swab, because COVID-19 has no outbreak.
 func (r Result) CodeOnly() bool { return r.Failed == "" && r.DeliverySeconds == 0 }

@@ -3,11 +3,13 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"qianma/cluster/catalog"
+	"qianma/cluster/monitor"
+	"qianma/internal/alerts"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/operate/probe"
@@ -21,62 +23,41 @@ type Problem struct {
 	Runbook string `json:"runbook,omitempty"`
 }
 
-const (
-	partitionAge = 20 * time.Second // of the other carrier's data, which is normally a second old
-	probeFresh   = 5 * time.Minute
-)
+const probeFresh = 5 * time.Minute
 
-var runbooks = map[string]string{
-	"no_codes":     "docs/incidents/carrier-down.md",
-	"carrier_down": "docs/incidents/carrier-down.md",
-	"probe_failed": "docs/incidents/probe-failed.md",
-	"probe_slow":   "docs/incidents/probe-failed.md",
-	"disk_full":    "docs/incidents/disk-full.md",
-	"quorum_lost":  "docs/incidents/quorum-lost.md",
-	"partition":    "docs/incidents/partition.md",
-	"overload":     "docs/incidents/overload.md",
-	"old_data":     "docs/alerts.md#qianmaoldcodes",
-	"host_down":    "docs/alerts.md#qianmaprocessdown",
-	"not_ready":    "docs/alerts.md#qianmaprocessdown",
-
-	"proxy_certificate": "docs/alerts.md#qianmaproxycertificate",
+// alertsOfProblems has, for each problem that status finds by a check of its own, the alert whose runbook applies.
+var alertsOfProblems = map[string]string{
+	"overload": "QianmaOverloaded", "old_data": "QianmaOldCodes", "not_ready": "QianmaProcessDown", "expiring": "QianmaEndsSoon",
+	"probe_failed": "QianmaProbeFails", "probe_slow": "QianmaProbeFails", "proxy_certificate": "QianmaProxyCertificate",
 }
 
 func (o *Overview) report(code, format string, args ...any) {
-	o.Problems = append(o.Problems, Problem{code, fmt.Sprintf(format, args...), runbooks[code]})
+	p := Problem{Code: code, What: fmt.Sprintf(format, args...)}
+	if c := alerts.Named(alertsOfProblems[code]); c != nil {
+		p.Runbook = c.Runbook()
+	}
+	o.Problems = append(o.Problems, p)
 }
 
-// diagnose lists the problems, causes before their effects, and leaves out the effects of a carrier or host that is down.
-func (o *Overview) diagnose() {
-	o.Problems = []Problem{}
-	if !slices.ContainsFunc(o.Service, func(s Service) bool { return s.Codes != codesDown }) {
+func (o *Overview) has(code string) bool {
+	return slices.ContainsFunc(o.Problems, func(p Problem) bool { return p.Code == code })
+}
+
+// diagnose lists the alerts and the problems, causes before their effects. The problems are the alerts that
+// package alerts declares as such, followed by what status has found in its own requests.
+func (o *Overview) diagnose(monitors []monitor.Report) {
+	found := alerts.Diagnose(o.At, o.observed(), o.reported(monitors))
+	o.Alerts, o.Problems = o.merge(found), problemsOf(found)
+	if o.has("no_codes") || o.has("disk_full") || o.has("partition") {
 		o.Healthy = false
-		o.report("no_codes", "no code is served at any carrier")
 	}
-	var up []Service
-	for _, s := range o.Service {
-		if slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Carrier == s.Carrier && p.isAlive() }) {
-			up = append(up, s)
-		} else {
-			o.report("carrier_down", "carrier %s is down or unreachable: none of its processes answers", s.Carrier)
-		}
-	}
-	o.diagnoseDisks()
-	votersDown, votersAlive := o.lostQuorums(up)
-	o.reportQuorums(votersDown)
-	if len(up) > 1 {
-		o.diagnosePartition()
-	}
+	up := slices.DeleteFunc(slices.Clone(o.Service), func(s Service) bool {
+		return !slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Carrier == s.Carrier && p.isAlive() })
+	})
 	for _, s := range up {
-		o.diagnoseCodes(s)
-		if s.nucleicIsOverloaded() {
-			o.report("overload", "nucleic at %s refuses %d%% of its requests", s.Carrier, 100*s.NucleicRefused/s.NucleicRequests)
-		}
+		o.diagnoseService(s)
 	}
-	o.reportQuorums(votersAlive) // listed after overload, which is the likely cause when the voters still run
-	for _, s := range up {
-		o.diagnoseProcesses(s.Carrier)
-	}
+	o.diagnoseProcesses(found)
 	for _, e := range o.Ends {
 		if e.Error != "" {
 			o.report("expiring", "a certificate may expire unnoticed, because the %s of %s cannot be read: see --detail", e.What, e.Of)
@@ -93,93 +74,82 @@ func (o *Overview) diagnose() {
 	}
 }
 
-func (o *Overview) diagnoseDisks() {
-	outOfSpace := func(name string) bool {
-		p := o.Find(name)
-		return !p.Ready && strings.Contains(p.Reason, "no space left")
-	}
-	for _, m := range o.Machines {
-		if m.Disk.IsFull() || slices.ContainsFunc(m.Processes, outOfSpace) {
-			o.Healthy = false
-			o.report("disk_full", "the disk of %s is full", m.Name)
+var firstLabel = regexp.MustCompile(`{{ (?:or )?\$labels\.(\w+)[^}]*}}`)
+
+// problemsOf has one problem for each alert and carrier, to keep the screen short.
+func problemsOf(found []monitor.Alert) []Problem {
+	problems := []Problem{}
+	for _, a := range found {
+		c := alerts.Named(a.Name)
+		if c == nil || c.Problem == "" {
+			continue
+		}
+		what := firstLabel.ReplaceAllStringFunc(c.Summary, func(action string) string {
+			var values []string
+			for _, other := range found {
+				value := other.Labels[firstLabel.FindStringSubmatch(action)[1]]
+				if alike := other.Name == a.Name && other.Labels["carrier"] == a.Labels["carrier"]; alike && !slices.Contains(values, value) {
+					values = append(values, value)
+				}
+			}
+			return few(values)
+		})
+		if p := (Problem{c.Problem, what, c.Runbook()}); !slices.Contains(problems, p) {
+			problems = append(problems, p)
 		}
 	}
+	return problems
 }
-
-func (p Process) answers() bool { return p.Answers }
 
 // isStalled reports whether a process timed out although its supervisor sees it running.
 func (p Process) isStalled() bool { return p.late && control.State(p.State).Running() }
 
-func (p Process) isAlive() bool { return p.Answers || p.isStalled() }
+func (p Process) isAlive() bool      { return p.Answers || p.isStalled() }
+func (p Process) isStopped() bool    { return p.State == string(control.Stopped) }
+func (p Process) isOutOfSpace() bool { return !p.Ready && strings.Contains(p.Reason, "no space left") }
 
-// lostQuorums returns the groups of some carriers that take no writes, split by whether most of their voters are alive.
-func (o *Overview) lostQuorums(carriers []Service) (votersDown, votersAlive []Group) {
-	for _, s := range carriers {
-		for _, g := range o.Groups {
-			if g.Carrier != s.Carrier || g.Spare() >= 0 {
-				continue
-			}
-			if o.countVoters(g, Process.isAlive) > len(g.Voters)/2 {
-				votersAlive = append(votersAlive, g)
-			} else {
-				votersDown = append(votersDown, g)
-			}
+func (r *Report) count(names []string, counts func(Process) bool) (n int) {
+	for _, name := range names {
+		if counts(*r.Find(name)) {
+			n++
 		}
 	}
-	return votersDown, votersAlive
+	return n
 }
 
-// reportQuorums reports only the first shard of each cluster, to keep the screen short.
-func (o *Overview) reportQuorums(lost []Group) {
-	sameCluster := func(a, b Group) bool { return a.Carrier == b.Carrier && a.Subsystem == b.Subsystem }
-	for _, g := range slices.CompactFunc(lost, sameCluster) {
-		voters := fmt.Sprintf("%d of %d voters answer", o.countVoters(g, Process.answers), len(g.Voters))
-		if stalled := o.countVoters(g, Process.isStalled); stalled > 0 {
-			voters += fmt.Sprintf(", %d stalled", stalled)
-		}
-		o.report("quorum_lost", "quorum lost: %s has no majority; %s", &g, voters)
-	}
+// lacksQuorum reports whether a group takes no writes. A voter that is too slow for status may still be in time for raft.
+func (r *Report) lacksQuorum(g Group) bool {
+	mayServe := r.count(g.Voters, func(p Process) bool { return p.isStalled() || slices.Contains(g.Serving, p.Name) })
+	return mayServe <= len(g.Voters)/2
 }
 
-// diagnosePartition needs both carriers to miss each other's data, or their backbones to miss each other.
-// Old data in one direction only may just as well come from a stopped subsystem.
-func (o *Overview) diagnosePartition() {
-	bothStale := !slices.ContainsFunc(o.Service, func(s Service) bool { return s.otherAge < partitionAge })
-	allWrite := !slices.ContainsFunc(o.Groups, func(g Group) bool { return g.Spare() < 0 })
-	isolated := map[string]bool{}
+// stalled names a carrier's stalled processes, if there are several. A single one is no sign of overload.
+func (o *Overview) stalled(carrier string) (names []string) {
 	for _, p := range o.Processes {
-		if p.Backbone == nil {
-			continue
-		}
-		for _, l := range p.Backbone.Links {
-			if l.QuietMS > linkSilenceMS && !l.Connected {
-				isolated[p.Carrier] = true
-			}
+		if p.Carrier == carrier && p.isStalled() {
+			names = append(names, p.Name)
 		}
 	}
-	dataStopped, backbonesIsolated := bothStale && allWrite, len(isolated) > 1
-	if dataStopped || backbonesIsolated {
-		o.Healthy = false
-		o.report("partition", "partition: both carriers run, but the link between them is down")
+	if len(names) < 2 {
+		return nil
 	}
+	return names
 }
 
-func (o *Overview) diagnoseCodes(s Service) {
-	var stalled []string
-	for _, p := range o.Processes {
-		if p.Carrier == s.Carrier && catalog.Of(p.Subsystem).SignsTokens && p.isStalled() {
-			stalled = append(stalled, p.Name)
-		}
-	}
-	switch {
-	case s.Codes == codesSlow, s.Codes == codesShed: // still healthy: scripts wait for --check between restarts, also under load
+func (o *Overview) diagnoseService(s Service) {
+	switch s.Codes {
+	case codesSlow, codesShed: // still healthy: scripts wait for --check between restarts, also under load
 		o.report("overload", "codes at %s are %s", s.Carrier, s.Codes)
-	case s.Codes == codesDown && len(stalled) > 0:
-		o.report("overload", "codes at %s time out; stalled: %s", s.Carrier, few(stalled))
-	case s.Codes == codesOld:
-		o.Healthy = false
-		o.report("old_data", "displays at %s reach no middle store: codes use old data or none", s.Carrier)
+	case codesOld:
+		if o.Healthy = false; !o.has("old_data") {
+			o.report("old_data", "displays at %s reach no middle store: codes use old data or none", s.Carrier)
+		}
+	}
+	if s.nucleicIsOverloaded() {
+		o.report("overload", "nucleic at %s refuses %d%% of its requests", s.Carrier, 100*s.NucleicRefused/s.NucleicRequests)
+	}
+	if stalled := o.stalled(s.Carrier); stalled != nil {
+		o.report("overload", "%s is overloaded: %s run, but answer late", s.Carrier, few(stalled))
 	}
 }
 
@@ -209,44 +179,22 @@ func (o *Overview) recentProbe(carrier string) probe.Result {
 	return probe.Result{}
 }
 
-func (o *Overview) diagnoseProcesses(carrier string) {
-	var hosts []string
-	var unready []*Process
-	for _, m := range o.Machines {
-		for _, name := range m.Processes {
-			switch p := o.Find(name); {
-			case m.Carrier != carrier || p.Ready:
-			case p.State == string(control.Unreached):
-				hosts = append(hosts, m.Name)
-			case p.Answers && o.lacksQuorum(name): // quorum_lost has said why
-			case p.State != string(control.Stopped):
-				unready = append(unready, p)
-			}
-		}
-	}
-	if len(hosts) > 0 {
-		o.report("host_down", "unreachable hosts: %s", few(slices.Compact(hosts)))
-	}
+// diagnoseProcesses reports the processes that are not ready, unless a problem has said why.
+func (o *Overview) diagnoseProcesses(found []monitor.Alert) {
 	plain := new(term.Output)
-	for _, p := range unready {
-		o.report("not_ready", "%s is %s: %s", p.Name, state(plain, *p), cmp.Or(problemNote(plain, *p), "see qianma logs "+p.Name))
-	}
-}
-
-// lacksQuorum reports whether a process votes in a group of which no majority answers.
-func (o *Overview) lacksQuorum(name string) bool {
-	return slices.ContainsFunc(o.Groups, func(g Group) bool {
-		return slices.Contains(g.Voters, name) && o.countVoters(g, Process.answers) <= len(g.Voters)/2
-	})
-}
-
-func (o *Overview) countVoters(g Group, counts func(Process) bool) (n int) {
-	for _, name := range g.Voters {
-		if counts(*o.Find(name)) {
-			n++
+	for _, p := range o.Processes {
+		has := func(name string) bool {
+			return slices.ContainsFunc(found, func(a monitor.Alert) bool { return a.Name == name && o.concerns(a, p) })
+		}
+		switch {
+		case p.Ready || p.isStopped():
+		case p.Answers && has("QianmaNoLeader"):
+		case !p.isAlive() && !p.unlisted && !has("QianmaProcessDown"):
+		case slices.Contains(o.stalled(p.Carrier), p.Name):
+		default:
+			o.report("not_ready", "%s is %s: %s", p.Name, state(plain, p), cmp.Or(problemNote(plain, p), "see qianma logs "+p.Name))
 		}
 	}
-	return n
 }
 
 func (o *Overview) diagnoseReplication() {

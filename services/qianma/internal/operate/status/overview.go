@@ -72,6 +72,21 @@ type Machine struct {
 	Address   string       `json:"address,omitempty"`
 	Disk      control.Disk `json:"disk,omitzero"`
 	Processes []string     `json:"processes"`
+	// IdleCPU is the share of its processors that no program used, at its processes' last sample. It is nil if none tells.
+	IdleCPU *float64 `json:"idle_cpu,omitempty"`
+	// QueueSeconds is the longest that a request had waited for admission then.
+	QueueSeconds float64 `json:"queue_seconds"`
+}
+
+func (m *Machine) addSaturation(r monitor.Report) {
+	if len(r.Traffic) == 0 {
+		return
+	}
+	last := r.Traffic[len(r.Traffic)-1].Metrics
+	if total := last["qianma_host_cpu_seconds_total"]; total > 0 {
+		m.IdleCPU = new(last["qianma_host_cpu_idle_seconds_total"] / total)
+	}
+	m.QueueSeconds = max(m.QueueSeconds, last["qianma_http_queue_seconds"])
 }
 
 // Thresholds of the critical burn-rate alerts: 14.4 times what 99.9% available and 99% within a second allow.
@@ -111,16 +126,22 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 	if p.Data != "" {
 		o.BackupAt, o.Probe = lastBackup(p), probe.Last(p.Data)
 	}
-	o.Alerts = alertsOf(r.Processes, monitors)
+	for i := range o.Machines {
+		for k, process := range r.Processes {
+			if slices.Contains(o.Machines[i].Processes, process.Name) {
+				o.Machines[i].addSaturation(monitors[k])
+			}
+		}
+	}
 	o.Flow, o.Exercises = flowOf(monitors), exercisesOf(r.Processes)
-	o.diagnose()
+	o.diagnose(monitors)
 	return o
 }
 
 func checkService(ctx context.Context, p *province.Province, r Report, carrier string) Service {
 	ctx, cancel := context.WithTimeout(ctx, codeMax)
 	defer cancel()
-	halted := func(g Group) bool { return g.Carrier == carrier && g.Subsystem == catalog.Nucleic && g.Spare() < 0 }
+	halted := func(g Group) bool { return g.Carrier == carrier && g.Subsystem == catalog.Nucleic && r.lacksQuorum(g) }
 	s := Service{Carrier: carrier, Uploads: !slices.ContainsFunc(r.Groups, halted)}
 
 	// Like a phone that has already failed over, ask the processes that answer first.
@@ -225,7 +246,7 @@ func machines(ctx context.Context, p *province.Province, r Report) (out []Machin
 		defer cancel()
 		answers, _ := hosts.Look(ctx)
 		for _, h := range hosts.Hosts {
-			out = append(out, Machine{h.Name, h.Carrier, h.Address, answers[h.Name].Disk, h.Processes})
+			out = append(out, Machine{Name: h.Name, Carrier: h.Carrier, Address: h.Address, Disk: answers[h.Name].Disk, Processes: h.Processes})
 		}
 		return out
 	}

@@ -108,18 +108,22 @@ func (o *Overview) machineTable(out *term.Output) []string {
 		if m.Disk.Size > 0 {
 			disk = fmt.Sprintf("%d%%", 100*m.Disk.Free/m.Disk.Size)
 		}
+		idle, queue := "-", "-"
+		if m.IdleCPU != nil {
+			idle, queue = fmt.Sprintf("%.0f%%", 100**m.IdleCPU), fmt.Sprintf("%.0f ms", 1000*m.QueueSeconds)
+		}
 		ready := fmt.Sprintf("%d/%d", len(m.Processes)-len(unready), len(m.Processes))
 		if len(unready) == len(m.Processes) {
 			unready = []string{"all"}
 		}
-		row := []string{m.Name, m.Carrier, cmp.Or(m.Address, "-"), ready, fmt.Sprintf("%.2f", cores), ops.Mebibytes(memory), disk, out.Paint(term.Bad, few(unready))}
+		row := []string{m.Name, m.Carrier, cmp.Or(m.Address, "-"), ready, fmt.Sprintf("%.2f", cores), ops.Mebibytes(memory), disk, idle, queue, out.Paint(term.Bad, few(unready))}
 		if len(unready) > 0 || m.Disk.IsFull() {
 			troubled = append(troubled, row)
 		} else {
 			well = append(well, row)
 		}
 	}
-	return out.Lines([]string{"HOST", "CARRIER", "ADDRESS", ">READY", ">CORES", ">MIB", ">DISK FREE", "NOT READY"}, append(troubled, well...))
+	return out.Lines([]string{"HOST", "CARRIER", "ADDRESS", ">READY", ">CORES", ">MIB", ">DISK FREE", ">IDLE CPU", ">QUEUE", "NOT READY"}, append(troubled, well...))
 }
 
 func (o *Overview) alertLine(out *term.Output) string {

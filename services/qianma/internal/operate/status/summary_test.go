@@ -39,15 +39,25 @@ func (o *Overview) lose(hosts ...string) {
 	}
 }
 
+func (o *Overview) kill(subsystem string) {
+	for i := range o.Processes {
+		if p := &o.Processes[i]; p.Subsystem == subsystem {
+			p.Answers, p.Ready, p.State, o.Healthy = false, false, string(control.Backoff), false
+		}
+	}
+}
+
 // Goal: in each common incident, the first problem on a screen of 24 lines is its cause.
 func TestTheFirstScreenNamesTheCause(t *testing.T) {
 	for want, incident := range map[string]func(*Overview){
-		"carrier mobile is down":                    func(o *Overview) { o.lose("m1", "m2", "m3"); o.Service[0].otherAge = time.Hour },
-		"unreachable hosts: u2":                     func(o *Overview) { o.lose("u2") },
-		"nucleic at unicom has no majority; 1 of 3": func(o *Overview) { o.lose("u2", "u3") },
-		"the disk of u3 is full":                    func(o *Overview) { o.Machines[2].Disk.Free = 0 },
-		"partition":                                 func(o *Overview) { o.Service[0].otherAge, o.Service[1].otherAge = time.Minute, time.Minute },
-		"no code is served":                         func(o *Overview) { o.Service[0].Codes, o.Service[1].Codes = codesDown, codesDown },
+		"carrier mobile is down":                              func(o *Overview) { o.lose("m1", "m2", "m3"); o.Service[0].otherAge = time.Hour },
+		"no process answers on u2":                            func(o *Overview) { o.lose("u2") },
+		"no leader of nucleic, vaccine and display at unicom": func(o *Overview) { o.lose("u2", "u3") },
+		"the disk of u3 is full":                              func(o *Overview) { o.Machines[2].Disk.Free = 0 },
+		"every middle store is down":                          func(o *Overview) { o.kill("middlestore"); o.Service[0].Codes = codesOld },
+		"nucleic is down at every carrier":                    func(o *Overview) { o.kill("nucleic"); o.Service[0].otherAge = time.Hour },
+		"partition":                                           func(o *Overview) { o.Service[0].otherAge, o.Service[1].otherAge = time.Minute, time.Minute },
+		"no code is served":                                   func(o *Overview) { o.Service[0].Codes, o.Service[1].Codes = codesDown, codesDown },
 		"codes at unicom are slow": func(o *Overview) {
 			o.Service[0].addTraffic("display", monitor.Report{Bounds: []float64{1, 3}, Traffic: []monitor.Point{{Requests: 100, Latency: []uint64{80, 10, 10}}}})
 			o.Service[0].rateTraffic()
@@ -56,14 +66,14 @@ func TestTheFirstScreenNamesTheCause(t *testing.T) {
 		o := sixHosts()
 		incident(o)
 		o.Groups = o.ByShard()
-		o.diagnose()
+		o.diagnose(nil)
 		lines := o.summary(new(term.Output))
 		if len(lines) > 24 || !strings.Contains(lines[2], want) || o.Healthy != strings.HasSuffix(want, "slow") {
 			t.Errorf("want %q:\n%s", want, strings.Join(lines, "\n"))
 		}
 	}
 	o := sixHosts()
-	if o.diagnose(); len(o.Problems) > 0 || !o.Healthy {
+	if o.diagnose(nil); len(o.Problems) > 0 || !o.Healthy {
 		t.Errorf("a healthy province has %v", o.Problems)
 	}
 }
@@ -77,7 +87,7 @@ func TestCausesComeBeforeEffects(t *testing.T) {
 	o.Service[0].addTraffic("codeserver", monitor.Report{Traffic: []monitor.Point{{Requests: 100, Failed: 50}}})
 	o.Service[0].rateTraffic()
 	o.Groups = o.ByShard()
-	o.diagnose()
+	o.diagnose(nil)
 	var codes []string
 	for _, p := range o.Problems {
 		codes = append(codes, p.Code)
@@ -87,7 +97,7 @@ func TestCausesComeBeforeEffects(t *testing.T) {
 	}
 }
 
-// Goal: overload comes before the quorums that it costs, and is not taken for a carrier that is down.
+// Goal: overload is taken neither for a lost quorum nor for processes that are down.
 // Method: processes time out while their supervisors see them running.
 func TestStalledProcessesAreOverload(t *testing.T) {
 	for _, stalled := range []string{"mobile-display", "mobile-"} {
@@ -100,8 +110,9 @@ func TestStalledProcessesAreOverload(t *testing.T) {
 			}
 			o.Service[1].Codes = codes
 			o.Groups = o.ByShard()
-			o.diagnose()
-			if len(o.Problems) < 2 || o.Problems[0].Code != "overload" || !strings.HasSuffix(o.Problems[1].What, "0 of 3 voters answer, 3 stalled") {
+			o.diagnose(nil)
+			other := func(p Problem) bool { return p.Code != "overload" }
+			if len(o.Problems) == 0 || slices.ContainsFunc(o.Problems, other) || len(o.Alerts) > 0 {
 				t.Errorf("%s* stalled, codes %s: %v", stalled, codes, o.Problems)
 			}
 		}
@@ -121,7 +132,7 @@ func TestTheProbeShowsAProxyFault(t *testing.T) {
 	} {
 		o := sixHosts()
 		o.Probe = []probe.Result{result}
-		o.diagnose()
+		o.diagnose(nil)
 		if screen := strings.Join(o.summary(new(term.Output)), "\n"); !strings.Contains(screen, want) {
 			t.Errorf("want %q:\n%s", want, screen)
 		}
@@ -134,7 +145,7 @@ func TestTheFirstScreenShowsAnOverloadedNucleic(t *testing.T) {
 		for range 2 { // replicas
 			o.Service[1].addNucleicTraffic(monitor.Report{Traffic: []monitor.Point{{Requests: 1000, Refused: refused}}})
 		}
-		o.diagnose()
+		o.diagnose(nil)
 		screen := strings.Join(o.summary(new(term.Output)), "\n")
 		for _, sign := range []string{"! nucleic at mobile refuses 40% of its requests  (docs/incidents/overload.md)", "overloaded"} {
 			if strings.Contains(screen, sign) != wantsProblem {
@@ -147,15 +158,30 @@ func TestTheFirstScreenShowsAnOverloadedNucleic(t *testing.T) {
 	}
 }
 
-func TestAnAlertIsListedOnce(t *testing.T) {
+func TestAnAlertIsListedOnceAndNotBesideItsCause(t *testing.T) {
 	early, late := time.Unix(1, 0), time.Unix(2, 0)
-	noLeader := func(since time.Time) monitor.Alert {
-		return monitor.Alert{Name: "QianmaNoLeader", Severity: "critical", Firing: true, Since: since}
+	alert := func(name string, since time.Time) monitor.Alert {
+		return monitor.Alert{Name: name, Severity: "warning", Firing: true, Since: since}
 	}
-	got := alertsOf([]Process{{Name: "a"}, {Name: "b", Answers: true}, {Name: "c", Answers: true}},
-		[]monitor.Report{{}, {Alerts: []monitor.Alert{noLeader(late), noLeader(late)}}, {Alerts: []monitor.Alert{noLeader(early)}}})
-	if len(got) != 2 || !slices.Equal(got[0].Processes, []string{"b", "c"}) || !got[0].Since.Equal(early) || got[1].Name != "QianmaProcessDown" {
+	o := sixHosts()
+	o.lose("m1", "m2", "m3")
+	o.diagnose([]monitor.Report{
+		{Alerts: []monitor.Alert{alert("QianmaClockOff", late), alert("QianmaClockOff", late), alert("QianmaBehind", late)}},
+		{Alerts: []monitor.Alert{alert("QianmaClockOff", early), alert("QianmaPartition", late)}},
+	})
+	got := o.Alerts
+	if len(got) != 2 || got[0].Name != "QianmaCarrierDown" || !slices.Equal(got[1].Processes, []string{"unicom-nucleic-1", "unicom-vaccine-1"}) || !got[1].Since.Equal(early) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestTheFirstScreenShowsSaturation(t *testing.T) {
+	o := sixHosts()
+	o.Machines[0].addSaturation(monitor.Report{Traffic: []monitor.Point{{Metrics: map[string]float64{
+		"qianma_host_cpu_seconds_total": 30, "qianma_host_cpu_idle_seconds_total": 0.9, "qianma_http_queue_seconds": 0.25,
+	}}}})
+	if row := o.machineTable(new(term.Output))[1]; !strings.HasSuffix(strings.Join(strings.Fields(row), " "), "3% 250 ms") {
+		t.Errorf("the host's row is %q", row)
 	}
 }
 
@@ -167,7 +193,7 @@ func TestADrillIsNamedBeforeItsEffects(t *testing.T) {
 		o.Find(name).Status = []byte(`{"exercises": [{"kind": "drill", "name": "carrier-lost", "since": "2026-01-16T02:00:00Z"}]}`)
 	}
 	o.Exercises = exercisesOf(o.Processes)
-	o.diagnose()
+	o.diagnose(nil)
 	lines := o.summary(new(term.Output))
 	for i, want := range []string{"DRILL carrier-lost is under way", "LOAD RUN booth is under way", "! carrier unicom is down"} {
 		if !strings.HasPrefix(lines[2+i], want) {

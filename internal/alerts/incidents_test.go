@@ -1,0 +1,202 @@
+package alerts
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A simulated incident begins after some healthy minutes, and is watched for some more after its repair.
+const (
+	scrape      = 15 * time.Second
+	faultBegins = 6 * time.Minute
+	aftermath   = 7 * time.Minute
+)
+
+// fault says what a province shows while something is wrong. A pattern matches names of processes, which
+// have the form CARRIER-SUBSYSTEM-HOST.
+type fault struct {
+	down    string             // pattern of the processes that do not answer
+	values  map[string]float64 // by "KEY PATTERN": a gauge's value, or a counter's growth a second
+	lingers map[string]float64 // the same, and also for 90 s after the repair
+	probe   string             // the step at which the probe of unicom fails
+	both    bool               // the probe of mobile fails too
+}
+
+// signal is a series that some processes have.
+type signal struct {
+	key, subsystems, series string
+	healthy                 float64
+}
+
+var signals = []signal{
+	{"leader", "nucleic|display|places", `qianma_replica_has_leader{shard="0",`, 1},
+	{"age", "nucleic", `qianma_feed_other_carrier_age_seconds{origin="other/nucleic/0/1",`, 1},
+	{"free", "nucleic|display", `qianma_disk_free_bytes{`, 500},
+	{"size", "nucleic|display", `qianma_disk_size_bytes{`, 1000},
+	{"breaker", "display", `qianma_breaker_state{peer="p",`, 0},
+	{"drill", "display", `qianma_drill_under_way{`, 0},
+	{"gateway", "display", `qianma_display_webhook_failing{`, 0},
+	{"rejected", "nucleic", `qianma_batches_rejected_total{kind="results",`, 0},
+	{"uploads", "nucleic", `qianma_http_requests_total{pattern="POST /v1/results/batch",status="200",`, 10},
+	{"failed-uploads", "nucleic", `qianma_http_requests_total{pattern="POST /v1/results/batch",status="503",`, 0},
+	{"codes", "display", `qianma_http_requests_total{pattern="GET /v1/code",status="200",`, 100},
+	{"failed-codes", "display", `qianma_http_requests_total{pattern="GET /v1/code",status="429",`, 0},
+	{"shed", "display", `qianma_http_shed_total{class="vital",`, 0},
+	{"quick", "display", `qianma_http_seconds_bucket{pattern="GET /v1/code",le="1",`, 100},
+	{"timed", "display", `qianma_http_seconds_bucket{pattern="GET /v1/code",le="+Inf",`, 100},
+	{"current", "display", `qianma_display_answers_total{source="middle_store",`, 100},
+	{"old", "display", `qianma_display_answers_total{source="none",`, 0},
+}
+
+type values = map[string]float64
+
+var overload = fault{values: values{"shed unicom": 500, "failed-codes unicom": 500, "failed-uploads unicom": 10, "quick unicom": 20, "old unicom": 9}, probe: "swab"}
+
+// Goal: in each incident only the cause is announced, within two minutes, and nothing after the repair.
+// Method: promtool runs the shipped rules over a simulated province, on simulated time.
+func TestIncidentsAnnounceTheirCause(t *testing.T) {
+	if _, err := exec.LookPath("promtool"); err != nil {
+		t.Skip("there is no promtool here: install Debian's package prometheus")
+	}
+	const long = 12 * time.Minute
+	carrierLost := fault{down: "unicom", lingers: values{"age mobile": 99, "breaker mobile": 2}, probe: "code"}
+	drilled := carrierLost
+	drilled.values = values{"drill mobile": 1}
+	hostLost := fault{down: "unicom-.*-2", values: values{"breaker unicom": 2}}
+	incidents := []incident{
+		{name: "a dead process", fault: fault{down: "unicom-nucleic-1"}, lasts: long, alert: "ProcessDown", within: 2 * time.Minute},
+		{name: "a dead host", fault: hostLost, lasts: long, alert: "HostDown"},
+		{name: "a dead carrier", fault: carrierLost, lasts: long, alert: "CarrierDown"},
+		{name: "a partition", fault: fault{values: values{"age .": 99, "breaker .": 2}}, lasts: long, alert: "Partition"},
+		{name: "all middle stores down", fault: fault{down: "middlestore", lingers: values{"old .": 100}, probe: "code", both: true}, lasts: 142 * time.Second, alert: "MiddleStoresDown"},
+		{name: "all of nucleic down", fault: fault{down: "nucleic", lingers: values{"age .": 99}, probe: "swab", both: true}, lasts: long, alert: "SubsystemDown"},
+		{name: "all of places down", fault: fault{down: "places"}, lasts: long, alert: "SubsystemDown"},
+		{name: "no quorum", fault: fault{values: values{"leader unicom-nucleic": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "NoLeader"},
+		{name: "overload", fault: overload, lasts: long, alert: "Overloaded"},
+		{name: "a full disk", fault: fault{down: "unicom-(nucleic-1|middlestore)", values: values{"free unicom": 0, "leader unicom": 0, "failed-uploads unicom": 10}, lingers: values{"age mobile": 99}, probe: "swab"}, lasts: long, alert: "DiskFull"},
+		{name: "a dead proxy", fault: fault{probe: "code"}, lasts: long, alert: "ProbeFails", within: 2 * time.Minute},
+		{name: "both proxies dead", fault: fault{probe: "code", both: true}, lasts: long, alert: "NoCodes"},
+		{name: "results do not arrive", fault: fault{probe: "delivery"}, lasts: long, alert: "ResultsLate"},
+		{name: "codes fail", fault: fault{values: values{"failed-codes unicom": 50}}, lasts: long, alert: "CodesFail"},
+		{name: "a dead gateway", fault: fault{values: values{"gateway unicom": 1}}, lasts: long, alert: "GatewayFails", within: 5 * time.Minute},
+		{name: "a lab's rows are rejected", fault: fault{values: values{"rejected unicom-nucleic-1": 0.1}}, lasts: 2 * time.Minute, alert: "RowsRejected", outlasts: true},
+		{name: "an overload of 25 s, which touches three scrapes", fault: overload, lasts: 3 * scrape},
+		{name: "a drain", fault: hostLost, lasts: 15 * time.Minute, drained: "unicom2"},
+		{name: "a dead host beside a drained one", fault: fault{down: "-2"}, lasts: long, drained: "unicom2", alert: "HostDown"},
+		{name: "a drill", fault: drilled, lasts: 5 * time.Minute},
+	}
+	rules, err := filepath.Abs("../../services/package/watch/alerts.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, text := filepath.Join(t.TempDir(), "incidents.yaml"), fmt.Sprintf("rule_files: [%s]\nevaluation_interval: %s\ntests:\n", rules, scrape)
+	for _, in := range incidents {
+		text += in.promtoolTest()
+	}
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("promtool", "test", "rules", file).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+type incident struct {
+	name string
+	fault
+	lasts    time.Duration
+	drained  string        // a host that is drained meanwhile
+	alert    string        // the only one that may fire; empty: none
+	within   time.Duration // from the first scrape that shows the fault; 0: 90 s, which leaves 30 s for that scrape and for Alertmanager
+	outlasts bool          // the alert is about the past, and stays
+}
+
+func (in incident) promtoolTest() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    input_series:\n", quoted(in.name), scrape)
+	repaired := faultBegins + in.lasts
+	end := repaired + aftermath
+	during := func(at, extra time.Duration) bool { return faultBegins <= at && at < repaired+extra }
+	add := func(series string, value func(at time.Duration) any) {
+		var samples []string
+		for at := time.Duration(0); at <= end; at += scrape {
+			samples = append(samples, fmt.Sprint(value(at)))
+		}
+		fmt.Fprintf(&b, "      - {series: '%s', values: '%s'}\n", series, strings.Join(samples, " "))
+	}
+	number := map[bool]int{true: 1}
+	for _, carrier := range []string{"unicom", "mobile"} {
+		for _, process := range []string{"nucleic-1", "nucleic-2", "display-1", "display-2", "middlestore-1", "places-1"} {
+			subsystem, host, _ := strings.Cut(process, "-")
+			name := carrier + "-" + process
+			labels := fmt.Sprintf(`job="qianma",carrier=%q,host=%q,subsystem=%q,process=%q}`, carrier, carrier+host, subsystem, name)
+			dies := in.down != "" && regexp.MustCompile(in.down).MatchString(name)
+			add("up{"+labels, func(at time.Duration) any { return number[!dies || !during(at, 0)] })
+			for _, s := range signals {
+				if !slices.Contains(strings.Split(s.subsystems, "|"), subsystem) {
+					continue
+				}
+				faulty, lingering, total := s.in(in.values, name), s.in(in.lingers, name), 0.0
+				add(s.series+labels, func(at time.Duration) any {
+					value := s.healthy
+					switch {
+					case dies && during(at, 0):
+						return "stale"
+					case faulty != nil && during(at, 0):
+						value = *faulty
+					case lingering != nil && during(at, 90*time.Second):
+						value = *lingering
+					}
+					if isCounter := strings.Contains(s.series, "_total{") || strings.Contains(s.series, "_bucket{"); isCounter {
+						total += value * scrape.Seconds()
+						return total
+					}
+					return value
+				})
+			}
+		}
+		probed := func(at time.Duration) time.Duration { return at.Truncate(time.Minute) }
+		fails := func(at time.Duration) bool {
+			return in.probe != "" && (in.both || carrier == "unicom") && during(probed(at), 0)
+		}
+		labels := fmt.Sprintf("{carrier=%q}", carrier)
+		add("qianma_probe_timestamp_seconds"+labels, func(at time.Duration) any { return probed(at).Seconds() })
+		add("qianma_probe_success"+labels, func(at time.Duration) any { return number[!fails(at)] })
+		add("qianma_probe_code_success"+labels, func(at time.Duration) any { return number[!fails(at) || in.probe != "code"] })
+	}
+	if in.drained != "" {
+		add(fmt.Sprintf(`%s{carrier="unicom",host=%q}`, MaintenanceMetric, in.drained), func(at time.Duration) any { return 99999 * number[during(at, 0)] })
+	}
+
+	const announced = `ALERTS{alertstate="firing", severity!="none"}`
+	b.WriteString("    promql_expr_test:\n")
+	expect := func(at time.Duration, expr, alert string) {
+		if alert != "" {
+			alert = fmt.Sprintf(`{labels: '{alertname="Qianma%s"}', value: 1}`, alert)
+		}
+		fmt.Fprintf(&b, "      - {expr: 'group by (alertname) (%s) # %s', eval_time: %ds, exp_samples: [%s]}\n", expr, strings.ReplaceAll(in.name, "'", ""), int(at.Seconds()), alert)
+	}
+	expect(faultBegins+max(in.within, 90*time.Second), announced, in.alert)
+	expect(end, "last_over_time("+announced+"[1h])", in.alert)
+	if !in.outlasts {
+		expect(repaired+time.Minute+scrape, announced, "")
+	}
+	return b.String()
+}
+
+// in returns the signal's value at a process, if a fault has one.
+func (s signal) in(all values, process string) *float64 {
+	for where, value := range all {
+		if key, pattern, _ := strings.Cut(where, " "); key == s.key && regexp.MustCompile(pattern).MatchString(process) {
+			return &value
+		}
+	}
+	return nil
+}

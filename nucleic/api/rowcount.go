@@ -1,0 +1,63 @@
+package api
+
+import (
+	"cmp"
+	"log/slog"
+	"net/http"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/web"
+)
+
+// rejectedBatchMin is the fewest rows whose rejection says something about their sender.
+const rejectedBatchMin = 10
+
+// rowCounter makes a failing sender visible, whose requests succeed while their rows do not.
+// The sender is named in the log, because a label for each would be thousands of series.
+type rowCounter struct {
+	rows, rejectedBatches *prometheus.CounterVec
+	log                   *slog.Logger // may be nil
+}
+
+func newRowCounter(log *slog.Logger) rowCounter {
+	c := rowCounter{
+		log:             log,
+		rows:            prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_rows_total", Help: "Uploaded rows, by the kind in their path and their outcome."}, []string{"kind", "outcome"}),
+		rejectedBatches: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_batches_rejected_total", Help: "Batches of ten or more rows in which every row was rejected."}, []string{"kind"}),
+	}
+	for _, kind := range []string{"registrations", "results"} {
+		c.rejectedBatches.WithLabelValues(kind) // so that the first one shows as an increase
+	}
+	return c
+}
+
+func (c rowCounter) count(r *http.Request, outcomes []web.Outcome) {
+	kind, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/v1/"), "/")
+	var byStatus [machine.Rejected + 1]int
+	for i := range outcomes {
+		byStatus[cmp.Or(outcomes[i].Status, machine.Rejected)]++ // a row that became no command has no status
+	}
+	for status, n := range byStatus {
+		if n > 0 {
+			c.rows.WithLabelValues(kind, machine.Status(status).String()).Add(float64(n))
+		}
+	}
+	if len(outcomes) < rejectedBatchMin || byStatus[machine.Rejected] < len(outcomes) {
+		return
+	}
+	c.rejectedBatches.WithLabelValues(kind).Inc()
+	var unit, grant string
+	if caller := web.Visit(r).Caller; caller != nil {
+		unit, grant = caller.Unit, caller.Grant
+	}
+	code := outcomes[0].Code
+	if p := outcomes[0].Problem; p != nil {
+		code = string(p.Code)
+	}
+	if c.log != nil {
+		c.log.Warn("every row of a batch was rejected", "kind", kind, "rows", len(outcomes), "code", code, "unit", unit, "grant", grant)
+	}
+}
