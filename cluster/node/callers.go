@@ -30,6 +30,7 @@ var Callers = map[string]rpc.Callers{
 	methodVotes:            {Subsystems: catalog.OfKind(catalog.Raft)},
 	methodExpireBrief:      {Subsystems: catalog.OfKind(catalog.Raft)},
 	methodGuardian:         {Subsystems: catalog.OfKind(catalog.Raft)},
+	methodHistory:          {Subsystems: catalog.OfKind(catalog.Raft)},
 	methodBriefOf:          {Subsystems: []string{catalog.Governor}},
 	methodReaders:          {Subsystems: []string{catalog.Governor}},
 	methodShared:           {Subsystems: []string{catalog.Governor}},
