@@ -12,19 +12,23 @@ func (n *raftNode) confirm() (index uint64, err error) {
 		return 0, errNotLeader
 	}
 	index = n.applied()
-	return index, n.confirmTerm(term)
+	return index, n.confirmTerm(term, index)
 }
 
 // confirmTerm returns nil when a majority has followed this leader in its term at some
 // moment after the call. VerifyLeader has a heartbeat sent to every follower;
-// whoever answers that, or anything later, counts.
-func (n *raftNode) confirmTerm(term uint64) error {
+// whoever answers that, or anything later, counts. The heartbeats announce that applied is committed.
+func (n *raftNode) confirmTerm(term, applied uint64) error {
 	in, done, err := n.use()
 	if err != nil {
 		return err
 	}
 	defer done()
 	ra, f := in.raft, &n.followers
+	if ra.CurrentTerm() != term { // applied may then count a later leader's entries
+		return errNotLeader
+	}
+	in.trans.commits.announce(term, applied)
 	asked := f.begun()
 	if in.await(ra.VerifyLeader()) != nil {
 		return errNotLeader

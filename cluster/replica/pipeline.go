@@ -35,14 +35,14 @@ func fitting(entries []*raft.Log) int {
 // refusal therefore ends the pipeline here, and raft begins another.
 type pipeline struct {
 	raft.AppendPipeline
-	stored  func([]*raft.Log) // is told what the follower has taken
+	stored  func(*raft.AppendEntriesRequest) // is told what the follower has taken
 	answers chan raft.AppendFuture
 	stop    chan struct{}
 	once    sync.Once
 	wait    sync.WaitGroup
 }
 
-func newPipeline(under raft.AppendPipeline, stored func([]*raft.Log)) *pipeline {
+func newPipeline(under raft.AppendPipeline, stored func(*raft.AppendEntriesRequest)) *pipeline {
 	p := &pipeline{AppendPipeline: under, stored: stored, answers: make(chan raft.AppendFuture), stop: make(chan struct{})}
 	p.wait.Go(p.relay)
 	return p
@@ -83,7 +83,7 @@ func (p *pipeline) relay() {
 			if answer.Error() != nil || !answer.Response().Success {
 				_ = p.AppendPipeline.Close() // ends its connection, which is of no more use
 			} else {
-				p.stored(answer.Request().Entries)
+				p.stored(answer.Request())
 			}
 			select {
 			case p.answers <- answer:

@@ -17,7 +17,6 @@ import (
 type quorum interface {
 	leadership
 	confirm() (index uint64, err error)
-	barrier() error
 	contact() time.Time
 }
 
@@ -26,7 +25,6 @@ type quorum interface {
 type reader struct {
 	*shared
 	raft     quorum
-	nudging  atomic.Bool // a barrier for a reader that lags is under way
 	catching atomic.Bool // this replica is catching up, to be in touch again
 
 	mu      sync.Mutex // protects the fields below
@@ -94,9 +92,7 @@ func (r *reader) ask() (uint64, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, r.cfg.Tuning.RPCTimeout)
 	defer cancel()
-	e := r.request()
-	e.num(r.applied())
-	raw, err := r.cfg.Calls.Call(ctx, to, methodReadIndex, e.b)
+	raw, err := r.cfg.Calls.Call(ctx, to, methodReadIndex, r.request().b)
 	if err != nil {
 		return 0, err
 	}
@@ -105,18 +101,32 @@ func (r *reader) ask() (uint64, error) {
 	return index, d.err()
 }
 
-// serveReadIndex answers a follower. One that lags is sent a barrier at once:
-// it would else hear of the last commit only with the next message, and its
-// reader would wait for that.
-func (r *reader) serveReadIndex(ctx context.Context, has uint64) (uint64, error) {
+// serveReadIndex answers a follower. The heartbeats that confirm the lead also tell the follower that the index is committed.
+func (r *reader) serveReadIndex(ctx context.Context) (uint64, error) {
 	if !r.raft.leads() {
 		return 0, errNotLeader
 	}
-	index, err := r.readIndex(ctx)
-	if err == nil && index > has {
-		r.spawnOnce(&r.nudging, func() { _ = r.raft.barrier() })
+	return r.readIndex(ctx)
+}
+
+// firstReminder is how long a follower waits for a commit before it asks the leader again.
+const firstReminder = 20 * time.Millisecond
+
+// awaitCommit waits until the state has reached a read index. A heartbeat announces only entries that the follower
+// has already stored, so a follower that was still storing the entry asks for further heartbeats.
+func (r *reader) awaitCommit(ctx context.Context, index uint64) error {
+	for wait := firstReminder; r.applied() < index; wait *= 2 {
+		short, cancel := context.WithTimeout(ctx, wait)
+		err := r.awaitApplied(short, index)
+		cancel()
+		if err == nil || ctx.Err() != nil || r.ctx.Err() != nil {
+			return err
+		}
+		if r.fsm.Applying() < index {
+			_, _ = r.readIndex(ctx) // only its heartbeat matters, and the next turn tries again
+		}
 	}
-	return index, err
+	return nil
 }
 
 // awaitApplied waits until the state has reached an index.
@@ -143,7 +153,7 @@ func (r *reader) catchUp(ctx context.Context) error {
 		change := r.changed.wait()
 		index, err := r.readIndex(ctx)
 		if err == nil {
-			return r.awaitApplied(ctx, index)
+			return r.awaitCommit(ctx, index)
 		}
 		if ctx.Err() != nil || r.ctx.Err() != nil {
 			return err

@@ -52,3 +52,21 @@ func TestAViewIsNotOlderThanANotification(t *testing.T) {
 		t.Error("the fact is missing after its fold")
 	}
 }
+
+// Goal: a linearizable read at a follower sees the last write, and adds no entry to the log.
+func TestAReadAtAFollowerWritesNoEntry(t *testing.T) {
+	t.Parallel()
+	w := three(t, nil)
+	for i := range 20 {
+		lead, follower := w.leader(), w.follower()
+		lead.put(t, toyCommand(uint64(i), "x"))
+		term, before := raftOf(lead).CurrentTerm(), raftOf(lead).LastIndex()
+		if got, want := follower.dump(t, true), lead.dump(t, true); got != want {
+			t.Fatalf("after write %d, the follower shows %q and the leader %q", i, got, want)
+		}
+		added, sameLeader := raftOf(lead).LastIndex()-before, raftOf(lead).CurrentTerm() == term
+		if sameLeader && added > 0 {
+			t.Fatalf("the read after write %d added %d entries", i, added)
+		}
+	}
+}

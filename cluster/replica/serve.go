@@ -18,8 +18,8 @@ const MaxBlocksBytes = 4 << 20
 // before the replica.
 func (r *Replica) Register(s *rpc.Server) {
 	s.Handle(methodPropose, r.servePropose)
-	r.handle(s, methodReadIndex, func(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
-		index, err := g.reader.serveReadIndex(ctx, d.num())
+	r.handle(s, methodReadIndex, func(ctx context.Context, g *raftGroup, _ *dec) ([]byte, error) {
+		index, err := g.reader.serveReadIndex(ctx)
 		if err != nil {
 			return nil, problem.Wrap(err, problem.Unavailable, errNotLeader.Message, errNotLeader.Fix)
 		}

@@ -25,6 +25,7 @@ type transport struct {
 	*raft.NetworkTransport
 	followers *followers                // is told who answers this leader
 	logs      *heldLog                  // is told what they have
+	commits   commitNotices             // for its heartbeats
 	snapshots *raft.NetworkTransport    // sends nothing else
 	resume    resumer                   // nil: snapshots are sent whole
 	rate      func(raft.ServerID) int64 // as Layout.rateTo; nil: no limit
@@ -45,13 +46,26 @@ func (*transport) SetHeartbeatHandler(func(raft.RPC)) {}
 // that do not fit are taken out of the request, where raft looks for what was sent.
 func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	req.Entries = req.Entries[:fitting(req.Entries)]
+	if isHeartbeat := req.PrevLogEntry == 0 && len(req.Entries) == 0; isHeartbeat {
+		notice := *req // raft sends its request again
+		notice.LeaderCommitIndex = t.commits.index(id, req.Term)
+		req = &notice
+	}
 	message := t.followers.begin()
 	err := t.NetworkTransport.AppendEntries(id, to, req, resp)
-	if err == nil && resp.Success && resp.Term == req.Term {
+	if err != nil {
+		t.commits.forget(id)
+	} else if resp.Success && resp.Term == req.Term {
+		t.accepted(id, req)
 		t.followers.follows(id, req.Term, message)
-		t.logs.appended(id, req.Entries)
 	}
 	return err
+}
+
+// accepted notes that a follower has stored the entries of a request.
+func (t *transport) accepted(id raft.ServerID, req *raft.AppendEntriesRequest) {
+	t.commits.accepted(id, req)
+	t.logs.appended(id, req.Entries)
 }
 
 // AppendEntriesPipeline implements raft.Transport.
@@ -60,7 +74,7 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddres
 	if err != nil {
 		return nil, err
 	}
-	stored := func(entries []*raft.Log) { t.logs.appended(id, entries) }
+	stored := func(req *raft.AppendEntriesRequest) { t.accepted(id, req) }
 	return newPipeline(p, stored), nil
 }
 
