@@ -4,9 +4,9 @@
 //
 // Promises: a call that is kept away fails at once as problem.Unavailable and
 // was not made; a breaker opens on what has failed lately, stays open for
-// about a second, then lets one call through to see; a call that has not been
-// answered within the patience has failed, whether it still hangs or its caller
-// gave up; a caller that gave up sooner counts for nothing, and an answer that says
+// about a second, then lets one call through to see; a call has failed only when
+// its own deadline says so, however slow it is; calls that were in flight together
+// fail as one; a caller that gave up counts for nothing, and an answer that says
 // no is an answer; every kind names the fallback that takes its place, and states
 // and counts are shown.
 //
@@ -35,9 +35,6 @@ type Config struct {
 	// Open is how long a breaker stays open before it lets one call through.
 	// 0: 1 s.
 	Open time.Duration
-	// Patience is how long a call may go without an answer before it counts as a
-	// failure. A shorter deadline of its own counts, too. 0: 1 s.
-	Patience time.Duration
 	// Window is how far back failures count. 0: 10 s.
 	Window time.Duration
 	// Consecutive failures open a breaker, however few calls there were. 0: 3.
@@ -82,16 +79,16 @@ type key struct{ peer, kind string }
 
 // one is a breaker and what is known of it.
 type one struct {
-	cb      *gobreaker.TwoStepCircuitBreaker[struct{}]
-	since   atomic.Int64 // of its state, Unix nanoseconds
-	asked   atomic.Int64 // when it was last used
-	refused atomic.Uint64
+	cb       *gobreaker.TwoStepCircuitBreaker[struct{}]
+	since    atomic.Int64 // of its state, Unix nanoseconds
+	asked    atomic.Int64 // when it was last used
+	refused  atomic.Uint64
+	failures atomic.Uint64 // that have counted
 }
 
 // NewSet returns a set without breakers: each is made at its first call.
 func NewSet(cfg Config) *Set {
 	cfg.Open = cmp.Or(cfg.Open, time.Second)
-	cfg.Patience = cmp.Or(cfg.Patience, time.Second)
 	cfg.Window = cmp.Or(cfg.Window, 10*time.Second)
 	cfg.Consecutive = cmp.Or(cfg.Consecutive, 3)
 	cfg.Calls = cmp.Or(cfg.Calls, 20)
@@ -114,7 +111,7 @@ func NewSet(cfg Config) *Set {
 }
 
 // Do makes the call unless the peer has been failing at this kind of call.
-// fn must end when ctx does. Its error is returned as it is.
+// fn must have a deadline, its own or that of ctx. Its error is returned as it is.
 func (s *Set) Do(ctx context.Context, peer, kind string, fn func(ctx context.Context) error) error {
 	b := s.get(key{peer, kind})
 	b.asked.Store(time.Now().UnixNano())
@@ -124,14 +121,14 @@ func (s *Set) Do(ctx context.Context, peer, kind string, fn func(ctx context.Con
 		s.refused.WithLabelValues(peer, kind).Inc()
 		return problem.Wrap(err, problem.Unavailable, "a part of the system that this request needs is failing", "wait a moment and repeat").After(s.cfg.Open)
 	}
-	// The outcome is told once: by the call, or by the patience that is over. A
-	// call that hangs would keep the one place of a half-open breaker for ever.
-	var told sync.Once
-	late := time.AfterFunc(s.cfg.Patience, func() { told.Do(func() { tell(errFailed) }) })
+	failuresBefore := b.failures.Load()
 	outcome := errFailed // of a call that panics
 	defer func() {
-		late.Stop()
-		told.Do(func() { tell(outcome) })
+		// One pause of a healthy peer fails every call in flight. Only the first of them counts.
+		if verdictOf(outcome) == failure && !b.failures.CompareAndSwap(failuresBefore, failuresBefore+1) {
+			outcome = &judged{outcome, nobody}
+		}
+		tell(outcome)
 	}()
 	err = fn(ctx)
 	outcome = judge(ctx, err)

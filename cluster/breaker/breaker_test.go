@@ -194,41 +194,45 @@ func TestCallersThatGiveUpCountForNothing(t *testing.T) {
 	})
 }
 
-// TestCallsThatHangAreFailures: neither a caller that waits for ever nor one that
-// gives up in the end hides from the others that the peer does not answer.
-func TestCallsThatHangAreFailures(t *testing.T) {
+// slowCall is answered after a time, unless its deadline comes first.
+func slowCall(s *Set, takes, deadline time.Duration) {
+	ctx, cancel := context.WithTimeout(context.Background(), deadline)
+	defer cancel()
+	_ = s.Do(ctx, "b", "lookup", func(ctx context.Context) error {
+		select {
+		case <-time.After(takes):
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	})
+}
+
+func TestASlowAnswerIsNoFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := NewSet(Config{Patience: time.Second})
-		free := make(chan struct{})
-		var wg sync.WaitGroup
-		hang := func() {
-			wg.Go(func() { // keeps to no context at all
-				_ = s.Do(context.Background(), "b", "lookup", func(context.Context) error { <-free; return nil })
-			})
-		}
+		s := NewSet(Config{})
 		for range 3 {
-			hang()
+			slowCall(s, 2*time.Second, 5*time.Second)
 		}
-		time.Sleep(1100 * time.Millisecond)
-		if state(t, s) != "open" {
-			t.Fatalf("%+v while three calls hang", s.States())
+		if st := s.States()[0]; st.State != "closed" || st.Failures > 0 {
+			t.Fatalf("%+v", st)
 		}
-		// Nor does one that hangs keep the only place of a half-open breaker.
-		time.Sleep(time.Second)
-		hang()
-		time.Sleep(2100 * time.Millisecond)
-		if !made(s, nil) || state(t, s) != "closed" {
-			t.Fatal("a call that hangs keeps all others away")
-		}
-		close(free)
-		wg.Wait()
-		for range 3 {
-			ctx, cancel := context.WithCancel(context.Background())
-			time.AfterFunc(1500*time.Millisecond, cancel)
-			_ = s.Do(ctx, "b", "lookup", func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() })
-		}
-		if state(t, s) != "open" {
-			t.Error("callers that gave up after the patience hide a peer that does not answer")
+	})
+}
+
+// Goal: one pause of a peer leaves its breaker closed, and a peer that hangs opens it after three deadlines.
+func TestCallsInFlightTogetherFailAsOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := NewSet(Config{})
+		for pauses, want := range []string{"closed", "closed", "open"} {
+			var wg sync.WaitGroup
+			for range 100 {
+				wg.Go(func() { slowCall(s, time.Hour, 400*time.Millisecond) })
+			}
+			wg.Wait()
+			if got := state(t, s); got != want {
+				t.Fatalf("%s after %d pauses, want %s", got, pauses+1, want)
+			}
 		}
 	})
 }
