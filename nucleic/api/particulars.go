@@ -19,7 +19,7 @@ type contact struct {
 	Phone string `json:"phone"`
 }
 
-var errStarting = problem.New(problem.Unavailable, "this process is starting, or the shard has no leader; nothing was stored", "send the request to another process, or again later")
+var errStarting = problem.New(problem.Unavailable, "this process is starting, or the shard has no leader; nothing was stored", "send the request to another process, or again later").After(time.Second)
 
 // shardLookup is what sealParticulars looked up for the last swab. The swabs of a tube come in a row, and share it.
 type shardLookup struct {
@@ -49,10 +49,11 @@ func (a *API) sealParticulars(s *space, tube, person []byte, given particulars.P
 // versionWait is short, because a sender tries every process of a starting carrier before it tries the other carrier.
 const versionWait = 500 * time.Millisecond
 
-// awaitVersion waits until this process has caught up with a shard once. Before that, its rules version
-// may differ from the leader's, and a swab could lose its particulars.
+// awaitVersion waits until this process has caught up with a shard once, if its rules keep no particulars. The
+// leader's rules may be newer, and a swab would lose its particulars. A version never falls, so otherwise there is
+// nothing to ask: a starved process would get no answer in time, and refuse every swab for as long as the load lasts.
 func (a *API) awaitVersion(ctx context.Context, shard int) error {
-	if _, caughtUp := a.caughtUp.Load(shard); caughtUp {
+	if _, caughtUp := a.caughtUp.Load(shard); caughtUp || a.version(shard) >= rules.VersionParticulars {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, versionWait)

@@ -246,8 +246,18 @@ func TestParticularsWaitForTheUpgrade(t *testing.T) {
 
 func TestAProcessThatHasNotCaughtUpTakesNoSwabWithoutItsParticulars(t *testing.T) {
 	c := newSealing(t, access.Enforce, func(c *api.Config) { c.Proposer = blind{c.Proposer} })
+	c.version-- // as far as this process knows
 	c.booth.refused(503, "unavailable", "POST", "/v1/registrations", c.byCard())
 	c.booth.refused(503, "unavailable", "POST", "/v1/registrations/batch", m{"rows": []m{c.byCard()}})
+}
+
+func TestAProcessThatKnowsTheRulesTakesASwabWithoutARead(t *testing.T) {
+	patience := make(chan time.Duration, 1)
+	c := newSealing(t, access.Enforce, func(c *api.Config) { c.Proposer = leaderless{c.Proposer, patience} })
+	c.booth.ok("POST", "/v1/registrations", c.byName())
+	if len(patience) > 0 {
+		t.Error("the swab waited for the leader's answer to a read")
+	}
 }
 
 // leaderless is a proposer at a carrier that is starting. It notes how long a view would have waited.
@@ -272,6 +282,7 @@ func (l leaderless) View(ctx context.Context, shard int, linearizable bool) (mac
 func TestAStartingProcessHoldsNoSwabForLong(t *testing.T) {
 	patience := make(chan time.Duration, 1)
 	c := newSealing(t, access.Enforce, func(c *api.Config) { c.Proposer = leaderless{c.Proposer, patience} })
+	c.version--
 	c.booth.refused(503, "unavailable", "POST", "/v1/registrations", c.byCard())
 	const processesOfACarrier = 3
 	if limit := processesOfACarrier * <-patience; limit > 2*time.Second {
