@@ -1,115 +1,99 @@
 package web
 
 import (
-	"cmp"
-	"math/rand/v2"
+	"container/list"
 	"net/http"
-	"strings"
 	"time"
 
 	"qianma/cluster/pace"
 	"qianma/cluster/problem"
 )
 
-// busyHeader is on every answer of a process that refuses some requests. It asks clients
-// that have a saved code or a spool to hold back for so many seconds.
+// busyHeader is on the answers of an overloaded process. It asks clients that have
+// a saved code or a spool to hold back for so many seconds.
 const busyHeader = "X-Busy"
 
 var busySeconds = []string{"30"}
 
-// cohortPeriod is how long people keep their cohort, so nobody is refused all morning.
-const cohortPeriod = time.Minute
+// While requests lie unread in a standing queue, a request is refused if that queue's delay exceeds its patience.
+// The least patient requests are thus refused first, and that keeps the queue short for the others.
+// A vital request's patience is the Wait of its class. An optional request has none.
+const (
+	patienceDeferrable = 250 * time.Millisecond // also for a slot
+	patienceNormal     = 500 * time.Millisecond
+)
 
-var rankOf = [numClasses]rank{Optional: rankOptional, Normal: rankNormal, Vital: rankVital}
+// Refusals are made once, since past capacity most requests get one.
+var (
+	errOverloaded         = overloaded(time.Second)
+	errOverloadedOptional = overloaded(3 * time.Second)
+)
 
-// admit takes a slot for a request, or returns the refusal. It looks at neither the pass nor
-// the body. The gate is nil for a route with Triage, whose handler takes the slot.
-func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, weight int) (*gate, error) {
-	s := e.s
+func overloaded(pause time.Duration) *problem.Problem {
+	return problem.New(problem.Overloaded, "the system is overloaded right now", "wait as long as Retry-After says, then repeat").After(pause)
+}
+
+// admit takes a request's slots, or returns the refusal. It looks at neither the pass nor
+// the body. The handler of a route with Triage takes the slot itself.
+func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, into *slot) error {
+	s, l := e.s, e.s.limiters[e.class]
+	var unread time.Duration
 	if e.class != Operations {
 		s.turnstile.Load().pass()
-		level, congested := s.threshold.read()
-		if e.class == Vital {
-			pace.Serving(level > 0)
-		}
-		if level > 0 {
+		unread = s.congestion.observe(s.cfg.Clock.Elapsed(), func() time.Duration { return s.socket(r).delay })
+		busy := unread > 0 || s.limiters[Vital].longestWait() > lateAfter
+		if busy {
 			w.Header()[busyHeader] = busySeconds
 		}
-		priority := s.priority(r, rankOf[e.class], congested)
-		err := s.checkPriority(priority, level)
-		if err == nil && e.triage {
-			return nil, nil
+		if e.class == Vital {
+			pace.Serving(busy)
 		}
-		s.observe(r, priority)
-		if err != nil {
-			s.countRefusal(e.class)
-			return nil, err
+		if e.class == Optional && busy || e.class == Normal && unread > patienceNormal || unread > l.Wait {
+			return s.refuse(e.class)
 		}
 	}
-	g := s.gates[e.class]
-	if !g.enter(r.Context(), weight) {
-		s.countRefusal(e.class)
-		return nil, busy(e.class)
+	if e.triage {
+		return nil
 	}
-	return g, nil
+	if !s.acquire(r, l, &l.waiting, weightOf(e.class, r.ContentLength), l.Wait-unread, into) {
+		return s.refuse(e.class)
+	}
+	return nil
 }
 
-func (s *Server) countRefusal(c Class) {
+// acquire takes slots for a request, and reports false if none became free in time or the client has gone.
+func (s *Server) acquire(r *http.Request, l *limiter, queue *list.List, weight int, wait time.Duration, into *slot) bool {
+	if !l.tryAcquire(weight) {
+		if !l.acquire(r.Context(), queue, weight, wait) {
+			return false
+		}
+		if s.socket(r).closed {
+			l.release(weight, l.Target)
+			return false
+		}
+	}
+	into.limiter, into.weight, into.since = l, weight, s.cfg.Clock.Elapsed()
+	return true
+}
+
+// refuse counts a refusal, and returns it.
+func (s *Server) refuse(c Class) error {
 	s.meter.shed[c].Inc()
-	if c == Vital {
+	switch c {
+	case Vital:
 		s.shed.Store(int64(s.cfg.Clock.Elapsed() + recently))
+	case Optional:
+		return errOverloadedOptional
 	}
+	return errOverloaded
 }
 
-// observe shows a request to the threshold. Its queueing delay is how long it lay unread, plus
-// the present wait for a vital slot.
-func (s *Server) observe(r *http.Request, priority float64) {
-	if s.threshold.count(priority) {
-		s.threshold.sample(s.socketDelay(r) + s.gates[Vital].longestWait())
-	}
+// queueDelay is how long the requests of a class now wait before they start.
+func (s *Server) queueDelay(c Class) time.Duration {
+	return s.congestion.delay(s.cfg.Clock.Elapsed()) + s.limiters[c].longestWait()
 }
 
-// priority is a request's rank plus its cohort. Only a congested process needs the cohort.
-func (s *Server) priority(r *http.Request, of rank, congested bool) float64 {
-	if !congested {
-		return float64(of)
-	}
-	return float64(of) + cohort(personKey(r), s.cfg.Clock.Now())
-}
-
-// checkPriority returns the refusal of a request whose priority is below the level.
-func (s *Server) checkPriority(priority, level float64) error {
-	deficit := level - priority
-	if deficit <= 0 {
-		return nil
-	}
-	if rank(priority) == rankNormal && s.threshold.takeReserve() {
-		return nil
-	}
-	return refusals[min(int(deficit*float64(len(refusals))), len(refusals)-1)]
-}
-
-// refusals are made once, since past capacity most requests get one. The further a request is
-// below the level, the longer its client is told to wait.
-var refusals = [...]*problem.Problem{overloaded(time.Second), overloaded(2 * time.Second), overloaded(3 * time.Second), overloaded(4 * time.Second)}
-
-// personKey is what best identifies a request's person without verifying anything. A retry
-// has the same key, so retrying at once or at another process gains nothing.
-func personKey(r *http.Request) string {
-	for parameter := range strings.SplitSeq(r.URL.RawQuery, "&") {
-		if person, found := strings.CutPrefix(parameter, "person="); found {
-			return person
-		}
-	}
-	return cmp.Or(r.Header.Get("Idempotency-Key"), r.Header.Get("Authorization"), r.Header.Get("X-Forwarded-For"), r.RemoteAddr)
-}
-
-// cohort hashes a key to [0, 1), alike in all processes.
-func cohort(key string, now time.Time) float64 {
-	hash := uint64(14695981039346656037) // FNV-1a, which hash/fnv has only for byte slices
-	for i := range len(key) {
-		hash = (hash ^ uint64(key[i])) * 1099511628211
-	}
-	period := uint64(now.Truncate(cohortPeriod).Unix())
-	return float64(rand.NewPCG(period, hash).Uint64()>>32) / (1 << 32) // few enough bits that adding a rank never rounds up
+// Overloaded reports whether requests lie unread in a standing queue, or vital requests wait long for a slot.
+func (s *Server) Overloaded() bool {
+	return s.congestion.delay(s.cfg.Clock.Elapsed()) > 0 || s.limiters[Vital].longestWait() > lateAfter
 }

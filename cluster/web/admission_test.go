@@ -1,11 +1,8 @@
 package web
 
 import (
-	"fmt"
 	"net/http"
 	"runtime"
-	"slices"
-	"strconv"
 	"testing"
 	"time"
 
@@ -13,205 +10,142 @@ import (
 	"qianma/cluster/clock"
 )
 
-// queueModel is a process with one core and a queue of unread requests, on a manual clock.
+// queueModel is a server with one core and a queue of unread requests, on a manual clock.
 type queueModel struct {
-	clock     *clock.Manual
-	threshold threshold
-	arrival   time.Duration // of the last request
+	*Server
+	clock   *clock.Manual
+	arrival time.Duration // of the last request
 }
 
 // A model serves 2,000 requests a second. A refusal costs a fiftieth of an answer.
 const modelAnswer, modelRefusal = 500 * time.Microsecond, 10 * time.Microsecond
 
-func newQueueModel() *queueModel {
+// newQueueModel has a route of each class, and /v1/code/saved and /v1/code/urgent with triage.
+func newQueueModel(t *testing.T) *queueModel {
 	at := clock.NewManual(time.Unix(1e9, 0))
-	return &queueModel{clock: at, threshold: threshold{clock: at}, arrival: at.Elapsed()}
+	m := &queueModel{Server: newServer(t, Config{Clock: at}), clock: at, arrival: at.Elapsed()}
+	m.socket = func(*http.Request) socketState { return socketState{delay: at.Elapsed() - m.arrival} }
+	m.BoundTimes(Vital, time.Second, 0)
+	for class := range numClasses {
+		m.HandleClass(class, "GET /v1/"+class.String(), func(http.ResponseWriter, *http.Request) error { return nil })
+	}
+	m.Mount(Route{Pattern: "GET /v1/code/{who}", Class: Vital, Access: access.Anyone, Triage: true, Handler: func(_ http.ResponseWriter, r *http.Request) error {
+		return Admit(r, func() bool { return r.PathValue("who") == "urgent" })
+	}})
+	return m
 }
 
-// offer sends requests of the ranks in turn, and returns how many a second were served.
-func (m *queueModel) offer(rate, seconds int, ranks ...rank) (served [numRanks]int, longest time.Duration) {
+// offer sends requests for the paths in turn, and returns how many a second were served.
+func (m *queueModel) offer(rate, seconds int, paths ...string) (served map[string]int, longest time.Duration) {
+	served = map[string]int{}
 	for i := range rate * seconds {
 		m.arrival += time.Second / time.Duration(rate)
 		m.clock.Advance(max(0, m.arrival-m.clock.Elapsed()))
-		of, delay := ranks[i%len(ranks)], m.clock.Elapsed()-m.arrival
-		longest = max(longest, delay)
-		priority := float64(of) + cohort(strconv.Itoa(i), m.clock.Now())
-		if m.threshold.count(priority) {
-			m.threshold.sample(delay)
+		longest = max(longest, m.clock.Elapsed()-m.arrival)
+		path, cost := paths[i%len(paths)], modelRefusal
+		if do(m.Server, "GET", "/v1/"+path, "").Code == 200 {
+			served[path]++
+			cost = modelAnswer
 		}
-		if level, _ := m.threshold.read(); priority < level {
-			m.clock.Advance(modelRefusal)
-			continue
-		}
-		served[of]++
-		m.clock.Advance(modelAnswer)
+		m.clock.Advance(cost)
 	}
-	for of := range served {
-		served[of] /= seconds
+	for path := range served {
+		served[path] /= seconds
 	}
 	return served, longest
 }
 
 func TestThreeTimesTheCapacityKeepsGoodputAndEndsWithTheCrowd(t *testing.T) {
-	m := newQueueModel()
-	served, longest := m.offer(6000, 10, rankVital)
-	if served[rankVital] < 1800 || longest > time.Second {
-		t.Errorf("%d of 2000 a second were served, and the longest wait was %v", served[rankVital], longest)
+	m := newQueueModel(t)
+	served, longest := m.offer(6000, 5, "code/saved")
+	if served["code/saved"] < 1800 || longest > time.Second {
+		t.Errorf("%d of 2000 a second were served, and the longest wait was %v", served["code/saved"], longest)
 	}
-	m.offer(200, 2, rankVital)
-	if served, _ := m.offer(200, 1, rankOptional); served[rankOptional] != 200 {
-		t.Errorf("two seconds after the crowd %d of 200 were served", served[rankOptional])
+	m.offer(200, 2, "code/saved")
+	if served, _ := m.offer(200, 1, "optional"); served["optional"] != 200 {
+		t.Errorf("two seconds after the crowd %d of 200 were served", served["optional"])
 	}
 }
 
-func TestLowerRanksDisplaceNoHigherRank(t *testing.T) {
-	m := newQueueModel()
-	mix := []rank{rankOptional, rankOptional, rankDeferrable, rankDeferrable, rankVital}
-	m.offer(5000, 3, mix...)
-	served, _ := m.offer(5000, 3, mix...)
-	if served[rankOptional] != 0 || served[rankDeferrable] < 800 || served[rankVital] != 1000 {
-		t.Errorf("served a second, by rank: %v", served)
+func TestPatientRequestsAreNotDisplaced(t *testing.T) {
+	m := newQueueModel(t)
+	mix := []string{"optional", "optional", "optional", "code/saved", "code/saved", "code/saved", "code/saved", "normal", "code/urgent", "vital"}
+	m.offer(4000, 2, mix...)
+	served, _ := m.offer(4000, 2, mix...)
+	if served["optional"] != 0 || served["code/saved"] < 700 {
+		t.Errorf("served a second: %v", served)
+	}
+	for _, path := range []string{"normal", "code/urgent", "vital"} {
+		if served[path] != 400 {
+			t.Errorf("%d of 400 a second were served of %s", served[path], path)
+		}
+	}
+	if served, _ := m.offer(5000, 3, "normal", "normal", "normal", "normal", "code/urgent"); served["code/urgent"] != 1000 {
+		t.Errorf("served a second in a crowd of normal requests: %v", served)
 	}
 }
 
 func TestAStallRefusesNobody(t *testing.T) {
-	m := newQueueModel()
-	m.offer(500, 1, rankOptional)
+	m := newQueueModel(t)
+	m.offer(500, 1, "optional")
 	m.clock.Advance(time.Second)
-	if served, _ := m.offer(500, 3, rankOptional); served[rankOptional] != 500 {
-		t.Errorf("%d of 500 a second were served", served[rankOptional])
+	if served, _ := m.offer(500, 3, "optional"); served["optional"] != 500 {
+		t.Errorf("%d of 500 a second were served", served["optional"])
 	}
 }
 
-// rankedServer has a route of each rank, and one of operations.
-func rankedServer(t *testing.T) (*Server, *clock.Manual) {
-	at := clock.NewManual(time.Unix(1e9, 0))
-	s := newServer(t, Config{Clock: at})
-	for class := range numClasses {
-		s.HandleClass(class, "GET /v1/"+class.String(), func(http.ResponseWriter, *http.Request) error { return nil })
+func TestAStallDoesNotEndAnOverload(t *testing.T) {
+	m := newQueueModel(t)
+	m.offer(6000, 2, "code/saved")
+	m.clock.Advance(3 * time.Second)
+	if served, _ := m.offer(6000, 1, "code/saved"); served["code/saved"] > 0 {
+		t.Errorf("%d requests were served seconds too late", served["code/saved"])
 	}
-	s.Mount(Route{Pattern: "GET /v1/code/{who}", Class: Vital, Access: access.Anyone, Triage: true, Handler: func(_ http.ResponseWriter, r *http.Request) error {
-		return Admit(r, func() bool { return r.PathValue("who") == "urgent" })
-	}})
-	return s, at
 }
 
-func TestASlowHostRefusesOnlyACrowd(t *testing.T) {
-	s, at := rankedServer(t)
-	s.socketDelay = func(*http.Request) time.Duration { return 3 * time.Second }
-	for range 300 {
-		at.Advance(20 * time.Millisecond)
-		if w := do(s, "GET", "/v1/optional", ""); w.Code != 200 || w.Header().Get(busyHeader) != "" {
-			t.Fatalf("at 50 requests a second: %d %v", w.Code, w.Header())
+// Each request is late, but none waits behind another.
+func TestASlowHostWithoutAQueueRefusesNobody(t *testing.T) {
+	m := newQueueModel(t)
+	for range 100 {
+		m.arrival = m.clock.Elapsed() + time.Millisecond
+		m.clock.Advance(time.Second)
+		if w := do(m.Server, "GET", "/v1/optional", ""); w.Code != 200 || w.Header().Get(busyHeader) != "" {
+			t.Fatalf("%d %v", w.Code, w.Header())
 		}
 	}
-	putBack(at)
-	for range 600 {
-		at.Advance(time.Millisecond)
-		do(s, "GET", "/v1/code/saved", "")
+}
+
+func TestAnOverloadedServerWarnsThoseItServes(t *testing.T) {
+	m := newQueueModel(t)
+	m.offer(6000, 2, "code/saved")
+	if w := do(m.Server, "GET", "/v1/vital", ""); w.Code != 200 || w.Header().Get(busyHeader) == "" {
+		t.Errorf("in a crowd: %d %v", w.Code, w.Header())
 	}
-	for path, want := range map[string]int{"optional": 429, "normal": 200, "vital": 200, "code/urgent": 200} {
-		if w := do(s, "GET", "/v1/"+path, ""); w.Code != want || w.Header().Get(busyHeader) == "" {
-			t.Errorf("%s in a crowd of phones: %d %v", path, w.Code, w.Header())
-		}
-	}
-	if at.Advance(windowMax); s.Overloaded() {
+	if m.clock.Advance(recently); m.Overloaded() {
 		t.Error("still overloaded when nobody asks")
 	}
 }
 
-func TestAShortQueueWarnsVitalRequestsAndRefusesNone(t *testing.T) {
-	s, at := rankedServer(t)
-	s.socketDelay = func(*http.Request) time.Duration { return 150 * time.Millisecond }
-	for i := range 2000 {
-		at.Advance(time.Millisecond)
-		w := do(s, "GET", "/v1/vital", "", "Idempotency-Key", strconv.Itoa(i))
-		if w.Code != 200 || i > 500 && w.Header().Get(busyHeader) == "" {
-			t.Fatalf("request %d: %d %v", i, w.Code, w.Header())
+func TestOptionalRequestsYieldToUploadsThatWaitForASlot(t *testing.T) {
+	m := newQueueModel(t)
+	m.limiters[Vital].waiting.PushBack(&waiter{since: m.clock.Elapsed()})
+	m.clock.Advance(2 * lateAfter)
+	for path, want := range map[string]int{"optional": 429, "normal": 200, "operations": 200} {
+		w := do(m.Server, "GET", "/v1/"+path, "")
+		if toldToWait := w.Header().Get("Retry-After") != ""; w.Code != want || toldToWait != (want == 429) {
+			t.Errorf("%s: %d %v", path, w.Code, w.Header())
 		}
-	}
-}
-
-// Booths send a refused row again, so in the end only the lowest cohorts are left.
-func TestACrowdOfRetriesDrains(t *testing.T) {
-	s, at := rankedServer(t)
-	s.socketDelay = func(*http.Request) time.Duration { return time.Second }
-	var unsent []string
-	for i := 0; len(unsent) < 2000; i++ {
-		if key := strconv.Itoa(i); cohort(key, at.Now()) < 0.5 {
-			unsent = append(unsent, key)
-		}
-	}
-	refused := 0
-	for ; len(unsent) > 200 && refused < 15_000; unsent = unsent[1:] {
-		at.Advance(time.Millisecond)
-		if do(s, "GET", "/v1/vital", "", "Idempotency-Key", unsent[0]).Code == 429 {
-			unsent, refused = append(unsent, unsent[0]), refused+1
-		}
-	}
-	if refused == 0 || len(unsent) > 200 {
-		t.Errorf("%d of 2000 rows are left after %d refusals", len(unsent), refused)
-	}
-}
-
-func TestRequestsThatWaitForAPlaceRaiseTheLevel(t *testing.T) {
-	s, at := rankedServer(t)
-	s.gates[Vital].waiting.PushBack(&waiter{since: at.Elapsed()})
-	for range 700 {
-		at.Advance(time.Millisecond)
-		do(s, "GET", "/v1/normal", "")
-	}
-	if got := do(s, "GET", "/v1/optional", "").Code; got != 429 {
-		t.Errorf("an optional request while vital requests wait: %d", got)
-	}
-}
-
-func TestTheLevelRefusesByRank(t *testing.T) {
-	s, _ := rankedServer(t)
-	for level := range numRanks + 1 {
-		s.threshold.state.level = float64(level)
-		for path, of := range map[string]rank{"optional": rankOptional, "normal": rankNormal, "code/saved": rankDeferrable, "code/urgent": rankVital, "vital": rankVital, "operations": numRanks} {
-			w := do(s, "GET", "/v1/"+path, "")
-			if refused := w.Code == 429 && w.Header().Get("Retry-After") != ""; refused != (of < level) {
-				t.Errorf("%s at level %d: %d", path, level, w.Code)
-			}
-		}
-	}
-}
-
-func TestTheSamePeopleAreRefusedForAMinute(t *testing.T) {
-	s, at := rankedServer(t)
-	refused := func(path string) (people []int) {
-		s.threshold.current = window{start: at.Elapsed()}
-		s.threshold.state.level = float64(rankVital) + 0.5
-		for i := range 200 {
-			if do(s, "GET", fmt.Sprintf("%sperson=p_%d", path, i), "").Code == 429 {
-				people = append(people, i)
-			}
-		}
-		return people
-	}
-	first := refused("/v1/vital?")
-	if len(first) < 80 || len(first) > 120 {
-		t.Errorf("%d of 200 were refused, want about half", len(first))
-	}
-	if !slices.Equal(first, refused("/v1/code/urgent?lang=en&")) {
-		t.Error("another route refuses other people")
-	}
-	at.Advance(cohortPeriod)
-	again := slices.DeleteFunc(refused("/v1/vital?"), func(i int) bool { return !slices.Contains(first, i) })
-	if len(again) > 70 {
-		t.Errorf("%d of %d were refused in the next minute too", len(again), len(first))
 	}
 }
 
 // The door has no guard behind it, so checking a pass would panic.
 func TestARefusedRequestHasNoPassChecked(t *testing.T) {
-	s, _ := rankedServer(t)
-	s.threshold.state.level = float64(numRanks)
+	m := newQueueModel(t)
+	m.offer(6000, 2, "code/saved")
+	m.clock.Advance(2 * time.Second)
 	for path, triage := range map[string]bool{"/v1/swab": false, "/v1/phone": true} {
-		s.mux.Handle(path, &endpoint{s: s, class: Vital, triage: triage, meter: s.meter.endpoint(path), door: new(access.Door)})
-		if got := do(s, "GET", path, "", "Authorization", "Bearer x").Code; got != 429 {
+		m.mux.Handle(path, &endpoint{s: m.Server, class: Vital, triage: triage, meter: m.meter.endpoint(path), door: new(access.Door)})
+		if got := do(m.Server, "GET", path, "", "Authorization", "Bearer x").Code; got != 429 {
 			t.Errorf("%s: %d", path, got)
 		}
 	}
@@ -224,7 +158,10 @@ func TestTheKernelSaysHowLongARequestHasWaited(t *testing.T) {
 	config, client := certified(t)
 	s := newServer(t, Config{TLS: config})
 	s.Handle("GET /v1/thing", func(_ http.ResponseWriter, r *http.Request) error {
-		until(t, func() bool { return waitedInSocket(r) > 0 })
+		until(t, func() bool { return socketOf(r).delay > 0 })
+		if socketOf(r).closed {
+			t.Error("a client that waits is taken for gone")
+		}
 		return nil
 	})
 	serve(t, s)
@@ -238,7 +175,8 @@ func TestTheKernelSaysHowLongARequestHasWaited(t *testing.T) {
 }
 
 func TestAnAdmittedRequestIsShedLateOnlyNearAnOverload(t *testing.T) {
-	s, at := rankedServer(t)
+	m := newQueueModel(t)
+	s, at := m.Server, m.clock
 	s.Mount(Route{Pattern: "GET /v1/thing", Class: Vital, Access: access.Anyone, Triage: true, Handler: func(_ http.ResponseWriter, r *http.Request) error {
 		if err := Admit(r, nil); err != nil {
 			return err
@@ -252,11 +190,12 @@ func TestAnAdmittedRequestIsShedLateOnlyNearAnOverload(t *testing.T) {
 		}
 	}
 	want("before an overload", 200)
-	s.threshold.state.level = float64(rankVital)
-	do(s, "GET", "/v1/code/saved", "")
+	m.offer(6000, 2, "code/saved")
 	want("during it", 429)
 	at.Advance(recently / 2)
+	m.arrival = at.Elapsed()
 	want("just after it", 429)
 	at.Advance(recently / 2)
+	m.arrival = at.Elapsed()
 	want("later", 200)
 }

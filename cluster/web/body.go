@@ -42,11 +42,10 @@ type body struct {
 
 var bodies = sync.Pool{New: func() any { return new(body) }}
 
-// lend gives a request that has taken a slot a body to read.
-func (s *Server) lend(r *http.Request, taken *gate, weight int) *body {
+// lend gives a request a body to read.
+func (s *Server) lend(r *http.Request) *body {
 	b := bodies.Get().(*body)
 	*b = body{from: r.Body, length: r.ContentLength, srv: s, own: b.own}
-	b.slot.gate, b.slot.weight = taken, weight
 	b.r, b.visit.From = r, b
 	r.Body = b
 	return b
@@ -54,7 +53,7 @@ func (s *Server) lend(r *http.Request, taken *gate, weight int) *body {
 
 // giveBack ends the use of the buffer and of the slot: the handler has returned.
 func (b *body) giveBack() {
-	b.slot.leave()
+	b.slot.release()
 	if b.held != 0 {
 		b.srv.held.Add(-b.held)
 	}
@@ -159,7 +158,7 @@ func (b *body) reserve(n int64) error {
 	more := n - b.held
 	if b.srv.held.Add(more) > b.srv.cfg.BodyBytes {
 		b.srv.held.Add(-more)
-		return problem.New(problem.Overloaded, "too many request bodies are being sent at the same time", "wait as long as Retry-After says, then repeat").After(busy(Normal).RetryAfter)
+		return problem.New(problem.Overloaded, "too many request bodies are being sent at the same time", "wait as long as Retry-After says, then repeat").After(errOverloaded.RetryAfter)
 	}
 	b.held = n
 	return nil

@@ -29,19 +29,19 @@ func TestWhatWaitsHoldsNoMoreThanItsShare(t *testing.T) {
 		fmt.Fprintf(c, "GET /v1/code?person=%032d HTTP/1.1\r\nHost: code.example\r\nUser-Agent: phone\r\nAccept: application/json\r\nAccept-Language: zh-CN\r\n\r\n", crowd)
 	}
 	ask()
-	until(t, func() bool { taken, _ := s.gates[Vital].full(); return taken == 1 })
+	until(t, func() bool { taken, _ := s.limiters[Vital].load(); return taken == 1 })
 	before := holding()
 	for range crowd {
 		ask()
 	}
-	until(t, func() bool { _, waiting := s.gates[Vital].full(); return waiting == crowd })
+	until(t, func() bool { _, waiting := s.limiters[Vital].load(); return waiting == crowd })
 	each := (holding() - before) / crowd
 	t.Logf("%d bytes a connection", each)
 	if each > perConnection {
 		t.Errorf("each of %d that wait holds %d bytes, and has room for %d", crowd, each, perConnection)
 	}
 	close(free)
-	until(t, func() bool { taken, waiting := s.gates[Vital].full(); return taken+waiting == 0 })
+	until(t, func() bool { taken, waiting := s.limiters[Vital].load(); return taken+waiting == 0 })
 }
 
 // holding is what the process holds: its heap as it is after a collection, and its stacks.

@@ -1,9 +1,9 @@
 package web
 
 import (
-	"math"
 	"runtime"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -46,20 +46,24 @@ func newMeter(s *Server) *meter {
 	for c := range numClasses {
 		m.shed[c] = shed.WithLabelValues(c.String())
 		labels := prometheus.Labels{"class": c.String()}
-		g := s.gates[c]
+		l := s.limiters[c]
 		reg.MustRegister(
-			gauge("qianma_http_in_flight", "Requests being handled, by class.", labels, func() float64 { taken, _ := g.full(); return float64(taken) }),
-			gauge("qianma_http_waiting", "Requests waiting for admission, by class.", labels, func() float64 { _, waiting := g.full(); return float64(waiting) }))
+			gauge("qianma_http_in_flight", "Requests being handled, by class.", labels, func() float64 { inFlight, _ := l.load(); return float64(inFlight) }),
+			gauge("qianma_http_waiting", "Requests waiting for admission, by class.", labels, func() float64 { _, waiting := l.load(); return float64(waiting) }),
+			gauge("qianma_http_queue_seconds", "Seconds that requests now wait before they start, by class.", labels, func() float64 { return s.queueDelay(c).Seconds() }))
 	}
-	level := func() float64 {
-		level, _ := s.threshold.read()
-		return level
+	pressure := func() float64 {
+		switch {
+		case s.queueDelay(Vital) > patienceNormal:
+			return 2
+		case s.Overloaded():
+			return 1
+		}
+		return 0
 	}
 	reg.MustRegister(
 		gauge("qianma_http_body_bytes", "Bytes of request bodies held.", nil, func() float64 { return float64(s.held.Load()) }),
-		gauge("qianma_http_pressure", "Overload: 0 none, 1 optional requests are refused, 2 normal ones too.", nil, func() float64 { return min(2, math.Ceil(level())) }),
-		gauge("qianma_http_admission_level", "Priority below which requests are refused: up to 1 optional, 2 normal, 3 phones with a saved code, 4 vital.", nil, level),
-		gauge("qianma_http_withheld_slots_ratio", "Always 0: no slots are withheld. Use qianma_http_admission_level.", nil, func() float64 { return 0 }),
+		gauge("qianma_http_pressure", "Overload: 0 none, 1 optional requests are refused, 2 vital requests also wait over half a second.", nil, pressure),
 		gauge("qianma_build_info", "Name, version and Go version of this process; always 1.", prometheus.Labels{"name": s.cfg.Name, "version": s.cfg.Version, "go": runtime.Version()}, func() float64 { return 1 }))
 	return m
 }
@@ -71,16 +75,17 @@ func gauge(name, help string, labels prometheus.Labels, fn func() float64) prome
 type endpointMeter struct {
 	m       *meter
 	pattern string
-	seconds prometheus.Observer
+	seconds func() prometheus.Observer // made at the first request: most routes of a process are never called
 	status  [600]atomic.Pointer[prometheus.Counter]
 }
 
 func (m *meter) endpoint(pattern string) *endpointMeter {
-	return &endpointMeter{m: m, pattern: pattern, seconds: m.seconds.WithLabelValues(pattern)}
+	seconds := func() prometheus.Observer { return m.seconds.WithLabelValues(pattern) }
+	return &endpointMeter{m: m, pattern: pattern, seconds: sync.OnceValue(seconds)}
 }
 
 func (e *endpointMeter) done(status int, took time.Duration) {
-	e.seconds.Observe(took.Seconds())
+	e.seconds().Observe(took.Seconds())
 	if status < 0 || status >= len(e.status) {
 		return
 	}

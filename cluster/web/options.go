@@ -40,7 +40,7 @@ type Options struct {
 // returns.
 func (o *Options) Rest() {
 	if o.slot != nil {
-		o.slot.leave()
+		o.slot.release()
 	}
 }
 

@@ -144,13 +144,11 @@ func discardRefused(w http.ResponseWriter, r *http.Request, sent io.Reader) {
 
 // answer admits the request, checks its pass and calls the handler, in this order.
 func (e *endpoint) answer(rec *recorder, r *http.Request) (err error) {
-	weight := weightOf(e.class, r.ContentLength)
-	g, err := e.admit(rec, r, weight)
-	if err != nil {
+	b := e.s.lend(r)
+	defer b.giveBack()
+	if err := e.admit(rec, r, &b.slot); err != nil {
 		return err
 	}
-	b := e.s.lend(r, g, weight)
-	defer b.giveBack()
 	defer func() {
 		if v := recover(); v != nil {
 			err = e.panicked(rec, v)

@@ -2,9 +2,9 @@
 //
 // Promises: every answer that is not what was asked for is a problem in JSON
 // with a stable code, a plain sentence, a fix and the request's id; every
-// body, header, wait, connection and queue has a bound; overload is answered
-// at once with Retry-After, by class and person, before a pass is checked
-// (threshold.go); a handler that panics costs one request; Close lets what is
+// body, header, wait, connection and queue has a bound; admitted requests finish in
+// time, and the others wait briefly and are refused with Retry-After, by class,
+// before a pass is checked (admission.go); a handler that panics costs one request; Close lets what is
 // under way finish. Logs and metrics name patterns and codes, never paths, queries or
 // bodies: those may name people.
 //
@@ -113,15 +113,15 @@ type Server struct {
 	http   *http.Server
 	server *plain.Server // serves, and leaves to http what is not plain
 	lis    *door
-	gates  [numClasses]*gate
 	shed   atomic.Int64 // until when the last refusal of a vital request counts as recent, as elapsed
 	meter  *meter
 	ids    ids
 	held   atomic.Int64 // bytes of bodies
 
-	turnstile   atomic.Pointer[turnstile] // nil before Serve
-	threshold   threshold
-	socketDelay func(*http.Request) time.Duration // waitedInSocket, except in tests
+	turnstile  atomic.Pointer[turnstile] // nil before Serve
+	limiters   [numClasses]*limiter
+	congestion congestion
+	socket     func(*http.Request) socketState // socketOf, except in tests
 
 	operations *operations // nil: none
 
@@ -172,10 +172,10 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, mux: http.NewServeMux(), classes: map[string]Class{}, ids: newIDs(), servedBy: []string{cfg.Name}, strict: cfg.strict(), hosts: cfg.hosts(), origins: newOrigins(cfg.Hosts)}
 	s.lis = newDoor(l, cfg.Connections)
-	for c := range s.gates {
-		s.gates[c] = newGate(cfg.limit(Class(c)), cfg.Clock)
+	for c := range s.limiters {
+		s.limiters[c] = newLimiter(cfg.limit(Class(c)), cfg.Clock)
 	}
-	s.threshold.clock, s.socketDelay = cfg.Clock, waitedInSocket
+	s.socket = socketOf
 	s.meter = newMeter(s)
 	base, abort := context.WithCancel(context.Background())
 	s.abort = abort

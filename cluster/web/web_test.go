@@ -37,7 +37,7 @@ func newServer(tb testing.TB, cfg Config) *Server {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	s.socketDelay = func(*http.Request) time.Duration { return 0 }
+	s.socket = func(*http.Request) socketState { return socketState{} }
 	tb.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
@@ -182,7 +182,7 @@ func TestPanicCostsOneRequest(t *testing.T) {
 	if !strings.Contains(log.String(), "stack=") || strings.Contains(log.String(), "1101012") {
 		t.Fatalf("log: %s", log.String())
 	}
-	if n, _ := s.gates[Normal].full(); n != 0 {
+	if n, _ := s.limiters[Normal].load(); n != 0 {
 		t.Fatalf("a panic keeps %d slots", n)
 	}
 	// An answer that had begun is cut, so that the reader sees it is not whole; of
@@ -333,7 +333,7 @@ func TestFullClassIsShedAtOnce(t *testing.T) {
 		wg.Go(func() { codes <- do(s, "GET", "/v1/history", "").Code })
 	}
 	<-h.began
-	until(t, func() bool { _, waiting := s.gates[Optional].full(); return waiting == 1 && at.Waiting() == 1 })
+	until(t, func() bool { _, waiting := s.limiters[Optional].load(); return waiting == 1 && at.Waiting() == 1 })
 	p := wantProblem(t, do(s, "GET", "/v1/history", ""), 429, problem.Overloaded)
 	if p.RetryAfterMS == 0 || p.Side != "server" {
 		t.Fatalf("%+v", p)

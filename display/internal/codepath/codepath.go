@@ -156,6 +156,7 @@ const CodesAtWork = 128
 // Register mounts a process's routes, and adds the limits and checks that codes need.
 func (p *Path) Register(s *web.Server, routes []web.Route, runner *jobs.Runner) {
 	s.Bound(web.Vital, CodesAtWork)
+	s.BoundTimes(web.Vital, time.Second, 400*time.Millisecond) // the proxy waits two seconds for a code
 	for _, r := range routes {
 		r.Handler = p.closes.Wrap(r.Handler)
 		s.Mount(r)

@@ -27,11 +27,18 @@ func withSocket(ctx context.Context, c net.Conn) context.Context {
 	}
 }
 
-// waitedInSocket is how long ago the last byte of a request's connection arrived. A process
-// that is short of CPU leaves requests unread in their sockets, where no gate sees them.
-func waitedInSocket(r *http.Request) (waited time.Duration) {
+// socketState is what the kernel knows of a request's connection.
+type socketState struct {
+	delay  time.Duration // since its last byte arrived
+	closed bool          // by the client
+}
+
+// socketOf returns the zero value if the kernel does not tell.
+func socketOf(r *http.Request) (state socketState) {
 	if raw, ok := r.Context().Value(socketKey{}).(syscall.RawConn); ok {
-		_ = raw.Control(func(fd uintptr) { waited = sinceLastByte(fd) }) // a closed one has not waited
+		if raw.Control(func(fd uintptr) { state = tcpInfo(fd) }) != nil {
+			state.closed = true
+		}
 	}
-	return waited
+	return state
 }

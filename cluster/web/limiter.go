@@ -1,0 +1,184 @@
+package web
+
+import (
+	"cmp"
+	"container/list"
+	"context"
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"qianma/cluster/clock"
+)
+
+// limiter bounds the work in flight of one class, so that admitted requests finish in time. The others
+// wait in order of arrival. A waiting request costs no CPU and occupies its client's connection, whereas a
+// refused request comes back.
+//
+// The number of slots follows how long admitted requests take, whatever they wait for. Every request that
+// finishes moves it, as an acknowledgement moves TCP's congestion window. So the limiter needs no timer or
+// minimum rate, and a stall counts only for the requests that were in flight.
+//
+// It is safe for concurrent use.
+type limiter struct {
+	Limit
+	clock clock.Clock
+
+	mu       sync.Mutex
+	slots    float64 // from floor to Concurrent
+	taken    int     // slots; the last request to enter may exceed the limit
+	requests int     // in flight
+	// Queues of *waiter, the oldest in front. No deferrable request gets a slot while another request waits.
+	waiting, deferrable list.List
+}
+
+// waiter is a request without a slot.
+type waiter struct {
+	queue   *list.List
+	weight  int
+	since   time.Duration // as elapsed
+	granted chan struct{} // closed once it has its slots
+}
+
+func newLimiter(limit Limit, c clock.Clock) *limiter {
+	limit.Concurrent = max(1, limit.Concurrent)
+	l := &limiter{clock: c}
+	l.reset(limit)
+	return l
+}
+
+// reset sets the limit of a limiter that nobody uses yet.
+func (l *limiter) reset(limit Limit) {
+	l.Limit, l.slots = limit, float64(limit.Concurrent)
+	if l.Target > 0 {
+		l.slots = l.floor()
+	}
+}
+
+// floor is where the number of slots starts, and the least that it adapts to. On a starved host every commit is slow, however
+// few rows it has. With fewer slots, raft's entries would hold fewer rows, and each row would cost more.
+func (l *limiter) floor() float64 { return math.Ceil(float64(l.Concurrent) / 3) }
+
+// isFull reports whether a request would have to wait.
+func (l *limiter) isFull() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return float64(l.taken) >= l.slots
+}
+
+// tryAcquire takes weight slots if a slot is free.
+func (l *limiter) tryAcquire(weight int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.take(weight)
+}
+
+// acquire takes weight slots, or reports that none became free within the wait.
+func (l *limiter) acquire(ctx context.Context, queue *list.List, weight int, wait time.Duration) bool {
+	l.mu.Lock()
+	free := l.take(weight)
+	if free || queue.Len() >= l.Queue {
+		l.mu.Unlock()
+		return free
+	}
+	w := &waiter{queue: queue, weight: weight, since: l.clock.Elapsed(), granted: make(chan struct{})}
+	place := queue.PushBack(w)
+	l.mu.Unlock()
+	select {
+	case <-w.granted:
+		return true
+	case <-l.clock.After(wait):
+	case <-ctx.Done():
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	select {
+	case <-w.granted: // in this very moment
+		return true
+	default:
+		queue.Remove(place)
+		return false
+	}
+}
+
+// take is tryAcquire for a caller that holds mu.
+func (l *limiter) take(weight int) bool {
+	free := float64(l.taken) < l.slots
+	if free {
+		l.requests++
+		l.taken += weight
+	}
+	return free
+}
+
+// release frees the slots of a request that held them for a time, and lets in the waiters that then fit.
+func (l *limiter) release(weight int, held time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.adapt(weight, held)
+	l.requests--
+	l.taken -= weight
+	for {
+		next := cmp.Or(l.waiting.Front(), l.deferrable.Front())
+		if next == nil {
+			return
+		}
+		w := next.Value.(*waiter)
+		if !l.take(w.weight) {
+			return
+		}
+		w.queue.Remove(next)
+		close(w.granted)
+	}
+}
+
+// adapt moves the number of slots by up to half of a finished request's weight. While all requests in flight
+// are replaced once, the number thus halves if they take twice the target, and grows by half if they take no time.
+//
+// Slots that are mostly free say nothing about capacity, and slowly go. Otherwise a crowd that arrives
+// after a quiet hour would be admitted all at once, and a starved process would answer it too late.
+func (l *limiter) adapt(weight int, held time.Duration) {
+	if l.Target == 0 {
+		return
+	}
+	step := max(-1, 1-float64(held)/float64(l.Target)) / 2
+	if mostlyFree := float64(l.taken) < l.slots/2; mostlyFree {
+		step = -1.0 / 16
+	}
+	l.slots = min(max(l.slots+step*float64(weight), l.floor()), float64(l.Concurrent))
+}
+
+// longestWait is how long the oldest waiting request has waited.
+func (l *limiter) longestWait() (longest time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, first := range [...]*list.Element{l.waiting.Front(), l.deferrable.Front()} {
+		if first != nil {
+			longest = max(longest, l.clock.Elapsed()-first.Value.(*waiter).since)
+		}
+	}
+	return longest
+}
+
+// load returns how many requests are in flight, and how many wait.
+func (l *limiter) load() (inFlight, waiting int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.requests, l.waiting.Len() + l.deferrable.Len()
+}
+
+// slot is what an admitted request holds until it is done, or only waits for the other carrier.
+type slot struct {
+	limiter  *limiter // nil: not admitted yet
+	weight   int
+	since    time.Duration // as elapsed
+	released atomic.Bool
+}
+
+func (s *slot) release() {
+	if l := s.limiter; l != nil && s.released.CompareAndSwap(false, true) {
+		l.release(s.weight, l.clock.Elapsed()-s.since)
+	}
+}

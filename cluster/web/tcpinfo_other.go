@@ -1,0 +1,5 @@
+//go:build !linux
+
+package web
+
+func tcpInfo(uintptr) socketState { return socketState{} }
