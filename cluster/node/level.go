@@ -162,6 +162,7 @@ func levelKey(carrier string, shard int) string {
 // watch asks one carrier about one shard until the node closes.
 func (l *Level) watch(carrier string, shard int) {
 	key := levelKey(carrier, shard)
+	retry := levelEager // doubles: a carrier that is starved or down must not be asked more than one that answers
 	for l.awaitCopy(key, shard) {
 		asked, begun := l.node.Clock.Now(), l.node.Clock.Elapsed()
 		target, ok := l.ask(carrier, shard)
@@ -179,12 +180,13 @@ func (l *Level) watch(carrier string, shard int) {
 				ok = false // it may have moved on, or be gone: ask again
 			}
 		}
-		pace := levelEager
+		pace := retry
+		retry = min(2*retry, levelPace/2)
 		if ok {
 			l.mu.Lock()
 			l.at[key] = vouched.UnixNano()
 			l.mu.Unlock()
-			pace = levelPace
+			pace, retry = levelPace, levelEager
 		}
 		if !l.sleep(pace) {
 			return

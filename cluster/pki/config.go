@@ -51,6 +51,9 @@ func ClientOf(f Files, host string) (*tls.Config, error) {
 		MinVersion: tls.VersionTLS13,
 		Time:       f.now,
 		ServerName: host,
+		// Every peer has this key exchange. By default, Go also makes a P-384 key for each
+		// connection, and a carrier that restarts opens hundreds.
+		CurvePreferences: []tls.CurveID{tls.X25519MLKEM768, tls.X25519},
 		// The standard check compares with a fixed set of authorities;
 		// VerifyConnection makes the same checks against today's files.
 		InsecureSkipVerify:   true,
