@@ -27,6 +27,7 @@ type child struct {
 
 	// The keeper's lock protects these.
 	memoryLimit int64  // bytes; 0: none
+	yields      bool   // it started behind its own niceness; see rejoin.go
 	killedFor   string // why the supervisor killed it
 }
 

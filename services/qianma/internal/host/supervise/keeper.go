@@ -157,6 +157,9 @@ func (k *keeper) launch() (*child, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.yields = k.s.rejoins(&k.spec); c.yields {
+		k.yield(c, rejoinSteps[0])
+	}
 	k.setChild(c)
 	return c, nil
 }

@@ -633,3 +633,19 @@ func TestStartLeavesDownWhatWasStopped(t *testing.T) {
 	h.must(err)
 	h.eventually(stopped[0], "became ready", func(p control.Process) bool { return p.State == control.Ready })
 }
+
+func TestOnlyASubsystemThatTheOtherCarrierServesAloneYields(t *testing.T) {
+	s := new(Supervisor)
+	add := func(carrier, subsystem string, state control.State) {
+		s.keepers = append(s.keepers, &keeper{spec: Spec{Carrier: carrier, Subsystem: subsystem}, state: state})
+	}
+	add("mobile", "nucleic", control.Ready)
+	add("mobile", "display", control.Ready)
+	add("unicom", "display", control.Ready)
+	add("mobile", "middlestore", control.Starting)
+	for subsystem, want := range map[string]bool{"nucleic": true, "display": false, "middlestore": false} {
+		if got := s.rejoins(&Spec{Carrier: "unicom", Subsystem: subsystem}); got != want {
+			t.Errorf("%s of unicom yields: %v", subsystem, got)
+		}
+	}
+}

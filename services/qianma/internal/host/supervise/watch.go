@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -19,9 +20,15 @@ import (
 
 // probe polls /readyz while the process runs, at a longer interval once it is ready.
 func (k *keeper) probe(c *child) {
-	for {
+	var regaining sync.WaitGroup
+	defer regaining.Wait()
+	for yields := c.yields; ; {
 		h := k.s.checkReady(topology.Inside(k.spec.Listen, k.spec.HTTP))
 		k.recordProbe(c, h)
+		if yields && h.ready {
+			yields = false
+			regaining.Go(func() { k.regainPriority(c) })
+		}
 		wait := k.s.tune.ProbeFast
 		if h.ready {
 			wait = k.s.tune.ProbeSlow
