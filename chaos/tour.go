@@ -108,18 +108,19 @@ func (c *Tour) play(ctx context.Context, n *narrator, stderr io.Writer) (*tour.R
 	}()
 
 	script := tour.Script{Rate: rate, Plant: tour.Plant(c.Plant)}
-	d := script.Drill()
+	ease := make(chan float64, 1)
+	d := script.Drill(ease)
 	o, err := runOptions(data, 1, filepath.Join(c.Report, tour.DrillDir))
 	if err != nil {
 		return nil, err
 	}
 	o.Again, o.Temporary = fmt.Sprintf("qianma tour --rate %g", rate), true
 	o.Reading = n.reading
-	o.Live = func(p drill.Progress) {
-		n.progress(p)
-		n.narrate(0, script.NarrateAt(p.Elapsed))
-	}
+	o.Live = n.progress
 	o.Reached = func(stage drill.Stage, step int) {
+		if factor, ends := script.EndsPeak(stage, d.Steps[step]); ends {
+			ease <- factor
+		}
 		if ctx.Err() == nil {
 			n.narrate(script.Narrate(stage, d.Steps[step]))
 		}

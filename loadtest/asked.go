@@ -16,7 +16,7 @@ var harmless = strings.Fields(`rate displays duration warm plan poisson people c
 	booths positive mix zipf cold roam watch wave closed target connections peer-workers shared spread quantum gather
 	timeout patience tries read-back settle max-p99 max-visible min-achieved max-failed max-cpu min-goodput output
 	quiet verbose generators pprof probe confirm tolerance ceiling part parts start-at tube-base unmetered
-	pages hold-back scheme reconnect proxy-pid peer-copies harm-users`)
+	impatient hold-back scheme reconnect proxy-pid peer-copies harm-users`)
 
 // leftOut stands for a value that a report must not repeat.
 const leftOut = "[left out]"

@@ -55,32 +55,32 @@ type Command struct {
 
 // Shape is what a run does.
 type Shape struct {
-	Profile  string        `arg:"" optional:"" enum:"scan,batch,display,verify,day,surge,midnight,preload,signin,phone,booth,gate" default:"scan" help:"One of ${enum}."`
-	Rate     float64       `help:"Tests (or codes) a second; 0: the profile's default." default:"0"`
-	Displays float64       `help:"Codes a second beside the tests. 0: twice the rate for day and surge, none for batch."`
-	Duration time.Duration `help:"How long requests are sent." default:"60s"`
-	Warm     time.Duration `help:"Leave this much of the start out of the percentiles." default:"0s"`
-	Plan     string        `help:"Phases instead of a constant rate: 1000:30s,1000-10000:60s,10000:2m."`
-	Poisson  bool          `help:"Space requests at random (Poisson), not evenly."`
-	People   uint32        `help:"Number of people." default:"1000000"`
-	Carriers []string      `help:"Carriers to use; empty: all."`
-	Split    []float64     `help:"Share of each carrier; empty: equal."`
-	Ack      string        `help:"What an upload waits for." enum:"committed,replicated" default:"committed"`
-	Seed     uint64        `help:"The same seed gives the same people." default:"1"`
-	Draw     uint64        `help:"The same draw gives the same order of people who refresh. 0: a new one in each run; the report names it." default:"0"`
-	Batch    int           `help:"Rows in a request, for batch and preload." default:"500"`
-	Format   string        `help:"Encoding of batches." enum:"binary,ndjson" default:"binary"`
-	Booths   int           `help:"Tubes that fill at the same time, or gates; 0: chosen by the rate."`
-	Positive float64       `help:"Share of tubes that are positive." default:"0.001"`
-	Mix      string        `help:"Pool sizes and the share of people in each; default: 20:.7,10:.2,5:.05,1:.05. Sizes: 20, 10, 5, 1."`
-	Zipf     float64       `help:"Zipf exponent: how much more often some people refresh than others." default:"1.1"`
-	Cold     float64       `help:"Share of codes that are requested for people chosen evenly from everybody." default:"0.1"`
-	Roam     bool          `help:"Send each refresh of a phone to any node of any carrier. Without it a phone stays with one node while that is up."`
-	Watch    float64       `help:"Tests a second that are timed until the other carrier shows them. 0: 20, and 600 in all; --watch=-1: none." default:"0"`
-	Wave     time.Duration `help:"Midnight: the time within which everybody refreshes once." default:"10s"`
-	Closed   int           `help:"Keep this many requests in flight instead of following a schedule. Latency objectives are then not checked."`
-	Pages    string        `help:"The release whose requests phone, booth and signin send: ${enum}." enum:"current,0.3" default:"current"`
-	HoldBack float64       `help:"Phones and booths hold back during an overload as the pages do, on a clock that is this many times as fast. 1: real time; 0: they never hold back." default:"0"`
+	Profile   string        `arg:"" optional:"" enum:"scan,batch,display,verify,day,surge,midnight,preload,signin,phone,booth,gate" default:"scan" help:"One of ${enum}."`
+	Rate      float64       `help:"Tests (or codes) a second; 0: the profile's default." default:"0"`
+	Displays  float64       `help:"Codes a second beside the tests. 0: twice the rate for day and surge, none for batch."`
+	Duration  time.Duration `help:"How long requests are sent." default:"60s"`
+	Warm      time.Duration `help:"Leave this much of the start out of the percentiles." default:"0s"`
+	Plan      string        `help:"Phases instead of a constant rate: 1000:30s,1000-10000:60s,10000:2m."`
+	Poisson   bool          `help:"Space requests at random (Poisson), not evenly."`
+	People    uint32        `help:"Number of people." default:"1000000"`
+	Carriers  []string      `help:"Carriers to use; empty: all."`
+	Split     []float64     `help:"Share of each carrier; empty: equal."`
+	Ack       string        `help:"What an upload waits for." enum:"committed,replicated" default:"committed"`
+	Seed      uint64        `help:"The same seed gives the same people." default:"1"`
+	Draw      uint64        `help:"The same draw gives the same order of people who refresh. 0: a new one in each run; the report names it." default:"0"`
+	Batch     int           `help:"Rows in a request, for batch and preload." default:"500"`
+	Format    string        `help:"Encoding of batches." enum:"binary,ndjson" default:"binary"`
+	Booths    int           `help:"Tubes that fill at the same time, or gates; 0: chosen by the rate."`
+	Positive  float64       `help:"Share of tubes that are positive." default:"0.001"`
+	Mix       string        `help:"Pool sizes and the share of people in each; default: 20:.7,10:.2,5:.05,1:.05. Sizes: 20, 10, 5, 1."`
+	Zipf      float64       `help:"Zipf exponent: how much more often some people refresh than others." default:"1.1"`
+	Cold      float64       `help:"Share of codes that are requested for people chosen evenly from everybody." default:"0.1"`
+	Roam      bool          `help:"Send each refresh of a phone to any node of any carrier. Without it a phone stays with one node while that is up."`
+	Watch     float64       `help:"Tests a second that are timed until the other carrier shows them. 0: 20, and 600 in all; --watch=-1: none." default:"0"`
+	Wave      time.Duration `help:"Midnight: the time within which everybody refreshes once." default:"10s"`
+	Closed    int           `help:"Keep this many requests in flight instead of following a schedule. Latency objectives are then not checked."`
+	Impatient bool          `help:"Booths send every tube at once, and a refused tube again as soon as the server allows. Without it, each booth has one request in flight, as the page does."`
+	HoldBack  float64       `help:"Phones and booths hold back during an overload as the pages do, on a clock that is this many times as fast. 1: real time; 0: they never hold back." default:"0"`
 }
 
 // Reach is what a run is made against, and how.
@@ -257,7 +257,7 @@ func (s *Shape) settings() (profiles.Settings, error) {
 		Profile: s.Profile, Rate: s.Rate, Displays: s.Displays, Duration: s.Duration, Poisson: s.Poisson, Seed: s.Seed, Draw: s.Draw,
 		People: population.New(s.Seed, max(1, s.People)), Split: s.Split, Booths: s.Booths, Batch: s.Batch, Positive: s.Positive,
 		Skew: s.Zipf, Cold: s.Cold, Roam: s.Roam, Watches: s.Watch, Wave: s.Wave, Warm: s.Warm,
-		SingleSwabs: province.Pages(s.Pages) == province.Pages03, HoldBack: s.HoldBack,
+		Impatient: s.Impatient, HoldBack: s.HoldBack,
 	}
 	if out.Rate == 0 {
 		out.Rate = usual[s.Profile]
@@ -330,7 +330,7 @@ func (r *Reach) openFor(s *Shape, people *population.People) (System, func(), er
 		CodeServers: true,
 	}
 	if profiles.ImitatesPages(s.Profile) {
-		cfg.Pages, cfg.Format = province.Pages(s.Pages), province.NDJSON
+		cfg.Pages, cfg.Format = true, province.NDJSON
 		cfg.Client.PerNode = cmp.Or(r.Connections, min(connections, pageConnections))
 	}
 	system, err := Province(e, s.Carriers, cfg)

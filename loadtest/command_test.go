@@ -201,7 +201,7 @@ func TestAGeneratorIsToldAllOfTheRun(t *testing.T) {
 	c := RunCommand{Quiet: true, Pprof: true}
 	c.Positive, c.Cold, c.Plan, c.Mix = .25, .75, "7:8s", "10:1"
 	c.Profile, c.Ack, c.Format, c.Split, c.Carriers = "batch", "replicated", "ndjson", []float64{.25, .75}, []string{"mobile", "unicom"}
-	c.Pages, c.Scheme = "0.3", "https"
+	c.Scheme = "https"
 	ours := map[string]bool{"ReadBack": true, "Settle": true, "ProxyPID": true} // the parent's own work
 	each := func(of reflect.Value, do func(name string, v reflect.Value)) {
 		for i := range of.NumField() {

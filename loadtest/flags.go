@@ -227,7 +227,7 @@ var users = map[string][]string{
 	"format":      {"batch", "preload"},
 	"min-goodput": {"surge"},
 	"booths":      {"scan", "day", "surge", "booth", "gate"},
-	"pages":       {"phone", "booth", "signin"},
+	"impatient":   {"booth"},
 	"hold-back":   {"phone", "booth"},
 	"positive":    slices.Concat(writers, []string{"booth"}),
 	"mix":         writers,
@@ -251,7 +251,7 @@ func (s *Shape) unused(f *faults, was map[string]string) {
 		}
 	}
 	if s.HoldBack > 0 {
-		f.want(s.Closed == 0 && s.Pages != "0.3", "hold-back", s.HoldBack, "0 with --closed or --pages 0.3")
+		f.want(s.Closed == 0 && !s.Impatient, "hold-back", s.HoldBack, "0 with --closed or --impatient")
 	}
 	if d, ok := was["duration"]; ok && loadsEverybody(s.Profile) {
 		f.add("--duration is %s: %s lasts until everybody is loaded, say --people", d, s.Profile)

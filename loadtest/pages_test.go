@@ -36,7 +36,7 @@ func runPages(t *testing.T, p *fake.Province, args string) *report.Result {
 	return res
 }
 
-func TestPageProfilesSendTheirReleasesRequests(t *testing.T) {
+func TestPageProfilesSendThePagesRequests(t *testing.T) {
 	t.Parallel()
 	const forty = " --rate 200 --duration 200ms"
 	p := fake.New(t, fake.Lies{})
@@ -50,12 +50,10 @@ func TestPageProfilesSendTheirReleasesRequests(t *testing.T) {
 	}{
 		{"signin", routes{"POST /v1/sessions/verified": 40}},
 		{"booth" + forty, routes{"POST /v1/registrations/batch": 4}},
-		{"booth --pages 0.3" + forty, routes{"POST /v1/registrations": 80, "POST /v1/booths/looks": 40}},
+		{"booth --impatient" + forty, routes{"POST /v1/registrations/batch": 4}},
 		{"phone" + forty, routes{"GET /v1/opening": 40}},
 		{"phone --hold-back 1" + forty, routes{"GET /v1/opening": 40}},
 		{"booth --hold-back 1" + forty, routes{"POST /v1/registrations/batch": 4}},
-		{"signin --pages 0.3", routes{"POST /v1/sessions": 40}},
-		{"phone --pages 0.3" + forty, routes{"GET /sw.js": 40, "GET /page/version": 40, "GET /v1/doors": 40, "POST /v1/sessions/passes": 40, "GET /v1/code": 40}},
 		{"gate --rate 40 --duration 1s", routes{"POST /v1/verify": 40}},
 	} {
 		res := runPages(t, p, c.args)

@@ -64,6 +64,7 @@ type Options struct {
 	// The following may be nil.
 	Begun    func(start time.Time)           // called before the first arrival, with the zero of the run's clock
 	Until    <-chan struct{}                 // closing it ends the plan early, and the run stays valid
+	Ease     <-chan float64                  // a value multiplies the rate of the main stream from then on
 	Wrap     func(drive.Target) drive.Target // stands between the driver and the load's target
 	Progress func(share float64)             // see Reading
 }
@@ -225,6 +226,8 @@ func (r *run) tick(second int) {
 	select {
 	case <-r.o.Until:
 		r.driver.EndPlans()
+	case by := <-r.o.Ease:
+		r.profile.Main.Times.ScaleRest(by)
 	default:
 	}
 	if r.o.Live == nil {
@@ -463,8 +466,8 @@ func Province(e *province.Endpoints, carriers []string, cfg province.Config) (Sy
 	if cfg.Scheme != "" {
 		s.Settings["scheme"] = cfg.Scheme
 	}
-	if cfg.Pages != "" {
-		s.Settings["pages"] = cfg.Pages
+	if cfg.Pages {
+		s.Settings["pages"] = true
 	}
 	if cfg.Client.Reconnect {
 		s.Settings["reconnect"] = true

@@ -241,7 +241,7 @@ func (c *RunCommand) again() []string {
 		add("endpoints", c.Endpoints)
 	}
 	add("connections", strconv.Itoa(c.Connections))
-	add("pages", c.Pages)
+	flag("impatient", c.Impatient)
 	add("hold-back", f(c.HoldBack))
 	add("scheme", c.Scheme)
 	flag("reconnect", c.Reconnect)

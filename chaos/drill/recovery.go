@@ -35,7 +35,27 @@ func measureFaults(r *report.Report, tries []traffic.Try, begun, steady time.Dur
 		f.During = period(requests, injected, undoing)
 		f.RecoveredMS = millis(recovery(requests, onset, injected, undoing))
 		f.UndoSlowestMS = millis(slowest(requests, undoing, at(f.To)))
+		for carrier := range r.Carriers {
+			own := slices.DeleteFunc(slices.Clone(requests), func(t traffic.Try) bool { return t.Home != carrier })
+			f.Return = append(f.Return, period(own, undoing, at(cmp.Or(f.CaughtUp, f.To))))
+		}
+		f.FirstWriteMS = firstWrite(requests, undoing)
 	}
+}
+
+// firstWrite returns the milliseconds from an instant until the next write was acknowledged, or -1.
+func firstWrite(requests []traffic.Try, after time.Duration) float64 {
+	first := time.Duration(-1)
+	for i := range requests {
+		t := &requests[i]
+		if wait := t.End - after; t.Write && t.OK() && wait >= 0 && (first < 0 || wait < first) {
+			first = wait
+		}
+	}
+	if first < 0 {
+		return -1
+	}
+	return millis(first)
 }
 
 // slowest is the longest time of a request that was due in a stretch of time.
@@ -121,5 +141,8 @@ func (c *tally) sum() report.Answers {
 		return hist.Millis(c.took[rank-1])
 	}
 	c.P50MS, c.P99MS = percentile(50), percentile(99)
+	if len(c.took) > 0 {
+		c.MaxMS = hist.Millis(c.took[len(c.took)-1])
+	}
 	return c.Answers
 }

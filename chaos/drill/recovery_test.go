@@ -54,8 +54,8 @@ func TestAPeriodCountsEachRequestOnceByWhenItWasDue(t *testing.T) {
 		{Due: 5 * s, Phone: true, Outcome: "ok"},
 	}, 0, 5*s)
 	want := report.Period{Seconds: 4, OldAfterMS: 1000,
-		Tests: report.Answers{Asked: 20, Answered: 20, InTime: 10, P50MS: 1000, P99MS: 3000},
-		Codes: report.Answers{Asked: 3, Answered: 2, InTime: 2, Old: 1, P50MS: 1000, P99MS: -1}}
+		Tests: report.Answers{Asked: 20, Answered: 20, InTime: 10, P50MS: 1000, P99MS: 3000, MaxMS: 3000},
+		Codes: report.Answers{Asked: 3, Answered: 2, InTime: 2, Old: 1, P50MS: 1000, P99MS: -1, MaxMS: 1000}}
 	if r.Steady != want {
 		t.Errorf("got  %+v\nwant %+v", r.Steady, want)
 	}

@@ -83,6 +83,10 @@ type Fault struct {
 	During      Period  `json:"during"` // from Injected to Undoing
 	// UndoSlowestMS is the longest time of a request that was due while the fault was being undone.
 	UndoSlowestMS float64 `json:"undo_slowest_ms"`
+	// Return has the clients of each carrier from Undoing to CaughtUp, or to To if that was not seen.
+	Return []Period `json:"return"`
+	// FirstWriteMS is the time from Undoing until the next write was acknowledged; -1: none was.
+	FirstWriteMS float64 `json:"first_write_ms"`
 }
 
 // Period is how the requests fared that were due in a stretch of time.
@@ -105,6 +109,7 @@ type Answers struct {
 	Old      int     `json:"old"` // codes that stated the age of their data
 	P50MS    float64 `json:"p50_ms"`
 	P99MS    float64 `json:"p99_ms"`
+	MaxMS    float64 `json:"max_ms"` // of those that were answered
 }
 
 // Report is a drill that has ended. The first fields are stable.

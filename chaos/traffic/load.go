@@ -21,7 +21,6 @@ import (
 	"qianma/loadtest/profiles"
 	"qianma/loadtest/province"
 	"qianma/loadtest/report"
-	"qianma/loadtest/schedule"
 )
 
 // Shape is a load as a drill asks for it.
@@ -47,8 +46,9 @@ type Shape struct {
 
 // Booths is a mass test as the booth page sends it. A booth keeps each tube until it is acknowledged.
 type Booths struct {
-	Plan   schedule.Plan // tests a second
-	Phones uint32        // how many people keep their code open
+	Rate   float64        // tests a second
+	Ease   <-chan float64 // as in loadtest.Options
+	Phones uint32         // how many people keep their code open
 }
 
 // Try is one try of one operation of the load.
@@ -145,7 +145,7 @@ func Run(ctx context.Context, o Options) (*Load, error) {
 	}
 	cfg := province.Config{People: people, Ack: ack, Format: province.Binary, Passes: e.Passes(), CodeServers: true}
 	if o.Shape.Booths != nil {
-		cfg.Pages, cfg.Format, cfg.Scheme = province.CurrentPages, province.NDJSON, "https"
+		cfg.Pages, cfg.Format, cfg.Scheme = true, province.NDJSON, "https"
 		cfg.Client = client.Config{TLS: e.TLS(), PerNode: boothConnections, Gather: 500 * time.Microsecond}
 	}
 	system, err := loadtest.Province(e, nil, cfg)
@@ -174,7 +174,7 @@ func (o *Options) settings(system loadtest.System, people *population.People) lo
 		Shared: true, // a drill writes beside its load
 		Absent: absentMost, Begun: o.Begun, Until: o.Until, Live: o.Live, Progress: o.Progress}
 	if b := o.Shape.Booths; b != nil {
-		out.Profile, out.Plan, out.Askers, out.Cold, out.Watches = "booth", b.Plan, b.Phones, 1, -1
+		out.Profile, out.Rate, out.Ease, out.Askers, out.Cold, out.Watches = "booth", b.Rate, b.Ease, b.Phones, 1, -1
 		out.Drive.Tries, out.Drive.Patience, out.Drive.Open = 100, time.Minute, 1_000_000
 	}
 	if o.Surge || o.preload {

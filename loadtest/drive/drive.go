@@ -150,6 +150,9 @@ func (d *Driver) Arriving() bool {
 // Halted says whether the run was told to end early.
 func (d *Driver) Halted() bool { return d.halted }
 
+// Abandoned reports whether the time for draining is over, so that no further operation may start.
+func (d *Driver) Abandoned() bool { return d.left }
+
 // Halt ends the arrivals early; what is open is drained.
 func (d *Driver) Halt() {
 	for _, s := range d.streams {
@@ -397,8 +400,14 @@ func (d *Driver) again(op *Op) (time.Duration, bool) {
 	if op.RetryAfter > 0 {
 		wait = max(wait, min(op.RetryAfter, 5*time.Second))
 	}
-	if op.Tries >= d.cfg.Tries || now+wait > op.Intended+d.cfg.Patience || d.left {
+	isKept := op.RefusalWait != nil
+	isSpent := op.Tries >= d.cfg.Tries || now+wait > op.Intended+d.cfg.Patience
+	if d.left || isSpent && !isKept {
 		return 0, false
+	}
+	if isKept && op.Overloaded() {
+		op.refusals++
+		return max(wait, op.RefusalWait(op.refusals-1)), true
 	}
 	if op.toldToWait() {
 		return wait, true

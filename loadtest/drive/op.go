@@ -92,7 +92,10 @@ type Op struct {
 	WantToken bool   // of a display
 	Device    uint32 // above 0: the phone, booth or gate whose page does this
 	SignIn    bool   // of a Verify: the person's phone opens its session
-	HoldsBack bool   // the profile, and not the driver, decides what follows a refusal for overload
+	// RefusalWait, if set, keeps the operation until it is acknowledged or the run ends. It returns the wait
+	// after a refusal for overload, given the number of earlier refusals.
+	RefusalWait func(earlier int) time.Duration
+	HoldsBack   bool // the profile, and not the driver, decides what follows a refusal for overload
 
 	Intended time.Duration // when it should have started, on the run's clock
 	First    time.Duration // when it was first handed to the network; 0: never
@@ -108,13 +111,14 @@ type Op struct {
 	Replayed   bool
 	View       View
 
-	Call    client.Call // for a target over HTTP
-	Body    []byte
-	stream  *Stream
-	done    func(*Op)
-	perhaps bool   // some try may have been done
-	reached uint64 // carriers, as bits, where some try was or may have been done
-	quiet   bool   // counted by nobody but its own done
+	Call     client.Call // for a target over HTTP
+	Body     []byte
+	stream   *Stream
+	done     func(*Op)
+	refusals int    // for overload
+	perhaps  bool   // some try may have been done
+	reached  uint64 // carriers, as bits, where some try was or may have been done
+	quiet    bool   // counted by nobody but its own done
 }
 
 // RowFault is one row of a batch that was not taken.

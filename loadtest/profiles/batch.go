@@ -15,6 +15,9 @@ type batch struct {
 	s     *drive.Stream
 	held  [][]*tube // by carrier: tubes whose results wait for a fuller request
 	timed []bool    // by carrier: a timer will send them
+
+	resultsMax  int                     // in one request
+	refusalWait func(int) time.Duration // of the labs, as in drive.Op
 }
 
 // linger is how long a result waits for company.
@@ -24,7 +27,7 @@ func (p *Profile) batch(plan schedule.Plan) *drive.Stream { return p.newBatch(pl
 
 func (p *Profile) newBatch(plan schedule.Plan) *batch {
 	n := len(p.shares)
-	w := &batch{p: p, held: make([][]*tube, n), timed: make([]bool, n)}
+	w := &batch{p: p, held: make([][]*tube, n), timed: make([]bool, n), resultsMax: p.Settings.Batch}
 	w.s = p.stream("tests", "tests", plan, p.Settings.Batch, w.arrive)
 	p.flushes = append(p.flushes, w.flush)
 	return w
@@ -41,17 +44,22 @@ func (w *batch) fill(at time.Duration) (*drive.Op, []*tube) {
 	carrier := p.carrier()
 	op := p.d.Op(drive.RegisterBatch, carrier)
 	op.Key, op.Device = p.key(), p.device(carrier)
-	var tubes []*tube
-	for len(op.Samples) < p.Settings.Batch {
-		t := p.newTube(carrier)
+	return op, w.swab(op, at)
+}
+
+// swab adds the people of one arrival to a request, and returns their tubes.
+func (w *batch) swab(op *drive.Op, at time.Duration) (tubes []*tube) {
+	p, end := w.p, len(op.Samples)+w.p.Settings.Batch
+	for len(op.Samples) < end {
+		t := p.newTube(op.Home)
 		tubes = append(tubes, t)
-		for !t.closed && len(op.Samples) < p.Settings.Batch {
+		for !t.closed && len(op.Samples) < end {
 			if sample, ok := p.swab(t, at); ok {
 				op.Samples = append(op.Samples, sample)
 			}
 		}
 	}
-	return op, tubes
+	return tubes
 }
 
 func (w *batch) registered(tubes []*tube, op *drive.Op) {
@@ -93,12 +101,12 @@ func faultsOf(op *drive.Op) map[int]string {
 func (w *batch) send(carrier, least int) bool {
 	p, any := w.p, false
 	for len(w.held[carrier]) >= max(1, least) {
-		n := min(len(w.held[carrier]), p.Settings.Batch)
+		n := min(len(w.held[carrier]), w.resultsMax)
 		tubes := append([]*tube(nil), w.held[carrier][:n]...)
 		w.held[carrier] = append(w.held[carrier][:0], w.held[carrier][n:]...)
 		now := p.d.Now()
 		op := p.d.Op(drive.ReportBatch, carrier)
-		op.Key = p.key()
+		op.Key, op.RefusalWait = p.key(), w.refusalWait
 		for _, t := range tubes {
 			t.due += now - t.held // that wait was the lab's own choice
 			op.Results = append(op.Results, drive.Result{Tube: t.number, Outcome: t.outcome, At: p.d.Wall(now)})

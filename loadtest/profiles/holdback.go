@@ -41,6 +41,11 @@ func refusalWait(earlierRefusals int) time.Duration {
 	return refusalWaitMin << min(earlierRefusals, 10)
 }
 
+// boothWait is how long a booth waits after a refusal, on the pages' clock.
+func (p *Profile) boothWait(earlierRefusals int) time.Duration {
+	return p.jitter(min(refusalWait(earlierRefusals), boothWaitMax), .5, 1.5)
+}
+
 // inTurn returns a function that yields pages round-robin. There are enough pages to produce rate if each
 // page acts once per interval.
 func inTurn[Page any](rate float64, interval time.Duration) func() *Page {
@@ -144,7 +149,7 @@ func (page *boothPage) upload(w *batch, at time.Duration) {
 			p.watch.never(t)
 		}
 		page.spool(w, 1)
-		wait := p.runTime(p.jitter(min(refusalWait(page.refusals), boothWaitMax), .5, 1.5))
+		wait := p.runTime(p.boothWait(page.refusals))
 		page.refusals++
 		if due := p.d.Now() + wait; due <= end {
 			p.d.After(wait, func() { page.upload(w, due) })

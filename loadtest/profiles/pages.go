@@ -28,13 +28,13 @@ func (p *Profile) device(carrier int) uint32 {
 
 // booths is booths at a peak, and the labs that report their tubes.
 func (p *Profile) booths(plan schedule.Plan) *drive.Stream {
-	if p.Settings.SingleSwabs {
-		return p.scan(plan)
-	}
-	if p.Settings.HoldBack > 0 {
+	switch {
+	case p.Settings.HoldBack > 0:
 		return p.boothsHoldingBack(plan)
+	case p.Settings.Impatient, p.d.Config().Closed > 0:
+		return p.batch(plan)
 	}
-	return p.batch(plan)
+	return p.queueingBooths(plan)
 }
 
 // openings is people who open their code: everybody once before anybody twice.

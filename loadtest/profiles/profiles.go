@@ -49,8 +49,8 @@ type Settings struct {
 	Warm     time.Duration // nobody's visibility is timed before
 	Wave     time.Duration // midnight: everybody refreshes within this; 0: 10 s
 
-	SingleSwabs bool    // booth: a request for each person, as the page of 0.3 sends
-	HoldBack    float64 // phone and booth: pages hold back, on a clock that is so many times as fast; 0: they never do
+	Impatient bool    // booth: every tube is sent at once, and a refused tube as soon as the server allows
+	HoldBack  float64 // phone and booth: pages hold back, on a clock that is so many times as fast; 0: they never do
 }
 
 // Names lists the profiles with what each is.
@@ -65,7 +65,7 @@ var Names = []struct{ Name, What string }{
 	{"preload", "register and result everybody once, in batches, as fast as it goes"},
 	{"signin", "a real-name service opens a session for everybody, as fast as it goes"},
 	{"phone", "the phone's page: everybody opens their code in turn, after preload and signin"},
-	{"booth", "the booth's page at a peak: a request for each tube of ten; labs report the tubes"},
+	{"booth", "the booth's page at a peak: a request for each tube of ten, and a backlog in batches; labs report the tubes"},
 	{"gate", "the gate's page: a check for each scan"},
 }
 

@@ -1,29 +1,19 @@
 package province
 
 import (
-	"bytes"
 	"fmt"
 	"net/url"
 
 	"qianma/cluster/machine"
-	"qianma/loadtest/client"
 	"qianma/loadtest/drive"
 	"qianma/loadtest/population"
 )
 
 // writeSwabs forms a booth's request at a peak: a whole tube, which also asks whether the other
-// carrier has the tube before. A booth of 0.3 registers one person, and looks that person up.
+// carrier has the tube before.
 func (t *Target) writeSwabs(op *drive.Op) {
 	c, booth := &op.Call, &t.devices[op.Device-1]
 	c.Pass, c.Key = t.devicePass(op.Device), t.appendKey(c.Key[:0], op)
-	if t.cfg.Pages == Pages03 {
-		c.Path = append(c.Path, "/v1/registrations"...)
-		op.Body = t.appendSample(op.Body, &op.Samples[0])
-		if op.Tries == 1 {
-			t.sendBeside(op, phones, client.Call{Path: []byte("/v1/booths/looks"), Pass: c.Pass, Body: t.appendWho(nil, op.Samples[0].Person)})
-		}
-		return
-	}
 	t.scratch = population.AppendTube(t.scratch[:0], op.Samples[0].Tube)
 	c.Key = inShardOf(t.scratch, c.Key)
 	c.Path = append(c.Path, "/v1/registrations/batch?listed=true"...)
@@ -45,14 +35,9 @@ func inShardOf(tube, key []byte) []byte {
 	return fmt.Appendf(key[:len(key)-4], "%04x", machine.ShardOfName(tube, 1<<16))
 }
 
-// confirmSwabs keeps the receipt for the booth's next request. A booth of 0.3 repeats its request instead.
+// confirmSwabs keeps the receipt for the booth's next request.
 func (t *Target) confirmSwabs(op *drive.Op) {
 	c, booth := &op.Call, &t.devices[op.Device-1]
-	if t.cfg.Pages == Pages03 {
-		const path = "/v1/registrations?ack=replicated&wait=2s"
-		t.sendBeside(op, confirmations, client.Call{Path: []byte(path), Pass: c.Pass, Key: bytes.Clone(c.Key), Body: bytes.Clone(c.Body)})
-		return
-	}
 	booth.unconfirmed = booth.unconfirmed[:0]
 	if origin, last := unquote(field(c.Answer, "origin")), field(c.Answer, "last"); len(origin) > 0 && number(last) > 0 {
 		booth.unconfirmed = append(booth.unconfirmed, url.QueryEscape(string(origin)+":"+string(last))...)

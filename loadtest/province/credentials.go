@@ -57,12 +57,6 @@ func (c *credentials) devicePass(role access.Role, n int) (string, error) {
 	return c.issuer.Issue(c.province, caller, time.Now(), 0)
 }
 
-// providerPass is what a citizen holds on returning from the identity provider.
-func (c *credentials) providerPass(p identity.Person) (string, error) {
-	caller := access.Caller{Principal: "load-citizen", Roles: access.RolesOf(access.Citizen), Persons: []string{p.String()}}
-	return c.issuer.Issue(c.province, caller, time.Now(), 5*time.Minute)
-}
-
 // appendSecret appends the session secret of a person's phone. It is the same in every run. It is
 // keyed, because an invented document number may belong to somebody.
 func (c *credentials) appendSecret(dst []byte, p identity.Person) []byte {

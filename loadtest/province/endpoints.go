@@ -50,7 +50,9 @@ func (e *Endpoints) TLS() *tls.Config {
 	own, _ := os.ReadFile(filepath.Join(e.Data, "ca", "ca.pem")) // a province elsewhere has none here
 	roots.AppendCertsFromPEM(own)
 	roots.AppendCertsFromPEM([]byte(e.Authority))
-	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+	// A browser's key exchanges. By default, Go also makes a P-384 key for every connection, which costs more than all the rest.
+	curves := []tls.CurveID{tls.X25519MLKEM768, tls.X25519, tls.CurveP256}
+	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12, CurvePreferences: curves}
 }
 
 // LoadEndpoints reads the file, or endpoints.json in a data directory.

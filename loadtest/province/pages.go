@@ -13,15 +13,6 @@ import (
 	"qianma/loadtest/drive"
 )
 
-// Pages names the release whose pages a Target imitates for operations that have a Device.
-type Pages string
-
-// The releases. A browser test holds CurrentPages to what the pages send.
-const (
-	CurrentPages Pages = "current"
-	Pages03      Pages = "0.3"
-)
-
 // device is a booth's tablet, a gate or a real-name service.
 type device struct {
 	role        access.Role
@@ -44,12 +35,10 @@ func (t *Target) Prepare(ctx context.Context, role access.Role, devices int) (er
 		}
 	}
 	used := []side{phones}
-	switch {
-	case role == access.Booth && t.cfg.Pages == Pages03:
-		used = []side{booths, labs, phones, confirmations}
-	case role == access.Booth:
+	switch role {
+	case access.Booth:
 		used = []side{booths, labs}
-	case role == access.RealName:
+	case access.RealName:
 		used = []side{displays}
 	}
 	return t.connectAll(ctx, used...)
@@ -141,6 +130,10 @@ func (t *Target) Requests() map[string]int64 {
 // startFromPage begins a try of a device's operation.
 func (t *Target) startFromPage(op *drive.Op) {
 	c := &op.Call
+	if op.Kind.Write() && op.Tries > 1 { // a repeat has the same bytes
+		t.sendFromPage(booths, op.Carrier, c)
+		return
+	}
 	c.Post, c.Type, c.Pass = true, "application/json", ""
 	c.Home = op.Device // a page stays with one process, and does not follow the leader
 	c.Path, op.Body = c.Path[:0], op.Body[:0]
@@ -159,15 +152,13 @@ func (t *Target) startFromPage(op *drive.Op) {
 	t.sendFromPage(sideOfTry(op), op.Carrier, c)
 }
 
-// continueFromPage does what a page does with a good answer. It reports whether the operation has
-// another request under way.
-func (t *Target) continueFromPage(op *drive.Op) bool {
+// noteAnswer does what a page does with a good answer.
+func (t *Target) noteAnswer(op *drive.Op) {
 	if op.Kind.Write() {
 		t.confirmSwabs(op)
-		return false
+	} else {
+		t.noteOpening(op)
 	}
-	t.noteOpening(op)
-	return t.requestCode03(op)
 }
 
 func (t *Target) sendFromPage(to side, carrier int, c *client.Call) {

@@ -12,30 +12,14 @@ import (
 
 const (
 	openingPath = "/v1/opening?person="
-	renewalPath = "/v1/sessions/passes"
 
 	// outdatedOffline is the tag of an offline token from long ago, which a server replaces.
 	outdatedOffline = "&offline=000000010000000000"
 )
 
-// appendSession appends a JSON object that names a phone's session.
-func (t *Target) appendSession(dst []byte, person uint32) []byte {
-	p := t.person(person)
-	dst = p.Append(append(dst, `{"owner":"`...))
-	dst = p.Append(append(dst, `","person":"`...))
-	dst = t.credentials.appendSecret(append(dst, `","secret":"`...), p)
-	return append(dst, `"}`...)
-}
-
 // writeSignIn forms the request that opens a phone's session. A real-name service sends it.
-// Release 0.3 has no such service: there the phone sends it, on returning from the identity provider.
 func (t *Target) writeSignIn(op *drive.Op) {
 	c, p := &op.Call, t.person(op.Person)
-	if t.cfg.Pages == Pages03 {
-		c.Path, op.Body = append(c.Path, "/v1/sessions"...), t.appendSession(op.Body, op.Person)
-		c.Pass, _ = t.credentials.providerPass(p) // Prepare found the key; without a pass the request fails
-		return
-	}
 	c.Path, c.Pass = append(c.Path, "/v1/sessions/verified"...), t.devicePass(1)
 	op.Body = bytes.TrimSuffix(t.appendWho(op.Body, op.Person), []byte("}"))
 	op.Body = t.credentials.appendSecret(append(op.Body, `,"secret":"`...), p)
@@ -46,14 +30,8 @@ func (t *Target) writeSignIn(op *drive.Op) {
 // and an expired pass. A person's first opening of a run also renews the offline token, as each morning.
 func (t *Target) writeOpening(op *drive.Op) {
 	c := &op.Call
-	if op.Tries == 1 {
-		for _, path := range t.openingExtras() {
-			t.sendBeside(op, phones, client.Call{Path: []byte(path)})
-		}
-	}
-	if t.cfg.Pages == Pages03 {
-		c.Path, op.Body = append(c.Path, renewalPath...), t.appendSession(op.Body, op.Person)
-		return
+	if op.Tries == 1 && t.proxied { // a proxy answers for the page from its cache, so a run without a proxy leaves the page out
+		t.sendBeside(op, phones, client.Call{Path: []byte("/")})
 	}
 	document := t.document(op.Person)
 	p := t.person(op.Person)
@@ -98,28 +76,3 @@ type peopleSet map[uint32]uint64
 
 func (s peopleSet) add(person uint32)      { s[person/64] |= 1 << (person % 64) }
 func (s peopleSet) has(person uint32) bool { return s[person/64]&(1<<(person%64)) != 0 }
-
-// openingExtras is what a phone fetches besides its code. Today a proxy answers for the page from
-// its cache, so a run without a proxy leaves the page out. In 0.3 all requests reached a display.
-func (t *Target) openingExtras() []string {
-	switch {
-	case t.cfg.Pages == Pages03:
-		return []string{"/sw.js", "/page/version", "/v1/doors"}
-	case t.proxied:
-		return []string{"/"}
-	}
-	return nil
-}
-
-// requestCode03 asks for the code if the answer is a renewed pass, and reports whether it was.
-func (t *Target) requestCode03(op *drive.Op) bool {
-	c := &op.Call
-	if string(c.Path) != renewalPath {
-		return false
-	}
-	c.Post, c.Body, c.Pass = false, nil, string(unquote(field(c.Answer, "pass")))
-	c.Path = t.person(op.Person).Append(append(c.Path[:0], CodePath...))
-	c.Path = append(c.Path, "&lang=zh&include=offline"+savedCode...)
-	t.sendFromPage(phones, op.Carrier, c)
-	return true
-}

@@ -52,7 +52,7 @@ type Config struct {
 	// Scheme is "http" or "https"; "": that of each endpoint. Without Client.TLS it is always
 	// "http", which an enforcing province takes only from its own machines and its proxies.
 	Scheme string
-	Pages  Pages // "": the run imitates no page
+	Pages  bool // the run imitates the web pages; a browser test holds it to what they send
 	// CodeServers sends codes and checks to a carrier's code servers, if it has any. Every second
 	// try goes to a display.
 	CodeServers bool
@@ -95,13 +95,12 @@ const (
 	booths side = iota
 	labs
 	phones
-	displays      // for what code servers do not serve, or did not answer
-	confirmations // of booths of 0.3, which wait for the other carrier
+	displays // for what code servers do not serve, or did not answer
 	sides
 )
 
 // asked is the subsystem that each side asks.
-var asked = [sides]string{booths: "nucleic", labs: "nucleic", phones: "display", displays: "display", confirmations: "nucleic"}
+var asked = [sides]string{booths: "nucleic", labs: "nucleic", phones: "display", displays: "display"}
 
 // roles are what each side shows a pass for.
 var roles = [sides]access.Role{booths: access.Booth, labs: access.Lab, phones: access.Citizen}
@@ -188,7 +187,7 @@ func (t *Target) group(s side, carrier int) (*client.Group, error) {
 	case s == displays && !hasCodeServers:
 		return t.groups[phones][carrier], nil
 	}
-	if asked[s] == "display" && t.cfg.Pages != "" {
+	if asked[s] == "display" && t.cfg.Pages {
 		urls, t.proxied = proxyOrigins(urls)
 	}
 	return t.loop.Group(withScheme(t.cfg.Scheme, urls))
@@ -356,8 +355,8 @@ func (t *Target) ended(c *client.Call) {
 	if asking && op.Outcome == drive.OK {
 		op.Outcome, op.Code = drive.Rejected, "no_person"
 	}
-	if servedPage := op.Device > 0 && op.Outcome == drive.OK; servedPage && t.continueFromPage(op) {
-		return
+	if servedPage := op.Device > 0 && op.Outcome == drive.OK; servedPage {
+		t.noteAnswer(op)
 	}
 	t.done(op)
 }

@@ -229,5 +229,11 @@ func (s *Schedule) Next() (time.Duration, bool) {
 	return s.last, true
 }
 
+// ScaleRest multiplies the rate of the arrivals that Next has yet to give.
+func (s *Schedule) ScaleRest(by float64) {
+	gap := s.gap
+	s.gap = func() float64 { return gap() / by }
+}
+
 // Count is how many arrivals Next has given.
 func (s *Schedule) Count() int64 { return s.count }

@@ -11,8 +11,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"qianma/chaos/report"
-	"qianma/loadtest/console"
 	loads "qianma/loadtest/report"
 )
 
@@ -51,8 +49,8 @@ func (r *Result) Picture() []byte {
 	for _, plot := range p.Plots {
 		plot.Shades = shades
 	}
-	if s := (Script{Rate: r.Rate}); s.laterRate() < s.Rate {
-		p.Plots[0].Remarks = []loads.Remark{{At: peak.Seconds(), Text: "peak ends"}}
+	if s, back := (Script{Rate: r.Rate}), faultAt(d, carrier).CaughtUp; s.laterRate() < s.Rate && back > 0 {
+		p.Plots[0].Remarks = []loads.Remark{{At: back / 1000, Text: "peak ends"}}
 	}
 	p.Footer = append(p.Footer, r.Notes()...)
 	return p.SVG()
@@ -65,9 +63,6 @@ func (r *Result) Notes() (notes []string) {
 	}
 	if r.Baseline > 0 && r.Rate < RateGoal {
 		notes = append(notes, "This machine was too slow or too busy for 10,000 tests a second, so the rate was lowered.")
-	}
-	if slowest := faultAt(r.Drill, carrier).UndoSlowestMS; slowest > float64(report.InTime.Milliseconds()) {
-		notes = append(notes, fmt.Sprintf("While unicom restarted on the same cores as mobile, a request took up to %s.", console.Millis(slowest)))
 	}
 	if note := loads.BusyNote(r.Drill.OthersShare); note != "" {
 		notes = append(notes, note)

@@ -14,6 +14,7 @@ const (
 	inTimeShare   = .99
 	outageShare   = .9 // of a fault's requests are in time, although those of its first seconds may be late
 	failoverMaxMS = 3000
+	restartMaxMS  = 3000
 	catchUpMaxMS  = 60_000
 	agedMaxMS     = 3000
 	codeP50MaxMS  = 100
@@ -46,7 +47,7 @@ type Result struct {
 func (s Script) Judge(r *report.Report) *Result {
 	lost, testing, stores := faultAt(r, carrier), faultAt(r, testServers), faultAt(r, middleStores)
 	res := &Result{Verdict: report.Held, Rate: s.Rate, Plant: s.Plant, Drill: r, Promises: []Promise{
-		s.rate(r.Steady), failover(lost), carrierReturns(lost), codesGoOn(testing), codesStateAge(stores),
+		s.rate(r.Steady), failover(lost), survivorGoesOn(r, lost), carrierReturns(lost), codesGoOn(testing), codesStateAge(stores),
 		neverStale(r), delivered(r), readBack(r), replicasEqual(r),
 	}}
 	for _, p := range res.Failed() {
@@ -132,6 +133,21 @@ func failover(f report.Fault) Promise {
 func (p Promise) unlessStalled(a report.Answers) Promise {
 	if p.Passed && float64(a.InTime) < outageShare*float64(a.Asked) {
 		p.Measured, p.Limit, p.Passed = percent(a.InTime, a.Asked)+" in time", "90% in "+console.Millis(float64(report.InTime.Milliseconds())), false
+	}
+	return p
+}
+
+// survivorGoesOn judges the swabs and codes of the surviving carrier's clients, until the other carrier has caught up.
+func survivorGoesOn(r *report.Report, f report.Fault) Promise {
+	var tests, codes report.Answers
+	if i := slices.Index(r.Carriers, survivor); i >= 0 && i < len(f.Return) {
+		tests, codes = f.Return[i].Tests, f.Return[i].Codes
+	}
+	slowest := max(tests.MaxMS, codes.MaxMS)
+	p := Promise{ID: "restart", Says: "The restart leaves mobile alone", Measured: "slowest " + console.Millis(slowest), Limit: "all in " + console.Millis(restartMaxMS),
+		Passed: within(slowest, restartMaxMS) && nearlyAll(tests.Answered, tests.Asked) && nearlyAll(codes.Answered, codes.Asked)}
+	if failed := tests.Asked - tests.Answered + codes.Asked - codes.Answered; failed > 0 {
+		p.Measured += ", " + console.Count(failed) + " failed"
 	}
 	return p
 }

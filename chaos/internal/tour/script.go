@@ -18,7 +18,6 @@ import (
 	"qianma/cluster/mishap"
 	"qianma/loadtest/baseline"
 	"qianma/loadtest/console"
-	"qianma/loadtest/schedule"
 )
 
 // Rates of tests a second.
@@ -28,8 +27,17 @@ const (
 	RateMax  = 30_000 // beyond it, the read-back takes many minutes
 )
 
-// RateFor is the rate that a machine of some speed allows.
-func RateFor(speed float64) float64 { return max(RateMin, baseline.PeakRate(speed)) }
+// RateFor is the rate that a machine of some speed allows. A machine that is too slow for the goal gets
+// about half of what it can take, because a carrier restarts under that load, and other programs run too.
+func RateFor(speed float64) float64 {
+	if speed >= baseline.ForGoal {
+		return RateGoal
+	}
+	return max(RateMin, 100*math.Floor(speed/slowShare/100))
+}
+
+// slowShare is how many answers of the bare server a slow machine needs for each test.
+const slowShare = 14
 
 // Plant is a fault that the tour does not announce to its promises. The tour must then fail.
 type Plant string
@@ -47,14 +55,14 @@ const (
 	middleStores = "all(middlestore)"
 )
 
+// survivor is the carrier that is not killed.
+const survivor = "mobile"
+
 const (
 	steady      = 15 * time.Second
 	carrierDown = 12 * time.Second
-	// peak is how long the full rate lasts: until well after the carrier's return.
-	peak       = steady + carrierDown + 13*time.Second
-	outage     = 8 * time.Second // of a subsystem
-	rest       = 5 * time.Second // between two scenes
-	trafficMax = 10 * time.Minute
+	outage      = 8 * time.Second // of a subsystem
+	rest        = 5 * time.Second // between two scenes
 )
 
 // Script is a tour at a rate.
@@ -68,14 +76,19 @@ func (s Script) laterRate() float64 { return max(RateMin, s.Rate/5) }
 
 func (s Script) codeRate() float64 { return max(100, math.Round(s.Rate/20)) }
 
-// Drill is the tour's traffic and faults.
-func (s Script) Drill() *drill.Drill {
+// EndsPeak reports whether the booths slow down at a stage of a step, and by which factor.
+func (s Script) EndsPeak(stage drill.Stage, step drill.Step) (factor float64, ends bool) {
+	return s.laterRate() / s.Rate, step.Target == carrier && stage == drill.CaughtUp
+}
+
+// Drill is the tour's traffic and faults. A value on ease multiplies the booths' rate.
+func (s Script) Drill(ease <-chan float64) *drill.Drill {
 	kill := func(target string, length time.Duration) fault.Spec {
 		return fault.Spec{Fault: "kill", Target: target, For: fault.Duration(length)}
 	}
 	steps := []drill.Step{
 		{Spec: kill(carrier, carrierDown)},
-		{Spec: kill(testServers, outage), At: fault.Duration(peak + rest - steady), Then: true, Rest: rest},
+		{Spec: kill(testServers, outage), Then: true, Rest: rest},
 		{Spec: kill(middleStores, outage), Then: true, Rest: rest},
 	}
 	switch s.Plant {
@@ -87,10 +100,7 @@ func (s Script) Drill() *drill.Drill {
 			steps = slices.Insert(steps, 2, drill.Step{Spec: fault.Spec{Fault: "pause", Target: target, For: fault.Duration(outage)}, With: true})
 		}
 	}
-	booths := &traffic.Booths{
-		Plan:   slices.Concat(schedule.Constant(s.Rate, peak), schedule.Constant(s.laterRate(), trafficMax)),
-		Phones: uint32(2 * s.codeRate()),
-	}
+	booths := &traffic.Booths{Rate: s.Rate, Ease: ease, Phones: uint32(2 * s.codeRate())}
 	return &drill.Drill{
 		Name: "tour", Says: "A carrier, then all of nucleic, then all middle stores are killed, while booths and phones run.",
 		// People are tested several times. That bounds the read-back, which finds their earlier tests in the tubes.
@@ -103,14 +113,6 @@ func (s Script) Drill() *drill.Drill {
 
 // Scenes is how many there are.
 const Scenes = 5
-
-// NarrateAt returns what is said after so many whole seconds of traffic.
-func (s Script) NarrateAt(elapsed time.Duration) string {
-	if elapsed != peak || s.laterRate() == s.Rate {
-		return ""
-	}
-	return fmt.Sprintf("the peak is over: booths now send %s tests a second", console.Count(s.laterRate()))
-}
 
 // Narrate returns what is said when the drill reaches a stage of a step. scene is above 0 if the
 // text opens a scene. Nothing is said of a plant.
@@ -131,7 +133,7 @@ func (s Script) Narrate(stage drill.Stage, step drill.Step) (scene int, text str
 	case cue{carrier, drill.Undoing}:
 		return 0, "unicom starts again"
 	case cue{carrier, drill.CaughtUp}:
-		return 0, "unicom has caught up with mobile"
+		return 0, fmt.Sprintf("unicom has caught up; booths stay with mobile, and now send %s tests a second", console.Count(s.laterRate()))
 	case cue{testServers, drill.Injecting}:
 		return 3, "The testing cluster is killed at both carriers: booths keep their swabs, and codes go on, because they read only the middle stores."
 	case cue{testServers, drill.Undoing}:

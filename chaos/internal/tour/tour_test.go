@@ -30,10 +30,11 @@ func sound() *report.Report {
 		Steady: report.Period{Seconds: 12, Tests: prompt(120_000)}, Ledger: &ledger.Report{Acked: 480_000, Checked: 480_000},
 		Findings: []check.Finding{{Name: check.Lost, Looked: 480_100}, {Name: check.StaleGreen, Looked: 3000}, {Name: check.Equal, Looked: 1}},
 	}
-	for i, s := range script.Drill().Steps {
+	for i, s := range script.Drill(nil).Steps {
 		from := 15_000 + 25_000*float64(i)
 		r.Faults = append(r.Faults, report.Fault{Spec: s.Spec, From: from, Undoing: from + 8000, To: from + 11_000, CaughtUp: from + 14_500,
-			RecoveredMS: 420, During: report.Period{Tests: prompt(16_000), Codes: prompt(4000)}})
+			RecoveredMS: 420, During: report.Period{Tests: prompt(16_000), Codes: prompt(4000)},
+			Return: []report.Period{{}, {Tests: prompt(16_000), Codes: prompt(4000)}}})
 	}
 	r.Faults[2].During.OldAfterMS = 930
 	for _, name := range []string{"tests", "displays"} {
@@ -49,17 +50,19 @@ func sound() *report.Report {
 	return r
 }
 
-func TestASlowReturnIsExplained(t *testing.T) {
-	r := sound()
-	quick := script.Judge(r).Notes()
-	r.Faults[0].UndoSlowestMS = 5500
-	if slow := script.Judge(r).Notes(); len(quick) != 0 || len(slow) != 1 || !strings.Contains(slow[0], "up to 5.5 s") {
-		t.Errorf("a quick return has the notes %q, and a slow return %q", quick, slow)
+func TestThePeakLastsUntilTheCarrierHasCaughtUp(t *testing.T) {
+	for i, step := range script.Drill(nil).Steps {
+		for stage := drill.Loaded; stage <= drill.Calm; stage++ {
+			factor, ends := script.EndsPeak(stage, step)
+			if ends != (i == 0 && stage == drill.CaughtUp) || factor != .2 {
+				t.Errorf("stage %d of %s: %v, by %g", stage, step.Target, ends, factor)
+			}
+		}
 	}
 }
 
 func TestEachFaultFailsItsPromiseAndNoOther(t *testing.T) {
-	if res := script.Judge(sound()); res.Verdict != report.Held || res.Headline() != "all 9 promises passed" {
+	if res := script.Judge(sound()); res.Verdict != report.Held || res.Headline() != "all 10 promises passed" {
 		t.Fatalf("a sound tour: %+v", res.Failed())
 	}
 	for name, c := range map[string]struct {
@@ -67,25 +70,27 @@ func TestEachFaultFailsItsPromiseAndNoOther(t *testing.T) {
 		promise string
 		verdict report.Verdict
 	}{
-		"tests queue":            {func(r *report.Report) { r.Steady.Tests.InTime = 100_000 }, "rate", report.Missed},
-		"few tests were sent":    {func(r *report.Report) { r.Steady.Tests.Asked, r.Steady.Tests.InTime = 12, 12 }, "rate", report.Missed},
-		"a slow failover":        {func(r *report.Report) { r.Faults[0].RecoveredMS = 3100 }, "failover", report.Missed},
-		"half of the codes fail": {func(r *report.Report) { r.Faults[0].During.Codes.Answered = 2000 }, "failover", report.Missed},
-		"the survivor stalls":    {func(r *report.Report) { r.Faults[0].During.Tests.InTime = 7000 }, "failover", report.Missed},
-		"tests need the stores":  {func(r *report.Report) { r.Faults[2].During.Tests.InTime = 7000 }, "age", report.Missed},
-		"no return":              {func(r *report.Report) { r.Faults[0].CaughtUp = 0 }, "return", report.Missed},
-		"codes hang":             {func(r *report.Report) { r.Faults[1].During.Codes.P99MS = 7900 }, "isolation", report.Missed},
-		"codes fail":             {func(r *report.Report) { r.Faults[1].During.Codes.P99MS = -1 }, "isolation", report.Missed},
-		"codes wait briefly":     {func(r *report.Report) { r.Faults[1].During.Codes.P50MS = 200 }, "isolation", report.Missed},
-		"codes hide their age":   {func(r *report.Report) { r.Faults[2].During.OldAfterMS = 7990 }, "age", report.Missed},
-		"codes need the stores":  {func(r *report.Report) { r.Faults[2].During.Codes.InTime = 500 }, "age", report.Missed},
-		"a stale code":           {func(r *report.Report) { r.Findings[1].Broken = 1 }, "honesty", report.Broken},
-		"a booth gives up":       {func(r *report.Report) { r.Streams[0].Units.Acked-- }, "delivery", report.Missed},
-		"a lost test":            {func(r *report.Report) { r.Findings[0].Broken = 1 }, "durability", report.Broken},
-		"no read-back":           {func(r *report.Report) { r.Ledger = nil }, "durability", report.Broken},
-		"a partial read-back":    {func(r *report.Report) { r.Ledger.Checked-- }, "durability", report.Broken},
-		"unreadable probes":      {func(r *report.Report) { r.Verdict = report.Broken }, "durability", report.Broken},
-		"unequal replicas":       {func(r *report.Report) { r.Findings[2].Broken = 2 }, "equality", report.Broken},
+		"tests queue":             {func(r *report.Report) { r.Steady.Tests.InTime = 100_000 }, "rate", report.Missed},
+		"few tests were sent":     {func(r *report.Report) { r.Steady.Tests.Asked, r.Steady.Tests.InTime = 12, 12 }, "rate", report.Missed},
+		"a slow failover":         {func(r *report.Report) { r.Faults[0].RecoveredMS = 3100 }, "failover", report.Missed},
+		"half of the codes fail":  {func(r *report.Report) { r.Faults[0].During.Codes.Answered = 2000 }, "failover", report.Missed},
+		"the survivor stalls":     {func(r *report.Report) { r.Faults[0].During.Tests.InTime = 7000 }, "failover", report.Missed},
+		"tests need the stores":   {func(r *report.Report) { r.Faults[2].During.Tests.InTime = 7000 }, "age", report.Missed},
+		"a restart stalls booths": {func(r *report.Report) { r.Faults[0].Return[1].Tests.MaxMS = 3100 }, "restart", report.Missed},
+		"a restart fails codes":   {func(r *report.Report) { r.Faults[0].Return[1].Codes.Answered = 3000 }, "restart", report.Missed},
+		"no return":               {func(r *report.Report) { r.Faults[0].CaughtUp = 0 }, "return", report.Missed},
+		"codes hang":              {func(r *report.Report) { r.Faults[1].During.Codes.P99MS = 7900 }, "isolation", report.Missed},
+		"codes fail":              {func(r *report.Report) { r.Faults[1].During.Codes.P99MS = -1 }, "isolation", report.Missed},
+		"codes wait briefly":      {func(r *report.Report) { r.Faults[1].During.Codes.P50MS = 200 }, "isolation", report.Missed},
+		"codes hide their age":    {func(r *report.Report) { r.Faults[2].During.OldAfterMS = 7990 }, "age", report.Missed},
+		"codes need the stores":   {func(r *report.Report) { r.Faults[2].During.Codes.InTime = 500 }, "age", report.Missed},
+		"a stale code":            {func(r *report.Report) { r.Findings[1].Broken = 1 }, "honesty", report.Broken},
+		"a booth gives up":        {func(r *report.Report) { r.Streams[0].Units.Acked-- }, "delivery", report.Missed},
+		"a lost test":             {func(r *report.Report) { r.Findings[0].Broken = 1 }, "durability", report.Broken},
+		"no read-back":            {func(r *report.Report) { r.Ledger = nil }, "durability", report.Broken},
+		"a partial read-back":     {func(r *report.Report) { r.Ledger.Checked-- }, "durability", report.Broken},
+		"unreadable probes":       {func(r *report.Report) { r.Verdict = report.Broken }, "durability", report.Broken},
+		"unequal replicas":        {func(r *report.Report) { r.Findings[2].Broken = 2 }, "equality", report.Broken},
 	} {
 		r := sound()
 		c.spoil(r)
@@ -97,7 +102,7 @@ func TestEachFaultFailsItsPromiseAndNoOther(t *testing.T) {
 }
 
 func TestTheRateFollowsTheMachine(t *testing.T) {
-	for baseline, want := range map[float64]float64{200_000: 10_000, 45_000: 10_000, 44_999: 7400, 32_540: 5400, 300: RateMin} {
+	for baseline, want := range map[float64]float64{200_000: 10_000, 45_000: 10_000, 44_999: 3200, 32_540: 2300, 300: RateMin} {
 		if got := RateFor(baseline); got != want {
 			t.Errorf("a baseline of %g: %g, want %g", baseline, got, want)
 		}
@@ -107,7 +112,7 @@ func TestTheRateFollowsTheMachine(t *testing.T) {
 func TestEveryScriptIsAValidDrillOfFiveScenes(t *testing.T) {
 	for _, plant := range []Plant{"", LoseTests, CodesWait} {
 		s := Script{Rate: RateMin, Plant: plant}
-		d := s.Drill()
+		d := s.Drill(nil)
 		if err := d.Validate(); err != nil {
 			t.Errorf("%q: %v", plant, err)
 		}

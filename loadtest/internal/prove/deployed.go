@@ -40,7 +40,7 @@ func (r *stepRun) pageLoad(ctx context.Context, profile string, args ...any) (lo
 	if r.trial {
 		args = append(args, "--connections", 32)
 	}
-	return r.load(ctx, profile, slices.Concat(args, people, []any{"--pages", r.pages})...)
+	return r.load(ctx, profile, slices.Concat(args, people)...)
 }
 
 // morning measures sign-ins, and then cold openings.
@@ -89,11 +89,11 @@ func (r *stepRun) signInPeople(ctx context.Context) (load, error) {
 // coldOpenings has everybody open their code once, for the first time, well below capacity.
 func (r *stepRun) coldOpenings(ctx context.Context, g *goal) error {
 	rate := math.Ceil(min(r.rate, r.plain/8))
-	if r.pages == "0.3" || r.route != nil { // an opening takes the machine several times as long
+	if r.route != nil { // an opening takes the machine several times as long
 		rate = math.Ceil(rate / 3)
 	}
 	// A process bundles the pages for its first phone, which is not an opening's cost.
-	if _, err := r.load(ctx, "phone", "--pages", r.pages, "--people", 20, "--rate", 100, "--duration", 200*time.Millisecond, "--connections", 4); err != nil {
+	if _, err := r.load(ctx, "phone", "--people", 20, "--rate", 100, "--duration", 200*time.Millisecond, "--connections", 4); err != nil {
 		return err
 	}
 	signer, err := r.signerCPU(ctx, rate)

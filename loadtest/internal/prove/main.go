@@ -55,7 +55,6 @@ type proof struct {
 	kept      string // directory of the size's province, or else of the aged province
 	qianma    string
 	generator string
-	pages     string
 	nginxConf string
 	out       string
 	command   string // repeats the run
@@ -113,7 +112,6 @@ func parse(args []string) (*proof, error) {
 	flags.StringVar(&p.qianma, "qianma", "bin/qianma", "the command to measure, with its daemons beside it")
 	flags.StringVar(&p.out, "out", "data-prove", "directory below which the results and the provinces go")
 	flags.StringVar(&p.generator, "generator", "", "the qianma that makes the load; empty: the measured one")
-	flags.StringVar(&p.pages, "pages", "current", "the release whose pages are imitated: current or 0.3")
 	flags.StringVar(&p.nginxConf, "nginx-conf", "services/package/nginx/qianma.conf", "the proxies' configuration")
 	flags.StringVar(&p.manual, "publish", "", "directory of the manual, whose tables get the results")
 	flags.StringVar(&p.earlier, "from", "", "with -publish: measure nothing, and take the results of the run in this directory")
