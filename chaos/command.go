@@ -44,7 +44,7 @@ type Command struct {
 	Validate Validate       `cmd:"" help:"Check a drill file; reports every fault in it."`
 	Plan     Plan           `cmd:"" help:"Show what a drill would do now and how it would undo it. Changes nothing."`
 	Run      Run            `cmd:"" help:"Run a drill."`
-	Suite    Suite          `cmd:"" help:"Run a set of drills: ci (nine), nightly (all but the longest) or game-day (all)."`
+	Suite    Suite          `cmd:"" help:"Run a set of drills: ci (ten), nightly (all but the longest) or game-day (all)."`
 	Abort    Abort          `cmd:"" help:"End the running drill and undo its faults. Also ends load runs."`
 	Recover  Recover        `cmd:"" help:"Undo faults that a drill has left behind, and check that they are gone."`
 	Status   Status         `cmd:"" help:"Show the faults that are active now."`

@@ -25,7 +25,7 @@ import (
 
 // Suite is `qianma drill suite`.
 type Suite struct {
-	Name   string   `arg:"" help:"ci (nine), nightly (all but the longest) or game-day (all)." enum:"ci,nightly,game-day"`
+	Name   string   `arg:"" help:"ci (ten), nightly (all but the longest) or game-day (all)." enum:"ci,nightly,game-day"`
 	Data   string   `help:"Data directory of a running province; empty: start one for the suite and stop it afterwards." type:"path" xor:"publish"`
 	Seed   uint64   `help:"Seed of every drill." default:"1"`
 	Report string   `help:"Directory for the reports and their summary." default:"./drill-reports" type:"path"`
@@ -40,7 +40,7 @@ type Suite struct {
 // ci are the drills of the short suite, in order: every row of the failure
 // table that fits, the canary, and a small town.
 var ci = []string{
-	"kill-one-nucleic-node", "pause-nucleic-leader", "all-of-nucleic", "middle-store-of-one-carrier", "broker-of-one-carrier", "line-between-carriers", "canary",
+	"kill-one-nucleic-node", "pause-nucleic-leader", "all-of-nucleic", "middle-store-of-one-carrier", "broker-of-one-carrier", "line-between-carriers", "starved-nucleic", "canary",
 	"harmed-packets", "rehearsal-small",
 }
 

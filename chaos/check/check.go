@@ -29,6 +29,7 @@ const (
 	Equal        = "equal"        // both carriers and all replicas hold the same
 	Resources    = "resources"    // memory and goroutines are back to normal
 	RetryAfter   = "retry_after"  // every refusal says when to ask again
+	Sheds        = "sheds"        // uploads past capacity are refused instead of failing late, and succeed again afterwards
 	Seats        = "seats"        // none is confirmed twice, and no confirmed booking is lost
 	Areas        = "areas"        // no risk area is lost or doubled, and none that was lifted comes back
 	Vehicles     = "vehicles"     // the same of vehicle passes, and those that were revoked
@@ -38,7 +39,7 @@ const (
 )
 
 // Optional are checked only in drills that name them: elsewhere nobody need be refused, or book.
-var Optional = []string{RetryAfter, Seats, Areas, Vehicles, Visits, CodeColours, CodeAnswers}
+var Optional = []string{RetryAfter, Sheds, Seats, Areas, Vehicles, Visits, CodeColours, CodeAnswers}
 
 // Names lists those that every drill can be held to.
 var Names = []string{Lost, Linearizable, Receipts, Repeats, Monotonic, StaleGreen, Decided, Equal, Resources}

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,6 +29,28 @@ func refusals(tries []traffic.Try) check.Finding {
 	for _, code := range slices.Sorted(maps.Keys(without)) {
 		f.First = append(f.First, fmt.Sprintf("%s came without Retry-After %d times", code, without[code]))
 	}
+	return f
+}
+
+// shedding checks that an overload cost refusals and not timeouts, and that it ended. It allows one try in
+// twenty to fail otherwise, and one in twenty of the last tenth of the requests to need a second try.
+func shedding(tries []traffic.Try) check.Finding {
+	writes := slices.DeleteFunc(slices.Clone(tries), func(t traffic.Try) bool { return !t.Write })
+	f := check.Finding{Name: check.Sheds, Looked: len(writes)}
+	allowFew := func(among []traffic.Try, isBad func(traffic.Try) bool, what string) {
+		if bad := len(among) - len(slices.DeleteFunc(slices.Clone(among), isBad)); 20*bad > len(among) {
+			f.Broken += bad
+			f.First = append(f.First, fmt.Sprintf("%d of %d %s", bad, len(among), what))
+		}
+	}
+	failedLate := func(t traffic.Try) bool {
+		return t.Outcome == drive.Unknown.String() || t.Outcome == drive.Refused.String() && t.Code != "overloaded"
+	}
+	allowFew(writes, failedLate, "tries of uploads timed out or failed")
+
+	firsts := slices.DeleteFunc(writes, func(t traffic.Try) bool { return t.Retried || t.Swabs == 0 })
+	slices.SortFunc(firsts, func(a, b traffic.Try) int { return cmp.Compare(a.Due, b.Due) })
+	allowFew(firsts[len(firsts)*9/10:], func(t traffic.Try) bool { return !t.OK() }, "uploads at the end were not taken at their first try")
 	return f
 }
 

@@ -46,3 +46,28 @@ func TestAMorningNeedsTestedPeople(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestSheddingAllowsRefusalsButNoLateFailureAndNoLastingOverload(t *testing.T) {
+	for name, c := range map[string]struct {
+		from, to      int // of 100 requests
+		outcome, code string
+		wantBroken    int
+	}{
+		"refusals in the middle": {20, 80, "refused", "overloaded", 0},
+		"a few timeouts":         {20, 25, "unknown", "timeout", 0},
+		"many timeouts":          {20, 30, "unknown", "timeout", 10},
+		"many 503":               {20, 30, "refused", "unavailable", 10},
+		"refusals to the end":    {20, 100, "refused", "overloaded", 10},
+	} {
+		tries := make([]traffic.Try, 100)
+		for i := range tries {
+			tries[i] = traffic.Try{Write: true, Swabs: 10, Due: time.Duration(i), Outcome: "ok"}
+			if i >= c.from && i < c.to {
+				tries[i].Outcome, tries[i].Code = c.outcome, c.code
+			}
+		}
+		if f := shedding(tries); f.Broken != c.wantBroken {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+}

@@ -604,7 +604,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
 	measureFaults(r.rep, l.Tries, r.begun, r.Steady.D())
 	requireLoad(r.rep, loadEnd(tries)-r.begun)
-	found := append(check.History(r.h, r.Owes), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
+	found := append(check.History(r.h, r.Owes), refusals(tries), shedding(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
 	if slices.Contains(r.invariants(), check.Resources) { // it may wait for a minute
 		found = append(found, r.resources(ctx))
 	}

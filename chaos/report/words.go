@@ -70,6 +70,7 @@ var violations = map[string]string{
 	check.Decided:      "colours against an officer's decision",
 	check.Equal:        "differences between replicas",
 	check.Resources:    "processes that leak memory or goroutines",
+	check.Sheds:        "late failures of uploads, or no recovery",
 	check.RetryAfter:   "refusals without Retry-After",
 	check.Seats:        "bookings lost or doubled",
 	check.Areas:        "risk areas lost or doubled",
