@@ -149,9 +149,6 @@ func (r *run) may(ctx context.Context) error {
 	if err := fault.Meets(r.w, r.Needs); err != nil {
 		return err
 	}
-	if err := checkPlainHTTP(ctx, r.w.Topology.Processes); err != nil {
-		return err
-	}
 	r.o.Say("checking that the province is healthy")
 	unequal := differences(r.w)
 	said := ""

@@ -144,6 +144,7 @@ func Run(ctx context.Context, o Options) (*Load, error) {
 		ack = string(model.Committed)
 	}
 	cfg := province.Config{People: people, Ack: ack, Format: province.Binary, Passes: e.Passes(), CodeServers: true}
+	cfg.Client.TLS = e.TLS() // a deployed province's endpoints are HTTPS
 	if o.Shape.Booths != nil {
 		cfg.Pages, cfg.Format, cfg.Scheme = true, province.NDJSON, "https"
 		cfg.Client = client.Config{TLS: e.TLS(), PerNode: boothConnections, Gather: 500 * time.Microsecond}

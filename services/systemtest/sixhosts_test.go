@@ -148,7 +148,7 @@ func (r *realm) deploy(command, pack string, more ...string) {
 	if len(r.hosts) != 6 {
 		r.t.Fatalf("the example has %d hosts", len(r.hosts))
 	}
-	for _, line := range append(more, "proxies: ["+deskAddress+"]  # it speaks plain HTTP for qianma load and drill") {
+	for _, line := range more {
 		r.types("echo '" + line + "' >>province.yaml")
 	}
 	r.types("echo BACKUP_FOLDER=none >backup.env")
