@@ -175,7 +175,13 @@ func (b *browser) holds(what, script string) {
 		}
 	}()
 	eventually(b.t, what, func() bool {
-		lacks = eval[string](b, "(async () => { try { return await ("+script+") ? '' : 'it is false'; } catch (e) { return String(e); } })()")
+		ctx, cancel := context.WithTimeout(b.ctx, patience)
+		defer cancel()
+		question := "(async () => { try { return await (" + script + ") ? '' : 'it is false'; } catch (e) { return String(e); } })()"
+		var err error
+		if lacks, err = chromedp.Run(ctx, chromedp.Evaluate[string](question, chromedp.EvalAwaitPromise)); err != nil {
+			lacks = err.Error() // a page that reloads itself gives no answer
+		}
 		return lacks == ""
 	})
 }
