@@ -5080,7 +5080,7 @@ paths:
         - name: tube
           in: query
           schema: {type: string, maxLength: 64}
-          description: Return only the tasks for the people in the positive tube with this code. Nucleic's `GET /v1/tubes` finds the code of a printed number.
+          description: Return only the tasks for the people in the positive tubes with this code or printed number.
         - name: names
           in: query
           schema: {type: boolean}
@@ -5137,7 +5137,7 @@ paths:
         - name: tube
           in: query
           schema: {type: string, maxLength: 64}
-          description: Return only the tasks for the people in the positive tube with this code. Nucleic's `GET /v1/tubes` finds the code of a printed number.
+          description: Return only the tasks for the people in the positive tubes with this code or printed number.
         - name: names
           in: query
           schema: {type: boolean}

@@ -232,3 +232,22 @@ func TestAPositiveWhoseSwabWasTooOldForItsTestIsAStray(t *testing.T) {
 		})
 	}
 }
+
+func TestAPrintedNumberFindsTheTasksOfItsCodes(t *testing.T) {
+	base := NewEnforced(t)
+	middle, src := newCursorStores(t, base)
+	g := base.Peer(func(c *api.Config) { c.Source = src })
+	for _, code := range []string{"N1-FAULTAAA", "N12-FAULTAAA"} {
+		middle.reports = append(middle.reports, pb.Positive{ReportedAt: Now.UnixMilli(), Tube: code})
+		middle.swabs[code] = pb.Swab{Tube: code, SampledAt: Now.UnixMilli(), Site: "520103-LAB", Division: "520103", UnmatchedSince: Now.UnixMilli()}
+	}
+	g.Later(15 * time.Minute)
+	g.OwedBy(Maker)
+	for _, search := range []string{"N1", "N1-FAULTAAA"} {
+		var got struct{ Tasks []tasks.Answer }
+		g.GetAs(Maker, "/v1/tasks?tube="+search, &got)
+		if len(got.Tasks) != 1 || got.Tasks[0].Tube != "N1-FAULTAAA" {
+			t.Errorf("%s finds %+v", search, got.Tasks)
+		}
+	}
+}

@@ -4487,7 +4487,7 @@ type ShowTasksParams struct {
 	Division Division `json:"division,omitzero"`
 	Kind     TaskKind `json:"kind,omitzero"`
 
-	// Tube Return only the tasks for the people in the positive tube with this code. Nucleic's `GET /v1/tubes` finds the code of a printed number.
+	// Tube Return only the tasks for the people in the positive tubes with this code or printed number.
 	Tube string `json:"tube,omitzero"`
 
 	// Names Include masked names, and the full name and telephone number for tasks that the caller is in charge of. Each lookup is audited.

@@ -11,6 +11,13 @@ import (
 	"qianma/display/rules"
 )
 
+const (
+	// numberEnd follows the printed number in a code that nucleic has made for a site's tube, or for a rejected positive.
+	numberEnd = "-"
+	// maxTubesOfNumber is how many such codes a search reads.
+	maxTubesOfNumber = 1000
+)
+
 // calls gives requests access to the stored tasks of positive tubes. While the store is unavailable it
 // finds no tasks, and Gaps reports that.
 type calls struct {
@@ -112,21 +119,24 @@ func (c calls) noteActs(t *rules.Task) error {
 	})
 }
 
-// ofTube returns the tasks of one tube that a division's worklist has now.
+// ofTube returns the tasks that a division's worklist has now for the tubes with a code or a printed number.
 func (c calls) ofTube(name, division string, now int64) (listed []Task, err error) {
 	if !c.store.Available() {
 		return nil, nil
 	}
-	tube, err := c.store.Tube(name)
-	if tube == nil || err != nil {
+	names, err := c.store.Beginning(name+numberEnd, maxTubesOfNumber)
+	if err != nil {
 		return nil, err
 	}
-	for i := range tube.Tasks {
-		if task := c.detailed(name, &tube.Tasks[i]); task != nil && task.Since <= now && task.in(division) {
-			listed = append(listed, *task)
+	tubes, err := c.store.Tubes(append(names, name))
+	for code, tube := range tubes {
+		for i := range tube.Tasks {
+			if task := c.detailed(code, &tube.Tasks[i]); task != nil && task.Since <= now && task.in(division) {
+				listed = append(listed, *task)
+			}
 		}
 	}
-	return listed, nil
+	return listed, err
 }
 
 // listHorizon returns the deadline from which stored tasks are not listed yet. A task begins callWithin

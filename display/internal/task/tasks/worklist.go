@@ -82,7 +82,7 @@ type query struct {
 func (q *query) selectsKind(kind string) bool { return q.kind == "" || q.kind == kind }
 
 func (q *query) selectsTube(c *Task) bool {
-	return q.tube == "" || c.Details != nil && c.Details.Tube == q.tube
+	return q.tube == "" || c.Details != nil && (c.Details.Tube == q.tube || strings.HasPrefix(c.Details.Tube, q.tube+numberEnd))
 }
 
 func (q *query) selectsState(state rules.TaskState) bool {

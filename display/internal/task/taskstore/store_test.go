@@ -123,7 +123,7 @@ func TestADamagedStoreStartsEmpty(t *testing.T) {
 	s := openStore(t)
 	s.SetProgress(Progress{Basis: "1"})
 	check(t, put(s, "T1", &Tube{Name: "T1"}), s.db.Set(tubeKey("T1"), []byte{0xff}, pebble.NoSync))
-	if _, err := s.Tube("T1"); err == nil || s.Available() {
+	if _, err := s.Tubes([]string{"T1"}); err == nil || s.Available() {
 		t.Fatal("the damage was not noticed")
 	}
 	check(t, s.Open())

@@ -147,12 +147,6 @@ func (s *Store) noteAdded(key []byte) {
 	}
 }
 
-// Tube returns a tube, or nil.
-func (s *Store) Tube(name string) (*Tube, error) {
-	tubes, err := s.Tubes([]string{name})
-	return tubes[name], err
-}
-
 // Tubes returns those of the named tubes that exist.
 func (s *Store) Tubes(names []string) (map[string]*Tube, error) {
 	tubes := make(map[string]*Tube, len(names))
@@ -188,9 +182,18 @@ func (s *Store) noteToRead(key []byte) {
 }
 
 // After names up to limit tubes that follow a name, in order.
-func (s *Store) After(name string, limit int) (names []string, err error) {
+func (s *Store) After(name string, limit int) ([]string, error) {
+	return s.namesBetween(append(tubeKey(name), 0), []byte{tagTube + 1}, limit)
+}
+
+// Beginning names up to limit tubes whose name has a prefix.
+func (s *Store) Beginning(prefix string, limit int) ([]string, error) {
+	return s.namesBetween(tubeKey(prefix), append(tubeKey(prefix), 0xff), limit)
+}
+
+func (s *Store) namesBetween(first, end []byte, limit int) (names []string, err error) {
 	err = s.use(func() error {
-		return scan(s.db, append(tubeKey(name), 0), []byte{tagTube + 1}, func(key []byte) bool {
+		return scan(s.db, first, end, func(key []byte) bool {
 			names = append(names, string(key[1:]))
 			return len(names) < limit
 		})
