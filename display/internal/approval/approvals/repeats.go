@@ -18,16 +18,16 @@ func (s *Service) waitingTwin(ctx context.Context, v *access.Visit, decisions []
 	}
 	candidates, err := s.waitingAbout(ctx, v, peopleOf(decisions[0]))
 	for _, p := range candidates {
-		if p.hasAll(decisions) && p.outdated(ctx, v, s.cfg.Recheck) == nil {
+		if hasAll(s.unerased(p), decisions) && p.outdated(ctx, v, s.cfg.Recheck) == nil {
 			return p, nil
 		}
 	}
 	return nil, err
 }
 
-func (p *proposal) hasAll(decisions []displaypb.Body) bool {
+func hasAll(proposed, decisions []displaypb.Body) bool {
 	byPerson := map[displaypb.Person][]displaypb.Body{}
-	for _, f := range p.facts {
+	for _, f := range proposed {
 		byPerson[f.PersonOf()] = append(byPerson[f.PersonOf()], f)
 	}
 	for _, f := range decisions {

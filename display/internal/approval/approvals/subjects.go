@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/display/displaypb"
+	"qianma/display/internal/store/forget"
 )
 
 // subjects has the people of each waiting proposal, by its id, so that a search by person decrypts only that person's
@@ -79,6 +80,11 @@ func (s *Service) waitingAbout(ctx context.Context, visit *access.Visit, people 
 	return found, err
 }
 
+// unerased returns the facts of a waiting proposal that no erasure hides.
+func (s *Service) unerased(p *proposal) []displaypb.Body {
+	return forget.Shown(s.cfg.Erased, p.facts, p.facts, true)
+}
+
 // Pending is the part of a person's record with the decisions that await approval.
 type Pending struct {
 	Proposals []shown `json:"proposals,omitempty"`
@@ -101,6 +107,9 @@ func (s *Service) PendingFor(ctx context.Context, visit *access.Visit, documents
 	isOwn := func(p displaypb.Person) bool { return slices.Contains(documents, p) }
 	for _, p := range found {
 		p.facts = slices.DeleteFunc(slices.Clone(p.facts), func(f displaypb.Body) bool { return !slices.ContainsFunc(peopleOf(f), isOwn) })
+		if len(p.facts) > 0 && len(s.unerased(p)) == 0 {
+			continue
+		}
 		one, err := viewer{s}.brief(ctx, visit, p)
 		if err != nil {
 			return out, err
