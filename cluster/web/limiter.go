@@ -26,7 +26,7 @@ type limiter struct {
 	clock clock.Clock
 
 	mu       sync.Mutex
-	slots    float64 // from floor to Concurrent
+	slots    float64 // at most Concurrent
 	taken    int     // slots; the last request to enter may exceed the limit
 	requests int     // in flight
 	// Queues of *waiter, the oldest in front. No deferrable request gets a slot while another request waits.
@@ -52,13 +52,13 @@ func newLimiter(limit Limit, c clock.Clock) *limiter {
 func (l *limiter) reset(limit Limit) {
 	l.Limit, l.slots = limit, float64(limit.Concurrent)
 	if l.Target > 0 {
-		l.slots = l.floor()
+		l.slots = l.usual()
 	}
 }
 
-// floor is where the number of slots starts, and the least that it adapts to. On a starved host every commit is slow, however
-// few rows it has. With fewer slots, raft's entries would hold fewer rows, and each row would cost more.
-func (l *limiter) floor() float64 { return math.Ceil(float64(l.Concurrent) / 3) }
+// usual is where the number of slots starts. With fewer slots, raft's entries hold fewer rows, and each row costs more.
+// So the number falls below this only if requests take twice the target, and their clients would soon give up.
+func (l *limiter) usual() float64 { return math.Ceil(float64(l.Concurrent) / 3) }
 
 // isFull reports whether a request would have to wait.
 func (l *limiter) isFull() bool {
@@ -143,11 +143,15 @@ func (l *limiter) adapt(weight int, held time.Duration) {
 	if l.Target == 0 {
 		return
 	}
-	step := max(-1, 1-float64(held)/float64(l.Target)) / 2
-	if mostlyFree := float64(l.taken) < l.slots/2; mostlyFree {
-		step = -1.0 / 16
+	target, least := l.Target, l.usual()
+	if l.slots <= l.usual() {
+		target, least = 2*l.Target, math.Ceil(l.usual()/16)
 	}
-	l.slots = min(max(l.slots+step*float64(weight), l.floor()), float64(l.Concurrent))
+	step := max(-1, 1-float64(held)/float64(target)) / 2
+	if mostlyFree := float64(l.taken) < l.slots/2; mostlyFree && l.slots >= l.usual() {
+		step, least = -1.0/16, l.usual()
+	}
+	l.slots = min(max(l.slots+step*float64(weight), least), float64(l.Concurrent))
 }
 
 // longestWait is how long the oldest waiting request has waited.

@@ -48,8 +48,11 @@ func TestTheSlotsFollowHowLongAdmittedRequestsTake(t *testing.T) {
 	if took := serveCrowd(l, 60, 200*time.Millisecond); (took - l.Target).Abs() > l.Target/10 {
 		t.Errorf("on a starved host a tube takes %v, want about %v", took, l.Target)
 	}
-	if serveCrowd(l, 60, 3*l.Target); l.slots != l.floor() {
-		t.Errorf("%.0f slots are left when every commit is slow, want %.0f", l.slots, l.floor())
+	if serveCrowd(l, 600, 3*l.Target/2); l.slots < 0.95*l.usual() || l.slots > 1.05*l.usual() {
+		t.Errorf("%.0f slots are left when every commit is slow, want about %.0f", l.slots, l.usual())
+	}
+	if took := serveCrowd(l, 8, 200*time.Millisecond); (took - 2*l.Target).Abs() > l.Target/4 {
+		t.Errorf("in a process with hardly any CPU a tube takes %v, want about %v", took, 2*l.Target)
 	}
 	if serveCrowd(l, 1000, 200*time.Millisecond); l.slots != float64(l.Concurrent) {
 		t.Errorf("%.0f of %d slots are back on a fast host", l.slots, l.Concurrent)
@@ -66,8 +69,8 @@ func TestACrowdAfterAQuietTimeIsNotAdmittedAtOnce(t *testing.T) {
 		l.tryAcquire(5)
 		l.release(5, time.Millisecond)
 	}
-	if l.slots != l.floor() {
-		t.Errorf("%.0f slots are free, want %.0f", l.slots, l.floor())
+	if l.slots != l.usual() {
+		t.Errorf("%.0f slots are free, want %.0f", l.slots, l.usual())
 	}
 }
 

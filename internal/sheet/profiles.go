@@ -175,7 +175,7 @@ func (f *File) applyAnswers(row *record.Row) {
 			row.Warning = cmp.Or(row.Warning, f.meaning.ListByProfile(other.Name, other.Cell))
 		}
 	}
-	if grounds := f.removalGrounds(row); slices.ContainsFunc(grounds, hints.SaysDeceased) {
+	if grounds := f.removalGrounds(row); slices.ContainsFunc(grounds, saysDeceased) {
 		row.JSON = append(row.JSON[:len(row.JSON)-1], `,"deceased":true,"action":"remove"}`...)
 	} else if len(grounds) > 0 {
 		row.JSON = append(row.JSON[:len(row.JSON)-1], `,"action":"remove"}`...)

@@ -51,7 +51,7 @@ func (s *surveyor) propose(i int, header string) string {
 		return profile.Descriptive
 	case s.isRepeated(header): // one role covers both columns, so neither may decide it
 		return profile.Auto
-	case hints.IsDepartureDate(m, header):
+	case isDepartureDate(m, header):
 		return profile.Watched
 	}
 	var cells []string
@@ -159,7 +159,7 @@ func (s *surveyor) askAboutRemarks(header string, found *columnValues) {
 	}
 	before := s.confirmed.Columns[header]
 	other := cmp.Or(s.answers["other:"+header], before.Other)
-	if hints.IsDepartureDate(m, header) { // one answer covers all dates
+	if isDepartureDate(m, header) { // one answer covers all dates
 		s.askAboutOthers(header, registerDecisions[:len(registerDecisions)-1], other, profile.Hold)
 		return
 	}

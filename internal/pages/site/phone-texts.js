@@ -2,6 +2,8 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
+  decidedBy: (p) => `由${p}负责`, appealOpen: (p, t) => `申诉已收到，${p}最迟 ${t} 答复`,
+  moreDevices: "可能还有设备未列出，防疫部门可全部退出",
   paperUntil: (day) => `有效期至 ${day}`,
   noRecords: "没有记录", partly: "部分记录暂时查不到", doseNumber: (n) => `疫苗第 ${n} 剂`, swab: (single) => single ? "单采：" : "混采：",
   results: { negative: "阴性", positive: "阳性", inconclusive: "待复核", conflict: "待复核", invalid: "样本无效" },
@@ -19,6 +21,8 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
+  decidedBy: (p) => `${p} is responsible`, appealOpen: (p, t) => `Your appeal has arrived; ${p} answers by ${t}`,
+  moreDevices: "There may be more devices. An office can shut all out",
   paperUntil: (day) => `Valid until ${day}`,
   noRecords: "No records", partly: "Some records are missing now", doseNumber: (n) => `Dose ${n}`,
   swab: (single) => single ? "Single test, " : "Pooled test, ",

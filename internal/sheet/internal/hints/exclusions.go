@@ -515,7 +515,7 @@ func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	bad := v.Reject(place+strings.TrimRight(reject.Outside, " "), fix)
 	if bad != nil {
 		if m.Kind.Name == schema.Residents.Name {
-			bad.Fix = "to remove these people, delete that text, add a column 户籍状态 with 死亡 or 迁出 in each row, and answer remove for it; to enter them, " + fix
+			bad.Fix = "to remove these people, delete that text, add a column that says in each row whether the person died or left, and answer remove for it; to enter them, " + fix
 		}
 		bad.Cause = reject.Hold{Place: place, Says: reject.SaysOut}
 		m.NoteObstacle(text)
