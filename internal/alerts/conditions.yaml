@@ -494,7 +494,7 @@
 
 - name: QianmaSyncSlow
   when: >-
-    1 - max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le=~"0[.](4.*|5)"}[5m]))
+    1 - max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le=~"0[.]4.*|0[.]5"}[5m]))
     / max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le="+Inf"}[5m])) > 0.01
   for: 10m
   caused_by: {QianmaOverloaded: [carrier], QianmaHostBusy: [carrier, host], QianmaDrill: []}

@@ -92,7 +92,7 @@ func (w *worklists) findNone(ctx context.Context, matches func(task) bool) error
 	byDisplay, err := w.read(ctx)
 	for display, tasks := range byDisplay {
 		if i := slices.IndexFunc(tasks, matches); i >= 0 {
-			return fmt.Errorf("%s still lists a task of kind %s", display, tasks[i].Kind)
+			return fmt.Errorf("%s still lists a task of kind %s for %s, about tube %s", display, tasks[i].Kind, tasks[i].Division, tasks[i].Tube)
 		}
 	}
 	return err
@@ -215,13 +215,14 @@ func (r *Rehearsal) traceNonresidents(ctx context.Context, cases []*person) erro
 	})
 }
 
-// traceHouseholds has the migrants' village hear of each case whom only its register knows, and finish that task.
+// traceHouseholds has the counties of migrants and commuters hear of each case whom only their register knows, and finish that task.
 func (r *Rehearsal) traceHouseholds(ctx context.Context) {
 	lists := &worklists{province: r.province}
-	isVillagesCase := func(p *person) bool {
-		return p.isPositive() && p.isOnlyInVillageRegister() && p.task.Kind == "positive"
+	isOthersCase := func(p *person) bool {
+		isRegisteredCommuter := p.role == commuter && len(p.registers) > 0 && !p.hasToldOfHome()
+		return p.isPositive() && (p.isOnlyInVillageRegister() || isRegisteredCommuter) && p.task.Kind == "positive"
 	}
-	expect(ctx, r.tally, checkTownTold, filter(watched(r.town.tubes), isVillagesCase), func(p *person) error {
+	expect(ctx, r.tally, checkTownTold, filter(watched(r.town.tubes), isOthersCase), func(p *person) error {
 		told, err := lists.find(ctx, func(t task) bool { return t.Kind == household && t.Person == p.pseudonym })
 		if err != nil {
 			return err

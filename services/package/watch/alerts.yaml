@@ -354,7 +354,7 @@ groups:
           runbook_url: '{{ $externalLabels.ops_url }}/ops#alerts/QianmaElections'
       - alert: QianmaSyncSlow
         expr: >-
-          (1 - max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le=~"0[.](4.*|5)"}[5m])) / max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le="+Inf"}[5m])) > 0.01)
+          (1 - max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le=~"0[.]4.*|0[.]5"}[5m])) / max by (carrier, host, process) (rate(qianma_replica_sync_seconds_bucket{le="+Inf"}[5m])) > 0.01)
           unless on () last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaDrill"}[2m])
           unless on (carrier) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaOverloaded"}[2m])
           unless on (carrier, host) last_over_time(ALERTS{alertstate="firing", alertname=~"QianmaHostBusy"}[2m])
