@@ -16,6 +16,7 @@ import (
 	. "qianma/display/internal/displaytest"
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
+	"qianma/internal/contract/urgency"
 )
 
 // TestEveryRouteIsDescribed holds the list of handlers against openapi.yaml,
@@ -75,6 +76,9 @@ func TestShowingAndCheckingACodeIsVital(t *testing.T) {
 		}
 		if r.Class != want {
 			t.Errorf("%s is %v", r.Pattern, r.Class)
+		}
+		if r.Class == web.Vital && urgency.RuleOf(r.Pattern) == nil {
+			t.Errorf("%s is vital, but the proxy has no rule for it", r.Pattern)
 		}
 	}
 }

@@ -593,7 +593,7 @@ paths:
         - name: current
           in: query
           schema: {type: boolean}
-          description: The gate can ask for a document instead, so the proxy may refuse this request first under overload.
+          description: The gate can ask for a document instead, so this request is refused sooner under overload.
       requestBody:
         required: true
         content:

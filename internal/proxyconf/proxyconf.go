@@ -1,7 +1,7 @@
 // Package proxyconf generates the files that a carrier's nginx includes from the shipped qianma.conf: the
-// addresses of the processes, further listeners, and limits that fit the number of processes.
+// addresses of the processes, further listeners, the classes of requests, and limits that fit the number of processes.
 //
-// qianma.conf sorts requests into classes. This package decides only how many of each class are admitted.
+// Package urgency declares the classes. This package decides only how many requests of each class are admitted.
 package proxyconf
 
 import (
@@ -74,6 +74,7 @@ func (p Proxy) Files() map[string]string {
 	return map[string]string{
 		"upstreams.conf": head + up.String() + p.trustedOrigins(),
 		"locations.conf": fmt.Sprintf("%sserver_name %s;\n%slocation / { proxy_pass https://qianma-displays; }\n", head, name, loc.String()),
+		"classes.conf":   head + classes(),
 		"admission.conf": head + p.admission(),
 	}
 }

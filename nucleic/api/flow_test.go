@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/contract/urgency"
 	"qianma/internal/domain/identity"
 	"qianma/nucleic/api"
 	"qianma/nucleic/nucleicpb"
@@ -39,6 +40,24 @@ func TestTheContractNamesEveryRouteAndNoOther(t *testing.T) {
 	slices.Sort(got)
 	if !slices.Equal(got, want) {
 		t.Fatalf("routes\n%v\ncontract\n%v", got, want)
+	}
+}
+
+// The proxy would limit a vital route without a rule together with worklists and lookups.
+func TestTheProxyKnowsEveryVitalRoute(t *testing.T) {
+	var vital, declared []string
+	for _, r := range newDoor(t, 1).api.Routes() {
+		if r.Class == web.Vital {
+			vital = append(vital, r.Pattern)
+		}
+	}
+	for _, rule := range urgency.Uploads {
+		if rule.Class == web.Vital {
+			declared = append(declared, rule.Pattern)
+		}
+	}
+	if !slices.Equal(slices.Sorted(slices.Values(vital)), slices.Sorted(slices.Values(declared))) {
+		t.Errorf("vital %q\ndeclared %q", vital, declared)
 	}
 }
 

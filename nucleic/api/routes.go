@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/web"
+	"qianma/internal/contract/urgency"
 )
 
 //go:embed openapi.yaml
@@ -16,23 +17,23 @@ func (a *API) routes() []web.Route {
 	readers := access.Only(access.Booth, access.Lab, access.Officer)
 	parties := access.Only(access.Booth, access.Lab, access.Officer, access.Approver, access.Operator).Strict()
 	return append([]web.Route{
-		{Pattern: "POST /v1/registrations", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.receipts.confirming(a.register)},
-		{Pattern: "POST /v1/registrations/batch", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.receipts.confirming(a.registerBatch)},
+		urgency.Route("POST /v1/registrations", access.Only(access.Booth).Within(access.ScopeSite), a.receipts.confirming(a.register)),
+		urgency.Route("POST /v1/registrations/batch", access.Only(access.Booth).Within(access.ScopeSite), a.receipts.confirming(a.registerBatch)),
 		{Pattern: "GET /v1/receipts", Class: web.Normal, Access: access.Only(access.Booth, access.Lab), Handler: a.receipts.show},
 		{Pattern: "POST /v1/registrations/check", Class: web.Optional, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.checkRegistrations},
-		{Pattern: "POST /v1/registrations/tubes", Class: web.Vital, Access: access.Only(access.Booth), Handler: a.chooseTubes},
+		urgency.Route("POST /v1/registrations/tubes", access.Only(access.Booth), a.chooseTubes),
 		{Pattern: "POST /v1/registrations/file", Class: web.Optional, Access: access.Only(access.Booth), Handler: a.readSwabFile},
-		{Pattern: "POST /v1/tubes", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.openTube},
-		{Pattern: "POST /v1/tubes/{tube}/seal", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.sealTube},
+		urgency.Route("POST /v1/tubes", access.Only(access.Booth).Within(access.ScopeSite), a.openTube),
+		urgency.Route("POST /v1/tubes/{tube}/seal", access.Only(access.Booth).Within(access.ScopeSite), a.sealTube),
 		{Pattern: "POST /v1/sites", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: a.openSite},
 		{Pattern: "POST /v1/sites/batch", Class: web.Optional, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: a.publishSites},
 		{Pattern: "POST /v1/sites/check", Class: web.Optional, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: a.checkSites},
 		{Pattern: "POST /v1/boxes", Class: web.Normal, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.packBox},
-		{Pattern: "POST /v1/receptions", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.receive},
-		{Pattern: "POST /v1/results", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.report},
-		{Pattern: "POST /v1/results/batch", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.reportBatch},
+		urgency.Route("POST /v1/receptions", access.Only(access.Lab).Within(access.ScopeLab), a.receive),
+		urgency.Route("POST /v1/results", access.Only(access.Lab).Within(access.ScopeLab), a.report),
+		urgency.Route("POST /v1/results/batch", access.Only(access.Lab).Within(access.ScopeLab), a.reportBatch),
 		{Pattern: "POST /v1/results/check", Class: web.Optional, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.checkResults},
-		{Pattern: "POST /v1/results/tubes", Class: web.Normal, Access: access.Only(access.Lab), Handler: a.chooseResultTubes},
+		urgency.Route("POST /v1/results/tubes", access.Only(access.Lab), a.chooseResultTubes),
 		{Pattern: "POST /v1/results/file", Class: web.Optional, Access: access.Only(access.Lab), Handler: a.readFile},
 		{Pattern: "GET /v1/labs", Class: web.Optional, Access: access.Only(access.Officer, access.Operator), Handler: a.listLabs},
 		{Pattern: "POST /v1/results/origins", Class: web.Optional, Access: access.Only(access.Citizen).Within(access.ScopePerson), Handler: a.showOrigins},

@@ -58,6 +58,7 @@ type Display struct {
 	Stores   *Stores
 	Kept     *source.Copy
 	Clock    *clock.Manual
+	WebClock *clock.Manual              // of Server, for the waits of admission
 	Heard    *atomic.Pointer[time.Time] // nil inside: just now
 	Secrets  string
 	Server   *web.Server
@@ -278,7 +279,8 @@ func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display
 	must(err)
 	// The door's own clock stands still, so that a busy machine is not taken for a
 	// process that has more to do than it can, which would turn requests away.
-	h.Server, err = web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-display-1", Clock: clock.NewManual(Now)})
+	h.WebClock = clock.NewManual(Now)
+	h.Server, err = web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-display-1", Clock: h.WebClock})
 	must(err)
 	heard := func(int) time.Time {
 		if at := h.Heard.Load(); at != nil {

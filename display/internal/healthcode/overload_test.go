@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +30,40 @@ func overload(h *Display) {
 	h.Server.ServeHTTP(w, httptest.NewRequestWithContext(gone, "GET", h.Base+"/v1/code?person="+Somebody(99).String(), nil))
 	if w.Code != http.StatusTooManyRequests {
 		h.T.Fatalf("without a place: %d %s", w.Code, w.Body)
+	}
+}
+
+// Method: the server has no slots. A request that can wait has given up after a second, and an urgent request has not.
+func TestAServerRefusesFirstWhatCanWait(t *testing.T) {
+	h := NewDisplay(t, 1)
+	h.Server.Bound(web.Vital, 0)
+	h.Server.BoundTimes(web.Vital, time.Hour, 0)
+	person := "?person=" + Somebody(1).String()
+	saved := person + "&seen=" + pb.Marks{{Origin: 7, Seq: 99}}.String() + ".0"
+	for request, urgent := range map[string]bool{
+		"GET /v1/code" + person:                    true,
+		"GET /v1/code" + saved:                     false,
+		"GET /v1/opening" + saved:                  false,
+		"GET /v1/opening" + saved + "&urgent=true": true,
+		"POST /v1/verify":                          true,
+		"POST /v1/verify?current=true":             false,
+	} {
+		method, uri, _ := strings.Cut(request, " ")
+		ctx, leave := context.WithCancel(t.Context())
+		w, done, timers := httptest.NewRecorder(), make(chan struct{}, 1), h.WebClock.Waiting()
+		go func() {
+			h.Server.ServeHTTP(w, httptest.NewRequestWithContext(ctx, method, h.Base+uri, nil))
+			done <- struct{}{}
+		}()
+		for h.WebClock.Waiting() == timers && len(done) == 0 {
+			runtime.Gosched()
+		}
+		h.WebClock.Advance(time.Second)
+		stillWaits := h.WebClock.Waiting() > timers
+		leave()
+		if <-done; stillWaits != urgent || w.Code != http.StatusTooManyRequests {
+			t.Errorf("%s: status %d, urgent %t", request, w.Code, stillWaits)
+		}
 	}
 }
 

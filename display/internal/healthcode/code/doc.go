@@ -49,7 +49,7 @@
 //
 // # Overload
 //
-// Gates' checks and urgent codes are refused last. A code is urgent in any of these cases:
+// Urgent codes are refused last, and so are gates' checks without `current=true`. A code is urgent in any of these cases:
 //
 //   - The opening has `urgent=true`.
 //   - The phone has no saved code, so it sends no `seen`.

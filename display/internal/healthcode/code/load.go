@@ -10,6 +10,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
+	"qianma/internal/contract/urgency"
 	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -27,9 +28,9 @@ func (h *Handler) admit(r *http.Request, q *query) error {
 }
 
 // admit passes a request through admission control, and sets q.admitted and q.overloaded. A request has
-// priority if urgent returns true, or if its phone has no usable saved code: it says so, or sends no seen.
+// priority if its query makes it urgent, or if urgent returns true.
 func (q *query) admit(r *http.Request, urgent func() bool) error {
-	err := web.Admit(r, func() bool { return q.urgent || q.seenRaw == "" || urgent() })
+	err := urgency.Admit(r, urgent)
 	if err == nil {
 		q.admitted, q.overloaded = r, web.Overloaded(r)
 	}

@@ -16,6 +16,7 @@ import (
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/jsonout"
 	"qianma/display/rules"
+	"qianma/internal/contract/urgency"
 	"qianma/internal/domain/identity"
 )
 
@@ -65,7 +66,7 @@ func (h *Handler) OpeningPart(config OpeningConfig) core.Part {
 	rule := core.ForPerson
 	rule.Devices = true
 	return core.Part{PhoneRoutes: []web.Route{
-		{Pattern: "GET /v1/opening", Class: web.Vital, Access: rule, Handler: o.show, Triage: true},
+		urgency.Route("GET /v1/opening", rule, o.show),
 	}}
 }
 

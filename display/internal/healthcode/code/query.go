@@ -34,7 +34,6 @@ type query struct {
 	opening         *openings  // nil unless the request is GET /v1/opening
 	saved           offlineTag // identifies the offline token that the phone holds
 	declinesOffline bool       // the client wants no offline token
-	urgent          bool       // the phone says that its saved code would not pass a gate
 
 	admitted   *http.Request // set by admission control; if nil, the request is never shed
 	overloaded bool          // the process was overloaded when it admitted the request
@@ -147,8 +146,7 @@ func (q *query) set(name, value string) error {
 		case "offline":
 			q.saved, q.declinesOffline = parseOfflineTag(value), value == "none"
 			return nil
-		case "urgent":
-			q.urgent = value == "true"
+		case "urgent": // package urgency reads it
 			return nil
 		case "seen", "lang", "holder":
 		default:

@@ -4,15 +4,16 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/web"
 	"qianma/display/internal/service/core"
+	"qianma/internal/contract/urgency"
 )
 
 // Part is the routes that show one person's code.
 func (h *Handler) Part() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{
-			{Pattern: "GET /v1/code", Class: web.Vital, Access: core.ForPerson, Handler: h.showCode, Triage: true},
-			{Pattern: "GET /v1/code.png", Class: web.Normal, Access: core.ForPerson, Handler: h.drawCode},
-			{Pattern: "GET /v1/vaccinations", Class: web.Optional, Access: core.ForPerson, Handler: h.showVaccinations},
+			urgency.Route("GET /v1/code", core.ForPerson, h.showCode),
+			urgency.Route("GET /v1/code.png", core.ForPerson, h.drawCode),
+			urgency.Route("GET /v1/vaccinations", core.ForPerson, h.showVaccinations),
 		},
 	}
 }

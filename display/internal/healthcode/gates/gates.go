@@ -9,6 +9,7 @@ import (
 	"qianma/display/internal/healthcode/looks"
 	"qianma/display/internal/service/core"
 	"qianma/display/token"
+	"qianma/internal/contract/urgency"
 )
 
 type handler struct {
@@ -21,7 +22,7 @@ type handler struct {
 func Part(codes *code.Handler, book *peers.Book, recorder *looks.Service) core.Part {
 	h := &handler{codes, recorder, core.NewRecent(codes.Core, func(r machine.Reader) token.Neighbours { return neighboursOf(book.In(r)) })}
 	return core.Part{PhoneRoutes: []web.Route{
-		{Pattern: "POST /v1/verify", Class: web.Vital, Access: access.Anyone.Within(access.ScopePerson), Handler: h.verify},
-		{Pattern: "GET /v1/keys", Class: web.Normal, Access: access.Anyone, Handler: h.showKeys},
+		urgency.Route("POST /v1/verify", access.Anyone.Within(access.ScopePerson), h.verify),
+		urgency.Route("GET /v1/keys", access.Anyone, h.showKeys),
 	}}
 }

@@ -14,6 +14,7 @@ import (
 	"qianma/display/internal/service/rest"
 	"qianma/display/rules"
 	"qianma/display/token"
+	"qianma/internal/contract/urgency"
 	"qianma/internal/domain/identity"
 )
 
@@ -63,6 +64,9 @@ type claims struct {
 
 // verify is POST /v1/verify. It keeps nothing of a token.
 func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
+	if err := urgency.Admit(r, nil); err != nil {
+		return err
+	}
 	var in verifyRequest
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
+	"qianma/internal/contract/urgency"
 )
 
 // BoothLook is all that a booth learns of the person it swabs.
@@ -63,6 +64,6 @@ func (s *Service) BoothPart(codes *code.Handler) core.Part {
 		return web.WriteJSON(w, http.StatusOK, &out)
 	}
 	return core.Part{Routes: []web.Route{
-		{Pattern: "POST /v1/booths/looks", Class: web.Optional, Access: access.Only(access.Booth).Strict(), Handler: look},
+		urgency.Route("POST /v1/booths/looks", access.Only(access.Booth).Strict(), look),
 	}}
 }

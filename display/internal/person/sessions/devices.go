@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/rules"
+	"qianma/internal/contract/urgency"
 	"qianma/internal/domain/identity"
 )
 
@@ -33,7 +34,7 @@ func NewDevices(c *core.Core, issue Issuer) *Devices { return &Devices{core: c, 
 // RenewalPart is POST /v1/sessions/passes.
 func (ds *Devices) RenewalPart() core.Part {
 	return core.Part{PhoneRoutes: []web.Route{
-		{Pattern: "POST /v1/sessions/passes", Class: web.Vital, Access: access.Anyone, Handler: ds.renew},
+		urgency.Route("POST /v1/sessions/passes", access.Anyone, ds.renew),
 	}}
 }
 
