@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -19,6 +18,8 @@ type Client struct {
 	Pass      PassSource    // nil: requests carry no pass
 	HTTP      *http.Client  // nil: http.DefaultClient
 	Timeout   time.Duration // of one request to one node; 0: 10 s
+
+	retries retryBudget
 
 	mu       sync.Mutex
 	failures map[string]failure // the last of each node, by its URL
@@ -38,8 +39,6 @@ func (f failure) demotes() bool { return time.Since(f.at) < max(demotion, silenc
 const (
 	defaultTimeout = 10 * time.Second
 	demotion       = 15 * time.Second // how long a node that failed is asked last
-	backoffMin     = 100 * time.Millisecond
-	backoffMax     = 2 * time.Second
 
 	// A node that gave no answer is asked last for silenceFactor times as long as it was waited
 	// for. With darkNodes that each took silenceMin, so is its whole carrier.
@@ -57,14 +56,14 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 		return nil, err
 	}
 	var last *Error
-	for backoff := backoffMin; ; backoff = min(2*backoff, backoffMax) {
+	for retries := 0; ; retries++ {
 		res, err := c.Try(ctx, r)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || !e.Temporary() || e.untrusted() {
 			return last.then(res, err)
 		}
 		last = weightier(last, e)
-		if err := pause(ctx, max(e.RetryAfter, backoff/2+rand.N(backoff/2))); err != nil {
+		if err := c.AwaitRetry(ctx, retries, e.RetryAfter); err != nil {
 			return nil, errors.Join(last, err)
 		}
 	}
@@ -72,6 +71,7 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 
 // Try asks the nodes in turn, each once, and returns the first success or final refusal.
 // Nodes that failed lately are asked last, and none before its Retry-After has passed.
+// After an overloaded node, it asks the next only if the retry budget allows.
 // A pass that is refused as expired is asked for anew, and another one gets a second round.
 func (c *Client) Try(ctx context.Context, r Request) (*Response, error) {
 	r, err := r.repeatable()
@@ -128,6 +128,9 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 			break
 		}
 		nodes, _ = c.order(nodes[1:])
+		if len(nodes) > 0 && e.showsOverload() && !c.retries.take() {
+			break
+		}
 	}
 	if worst == nil {
 		return nil, &Error{Code: "not_found", Message: "no " + cmp.Or(r.Subsystem, "such") + " node is known", Fix: "start the province, or name its endpoints", Status: http.StatusNotFound}
@@ -142,6 +145,9 @@ func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error)
 	res, err := Send(bounded, cmp.Or(c.HTTP, http.DefaultClient), n.url, r)
 	if res != nil {
 		res.Carrier = n.carrier
+	}
+	if err == nil {
+		c.retries.earn()
 	}
 	e, failed := errors.AsType[*Error](err)
 	c.mu.Lock()
@@ -231,13 +237,4 @@ func (r Request) repeatable() (Request, error) {
 		r.Key = NewKey()
 	}
 	return r, err
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return ctx.Err()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -126,7 +126,7 @@ func TestRetryAfterIsHonoured(t *testing.T) {
 		if _, err := n.client().Do(t.Context(), write); err != nil || len(times) != 3 {
 			t.Fatalf("%d tries, %v", len(times), err)
 		}
-		if a, b := times[1].Sub(times[0]), times[2].Sub(times[1]); a != 7*time.Second || b != a {
+		if a, b := times[1].Sub(times[0]), times[2].Sub(times[1]); min(a, b) < 7*time.Second || max(a, b) > 7*time.Second+backoffMax || a == b {
 			t.Errorf("asked again after %s and %s", a, b)
 		}
 		if keys := slices.Compact(n.keys); len(keys) != 1 {

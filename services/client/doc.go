@@ -12,6 +12,9 @@
 //
 //   - A process that failed is tried last for 15 seconds. A process that timed out is tried last for 30
 //     times the timeout. After two timeouts at one carrier, all of that carrier's processes are tried last.
+//   - A Client has a retry budget, which its callers share. It holds up to ten retries, and gains one for each
+//     success and one each second. `Do` waits for it before each new round. After status 429 or 504, the next
+//     process is tried only if the budget allows. Failover from a process that is down needs no budget.
 //   - The client waits out `rate_exceeded`, and does not try to evade it at another process.
 //   - `Upload.Wait` does not resend rejected rows. The receipt keeps the conflicts and warnings of the
 //     first response.

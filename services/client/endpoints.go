@@ -15,6 +15,10 @@ import (
 // Endpoints are the base URLs of a province's nodes, by carrier and subsystem.
 type Endpoints map[string]map[string][]string
 
+// idleConnectionsMax is how many connections to one node are kept. In an overload all callers pause together, and
+// each connection that is closed then costs the node a handshake.
+const idleConnectionsMax = 1024
+
 // Open returns a client for the province in a file such as endpoints.json, which its
 // operators hand out. It trusts the authority in that file beside those of this machine.
 func Open(file string) (*Client, error) {
@@ -36,7 +40,7 @@ func Open(file string) (*Client, error) {
 	if province.Authority != "" && !roots.AppendCertsFromPEM([]byte(province.Authority)) {
 		return nil, fmt.Errorf("the authority in %s is no certificate: ask for the file again", file)
 	}
-	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 16, TLSClientConfig: &tls.Config{RootCAs: roots}}
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: idleConnectionsMax, TLSClientConfig: &tls.Config{RootCAs: roots}}
 	return &Client{Endpoints: province.Carriers, HTTP: &http.Client{Transport: transport}}, nil
 }
 

@@ -82,6 +82,11 @@ func (e *Error) final() bool {
 	return e.Code == "rate_exceeded"
 }
 
+// showsOverload reports whether the node is alive, but refused the request or did not finish it in time.
+func (e *Error) showsOverload() bool {
+	return e.Status == http.StatusTooManyRequests || e.Status == http.StatusGatewayTimeout
+}
+
 // unsure reports whether a write may have been done. e may be nil.
 func (e *Error) unsure() bool { return e != nil && e.Code == CodeUnknown }
 

@@ -94,7 +94,8 @@
 // days every upload reports them. The next upload deletes a killed process's partial copy after a minute,
 // and a directory without rows or meta.json after seven days.
 //
-// A process gets 4 seconds to answer a batch before the next process is tried, and 16 seconds while batches are slow.
+// A process gets 5 seconds to answer a batch before the next process is tried, and 16 seconds while batches are slow
+// or the province says that it is overloaded.
 //
 // # The listener
 //

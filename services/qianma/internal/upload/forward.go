@@ -131,7 +131,7 @@ func (f *forwarder) replicate(ctx context.Context) {
 		if err == nil {
 			backlog = append(backlog[1:], backlog[0])
 		}
-		_ = pause(ctx, try, retryAfter(err)) // the loop sees the end of ctx
+		_ = s.lab.pause(ctx, try, retryAfter(err)) // the loop sees the end of ctx
 	}
 }
 
@@ -140,7 +140,7 @@ func (f *forwarder) commit(ctx context.Context, s senders, state *progress) (rem
 	for try := 0; ; try++ {
 		state.numbering = f.numbering()
 		removed, err := f.attempt(ctx, s, state, levelCommitted)
-		if err == nil || pause(ctx, try, retryAfter(err)) != nil {
+		if err == nil || s.lab.pause(ctx, try, retryAfter(err)) != nil {
 			return removed
 		}
 	}

@@ -145,7 +145,7 @@ func (l *lis) send(messages ...string) (answers string) {
 		if err != nil {
 			break
 		}
-		answers += text[strings.Index(text, "MSA") : len(text)-1]
+		answers += text[strings.Index(text, "\rMSA|")+1 : len(text)-1] // the header's random id may contain "MSA"
 	}
 	return answers
 }
@@ -205,6 +205,22 @@ func TestMessagesOutlastAnAbsentProvinceAndARestart(t *testing.T) {
 	order := regexp.MustCompile(`(?s)^/v1/registrations/batch .*` + resident + `.*/v1/results/batch .*/v1/findings/batch .*"positive".*"corrected".*"withdrawn"`)
 	if sent := n.all(); !order.MatchString(sent) || strings.Contains(sent, "T2") || n.held() != 6 {
 		t.Errorf("%d rows of:\n%s", n.held(), sent)
+	}
+}
+
+// The first message may leave in a parcel of its own. The others gather while that parcel is retried.
+func TestABacklogOfMessagesIsOneBatch(t *testing.T) {
+	const messages = 30
+	n := newNucleic(t, influenza)
+	n.with(func() { n.away = "/v1/r" })
+	l := listen(t, listenCommand{Flags: n.flags, Site: "S"})
+	for i := range messages {
+		l.send(message(fmt.Sprint("T", i), "94500-6 阴性 F"))
+	}
+	n.with(func() { n.away = "" })
+	l.drained()
+	if batches := strings.Count(n.all(), "/v1/results/batch"); batches > 2 || n.held() != 2*messages {
+		t.Errorf("%d rows have arrived, the results in %d batches", n.held(), batches)
 	}
 }
 

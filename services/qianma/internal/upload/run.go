@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	mathrand "math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -57,7 +56,7 @@ func (r *run) run(ctx context.Context) error {
 		if err := r.pass(ctx, levelReplicated); err != nil {
 			return err
 		}
-		if !r.entry.reached(levelReplicated) && pause(ctx, try, 0) != nil {
+		if !r.entry.reached(levelReplicated) && r.sender.pause(ctx, try, 0) != nil {
 			return nil
 		}
 	}
@@ -150,7 +149,7 @@ func (r *run) settle(ctx context.Context, number int, level string) error {
 		if err := r.reportFailure(failure); err != nil {
 			return err
 		}
-		if err := pause(ctx, try, failure.retryAfter); err != nil || level == levelReplicated {
+		if err := r.sender.pause(ctx, try, failure.retryAfter); err != nil || level == levelReplicated {
 			return nil
 		}
 	}
@@ -181,20 +180,6 @@ func (r *run) reportFailure(t *sendError) error {
 		return errGaveUp
 	}
 	return nil
-}
-
-// pause waits before the next try: what the server asked for, or an exponential
-// backoff with jitter, at most two seconds.
-func pause(ctx context.Context, try int, asked time.Duration) error {
-	d := min(2*time.Second, 50*time.Millisecond<<min(try, 6))
-	timer := time.NewTimer(min(max(d/2+mathrand.N(d/2+1), asked), 5*time.Second))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // finish turns the answer into the batch's outcome and makes it durable.

@@ -316,6 +316,15 @@ func (s *sender) try(ctx context.Context, r client.Request) (*client.Response, e
 	return res, err
 }
 
+// retryAfterMax bounds the pause that one node can impose on an upload. The client still leaves that node alone for
+// as long as it asked, but another node may return sooner.
+const retryAfterMax = 5 * time.Second
+
+// pause waits before the next try. The workers of an upload share one retry budget.
+func (s *sender) pause(ctx context.Context, try int, retryAfter time.Duration) error {
+	return s.api.AwaitRetry(ctx, try, min(retryAfter, retryAfterMax))
+}
+
 // setLevel sets the acknowledgement level that the caller needs.
 func (s *sender) setLevel(level string) {
 	s.mu.Lock()

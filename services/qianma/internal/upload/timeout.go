@@ -11,11 +11,11 @@ import (
 const (
 	// requestLimit bounds one request. A paused node thus holds a batch little longer than a
 	// healthy node that waits for `replicated`.
-	requestLimit = wait + 2*time.Second
-	// Once a batch has taken slowBatch or longer, requests get requestLimitSlow instead.
-	// The short limit returns when no batch has been slow for the period slowFor.
+	requestLimit = wait + 3*time.Second
+	// Once a batch has taken slowBatch or longer, or a node has said that it is overloaded, requests get
+	// requestLimitSlow instead. The short limit returns when neither has happened for the period slowFor.
 	requestLimitSlow = 16 * time.Second
-	slowBatch        = requestLimit * 3 / 4
+	slowBatch        = wait + time.Second
 	slowFor          = 30 * time.Second
 )
 
@@ -49,6 +49,9 @@ func (t *timeoutTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		cancel()
 		return nil, err
+	}
+	if res.StatusCode == http.StatusTooManyRequests || res.Header.Get("X-Busy") != "" {
+		t.lastSlow.Store(new(time.Now()))
 	}
 	res.Body = cancelOnClose{res.Body, cancel}
 	return res, nil

@@ -46,3 +46,21 @@ func TestABusyProvinceGetsTimeToAnswer(t *testing.T) {
 		}
 	})
 }
+
+// An overloaded node may let a write wait 2.5 s, work on it for a second, and then wait for the other carrier.
+func TestASignOfOverloadGetsTheNextBatchTimeToAnswer(t *testing.T) {
+	for sign, serve := range map[string]inMemory{
+		"a refusal": func(w http.ResponseWriter, _ *http.Request) { refuse(w, 0) },
+		"X-Busy":    func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("X-Busy", "30") },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSender(&Config{Kind: sheet.Restrictions, Carriers: []Carrier{{Name: "unicom", URLs: []string{"http://a.invalid"}}}}, sheet.Restrictions.Path)
+			s.timeout.next = serve
+			_, _ = s.try(t.Context(), client.Request{Path: s.path})
+			s.timeout.next = &busyNodes{delay: 3500*time.Millisecond + wait}
+			if _, err := s.try(t.Context(), client.Request{Path: s.path}); err != nil {
+				t.Errorf("after %s: %v", sign, err)
+			}
+		})
+	}
+}
