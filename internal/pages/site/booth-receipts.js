@@ -39,17 +39,17 @@ const receipts = {
   // check asks by a request of its own, while no registration is due.
   async check() {
     const waiting = receipts.unconfirmed(), left = () => receipts.unconfirmed().filter((e) => waiting.includes(e));
-    let wait = 0;
+    let wait = retries.backoff(receipts.misses);
     try {
       await receipts.askWith("/v1/receipts", [], { subsystem: "nucleic", limit: 8000 });
       // A carrier that was restored from a backup may have lost the rows, so the oldest are sent again.
       if (receipts.misses) receipts.forget(left().slice(0, 1));
     } catch (e) {
       if (e.kind === "refused") receipts.forget(left()); // as by a release without this route
-      wait = e.wait || 0;
+      wait = retries.noteFailure(e, receipts.misses);
     }
     const missed = waiting.some((e) => e.state === "safe");
-    receipts.nextAt = missed ? performance.now() + Math.max(wait, backoff(receipts.misses)) : 0;
+    receipts.nextAt = missed ? performance.now() + wait : 0;
     receipts.misses = missed ? receipts.misses + 1 : 0;
     queue.changed();
   },

@@ -152,9 +152,10 @@ const line = {
 // is given ("": none). With options.anywhere a refusal holds only if no door agrees.
 // options.origin is asked in place of the doors. options.givesUp(timeouts) ends the round as "busy" after a failed try.
 // If a try of a write with a key may have been done, what is thrown or returned has unsure.
+// Its serverErrors has the Retry-After of each answer with a status of 500 or more.
 async function ask(path, options) {
   const o = options || {};
-  const tries = { unsure: false }, marked = (end) => Object.assign(tries.unsure && end.kind ? trouble(end.kind, end.problem, end.wait) : end, tries);
+  const tries = { unsure: false, serverErrors: [] }, marked = (end) => Object.assign(tries.unsure && end.kind ? trouble(end.kind, end.problem, end.wait) : end, tries);
   const round = (pass) => askDoors(path, Object.assign({}, o, { pass }), tries);
   return (o.pass === undefined ? signIn.withPass(o, round) : round(o.pass)).then(marked, (e) => Promise.reject(marked(e)));
 }
@@ -198,6 +199,7 @@ async function askDoors(path, o, tries) {
     if (response.status >= 500 && response.status !== 503) tries.unsure = Boolean(o.key);
     if (response.status === 429) throw trouble("busy", problem, wait);
     if (response.status < 500) refused = trouble("refused", problem, 0);
+    else tries.serverErrors.push(wait);
     if (refused && !o.anywhere) break;
   }
   if (refused) throw refused;

@@ -2,13 +2,8 @@
 // own, until both carriers have it: sending one again changes nothing.
 "use strict";
 
-const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
-// A booth sends a tube every 90 s or so. Retries after a few seconds would multiply an overload.
-const PAUSE_OVERLOADED = [30000, 60000, 120000];
 const AWAIT_REPLICATED = "ack=replicated&wait=2s";
 const SHARED_PATHS = ["/v1/registrations", "/v1/doses"], SHARE_RETRY = 30000;
-
-const backoff = (failures, pauses = PAUSE) => pauses[Math.min(failures, pauses.length - 1)] * (0.5 + Math.random());
 
 // An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, origin, code, text, proposal, details, note}.
 // mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
@@ -94,11 +89,11 @@ const queue = {
         await queue.send(next);
         queue.fault = null;
         queue.failures = queue.refusals = 0;
+        retries.noteSuccess();
       } catch (e) {
         for (const tried of next.batch ? membersOf(next.batch) : [next]) queue.failed.set(tried, performance.now());
         queue.fault = e.kind ? e : trouble("silent");
-        const pause = e.code === "overloaded" ? backoff(queue.refusals++, PAUSE_OVERLOADED) : backoff(queue.failures++);
-        wait = Math.max(queue.fault.wait, pause);
+        wait = retries.noteFailure(queue.fault, e.code === "overloaded" ? queue.refusals++ : queue.failures++);
         if (e.kind === "busy" || e.kind === "silent") queue.notBefore = performance.now() + wait;
       }
       queue.changed();

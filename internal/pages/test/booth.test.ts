@@ -265,3 +265,47 @@ test("a booth has one request in flight, also while it asks for receipts", async
   await booth.settle();
   assert.equal(booth.mostInFlight, 1);
 });
+
+/** Opens a booth that knows three processes at each carrier. */
+async function boothOfSixProcesses() {
+  const booth = new Booth();
+  await booth.load();
+  booth.run(`doors.list = doors.list.concat([1, 2, 3, 4, 5].map((n) =>
+    ({ subsystem: "nucleic", carrier: n < 3 ? "unicom" : "mobile", url: "https://n" + n + ".example/nucleic" })))`);
+  return booth;
+}
+
+const uploadsOf = (booth: Booth) => booth.nucleic.calls.filter(({ url }) => url.pathname.startsWith("/v1/registrations")).length;
+const SERVED = { "X-Served-By": "unicom-nucleic-1" };
+
+test("a booth retries no more often for having many processes that fail late, and loses no row", async () => {
+  const booth = await boothOfSixProcesses();
+  booth.nucleic.failure = { status: 504, headers: SERVED, body: { code: "unknown_outcome" } };
+  await booth.scan("TUBE-1", ann, ben);
+  await booth.wait(600e3);
+  assert.ok(uploadsOf(booth) <= 40, `${uploadsOf(booth)} requests in ten minutes`);
+  booth.nucleic.failure = undefined;
+  assert.deepEqual(await drain(booth), [2]);
+});
+
+test("a booth honours the Retry-After of a 503", async () => {
+  const booth = new Booth();
+  await booth.load();
+  booth.nucleic.failure = { status: 503, headers: { ...SERVED, "Retry-After": "60" }, body: { code: "unavailable" } };
+  await booth.scan("TUBE-1", ann);
+  await booth.wait(60e3);
+  assert.equal(uploadsOf(booth), 1);
+  booth.nucleic.failure = undefined;
+  assert.deepEqual(await drain(booth), [1]);
+});
+
+test("a booth asks an overloaded process for receipts no more often than it would upload", async () => {
+  const booth = new Booth();
+  booth.nucleic.level = "committed";
+  await booth.load();
+  await booth.scan("TUBE-1", ann);
+  while (!uploadsOf(booth)) await booth.wait(10);
+  booth.nucleic.overloaded = true;
+  await booth.wait(120e3);
+  assert.equal(booth.nucleic.calls.filter(({ url }) => url.pathname === "/v1/receipts").length, 3);
+});

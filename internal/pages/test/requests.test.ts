@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { createContext, runInContext } from "node:vm";
+import { readScript } from "./support/device";
 
 const ORIGIN = "https://code.example";
 const doors = ["display", "codeserver", "nucleic"].map((subsystem) => {
@@ -19,7 +19,6 @@ function openPage(...scripts: string[]) {
     crypto,
     location: new URL(ORIGIN),
     navigator: { language: "en" },
-    window: {},
     document: { getElementById: ignore, addEventListener: ignore, body: { dataset: {} } },
     localStorage: { getItem: (key: string) => (key === "doors" ? JSON.stringify(doors) : null) },
     performance: { now: () => clock.now },
@@ -34,7 +33,8 @@ function openPage(...scripts: string[]) {
     },
   });
   const run = (code: string) => runInContext(code, context);
-  for (const script of scripts) run(readFileSync(`site/${script}`, "utf8"));
+  run("var window = globalThis");
+  for (const script of scripts) run(readScript(script.endsWith(".ts") ? `/src/${script}` : `/page/${script}`));
   return { run, requests, clock };
 }
 
@@ -67,7 +67,14 @@ const STORED_ROWS = `[
 ]`;
 
 test("a booth sends its stored rows under their old keys, and confirms stored receipts", async () => {
-  const { run, requests } = openPage("client.js", "share.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const { run, requests } = openPage(
+    "client.js",
+    "share.js",
+    "booth/retries.ts",
+    "queue.js",
+    "booth-batches.js",
+    "booth-receipts.js",
+  );
   const common = `{ subsystem: "nucleic", path: "/v1/registrations", due: 1662336000000, tried: true }`;
   await run(`queue.entries = ${STORED_ROWS}.map((row) => Object.assign(row, ${common})); queue.pump()`);
   const sent = requests.map(({ key, body }) => `${key}: ${body?.match(/p_\d/g)}`);
@@ -78,7 +85,14 @@ test("a booth sends its stored rows under their old keys, and confirms stored re
 
 // TestABoothsKeyIsInItsTubesShard checks the same endings against the server's hash.
 test("a tube's key ends with the hash that chooses the tube's shard", async () => {
-  const { run, requests } = openPage("client.js", "share.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const { run, requests } = openPage(
+    "client.js",
+    "share.js",
+    "booth/retries.ts",
+    "queue.js",
+    "booth-batches.js",
+    "booth-receipts.js",
+  );
   const send = (tube: string) => run(`sendBatch([{ id: "1", state: "here", body: { tube: "${tube}" } }])`);
   await send("TUBE1");
   await send("GY00000006");
@@ -90,7 +104,14 @@ test("a tube's key ends with the hash that chooses the tube's shard", async () =
 });
 
 test("a booth that is refused for overload sends no more requests than usual", async () => {
-  const { run, requests, clock } = openPage("client.js", "share.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const { run, requests, clock } = openPage(
+    "client.js",
+    "share.js",
+    "booth/retries.ts",
+    "queue.js",
+    "booth-batches.js",
+    "booth-receipts.js",
+  );
   run(`const KEPT_ANYWAY = [], working = ask, refusedAt = [];
     Math.random = () => 0.5;
     queue.failures = 5; // an earlier outage does not lengthen the first wait

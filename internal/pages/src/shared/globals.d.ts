@@ -10,6 +10,8 @@ interface Trouble {
   signedOut?: boolean;
   /** Milliseconds that the server asked to wait. */
   wait?: number;
+  /** For each process that answered with a server error, the milliseconds that it asked to wait. */
+  serverErrors?: number[];
 }
 
 interface AskOptions {

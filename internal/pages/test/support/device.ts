@@ -32,14 +32,16 @@ const DOORS = ["display", "nucleic", "vaccine"].map((subsystem) => ({
 
 const compiled = new Map<string, Script>();
 
-function scriptOf(html: string): Script {
+/** Returns the JavaScript of a script that a page names. */
+export function readScript(url: string): string {
+  if (url.startsWith("/page/")) return readFileSync(url.replace("/page", "site"), "utf8");
   const { buildSync } = createRequire(`${process.cwd()}/`)("esbuild"); // it cannot be bundled into the test
-  const read = (url: string) =>
-    url.startsWith("/page/")
-      ? readFileSync(url.replace("/page", "site"), "utf8")
-      : buildSync({ entryPoints: [`.${url}`], bundle: true, write: false }).outputFiles[0].text;
+  return buildSync({ entryPoints: [`.${url}`], bundle: true, write: false }).outputFiles[0].text;
+}
+
+function scriptOf(html: string): Script {
   const script =
-    compiled.get(html) ?? new Script([...html.matchAll(/defer src="(.+?)"/g)].map(([, url]) => read(url)).join("\n"));
+    compiled.get(html) ?? new Script([...html.matchAll(/defer src="(.+?)"/g)].map(([, url]) => readScript(url)).join("\n"));
   compiled.set(html, script);
   return script;
 }

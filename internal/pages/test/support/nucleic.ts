@@ -51,6 +51,8 @@ export class Nucleic {
   /** The site that the caller is signed in for. */
   site = "unit-1";
   overloaded = false;
+  /** The reply to every request, while it is set. */
+  failure?: Reply;
   level = "replicated";
   private replies = new Map<string, { body: Call["body"]; reply: Reply }>();
 
@@ -60,6 +62,7 @@ export class Nucleic {
 
   serve = (call: Call): Reply => {
     this.calls.push(call);
+    if (this.failure) return this.failure;
     if (this.overloaded) return { status: 429, body: { code: "overloaded" } };
     const kept = this.replies.get(call.key ?? "");
     if (kept) return kept.body === call.body ? kept.reply : { status: 422, body: { code: "key_reused" } };
