@@ -4,6 +4,8 @@ package systemtest
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -19,8 +21,11 @@ func (b *browser) casework(w *world) {
 	}{
 		{"call", officePage.callCase},
 		{"decisions", officePage.proposeOnce},
+		{"recovery", officePage.recoverOnce},
+		{"areas", officePage.watchAreas},
 		{"appeals", officePage.watchAppeals},
 		{"list", officePage.previewTerms},
+		{"withdrawal", officePage.withdrawOnce},
 		{"register", officePage.takeRegister},
 	} {
 		whole.(*testing.T).Run(part.name, func(t *testing.T) {
@@ -87,6 +92,12 @@ func (o officePage) proposeOnce() {
 	o.findPerson(newResident().number, `$("restricting")`)
 	o.tap("Restrict this person")
 	o.decide("#restrict", "awaits", "shared a taxi")
+	o.approveOwn()
+	o.holds("the restriction is in force", `redraw().then(() => $("held").textContent.includes("shared a taxi") && !$("pending"))`)
+}
+
+// approveOwn has an approver at another desk approve all that the officer has proposed.
+func (o officePage) approveOwn() {
 	var waiting struct {
 		Proposals []struct{ Proposal, By string }
 	}
@@ -97,7 +108,26 @@ func (o officePage) proposeOnce() {
 			o.w.post("unicom-display-2", "/v1/approvals", map[string]string{"proposal": p.Proposal}, &receipt)
 		}
 	}
-	o.holds("the restriction is in force", `redraw().then(() => $("held").textContent.includes("shared a taxi") && !$("pending"))`)
+}
+
+func (o officePage) recoverOnce() {
+	d := o.positiveTwice("CASE-WELL-")
+	o.decide("#diagnose", "awaits", "ward 4")
+	o.approveOwn()
+	o.findPerson(d.number, `record.code.level === "purple" && $("held").textContent.includes("ward 4")`)
+	o.run(`Array.from($("held").querySelectorAll(".held")).find((e) => e.textContent.includes("CASE-WELL-")).id = "positives"`)
+	o.decide("#positives form", "awaits", "discharge paper 15")
+	o.approveOwn()
+	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]") && !$("held")`)
+}
+
+func (o officePage) watchAreas() {
+	o.view("areas", "an area can be declared", `$("declareArea")`)
+	o.decide("#declareArea", "awaits", "河边小店")
+	o.view("areas", "the area is not in force", `!$("areas").textContent.includes("河边小店")`)
+	o.holds("the view knows what is decided", `look().then(() => true)`)
+	o.approveOwn()
+	o.holds("the open view shows the area", `$("areas").textContent.includes("河边小店")`)
 }
 
 func (o officePage) watchAppeals() {
@@ -119,6 +149,23 @@ func (o officePage) previewTerms() {
 	o.holds("its person can be taken off", `$("listRows").querySelector("td:last-child button")`)
 	o.decide("#withdrawList", "withdrawn", "wrong file")
 	o.holds("a withdrawn list offers that no more", `!$("listRows").querySelector("td:last-child button")`)
+}
+
+func (o officePage) withdrawOnce() {
+	o.previewFile("姓名,身份证号\n丁," + newResident().number + "\n")
+	o.holds("the list is previewed", `previewed`)
+	o.press("#send")
+	o.press("#answer a")
+	o.holds("the list is open", `opened.view === "lists" && $("withdrawList")`)
+	pass, err := os.ReadFile(filepath.Join(o.w.data, "secrets", "passes", "approver.pass"))
+	if err != nil {
+		o.t.Fatal(err)
+	}
+	o.run(`await ask("/v1/lists/" + opened.rest + "/approval", { body: { rows: 1 }, pass: %q, limit: 60e3 })`, strings.TrimSpace(string(pass)))
+	o.holds("it is in force", `redraw().then(() => $("oneList").textContent.includes(word("listStates", "in_force")) && $("withdrawList"))`)
+	o.decide("#withdrawList", "awaits", "wrong building")
+	o.reloadAtWork()
+	o.holds("its withdrawal waits, and is not offered again", `$("oneList").querySelector("a[href*='approvals/display.']") && !$("withdrawList")`)
 }
 
 func (o officePage) takeRegister() {

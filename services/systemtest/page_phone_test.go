@@ -191,7 +191,7 @@ func (b *browser) phone(w *world) {
 		ask = (path, options) => path.includes("p_ward") ? Promise.reject(trouble("refused", { code: "scope_forbidden" })) : asks(path, options);
 		await refresh();
 		ask = asks;
-		const told = $("fault").textContent === T().errors.scope_forbidden;
+		const told = $("fault").textContent === T().memberGone("");
 		notice = null;
 		return told && !people.includes(ward) && current() === own;
 	})()`)

@@ -42,11 +42,13 @@ func TestPages(t *testing.T) {
 		test func(*browser, *world)
 	}{
 		{"phone", (*browser).phone},
+		{"family", (*browser).family},
 		{"plain", (*browser).plain},
 		{"gate", (*browser).gate},
 		{"saved-codes", (*browser).savedCodes},
 		{"booth", (*browser).booth},
 		{"undo", (*browser).boothUndo},
+		{"mishaps", (*browser).boothMishaps},
 		{"lab", (*browser).lab},
 		{"upload", (*browser).upload},
 		{"office", (*browser).office},

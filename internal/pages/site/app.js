@@ -4,7 +4,7 @@
 const MOST = 5, TOKEN_LIFE = 60000;
 let people = store.read("people", []); // see Person in src/phone/model.ts
 let at = Math.min(Number(store.get("at") || 0), Math.max(people.length - 1, 0));
-let adding = false, failures = 0, timer = 0, fault = null, blinds = 0; // blinds: answers in a row that had no data
+let adding = Boolean(history.state && history.state.adding), failures = 0, timer = 0, fault = null, blinds = 0; // blinds: answers in a row that had no data
 let notBefore = 0;         // until when an overloaded province does not want to be asked
 let drawnFor = "";         // whom the forms are filled in for
 let notice = null;         // why somebody is no longer on this phone, or could not sign in
@@ -18,7 +18,7 @@ const typedDocuments = {}; // by person, for the application; never stored
 const current = () => people[at];
 
 function keep() {
-  store.write("people", people);
+  store.write("people", people.slice(0, MOST)); // one more, whom a link names, stays only while the page is open
   store.set("at", String(at));
 }
 
@@ -39,18 +39,18 @@ function include(who) {
   at = people.findIndex((p) => p.person === who.person);
   if (at < 0) at = people.push({ tail: "", name: "", appealed: true }) - 1; // perhaps on another device: readAppeals asks once
   Object.assign(people[at], who);
-  if (people.length > MOST) { people.shift(); at--; }
 }
 
 const includeOpened = ({ person, holder }) => include(holder ? { person, holder } : { person });
 
 // arrive signs in with what the provider or a link has brought. A slip in a link is not spent
-// on a phone that has another owner, unless somebody there presses the button.
+// on a phone that is full or has another owner, unless somebody there presses the button.
 async function arrive() {
   const slip = signIn.link.get("slip"), person = signIn.link.get("person"), s = session.read();
   try {
     for (const opened of (await session.fromProvider()).reverse()) includeOpened(opened);
-    if (slip && person && (!s.owner || s.ended || s.owner === person)) includeOpened(await session.open({ person, slip }));
+    const hasRoom = people.length < MOST || people.some((p) => p.person === person);
+    if (slip && person && hasRoom && (!s.owner || s.ended || s.owner === person)) includeOpened(await session.open({ person, slip }));
     else if (slip) { $("slip").value = slip; adding = true; }
   } catch (e) { notice = e; }
   notice = notice || signInForm.fault;
@@ -67,7 +67,7 @@ function show() {
   $("back").hidden = !p;
   $("slipline").hidden = !signIn.enforced() && !$("slip").value;
   $("provider").hidden = !signIn.access.provider;
-  $("fault").textContent = faultText(form || !p.last);
+  $("fault").textContent = faultText(form ? undefined : p);
   const shown = !form && p.last ? p : undefined;
   if (shown && drawnFor !== p.person) resetForms(p);
   renderPhone(shown, !form && !shown ? p : undefined);
@@ -80,14 +80,23 @@ function show() {
 }
 
 // faultText is what stands above the page. Where a saved code is shown, its own warning tells of the network.
-function faultText(withoutCode) {
+// p is undefined on the form, which does not try again by itself.
+function faultText(p) {
   if (fault && fault.kind === "refused") return spoken(refusal(fault));
-  if (fault && withoutCode) return spoken(T()[fault.kind + "Nothing"]);
-  if (!notice) return "";
+  if (fault && p && !p.last) return spoken(T()[fault.kind + "Retrying"] || T()[fault.kind + "Nothing"]);
+  if (!notice) return p && at >= MOST ? spoken(T().tooMany) : "";
+  if (notice.text) return spoken(notice.text(T()));
   return notice.signedOut ? spoken(T().phoneSignedOut) : signInForm.why(notice);
 }
 
 function refusal(e) { return e.signedOut ? T().phoneSignedOut : T().errors[e.code] || T().errors.other(e.code); }
+
+// refusalNotice says whose sign-in a refusal is about. It is the phone's only if the owner's has ended.
+function refusalNotice(p, e) {
+  const { owner, ended } = session.read(), name = label(p);
+  if (session.has(p.person) ? ended || p.person === owner : e.signedOut && signIn.account()) return e;
+  return { text: (t) => p.last ? t.memberGone(name) : t.linkRefused };
+}
 
 // label tells the members of a family apart, whose masked names may be equal.
 function label(p) {
@@ -144,7 +153,7 @@ async function refreshPerson(p) {
     if (!e.kind) e.kind = "silent"; // an answer that broke off
     if (p === current()) fault = e;
     if (/^(pass|scope)_/.test(e.code) && people.includes(p)) { // a phone that was shut out, or has lost a consent, keeps no code
-      notice = e;
+      notice = refusalNotice(p, e);
       if (fault === e) fault = null;
       return drop(p);
     }
@@ -218,7 +227,6 @@ async function learnName(p) {
 function drop(p) {
   people.splice(people.indexOf(p), 1);
   at = Math.max(0, Math.min(at, people.length - 1));
-  adding = false;
   keep();
   show();
   refresh();
@@ -239,32 +247,55 @@ $("ask").onsubmit = async (event) => {
   event.preventDefault();
   const number = $("number").value, document = { kind: kindOf($("kind").value, number), number };
   if (document.kind === "passport") document.country = $("country").value.trim().toUpperCase();
-  if (document.kind === "passport" && !/^[A-Z]{3}$/.test(document.country)) { fault = trouble("refused", { code: "country_missing" }); show(); $("country").focus(); return; }
+  if (document.kind === "passport" && !/^[A-Z]{3}$/.test(document.country)) { showFormFault(trouble("refused", { code: "country_missing" })); $("country").focus(); return; }
   const tail = number.trim().slice(-4).toUpperCase();
-  if (people.length >= MOST && !people.some((p) => p.tail === tail)) { $("fault").textContent = spoken(T().tooMany); return; } // before a slip is spent
+  if (people.length >= MOST && !people.some((p) => p.tail === tail)) return showFormFault({ text: (t) => t.tooMany }); // before a slip is spent
   try {
     const found = await identify(document, $("slip").value.trim());
     include({ person: found.person, holder: found.holder, tail, paper: { kind: document.kind, country: document.country } });
     typedDocuments[found.person] = document;
-    $("number").value = $("slip").value = "";
+    if (adding) history.replaceState(null, "");
     adding = false;
-    fault = notice = null;
+    clearForm();
     keep();
     await refresh();
     if ($("word")) $("word").focus();
   } catch (e) {
-    fault = e.kind ? e : { kind: "silent" };
-    show();
+    showFormFault(e);
   }
 };
 
+function showFormFault(e) {
+  fault = null;
+  notice = e;
+  show();
+}
+
+// clearForm leaves nothing of one person to the next, not even the kind of document.
+function clearForm() {
+  $("ask").reset();
+  $("kind").onchange();
+  fault = notice = null;
+}
+
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
-$("provider").onclick = () => signIn.provider().catch((e) => { fault = e; show(); });
-$("back").onclick = () => { adding = false; fault = null; show(); refresh(); };
+$("provider").onclick = () => signIn.provider().catch(showFormFault);
+$("back").onclick = () => history.state && history.state.adding ? history.back() : followHistory();
+
+// followHistory shows what the history's entry stands for. The form has its own entry, so that the phone's Back button closes it.
+function followHistory() {
+  const wasAdding = adding;
+  adding = Boolean(history.state && history.state.adding);
+  if (wasAdding) clearForm();
+  show();
+  if (wasAdding) resume();
+}
+addEventListener("popstate", followHistory);
 
 function addFamilyMember() {
+  history.pushState({ adding: true }, "");
   adding = true;
-  fault = notice = null;
+  clearForm();
   show();
   $("number").focus();
   learnAccess();

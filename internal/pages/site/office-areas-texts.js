@@ -29,8 +29,8 @@ Object.assign(TEXTS.en, {
   declareArea: "Declare an area", declareAreaHint: "Anybody can read it once it is approved, so name no person. No colour changes.", changeArea: "Regrade or lift", regradeArea: "Change grade or end", liftArea: "Lift it",
   liftAreaHint: "Lifting frees nobody. Release any list of its residents.", areaResidents: (id) => `To restrict its residents, upload a list with the reference ${id}.`, areaCities: "Cities of the nation with an area",
   uploadAreas: "Upload areas", areaFile: "File", areaFileHint: "A national list (JSON), a table or GeoJSON. The other fields give what it leaves empty. Write what remarks and headings change into the grade or state, and take them out or have them ignored.", previewAreas: "Preview", sendAreas: "Send",
-  areaDatum: "Datum", areaDatums: { gcj02: "GCJ-02 (Amap, Tencent)", bd09: "BD-09 (Baidu)", wgs84: "WGS-84 (GPS)" }, areasOmitted: (n) => `${n} entries of low risk, or lifted, are left out`,
-  areasWould: (a, b, c) => `${a} new, ${b} held already` + (c ? `, ${c} refused. Fix them and upload the whole file again` : ""), editionWould: (t, n, c) => `The version of ${t} has ${n} areas in ${c} cities`,
+  areaDatum: "Datum", areaDatums: { gcj02: "GCJ-02 (Amap, Tencent)", bd09: "BD-09 (Baidu)", wgs84: "WGS-84 (GPS)" }, areasOmitted: (n) => `Left out as of low risk, or lifted: ${n}`,
+  areasWould: (a, b, c) => `${a} new, ${b} held already` + (c ? `, ${c} refused. Fix them and upload the whole file again` : ""), editionWould: (t, n, c) => `The version of ${t} has ${counted(n, "area", "areas")} in ${counted(c, "city", "cities")}`,
   areaIgnored: "Headers or texts to ignore, one a line", areaDoubt: "This may lift or change the area. Write that into the row, or have the text ignored",
   editionHeld: "This version is held already", editionHint: "It takes the place of the last one. The two numbers count the areas before and after.",
 });

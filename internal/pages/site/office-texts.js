@@ -469,9 +469,9 @@ Object.assign(TEXTS.en, {
   approvedInVain: (n) => `Approved, with ${n} not in force`, approvedWithRemarks: (n) => `Approved, with remarks on ${n}`, atApproval: "At its approval",
   approvalUndone: "The approval does not count: nothing is lifted", approvalStands: "The approval stands",
   holdsIn: (place) => `Holds in ${place} only`, holdsNationally: "Holds in the whole country", endsByNegatives: (n) => `Negative tests that end it early: ${n}`,
-  testsApart: (n) => `${n} hours apart`, testsAfter: (at) => `swabbed after ${at}`, poolsCount: "pools count", rowLevel: "This row: ",
+  testsApart: (n) => `${counted(n, "hour", "hours")} apart`, testsAfter: (at) => `swabbed after ${at}`, poolsCount: "pools count", rowLevel: "This row: ",
   alsoDocument: "Further document: ", sharedRow: "On these documents, before or after: ", laterRow: (what) => `A later version becomes ${what}`,
-  listStaying: (n) => `${n} keep an earlier restriction that no row was sent for. Release it if it is to end.`,
+  listStaying: (n) => `${counted(n, "keeps", "keep")} an earlier restriction that no row was sent for. Release it if it is to end.`,
   listByTests: (n, tests) => `Negative tests can free ${n} of them early, after as few as ${tests}.`,
   proposalStates: {
     waiting: "Waiting", approved: "Approved", refused: "Refused", withdrawn: "Withdrawn", expired: "Expired", contested: "Approved and withdrawn at once",
@@ -540,7 +540,7 @@ Object.assign(TEXTS.en, {
     ended: "Ended", released: "Released", missing: "Not in this version", late: "Missed the approval", lapsed: "Lapsed: send it again", handed_over: "All handed over",
   },
   handedTo: (place) => `Those who live in ${place} went to that office for approval:`, handedInVain: "Withdrawn, and not in force",
-  listLate: (n) => `Rows of ${n} people missed the approval and are not in force. Send them again; write in the number of whoever was found by a lead.`,
+  listLate: (n) => `Rows of ${counted(n, "person", "people")} missed the approval and are not in force. Send them again; write in the number of whoever was found by a lead.`,
   laterEditions: "Later lists of this reference (versions, or fixed rows) are in force. Withdrawing this one leaves their people restricted:",
   waitingEditions: "Other lists of this reference are not approved, so withdrawing this one also frees the people who stand on both. It does not free whom they handed over, or whom their leads found:",
   sameLead: (line) => `It has the telephone of line ${line} and no other name, so they are one task: if they are two people, name both`,
@@ -557,7 +557,7 @@ Object.assign(TEXTS.en, {
   noLists: "No lists yet", listWould: (l) => `Approval restricts ${l.rows || 0}; ${l.known || 0} stay as they are`,
   listDoes: (l) => `${l.rows || 0} restricted; ${l.known || 0} unchanged`, listMilder: (n) => `Approval gives ${counted(n, "person", "people")} a milder level or an earlier end.`,
   listTestsUnknown: (n) => `Tests cannot be read now, and may have freed ${n} of them.`,
-  missingPeople: "Missing from this version", missingStay: "They stay restricted.", approveRows: (n) => `Approve ${n} people`,
+  missingPeople: "Missing from this version", missingStay: "They stay restricted.", approveRows: (n) => `Approve ${counted(n, "person", "people")}`,
   refuseInInbox: "To refuse it, go to Approvals", withdrawList: "Withdraw the list", takeOff: "Take off",
   // A person, and appeals.
   documentKind: "Document", documentNumber: "Document number", issuedBy: "Country code",
@@ -609,7 +609,7 @@ Object.assign(TEXTS.en, {
   whose: "Whom", livingHere: "Who lives here", allOfOffice: "Whom this office restricts", anyCause: "Any reason", decidedAt: "Office",
   nobodyFits: "None fits", freeMany: "Free many people",
   freeHint: "Frees everybody who fits the filter, of those whom this office or one below it restricts.", howMany: "Count them first",
-  fits: (n) => `${n} fit; nobody is freed yet`, freeThem: (n) => `Free these ${n}`, freed: (n) => `${n} freed`, notFreed: (n) => `${n} were not freed`,
+  fits: (n) => `${counted(n, "fits", "fit")}; nobody is freed yet`, freeThem: (n) => `Free these ${n}`, freed: (n) => `${n} freed`, notFreed: (n) => `${n} not freed`,
   // Figures and the evening report.
   byCounty: "Counties now", exactHint: "Exact counts of your territory, not for publishing. Press a heading to sort.",
   publicHint: "Your role gets no exact counts. Fewer than 10 people may be left out.",
@@ -670,7 +670,7 @@ Object.assign(TEXTS.en, {
   grantIt: "Grant and make a code", grantedBy: "Granted by", codeFor: (name) => `One-time code of ${name}`,
   codeWaits: (name) => `One-time code of ${name}. It counts once a second operator has confirmed the grant`,
   codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", daysOnceConfirmed: (n) => `${counted(n, "day", "days")} once confirmed`, revoke: "Revoke", revokeNow: "Revoke now",
-  revokedNotAll: (n) => `Revoked. ${n} processes have not heard of it yet`,
+  revokedNotAll: (n) => `Revoked. ${counted(n, "process has", "processes have")} not heard of it yet`,
   staffRoles: {
     officer: "officer", approver: "approver", booth: "testing site", lab: "lab", gate: "gate", feeder: "source of trips", community: "community worker", group: "school or employer",
     operator: "operator", auditor: "auditor", sre: "site reliability", citizen: "citizen", rules: "rule service", metrics: "monitoring", realname: "real-name service",

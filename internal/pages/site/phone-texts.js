@@ -2,6 +2,8 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
+  appealWhy: "请说明理由（300 字以内）", appealSend: "提交申诉",
+  appealStates: { accepted: "申诉成立", refused: "申诉没有成立", withdrawn: "申诉已撤回" }, silentAppeal: "没有提交：连不上服务，请过一会儿再点一次", offlineAppeal: "没有提交：您的手机没有网络", busyAppeal: "没有提交：查询的人很多，请过一会儿再点一次",
   decidedBy: (p) => `由${p}负责`, appealOpen: (p, t) => `申诉已收到，${p}最迟 ${t} 答复`,
   moreDevices: "可能还有设备未列出，防疫部门可全部退出",
   paperUntil: (day) => `有效期至 ${day}`,
@@ -21,6 +23,8 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
+  appealWhy: "Say why, in up to 300 characters", appealSend: "Send the appeal",
+  appealStates: { accepted: "Your appeal was accepted", refused: "Your appeal was refused", withdrawn: "Your appeal was withdrawn" }, silentAppeal: "Not sent: no answer from the service. Press again in a moment", offlineAppeal: "Not sent: your phone is offline", busyAppeal: "Not sent: many people are asking. Press again in a moment",
   decidedBy: (p) => `${p} is responsible`, appealOpen: (p, t) => `Your appeal has arrived; ${p} answers by ${t}`,
   moreDevices: "There may be more devices. An office can shut all out",
   paperUntil: (day) => `Valid until ${day}`,

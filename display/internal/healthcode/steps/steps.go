@@ -129,6 +129,10 @@ func (p *plan) addInstruction(r *colour.Reason) {
 		p.add(Step{Code: "follow_order", Text: p.format(followOrder, r.Measure.Order.In(p.lang))})
 	case r.Level >= colour.Red:
 		p.add(Step{Code: "isolate", Text: p.format(isolate)})
+	case r.Code == colour.DeclaredSymptoms:
+		p.add(Step{Code: "follow_order", Text: p.format(seeDoctor)})
+	case r.Code == colour.DeclaredContact:
+		p.add(Step{Code: "follow_order", Text: p.format(reportContact)})
 	}
 }
 

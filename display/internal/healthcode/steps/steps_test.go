@@ -54,6 +54,15 @@ func TestStepsOfAContact(t *testing.T) {
 	}
 }
 
+func TestADeclarationHasAnInstruction(t *testing.T) {
+	for code, want := range map[colour.Code]colour.Text{colour.DeclaredSymptoms: seeDoctor, colour.DeclaredContact: reportContact} {
+		v := colour.Verdict{Level: colour.Yellow, Reasons: []colour.Reason{{Code: code, Level: colour.Yellow, Since: now, Until: now + hour}}}
+		if steps := Next(colour.Builtin(), &colour.Input{Now: now}, &v, colour.EN); steps[0].Text != want.EN {
+			t.Errorf("%s: got %+v, want %q first", code, steps, want.EN)
+		}
+	}
+}
+
 func TestARetestIsNotAskedForTwice(t *testing.T) {
 	alone := swab(colour.OutcomeNone, hour)
 	alone.Pool, alone.Single = 1, true

@@ -19,6 +19,12 @@ var (
 	showDocument = colour.Text{ZH: "数据暂缺，请出示证件，由查验人员登记。", EN: "Data is missing. Show your document, and let the checker note your name."}
 )
 
+// The instructions after a person's own declaration, which has no office's order behind it.
+var (
+	seeDoctor     = colour.Text{ZH: "请戴好口罩，避开人群，到发热门诊就诊。", EN: "Wear a mask, avoid crowds, and go to a fever clinic."}
+	reportContact = colour.Text{ZH: "请戴好口罩，避开人群，向社区报告接触情况。", EN: "Wear a mask, avoid crowds, and tell your community office about the contact."}
+)
+
 // The texts for people whom nothing restricts.
 var (
 	nothingToDo    = colour.Text{ZH: "没有待办事项，需要时出示本码。", EN: "Nothing to do. Show this code when asked."}

@@ -12,6 +12,10 @@ const FOLLOWED: Record<string, string[]> = {
   restricted: ["lists", "decided"],
   vehicles: ["vehicles"],
   person: ["decided"],
+  areas: ["decided"],
+  rounds: ["decided"],
+  rules: ["decided"],
+  outbreaks: ["decided"],
 };
 const OWN_PROPOSALS_READ = 20;
 /** How long the outcome of a press stays on the screen. */

@@ -27,7 +27,7 @@ const t = catalogue(
   },
   {
     title: "Labs' feeds",
-    sum: (silent, all) => `${silent} of ${all} labs have sent no result for 24 hours.`,
+    sum: (silent, all) => `Labs without a result for 24 hours: ${silent} of ${all}.`,
     incomplete: "A server did not answer, so a lab may wrongly look silent.",
     loading: "Loading…",
     unknown: "Not known at the moment.",

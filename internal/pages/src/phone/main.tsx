@@ -29,11 +29,6 @@ function renderPhone(person?: PersonWithCode, awaited?: Person) {
   render(person && <PaperCard key={person.person} person={person} />, $("paper"));
 }
 
-addEventListener("popstate", () => {
-  adding = false;
-  show();
-});
-
 // These screens are in the main bundle, so they open without a network from the first visit on.
 Object.assign(screenComponents, { me: Me, scan: Scan, testing: TestingCode, why: Reasons });
 

@@ -44,6 +44,17 @@ export function Me({ person }: PersonProps) {
 
 function Removal({ person: { person } }: PersonProps) {
   const [confirming, setConfirming] = useState(false);
+  const [removing, setRemoving] = useState(false);
+  const remove = () => {
+    setRemoving(true);
+    forgetPerson(person);
+  };
+  if (removing)
+    return (
+      <p class="sheet" role="status">
+        {t.removing}
+      </p>
+    );
   if (!confirming)
     return (
       <button type="button" class="sheet remove" onClick={() => setConfirming(true)}>
@@ -57,7 +68,7 @@ function Removal({ person: { person } }: PersonProps) {
         <button type="button" onClick={() => setConfirming(false)}>
           {t.cancel}
         </button>
-        <button type="button" class="danger" onClick={() => forgetPerson(person)}>
+        <button type="button" class="danger" onClick={remove}>
           {t.remove}
         </button>
       </div>

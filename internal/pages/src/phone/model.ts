@@ -53,7 +53,6 @@ declare global {
   // app.js
   const people: Person[];
   const fault: Trouble | null;
-  let adding: boolean;
   let linkedPoster: string | null;
   function current(): Person | undefined;
   function choose(index: number): void;

@@ -152,6 +152,7 @@ export const t = catalogue(
     removeWarning: "本机将删除此人的健康码和到访日记。再次添加可能需要新的登录条。",
     removeOwnerWarning: "本机全家都将退出，到访日记一并删除。再次登录需要新的登录条。",
     remove: "移除",
+    removing: "正在退出登录，请不要关闭页面",
     cancel: "取消",
   },
   {
@@ -245,6 +246,7 @@ export const t = catalogue(
     removeWarning: "This deletes the person's code and diary from this phone. Adding them again may take a new slip.",
     removeOwnerWarning: "This signs the whole family out and deletes the diaries. Signing in again takes a new slip.",
     remove: "Remove",
+    removing: "Signing out. Keep this page open",
     cancel: "Cancel",
   },
 );
