@@ -13,8 +13,7 @@ import (
 )
 
 // limiter bounds the work in flight of one class, so that admitted requests finish in time. The others
-// wait in order of arrival. A waiting request costs no CPU and occupies its client's connection, whereas a
-// refused request comes back.
+// wait. A waiting request costs no CPU and occupies its client's connection, whereas a refused request comes back.
 //
 // The number of slots follows how long admitted requests take, whatever they wait for. Every request that
 // finishes moves it, as an acknowledgement moves TCP's congestion window. So the limiter needs no timer or
@@ -120,18 +119,31 @@ func (l *limiter) release(weight int, held time.Duration) {
 	l.adapt(weight, held)
 	l.requests--
 	l.taken -= weight
-	for {
-		next := cmp.Or(l.waiting.Front(), l.deferrable.Front())
+	for float64(l.taken) < l.slots {
+		next := l.next(held)
 		if next == nil {
 			return
 		}
 		w := next.Value.(*waiter)
-		if !l.take(w.weight) {
-			return
-		}
+		l.take(w.weight)
 		w.queue.Remove(next)
 		close(w.granted)
 	}
+}
+
+// next chooses the waiter that gets a slot, given how long work now takes. It is the oldest waiter, unless that
+// waiter would finish after Wait and Target together, when its client is about to give up. The newest waiter then
+// has the most time left, and the older waiters are refused when their wait ends.
+func (l *limiter) next(work time.Duration) *list.Element {
+	oldest := cmp.Or(l.waiting.Front(), l.deferrable.Front())
+	if oldest == nil || l.Target == 0 {
+		return oldest
+	}
+	w := oldest.Value.(*waiter)
+	if waited := l.clock.Elapsed() - w.since; waited+work > l.Wait+l.Target {
+		return w.queue.Back()
+	}
+	return oldest
 }
 
 // adapt moves the number of slots by up to half of a finished request's weight. While all requests in flight

@@ -74,6 +74,28 @@ func TestACrowdAfterAQuietTimeIsNotAdmittedAtOnce(t *testing.T) {
 	}
 }
 
+func TestASlotGoesToARequestThatCanStillFinishInTime(t *testing.T) {
+	for work, want := range map[time.Duration]string{time.Second: "oldest", 3 * time.Second: "newest"} {
+		at := clock.NewManual(time.Unix(1e9, 0))
+		l := newLimiter(Limit{Concurrent: 1, Queue: 2, Wait: uploadWait, Target: uploadTarget}, at)
+		l.tryAcquire(1)
+		admitted := make(chan string, 2)
+		for i, name := range []string{"oldest", "newest"} {
+			go func() {
+				if l.acquire(t.Context(), &l.waiting, 1, time.Hour) {
+					admitted <- name
+				}
+			}()
+			until(t, func() bool { _, waiting := l.load(); return waiting > i })
+			at.Advance(time.Second)
+		}
+		l.release(1, work)
+		if got := <-admitted; got != want {
+			t.Errorf("while work takes %v, the %s request was admitted, want the %s", work, got, want)
+		}
+	}
+}
+
 func TestNoWorkIsDoneForAClientThatLeftWhileItWaited(t *testing.T) {
 	s := newServer(t, Config{Limits: map[Class]Limit{Vital: {Concurrent: 1, Queue: 1, Wait: time.Hour}}})
 	s.socket = func(*http.Request) socketState { return socketState{closed: true} }
