@@ -18,7 +18,7 @@ ARGS     ?=
 FUZZTIME ?= 10s
 
 # How many drills the short suite runs (chaos/suite.go).
-CI_DRILLS := 9
+CI_DRILLS := 10
 
 # The Go that builds everything, as go.mod names it; an older one that is installed fetches it.
 export GOTOOLCHAIN := $(shell sed -n 's/^toolchain //p' go.mod)
@@ -424,7 +424,7 @@ upgrade-hosts: ## as root: six machines with the programs of release 0.1 come to
 	@$(MAKE) six-hosts BEGIN=FromRelease01
 
 .PHONY: drill-ci
-drill-ci: build ## nine drills on provinces of their own
+drill-ci: build ## ten drills on provinces of their own
 	@rm -rf drill-reports; code=0; bin/qianma drill suite ci --report drill-reports || code=$$?; \
 	  if [ $$code = 1 ] && [ "$$(ls drill-reports/*/report.json 2>/dev/null | wc -l)" -ge $(CI_DRILLS) ]; then \
 	    echo 'an objective of time was missed and no invariant broken: speed is judged by make drills, on a quiet machine'; \

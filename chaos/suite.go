@@ -40,7 +40,7 @@ type Suite struct {
 // ci are the drills of the short suite, in order: every row of the failure
 // table that fits, the canary, and a small town.
 var ci = []string{
-	"kill-one-nucleic-node", "pause-nucleic-leader", "all-of-nucleic", "middle-store-of-one-carrier", "broker-of-one-carrier", "line-between-carriers", "canary",
+	"kill-one-nucleic-node", "pause-nucleic-leader", "all-of-nucleic", "middle-store-of-one-carrier", "broker-of-one-carrier", "line-between-carriers", "starved-nucleic", "canary",
 	"harmed-packets", "rehearsal-small",
 }
 

@@ -14,7 +14,7 @@ import (
 // overload only from the answer to its own request, so the number of pages matters. A run has as
 // many pages as produce its peak rate at a real page's pace, and several pages share credentials.
 //
-// All times below are divided by Settings.HoldBack. The waits are those of app.js, queue.js and
+// All times below are divided by Settings.HoldBack. The waits are those of app.js, src/booth/retries.ts and
 // phone/opening.ts in internal/pages.
 const (
 	refreshInterval = 37500 * time.Millisecond // the mean of 30 to 45 s
