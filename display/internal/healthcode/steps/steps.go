@@ -37,7 +37,7 @@ func Next(rules *colour.RuleSet, in *colour.Input, v *colour.Verdict, lang colou
 	if v.Level <= colour.Green {
 		return nil
 	}
-	p := plan{in: in, lang: lang, mayGoOut: v.Level < colour.Red}
+	p := plan{in: in, lang: lang, level: v.Level, mayGoOut: v.Level < colour.Red}
 	for i := range v.Reasons {
 		if r := &v.Reasons[i]; r.Level > colour.Green {
 			p.addReason(r)
@@ -53,6 +53,7 @@ func Next(rules *colour.RuleSet, in *colour.Input, v *colour.Verdict, lang colou
 type plan struct {
 	in       *colour.Input
 	lang     colour.Lang
+	level    colour.Level
 	mayGoOut bool
 	steps    []Step
 }
@@ -129,6 +130,7 @@ func (p *plan) addInstruction(r *colour.Reason) {
 		p.add(Step{Code: "follow_order", Text: p.format(followOrder, r.Measure.Order.In(p.lang))})
 	case r.Level >= colour.Red:
 		p.add(Step{Code: "isolate", Text: p.format(isolate)})
+	case p.level > colour.Yellow: // a graver reason's instruction may be to stay at home
 	case r.Code == colour.DeclaredSymptoms:
 		p.add(Step{Code: "follow_order", Text: p.format(seeDoctor)})
 	case r.Code == colour.DeclaredContact:

@@ -63,6 +63,15 @@ func TestADeclarationHasAnInstruction(t *testing.T) {
 	}
 }
 
+func TestADeclarationSendsNobodyOutWhoMustStayAtHome(t *testing.T) {
+	for code, level := range map[colour.Code]colour.Level{colour.Positive: colour.Red, colour.PoolPositive: colour.Orange} {
+		v := colour.Verdict{Level: level, Reasons: []colour.Reason{{Code: code, Level: level}, {Code: colour.DeclaredSymptoms, Level: colour.Yellow}}}
+		if steps := Next(colour.Builtin(), &colour.Input{Now: now}, &v, colour.EN); len(steps) != 1 {
+			t.Errorf("%s: got %+v, want only its own step", code, steps)
+		}
+	}
+}
+
 func TestARetestIsNotAskedForTwice(t *testing.T) {
 	alone := swab(colour.OutcomeNone, hour)
 	alone.Pool, alone.Single = 1, true
