@@ -1,5 +1,5 @@
 // The tubes and doses of the last 24 hours as this device knows them, and the writes that change
-// them. Whole document numbers are in the queue alone.
+// them. Whole document numbers are in the queue, and for an hour with removed swabs and in the log that Undo reads.
 "use strict";
 
 const UNDO = 5000; // a row is sent after so long, and until then undone without a trace

@@ -34,7 +34,7 @@ declare function confirmSwab(tube: Tube, who: Who): Promise<void>;
 declare function addSwab(tube: Tube, who: Who, at?: number): Promise<Swab>;
 declare function changeSwab(tube: Tube, swab: Swab, who: Who): Promise<Swab>;
 
-/** A Fix waits so long for its scan. */
+/** How long a Fix waits for its scan. */
 const FIX_PERIOD = 120e3;
 
 /** A Fix that waits for the right document. It ends with the next scan or action, whatever that is. */
@@ -45,7 +45,7 @@ interface Fix {
 }
 
 let pendingFix: Fix | undefined;
-/** A Fix that has its scan, and is not stored yet. */
+/** A Fix whose document has been scanned, but whose correction is not stored yet. */
 let fixInProgress: Fix | undefined;
 
 function endFix(): Fix | undefined {
@@ -73,7 +73,7 @@ function action<Args extends unknown[]>(run: (...args: Args) => Promise<void>) {
   };
 }
 
-/** Says that a swab has left a tube. The text changes if the province answers otherwise. */
+/** Says that a swab has left a tube. The text changes if the province then refuses the correction or awaits an approver. */
 function sayRemoved(code: string, swab: Swab, done: () => string) {
   const isOfSwab = ({ body, before }: Entry) => body.tube === code && before && isSamePerson(swab, before.person);
   const change = queue.entries.filter((entry) => entry.state === "here" && isOfSwab(entry)).pop();
@@ -137,7 +137,7 @@ async function sealTubes(tubes: Tube[], box?: string) {
   switchTube(wasOpen ? null : tube);
 }
 
-/** Asks for the right document. Whose the swab is now is found out at once, so the scan needs no network. */
+/** Asks the nurse to scan the right document. It identifies the swab's present person at once, so the scan needs no network. */
 function beginFix(tube: Tube, swab: Swab) {
   nav.go("swabs");
   const fix = { tube, swab, identified: identify(tube, swab) };
@@ -161,7 +161,7 @@ async function giveSwab({ tube, swab, identified }: Fix, who: Who) {
   swabbed(tube, next, who, () => t.fixed(nameOf(swab), nameOf(next), tube.code));
 }
 
-/** Moves a refused row into the tube that its swab is in. */
+/** Moves a refused row to the scanned tube, which is where the swab really is. */
 async function moveSwab({ tube: from, swab, identified }: Fix, code: string) {
   const { who } = await identified;
   const to = tubeOf(code) ?? newTube(code, Number(($("pool") as HTMLSelectElement).value), from.disease);
@@ -175,7 +175,7 @@ async function moveSwab({ tube: from, swab, identified }: Fix, code: string) {
   swabbed(to, next, who);
 }
 
-/** Gives a scan to the pending Fix, and reports whether that has taken it. */
+/** Offers a scan to the pending Fix, and reports whether the Fix has used it. The Fix ends either way. */
 async function finishFix({ who, tube: code = "" }: { who?: Who; tube?: string }): Promise<boolean> {
   const fix = endFix();
   const takesScan = fix && (who || isRefused(fix.swab));

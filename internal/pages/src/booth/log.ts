@@ -8,9 +8,9 @@ export type Action =
   | { kind: "fix"; tube: string; removed: Removed; swab: Swab }
   | { kind: "move"; tube: string; removed: Removed; to: string }
   | { kind: "pool"; tube: string; before: number }
-  /** An empty code means that no tube is open. An empty tube is forgotten when it is left, so before describes it. */
+  /** `tube` is "" if no tube is open now. `before` is enough to recreate the previous tube, which is forgotten if it was empty. */
   | { kind: "open"; tube: string; before?: { code: string; pool: number; disease?: string } }
-  /** tubes are those that it sealed; boxed also has those that were sealed before. */
+  /** `tubes` are the tubes that this action sealed. `boxed` are all that it packed, including those sealed earlier. */
   | { kind: "seal"; tubes: string[]; box?: string; boxed: string[]; entries: string[]; wasOpen?: string }
   | { kind: "dose"; dose: Swab };
 

@@ -1,8 +1,8 @@
 // When a booth may try again after a failure.
 //
-// One round asks up to five processes, so pauses between rounds alone would let a booth multiply an overload.
-// A retry budget therefore counts the requests that a process answered with a server error. A round is always
-// finished, so that it reaches the other carrier, and the next round waits until the debt is paid.
+// A round sends one request to up to five processes in turn, so pauses between rounds alone would let a booth multiply
+// an overload. Each server error therefore spends a retry from a budget. A round is always finished, so that it
+// reaches the other carrier. If that overdraws the budget, the next round waits until the debt is paid.
 
 const PAUSES = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
 // A booth sends a tube every 90 s or so. Retries after a few seconds would multiply an overload.
@@ -23,7 +23,7 @@ function spend(requests: number): number {
   return spent - RETRIES_SAVED * RETRY_INTERVAL;
 }
 
-/** Returns the jittered pause after earlier failures in a row. */
+/** Returns a jittered pause. `earlier` is how many failures in a row came before this one. */
 function backoff(earlier: number, pauses = PAUSES): number {
   return (pauses[Math.min(earlier, pauses.length - 1)] ?? 0) * (0.5 + Math.random());
 }

@@ -36,7 +36,7 @@ export function rowOf(tube: Tube, swab: Swab): Swab {
 const rowsAt = (tube: Tube, at: number) => tube.people.filter((row) => row.at === at).length;
 const isPresent = (tube: Tube, swab: Swab) => everybodyIn(tube).some((other) => isSamePerson(swab, other));
 
-/** Returns what would put a swab back. Where the device has forgotten the number, that takes a network. */
+/** Returns the data needed to put a swab back. This needs a network if the device has neither its number nor its pseudonym. */
 export async function identify(tube: Tube, swab: Swab): Promise<Removed> {
   const who = await whoIs(tube, swab).catch((failure: Trouble) => {
     if (failure.code === "not_found") throw overtaken(swab);
@@ -74,7 +74,7 @@ export function removedFrom(tube: Tube): Removed[] {
   return (tube.removed ?? []).filter(({ swab, sameTime }) => !isPresent(tube, swab) && rowsAt(tube, swab.at) <= sameTime);
 }
 
-/** The province takes another pool only for an empty tube, so everybody is taken out and put back. */
+/** The province accepts a new pool size only for an empty tube, so everybody is taken out and put back. */
 export async function resize(tube: Tube, pool: number) {
   const hasHeldUpChange = queue.entries.some((entry) => entry.body.tube === tube.code && isHeldUp(entry));
   if (hasHeldUpChange) throw new Refusal(() => t.rowsUnsettled, true);
@@ -86,7 +86,7 @@ export async function resize(tube: Tube, pool: number) {
   for (const removed of everybody) await restore(tube, removed);
 }
 
-/** After UNDO_PERIOD a removed swab keeps only its pseudonym. Without one it is forgotten. */
+/** After UNDO_PERIOD a removed swab keeps only its pseudonym. A swab without a pseudonym is forgotten. */
 export function forgetRemovedNumbers() {
   const isRecent = ({ removedAt }: Removed) => time.now() - removedAt < UNDO_PERIOD;
   for (const tube of allTubes()) {

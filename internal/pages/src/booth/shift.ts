@@ -10,10 +10,10 @@ export interface Who {
 
 /** A person in a tube. */
 export interface Swab {
-  /** Of the queue's entry. */
+  /** The id of its entry in the queue. */
   id?: string;
   at: number;
-  /** Is absent from a swab that another device took. */
+  /** A short hash that recognises the person's next scan. A swab that another device took has none. */
   mark?: string;
   tail?: string;
   /** The pseudonym, once the province has listed the swab. */
@@ -24,12 +24,15 @@ export interface Swab {
   contactAdded?: boolean;
 }
 
-/** A swab that has left its tube, with all that puts it back without a network. */
+/** A swab that has left its tube, with everything needed to put it back without a network. */
 export interface Removed {
   swab: Swab;
   who: Who;
   removedAt: number;
-  /** The rows that had its time too, as those of a file may. One more means that the swab has gone to somebody else. */
+  /**
+   * How many other rows of the tube had the same sampling time, as rows from a file may. A swab keeps its time when it
+   * is reassigned, so a further row with this time means that the swab is now somebody else's.
+   */
   sameTime: number;
 }
 

@@ -1,4 +1,4 @@
-// Words and reverses each kind of action.
+// Describes and reverses each kind of action.
 import type { Action } from "./log";
 import { checkAbsent, identify, overtaken, Refusal, remove, resize, restore, rowOf } from "./rows";
 import { type Entry, isSamePerson, type Swab, type Tube, type Who } from "./shift";
@@ -19,7 +19,7 @@ declare function dismiss(entry: Entry): Promise<void>;
 declare function canUndoDose(dose?: Swab): boolean;
 declare function dropDose(dose?: Swab): Promise<void>;
 
-/** A name comes some time after its scan, so it is read from the person's present row. */
+/** The server supplies a name after the scan was logged, so the name is read from the person's present row. */
 function nameIn(rows: Swab[] | undefined, swab: Swab): string {
   return nameOf(rows?.find((row) => isSamePerson(swab, row)) ?? swab);
 }
@@ -48,7 +48,7 @@ export function describe(action: Action): string {
 
 const presentDose = ({ at }: Swab) => shift.doses.find((dose) => dose.at === at);
 
-/** A booth cannot take back a seal, a box or a dose that a carrier may have. */
+/** Reports whether an action can no longer be undone: a seal, a box or a dose that may have reached a carrier. */
 export function isFinal(action: Action): boolean {
   if (action.kind === "dose") return !canUndoDose(presentDose(action.dose));
   return action.kind === "seal" && action.entries.some((id) => entryOf(id)?.tried || !entryOf(id));

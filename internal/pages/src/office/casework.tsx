@@ -17,7 +17,7 @@ const Waiting = ({ proposal }: { proposal: Proposal }) => (
   </p>
 );
 
-/** Returns a link to the proposal with a matching row, to stand in the place of the form that would propose it again. */
+/** Returns a link to a waiting proposal with a matching row, if any. Callers show it instead of the form that proposes it. */
 export function waitingDecision(among: { proposals?: Proposal[] }, matches: (row: ProposedRow) => unknown): Node | undefined {
   const proposal = among.proposals?.find(({ facts }) => facts.some(matches));
   return proposal && mount(<Waiting proposal={proposal} />);
@@ -38,7 +38,7 @@ export function proposalsPanel({ proposals }: PersonRecord): Node | undefined {
   );
 }
 
-/** `besideCase` says that the steps of a case are shown, which have its call. */
+/** `besideCase` says that the steps of a case are shown too. They have the task to call the person, so it is left out here. */
 export function tasksPanel(record: PersonRecord, besideCase: boolean): Node | undefined {
   const tasks = (record.tasks ?? []).filter((task) => !besideCase || task.kind !== "positive");
   if (!tasks.length && !record.tasks_unknown) return;

@@ -1,5 +1,5 @@
-// Keeps the open view current. Reading a view that names people is audited, so it is read again only when something
-// that names nobody has changed, and never under the hands of somebody who works in it.
+// Keeps the open view current. Reading a view that names people is audited, so the page polls only counts and
+// proposals' states. It reads the view again when those change, but not while the user is working in it.
 
 import type { components } from "@api/display";
 
@@ -18,7 +18,7 @@ const FOLLOWED: Record<string, string[]> = {
   outbreaks: ["decided"],
 };
 const OWN_PROPOSALS_READ = 20;
-/** How long the outcome of a press stays on the screen. */
+/** How long a refresh waits after the user's last click or input, so that its outcome stays on the screen. */
 const QUIET_MS = 30_000;
 
 let seen: Record<string, unknown> = {};
@@ -53,7 +53,7 @@ export const freshness = {
     const now: Record<string, unknown> = { ...before, ...waiting };
     if (passed.name && followed.includes("decided")) now.decided = await readDecided().catch(() => before.decided);
     const hasChanged = (key: string) => JSON.stringify(now[key]) !== JSON.stringify(before[key]);
-    // Today is drawn from `waiting`, so it is also outdated by the first reading. Other views read for themselves.
+    // The first reading of `waiting` outdates only Today, which is drawn from it. Other views have fetched their own data.
     outdated ||= followed.some((key) => hasChanged(key) && (view === "today" || before[key] !== undefined));
     seen = now;
     return outdated && !freshness.isInUse();

@@ -1,4 +1,4 @@
-// What holds for every text field of a page: it says when it is full, and spaces alone are no text.
+// Two rules for every text field of a page: a full field says so, and a field with only spaces counts as empty.
 
 import { catalogue } from "./catalogue";
 

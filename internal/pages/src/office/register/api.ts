@@ -26,7 +26,10 @@ export const readRegister = (file: Blob, answers?: Answers) =>
 
 export const numberOf = ({ row }: RegisterRow) => (row?.document as { number?: string } | undefined)?.number?.toUpperCase();
 
-/** A register has two rows for somebody who has left and come back, and the server sees only one batch at a time. */
+/**
+ * Leaves out the removal of anybody whom the file also enters, such as a person who has left and come back.
+ * The server cannot do that, because the two rows may be in different batches.
+ */
 function sendable(rows: RegisterRow[]): RegisterRow[] {
   const entered = new Set(rows.filter(({ row }) => row && !row.action).map(numberOf));
   return rows.filter((r) => r.row && !(r.row.action && entered.has(numberOf(r))));
