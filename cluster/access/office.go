@@ -30,6 +30,11 @@ func covers(territory, office string) bool {
 	return strings.HasPrefix(office, territory)
 }
 
+// HasSite reports whether a site lies in the caller's territory. Below the province, its id must begin with their division.
+func (c *Caller) HasSite(site string) bool {
+	return len(c.Division) <= 2 || strings.HasPrefix(site, c.Division)
+}
+
 // Covers reports whether the caller is an office or one above it. A request without a
 // pass, which only an observing province serves, covers all.
 func (v *Visit) Covers(office string) bool {

@@ -85,11 +85,14 @@ func (a *API) showDoses(w http.ResponseWriter, r *http.Request) error {
 }
 
 // limit removes what the caller's job does not need. A booth needs the COVID-19 doses to give the next one, and its own
-// site's records to correct them. A citizen's session may have been opened by the issuer of its sign-in code.
+// site's records to correct them. An officer below the province needs the sites of their territory.
+// A citizen's session may have been opened by the issuer of its sign-in code.
 func (a *API) limit(r *http.Request, person identity.Person, h *history) {
 	caller := web.Visit(r).Caller
 	switch {
-	case caller == nil || caller.Roles.Has(access.Officer):
+	case caller == nil:
+	case caller.Roles.Has(access.Officer):
+		h.hideSites(func(d shownDose) bool { return !caller.HasSite(d.Site) })
 	case caller.Roles.Has(access.Booth):
 		isElsewhere := func(d shownDose) bool { return caller.Unit != "" && d.Site != caller.Unit }
 		h.hideSites(isElsewhere)

@@ -165,14 +165,11 @@ func (s *sequence) read(pass string) {
 		get("/v1/appeals?person=" + person), get("/v1/help?person=" + person), get("/v1/record?person=" + person),
 		post("display /v1/persons/export", object{"person": person}),
 		post("nucleic /v1/results/origins", object{"person": person, "tubes": []string{s.target.tube + "9"}}),
+		{subsystem: "vaccine", method: http.MethodGet, url: "/v1/persons/" + person + "/doses"},
 	}
-	doses := request{subsystem: "vaccine", method: http.MethodGet, url: "/v1/persons/" + person + "/doses"}
 	for _, reader := range []string{pass, s.session, s.pass(signedInAtProvider(s.friend))} {
 		for _, req := range requests {
 			s.send(reader, req)
-		}
-		if isOfficer := reader == pass && s.team[0].Roles.Has(access.Officer); !isOfficer { // an officer checks anybody's doses
-			s.send(reader, doses)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/display/internal/service/core"
 	"qianma/internal/domain/moment"
 	"qianma/vaccine/schedule"
 )
@@ -62,7 +63,7 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 		if isBoothOfAnotherSite(caller, d.Site) {
 			continue
 		}
-		if moment.Day(d.Day).Start() < from {
+		if d.Site = core.SiteShown(web.Visit(r), d.Site); moment.Day(d.Day).Start() < from {
 			d.Site = ""
 		}
 		shown := schedule.ReportedDose{Fact: d.Fact, Day: schedule.Day(d.Day), Vaccine: d.Vaccine, Name: t.catalogue.NameOf(d.Vaccine), Product: d.Product, Batch: d.Batch, Site: d.Site}

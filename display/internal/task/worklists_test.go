@@ -105,7 +105,7 @@ func TestNotesAreShownOfSomebodyWithoutATelephone(t *testing.T) {
 	h.Stores.Know(Somebody(1), pb.Person{Tubes: []pb.Tube{Tested(pb.OutcomePositive, 1, time.Hour)}})
 	h.MustPass("positives")
 	task := h.Tasks("520103").Tasks[0].Task
-	h.Accept("/v1/tasks/batch", ActJSON(task, "claimed", "n20", `,"note":"asked the site"`))
+	h.Accept("/v1/tasks/batch", ActJSON(task, "claimed", "n20", `,"note":"`+strings.Repeat("问", 300)+`"`))
 	var told tasks.Contact
 	if h.Read(h.Post("/v1/tasks/contact", "", fmt.Sprintf(`{"task":%q,"operator":"n20"}`, task)), &told); len(told.Notes) != 1 || told.Phone != "" {
 		t.Errorf("%+v", told)

@@ -81,6 +81,7 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 		from = math.MaxInt64
 	}
 	for _, x := range d.Doses {
+		x.Site = core.SiteShown(web.Visit(r), x.Site)
 		out.Doses = append(out.Doses, DoseOf(x, from))
 	}
 	h.setDataAge(&out, &got, r)

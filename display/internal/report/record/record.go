@@ -45,6 +45,7 @@ type Record struct {
 	tasks.History
 	approvals.Pending
 
+	reader    *access.Visit
 	sitesFrom int64         // from core.Core.HistoryFrom
 	since     int64         // earlier swabs are too old to affect the code
 	lapsed    map[swab]bool // for each swab that the code considered, whether it no longer colours the code
@@ -163,7 +164,7 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Get("lang") == "en" {
 		lang = colour.EN
 	}
-	out := &Record{Person: person.String(), Entries: []Entry{}, Whole: true}
+	out := &Record{Person: person.String(), Entries: []Entry{}, Whole: true, reader: web.Visit(r)}
 	var tests roster.Tested
 	h.codes.Evaluate(r.Context(), person, func(c *code.Evaluation) {
 		out.Code, tests = c.Presence(lang), roster.TestedOf(c)
@@ -298,6 +299,7 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		r.add(a.SampledAt, p, Entry{Kind: "result", Result: &Result{Result: measures.ResultOf(&a)}})
 	}
 	for _, d := range slices.Concat(got.Doses.Doses, outside.Doses.Doses) {
+		d.Site = core.SiteShown(r.reader, d.Site)
 		dose := code.DoseOf(d, r.sitesFrom)
 		r.add(int64(d.Day)*(24*time.Hour).Milliseconds(), p, Entry{Kind: "dose", Dose: &dose})
 	}

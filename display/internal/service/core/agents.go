@@ -57,6 +57,14 @@ func (c *Core) HistoryFrom(ctx context.Context, caller *access.Caller, p identit
 	return c.DetailsFrom(ctx, caller, p)
 }
 
+// SiteShown returns a dose's site, or "" to an officer outside whose territory it lies: a site tells where somebody was.
+func SiteShown(v *access.Visit, site string) string {
+	if v != nil && v.Caller != nil && v.Caller.Roles.Has(access.Officer) && !v.Caller.HasSite(site) {
+		return ""
+	}
+	return site
+}
+
 // SignedInBy is Sessions.SignedInBy.
 func (c *Core) SignedInBy(tx *Tx, issuer string, p identity.Person, at int64) (bool, error) {
 	return c.sessions.SignedInBy(tx, issuer, p, at)

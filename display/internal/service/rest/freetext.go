@@ -58,25 +58,37 @@ func freeTextIn(t reflect.Type) (indexes [][]int) {
 	return indexes
 }
 
-const residentLength = 18
+// The lengths of a resident number, and of its form before 1999.
+const residentLength, oldResidentLength = 18, 15
 
 var (
 	// residentInText finds what may be a resident number. # is a digit of either width, and ~ a gap between its groups.
 	residentInText = regexp.MustCompile(strings.NewReplacer("#", `[0-9０-９]`, "~", `[ \x{a0}\x{3000}-]?`).Replace(
 		`#{6}~(?:19|20|１９|２０)##~##~##~###~(?:#|[Xx×Ｘｘ])#*`))
+	digitsInText = regexp.MustCompile(`[0-9０-９]{15,}`)
+	// oldResident has no check digit. Its year of birth begins at 1930, because case numbers are often a county, a date of the 2020s and a serial.
+	oldResident = regexp.MustCompile(`^[1-6]\d{5}[3-9]\d{8}$`)
 	withoutGaps = strings.NewReplacer(" ", "", "\u00a0", "", "-", "", "×", "X")
 )
 
 // replaceNumbers leaves a number with a wrong check digit or birth date alone, because it may be a ticket's or a case's.
+// replace gets the number in the form that was typed, of 18 or 15 characters.
 func replaceNumbers(text string, replace func(number string) string) string {
-	if len(text) < residentLength {
+	if len(text) < oldResidentLength {
 		return text
 	}
-	return residentInText.ReplaceAllStringFunc(text, func(found string) string {
-		document, flags, err := identity.Document{Kind: identity.Resident, Number: withoutGaps.Replace(width.Narrow.String(found))}.Normalize()
+	replaceValid := func(found string) string {
+		number := strings.ToUpper(withoutGaps.Replace(width.Narrow.String(found)))
+		_, flags, err := identity.Document{Kind: identity.Resident, Number: number}.Normalize()
 		if err != nil || flags.Doubt() != "" {
 			return found
 		}
-		return replace(document.Number)
+		return replace(number)
+	}
+	return digitsInText.ReplaceAllStringFunc(residentInText.ReplaceAllStringFunc(text, replaceValid), func(found string) string {
+		if !oldResident.MatchString(width.Narrow.String(found)) {
+			return found
+		}
+		return replaceValid(found)
 	})
 }

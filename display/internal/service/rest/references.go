@@ -21,7 +21,7 @@ const (
 func HideNumbers(hasher *identity.Hasher, reference string) string {
 	return replaceNumbers(reference, func(number string) string {
 		digest := hasher.Person(identity.Document{Kind: hiddenKind, Number: number}).String()
-		return (hiddenPrefix + strings.TrimPrefix(digest, "p_"))[:residentLength]
+		return (hiddenPrefix + strings.TrimPrefix(digest, "p_"))[:len(number)]
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
@@ -112,7 +113,7 @@ func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedU
 			return nil, rest.Explain(rules.CodeAct)
 		}
 	}
-	if len(in.Note) > rules.MaxSentence {
+	if utf8.RuneCountInString(in.Note) > rules.MaxSentence {
 		return nil, rest.Explain(rules.CodeText)
 	}
 	isFailedCall := f.Act == displaypb.Noted && in.Reason != "" // the rules accept no note without a ciphertext
