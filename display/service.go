@@ -145,6 +145,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	n.RPC.Handle(schedule.MethodFiles, door.TellSchedules)
 	n.OnOwnSearch(door.LooksAt)
 	n.OnJoined(door.Documents)
+	n.OnProviderDocument(door.KeepDocument)
 	n.ServeGuardians(door.IsGuardian)
 	n.ServeHistory(door.HistoryFrom)
 	n.Govern(door.Orders)

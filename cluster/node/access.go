@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/access/signin"
 	"qianma/cluster/gossip"
 	"qianma/cluster/topology"
+	"qianma/internal/domain/identity"
 )
 
 // Rules says who may use the routes that every process has.
@@ -54,6 +55,11 @@ func (b *Base) openAccess(metrics prometheus.Registerer) error {
 	}
 	b.access = d
 	return nil
+}
+
+// OnProviderDocument sets desk.Desk.KeepDocument. It is called before Serve.
+func (b *Base) OnProviderDocument(keep func(context.Context, identity.Document)) {
+	b.access.KeepDocument = keep
 }
 
 // GrantsNaming is access.Grants.Namings, and whether this process can rely on its records yet.

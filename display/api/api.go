@@ -93,6 +93,8 @@ type API struct {
 	ForPlaces map[string]tracing.Method
 	// TellSchedules answers vaccine's schedule.MethodFiles.
 	TellSchedules func(context.Context, []byte) ([]byte, error)
+	// KeepDocument stores the document of somebody who signs in at the identity provider.
+	KeepDocument func(context.Context, identity.Document)
 
 	path     *codepath.Path
 	core     *core.Core
@@ -160,11 +162,13 @@ func New(c Config) *API {
 	taskPart.Add(desk)
 	a.messages = messages.New(o, c.Webhook, messages.Sources{Codes: codes, Roster: restricted, Tasks: taskPart, Touched: &c.Cache.toTell})
 	a.ForPlaces = tracing.Methods(o, path.Areas, declared, path.Devices.TripsFrom)
+	signIns := sessions.New(o, codes, path.Devices)
+	a.KeepDocument = signIns.KeepDocument
 	a.parts = append(path.Parts, []core.Part{
 		codes.FormsPart(),
 		{Routes: pages.New(c.Pages, c.doors, c.Runs).Part().Routes},
 		citizens.New(o, a.codes, consents.EndUnbound).Part(),
-		sessions.New(o, codes, path.Devices).Part(),
+		signIns.Part(),
 		restrictions.New(o, restricted).Part(),
 		{Jobs: []jobs.Job{restricted.Job(), c.Cache.counties.Job(shared.Proposer)}},
 		listPart.Part(),

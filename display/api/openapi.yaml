@@ -584,7 +584,7 @@ paths:
       x-scope: person
       summary: Verify a QR token
       description: >-
-        A QR token states the code at the time of issue. With the access token of a gate or an officer, it is valid only if its holder may pass. To also get a person's current code, send `person` or `document`. A gate can make 600 such lookups a minute, and does not get the reasons. The person can see the lookups for 14 days in GET /v1/audit.
+        A QR token states the code at the time of issue. With the access token of a gate or an officer, it is valid only if its holder may pass, and an offline token only with a fresh stamp or its holder's document. To also get a person's current code, send `person` or `document`. A gate can make 600 such lookups a minute, and does not get the reasons. The person can see the lookups for 14 days in GET /v1/audit.
       parameters:
         - name: neighbours
           in: query
@@ -6547,7 +6547,12 @@ components:
           description: >-
             Seconds until the client should refresh. Shorter near a risk area, and longer for a green code while the province is overloaded.
         areas_in: {type: string, description: "The person's home county, if it has a risk area. This does not affect the colour."}
-        offline_token: {type: string}
+        offline_token:
+          type: string
+          description: >-
+            Shown as it is, it needs an identity document at the gate. Show it behind a stamp: `QM3:`, offline_locator, the first 8 upper-case hexadecimal digits of SHA-256(offline_secret + ":" + floor(Unix seconds / 30)), and the token.
+        offline_locator: {type: string, description: Save it with the offline token. It lets a server find the holder.}
+        offline_secret: {type: string, description: "Save it with the offline token, and never show it."}
         offline_tag:
           type: string
           description: Only from /v1/opening. Save it with the offline token, and send it back as `offline`.

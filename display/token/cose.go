@@ -113,8 +113,9 @@ type envelope struct {
 }
 
 // parse takes a token apart. It accepts only the one form Sign writes (shortest
-// heads, fixed order), so that a token has exactly one text.
+// heads, fixed order), so that a token has exactly one text. It skips a stamp.
 func parse(text string) (envelope, error) {
+	_, text = CutStamp(text)
 	body, ok := strings.CutPrefix(text, Prefix)
 	held := false
 	if !ok {

@@ -6,12 +6,13 @@
 //	payload = [kind, issuer, subject, colour, level, issued, expires, as_of, flags]
 //
 // A token that says whose it is opens with "QM2:" and has a tenth claim, holder.
+// A phone shows its offline token behind "QM3:" and a stamp that changes (Saved).
 //
 // It promises that whoever holds the published key set can tell, with no
 // network, who signed, what colour was stated, how old the data behind it was,
 // and until when the statement counts. An online token counts for a minute, so
 // a screenshot is worth little; an offline token counts for a day and says so
-// in its kind, so a gate may refuse it.
+// in its kind, so a gate asks the province about its stamp, or for a document.
 //
 // It refuses to know people. The subject is blinded with the second of issue
 // (Subject): two tokens of one person look unrelated, so a gate that keeps

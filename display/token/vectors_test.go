@@ -48,7 +48,7 @@ func TestPublishedVectors(t *testing.T) {
 			t.Errorf("%s: %s, want %s", v.Name, got, v.Result)
 		}
 	}
-	want, err := json.MarshalIndent(map[string]any{"key_set": keys, "document": vectorDocument, "vectors": vectors}, "", "  ")
+	want, err := json.MarshalIndent(map[string]any{"key_set": keys, "document": vectorDocument, "vectors": vectors, "stamps": makeStamps(vectors[3].Token)}, "", "  ")
 	if err == nil && *writeVectors {
 		err = os.WriteFile(vectorsFile, append(want, '\n'), 0o644)
 	}
@@ -61,6 +61,22 @@ func TestPublishedVectors(t *testing.T) {
 	if page, err := os.ReadFile("../../docs/reference/qr-format.md"); err != nil || !bytes.Contains(page, []byte(vectors[0].Token)) {
 		t.Errorf("the page's example is not the first vector (%v)", err)
 	}
+}
+
+// stampVector is what an app must show at a time.
+type stampVector struct {
+	Saved
+	Now  int64  `json:"now"`
+	Text string `json:"text"`
+}
+
+func makeStamps(offline string) (stamps []stampVector) {
+	saved := Saved{offline, "000102030405060708090A0B0C0D0E0F", "F0E1D2C3B4A5968778695A4B3C2D1E0F"}
+	for _, secondsLater := range []int64{0, 29, 30, 80000} {
+		now := vectorIssued + secondsLater
+		stamps = append(stamps, stampVector{saved, now, saved.At(time.Unix(now, 0))})
+	}
+	return stamps
 }
 
 func claimsByName(c Claims) map[string]any {
@@ -120,5 +136,8 @@ func makeVectors(t *testing.T, signer Signer) (vectors []vector) {
 	add(Malformed, "trailing byte", 0, edited(green, func(b []byte) []byte { return append(b, 0) }))
 	add(Malformed, "CBOR tag not in its shortest form", 0, edited(green, func(b []byte) []byte { return append([]byte{0xd8, tagSign1}, b[1:]...) }))
 	add(Malformed, "unknown colour", 0, signed(func(c *Claims) { c.Colour = 5 }))
+	stamped := makeStamps(offline)[0].Text
+	add("valid", "offline behind a stamp: authentic, but only the province can tell it from a screenshot", 0, stamped)
+	add(Malformed, "stamp one digit short", 0, PrefixStamped+stamped[len(PrefixStamped)+1:])
 	return vectors
 }

@@ -72,13 +72,20 @@ const patientRequests = `addEventListener("DOMContentLoaded", () => {
 	window.once = (url, options, limit, pass) => send(url, options, 10 * limit, pass);
 })`
 
+// stampedNow is the saved code as the phone shows it at this moment.
+const stampedNow = `(async () => {
+	const { token, locator, secret } = JSON.parse(localStorage.people)[0].offline;
+	const sum = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(secret + ":" + Math.floor(time.now() / 30e3)));
+	return "QM3:" + locator + new DataView(sum).getUint32(0).toString(16).toUpperCase().padStart(8, "0") + token;
+})()`
+
 // failures has six pages open at once while something fails, and wants each to say what is
 // so. How long that takes is logged.
 func (b *browser) failures(w *world) {
 	door := w.url("unicom-display-1")
 	b.signInCitizen(w, door, w.green())
 	b.holds("a code for a day is kept", live+` === "green" && JSON.parse(localStorage.people)[0].offline`)
-	kept := b.readQR(`JSON.parse(localStorage.people)[0].offline.qr`)
+	kept := eval[string](b, `JSON.parse(localStorage.people)[0].offline.token`)
 	b.triesBothCarriers()
 	b.signIn(w, door+"/gate", "gate-3", "--role", "gate")
 	b.signIn(w, door+"/lab", "lab-3", "--role", "lab", "--unit", "lab-3")
@@ -155,13 +162,13 @@ func (b *browser) failures(w *world) {
 	w.must("kill", "unicom-display-1", "--hold")
 	reload("phone", "gate", "booth", "lab", "office") // from what the browser keeps: their process is gone
 	give(kept)
-	passes := fmt.Sprintf(`check(%q).then(() => %s && $("say").textContent === spoken(T().pass))`, kept, quiet)
+	passes := stampedNow + `.then(check).then(() => ` + quiet + ` && $("say").textContent === spoken(T().pass))`
 	each("one-display", with(map[string]string{"gate": passes, "ops": unwell + ` && document.querySelectorAll(".unseen").length === 1`}))
 
 	w.must("kill", "--carrier", "unicom", "--hold")
 	reload("phone")
-	tabs["gate"].holds("without the other carrier's news, no server vouches for a saved code", fmt.Sprintf(
-		`ask("/v1/verify?current=true", { body: { token: %q } }).then((r) => r.json()).then((a) => a.reason === "holder_unconfirmed" && !a.current)`, kept))
+	tabs["gate"].holds("without the other carrier's news, no server vouches for a saved code", stampedNow+
+		`.then((token) => ask("/v1/verify?current=true", { body: { token } })).then((r) => r.json()).then((a) => a.reason === "holder_unconfirmed" && !a.current)`)
 	give(kept)
 	each("one-carrier", with(map[string]string{"gate": quiet + " && " + decides, "ops": unwell + ` && document.querySelector("#carriers").textContent.indexOf(spoken(T().cannotSee)) > 0`}))
 	tabs["lab"].reportNegative("ONE-CARRIER")

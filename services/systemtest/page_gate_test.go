@@ -5,6 +5,8 @@ package systemtest
 import (
 	"fmt"
 	"strings"
+
+	"qianma/display/token"
 )
 
 // gate checks codes and cards, with a network and without.
@@ -14,9 +16,14 @@ func (b *browser) gate(w *world) {
 	w.token(known, "red")
 	b.signInCitizen(w, w.url("mobile-display-1"), known)
 	b.holds("the red code is kept for a day", `JSON.parse(localStorage.people)[0].offline.colour === "red"`)
-	kept := b.readQR(`JSON.parse(localStorage.people)[0].offline.qr`)
-	if !strings.HasPrefix(kept, "QM2:") {
-		b.t.Errorf("the kept code does not say whose it is: %.4s", kept)
+	b.holds("the phone can stamp it", `Boolean(window.stampedPicture)`)
+	kept := b.readQR(`(() => {
+		const p = current();
+		renderPhone({ ...p, last: { ...p.last, answer: { ...p.last.answer, token_expires_at: null } } });
+		return $("qr").src;
+	})()`)
+	if _, signed := token.CutStamp(kept); signed == kept || !strings.HasPrefix(signed, "QM2:") {
+		b.t.Errorf("the kept code has no stamp, or does not say whose it is: %.48s", kept)
 	}
 	b.signIn(w, w.url("mobile-display-1")+"/gate", "gate-1", "--role", "gate")
 	b.holds("the keys are there", `JSON.parse(localStorage.keys || "{}").keys`)
@@ -27,8 +34,8 @@ func (b *browser) gate(w *world) {
 	give(w.token(known, "red"))
 	b.holds("a red code is stopped", `document.body.dataset.colour === "red"`)
 	b.look("gate-red")
-	token := w.token(known, "red")
-	give(token[:len(token)-6] + "AAAAAA")
+	red := w.token(known, "red")
+	give(red[:len(red)-6] + "AAAAAA")
 	b.holds("a forged code is refused", `document.body.dataset.colour === "unknown"`)
 	b.offline(true)
 	give(w.token(known, "red"))

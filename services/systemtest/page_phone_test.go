@@ -241,7 +241,7 @@ const withCodes = `(async (script) => {
 		ask = async (path, options) => {
 			if (!path.startsWith("/v1/opening?")) return asks(path, options);
 			const query = new URLSearchParams(path.split("?")[1]), at = (ms) => new Date(time.now() + ms).toISOString();
-			const day = { offline_token: query.has("offline") ? "" : "QM2:A", offline_expires_at: at(86400e3) };
+			const day = { offline_token: query.has("offline") ? "" : "QM2:A", offline_secret: "S", offline_expires_at: at(86400e3) };
 			sent.push(query);
 			return { headers: new Headers(), json: async () => Object.assign({}, before.last.answer, { token_expires_at: at(60e3) }, day, changes) };
 		};
@@ -256,7 +256,7 @@ const withCodes = `(async (script) => {
 func (b *browser) phoneAsks() {
 	b.holds("a new offline token takes no second request, and its tag is sent back", withCodes+`(async (p, look) => {
 		const morning = await look({ offline_token: "QM2:B", offline_tag: "b" }), next = await look({});
-		return morning.length === 1 && next.length === 1 && next[0].get("offline") === "b" && p.offline.qr === drawQR("QM2:B");
+		return morning.length === 1 && next.length === 1 && next[0].get("offline") === "b" && p.offline.token === "QM2:B";
 	})`)
 	b.holds("a phone without a code for the day gets it with the answer that tells it to wait", withCodes+`(async (p, look) => {
 		p.offline = null;

@@ -8,31 +8,32 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"qianma/display/token"
 )
 
-// savedCode returns a person's offline token.
-func (w *world) savedCode(d document) string {
-	var a struct {
-		Token string `json:"offline_token"`
-	}
-	w.get("mobile-display-1", "/v1/code?include=offline&person="+w.person(d), &a)
-	return a.Token
+// savedCode returns what a person's phone keeps for a day.
+func (w *world) savedCode(d document) (saved token.Saved) {
+	w.get("mobile-display-1", "/v1/code?include=offline&person="+w.person(d), &saved)
+	return saved
 }
 
 // savedCodes shows a gate the saved green codes of a healthy person, and of somebody who has turned red since.
 func (b *browser) savedCodes(w *world) {
 	origin, healthy, restricted := w.url("unicom-display-1"), w.green(), newResident()
-	b.signInCitizen(w, origin, restricted) // servers find this person by the session, and the other person by the test
+	b.signInCitizen(w, origin, restricted)
 	good, outdated := w.savedCode(healthy), w.savedCode(restricted)
 	w.restrict("mobile-display-1", restricted)
 	b.signIn(w, origin+"/gate", "gate-saved", "--role", "gate")
 	b.holds("the gate is ready", `keys.keys.length && doors.list.length`)
 	b.run(`ready = () => {}; last.text = "scan"; window.realFetch = fetch; window.says = (text) => $("say").textContent === text`)
 	scanSays := func(token, text string) string { return fmt.Sprintf(`check(%q).then(() => says(T().%s))`, token, text) }
-	b.holds("a healthy person needs no document", scanSays(good, "pass"))
-	b.holds("a restricted person is stopped", scanSays(outdated, "stop"))
+	b.holds("a healthy person needs no document", scanSays(good.At(time.Now()), "pass"))
+	b.holds("a screenshot needs a document", scanSays(good.At(time.Now().Add(-2*time.Minute)), "showCard"))
+	b.holds("a restricted person is stopped", scanSays(outdated.At(time.Now()), "stop"))
 
 	for name, server := range map[string]string{
 		"silent":      `new Promise(() => {})`,
@@ -41,7 +42,7 @@ func (b *browser) savedCodes(w *world) {
 		"in doubt":    `Response.json({ valid: true })`,
 	} {
 		b.run(`fetch = async () => %s`, server)
-		if !eval[bool](b, scanSays(outdated, "showCard")) {
+		if !eval[bool](b, scanSays(outdated.At(time.Now()), "showCard")) {
 			b.t.Errorf("the servers are %s, and the gate says %q", name, eval[string](b, `$("say").textContent`))
 		}
 	}
@@ -50,9 +51,9 @@ func (b *browser) savedCodes(w *world) {
 	b.holds("a fresh code needs no server", scanSays(w.token(healthy, "green"), "pass"))
 
 	b.run(`ask = (path, o) => path.includes("current") ? new Promise((go) => { window.release = go; }).then(() => realAsk(path, { body: o.body })) : realAsk(path, o)`)
-	b.run(`await check(%q); release()`, outdated)
+	b.run(`await check(%q); release()`, outdated.At(time.Now()))
 	b.holds("a late answer corrects the verdict", `says(T().stop)`)
-	b.run(`await check(%q); await check(%q); fill($("callBack"), []); release()`, outdated, w.token(healthy, "green"))
+	b.run(`await check(%q); await check(%q); fill($("callBack"), []); release()`, outdated.At(time.Now()), w.token(healthy, "green"))
 	b.holds("after the next scan it calls the person back", `says(T().pass) && $("callBack").textContent.includes(T().stop)`)
 	b.holds("a full-screen verdict does not cover the warning", `(() => {
 		document.body.dataset.full = "true";

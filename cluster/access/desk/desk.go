@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/gossip"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/internal/domain/identity"
 )
 
 // Desk answers. It is safe for concurrent use.
@@ -25,6 +26,8 @@ type Desk struct {
 	Lines    *gossip.Set
 	Clock    clock.Clock
 	Provider *signin.Provider // of people who sign in
+	// KeepDocument gets the document that the provider names for a citizen. It is nil where no documents are stored.
+	KeepDocument func(context.Context, identity.Document)
 }
 
 // Rules says who may use each route.

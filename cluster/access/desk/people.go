@@ -175,6 +175,9 @@ func (d *Desk) signedIn(r *http.Request, a signin.Attempt, state, code, role str
 	if err != nil {
 		return "", err
 	}
+	if isSelf(c) && who.Document != nil && d.KeepDocument != nil {
+		d.KeepDocument(r.Context(), *who.Document)
+	}
 	v := web.Visit(r)
 	v.Caller = &c // proved just now
 	v.Wrote("signed in")

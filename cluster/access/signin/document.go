@@ -13,7 +13,7 @@ import (
 var errDocument = problem.New(problem.Unauthenticated, "the identity provider names a document that is not valid", "have your document corrected there, or ask a testing site for a sign-in code")
 
 // addDocument makes the holder of the document in a claim the first of who.Persons. The claim is a
-// resident ID number, or an object with kind, number and country. The number is not kept.
+// resident ID number, or an object with kind, number and country.
 func (p *Provider) addDocument(who *Person, claim any) error {
 	document := identity.Document{Kind: identity.Resident}
 	switch claim := claim.(type) {
@@ -41,7 +41,7 @@ func (p *Provider) addDocument(who *Person, claim any) error {
 	}
 	person := hasher.Person(document).String()
 	wards := slices.DeleteFunc(who.Persons, func(other string) bool { return other == person })
-	who.Persons = append([]string{person}, wards...)
+	who.Persons, who.Document = append([]string{person}, wards...), &document
 	principal := strings.ToUpper(who.Principal) // it is written to the audit log
 	if strings.Contains(principal, document.Number) || strings.Contains(principal, asSent) {
 		who.Principal = person

@@ -25,7 +25,7 @@ func TestADocumentClaimBecomesAPseudonym(t *testing.T) {
 		if err := p.addDocument(&who, claim); err != nil {
 			t.Fatal(err)
 		}
-		if who.Principal != person || !slices.Equal(who.Persons, []string{person, "ward"}) {
+		if who.Principal != person || !slices.Equal(who.Persons, []string{person, "ward"}) || hasher.Person(*who.Document).String() != person {
 			t.Errorf("claim %v: %+v", claim, who)
 		}
 	}

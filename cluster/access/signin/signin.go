@@ -23,6 +23,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
+	"qianma/internal/domain/identity"
 	"qianma/internal/domain/textfile"
 )
 
@@ -80,7 +81,8 @@ type Attempt struct {
 // Person is who signed in.
 type Person struct {
 	Principal string
-	Persons   []string // pseudonyms that the provider vouches for
+	Persons   []string           // pseudonyms that the provider vouches for
+	Document  *identity.Document // of the first of them; nil if the provider names none
 
 	checkStaff func() error
 }

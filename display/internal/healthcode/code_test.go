@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
@@ -36,7 +37,7 @@ func TestCodeOfANegativePerson(t *testing.T) {
 	if !v.Valid || v.Claims.Colour != "green" || v.Claims.Kind != "online" || v.Claims.ExpiresAt != "2022-03-01T12:01:00Z" || *a.TokenExpiresAt != v.Claims.ExpiresAt {
 		t.Fatalf("%+v %+v", v, v.Claims)
 	}
-	if v := h.Verify(a.OfflineToken); !v.Valid || v.Claims.Kind != "offline" || v.Claims.ExpiresAt != "2022-03-02T11:55:29Z" { // a day, less the locator
+	if v := h.Verify(a.OfflineToken); !v.Valid || v.Claims.Kind != "offline" || v.Claims.ExpiresAt != "2022-03-02T12:00:00Z" {
 		t.Fatalf("%+v", v)
 	}
 }
@@ -291,6 +292,38 @@ func TestWithoutAQuorum(t *testing.T) {
 	}
 }
 
+func TestAReaderIsToldThatAListsApprovalIsMissing(t *testing.T) {
+	h, lagging, p := NewDisplay(t, 1), NewDisplay(t, 1), Somebody(1)
+	list := h.OpenedList("G1")
+	h.Post("/v1/lists/rows/batch", "", RowsJSON(list, "", p))
+	lagging.Ingest(h, 0)
+	if a := lagging.Show(p, "&seen="+h.Show(p, "&lang=en").Seen); a.Data.OlderThanSeen {
+		t.Fatal("a waiting list counts as newer data")
+	}
+	h.Accept("/v1/lists/"+list+"/approval", `{"approver":"n18","rows":1}`)
+	a := h.Show(p, "")
+	for range 2 { // the first answer must not make the reader forget
+		if a = lagging.Show(p, "&seen="+a.Seen); !a.Data.OlderThanSeen {
+			t.Fatalf("%s without a warning", a.Colour)
+		}
+	}
+	lagging.Ingest(h, 0)
+	if a = lagging.Show(p, "&seen="+a.Seen); a.Data.OlderThanSeen || a.Colour != "red" {
+		t.Errorf("after the approval has arrived: %s, %+v", a.Colour, a.Data)
+	}
+}
+
+func TestAnOfficerSeesOnlyTheDoseSitesOfTheirTerritory(t *testing.T) {
+	g, p := NewEnforced(t), Somebody(1)
+	doses := []pb.Dose{{Dose: 1, Day: 18800, Site: "520103-clinic"}, {Dose: 2, Day: 18830, Site: "522301-clinic"}}
+	g.Stores.Know(p, pb.Person{HasDoses: true, Doses: pb.Doses{Count: 2, LastDay: 18830, Doses: doses}})
+	for _, path := range []string{"/v1/record", "/v1/vaccinations"} {
+		if said := g.Told(Caller("n1", "520103", access.Officer), path+"?person="+p.String(), "520103-clinic", ""); strings.Contains(said, "522301") {
+			t.Errorf("%s: %s", path, said)
+		}
+	}
+}
+
 func TestReaderIsNotShownThePastUnawares(t *testing.T) {
 	h := NewDisplay(t, 1)
 	p := Somebody(1)
@@ -348,7 +381,7 @@ func TestPictureIsReadByAScanner(t *testing.T) {
 		t.Fatalf("the picture says %q, the answer %q", got, a.Token)
 	}
 	r := h.Get("/v1/code.png?person=" + p.String() + "&include=offline")
-	if r.Status != http.StatusOK || r.Header.Get("X-Token-Kind") != "offline" || r.Header.Get("X-Token-Expires-At") != "2022-03-02T11:55:29Z" {
+	if r.Status != http.StatusOK || r.Header.Get("X-Token-Kind") != "offline" || r.Header.Get("X-Token-Expires-At") != "2022-03-02T12:00:00Z" {
 		t.Fatal(r.Status, r.Header)
 	}
 	if v := h.Verify(Scan(t, r.Raw)); !v.Valid || v.Claims.Kind != "offline" {

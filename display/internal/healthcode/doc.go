@@ -2,7 +2,7 @@
 //
 //   - code reads a person's records, evaluates the colour and signs the QR token.
 //   - gates verifies QR tokens, and publishes the keys for offline checks.
-//   - locator lets servers find the holder of an offline token.
+//   - locator lets servers find the holder of an offline token, and tell it from a screenshot.
 //   - looks limits and audits the lookups of gates and booths.
 //   - roster indexes the people whose code is restricted now.
 //   - signedin keeps the sessions and homes that openings need in a code server's memory.

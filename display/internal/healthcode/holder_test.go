@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"qianma/cluster/access"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/token"
 	"qianma/internal/domain/identity"
@@ -69,5 +70,22 @@ func TestASignInByLinkGivesTheHolder(t *testing.T) {
 		if err != nil || c.Holder != token.HolderOf(mark, c.Issued) {
 			t.Errorf("%s: %+v, %v", mark, c.Holder, err)
 		}
+	}
+}
+
+func TestASignInAtTheProviderGivesTheHolder(t *testing.T) {
+	s := NewSignIns(t)
+	person := s.Resolve(`{"kind":"passport","number":"M1234567","country":"KOR"}`)
+	s.API.KeepDocument(t.Context(), identity.Document{Kind: identity.Passport, Number: "M1234567", Country: "KOR"})
+	pass := s.Pass(access.Caller{Principal: "c-1", Roles: access.RolesOf(access.Citizen), Persons: []string{person}})
+	var opened struct{ Holder string }
+	raw := s.Text(pass, "POST", "/v1/sessions", fmt.Sprintf(`{"person":%q,"secret":%q}`, person, NewPhone("a").Secret))
+	if err := json.Unmarshal([]byte(raw), &opened); err != nil {
+		t.Fatal(err)
+	}
+	p, _ := identity.ParsePerson(person)
+	c, err := token.Verify(s.PublishedKeys(), s.Show(p, "&include=offline&holder="+url.QueryEscape(opened.Holder)).OfflineToken, s.Clock.Now())
+	if err != nil || c.Holder != token.HolderOf("passport:M1234567", c.Issued) {
+		t.Errorf("%+v, %v", c.Holder, err)
 	}
 }

@@ -12,7 +12,9 @@ import (
 	"qianma/cluster/audit"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
+	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/gates"
+	"qianma/display/token"
 	"qianma/internal/domain/identity"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -25,6 +27,12 @@ func advanceWithData(h *Display, d time.Duration) {
 	h.Clock.Advance(d)
 	h.Stores.FreshTo(h.Clock.Now())
 }
+
+func savedIn(a code.Answer) token.Saved {
+	return token.Saved{Token: a.OfflineToken, Locator: a.OfflineLocator, Secret: a.OfflineSecret}
+}
+
+func save(h *Display, p identity.Person) token.Saved { return savedIn(h.Show(p, "&include=offline")) }
 
 // scannedAtGate sends a token with a gate's access token. more has further fields of the request.
 func scannedAtGate(g *Enforced, text, more string) (v gates.Verification) {
@@ -78,17 +86,45 @@ func TestASavedCodePassesOnlyOnFreshKnowledge(t *testing.T) {
 					return c.Clock.Now(), true
 				}
 			})
-			h, sameLocator := g.Display, p
-			sameLocator[15]--
-			setTest(h, sameLocator, pb.OutcomeNegative, 10, 20*time.Hour)
+			h := g.Display
 			setTest(h, p, pb.OutcomeNegative, 10, 20*time.Hour)
-			saved := h.Show(p, "&include=offline").OfflineToken
+			saved := save(h, p)
 			advanceWithData(h, 31*time.Second)
 			c.change(h)
-			if got := instructionFor(g, saved); got != c.want {
+			if got := instructionFor(g, saved.At(h.Clock.Now())); got != c.want {
 				t.Errorf("%s, want %s", got, c.want)
 			}
 		})
+	}
+}
+
+func TestAScreenshotOfASavedCodeNeedsADocument(t *testing.T) {
+	g, p, other := NewEnforced(t), Somebody(1), Somebody(2)
+	setTest(g.Display, p, pb.OutcomeNegative, 10, 20*time.Hour)
+	setTest(g.Display, other, pb.OutcomeNegative, 10, 20*time.Hour)
+	saved, others := save(g.Display, p), save(g.Display, other)
+	advanceWithData(g.Display, time.Hour)
+	now, next := g.Clock.Now(), save(g.Display, p)
+	if next.Locator == saved.Locator {
+		t.Error("a locator links two tokens of one person")
+	}
+	for name, c := range map[string]struct{ text, want string }{
+		"on the phone":           {saved.At(now), "pass"},
+		"clock 30 s slow":        {saved.At(now.Add(-30 * time.Second)), "pass"},
+		"clock 30 s fast":        {saved.At(now.Add(30 * time.Second)), "pass"},
+		"a minute old":           {saved.At(now.Add(-time.Minute)), "document"},
+		"a minute ahead":         {saved.At(now.Add(time.Minute)), "document"},
+		"static, as in 0.6":      {saved.Token, "document"},
+		"another token's stamp":  {token.Saved{Token: saved.Token, Locator: others.Locator, Secret: others.Secret}.At(now), "document"},
+		"another token's secret": {token.Saved{Token: saved.Token, Locator: saved.Locator, Secret: next.Secret}.At(now), "document"},
+		"another locator":        {token.Saved{Token: saved.Token, Locator: others.Locator, Secret: saved.Secret}.At(now), "document"},
+	} {
+		if got := instructionFor(g, c.text); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+		if v := scannedAtGate(g, c.text, fmt.Sprintf(`,"person":%q`, p)); !v.Valid {
+			t.Errorf("%s, with the holder's document: %+v", name, v)
+		}
 	}
 }
 
@@ -102,7 +138,8 @@ func TestAGateIsToldThatARestrictedHoldersCodeIsNotValid(t *testing.T) {
 		}
 		g.Imposed(p, "520103", reason, "")
 		for name, v := range map[string]gates.Verification{
-			"saved":                     scannedAtGate(g, before.OfflineToken, ""),
+			"saved":                     scannedAtGate(g, savedIn(before).At(g.Clock.Now()), ""),
+			"saved, without a stamp":    scannedAtGate(g, before.OfflineToken, ""),
 			"saved, with the card":      scannedAtGate(g, before.OfflineToken, card),
 			"saved, with a stranger's":  scannedAtGate(g, before.OfflineToken, fmt.Sprintf(`,"person":%q`, Somebody(2))),
 			"seconds old, and the card": scannedAtGate(g, before.Token, card),
@@ -123,8 +160,7 @@ func TestAScannerCannotTellACaseFromAContact(t *testing.T) {
 	g.Imposed(contact, "520103", "close_contact", "")
 	learnt := func(p identity.Person) string {
 		shown := g.Show(p, "&include=offline")
-		saved := scannedAtGate(g, shown.OfflineToken, "")
-		saved.Claims.ExpiresAt, saved.Claims.AsOf = "", nil // they have the locator
+		saved := scannedAtGate(g, savedIn(shown).At(g.Clock.Now()), "")
 		all, _ := json.Marshal([]gates.Verification{g.Verify(shown.Token), saved, scannedAtGate(g, "", fmt.Sprintf(`,"person":%q`, p))})
 		return string(all)
 	}
@@ -136,7 +172,7 @@ func TestAScannerCannotTellACaseFromAContact(t *testing.T) {
 func TestOnlyAGateLearnsASavedCodesNewResult(t *testing.T) {
 	g, p := NewEnforced(t), Somebody(1)
 	setTest(g.Display, p, pb.OutcomeNegative, 10, 60*time.Hour)
-	body := fmt.Sprintf(`{"token":%q}`, g.Show(p, "&include=offline").OfflineToken)
+	body := fmt.Sprintf(`{"token":%q}`, save(g.Display, p).At(g.Clock.Now()))
 	setTest(g.Display, p, pb.OutcomeNegative, 10, 7*time.Hour)
 	const want = `"current":{"instruction":"pass","colour":"green","under_management":false,"negative_within_h":8,"test_valid":true}`
 	if _, got, _ := g.As(Caller("gate-1", "520103", access.Gate), "POST", "/v1/verify", body); !strings.Contains(got, want) {
@@ -150,7 +186,7 @@ func TestOnlyAGateLearnsASavedCodesNewResult(t *testing.T) {
 func TestAKeptTokenTellsNoBadNewsUnrecorded(t *testing.T) {
 	g, gate, p := NewEnforced(t), Caller("gate-1", "520103", access.Gate), Somebody(1)
 	setTest(g.Display, p, pb.OutcomeNegative, 10, 20*time.Hour)
-	saved := g.Show(p, "&include=offline").OfflineToken
+	saved := save(g.Display, p).At(g.Clock.Now())
 	server := g.Peer(func(c *api.Config) { c.LooksDir = t.TempDir() })
 	scan := func(want string) { server.Told(gate, "/v1/verify", want, `{"token":%q}`, saved) }
 	wantLooks := func(want int) {

@@ -164,8 +164,16 @@ type Answer struct {
 	} `json:"nucleic"`
 	OfflineExpiresAt string `json:"offline_expires_at,omitzero"`
 
+	// OfflineLocator Save it with the offline token. It lets a server find the holder.
+	OfflineLocator string `json:"offline_locator,omitzero"`
+
+	// OfflineSecret Save it with the offline token, and never show it.
+	OfflineSecret string `json:"offline_secret,omitzero"`
+
 	// OfflineTag Only from /v1/opening. Save it with the offline token, and send it back as `offline`.
-	OfflineTag   string `json:"offline_tag,omitzero"`
+	OfflineTag string `json:"offline_tag,omitzero"`
+
+	// OfflineToken Shown as it is, it needs an identity document at the gate. Show it behind a stamp: `QM3:`, offline_locator, the first 8 upper-case hexadecimal digits of SHA-256(offline_secret + ":" + floor(Unix seconds / 30)), and the token.
 	OfflineToken string `json:"offline_token,omitzero"`
 	Person       Person `json:"person"`
 

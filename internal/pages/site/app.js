@@ -133,7 +133,7 @@ function refresh() {
 async function refreshPerson(p) {
   if (!p || document.hidden) return;
   const mine = ++asks, outdated = () => mine < answeredAsk[p.person];
-  const late = setTimeout(() => { if (p === current() && !fault && !outdated()) { fault = { kind: "slow" }; show(); } }, 1000); // the saved code does not wait for the network
+  const late = setTimeout(() => { if (p === current() && !fault && !outdated()) { fault = { kind: "slow" }; show(); if (p.offline) loadRest(); } }, 1000); // the saved code does not wait for the network
   let wait = 0;
   try {
     const answer = await fetchCode(p);
@@ -210,8 +210,9 @@ const backoff = (tries) => Math.min(60000, 2000 * Math.pow(2, Math.min(tries, 5)
 function resume() {
   clearTimeout(timer);
   const wait = Math.max(notBefore - time.now(), holdBackFor(current()) * (1 + Math.random() / 2));
-  if (wait > 0) timer = setTimeout(refresh, wait);
-  else refresh();
+  if (wait <= 0) return refresh();
+  timer = setTimeout(refresh, wait);
+  loadRest(); // it stamps the saved code
 }
 
 // learnName asks for a person's masked name.

@@ -1,6 +1,6 @@
 // The gate's page answers one question for each person: pass, stop, or ask. It
 // shows no more of a person than that needs. It verifies signatures with the keys it has. A saved
-// code passes only if a server has just vouched for its holder.
+// code passes only if a server has just vouched for its stamp and its holder.
 "use strict";
 
 const KEYS_LAST = 7 * 24 * 3600e3; // older keys decide nothing offline: one may have been withdrawn
@@ -151,7 +151,7 @@ function unsure(why) {
 // unescaped undoes a scanner's %20 for a space. Base45 has these characters too, so a whole code stays as it is.
 function unescaped(text) {
   try {
-    parseEnvelope(text);
+    parseEnvelope(withoutStamp(text));
     return text;
   } catch (e) {
     return text.replace(/%20/g, " ");

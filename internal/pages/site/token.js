@@ -71,9 +71,12 @@ function parseEnvelope(text) {
   return { values, signature, kid: Array.from(kid, (b) => ("0" + b.toString(16)).slice(-2)).join(""), covered: new Uint8Array(covered) };
 }
 
+// withoutStamp removes what a phone puts before its saved code. Only a server can check that.
+const withoutStamp = (text) => text.replace(/^QM3:[0-9A-F]{40}/, "");
+
 // parseToken is a code's envelope with its claims; null for what is no code.
-function parseToken(text) {
-  const layout = ["QM1:", "QM2:"].indexOf(text.slice(0, 4)) + 1, claims = {};
+function parseToken(scanned) {
+  const text = withoutStamp(scanned), layout = ["QM1:", "QM2:"].indexOf(text.slice(0, 4)) + 1, claims = {};
   try {
     const envelope = parseEnvelope(text);
     CLAIMS.forEach((name, i) => { claims[name] = envelope.values[i]; });

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
+import vectors from "../../../docs/reference/qr-vectors.json";
 import { viewOf } from "../../../services/examples/mini-program/app/view";
 import { codeView, isOutdated, testView } from "../src/phone/code";
 import { dayRanges } from "../src/phone/days";
 import { fetchCode, holdBackFor, saveAnswer } from "../src/phone/opening";
 import { partyView } from "../src/phone/party";
 import { asText } from "../src/phone/screens/readable";
+import { stamped } from "../src/phone/stamp";
 import { stepsOf } from "../src/phone/steps";
 
 const HOUR = 3600e3;
@@ -23,6 +25,7 @@ beforeEach(() => {
     clock: (at: number) => inChina(at).slice(11, 19),
     civilDay: (at: number) => inChina(at).slice(0, 10),
     drawQR: String,
+    window: {},
     fault: null,
     doors: { reserved: () => "" },
     time: { now: () => now },
@@ -47,7 +50,8 @@ const answer = (changes = {}) => ({
 
 function greenPerson() {
   const person = { person: "p_a" };
-  saveAnswer(person, answer({ offline_token: "offline", offline_expires_at: after(24 * HOUR), offline_tag: "tag" }));
+  const offline = { offline_token: "offline", offline_locator: "L", offline_secret: "S", offline_tag: "tag" };
+  saveAnswer(person, answer({ ...offline, offline_expires_at: after(24 * HOUR) }));
   return person;
 }
 
@@ -64,6 +68,26 @@ test("a saved green code ages from live to offline to no colour", () => {
     ["unknown", false, undefined, 26],
   ]);
   assert.match(stepsOf(person)[0].text, /expired/);
+});
+
+test("phone and mini-program stamp a saved code as the published vectors do", () => {
+  for (const { now: seconds, text, ...offline } of vectors.stamps) {
+    now = 1000 * seconds;
+    const person = { person: "p_a" };
+    saveAnswer(person, answer({ ...offline, token_expires_at: after(0), offline_expires_at: after(HOUR) }));
+    provide({ window: { stampedPicture: (saved) => stamped(saved, now) } });
+    assert.equal(codeView(person).qr, text);
+    assert.equal(viewOf({ answer: person.last.answer, offline: person.offline }, now, false).token, text);
+  }
+});
+
+test("a saved code of release 0.6 is shown, and replaced at the next opening", async () => {
+  const person = greenPerson();
+  person.offline = { qr: "picture", colour: "green", until: after(24 * HOUR), tag: "tag" };
+  now += HOUR;
+  assert.equal(codeView(person).qr, "picture");
+  provide({ ask: async (path: string) => Response.json(path) });
+  assert.doesNotMatch(await fetchCode(person), /offline=/);
 });
 
 test("older data never lifts a restriction that the phone has seen", () => {

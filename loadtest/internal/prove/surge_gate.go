@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/display/token"
 	"qianma/loadtest/internal/crowd"
 	"qianma/loadtest/province"
 )
@@ -41,9 +42,10 @@ type gate struct {
 
 // holder is a person who shows a saved green code again and again.
 type holder struct {
-	person, token string
-	turnsRed      bool
-	redSince      time.Time // when the restriction or result was acknowledged
+	person   string
+	saved    token.Saved
+	turnsRed bool
+	redSince time.Time // when the restriction or result was acknowledged
 
 	scans, passes, stops int           // after the other scans the gate asks for a document
 	lastPass             time.Duration // after redSince
@@ -61,7 +63,7 @@ func newGate(ctx context.Context, e *province.Endpoints, phones []crowd.Phone) (
 	for i, phone := range phones {
 		var code struct {
 			Colour string
-			Token  string `json:"offline_token"`
+			token.Saved
 		}
 		if _, err := g.call(ctx, g.direct, access.Officer, g.display+"/v1/code?include=offline&person="+phone.Person, nil, &code); err != nil {
 			return nil, fmt.Errorf("saving a code: %w", err)
@@ -69,7 +71,7 @@ func newGate(ctx context.Context, e *province.Endpoints, phones []crowd.Phone) (
 		if code.Colour != "green" {
 			return nil, fmt.Errorf("a healthy person saved a %s code", code.Colour)
 		}
-		g.holders = append(g.holders, &holder{person: phone.Person, token: code.Token, turnsRed: i >= groupSize})
+		g.holders = append(g.holders, &holder{person: phone.Person, saved: code.Saved, turnsRed: i >= groupSize})
 	}
 	return g, nil
 }
@@ -78,7 +80,7 @@ func newGate(ctx context.Context, e *province.Endpoints, phones []crowd.Phone) (
 func (g *gate) uncounted() *gate {
 	twin := &gate{passes: g.passes}
 	for _, h := range g.holders {
-		twin.holders = append(twin.holders, &holder{token: h.token})
+		twin.holders = append(twin.holders, &holder{saved: h.saved})
 	}
 	return twin
 }
@@ -97,7 +99,7 @@ func (g *gate) watch(ctx context.Context, p *proxy) {
 func (g *gate) scan(ctx context.Context, client *http.Client, p *proxy, h *holder) {
 	var answer struct{ Current struct{ Instruction string } }
 	// After a failure there is no instruction, and the gate asks for a document.
-	_, _ = g.call(ctx, client, access.Gate, p.origins().Reserved+"/v1/verify?current=true", object{"token": h.token}, &answer)
+	_, _ = g.call(ctx, client, access.Gate, p.origins().Reserved+"/v1/verify?current=true", object{"token": h.saved.At(time.Now())}, &answer)
 	if ctx.Err() != nil {
 		return
 	}

@@ -29,6 +29,8 @@ type Answer struct {
 	Token            string          `json:"token"`
 	TokenExpiresAt   *string         `json:"token_expires_at"`
 	OfflineToken     string          `json:"offline_token,omitempty"`
+	OfflineLocator   string          `json:"offline_locator,omitempty"`
+	OfflineSecret    string          `json:"offline_secret,omitempty"`
 	OfflineExpiresAt string          `json:"offline_expires_at,omitempty"`
 	OfflineTag       string          `json:"offline_tag,omitempty"`
 	Versions         *AnswerVersions `json:"versions,omitempty"`
@@ -147,6 +149,8 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	b = jsonout.Time(append(b, `,"token_expires_at":`...), 1000*c.online.expires)
 	if c.offline.text != "" {
 		b = append(append(append(b, `,"offline_token":"`...), c.offline.text...), '"')
+		b = append(append(append(b, `,"offline_locator":"`...), c.locator[:]...), '"')
+		b = append(append(append(b, `,"offline_secret":"`...), c.secret[:]...), '"')
 		b = jsonout.Time(append(b, `,"offline_expires_at":`...), 1000*c.offline.expires)
 	}
 	if q.opening != nil {

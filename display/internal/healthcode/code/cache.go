@@ -20,6 +20,7 @@ type cachedAnswer struct {
 	seen  string
 	marks pb.Marks
 	facts int
+	lists int
 }
 
 // cachedToken is a QR token, with a note of when its person was last saved in the last-known copy.
@@ -55,7 +56,7 @@ func (c *Cache) answer(q *query, now int64) []byte {
 	if q.seenRaw == "" || q.seenRaw == got.seen {
 		return got.body
 	}
-	if got.facts < q.seen.facts || !got.marks.Covers(q.seen.marks) {
+	if got.facts < q.seen.facts || got.lists < q.seen.lists || !got.marks.Covers(q.seen.marks) {
 		return nil
 	}
 	return got.body

@@ -105,12 +105,12 @@ func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	if c.source.Batch != nil {
 		marks = c.source.Batch.Marks
 	}
-	return appendSeen(dst, marks.Seen(before.marks, c.further), max(c.state.Facts, before.facts))
+	return appendSeen(dst, seen{marks.Seen(before.marks, c.further), max(c.state.Facts, before.facts), c.listsSeen})
 }
 
 // cacheAnswer caches the response in c.body for answerTTL.
 func (h *Handler) cacheAnswer(c *Evaluation, p identity.Person, now int64) {
-	got := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerTTL, seen: string(c.seen), facts: c.state.Facts}
+	got := cachedAnswer{body: append([]byte(nil), c.body...), until: now + answerTTL, seen: string(c.seen), facts: c.state.Facts, lists: c.listsSeen}
 	if c.source.Batch != nil {
 		got.marks = c.source.Batch.Marks
 	}

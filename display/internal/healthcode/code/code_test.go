@@ -69,8 +69,8 @@ func TestCachesStayWithinTheirBytes(t *testing.T) {
 }
 
 func TestSeenReadsBack(t *testing.T) {
-	for _, want := range []seen{{}, {facts: 3}, {marks: pb.Marks{{Origin: 1, Seq: 2}, {Origin: 9, Seq: 1 << 40}}, facts: 1 << 20}} {
-		got, ok := parseSeen(string(appendSeen(nil, want.marks, want.facts)))
+	for _, want := range []seen{{}, {facts: 3}, {facts: 36, lists: 2}, {marks: pb.Marks{{Origin: 1, Seq: 2}, {Origin: 9, Seq: 1 << 40}}, facts: 1 << 20}} {
+		got, ok := parseSeen(string(appendSeen(nil, want)))
 		if !ok || fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%v reads back as %v", want, got)
 		}
@@ -79,7 +79,7 @@ func TestSeenReadsBack(t *testing.T) {
 
 func FuzzQuery(f *testing.F) {
 	p := (identity.Person{1}).String()
-	f.Add("person=" + p + "&include=offline,qr&lang=en&seen=" + string(appendSeen(nil, pb.Marks{{Origin: 7, Seq: 9}}, 3)))
+	f.Add("person=" + p + "&include=offline,qr&lang=en&seen=" + string(appendSeen(nil, seen{pb.Marks{{Origin: 7, Seq: 9}}, 3, 1})))
 	f.Add("person=%70")
 	f.Fuzz(func(t *testing.T, raw string) {
 		q, err := parseQuery(raw)

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"qianma/display/colour"
+	"qianma/display/internal/healthcode/locator"
 	"qianma/display/internal/healthcode/signedin"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/residence"
@@ -41,36 +42,38 @@ func (c *Evaluation) staleAtGate() bool { return c.Verdict.Stale || c.Unheard() 
 
 // Evaluation holds the inputs and the result of one code. Evaluations are pooled, so that a code needs few allocations.
 type Evaluation struct {
-	Who         identity.Person
-	Rules       *colour.RuleSet
-	source      source.Answer
-	state       rules.State
-	lists       core.ListReader
-	basis       core.Basis // how current the rules, the state, the lists and the linked documents are
-	behind      bool       // the client has seen a newer state, or older tests could not be fetched
-	Unread      error      // why the state of one of the documents could not be read
-	Input       colour.Input
-	Verdict     colour.Verdict
-	online      signed
-	offline     signed
-	offlineTag  offlineTag // identifies the offline token in GET /v1/opening
-	picture     string
-	seen        []byte
-	carriers    []colour.Carrier
-	body        []byte
-	members     []byte            // JSON members that contributors add to the body
-	steps       []AnswerStep      // now and later
-	mustApply   bool              // the person is asked to apply
-	pace        int64             // seconds until the phone should refresh; contributors may lower it
-	Person      *pb.Person        // tests and doses: the source's, or those of joined documents too
-	others      []rules.State     // the states of the linked documents
-	documents   []identity.Person // the linked documents, in the order of others
-	added       contributed
-	joined      []source.Answer                     // the tests and doses of the linked documents
-	further     pb.Marks                            // watermarks of the lookups for linked documents and older tests
-	applied     bool                                // the person applied for a code; false may also mean that nobody has looked
-	savedBuffer pb.Person                           // buffer for what is saved in the last-known copy
-	reread      func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
+	Who             identity.Person
+	Rules           *colour.RuleSet
+	source          source.Answer
+	state           rules.State
+	lists           core.ListReader
+	basis           core.Basis // how current the rules, the state, the lists and the linked documents are
+	behind          bool       // the client has seen a newer state, or older tests could not be fetched
+	listsSeen       int        // how many of the person's lists the client will have seen decided
+	Unread          error      // why the state of one of the documents could not be read
+	Input           colour.Input
+	Verdict         colour.Verdict
+	online          signed
+	offline         signed
+	locator, secret locator.Digits // of the offline token
+	offlineTag      offlineTag     // identifies the offline token in GET /v1/opening
+	picture         string
+	seen            []byte
+	carriers        []colour.Carrier
+	body            []byte
+	members         []byte            // JSON members that contributors add to the body
+	steps           []AnswerStep      // now and later
+	mustApply       bool              // the person is asked to apply
+	pace            int64             // seconds until the phone should refresh; contributors may lower it
+	Person          *pb.Person        // tests and doses: the source's, or those of joined documents too
+	others          []rules.State     // the states of the linked documents
+	documents       []identity.Person // the linked documents, in the order of others
+	added           contributed
+	joined          []source.Answer                     // the tests and doses of the linked documents
+	further         pb.Marks                            // watermarks of the lookups for linked documents and older tests
+	applied         bool                                // the person applied for a code; false may also mean that nobody has looked
+	savedBuffer     pb.Person                           // buffer for what is saved in the last-known copy
+	reread          func(identity.Person, *rules.State) // replaces each state that is read; set during a Preview
 
 	hasReminders bool // the answer depends on who asks
 

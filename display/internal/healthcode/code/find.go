@@ -54,7 +54,12 @@ func (h *Handler) findState(ctx context.Context, c *Evaluation, q *query) {
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 	on, err := h.readState(ctx, &c.state, q)
 	c.basis, c.Unread = c.basis.And(on), err
-	c.behind = c.state.Facts < q.seen.facts
+	decided, waiting := h.Lists.CountOf(&c.state)
+	lacksDecision := waiting > 0 && decided < q.seen.lists // otherwise the missing lists have been deleted
+	c.behind, c.listsSeen = c.state.Facts < q.seen.facts || lacksDecision, decided
+	if c.behind {
+		c.listsSeen = max(decided, q.seen.lists)
+	}
 }
 
 // findRest is the last stage of find, after c has the person's own state and tests. It adds linked documents, older

@@ -46,20 +46,25 @@ func (q *query) isDefault() bool {
 	return !extras && q.lang == colour.ZH && q.place == ""
 }
 
-// seen describes the newest data that a client has been shown: the middle store's watermarks, and the
-// number of display's facts about the person.
+// seen describes the newest data that a client has been shown: the middle store's watermarks, the
+// number of display's facts about the person, and how many of the person's lists were decided.
 type seen struct {
 	marks pb.Marks
 	facts int
+	lists int // an approval is a fact about the list, so facts does not count it
 }
 
 // maxSeen limits the length of the parameter seen.
 const maxSeen = 4096
 
-// appendSeen encodes the parameter seen: the watermarks, a dot, and the number of facts in base 36.
-func appendSeen(dst []byte, m pb.Marks, facts int) []byte {
-	dst = m.AppendString(dst)
-	return strconv.AppendInt(append(dst, '.'), int64(facts), 36)
+// appendSeen encodes the parameter seen: the watermarks, a dot, a 0 for each decided list, and the number of facts
+// in base 36. Releases before 0.7 read the zeros as part of that number.
+func appendSeen(dst []byte, s seen) []byte {
+	dst = append(s.marks.AppendString(dst), '.')
+	for range s.lists {
+		dst = append(dst, '0')
+	}
+	return strconv.AppendInt(dst, int64(s.facts), 36)
 }
 
 func parseSeen(s string) (out seen, ok bool) {
@@ -71,7 +76,7 @@ func parseSeen(s string) (out seen, ok bool) {
 	if err != nil {
 		return seen{}, false
 	}
-	out.facts = int(n)
+	out.facts, out.lists = int(n), len(facts)-max(1, len(strings.TrimLeft(facts, "0")))
 	if out.marks, err = pb.ParseMarks(marks); err != nil {
 		return seen{}, false
 	}

@@ -74,7 +74,7 @@ func (h *Handler) sign(kind token.Kind, c *Evaluation, p identity.Person, now in
 		Issued: issued, Expires: issued + int64(kind.Life()/time.Second), AsOf: c.Verdict.AsOf / 1000, Flags: flags, Holder: holder,
 	}
 	if kind == token.Offline {
-		locator.Embed(h.Hasher, &claims, p)
+		c.locator, c.secret = locator.Issue(h.Hasher, &claims, p)
 		if start := c.nextRestriction(); start != 0 {
 			claims.Expires = min(claims.Expires, start/1000)
 		}

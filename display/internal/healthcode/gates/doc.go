@@ -4,8 +4,9 @@
 // A gate can check a token, look up a person, or do both. A token states the colour at the time it was
 // signed, and a lookup returns the colour now. For example, a person saves a green offline token at 08:00
 // and is restricted at 09:00. At 10:00 the token still says green. Anybody without an access token
-// learns only that. A gate or an officer is told `valid` only if the holder may pass: the server finds the
-// holder, and `current` has the new colour. If the gate also sends the person's document, `belongs`
+// learns only that. A gate or an officer is told `valid` only if the holder may pass: if the token has a
+// fresh stamp, the server finds the holder, and `current` has the new colour. A token without one may be a
+// screenshot, and needs the person's document. If the gate sends that document, `belongs`
 // confirms that the token is theirs, and `present` has the new colour.
 //
 // # Lookups by gates and booths

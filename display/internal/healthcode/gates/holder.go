@@ -19,7 +19,7 @@ func admitsPeople(v *access.Visit) bool {
 }
 
 // checkHolder leaves a well-signed token of this province valid only if its holder may pass.
-func (h *handler) checkHolder(r *http.Request, c *token.Claims, out *Verification) (err error) {
+func (h *handler) checkHolder(r *http.Request, c *token.Claims, stamp token.Stamp, out *Verification) (err error) {
 	hasCard := out.Present != nil
 	switch {
 	case hasCard && *out.Belongs:
@@ -27,10 +27,10 @@ func (h *handler) checkHolder(r *http.Request, c *token.Claims, out *Verificatio
 	case hasCard:
 		out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "the token is not that of the person who was named: present is their code"
 	case c.Kind == token.Offline:
-		if out.Current, err = h.current(r, c); out.Current != nil {
+		if out.Current, err = h.current(r, c, stamp); out.Current != nil {
 			out.follow(out.Current.Instruction, out.Current.Colour)
 		} else {
-			out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "the present code of this saved code's holder is not known: look up their document"
+			out.Valid, out.Reason, out.Message = false, reasonUnconfirmed, "this saved code may be a copy, or its holder's present code is not known: look up their document"
 		}
 	case c.Colour != token.Green || out.Claims.UnderManagement:
 		out.follow("ask", out.Claims.Colour)

@@ -101,7 +101,8 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 	if neighbour != nil {
 		out.setNeighbour(neighbour, c.Colour)
 	} else if out.Valid && admitsPeople(web.Visit(r)) {
-		if err := h.checkHolder(r, &c, &out); err != nil {
+		stamp, _ := token.CutStamp(in.Token)
+		if err := h.checkHolder(r, &c, stamp, &out); err != nil {
 			return err
 		}
 	}

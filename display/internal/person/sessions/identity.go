@@ -32,6 +32,16 @@ func (h *Handler) documentFacts(p identity.Person, document *identity.Document) 
 	return facts
 }
 
+// KeepDocument stores a normalized document that the identity provider names. The phone that then opens a session
+// knows only the pseudonym. A failure does not stop the sign-in: the phone still asks the person to apply.
+func (h *Handler) KeepDocument(ctx context.Context, document identity.Document) {
+	for _, f := range h.documentFacts(h.Hasher.Person(document), &document) {
+		if _, err := h.commit(ctx, f); err != nil {
+			h.Logger.Warn("the document of a sign-in could not be stored", "error", err)
+		}
+	}
+}
+
 // reportedFacts returns the facts for what is new in a real-name service's report. A name with a home in the
 // province is an application. Anything less is stored as contact details, and the phone still asks the person to apply.
 func (h *Handler) reportedFacts(ctx context.Context, p identity.Person, in citizens.Reported) ([]displaypb.Body, error) {

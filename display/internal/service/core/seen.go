@@ -2,6 +2,7 @@ package core
 
 import (
 	"context"
+	"slices"
 
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
@@ -36,4 +37,22 @@ func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, 
 		*facts = min(*facts, s.Facts)
 	}
 	return true
+}
+
+// CountOf returns how many of the lists with a row in s are approved or withdrawn at this replica, and how many are neither.
+func (l *Lists) CountOf(s *rules.State) (decided, waiting int) {
+	var counted []displaypb.ID
+	for _, rows := range [...][]rules.Held{s.Held, s.Waiting, s.TakenOff} {
+		for i := range rows {
+			id := rows[i].List
+			if id == (displaypb.ID{}) || slices.Contains(counted, id) {
+				continue
+			}
+			counted = append(counted, id)
+			if found := l.Find(id, false); found.Approved == nil && found.Withdrawn == nil {
+				waiting++
+			}
+		}
+	}
+	return len(counted) - waiting, waiting
 }

@@ -82,7 +82,8 @@ export function codeView(person: PersonWithCode): CodeView {
   if (!fresh && minutes > 0) view.word = t.withAge(answer.word, t.ago(minutes));
   if (tokenValid && answer.qr) return { ...view, qr: answer.qr, caption: t.showToChecker };
   const offline = offlineOf(person, answer);
-  if (offline) return { ...view, qr: offline.qr, caption: t.offlineQR(timeOf(offline.until)) };
+  if (offline)
+    return { ...view, qr: window.stampedPicture?.(offline) || offline.qr, caption: t.offlineQR(timeOf(offline.until)) };
   if (fresh || answer.colour !== "green") return view;
   return { ...view, colour: "unknown", lapsed: true, word: t.was(answer.word, t.ago(minutes)) };
 }

@@ -8,7 +8,11 @@ export type Reason = components["schemas"]["Reason"];
 export type Answer = components["schemas"]["Answer"];
 
 export interface OfflineCode {
+  /** The picture without a stamp, which passes only with a document. Releases before 0.7 stored no token, locator and secret. */
   qr: string;
+  token?: string;
+  locator?: string;
+  secret?: string;
   colour: string;
   until: string;
   /** Tells the server which token the phone holds. Release 0.3 stored none. */
@@ -89,6 +93,7 @@ declare global {
   // The chunk "rest".
   interface Window {
     canAppeal?(person: Person): boolean;
+    stampedPicture?(offline: OfflineCode): string | undefined;
   }
   function readAbout<Body>(path: string, person: string, query?: object): Promise<Body>;
   function dated(moment: string): string;

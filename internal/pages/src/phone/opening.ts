@@ -87,7 +87,7 @@ async function requestOpening(person: Person): Promise<Response> {
   const { owner, secret } = session.read();
   const hasSession = session.has(person.person);
   const withPass = { person: person.person };
-  const tag = isAhead(person.offline?.until) && person.offline?.tag;
+  const tag = isAhead(person.offline?.until) && person.offline?.secret && person.offline.tag;
   const query = queryOf(person, tag ? { offline: tag } : {});
   const urgent = !canWait(person);
   if (urgent && query.has("seen")) query.set("urgent", "true");
@@ -144,5 +144,6 @@ export function saveAnswer(person: Person, answer: Answer) {
   person.last = { answer, at: time.now() };
   if (answer.known === false || lacksData(answer)) return;
   const { colour, offline_token: token, offline_expires_at: until, offline_tag: tag } = answer;
-  if (token && until) person.offline = { qr: drawQR(token), colour, until, tag };
+  const { offline_locator: locator, offline_secret: secret } = answer;
+  if (token && until) person.offline = { qr: drawQR(token), token, locator, secret, colour, until, tag };
 }

@@ -63,7 +63,7 @@ async function askForCode(carrier, urgent) {
   const { session, answer, offline } = saved();
   const data = { person: session.person, holder: session.holder };
   if (answer) data.seen = answer.seen;
-  if (offline) data.offline = offline.tag;
+  if (offline?.secret) data.offline = offline.tag;
   if (urgent) data.urgent = true;
   const header = { Authorization: `Device ${session.owner}.${session.secret}` };
   const response = await request({ url: `${carrier}/v1/opening`, data, header });
@@ -96,6 +96,8 @@ function save(response) {
   if (answer.offline_token) {
     state.offline = {
       token: answer.offline_token,
+      locator: answer.offline_locator,
+      secret: answer.offline_secret,
       tag: answer.offline_tag,
       until: answer.offline_expires_at,
       colour: answer.colour,

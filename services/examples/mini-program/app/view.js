@@ -1,5 +1,7 @@
 // What a saved answer may show at a given time. A saved code never looks like a live code.
 
+const { stamped } = require("./stamp");
+
 const NO_CODE = { colour: "unknown", live: false, token: "", caption: "", steps: [] };
 
 function stepsAt({ next_steps = [], later_steps = [] }, now) {
@@ -17,7 +19,7 @@ function viewOf({ answer, offline }, now, reachable) {
     return { ...view, token: answer.token, live: reachable, caption: reachable ? "请向查验人员出示" : "暂时不能更新" };
   }
   if (offline?.colour === answer.colour && now < Date.parse(offline.until))
-    return { ...view, token: offline.token, caption: "离线码" };
+    return { ...view, token: stamped(offline, now), caption: "离线码" };
   const caption = "请连接网络，或出示证件";
   return answer.colour === "green" ? { ...NO_CODE, word: "已过期", caption } : { ...view, caption };
 }

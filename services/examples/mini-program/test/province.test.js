@@ -92,6 +92,7 @@ test("the mini-program signs in, fails over, and works offline for a day", async
   storage.get("qianma").skew += 3600e3;
   const offline = await open();
   assert.match(offline.dom.textContent, /离线码/);
+  assert.match(offline.data.view.token, /^QM3:/);
   assert.ok(!offline.querySelector(".clock"));
   storage.get("qianma").skew += 24 * 3600e3;
   const expired = await open();

@@ -122,7 +122,7 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 		shown, claims.Kind, claims.Issuer, formatTime(claims.Issued), formatTime(claims.Expires))
 	if claims.Kind == token.Offline {
 		age := time.Since(time.Unix(claims.Issued, 0)).Round(time.Minute)
-		out.Printf("it says what was so %d h %d min ago; POST /v1/verify with the person's document tells what is so now\n", int(age.Hours()), int(age.Minutes())%60)
+		out.Printf("it says what was so %d h %d min ago, and may be a screenshot: check the person's document, or send it to POST /v1/verify\n", int(age.Hours()), int(age.Minutes())%60)
 	}
 	if claims.Flags&token.Stale != 0 {
 		out.Printf("the data behind it was stale: %s\n", reach(claims.AsOf))
