@@ -69,6 +69,7 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 	n.RPC.Handle(nucleicpb.MethodSwabs, a.Swabs)
 	n.RPC.Handle(nucleicpb.MethodAssaySwabs, api.AssaySwabs(a))
 	followDiseases(n)
+	placeWaiting(n, a)
 	serveParticulars(n, a, config.Sealer)
 	n.Serve()
 	return &Service{n}, nil

@@ -13,15 +13,20 @@
 //
 // A printed number may stand for the tubes of several sites. A result goes to the first of these:
 //
-//  1. The tube that holds its patient. If only other people's swabs have the number, it is rejected (`other_patient`).
-//  2. The tube of its `site`. Without a swab there, it waits for one.
-//  3. The tube of the sender's own site: `own_site`, or a site with the lab's ID.
+//  1. The tube that holds its patient. If other people's swabs are in that place, it is rejected (`other_patient`).
+//     Otherwise it waits for the patient's swab, and follows that swab within seconds.
+//  2. The tube of its `site`. Without a swab there, it waits for one. If the site has used the number on several of the
+//     last three days, and an earlier swab is untested, it is rejected (`number_ambiguous`).
+//  3. Likewise, the tube of the sender's own site: `own_site`, or a site with the lab's ID.
 //  4. The tube in which its lab has stored the same test.
 //  5. With `own_site`, a tube that a booth has opened, sealed or packed. Otherwise it waits for that site's swab.
 //  6. The latest swab with the number. If another site has an untested swab from the three days before that one, the
 //     result is rejected (`number_ambiguous`).
 //
-// A result that would also count for another site's people in the chosen tube is rejected with `number_ambiguous`.
+// In the first three cases, a specimen that shares its code with another is first moved to a code of its site and
+// day. So is any specimen but a booth's that may yet come to share it: while the other carrier does not answer, or if its
+// named patient was tested over eleven hours after the swab. A specimen that has a result, or that another lab has
+// received, is not moved: if it shares its code, the result is rejected with `number_ambiguous`.
 package api
 
 import (

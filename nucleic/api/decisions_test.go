@@ -105,7 +105,7 @@ func TestASwabThatWouldTakeAnothersPositiveWaits(t *testing.T) {
 	c.boothA.shows("/v1/tubes/TUBE1", false, c.someone(1), "positive")
 	c.outcome("positive")
 	c.booth.waits("/v1/registrations", c.swab(2))
-	c.booth.atOnce("/v1/registrations", c.swab(3, "sampled_at", stamp(-20*time.Hour))) // a late row of the same use
+	c.booth.waits("/v1/registrations", c.swab(3, "sampled_at", stamp(-20*time.Hour))) // it would join the reported tube
 	c.boothA.atOnce("/v1/registrations", c.swab(4, "site", siteA, "sampled_at", stamp(0)))
 }
 
@@ -321,7 +321,7 @@ func TestCarriersThatWereCutApart(t *testing.T) {
 	t.Run("an approval meets a withdrawal", func(t *testing.T) {
 		here, there := cut(t)
 		id := here.booth.waits("/v1/corrections", here.void(1))
-		here.booth.atOnce("/v1/registrations", here.swab(2))
+		here.approver.atOnce("/v1/approvals", m{"proposal": here.booth.waits("/v1/registrations", here.swab(2))})
 		there.heal(here)
 		there.clock.Advance(2 * time.Minute)
 		there.booth.atOnce("/v1/approvals", m{"proposal": there.booth.waits("/v1/corrections", there.void(1)), "withdraw": true})

@@ -24,7 +24,9 @@ func (a *API) checkResults(w http.ResponseWriter, r *http.Request) error {
 
 // judge says what a batch would be answered now, and changes nothing.
 func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error), marks ...marker) error {
-	rows, err := a.rows(spaceOf(r), kind, fromJSON)
+	s := spaceOf(r)
+	s.stores = false
+	rows, err := a.rows(s, kind, fromJSON)
 	if err != nil {
 		return err
 	}

@@ -87,7 +87,13 @@ func (a *API) chooseTubes(w http.ResponseWriter, r *http.Request) error {
 	if err := a.read(r, choose); err != nil {
 		return err
 	}
-	if synced = a.syncUnusedNumbers(r.Context(), specimens); len(synced) > 0 {
+	var unused []int // the shards of numbers that look unused here
+	for _, one := range specimens {
+		if one.looksUnused {
+			unused = append(unused, a.shardOf(one.number))
+		}
+	}
+	if synced = a.syncShards(r.Context(), unused); len(synced) > 0 {
 		if err := a.read(r, choose); err != nil {
 			return err
 		}
@@ -115,24 +121,18 @@ func (q *query) needsSuffixForResult(s *specimen) bool {
 // numbersSyncWait bounds the wait for the other carrier's swabs. It is well below a sender's limit for a request.
 const numbersSyncWait = 1500 * time.Millisecond
 
-// syncUnusedNumbers waits for the other carrier's facts in the shards of numbers that look unused here. It returns
-// the shards that now hold those facts.
-func (a *API) syncUnusedNumbers(ctx context.Context, specimens map[int]*specimen) (synced map[int]bool) {
+// syncShards waits for the other carrier's facts in some shards, which may repeat. It returns those that now hold them.
+func (a *API) syncShards(ctx context.Context, shards []int) (synced map[int]bool) {
 	if a.sync == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, numbersSyncWait)
 	defer cancel()
-	shards := map[int]bool{}
-	for _, one := range specimens {
-		if one.looksUnused {
-			shards[a.shardOf(one.number)] = true
-		}
-	}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	synced = map[int]bool{}
-	for shard := range shards {
+	slices.Sort(shards)
+	for _, shard := range slices.Compact(shards) {
 		wg.Go(func() {
 			if a.sync(ctx, shard) {
 				mu.Lock()
@@ -301,6 +301,13 @@ func (q *query) siteTubesOf(number string) (codes [][]byte) {
 	return codes
 }
 
+// isVacated reports whether a code had swabs or results, and none of them counts, as after a move to another code.
+func isVacated(t *rules.Tube) bool {
+	hasSwab := slices.ContainsFunc(t.Members, func(m rules.Member) bool { return m.Live })
+	hasResult := slices.ContainsFunc(t.Results, func(r rules.Result) bool { return !r.Voided })
+	return len(t.Members)+len(t.Results) > 0 && !hasSwab && !hasResult
+}
+
 // findTubes is GET /v1/tubes. It lists the caller's tubes that have a printed number.
 func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
 	number := r.URL.Query().Get("printed")
@@ -309,9 +316,10 @@ func (a *API) findTubes(w http.ResponseWriter, r *http.Request) error {
 	}
 	found := []foundTube{}
 	err := a.read(r, func(q *query) error {
-		for _, code := range append(q.siteTubesOf(number), []byte(number)) {
+		codes := q.codesOf(number, false)
+		for _, code := range codes {
 			t, ok := q.wholeTube(code)
-			if !ok || !q.trim(t) {
+			if !ok || len(codes) > 1 && isVacated(t) || !q.trim(t) {
 				continue
 			}
 			entry := foundTube{Tube: string(code), SampledAt: moment(firstSampled(t))}

@@ -106,6 +106,5 @@ func (q *query) codeToSend(r *report) (tube string, waits bool) {
 	if found, _ := q.place(&unnamed); !slices.Equal(found, code) && slices.Equal(code, r.result.Tube) && r.ownSite != "" && !q.isBoothTube(code) {
 		return nucleicpb.SiteTube(r.ownSite, string(code)), false
 	}
-	isStored := slices.ContainsFunc(r.codes, func(stored []byte) bool { return slices.Equal(stored, code) })
-	return string(code), !isStored || !slices.ContainsFunc(q.label(code).Swabs, func(o nucleicpb.Specimen) bool { return !o.Void })
+	return string(code), !r.hasCode(code) || !slices.ContainsFunc(q.label(code).Swabs, func(o nucleicpb.Specimen) bool { return !o.Void })
 }

@@ -1710,6 +1710,7 @@ paths:
         - $ref: "#/components/parameters/Key"
         - $ref: "#/components/parameters/Ack"
         - $ref: "#/components/parameters/Wait"
+        - $ref: "#/components/parameters/OwnSite"
       requestBody:
         required: true
         content:
@@ -2183,6 +2184,11 @@ components:
                 type: boolean
                 description: >-
                   The row is not meant for the province, for example a result of another test, and needs no fix. `code` and `message` give the reason.
+              positive:
+                type: object
+                additionalProperties: true
+                description: >-
+                  The row is a rejected positive or inconclusive result. Send this to POST /v1/results/batch with the other rows. It counts for nobody, and opens a task for the county.
               held:
                 type: string
                 enum: [unknown_test, results_differ, row_in_doubt]

@@ -5,51 +5,71 @@ import (
 	"sync"
 	"unicode"
 
-	"qianma/cluster/machine"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
 )
 
 // peeker reads single rows of this process's own copy without opening a view, which would cost a booth's request
-// more than the reads do. It reads one shard at a time.
+// more than the reads do. It reads one shard at a time, and has all the memory that placing plain swabs needs.
 type peeker struct {
-	proposer machine.Proposer
-	shard    int
+	api   *API
+	query *query // if set, it is read instead
+	shard int
+
 	key      [1 + rules.MaxID]byte
 	code     [rules.MaxID]byte
+	roster   [2 << 10]byte
+	fillings [peekedMax]filling
+	fact     nucleicpb.Fact
 }
 
 var peekers = sync.Pool{New: func() any { return new(peeker) }}
 
-// Get takes a row that cannot be read for absent: see placeSwabs.
-func (p *peeker) Get(key []byte) ([]byte, bool) {
-	value, found, _ := p.proposer.Peek(p.shard, key)
-	return value, found
-}
-
 // peekedMax is the most fillings that are read by peeking. More share a view, and its round trips if a shard lies elsewhere.
 const peekedMax = 8
 
-// isPlain reports whether a filling keeps its number whatever its times are, as nearly all do. Unless q is nil, it reads q.
-func (a *API) isPlain(f *filling, q *query) bool {
-	if f.otherDisease || nucleicpb.IsSiteTube(string(f.number), string(f.site)) {
-		return false
-	}
+func (a *API) newPeeker() *peeker {
 	p := peekers.Get().(*peeker)
-	defer peekers.Put(p)
-	p.proposer = a.proposer
-	reader := func(code []byte) rules.Getter {
-		if p.shard = a.shardOf(code); q != nil {
-			return q.view(p.shard)
-		}
-		return p
+	p.api = a
+	return p
+}
+
+func (p *peeker) release() {
+	p.api, p.query, p.fillings, p.fact = nil, nil, [peekedMax]filling{}, nucleicpb.Fact{}
+	peekers.Put(p)
+}
+
+// Get takes a row that cannot be read for absent: see placeSwabs.
+func (p *peeker) Get(key []byte) ([]byte, bool) {
+	if p.query != nil {
+		return p.query.view(p.shard).Get(key)
 	}
-	holds := func(code []byte) bool { return rules.Holds(reader(code), code, p.key[:]) }
+	value, found, _ := p.api.proposer.Peek(p.shard, key)
+	return value, found
+}
+
+func (p *peeker) holds(code []byte) bool {
+	p.shard = p.api.shardOf(code)
+	return rules.Holds(p, code, p.key[:])
+}
+
+func (p *peeker) arePlain(fillings []filling) bool {
+	for i := range fillings {
+		if !p.isPlain(&fillings[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// isPlain reports whether a filling keeps its number whatever its times are, as nearly all do.
+func (p *peeker) isPlain(f *filling) bool {
+	siteTube := nucleicpb.AppendSiteTube(p.code[:0], f.site, f.number)
 	switch {
-	case holds(nucleicpb.AppendSiteTube(p.code[:0], f.site, f.number)):
+	case f.otherDisease, hasSuffixOf(f.number, siteTube), p.holds(siteTube):
 		return false
-	case holds(f.number):
-		site, isSole := rules.SoleSite(reader(f.number), f.number, p.key[:])
+	case p.holds(f.number):
+		site, isSole := rules.SoleSite(p, f.number, p.key[:], p.roster[:])
 		return isSole && bytes.Equal(site, f.site)
 	}
 	for _, recase := range [...]func(rune) rune{unicode.ToUpper, unicode.ToLower} {
@@ -57,9 +77,14 @@ func (a *API) isPlain(f *filling, q *query) bool {
 		for _, b := range f.number {
 			other = append(other, byte(recase(rune(b))))
 		}
-		if !bytes.Equal(other, f.number) && holds(other) {
+		if !bytes.Equal(other, f.number) && p.holds(other) {
 			return false
 		}
 	}
 	return true
+}
+
+// hasSuffixOf reports whether a number ends in the suffix of a site's code.
+func hasSuffixOf(number, siteTube []byte) bool {
+	return bytes.HasSuffix(number, siteTube[bytes.LastIndexByte(siteTube, '-'):])
 }

@@ -35,7 +35,10 @@ type report struct {
 	ownSite string // the sender's, which is only a default
 	refused bool   // the row is rejected already, and is kept for holdPositives
 
-	codes [][]byte // that the number may stand for
+	codes  [][]byte    // that the number may stand for
+	beside []*report   // the request's reports with this number
+	placed []byte      // the code that it was given
+	move   *separation // what that code relies on; may be nil
 }
 
 // claim is a live swab that a report may be about.
@@ -71,15 +74,45 @@ func (a *API) placeReports(s *space, rows []row) error {
 			reports, routine = append(reports, r), routine && r.isRoutine()
 		}
 	}
-	q := &query{api: a, ctx: s.ctx, views: map[int]machine.View{}, local: routine && !a.isCatchingUpAnywhere()}
+	if len(reports) == 0 {
+		return nil
+	}
+	q := a.newQuery(s.ctx)
+	q.local, q.mayMove = routine && !a.isCatchingUpAnywhere(), true
+	moves, err := q.placeAll(s, reports, rows)
+	if err != nil || moves == nil || !s.stores {
+		return err
+	}
+	synced := a.syncShards(s.ctx, each(moves, func(m **separation) int { return a.shardOf((*m).from) }))
+	q = a.newQuery(s.ctx)
+	q.mayMove = true
+	if moves, err = q.placeAll(s, reports, rows); err != nil {
+		return err
+	}
+	moves = slices.DeleteFunc(moves, func(m *separation) bool { return !m.isDue && synced[a.shardOf(m.from)] })
+	if len(moves) == 0 {
+		return nil
+	}
+	if err := a.separate(s, moves); err != nil {
+		return err
+	}
+	_, err = a.newQuery(s.ctx).placeAll(s, reports, rows)
+	return err
+}
+
+// placeAll fills in the reports' rows, and closes the query. It returns the moves that the rows rely on.
+func (q *query) placeAll(s *space, reports []*report, rows []row) (moves []*separation, _ error) {
 	q.findCodes(reports)
 	for _, r := range reports {
-		rows[r.row] = q.reportRow(s, r)
+		r.move = nil
+		if rows[r.row] = q.reportRow(s, r); r.move != nil && rows[r.row].Problem == nil {
+			moves = append(moves, r.move)
+		}
 	}
 	if err := q.close(); err != nil {
-		return problem.Wrap(err, problem.Unavailable, "this process cannot read whose tubes these are; nothing was stored", "send the request to another process, or again later")
+		return nil, problem.Wrap(err, problem.Unavailable, "this process cannot read whose tubes these are; no result was stored", "send the request to another process, or again later")
 	}
-	return nil
+	return moves, nil
 }
 
 // isRoutine reports whether this process's own copy is recent enough to place the report. Most reports are
@@ -94,7 +127,7 @@ func (q *query) reportRow(s *space, r *report) row {
 		return row{Problem: bad}
 	}
 	m := r.result
-	m.Tube = code
+	m.Tube, r.placed = code, code
 	if r.dayOnly {
 		needsSwab := r.finding == nil // outside an outbreak no swab of another disease is stored
 		if bad := q.dateBySwab(&m, needsSwab); bad != nil {
@@ -135,7 +168,14 @@ func (q *query) findCodes(reports []*report) {
 	anyDisease := slices.ContainsFunc(reports, func(r *report) bool { return r.finding != nil })
 	q.prefetchSiteTubes(numbers, anyDisease)
 	var all [][]byte
+	byNumber := map[string][]*report{}
 	for i, r := range reports {
+		if r.site != "" || r.ownSite != "" {
+			byNumber[numbers[i]] = append(byNumber[numbers[i]], r)
+		}
+	}
+	for i, r := range reports {
+		r.beside = byNumber[numbers[i]]
 		r.codes = q.codesOf(numbers[i], anyDisease)
 		all = append(all, r.codes...)
 	}
@@ -165,7 +205,7 @@ func (q *query) codesOf(number string, anyDisease bool) (codes [][]byte) {
 	codes = [][]byte{[]byte(number)}
 	for _, spelling := range spellingsOf(number)[1:] {
 		if code := []byte(spelling); rules.Holds(q.view(q.api.shardOf(code)), code, nil) {
-			codes = append(codes, code)
+			codes = append(append(codes, code), q.siteTubesOf(spelling)...)
 		}
 	}
 	codes = append(codes, q.siteTubesOf(number)...)
@@ -207,6 +247,9 @@ func (q *query) place(r *report) ([]byte, *problem.Problem) {
 	}
 	for _, own := range [...]string{r.ownSite, string(r.result.Lab)} { // a hospital may have one ID for both roles
 		if len(r.openClaimsOf(own, claims)) > 0 {
+			if q.mayBeOfBooth(r, own, claims) {
+				return nil, explain(numberAmbiguous)
+			}
 			return q.placeAtSite(r, own, claims)
 		}
 	}
@@ -220,6 +263,18 @@ func (q *query) place(r *report) ([]byte, *problem.Problem) {
 	return q.placeByNumber(r, claims)
 }
 
+// mayBeOfBooth reports whether a hospital's lab may be reporting a booth's tube, whose barcode is also the hospital's number.
+func (q *query) mayBeOfBooth(r *report, own string, claims []claim) bool {
+	return slices.ContainsFunc(claims, func(c claim) bool {
+		if string(c.Site) == own || !r.mayBeOf(c.SampledAt) || !q.isBoothTube(c.code) {
+			return false
+		}
+		isItsTest := func(o nucleicpb.Resulted) bool { return mayBeTestOf(o.TestedAt, c.SampledAt) }
+		isOtherLabs := func(o nucleicpb.Resulted) bool { return isItsTest(o) && !bytes.Equal(o.Lab, r.result.Lab) }
+		return !slices.ContainsFunc(reportsIn(c.label), isOtherLabs)
+	})
+}
+
 // hasOneTube reports whether a report names nothing but a number that only one site has used. It spares most reports
 // the reading of their label.
 func (q *query) hasOneTube(r *report) bool {
@@ -227,7 +282,7 @@ func (q *query) hasOneTube(r *report) bool {
 	if namesMore || r.finding != nil || len(r.codes) > 1 {
 		return false
 	}
-	_, isSole := rules.SoleSite(q.view(q.api.shardOf(r.codes[0])), r.codes[0], nil)
+	_, isSole := rules.SoleSite(q.view(q.api.shardOf(r.codes[0])), r.codes[0], nil, nil)
 	return isSole
 }
 
@@ -254,33 +309,38 @@ func (q *query) claimsOn(r *report) []claim {
 	return before
 }
 
-// placeByPatient returns nil and nil if no swab that the report could be about has arrived, and for the withdrawal
-// of another patient's result.
+// placeByPatient follows the patient's swab. Without one, a result waits for it, unless other people's swabs are in its
+// place. It returns nil and nil for a report that is placed as if it named nobody.
 func (q *query) placeByPatient(r *report, site string, claims []claim) ([]byte, *problem.Problem) {
-	open := r.openClaimsOf(site, claims)
-	if site == "" {
-		open = slices.DeleteFunc(slices.Clone(claims), r.isOverFor)
-	}
+	open := slices.DeleteFunc(slices.Clone(claims), r.isOverFor)
 	own := slices.DeleteFunc(slices.Clone(open), func(c claim) bool { return !bytes.Equal(c.Person, r.patient) })
-	if len(own) == 0 {
-		awaitsOwnSwab := site == "" && r.ownSite != "" && len(r.openClaimsOf(r.ownSite, claims)) == 0
-		switch {
-		case len(open) == 0, r.result.Status == nucleicpb.StatusWithdrawn: // a wrong patient is a reason to withdraw
-			return nil, nil
-		case awaitsOwnSwab && !slices.ContainsFunc(open, func(c claim) bool { return q.isBoothTube(c.code) }):
-			return r.waitingCode(r.ownSite), nil
+	if len(own) > 0 {
+		swab := latest(own)
+		return q.follow(r, swab, func(o *nucleicpb.Registered) bool { return !swab.isPoolMateOf(o) && !bytes.Equal(o.Person, r.patient) })
+	}
+	waiting := patientCode(r.result.Tube, r.patient)
+	if r.hasCode(waiting) && r.isStoredIn(q.label(waiting)) {
+		return waiting, nil
+	}
+	if r.result.Status == nucleicpb.StatusWithdrawn { // a wrong patient is a reason to withdraw
+		return nil, nil
+	}
+	isInItsPlace := func(c claim) bool {
+		if site != "" {
+			return string(c.Site) == site
 		}
+		return r.ownSite == "" || string(c.Site) == r.ownSite || q.isBoothTube(c.code)
+	}
+	if slices.ContainsFunc(open, isInItsPlace) {
 		return nil, explain(otherPatient)
 	}
-	swab := latest(own)
-	isOtherSpecimen := func(o *nucleicpb.Registered) bool {
-		isPoolMate := !swab.Pool.Single() && bytes.Equal(o.Site, swab.Site) && !nucleicpb.AtLeastApart(o.SampledAt, swab.SampledAt)
-		return !isPoolMate && !bytes.Equal(o.Person, r.patient)
+	if number, _ := nucleicpb.NumberOf(string(waiting)); r.finding == nil && number == string(r.result.Tube) { // else PlaceWaiting could not find the swab
+		return waiting, nil
 	}
-	if r.reaches(swab, isOtherSpecimen, q.api.now()) {
-		return nil, explain(numberAmbiguous)
+	if own := cmp.Or(site, r.ownSite); own != "" {
+		return r.waitingCode(own), nil
 	}
-	return swab.code, nil
+	return nil, nil
 }
 
 // placeAtSite follows the site's swab. Without one, the report waits under the site's code, where the swab will join it.
@@ -289,12 +349,47 @@ func (q *query) placeAtSite(r *report, site string, claims []claim) ([]byte, *pr
 	if len(own) == 0 {
 		return r.waitingCode(site), nil
 	}
-	swab := latest(own)
-	isOtherSites := func(o *nucleicpb.Registered) bool { return string(o.Site) != site }
-	if r.reaches(swab, isOtherSites, q.api.now()) {
+	if stored := slices.DeleteFunc(slices.Clone(own), func(c claim) bool { return !r.isStoredIn(c.label) }); len(stored) > 0 {
+		own = stored
+	} else if last := latest(own); slices.ContainsFunc(own, func(c claim) bool { return r.mayBeOfBacklog(c, last) }) {
+		return nil, explain(numberAmbiguous)
+	}
+	return q.follow(r, latest(own), func(o *nucleicpb.Registered) bool { return string(o.Site) != site })
+}
+
+// mayBeOfBacklog reports whether a first result may be of an untested swab whose number its site has used again.
+func (r *report) mayBeOfBacklog(c, last claim) bool {
+	if !r.result.IsFirst() || !r.mayBeOf(c.SampledAt) || !nucleicpb.AtLeastApart(c.SampledAt, last.SampledAt) {
+		return false
+	}
+	hasMoved := !bytes.Equal(c.code, last.code)
+	isItsTest := func(o nucleicpb.Resulted) bool {
+		return !nucleicpb.Stale(c.SampledAt, o.TestedAt) && (hasMoved || nucleicpb.Stale(last.SampledAt, o.TestedAt))
+	}
+	bringsItsTest := func(o *report) bool {
+		return o.site == r.site && !nucleicpb.Stale(c.SampledAt, o.result.TestedAt) && nucleicpb.Stale(last.SampledAt, o.testedBy(0))
+	}
+	return !slices.ContainsFunc(reportsIn(c.label), isItsTest) && !slices.ContainsFunc(r.beside, bringsItsTest)
+}
+
+// follow returns the code of the swab that a report names, unless the report could count there for one that isOther.
+// If the query may move, it notes in the report the move that makes the code safe.
+func (q *query) follow(r *report, swab claim, isOther func(*nucleicpb.Registered) bool) ([]byte, *problem.Problem) {
+	isSharing := r.reaches(swab, isOther, q.api.now())
+	if isDue := isSharing || q.mayMeetNextSwab(r, swab); q.mayMove && (isDue || q.mayMeetUnseenSwab(swab)) {
+		if r.move = q.moveOf(r, swab); r.move != nil {
+			r.move.isDue = isDue
+			return swab.code, nil
+		}
+	}
+	if isSharing {
 		return nil, explain(numberAmbiguous)
 	}
 	return swab.code, nil
+}
+
+func (r *report) hasCode(code []byte) bool {
+	return slices.ContainsFunc(r.codes, func(stored []byte) bool { return bytes.Equal(stored, code) })
 }
 
 // placeByNumber follows the latest swab, unless the report may as well be about another site's.
@@ -399,7 +494,7 @@ func (r *report) isStoredIn(l *nucleicpb.Label) bool {
 	})
 }
 
-// latest returns the last swab. A swab that has moved under its site's suffix goes before the copy that it has left.
+// latest returns the last swab. Of a swab and the copy that it has left under its number, the one with a suffix is the later.
 func latest(claims []claim) claim {
 	return slices.MaxFunc(claims, func(a, b claim) int {
 		return cmp.Or(cmp.Compare(a.SampledAt, b.SampledAt), cmp.Compare(len(a.code), len(b.code)))

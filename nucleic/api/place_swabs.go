@@ -23,57 +23,64 @@ type filling struct {
 // placeSwabs moves the swabs and openings of a request to the codes of their specimens.
 //
 // It reads this process's own copy, and takes a copy that cannot be read for empty, because a booth must not wait
-// for a majority. If two sites' swabs meet under one code after all, place refuses that code's results.
+// for a majority. If two sites' swabs meet under one code after all, separate parts them.
 func (a *API) placeSwabs(s *space, rows []row) {
-	var room [peekedMax]filling
-	fillings := appendFillings(room[:0], rows)
-	if len(fillings) <= peekedMax && !hasSeveralSites(fillings) {
-		if !slices.ContainsFunc(fillings, func(f filling) bool { return !a.isPlain(&f, nil) }) {
-			return
-		}
+	p := a.newPeeker()
+	defer p.release()
+	fillings := p.fillingsOf(rows)
+	if len(fillings) <= peekedMax && !hasSeveralSites(fillings) && p.arePlain(fillings) {
+		return
 	}
-	q := &query{api: a, ctx: s.ctx, views: map[int]machine.View{}, local: true}
+	q := a.newQuery(s.ctx)
+	q.local, p.query = true, q
 	defer q.close()
 	q.prefetchFillings(fillings)
 	var placed map[string][]nucleicpb.Specimen // by this request
 	if hasSeveralSites(fillings) {
 		placed = map[string][]nucleicpb.Specimen{}
 	}
-	var fact nucleicpb.Fact
-	for _, f := range fillings {
-		isPlain := placed[string(f.number)] == nil && a.isPlain(&f, q)
+	fact := &p.fact
+	for i := range fillings {
+		f := &fillings[i]
+		isPlain := placed[string(f.number)] == nil && p.isPlain(f)
 		if isPlain && placed == nil {
 			continue
 		}
 		for i := f.from; i < f.to; i++ {
-			swab, ok := swabIn(&fact, &rows[i])
+			swab, ok := swabIn(fact, &rows[i])
 			if !ok {
 				continue
 			}
 			code := f.number
 			if !isPlain {
-				code = q.codeOfSwab(&f, swab, placed)
+				code = q.codeOfSwab(f, swab, placed)
 			}
 			if placed != nil {
 				placed[string(code)] = append(placed[string(code)], nucleicpb.Specimen{Registered: swab})
 			}
 			if !bytes.Equal(code, f.number) {
-				a.moveSwab(s, &rows[i], &fact, code)
+				a.moveSwab(s, &rows[i], fact, code)
 			}
 		}
 	}
 }
 
 func hasSeveralSites(fillings []filling) bool {
-	return slices.ContainsFunc(fillings, func(f filling) bool { return !bytes.Equal(f.site, fillings[0].site) })
+	for i := range fillings {
+		if !bytes.Equal(fillings[i].site, fillings[0].site) {
+			return true
+		}
+	}
+	return false
 }
 
 func (f *filling) siteTube() []byte { return nucleicpb.AppendSiteTube(nil, f.site, f.number) }
 
-func appendFillings(fillings []filling, rows []row) []filling {
-	var fact nucleicpb.Fact
+// fillingsOf returns the fillings of rows. They are valid until p is released.
+func (p *peeker) fillingsOf(rows []row) []filling {
+	fillings, fact := p.fillings[:0], &p.fact
 	for i := range rows {
-		swab, ok := swabIn(&fact, &rows[i])
+		swab, ok := swabIn(fact, &rows[i])
 		if !ok {
 			continue
 		}
@@ -130,23 +137,36 @@ func (q *query) codeOfSwab(f *filling, swab nucleicpb.Registered, placed map[str
 		label.Swabs = slices.Concat(label.Swabs, placed[string(code)])
 		return &label
 	}
-	one := specimen{swab: swab}
-	if number, _ := nucleicpb.NumberOf(string(f.number)); nucleicpb.IsSiteTube(string(f.number), string(f.site)) {
-		printed := labelOf([]byte(number))
-		if one.heldIn(printed, true) != nil && one.choose(printed, labelOf(f.number), true) == printedNumber {
-			return []byte(number) // see chooseTubes
-		}
-		return f.number
+	one, printed := specimen{swab: swab}, f.number
+	hasSuffix := nucleicpb.IsSiteTube(string(f.number), string(f.site))
+	if number, _ := nucleicpb.NumberOf(string(f.number)); hasSuffix {
+		printed = []byte(number)
 	}
-	printed := f.number
-	for _, spelling := range spellingsOf(string(f.number)) {
+	for _, spelling := range spellingsOf(string(printed)) {
 		if label := labelOf([]byte(spelling)); len(label.Swabs)+len(label.Results) > 0 {
 			printed = []byte(spelling)
 			break
 		}
 	}
-	if one.choose(labelOf(printed), labelOf(f.siteTube()), false) == siteSuffix {
-		return f.siteTube()
+	moved := specimenCode(printed, &swab)
+	isPoolMate := func(o nucleicpb.Specimen) bool {
+		return !o.Void && claim{Specimen: &o}.isPoolMateOf(&swab) && !swab.Pool.Single()
+	}
+	if label := labelOf(moved); one.heldIn(label, true) != nil || slices.ContainsFunc(label.Swabs, isPoolMate) {
+		return moved
+	}
+	if hasSuffix {
+		if one.heldIn(labelOf(printed), true) != nil && one.choose(labelOf(printed), labelOf(f.number), true) == printedNumber {
+			return printed // see chooseTubes
+		}
+		return f.number
+	}
+	own := f.siteTube()
+	if label := labelOf(own); len(label.Swabs)+len(label.Results) == 0 { // codesOf looks for suffixes where a spelling is stored
+		own = nucleicpb.AppendSiteTube(nil, f.site, printed)
+	}
+	if one.choose(labelOf(printed), labelOf(own), false) == siteSuffix {
+		return own
 	}
 	return printed
 }
@@ -202,18 +222,26 @@ func (q *query) codeAtBooth(number []byte) []byte {
 }
 
 // codeOfCorrection returns the first code of a correction's number that holds its person, or a result of its lab.
+// What still counts goes before what has moved away or is void.
 func (q *query) codeOfCorrection(c *nucleicpb.Corrected) []byte {
-	isPersons := func(s nucleicpb.Specimen) bool { return len(c.Person) > 0 && bytes.Equal(s.Person, c.Person) }
-	for _, code := range q.codesOf(string(c.Tube), true) {
-		if slices.ContainsFunc(q.label(code).Swabs, isPersons) {
-			return code
+	codes := q.codesOf(string(c.Tube), true)
+	for _, orVoid := range []bool{false, true} {
+		isPersons := func(s nucleicpb.Specimen) bool {
+			return len(c.Person) > 0 && bytes.Equal(s.Person, c.Person) && (orVoid || !s.Void)
 		}
-		if len(c.Person) > 0 || isHeldCode(string(code)) {
-			continue
+		isLabs := func(r rules.Result) bool {
+			return (len(c.Lab) == 0 || bytes.Equal(r.Lab, c.Lab)) && (orVoid || !r.Voided)
 		}
-		isLabs := func(r rules.Result) bool { return len(c.Lab) == 0 || bytes.Equal(r.Lab, c.Lab) }
-		if t, held := q.tube(code); held && slices.ContainsFunc(t.Results, isLabs) {
-			return code
+		for _, code := range codes {
+			if slices.ContainsFunc(q.label(code).Swabs, isPersons) {
+				return code
+			}
+			if len(c.Person) > 0 || isHeldCode(string(code)) {
+				continue
+			}
+			if t, held := q.tube(code); held && slices.ContainsFunc(t.Results, isLabs) {
+				return code
+			}
 		}
 	}
 	return c.Tube

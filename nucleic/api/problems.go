@@ -87,7 +87,7 @@ var table = map[string]words{
 	rules.OtherSwabsVoided:  {"the person had several swabs under this barcode, and a correction voids all of them", "look at the tube; send a swab that was right again, with revision one higher"},
 	rules.WithdrawalUnclear: {"it is not clear which result is withdrawn, so none is", "send it again with tested_at of the result and reported_at of the withdrawal"},
 	rules.UpgradeUnfinished: {"not every process of the province knows other diseases or corrected and withdrawn results yet, or changes that wait for a second person", "finish the upgrade of both carriers, then send it again; the lab that has the tube may send a higher revision, or a correction that voids its result"},
-	rules.TubeUnregistered:  {"the result was accepted, but nobody is registered in this tube here", "compare the tube's code with its label (a spreadsheet drops leading zeros), and report under the right one; if the registration is still to come, nothing needs doing"},
+	rules.TubeUnregistered:  {"the result was accepted, but nobody is registered in this tube here", "compare the tube's code with its label (a spreadsheet drops leading zeros), and report under the right one; if another site took the swab, name that site or the patient; if the registration is still to come, nothing needs doing"},
 	rules.TubeUnknown:       {"nobody has registered into this tube or opened it here", "scan the tube again; if it was registered at the other carrier a moment ago, try again in a minute"},
 	rules.TubeFull:          {"the tube already holds as many people as its pool allows", "take the next tube for this person"},
 	rules.TubeSealed:        {"the tube is sealed", "take the next tube; a swab taken before the seal and kept without network is sent with channel offline"},
@@ -111,9 +111,9 @@ var table = map[string]words{
 	rules.ProposalOutdated: {"the tube has changed, so the proposal would no longer do what it shows; nothing was approved", "refuse it, and have the change sent again"},
 	rules.OwnProposal:      {"nobody approves what they proposed, or a change of a tube that they had a part in", "have another approver approve it"},
 
-	positiveWithoutSwab: {"the result was accepted and is POSITIVE, but nobody is registered in this tube here, so nobody is restricted or called", "compare the tube's code with its label now (a spreadsheet drops leading zeros). If it is wrong, report under the right code and withdraw this result; if it is right, ask the site to upload its swabs"},
+	positiveWithoutSwab: {"the result was accepted and is POSITIVE, but nobody is registered in this tube here, so nobody is restricted or called", "compare the tube's code with its label now (a spreadsheet drops leading zeros). If it is wrong, report under the right code and withdraw this result; if another site took the swab, send the row again with that site or the patient; otherwise ask the site to upload its swabs"},
 
-	numberAmbiguous: {"several specimens have this number, and the row does not single one out, so it counts for nobody", "send it again with the site that took the swab, or with the patient's document; if it has them, ask the site to register the swab under a new number"},
+	numberAmbiguous: {"several specimens have this number, and the row does not single one out, so it counts for nobody", "send it again with the patient's document, or the site that took the swab (in a file: a column 身份证号 or 送检单位); if it has both, ask the site to register the swab under a new number"},
 	otherPatient:    {"the patient whom the row names has no swab under this number, and other people do, so it counts for nobody", "compare the number and the patient's document with the label; if both are right, have the site upload or correct the swab, and send the row again"},
 	heldBySender:    {"the sender has marked the row as held, so it counts for nobody", "mend the row, and send it again without held"},
 

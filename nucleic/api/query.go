@@ -16,16 +16,21 @@ import (
 
 // query is what one request reads: a view of each shard that it touches, opened at first use.
 type query struct {
-	api   *API
-	ctx   context.Context
-	visit *access.Visit
-	views map[int]machine.View
-	local bool // it reads this process's own copy, and asks no majority
-	stale bool
-	err   error // of the first view that did not open; its shard reads as empty
+	api     *API
+	ctx     context.Context
+	visit   *access.Visit
+	views   map[int]machine.View
+	local   bool // it reads this process's own copy, and asks no majority
+	mayMove bool // placing a report may rely on a move of its specimen
+	stale   bool
+	err     error // of the first view that did not open; its shard reads as empty
 
 	offices map[string]string // by site; the swabs of a query share a few sites
 	labels  map[string]*nucleicpb.Label
+}
+
+func (a *API) newQuery(ctx context.Context) *query {
+	return &query{api: a, ctx: ctx, views: map[int]machine.View{}}
 }
 
 // read runs fn over a query. A view that failed goes before what fn concluded without it.

@@ -119,6 +119,9 @@ func (a *API) showTube(w http.ResponseWriter, r *http.Request) error {
 	var out tubeAnswer
 	err := a.read(r, func(q *query) error {
 		t, ok := q.wholeTube(q.codeAtBooth([]byte(r.PathValue("tube"))))
+		if ok {
+			t = q.afterMove(t)
+		}
 		if !ok {
 			return problem.New(problem.NotFound, "nothing is held of this tube here", "check its code; what was sent to the other carrier arrives within moments while the carriers are connected")
 		}

@@ -69,6 +69,7 @@ type space struct {
 	placed  placement
 	row     int      // the index of the row being read
 	reports []report // of the rows so far, for placeReports and holdPositives
+	stores  bool     // the request is not merely checked
 	ownSite string   // the site that the sender of results says it is
 	request *http.Request
 	heard   []byte // the lab that noteLab recorded last
@@ -83,7 +84,7 @@ type space struct {
 
 // spaceOf is the space of a request.
 func spaceOf(r *http.Request) *space {
-	s := &space{visit: web.Visit(r), ctx: r.Context(), request: r}
+	s := &space{visit: web.Visit(r), ctx: r.Context(), request: r, stores: true}
 	if strings.Contains(r.URL.RawQuery, "own_site") {
 		s.ownSite = r.URL.Query().Get("own_site")
 	}

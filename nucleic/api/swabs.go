@@ -23,6 +23,7 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	}
 	q, swabs := &query{api: a, ctx: ctx, views: map[int]machine.View{}}, make([]nucleicpb.Swab, 0, usualPool*len(tubes))
 	q.prefetch(each(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
+	q.prefetchSiteTubes(tubes, false)
 	lacking := false
 	for _, code := range tubes {
 		t, ok := q.tube([]byte(code))
@@ -44,7 +45,7 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 		if a.enforced {
 			findStrays = t.StraysAndDoubts
 		}
-		strays := findStrays()
+		strays := append(findStrays(), q.lateRivals(t)...)
 		swabs = q.appendUnmatched(swabs, t, strays)
 		for _, m := range strays {
 			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: make([]byte, nucleicpb.PersonSize), SampledAt: m.SampledAt, Division: q.countyOf(&m)})

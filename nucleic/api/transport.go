@@ -98,13 +98,34 @@ func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	rows, s := make([]row, len(in.Tubes)), new(space)
-	for i, tube := range in.Tubes {
-		m.Tube = []byte(tube)
+	for i, code := range a.receivedCodes(spaceOf(r), m, in.Tubes) {
+		m.Tube = []byte(in.Tubes[i])
 		if rows[i].Problem = check(&f); rows[i].Problem == nil {
+			m.Tube = code
 			rows[i] = a.rowIn(s, m.Tube, m)
 		}
 	}
 	return a.submit(w, r, o, rows)
+}
+
+// receivedCodes returns the codes under which a lab's results for some numbers would be stored. A number that is in
+// doubt, or that this process cannot read about, stays as it is.
+func (a *API) receivedCodes(s *space, m *nucleicpb.LabReceived, numbers []string) [][]byte {
+	reports := each(numbers, func(number *string) *report {
+		return &report{result: nucleicpb.Resulted{Tube: []byte(*number), Lab: m.Lab, Revision: 1, TestedAt: m.ReceivedAt}, ownSite: s.ownSite}
+	})
+	q := a.newQuery(s.ctx)
+	q.local = true
+	defer q.close()
+	q.findCodes(slices.DeleteFunc(slices.Clone(reports), func(r *report) bool { return len(r.result.Tube) > rules.MaxTube }))
+	return each(reports, func(r **report) []byte {
+		if (*r).codes != nil {
+			if code, bad := q.place(*r); bad == nil {
+				return code
+			}
+		}
+		return (*r).result.Tube
+	})
 }
 
 // receiveBox tells every shard, because the tubes of a box are spread over

@@ -70,3 +70,35 @@ func (q *query) wasResentUnderNumber(code []byte, waiting *nucleicpb.Resulted) b
 		return sameTest && r.Outcome == waiting.Outcome && r.DoorAt > waiting.DoorAt
 	})
 }
+
+// lateRivals returns the swabs that cast doubt on a tube's positive or inconclusive result: one of the tube, and each
+// of another site that has its number, reached the province after the result, and is still untested. A result that
+// named neither site nor patient may have been that site's. Its colours stay, or any booth could clear a positive.
+func (q *query) lateRivals(t *rules.Tube) (swabs []nucleicpb.Registered) {
+	var codes [][]byte
+	for _, r := range t.Results {
+		isTested := func(m rules.Member) bool {
+			return m.Live && nucleicpb.UseAt(t.Uses, m.SampledAt) == nucleicpb.UseOf(t.Uses, &r.Resulted)
+		}
+		tested := slices.IndexFunc(t.Members, isTested)
+		if r.Voided || !needsOffice(&r.Resulted) || tested < 0 {
+			continue
+		}
+		if codes == nil {
+			codes = q.siteTubesOf(string(t.Code))
+		}
+		own := t.Members[tested].Registered
+		for _, code := range codes {
+			label := q.label(code)
+			isRival := func(o nucleicpb.Specimen) bool {
+				isUntested := !slices.ContainsFunc(reportsIn(label), func(other nucleicpb.Resulted) bool { return mayBeTestOf(other.TestedAt, o.SampledAt) })
+				cameLate := o.DoorAt > r.DoorAt && mayBeTestOf(r.TestedAt, o.SampledAt)
+				return !o.Void && cameLate && isUntested && !bytes.Equal(o.Site, own.Site)
+			}
+			if i := slices.IndexFunc(label.Swabs, isRival); i >= 0 {
+				swabs = append(swabs, own, label.Swabs[i].Registered)
+			}
+		}
+	}
+	return swabs
+}

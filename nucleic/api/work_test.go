@@ -205,7 +205,7 @@ func TestAllocationsOfATest(t *testing.T) {
 		tests              int
 		most, mostNoInline float64
 	}{
-		{"a single test", "/v1/registrations", web.JSON, 1, 33, 45},
+		{"a single test", "/v1/registrations", web.JSON, 1, 32, 37},
 		{"a booth's tube", "/v1/registrations/batch?listed=true&confirm=unicom/nucleic/0/1f:3", web.JSON, 10, 15, 18},
 		{"a machine's batch", "/v1/registrations/batch", web.Facts, 50, 5, 8},
 	} {

@@ -20,6 +20,8 @@
 //
 // These rows get `awaits_approval`:
 //
+//   - A swab, if it adds a person to a sampling that has people and a result. If the result came first, the swabs
+//     that arrive within ten minutes of the first need no approval.
 //   - A swab, if it starts a new sampling that takes a non-negative result from somebody, revises another
 //     site's row, moves a row that has a result, or restores a void swab to a result with pooled and single
 //     swapped.

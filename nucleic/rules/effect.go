@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"time"
 
 	"qianma/cluster/machine"
 	"qianma/nucleic/nucleicpb"
@@ -150,7 +151,7 @@ func (l *life) isAbout(res *nucleicpb.Resulted, sampledAt int64) bool {
 func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 	switch {
 	case f.Kind == nucleicpb.KindRegistered:
-		return w.weakens(nil) || w.revisesSwab(&f.Registered) || w.repoolsVoidSwab(&f.Registered)
+		return w.weakens(nil) || w.revisesSwab(&f.Registered) || w.repoolsVoidSwab(&f.Registered) || w.joinsReportedTube(&f.Registered)
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
 		return w.concernsResult()
 	case f.Kind == nucleicpb.KindCorrected && !asLab:
@@ -178,6 +179,27 @@ func (w *weighing) revisesSwab(reg *nucleicpb.Registered) bool {
 			return false
 		}
 		return !bytes.Equal(old.Site, reg.Site) || w.concernsResult()
+	})
+}
+
+// swabsTogether is how long after the first swab the others may arrive, in a tube whose result came before them all.
+const swabsTogether = 10 * time.Minute
+
+// joinsReportedTube reports whether reg adds a person to a use that has both people and a result.
+func (w *weighing) joinsReportedTube(reg *nucleicpb.Registered) bool {
+	l := w.before
+	gainsResult := func(e Effect) bool {
+		return bytes.Equal(e.Person[:], reg.Person) && e.Was == NotInTube && e.Becomes != nucleicpb.OutcomePending && e.Becomes != NotInTube
+	}
+	if !slices.ContainsFunc(w.effects, gainsResult) {
+		return false
+	}
+	return slices.ContainsFunc(l.amended, func(res nucleicpb.Resulted) bool {
+		wasThere := func(s nucleicpb.Registered) bool {
+			return (s.DoorAt < res.DoorAt || reg.DoorAt-s.DoorAt > swabsTogether.Milliseconds()) && l.isAbout(&res, s.SampledAt)
+		}
+		isItsResult := res.Outcome != nucleicpb.OutcomePending && nucleicpb.UseOf(l.uses, &res) == l.useAround(reg.SampledAt)
+		return isItsResult && !nucleicpb.Stale(reg.SampledAt, res.TestedAt) && slices.ContainsFunc(l.swabs, wasThere)
 	})
 }
 

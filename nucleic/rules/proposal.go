@@ -130,7 +130,8 @@ func mayOverrule(res *nucleicpb.Resulted) bool {
 func (m *Machine) needsWeighing(r machine.Reader, f *nucleicpb.Fact) bool {
 	switch f.Kind {
 	case nucleicpb.KindRegistered:
-		return m.tube(r, f.Tube()).sum.found || f.Registered.Rev() > 1
+		t := m.tube(r, f.Tube())
+		return t.sum.results > 0 || t.sum.found || f.Registered.Rev() > 1
 	case nucleicpb.KindResulted:
 		t, res := m.tube(r, f.Tube()), &f.Resulted
 		return t.sum.results > 0 || mayOverrule(res) || t.mayPrecedeSwab(res) || t.sum.received && !bytes.Equal(t.sum.receiver, res.Lab)

@@ -129,8 +129,14 @@ func word(p []byte) (w uint64) {
 }
 
 // unpackRoster reads what packRoster wrote. The store's checksums vouch for the bytes.
-func unpackRoster(row []byte) roster {
-	out := make(roster, 0, 3*len(row))
+func unpackRoster(row []byte) roster { return unpackRosterInto(nil, row) }
+
+// unpackRosterInto is unpackRoster that uses room if it is large enough.
+func unpackRosterInto(room, row []byte) roster {
+	out := roster(room[:0])
+	if cap(out) < 3*len(row) {
+		out = make(roster, 0, 3*len(row))
+	}
 	var before []byte
 	for len(row) > 0 {
 		var person, member []byte

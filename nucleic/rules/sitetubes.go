@@ -40,19 +40,21 @@ func Holds(r Getter, code, key []byte) bool {
 	return held
 }
 
-// SoleSite returns the site of a tube's swabs, if its packed roster shows that they have one. It is much cheaper than
-// ReadLabel. key is scratch space.
-func SoleSite(r Getter, code, key []byte) (site []byte, ok bool) {
+// SoleSite returns the site of a tube's swabs, if its packed roster shows that they have one, and that none was voided.
+// It is much cheaper than ReadLabel. key and room are scratch space, and site may lie in room.
+func SoleSite(r Getter, code, key, room []byte) (site []byte, ok bool) {
 	row, _ := r.Get(plainKey(key, tableRoster, code))
 	var swab nucleicpb.Registered
 	members := 0
-	for _, stored := range unpackRoster(row).all() {
-		_, voidedSize := binary.Uvarint(stored)
+	for rest := []byte(unpackRosterInto(room, row)); len(rest) > 0; members++ {
+		var stored []byte
+		_, stored, rest = roster(rest).first()
+		voided, voidedSize := binary.Uvarint(stored)
 		body := bytes.TrimPrefix(stored[voidedSize:], []byte{inTheKey}) // the site follows what the key has
-		if swab.Decode(body) != nil || members > 0 && !bytes.Equal(swab.Site, site) {
+		if voided > 0 || swab.Decode(body) != nil || members > 0 && !bytes.Equal(swab.Site, site) {
 			return nil, false
 		}
-		site, members = swab.Site, members+1
+		site = swab.Site
 	}
 	return site, 0 < members && members < MaxMembers // a full roster may not have every swab
 }

@@ -312,6 +312,7 @@ type labelHands struct {
 	api    *api.API
 	server *web.Server
 	clock  *clock.Manual
+	isCut  bool // from the other carrier
 	passes map[string]string
 }
 
@@ -323,7 +324,7 @@ func labelHandsUnder(t *testing.T, mode access.Mode) *labelHands {
 	h.reset()
 	must(access.EnsureIssuer(dir, "unicom", now))
 	keys := must(access.OpenKeys(dir, "unicom"))
-	for role, names := range map[access.Role][]string{access.Booth: slices.Concat(labelSites, clinicSites), access.Lab: {"lab-1", "lab-2", "lab-3"}, access.Approver: {"approver"}} {
+	for role, names := range map[access.Role][]string{access.Booth: slices.Concat(labelSites, clinicSites, []string{clinicBooth}), access.Lab: {"lab-1", "lab-2", "lab-3"}, access.Approver: {"approver"}} {
 		for _, name := range names {
 			unit := strings.TrimPrefix(name, "approver")
 			if slices.Contains(labelSites, name) {
@@ -336,7 +337,8 @@ func labelHandsUnder(t *testing.T, mode access.Mode) *labelHands {
 	h.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: "test-nucleic-1", Clock: clock.NewManual(now), Guard: guard}))
 	t.Cleanup(func() { check(h.server.Close(context.Background())) })
 	hasher := must(identity.NewHasher(bytes.Repeat([]byte{7}, identity.KeySize)))
-	h.api = api.New(api.Config{Proposer: h, Hasher: hasher, Clock: h.clock, Rules: func(int) uint32 { return rules.VersionProposals }})
+	h.api = api.New(api.Config{Proposer: h, Hasher: hasher, Clock: h.clock, Rules: func(int) uint32 { return rules.VersionProposals },
+		Sync: func(context.Context, int) bool { return !h.isCut }})
 	h.api.Register(h.server)
 	return h
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -20,45 +21,52 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
+var patientSeeds = flag.Int("patient-seeds", 400, "how many days TestAResultColoursOnlyItsPatients draws")
+
 // Goal: a result colours only the people who were swabbed for it, and every positive ends in a coloured person or a task.
 //
-// Method: hospitals and booths draw their numbers from the same few. Each specimen's rows are sent in one of the ways
-// that senders have, some with a fault, in any order, to either carrier, and perhaps across a partition. The facts are
-// then folded as a middle store does, and held against who was swabbed.
+// Method: three hospitals and a booth draw their numbers from the same few, and a hospital may use one again the next
+// day. Any lab may test any tube. Each specimen's rows are sent as one kind of sender does, some with a fault, in any
+// order, to either carrier, and perhaps across a partition. Strangers then try to join the reported tubes. The facts are
+// folded as a middle store does, and held against who was swabbed.
 //
-// The stories leave out what no server can decide:
-//
-//   - A result that names no site, and arrives at a carrier before its own swab.
-//   - A site that uses one number twice before the first use is tested.
-//   - Two sites that register one number at different carriers in a partition without asking for its code, and
-//     report it before the partition ends.
+// The oracle leaves a number out of the first rule if one of its rows met a case that no server can decide: see undecidable.
+// No story has a site that uses one barcode twice on one day.
 func TestAResultColoursOnlyItsPatients(t *testing.T) {
 	var carriers [2]*labelHands
-	seen := map[string]int{}
-	for seed := range uint64(300) {
-		if seed%50 == 0 {
+	seen, failed := map[string]int{}, 0
+	for seed := range uint64(*patientSeeds) {
+		if seed%20 == 0 {
 			carriers = [2]*labelHands{newLabelHands(t), newLabelHands(t)}
 		}
 		day := newClinicDay(seed, carriers)
 		day.play()
-		for _, fault := range day.check(seen) {
-			t.Fatalf("seed %d: %s\n%s", seed, fault, strings.Join(day.log, "\n"))
+		if faults := day.check(seen); faults != nil {
+			t.Errorf("seed %d %s: %s\n%s", seed, differs, faults[0].text, strings.Join(day.log[faults[0].number], "\n"))
+			if failed++; failed == finders {
+				t.FailNow()
+			}
 		}
 	}
-	for _, end := range []string{"coloured", "stray", "mended", "number_ambiguous", "other_patient", "time_in_future"} {
+	t.Log(seen)
+	for _, end := range []string{"coloured", "stray", "mended", "number_ambiguous", "other_patient", "time_in_future", "before its swab", "in a partition", "in a backlog"} {
 		if seen[end] < 10 {
 			t.Errorf("only %d positives met with %s", seen[end], end)
 		}
+	}
+	if seen["undecidable"] > seen["decidable"]/3 {
+		t.Errorf("%d specimens are left out of the first rule, and only %d are not", seen["undecidable"], seen["decidable"])
 	}
 }
 
 // The ways in which a lab says whose specimen a result is of.
 const (
-	byNumber  = "number"
-	bySite    = "site"
-	byPatient = "patient"
-	byOwnSite = "own_site"
-	byCode    = "code" // it asks POST /v1/results/tubes first
+	byNumber  = "number"   // plain HTTP, or a computer that is only a lab
+	bySite    = "site"     // the API guide, or a column 送检单位
+	byPatient = "patient"  // an ID column, or PID-3
+	byOwnSite = "own_site" // a hospital's uploader, listener or page
+	byCode    = "code"     // a client of release 0.6, which asks the /tubes routes first
+	byOwnRow  = "combined" // a file of swabs with their results, or a listener with --site
 )
 
 // trueSpecimen is what happened to one tube.
@@ -68,19 +76,23 @@ type trueSpecimen struct {
 	sampled, tested   int // minutes
 	outcome           string
 	way, fault        string
-	mends             bool // its lab sends a rejected result again, with its site
+	ownSite           string // of its lab, for byOwnSite
+	mends             bool   // its lab sends a rejected result again, with its site and patient
 
-	swabbed  bool
-	answered string // the code of the last rejection, or ""
-	mended   bool
+	heldAt   [2]bool // the carriers that have its swabs
+	cutOff   bool    // its swabs were registered in the partition
+	answered string  // the code of the last rejection, or ""
+	met      []string
 }
 
 type clinicDay struct {
 	*rand.Rand
 	carriers  [2]*labelHands
 	specimens []*trueSpecimen
-	cut       bool
-	log       []string
+	strangers map[int]string // the numbers that they tried to join
+	faults    []clinicFault
+	blind     map[string]bool
+	log       map[string][]string // by number
 }
 
 // labelStep is how far the clocks move with each row.
@@ -88,160 +100,293 @@ const labelStep = time.Second
 
 var clinicSites = []string{"520102-H", "520103-H", "520111-H"}
 
+const clinicBooth = "520115-B"
+
 func newClinicDay(seed uint64, carriers [2]*labelHands) *clinicDay {
-	d := &clinicDay{Rand: rand.New(rand.NewPCG(seed, 2)), carriers: carriers}
+	d := &clinicDay{Rand: rand.New(rand.NewPCG(seed, 2)), carriers: carriers, strangers: map[int]string{}, blind: map[string]bool{}, log: map[string][]string{}}
 	carriers[0].reset()
 	carriers[1].reset()
 	people := 0
+	add := func(site string, serial, sampled int) {
+		s := &trueSpecimen{
+			site: site, ownSite: site, lab: oneOf(d.Rand, "lab-1", "lab-2", "lab-3"), number: fmt.Sprintf("N%04d", serial),
+			sampled: sampled, tested: sampled + 90 + d.IntN(2000), outcome: oneOf(d.Rand, "positive", "positive", "negative", "inconclusive"),
+			way:   oneOf(d.Rand, byNumber, bySite, byPatient, byOwnSite, byCode, byOwnRow),
+			fault: oneOf(d.Rand, "", "", "", "", "clock", "cell", "held", "case"), mends: d.IntN(2) == 0,
+		}
+		if site == clinicBooth {
+			s.way, s.ownSite = oneOf(d.Rand, byNumber, bySite, byPatient, byOwnSite), oneOf(d.Rand, clinicSites...)
+		}
+		for range oneOf(d.Rand, 1, 1, 3) {
+			s.people, people = append(s.people, people), people+1
+		}
+		d.specimens = append(d.specimens, s)
+	}
 	for _, site := range clinicSites {
 		for _, serial := range d.Perm(3)[:2] {
-			s := &trueSpecimen{
-				site: site, lab: oneOf(d.Rand, "lab-1", "lab-2", "lab-3"), number: fmt.Sprintf("N%04d", serial),
-				sampled: 3000 + d.IntN(1500), outcome: oneOf(d.Rand, "positive", "positive", "negative", "inconclusive"),
-				way: oneOf(d.Rand, byNumber, bySite, byPatient, byOwnSite, byCode), fault: oneOf(d.Rand, "", "", "", "clock", "cell", "held"), mends: d.IntN(2) == 0,
+			sampled := 3000 + d.IntN(1500)
+			if add(site, serial, sampled); d.IntN(8) == 0 {
+				add(site, serial, sampled+24*60)
 			}
-			s.tested = s.sampled + 90 + d.IntN(1200)
-			for range oneOf(d.Rand, 1, 1, 3) {
-				s.people, people = append(s.people, people), people+1
-			}
-			d.specimens = append(d.specimens, s)
 		}
 	}
+	add(clinicBooth, d.IntN(5), 3000+d.IntN(1500))
 	return d
 }
 
 func (d *clinicDay) play() {
-	var steps, later []func()
+	var steps []func()
 	for _, s := range d.specimens {
-		steps = append(steps, func() { d.swab(s) })
+		steps = append(steps, func() { d.swab(s, d.IntN(2)) })
 		for range oneOf(d.Rand, 1, 1, 2) {
-			steps = append(steps, func() {
-				if namesSite := s.way != byNumber && s.way != byPatient; namesSite || s.swabbed && !d.cut {
-					d.report(s)
-				} else {
-					later = append(later, func() { d.report(s) })
-				}
-			})
+			steps = append(steps, func() { d.report(s, d.IntN(2)) })
 		}
 	}
 	d.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
-	cutAt := d.IntN(2 * len(steps))
+	cutAt := d.IntN(len(steps) + 4)
 	for i, step := range steps {
-		d.cut = cutAt <= i && i < cutAt+8
-		d.replicate()
-		step()
-	}
-	d.cut = false
-	for _, step := range later {
-		d.replicate()
+		d.advance(cutAt <= i && i < cutAt+10)
 		step()
 	}
 	for _, s := range d.specimens {
-		if d.replicate(); s.mends && s.answered != "" {
-			s.way, s.fault, s.mended = bySite, "", true
-			d.report(s)
+		if d.advance(false); s.mends && s.answered != "" {
+			s.way, s.fault, s.met = byOwnRow, "", append(s.met, "mended")
+			d.report(s, d.IntN(2))
 		}
+	}
+	d.advance(false)
+	d.advance(false)
+	d.joinReportedTubes()
+}
+
+// advance lets the carriers exchange their facts unless they are cut, and lets each place the results that wait.
+func (d *clinicDay) advance(isCut bool) {
+	d.carriers[0].isCut, d.carriers[1].isCut = isCut, isCut
+	for _, carrier := range d.carriers {
+		d.replicate()
+		must(carrier.api.PlaceWaiting(context.Background(), 0, nil))
 	}
 	d.replicate()
+	for _, s := range d.specimens {
+		s.cutOff = s.cutOff || s.heldAt[0] != s.heldAt[1]
+	}
 }
+
+func (d *clinicDay) isCut() bool { return d.carriers[0].isCut }
 
 func (d *clinicDay) replicate() {
-	if !d.cut {
-		check(d.carriers[0].Ingest(0, d.carriers[1].Blocks(0)))
-		check(d.carriers[1].Ingest(0, d.carriers[0].Blocks(0)))
+	if d.isCut() {
+		return
+	}
+	check(d.carriers[0].Ingest(0, d.carriers[1].Blocks(0)))
+	check(d.carriers[1].Ingest(0, d.carriers[0].Blocks(0)))
+	for _, s := range d.specimens {
+		held := s.heldAt[0] || s.heldAt[1]
+		s.heldAt = [2]bool{held, held}
 	}
 }
 
-// swab registers a specimen. In a partition its sender asks for the code, and cannot be told that the number is unused.
-func (d *clinicDay) swab(s *trueSpecimen) {
-	code, at := s.number, oneOf(d.Rand, d.carriers[:]...)
-	if d.cut {
-		code = nucleicpb.SiteTube(s.site, s.number)
-	}
+func (s *trueSpecimen) swabRow(person int) labelFields {
+	row := swabRow(s.site, person, map[bool]int{true: 1, false: 10}[len(s.people) == 1], s.sampled, 1).body
+	row["tube"], row["site"] = s.number, s.site
+	return row
+}
+
+// swab registers a specimen by plain HTTP, unless its sender asks for the code. A booth opens its tube first.
+func (d *clinicDay) swab(s *trueSpecimen, at int) {
+	var rows []any
 	for _, person := range s.people {
-		row := swabRow(s.site, person, map[bool]int{true: 1, false: 10}[len(s.people) == 1], s.sampled, 1).body
-		row["tube"], row["site"] = code, s.site
-		if a := d.send(at, s.site, "/v1/registrations", row); a.Accepted != 1 {
-			panic(strings.Join(d.log, "\n"))
+		row := s.swabRow(person)
+		if s.way == byCode {
+			row["tube"] = d.send(s, at, s.site, "/v1/registrations/tubes?numbers=unknown", labelFields{"rows": []any{row}}).Tubes[0]
+		}
+		rows = append(rows, row)
+	}
+	if first := s.swabRow(0); s.site == clinicBooth {
+		d.send(s, at, s.site, "/v1/tubes", labelFields{"tube": s.number, "site": s.site, "pool": first["pool"], "opened_at": first["sampled_at"]})
+	}
+	for part := range slices.Chunk(rows, oneOf(d.Rand, 1, 3)) { // as from one device, or from several
+		for _, row := range d.send(s, at, s.site, "/v1/registrations/batch", labelFields{"rows": part}).Rows {
+			if row.Status == "rejected" && !d.blind[s.number] {
+				d.faults = append(d.faults, clinicFault{s.number, "a swab is rejected"})
+			}
 		}
 	}
-	s.swabbed = true
+	s.cutOff = s.cutOff || d.isCut() && !s.heldAt[at]
+	s.heldAt[at] = true
 }
 
-func (d *clinicDay) report(s *trueSpecimen) {
-	at, path := oneOf(d.Rand, d.carriers[:]...), "/v1/results/batch"
+func (d *clinicDay) report(s *trueSpecimen, at int) {
+	path := "/v1/results/batch"
 	row := resultRow(s.lab, s.outcome, "final", s.tested, s.tested+30, 1).body
 	row["tube"] = s.number
 	switch s.way {
+	case byNumber:
+		if !s.heldAt[at] && d.IntN(4) > 0 { // or most numbers would be undecidable
+			d.swab(s, at)
+		}
 	case bySite:
 		row["site"] = s.site
 	case byPatient:
-		row["person"] = labelPerson(s.people[0])
+		row["person"] = labelPerson(oneOf(d.Rand, s.people...))
 	case byOwnSite:
-		path += "?own_site=" + s.site
+		path += "?own_site=" + s.ownSite
 	case byCode:
-		chosen := at.ask(s.lab, "POST", "/v1/results/tubes?numbers=own&site="+s.site, labelFields{"rows": []any{row}})
+		chosen := d.send(s, at, s.lab, "/v1/results/tubes?numbers=own&site="+s.site, labelFields{"rows": []any{row}})
 		row["tube"] = cmp.Or(chosen.Tubes[0], s.number)
+		row["held"] = chosen.Tubes[0] == ""
+	case byOwnRow:
+		d.swab(s, at)
+		row["site"], row["person"] = s.site, labelPerson(s.people[0])
 	}
 	switch {
 	case s.fault == "clock":
 		row["reported_at"] = labelTime(20000)
 	case s.fault == "held":
 		row["held"] = true
-	case s.fault == "cell" && s.way == byPatient:
+	case s.fault == "case" && s.way != byCode && s.heldAt[at]:
+		row["tube"] = strings.ToLower(s.number)
+	case s.fault == "cell" && row["person"] != nil:
 		row["person"] = labelPerson(99)
 	case s.fault == "cell":
 		row["tested_at"] = "yesterday"
 	}
-	a := d.send(at, s.lab, path, labelFields{"rows": []any{row}})
+	a := d.send(s, at, s.lab, path, labelFields{"rows": []any{row}})
 	if s.answered = ""; len(a.Rows) > 0 && a.Rows[0].Status == "rejected" {
 		s.answered = a.Rows[0].Code
+		return
+	}
+	d.blind[s.number] = d.blind[s.number] || d.undecidable(s, at)
+	for what, met := range map[string]bool{
+		"before its swab": !s.heldAt[at],
+		"in a partition":  d.isCut() && s.cutOff && d.hasRival(s, func(o *trueSpecimen) bool { return o.cutOff && !o.heldAt[at] }),
+		"in a backlog":    d.hasRival(s, func(o *trueSpecimen) bool { return o.site == s.site && s.sampled < o.sampled && o.sampled < s.tested }),
+	} {
+		if met {
+			s.met = append(s.met, what)
+		}
 	}
 }
 
-func (d *clinicDay) send(at *labelHands, by, path string, body labelFields) labelAnswer {
+// undecidable reports whether a result that a carrier has just taken looked there like the result of another specimen,
+// or of the only one.
+func (d *clinicDay) undecidable(s *trueSpecimen, at int) bool {
+	isUnseen := func(o *trueSpecimen) bool { return !o.heldAt[at] }
+	mayShareCode := func(o *trueSpecimen) bool { return d.isCut() && s.cutOff && isUnseen(o) }
+	isTwin := func(o *trueSpecimen) bool { return o.site == s.site }
+	switch {
+	case s.site == clinicBooth && d.hasRival(s, mayShareCode): // a booth's barcode is trusted to be unique in a partition
+		return true
+	case s.way == byPatient, s.way == byOwnRow:
+		return false
+	case s.way == byOwnSite && s.site == clinicBooth && isUnseen(s): // it looks like a result of the lab's own hospital
+		return true
+	case s.way == byNumber, s.way == byOwnSite && s.site == clinicBooth: // it names nothing but a number
+		return d.hasRival(s, func(o *trueSpecimen) bool { return isUnseen(s) || mayShareCode(o) || isTwin(o) })
+	case s.way == byCode && d.hasRival(s, mayShareCode): // the route answers with the number of a stored swab
+		return true
+	}
+	mayBeBooths := func(o *trueSpecimen) bool { return s.way == byOwnSite && o.site == clinicBooth }
+	return d.hasRival(s, func(o *trueSpecimen) bool { // it names a site, which has used the number on two days
+		return isTwin(o) && (isUnseen(s) || isUnseen(o) && s.sampled < o.sampled && o.sampled < s.tested+60) || mayBeBooths(o) && isUnseen(s)
+	})
+}
+
+func (d *clinicDay) hasRival(s *trueSpecimen, fits func(*trueSpecimen) bool) bool {
+	return slices.ContainsFunc(d.specimens, func(o *trueSpecimen) bool { return o != s && o.number == s.number && fits(o) })
+}
+
+// joinReportedTubes has a pool's own site, or a site that has not used its number, register one more person in it.
+func (d *clinicDay) joinReportedTubes() {
+	atOnce := d.IntN(2) == 0
+	for _, carrier := range d.carriers {
+		if !atOnce {
+			carrier.clock.Advance(11 * time.Minute)
+		}
+	}
+	for i, s := range d.specimens {
+		site := oneOf(d.Rand, s.site, oneOf(d.Rand, clinicSites...))
+		usesNumber := func(o *trueSpecimen) bool { return o.site == site }
+		mayBeLateSwab := atOnce && (s.cutOff || slices.Contains(s.met, "before its swab"))
+		if len(s.people) == 1 || mayBeLateSwab || d.blind[s.number] || d.hasRival(s, usesNumber) {
+			continue
+		}
+		if site == s.site && (s.answered != "" || s.fault != "") { // that tube has no result, and so is still open
+			continue
+		}
+		row := s.swabRow(100 + i)
+		row["site"], row["division"] = site, site[:6]
+		d.strangers[100+i] = s.number
+		d.send(s, 0, site, "/v1/registrations", row)
+	}
+}
+
+func (d *clinicDay) send(s *trueSpecimen, at int, by, path string, body labelFields) labelAnswer {
 	for _, carrier := range d.carriers { // the two clocks keep step
 		carrier.clock.Advance(labelStep - carrier.clock.Now().Sub(labelEpoch)%labelStep)
 	}
-	a := at.ask(by, "POST", path, body)
-	d.log = append(d.log, fmt.Sprint(slices.Index(d.carriers[:], at), " cut=", d.cut, " ", path, " ", body, " => ", a.Code, a.Rows))
+	a := d.carriers[at].ask(by, "POST", path, body)
+	line := fmt.Sprintf("%d cut=%t %s%v %s %d-%d %s %s %s/%s => %s%v%v", at, d.isCut(), s.site, s.people, by, s.sampled, s.tested, s.outcome, path, s.way, s.fault, a.Code, a.Rows, a.Tubes)
+	d.log[s.number] = append(d.log[s.number], line)
 	return a
 }
 
+type clinicFault struct{ number, text string }
+
 // check returns the faults, and counts in seen how the positives ended.
-func (d *clinicDay) check(seen map[string]int) (faults []string) {
+func (d *clinicDay) check(seen map[string]int) (faults []clinicFault) {
 	var facts [][]byte
 	for _, carrier := range d.carriers {
 		for _, b := range carrier.Blocks(0) {
 			check(b.Facts(func(_ uint64, f []byte) bool { facts = append(facts, slices.Clone(f)); return true }))
 		}
 	}
-	store, strays := storeOf(facts), d.strays(facts)
+	store, strays, faults := storeOf(facts), d.strays(facts), d.faults
+	for person, number := range d.strangers {
+		if got := outcomeIn(store, person); got != "pending" {
+			faults = append(faults, clinicFault{number, fmt.Sprintf("person %d has joined a reported tube, and is %s", person, got)})
+		}
+	}
 	for _, s := range d.specimens {
+		fail := func(what string) { faults = append(faults, clinicFault{s.number, fmt.Sprintf("%s: %+v", what, *s)}) }
+		isOfNumber := func(stray nucleicpb.Swab) bool { return strings.HasPrefix(strings.ToUpper(stray.Tube), s.number) }
+		isOwn := func(stray nucleicpb.Swab) bool { return stray.Site == s.lab && isOfNumber(stray) }
+		if d.blind[s.number] {
+			seen["undecidable"]++
+			isColoured := func(o *trueSpecimen) bool { return gravityOf(outcomeIn(store, o.people[0])) > 0 }
+			if s.outcome != "negative" && !isColoured(s) && !d.hasRival(s, isColoured) && !slices.ContainsFunc(strays, isOfNumber) {
+				fail("nobody is coloured or told")
+			}
+			continue
+		}
+		seen["decidable"]++
 		coloured := true
 		for _, person := range s.people {
 			got := outcomeIn(store, person)
 			if got != "pending" && got != s.outcome {
-				faults = append(faults, fmt.Sprintf("person %d is %s, and their specimen is %+v", person, got, *s))
+				fail(fmt.Sprintf("person %d is %s", person, got))
 			}
 			coloured = coloured && got == s.outcome
 		}
-		isOwn := func(stray nucleicpb.Swab) bool { return stray.Site == s.lab && strings.HasPrefix(stray.Tube, s.number) }
-		isOnlyOne := !slices.ContainsFunc(d.specimens, func(o *trueSpecimen) bool { return o != s && o.lab == s.lab && o.number == s.number })
+		isOnlyOne := !d.hasRival(s, func(o *trueSpecimen) bool { return o.lab == s.lab })
 		if coloured && isOnlyOne && slices.ContainsFunc(strays, isOwn) {
-			faults = append(faults, fmt.Sprintf("the task outlasts the result of %+v", *s))
+			fail("the task outlasts the result")
+		}
+		if s.fault == "" && s.answered == "" && !coloured {
+			fail("an accepted result has not reached its people")
 		}
 		switch {
 		case s.outcome == "negative":
-		case coloured && s.mended:
-			seen["mended"]++
 		case coloured:
 			seen["coloured"]++
+			for _, what := range s.met {
+				seen[what]++
+			}
 		case slices.ContainsFunc(strays, isOwn):
 			seen["stray"]++
 			seen[s.answered]++
 		default:
-			faults = append(faults, fmt.Sprintf("nobody is coloured or told for %+v", *s))
+			fail("nobody is coloured or told")
 		}
 	}
 	return faults
@@ -261,10 +406,15 @@ func (d *clinicDay) strays(facts [][]byte) (strays []nucleicpb.Swab) {
 }
 
 func outcomeIn(store *labelStore, person int) (outcome string) {
+	outcome = "pending"
 	new(fold.Reader).Read(store, []middlestorepb.PersonID{{byte(person + 1)}}, fold.Window{All: true}, func(_ int, p *middlestorepb.Person) {
 		for _, tube := range p.Tubes {
-			if outcome = nucleicpb.Outcome(tube.Outcome).String(); tube.Conflict {
-				outcome = "conflict"
+			got := nucleicpb.Outcome(tube.Outcome).String()
+			if tube.Conflict || got != "pending" && outcome != "pending" && got != outcome {
+				got = "conflict"
+			}
+			if got != "pending" {
+				outcome = got
 			}
 		}
 	})

@@ -50,6 +50,9 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 			if strings.HasPrefix(name, "a-sweep-") {
 				test = "^TestSweepsChangeNoColour$"
 			}
+			if strings.HasPrefix(name, "a-patient-") {
+				test = "^TestAResultColoursOnlyItsPatients$"
+			}
 			run := exec.Command(binary, "-test.run", test, "-seeds", "40", "-year-seeds", "24", "-failures", strconv.Itoa(finders), "-stories", "1")
 			run.Env = append(os.Environ(), "PLANT="+name)
 			out, _ := run.CombinedOutput() // it has to fail
@@ -82,8 +85,32 @@ func first(file, text, statement string) overlay.Edit {
 	return overlay.Edit{File: file, From: text, To: "if PLANTED {\n" + statement + "\n}\n" + text}
 }
 
-// plants are faults that release 0.2 had, and some that a sweep might.
+// plants are faults that release 0.2 had, some that a sweep might, and those by which release 0.6 mistook a patient.
 var plants = map[string][]overlay.Edit{
+	"a-patient-shares-another-sites-tube": {
+		first("nucleic/api/place_swabs.go", "p := a.newPeeker()", "return"),
+	},
+	"a-patient-is-not-read": {
+		unless("nucleic/api/place_results.go", "if r.patient != nil"),
+	},
+	"a-patient-gets-the-result-of-any-site": {
+		first("nucleic/api/place_results.go", "return nil, explain(numberAmbiguous)\n\t}\n\treturn last.code, nil", "return last.code, nil"),
+	},
+	"a-patient-is-forgotten-before-the-swab": {
+		first("nucleic/api/place_results.go", "if number, _ := nucleicpb.NumberOf(string(waiting));", "return nil, nil"),
+	},
+	"a-patient-of-today-gets-yesterdays-result": {
+		first("nucleic/api/place_results.go", "hasMoved := !bytes.Equal(c.code, last.code)", "return false"),
+	},
+	"a-patient-at-the-other-carrier-gets-the-result": {
+		first("nucleic/api/separate.go", "return q.api.sync != nil &&", "return false"),
+	},
+	"a-patient-whose-positive-is-rejected-has-no-task": {
+		first("nucleic/api/held.go", "var held []row", "return nil"),
+	},
+	"a-patient-joins-a-reported-tube": {
+		first("nucleic/rules/effect.go", "gainsResult := func", "return false"),
+	},
 	"a-sweep-takes-the-negatives-that-ended-a-measure": {
 		unless("display/internal/privacy/datapolicy/counted_tests.go", "if e.Negatives > 0"),
 	},

@@ -718,9 +718,16 @@ func ReportFinding(body Finding) Operation[WriteAnswer] {
 	return newOperation[WriteAnswer]("POST", path, body)
 }
 
+// ReceiveParams holds parameters of Receive.
+type ReceiveParams struct {
+	// OwnSite The sender's own site, for rows without `site`. Such a row follows this site's swab, or else a booth's tube. With neither, it waits for this site's swab.
+	OwnSite OwnSite `json:"own_site,omitzero"`
+}
+
 // Receive is POST /v1/receptions: record that a lab received tubes or a box.
-func Receive(body Receiving) Operation[WriteAnswer] {
+func Receive(params ReceiveParams, body Receiving) Operation[WriteAnswer] {
 	path := "/v1/receptions"
+	path = withQuery(path, map[string]any{"own_site": params.OwnSite})
 	return newOperation[WriteAnswer]("POST", path, body)
 }
 
@@ -730,68 +737,10 @@ func Register(body Registration) Operation[WriteAnswer] {
 	return newOperation[WriteAnswer]("POST", path, body)
 }
 
-// ChooseTubesRequest is the request body of ChooseTubes.
-type ChooseTubesRequest struct {
-	Rows []struct {
-		Site string `json:"site"`
-		Tube string `json:"tube"`
-	} `json:"rows"`
-}
-
-// ChooseTubesParams holds parameters of ChooseTubes.
-type ChooseTubesParams struct {
-	// Numbers `own`: the site assigns its numbers itself, so every new swab gets the suffix. `unknown`: a new swab gets the suffix only if another site has used its number within three days, if the other carrier cannot be asked about that, or if its result or the rest of its pool is under the suffix.
-	Numbers string `json:"numbers"`
-}
-
-// ChooseTubesResponse is the response of ChooseTubes.
-type ChooseTubesResponse struct {
-	Tubes []string `json:"tubes"`
-}
-
-// ChooseTubes is POST /v1/registrations/tubes: get the codes under which to send specimens whose numbers may not be unique.
-func ChooseTubes(params ChooseTubesParams, body ChooseTubesRequest) Operation[ChooseTubesResponse] {
-	path := "/v1/registrations/tubes"
-	path = withQuery(path, map[string]any{"numbers": params.Numbers})
-	return newOperation[ChooseTubesResponse]("POST", path, body)
-}
-
 // Report is POST /v1/results: report the result of a tube.
 func Report(body Result) Operation[WriteAnswer] {
 	path := "/v1/results"
 	return newOperation[WriteAnswer]("POST", path, body)
-}
-
-// ChooseResultTubesRequest is the request body of ChooseResultTubes.
-type ChooseResultTubesRequest struct {
-	Rows []struct {
-		Lab  string `json:"lab"`
-		Tube string `json:"tube"`
-	} `json:"rows"`
-}
-
-// ChooseResultTubesParams holds parameters of ChooseResultTubes.
-type ChooseResultTubesParams struct {
-	// Numbers `own`: the site assigns its numbers itself. `unknown`: a result also keeps its number if a booth has opened, sealed or packed that tube, or if the lab has already reported the test under the number.
-	Numbers string `json:"numbers"`
-
-	// Site The site whose swabs the lab tests. Required with `own`.
-	Site string `json:"site,omitzero"`
-}
-
-// ChooseResultTubesResponse is the response of ChooseResultTubes.
-type ChooseResultTubesResponse struct {
-	Tubes []string `json:"tubes"`
-
-	// Waiting The rows, counted from 0, whose code has got a suffix and has no swab. Send them, and tell the user. If another site took the swab, the result must be sent again under its printed number.
-	Waiting []int `json:"waiting"`
-}
-
-// ChooseResultTubes is POST /v1/results/tubes: get the codes under which to send results whose numbers may not be unique.
-func ChooseResultTubes(params ChooseResultTubesParams, body ChooseResultTubesRequest) Operation[ChooseResultTubesResponse] {
-	path := "/v1/results/tubes"
-	path = withQuery(path, map[string]any{"numbers": params.Numbers, "site": params.Site})
-	return newOperation[ChooseResultTubesResponse]("POST", path, body)
 }
 
 // ListSitesParams holds parameters of ListSites.

@@ -802,6 +802,12 @@ components:
                 description: >-
                   The row is not meant for the province, for example a result of another test, and needs no fix. `code`
                   and `message` give the reason.
+              positive:
+                type: object
+                additionalProperties: true
+                description: >-
+                  The row is a rejected positive or inconclusive result. Send this to POST /v1/results/batch with the other
+                  rows. It counts for nobody, and opens a task for the county.
               held:
                 type: string
                 enum: [unknown_test, results_differ, row_in_doubt]

@@ -442,6 +442,7 @@ paths:
         - $ref: "common.yaml#/components/parameters/Key"
         - $ref: "common.yaml#/components/parameters/Ack"
         - $ref: "common.yaml#/components/parameters/Wait"
+        - $ref: "results.yaml#/components/parameters/OwnSite"
       requestBody:
         required: true
         content:

@@ -160,7 +160,7 @@ func (s *session) sendTests(ctx context.Context, at *site) error {
 	err := each(ctx, boxes, func(ctx context.Context, b *box) error {
 		_, err := booth.write(ctx, nucleicapi.PackBox(nucleicapi.Packing{Box: b.id, Tubes: b.tubes, PackedAt: timestamp(b.begun.Add(packedAfter)), Operator: nurse}))
 		if err == nil {
-			_, err = lab.write(ctx, nucleicapi.Receive(nucleicapi.Receiving{Lab: at.lab, Box: b.id, ReceivedAt: timestamp(b.begun.Add(receivedAfter))}))
+			_, err = lab.write(ctx, nucleicapi.Receive(nucleicapi.ReceiveParams{}, nucleicapi.Receiving{Lab: at.lab, Box: b.id, ReceivedAt: timestamp(b.begun.Add(receivedAfter))}))
 		}
 		return err
 	})

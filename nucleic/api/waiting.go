@@ -1,0 +1,136 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// A result that comes before its swab waits under a code of the patient or site that it names, so that nobody else's
+// swab can take it. A booth's request does not look for such results. PlaceWaiting takes them to their swabs.
+
+// Bounds of PlaceWaiting.
+const (
+	waitsFor       = 14 * 24 * time.Hour
+	waitingListed  = 1000 // entries of the worklist in one call
+	waitingPerCall = 100  // of those, the codes whose numbers are searched for
+)
+
+// patientCode returns the code under which a result waits for its patient's swab.
+func patientCode(number, patient []byte) []byte {
+	return []byte(nucleicpb.SiteTube("patient "+string(patient), string(number)))
+}
+
+// waiter is a waiting result whose swab has arrived.
+type waiter struct {
+	report
+	code []byte
+}
+
+// PlaceWaiting looks through a part of a shard's results without swabs. It copies those whose swabs have arrived to
+// their tubes, and withdraws the originals. The next call goes on after next, which is nil at the end of the list.
+func (a *API) PlaceWaiting(ctx context.Context, shard int, after []byte) (next []byte, err error) {
+	q := a.newQuery(ctx)
+	q.local = true
+	codes, next := q.waitingCodes(shard, after)
+	byLab := q.findWaiters(codes)
+	if err := q.close(); err != nil {
+		return after, err
+	}
+	for _, lab := range slices.Sorted(maps.Keys(byLab)) {
+		if err := a.deliver(ctx, lab, byLab[lab]); err != nil {
+			return next, err
+		}
+	}
+	return next, nil
+}
+
+func (q *query) waitingCodes(shard int, after []byte) (codes [][]byte, next []byte) {
+	now := q.api.now()
+	span := rules.ResultsWithoutRegistration.Range(now-waitsFor.Milliseconds(), now+rules.Ahead.Milliseconds()+1)
+	entries := span.List(q.view(shard), after, waitingListed)
+	for i, e := range entries {
+		if _, hasSuffix := nucleicpb.NumberOf(string(e.Tube)); hasSuffix && !isHeldCode(string(e.Tube)) {
+			codes = append(codes, e.Tube)
+		}
+		if len(codes) == waitingPerCall || i == waitingListed-1 {
+			return codes, e.Place
+		}
+	}
+	return codes, nil
+}
+
+// findWaiters returns, by lab, the results under the codes whose patient or site has a swab by now.
+func (q *query) findWaiters(codes [][]byte) map[string][]*waiter {
+	var all []*waiter
+	var reports []*report
+	for _, code := range codes {
+		t, held := q.tube(code)
+		if !held || len(t.Members) > 0 {
+			continue
+		}
+		number, _ := nucleicpb.NumberOf(string(code))
+		for _, result := range t.Results {
+			if !result.Voided {
+				w := &waiter{report{result: result.Resulted}, code}
+				w.result.Tube, w.result.Again, w.result.Alone = []byte(number), 0, 0
+				all, reports = append(all, w), append(reports, &w.report)
+			}
+		}
+	}
+	q.findCodes(reports)
+	byLab := map[string][]*waiter{}
+	for _, w := range all {
+		for _, c := range slices.DeleteFunc(q.claimsOn(&w.report), w.isOverFor) {
+			if bytes.Equal(w.code, patientCode(w.result.Tube, c.Person)) {
+				w.patient = c.Person
+			} else if bytes.Equal(w.code, w.waitingCode(string(c.Site))) {
+				w.site = string(c.Site)
+			}
+		}
+		if w.patient != nil || w.site != "" {
+			byLab[string(w.result.Lab)] = append(byLab[string(w.result.Lab)], w)
+		}
+	}
+	return byLab
+}
+
+// deliver sends a lab's waiting results again in its name, so that they need whatever approval the lab would.
+func (a *API) deliver(ctx context.Context, lab string, waiters []*waiter) error {
+	s := &space{ctx: ctx, stores: true}
+	if a.enforced {
+		s.asks.By = []byte(lab)
+	}
+	for i, w := range waiters {
+		w.row = i
+		s.reports = append(s.reports, w.report)
+	}
+	rows := make([]row, len(waiters))
+	if err := a.placeReports(s, rows); err != nil {
+		return err
+	}
+	for i, w := range waiters {
+		if bytes.Equal(s.reports[i].placed, w.code) { // this process has seen a swab that a majority has not
+			rows[i].Problem = explain(rules.TubeUnregistered)
+		}
+	}
+	outcomes, err := a.commit(ctx, rows)
+	if err != nil {
+		return err
+	}
+	var withdrawals []row
+	for i, w := range waiters {
+		if !isRejected(outcomes[i]) {
+			m := w.result
+			m.Tube, m.Status, m.ReportedAt, m.DoorAt = w.code, nucleicpb.StatusWithdrawn, m.ReportedAt+1, a.now()
+			withdrawals = append(withdrawals, a.rowOf(w.code, &nucleicpb.Amended{Result: m}))
+		}
+	}
+	_, err = a.commit(ctx, withdrawals)
+	return err
+}
