@@ -151,7 +151,7 @@ func TestFormsAgree(t *testing.T) {
 			if err := os.WriteFile(path, []byte(table(rows, comma, "\r\n")), 0o600); err != nil {
 				r.Fatal(err)
 			}
-			f, err := sheet.Open(path, sheet.Kinds["results"], sheet.Options{})
+			f, err := sheet.Open(path, sheet.Kinds["results"], sheet.Options{TakesUnconfirmed: true})
 			if err != nil {
 				r.Fatalf("%q: %v", comma, err)
 			}

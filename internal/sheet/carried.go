@@ -179,6 +179,21 @@ func Carry(r *record.Row, code, fix, options string) string {
 	return strings.TrimSpace(fix + " " + options)
 }
 
+// JoinCarried returns the options with which the rejected swabs and results of one file are read again as both. Each
+// kind ignores the other's columns, so only the mappings that they share are kept.
+func JoinCarried(swabs, results string) string {
+	a, _ := mapping.ParseCarried(swabs) // String wrote them
+	b, _ := mapping.ParseCarried(results)
+	joined := mapping.Carried{Set: map[string]string{}, Columns: a.Columns}
+	maps.Copy(joined.Set, a.Set)
+	maps.Copy(joined.Set, b.Set)
+	maps.DeleteFunc(joined.Columns, func(word, field string) bool {
+		other, shared := b.Columns[word]
+		return !shared || other != field
+	})
+	return joined.String()
+}
+
 // keepApart rejects a row that was to be read otherwise than the first of its file. One whose fix is empty is read as that.
 func (f *File) keepApart(row *record.Row) {
 	at := slices.Index(f.summary.Header, "fix")

@@ -7,7 +7,7 @@ import (
 )
 
 // These words shape a clerk's question about a register, and name the ground of a removal that the clerk has chosen.
-// They neither remove nor refuse a row.
+// They remove nobody.
 var (
 	departureDate = lazyregexp.New(`(?:死亡|去世|迁出|注销)(?:日期|时间)`)
 	death         = lazyregexp.New(`死亡|已故|去世|身故|病故|健在`)

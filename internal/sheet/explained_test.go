@@ -23,7 +23,7 @@ func (p plainTable) with(columns string) plainTable {
 func fate(t *testing.T, kind, text string, columns map[string]string) string {
 	t.Helper()
 	k, _ := sheet.KindNamed(kind)
-	f, err := sheet.OpenBytes(lines(text), k, sheet.Options{Columns: columns})
+	f, err := sheet.OpenBytes(lines(text), k, sheet.Options{Columns: columns, TakesUnconfirmed: true})
 	if err != nil {
 		t.Fatal(text, err)
 	}

@@ -56,6 +56,10 @@ type Options struct {
 	// Combined says that the file is read both as swabs and as results. A row without an outcome is then no fault.
 	Combined bool
 
+	// TakesUnconfirmed also hands out the rows that would wait for their sender: those with a remark or status that no
+	// profile has, or with a mistyped ID number. It is for reading what has been uploaded already.
+	TakesUnconfirmed bool
+
 	maxLines int // see openSample
 }
 
@@ -191,6 +195,7 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 		m.Sought = published()
 	}
 	m.Watch(opt.Profile)
+	m.TakesUnconfirmed = opt.TakesUnconfirmed
 	if err := m.Set(opt.Set, opt.Zone); err != nil {
 		return nil, err
 	}
@@ -205,7 +210,7 @@ func openWith(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	if f.rows, err = o.Open(in); err == nil && kind.Tested() {
 		results := lab.Open(&o, f.rows)
 		if f.rows = results; !opt.Combined { // there, the ID column is the swab's
-			results.NamePatients()
+			results.NameOrigins()
 		}
 	}
 	return f, err

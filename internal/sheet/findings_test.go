@@ -44,6 +44,7 @@ func briefly(t testing.TB, rows []sheet.Row) string {
 
 func rowsOf(t testing.TB, kind, text string, opt sheet.Options) (rows []sheet.Row, s sheet.Summary) {
 	t.Helper()
+	opt.TakesUnconfirmed = true // these tests are of the vocabulary, which also reads the columns that a profile leaves to it
 	f, err := sheet.OpenBytes([]byte(text), sheet.Kinds[kind], opt)
 	if err == nil {
 		err = f.Each(func(r sheet.Row) error {

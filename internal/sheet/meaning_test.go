@@ -32,6 +32,7 @@ func listOptions(columns ...string) sheet.Options {
 // says is what each row of a file comes to: the code of its Reject, or the values of some
 // fields; and then the file's notes.
 func says(kind sheet.Kind, file []byte, opt sheet.Options, fields ...string) (rows, notes string) {
+	opt.TakesUnconfirmed = true // these tests are of the vocabulary, which also reads the columns that a profile leaves to it
 	f, err := sheet.OpenBytes(file, kind, opt)
 	if err != nil {
 		return "refused", err.Error()

@@ -42,6 +42,7 @@ func TestOrdinaryExportsAreTakenWhole(t *testing.T) {
 	} {
 		for _, opt := range []sheet.Options{{}, published(t)} {
 			opt.Vaccines = schedule.Shipped
+			opt.TakesUnconfirmed = true // these tests are of the vocabulary, which also reads the columns that a profile leaves to it
 			f, err := sheet.OpenBytes([]byte(c.text), c.kind, opt)
 			if err != nil {
 				t.Fatal(c.text, err)

@@ -166,6 +166,9 @@ func listHeaders(headers []string) string {
 
 // applyAnswers completes a finished row with what the sender has confirmed.
 func (f *File) applyAnswers(row *record.Row) {
+	if f.meaning.Kind.Name == Residents.Name { // a result is held only if it is negative
+		f.holdUnconfirmed(row)
+	}
 	if row.Reject != nil {
 		f.omitAwaited(row)
 		return
@@ -183,6 +186,21 @@ func (f *File) applyAnswers(row *record.Row) {
 	f.addContact(row)
 	if f.options.readsDays() {
 		markBareDay(row)
+	}
+}
+
+// holdUnconfirmed keeps a resident back who may have died or left, until the clerk has said what the cell means.
+func (f *File) holdUnconfirmed(row *record.Row) {
+	m := f.meaning
+	for _, other := range row.Others {
+		if row.Reject != nil {
+			return
+		}
+		if isDepartureDate(m, other.Name) && !celltext.IsNothing(other.Cell) && m.IsUndecided(other.Name) {
+			row.RejectWith(m.Unconfirmed(other.Name))
+		} else {
+			row.RejectWith(hints.HoldUnconfirmed(m, other.Name, other.Cell))
+		}
 	}
 }
 

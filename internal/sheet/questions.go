@@ -257,7 +257,8 @@ func (s *surveyor) withAnswered(header string, values []*valueCount) []*valueCou
 // proposeDecision proposes what a value does to its row, using the built-in vocabulary.
 //
 // A swab or dose is never proposed as hold: a doubtful value gets auto, so that the profile rejects no row that
-// is taken without it. For other rows, a doubtful value gets hold, and so does a value that is new to the profile.
+// is taken without it. For other rows, a doubtful value gets hold, and so does a value that is new to the profile
+// or to the vocabulary.
 func (s *surveyor) proposeDecision(header string, v *valueCount) string {
 	m := s.file.meaning
 	decision := hints.ProposeDecision(m, header, v.cell)
@@ -269,7 +270,7 @@ func (s *surveyor) proposeDecision(header string, v *valueCount) string {
 		return profile.Auto
 	case m.SendsInDoubt():
 		return profile.Take
-	case doubtful, s.confirmed.Columns[header].Role == profile.Watched:
+	case doubtful, s.confirmed.Columns[header].Role == profile.Watched, hints.NeedsConfirming(m, header, v.cell):
 		return profile.Hold
 	}
 	return profile.Take

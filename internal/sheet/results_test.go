@@ -31,7 +31,7 @@ func brief(t testing.TB, r sheet.Row) string {
 // results are the rows of a file of results.
 func results(t testing.TB, text string, columns map[string]string) (rows []sheet.Row, s sheet.Summary) {
 	t.Helper()
-	f, err := sheet.OpenBytes([]byte(text), sheet.Kinds["results"], sheet.Options{Columns: columns})
+	f, err := sheet.OpenBytes([]byte(text), sheet.Kinds["results"], sheet.Options{Columns: columns, TakesUnconfirmed: true})
 	if err == nil {
 		err = f.Each(func(r sheet.Row) error {
 			r.Cells = append([]string(nil), r.Cells...)

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"qianma/internal/domain/identity"
 	"qianma/internal/sheet/internal/doses"
 	"qianma/internal/sheet/internal/lists"
 	"qianma/internal/sheet/internal/mapping"
@@ -59,6 +60,22 @@ func (s *swabRules) Prepare(values []string) *reject.Reject {
 		}
 	}
 	return nil
+}
+
+// Validate keeps back a resident number that cannot be right: once stored, it would be another person than the corrected
+// number. A few cards have such numbers, so a file of rejected rows may confirm them.
+func (s *swabRules) Validate(values []string) *reject.Reject {
+	m := s.meaning
+	number := values[m.Kind.At(parse.DocumentNumber)]
+	flags, hasForm := parse.ResidentFlags(number)
+	if !hasForm || flags&(identity.CheckDigit|identity.BirthDate) == 0 || m.Mended || m.TakesUnconfirmed {
+		return nil
+	}
+	if d, _, err := parse.Document(values[m.Kind.At(parse.DocumentKind)], number, ""); err != nil || d.Kind != identity.Resident {
+		return nil
+	}
+	return &reject.Reject{Code: "id_doubtful", Message: "the ID number's check digit or birth date cannot be right, so the swab is not stored yet",
+		Fix: "compare the number with the card, and upload the file of rejected rows; if the card has this very number, leave it as it is"}
 }
 
 // Review lists a row of a new ward.

@@ -18,6 +18,7 @@ func read(t testing.TB, kind, name string, content []byte, opt sheet.Options) (r
 	if err := os.WriteFile(path, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
+	opt.TakesUnconfirmed = true // these tests are of the vocabulary, which also reads the columns that a profile leaves to it
 	f, err := sheet.Open(path, sheet.Kinds[kind], opt)
 	if err != nil {
 		return nil, s, err

@@ -73,7 +73,7 @@ func readRows(file []byte, kind sheet.Kind, opt sheet.Options, maxRows int) (*ap
 		if size += r.Size(); size > maxAnswer {
 			return errLarge
 		}
-		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Cells: r.Cells}
+		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Positive: r.Held, Cells: r.Cells}
 		if r.Path == sheet.FindingsPath {
 			row.Result, row.Finding = nil, r.JSON
 		} else if !kind.Tested() {

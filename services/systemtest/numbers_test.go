@@ -231,16 +231,14 @@ func resultOfAnotherSitesTube(t *testing.T, first, second *numberer) {
 		first.get("unicom-display-1", "/v1/tasks?kind=stray&division=520113", &list)
 		return strings.Contains(fmt.Sprint(list), ill.number)
 	}
-	for range 2 {
-		if out := report(); !strings.Contains(out, "positive_not_at_site") {
-			t.Error(out)
-		}
-		first.equal()
+	if out := report(); !strings.Contains(out, "positive_without_swab") {
+		t.Error(out)
 	}
+	first.equal()
 	first.wantStatus(ill, "pending")
 	eventually(t, "the county is told", hasStray)
 
-	if out := report("--confirm", "--answer", "tube:numbers=shared"); strings.Contains(out, "not_at_site") {
+	if out := report("--confirm", "--answer", "tube:numbers=shared"); strings.Contains(out, "without_swab") {
 		t.Error(out)
 	}
 	first.equal()
@@ -261,14 +259,16 @@ func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
 	b.signIn(first.world, first.url("unicom-display-1")+"/lab", "lab-9", "--role", "lab", "--unit", second.lab)
 	file := "样本编号," + resultColumns + "\n" + filed.number + "," + second.resultCells(filed) + "\n"
 	b.run(chooseFile, file)
-	b.holds("the row is held back", `!busy && file && bad().length === 1 && bad()[0].code === "number_ambiguous" && $("send").hidden`)
+	b.holds("the row is held back", `!busy && file && bad().length === 1 && bad()[0].code === "number_ambiguous"`)
+	b.run(`$("send").click()`)
+	b.holds("the county is told of it", `!busy && file.rows[0].reported && $("send").hidden`)
 	b.run(`nav.go("single"); $("oneTube").value = %q; $("oneOutcome").value = "positive"`, typed.number)
 	const check = `($("oneTest").value = $("oneTest").required ? "covid-19" : "", $("oneCheck").click(), false)`
 	b.holds("the typed result is held back", `$("single").textContent.includes(faultOf(NUMBER_AMBIGUOUS)) ? !previewed : `+check)
 
 	b.run(`$("ownSite").value = "mistyped"; $("ownSite").dispatchEvent(new Event("change"))`)
-	b.holds("the row is listed", `!busy && file.rows[0].odd?.code === "positive_not_at_site"`)
-	b.holds("the typed result is listed", `previewed ? previewed.remark.code === "positive_not_at_site" : `+check)
+	b.holds("the row is listed", `!busy && file.rows[0].odd?.code === "positive_without_swab"`)
+	b.holds("the typed result is listed", `previewed ? previewed.remark.code === "positive_without_swab" : `+check)
 
 	b.run(`$("ownSite").value = %q; $("ownSite").dispatchEvent(new Event("change"))`, second.site)
 	b.holds("the typed result is previewed", `previewed ? !$("oneSend").hidden : `+check)
@@ -288,8 +288,8 @@ func labPageWithOwnNumbers(t *testing.T, first, second *numberer) {
 	b.run(chooseFile, "样本编号,"+resultColumns+"\n"+others.number+","+second.resultCells(others)+"\n")
 	b.holds("another site's tube can be sent", `!busy && file && good().length === 1`)
 	b.run(`$("send").click()`)
-	b.holds("its result is listed", `!busy && file.rows[0].sent && file.rows[0].odd.code === "positive_not_at_site"`)
-	b.run(`$("sharedNumbers").click()`)
+	b.holds("its result is listed", `!busy && file.rows[0].sent && file.rows[0].odd.code === "positive_without_swab"`)
+	b.run(`$("ownSite").value = ""; $("ownSite").dispatchEvent(new Event("change"))`)
 	b.holds("it can be sent again", `!busy && good().length === 1 && !file.rows[0].odd`)
 	b.run(`$("send").click()`)
 	b.holds("it is sent again", `!busy && file.rows[0].sent`)
@@ -369,7 +369,7 @@ func pagesInAPartition(t *testing.T, w *world, other *numberer) {
 	w.equal()
 	var found struct{ Tubes []any }
 	w.get("mobile-nucleic-1", "/v1/tubes?printed=20279997002", &found)
-	if got := w.status("mobile", untested.document); got != "pending" || len(found.Tubes) > 0 {
-		t.Errorf("the other hospital's patient is %s; the row without a swab has made %v", got, found.Tubes)
+	if got := w.status("mobile", untested.document); got != "pending" || len(found.Tubes) != 1 || !strings.Contains(fmt.Sprint(found.Tubes), "-FAULT") {
+		t.Errorf("the other hospital's patient is %s; the positive without a swab is held as %v", got, found.Tubes)
 	}
 }

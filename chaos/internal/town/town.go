@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"qianma/internal/domain/synthetic"
-	"qianma/nucleic/nucleicpb"
 )
 
 const (
@@ -32,7 +31,8 @@ const (
 	fileBooth    booth = "booth that uploads a file"
 	offlineBooth booth = "offline booth"
 
-	// A hospital sends swabs with their results, in one file. Both count their specimens from 1.
+	// Both hospitals count their specimens from 1. The first sends swabs with their results, in one file. The second has
+	// a computer in its clinic for the swabs, and one in its lab for the results.
 	firstHospital  booth = "first hospital"
 	secondHospital booth = "second hospital"
 )
@@ -168,7 +168,7 @@ func (t *town) newDistrict(random *rand.Rand, people []*person) (tubes []*tube) 
 			for _, hospital := range []booth{firstHospital, secondHospital} {
 				own := single(isPlain, noMistake, hospital == infectedAt)
 				own.booth, own.printed = hospital, fmt.Sprintf("%sH%03d", barcodePrefix(t.run), t.serials)
-				own.barcode = nucleicpb.SiteTube(hospital.site(), own.printed)
+				own.barcode = own.printed // until the province has chosen
 			}
 		}
 	}

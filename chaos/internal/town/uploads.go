@@ -145,7 +145,7 @@ func (r *Rehearsal) uploadSwabs(ctx context.Context, tubes []*tube, times schedu
 	return r.uploadFile(ctx, upload{by: unit(access.Booth, fileBooth.site()), kind: "registrations", rows: rows})
 }
 
-// uploadHospitals has each hospital upload one file of swabs with their results. The second swabs half an hour later.
+// uploadHospitals has each hospital upload its swabs and results, with no options. The second swabs half an hour later.
 func (r *Rehearsal) uploadHospitals(ctx context.Context, tubes []*tube, times schedule) {
 	outcomes := map[string]string{positive: "阳性", negative: "阴性"}
 	for i, hospital := range []booth{firstHospital, secondHospital} {
@@ -155,17 +155,45 @@ func (r *Rehearsal) uploadHospitals(ctx context.Context, tubes []*tube, times sc
 		}
 		site, ownLab := hospital.site(), hospital.site()+"-LAB"
 		sampled := r.ago(times.sampled - time.Duration(i)*30*time.Minute)
-		rows := [][]string{{"样本编号", "混采方式", "采样点", "采样时间", "身份证号", "姓名", "联系电话", "检测机构", "检测结果", "检测时间", "报告时间"}}
+		rows := [][]string{{"混采方式", "采样点", "采样时间", "姓名", "联系电话", "样本编号", "身份证号", "检测机构", "检测结果", "检测时间", "报告时间"}}
+		const sharedFrom, sharedTo = 5, 7 // the columns that both swabs and results have
 		for _, t := range own {
 			p := t.people[0]
-			rows = append(rows, []string{t.printed, "单管", site, sampled, p.document.Number, p.name, p.phone, ownLab, outcomes[t.trueOutcome()], r.ago(times.tested), r.reportedAt(true)})
+			rows = append(rows, []string{"单管", site, sampled, p.name, p.phone, t.printed, p.document.Number, ownLab, outcomes[t.trueOutcome()], r.ago(times.tested), r.reportedAt(true)})
+		}
+		clinic, lab := unit(access.Booth, site), unit(access.Lab, ownLab)
+		uploads := []upload{{by: lab, site: clinic, kind: "files", rows: rows}}
+		if hospital == secondHospital {
+			uploads = []upload{{by: clinic, kind: "registrations"}, {by: lab, kind: "results"}}
+			for _, row := range rows {
+				uploads[0].rows, uploads[1].rows = append(uploads[0].rows, row[:sharedTo]), append(uploads[1].rows, row[sharedFrom:])
+			}
+		}
+		var err error
+		for _, u := range uploads {
+			err = errors.Join(err, r.uploadFile(ctx, u))
+		}
+		for _, t := range own {
+			err = errors.Join(err, r.learnCode(ctx, lab, t))
 			if t.swabsSent, t.reported = true, t.trueOutcome(); t.reported == positive {
 				r.reportedPositive[t.barcode] = true
 			}
 		}
-		err := r.uploadFile(ctx, upload{by: unit(access.Lab, ownLab), site: unit(access.Booth, site), kind: "files", rows: rows, answers: []string{"tube:numbers=own"}})
 		r.tally.record(checkAccepted, topic("the files of the "+hospital), err)
 	}
+}
+
+// learnCode asks under which code the province has stored a hospital's specimen.
+func (r *Rehearsal) learnCode(ctx context.Context, lab access.Caller, t *tube) error {
+	var found struct{ Tubes []struct{ Tube, Site string } }
+	_, err := r.call(ctx, lab, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/tubes?printed=" + t.printed}, &found)
+	for _, stored := range found.Tubes {
+		if stored.Site == t.booth.site() {
+			t.barcode = stored.Tube
+			return nil
+		}
+	}
+	return errors.Join(err, fmt.Errorf("the lab finds no tube of its site under %s", t.printed))
 }
 
 // upload is a table for `qianma upload`.

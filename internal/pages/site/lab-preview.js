@@ -50,7 +50,7 @@ function showFile() {
   allRows.set(taken);
   ui.put(ui.set($("sum"), { "data-tone": status.tone === "good" && faulty.length + hidden.length > 0 ? "warn" : status.tone }),
     said && [status.text, " ", ui.t("rowsLeft", file.rows.length, faulty.length, hidden.length, leftOut)]);
-  $("send").hidden = !ready.length;
+  $("send").hidden = !ready.length && !unreported().length;
   $("send").textContent = ui.t("sendResults", ready.length, ready.filter((r) => outcomeOf(r.result) === "positive").length);
   ui.put($("columns"), ui.facts(file.columns.map((c) => [c.name, c.field ? fieldName(c.field) : ui.t("notUsed")])));
   ui.put($("notes"), notesOf(file).map((note) => ui.notice("warn", "", note)));

@@ -4,7 +4,6 @@
 Object.assign(TEXTS.zh, {
   lab: "检测结果", labName: "检测机构名称（文件里没有这一列时使用）", begin: "开始", change: "更改",
   ownSite: "本院的采样点编号（本院自己给样本编号时填写）",
-  sharedNumbers: "试管条码全省唯一（也检测别的采样点的试管时勾选）",
   labViews: { file: "上报结果", receive: "收样", single: "单管与更正", receipts: "回执" },
   surplusCell: "多出的一格：移到应在的栏，再清空",
   reportFile: "上报结果文件", template: "下载模板", choose: "选择文件", giveFile: "把文件拖到这里（Excel、CSV 等，最多一万行）。先核对，再上报。",
@@ -57,7 +56,6 @@ Object.assign(TEXTS.zh, {
 Object.assign(TEXTS.en, {
   lab: "Lab results", labName: "Name of the lab (used where the file has no such column)", begin: "Begin", change: "Change",
   ownSite: "ID of your own site, if it numbers its specimens itself",
-  sharedNumbers: "The barcodes are unique in the province",
   labViews: { file: "Report", receive: "Receive", single: "One tube", receipts: "Receipts" },
   surplusCell: "A cell too many: move its text, then empty it",
   reportFile: "Report a file of results", template: "Download a template", choose: "Choose a file",

@@ -42,7 +42,7 @@ async function receive(kind, label) {
   try {
     const box = kind === "box" && await patient("/v1/boxes/" + encodeURIComponent(label)).catch(orNothing);
     if (kind === "box" && !(box && box.count)) return tell({ tone: "bad", text: ui.t("boxUnknown") });
-    const [tube] = box ? [] : (await tubesOf([{ tube: label, lab, tested_at: body.received_at }])).tubes;
+    const tube = box ? "" : await tubeOf({ tube: label, lab, tested_at: body.received_at });
     if (!box && !tube) return tell({ tone: "bad", text: faultOf(NUMBER_AMBIGUOUS) });
     const answer = await patient("/v1/receptions" + REPLICATED, { key: newKey(), body: Object.assign(body, box ? { box: label } : { tubes: [tube] }) });
     const receipt = addToReceipt(newReceipt(kind, label), answer, [{ tube: label }]);
@@ -160,19 +160,18 @@ const codesOfNumber = (number) => getJSON("/v1/tubes?printed=" + number).then(({
 
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
 async function checkSingle() {
-  let tube = $("oneTube").value.trim(), waits = false;
+  let tube = $("oneTube").value.trim();
   const status = $("oneStatus").value, now = new Date(time.now()).toISOString(), edit = edits;
   const result = { tube, lab, status, tested_at: $("oneTested").value ? $("oneTested").value.slice(0, 16) + ":00+08:00" : now, reported_at: now };
   Object.assign(result, chosenTest());
   if (status !== "withdrawn") result.outcome = $("oneOutcome").value;
   if (!/^[0-9A-Za-z-]{4,32}$/.test(tube)) return ui.invalid($("oneTube"), ui.t("tubeForm"));
   if (status === "final") {
-    const { tubes, waiting } = await tubesOf([result]);
-    [tube, waits] = [tubes[0], waiting.length > 0];
+    tube = await tubeOf(result);
     if (!tube) return { tone: "bad", text: faultOf(NUMBER_AMBIGUOUS) };
   } else {
     const codes = await codesOfNumber(tube);
-    if (codes.length) [tube] = codes.length === 1 ? codes : (await tubesOf([result])).tubes;
+    if (codes.length) tube = codes.length === 1 ? codes[0] : await tubeOf(result);
     if (codes.length && !codes.includes(tube)) return { tone: "bad", text: ui.t("severalTubes", codes.join(" ")) };
   }
   result.tube = tube;
@@ -186,16 +185,15 @@ async function checkSingle() {
     if (mayMeanAnother(result, statedAt, ifNew)) return { tone: "bad", text: ui.t("nameTest", ui.when(result.tested_at)) };
     if (held) result.received_at = receptionOfRerun(held, result.tested_at);
   }
-  const ofProvince = await remarkOn(result), remark = waits ? remarkOnWaiting(result, ofProvince) : ofProvince;
+  const remark = await remarkOn(result);
   if (remark && remark.status === "rejected") return { tone: "bad", text: faultOf(remark) };
-  if (edit === edits) previewed = { result, key: newKey(), held, remark, waits };
+  if (edit === edits) previewed = { result, key: newKey(), held, remark };
   showSingle();
 }
 
 async function sendSingle() {
-  const { result, key, waits } = previewed, edit = edits;
+  const { result, key } = previewed, edit = edits;
   const answer = await patient(routeOf(result) + "/batch" + REPLICATED, { body: { rows: [result] }, key });
-  listWaiting(answer, [{ result, waits }]);
   const status = receiptStatus(addToReceipt(newReceipt(result.status, result.tube), answer, [result]));
   if (edit === edits) $("single").reset();
   previewed = null;

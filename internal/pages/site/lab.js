@@ -11,7 +11,7 @@ const HELD = /\(held: [a-z_ ]+\)/;       // and what holds the row back
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, unconfirmed (its rows are not those of the answers on the screen), format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, printed, waits, odd, sent}
+let file = null; // {name, source, unconfirmed (its rows are not those of the answers on the screen), format, columns, notes, rows}; a row: {line, sheet, cells, result, finding, code, message, fix, field, subject, omitted, held, lifted, dropped, positive, reported, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
@@ -31,7 +31,7 @@ async function patient(path, options) {
   for (let unsure = false; ;) {
     try {
       const answer = await ask(path, Object.assign({ subsystem: "nucleic", limit: 20000 }, options)).then((r) => r.json());
-      if (path.includes("/batch?")) await shareRows(path.split("?")[0], options.body.rows, answer, { subsystem: "nucleic" });
+      if (path.includes("/batch?")) await shareRows(path.replace(REPLICATED + "&", "?").replace(REPLICATED, ""), options.body.rows, answer, { subsystem: "nucleic" });
       unanswered--;
       showLine();
       return answer;
@@ -44,17 +44,22 @@ async function patient(path, options) {
   }
 }
 
-// inParts hands rows to the province, some at a time, and notes what it refuses or finds odd.
-async function inParts(route, rows, each) {
-  const sum = { accepted: 0, duplicate: 0, conflict: 0, rejected: 0 }, parts = [];
+// partsOf cuts rows into those of one request each.
+function partsOf(rows) {
+  const parts = [];
   for (const same of [rows.filter((r) => !r.finding), rows.filter((r) => r.finding)]) {
     for (let from = 0; from < same.length; from += PART) parts.push(same.slice(from, from + PART));
   }
-  for (const numbered of parts) {
-    const part = await withCodes(numbered);
-    if (!part.length) continue;
-    const answer = await patient((part[0].finding ? "/v1/findings" : "/v1/results") + route, { body: { rows: part.map((r) => r.result) }, key: newKey() });
-    listWaiting(answer, part);
+  return parts;
+}
+const batchRouteOf = (part) => part[0].finding ? "/v1/findings" : "/v1/results";
+
+// inParts hands rows to the province, some at a time, and notes what it refuses or finds odd.
+async function inParts(route, rows, each) {
+  const sum = { accepted: 0, duplicate: 0, conflict: 0, rejected: 0 }, site = ownSiteQuery(file.survey && file.survey.profile);
+  const query = site && (route.includes("?") ? "&" : "?") + site;
+  for (const part of partsOf(rows)) {
+    const answer = await patient(batchRouteOf(part) + route + query, { body: { rows: part.map((r) => r.result) }, key: newKey() });
     for (const name of Object.keys(sum)) sum[name] += answer[name];
     for (const r of part) r.odd = null;
     for (const { row, status, code, message, fix } of answer.rows) {
@@ -149,12 +154,13 @@ async function send() {
   $("sent").hidden = false;
   try {
     await inParts("/batch" + REPLICATED, rows, (part, answer) => {
-      for (const r of part) r.sent = !r.code;
+      for (const r of part) Object.assign(r, { sent: !r.code, reported: Boolean(r.code) }); // the province holds what it rejects
       receipt.unsent = file.rows.filter((r) => !r.sent && !r.omitted).length;
       addToReceipt(receipt, answer, part.map((r) => r.result));
       said = () => receiptStatus(receipt);
       $("sent").value = (sent += part.length) / rows.length;
     });
+    await reportHeld();
   } finally { $("sent").hidden = true; }
   findOwed();
 }
@@ -168,7 +174,7 @@ function show() {
   $("work").hidden = !lab;
   $("where").textContent = lab;
   $("read").hidden = $("mend").hidden = $("unsettled").hidden = !file;
-  for (const id of ["file", "send", "again", "save", "change", "ownSite", "sharedNumbers", "take", "skip"]) $(id).disabled = busy;
+  for (const id of ["file", "send", "again", "save", "change", "ownSite", "take", "skip"]) $(id).disabled = busy;
   if (file && file.unconfirmed) $("send").disabled = true;
   ui.put($("unconfirmed"), file && file.unconfirmed && fileLayout.confirmFirst());
   showLine();
@@ -203,7 +209,7 @@ $("file").onchange = working(() => {
   $("file").value = ""; // the same file may be chosen again, once it is mended
   return open(chosen);
 });
-$("ownSite").onchange = $("sharedNumbers").onchange = working(changeOwnSite);
+$("ownSite").onchange = working(changeOwnSite);
 $("template").onclick = () => location.assign("/v1/templates?kind=results");
 $("send").onclick = working(send);
 $("again").onclick = working(readAgain);

@@ -20,11 +20,14 @@ Object.assign(globalThis, Object.fromEntries(unused.map((name) => [name, null]))
 });
 runInThisContext(readFileSync("site/share.js", "utf8"));
 
+const bodies: string[] = [];
+
 /** Uploads the results of the tubes T1 and T2 in a partition, and notes in sent what each carrier was given. */
 async function upload(numbers: "own" | "shared" | "unknown", province: Province, sent: string[]) {
   async function ask(path: string, { carrier = "unicom", body }: Request) {
     const rows = province(path, carrier);
     for (const row of body.rows) sent.push(`${carrier} ${Object.values(row).slice(0, 2).join(" ")}`);
+    bodies.push(...body.rows.map((row) => JSON.stringify(row)));
     const rejected = rows.filter(({ status }) => status === "rejected").length;
     return Response.json({ rows, rejected, receipt: { level: "committed", origin: `${carrier}/nucleic` } });
   }
@@ -51,14 +54,10 @@ test("a result is copied only to a carrier that has accepted its swab", async ()
   }
 });
 
-test("own numbers are not sent to a province that cannot choose their codes", async () => {
-  const sent: string[] = [];
-  const province: Province = (path) => {
-    if (path.includes("/tubes")) throw Object.assign(new Error("refused"), { code: "not_found" });
-    return [];
-  };
-  await assert.rejects(upload("own", province, sent), { code: "upgrade_awaited" });
-  assert.deepEqual(sent, []);
-  await upload("unknown", province, sent);
-  assert.ok(sent.includes("unicom T1 positive"));
+test("a result names its patient, and a positive whose swab is rejected is reported as held", async () => {
+  bodies.length = 0;
+  const province: Province = (path) => (path.includes("registrations") ? [{ row: 0, status: "rejected" }] : []);
+  await upload("unknown", province, []);
+  assert.ok(bodies.includes('{"tube":"T1","outcome":"positive","held":true}'), String(bodies));
+  assert.ok(bodies.includes('{"tube":"T2","outcome":"positive","person":"p"}'), String(bodies));
 });

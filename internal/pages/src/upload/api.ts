@@ -1,14 +1,14 @@
 import type { components } from "@api/display";
 import type { components as nucleic } from "@api/nucleic";
 import { classic, type Fault } from "./classic";
-import { chooseTubes, holdsResult, lacksSwab, type Numbers, swabFinder, timesOf } from "./numbers";
+import { heldPositive, holdsResult, lacksSwab, type Numbers, swabFinder, withOrigin } from "./numbers";
 import { type Answers, fileForm, needsConfirming } from "./profiles";
 
 /** The kinds of file whose rows are stored. */
 export type RecordKind = "registrations" | "results" | "doses";
 export type Kind = RecordKind | "pupils";
 type VaccineFile = components["schemas"]["VaccineFile"];
-export type FileRow = VaccineFile["rows"][number] & { isFinding?: boolean };
+export type FileRow = VaccineFile["rows"][number] & { isFinding?: boolean; positive?: Record<string, unknown> };
 export type ParsedFile = Omit<VaccineFile, "rows"> & { rows: FileRow[] };
 
 const LIMIT = 60_000;
@@ -117,6 +117,11 @@ const SWAB_REJECTED = {
   fix: "fix the swab in this row, and upload the row again",
 };
 
+interface Remark {
+  row: number;
+  status: string;
+}
+
 /** A row of the file, and what is sent for it. */
 interface Outgoing {
   source: FileRow;
@@ -133,7 +138,7 @@ export interface Pairing {
 
 /**
  * Registers the swab of each result, which is usually a duplicate by now. Returns the results whose tubes hold their
- * swabs, each under the code of its tube.
+ * swabs.
  */
 async function withSwabs(results: FileRow[], { swabs, numbers = "unknown" }: Pairing, route: Route): Promise<Outgoing[]> {
   const swabOf = swabFinder(swabs);
@@ -141,27 +146,33 @@ async function withSwabs(results: FileRow[], { swabs, numbers = "unknown" }: Pai
   const outgoing: Outgoing[] = sendable.map((source) => ({ source, fields: { ...source.row } }));
   const paired = outgoing.filter(({ source }) => swabOf(source)?.row);
   if (!paired.length) return outgoing;
-  const specimens: Fields[] = paired.map(({ source, fields }) => ({ ...swabOf(source)?.row, alone_at: timesOf(fields) }));
-  for (const [i, tube] of (await chooseTubes(specimens, numbers)).entries()) {
-    Object.assign(paired[i].fields, { tube });
-    // Nobody is alone in a pool, and a check cannot tell a new sampling from the last.
-    const asksAlone = specimens[i].pool === "1" && route === "batch";
-    Object.assign(specimens[i], { tube, alone_at: asksAlone ? specimens[i].alone_at : undefined });
-  }
+  const specimens: Fields[] = paired.map(({ source }) => ({ ...swabOf(source)?.row }));
   const answer = await post("registrations", route, specimens, await optionsFor("registrations"));
   for (const i of answer.missingElsewhere ?? []) paired[i].unshared = true;
   const held = new Set<Outgoing>();
   for (const remark of answer.rows) if (holdsResult(remark, numbers)) held.add(paired[remark.row]);
+  const refused = new Set(answer.rows.filter(({ status }: Remark) => status === "rejected").map(({ row }: Remark) => row));
+  for (const [i, result] of paired.entries()) {
+    // A check stores no swab, so the province would find the patient missing.
+    if (route === "batch" && !refused.has(i)) result.fields = withOrigin(result.fields, specimens[i]);
+    else if (!refused.has(i)) result.fields = { ...result.fields, site: specimens[i].site };
+  }
   return outgoing.filter((result) => !held.has(result));
 }
 
 async function prepare(kind: RecordKind, rows: FileRow[], route: Route, pairing?: Pairing): Promise<Outgoing[]> {
   if (kind === "results" && pairing) return withSwabs(rows, pairing, route);
-  const outgoing = rows.map((source) => ({ source, fields: { ...source.row } }));
-  if (kind !== "registrations") return outgoing;
-  const specimens = outgoing.map(({ fields }) => fields);
-  for (const [i, tube] of (await chooseTubes(specimens, pairing?.numbers)).entries()) Object.assign(specimens[i], { tube });
-  return outgoing;
+  return rows.map((source) => ({ source, fields: { ...source.row } }));
+}
+
+/** Has the county told of the positives that are kept back here. The province rejects each of these rows by design. */
+async function reportHeld(rows: FileRow[], options: AskOptions) {
+  const positives = rows.filter(heldPositive);
+  for (const name of ["results", "findings"]) {
+    const ofRoute = positives.filter(({ isFinding }) => (isFinding ? "findings" : "results") === name);
+    for (const batch of batches(ofRoute, RECORDS_AT_ONCE))
+      await post(name, "batch", batch.map(heldPositive) as Fields[], options);
+  }
 }
 
 /** Validates or stores the rows. Storing them again changes nothing, so a failed upload may be repeated. */
@@ -173,13 +184,15 @@ export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, 
     rejected: rows.filter((r) => !r.row && !r.omitted),
     doubtful: rows.filter((r) => r.warning).map((r) => ({ ...r, ...r.warning })),
   };
+  const keptBack = [...report.rejected];
   const options = await optionsFor(kind);
   const records = rows.filter((r) => r.row && !r.isFinding);
   const findings = rows.filter((r) => r.isFinding);
   for (const batch of [...batches(records, RECORDS_AT_ONCE), ...batches(findings, RECORDS_AT_ONCE)]) {
     const outgoing = await prepare(kind, batch, route, pairing);
     const sent = new Set(outgoing.map(({ source }) => source));
-    report.rejected.push(...batch.filter((r) => !sent.has(r)).map((r) => ({ ...r, ...SWAB_REJECTED })));
+    const unsent = batch.filter((r) => !sent.has(r)).map((r) => ({ ...r, ...SWAB_REJECTED }));
+    for (const list of [keptBack, report.rejected]) list.push(...unsent);
     if (!outgoing.length) continue;
     const fields = outgoing.map((row) => row.fields);
     const unshared = outgoing.map((_, i) => i).filter((i) => outgoing[i].unshared);
@@ -192,6 +205,7 @@ export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, 
       if (code && status !== "duplicate") list.push({ ...outgoing[row].source, code, message, fix });
     }
   }
+  if (kind === "results" && route === "batch") await reportHeld(keptBack, options);
   report.rejected.sort((a, b) => a.line - b.line);
   return report;
 }
@@ -200,8 +214,7 @@ export async function submitRecords({ kind, file: { rows } }: Part<RecordKind>, 
 export function pairingOf(parts: Part[]): Pairing | undefined {
   const [{ kind, file }] = parts;
   if (kind !== "registrations") return undefined;
-  const answered = file.survey?.profile.numbers as Numbers | undefined;
-  return { swabs: file.rows, numbers: answered ?? (parts.length > 1 ? "unknown" : undefined) };
+  return { swabs: file.rows, numbers: file.survey?.profile.numbers as Numbers | undefined };
 }
 
 export interface PupilResult extends Fault {

@@ -64,7 +64,7 @@ export function Records({ parts, name, disabled }: { parts: Part<RecordKind>[]; 
   );
 }
 
-const isPositive = (r: FileRow) => r.row?.outcome === "positive" && r.row.status !== "withdrawn";
+const isPositive = (r: FileRow) => (r.row ?? r.positive)?.outcome === "positive" && r.row?.status !== "withdrawn";
 
 function Outcome({ kind, file, report, sent }: Part<RecordKind> & { report: Report; sent: boolean }) {
   const { rejected } = report;

@@ -49,7 +49,11 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 			return bad
 		}
 	}
-	return r.disputeNegative(row, hints.Negative(r.headers, concluded))
+	bad := r.disputeNegative(row, hints.Negative(r.headers, concluded))
+	for i := 0; bad == nil && i < len(row.Others); i++ {
+		bad = hints.HoldUnconfirmed(r.meaning, row.Others[i].Name, row.Others[i].Cell)
+	}
+	return bad
 }
 
 // disagrees reports whether a second result contradicts the negative in a row's own outcome, or in its genes.

@@ -75,6 +75,7 @@ func (r *findingRows) hand(row labRow, fn func(record.Row) error) error {
 		own.Row, row.Reject = row.Number, &own
 	}
 	row.JSON = r.withPatient(&row.Row)
+	row.JSON = r.withSite(&row.Row)
 	return fn(row.Row)
 }
 

@@ -357,6 +357,7 @@ func (h *hl7Rows) isFlagged(x *hl7.Segment, ordered lexicon.Test) bool {
 
 // swab returns the swab of the row's patient. Read rejects a swab that has no resident's number, or two.
 func (r *hl7Row) swab() (s record.Swab) {
+	s.Site = cmp.Or(r.get(position{"ORC", 21, 10}), r.get(position{"ORC", 21, 3})) // the ordering facility's ID
 	pid := r.order.Person
 	if pid == nil {
 		return s

@@ -9,12 +9,14 @@ import (
 	"qianma/internal/sheet/internal/parse"
 	"qianma/internal/sheet/internal/record"
 	"qianma/internal/sheet/internal/schema"
+	"qianma/internal/sheet/lazyregexp"
 )
 
-// NamePatients has each result carry the resident number in its ID column or in PID-3, so that the province can
-// compare it with the tube's people.
-func (r *ResultRows) NamePatients() {
+// NameOrigins has each result carry the resident number in its ID column or in PID-3, and the site's ID under 送检单位
+// or in ORC-21, so that the province can find its tube among others with that number.
+func (r *ResultRows) NameOrigins() {
 	r.namesPatients = true
+	r.siteCell = slices.IndexFunc(r.summary.Header, func(header string) bool { return r.meaning.Key(header) == r.meaning.Key(siteHeader) })
 	swabs := schema.Kinds["registrations"]
 	known := swabs.Columns[swabs.At(parse.DocumentNumber)].Headers
 	for i, header := range r.summary.Header {
@@ -25,6 +27,26 @@ func (r *ResultRows) NamePatients() {
 		}
 	}
 }
+
+const siteHeader = "送检单位"
+
+// withSite returns a row's JSON with its site. Only an ID that begins with a county's code names one: names of wards
+// and a lab's own codes stand in the same place.
+func (r *ResultRows) withSite(row *record.Row) []byte {
+	if !r.namesPatients || row.JSON == nil {
+		return row.JSON
+	}
+	site := row.Swab.Site
+	if r.siteCell >= 0 && r.siteCell < len(row.Cells) {
+		site = celltext.Clean(row.Cells[r.siteCell])
+	}
+	if !siteID.MatchString(site) {
+		return row.JSON
+	}
+	return slices.Concat(row.JSON[:len(row.JSON)-1], []byte(`,"site":"`+site+`"}`))
+}
+
+var siteID = lazyregexp.New(`^[1-9][0-9]{5}(?:[0-9]{3}){0,2}-[0-9A-Za-z_.-]{1,48}$`)
 
 // withPatient returns a row's JSON with its patient. Only a valid resident number names one: a hospital's own
 // numbers stand in the same places.

@@ -37,6 +37,7 @@ type ResultRows struct {
 	published *findingRows
 
 	namesPatients bool
+	siteCell      int   // the column of sites, or -1
 	patientCells  []int // the columns of ID numbers
 
 	rows         []labRow // of the specimen at hand

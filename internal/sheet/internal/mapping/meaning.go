@@ -20,30 +20,32 @@ import (
 // Meaning holds the state for reading one file. It maps header keys (see Key) to the kind's columns, using the schema
 // and the sender's options. Higher layers also record here what they find in the file.
 type Meaning struct {
-	Kind           *schema.Kind
-	Words          map[string]int // header key to index in Kind.Columns; -1: ignored
-	StandIns       map[string]int
-	Saved          map[string]bool           // header keys that the sender has mapped or ignored
-	documentNamed  bool                      // the sender has mapped a header to the document number
-	exact          []string                  // the sender's headers whose brackets are significant: 身份证号(病例)
-	Fixed          []string                  // by the kind's columns: the value where a row has none
-	Given          []string                  // the parsed form of the Fixed values that came from Options.Set
-	loose          map[string]int            // the words without their differences, once they are needed
-	Mended         bool                      // the file is one of rejected rows, with the columns that an upload adds
-	Carried        string                    // the first options that such a file has; see Carried
-	Remarked       map[uint64]string         // places of the remarks that name a tube, by AnyReport
-	Footers        map[string]ContraryFooter // by worksheet
-	Lexicon        lexicon.Lexicon
-	HeadsPathogen  bool               // a title, a heading or a worksheet is of a test for another pathogen
-	Mention        string             // the title or worksheet above the row at hand that speaks of a published disease
-	Sought         *lexicon.Published // whose mention counts: in results and swabs
-	Mentioning     map[string]bool    // see MentionsDisease
-	HeadsImmuno    bool               // a title, heading or worksheet names an antigen or antibody test
-	FindingColumns bool               // the table has columns of published tests
-	OnlyFindings   bool               // the table has columns of published tests, and none of SARS-CoV-2
-	Cells          map[string]bool    // HEADER=CELL, of those that the sender has ignored
-	LeftOut        error              // see LeaveOut
-	UnreadText     error              // see stopAtAreaText
+	Kind             *schema.Kind
+	Words            map[string]int // header key to index in Kind.Columns; -1: ignored
+	StandIns         map[string]int
+	Saved            map[string]bool // header keys that the sender has mapped or ignored
+	documentNamed    bool            // the sender has mapped a header to the document number
+	exact            []string        // the sender's headers whose brackets are significant: 身份证号(病例)
+	Fixed            []string        // by the kind's columns: the value where a row has none
+	Given            []string        // the parsed form of the Fixed values that came from Options.Set
+	loose            map[string]int  // the words without their differences, once they are needed
+	TakesUnconfirmed bool            // see sheet.Options
+	profiled         map[string]profile.Column
+	Mended           bool                      // the file is one of rejected rows, with the columns that an upload adds
+	Carried          string                    // the first options that such a file has; see Carried
+	Remarked         map[uint64]string         // places of the remarks that name a tube, by AnyReport
+	Footers          map[string]ContraryFooter // by worksheet
+	Lexicon          lexicon.Lexicon
+	HeadsPathogen    bool               // a title, a heading or a worksheet is of a test for another pathogen
+	Mention          string             // the title or worksheet above the row at hand that speaks of a published disease
+	Sought           *lexicon.Published // whose mention counts: in results and swabs
+	Mentioning       map[string]bool    // see MentionsDisease
+	HeadsImmuno      bool               // a title, heading or worksheet names an antigen or antibody test
+	FindingColumns   bool               // the table has columns of published tests
+	OnlyFindings     bool               // the table has columns of published tests, and none of SARS-CoV-2
+	Cells            map[string]bool    // HEADER=CELL, of those that the sender has ignored
+	LeftOut          error              // see LeaveOut
+	UnreadText       error              // see stopAtAreaText
 
 	Watched   map[string]*profile.Column // see decisionOn; nil: there is no profile
 	Obstacles []string                   // see NoteObstacle

@@ -17,7 +17,7 @@ func (m *Meaning) Watch(p *profile.Profile) {
 	if p == nil {
 		return
 	}
-	m.Watched = map[string]*profile.Column{}
+	m.Watched, m.profiled = map[string]*profile.Column{}, p.Columns
 	for _, header := range slices.Sorted(maps.Keys(p.Columns)) {
 		c, key := p.Columns[header], m.Key(header)
 		if c.IsField() {
@@ -124,6 +124,17 @@ func (m *Meaning) HoldByProfile(header, cell string) *reject.Reject {
 	if decision, _ := m.decisionOn(header, cell); decision != profile.Hold {
 		return nil
 	}
+	return m.Unconfirmed(header)
+}
+
+// IsUndecided reports whether the sender has said nothing about a column, in a profile or by an option.
+func (m *Meaning) IsUndecided(header string) bool {
+	_, listed := m.profiled[header]
+	return !listed && !m.TakesUnconfirmed && !m.IsSilenced(header)
+}
+
+// Unconfirmed is the rejection of a row for a cell that the sender has not confirmed.
+func (m *Meaning) Unconfirmed(header string) *reject.Reject {
 	held := unconfirmedUnder(header)
 	if m.Kind.Name == "residents" {
 		held.Fix += ", or =remove for somebody who has died or left"
@@ -143,6 +154,6 @@ func (m *Meaning) ListByProfile(header, cell string) *reject.Reject {
 
 func unconfirmedUnder(header string) *reject.Reject {
 	return &reject.Reject{Code: reject.CodeUnconfirmed, Subject: celltext.Clip(header),
-		Message: fmt.Sprintf("the column %q has a value that the profile does not take", celltext.Clip(header)),
+		Message: fmt.Sprintf("the column %q has a value that no profile takes", celltext.Clip(header)),
 		Fix:     fmt.Sprintf("see it with --check; then upload the file with --confirm --answer %q, or =omit", header+":VALUE=take")}
 }

@@ -168,4 +168,4 @@ type HeadedTerms struct {
 }
 
 // Swab is whose specimen a row of HL7 is of, and when it was taken.
-type Swab struct{ Resident, At, Name, Phone string }
+type Swab struct{ Resident, Site, At, Name, Phone string }

@@ -48,7 +48,7 @@ var rowPaths = []string{"", sheet.FindingsPath, registrationsPath}
 const pathStep = 4
 
 // rowHasSwab is added to the state of a result whose own row's swab follows. Since format 6. In a rejected
-// row, what follows is its Held, which a build that does not know it passes over.
+// row, what follows is its Held, which release 0.6 passes over.
 const rowHasSwab = 64
 
 var registrationsPath = sheet.Kinds["registrations"].Path

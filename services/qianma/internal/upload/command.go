@@ -139,7 +139,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 			}
 			r, err := c.uploadFile(ctx, out, part, source)
 			if part.Settle < cfg.Settle && awaitsReplication(r, err) {
-				postponed = append(postponed, postponedUpload{r, err, report})
+				postponed = append(postponed, postponedUpload{r, err, report, part.joint})
 			} else {
 				report(r, err)
 				cfg.partitioned = awaitsReplication(r, err)

@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -23,12 +24,17 @@ type contents struct {
 	note  string // about a kind that the file also seems to hold, and that is not sent
 	// incomplete says that the sender was probably meant to send that kind, so somebody must look at the file.
 	incomplete bool
+
+	joint *jointRejects // shared by its kinds
 }
 
 // config returns the configuration for uploading one of the kinds.
-func (c contents) config(cfg Config, kind sheet.Kind, find func(string) []Carrier) Config {
+func (c *contents) config(cfg Config, kind sheet.Kind, find func(string) []Carrier) Config {
 	cfg.Kind, cfg.Carriers = kind, find(kind.Subsystem)
-	cfg.Reading.Combined = len(c.kinds) > 1
+	if cfg.Reading.Combined = len(c.kinds) > 1; cfg.Reading.Combined {
+		c.joint = cmp.Or(c.joint, new(jointRejects))
+		cfg.joint = c.joint
+	}
 	return cfg
 }
 

@@ -51,17 +51,14 @@
 //
 // A positive that is rejected here is sent marked as held, so that its county gets a task (positives.go).
 //
-// Each result of a combined file is spooled with the swab of its row (pairing.go). Before
-// a batch of results, the uploader asks for the code of each tube, and registers those swabs again (numbers.go). A
-// result whose swab is rejected, or whose single tube holds somebody else, is rejected with `swab_rejected`.
-// With `tube:numbers=shared`, a result is still sent if its swab is unreadable or another site's. While the results of a
-// combined file are read, its swabs lie in a temporary file, and take 36 bytes of memory each (swabindex.go).
+// Each result of a combined file is spooled with the swab of its row (pairing.go). Before a batch of results, the
+// uploader registers those swabs again, and each result then names its swab's site and patient (numbers.go). A result
+// whose swab is rejected or in conflict is rejected with `swab_rejected`. Both halves share one file of rejected rows
+// (joint.go). While the results are read, the swabs lie in a temporary file, and take 36 bytes of memory each (swabindex.go).
 //
-// For results without swabs in their rows, an enrolled lab asks for the codes too, unless it has answered `shared`.
-// If the computer is also enrolled as a site, a result follows that site's swab, or waits under the site's code. Otherwise a
-// result is rejected with `number_ambiguous` if some site has used its number as its own in the three days before the test.
-// Until the sender has answered, each result that waits under a site's code is listed with `swab_not_at_site` or
-// `positive_not_at_site`, even as a duplicate.
+// A computer that is also enrolled as a site sends that site as `own_site`. A profile with `tube:numbers=shared`, or a
+// listener with `--numbers shared`, sends none, and sends a result even if its swab is unreadable or another site's.
+// `own` refuses results without swabs from a computer that knows no site.
 //
 // # Watching a folder
 //
@@ -110,7 +107,7 @@
 // message gets AE. A specimen whose results all got AE is not registered.
 //
 // A result counts for everybody in its tube, so it is sent only after its swab is accepted or a duplicate.
-// Otherwise it is rejected with `swab_rejected`. Both go under the code that --numbers leads to. Each swab carries its results' times in `alone_at`, and
+// Otherwise it is rejected with `swab_rejected`. Each swab carries its results' times in `alone_at`, and
 // gets `tube_shared` if somebody else is in any sampling that those times span.
 //
 //   - If a booth registered the patient alone in the tube, at any site or time, the result is sent.

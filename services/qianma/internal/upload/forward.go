@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,8 +26,6 @@ type forwarder struct {
 	nonce string // part of this run's idempotency keys
 
 	numbering func() numbering
-	// sendsLooseResults says that an enrolled lab's messages register no swabs, so their codes are chosen like a file's.
-	sendsLooseResults bool
 
 	mu      sync.Mutex
 	waiting []*progress   // parcels that are committed but not replicated
@@ -42,8 +39,7 @@ type progress struct {
 	answered map[int]bool // rows that have been reported and counted
 	failed   map[int]bool // rows that were rejected or in conflict
 
-	numbering numbering   // as it was when the parcel was committed, so that a resend goes to the same tubes
-	tubes     chosenTubes // nil until the province has chosen them
+	numbering numbering // as it was when the parcel was committed, so that a resend goes to the same tubes
 
 	missingElsewhere map[int]bool // rows that the other carrier had not accepted when they were last sent
 	unshared         []int        // results whose swabs are missing there
@@ -60,9 +56,6 @@ type senders struct{ lab, site, check *sender }
 func (f *forwarder) senders(level string) senders {
 	s := senders{newSender(&f.cfg, f.cfg.Kind.Path), newSender(&f.cfg, registrationsPath), newSender(&f.cfg, registrationsPath)}
 	s.check.checks = true
-	if f.sendsLooseResults { // sendMessages replaces the numbering with that of each parcel
-		s.lab.setNumbering(&f.cfg, numbering{Numbers: numbersUnknown})
-	}
 	s.lab.setLevel(level)
 	s.site.setLevel(level)
 	return s
@@ -192,15 +185,11 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 	if err := f.recordHeld(ctx, s.lab, state, refused, counts{}); err != nil {
 		return err
 	}
-	if err := f.chooseTubes(ctx, s.site, state, slices.Concat(swabs, checked)); err != nil {
-		return err
-	}
 	if err := f.deliver(ctx, s.site, state, swabs); err != nil {
 		return err
 	}
 	state.unshared = nil
 	eachPair(messages, func(swab, result *sheet.Row) {
-		state.tubes[result.Number] = state.tubes[swab.Number]
 		if state.missingElsewhere[swab.Number] {
 			state.unshared = append(state.unshared, result.Number)
 		}
@@ -213,9 +202,7 @@ func (f *forwarder) sendMessages(ctx context.Context, s senders, state *progress
 		return err
 	}
 	results = slices.DeleteFunc(results, func(r sheet.Row) bool { return state.done[r.Number] })
-	if f.sendsLooseResults {
-		s.lab.numbering = state.numbering
-	}
+	s.lab.numbering = state.numbering
 	return f.deliver(ctx, s.lab, state, results)
 }
 
@@ -229,23 +216,6 @@ func (f *forwarder) recordHeld(ctx context.Context, s *sender, state *progress, 
 		return sendErr
 	}
 	return f.record(state, rows, &answer{level: levelReplicated, counts: sum})
-}
-
-// chooseTubes learns, once for a parcel, under which code each swab is sent.
-func (f *forwarder) chooseTubes(ctx context.Context, s *sender, state *progress, swabs []sheet.Row) error {
-	if state.tubes != nil {
-		return nil
-	}
-	tubes := chosenTubes{}
-	for part := range slices.Chunk(swabs, batchRows) {
-		chosen, sendErr := s.chooseTubes(ctx, state.numbering, &batch{number: state.batchNumber(), rows: part})
-		if sendErr != nil {
-			return sendErr
-		}
-		maps.Copy(tubes, chosen)
-	}
-	state.tubes = tubes
-	return nil
 }
 
 // batchNumber selects the first carrier.
@@ -292,8 +262,7 @@ func reportsOn(message []sheet.Row, swab *sheet.Row) bool {
 	})
 }
 
-// heldBack rejects the results whose swab has failed. A result names no patient, so it would count for whoever is
-// in the tube.
+// heldBack rejects the results whose swab has failed, so that both are mended together.
 func (state *progress) heldBack(messages [][]sheet.Row) (held []sheet.Row) {
 	eachPair(messages, func(swab, result *sheet.Row) {
 		isHeld := len(held) > 0 && held[len(held)-1].Number == result.Number
@@ -340,7 +309,7 @@ func swabCell(swab *sheet.Row, column string) string {
 func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, rows []sheet.Row) error {
 	for part := range slices.Chunk(rows, batchRows) {
 		b := &batch{number: state.batchNumber(), key: key(state.name, part[0].Number, 0, fmt.Sprint(f.nonce, sumOf(part))), rows: part, unshared: state.unshared}
-		a, sendErr := state.deliverBatch(ctx, s, b)
+		a, sendErr := s.deliverRows(ctx, b)
 		if sendErr != nil {
 			return sendErr
 		}
@@ -355,13 +324,6 @@ func (f *forwarder) deliver(ctx context.Context, s *sender, state *progress, row
 		}
 	}
 	return nil
-}
-
-func (state *progress) deliverBatch(ctx context.Context, s *sender, b *batch) (*answer, *sendError) {
-	if s.path == registrationsPath {
-		return s.deliverSwabs(ctx, state.numbering, b, b, state.tubes)
-	}
-	return s.deliver(ctx, b.inTubes(state.tubes))
 }
 
 // record writes the rows that have a notice to the daily files, and only then marks the rows as answered.

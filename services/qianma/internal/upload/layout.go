@@ -82,11 +82,7 @@ func (l *listener) followProfile(store *reading.Store) error {
 func (l *listener) numbering(flag string) numbering {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	n := numbering{Numbers: cmp.Or(flag, l.cfg.Reading.Numbers(), numbersUnknown), Site: cmp.Or(l.site, l.cfg.ownSite())}
-	if n.Numbers == profile.Own && n.Site == "" { // no suffix can be made, so numbers that a site uses are held back
-		n.Numbers = numbersUnknown
-	}
-	return n
+	return numbering{Numbers: cmp.Or(flag, l.cfg.Reading.Numbers()), Site: cmp.Or(l.site, l.cfg.ownSite())}
 }
 
 // sayProfile logs how messages are read.

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/internal/sheet"
 	"qianma/internal/sheet/profile"
@@ -33,7 +32,7 @@ type listenCommand struct {
 	Site        string        `help:"Also register each specimen as a single swab of this site. A result without a resident's number in PID-3 is held back." placeholder:"NAME"`
 	SitePass    string        `help:"That site's enrolled folder or access token; default: the token that the results are sent with." type:"path" placeholder:"FILE"`
 	SendNames   bool          `help:"With --site, also send each patient's name and telephone (PID-5, PID-13), so that the office can call a positive."`
-	Numbers     string        `help:"own (with --site) if you number specimens yourself, shared if their barcodes are unique in the province; default: as the profile says." enum:",own,shared" default:"" placeholder:"own|shared"`
+	Numbers     string        `hidden:"" help:"shared: results do not follow the swabs of the listener's own site. own is the default." enum:",own,shared" default:"" placeholder:"own|shared"`
 	Carrier     string        `help:"Send to this carrier first; the other takes over when it does not answer." placeholder:"NAME"`
 	Spool       string        `help:"Where rows are kept until both carriers have them; default: spool in the enrolled folder, or in DATA." type:"path" placeholder:"DIR"`
 	SpoolMiB    int64         `name:"spool-mib" help:"While the spool holds so much, no message is taken." default:"1024"`
@@ -113,7 +112,6 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	s := l.messages.Summary()
 	l.daily = &daily{dir: cfg.Rejected, header: s.Header, options: s.Carried.String(), log: log}
 	f := &forwarder{inbox: l.inbox, cfg: cfg, log: log, daily: l.daily, numbering: func() numbering { return l.numbering(c.Numbers) }}
-	f.sendsLooseResults = c.Site == "" && cfg.Tokens.Unit(access.Lab) != ""
 	var wg sync.WaitGroup
 	wg.Go(func() { f.run(ctx) })
 	wg.Go(func() { cfg.published.follow(ctx) })

@@ -44,7 +44,7 @@ func newNucleic(t testing.TB, tests string) *nucleic {
 		var away bool
 		var tests string
 		n.with(func() {
-			if away, tests = n.away != "" && strings.HasPrefix(r.URL.Path, n.away), n.tests; !away && len(body) > 0 && !choosesTubes(r) {
+			if away, tests = n.away != "" && strings.HasPrefix(r.URL.Path, n.away), n.tests; !away && len(body) > 0 {
 				n.sent = append(n.sent, r.URL.Path+" "+string(body))
 			}
 		})

@@ -2,8 +2,6 @@ package upload
 
 import (
 	"bytes"
-	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -12,8 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -73,7 +69,6 @@ func TestAResultIsNotSentForATubeThatRefusedItsRowsSwab(t *testing.T) {
 			{other, "rejected scope_forbidden", "shared", false}, {"5201", "", "shared", false}, {other, "accepted check_digit", "", false},
 		} {
 			n := newNucleic(t, influenza)
-			n.keepsNumbers = true
 			n.judge = func(row string) string {
 				if strings.Contains(row, other) {
 					return c.answer
@@ -92,155 +87,60 @@ func TestAResultIsNotSentForATubeThatRefusedItsRowsSwab(t *testing.T) {
 	}
 }
 
-func TestASwabAndItsResultGoUnderTheSameCode(t *testing.T) {
-	const moved = `{"tubes":["T0001-MOVEDXXX"]}`
-	for name, c := range map[string]struct {
-		numbers, chosen, want string
-	}{
-		"the province moves the tube":      {"", moved, "T0001-MOVEDXXX"},
-		"shared barcodes stay":             {"shared", moved, "T0001"},
-		"own numbers":                      {"own", moved, "T0001-MOVEDXXX"},
-		"not asked yet, without the route": {"", "", "T0001"},
-	} {
-		for _, command := range []string{"files", "watch", "listen"} {
-			n := newNucleic(t, influenza)
-			n.chosen = c.chosen
-			if command == "listen" {
-				l := listen(t, listenCommand{Flags: n.flags, Site: "S", Numbers: c.numbers})
-				l.send(message("T0001", "94500-6 阳性 F"))
-				l.drained()
-			} else {
-				uploadCombined(t, n, command, combinedHeader+combinedRow("T0001", resident, "阳性"), "tube:numbers="+c.numbers)
-			}
-			rows, inTube := n.stored(`"tube"`), n.stored(`"tube":"`+c.want+`"`)
-			if len(rows) != len(inTube) || n.stored(`"positive"`) == nil || n.stored(resident) == nil {
-				t.Errorf("%s, %s: want all rows in %s, got %s", name, command, c.want, rows)
-			}
-		}
-	}
-}
-
-// labPass returns a file with an access token of the lab L.
-func labPass(t *testing.T) string {
-	part := base64.RawURLEncoding.EncodeToString
-	return write(t, "pass", part([]byte(`{"alg":"EdDSA"}`))+"."+part([]byte(`{"roles":["lab"],"unit":"L","exp":4102444800}`))+".c2ln")
-}
-
-func TestAResultThatWaitsUnderASuffixIsListed(t *testing.T) {
-	const waits = `{"tubes":["T0001-MOVEDXXX"],"waiting":[0]}`
-	for _, command := range []string{"files", "watch", "listen"} {
-		for _, c := range []struct{ chosen, outcome, answer, want string }{
-			{waits, "阳性", "accepted positive_without_swab", "positive_not_at_site"},
-			{waits, "阴性", "accepted tube_unregistered", "swab_not_at_site"},
-			{waits, "阳性", "", "positive_not_at_site"}, // as for a duplicate
-			{waits, "阳性", "rejected result_voided", ""},
-			{waits, "阴性", "accepted counted", ""},
-			{`{"tubes":["T0001-MOVEDXXX"],"waiting":[]}`, "阳性", "", ""},
-		} {
-			n, listed := newNucleic(t, influenza), ""
-			n.chosen, n.flags.Pass, n.judge = c.chosen, labPass(t), func(string) string { return c.answer }
-			if command == "listen" {
-				l := listen(t, listenCommand{Flags: n.flags})
-				l.send(message("T0001", "94500-6 "+c.outcome+" F"))
-				l.drained()
-				files, _ := filepath.Glob(filepath.Join(l.data, "spool", "rejected", "*.csv")) // the pattern is valid
-				for _, file := range files {
-					text, _ := os.ReadFile(file) // an unreadable file lists nothing
-					listed += string(text)
-				}
-			} else {
-				listed = uploadCombined(t, n, command, "条码,实验室,结果,检测时间,报告时间\nT0001,L,"+c.outcome+",2022-01-10 12:00,2022-01-10 13:00\n")
-			}
-			saysWhatToDo := strings.Contains(listed, c.want) && strings.Contains(listed, "tube:numbers=shared")
-			if c.want != "" && !saysWhatToDo || c.want == "" && strings.Contains(listed, "not_at_site") {
-				t.Errorf("%s, %+v:\n%s", command, c, listed)
-			}
-		}
-	}
-}
-
-func TestAListenerFollowsAnAnswerAboutItsNumbers(t *testing.T) {
-	s, spool := newSite(t), t.TempDir()
-	s.chosen = `{"tubes":["T0001-MOVEDXXX"]}`
-	in, err := openInbox(spool, 1<<20)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer in.close()
-	var answer atomic.Value
-	log := &listenLog{out: io.Discard, lines: map[string]bool{}, troubled: map[string]bool{}}
-	f := &forwarder{inbox: in, cfg: config(spool, s), log: log, daily: &daily{dir: t.TempDir(), log: log}, sendsLooseResults: true}
-	f.cfg.Kind, f.numbering = sheet.Kinds["results"], func() numbering { return numbering{Numbers: answer.Load().(string), Site: "S"} }
-	answer.Store(numbersUnknown)
-	ctx, cancel := context.WithCancel(t.Context())
-	var wg sync.WaitGroup
-	wg.Go(func() { f.run(ctx) })
-	defer wg.Wait()
-	defer cancel()
-	for _, c := range []struct{ numbers, want string }{{numbersUnknown, `"T0001-MOVEDXXX"`}, {profile.Shared, `"T0001"`}} {
-		answer.Store(c.numbers)
-		if err := in.put([]sheet.Row{{JSON: []byte(`{"tube":"T0001"}`)}}); err != nil {
-			t.Fatal(err)
-		}
-		until(t, "the row is sent", in.isEmpty)
-		if s.stored(c.want) == nil {
-			t.Errorf("with %s, the province has %s", c.numbers, s.stored("tube"))
-		}
-	}
-}
-
-func TestAListenerWithoutASiteHoldsAnAmbiguousNumberBack(t *testing.T) {
-	for _, c := range []struct {
-		chosen, numbers string
-		held            bool
-	}{{"", "", true}, {"T0001", "", false}, {"", profile.Shared, false}} {
+func TestAResultNamesTheSiteAndPatientOfItsSwab(t *testing.T) {
+	for _, command := range []string{"files", "watch"} {
 		n := newNucleic(t, influenza)
-		n.chosen, n.flags.Pass = fmt.Sprintf(`{"tubes":[%q]}`, c.chosen), labPass(t)
-		l := listen(t, listenCommand{Flags: n.flags, Numbers: c.numbers})
-		l.send(message("T0001", "94500-6 阳性 F"))
-		l.drained()
-		var listed []byte
-		if files, _ := filepath.Glob(filepath.Join(l.data, "spool", "rejected", "*.rejected.csv")); len(files) > 0 {
-			listed, _ = os.ReadFile(files[0]) // an unreadable file lists nothing
-		}
-		if held := n.stored(`"positive"`) == nil; held != c.held || bytes.Contains(listed, []byte("number_ambiguous")) != c.held {
-			t.Errorf("%+v: sent %s\n%s", c, n.all(), l.log)
+		uploadCombined(t, n, command, combinedHeader+combinedRow("T0001", resident, "阳性"))
+		if rows := n.stored(`"positive"`); len(rows) != 1 || !strings.Contains(rows[0], resident) || !strings.Contains(rows[0], `"site":"S"`) {
+			t.Errorf("%s: sent %s", command, rows)
 		}
 	}
 }
 
-func TestOwnNumbersWaitForAProvinceThatLacksTheRoute(t *testing.T) {
-	s, spool := newSite(t), t.TempDir()
-	cfg, trouble := combinedConfig(spool, s), ""
-	cfg.GiveUp, cfg.Progress = time.Nanosecond, func(p Progress) { trouble += p.Trouble }
-	path := write(t, "day.csv", combinedHeader+combinedRow("T0001", resident, "阳性"))
-	cfg.swabReading.Profile = confirmed(t, path, swabKind, *cfg.swabReading, profile.Answers{"tube:numbers": profile.Own})
-	if _, err := Run(t.Context(), cfg, source(path)); !errors.Is(err, ErrSpooled) || !strings.Contains(trouble, "upgrade_awaited") || s.stored("tube") != nil {
-		t.Fatal(err, trouble, s.stored("tube"))
-	}
-	s.with(func() { s.keepsNumbers = true })
-	homes, _ := pending(spool)
-	_, err := resume(t.Context(), config(spool), func(string) []Carrier { return cfg.Carriers }, homes[0])
-	if err != nil || len(s.stored(`"tube":"T0001"`)) != 2 {
-		t.Error(err, s.stored("tube"))
+func TestAResultNamesTheSiteThatSentItsSpecimen(t *testing.T) {
+	n := newNucleic(t, influenza)
+	const times = ",L,阴性,2022-01-10 12:00,2022-01-10 13:00\n"
+	uploadCombined(t, n, "files", "条码,送检单位,实验室,结果,检测时间,报告时间\nT0001,520103-01"+times+"T0002,发热门诊"+times)
+	if named := n.stored(`"site"`); len(n.stored("T000")) != 2 || len(named) != 1 || !strings.Contains(named[0], `"site":"520103-01"`) {
+		t.Error(n.stored("T000"))
 	}
 }
 
-func TestAnUnreadableSpecimenDoesNotCostTheOthersTheirCodes(t *testing.T) {
-	s := newSite(t)
-	s.chosen = `{"tubes":["T2-MOVEDXXX"]}`
-	s.whole = func(body string) (int, string) {
-		if strings.Contains(body, "T1") {
-			return http.StatusRequestEntityTooLarge, `{"code":"too_large","message":"m"}`
+func TestResultsFollowTheSendersSiteUnlessItsBarcodesAreShared(t *testing.T) {
+	for numbers, want := range map[string]bool{numbersUnknown: true, profile.Own: true, profile.Shared: false} {
+		cfg := combinedConfig(t.TempDir(), newSite(t))
+		s := newSender(&cfg, cfg.Kind.Path)
+		if s.setNumbering(&cfg, numbering{Numbers: numbers, Site: "S"}); strings.Contains(s.query(false), "own_site=S") != want {
+			t.Errorf("%s: %s", numbers, s.query(false))
 		}
-		return 0, ""
+		s.close()
 	}
-	sender := newSender(new(config(t.TempDir(), s)), registrationsPath)
-	defer sender.close()
-	rows := []sheet.Row{{Number: 1, JSON: []byte(`{"tube":"T1"}`)}, {Number: 2, JSON: []byte(`{"tube":"T2"}`)}}
-	tubes, err := sender.chooseTubes(t.Context(), numbering{Numbers: profile.Own}, &batch{rows: rows})
-	if err != nil || len(tubes) != 1 || tubes[2].code != "T2-MOVEDXXX" {
-		t.Error(tubes, err)
+}
+
+// The first row has a mistyped ID number, the second a result that cannot be read, and the third is in order.
+func TestACombinedFileHasOneRejectedFileThatMendsBothHalves(t *testing.T) {
+	const right, third = "520102195001150012", "520102195001150004"
+	mistyped := resident[:17] + map[bool]string{true: "1", false: "0"}[strings.HasSuffix(resident, "0")]
+	for _, confirm := range []bool{false, true} {
+		n, dir := newNucleic(t, influenza), t.TempDir()
+		upload := func(name string) error {
+			files := fileCommand{options: options{Flags: n.flags, Settle: time.Minute}, Files: []string{filepath.Join(dir, name)}, Layout: reading.Confirmation{Confirm: confirm}}
+			confirm = false
+			return files.Run(t.Context(), term.New(io.Discard, io.Discard))
+		}
+		put(t, dir, "day.csv", combinedHeader+combinedRow("T0001", mistyped, "阳性")+combinedRow("T0002", right, "阴阳")+combinedRow("T0003", third, "阴性"))
+		if err := upload("day.csv"); !errors.Is(err, refusedRows{}) || n.stored(mistyped) != nil {
+			t.Fatal(err, n.stored("T000"))
+		}
+		files, _ := filepath.Glob(filepath.Join(dir, "*.rejected*")) // the pattern is valid
+		text, err := os.ReadFile(filepath.Join(dir, "day.csv.rejected.csv"))
+		if err != nil || len(files) != 1 || strings.Count(string(text), "T000") != 2 || !strings.Contains(string(text), "POSITIVE") {
+			t.Fatalf("%v, %v:\n%s", files, err, text)
+		}
+		put(t, dir, "day.csv.rejected.csv", strings.NewReplacer(mistyped, resident, "阴阳", "阴性").Replace(string(text)))
+		if err := upload("day.csv.rejected.csv"); err != nil || len(n.stored(resident)) != 2 || len(n.stored(right)) != 2 {
+			t.Error(err, n.stored("T000"))
+		}
 	}
 }
 
@@ -301,35 +201,19 @@ func TestAStoredResultWithItsSwabOpens(t *testing.T) {
 	}
 }
 
-// Another site takes the number between the choice of the code and the registration.
-func TestASwabThatLosesItsNumberIsSentUnderTheSuffix(t *testing.T) {
-	for _, command := range []string{"files", "watch", "listen"} {
-		n := newNucleic(t, influenza)
-		n.chosen = `{"tubes":["T0001"]}`
-		n.judge = func(row string) string {
-			if !strings.Contains(row, `"tube":"T0001"`) {
-				return ""
-			}
-			n.chosen = `{"tubes":["T0001-MOVEDXXX"]}`
-			return "rejected tube_full"
-		}
-		said := ""
-		if command == "listen" {
-			l := listen(t, listenCommand{Flags: n.flags, Site: "S"})
-			l.send(message("T0001", "94500-6 阳性 F"))
-			l.drained()
-		} else {
-			said = uploadCombined(t, n, command, combinedHeader+combinedRow("T0001", resident, "阳性"))
-		}
-		if rows := n.stored("T0001-MOVEDXXX"); len(rows) != 2 || strings.Contains(said, "tube_full") || strings.Contains(said, "rejected 1") {
-			t.Errorf("%s: stored %s\n%s", command, rows, said)
-		}
+func TestAStoredRejectedPositiveOpens(t *testing.T) {
+	const stored = "\x01\x02\x00\x00\x00\x41\x0d{\"held\":true}\x01c\x01m\x01f"
+	rows, err := decodeRows([]byte(stored))
+	if err != nil || rows[0].Reject.Code != "c" || rows[0].JSON != nil || rows[0].Registration != nil || string(rows[0].Held) != `{"held":true}` {
+		t.Fatal(rows, err)
+	}
+	if again := appendRow(nil, &rows[0]); string(again) != stored {
+		t.Errorf("it is written as %q", again)
 	}
 }
 
 func TestACheckDoesNotMissTheSwabInAResultsRow(t *testing.T) {
 	s := newSite(t)
-	s.keepsNumbers = true
 	s.judge = func(row string) string {
 		return map[bool]string{true: "accepted positive_without_swab"}[strings.Contains(row, `"positive"`)]
 	}
@@ -343,7 +227,7 @@ func TestACheckDoesNotMissTheSwabInAResultsRow(t *testing.T) {
 // The only carrier that answers replicates nothing until it has the positive.
 func TestResultsDoNotWaitForTheReplicationOfTheirSwabs(t *testing.T) {
 	n := newNucleic(t, influenza)
-	n.keepsNumbers, n.level = true, levelCommitted
+	n.level = levelCommitted
 	n.judge = func(row string) string {
 		if strings.Contains(row, `"positive"`) {
 			n.level = levelReplicated
@@ -359,7 +243,6 @@ func TestResultsDoNotWaitForTheReplicationOfTheirSwabs(t *testing.T) {
 func TestTheAdviceForASingleSwabSaysHowToCorrectItsPerson(t *testing.T) {
 	for code, wrong := range map[string]string{"tube_full": "how\n", "registration_voided": "upload the file of rejected rows with --set revision=2"} {
 		n := newNucleic(t, influenza)
-		n.keepsNumbers = true
 		n.judge = func(string) string { return "rejected " + code }
 		said := uploadCombined(t, n, "files", combinedHeader+combinedRow("T0001", resident, "阳性"))
 		if !strings.Contains(said, "reassign") || !strings.Contains(said, "right number") || strings.Contains(said, wrong) {

@@ -14,7 +14,7 @@ func TestAPositiveThatIsRejectedHereIsStillReported(t *testing.T) {
 	} {
 		for outcome, want := range map[string]int{"阳性": 1, "阴性": 0} {
 			n := newNucleic(t, influenza)
-			n.keepsNumbers, n.judge = true, func(string) string { return c.answer }
+			n.judge = func(string) string { return c.answer }
 			said := uploadCombined(t, n, "files", strings.Replace(c.file, "OUTCOME", outcome, 1))
 			if len(n.waiting) != want || strings.Count(said, "POSITIVE") != want || n.stored(`"outcome"`) != nil {
 				t.Errorf("%s, %s: held %s, stored %s\n%s", name, outcome, n.waiting, n.all(), said)

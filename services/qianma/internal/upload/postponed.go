@@ -31,6 +31,7 @@ type postponedUpload struct {
 	soFar  *Report
 	err    error
 	report func(*Report, error)
+	joint  *jointRejects
 }
 
 // finishPostponed resumes and reports the uploads. Once an upload has waited in vain, the others wait only briefly.
@@ -39,6 +40,7 @@ func finishPostponed(ctx context.Context, cfg Config, carriers func(subsystem st
 		if cfg.partitioned {
 			cfg.Settle = min(cfg.Settle, settleBriefly)
 		}
+		cfg.joint = u.joint
 		r, err := resume(ctx, cfg, carriers, u.soFar.home)
 		if r == nil { // another process has taken the upload over
 			u.report(u.soFar, u.err)

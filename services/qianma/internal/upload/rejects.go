@@ -24,15 +24,16 @@ var reportColumns = []string{"row", "code", "message", "fix"}
 // in a spreadsheet and uploaded again. It holds personal data, so only its owner may read it. The first row
 // creates a temporary file, which save renames.
 type rejects struct {
-	path    string // the final name
-	header  []string
-	columns []int  // indexes of the source's columns to copy; nil if the rows are JSON
-	width   int    // the number of columns in the source's header
-	private string // a private directory for the workbook's temporary files
-	list    string // see meta.List
-	options string // see meta.Options
-	table   table
-	temp    string
+	path     string // the final name
+	header   []string
+	columns  []int  // indexes of the source's columns to copy; nil if the rows are JSON
+	width    int    // the number of columns in the source's header
+	private  string // a private directory for the workbook's temporary files
+	list     string // see meta.List
+	options  string // see meta.Options
+	replaces string // the file that save overwrites; "": none
+	table    table
+	temp     string
 }
 
 // table is a file of cells.
@@ -150,8 +151,11 @@ func (r *rejects) save() (string, error) {
 		return "", r.writeError(err)
 	}
 	for n := 1; ; n++ {
-		path := numbered(r.path, n)
-		err := renameNew(r.temp, path)
+		path, rename := numbered(r.path, n), renameNew
+		if r.replaces != "" {
+			path, rename = r.replaces, atomicfile.Rename
+		}
+		err := rename(r.temp, path)
 		if errors.Is(err, fs.ErrExist) {
 			switch {
 			case sameContent(r.temp, path):

@@ -117,7 +117,8 @@ func tubeOf(raw []byte) string {
 }
 
 // collectNotices groups the reported rows, and writes the files of rejected, doubtful and omitted rows.
-func (r *Report) collectNotices(e *entry) error {
+// joint is nil unless the entry is a half of a combined file.
+func (r *Report) collectNotices(e *entry, joint *jointRejects) error {
 	header := e.meta.Header
 	if header == nil {
 		var err error
@@ -129,6 +130,10 @@ func (r *Report) collectNotices(e *entry) error {
 	defer rejected.discard()
 	defer doubtful.discard()
 	defer omitted.discard()
+	var half *rejectedHalf
+	if joint != nil {
+		half = joint.half(&e.meta)
+	}
 	err := e.eachNotice(func(row *sheet.Row, t *Notice) error {
 		r.add(row, t)
 		switch t.Status {
@@ -137,13 +142,22 @@ func (r *Report) collectNotices(e *entry) error {
 		case statusOmitted:
 			return omitted.add(row, t)
 		}
+		if half != nil {
+			half.lines = append(half.lines, rejectedLine{*row, *t})
+			return nil
+		}
 		return rejected.add(row, t)
 	})
 	if err != nil {
 		return err
 	}
 	r.sort()
-	if r.RejectedFile, err = rejected.save(); err != nil {
+	if half == nil {
+		r.RejectedFile, err = rejected.save()
+	} else if r.RejectedFile, err = joint.save(rejected); half.lines == nil {
+		r.RejectedFile = ""
+	}
+	if err != nil {
 		return err
 	}
 	if r.DoubtfulFile, err = doubtful.save(); err != nil {

@@ -344,6 +344,9 @@ func (s *sender) query(shares bool) string {
 	if shares || !s.awaitReplication && time.Since(s.lastUnreplicated) < committedOnlyFor {
 		q = url.Values{"ack": {levelCommitted}}
 	}
+	if site := s.numbering.ownSite(); site != "" {
+		q.Set("own_site", site)
+	}
 	return q.Encode()
 }
 

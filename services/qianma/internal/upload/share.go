@@ -73,7 +73,7 @@ func storedRows(b *batch, a *answer) (numbers []int) {
 
 // sendToOther returns the answer of the carrier that did not give the first answer, or nil.
 func (s *sender) sendToOther(ctx context.Context, path string, b *batch, first *answer) *answer {
-	r := client.Request{Path: path + "?ack=" + levelCommitted, Body: b.body(), Key: key(b.key, int(sumOf(b.rows)), 0, "")}
+	r := client.Request{Path: path + "?" + s.query(true), Body: b.body(), Key: key(b.key, int(sumOf(b.rows)), 0, "")}
 	for carrier := range s.api.Endpoints {
 		if carrier != first.carrier {
 			r.Prefer = carrier

@@ -1,8 +1,6 @@
 package upload
 
 import (
-	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -21,9 +19,6 @@ import (
 	"qianma/internal/sheet"
 )
 
-// choosesTubes reports whether a request asks for the codes of swabs or results.
-func choosesTubes(r *http.Request) bool { return strings.HasSuffix(r.URL.Path, "/tubes") }
-
 // site is a stand-in for one carrier: it keeps rows by tube and person, and
 // keys with the answer of then, as the API promises.
 type site struct {
@@ -36,13 +31,10 @@ type site struct {
 	before  func(n int, w http.ResponseWriter) bool
 	whole   func(body string) (status int, answer string) // 0: the rows are judged
 	after   func(n int) (lose bool)
-	chosen  string // the answer if choosesTubes; "": the route is unknown
 	level   string
 	waiting []string // the rows that came marked as held
 	posts   int
 	life    int // how often it was restored
-
-	keepsNumbers bool // in place of chosen, every tube keeps its number
 }
 
 func newSite(t testing.TB) *site {
@@ -90,18 +82,6 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	if choosesTubes(r) && s.keepsNumbers {
-		tubes := bytes.Join(tubeValue.FindAll(body, -1), []byte(","))
-		fmt.Fprintf(w, `{"tubes":[%s]}`, bytes.ReplaceAll(tubes, []byte(`"tube":`), nil))
-		return
-	}
-	if choosesTubes(r) {
-		if s.chosen == "" {
-			w.WriteHeader(http.StatusNotFound)
-		}
-		fmt.Fprint(w, cmp.Or(s.chosen, `{"code":"not_found","message":"m"}`))
-		return
-	}
 	if strings.HasSuffix(r.URL.Path, "/check") {
 		held := maps.Clone(s.rows)
 		fmt.Fprint(w, strings.Replace(s.commit(body), "REPLAYED", "false", 1))
@@ -123,8 +103,6 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	fmt.Fprint(w, strings.NewReplacer("LEVEL", s.level, "REPLAYED", fmt.Sprint(replayed)).Replace(s.keys[key]))
 }
-
-var tubeValue = regexp.MustCompile(`"tube":"[^"]*"`)
 
 // aloneAt is a question that comes with a swab, and no part of it.
 var aloneAt = regexp.MustCompile(`,"alone_at":\[.*?\]`)

@@ -130,7 +130,7 @@ func (t *reportPrinter) printGroup(g *Group) {
 		tone = term.Bad
 	}
 	word := statusLabels[g.Status]
-	if g.Code == positiveWithoutSwab || g.Code == positiveNotAtSite {
+	if g.Code == positiveWithoutSwab {
 		tone, word = term.Bad, "POSITIVE WITHOUT A SWAB"
 	}
 	if g.Code == "awaits_approval" {

@@ -41,6 +41,7 @@ type Config struct {
 
 	// swabReading reads a file of results as swabs. Unless Reading is Combined, only its profile's Numbers counts.
 	swabReading *sheet.Options
+	joint       *jointRejects // nil unless Reading is Combined
 
 	surveyed  surveyed   // only for a list of restrictions
 	published *published // if nil, Reading supplies the published tests
@@ -192,7 +193,7 @@ func drain(ctx context.Context, cfg Config, e *entry) (r *Report, err error) {
 		if cfg.Progress != nil {
 			cfg.Progress(Progress{Totals: r.Totals, Writing: true})
 		}
-		if err := r.collectNotices(e); err != nil {
+		if err := r.collectNotices(e, cfg.joint); err != nil {
 			return r, err
 		}
 	}

@@ -103,6 +103,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 		if err != nil {
 			return nil, 0, err
 		}
+		options.TakesUnconfirmed = true
 		f, err := sheet.Open(path, kind, options)
 		if err != nil {
 			return nil, 0, err
