@@ -202,7 +202,7 @@ $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "pass
 $("pool").value = store.get("pool") || $("pool").value;
 $("pool").onchange = () => { store.set("pool", $("pool").value); $("text").focus(); };
 $("size").onchange = () => { const t = tube, pool = Number($("size").value); inTurn(() => actions.changePool(t, pool)); $("text").focus(); };
-$("undo").onclick = () => { inTurn(actions.undo); $("text").focus(); };
+$("undo").onclick = () => { actions.pressUndo(); $("text").focus(); };
 $("next").onclick = () => { actions.changeTube(null); tidy(); say("ask", "scanTube"); $("text").focus(); };
 signInForm.warning = actions.uploadWarning;
 addEventListener("beforeunload", (event) => {

@@ -33,6 +33,24 @@ test("Undo after a Fix reverses the Fix, also after a reload and without a netwo
   await assertHeld(booth, AS_SCANNED);
 });
 
+test("Undo leaves alone a scan that was not on its button when it was pressed", async () => {
+  const booth = await twoTubes();
+  booth.run(`take("${ben}"); take("${cai}")`); // the second scan of Ben waits for the province
+  assert.match(booth.$("undo").textContent, new RegExp(tailOf(ben)));
+  await booth.tap("undo", 1000);
+  assert.match(booth.said, /^Nothing is undone/);
+  await assertHeld(booth, [...rows("TUBE-1", ann), ...rows("TUBE-2", ben, cai)]);
+});
+
+test("Undo that is pressed twice with one label takes out one person", async () => {
+  const booth = await twoTubes();
+  await booth.scan(cai);
+  booth.$("undo").click();
+  await booth.tap("undo");
+  assert.match(booth.said, /^Undone/);
+  await assertHeld(booth, AS_SCANNED);
+});
+
 test("a Fix that needs the network says so at once, and takes no later scan", async () => {
   const booth = await twoTubes();
   booth.setNetwork("cut");
@@ -43,8 +61,9 @@ test("a Fix that needs the network says so at once, and takes no later scan", as
   assert.match(said, /needs a network/);
 });
 
-test("a Fix ends with Undo, with a tube's scan, and after two minutes", async () => {
-  const endings = [(b: Booth) => b.tap("undo"), (b: Booth) => b.scan("TUBE-2"), (b: Booth) => b.wait(121e3)];
+test("a Fix ends with Undo, with a tube's scan, and after two minutes, also if the device slept through them", async () => {
+  const sleep = (b: Booth) => b.run("{ const awake = Date.now; Date.now = () => awake() + 3600e3; }"); // no timer runs
+  const endings = [(b: Booth) => b.tap("undo"), (b: Booth) => b.scan("TUBE-2"), (b: Booth) => b.wait(121e3), sleep];
   for (const end of endings) {
     const booth = await twoTubes();
     await booth.pressInRow("TUBE-1", ann, "Fix");

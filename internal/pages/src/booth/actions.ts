@@ -27,6 +27,7 @@ declare function allTubes(): Tube[];
 declare function tubeOf(code: string): Tube | undefined;
 declare function newTube(code: string, pool: number, disease?: string): Tube;
 declare function switchTube(next: Tube | null): void;
+declare function inTurn(work: () => Promise<void>): Promise<void>;
 declare function keepShift(): void;
 declare function stamp(): string;
 declare function enqueue(path: string, body: object, more: object): Promise<Entry>;
@@ -42,6 +43,8 @@ interface Fix {
   tube: Tube;
   swab: Swab;
   identified: Promise<Removed>;
+  /** By the wall clock, because timers stop while a device sleeps. */
+  endsAt: number;
 }
 
 let pendingFix: Fix | undefined;
@@ -140,7 +143,7 @@ async function sealTubes(tubes: Tube[], box?: string) {
 /** Asks the nurse to scan the right document. It identifies the swab's present person at once, so the scan needs no network. */
 function beginFix(tube: Tube, swab: Swab) {
   nav.go("swabs");
-  const fix = { tube, swab, identified: identify(tube, swab) };
+  const fix = { tube, swab, identified: identify(tube, swab), endsAt: Date.now() + FIX_PERIOD };
   pendingFix = fix;
   tell("ask", () => ui.t(isRefused(swab) ? "scanRightOrTube" : "scanRight", nameOf(swab)));
   fix.identified.catch((failure) => pendingFix === fix && endFix() && sayWhyNot(failure));
@@ -178,7 +181,7 @@ async function moveSwab({ tube: from, swab, identified }: Fix, code: string) {
 /** Offers a scan to the pending Fix, and reports whether the Fix has used it. The Fix ends either way. */
 async function finishFix({ who, tube: code = "" }: { who?: Who; tube?: string }): Promise<boolean> {
   const fix = endFix();
-  const takesScan = fix && (who || isRefused(fix.swab));
+  const takesScan = fix && Date.now() < fix.endsAt && (who || isRefused(fix.swab));
   if (!takesScan) return false;
   fixInProgress = fix;
   await (who ? giveSwab(fix, who) : moveSwab(fix, code)).catch(sayWhyNot);
@@ -202,6 +205,22 @@ async function undo() {
     if (failure instanceof Refusal && !failure.isPassing) forget((other) => other === last);
     sayWhyNot(failure);
   }
+}
+
+const undoTarget = () => pendingFix ?? lastAction();
+let pressedTarget: ReturnType<typeof undoTarget>;
+
+/** A press waits for its turn behind earlier scans. It reverses only what the button named when it was pressed. */
+async function pressUndo() {
+  const named = undoTarget();
+  if (named === pressedTarget) return;
+  pressedTarget = named;
+  await inTurn(async () => {
+    if (undoTarget() === named) await undo();
+    else tell("bad", () => t.undoOvertaken);
+  }).finally(() => {
+    pressedTarget = undefined;
+  });
 }
 
 /** Returns the label of the Undo button, which names what a press reverses. */
@@ -234,7 +253,8 @@ function uploadWarning(): string {
 
 Object.assign(window, {
   actions: {
-    ...{ scanInto, changeTube, takeOut, putBack, changePool, sealTubes, undo, undoButton, removedFrom, expire, uploadWarning },
+    ...{ scanInto, changeTube, takeOut, putBack, changePool, sealTubes, removedFrom, expire, uploadWarning },
+    ...{ undo, pressUndo, undoButton },
     ...{ beginFix, finishFix, cancelFix, endFix, fixPrompt },
     needsEntry,
     dosed: (dose: Swab) => record({ kind: "dose", dose }),
